@@ -5,9 +5,10 @@
 //! one byte use seven bits of each byte. Strings and sequences begin with their length, and enums with the number of their variant. Names
 //! are not written. The bytes are the same on every platform.
 
-use super::{StableHasher, Value};
+use super::{SortedSet, StableHasher, Value};
 use serde::ser::{self, Serialize, Serializer};
 use std::any::type_name;
+use std::collections::BTreeSet;
 use std::fmt;
 use std::hash::Hasher;
 
@@ -74,10 +75,7 @@ impl<'a> Wire<'a> {
 
     fn put<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<(), Refused> {
         if self.places.is_some() {
-            // Serde writes a set as a sequence, so only the name of its type shows that it is a set. If that name changed, the search
-            // would recognise fewer states as equal.
-            self.is_set =
-                type_name::<T>().trim_start_matches('&').starts_with("alloc::collections::btree::set::SortedSet<");
+            self.is_set = is_set(type_name::<T>());
         }
         value.serialize(self)
     }
@@ -112,6 +110,14 @@ impl<'a> Wire<'a> {
         let sum = (is_unordered && self.places.is_some()).then_some(0);
         Parts { start: self.bytes.len(), at, said, count: 0, sum, wire: self }
     }
+}
+
+/// Returns whether the type with this name is an ordered set. Serde writes a set as a sequence, so only the name shows the difference.
+fn is_set(name: &str) -> bool {
+    let name = name.trim_start_matches('&');
+    [type_name::<SortedSet<()>>(), type_name::<BTreeSet<()>>()]
+        .iter()
+        .any(|set| name.starts_with(&set[..set.len() - "()>".len()]))
 }
 
 fn fingerprint_of(bytes: &[u8]) -> u128 {
@@ -406,7 +412,7 @@ impl ser::SerializeMap for Parts<'_, '_> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::node::{Cluster, Datum, LocalSpan, SortedMap, SortedSet};
+    use crate::node::{Cluster, Datum, LocalSpan, SortedMap};
 
     crate::node::node_value! {
         enum Message {
@@ -482,6 +488,9 @@ mod tests {
             print(&same, &|wire| _ = wire.feed(&set([a, c]))),
             print(&same, &|wire| _ = wire.feed(&set([b, c])))
         );
+        // The exchange reverses the order of these two elements.
+        let both = (set([a, b]), BTreeSet::from([a, b]));
+        assert_eq!(print(&same, &|wire| _ = wire.feed(&both)), print(&exchanged, &|wire| _ = wire.feed(&both)));
         let map = |of: [_; 2]| SortedMap::from(of);
         let (one, other) = (map([(a, 1), (b, 2)]), map([(b, 1), (a, 2)]));
         assert_eq!(print(&same, &|wire| _ = wire.feed(&one)), print(&exchanged, &|wire| _ = wire.feed(&other)));
