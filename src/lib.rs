@@ -45,7 +45,7 @@
 //!
 //! # Modules
 //!
-//! Each module imports only from modules above it in this table.
+//! Each module is a crate of the workspace, and imports only from modules above it in this table.
 //!
 //! | module | content |
 //! |---|---|
@@ -62,52 +62,104 @@
 //! | [`course`] | tests and grading for coursework |
 //! | `tui` | the terminal debugger (feature `tui`) |
 //! | `cli` | the command line |
-#[allow(unused_extern_crates, reason = "the code that node_value! derives refers to the crate by its name")]
-extern crate self as pessimist;
 
-pub mod node;
+// Each layer is a crate. Its module `internal` has the names that only other layers may use: a private module of that name hides it here.
+#![allow(hidden_glob_reexports, reason = "hides the modules `internal`")]
 
-pub mod kernel;
-pub mod protocols;
+/// A protocol cannot reach the names that are meant for other layers. With this one, it could forge signatures:
+///
+/// ```compile_fail
+/// use pessimist::node::internal::in_run;
+/// ```
+///
+/// ```
+/// use pessimist_node::internal::in_run;
+/// ```
+#[cfg(doctest)]
+struct InternalNamesAreHidden;
 
-pub mod condition;
+mod exam_programs;
+mod standard_registry;
 
-pub mod trace;
+pub mod node {
+    #![doc = include_str!("node/README.md")]
+    pub use pessimist_node::*;
+    mod internal {}
+}
 
-pub mod explain;
+pub mod kernel {
+    #![doc = include_str!("kernel/README.md")]
+    pub use pessimist_kernel::*;
+    mod internal {}
+}
 
-pub mod check;
+#[doc(inline)]
+pub use pessimist_protocols as protocols;
 
-pub mod scenario;
+#[doc(inline)]
+pub use pessimist_condition as condition;
 
-pub mod explore;
+pub mod trace {
+    #![doc = include_str!("trace/README.md")]
+    pub use pessimist_trace::*;
+    // Release 98c9520 had these names here. New code takes them from `explain`.
+    pub use pessimist_explain::{
+        Absence, Asked, CausalStep as Step, LINES, Past, Replayer as Again, Row, STEPS, Standing,
+        StoryInput as Telling, TOLD, Violation, Wanted, aloud, event_aloud, explain_violation, narrate,
+        narrate_violation, past_lines, sentence, tell, whole_past, why, why_lines, why_not, why_not_lines,
+    };
+    mod internal {}
+}
 
-pub mod report;
+pub mod explain {
+    #![doc = include_str!("explain/README.md")]
+    pub use pessimist_explain::*;
+    mod internal {}
+}
 
-pub mod course;
+pub mod check {
+    #![doc = include_str!("check/README.md")]
+    pub use pessimist_check::*;
+    mod internal {}
+}
+
+pub mod scenario {
+    #![doc = include_str!("scenario/README.md")]
+    pub use crate::standard_registry::Registry;
+    pub use pessimist_scenario::*;
+    mod internal {}
+}
+
+#[doc(inline)]
+pub use pessimist_explore as explore;
+
+pub mod report {
+    #![doc = include_str!("report/README.md")]
+    pub use pessimist_report::*;
+    mod internal {}
+}
+
+pub mod course {
+    #![doc = include_str!("course/README.md")]
+    pub use crate::exam_programs::{exam, examiner};
+    // The macro. Programs of earlier releases can also reach the module of that name here.
+    pub use crate::explore;
+    pub use pessimist_course::*;
+
+    /// Grades submissions, and reports the marks.
+    pub mod grading {
+        pub use crate::exam_programs::{exam, examiner};
+        pub use pessimist_course::grading::*;
+    }
+}
 
 #[cfg(feature = "tui")]
-pub mod tui;
+#[doc(inline)]
+pub use pessimist_tui as tui;
 
 #[cfg(not(all(target_family = "wasm", target_os = "unknown")))]
-pub mod cli;
+#[doc(inline)]
+pub use pessimist_cli as cli;
 
-/// Returns whether tests try all their cases. The gate does; by default they try fewer, so that `cargo test` is quick.
-#[cfg(test)]
-fn all_cases() -> bool {
-    std::env::var_os("PESSIMIST_ALL_CASES").is_some()
-}
-
-/// Returns how many of `all` cases a test tries: a fifth of them, unless [`all_cases`] is true.
-#[cfg(test)]
-fn cases(all: u32) -> u32 {
-    if all_cases() { all } else { all.div_ceil(5) }
-}
-
-/// Returns the settings of a property test with up to this many [`cases`]. It tries the same ones each time. To try others, change the
-/// seed.
-#[cfg(test)]
-fn seeded(all: u32) -> proptest::test_runner::Config {
-    use proptest::test_runner::{Config, RngSeed};
-    Config { cases: cases(all), rng_seed: RngSeed::Fixed(1), failure_persistence: None, ..Config::default() }
-}
+pub use pessimist_course::{assert_runs, explore, snapshot, sweep};
+pub use pessimist_node::node_value;

@@ -1,4 +1,4 @@
-//! Installs the program as users do, deletes the sources that it was built from, and does an assignment in an empty folder.
+//! Installs the program as users do, and does an assignment in an empty folder.
 
 #![cfg(unix)]
 
@@ -10,10 +10,18 @@ use std::process::Command;
 struct Outside(PathBuf);
 
 impl Outside {
-    fn new() -> Self {
-        let folder = std::env::temp_dir().join(format!("pessimist installed {}", std::process::id()));
+    fn new(name: &str) -> Self {
+        let folder = std::env::temp_dir().join(format!("pessimist installed {name} {}", std::process::id()));
         fs::create_dir_all(&folder).unwrap();
         Outside(folder.canonicalize().unwrap())
+    }
+
+    fn install(&self, from: &str) {
+        self.run(
+            ".",
+            Path::new(env!("CARGO")),
+            &["install", "--debug", "--locked", "--path", from, "--root", "program"],
+        );
     }
 
     /// Runs a program in a subfolder and returns its output. It must succeed.
@@ -44,26 +52,39 @@ const WORK: &str = "data/pessimist";
 
 #[test]
 #[ignore = "takes minutes"]
-fn an_installed_program_needs_no_checkout() {
-    let (outside, cargo) = (Outside::new(), Path::new(env!("CARGO")));
+fn a_program_from_a_checkout_carries_its_sources() {
+    let outside = Outside::new("checkout");
+    outside.install(&root().display().to_string());
+    do_an_assignment(&outside);
+}
+
+#[test]
+#[ignore = "takes minutes"]
+fn a_program_from_an_archive_works_after_the_archive_is_deleted() {
+    let outside = Outside::new("archive");
+    outside.run(".", Path::new("python3"), &[&root().join(".ci/package").display().to_string(), "--no-verify"]);
+    let name = concat!("pessimist-", env!("CARGO_PKG_VERSION"));
+    let archive = root().join(format!("target/package/{name}.crate")).display().to_string();
+    outside.run(".", Path::new("tar"), &["xzf", &archive]);
+    outside.install(name);
+    fs::remove_dir_all(outside.0.join(name)).unwrap();
+    do_an_assignment(&outside);
+}
+
+fn do_an_assignment(outside: &Outside) {
+    let cargo = Path::new(env!("CARGO"));
     let path = |path: &str| outside.0.join(path).display().to_string();
 
-    let target = root().join("target");
-    // Most libraries are already compiled for the other tests. `grade` always builds in this folder.
+    // `grade` always builds in this folder. With the link, it finds the libraries that were compiled for the student's tests.
     fs::create_dir_all(path(WORK)).unwrap();
-    std::os::unix::fs::symlink(&target, outside.0.join(WORK).join("target")).unwrap();
-
-    let manifest = root().join("Cargo.toml").display().to_string();
-    outside.run(".", cargo, &["package", "--no-verify", "--allow-dirty", "--locked", "--manifest-path", &manifest]);
-    let name = concat!("pessimist-", env!("CARGO_PKG_VERSION"));
-    let archive = target.join("package").join(format!("{name}.crate")).display().to_string();
-    outside.run(".", Path::new("tar"), &["xzf", &archive]);
-    outside.run(".", cargo, &["install", "--debug", "--locked", "--path", name, "--root", "program"]);
-    fs::remove_dir_all(path(name)).unwrap();
+    std::os::unix::fs::symlink(root().join("target"), outside.0.join(WORK).join("target")).unwrap();
 
     let pessimist = outside.0.join("program/bin/pessimist");
     let story = outside.run(".", &pessimist, &["run", "raft/forgotten-vote", "--no-ask"]);
     assert!(story.contains("two leaders in term 1"), "{story}");
+
+    let help = outside.run(".", &pessimist, &["help", "Raft"]);
+    assert!(help.contains("RequestVote"), "the messages are read from the sources: {help}");
 
     let created = outside.run(".", &pessimist, &["new", "my lab", "--assignment", "gossip"]);
     assert!(created.contains(&path("data/pessimist/sources/")), "{created}");

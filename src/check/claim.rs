@@ -5,7 +5,7 @@
 //! operation or a moment of the scenario.
 
 use super::shapes::shapes;
-use crate::node::{Datum, SimSpan};
+use pessimist_node::{Datum, SimSpan};
 use serde::de;
 use serde::de::value::{EnumAccessDeserializer, MapAccessDeserializer};
 use serde::{Deserialize, Deserializer, Serialize};
@@ -66,7 +66,7 @@ impl Claim {
     }
 }
 
-/// A [condition](crate::condition) that is never false from some moment on.
+/// A [condition](pessimist_condition) that is never false from some moment on.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Invariant {
     /// The text of the condition.
@@ -167,7 +167,7 @@ pub enum State {
     AllHave(String),
     /// All running nodes of the group have applied the same operations.
     Converged,
-    /// A [condition](crate::condition) is true. Written as the condition alone, in quotes.
+    /// A [condition](pessimist_condition) is true. Written as the condition alone, in quotes.
     #[serde(skip_deserializing)]
     Meets(String),
 }

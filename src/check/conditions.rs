@@ -5,9 +5,9 @@ use super::history::{History, Moment};
 use super::judge::Judge;
 use super::replicas::holdings;
 use super::verdict::Finding;
-use crate::condition::{Condition, Followed, Names, Problem, Source, Step, Steps};
-use crate::node::{Cluster, Event, EventId, Fact, Node, NodeId, SimTime, What};
-use crate::trace::Instants;
+use pessimist_condition::{Condition, Followed, Names, Problem, Source, Step, Steps};
+use pessimist_node::{Cluster, Event, EventId, Fact, Node, NodeId, SimTime, What};
+use pessimist_trace::Instants;
 use std::sync::Arc;
 
 /// The measures that are counted during a run, so that a condition can use them at each moment.

@@ -1,7 +1,7 @@
 //! The copies that nodes have of shared data: the changes that they contain, and their content. *StrongConvergence* compares them, in runs
 //! and in searches.
 
-use crate::node::{Datum, Key, NodeId, SortedMap, SortedSet};
+use pessimist_node::{Datum, Key, NodeId, SortedMap, SortedSet};
 use serde::Serialize;
 
 /// The copies of all running nodes. `V` stands for the values of one key.

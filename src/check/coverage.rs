@@ -10,10 +10,10 @@
 //! - a kind of fault that hits a node in a role, or right after a kind of fact;
 //! - a situation that is close to a violation: see [`NEAR`].
 
-use crate::node::{
+use pessimist_node::{
     ClockChange, Cluster, DiskMode, Event, Fact, FactKind, Fault, LossReason, Node, NodeId, SortedSet,
 };
-use crate::node::{OperationId, SimSpan, Sink, What};
+use pessimist_node::{OperationId, SimSpan, Sink, What};
 use std::fmt;
 use std::ops::Range;
 

@@ -1,6 +1,6 @@
 //! A set of events.
 
-use crate::node::{EventId, Log};
+use pessimist_node::{EventId, Log};
 
 /// A set of events, with one bit for each event of the run. Clones share their content.
 #[derive(Clone, Debug, Default)]

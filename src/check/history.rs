@@ -2,7 +2,7 @@
 
 use super::claim::{Measure, Since};
 use super::event_set::EventSet;
-use crate::node::{
+use pessimist_node::{
     Cluster, Datum, EventId, Fault, Log, NodeId, Op, Operation, OperationId, Outcome, SimSpan, SimTime, SortedMap,
     SortedSet,
 };

@@ -22,7 +22,7 @@ use super::history::{History, Moment};
 use super::model::Model;
 use super::requests::Requests;
 use super::violation::Violation;
-use crate::node::{
+use pessimist_node::{
     Cluster, Event, Fact, FactKind, Fault, LocalTime, Node, NodeId, OperationId, Sink, What, wire_size,
 };
 use std::sync::Arc;

@@ -1,8 +1,8 @@
 //! The judge's model of one node, built from facts: its log as a chain of digests, and the operations that it executed.
 
 use super::history::Moment;
-use crate::node::{EventId, Log, NodeId, OperationId, SortedMap};
-use crate::trace::log::{Entry, Places, Room};
+use pessimist_node::{EventId, Log, NodeId, OperationId, SortedMap};
+use pessimist_trace::internal::{Entry, Places, Room};
 use serde::Serialize;
 
 /// The digest of a log whose content is unknown. No known digest is zero.

@@ -1,10 +1,10 @@
 //! Counts the requests of clients that reach a server, including repeated ones.
 //!
-//! A client declares [`Fact::Asked`](crate::node::Fact::Asked) when it sends an operation to a server. So the next message from this client
+//! A client declares [`Fact::Asked`](pessimist_node::Fact::Asked) when it sends an operation to a server. So the next message from this client
 //! to that server, by the same handler, is the request.
 
 use super::event_set::EventSet;
-use crate::node::{EventId, NodeId};
+use pessimist_node::{EventId, NodeId};
 
 /// The requests of a run.
 #[derive(Clone, Debug, Default)]

@@ -1,7 +1,9 @@
 //! Deserialization of values that a scenario may write in several forms: as a text, a word, a number, a list or a record.
 
 /// Implements `Deserialize` for such a type, given a description of the accepted forms and a visitor method for each form.
-macro_rules! shapes {
+#[doc(hidden)]
+#[macro_export]
+macro_rules! __shapes {
     ($type:ident: $expecting:literal; $($methods:item)*) => {
         impl<'de> serde::Deserialize<'de> for $type {
             fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
@@ -20,4 +22,4 @@ macro_rules! shapes {
         }
     };
 }
-pub(crate) use shapes;
+pub use __shapes as shapes;

@@ -9,7 +9,7 @@
 //!    if both have the same letter on their left, because otherwise it may stay with that one instead. Maximally non-interleaving orders keep
 //!    this promise (Weidner and Kleppmann, *The Art of the Fugue*, 2023).
 
-use crate::node::NodeId;
+use pessimist_node::NodeId;
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

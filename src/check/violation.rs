@@ -2,7 +2,7 @@
 
 use super::claim::Property;
 use super::history::Moment;
-use crate::node::{EventId, NodeId, SimTime};
+use pessimist_node::{EventId, NodeId, SimTime};
 
 /// A violation of a property.
 #[derive(Clone, Debug, PartialEq, Eq)]

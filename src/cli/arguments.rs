@@ -8,8 +8,8 @@ pub use check_history::{CheckHistory, Level, Model};
 pub use compare::{By, Compare, Comparison};
 pub use grade::{Grade, GradeFormat};
 
-use crate::explore::sweep::Part;
 use clap::{Args, Parser, Subcommand, ValueEnum};
+use pessimist_explore::sweep::Part;
 use std::io::IsTerminal;
 use std::ops::Range;
 use std::path::PathBuf;
@@ -245,7 +245,7 @@ pub struct View {
     /// true, ask: false)
     #[cfg(feature = "tui")]
     #[arg(long, value_name = "NAME")]
-    pub theme: Option<crate::tui::Theme>,
+    pub theme: Option<pessimist_tui::Theme>,
     /// Do not ask for predictions
     #[arg(long, conflicts_with = "quiz")]
     pub no_ask: bool,

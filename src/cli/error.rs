@@ -1,11 +1,11 @@
 //! The end of a command: its exit code, and the error if it has no result.
 
-use crate::cli::arguments::Color;
-use crate::explore::sweep::Trouble;
-use crate::kernel::StopReason;
-use crate::node::SimTime;
-use crate::report::unfinished;
-use crate::scenario::{Diagnostic, Failure, Scenario};
+use crate::arguments::Color;
+use pessimist_explore::sweep::Trouble;
+use pessimist_kernel::StopReason;
+use pessimist_node::SimTime;
+use pessimist_report::unfinished;
+use pessimist_scenario::{Diagnostic, Failure, Scenario};
 use std::process::ExitCode;
 
 /// The outcome of a command, used as the process's exit code.

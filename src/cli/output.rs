@@ -1,6 +1,6 @@
 //! Output on the terminal and to files.
 
-use crate::cli::error::CliError;
+use crate::error::CliError;
 use std::fs::File;
 use std::io::{BufWriter, Write};
 use std::path::Path;

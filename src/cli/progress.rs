@@ -1,8 +1,12 @@
 //! Long work: the threads for it, and its progress on standard error.
 
-use crate::cli::error::CliError;
-use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
-use std::io::IsTerminal;
+#![expect(clippy::disallowed_types, reason = "progress is shown in real time")]
+
+use crate::error::CliError;
+use std::io::{IsTerminal, Write};
+use std::sync::Mutex;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::{Duration, Instant};
 
 /// Creates the thread pool for parallel runs; without a number of jobs, it has one thread per core.
 pub fn pool(jobs: Option<usize>) -> Result<rayon::ThreadPool, CliError> {
@@ -11,19 +15,118 @@ pub fn pool(jobs: Option<usize>) -> Result<rayon::ThreadPool, CliError> {
     pool.map_err(|error| CliError::usage(format!("{jobs} jobs cannot be started: {error}")))
 }
 
-/// Creates a progress bar for many runs, on standard error if that is a terminal.
-pub fn progress_bar(seeds: u64) -> ProgressBar {
-    let style = ProgressStyle::with_template("{bar:30} {pos}/{len} seeds, {per_sec}, {eta} left");
-    ProgressBar::with_draw_target(Some(seeds), target()).with_style(style.expect("the template is well-formed"))
+/// Minimum time between two drawings of the line.
+const REDRAW: Duration = Duration::from_millis(50);
+/// Width of the bar, in columns.
+const BAR: usize = 24;
+
+/// A line that shows the progress of work, on standard error if that is a terminal. Threads can share it.
+pub struct Progress {
+    /// The number of items and their name, if the length of the work is known.
+    total: Option<(u64, &'static str)>,
+    /// The items that an earlier command has done. They do not count for the speed.
+    resumed: u64,
+    done: AtomicU64,
+    start: Instant,
+    /// The message, and the time of the last drawing. `None` without a terminal.
+    shown: Option<Mutex<(String, Option<Instant>)>>,
 }
 
-/// Creates a progress line for work of unknown length, on standard error if that is a terminal.
-pub fn spinner() -> ProgressBar {
-    let style = ProgressStyle::with_template("{spinner} {msg}  ({elapsed})").expect("the template is well-formed");
-    ProgressBar::with_draw_target(None, target()).with_style(style)
+impl Progress {
+    /// Creates the line for work of unknown length.
+    pub fn open_ended() -> Self {
+        let is_seen = std::io::stderr().is_terminal() && std::env::var_os("TERM").is_none_or(|name| name != "dumb");
+        Progress {
+            total: None,
+            resumed: 0,
+            done: 0.into(),
+            start: Instant::now(),
+            shown: is_seen.then(Mutex::default),
+        }
+    }
+
+    /// Creates the line for a number of items, such as "seeds".
+    pub fn counting(total: u64, items: &'static str) -> Self {
+        Progress { total: Some((total, items)), ..Progress::open_ended() }
+    }
+
+    /// Starts with items that are already done.
+    pub fn resumed_at(self, done: u64) -> Self {
+        Progress { resumed: done, done: done.into(), ..self }
+    }
+
+    pub fn done(&self) -> u64 {
+        self.done.load(Ordering::Relaxed)
+    }
+
+    pub fn elapsed(&self) -> Duration {
+        self.start.elapsed()
+    }
+
+    pub fn advance(&self, items: u64) {
+        self.done.fetch_add(items, Ordering::Relaxed);
+        self.draw(None);
+    }
+
+    pub fn set_message(&self, message: String) {
+        self.draw(Some(message));
+    }
+
+    /// Erases the line, so that other output can follow.
+    pub fn clear(&self) {
+        if self.shown.is_some() {
+            overwrite("");
+        }
+    }
+
+    fn draw(&self, new_message: Option<String>) {
+        let Some(Ok(mut shown)) = self.shown.as_ref().map(Mutex::lock) else { return };
+        let (message, drawn) = &mut *shown;
+        // In counted work, a message names a step that can take minutes, so it must not wait for the next drawing.
+        let is_urgent = new_message.is_some() && self.total.is_some();
+        if let Some(new_message) = new_message {
+            *message = new_message;
+        }
+        if is_urgent || drawn.is_none_or(|drawn| drawn.elapsed() >= REDRAW) {
+            *drawn = Some(Instant::now());
+            overwrite(&self.line(message, self.elapsed().as_secs_f64()));
+        }
+    }
+
+    fn line(&self, message: &str, seconds: f64) -> String {
+        let Some((total, items)) = self.total else { return format!("{message}  ({})", rounded(seconds)) };
+        let done = self.done().min(total);
+        if !message.is_empty() || done <= self.resumed {
+            return format!("{done}/{total} {items}  {message}  ({})", rounded(seconds));
+        }
+        let bar = "#".repeat((done as f64 / total as f64 * BAR as f64) as usize);
+        let speed = (done - self.resumed) as f64 / seconds;
+        format!("{bar:.<BAR$} {done}/{total} {items}, {speed:.1}/s, {} left", rounded((total - done) as f64 / speed))
+    }
 }
 
-/// Returns standard error, or nothing if that is not a terminal.
-fn target() -> ProgressDrawTarget {
-    if std::io::stderr().is_terminal() { ProgressDrawTarget::stderr() } else { ProgressDrawTarget::hidden() }
+fn rounded(seconds: f64) -> String {
+    if seconds < 120.0 { format!("{seconds:.0} s") } else { format!("{:.0} min", seconds / 60.0) }
+}
+
+/// Replaces the terminal's current line. The text is cut to fit, because a line that wraps cannot be replaced.
+fn overwrite(text: &str) {
+    let size = terminal_size::terminal_size();
+    let room = size.map_or(80, |(width, _)| usize::from(width.0)).saturating_sub(1);
+    let line = format!("\r{:room$}\r{}", "", pessimist_trace::cut(text, room, ".."));
+    let _ = std::io::stderr().write_all(line.as_bytes());
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn items_of_an_earlier_command_do_not_count_for_the_speed() {
+        let progress = Progress { shown: None, ..Progress::counting(1000, "seeds").resumed_at(400) };
+        progress.advance(100);
+        assert_eq!(progress.line("", 50.0), "############............ 500/1000 seeds, 2.0/s, 4 min left");
+        assert_eq!(progress.line("building", 50.0), "500/1000 seeds  building  (50 s)");
+        assert_eq!(Progress::open_ended().line("7 tried", 3.2), "7 tried  (3 s)");
+    }
 }

@@ -1,7 +1,7 @@
 //! The documentation of protocols, read from the sources that the program carries.
 
-use crate::course::Sources;
-use crate::scenario::Documentation;
+use pessimist_course::Sources;
+use pessimist_scenario::Documentation;
 use regex::Regex;
 use std::sync::LazyLock;
 
@@ -73,9 +73,9 @@ impl SourceDocumentation<'_> {
     }
 }
 
-/// Splits `pessimist::protocols::raft::config::Config` into `protocols/raft/config` and `Config`.
+/// Splits `pessimist_protocols::raft::config::Config` into `protocols/raft/config` and `Config`.
 fn module_and_name(path: &str) -> Option<(String, &str)> {
-    let (module, name) = path.strip_prefix("pessimist::")?.rsplit_once("::")?;
+    let (module, name) = path.trim_start_matches("pessimist::").strip_prefix("pessimist_")?.rsplit_once("::")?;
     (!path.contains('<')).then(|| (module.replace("::", "/"), name))
 }
 
@@ -133,9 +133,9 @@ mod tests {
         ];
         let sources = Sources { library: library.leak(), solutions: &[] };
         let documentation = SourceDocumentation(&sources);
-        let setting = |name: &str| documentation.setting("pessimist::protocols::pigeon::Config", name);
+        let setting = |name: &str| documentation.setting("pessimist_protocols::pigeon::Config", name);
         assert_eq!(
-            documentation.protocol("pessimist::protocols::pigeon::config::Config").unwrap(),
+            documentation.protocol("pessimist_protocols::pigeon::config::Config").unwrap(),
             "Pigeons: mail by air. Slow."
         );
         assert_eq!(

@@ -4,7 +4,7 @@ use super::apart::Apart;
 use super::known::Known;
 use super::logic::decided;
 use super::{Attribute, Comparison, Condition, Over, Subject, Term, Value};
-use crate::node::{Cluster, EventId, Log, NodeId, SimTime};
+use pessimist_node::{Cluster, EventId, Log, NodeId, SimTime};
 use serde::Serialize;
 use std::sync::Arc;
 

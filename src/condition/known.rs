@@ -2,7 +2,8 @@
 
 use super::apart::Apart;
 use super::{Attribute, Condition, Facts, Subject, Summary, Value};
-use crate::node::{
+use pessimist_node::internal::read_keys;
+use pessimist_node::{
     Cluster, Datum, Fact, Fault, Key, NodeId, Op, Operation, OperationId, Outcome, SimTime, SortedMap, SortedSet,
     Step, Transaction, digest,
 };
@@ -162,7 +163,7 @@ impl Known {
         let needed = &self.needed;
         let transaction = Transaction::of(&operation.op);
         let reads = match &transaction {
-            Some(transaction) => transaction.read_keys().any(|key| needed.reads.contains(key)),
+            Some(transaction) => read_keys(&transaction).any(|key| needed.reads.contains(key)),
             None => operation.op.is_read() && operation.op.key().is_some_and(|key| needed.reads.contains(key)),
         };
         if reads {
@@ -230,7 +231,7 @@ impl Known {
         let Outcome::Ok(value) = outcome else { return };
         self.answer = match (Transaction::of(op), value) {
             (Some(transaction), Datum::List(results)) => {
-                transaction.read_keys().cloned().zip(results.iter().cloned()).collect()
+                read_keys(&transaction).cloned().zip(results.iter().cloned()).collect()
             }
             (Some(_), _) => return,
             (None, value) => op.key().map(|key| (key.clone(), value.clone())).into_iter().collect(),

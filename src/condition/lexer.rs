@@ -3,7 +3,7 @@
 use super::logic::Relation;
 use super::parser::Problem;
 use super::value::decimal;
-use crate::node::SimSpan;
+use pessimist_node::SimSpan;
 use std::ops::Range;
 
 /// One word, number or sign, with its position in the text.

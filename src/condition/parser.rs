@@ -5,7 +5,7 @@ use super::{
     Attribute, Combined, Comparison, Condition, FIELDS, FORMS, Facts, Logic, Over, Subject, Summary, Term, Value,
     nodes_called,
 };
-use crate::node::{Cluster, FactKind, NodeId};
+use pessimist_node::{Cluster, FactKind, NodeId};
 use std::ops::Range;
 use std::sync::Arc;
 

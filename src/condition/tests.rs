@@ -1,7 +1,7 @@
 //! Tests of the language, and of what facts show.
 
 use super::*;
-use crate::node::{Datum, Fact, Op, Operation, OperationId, Outcome, Retry, SimTime, Step, Transaction};
+use pessimist_node::{Datum, Fact, Op, Operation, OperationId, Outcome, Retry, SimTime, Step, Transaction};
 
 fn cluster() -> Cluster {
     Cluster::new([("replica", vec!["n1", "n2", "n3"]), ("client", vec!["c1"])]).unwrap()

@@ -1,7 +1,7 @@
 //! The values that conditions compare.
 
 use super::Relation;
-use crate::node::{Datum, SimTime, sum_of};
+use pessimist_node::{Datum, SimTime, sum_of};
 use std::fmt;
 use std::sync::Arc;
 

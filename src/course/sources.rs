@@ -21,11 +21,10 @@ impl Sources {
     pub fn unpack(&self, parent: &Path) -> io::Result<PathBuf> {
         let folder = parent.join(format!("{}-{}", env!("CARGO_PKG_VERSION"), self.digest()));
         for (path, content) in self.library {
-            match *path {
-                "Cargo.toml" => {
-                    keep_or_write(&folder, path, library_manifest(&String::from_utf8_lossy(content)).as_bytes())?;
-                }
-                _ => keep_or_write(&folder, path, content)?,
+            if path.ends_with("Cargo.toml") {
+                keep_or_write(&folder, path, library_manifest(&String::from_utf8_lossy(content)).as_bytes())?;
+            } else {
+                keep_or_write(&folder, path, content)?;
             }
         }
         Ok(folder)
@@ -119,7 +118,10 @@ mod tests {
                         version = \"0.12\"\n\n[target.'cfg(unix)'.dependencies.clap]\nversion = \"4\"\n";
         let kept = library_manifest(ours);
         assert!(kept.contains("\n[features]\n") && kept.contains("\nserde_json = ") && kept.contains("\nclap = "));
-        assert!(!["divan", "[[", "default-run", "opt-level"].iter().any(|word| kept.contains(word)), "{kept}");
+        assert!(
+            !["divan.workspace", "[[", "default-run", "opt-level"].iter().any(|word| kept.contains(word)),
+            "{kept}"
+        );
         let kept = library_manifest(packaged);
         assert!(kept.contains("[lib]\npath") && kept.contains("serde]\nversion") && kept.contains("clap]\nversion"));
         assert!(!["build.rs", "main.rs", "ron"].iter().any(|word| kept.contains(word)), "{kept}");

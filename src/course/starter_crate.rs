@@ -165,9 +165,9 @@ fn manifest(heading: &str, name: &str, metadata: &str, source: &Source) -> Strin
          # Without Pessimist's own protocols, because only yours is tested and this builds faster.\n\
          [dependencies]\n{note}pessimist = {{ {}, default-features = false, features = [\"tui\"] }}\ninsta = \"1\"\n\
          serde = {{ version = \"1\", features = [\"derive\"] }}\n\n\
-         # Only hashing and random numbers are optimised, to keep the first build at a minute and a half.\n\
+         # These settings keep the first build short: only hashing and random numbers are optimised.\n\
          [profile.dev]\ndebug = false\n\n\
-         [profile.dev.package]\nblake3.opt-level = 2\nrand_chacha.opt-level = 2\n\
+         [profile.dev.package]\n\"*\".incremental = false\nblake3.opt-level = 2\nrand_chacha.opt-level = 2\n\
          siphasher.opt-level = 2\n\n\
          # Independent of any workspace in the folders above.\n[workspace]\n",
         source.dependency()

@@ -1,8 +1,8 @@
 //! Conditions on a recorded run.
 
-use crate::condition::{Condition, Followed, Names, Problem};
-use crate::node::{EventId, Fact, Op};
-use crate::trace::{EventKind, Trace};
+use pessimist_condition::{Condition, Followed, Names, Problem};
+use pessimist_node::{EventId, Fact, Op};
+use pessimist_trace::{EventKind, Trace};
 
 /// Parses a condition that names only what the trace has. `has_states`: the fields of nodes' states are known as well.
 pub fn condition_in(trace: &Trace, text: &str, has_states: bool) -> Result<Condition, Box<Problem>> {

@@ -1,13 +1,13 @@
 //! An index of a run, built in one pass: leaderships, the life of each operation, and the state after each restart.
 
-use crate::node::{
+use pessimist_node::{
     Datum, EventId, Fact, Fault, NodeId, OperationId, Outcome, SimSpan, SortedMap, SortedSet, THE_LOG,
 };
-use crate::trace::log::{Logged, NodeLog};
-use crate::trace::{EventKind, FaultRecord, Trace};
+use pessimist_trace::internal::{Logged, NodeLog};
+use pessimist_trace::{EventKind, FaultRecord, Trace};
 
 /// Facts about a run that stories need beyond single events.
-pub(in crate::explain) struct RunIndex<'a> {
+pub(crate) struct RunIndex<'a> {
     pub trace: &'a Trace,
     /// The candidates, votes and leaders of each term, by group and term.
     pub terms: SortedMap<(usize, u64), Term>,
@@ -35,7 +35,7 @@ pub(in crate::explain) struct RunIndex<'a> {
 
 /// One term of one group.
 #[derive(Default)]
-pub(in crate::explain) struct Term {
+pub(crate) struct Term {
     pub candidates: Vec<(EventId, NodeId)>,
     /// Event, voter, candidate.
     pub votes: Vec<(EventId, NodeId, NodeId)>,
@@ -45,7 +45,7 @@ pub(in crate::explain) struct Term {
 }
 
 /// A time in which a node believed that it was leader.
-pub(in crate::explain) struct Leadership {
+pub(crate) struct Leadership {
     pub node: NodeId,
     pub term: u64,
     pub from: EventId,
@@ -55,7 +55,7 @@ pub(in crate::explain) struct Leadership {
 
 /// The life of one operation.
 #[derive(Default)]
-pub(in crate::explain) struct Life {
+pub(crate) struct Life {
     pub asked: Vec<(EventId, NodeId)>,
     /// Event, node, log index.
     pub appended: Vec<(EventId, NodeId, u64)>,
@@ -86,14 +86,14 @@ impl Life {
 
 /// How an operation ended for its client.
 #[derive(Clone, PartialEq, Eq)]
-pub(in crate::explain) enum End {
+pub(crate) enum End {
     Ok(Datum),
     Failed,
     GaveUp,
 }
 
 /// The first time that any node knows that these entries are committed.
-pub(in crate::explain) struct Commit {
+pub(crate) struct Commit {
     pub event: EventId,
     pub node: NodeId,
     /// The entries as the node's log holds them: index, term, operation.
@@ -101,7 +101,7 @@ pub(in crate::explain) struct Commit {
 }
 
 /// A restart of a node, with the state that its disk had kept.
-pub(in crate::explain) struct Comeback {
+pub(crate) struct Comeback {
     /// The fault that restarted it, or the boot itself.
     pub event: EventId,
     pub node: NodeId,
@@ -114,7 +114,7 @@ pub(in crate::explain) struct Comeback {
 }
 
 /// A node dropped entries.
-pub(in crate::explain) struct Truncation {
+pub(crate) struct Truncation {
     pub event: EventId,
     pub node: NodeId,
     pub first: u64,
@@ -453,7 +453,7 @@ fn handled_behind(trace: &Trace, id: EventId) -> Vec<EventId> {
 }
 
 /// Returns the delivery that caused an event, even if the event had to wait for the disk; `None` if the cause is uncertain.
-pub(in crate::explain) fn arrival_behind(trace: &Trace, id: EventId) -> Option<EventId> {
+pub(crate) fn arrival_behind(trace: &Trace, id: EventId) -> Option<EventId> {
     match handled_behind(trace, id)[..] {
         [only] if trace.record(only).kind() == EventKind::Deliver => Some(only),
         _ => None,

@@ -1,7 +1,7 @@
 //! Text for screen readers: signs, columns and abbreviations become words.
 
-use crate::node::EventId;
-use crate::trace::words::plain;
+use pessimist_node::EventId;
+use pessimist_trace::internal::plain;
 
 /// Printed phrases and signs with their spoken forms, applied in this order.
 const PHRASES: &[(&str, &str)] = &[

@@ -1,7 +1,7 @@
 //! Helpers for the sentences of explanations.
 
-use crate::node::{NodeId, Op, SimSpan};
-use crate::trace::{Trace, long_span};
+use pessimist_node::{NodeId, Op, SimSpan};
+use pessimist_trace::{Trace, long_span};
 
 /// Returns the kind of an operation as a noun that can follow a number: `put`.
 pub fn op_kind(op: &Op) -> &'static str {

@@ -5,9 +5,9 @@
 //! n1 to n2. Both runs are the same up to the change. After it, every random draw stays the same, because each has
 //! its own key. So all differences follow from the change.
 
-use crate::node::{EventId, SimSpan};
-use crate::scenario::nearest;
-use crate::trace::{EventKind, Trace, describe};
+use pessimist_node::{EventId, SimSpan};
+use pessimist_scenario::nearest;
+use pessimist_trace::{EventKind, Trace, describe};
 
 /// The accepted forms of a change, for error messages.
 pub const FORMS: &str = "accepted: drop EVENT; delay EVENT +SPAN; arrive EVENT +SPAN; duplicate EVENT;\n\
@@ -135,7 +135,7 @@ fn span(text: &str) -> Result<SimSpan, String> {
     text.parse()
 }
 
-fn name(trace: &Trace, node: Option<crate::node::NodeId>) -> &str {
+fn name(trace: &Trace, node: Option<pessimist_node::NodeId>) -> &str {
     node.map_or("?", |node| trace.cluster().name(node))
 }
 

@@ -1,7 +1,7 @@
 //! The features that many runs have reached together, and the number of runs since the last new one.
 
-use crate::check::Feature;
-use crate::node::SortedMap;
+use pessimist_check::Feature;
+use pessimist_node::SortedMap;
 
 /// The features that some runs reached.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -1,7 +1,7 @@
 //! Decides whether a run fails: whether it did something that its scenario does not expect.
 
-use crate::check::{Claim, Judge, Property, Ruling, Violation};
-use crate::scenario::{CheckedRun, Expectation, Scenario};
+use pessimist_check::{Claim, Judge, Property, Ruling, Violation};
+use pessimist_scenario::{CheckedRun, Expectation, Scenario};
 
 /// Returns the violations that were detected during the run and make it a failure: those of promises that the
 /// scenario expects to hold. If the scenario expects nothing, all violations count, except those of `SinglePrimary`.

@@ -4,11 +4,11 @@ use super::SearchStrategy;
 
 /// The former name of [`counterfactual`](super::counterfactual).
 pub mod but {
-    pub use crate::explore::counterfactual::*;
+    pub use crate::counterfactual::*;
 
     /// The former name of [`Counterfactual`].
     #[doc(no_inline)]
-    pub use crate::explore::counterfactual::Counterfactual as Change;
+    pub use crate::counterfactual::Counterfactual as Change;
 }
 
 /// The order in which states are visited.

@@ -1,10 +1,11 @@
 //! The verdicts of a search about each promise and goal, and whether they match the scenario's expectations.
 
 use super::{Ended, Limits, Marks, Report};
-use crate::check::watch::Wanted;
-use crate::check::{Claim, Property};
-use crate::explain::Standing;
-use crate::scenario::Exploration;
+use pessimist_check::internal::unseen;
+use pessimist_check::watch::Wanted;
+use pessimist_check::{Claim, Property};
+use pessimist_explain::Standing;
+use pessimist_scenario::Exploration;
 
 /// Returns the meaning of the marks for these promises and goals.
 pub fn marks_of(wanted: &Wanted) -> Marks {
@@ -97,7 +98,7 @@ impl<'a> Searched<'a> {
         let unjudged = self.unjudged();
         let promises = wanted.always.iter().map(|promise| {
             if unjudged.contains(promise) {
-                return verdict(Standing::Broken, format!("{promise}: {}", promise.unseen()));
+                return verdict(Standing::Broken, format!("{promise}: {}", unseen(*promise)));
             }
             match (self.broken() == Some(*promise), self.expects_broken(*promise)) {
                 (true, true) => verdict(Standing::Shown, format!("{promise} broken, as expected")),

@@ -3,7 +3,7 @@
 //! Runs and searches share these rules. If several outcomes are possible, a run has one of them, and a search visits all.
 
 use super::plan::{DiskPlan, SyncHolds};
-use crate::node::{Disk, DiskMode, Effect, EventId, Node};
+use pessimist_node::{Disk, DiskMode, Effect, EventId, Node};
 use std::collections::VecDeque;
 use std::ops::RangeInclusive;
 

@@ -7,7 +7,7 @@ use super::network::links::{LinkState, Wiring};
 use super::plan::{Plan, RuleId};
 use super::queue::Queue;
 use super::rules::state::{Asking, Ending, RuleState, Watch};
-use crate::node::{Log, NodeId, SimTime, SortedMap};
+use pessimist_node::{Log, NodeId, SimTime, SortedMap};
 use std::sync::Arc;
 
 /// The state of a world that does not depend on the protocol, at one point of a run.

@@ -4,7 +4,7 @@ use super::clocks::clock::Clock;
 use super::disk::ProcessDisk;
 use super::plan::{ClockPlan, DiskPlan};
 use super::timers::Timers;
-use crate::node::{EventId, Node, NodeId, Operation, SimSpan};
+use pessimist_node::{EventId, Node, NodeId, Operation, SimSpan};
 use std::collections::VecDeque;
 
 /// A message that is on its way or waits at its receiver.

@@ -1,6 +1,6 @@
 //! The queue of future events.
 
-use crate::node::SimTime;
+use pessimist_node::SimTime;
 use slab::Slab;
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
@@ -102,7 +102,7 @@ mod tests {
     use proptest::prelude::*;
 
     proptest! {
-        #![proptest_config(crate::seeded(256))]
+        #![proptest_config(pessimist_testing::seeded(256))]
 
         #[test]
         fn jobs_are_ordered_by_time_and_then_by_when_they_were_added(

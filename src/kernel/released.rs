@@ -1,7 +1,7 @@
 //! Names of earlier releases, so that programs that use them still compile.
 
 use super::{MessageSelector, OutcomeLog, RecordedMessage, ScheduleStep, StopReason, TimerSelector, World};
-use crate::node::{Fault, Node, Sink};
+use pessimist_node::{Fault, Node, Sink};
 
 /// The reason why a run has ended.
 #[deprecated(note = "renamed to `StopReason`")]
@@ -38,8 +38,8 @@ impl<N: Node> World<N> {
 #[cfg(test)]
 mod tests {
     #![expect(deprecated, reason = "this test uses the old names")]
-    use crate::kernel::{Alarm, Fates, Letter, Over};
-    use crate::node::{Cluster, NodeId};
+    use crate::{Alarm, Fates, Letter, Over};
+    use pessimist_node::{Cluster, NodeId};
 
     /// Old names can stand in patterns, in literals and before functions.
     #[test]

@@ -1,7 +1,7 @@
 //! The timers of a process.
 
 use super::queue::Due;
-use crate::node::{EventId, LocalSpan, SortedMap};
+use pessimist_node::{EventId, LocalSpan, SortedMap};
 
 /// The timers of one process.
 ///
@@ -109,8 +109,8 @@ impl<T: Clone + Ord> Timers<T> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::kernel::queue::Queue;
-    use crate::node::SimTime;
+    use crate::queue::Queue;
+    use pessimist_node::SimTime;
 
     #[test]
     fn a_slot_is_reused_only_when_its_timer_does_not_need_it() {

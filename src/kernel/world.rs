@@ -7,7 +7,8 @@ use super::process::{Envelope, Process, Waiting};
 use super::queue::{Due, Queue};
 use super::random::draw::{Draw, subject};
 use super::schedule::operations::Progress;
-use crate::node::{
+use pessimist_node::internal::in_run;
+use pessimist_node::{
     Cluster, Ctx, DiskMode, Effect, Event, EventId, Fact, LocalSpan, LocalTime, LossReason, Node, NodeId, Operation,
     SimSpan, SimTime, Sink, What,
 };
@@ -385,7 +386,7 @@ impl<N: Node> World<N> {
             progress.chosen.iter_mut().for_each(|list| list.push(chosen));
             chosen
         };
-        let mut ctx = Ctx::new(node, &plan.cluster, reading, scratch, &mut choose).in_run();
+        let mut ctx = in_run(Ctx::new(node, &plan.cluster, reading, scratch, &mut choose));
         body(&mut process.state, &mut ctx)
     }
 

@@ -1,7 +1,7 @@
 //! The nodes of a run, their names, and the groups that define their roles.
 
 use super::stable_hash::digest;
-use crate::node::SortedMap;
+use crate::SortedMap;
 use serde::{Serialize, Serializer};
 use std::fmt;
 use std::hash::{Hash, Hasher};
@@ -190,21 +190,21 @@ impl Cluster {
         &self.0.groups[self.0.group_of[id.index()]]
     }
 
-    /// Sets the servers that clients prefer, the best first.
-    pub(crate) fn with_contacts(&self, contacts: SortedMap<NodeId, Vec<NodeId>>) -> Self {
-        Cluster(Arc::new(Inner { contacts, ..Inner::clone(&self.0) }))
-    }
-
     /// Returns the one of these servers that a client asks first, if the scenario chooses it with the field `contacts`. A protocol
     /// usually calls [`Ctx::contact`](super::Ctx::contact).
     pub fn contact(&self, client: NodeId, servers: &[NodeId]) -> Option<NodeId> {
         self.0.contacts.get(&client)?.iter().copied().find(|server| servers.contains(server))
     }
+}
 
-    /// Returns whether any client prefers this server to others, or others to it.
-    pub(crate) fn is_contact(&self, server: NodeId) -> bool {
-        self.0.contacts.values().any(|preferred| preferred.contains(&server))
-    }
+/// Sets the servers that clients prefer, the best first.
+pub fn with_contacts(cluster: &Cluster, contacts: SortedMap<NodeId, Vec<NodeId>>) -> Cluster {
+    Cluster(Arc::new(Inner { contacts, ..Inner::clone(&cluster.0) }))
+}
+
+/// Returns whether any client prefers this server to others, or others to it.
+pub fn is_contact(cluster: &Cluster, server: NodeId) -> bool {
+    cluster.0.contacts.values().any(|preferred| preferred.contains(&server))
 }
 
 #[cfg(test)]
@@ -224,7 +224,7 @@ mod tests {
     fn a_client_asks_the_first_server_that_it_prefers() {
         let cluster = Cluster::new([("replica", vec!["n1", "n2", "n3"]), ("client", vec!["c1", "c2"])]).unwrap();
         let [n1, n2, n3, c1, c2] = [0, 1, 2, 3, 4].map(|index| cluster.id(index));
-        let chosen = cluster.with_contacts(SortedMap::from([(c1, vec![n3, n2])]));
+        let chosen = with_contacts(&cluster, SortedMap::from([(c1, vec![n3, n2])]));
         assert_eq!(chosen.contact(c1, &[n1, n2, n3]), Some(n3));
         assert_eq!((chosen.contact(c1, &[n1, n2]), chosen.contact(c1, &[n1])), (Some(n2), None));
         assert_eq!((chosen.contact(c2, &[n1]), cluster.contact(c1, &[n3])), (None, None));

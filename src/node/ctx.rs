@@ -108,11 +108,6 @@ impl<'a, N: Node> Ctx<'a, N> {
         Ctx { me, cluster, clock, effects, choose, asked_time: Cell::new(false), in_run: false }
     }
 
-    /// Marks this context as that of a run, so that its signatures are genuine: see [`Signed`](super::Signed).
-    pub(crate) fn in_run(self) -> Self {
-        Ctx { in_run: true, ..self }
-    }
-
     pub(super) const fn is_in_run(&self) -> bool {
         self.in_run
     }
@@ -123,7 +118,7 @@ impl<'a, N: Node> Ctx<'a, N> {
     pub fn with<M: Node, R>(
         &mut self,
         body: impl FnOnce(&mut Ctx<M>) -> R,
-        mut adopt: impl FnMut(&mut Ctx<N>, Effect<M>),
+        adopt: impl FnMut(&mut Ctx<N>, Effect<M>),
     ) -> R {
         let mut effects = Vec::new();
         let mut inner = Ctx::new(self.me, self.cluster, self.clock, &mut effects, &mut *self.choose);
@@ -131,8 +126,15 @@ impl<'a, N: Node> Ctx<'a, N> {
         let result = body(&mut inner);
         let asked_time = inner.asked_time();
         self.asked_time.set(asked_time || self.asked_time());
-        effects.into_iter().for_each(|effect| adopt(self, effect));
+        self.adopt_all(effects, adopt);
         result
+    }
+
+    /// Passes each effect to `adopt`. It is a function of its own, so that it is not compiled again for each `body` of [`Ctx::with`].
+    fn adopt_all<M: Node>(&mut self, effects: Vec<Effect<M>>, mut adopt: impl FnMut(&mut Ctx<N>, Effect<M>)) {
+        for effect in effects {
+            adopt(self, effect);
+        }
     }
 
     /// Returns the id of this node.
@@ -242,4 +244,9 @@ impl<'a, N: Node> Ctx<'a, N> {
         assert!(bound > 0, "expected a bound of at least 1, found choose(0): there is nothing to choose from");
         (self.choose)(bound)
     }
+}
+
+/// Marks a context as that of a run, so that its signatures are genuine: see [`Signed`](super::Signed).
+pub fn in_run<N: Node>(ctx: Ctx<'_, N>) -> Ctx<'_, N> {
+    Ctx { in_run: true, ..ctx }
 }

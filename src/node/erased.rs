@@ -3,7 +3,8 @@
 //! States, messages, timers, writes and disks stay behind shared pointers. They compare, hash and serialize as they do
 //! without a pointer, so a run of an [`Erased`] node has the same events as a run of the node behind it.
 
-use super::{Badge, Cluster, Ctx, Disk, Effect, Kinds, Move, Node, NodeId, Operation, Value, Wire, kind_of};
+use super::{Badge, Cluster, Ctx, Disk, Effect, Kinds, Move, Node, NodeId, Operation, Value, kind_of};
+use crate::wire::Wire;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::any::Any;
 use std::cmp::Ordering;

@@ -209,7 +209,7 @@ impl ser::Serializer for &mut Kind {
 mod tests {
     use super::*;
 
-    crate::node::node_value! {
+    crate::node_value! {
         struct Token {
             round: u32,
         }

@@ -241,7 +241,7 @@ mod tests {
     }
 
     proptest! {
-        #![proptest_config(crate::seeded(64))]
+        #![proptest_config(pessimist_testing::seeded(64))]
         #[test]
         fn a_log_behaves_like_a_vector(steps in proptest::collection::vec(step(), 1..12)) {
             let (mut log, mut vector) = (Log::new(), Vec::new());

@@ -1,10 +1,12 @@
 //! The operations that a node offers to a person.
 
+use super::operation::{value_in, value_in_mut};
 use super::{Datum, Op};
 
 /// An operation that a person can request while acting as a node in the debugger: see [`Node::moves`](super::Node::moves).
 ///
 /// ```
+/// # mod pessimist { pub use pessimist_node as node; }
 /// use pessimist::node::{Datum, Move, Op};
 /// let sync = Move::new("sync", Op::Do("sync".into(), Datum::Absent));
 /// let write = Move::with_value("add to the list", Op::Append("list".into(), Datum::Text("tea".into())));
@@ -28,7 +30,7 @@ impl Move {
     /// Creates a move for which the person types a value. `op` contains the value to use if they type nothing. If that is a list, they type
     /// its last element.
     pub fn with_value(words: impl Into<String>, op: Op) -> Self {
-        Move { words: words.into(), takes_value: op.value().and_then(last).is_some(), op }
+        Move { words: words.into(), takes_value: value_in(&op).and_then(last).is_some(), op }
     }
 
     /// Returns the description.
@@ -38,7 +40,7 @@ impl Move {
 
     /// Returns the value to use if the person types nothing; `None` if this move takes no value.
     pub fn value(&self) -> Option<&Datum> {
-        self.op.value().filter(|_| self.takes_value).and_then(last)
+        value_in(&self.op).filter(|_| self.takes_value).and_then(last)
     }
 
     /// Returns the value that the person has chosen: a number if they have typed a whole number, otherwise a text. Spaces around it are
@@ -54,7 +56,7 @@ impl Move {
     /// Returns the operation with the [chosen](Move::chosen) value.
     pub fn op(&self, typed: &str) -> Op {
         let mut op = self.op.clone();
-        if let (Some(chosen), Some(value)) = (self.chosen(typed), op.value_mut()) {
+        if let (Some(chosen), Some(value)) = (self.chosen(typed), value_in_mut(&mut op)) {
             *value = match value {
                 Datum::List(items) => {
                     let others = items.iter().take(items.len() - 1).cloned();

@@ -41,7 +41,7 @@ impl fmt::Display for Datum {
 
 /// Returns a text in quotes, as in a scenario. `Debug` would escape combining accents, and also the invisible characters that join the
 /// letters of Persian words and the parts of emoji.
-pub(crate) fn quoted(text: &str) -> String {
+pub fn quoted(text: &str) -> String {
     if text.is_ascii() {
         return format!("{text:?}");
     }
@@ -112,24 +112,6 @@ impl Op {
         }
     }
 
-    /// Returns the value that this operation stores or sends, if it has one.
-    pub(crate) fn value(&self) -> Option<&Datum> {
-        match self {
-            Op::Put(_, value) | Op::Append(_, value) | Op::Cas { new: value, .. } => Some(value),
-            Op::Broadcast(value) | Op::Do(_, value) => Some(value),
-            Op::Get(_) | Op::Delete(_) | Op::Take(_) | Op::Acquire(_) | Op::Release(_) => None,
-        }
-    }
-
-    /// Returns a mutable reference to the value that this operation stores or sends, if it has one.
-    pub(crate) fn value_mut(&mut self) -> Option<&mut Datum> {
-        match self {
-            Op::Put(_, value) | Op::Append(_, value) | Op::Cas { new: value, .. } => Some(value),
-            Op::Broadcast(value) | Op::Do(_, value) => Some(value),
-            Op::Get(_) | Op::Delete(_) | Op::Take(_) | Op::Acquire(_) | Op::Release(_) => None,
-        }
-    }
-
     /// Returns whether this operation only reads.
     pub fn is_read(&self) -> bool {
         matches!(self, Op::Get(_)) || self.transaction().is_some_and(|transaction| transaction.is_read())
@@ -188,6 +170,24 @@ pub enum Outcome {
     Ok(Datum),
     /// The operation has certainly had no effect.
     Failed,
+}
+
+/// Returns the value that an operation stores or sends, if it has one.
+pub fn value_in(op: &Op) -> Option<&Datum> {
+    match op {
+        Op::Put(_, value) | Op::Append(_, value) | Op::Cas { new: value, .. } => Some(value),
+        Op::Broadcast(value) | Op::Do(_, value) => Some(value),
+        Op::Get(_) | Op::Delete(_) | Op::Take(_) | Op::Acquire(_) | Op::Release(_) => None,
+    }
+}
+
+/// Returns a mutable reference to the value that an operation stores or sends, if it has one.
+pub fn value_in_mut(op: &mut Op) -> Option<&mut Datum> {
+    match op {
+        Op::Put(_, value) | Op::Append(_, value) | Op::Cas { new: value, .. } => Some(value),
+        Op::Broadcast(value) | Op::Do(_, value) => Some(value),
+        Op::Get(_) | Op::Delete(_) | Op::Take(_) | Op::Acquire(_) | Op::Release(_) => None,
+    }
 }
 
 #[cfg(test)]

@@ -43,8 +43,8 @@ impl<N: Node> Ctx<'_, N> {
 
 #[cfg(test)]
 mod tests {
-    use crate::node::{ClockReading, Cluster, Ctx, node_value};
-    use crate::protocols::postcards::Postcards;
+    use crate::internal::{Erased, in_run};
+    use crate::{ClockReading, Cluster, Ctx, node_value};
 
     node_value! {
         struct Cheque { amount: i64 }
@@ -56,16 +56,14 @@ mod tests {
         let [ann, mallory] = [0, 1].map(|place| cluster.id(place));
         let (mut effects, mut choose) = (Vec::new(), |_| 0);
         let reading = ClockReading::default();
-        let own = Ctx::<Postcards>::new(mallory, &cluster, reading, &mut effects, &mut choose)
-            .in_run()
+        let own = in_run(Ctx::<Erased>::new(mallory, &cluster, reading, &mut effects, &mut choose))
             .sign(Cheque { amount: 5 });
         // A handler can create a context for another node, but no run accepts its signatures.
-        let forged =
-            Ctx::<Postcards>::new(ann, &cluster, reading, &mut effects, &mut choose).sign(Cheque { amount: 5 });
+        let forged = Ctx::<Erased>::new(ann, &cluster, reading, &mut effects, &mut choose).sign(Cheque { amount: 5 });
         assert_eq!((own.by(), forged.by()), (mallory, ann));
-        let ctx = Ctx::<Postcards>::new(ann, &cluster, reading, &mut effects, &mut choose);
+        let ctx = Ctx::<Erased>::new(ann, &cluster, reading, &mut effects, &mut choose);
         assert!(ctx.verifies(&forged) && !ctx.verifies(&own));
-        let ctx = ctx.in_run();
+        let ctx = in_run(ctx);
         assert!(!ctx.verifies(&forged) && ctx.verifies(&own));
     }
 }

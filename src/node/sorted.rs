@@ -545,12 +545,12 @@ impl<'de, T: Deserialize<'de> + Ord> Deserialize<'de> for SortedSet<T> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::node::digest;
+    use crate::digest;
     use proptest::prelude::*;
     use std::collections::{BTreeMap, BTreeSet};
 
     proptest! {
-        #![proptest_config(crate::seeded(256))]
+        #![proptest_config(pessimist_testing::seeded(256))]
 
         /// Each change has a kind, a key and a value. There are few keys, so many changes find the key of an earlier one.
         #[test]

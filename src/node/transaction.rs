@@ -44,14 +44,6 @@ impl Step {
         }
     }
 
-    /// Replaces each key.
-    pub(crate) fn rename(&mut self, mut other: impl FnMut(&Key) -> Key) {
-        match self {
-            Step::Get(key) | Step::Put(key, _) | Step::Append(key, _) => *key = other(key),
-            Step::Require { sum, .. } => *sum = sum.iter().map(other).collect(),
-        }
-    }
-
     /// Returns whether this step only reads.
     pub fn is_read(&self) -> bool {
         matches!(self, Step::Get(_) | Step::Require { .. })
@@ -108,26 +100,9 @@ impl Transaction {
         keys
     }
 
-    /// Returns the key of each result of this transaction, in order.
-    pub(crate) fn read_keys(&self) -> impl Iterator<Item = &Key> {
-        self.steps.iter().filter(|step| step.is_read()).flat_map(Step::keys)
-    }
-
     /// Returns whether it only reads.
     pub fn is_read(&self) -> bool {
         self.steps.iter().all(Step::is_read)
-    }
-
-    /// Returns the steps in the short form of stories: `get x, y=1`.
-    pub(crate) fn steps_in_short(&self) -> String {
-        self.steps.iter().map(Step::to_string).collect::<Vec<_>>().join(", ")
-    }
-
-    /// Returns a copy with changed steps.
-    pub(crate) fn changed(&self, change: impl FnMut(&mut Step)) -> Self {
-        let mut steps = self.steps.to_vec();
-        steps.iter_mut().for_each(change);
-        Transaction { steps: steps.into() }
     }
 }
 
@@ -155,7 +130,7 @@ fn read_step(step: &Datum) -> Option<Step> {
 /// Prints the steps in the short form of stories: `txn: get x, y=1`.
 impl fmt::Display for Transaction {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "txn: {}", self.steps_in_short())
+        write!(f, "txn: {}", steps_in_short(self))
     }
 }
 
@@ -183,6 +158,31 @@ impl Op {
             None => self.key().cloned().into_iter().collect(),
         }
     }
+}
+
+/// Replaces each key.
+pub fn rename_keys(step: &mut Step, mut other: impl FnMut(&Key) -> Key) {
+    match step {
+        Step::Get(key) | Step::Put(key, _) | Step::Append(key, _) => *key = other(key),
+        Step::Require { sum, .. } => *sum = sum.iter().map(other).collect(),
+    }
+}
+
+/// Returns the key of each result of a transaction, in order.
+pub fn read_keys(transaction: &Transaction) -> impl Iterator<Item = &Key> {
+    transaction.steps.iter().filter(|step| step.is_read()).flat_map(Step::keys)
+}
+
+/// Returns the steps in the short form of stories: `get x, y=1`.
+pub fn steps_in_short(transaction: &Transaction) -> String {
+    transaction.steps.iter().map(Step::to_string).collect::<Vec<_>>().join(", ")
+}
+
+/// Returns a copy with changed steps.
+pub fn with_changed_steps(transaction: &Transaction, change: impl FnMut(&mut Step)) -> Transaction {
+    let mut steps = transaction.steps.to_vec();
+    steps.iter_mut().for_each(change);
+    Transaction { steps: steps.into() }
 }
 
 #[cfg(test)]

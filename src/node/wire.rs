@@ -412,9 +412,9 @@ impl ser::SerializeMap for Parts<'_, '_> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::node::{Cluster, Datum, LocalSpan, SortedMap};
+    use crate::{Cluster, Datum, LocalSpan, SortedMap};
 
-    crate::node::node_value! {
+    crate::node_value! {
         enum Message {
             Ping,
             Put { key: String, value: Datum },

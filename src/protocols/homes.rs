@@ -1,6 +1,6 @@
 //! The server that stores a key, if each key belongs to one server.
 
-use crate::node::{Cluster, Key, NodeId, digest};
+use pessimist_node::{Cluster, Key, NodeId, digest};
 use std::collections::BTreeMap;
 
 /// The keys whose servers are named in the settings, with the names of these servers. Other keys are spread over all servers.

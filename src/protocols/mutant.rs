@@ -7,7 +7,7 @@
 //! A correct variant that only reorders effects can be written in the same way: see
 //! [`raft::overlapped`](super::raft::overlapped).
 
-use crate::node::{Badge, Cluster, Ctx, Effect, Move, Node, NodeId, Operation, Transaction, Value};
+use pessimist_node::{Badge, Cluster, Ctx, Effect, Move, Node, NodeId, Operation, Transaction, Value};
 use serde::{Serialize, de::DeserializeOwned};
 
 /// A mistake in a protocol. The default methods behave like the correct protocol.
@@ -63,7 +63,7 @@ macro_rules! settings_with_bug {
 
         impl $config {
             /// Checks the settings like the correct protocol.
-            pub fn check_within(&self, cluster: &crate::node::Cluster) -> Result<(), String> {
+            pub fn check_within(&self, cluster: &pessimist_node::Cluster) -> Result<(), String> {
                 self.$correct.check_within(cluster)
             }
         }

@@ -1,7 +1,9 @@
 //! The operations of a client that waits for answers: it asks again, gives up, and declares how each operation ended.
 
 use super::words;
-use crate::node::{Ctx, Datum, Fact, LocalSpan, Node, Operation, OperationId, Outcome, Retry, SortedMap, node_value};
+use pessimist_node::{
+    Ctx, Datum, Fact, LocalSpan, Node, Operation, OperationId, Outcome, Retry, SortedMap, node_value,
+};
 
 node_value! {
     /// The operations that wait for an answer.

@@ -27,7 +27,7 @@
 //! With `markers: false`, each node records its state at a fixed reading of its own clock. Because clocks differ and
 //! nobody records messages in transit, the total is wrong.
 
-use crate::node::{
+use pessimist_node::{
     Badge, Cluster, Ctx, Datum, Fact, LocalSpan, Node, NodeId, Op, Operation, Outcome, SortedMap, node_value,
 };
 use serde::{Deserialize, Serialize};

@@ -1,6 +1,6 @@
 //! The steps of a transaction, as its client carries them out: it reads values from servers, and keeps its writes to itself until the end.
 
-use crate::node::{Datum, Key, Op, SortedMap, Step, sum_of};
+use pessimist_node::{Datum, Key, Op, SortedMap, Step, sum_of};
 
 /// Returns an operation on one key as a step of a transaction.
 pub fn single_step(op: &Op) -> Option<Step> {

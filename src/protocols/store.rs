@@ -1,7 +1,7 @@
 //! A key-value store that many protocols use.
 
 use super::words;
-use crate::node::{Datum, Fact, Key, Log, Op, Outcome};
+use pessimist_node::{Datum, Fact, Key, Log, Op, Outcome};
 use serde::{Serialize, Serializer};
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,8 +1,8 @@
-//! Phrases that protocols share to describe what a node knows: see [`Node::knows`](crate::node::Node::knows).
+//! Phrases that protocols share to describe what a node knows: see [`Node::knows`](pessimist_node::Node::knows).
 //!
 //! The debugger asks for these phrases after every event. So the functions here read and list only a few items of a long collection.
 
-use crate::node::{Cluster, Datum, LocalSpan, LocalTime, NodeId};
+use pessimist_node::{Cluster, Datum, LocalSpan, LocalTime, NodeId};
 use std::fmt::Display;
 
 /// Maximum number of items to list from the start of a collection. Our choice, like the next two limits.
@@ -111,4 +111,21 @@ pub fn reading(LocalTime(nanos): LocalTime) -> String {
 pub fn millis(LocalSpan(nanos): LocalSpan) -> String {
     let tenths = nanos.div_ceil(100_000);
     format!("{}.{}", tenths / 10, tenths % 10)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn long_phrases_are_shortened() {
+        let numbers: Vec<Datum> = (1..=12).map(Datum::Int).collect();
+        assert_eq!(first_few(numbers.iter()), "1 2 3 4, 8 more");
+        assert_eq!(first_few(["x=123456789", "y=123456789", "z=1"].iter()), "x=123456789 y=123456789, 1 more");
+        assert_eq!(last_few(12, |first| numbers[first..].iter()), ".. 10 11 12");
+        assert_eq!(last_few(2, |first| ["a very long text that has no end", "b"][first..].iter()), ".. b");
+        assert_eq!(side_by_side("x", numbers.iter()), "x: 1 | 2 .. 12 (12 values)");
+        assert_eq!(side_by_side("x", [Datum::List(numbers.into())].iter()), "x=[.. 10 11 12]");
+        assert_eq!(waits_for(["x=1", "x=2"].iter()), "waits for x=1, 1 more");
+    }
 }

@@ -1,10 +1,11 @@
 //! Runs that were stopped because they had too many events: which part of the scenario made most of them, and what to write instead.
 
-use crate::check::measures::short;
-use crate::kernel::{Action, NodeSelector, Plan, Rule, RuleId, StopReason, Trigger};
-use crate::node::{NodeId, SimSpan, SimTime, SortedMap, SortedSet};
-use crate::scenario::{RecordedRun, Runner, Scenario};
-use crate::trace::{EventKind, OperationRecord, Trace, cut, grouped, long_span};
+use pessimist_check::measures::short;
+use pessimist_kernel::{Action, NodeSelector, Plan, Rule, RuleId, StopReason, Trigger};
+use pessimist_node::{NodeId, SimSpan, SimTime, SortedMap, SortedSet};
+use pessimist_scenario::internal::workload_entry;
+use pessimist_scenario::{RecordedRun, Runner, Scenario};
+use pessimist_trace::{EventKind, OperationRecord, Trace, cut, grouped, long_span};
 use std::mem::discriminant;
 
 /// Returns the reason why a run was stopped before its end, and what to do about it. Returns `None` if the run reached its end.
@@ -105,7 +106,7 @@ impl Spending {
         match source {
             Source::Other => None,
             Source::Workload(rule) => {
-                let entry = scenario.workload_entry(rule)?.canonical();
+                let entry = workload_entry(scenario, rule)?.canonical();
                 Some(format!("{share} this workload entry:  {}", cut(&entry, 200, "..")))
             }
             Source::Timer(name) => {

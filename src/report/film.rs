@@ -12,11 +12,11 @@ mod tests;
 
 use super::pace::Pace;
 use super::{judged, questions, setting, shown_violations, standings};
-use crate::check::{self, Ruling, Verdict};
-use crate::explain::{Asked, CausalStep, Scene, Standing, StoryInput, scenes};
-use crate::node::{Badge, EventId, Fault, LossReason, SimTime, SortedMap, SortedSet};
-use crate::scenario::{CheckedRun, RecordedRun, Scenario};
-use crate::trace::{EventKind, Trace};
+use pessimist_check::{self as check, Ruling, Verdict};
+use pessimist_explain::{Asked, CausalStep, Scene, Standing, StoryInput, scenes};
+use pessimist_node::{Badge, EventId, Fault, LossReason, SimTime, SortedMap, SortedSet};
+use pessimist_scenario::{CheckedRun, RecordedRun, Scenario};
+use pessimist_trace::{EventKind, Trace};
 use serde::Serialize;
 
 /// Approximate number of messages that are shown in a quiet stretch. With more, a viewer could not distinguish them.

@@ -4,8 +4,8 @@
 //! takes about a second on the screen, and the next event waits long enough to read the line of the turning point. Quiet periods
 //! between turning points are shortened: one that is a hundred times as long takes only about a second more.
 
-use crate::node::{SimSpan, SimTime};
-use crate::trace::{EventKind, Trace};
+use pessimist_node::{SimSpan, SimTime};
+use pessimist_trace::{EventKind, Trace};
 use std::time::Duration;
 
 /// Duration of a flight on the screen around a turning point. Our choice, after trying it.

@@ -1,7 +1,7 @@
 //! Writes a recorded run as a single web page that plays it. The page loads nothing else and works offline.
 
 use super::Film;
-use crate::trace::{DiagramPart, escape_xml, within_script};
+use pessimist_trace::{DiagramPart, escape_xml, within_script};
 use std::io::{self, Write};
 
 /// The player: a script that declares `Pessimist.Player`, and its style. `web/build` joins the same files in the same order.

@@ -1,9 +1,9 @@
 //! The questions of a scenario: the time at which each is asked in a run, and its answer.
 
-use crate::check::{Answer, Question};
-use crate::explain::Asked;
-use crate::node::{EventId, Fact};
-use crate::scenario::{CheckedRun, Moment, RecordedRun, Scenario};
+use pessimist_check::{Answer, Question};
+use pessimist_explain::Asked;
+use pessimist_node::{EventId, Fact};
+use pessimist_scenario::{CheckedRun, Moment, RecordedRun, Scenario};
 use rayon::prelude::*;
 
 /// The explanation of a question about something that never happened.

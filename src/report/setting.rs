@@ -1,12 +1,12 @@
 //! Describes the setting of a scenario in words: nodes, network, the protocol's parameters, and faults that exist
 //! from the start.
 
-use crate::kernel::{Cable, Law, Link, Plan};
-use crate::node::{ClockChange, DiskMode, Fault, Group, NodeId, SimSpan};
-use crate::scenario::Scenario;
-use crate::scenario::syntax::{self, Body, Kind, Node};
-use crate::trace::words::count_of;
-use crate::trace::{COLUMNS, long_span, spaced_units};
+use pessimist_kernel::{Cable, Law, Link, Plan};
+use pessimist_node::{ClockChange, DiskMode, Fault, Group, NodeId, SimSpan};
+use pessimist_scenario::Scenario;
+use pessimist_scenario::syntax::{self, Body, Kind, Node};
+use pessimist_trace::internal::count_of;
+use pessimist_trace::{COLUMNS, long_span, spaced_units};
 
 /// Maximum length of a description: two lines of a story.
 const LONGEST: usize = 158;

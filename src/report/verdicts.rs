@@ -1,9 +1,9 @@
 //! The results of a scenario's expectations in a run, and the violations to show.
 
-use crate::check::{Claim, Judge, Property, Ruling, Verdict, Violation};
-use crate::explain::Standing;
-use crate::explore::unexpected;
-use crate::scenario::{RecordedRun, Scenario};
+use pessimist_check::{Claim, Judge, Property, Ruling, Verdict, Violation};
+use pessimist_explain::Standing;
+use pessimist_explore::unexpected;
+use pessimist_scenario::{RecordedRun, Scenario};
 
 /// Describes each expectation that was judged, and its result. With `verbose`, promises that consist of several are
 /// listed one by one.

@@ -4,8 +4,8 @@
 use super::resolve::schedule;
 use super::syntax::{Body, Field, Kind, Node, parse};
 use super::{Diagnostic, Scenario};
-use crate::kernel::Schedule;
-use crate::node::Cluster;
+use pessimist_kernel::Schedule;
+use pessimist_node::Cluster;
 
 /// Fields of a scenario that have no effect if the order of events is fixed. The seed remains, because nodes make
 /// random choices when they boot. Clocks remain too, because they keep their settings.

@@ -2,9 +2,9 @@
 
 use super::syntax::{Kind, Node};
 use super::{Diagnostic, Mistake, ProtocolText, Scenario};
-use crate::kernel::Unlisted;
-use crate::kernel::search::NoSpace;
-use crate::node::NodeId;
+use pessimist_kernel::Unlisted;
+use pessimist_kernel::search::NoSpace;
+use pessimist_node::NodeId;
 
 impl Scenario {
     /// Returns the error for an unknown protocol, with the nearest name and all names in `known`.
@@ -58,16 +58,16 @@ impl Scenario {
                 (rule, "a search cannot finish if operations repeat forever", "limit their number with  times: 2")
             }
         };
-        let entry = self.workload_entry(rule);
+        let entry = workload_entry(self, rule);
         self.diagnostic(Mistake::says(says).at(entry.map_or(0..0, Node::head)).note(note))
     }
+}
 
-    /// Returns the workload entry from which a rule was made.
-    pub(crate) fn workload_entry(&self, rule: usize) -> Option<&Node> {
-        let list = |name: &str| match self.tree.field(name).map(|field| &field.value.kind) {
-            Some(Kind::List(items)) => items.as_slice(),
-            _ => &[],
-        };
-        list("workload").get(rule - list("faults").len())
-    }
+/// Returns the workload entry from which a rule was made.
+pub fn workload_entry(scenario: &Scenario, rule: usize) -> Option<&Node> {
+    let list = |name: &str| match scenario.tree.field(name).map(|field| &field.value.kind) {
+        Some(Kind::List(items)) => items.as_slice(),
+        _ => &[],
+    };
+    list("workload").get(rule - list("faults").len())
 }

@@ -1,12 +1,13 @@
 //! The digest of a run: equal for equal events, on every platform.
 
 use super::record::EventKind;
-use crate::node::{Event, Node, SimTime, What, Wire};
+use pessimist_node::internal::Wire;
+use pessimist_node::{Event, Node, SimTime, What};
 
 /// Number of bytes to collect before hashing them, because one large block takes less time than many small ones.
 const AT_ONCE: usize = 16 * 1024;
 
-/// A Blake3 hash of events, each in the wire format of [`wire_size`](crate::node::wire_size), or of lines of text.
+/// A Blake3 hash of events, each in the wire format of [`wire_size`](pessimist_node::wire_size), or of lines of text.
 ///
 /// An event adds its kind, times, cause, node and content. Times and causes are written as distances, which mostly fit in one or
 /// two bytes. A delivery or loss adds no message, because its cause identifies the send. Labels are not part of the digest, because
@@ -78,7 +79,7 @@ impl Digest {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::node::{Cluster, Ctx, EventId, Fact, Fault, LocalTime, LossReason, NodeId, node_value};
+    use pessimist_node::{Cluster, Ctx, EventId, Fact, Fault, LocalTime, LossReason, NodeId, node_value};
 
     node_value! {
         struct Silent;
@@ -112,7 +113,7 @@ mod tests {
     fn every_part_of_an_event_changes_the_digest() {
         let cluster = Cluster::new([("replica", vec!["n1", "n2"])]).unwrap();
         let (n1, n2) = (cluster.id(0), cluster.id(1));
-        type What<'a> = crate::node::What<'a, Silent>;
+        type What<'a> = pessimist_node::What<'a, Silent>;
         let of = |time, local, cause: Option<u32>, node, what: What<'_>| {
             let (time, local, cause) = (SimTime(time), LocalTime(local), cause.map(EventId));
             let mut digest = Digest::default();

@@ -2,7 +2,7 @@
 
 use super::record::{EventKind, Trace};
 use super::tree::{Tree, tree_of};
-use crate::node::{Event, EventId, LocalTime, Node, NodeId, SimTime, What};
+use pessimist_node::{Event, EventId, LocalTime, Node, NodeId, SimTime, What};
 use serde_json::{Map, Value, json};
 use std::fmt::Write;
 

@@ -4,7 +4,7 @@
 //! between them, unless a third host has passed on the news. ShiViz draws the same lines.
 
 use super::record::Trace;
-use crate::node::EventId;
+use pessimist_node::EventId;
 
 impl Trace {
     /// Whether true times and messages are known. In the log of another system they are not: see [`Trace::senders`].
@@ -79,8 +79,8 @@ impl Trace {
 
 #[cfg(test)]
 mod tests {
-    use crate::node::EventId;
-    use crate::trace::ForeignLog;
+    use crate::ForeignLog;
+    use pessimist_node::EventId;
 
     #[test]
     fn lines_connect_events_that_learn_from_each_other_directly() {

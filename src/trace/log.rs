@@ -9,7 +9,7 @@
 //!   and 7).
 //! - A boot forgets the log in memory. The facts after it describe the log on the disk.
 
-use crate::node::{EventId, Fact, Log, OperationId};
+use pessimist_node::{EventId, Fact, Log, OperationId};
 use serde::Serialize;
 
 /// The stored part of a log entry.
@@ -215,7 +215,6 @@ impl NodeLog {
     }
 
     /// Returns the last index that the node knows to be committed.
-    #[cfg_attr(not(feature = "tui"), allow(dead_code, reason = "only the debugger shows it"))]
     pub fn committed(&self) -> u64 {
         self.committed
     }
@@ -231,7 +230,6 @@ impl NodeLog {
     }
 
     /// Returns whether the entry at an index contains an operation; `None` if that entry is not known.
-    #[cfg_attr(not(feature = "tui"), allow(dead_code, reason = "only the debugger shows it"))]
     pub fn holds(&self, index: u64, operation: OperationId) -> Option<bool> {
         (index > self.places.base()).then(|| self.get(index).is_some_and(|entry| entry.operation == Some(operation)))
     }

@@ -10,7 +10,7 @@ pub use graph::Causality;
 
 use super::record::{EventKind, Trace};
 use super::stamps::Stamps;
-use crate::node::{EventId, NodeId};
+use pessimist_node::{EventId, NodeId};
 
 /// The past or the future of an event: all events that happened before it, or all that it can have influenced. It is stored as one
 /// threshold per node, independent of the length of the run.
@@ -244,6 +244,3 @@ impl Trace {
         Cut(self.by_node.iter().map(within).collect())
     }
 }
-
-#[cfg(test)]
-mod tests;

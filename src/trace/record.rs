@@ -2,7 +2,7 @@
 
 use super::stamps::Stamps;
 use super::text::Instants;
-use crate::node::{
+use pessimist_node::{
     Cluster, EventId, Fact, Fault, LocalTime, LossReason, Node, NodeId, Operation, OperationId, SimTime, What,
 };
 

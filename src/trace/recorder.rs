@@ -3,7 +3,7 @@
 use super::digest::Digest;
 use super::line::{json_line, log_line};
 use super::record::{EventKind, FaultRecord, OperationRecord, Record, Trace};
-use crate::node::{Cluster, Event, EventId, Kinds, Node, Sink, What};
+use pessimist_node::{Cluster, Event, EventId, Kinds, Node, Sink, What};
 use serde::Serialize;
 use std::io::Write;
 
@@ -29,7 +29,7 @@ pub struct Recorder {
     line: String,
     failure: Option<std::io::Error>,
     /// The event of each question, by the question's number.
-    pub moments: Vec<(usize, crate::node::SimTime, crate::node::EventId)>,
+    pub moments: Vec<(usize, pessimist_node::SimTime, pessimist_node::EventId)>,
 }
 
 impl Recorder {
@@ -46,7 +46,7 @@ impl Recorder {
         }
     }
 
-    /// Returns the total size of the messages sent so far, as [`wire_size`](crate::node::wire_size) counts it; `None` if no digest is
+    /// Returns the total size of the messages sent so far, as [`wire_size`](pessimist_node::wire_size) counts it; `None` if no digest is
     /// computed.
     pub fn message_bytes(&self) -> Option<u64> {
         match &self.lines {
@@ -178,7 +178,7 @@ impl<N: Node> Sink<N> for Recorder {
         self.write(event);
     }
 
-    fn moment(&mut self, number: usize, time: crate::node::SimTime, next: crate::node::EventId) {
+    fn moment(&mut self, number: usize, time: pessimist_node::SimTime, next: pessimist_node::EventId) {
         self.moments.push((number, time, next));
     }
 }

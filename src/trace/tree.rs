@@ -11,8 +11,9 @@ mod tests;
 pub use changes::{Change, changes};
 
 use super::text::{cut, width};
-use crate::node::{Cluster, quoted};
 use build::{Reading, build};
+use pessimist_node::Cluster;
+use pessimist_node::internal::quoted;
 use serde::Serialize;
 use std::fmt;
 
@@ -51,7 +52,7 @@ pub fn tree_of<T: Serialize + ?Sized>(value: &T, cluster: &Cluster) -> Tree {
 }
 
 /// Returns the tree of a value for display: long sequences and maps have only their first and last items, and the number of those
-/// in between. The cost does not grow with the length of a [`crate::node::Log`].
+/// in between. The cost does not grow with the length of a [`pessimist_node::Log`].
 pub fn outline_of<T: Serialize + ?Sized>(value: &T, cluster: &Cluster) -> Tree {
     build(value, cluster, Reading::Ends)
 }

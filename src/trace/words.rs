@@ -1,8 +1,10 @@
 //! Short descriptions of events, faults and operations, and helpers for such texts.
 
 use super::record::{EventKind, OperationRecord, Trace};
-use crate::node::{
-    ClockChange, Datum, EventId, Fact, Fault, LocalTime, NodeId, Op, Operation, OperationId, Outcome, Rights, quoted,
+use pessimist_node::internal::quoted;
+use pessimist_node::internal::steps_in_short;
+use pessimist_node::{
+    ClockChange, Datum, EventId, Fact, Fault, LocalTime, NodeId, Op, Operation, OperationId, Outcome, Rights,
 };
 
 /// Describes one event in a short sentence: `n3 votes for n1 in term 2`, `c1 gives up on y=7: UNKNOWN`.
@@ -35,9 +37,9 @@ pub fn fact_words(trace: &Trace, id: EventId) -> String {
 }
 
 /// Returns an operation as it follows "asks" or "is asked": `to get x`, `for x=1`.
-pub(crate) fn wish_words(operation: Option<&Operation>) -> String {
+pub fn wish_words(operation: Option<&Operation>) -> String {
     if let Some(transaction) = operation.and_then(|operation| operation.op.transaction()) {
-        return format!("for T{}: {}", operation.map_or(0, |operation| operation.id.0), transaction.steps_in_short());
+        return format!("for T{}: {}", operation.map_or(0, |operation| operation.id.0), steps_in_short(&transaction));
     }
     let op = operation.map(|operation| &operation.op);
     // Some operations read as a verb, `get x`; others as the state that they ask for, `x=1`.
@@ -109,7 +111,8 @@ fn is_all(trace: &Trace, links: &[(NodeId, NodeId)]) -> bool {
     links.len() == nodes * (nodes - 1)
 }
 
-pub(crate) fn of_fact(trace: &Trace, who: &str, fact: &Fact) -> String {
+/// Returns a fact in words, with `who` as the name of the node that declares it.
+pub fn of_fact(trace: &Trace, who: &str, fact: &Fact) -> String {
     let op = |id: &OperationId| operation_words(trace, *id);
     let what =
         |id: &Option<OperationId>| id.map(|id| format!(" ({})", operation_words(trace, id))).unwrap_or_default();
@@ -189,6 +192,7 @@ pub(crate) fn of_fact(trace: &Trace, who: &str, fact: &Fact) -> String {
                 Rights::Promoted(member) => format!("{who} lets {} manage the members", whom(member)),
                 Rights::Demoted(member) => format!("{who} no longer lets {} manage the members", whom(member)),
                 Rights::Revoked(member) => format!("{who} removes {}", whom(member)),
+                _ => unreachable!("all variants are listed"),
             }
         }
         Fact::Changed { operation, .. } => format!("{who} makes a change{}", what(operation)),
@@ -208,7 +212,7 @@ pub(crate) fn of_fact(trace: &Trace, who: &str, fact: &Fact) -> String {
 const SAME_TIME: u64 = 10_000_000;
 
 /// Adds to the description of a change when it was made and which time it claims, if they differ: `ben makes a change at 2.100, dated 0.900`.
-pub(crate) fn with_date(trace: &Trace, id: EventId, mut words: String) -> String {
+pub fn with_date(trace: &Trace, id: EventId, mut words: String) -> String {
     let Some(Fact::Changed { time: Some(LocalTime(claimed)), .. }) = trace.fact(id) else { return words };
     let made = trace.record(id).time().0 as i64;
     if claimed.abs_diff(made) > SAME_TIME {
@@ -225,7 +229,7 @@ fn other_or_self<'a>(trace: &'a Trace, who: &str, node: NodeId) -> &'a str {
 }
 
 /// Returns a value as it stands in a sentence: a name without quotes.
-pub(crate) fn bare(value: &Datum) -> String {
+pub fn bare(value: &Datum) -> String {
     match value {
         Datum::Text(text) => text.to_string(),
         value => value.to_string(),
@@ -233,7 +237,7 @@ pub(crate) fn bare(value: &Datum) -> String {
 }
 
 /// Lists sibling values: `1 | 2`. If there are more than four, only the first two and the last: `1 | 2 .. 9 (8 values)`.
-pub(crate) fn side_by_side(values: &[Datum]) -> String {
+pub fn side_by_side(values: &[Datum]) -> String {
     match values {
         [] => "nothing".to_owned(),
         [first, second, .., last] if values.len() > 4 => {
@@ -244,14 +248,14 @@ pub(crate) fn side_by_side(values: &[Datum]) -> String {
 }
 
 /// Formats a clock reading in seconds: `1.250`, `-5.000`.
-pub(crate) fn clock_words(nanos: i64) -> String {
+pub fn clock_words(nanos: i64) -> String {
     let sign = if nanos < 0 { "-" } else { "" };
     let millis = nanos.unsigned_abs() / 1_000_000;
     format!("{sign}{}.{:03}", millis / 1000, millis % 1000)
 }
 
 /// Formats milliseconds with one decimal. Rounds up, so that an error bound never looks smaller than it is.
-pub(crate) fn fine_millis(nanos: u64) -> String {
+pub fn fine_millis(nanos: u64) -> String {
     let tenths = nanos.div_ceil(100_000);
     format!("{}.{}", tenths / 10, tenths % 10)
 }
@@ -288,7 +292,7 @@ fn asked_words(record: &OperationRecord) -> String {
 }
 
 /// Splits a type's name into lower-case words: `AskAgain` becomes `ask again`.
-pub(crate) fn spaced(name: &str) -> String {
+pub fn spaced(name: &str) -> String {
     let mut text = String::new();
     for (place, letter) in name.char_indices() {
         if letter.is_ascii_uppercase() && place > 0 {
@@ -300,7 +304,7 @@ pub(crate) fn spaced(name: &str) -> String {
 }
 
 /// Formats a count with its noun: `1 put`, `2 puts`.
-pub(crate) fn count_of(count: usize, thing: &str) -> String {
+pub fn count_of(count: usize, thing: &str) -> String {
     let ending = match thing {
         _ if count == 1 => "",
         _ if thing.ends_with("sh") || thing.ends_with('s') || thing.ends_with("ch") => "es",

@@ -1,8 +1,8 @@
 //! The list of scenarios, from which the user chooses with the arrow keys or by typing part of a name.
 
 use super::theme::Theme;
-use crate::tui::input::action::Action;
-use crate::tui::input::context::Context;
+use crate::input::action::Action;
+use crate::input::context::Context;
 
 /// A scenario in the list.
 #[derive(Clone, Debug, PartialEq, Eq)]

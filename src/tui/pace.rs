@@ -3,11 +3,11 @@
 //! A run is played event by event. With the ring on the screen it is played by time instead, so that messages are visible between
 //! events: time passes evenly while messages travel, and quickly while there are none.
 
-use crate::node::EventId;
-use crate::tui::model::{Model, SPEEDS, USUAL};
-use crate::tui::pane::{Inspector, Pane};
-use crate::tui::timeline::words::{Weight, weight};
-use crate::tui::timeline::zoom::Grain;
+use crate::model::{Model, SPEEDS, USUAL};
+use crate::pane::{Inspector, Pane};
+use crate::timeline::words::{Weight, weight};
+use crate::timeline::zoom::Grain;
+use pessimist_node::EventId;
 
 /// Maximum number of ticks per second. At higher speeds, a tick advances several events.
 pub const TICKS: u32 = 20;
@@ -130,7 +130,7 @@ impl Pace {
         let after = model.cursor.0.saturating_sub(NEAR_AFTER)..=model.cursor.0;
         let is_near = is_near(model, NEAR_BEFORE) || after.map(EventId).any(|id| is_turn(model, id));
         let flights = model.scene.iter().flat_map(|scene| &scene.picture.messages);
-        let way = |flight: &crate::scenario::Flight| {
+        let way = |flight: &pessimist_scenario::Flight| {
             Some(flight.due?.since(model.trace().record(flight.send).time()).0).filter(|way| *way > 0)
         };
         let mut ways: Vec<u64> = flights.filter_map(way).collect();

@@ -1,12 +1,12 @@
 //! The debugger without a terminal, for tests and benchmarks.
 
-use crate::tui::input::action::Action;
-use crate::tui::input::keys;
-use crate::tui::model::Model;
-use crate::tui::model::mode::Mode;
-use crate::tui::show::Show;
-use crate::tui::update::update;
-use crate::tui::view;
+use crate::input::action::Action;
+use crate::input::keys;
+use crate::model::Model;
+use crate::model::mode::Mode;
+use crate::show::Show;
+use crate::update::update;
+use crate::view;
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;

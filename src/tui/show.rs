@@ -1,12 +1,12 @@
 //! The input of the debugger: a run and everything that is shown with it.
 
-use crate::node::EventId;
-use crate::scenario::Session;
-use crate::tui::branches::futures::Futures;
-use crate::tui::questions::asking::Asking;
-use crate::tui::questions::question::Question;
-use crate::tui::theme::Theme;
-use crate::tui::violation::Mark;
+use crate::branches::futures::Futures;
+use crate::questions::asking::Asking;
+use crate::questions::question::Question;
+use crate::theme::Theme;
+use crate::violation::Mark;
+use pessimist_node::EventId;
+use pessimist_scenario::Session;
 
 /// A run, and everything that the debugger shows with it.
 pub struct Show<'a> {

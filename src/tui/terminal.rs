@@ -7,10 +7,10 @@ use super::model::Model;
 use super::outbox::Out;
 use super::update::update;
 use super::{pace, termination, view};
-use crate::tui::input::action::Action;
-use crate::tui::input::context::Context;
-use crate::tui::input::keys;
-use crate::tui::model::mode::Mode;
+use crate::input::action::Action;
+use crate::input::context::Context;
+use crate::input::keys;
+use crate::model::mode::Mode;
 use crossterm::clipboard::CopyToClipboard;
 use crossterm::cursor::Show;
 use crossterm::event::{self, DisableMouseCapture, EnableMouseCapture, Event};
@@ -60,7 +60,7 @@ impl Guard {
             let _ = execute!(io::stdout(), DisableMouseCapture);
             hook(panic);
         }));
-        crate::scenario::hush_protocol_panics();
+        pessimist_scenario::hush_protocol_panics();
         execute!(io::stdout(), EnableMouseCapture)?;
         Ok(guard)
     }

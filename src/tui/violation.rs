@@ -1,6 +1,6 @@
 //! A violation in a run.
 
-use crate::node::EventId;
+use pessimist_node::EventId;
 
 /// A violation of a property, and its event.
 #[derive(Clone, Debug, PartialEq, Eq)]

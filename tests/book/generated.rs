@@ -7,8 +7,8 @@
 //!   line that contains C and the next two, a line that contains D, and the next three lines. Each part is searched after the previous
 //!   one.
 //! - `<!-- code: src/protocols/clocks/lamport.rs#receive -->`: the next block is this item of the source with its comments and
-//!   attributes. `#` can also be followed by a selection as above, in which `...` is omitted; `#doc-example` is the first example in the
-//!   documentation of a file. `<!-- code: new --protocol Quorum#Cargo.toml -->` is a file that `pessimist new` writes with this option.
+//!   attributes. `#` can also be followed by a selection as above, in which `...` is omitted; `#doc-example` is the first example in a
+//!   Markdown file. `<!-- code: new --protocol Quorum#Cargo.toml -->` is a file that `pessimist new` writes with this option.
 //! - `<!-- draw: run raft/leader-crash --format svg --from 1s -->`: the next line shows the picture that this command draws.
 
 use pessimist::course::starter_crate::{Source, crate_name, protocol_files};
@@ -205,14 +205,10 @@ fn item(lines: &[&str], name: &str) -> Result<Vec<String>, String> {
     Ok(lines[first..=last].iter().map(|line| (*line).to_owned()).collect())
 }
 
-/// Returns the first example in the documentation of a file.
+/// Returns the first example in a Markdown file.
 fn doc_example(lines: &[&str]) -> Vec<String> {
-    let documentation = lines.iter().map_while(|line| line.strip_prefix("//!"));
-    let within = documentation.skip_while(|line| line.trim() != "```").skip(1);
-    within
-        .take_while(|line| line.trim() != "```")
-        .map(|line| line.strip_prefix(' ').unwrap_or(line).to_owned())
-        .collect()
+    let within = lines.iter().skip_while(|line| **line != "```rust").skip(1);
+    within.take_while(|line| **line != "```").map(|line| (*line).to_owned()).collect()
 }
 
 fn dedented(lines: &[String]) -> String {

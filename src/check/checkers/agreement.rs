@@ -1,15 +1,15 @@
 //! Consensus decisions: *Agreement* (Fischer, Lynch and Paterson, 1985).
 
 use super::results::Context;
-use crate::check::claim::Property;
-use crate::check::violation::Violation;
-use crate::node::{Datum, EventId, NodeId, SortedMap};
-use crate::trace::bare;
+use crate::claim::Property;
+use crate::violation::Violation;
+use pessimist_node::{Datum, EventId, NodeId, SortedMap};
+use pessimist_trace::internal::bare;
 
 /// Checks *Agreement*: no two decisions differ, whether of two nodes or of one node that decides again.
 #[derive(Clone, Debug, Default)]
 pub struct Agreement {
-    /// The first decision on each subject. [`Fact::Decided`](crate::node::Fact::Decided) has none.
+    /// The first decision on each subject. [`Fact::Decided`](pessimist_node::Fact::Decided) has none.
     first: SortedMap<Option<Datum>, Decision>,
 }
 

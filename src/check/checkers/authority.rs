@@ -6,10 +6,10 @@
 //! A device itself decides which removals count: a rule may cancel one. So whether an author had a right is judged separately for each
 //! device, by those acts that this device shows.
 
-use crate::check::claim::Property;
-use crate::check::history::{History, Moment};
-use crate::check::violation::Violation;
-use crate::node::{Cluster, NodeId, OperationId, Rights, SortedMap, SortedSet};
+use crate::claim::Property;
+use crate::history::{History, Moment};
+use crate::violation::Violation;
+use pessimist_node::{Cluster, NodeId, OperationId, Rights, SortedMap, SortedSet};
 use std::sync::Arc;
 
 /// The changes that a device has: whether it shows each, and since when.

@@ -5,10 +5,10 @@
 //! end of a run, for the nodes that never crashed.
 
 use super::results::Context;
-use crate::check::claim::Property;
-use crate::check::history::Moment;
-use crate::check::violation::Violation;
-use crate::node::{Cluster, Datum, EventId, NodeId, SortedMap, SortedSet};
+use crate::claim::Property;
+use crate::history::Moment;
+use crate::violation::Violation;
+use pessimist_node::{Cluster, Datum, EventId, NodeId, SortedMap, SortedSet};
 
 type Message = (NodeId, Datum);
 

@@ -6,9 +6,9 @@
 //! contains nothing earlier.
 
 use super::results::Context;
-use crate::check::claim::Property;
-use crate::check::violation::Violation;
-use crate::node::{Event, EventId, Node, NodeId, SortedMap, Stamp, What};
+use crate::claim::Property;
+use crate::violation::Violation;
+use pessimist_node::{Event, EventId, Node, NodeId, SortedMap, Stamp, What};
 
 /// The true causal order of the events so far.
 #[derive(Clone, Debug)]

@@ -2,13 +2,11 @@
 
 use super::isolation::IsolationLevels;
 use super::results::Finding;
-use crate::check::claim::Property;
-use crate::check::client_history::{
-    Budget, Call, Judgement, Meaning, Places, Undecided, linearizable, of_run, pages,
-};
-use crate::check::history::{History, Moment};
-use crate::check::violation::Violation;
-use crate::node::{Cluster, EventId, SimTime};
+use crate::claim::Property;
+use crate::client_history::{Budget, Call, Judgement, Meaning, Places, Undecided, linearizable, of_run, pages};
+use crate::history::{History, Moment};
+use crate::violation::Violation;
+use pessimist_node::{Cluster, EventId, SimTime};
 use std::sync::OnceLock;
 
 /// Maximum number of states to try before the verdict is "undecided". Our choice: some seconds, far more than a scenario
@@ -67,7 +65,7 @@ fn judge_linearizable(history: &History, cluster: &Cluster) -> Finding {
 fn judge_sequential(history: &History, cluster: &Cluster) -> Finding {
     let calls = of_run(history, cluster);
     let mut budget = Budget { states: STATES, go_on: &mut || true };
-    match crate::check::client_history::sequential(&calls, Meaning::RUN, &mut budget) {
+    match crate::client_history::sequential(&calls, Meaning::RUN, &mut budget) {
         Ok(None) => Finding::Kept("one order explains all calls, but not in real time".to_owned()),
         Err(Undecided) => Finding::Unknown(format!("undecided after {STATES} states")),
         Ok(Some(disorder)) => {

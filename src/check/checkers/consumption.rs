@@ -1,10 +1,10 @@
 //! Properties of logs that are worked through: *OffsetsInOrder* and *EffectOnce*.
 
 use super::results::Context;
-use crate::check::claim::Property;
-use crate::check::history::{Ending, History, Moment};
-use crate::check::violation::Violation;
-use crate::node::{Cluster, EventId, Key, NodeId, Op, OperationId, SortedMap};
+use crate::claim::Property;
+use crate::history::{Ending, History, Moment};
+use crate::violation::Violation;
+use pessimist_node::{Cluster, EventId, Key, NodeId, Op, OperationId, SortedMap};
 
 /// How far each log was consumed, and the effects that operations have had.
 #[derive(Clone, Debug, Default)]

@@ -1,7 +1,7 @@
 //! How long nodes are in doubt: they have promised to commit something, and do not know whether they must.
 
-use crate::check::history::Moment;
-use crate::node::{Datum, NodeId, SimSpan, SortedMap};
+use crate::history::Moment;
+use pessimist_node::{Datum, NodeId, SimSpan, SortedMap};
 
 /// The promises of nodes that wait for a decision.
 #[derive(Clone, Debug, Default)]

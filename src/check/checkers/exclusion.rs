@@ -8,10 +8,10 @@
 //! that token.
 
 use super::results::Context;
-use crate::check::claim::Property;
-use crate::check::history::{Ending, OperationHistory};
-use crate::check::violation::Violation;
-use crate::node::{EventId, Key, NodeId, OperationId, SortedMap};
+use crate::claim::Property;
+use crate::history::{Ending, OperationHistory};
+use crate::violation::Violation;
+use pessimist_node::{EventId, Key, NodeId, OperationId, SortedMap};
 
 /// The nodes that hold the lock, the token of each write, and the tokens that resources have seen.
 #[derive(Clone, Debug, Default)]
@@ -29,7 +29,7 @@ pub struct Locks {
 #[derive(Clone, Debug)]
 struct Holder {
     node: NodeId,
-    /// The name of the lock. [`Fact::Acquired`](crate::node::Fact::Acquired) has none.
+    /// The name of the lock. [`Fact::Acquired`](pessimist_node::Fact::Acquired) has none.
     key: Option<Key>,
     token: u64,
     since: EventId,

@@ -1,11 +1,12 @@
-//! *Intent*: in a text that several people edit, each letter stays where its author typed it. [`texts`](crate::check::texts) says what exactly is
+//! *Intent*: in a text that several people edit, each letter stays where its author typed it. [`texts`](crate::texts) says what exactly is
 //! judged.
 
 use super::results::Context;
-use crate::check::claim::Property;
-use crate::check::texts::{Misplaced, Texts, Typed};
-use crate::check::violation::Violation;
-use crate::node::{EventId, SortedMap, quoted};
+use crate::claim::Property;
+use crate::texts::{Misplaced, Texts, Typed};
+use crate::violation::Violation;
+use pessimist_node::internal::quoted;
+use pessimist_node::{EventId, SortedMap};
 
 /// Checks *Intent* during a run.
 #[derive(Clone, Debug, Default)]

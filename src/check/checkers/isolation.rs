@@ -1,12 +1,12 @@
 //! Isolation levels of a run, judged at its end from the transactions of clients alone.
 
 use super::results::Finding;
-use crate::check::claim::Property;
-use crate::check::client_history::Places;
-use crate::check::history::{History, Moment};
-use crate::check::transactions::{Anomaly, Doubt, Isolation, Judge, Outcome, Transaction, Verdict, of_run, story};
-use crate::check::violation::Violation;
-use crate::node::{Cluster, EventId};
+use crate::claim::Property;
+use crate::client_history::Places;
+use crate::history::{History, Moment};
+use crate::transactions::{Anomaly, Doubt, Isolation, Judge, Outcome, Transaction, Verdict, of_run, story};
+use crate::violation::Violation;
+use pessimist_node::{Cluster, EventId};
 use std::sync::OnceLock;
 
 /// Cached results, one for each level.

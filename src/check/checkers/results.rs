@@ -1,9 +1,9 @@
 //! The results of the checkers while a run goes on: violations, and the evidence that each property had.
 
-use crate::check::claim::Property;
-use crate::check::history::{History, Moment};
-use crate::check::violation::Violation;
-use crate::node::{Cluster, FactKind, NodeId, SortedMap};
+use crate::claim::Property;
+use crate::history::{History, Moment};
+use crate::violation::Violation;
+use pessimist_node::{Cluster, FactKind, NodeId, SortedMap};
 
 /// The event that a checker judges, with the results that it adds to.
 pub struct Context<'a> {

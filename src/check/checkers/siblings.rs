@@ -8,7 +8,7 @@
 //! # Which write is lost
 //!
 //! An acknowledged write that no node holds at the end of the run was either replaced or lost. Which writes may replace it
-//! depends on the kind of store, which clients declare with each write ([`Fact::Replaces`](crate::node::Fact)):
+//! depends on the kind of store, which clients declare with each write ([`Fact::Replaces`](pessimist_node::Fact)):
 //!
 //! - *Siblings*: only a write that some node has held and whose writer had seen the replaced one, directly or through others.
 //!   No other write may replace it, however much later: a write with an old context becomes a sibling.
@@ -28,10 +28,10 @@
 //! replica that has not received the other. Then the third has overwritten both.
 
 use super::results::Context;
-use crate::check::claim::Property;
-use crate::check::history::{Ending, History, Moment, OperationHistory};
-use crate::check::violation::Violation;
-use crate::node::{Cluster, Datum, Key, Log, NodeId, Op, OperationId, SortedMap, SortedSet};
+use crate::claim::Property;
+use crate::history::{Ending, History, Moment, OperationHistory};
+use crate::violation::Violation;
+use pessimist_node::{Cluster, Datum, Key, Log, NodeId, Op, OperationId, SortedMap, SortedSet};
 use std::sync::Arc;
 
 type Value = (Key, Datum);

@@ -1,9 +1,9 @@
 //! Properties of recorded snapshots: *ConsistentCut* and *MoneyConserved* (Chandy and Lamport, 1985).
 
-use crate::check::claim::Property;
-use crate::check::history::Moment;
-use crate::check::violation::Violation;
-use crate::node::{Cluster, NodeId, SortedMap};
+use crate::claim::Property;
+use crate::history::Moment;
+use crate::violation::Violation;
+use pessimist_node::{Cluster, NodeId, SortedMap};
 
 /// The first snapshot of a run, as far as it has been recorded.
 #[derive(Clone, Debug, Default)]

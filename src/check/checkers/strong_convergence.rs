@@ -4,12 +4,12 @@
 //! these facts, one after the other, so its node is compared with the others only when the handler has ended.
 
 use super::results::{Evidence, Violations};
-use crate::check::claim::Property;
-use crate::check::copies::{Copies, as_set};
-use crate::check::history::Moment;
-use crate::check::violation::Violation;
-use crate::node::{Cluster, Datum, Event, EventId, Fact, Node, NodeId, What, digest};
-use crate::trace::words::side_by_side;
+use crate::claim::Property;
+use crate::copies::{Copies, as_set};
+use crate::history::Moment;
+use crate::violation::Violation;
+use pessimist_node::{Cluster, Datum, Event, EventId, Fact, Node, NodeId, What, digest};
+use pessimist_trace::internal::side_by_side;
 use std::sync::{Arc, OnceLock};
 
 /// Checks *StrongConvergence* during a run.

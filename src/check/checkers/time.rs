@@ -3,9 +3,9 @@
 //! The judge knows the true time and each node's clock reading. Nodes do not know how far the two are apart.
 
 use super::results::Context;
-use crate::check::claim::Property;
-use crate::check::violation::Violation;
-use crate::node::{EventId, LocalSpan, LocalTime, OperationId, SortedMap, Stamp};
+use crate::claim::Property;
+use crate::violation::Violation;
+use pessimist_node::{EventId, LocalSpan, LocalTime, OperationId, SortedMap, Stamp};
 
 /// A timestamp, and the event that it belongs to.
 type Given = (Stamp, EventId);

@@ -20,7 +20,7 @@
 use super::Call;
 use super::sessions::first;
 use super::shown::{Breach, Reading, Shown, moments};
-use crate::node::Key;
+use pessimist_node::Key;
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 

@@ -2,8 +2,8 @@
 //! not.
 
 use super::{Budget, Call, Judgement, Meaning, Model, Point, linearizable};
-use crate::check::history::Ending;
-use crate::node::{Datum, Key, Op};
+use crate::history::Ending;
+use pessimist_node::{Datum, Key, Op};
 use std::collections::BTreeMap;
 
 const CALLS: usize = 5_000;

@@ -29,7 +29,7 @@ pub use shown::Breach;
 pub(super) use shown::{KnownWrites, Shown};
 
 use super::history::{Ending, History, Moment, OperationHistory};
-use crate::node::{Op, SimTime};
+use pessimist_node::{Op, SimTime};
 use std::sync::Arc;
 
 /// One operation, as its client saw it.
@@ -94,7 +94,7 @@ impl Call {
 }
 
 /// Returns the calls of a run, in the order in which they began.
-pub fn of_run(history: &History, cluster: &crate::node::Cluster) -> Vec<Call> {
+pub fn of_run(history: &History, cluster: &pessimist_node::Cluster) -> Vec<Call> {
     let names: Vec<Arc<str>> = cluster.ids().map(|id| cluster.name(id).into()).collect();
     history.operations().map(|operation| Call::of_run(operation, names[operation.client.index()].clone())).collect()
 }

@@ -19,7 +19,7 @@
 
 use super::Call;
 use super::shown::{Breach, KnownWrites, Reading, Shown};
-use crate::node::{Key, Op};
+use pessimist_node::{Key, Op};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Returns the first breach of *ReadYourWrites*, if there is one, or an error with the reason why it cannot be judged.

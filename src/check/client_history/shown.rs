@@ -15,7 +15,7 @@
 //! violation only if none of these can explain it.
 
 use super::{Call, Ending, Point};
-use crate::node::{Datum, Key, Op};
+use pessimist_node::{Datum, Key, Op};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 

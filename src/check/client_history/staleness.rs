@@ -9,7 +9,7 @@
 
 use super::Call;
 use super::shown::Shown;
-use crate::node::SimSpan;
+use pessimist_node::SimSpan;
 use std::collections::BTreeSet;
 
 /// The staleness of one read.

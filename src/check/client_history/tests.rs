@@ -7,8 +7,8 @@ use super::order::patterns::{PatternResult, impossible};
 use super::pages::Places;
 use super::pages::of_conflict;
 use super::{Budget, Call, Judgement, Point, linearizable, sequential};
-use crate::check::history::Ending;
-use crate::node::{Datum, Op, SimTime};
+use crate::history::Ending;
+use pessimist_node::{Datum, Op, SimTime};
 use proptest::prelude::*;
 use std::collections::BTreeSet;
 
@@ -36,7 +36,7 @@ fn call(line: &str) -> Call {
         ),
         Some(word) => word.parse().map_or_else(|_| Datum::Text((*word).into()), Datum::Int),
     };
-    let key: crate::node::Key = "x".into();
+    let key: pessimist_node::Key = "x".into();
     let (op, told) = match words[3] {
         "get" => (Op::Get(key), value(4)),
         "put" => (Op::Put(key, value(4)), Datum::Absent),
@@ -336,7 +336,7 @@ fn a_text_that_was_replaced_is_no_conflict() {
 }
 
 proptest! {
-    #![proptest_config(crate::seeded(1500))]
+    #![proptest_config(pessimist_testing::seeded(1500))]
 
     #[test]
     fn registers_agree_with_all_orders(text in histories(register_op())) {

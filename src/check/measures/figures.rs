@@ -2,10 +2,10 @@
 
 use super::interval::{self, Interval};
 use super::{Measures, Tally};
-use crate::check::claim::Measure;
-use crate::check::judge::Judge;
-use crate::node::SimSpan;
-use crate::trace::long_span;
+use crate::claim::Measure;
+use crate::judge::Judge;
+use pessimist_node::SimSpan;
+use pessimist_trace::long_span;
 
 /// A figure of a run.
 pub struct Figure {
@@ -178,7 +178,7 @@ impl Judge {
     }
 
     /// Returns the value of a figure for a run with these measures.
-    pub(in crate::check) fn figure(&self, figure: &Figure, measures: &Measures) -> Option<f64> {
+    pub(crate) fn figure(&self, figure: &Figure, measures: &Measures) -> Option<f64> {
         match figure.measure {
             Some(Measure::RequestsPerOperation) => self.requests().and_then(|count| ratio(count, measures.asked())),
             _ => (figure.value)(measures),

@@ -37,7 +37,7 @@ use super::claim::Measure;
 use super::client_history::{Call, staleness};
 use super::history::Ending;
 use super::judge::Judge;
-use crate::node::{Event, Node, Op, OperationId, SimSpan, SimTime, Sink, What, wire_size};
+use pessimist_node::{Event, Node, Op, OperationId, SimSpan, SimTime, Sink, What, wire_size};
 use std::collections::BTreeSet;
 
 /// The outcomes and latencies of one kind of operation: reads or writes.

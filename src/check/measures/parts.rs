@@ -1,9 +1,9 @@
 //! Measures of parts of a run: the operations of one client, of one site, or of one span of time.
 
 use super::Measures;
-use crate::check::client_history::{Call, staleness};
-use crate::check::judge::Judge;
-use crate::node::{OperationId, SimTime};
+use crate::client_history::{Call, staleness};
+use crate::judge::Judge;
+use pessimist_node::{OperationId, SimTime};
 
 impl Measures {
     /// Divides the operations of a run that ended at `end` into parts, and computes the measures of each part from its own

@@ -1,8 +1,8 @@
 //! Tests of measures, with calls written by hand.
 
 use super::*;
-use crate::check::client_history::Point;
-use crate::node::Datum;
+use crate::client_history::Point;
+use pessimist_node::Datum;
 use proptest::prelude::*;
 
 const MS: u64 = 1_000_000;
@@ -113,7 +113,7 @@ fn figures_have_unique_names_and_short_labels() {
 }
 
 proptest! {
-    #![proptest_config(crate::seeded(256))]
+    #![proptest_config(pessimist_testing::seeded(256))]
 
     #[test]
     fn a_percentile_is_one_of_the_values(spans in prop::collection::vec(0u64..1000, 1..50), thousandths in 0u64..=1000) {

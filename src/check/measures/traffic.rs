@@ -1,6 +1,6 @@
 //! The sizes of messages by sender and receiver.
 
-use crate::node::{Event, Node, NodeId, Sink, SortedMap, What, wire_size};
+use pessimist_node::{Event, Node, NodeId, Sink, SortedMap, What, wire_size};
 
 /// Measures how many bytes each node sends to each other node. Like [`Meter`](super::Meter), it serializes every message.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

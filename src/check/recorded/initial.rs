@@ -4,9 +4,9 @@ use super::edn::Reader;
 use super::pairing::datum;
 use super::write::written;
 use super::{Kind, Mistake};
-use crate::check::client_history::{Call, Conflict, Point};
-use crate::check::history::Ending;
-use crate::node::{Datum, Key, Op};
+use crate::client_history::{Call, Conflict, Point};
+use crate::history::Ending;
+use pessimist_node::{Datum, Key, Op};
 use std::collections::BTreeSet;
 use std::fmt;
 

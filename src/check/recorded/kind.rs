@@ -1,6 +1,6 @@
 //! The types of objects that recorded histories are about.
 
-use crate::check::client_history::{Meaning, Model};
+use crate::client_history::{Meaning, Model};
 
 /// The type of data that a history is about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

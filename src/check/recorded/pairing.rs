@@ -2,9 +2,9 @@
 
 use super::edn::Edn;
 use super::{Kind, Mistake, Said, Type};
-use crate::check::client_history::{Call, Point};
-use crate::check::history::Ending;
-use crate::node::{Datum, Key, Op, SimTime};
+use crate::client_history::{Call, Point};
+use crate::history::Ending;
+use pessimist_node::{Datum, Key, Op, SimTime};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 

@@ -1,10 +1,10 @@
 //! Tests of recorded histories: accepted and refused input, and verdicts that others have published.
 
 use super::{Initial, Kind, read, read_transactions, write_edn};
-use crate::check::client_history::{Budget, Call, Judgement, Point, linearizable};
-use crate::check::history::Ending;
-use crate::check::transactions::asked;
-use crate::node::{self, Datum, Op};
+use crate::client_history::{Budget, Call, Judgement, Point, linearizable};
+use crate::history::Ending;
+use crate::transactions::asked;
+use pessimist_node::{self as node, Datum, Op};
 use std::path::{Path, PathBuf};
 
 fn is_linearizable(calls: &[Call], kind: Kind) -> bool {
@@ -146,7 +146,7 @@ fn written_transactions_can_be_read_again() {
 
 #[test]
 fn stored_histories_have_the_expected_verdicts() {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/data/histories");
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/data/histories");
     let cases = [
         ("register-stale.log", Kind::Register, false),
         ("register-unknown.log", Kind::Register, true),
@@ -160,7 +160,7 @@ fn stored_histories_have_the_expected_verdicts() {
 
 /// The folder with histories whose verdicts are published, if it is present beside the repository.
 fn oracles() -> Option<PathBuf> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../shared/oracles/linearizability");
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared/oracles/linearizability");
     if !folder.exists() {
         eprintln!("skipped: {} does not exist", folder.display());
     }

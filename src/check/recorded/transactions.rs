@@ -3,9 +3,9 @@
 use super::edn::Edn;
 use super::pairing::{datum, key_of};
 use super::{Entries, Mistake, Said, Type, entries};
-use crate::check::client_history::Point;
-use crate::check::transactions::{Outcome, Step, Transaction};
-use crate::node::{Datum, Key, SimTime};
+use crate::client_history::Point;
+use crate::transactions::{Outcome, Step, Transaction};
+use pessimist_node::{Datum, Key, SimTime};
 use std::collections::BTreeMap;
 
 /// Transactions that were read, with their format.

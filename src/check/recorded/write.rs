@@ -1,9 +1,9 @@
 //! A writer for Jepsen histories in EDN.
 
-use crate::check::client_history::{Call, Point};
-use crate::check::history::Ending;
-use crate::check::transactions::{Step, asked};
-use crate::node::{Datum, Op};
+use crate::client_history::{Call, Point};
+use crate::history::Ending;
+use crate::transactions::{Step, asked};
+use pessimist_node::{Datum, Op};
 use std::collections::BTreeMap;
 use std::fmt::Write;
 

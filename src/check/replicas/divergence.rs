@@ -4,9 +4,9 @@
 //! a node was down or paused. A value identifies the write that stored it, unless several writes store the same value: then the last one
 //! that had begun counts, because a replica that did not store the value since then has not applied that write.
 
-use crate::check::history::{Ending, Moment, OperationHistory};
-use crate::check::judge::Judge;
-use crate::node::{Datum, Fault, Key, NodeId, Op, OperationId, SortedSet};
+use crate::history::{Ending, Moment, OperationHistory};
+use crate::judge::Judge;
+use pessimist_node::{Datum, Fault, Key, NodeId, Op, OperationId, SortedSet};
 
 /// The values of one key that a replica has held.
 struct Replica<'a> {

@@ -18,16 +18,16 @@
 //! # The disk of a crashed node
 //!
 //! Facts do not show its content: a crash may tear the last write, and a disk may have lied about a sync. A node declares the
-//! content of its disk when it boots ([`Fact::Restored`](crate::node::Fact::Restored)). So the caller, who has the disks,
+//! content of its disk when it boots ([`Fact::Restored`](pessimist_node::Fact::Restored)). So the caller, who has the disks,
 //! boots the crashed nodes once more on a copy of the judge and passes that copy to [`Judge::after_restart`]. Without it the
 //! judge assumes that a crashed node's disk holds everything that the node had declared.
 
-use crate::check::claim::Property;
-use crate::check::history::OperationHistory;
-use crate::check::judge::Judge;
-use crate::check::model::{Chain, Executed, Model};
-use crate::check::violation::Violation;
-use crate::node::{NodeId, OperationId, SortedSet};
+use crate::claim::Property;
+use crate::history::OperationHistory;
+use crate::judge::Judge;
+use crate::model::{Chain, Executed, Model};
+use crate::violation::Violation;
+use pessimist_node::{NodeId, OperationId, SortedSet};
 use std::cmp::Reverse;
 use std::sync::Arc;
 
@@ -57,12 +57,12 @@ impl Judge {
     }
 
     /// Returns the judge that decides which operations are durable.
-    pub(in crate::check) fn at_rest(&self) -> &Judge {
+    pub(crate) fn at_rest(&self) -> &Judge {
         self.restarted.as_deref().unwrap_or(self)
     }
 
     /// Returns the survivor of each group that applies operations; none if no node declares what it applies.
-    pub(in crate::check) fn survivors(&self) -> Vec<Survivor<'_>> {
+    pub(crate) fn survivors(&self) -> Vec<Survivor<'_>> {
         let judge = self.at_rest();
         let places = (0..judge.raft.groups.len()).filter(|place| judge.history.applies[*place]);
         places.filter_map(|place| judge.survivor(place)).collect()
@@ -85,7 +85,7 @@ impl Judge {
     }
 
     /// Returns whether an operation survives, as the module's documentation defines it.
-    pub(in crate::check) fn survives(&self, survivors: &[Survivor<'_>], operation: &OperationHistory) -> bool {
+    pub(crate) fn survives(&self, survivors: &[Survivor<'_>], operation: &OperationHistory) -> bool {
         survivors.iter().any(|survivor| {
             let in_log = operation.places.iter().any(|&(index, digest)| {
                 let is_committed = operation.applied.is_some() || index <= self.history.committed;
@@ -97,7 +97,7 @@ impl Judge {
 
     /// Checks [`Property::AcksDurable`] as if the run ended now. Returns a violation for the first acknowledged write that does
     /// not survive; `None` also if no node declares what it applies.
-    pub(in crate::check) fn lost_acknowledgement(&self) -> Option<Violation> {
+    pub(crate) fn lost_acknowledgement(&self) -> Option<Violation> {
         let survivors = self.survivors();
         if survivors.is_empty() {
             return None;

@@ -2,15 +2,15 @@
 //!
 //! Nodes are compared by the operations that they declare to apply, by the values that they declare to store, or by both if
 //! they declare both. So at the end of a run the states `Converged` and `AllHave` agree with
-//! [`Property::Convergence`](crate::check::Property).
+//! [`Property::Convergence`](crate::Property).
 //!
 //! A replica *has* a write as soon as it has held it, even if a later write has replaced it. After a crash it still has the
 //! write if its disk holds the same values as before. A replica may never hold a write, because a later one arrived first:
 //! then it has that write as soon as it is equal to a replica that has it.
 
-use crate::check::history::{Ending, Moment, OperationHistory};
-use crate::check::judge::Judge;
-use crate::node::{Datum, Key, NodeId, Op, SortedMap, SortedSet};
+use crate::history::{Ending, Moment, OperationHistory};
+use crate::judge::Judge;
+use pessimist_node::{Datum, Key, NodeId, Op, SortedMap, SortedSet};
 
 /// The moments at which a condition was evaluated, in order, each with its value from then on.
 pub type Steps = Vec<(Moment, bool)>;
@@ -77,7 +77,7 @@ impl<'a> Holdings<'a> {
 impl Judge {
     /// Returns when, in each group that applies or stores anything, all running nodes were equal. `None` if there is no such
     /// group.
-    pub(in crate::check) fn equal_steps(&self) -> Option<Steps> {
+    pub(crate) fn equal_steps(&self) -> Option<Steps> {
         let spans = |group: usize| {
             let spans = self.history.converged_spans[group].iter();
             spans
@@ -93,7 +93,7 @@ impl Judge {
     }
 
     /// Returns when every running node of each group that applies or stores anything had all of these operations.
-    pub(in crate::check) fn reached_steps(&self, operations: &[&OperationHistory]) -> Option<Steps> {
+    pub(crate) fn reached_steps(&self, operations: &[&OperationHistory]) -> Option<Steps> {
         let is_storing = |group: &usize| !self.history.applies[*group] && self.stores(*group);
         let storing = (0..self.cluster.groups().len()).filter(is_storing);
         let mut all: Vec<Steps> =
@@ -103,13 +103,13 @@ impl Judge {
     }
 
     /// Returns when a node first had a write, according to the values that nodes declare to store.
-    pub(in crate::check) fn first_stored(&self, write: &OperationHistory) -> Option<Moment> {
+    pub(crate) fn first_stored(&self, write: &OperationHistory) -> Option<Moment> {
         let storing = (0..self.cluster.groups().len()).filter(|group| self.stores(*group));
         storing.filter_map(|group| self.write_steps(group, write).1).min()
     }
 
     /// Returns whether some node has held a write, and either the client was told ok or some node still holds it.
-    pub(in crate::check) fn is_stored(&self, write: &OperationHistory) -> bool {
+    pub(crate) fn is_stored(&self, write: &OperationHistory) -> bool {
         let holds = |node: NodeId| {
             let held = write.op.key().and_then(|key| self.writes.held(node, key));
             held.is_some_and(|(_, values)| shows(&write.op, values))

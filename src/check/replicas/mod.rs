@@ -2,7 +2,7 @@
 //!
 //! - *Convergence* (Shapiro and others, 2011): at the end of a run all running owners of a key hold the same values of it.
 //!   Messages that are still on the way are no excuse. The owners of a key are the declared ones
-//!   ([`Fact::Owners`](crate::node::Fact)), or otherwise all nodes of each group in which some node declares what it stores.
+//!   ([`Fact::Owners`](pessimist_node::Fact)), or otherwise all nodes of each group in which some node declares what it stores.
 //!   A node that never received the key is an owner too, because this check must find such nodes.
 //! - *NoResurrection*: a replica stores a value again that it had replaced or deleted, although a newer write or deletion of
 //!   the key is acknowledged. "Newer" means that it began after the value's own write had taken effect, and before the
@@ -26,7 +26,7 @@ use super::client_history::{self, Call, KnownWrites, Shown};
 use super::history::{Moment, OperationHistory};
 use super::judge::Judge;
 use super::violation::Violation;
-use crate::node::{Datum, EventId, Key, NodeId, SortedMap, SortedSet};
+use pessimist_node::{Datum, EventId, Key, NodeId, SortedMap, SortedSet};
 
 /// A value that came back on a replica.
 struct Return {
@@ -50,18 +50,18 @@ struct Early {
 
 impl Judge {
     /// Returns whether any node declares what it stores.
-    pub(in crate::check) fn knows_stores(&self) -> bool {
+    pub(crate) fn knows_stores(&self) -> bool {
         !self.writes.changes.is_empty()
     }
 
     /// Returns the acknowledged writes that are lost, as if the run ended now.
-    pub(in crate::check) fn lost_writes(&self) -> Vec<&OperationHistory> {
+    pub(crate) fn lost_writes(&self) -> Vec<&OperationHistory> {
         let judge = self.at_rest();
         judge.writes.lost(&judge.history)
     }
 
     /// Checks *Convergence* as if the run ended now.
-    pub(in crate::check) fn unequal_replicas(&self) -> Option<Violation> {
+    pub(crate) fn unequal_replicas(&self) -> Option<Violation> {
         let unequal = self.compared_keys().find_map(|(key, owners)| {
             let held = |node: &NodeId| self.writes.held(*node, key).map_or(&[][..], |(_, values)| values);
             let set = |node: &NodeId| held(node).iter().collect::<SortedSet<&Datum>>();
@@ -84,7 +84,7 @@ impl Judge {
     }
 
     /// Iterates over the keys that several running nodes of a group are supposed to hold, with those nodes.
-    pub(in crate::check) fn compared_keys(&self) -> impl Iterator<Item = (&Key, Vec<NodeId>)> {
+    pub(crate) fn compared_keys(&self) -> impl Iterator<Item = (&Key, Vec<NodeId>)> {
         let keys: SortedSet<&Key> = self.writes.changes.iter().map(|storing| &storing.key).collect();
         let storing: SortedSet<usize> =
             self.writes.changes.iter().map(|storing| self.group_place(storing.node)).collect();
@@ -94,7 +94,7 @@ impl Judge {
     }
 
     /// Iterates over the nodes of a group that are supposed to hold a key.
-    pub(in crate::check) fn owners(&self, group: usize, key: &Key) -> impl Iterator<Item = NodeId> {
+    pub(crate) fn owners(&self, group: usize, key: &Key) -> impl Iterator<Item = NodeId> {
         let owners = self.writes.owners.get(key);
         let is_owner = move |node: &NodeId| owners.is_none_or(|owners| owners.contains(node));
         self.cluster.groups()[group].members.iter().copied().filter(is_owner)
@@ -129,7 +129,7 @@ impl Judge {
 
     /// Checks *NoResurrection*: returns a violation for the first value that came back, and the number of different values
     /// that did.
-    pub(in crate::check) fn resurrected(&self, calls: &[Call]) -> Result<(Option<Violation>, u64), String> {
+    pub(crate) fn resurrected(&self, calls: &[Call]) -> Result<(Option<Violation>, u64), String> {
         let shown = Shown::new(calls)?;
         let returns = self.returns(&shown);
         let count = returns.iter().map(|back| back.write).collect::<SortedSet<usize>>().len() as u64;
@@ -183,11 +183,7 @@ impl Judge {
 
     /// Checks *MonotonicWrites* or *WritesFollowReads* on replicas: returns a violation for the first write that reached a
     /// replica before another one that should have preceded it.
-    pub(in crate::check) fn early_write(
-        &self,
-        promise: Property,
-        calls: &[Call],
-    ) -> Result<Option<Violation>, String> {
+    pub(crate) fn early_write(&self, promise: Property, calls: &[Call]) -> Result<Option<Violation>, String> {
         let shown = Shown::new(calls)?;
         let known = KnownWrites::new(&shown, false);
         let due = |write: usize| -> Vec<usize> {
@@ -278,7 +274,7 @@ impl Judge {
     }
 
     /// Returns the calls of the run.
-    pub(in crate::check) fn calls(&self) -> Vec<Call> {
+    pub(crate) fn calls(&self) -> Vec<Call> {
         client_history::of_run(&self.history, &self.cluster)
     }
 }

@@ -2,7 +2,7 @@
 
 use super::super::{Answer, Claim, Measure, Property};
 use super::dsl::judge;
-use crate::node::{EventId, SimTime};
+use pessimist_node::{EventId, SimTime};
 
 const HISTORY: &str = "
     n1 leads 1

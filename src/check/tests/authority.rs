@@ -1,7 +1,7 @@
 //! Tests of the properties of documents: who may make changes.
 
 use super::dsl::judge;
-use crate::check::{Measure, Property};
+use crate::{Measure, Property};
 
 /// n1 removes n2 (8), which then writes a line (9).
 const REMOVED: &str = "n1 makes 7 \n n1 shows 7 \n n2 shows 7 \n n1 makes 8 removes n2 after 7 \n n1 shows 8";

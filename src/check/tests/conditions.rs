@@ -1,8 +1,8 @@
 //! Tests of conditions in claims.
 
 use super::dsl::{cluster, tell_all};
-use crate::check::{Claim, Invariant, Judge, Since, State, condition};
-use crate::node::SimTime;
+use crate::{Claim, Invariant, Judge, Since, State, condition};
+use pessimist_node::SimTime;
 use std::sync::Arc;
 
 /// Returns the verdict on a claim about a history: whether it is true, and the reason.

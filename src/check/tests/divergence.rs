@@ -1,7 +1,7 @@
 //! Tests of the explanation for replicas that differ: each history has another reason.
 
 use super::dsl::judge;
-use crate::check::Property;
+use crate::Property;
 
 /// Returns the explanation for a history in which n3 does not take part.
 #[track_caller]

@@ -29,7 +29,7 @@
 //! ```
 
 use super::super::Judge;
-use crate::node::{
+use pessimist_node::{
     Cluster, Ctx, Datum, Event, EventId, Fact, Fault, LocalSpan, LocalTime, Node, NodeId, Op, Operation, OperationId,
     Outcome, Retry, Rights, SimTime, Sink, Stamp, Step, Transaction, What, digest, node_value,
 };

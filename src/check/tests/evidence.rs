@@ -2,9 +2,9 @@
 //! checks that the three claims about replicas agree.
 
 use super::dsl::judge;
-use crate::check::{Claim, Judge, Measure, Property, Ruling, State};
-use crate::node::SimTime;
+use crate::{Claim, Judge, Measure, Property, Ruling, State};
 use Property::*;
+use pessimist_node::SimTime;
 
 const END: SimTime = SimTime(1_000_000_000);
 
@@ -123,11 +123,8 @@ fn a_measure_without_evidence_does_not_count_as_zero() {
 fn converged_all_have_and_convergence_agree_at_the_end_of_a_run() {
     let agree = |history: &str| {
         let judge = judge(&format!("{history} \n mark end"));
-        let at_end = |that| Claim::Eventually {
-            that,
-            after: Some(crate::check::Since::Beginning("end".to_owned())),
-            within: None,
-        };
+        let at_end =
+            |that| Claim::Eventually { that, after: Some(crate::Since::Beginning("end".to_owned())), within: None };
         let claims = [
             Claim::Holds(Convergence),
             at_end(State::Converged),

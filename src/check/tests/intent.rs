@@ -1,9 +1,9 @@
 //! Checks *Intent* against the orders of shared texts: three people type and erase at random, and exchange their edits in any order.
 
-use crate::check::texts::{Misplaced, Texts};
-use crate::node::{Cluster, NodeId};
-use crate::protocols::text::{Order, Run, Text};
-use crate::protocols::versions::{Dot, VersionVector};
+use crate::texts::{Misplaced, Texts};
+use pessimist_node::{Cluster, NodeId};
+use pessimist_protocols::text::{Order, Run, Text};
+use pessimist_protocols::versions::{Dot, VersionVector};
 use proptest::prelude::*;
 
 #[derive(Clone, Debug)]
@@ -82,7 +82,7 @@ impl People {
 }
 
 proptest! {
-    #![proptest_config(crate::seeded(256))]
+    #![proptest_config(pessimist_testing::seeded(256))]
 
     #[test]
     fn fugue_max_keeps_intentions(steps in proptest::collection::vec((0..3usize, 0..8usize, 0..6usize), 0..60)) {

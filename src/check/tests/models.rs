@@ -3,8 +3,8 @@
 use super::super::Judge;
 use super::super::model::{Chain, Executed};
 use super::dsl::{Toy, cluster};
-use crate::node::{Event, EventId, Fact, LocalTime, OperationId, SimTime, Sink, What};
-use crate::trace::log::NodeLog;
+use pessimist_node::{Event, EventId, Fact, LocalTime, OperationId, SimTime, Sink, What};
+use pessimist_trace::internal::NodeLog;
 use proptest::prelude::*;
 
 #[derive(Clone, Debug)]
@@ -36,7 +36,7 @@ fn build(steps: &[Step]) -> (Chain, Vec<(u8, u8)>) {
 }
 
 proptest! {
-    #![proptest_config(crate::seeded(256))]
+    #![proptest_config(pessimist_testing::seeded(256))]
 
     #[test]
     fn digests_are_equal_if_and_only_if_logs_are(one in steps(), other in steps()) {
@@ -86,7 +86,7 @@ fn log_facts() -> impl Strategy<Value = Vec<Fact>> {
 }
 
 proptest! {
-    #![proptest_config(crate::seeded(256))]
+    #![proptest_config(pessimist_testing::seeded(256))]
 
     /// Stories, explanations and the debugger use [`NodeLog`]; verdicts use the judge's chain of digests.
     #[test]

@@ -2,8 +2,8 @@
 
 use super::super::{Claim, Judge, Property, Violation};
 use super::dsl::judge;
-use crate::node::{EventId, SimTime};
 use Property::*;
+use pessimist_node::{EventId, SimTime};
 
 /// Returns the violation of a property by a history, and checks that the history violates none of Raft's other properties.
 #[track_caller]

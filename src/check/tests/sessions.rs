@@ -9,14 +9,12 @@
 //! c1 0-5 x+=1            c1 0-5 x=-         append, delete
 //! ```
 
-use crate::check::Ending;
-use crate::check::client_history::causal::causally_consistent;
-use crate::check::client_history::sessions::{
-    monotonic_reads, monotonic_writes, read_your_writes, writes_follow_reads,
-};
-use crate::check::client_history::staleness::{Staleness, staleness};
-use crate::check::client_history::{Breach, Call, Point};
-use crate::node::{Datum, Key, Op, SimSpan, SimTime, SortedMap};
+use crate::Ending;
+use crate::client_history::causal::causally_consistent;
+use crate::client_history::sessions::{monotonic_reads, monotonic_writes, read_your_writes, writes_follow_reads};
+use crate::client_history::staleness::{Staleness, staleness};
+use crate::client_history::{Breach, Call, Point};
+use pessimist_node::{Datum, Key, Op, SimSpan, SimTime, SortedMap};
 use proptest::prelude::*;
 
 fn datum(text: &str) -> Datum {
@@ -249,14 +247,14 @@ fn op(kind: u8, key: u8, fresh: i64) -> Op {
 
 /// Creates overlapping calls to a linearizable store. Some clients give up; their calls may take effect before, later or never.
 fn linearizable(steps: &[Step]) -> Vec<Call> {
-    let mut store = crate::protocols::store::Store::default();
+    let mut store = pessimist_protocols::store::Store::default();
     let mut calls: Vec<Call> = Vec::new();
     // The open call of each client, with its result if it has taken effect.
     let mut pending: SortedMap<usize, (usize, Option<Datum>)> = SortedMap::new();
     let mut late: Vec<usize> = Vec::new();
     let mut execute = |op: &Op| match store.execute(op) {
-        crate::node::Outcome::Ok(value) => value,
-        crate::node::Outcome::Failed => panic!("{op}"),
+        pessimist_node::Outcome::Ok(value) => value,
+        pessimist_node::Outcome::Failed => panic!("{op}"),
     };
     for (place, &(client, kind, key)) in steps.iter().enumerate() {
         let now = point(place as u32);
@@ -294,7 +292,7 @@ fn linearizable(steps: &[Step]) -> Vec<Call> {
 /// the writes that they depend on.
 fn causal(steps: &[Step]) -> Vec<Call> {
     let mut calls: Vec<Call> = Vec::new();
-    let mut stores = vec![crate::protocols::store::Store::default(); 4];
+    let mut stores = vec![pessimist_protocols::store::Store::default(); 4];
     // For each replica, the writes that it has executed, in order. A new write depends on all of them.
     let mut done: Vec<Vec<usize>> = vec![Vec::new(); 4];
     let mut depends: SortedMap<usize, Vec<usize>> = SortedMap::new();
@@ -311,7 +309,7 @@ fn causal(steps: &[Step]) -> Vec<Call> {
             continue;
         }
         let op = op(kind / 2, key, place as i64);
-        let crate::node::Outcome::Ok(value) = stores[client].execute(&op) else { panic!("{op}") };
+        let pessimist_node::Outcome::Ok(value) = stores[client].execute(&op) else { panic!("{op}") };
         if !op.is_read() {
             depends.insert(calls.len(), done[client].clone());
             done[client].push(calls.len());
@@ -324,7 +322,7 @@ fn causal(steps: &[Step]) -> Vec<Call> {
 }
 
 proptest! {
-    #![proptest_config(crate::seeded(256))]
+    #![proptest_config(pessimist_testing::seeded(256))]
 
     #[test]
     fn a_linearizable_store_satisfies_all_properties(steps in steps()) {

@@ -2,7 +2,7 @@
 
 use super::super::{Claim, Measure, Since, State};
 use super::dsl::judge;
-use crate::node::{Datum, SimSpan, SimTime};
+use pessimist_node::{Datum, SimSpan, SimTime};
 
 const END: SimTime = SimTime(100_000_000);
 

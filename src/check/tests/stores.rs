@@ -1,9 +1,9 @@
 //! Tests of the properties of stores and of fencing: for each a history that satisfies it and one that violates it.
 
 use super::dsl::judge;
-use crate::check::{Claim, Measure, Property, Ruling, Violation};
-use crate::node::SimTime;
+use crate::{Claim, Measure, Property, Ruling, Violation};
 use Property::*;
+use pessimist_node::SimTime;
 
 #[track_caller]
 fn broken(promise: Property, history: &str) -> Violation {

@@ -2,8 +2,8 @@
 
 use super::super::{Judge, Property::StrongConvergence};
 use super::dsl::judge;
-use crate::kernel::{Plan, World};
-use crate::node::{Cluster, Ctx, Datum, EventId, Fact, Node, NodeId, node_value};
+use pessimist_kernel::{Plan, World};
+use pessimist_node::{Cluster, Ctx, Datum, EventId, Fact, Node, NodeId, node_value};
 
 #[test]
 fn a_violation_names_the_difference() {

@@ -1,7 +1,7 @@
 //! Tests of the properties of time and locks.
 
 use super::dsl::judge;
-use crate::check::Property;
+use crate::Property;
 
 /// Returns the properties that a history violates, without *StrongClockCondition*, which such timestamps do not promise.
 fn broken(history: &str) -> Vec<Property> {

@@ -1,8 +1,8 @@
 //! Tests of decisions on several subjects, locks with names, doubts and isolation levels.
 
 use super::dsl::judge;
-use crate::check::{Claim, Measure, Property};
-use crate::node::SimTime;
+use crate::{Claim, Measure, Property};
+use pessimist_node::SimTime;
 
 const LEVELS: [Property; 4] =
     [Property::ReadCommitted, Property::SnapshotIsolated, Property::Serializable, Property::StrictlySerializable];

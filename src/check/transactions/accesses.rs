@@ -2,7 +2,7 @@
 
 use super::anomalies::{Anomaly, Doubt};
 use super::{Outcome, Transaction};
-use crate::node::{Datum, Key};
+use pessimist_node::{Datum, Key};
 use std::collections::BTreeMap;
 
 /// A value that a key had.

@@ -2,7 +2,7 @@
 
 use super::levels::Isolation;
 use super::relation::Relation;
-use crate::node::{Datum, Key};
+use pessimist_node::{Datum, Key};
 
 /// A contradiction between results and an isolation level. Transactions are named by their index.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -1,8 +1,8 @@
 //! Converts the operations of a run to transactions with results.
 
 use super::{Outcome, Step, Transaction};
-use crate::check::history::{Ending, History, OperationHistory};
-use crate::node::{self, Cluster, Datum, Op};
+use crate::history::{Ending, History, OperationHistory};
+use pessimist_node::{self as node, Cluster, Datum, Op};
 
 /// Returns the transactions of a run, in the order in which they began. A single read or write is a transaction, too.
 pub fn of_run(history: &History, cluster: &Cluster) -> Vec<Transaction> {
@@ -51,6 +51,7 @@ fn steps(transaction: &node::Transaction, result: &Datum) -> Vec<Step> {
             node::Step::Put(key, value) => steps.push(Step::Write(key.clone(), value.clone())),
             node::Step::Append(key, value) => steps.push(Step::Append(key.clone(), value.clone())),
             node::Step::Get(_) | node::Step::Require { .. } => steps.extend(step.keys().iter().map(&mut read)),
+            _ => unreachable!("all variants are listed"),
         }
     }
     steps

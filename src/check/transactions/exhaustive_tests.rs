@@ -196,7 +196,7 @@ fn holds(transactions: &[Transaction], level: Isolation) -> bool {
 
 #[test]
 fn verdicts_on_small_histories_match_the_definitions() {
-    let (mut broken, tries) = ([0; 3], crate::cases(1500));
+    let (mut broken, tries) = ([0; 3], pessimist_testing::cases(1500));
     for seed in 0..u64::from(tries) {
         let mut chance = ChaCha8Rng::seed_from_u64(seed);
         let manner = [Manner::Shared, Manner::Careless, Manner::Committed][(seed % 3) as usize];
@@ -240,7 +240,7 @@ fn with_equal_values(history: &[Transaction], values: i64) -> Vec<Transaction> {
 #[test]
 fn equal_values_never_look_like_an_anomaly() {
     let mut decided = 0;
-    for seed in 0..u64::from(crate::cases(1500)) {
+    for seed in 0..u64::from(pessimist_testing::cases(1500)) {
         let mut chance = ChaCha8Rng::seed_from_u64(seed);
         let (count, values) = (chance.random_range(2..8), chance.random_range(1..4));
         // Transactions that run one after another in the order of their beginnings.
@@ -253,12 +253,12 @@ fn equal_values_never_look_like_an_anomaly() {
             }
         }
     }
-    assert!(decided > crate::cases(1500), "only {decided} verdicts");
+    assert!(decided > pessimist_testing::cases(1500), "only {decided} verdicts");
 }
 
 #[test]
 fn stores_that_keep_a_level_pass() {
-    for seed in 0..u64::from(crate::cases(20)) {
+    for seed in 0..u64::from(pessimist_testing::cases(20)) {
         let mut chance = ChaCha8Rng::seed_from_u64(seed);
         let serial = random(&mut chance, Manner::Serial, 200, 5, 6);
         let snapshots = random(&mut chance, Manner::Snapshots, 200, 5, 6);

@@ -3,7 +3,7 @@
 use super::accesses::{Accesses, Facts, KeyFacts, Origin, Read, Write};
 use super::anomalies::{Anomaly, Doubt};
 use super::{Outcome, Step, Transaction, internal, lists, registers};
-use crate::node::Key;
+use pessimist_node::Key;
 use std::collections::BTreeMap;
 
 impl<'a> Facts<'a> {

@@ -1,7 +1,7 @@
 //! Contradictions within one transaction: it must see its own writes, and read the same value again.
 
 use super::{Anomaly, Outcome, Step, Transaction};
-use crate::node::{Datum, Key};
+use pessimist_node::{Datum, Key};
 use std::collections::BTreeMap;
 
 /// The state of a key, as far as the transaction knows it.

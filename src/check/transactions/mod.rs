@@ -48,8 +48,8 @@ pub use levels::Isolation;
 pub use relation::Relation;
 
 use super::client_history::Point;
-use crate::node::{Datum, Key};
 use accesses::Facts;
+use pessimist_node::{Datum, Key};
 use std::sync::Arc;
 
 /// One transaction, as its client saw it.

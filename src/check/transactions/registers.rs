@@ -2,7 +2,7 @@
 
 use super::accesses::{Accesses, Facts, KeyFacts, Origin, Read, Version};
 use super::anomalies::{Anomaly, Doubt};
-use crate::node::{Datum, Key};
+use pessimist_node::{Datum, Key};
 use std::collections::BTreeMap;
 
 /// Finds the versions of a register, and the anomalies that its reads show.

@@ -1,9 +1,9 @@
 //! Explains an anomaly: a time diagram of its transactions, their steps, and who came before whom.
 
 use super::{Anomaly, Cycle, Evidence, Link, Outcome, Relation, Step, Transaction};
-use crate::check::client_history::pages::{Bar, bars, positions, wrapped};
-use crate::check::client_history::{Places, spoken};
-use crate::node::{Datum, Key};
+use crate::client_history::pages::{Bar, bars, positions, wrapped};
+use crate::client_history::{Places, spoken};
+use pessimist_node::{Datum, Key};
 
 /// Maximum number of steps to print for each transaction, because nobody would read more.
 const MAX_STEPS: usize = 8;

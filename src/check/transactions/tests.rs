@@ -2,9 +2,9 @@
 //! and `x?-` read. A transaction that begins with `!` took no effect, and the outcome of one with `~` is unknown.
 
 use super::*;
-use crate::check::client_history::Places;
-use crate::check::recorded::read_transactions;
-use crate::node::Datum;
+use crate::client_history::Places;
+use crate::recorded::read_transactions;
+use pessimist_node::Datum;
 use std::path::Path;
 
 fn value(text: &str) -> Datum {
@@ -241,7 +241,7 @@ fn equal_values_leave_a_verdict_open_only_if_it_depends_on_them() {
 
 #[test]
 fn verdicts_match_the_published_ones() {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../shared/oracles/transactions");
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared/oracles/transactions");
     let Ok(verdicts) = std::fs::read_to_string(folder.join("verdicts.tsv")) else {
         eprintln!("skipped: {} does not exist", folder.display());
         return;

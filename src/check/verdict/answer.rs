@@ -1,10 +1,10 @@
 //! The run's answers to the questions that a scenario asks before it shows the outcome.
 
-use crate::check::claim::Answer;
-use crate::check::history::{Ending, OperationHistory};
-use crate::check::judge::Judge;
-use crate::check::measures::short;
-use crate::node::{EventId, SimTime};
+use crate::claim::Answer;
+use crate::history::{Ending, OperationHistory};
+use crate::judge::Judge;
+use crate::measures::short;
+use pessimist_node::{EventId, SimTime};
 
 /// The name of the group of clients, which never lead.
 const CLIENTS: &str = "client";

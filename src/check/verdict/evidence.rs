@@ -4,11 +4,11 @@
 //! observation ([`Judge::judged`]), and which facts a protocol must declare for there to be any
 //! ([`Property::judged_by`]).
 
-use crate::check::claim::Property;
-use crate::check::client_history::{self, KnownWrites, Shown};
-use crate::check::history::{Ending, OperationHistory};
-use crate::check::judge::Judge;
-use crate::node::FactKind;
+use crate::claim::Property;
+use crate::client_history::{self, KnownWrites, Shown};
+use crate::history::{Ending, OperationHistory};
+use crate::judge::Judge;
+use pessimist_node::FactKind;
 
 impl Property {
     /// Returns the kinds of fact that this property needs: a protocol that does not declare all of them gives it nothing to
@@ -47,12 +47,6 @@ impl Property {
             Property::ClockError => &[ClockEstimated],
             Property::ConsistentCut | Property::MoneyConserved => &[Recorded],
         }
-    }
-
-    /// Explains why a search found no evidence for this property.
-    pub(crate) fn unseen(self) -> String {
-        let last = self.judged_by().last().copied();
-        format!("nothing to judge: in no visited state does a node declare {}", told(last.as_slice()))
     }
 
     /// Names the missing event if a run declares the facts of [`judged_by`](Property::judged_by), and still gives nothing to judge.
@@ -216,7 +210,7 @@ impl Judge {
 
     /// Explains why a property had nothing to judge: names the facts that no node declared, with the code that declares
     /// them, or the event that the run lacks.
-    pub(in crate::check) fn lacking(&self, promise: Property) -> String {
+    pub(crate) fn lacking(&self, promise: Property) -> String {
         let missing: Vec<FactKind> =
             promise.judged_by().iter().filter(|kind| !self.evidence.has(**kind)).copied().collect();
         let mut text = "nothing to judge: ".to_owned();
@@ -239,7 +233,7 @@ impl Judge {
 }
 
 /// Names missing facts: `no node declares that it holds a lock, by ctx.observe(Fact::Acquired { token })`.
-pub(in crate::check) fn undeclared(missing: &[FactKind]) -> String {
+pub(crate) fn undeclared(missing: &[FactKind]) -> String {
     format!("no node declares {}", told(missing))
 }
 
@@ -249,4 +243,10 @@ fn told(kinds: &[FactKind]) -> String {
         format!("{what}, by ctx.observe({fact})")
     });
     declared.collect::<Vec<_>>().join(", nor ")
+}
+
+/// Explains why a search found no evidence for this property.
+pub fn unseen(property: Property) -> String {
+    let last = property.judged_by().last().copied();
+    format!("nothing to judge: in no visited state does a node declare {}", told(last.as_slice()))
 }

@@ -1,11 +1,11 @@
-//! The measures of a run, for claims about them. [`measures`](crate::check::measures) defines them.
+//! The measures of a run, for claims about them. [`measures`](crate::measures) defines them.
 
 use super::evidence::undeclared;
-use crate::check::claim::{Measure, Property};
-use crate::check::client_history::staleness;
-use crate::check::judge::Judge;
-use crate::check::measures::{Figure, Measures, Meter};
-use crate::node::{FactKind, SimTime};
+use crate::claim::{Measure, Property};
+use crate::client_history::staleness;
+use crate::judge::Judge;
+use crate::measures::{Figure, Measures, Meter};
+use pessimist_node::{FactKind, SimTime};
 
 /// Why a measure has no value.
 pub enum Unmeasured {

@@ -11,9 +11,9 @@ use super::claim::{Claim, Measure, Property};
 use super::history::{Ending, OperationHistory};
 use super::judge::Judge;
 use super::measures::short;
-use crate::node::{Datum, EventId, FactKind, SimTime};
 use evidence::undeclared;
 use measured::Unmeasured;
+use pessimist_node::{Datum, EventId, FactKind, SimTime};
 
 /// The judge's verdict on a claim.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -1,16 +1,16 @@
-//! Claims about states that a run must reach in time: [`Claim::Eventually`](crate::check::Claim::Eventually).
+//! Claims about states that a run must reach in time: [`Claim::Eventually`](crate::Claim::Eventually).
 
 use super::Finding;
 use super::evidence::undeclared;
-use crate::check::claim::{Since, State};
-use crate::check::history::{Ending, Moment, OperationHistory};
-use crate::check::judge::Judge;
-use crate::check::replicas::holdings::Steps;
-use crate::node::{EventId, FactKind, NodeId, SimSpan, SimTime, SortedSet};
-use crate::trace::long_span;
+use crate::claim::{Since, State};
+use crate::history::{Ending, Moment, OperationHistory};
+use crate::judge::Judge;
+use crate::replicas::holdings::Steps;
+use pessimist_node::{EventId, FactKind, NodeId, SimSpan, SimTime, SortedSet};
+use pessimist_trace::long_span;
 
 impl Judge {
-    pub(in crate::check) fn find_state(
+    pub(crate) fn find_state(
         &self,
         that: &State,
         after: Option<&Since>,
@@ -110,7 +110,7 @@ impl Judge {
 
     /// Returns when every running node of the groups that apply operations had applied all of these. A node that boots has
     /// applied nothing yet.
-    pub(in crate::check) fn applied_steps(&self, operations: &[&OperationHistory]) -> Steps {
+    pub(crate) fn applied_steps(&self, operations: &[&OperationHistory]) -> Steps {
         #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
         enum HolderChange {
             Runs(bool),
@@ -177,7 +177,7 @@ fn tell_state(state: &State) -> String {
 }
 
 /// Formats a span for users: `188 ms`, `1.70 s`, `2 days 12 h`.
-pub(in crate::check) fn brief(span: SimSpan) -> String {
+pub(crate) fn brief(span: SimSpan) -> String {
     // After an hour, nobody counts hundredths of a second.
     let step = if span < SimSpan::seconds(3600) { 10_000_000 } else { 1_000_000_000 };
     if let Some(told) = long_span(span, step) {

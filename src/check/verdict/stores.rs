@@ -1,17 +1,17 @@
 //! Properties of stores, judged at the end of a run: by the calls of clients alone, or also by the values that replicas
 //! declare to store.
 
-use crate::check::claim::Property;
-use crate::check::client_history::{Breach, Call, Point, causal, sessions};
-use crate::check::history::Moment;
-use crate::check::judge::Judge;
-use crate::check::violation::Violation;
-use crate::node::{EventId, SimTime};
+use crate::claim::Property;
+use crate::client_history::{Breach, Call, Point, causal, sessions};
+use crate::history::Moment;
+use crate::judge::Judge;
+use crate::violation::Violation;
+use pessimist_node::{EventId, SimTime};
 
 impl Judge {
     /// Checks a property of a store as if the run ended now. Returns an error with the reason if it cannot be judged, and no
     /// violation for properties of another kind.
-    pub(in crate::check) fn broken_to_clients(&self, promise: Property) -> Result<Option<Violation>, String> {
+    pub(crate) fn broken_to_clients(&self, promise: Property) -> Result<Option<Violation>, String> {
         let by_calls = match promise {
             Property::ReadYourWrites => sessions::read_your_writes,
             Property::MonotonicReads => sessions::monotonic_reads,
@@ -51,7 +51,7 @@ impl Judge {
     }
 
     /// Describes in a few words why a property of a store holds.
-    pub(in crate::check) fn tell_kept_to_clients(&self, promise: Property) -> String {
+    pub(crate) fn tell_kept_to_clients(&self, promise: Property) -> String {
         let reads = || self.history.operations().filter(|operation| operation.op.is_read()).count();
         match promise {
             Property::ReadYourWrites => format!("none of {} reads missed its client's own write", reads()),

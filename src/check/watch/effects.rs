@@ -3,7 +3,7 @@
 //! A second effect shows at once. A missing one does not, because it may still come. So a record counts as lost if its consumer has crashed and
 //! the group has gone on to a later record of the same log.
 
-use crate::node::{Fact, Key, NodeId, Observation, OperationId, Outcome, SortedMap, SortedSet};
+use pessimist_node::{Fact, Key, NodeId, Observation, OperationId, Outcome, SortedMap, SortedSet};
 use serde::Serialize;
 
 /// The effects so far, and the records that still need one.

@@ -1,9 +1,9 @@
 //! The monitor for isolation levels. It keeps all transactions, because each of them can be part of a later anomaly.
 
-use crate::check::client_history::Point;
-use crate::check::history::Ending;
-use crate::check::transactions::{Isolation, Judge, Transaction, Verdict, asked};
-use crate::node::{Fact, NodeId, Observation, Op, OperationId, Outcome, SortedMap};
+use crate::client_history::Point;
+use crate::history::Ending;
+use crate::transactions::{Isolation, Judge, Transaction, Verdict, asked};
+use pessimist_node::{Fact, NodeId, Observation, Op, OperationId, Outcome, SortedMap};
 use serde::Serialize;
 
 /// The transactions so far.

@@ -8,7 +8,7 @@
 //! An operation whose outcome its client never learns stays open, because it may take effect at any later time.
 
 use super::super::client_history::{KnownResult, Model};
-use crate::node::{Datum, Fact, Key, NodeId, Observation, Op, OperationId, Outcome, SortedMap, SortedSet};
+use pessimist_node::{Datum, Fact, Key, NodeId, Observation, Op, OperationId, Outcome, SortedMap, SortedSet};
 use serde::Serialize;
 use std::sync::Arc;
 

@@ -3,7 +3,7 @@
 
 use super::super::claim::Property;
 use super::super::model::Chain;
-use crate::node::{Fact, NodeId, Observation, SortedMap};
+use pessimist_node::{Fact, NodeId, Observation, SortedMap};
 use serde::Serialize;
 
 /// The known logs of all groups.

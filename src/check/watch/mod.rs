@@ -18,15 +18,15 @@ use super::claim::{Property, State};
 use super::copies::{Copies, as_set};
 use super::texts::Texts;
 use super::transactions::Isolation;
-use crate::condition::{Condition, Followed};
-use crate::node::{
-    Cluster, Datum, Fact, FactKind, Key, NodeId, Observation, OperationId, Outcome, SimTime, SortedMap, SortedSet,
-    Watcher, digest,
-};
 use effects::Effects;
 use isolation::Transactions;
 use linear::Linear;
 use logs::Logs;
+use pessimist_condition::{Condition, Followed};
+use pessimist_node::{
+    Cluster, Datum, Fact, FactKind, Key, NodeId, Observation, OperationId, Outcome, SimTime, SortedMap, SortedSet,
+    Watcher, digest,
+};
 use serde::Serialize;
 use std::sync::Arc;
 

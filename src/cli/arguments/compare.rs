@@ -1,8 +1,8 @@
 //! The arguments of `compare`.
 
 use super::seeds;
-use crate::node::SimSpan;
 use clap::{Args, ValueEnum};
+use pessimist_node::SimSpan;
 use std::ops::Range;
 use std::path::PathBuf;
 

@@ -1,7 +1,7 @@
 //! The arguments of `grade`.
 
-use crate::course::grading::{Moment, deadline};
 use clap::{Args, ValueEnum};
+use pessimist_course::grading::{Moment, deadline};
 use std::path::PathBuf;
 
 /// `grade`

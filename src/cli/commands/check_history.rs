@@ -2,14 +2,14 @@
 
 use super::check_transactions::check_transactions;
 use super::history_file::{counted, name, text_of, wrong_file};
-use crate::check::Property;
-use crate::check::client_history::{Budget, Call, Conflict, Judgement, Places, linearizable, pages};
-use crate::check::recorded::{Initial, Kind, Mistake, Recorded, read};
-use crate::cli::arguments::{CheckHistory, Model, Plain};
-use crate::cli::error::{CliError, Exit};
-use crate::cli::interrupts::{heeding, interrupted};
-use crate::cli::output::print;
-use crate::node::{SimSpan, SortedSet};
+use crate::arguments::{CheckHistory, Model, Plain};
+use crate::error::{CliError, Exit};
+use crate::interrupts::{heeding, interrupted};
+use crate::output::print;
+use pessimist_check::Property;
+use pessimist_check::client_history::{Budget, Call, Conflict, Judgement, Places, linearizable, pages};
+use pessimist_check::recorded::{Initial, Kind, Mistake, Recorded, read};
+use pessimist_node::{SimSpan, SortedSet};
 use serde_json::json;
 use std::borrow::Cow;
 

@@ -1,15 +1,15 @@
 //! `check-history --model txn`: checks which isolation levels a history of transactions keeps.
 
 use super::history_file::{counted, name, text_of, wrong_file};
-use crate::check::client_history::Places;
-use crate::check::client_history::pages::wrapped;
-use crate::check::recorded::{RecordedTransactions, read_transactions};
-use crate::check::transactions::{Anomaly, Doubt, Isolation, Judge, Outcome, Transaction, Verdict, story};
-use crate::cli::arguments::{CheckHistory, Level, Plain};
-use crate::cli::error::{CliError, Exit};
-use crate::cli::interrupts::{heeding, interrupted};
-use crate::cli::output::print;
-use crate::node::{SimSpan, SortedSet};
+use crate::arguments::{CheckHistory, Level, Plain};
+use crate::error::{CliError, Exit};
+use crate::interrupts::{heeding, interrupted};
+use crate::output::print;
+use pessimist_check::client_history::Places;
+use pessimist_check::client_history::pages::wrapped;
+use pessimist_check::recorded::{RecordedTransactions, read_transactions};
+use pessimist_check::transactions::{Anomaly, Doubt, Isolation, Judge, Outcome, Transaction, Verdict, story};
+use pessimist_node::{SimSpan, SortedSet};
 use serde_json::{Map, Value, json};
 
 pub fn check_transactions(check: &CheckHistory, limit: SimSpan) -> Result<Exit, CliError> {

@@ -1,9 +1,10 @@
 //! The file of `check-history`: its text, its name in messages, and mistakes in it.
 
-use crate::check::recorded::Mistake;
-use crate::cli::arguments::CheckHistory;
-use crate::cli::error::CliError;
-use crate::trace::{decoded_leniently, grouped};
+use crate::arguments::CheckHistory;
+use crate::error::CliError;
+use pessimist_check::recorded::Mistake;
+use pessimist_trace::grouped;
+use pessimist_trace::internal::decoded_leniently;
 use std::io::Read;
 
 /// Maximum size of a history.

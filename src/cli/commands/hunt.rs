@@ -1,15 +1,15 @@
 //! `hunt`: varies seeds and faults to find a run that breaks a promise.
 
-use crate::cli::arguments::{Hunt, Plain};
-use crate::cli::error::{CliError, Exit, stop_of};
-use crate::cli::files::input::load_by_name;
-use crate::cli::interrupts::{heeding, interrupted};
-use crate::cli::invocation::invocation;
-use crate::cli::output::{counted, create, print};
-use crate::cli::progress::{pool, progress_bar};
-use crate::explore::hunt;
-use crate::explore::hunt::{Hunted, Prey};
-use crate::scenario::{Registry, Scenario};
+use crate::arguments::{Hunt, Plain};
+use crate::error::{CliError, Exit, stop_of};
+use crate::files::input::load_by_name;
+use crate::interrupts::{heeding, interrupted};
+use crate::invocation::invocation;
+use crate::output::{counted, create, print};
+use crate::progress::{Progress, pool};
+use pessimist_explore::hunt;
+use pessimist_explore::hunt::{Hunted, Prey};
+use pessimist_scenario::{Registry, Scenario};
 use serde_json::json;
 use std::io::Write;
 
@@ -24,16 +24,16 @@ pub fn hunt(registry: &Registry, hunt: &Hunt) -> Result<Exit, CliError> {
         )));
     }
     let pool = pool(hunt.jobs)?;
-    let bar = progress_bar(hunt.runs);
+    let bar = Progress::counting(hunt.runs, "seeds");
     let ask = || {
-        bar.inc(1);
+        bar.advance(1);
         !interrupted()
     };
     let asked = hunt::Hunt { seed: hunt.seed, runs: hunt.runs, guided: !hunt.blind };
     #[expect(clippy::disallowed_types, reason = "prints the speed on standard error")]
     let started = std::time::Instant::now();
     let hunted = heeding(|| hunt::hunt(registry, (&scenario, runner.as_ref()), asked, &pool, &ask));
-    bar.finish_and_clear();
+    bar.clear();
     let hunted = hunted.map_err(|trouble| stop_of(&scenario, trouble))?;
     let seconds = started.elapsed().as_secs_f64().max(1e-9);
     let told = HuntReport { scenario: &scenario, hunt, hunted: &hunted };

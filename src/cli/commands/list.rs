@@ -1,10 +1,10 @@
 //! `list`: the built-in scenarios, by chapter.
 
-use crate::cli::arguments::{List, Plain};
-use crate::cli::error::{CliError, Exit};
-use crate::cli::invocation::invocation;
-use crate::cli::output::print;
-use crate::scenario::{Scenario, library};
+use crate::arguments::{List, Plain};
+use crate::error::{CliError, Exit};
+use crate::invocation::invocation;
+use crate::output::print;
+use pessimist_scenario::{Scenario, library};
 use serde_json::json;
 
 /// One built-in scenario, as shown in lists.

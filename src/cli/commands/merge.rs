@@ -1,11 +1,11 @@
 //! `merge`: combines the parts of a partitioned sweep.
 
-use crate::cli::arguments::Merge;
-use crate::cli::commands::sweep::report::SweepReport;
-use crate::cli::error::{CliError, Exit};
-use crate::cli::output::create;
-use crate::explore::sweep;
-use crate::explore::sweep::Swept;
+use crate::arguments::Merge;
+use crate::commands::sweep::report::SweepReport;
+use crate::error::{CliError, Exit};
+use crate::output::create;
+use pessimist_explore::sweep;
+use pessimist_explore::sweep::Swept;
 use std::io::Write;
 
 pub fn merge(merge: &Merge) -> Result<Exit, CliError> {

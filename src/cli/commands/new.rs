@@ -1,15 +1,15 @@
 //! `new`: creates a crate for an assignment or for a protocol of one's own.
 
-use crate::cli::arguments::New;
-use crate::cli::error::{CliError, Exit};
-use crate::cli::files::source_folder::source_folder;
-use crate::cli::files::user_folder::user_folder;
-use crate::cli::output::print;
-use crate::course::Sources;
-use crate::course::assignments;
-use crate::course::assignments::Assignment;
-use crate::course::starter_crate::{Source, crate_name, files, protocol_files};
-use crate::scenario::nearest;
+use crate::arguments::New;
+use crate::error::{CliError, Exit};
+use crate::files::source_folder::source_folder;
+use crate::files::user_folder::user_folder;
+use crate::output::print;
+use pessimist_course::Sources;
+use pessimist_course::assignments;
+use pessimist_course::assignments::Assignment;
+use pessimist_course::starter_crate::{Source, crate_name, files, protocol_files};
+use pessimist_scenario::nearest;
 use std::{fs, io};
 
 pub fn new(new: &New, sources: Option<&Sources>) -> Result<Exit, CliError> {

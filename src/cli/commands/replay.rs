@@ -1,13 +1,13 @@
 //! `replay`: runs a trace again and prints the first event that differs.
 
-use crate::cli::arguments::Replay;
-use crate::cli::error::{CliError, Exit};
-use crate::cli::files::input::read_trace;
-use crate::cli::files::trace_file;
-use crate::cli::output::print;
-use crate::cli::prepared_run::PreparedRun;
-use crate::scenario::{Registry, Scenario, library, run_again};
-use crate::trace::{Departure, Header};
+use crate::arguments::Replay;
+use crate::error::{CliError, Exit};
+use crate::files::input::read_trace;
+use crate::files::trace_file;
+use crate::output::print;
+use crate::prepared_run::PreparedRun;
+use pessimist_scenario::{Registry, Scenario, library, run_again};
+use pessimist_trace::{Departure, Header};
 use std::sync::Arc;
 
 pub fn replay(registry: &Registry, replay: &Replay) -> Result<Exit, CliError> {

@@ -1,17 +1,17 @@
 //! `shrink`: reduces a failing run to a minimal one that fails in the same way.
 
-use crate::check::{Claim, Property};
-use crate::cli::arguments::{Plain, Shrink};
-use crate::cli::error::{CliError, Exit};
-use crate::cli::files::input::load;
-use crate::cli::interrupts::{heeding, interrupted};
-use crate::cli::invocation::{invocation, words_of};
-use crate::cli::output::{counted, create, print};
-use crate::cli::prepared_run::PreparedRun;
-use crate::cli::progress::{pool, spinner};
-use crate::explore::shrink::{Extent, Goal, Keep, Shrunk, Stand, goal_of, shrink_keeping};
-use crate::scenario::{CheckedRun, Registry, Scenario};
-use crate::trace::{Digest, Lines, grouped};
+use crate::arguments::{Plain, Shrink};
+use crate::error::{CliError, Exit};
+use crate::files::input::load;
+use crate::interrupts::{heeding, interrupted};
+use crate::invocation::{invocation, words_of};
+use crate::output::{counted, create, print};
+use crate::prepared_run::PreparedRun;
+use crate::progress::{Progress, pool};
+use pessimist_check::{Claim, Property};
+use pessimist_explore::shrink::{Extent, Goal, Keep, Shrunk, Stand, goal_of, shrink_keeping};
+use pessimist_scenario::{CheckedRun, Registry, Scenario};
+use pessimist_trace::{Digest, Lines, grouped};
 use serde_json::json;
 use std::io::Write;
 
@@ -26,15 +26,14 @@ pub fn shrink(registry: &Registry, shrink: &Shrink) -> Result<Exit, CliError> {
         let text = format!("this run meets all expectations: there is nothing to shrink\nAGAIN  {again}");
         return Err(CliError::Message(Exit::Broken, text));
     };
-    let bar = spinner();
+    let bar = Progress::open_ended();
     let mut ask = |stand: Stand| {
         bar.set_message(format!("{} tried, {} left", stand.tries, counted(stand.left as u64, "step")));
-        bar.tick();
         !interrupted()
     };
     let pool = pool(shrink.jobs)?;
     let shrunk = heeding(|| pool.install(|| shrink_keeping(registry, &scenario, goal, &keep, &mut ask)));
-    bar.finish_and_clear();
+    bar.clear();
     let shrunk = shrunk.map_err(|failure| CliError::from_failure(failure, &again))?;
     let told = ShrinkReport { shrink, scenario: &scenario, goal, shrunk: &shrunk };
     if let Some(path) = &shrink.out {

@@ -1,13 +1,13 @@
 //! `stats`: counts the events of a trace, or of another system's log.
 
-use crate::cli::arguments::{Plain, Stats};
-use crate::cli::error::{CliError, Exit};
-use crate::cli::files::input::{is_trace, read_trace};
-use crate::cli::files::log_file::read_log;
-use crate::cli::files::trace_file;
-use crate::cli::output::print;
-use crate::node::EventId;
-use crate::trace::{Cells, Execution, ForeignEvent, ForeignLog, Lines, Recorder, TraceFile, grouped};
+use crate::arguments::{Plain, Stats};
+use crate::error::{CliError, Exit};
+use crate::files::input::{is_trace, read_trace};
+use crate::files::log_file::read_log;
+use crate::files::trace_file;
+use crate::output::print;
+use pessimist_node::EventId;
+use pessimist_trace::{Cells, Execution, ForeignEvent, ForeignLog, Lines, Recorder, TraceFile, grouped};
 use serde_json::json;
 use std::path::Path;
 

@@ -1,17 +1,17 @@
 //! `why` and `why-not`: explain what caused an event, or what is missing for an event.
 
-use crate::cli::arguments::{Plain, Why, WhyNot};
-use crate::cli::error::{CliError, Exit};
-use crate::cli::files::input::{event, moment};
-use crate::cli::output::print;
-use crate::cli::prepared_run::{PreparedRun, changes};
-use crate::explain::{
+use crate::arguments::{Plain, Why, WhyNot};
+use crate::error::{CliError, Exit};
+use crate::files::input::{event, moment};
+use crate::output::print;
+use crate::prepared_run::{PreparedRun, changes};
+use pessimist_explain::{
     CausalStep, Wanted, leading_faults, past_lines_after, whole_past, why_lines, why_not as absence, why_not_lines,
 };
-use crate::node::EventId;
-use crate::report::shown_violations;
-use crate::scenario::{RecordedRun, Registry};
-use crate::trace::{COLUMNS, Lines, wrap};
+use pessimist_node::EventId;
+use pessimist_report::shown_violations;
+use pessimist_scenario::{RecordedRun, Registry};
+use pessimist_trace::{COLUMNS, Lines, wrap};
 use serde_json::json;
 
 pub fn why(registry: &Registry, why: &Why) -> Result<Exit, CliError> {

@@ -1,10 +1,10 @@
 //! The user's permanent settings: `config.ron` in the XDG configuration folder. Options on the command line override them.
 
-use crate::cli::error::CliError;
-use crate::cli::files::user_folder::user_folder;
-use crate::scenario::syntax::{Body, Kind, Node, parse};
-use crate::scenario::{Diagnostic, Mistake};
-use crate::tui::Theme;
+use crate::error::CliError;
+use crate::files::user_folder::user_folder;
+use pessimist_scenario::syntax::{Body, Kind, Node, parse};
+use pessimist_scenario::{Diagnostic, Mistake};
+use pessimist_tui::Theme;
 
 /// The accepted fields.
 const FIELDS: [&str; 3] = ["theme", "ascii", "ask"];

@@ -1,12 +1,12 @@
 //! Reads the files that commands take: scenarios and traces.
 
-use crate::cli::arguments::Which;
-use crate::cli::error::CliError;
-use crate::cli::files::trace_file;
-use crate::cli::invocation::invocation;
-use crate::node::{EventId, SimSpan, SimTime};
-use crate::scenario::{Scenario, library};
-use crate::trace::{Trace, TraceFile};
+use crate::arguments::Which;
+use crate::error::CliError;
+use crate::files::trace_file;
+use crate::invocation::invocation;
+use pessimist_node::{EventId, SimSpan, SimTime};
+use pessimist_scenario::{Scenario, library};
+use pessimist_trace::{Trace, TraceFile};
 use std::fs::File;
 use std::io::Read;
 use std::path::Path;
@@ -57,7 +57,7 @@ pub fn input(name: &str, variant: Option<&str>) -> Result<Input, CliError> {
         return scenario(Scenario::load(path, variant)?);
     }
     let without_chapter = library::names().find(|built_in| built_in.rsplit('/').next() == Some(name));
-    let nearest = match without_chapter.or_else(|| crate::scenario::nearest(name, library::names())) {
+    let nearest = match without_chapter.or_else(|| pessimist_scenario::nearest(name, library::names())) {
         Some(nearest) => format!("\nnearest: {nearest}"),
         None => String::new(),
     };

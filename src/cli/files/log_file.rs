@@ -1,11 +1,10 @@
 //! Reads the logs of other systems. One run can have several files.
 
-use crate::cli::arguments::LogOptions;
-use crate::cli::error::CliError;
-use crate::cli::invocation::invocation;
-use crate::trace::{
-    Execution, ForeignLog, JoinedLogs, LogFile, TraceFile, decoded_leniently, is_log_text, join_logs,
-};
+use crate::arguments::LogOptions;
+use crate::error::CliError;
+use crate::invocation::invocation;
+use pessimist_trace::internal::decoded_leniently;
+use pessimist_trace::{Execution, ForeignLog, JoinedLogs, LogFile, TraceFile, is_log_text, join_logs};
 use std::fs::File;
 use std::io::Read;
 use std::path::Path;

@@ -1,8 +1,8 @@
 //! The file with the user's answers to questions. It stays on this machine and is never sent anywhere.
 
-use crate::cli::error::CliError;
-use crate::cli::files::user_folder::user_folder;
-use crate::tui::Score;
+use crate::error::CliError;
+use crate::files::user_folder::user_folder;
+use pessimist_tui::Score;
 use serde::{Deserialize, Serialize};
 use std::fs::OpenOptions;
 use std::io::{Read, Seek, SeekFrom, Write as _};

@@ -1,11 +1,11 @@
 //! Writing a run as a trace, and reading the scenario in a trace.
 
-use crate::check::{Ruling, Verdict};
-use crate::kernel::StopReason;
-use crate::node::SimTime;
-use crate::scenario::syntax;
-use crate::scenario::{Diagnostic, Scenario, Session};
-use crate::trace::{Digest, Footer, Header, RecordedVerdict, TRACE_FORMAT, TRACE_VERSION};
+use pessimist_check::{Ruling, Verdict};
+use pessimist_kernel::StopReason;
+use pessimist_node::SimTime;
+use pessimist_scenario::syntax;
+use pessimist_scenario::{Diagnostic, Scenario, Session};
+use pessimist_trace::{Digest, Footer, Header, RecordedVerdict, TRACE_FORMAT, TRACE_VERSION};
 use std::cell::RefCell;
 use std::io::Write;
 use std::rc::Rc;

@@ -1,13 +1,13 @@
 //! `--but`: changes single facts of a scenario.
 
-use crate::cli::arguments::Which;
-use crate::cli::error::CliError;
-use crate::cli::prepared_run::PreparedRun;
-use crate::cli::prepared_run::history::RunWithHistory;
-use crate::explore::counterfactual::{Counterfactual, nth, sending};
-use crate::node::SimSpan;
-use crate::scenario::Registry;
-use crate::trace::{Trace, fact_words};
+use crate::arguments::Which;
+use crate::error::CliError;
+use crate::prepared_run::PreparedRun;
+use crate::prepared_run::history::RunWithHistory;
+use pessimist_explore::counterfactual::{Counterfactual, nth, sending};
+use pessimist_node::SimSpan;
+use pessimist_scenario::Registry;
+use pessimist_trace::{Trace, fact_words};
 
 /// Returns the selected run, with the changes of `--but`.
 pub fn made(registry: &Registry, which: &Which) -> Result<PreparedRun, CliError> {

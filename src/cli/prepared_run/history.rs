@@ -1,11 +1,11 @@
 //! A run with its events in the form that comparisons use.
 
-use crate::cli::error::CliError;
-use crate::cli::files::trace_file::HashedLines;
-use crate::cli::prepared_run::PreparedRun;
-use crate::explore::diff::{History, Reader};
-use crate::scenario::RecordedRun;
-use crate::trace::{Digest, Lines};
+use crate::error::CliError;
+use crate::files::trace_file::HashedLines;
+use crate::prepared_run::PreparedRun;
+use pessimist_explore::diff::{History, Reader};
+use pessimist_scenario::RecordedRun;
+use pessimist_trace::{Digest, Lines};
 
 /// A run, and its events in the form that comparisons use.
 pub struct RunWithHistory {

@@ -7,16 +7,16 @@ pub mod recorded;
 mod selection;
 pub mod story;
 
-use crate::check::{Judge, Ruling, Verdict};
-use crate::cli::error::{CliError, Exit};
-use crate::cli::interrupts::{heeding, interrupted};
-use crate::cli::invocation::{invocation, words_of};
-use crate::cli::prepared_run::recorded::{RecordedTrace, Source};
-use crate::explore::unexpected;
-use crate::node::{SimSpan, SimTime};
-use crate::report::unfinished_run;
-use crate::scenario::{Failure, Panic, RecordedRun, Registry, Scenario, moved_branches};
-use crate::trace::{Lines, describe, grouped, long_span};
+use crate::error::{CliError, Exit};
+use crate::interrupts::{heeding, interrupted};
+use crate::invocation::{invocation, words_of};
+use crate::prepared_run::recorded::{RecordedTrace, Source};
+use pessimist_check::{Judge, Ruling, Verdict};
+use pessimist_explore::unexpected;
+use pessimist_node::{SimSpan, SimTime};
+use pessimist_report::unfinished_run;
+use pessimist_scenario::{Failure, Panic, RecordedRun, Registry, Scenario, moved_branches};
+use pessimist_trace::{Lines, describe, grouped, long_span};
 use std::cell::OnceCell;
 
 /// A scenario that is ready to be run, and how the user named it.

@@ -1,10 +1,10 @@
 //! The questions that a scenario asks about its run.
 
-use crate::check::Question;
-use crate::cli::prepared_run::PreparedRun;
-use crate::explain::Asked;
-use crate::report;
-use crate::scenario::RecordedRun;
+use crate::prepared_run::PreparedRun;
+use pessimist_check::Question;
+use pessimist_explain::Asked;
+use pessimist_report as report;
+use pessimist_scenario::RecordedRun;
 
 impl PreparedRun {
     /// Returns the questions that came up, in order, with the answers given so far.

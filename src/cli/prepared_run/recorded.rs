@@ -1,9 +1,9 @@
 //! Recorded traces as input: `run`, `why`, `view` and `diff` show the run in a trace as it was recorded.
 
-use crate::check::{Claim, Measures, Meter, Ruling, Verdict};
-use crate::cli::error::CliError;
-use crate::scenario::{CheckedRun, Failure, Progress, RecordedRun, Rerun, Runner, Scenario, Unopened, reopen};
-use crate::trace::{EventKind, Lines, RecordedVerdict, TraceFile, recorded_log_line};
+use crate::error::CliError;
+use pessimist_check::{Claim, Measures, Meter, Ruling, Verdict};
+use pessimist_scenario::{CheckedRun, Failure, Progress, RecordedRun, Rerun, Runner, Scenario, Unopened, reopen};
+use pessimist_trace::{EventKind, Lines, RecordedVerdict, TraceFile, recorded_log_line};
 use std::io::Write;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 

@@ -1,14 +1,14 @@
 //! Finds the run that the user selected: a scenario's, or the one in a trace.
 
-use crate::cli::arguments::Which;
-use crate::cli::error::CliError;
-use crate::cli::files::input::{Input, input, trace};
-use crate::cli::files::trace_file;
-use crate::cli::prepared_run::PreparedRun;
-use crate::cli::prepared_run::recorded::{RecordedTrace, Source};
-use crate::node::SimTime;
-use crate::scenario::{Registry, Scenario};
-use crate::trace::TraceFile;
+use crate::arguments::Which;
+use crate::error::CliError;
+use crate::files::input::{Input, input, trace};
+use crate::files::trace_file;
+use crate::prepared_run::PreparedRun;
+use crate::prepared_run::recorded::{RecordedTrace, Source};
+use pessimist_node::SimTime;
+use pessimist_scenario::{Registry, Scenario};
+use pessimist_trace::TraceFile;
 use std::path::Path;
 
 impl PreparedRun {

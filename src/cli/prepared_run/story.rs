@@ -1,13 +1,14 @@
 //! The story of a run: the verdicts, broken promises, and suggested next commands.
 
-use crate::check::{Claim, Measure, Measures, Meter, Property, Question, Ruling, Verdict, Violation};
-use crate::cli::invocation::{invocation, words_of};
-use crate::cli::prepared_run::PreparedRun;
-use crate::explain::{StoryInput as Telling, explain_violation, narrate, tell_asking};
-use crate::node::{EventId, Fact, Fault};
-use crate::report::{setting, shown_violations, standings, unjudged};
-use crate::scenario::{Effect, RecordedRun, needed_faults};
-use crate::trace::{COLUMNS, hung, wrap};
+use crate::invocation::{invocation, words_of};
+use crate::prepared_run::PreparedRun;
+use pessimist_check::{Claim, Measure, Measures, Meter, Property, Question, Ruling, Verdict, Violation};
+use pessimist_explain::{StoryInput as Telling, explain_violation, narrate, tell_asking};
+use pessimist_node::{EventId, Fact, Fault};
+use pessimist_report::internal::{from_start, in_words};
+use pessimist_report::{shown_violations, standings, unjudged};
+use pessimist_scenario::{Effect, RecordedRun, needed_faults};
+use pessimist_trace::{COLUMNS, hung, wrap};
 use std::ops::Range;
 
 /// Minimum number of operations for measures to be meaningful; verbose stories always have them.
@@ -68,7 +69,7 @@ impl PreparedRun {
                 broken.push(told);
             } else if !self.mentioned(violation.promise) {
                 taken += self.brief_breach(violation).len() + 1;
-                broken.push(crate::explain::Violation { culprits: Vec::new(), ..told });
+                broken.push(pessimist_explain::Violation { culprits: Vec::new(), ..told });
             }
         }
         let mut telling = self.telling(opened, verbose, &[], taken);
@@ -116,10 +117,10 @@ impl PreparedRun {
     }
 
     /// Converts a violation for the story.
-    fn told(&self, opened: &RecordedRun, violation: &Violation) -> crate::explain::Violation {
+    fn told(&self, opened: &RecordedRun, violation: &Violation) -> pessimist_explain::Violation {
         let at = violation.event.to_string();
         let (culprits, from_start) = self.culprits(opened, violation);
-        crate::explain::Violation {
+        pessimist_explain::Violation {
             name: violation.name(),
             at: Some(violation.event),
             headline: violation.headline.clone(),
@@ -143,7 +144,7 @@ impl PreparedRun {
                 culprits.extend(needed.iter().map(|fault| fault.event));
                 (culprits, needed.into_iter().filter_map(|fault| fault.from_start).collect())
             }
-            _ => (culprits, setting::from_start(plan)),
+            _ => (culprits, from_start(plan)),
         }
     }
 
@@ -168,8 +169,8 @@ impl PreparedRun {
             name,
             title: self.scenario.title.clone(),
             seed: self.scenario.plan.seed,
-            setting: setting::in_words(&self.scenario),
-            from_start: setting::from_start(&self.scenario.plan),
+            setting: in_words(&self.scenario),
+            from_start: from_start(&self.scenario.plan),
             end: opened.session.end(),
             questions: self.questions(opened, answered),
             judged: (answered.is_empty() && is_about_many_runs).then(|| self.plain_run()),

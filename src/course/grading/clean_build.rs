@@ -2,7 +2,7 @@
 
 use super::grader::{Grader, name_of};
 use super::inspection::inspect;
-use crate::course::starter_crate::{Source, exam_files};
+use crate::starter_crate::{Source, exam_files};
 use std::env::consts::EXE_SUFFIX;
 use std::fs;
 use std::path::{Path, PathBuf};

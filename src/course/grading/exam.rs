@@ -4,9 +4,9 @@
 //! output line that begins with this word is the result.
 
 use super::oral_exam;
-use crate::course::assignments::{self, Assignment, How, Test};
-use crate::course::lab::{Finding, Hints, Lab};
-use crate::scenario::Registry;
+use crate::assignments::{self, Assignment, How, Test};
+use crate::lab::{Finding, Hints, Lab};
+use pessimist_scenario::Registry;
 use serde_json::{Value, json};
 use std::io::BufRead;
 use std::process::ExitCode;
@@ -21,7 +21,7 @@ pub fn take(lab: &Lab, test: &Test, first_seed: u64) -> Result<(), Box<Finding>>
 }
 
 /// Runs the exam process: reads a task from standard input, and prints its result.
-pub fn sit(registry: fn() -> Registry) -> ExitCode {
+pub fn sit(registry: &dyn Fn() -> Registry) -> ExitCode {
     let mut line = String::new();
     let read = std::io::stdin().lock().read_line(&mut line);
     let Some(task) = read.ok().and_then(|_| Task::read(&line)) else {

@@ -4,12 +4,12 @@
 //! Solutions and mistakes are in the folder `assignments`, not in the library. `grade` builds a program from them that calls [`serve`].
 
 use super::marks::Part;
-use crate::course::assignments::{self, Assignment, How};
-use crate::course::lab::Lab;
-use crate::explore::shrink::{Goal, goal_of, shrink};
-use crate::node::{EventId, SortedMap};
-use crate::scenario::{Registry, Scenario};
-use crate::trace::{Digest, Lines};
+use crate::assignments::{self, Assignment, How};
+use crate::lab::Lab;
+use pessimist_explore::shrink::{Goal, goal_of, shrink};
+use pessimist_node::{EventId, SortedMap};
+use pessimist_scenario::{Registry, Scenario};
+use pessimist_trace::{Digest, Lines};
 use serde::{Deserialize, Serialize};
 use std::path::Path;
 use std::process::ExitCode;
@@ -17,9 +17,9 @@ use std::process::ExitCode;
 /// Our solution of an assignment, and a faulty version of it for each planted mistake.
 pub struct Examiner {
     /// The solution.
-    pub solution: fn() -> Registry,
+    pub solution: Registry,
     /// The mistakes, described by words that follow "it", each with its faulty protocols.
-    pub mistakes: fn() -> Vec<(&'static str, Registry)>,
+    pub mistakes: Vec<(&'static str, Registry)>,
 }
 
 /// The result of a student's own scenarios.
@@ -116,7 +116,7 @@ const SEEDS: std::ops::Range<u64> = 0..20;
 const TRIES: u64 = 3000;
 
 /// Runs the program that is built from an assignment's folder, with the arguments `scenarios ASSIGNMENT DIR`, or `case ASSIGNMENT N`.
-pub fn serve(examiner: &Examiner) -> ExitCode {
+pub fn serve(examiner: Examiner) -> ExitCode {
     let words: Vec<String> = std::env::args().skip(1).collect();
     let words: Vec<&str> = words.iter().map(String::as_str).collect();
     let answer = match words[..] {
@@ -141,14 +141,14 @@ pub fn serve(examiner: &Examiner) -> ExitCode {
 
 impl Examiner {
     /// Runs a student's own scenarios with our solution, which must pass them, and with each mistake.
-    pub fn try_scenarios(&self, assignment: &Assignment, folder: &Path) -> Caught {
-        let mistakes = (self.mistakes)();
+    pub fn try_scenarios(self, assignment: &Assignment, folder: &Path) -> Caught {
+        let Examiner { solution, mistakes } = self;
         let mut found = Caught { of: mistakes.len(), ..Caught::default() };
         let (copies, own): (Vec<String>, Vec<String>) =
             own_scenarios(assignment, folder).into_iter().partition(|file| is_copy(assignment, &folder.join(file)));
         let same = |file: &String| format!("{file} does not count, because it is the same as a public scenario");
         found.notes.extend(copies.iter().map(same));
-        let solution = Lab::new((self.solution)(), folder).without_shrinking();
+        let solution = Lab::new(solution, folder).without_shrinking();
         let fair: Vec<&String> = own
             .iter()
             .filter(|file| match solution.sweep(file, SEEDS) {
@@ -171,8 +171,8 @@ impl Examiner {
     }
 
     /// Returns a minimal run that shows the mistake with this index, or the next mistake that has a run with a fixed schedule.
-    pub fn case(&self, assignment: &Assignment, place: usize) -> Option<Case> {
-        let mistakes = (self.mistakes)();
+    pub fn case(self, assignment: &Assignment, place: usize) -> Option<Case> {
+        let Examiner { solution, mistakes } = self;
         let mut places = (place..place + mistakes.len()).map(|place| place % mistakes.len());
         let (made, (broken, told, steps)) =
             places.find_map(|place| Some((place, shown(assignment, &mistakes[place].1)?)))?;
@@ -189,7 +189,6 @@ impl Examiner {
                 nodes.flat_map(|node| node.timers.into_iter().map(|(timer, _)| timer)).collect();
             Some((opened.session.digest()?.to_owned(), timers))
         };
-        let solution = (self.solution)();
         let is_same = |one: &Registry, other: &Registry, steps| said(one, steps) == said(other, steps);
         let first_wrong = (1..=length).find(|&steps| !is_same(&mistakes[made].1, &solution, steps))?;
         let right = (0..mistakes.len()).filter(|&place| is_same(&mistakes[place].1, &mistakes[made].1, length));

@@ -3,7 +3,7 @@
 use super::lateness::LateRule;
 use super::marks::{Marked, Part};
 use super::roster::{Roster, Student};
-use crate::course::assignments::Assignment;
+use crate::assignments::Assignment;
 
 /// The grades of a class.
 #[derive(Clone, Debug)]

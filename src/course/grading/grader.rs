@@ -1,6 +1,6 @@
 //! The grader's settings, and the numbers that it derives from the secret.
 
-use crate::course::assignments::Assignment;
+use crate::assignments::Assignment;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, OnceLock};
@@ -11,7 +11,7 @@ pub struct Grader<'a> {
     pub assignment: &'static Assignment,
     /// The secret from which hidden seeds and cases are derived.
     pub secret: String,
-    /// The folder with the sources of Pessimist and our solutions: a checkout, or unpacked [`Sources`](crate::course::Sources).
+    /// The folder with the sources of Pessimist and our solutions: a checkout, or unpacked [`Sources`](crate::Sources).
     pub checkout: PathBuf,
     /// The folder for builds.
     pub work: PathBuf,

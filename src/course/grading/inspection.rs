@@ -204,7 +204,7 @@ mod tests {
 
     #[test]
     fn names_in_comments_and_strings_are_not_reported() {
-        let fine = "// std::fs and unsafe\nuse crate::node::{SortedMap, SortedSet};\nuse pessimist::{node::Ctx, scenario::Registry};\n\
+        let fine = "// std::fs and unsafe\nuse pessimist_node::{SortedMap, SortedSet};\nuse pessimist::{node::Ctx, scenario::Registry};\n\
                     fn externally(instant: u8) -> &'static str { \"HashMap, println!\" }";
         assert_eq!(notes(fine), Vec::<String>::new());
     }

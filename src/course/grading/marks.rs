@@ -1,7 +1,7 @@
 //! A submission's grade and its parts.
 
 use super::oral_exam::Question;
-use crate::course::assignments::{Assignment, Test};
+use crate::assignments::{Assignment, Test};
 
 /// The outcome of one test.
 #[derive(Clone, Debug, PartialEq, Eq)]

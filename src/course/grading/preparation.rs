@@ -5,7 +5,7 @@ use super::clean_build::{Built, Downloads, write};
 use super::examiner::own_scenarios;
 use super::grader::Grader;
 use super::marks::Outcome;
-use crate::course::starter_crate::{Source, exam_files};
+use crate::starter_crate::{Source, exam_files};
 use std::path::PathBuf;
 
 /// The name of the unchanged starter crate among the submissions' folders.

@@ -5,7 +5,7 @@ use super::exam::{Task, What};
 use super::grader::Grader;
 use super::marks::{Marked, Outcome};
 use super::sandbox::run;
-use crate::course::lab::repeated::ANOTHER_RUN;
+use crate::lab::repeated::ANOTHER_RUN;
 use rayon::prelude::*;
 use std::hash::{BuildHasher, RandomState};
 use std::process::Command;

@@ -6,7 +6,7 @@ use super::grader::{CASE, Grader, name_of};
 use super::marks::Part;
 use super::memo;
 use super::sandbox::{BUSY, run};
-use crate::course::starter_crate::examiner_files;
+use crate::starter_crate::examiner_files;
 use serde::de::DeserializeOwned;
 use std::fs;
 use std::path::{Path, PathBuf};

@@ -2,13 +2,13 @@
 
 use super::finding::{Finding, Hints};
 use super::{Lab, is_stopped, name};
-use crate::explain::why_lines;
-use crate::explore::failure_of;
-use crate::explore::shrink::{Goal, Shrunk, goal_of, shrink};
-use crate::kernel::StopReason;
-use crate::node::{EventId, Fact, FactKind, Fault};
-use crate::scenario::{CheckedRun, Failure, Scenario};
-use crate::trace::{EventKind, Lines, Trace, describe, fact_words, grouped};
+use pessimist_explain::why_lines;
+use pessimist_explore::failure_of;
+use pessimist_explore::shrink::{Goal, Shrunk, goal_of, shrink};
+use pessimist_kernel::StopReason;
+use pessimist_node::{EventId, Fact, FactKind, Fault};
+use pessimist_scenario::{CheckedRun, Failure, Scenario};
+use pessimist_trace::{EventKind, Lines, Trace, describe, fact_words, grouped};
 
 /// Number of main events to show from a run's beginning, and from its end.
 const TURNS: usize = 10;
@@ -152,7 +152,7 @@ impl Lab {
 }
 
 /// Returns whether an event is a main event: a fault, or a fact of a kind that does not occur all the time.
-pub(in crate::course) fn is_turn(trace: &Trace, id: EventId) -> bool {
+pub(crate) fn is_turn(trace: &Trace, id: EventId) -> bool {
     use FactKind::{
         Appended, Applied, Asked, ClockEstimated, Committed, Compacted, Owners, Replaces, Restored, Stored,
     };

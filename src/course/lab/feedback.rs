@@ -4,9 +4,9 @@
 
 use super::finding::Finding;
 use super::{Lab, cannot_be_run, is_stopped};
-use crate::explore::shrink::{Stand, goal_of, shrink_scenario, shrink_unfinished};
-use crate::explore::{broken_expectation, failure_of};
-use crate::scenario::{CheckedRun, Failure, Scenario};
+use pessimist_explore::shrink::{Stand, goal_of, shrink_scenario, shrink_unfinished};
+use pessimist_explore::{broken_expectation, failure_of};
+use pessimist_scenario::{CheckedRun, Failure, Scenario};
 use rayon::prelude::*;
 
 /// Number of other seeds with which a failure is looked for, as a multiple of the seeds of the test. Our choice: a mistake that appears

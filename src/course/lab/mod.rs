@@ -12,11 +12,11 @@ mod tests;
 pub use finding::{Finding, Hints};
 pub use predictions::{Kinds, compare, facts};
 
-use crate::explain::Standing;
-use crate::explore::{Options, SearchStrategy, Searched, limits_of, marks_in, search, unjudged};
-use crate::kernel::StopReason;
-use crate::scenario::{CheckedRun, RecordedRun, Registry, Runner, Scenario, step_told};
-use crate::trace::{Digest, Lines, grouped};
+use pessimist_explain::Standing;
+use pessimist_explore::{Options, SearchStrategy, Searched, limits_of, marks_in, search, unjudged};
+use pessimist_kernel::StopReason;
+use pessimist_scenario::{CheckedRun, RecordedRun, Registry, Runner, Scenario, step_told};
+use pessimist_trace::{Digest, Lines, grouped};
 use rayon::prelude::*;
 use repeated::{first_difference, not_the_same};
 use std::ops::Range;
@@ -71,7 +71,8 @@ pub const EFFORT: u64 = 200_000;
 
 impl Lab {
     /// Creates a lab for the crate in this folder, with the hints that the environment sets.
-    pub fn new(registry: Registry, folder: impl AsRef<Path>) -> Self {
+    pub fn new(registry: impl Into<Registry>, folder: impl AsRef<Path>) -> Self {
+        let registry = registry.into();
         Lab {
             registry,
             folder: folder.as_ref().to_owned(),

@@ -2,8 +2,8 @@
 
 use super::Ran;
 use super::finding::Finding;
-use crate::node::{EventId, FactKind};
-use crate::trace::fact_words;
+use pessimist_node::{EventId, FactKind};
+use pessimist_trace::fact_words;
 use std::path::Path;
 
 /// The predicted kinds of facts from a run, in order, each with its event.

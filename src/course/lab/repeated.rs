@@ -1,12 +1,12 @@
 //! Compares two runs with the same seed, which differ if a protocol depends on more than its seed.
 
 use super::finding::Finding;
-use crate::node::EventId;
-use crate::scenario::RecordedRun;
-use crate::trace::{Trace, describe};
+use pessimist_node::EventId;
+use pessimist_scenario::RecordedRun;
+use pessimist_trace::{Trace, describe};
 
 /// The finding for a protocol with its own source of randomness.
-pub(in crate::course) const ANOTHER_RUN: &str = "the same seed gives a different run";
+pub(crate) const ANOTHER_RUN: &str = "the same seed gives a different run";
 
 /// Returns the first event that differs between two runs.
 pub(super) fn first_difference(one: &Trace, other: &Trace) -> Option<EventId> {

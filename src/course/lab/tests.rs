@@ -1,8 +1,8 @@
 //! Tests of the lab: its findings for protocols with unusual failures.
 
 use super::{Finding, Hints, Lab, compare, facts};
-use crate::node::{Ctx, Datum, Fact, FactKind, LocalSpan, Node, NodeId, Operation, Outcome, node_value};
-use crate::scenario::Registry;
+use pessimist_node::{Ctx, Datum, Fact, FactKind, LocalSpan, Node, NodeId, Operation, Outcome, node_value};
+use pessimist_scenario::Registry;
 use std::hash::{BuildHasher, RandomState};
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -82,7 +82,7 @@ impl Drop for Crate {
 fn failures_in_a_handler_are_reported() {
     assert_eq!(Crate::new("panic").finding().headline, "your code panicked: what now?");
     // This takes a million events. By default, only the kernel's tests check that such a run is stopped.
-    if crate::all_cases() {
+    if pessimist_testing::all_cases() {
         assert!(Crate::new("flood").finding().headline.starts_with("time stands still"));
     }
     let silent = Crate::new("draw").finding();

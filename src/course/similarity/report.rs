@@ -1,7 +1,7 @@
 //! Formats a list of similar submissions as text, with the common parts side by side.
 
 use super::{Common, Place, Similarity, SourceText};
-use crate::trace::{cut, shown, width};
+use pessimist_trace::{cut, shown, width};
 use std::fmt::Write;
 
 /// The width of each of the two columns.

@@ -1,10 +1,10 @@
 //! Counts of routine events: heartbeats, successful operations, lost messages.
 
-use crate::explain::run_index::{End, RunIndex};
-use crate::explain::words::op_kind;
-use crate::node::{EventId, Fact, LossReason, OperationId, SortedMap, SortedSet};
-use crate::trace::words::{count_of, spaced};
-use crate::trace::{EventKind, Trace};
+use crate::run_index::{End, RunIndex};
+use crate::words::op_kind;
+use pessimist_node::{EventId, Fact, LossReason, OperationId, SortedMap, SortedSet};
+use pessimist_trace::internal::{count_of, spaced};
+use pessimist_trace::{EventKind, Trace};
 
 /// The events that a story only counts, in order. They are collected once, because a story tries several layouts.
 pub(super) struct Often {

@@ -15,18 +15,21 @@ mod scenes;
 mod sections;
 mod verdicts;
 
+#[cfg(test)]
+pub(crate) mod tests;
+
 pub use answers::is_same_answer;
 pub use narration::narrate;
 pub use scenes::{Scene, scenes};
 
-use crate::explain::run_index::RunIndex;
-use crate::node::{EventId, Fault, OperationId, SimTime, SortedMap, SortedSet};
-use crate::trace::text::layout;
-use crate::trace::words::{count_of, plain};
-use crate::trace::{COLUMNS, Cells, Trace, width, wrap};
+use crate::run_index::RunIndex;
 use answers::without_confidence;
 use moments::Moment;
 use page::Page;
+use pessimist_node::{EventId, Fault, OperationId, SimTime, SortedMap, SortedSet};
+use pessimist_trace::internal::layout;
+use pessimist_trace::internal::{count_of, plain};
+use pessimist_trace::{COLUMNS, Cells, Trace, width, wrap};
 use says::{Says, Trouble};
 use sections::Section;
 use std::cell::OnceCell;
@@ -449,6 +452,3 @@ fn heading(section: &Section) -> Vec<String> {
     let title = wrap(&plain(&section.title), COLUMNS, COLUMNS);
     std::iter::once(String::new()).chain(title).collect()
 }
-
-#[cfg(test)]
-pub(super) mod tests;

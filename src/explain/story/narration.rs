@@ -5,12 +5,13 @@ use super::page::Page;
 use super::sections::Section;
 use super::verdicts::tallies;
 use super::{Asked, Standing, StoryInput, Teller, chosen, fold, reveal};
-use crate::explain::speech::{aloud, capital, event_aloud, sentence};
-use crate::explain::why::{Violation, narrate_violation};
-use crate::explain::words::listed;
-use crate::node::SortedSet;
-use crate::trace::Trace;
-use crate::trace::words::{count_of, grouped, plain};
+use crate::speech::{aloud, capital, event_aloud, sentence};
+use crate::why::{Violation, narrate_violation};
+use crate::words::listed;
+use pessimist_node::SortedSet;
+use pessimist_trace::Trace;
+use pessimist_trace::grouped;
+use pessimist_trace::internal::{count_of, plain};
 
 /// Narrates a run for a screen reader: the moments that [`super::tell`] chooses, each on one line in whole sentences, and the
 /// violations. No line is wrapped or empty. Each command has its own line.

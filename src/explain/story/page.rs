@@ -2,7 +2,7 @@
 
 use super::Teller;
 use super::sections::{Section, merge};
-use crate::node::{SortedMap, SortedSet};
+use pessimist_node::{SortedMap, SortedSet};
 use std::cmp::Reverse;
 
 /// Minimum weight of moments that a story needs to make sense: a fault if there are few, a question, a violation.

@@ -1,9 +1,9 @@
 //! The story as records, for displays that show it step by step.
 
 use super::{StoryInput, chosen};
-use crate::node::EventId;
-use crate::trace::Trace;
-use crate::trace::words::plain;
+use pessimist_node::EventId;
+use pessimist_trace::Trace;
+use pessimist_trace::internal::plain;
 
 /// One line of a story.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -1,10 +1,11 @@
 //! The sections of a story: before the first fault, and from each fault on.
 
 use super::moments::{FEW, class};
-use crate::explain::run_index::RunIndex;
-use crate::node::{EventId, Fault, SortedMap};
-use crate::trace::words::{count_of, grouped};
-use crate::trace::{FaultRecord, Trace};
+use crate::run_index::RunIndex;
+use pessimist_node::{EventId, Fault, SortedMap};
+use pessimist_trace::grouped;
+use pessimist_trace::internal::count_of;
+use pessimist_trace::{FaultRecord, Trace};
 
 /// A part of a run with its own heading.
 pub(super) struct Section {

@@ -4,26 +4,26 @@ mod reading;
 mod truth;
 
 use super::*;
-use crate::kernel::{
+use pessimist_kernel::{
     Action, Law, LinkAction, LinkSelector, NodeAction, NodeSelector, Order, Pattern, Plan, Rule, Trigger,
 };
-use crate::node::{ClockChange, Cluster, Datum, DiskMode, FactKind, LocalSpan, Node, Op, Retry, SimSpan};
-use crate::protocols::{postcards, raft, single_server, two_generals};
-use crate::scenario::{Run, Scenario, Session};
-use crate::trace::Lines;
+use pessimist_node::{ClockChange, Cluster, Datum, DiskMode, FactKind, LocalSpan, Node, Op, Retry, SimSpan};
+use pessimist_protocols::{postcards, raft, single_server, two_generals};
+use pessimist_scenario::{Run, Scenario, Session};
+use pessimist_trace::Lines;
 use std::sync::Arc;
 
-pub(in crate::explain) fn rule(label: &str, trigger: Trigger, after: Option<Law>, action: Action) -> Rule {
+pub(crate) fn rule(label: &str, trigger: Trigger, after: Option<Law>, action: Action) -> Rule {
     let label = (!label.is_empty()).then(|| label.to_owned());
     Rule { label, trigger, after, lasting: None, action }
 }
 
-pub(in crate::explain) fn every(ms: u64) -> Trigger {
+pub(crate) fn every(ms: u64) -> Trigger {
     let gap = Law::Constant(SimSpan::millis(ms));
     Trigger::Every { gap, from: SimTime(0), until: SimTime(u64::MAX), times: u32::MAX }
 }
 
-pub(in crate::explain) fn at(ms: u64) -> Trigger {
+pub(crate) fn at(ms: u64) -> Trigger {
     Trigger::At(SimTime(ms * 1_000_000))
 }
 
@@ -107,12 +107,12 @@ fn nemesis(seed: u64) -> Plan {
     plan
 }
 
-pub(in crate::explain) fn run(plan: Plan) -> Run<raft::Raft> {
+pub(crate) fn run(plan: Plan) -> Run<raft::Raft> {
     let lines = Lines::Digest(Default::default());
     Run::new(Arc::new(plan), Default::default(), lines, &mut (), &mut |_, _| true).unwrap().unwrap()
 }
 
-pub(in crate::explain) fn all() -> Vec<(&'static str, Plan)> {
+pub(crate) fn all() -> Vec<(&'static str, Plan)> {
     vec![
         ("leader-crash-42", leader_crash(42)),
         ("leader-crash-7", leader_crash(7)),
@@ -124,7 +124,7 @@ pub(in crate::explain) fn all() -> Vec<(&'static str, Plan)> {
     ]
 }
 
-pub(in crate::explain) fn input(name: &str, run: &dyn Session) -> StoryInput {
+pub(crate) fn input(name: &str, run: &dyn Session) -> StoryInput {
     StoryInput {
         name: format!("raft/{}", name.trim_end_matches(|c: char| c.is_ascii_digit() || c == '-')),
         title: "A run for a test".to_owned(),
@@ -222,7 +222,7 @@ where
     let mut input = input(name, &run);
     (input.name, input.title, input.seed) = (name.to_owned(), scenario.title.clone(), scenario.plan.seed);
     (input.setting, input.verdicts) = (String::new(), Vec::new());
-    let asked = |moment: &crate::scenario::Moment| {
+    let asked = |moment: &pessimist_scenario::Moment| {
         let question = &scenario.questions[moment.question];
         Asked {
             before: moment.before,

@@ -1,12 +1,13 @@
 //! The end of a story: verdicts, the outcomes of all operations, and the commands to run next.
 
 use super::{COLUMNS, Standing, StoryInput};
-use crate::explain::run_index::{End, Life, RunIndex};
-use crate::explain::words::op_kind;
-use crate::node::{Op, OperationId, SortedMap};
-use crate::trace::text::layout::glued;
-use crate::trace::words::{grouped, plain};
-use crate::trace::{hung, width};
+use crate::run_index::{End, Life, RunIndex};
+use crate::words::op_kind;
+use pessimist_node::{Op, OperationId, SortedMap};
+use pessimist_trace::grouped;
+use pessimist_trace::internal::layout::glued;
+use pessimist_trace::internal::plain;
+use pessimist_trace::{hung, width};
 use std::collections::BTreeSet;
 
 /// Maximum number of lines for the claims with the same result.

@@ -1,9 +1,10 @@
 //! `why --all`: all events that can have influenced an event. Frequent kinds of events are only counted.
 
 use super::{COLUMNS, CausalStep, step_lines};
-use crate::node::{EventId, SortedMap, SortedSet};
-use crate::trace::words::{count_of, fact_words, plain, spaced};
-use crate::trace::{EventKind, Trace, cut, wrap};
+use pessimist_node::{EventId, SortedMap, SortedSet};
+use pessimist_trace::fact_words;
+use pessimist_trace::internal::{count_of, plain, spaced};
+use pessimist_trace::{EventKind, Trace, cut, wrap};
 
 /// Maximum number of events of a past that have their own lines. The most frequent kinds are only counted.
 pub const TOLD: usize = 40;

@@ -2,8 +2,8 @@
 
 use super::Explainer;
 use super::stale::{half_seen, missed_write};
-use crate::node::{Datum, EventId, Fact, NodeId, OperationId, Outcome, Stamp};
-use crate::trace::EventKind;
+use pessimist_node::{Datum, EventId, Fact, NodeId, OperationId, Outcome, Stamp};
+use pessimist_trace::EventKind;
 
 impl Explainer<'_> {
     /// Returns the events besides its direct cause that made an event possible.

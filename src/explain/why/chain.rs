@@ -4,9 +4,9 @@ use super::double::DoubleVote;
 use super::others::{change_note, message_note};
 use super::stale::{half_seen, missed_write};
 use super::{COLUMNS, CausalStep, Explainer, Extra, NOTES, Replayer, STEPS};
-use crate::node::{EventId, Fact, SortedMap};
-use crate::trace::words::count_of;
-use crate::trace::{EventKind, width};
+use pessimist_node::{EventId, Fact, SortedMap};
+use pessimist_trace::internal::count_of;
+use pessimist_trace::{EventKind, width};
 
 /// The width before a step's words plus the gap before its note, for an event number of six digits.
 const LEAD: usize = 13;

@@ -1,8 +1,8 @@
 //! The faults behind lost or late messages and behind silence.
 
 use super::Explainer;
-use crate::node::{ClockChange, DiskMode, EventId, Fault, LossReason, NodeId};
-use crate::trace::{EventKind, FaultRecord};
+use pessimist_node::{ClockChange, DiskMode, EventId, Fault, LossReason, NodeId};
+use pessimist_trace::{EventKind, FaultRecord};
 use std::mem::discriminant;
 
 impl Explainer<'_> {
@@ -64,7 +64,7 @@ impl Explainer<'_> {
     }
 
     /// Returns the fault that kept a message from arriving before an event: a fault of the message, its link or its receiver.
-    pub(in crate::explain::why) fn fault_behind_delay(&self, send: EventId, at: EventId) -> Option<EventId> {
+    pub(in crate::why) fn fault_behind_delay(&self, send: EventId, at: EventId) -> Option<EventId> {
         let trace = self.trace;
         let ends = (trace.node(send)?, trace.peer(send)?);
         let of_it = |record: &&FaultRecord| trace.record(record.event).cause() == Some(send);
@@ -80,7 +80,7 @@ impl Explainer<'_> {
     }
 
     /// Returns the fault that delays a running node at an event: a slow or full disk, or slow processing.
-    pub(in crate::explain::why) fn slowed(&self, node: NodeId, at: EventId) -> Option<EventId> {
+    pub(in crate::why) fn slowed(&self, node: NodeId, at: EventId) -> Option<EventId> {
         self.active(at, |fault| match fault {
             Fault::Slow(who, _) | Fault::Disk(who, DiskMode::Slow(_) | DiskMode::Full) => *who == node,
             _ => false,
@@ -88,7 +88,7 @@ impl Explainer<'_> {
     }
 
     /// Returns the fault that kept a node from hearing another between two events. `from` is the last message that it did hear.
-    pub(in crate::explain::why) fn silencing(
+    pub(in crate::why) fn silencing(
         &self,
         speaker: NodeId,
         hearer: NodeId,

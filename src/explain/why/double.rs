@@ -1,9 +1,9 @@
 //! Double votes: two votes of one node in one term, which make a second leader possible.
 
 use super::{Explainer, Extra};
-use crate::node::{DiskMode, EventId, Fact, Fault, NodeId};
-use crate::trace::EventKind;
-use crate::trace::words::fact_words;
+use pessimist_node::{DiskMode, EventId, Fact, Fault, NodeId};
+use pessimist_trace::EventKind;
+use pessimist_trace::fact_words;
 
 /// A node voted for two candidates in one term.
 pub(super) struct DoubleVote {

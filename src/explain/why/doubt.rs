@@ -1,7 +1,7 @@
 //! Explains how a node in doubt learnt whether a transaction is committed.
 
 use super::{CausalStep, Explainer, Replayer};
-use crate::node::{EventId, Fact};
+use pessimist_node::{EventId, Fact};
 
 impl Explainer<'_> {
     /// Returns the event in which a node promised to commit the transaction whose end it learns in `event`, if a fault happened in the

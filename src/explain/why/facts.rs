@@ -1,10 +1,10 @@
 //! The one earlier event that explains a fact best.
 
 use super::Explainer;
-use crate::explain::run_index::silence;
-use crate::explain::run_index::{Leadership, arrival_behind};
-use crate::node::{EventId, Fact, NodeId, OperationId, Rights};
-use crate::trace::EventKind;
+use crate::run_index::silence;
+use crate::run_index::{Leadership, arrival_behind};
+use pessimist_node::{EventId, Fact, NodeId, OperationId, Rights};
+use pessimist_trace::EventKind;
 
 impl Explainer<'_> {
     pub(super) fn behind_fact(&self, event: EventId, fact: &Fact, node: NodeId) -> Option<EventId> {

@@ -2,11 +2,12 @@
 
 use super::disturbed::is_end;
 use super::{CausalStep, Explainer, STEPS};
-use crate::explain::run_index::RunIndex;
-use crate::explain::words::millis;
-use crate::node::{ClockChange, EventId, Fact, Fault, LossReason, NodeId, SimSpan};
-use crate::trace::words::{clock_words, fact_words, fault_words, spaced_units};
-use crate::trace::{EventKind, FaultRecord, Trace};
+use crate::run_index::RunIndex;
+use crate::words::millis;
+use pessimist_node::{ClockChange, EventId, Fact, Fault, LossReason, NodeId, SimSpan};
+use pessimist_trace::internal::clock_words;
+use pessimist_trace::{EventKind, FaultRecord, Trace};
+use pessimist_trace::{fact_words, fault_words, spaced_units};
 
 /// A fault without which the outcome would have been different.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -184,7 +185,7 @@ const LOOKED_AT: usize = 50;
 
 /// Returns the faults that affected an event according to the trace. It is not known whether the event would have happened without
 /// them.
-pub(crate) fn bearing_faults(trace: &Trace, event: EventId) -> Vec<NeededFault> {
+pub fn bearing_faults(trace: &Trace, event: EventId) -> Vec<NeededFault> {
     let run = RunIndex::of(trace);
     Explainer::new(&run).bearing(event)
 }

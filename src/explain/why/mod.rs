@@ -19,18 +19,21 @@ mod stale;
 mod violation;
 mod words;
 
+#[cfg(test)]
+mod tests;
+
 pub use all::{Past, TOLD, past_lines, past_lines_after, whole_past};
 pub use lead::{NeededFault, leading_faults};
 pub use not::{Absence, Row, Wanted, why_not, why_not_lines};
 pub use violation::{Violation, explain_violation, narrate_violation};
 
-pub(crate) use lead::bearing_faults;
-pub(crate) use stale::missed_write;
+pub use lead::bearing_faults;
+pub use stale::missed_write;
 
-use crate::explain::run_index::RunIndex;
-use crate::node::{EventId, Fault};
-use crate::trace::words::plain;
-use crate::trace::{Cells, Change, Trace, Tree, cut, width};
+use crate::run_index::RunIndex;
+use pessimist_node::{EventId, Fault};
+use pessimist_trace::internal::plain;
+use pessimist_trace::{Cells, Change, Trace, Tree, cut, width};
 
 /// Default for the maximum number of steps in an explanation.
 pub const STEPS: usize = 12;
@@ -156,6 +159,3 @@ impl<'a> Explainer<'a> {
         Explainer { run, trace: run.trace, from_start: &[], since: None }
     }
 }
-
-#[cfg(test)]
-mod tests;

@@ -1,8 +1,8 @@
 //! Explanations for protocols without terms, from their facts and states.
 
 use super::{Explainer, Replayer};
-use crate::node::{EventId, Fact, Fault, NodeId, SortedSet};
-use crate::trace::{Change, EventKind, Tree, width};
+use pessimist_node::{EventId, Fact, Fault, NodeId, SortedSet};
+use pessimist_trace::{Change, EventKind, Tree, width};
 
 /// Maximum number of handlers of a node to search for an earlier change of the same field. Our choice.
 const LOOK_BACK: usize = 60;

@@ -1,11 +1,12 @@
 //! Stale reads: reads that miss an acknowledged write.
 
-use crate::node::{Datum, EventId, Fact, Key, Op, OperationId, Outcome, SortedMap, SortedSet, Step};
-use crate::trace::{OperationRecord, Trace};
+use pessimist_node::internal::read_keys;
+use pessimist_node::{Datum, EventId, Fact, Key, Op, OperationId, Outcome, SortedMap, SortedSet, Step};
+use pessimist_trace::{OperationRecord, Trace};
 
 /// A write that a read should have returned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct MissedWrite {
+pub struct MissedWrite {
     pub operation: OperationId,
     /// When the client was asked for it.
     pub asked: EventId,
@@ -14,7 +15,7 @@ pub(crate) struct MissedWrite {
 }
 
 /// Returns the last write of a key that was acknowledged before a read of it began, if the read returned an older value.
-pub(crate) fn missed_write(trace: &Trace, read: EventId) -> Option<MissedWrite> {
+pub fn missed_write(trace: &Trace, read: EventId) -> Option<MissedWrite> {
     let Some(Fact::Returned { operation, outcome: Outcome::Ok(value) }) = trace.fact(read) else { return None };
     let record = trace.operation_by_id(*operation).filter(|record| record.operation.op.is_read())?;
     let key = record.operation.op.key();
@@ -43,13 +44,13 @@ pub(crate) fn missed_write(trace: &Trace, read: EventId) -> Option<MissedWrite> 
 /// Returns the request of a transaction of which a reader saw one write and missed another (read skew), if there is one.
 ///
 /// This compares only values that were appended, and only by one operation: nobody can see who wrote a value that two have written.
-pub(crate) fn half_seen(trace: &Trace, read: EventId) -> Option<EventId> {
+pub fn half_seen(trace: &Trace, read: EventId) -> Option<EventId> {
     let Some(Fact::Returned { operation: reader, outcome: Outcome::Ok(Datum::List(results)) }) = trace.fact(read)
     else {
         return None;
     };
     let reading = trace.operation_by_id(*reader)?.operation.op.transaction()?;
-    let values: SortedMap<&Key, &Datum> = reading.read_keys().zip(results.iter()).collect();
+    let values: SortedMap<&Key, &Datum> = read_keys(&reading).zip(results.iter()).collect();
     let earlier = trace.operations().iter().filter(|record| record.event < read);
     let earlier: Vec<_> = earlier.map(|record| (record, appended(&record.operation.op))).collect();
     let mut writers: SortedMap<&(Key, Datum), usize> = SortedMap::new();

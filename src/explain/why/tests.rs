@@ -1,13 +1,13 @@
 //! Explanations of the events of whole runs.
 
 use super::*;
-use crate::explain::story::tests::{all, every, rule, run};
-use crate::explain::{StoryInput, tell};
-use crate::kernel::{Action, Law, NodeAction, NodeSelector, Plan};
-use crate::node::{Cluster, DiskMode, FactKind, LocalSpan, Node, NodeId, SimSpan, SimTime};
-use crate::protocols::raft;
-use crate::scenario::{Run, Session};
-use crate::trace::Lines;
+use crate::story::tests::{all, every, rule, run};
+use crate::{StoryInput, tell};
+use pessimist_kernel::{Action, Law, NodeAction, NodeSelector, Plan};
+use pessimist_node::{Cluster, DiskMode, FactKind, LocalSpan, Node, NodeId, SimSpan, SimTime};
+use pessimist_protocols::raft;
+use pessimist_scenario::{Run, Session};
+use pessimist_trace::Lines;
 use std::sync::Arc;
 
 fn text(trace: &Trace, event: EventId) -> String {
@@ -21,7 +21,7 @@ fn the_explanation_of_every_event_begins_at_a_root() {
         let trace = run.trace();
         let index = RunIndex::of(trace);
         let explainer = Explainer::new(&index);
-        let stride = if crate::all_cases() { 1 } else { 7 };
+        let stride = if pessimist_testing::all_cases() { 1 } else { 7 };
         for event in trace.ids().step_by(stride) {
             let steps = explainer.steps(event, STEPS, &mut ());
             assert!((1..=STEPS).contains(&steps.len()), "{name} {event}: {}", steps.len());

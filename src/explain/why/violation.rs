@@ -1,11 +1,11 @@
 //! The report of a violation: the promise, the observation, the explanation, and the commands to examine it.
 
 use super::{COLUMNS, Explainer, NeededFault, why_lines};
-use crate::explain::run_index::RunIndex;
-use crate::explain::speech::sentence;
-use crate::node::{EventId, Fault, NodeId};
-use crate::trace::words::plain;
-use crate::trace::{Trace, width, wrap};
+use crate::run_index::RunIndex;
+use crate::speech::sentence;
+use pessimist_node::{EventId, Fault, NodeId};
+use pessimist_trace::internal::plain;
+use pessimist_trace::{Trace, width, wrap};
 
 /// A violation with the texts of its report, which the checker supplies.
 #[derive(Clone, Debug, Default)]

@@ -1,14 +1,15 @@
 //! Descriptions of steps.
 
 use super::{CausalStep, Explainer};
-use crate::explain::run_index::Leadership;
-use crate::explain::run_index::is_minority;
-use crate::explain::run_index::silence;
-use crate::explain::words::millis;
-use crate::explain::words::names;
-use crate::node::{EventId, Fact, Fault};
-use crate::trace::EventKind;
-use crate::trace::words::{count_of, fact_words};
+use crate::run_index::Leadership;
+use crate::run_index::is_minority;
+use crate::run_index::silence;
+use crate::words::millis;
+use crate::words::names;
+use pessimist_node::{EventId, Fact, Fault};
+use pessimist_trace::EventKind;
+use pessimist_trace::fact_words;
+use pessimist_trace::internal::count_of;
 
 impl Explainer<'_> {
     /// Describes a step, with more context than the fact itself has.

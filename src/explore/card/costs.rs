@@ -2,12 +2,12 @@
 //!
 //! A month has 730 hours, as in price lists, and in all of them the load is that of the scenario. Each node that is not a user's is a
 //! rented server. Providers charge for data that leaves a site: to another site of the same provider, or to users and other providers.
-//! Sizes are those of [`wire_size`](crate::node::wire_size), without the headers of network protocols.
+//! Sizes are those of [`wire_size`](pessimist_node::wire_size), without the headers of network protocols.
 
-use crate::check::Traffic;
-use crate::node::{NodeId, SimTime};
-use crate::scenario::prices::HOURS_A_MONTH;
-use crate::scenario::{Place, Prices};
+use pessimist_check::Traffic;
+use pessimist_node::{NodeId, SimTime};
+use pessimist_scenario::prices::HOURS_A_MONTH;
+use pessimist_scenario::{Place, Prices};
 
 /// The costs of a month, in the currency of the prices.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
@@ -42,7 +42,7 @@ pub(super) fn of_run(prices: &Prices, places: &[Place], traffic: &Traffic, end: 
     let site_of =
         |node: NodeId| places.iter().position(|place| place.servers.contains(&node) || place.users.contains(&node));
     let provider_of = |site: usize| prices.providers.iter().position(|provider| provider.sites.contains(&site));
-    let rented = |provider: &crate::scenario::Provider| -> usize {
+    let rented = |provider: &pessimist_scenario::Provider| -> usize {
         provider.sites.iter().map(|site| places[*site].servers.len()).sum()
     };
     let servers = prices.providers.iter().map(|provider| rented(provider) as f64 * provider.server).sum();

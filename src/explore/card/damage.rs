@@ -1,11 +1,11 @@
 //! The effects of a loss on users, in one run and in several.
 
 use super::costs::Costs;
-use crate::check::client_history::{Call, of_run as calls_of};
-use crate::check::measures::Latencies;
-use crate::check::{Ending, Measures};
-use crate::node::{SimSpan, SimTime};
-use crate::scenario::{CheckedRun, Place};
+use pessimist_check::client_history::{Call, of_run as calls_of};
+use pessimist_check::measures::Latencies;
+use pessimist_check::{Ending, Measures};
+use pessimist_node::{SimSpan, SimTime};
+use pessimist_scenario::{CheckedRun, Place};
 
 /// The evaluation of one run.
 #[derive(Clone, Debug, PartialEq)]

@@ -21,10 +21,12 @@ mod tests;
 pub use costs::Costs;
 pub use damage::{Damage, Outcome, Service, Waits};
 
-use crate::check::Traffic;
-use crate::kernel::{Action, Law, LinkAction, LinkSelector, NodeAction, NodeSelector, Plan, Rule, Trigger, UNNAMED};
-use crate::node::{NodeId, SimSpan, SimTime};
-use crate::scenario::{CheckedRun, Failure, Place, Prices, Runner, Scenario, places};
+use pessimist_check::Traffic;
+use pessimist_kernel::{
+    Action, Law, LinkAction, LinkSelector, NodeAction, NodeSelector, Plan, Rule, Trigger, UNNAMED,
+};
+use pessimist_node::{NodeId, SimSpan, SimTime};
+use pessimist_scenario::{CheckedRun, Failure, Place, Prices, Runner, Scenario, places};
 
 /// A scenario as one of the choices on a card.
 pub struct Deployment {

@@ -1,7 +1,7 @@
 //! Tests of the decision card, with sums calculated by hand.
 
 use super::*;
-use crate::scenario::{Provider, Registry};
+use pessimist_scenario::Provider;
 
 /// Returns a scenario with two servers and two users. The delays are exact: ann is 1 ms from the server, bob 5 ms.
 fn scenario(protocol: &str, more: &str) -> Scenario {
@@ -17,7 +17,7 @@ fn scenario(protocol: &str, more: &str) -> Scenario {
 }
 
 fn summary(scenario: &Scenario, outage: Option<SimSpan>) -> Summary {
-    let runner = Registry::standard().prepare(scenario).unwrap_or_else(|error| panic!("{error}"));
+    let runner = pessimist_registry::standard().prepare(scenario).unwrap_or_else(|error| panic!("{error}"));
     let deployment = Deployment::new(scenario, outage).unwrap();
     let cases = deployment.cases(runner.as_ref());
     let run = |place: usize, case: &dyn Runner| {

@@ -1,7 +1,7 @@
 //! The representation of a run for comparisons, read from its event lines while it runs or from a file.
 
-use crate::node::{Op, Outcome, SortedMap, digest};
-use crate::trace::EventKind;
+use pessimist_node::{Op, Outcome, SortedMap, digest};
+use pessimist_trace::EventKind;
 use serde_json::Value;
 use std::cell::RefCell;
 use std::io::Write;
@@ -124,7 +124,7 @@ impl History {
                 let place = end["operation"].as_u64().and_then(|id| self.by_number.get(&id));
                 let Some(operation) = place.map(|place| &mut self.operations[*place]) else { return };
                 match serde_json::from_value(end["outcome"].clone()) {
-                    Ok(Outcome::Ok(crate::node::Datum::Absent)) if !operation.asked.starts_with("get ") => {
+                    Ok(Outcome::Ok(pessimist_node::Datum::Absent)) if !operation.asked.starts_with("get ") => {
                         (operation.told, operation.is_ok) = ("ok".to_owned(), true);
                     }
                     Ok(Outcome::Ok(value)) => (operation.told, operation.is_ok) = (format!("ok: {value}"), true),

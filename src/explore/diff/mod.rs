@@ -16,7 +16,7 @@ mod tests;
 
 pub use history::{Ended, History, NONE, Observation, Reader};
 
-use crate::trace::EventKind;
+use pessimist_trace::EventKind;
 use std::collections::BTreeMap;
 
 /// The differences between two runs.

@@ -1,8 +1,8 @@
 use super::*;
-use crate::explore::counterfactual::{Counterfactual, MessageWord};
-use crate::node::EventId;
-use crate::scenario::{RecordedRun, Registry, Scenario};
-use crate::trace::{Digest, Lines};
+use crate::counterfactual::{Counterfactual, MessageWord};
+use pessimist_node::EventId;
+use pessimist_scenario::{RecordedRun, Scenario};
+use pessimist_trace::{Digest, Lines};
 
 /// Returns a scenario of Raft with lost messages and with faults that do not depend on the leader.
 fn raft(seed: u64) -> Scenario {
@@ -18,7 +18,7 @@ fn raft(seed: u64) -> Scenario {
 
 fn run(scenario: &Scenario) -> (RecordedRun, History) {
     let reader = Reader::default();
-    let runner = Registry::standard().prepare(scenario).expect("it can be run");
+    let runner = pessimist_registry::standard().prepare(scenario).expect("it can be run");
     let lines = Lines::Json(Digest::default(), Box::new(reader.clone()));
     let opened = runner.open(scenario.plan.seed, lines, &mut |_, _| true).expect("it runs");
     (opened, reader.take())
@@ -65,7 +65,7 @@ fn two_seeds_differ_and_nothing_is_counted_twice() {
 #[test]
 fn a_lost_message_changes_only_its_causal_future() {
     let mut dropped = 0;
-    for seed in 0..u64::from(crate::cases(3)) {
+    for seed in 0..u64::from(pessimist_testing::cases(3)) {
         let without = raft(seed);
         let (opened, a) = run(&without);
         let trace = opened.session.trace();
@@ -91,7 +91,7 @@ fn a_lost_message_changes_only_its_causal_future() {
             dropped += 1;
         }
     }
-    assert!(dropped > crate::cases(20), "only {dropped} messages were dropped");
+    assert!(dropped > pessimist_testing::cases(20), "only {dropped} messages were dropped");
 }
 
 #[test]

@@ -17,10 +17,10 @@ pub use plan::{Draws, Plan};
 
 use super::failure::broken_promise;
 use super::sweep::Trouble;
-use crate::check::{Feature, Property};
-use crate::kernel::{Rule, StopReason, Trigger};
-use crate::node::SortedSet;
-use crate::scenario::{Failure, Registry, Runner, Scenario};
+use pessimist_check::{Feature, Property};
+use pessimist_kernel::{Rule, StopReason, Trigger};
+use pessimist_node::SortedSet;
+use pessimist_scenario::{Failure, Registry, Runner, Scenario};
 use plan::Field;
 use rand::RngExt;
 use rand_chacha::ChaCha8Rng;

@@ -1,9 +1,9 @@
 //! The plans of a hunt: a seed, and faults that are added to a scenario. Makes, changes and prints them.
 
-use crate::kernel::CLIENTS;
-use crate::node::{FactKind, SimSpan};
-use crate::scenario::syntax::{Body, Field as Named, Kind, Node, parse};
-use crate::scenario::{Diagnostic, Scenario};
+use pessimist_kernel::CLIENTS;
+use pessimist_node::{FactKind, SimSpan};
+use pessimist_scenario::syntax::{Body, Field as Named, Kind, Node, parse};
+use pessimist_scenario::{Diagnostic, Scenario};
 use rand::RngExt;
 use rand::seq::IndexedRandom;
 use rand_chacha::ChaCha8Rng;

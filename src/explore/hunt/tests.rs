@@ -1,6 +1,6 @@
 use super::*;
-use crate::node::SortedMap;
-use crate::scenario::library;
+use pessimist_node::SortedMap;
+use pessimist_scenario::library;
 
 fn scenario() -> Scenario {
     Scenario::parse("raft/hunt", library::find("raft/hunt").unwrap(), None).unwrap()
@@ -10,9 +10,9 @@ fn scenario() -> Scenario {
 #[test]
 fn random_faults_can_be_parsed() {
     let scenario = scenario();
-    let registry = Registry::standard();
+    let registry = pessimist_registry::standard();
     let messages = registry.prepare(&scenario).unwrap().messages();
-    let facts = [crate::node::FactKind::Voted, crate::node::FactKind::BecameLeader];
+    let facts = [pessimist_node::FactKind::Voted, pessimist_node::FactKind::BecameLeader];
     let field = Field::new(&scenario, &messages, facts.into_iter());
     let mut kinds: SortedMap<String, u32> = SortedMap::new();
     let mut plan = field.afresh(&mut draws(0, 0, 0));

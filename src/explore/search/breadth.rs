@@ -7,7 +7,7 @@
 use super::path::{lowest, retrace};
 use super::report::{Ask, Ended, Found, Looked, Marks, Options, Report, Trouble};
 use super::visited::{NONE, StateId, Visited};
-use crate::kernel::search::{Arrivals, Desk, Flaw, Print, Renumber, Space, Successors};
+use pessimist_kernel::search::{Arrivals, Desk, Flaw, Print, Renumber, Space, Successors};
 use rayon::prelude::*;
 
 /// The number of shards, the number of states in a unit, and the number of units after which new states are added.

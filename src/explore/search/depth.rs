@@ -12,8 +12,8 @@
 use super::path::{Path, lowest};
 use super::report::{Ask, Ended, Found, Looked, Marks, Options, Report, Trouble};
 use super::visited::Visited;
-use crate::kernel::search::{Arrivals, Desk, Flaw, Print, Space, Successors};
-use crate::node::SortedMap;
+use pessimist_kernel::search::{Arrivals, Desk, Flaw, Print, Space, Successors};
+use pessimist_node::SortedMap;
 
 /// Number of expanded states between two checks whether to continue.
 const ASK_EVERY: u64 = 1 << 12;

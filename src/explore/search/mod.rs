@@ -9,7 +9,7 @@ mod walk;
 
 pub use report::{Ask, Ended, Found, Limits, Looked, Marks, Options, Report, SearchStrategy, Trouble};
 
-use crate::kernel::search::{Flaw, Space};
+use pessimist_kernel::search::{Flaw, Space};
 
 /// Searches a space.
 ///

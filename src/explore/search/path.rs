@@ -1,6 +1,6 @@
 //! The path from the start of a search to a state.
 
-use crate::kernel::search::{Action, Arrivals, Desk, Print, Space, Successors};
+use pessimist_kernel::search::{Action, Arrivals, Desk, Print, Space, Successors};
 
 /// Returns the lowest mark of a set.
 pub(super) fn lowest(marks: u64) -> Option<u32> {

@@ -1,6 +1,6 @@
 //! The options of a search, and its result.
 
-use crate::kernel::Schedule;
+use pessimist_kernel::Schedule;
 
 /// The order in which states are visited.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

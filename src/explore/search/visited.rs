@@ -5,7 +5,7 @@
 //! a slot holds a part of the fingerprint, so that a lookup can skip most other states without reading their full
 //! fingerprints, because memory access limits the speed of a search. Only this table is ever moved in memory.
 
-use crate::kernel::search::Print;
+use pessimist_kernel::search::Print;
 
 /// The number of a visited state.
 pub type StateId = u32;
@@ -120,7 +120,7 @@ fn part(print: Print) -> u64 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::node::fingerprint;
+    use pessimist_node::fingerprint;
 
     #[test]
     fn each_state_is_new_only_once() {

@@ -3,7 +3,7 @@
 use super::path::{Path, lowest};
 use super::report::{Ask, Ended, Found, Limits, Looked, Marks, Options, Report, Trouble};
 use super::visited::Visited;
-use crate::kernel::search::{Arrivals, Desk, Flaw, Print, Space, Successors};
+use pessimist_kernel::search::{Arrivals, Desk, Flaw, Print, Space, Successors};
 use rand::RngExt;
 use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::SeedableRng;

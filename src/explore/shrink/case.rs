@@ -4,11 +4,11 @@
 use super::reason::Reason;
 use super::reduce::Tries;
 use super::tree;
-use crate::check::Property;
-use crate::kernel::{Act, Cue, ScheduleStep, Script};
-use crate::node::{Datum, NodeId, Op, Retry, SortedMap, SortedSet};
-use crate::scenario::syntax::Node;
-use crate::scenario::{Registry, Runner, Scenario};
+use pessimist_check::Property;
+use pessimist_kernel::{Act, Cue, ScheduleStep, Script};
+use pessimist_node::{Datum, NodeId, Op, Retry, SortedMap, SortedSet};
+use pessimist_scenario::syntax::Node;
+use pessimist_scenario::{Registry, Runner, Scenario};
 use std::sync::Arc;
 
 /// Maximum number of steps for which every pair is tried to be left out. Our choice: two thousand tries.

@@ -5,8 +5,8 @@
 
 use super::case::Case;
 use super::reduce::Tries;
-use crate::kernel::{Act, Cue};
-use crate::node::EventId;
+use pessimist_kernel::{Act, Cue};
+use pessimist_node::EventId;
 
 /// Maximum number of cues in a script for which this is tried. Our choice: each cue has about ten alternatives, and
 /// each alternative takes as many replays as there are pairs of cues.

@@ -1,8 +1,8 @@
 //! The parts of a scenario that the user wants to keep, by name.
 
 use super::tree::{self, Path};
-use crate::scenario::syntax::{Kind, Node};
-use crate::scenario::{Scenario, nearest};
+use pessimist_scenario::syntax::{Kind, Node};
+use pessimist_scenario::{Scenario, nearest};
 
 /// The parts of a scenario that are kept when it is made smaller.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -25,11 +25,11 @@ pub use reduce::{Stand, Tries};
 pub use scenario::shrink_unfinished;
 
 use super::unexpected;
-use crate::check::{Claim, Property, Ruling};
-use crate::node::Fault;
-use crate::scenario::{CheckedRun, Failure, RecordedRun, Registry, Scenario};
-use crate::trace::{Lines, Trace};
 use case::Case;
+use pessimist_check::{Claim, Property, Ruling};
+use pessimist_node::Fault;
+use pessimist_scenario::{CheckedRun, Failure, RecordedRun, Registry, Scenario};
+use pessimist_trace::{Lines, Trace};
 use reason::Reason;
 use std::sync::Arc;
 

@@ -24,11 +24,11 @@
 
 use super::tree::{self, Path};
 use super::{Goal, Keep};
-use crate::check::{Claim, Measure, Property};
-use crate::kernel::{Action, CLIENTS};
-use crate::node::{Cluster, Op};
-use crate::scenario::syntax::{Body, Kind, Node};
-use crate::scenario::{CheckedRun, Registry, Scenario};
+use pessimist_check::{Claim, Measure, Property};
+use pessimist_kernel::{Action, CLIENTS};
+use pessimist_node::{Cluster, Op};
+use pessimist_scenario::syntax::{Body, Kind, Node};
+use pessimist_scenario::{CheckedRun, Registry, Scenario};
 
 /// Number of additional seeds with which a scenario is tried without a fault. Our choice: a fault that is rarely
 /// needed is not a cause.

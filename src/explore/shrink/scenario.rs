@@ -3,9 +3,9 @@
 use super::reason::Reason;
 use super::tree::{self, Path};
 use super::{Goal, Stand, Tries};
-use crate::node::SortedSet;
-use crate::scenario::syntax::{Kind, Node};
-use crate::scenario::{CheckedRun, Registry, Scenario};
+use pessimist_node::SortedSet;
+use pessimist_scenario::syntax::{Kind, Node};
+use pessimist_scenario::{CheckedRun, Registry, Scenario};
 
 /// Maximum number of rounds in which parts are left out. Each round can only make the tree smaller. Our choice.
 const ROUNDS: usize = 4;
@@ -152,6 +152,6 @@ fn leave_out(
 /// Returns times that are not earlier than this one, rounded up to 100 ms, 10 ms and 1 ms.
 fn rounded_up(nanos: u64) -> Vec<String> {
     let to = |unit: u64| nanos.div_ceil(unit) * unit;
-    let spans = [to(100_000_000), to(10_000_000), to(1_000_000)].map(crate::node::SimSpan);
+    let spans = [to(100_000_000), to(10_000_000), to(1_000_000)].map(pessimist_node::SimSpan);
     spans.iter().map(ToString::to_string).collect()
 }

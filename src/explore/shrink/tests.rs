@@ -1,6 +1,6 @@
 use super::reason::Reason;
 use super::{Goal, Keep, Stand, Tries};
-use crate::scenario::{Registry, Scenario};
+use pessimist_scenario::Scenario;
 
 /// Reduces a list of numbers with a predicate on this number of threads. Returns the remaining numbers and the number
 /// of tries.
@@ -78,8 +78,9 @@ fn a_fault_stays_if_a_missing_event_may_need_it() {
              (label: \"installed\", on: Installed, do: Mark)], expect: [{claim}], until: \"2s\")"
         );
         let scenario = Scenario::parse("T", &text, None).unwrap();
-        let judged = Registry::standard().prepare(&scenario).unwrap().judge(1).unwrap();
-        let reason = Reason::new(&Registry::standard(), &scenario, Goal::Missed(0), &judged, &Keep::default());
+        let judged = pessimist_registry::standard().prepare(&scenario).unwrap().judge(1).unwrap();
+        let reason =
+            Reason::new(&pessimist_registry::standard(), &scenario, Goal::Missed(0), &judged, &Keep::default());
         reason.can_go(&scenario.tree, &["faults".to_owned(), "0".to_owned()])
     };
     assert!(!goes("Eventually(that: Converged, after: \"installed\")"));

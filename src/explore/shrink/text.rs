@@ -2,11 +2,11 @@
 
 use super::case::Case;
 use super::{Extent, Goal, extent, open, tree};
-use crate::check::{Property, Violation};
-use crate::kernel::{Choice, Question, Schedule};
-use crate::node::{EventId, Fact, Retry};
-use crate::scenario::{Failure, RecordedRun, Registry, operation_written};
-use crate::trace::{EventKind, Trace, fact_words};
+use pessimist_check::{Property, Violation};
+use pessimist_kernel::{Choice, Question, Schedule};
+use pessimist_node::{EventId, Fact, Retry};
+use pessimist_scenario::{Failure, RecordedRun, Registry, operation_written};
+use pessimist_trace::{EventKind, Trace, fact_words};
 
 /// Maximum number of effects that are described next to a step. Our choice: one line.
 const TOLD: usize = 2;
@@ -49,7 +49,7 @@ pub fn of_case(
 
 impl Goal {
     /// Describes the failure in a few words.
-    pub fn words(self, scenario: &crate::scenario::Scenario) -> String {
+    pub fn words(self, scenario: &pessimist_scenario::Scenario) -> String {
         match self {
             Goal::Broken(promise) => format!("{promise} is broken"),
             Goal::Missed(place) => format!("{} is missed", scenario.expect[place].text),
@@ -93,7 +93,7 @@ fn is_news(trace: &Trace, event: EventId) -> bool {
 pub fn entry(question: &Question, client: &str) -> String {
     let Question { op, timeout, retry, .. } = question;
     let mut text = format!("(at: \"0s\", by: {client:?}, op: {}", operation_written(op));
-    text.extend(timeout.map(|span| format!(", timeout: \"{}\"", crate::node::SimSpan(span.0))));
+    text.extend(timeout.map(|span| format!(", timeout: \"{}\"", pessimist_node::SimSpan(span.0))));
     if *retry != Retry::default() {
         text += &format!(", retry: {retry:?}");
     }

@@ -1,6 +1,6 @@
 //! Functions that remove parts from a scenario's tree.
 
-use crate::scenario::syntax::{Body, Field, Kind, Node, parse};
+use pessimist_scenario::syntax::{Body, Field, Kind, Node, parse};
 
 /// The fields of a scenario that have an effect when a script determines the events.
 pub const KEPT: &[&str] = &["title", "protocol", "cluster", "clocks", "disk", "disks", "sync_holds", "seed"];

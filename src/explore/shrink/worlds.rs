@@ -8,12 +8,12 @@
 use super::case::Case;
 use super::reduce::Tries;
 use super::{text, tree};
-use crate::check::watch::{JUDGED, Wanted};
-use crate::explore::{Limits, Marks, Options, SearchStrategy, search};
-use crate::kernel::search::Bounds;
-use crate::kernel::{Act, Plan, Question};
-use crate::node::SortedSet;
-use crate::scenario::Scenario;
+use crate::{Limits, Marks, Options, SearchStrategy, search};
+use pessimist_check::watch::{JUDGED, Wanted};
+use pessimist_kernel::search::Bounds;
+use pessimist_kernel::{Act, Plan, Question};
+use pessimist_node::SortedSet;
+use pessimist_scenario::Scenario;
 
 /// Maximum number of states to visit in a model. Our choice: some seconds.
 const STATES: u64 = 400_000;

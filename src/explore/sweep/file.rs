@@ -2,9 +2,9 @@
 //! line that closes the block. A block that is not closed does not count, so a file can end anywhere.
 
 use super::{Asked, Block, Failing, Part};
-use crate::check::Feature;
-use crate::explore::coverage::{Reached, vocabulary};
-use crate::scenario::Scenario;
+use crate::coverage::{Reached, vocabulary};
+use pessimist_check::Feature;
+use pessimist_scenario::Scenario;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::fs::{File, OpenOptions};

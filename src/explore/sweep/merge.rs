@@ -2,7 +2,7 @@
 
 use super::file::{Header, read};
 use super::{Block, Part};
-use crate::node::SortedMap;
+use pessimist_node::SortedMap;
 
 /// A part: the name of its file, and the contents.
 struct Piece {

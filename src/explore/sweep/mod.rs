@@ -17,9 +17,9 @@ pub use outcome::Gap;
 
 use super::coverage::Reached;
 use super::failure::failure_of;
-use crate::kernel::StopReason;
-use crate::node::SimTime;
-use crate::scenario::{Failure, Runner, Scenario};
+use pessimist_kernel::StopReason;
+use pessimist_node::SimTime;
+use pessimist_scenario::{Failure, Runner, Scenario};
 use rayon::ThreadPool;
 use rayon::prelude::*;
 use std::ops::Range;

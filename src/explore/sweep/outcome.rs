@@ -4,8 +4,8 @@
 //! the files stays the same. The sweep fails only if every seed gave the same expectation nothing to judge.
 
 use super::{Failing, Swept};
-use crate::explore::Unjudged;
-use crate::node::SortedMap;
+use crate::Unjudged;
+use pessimist_node::SortedMap;
 
 /// An expectation for which some seeds gave nothing to judge.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

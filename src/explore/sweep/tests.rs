@@ -1,5 +1,5 @@
 use super::*;
-use crate::check::Feature;
+use pessimist_check::Feature;
 
 fn asked(seeds: Range<u64>, number: u64, of: u64) -> Asked {
     Asked { seeds, part: Part { number, of }, coverage: false }

@@ -1,9 +1,9 @@
 //! A node's clocks: a monotonic clock that may run too fast or too slow, and a wall clock that may also jump and stop.
 
 use super::discipline::{Discipline, Slew};
-use crate::kernel::plan::{ClockPlan, MAX_RATE_PPB, MIN_RATE_PPB, Ntp, Synchronisation, TrueTime};
-use crate::kernel::random::draw::Draw;
-use crate::node::{ClockChange, ClockReading, LocalSpan, LocalTime, SimTime};
+use crate::plan::{ClockPlan, MAX_RATE_PPB, MIN_RATE_PPB, Ntp, Synchronisation, TrueTime};
+use crate::random::draw::Draw;
+use pessimist_node::{ClockChange, ClockReading, LocalSpan, LocalTime, SimTime};
 use rand::RngExt;
 
 /// One, in parts per billion. Rates have this unit.
@@ -164,8 +164,8 @@ impl Clock {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::kernel::plan::{Leap, LeapHow, Wander};
-    use crate::node::SimSpan;
+    use crate::plan::{Leap, LeapHow, Wander};
+    use pessimist_node::SimSpan;
     use proptest::prelude::*;
 
     fn clock(rate_ppb: i64) -> Clock {
@@ -270,7 +270,7 @@ mod tests {
     }
 
     proptest! {
-        #![proptest_config(crate::seeded(256))]
+        #![proptest_config(pessimist_testing::seeded(256))]
 
         #[test]
         fn a_timer_fires_in_the_first_nanosecond_at_or_after_its_deadline(

@@ -4,8 +4,8 @@
 //! at a leap second, the world reports it as a fault, so that it is in the trace. The monotonic clock is the raw oscillator and is never
 //! corrected.
 
-use crate::kernel::plan::{ClockPlan, Leap, LeapHow, Ntp, Synchronisation, TrueTime};
-use crate::node::{LocalSpan, SimSpan, SimTime};
+use crate::plan::{ClockPlan, Leap, LeapHow, Ntp, Synchronisation, TrueTime};
+use pessimist_node::{LocalSpan, SimSpan, SimTime};
 
 /// A second, in nanoseconds.
 const SECOND: i64 = 1_000_000_000;

@@ -1,18 +1,18 @@
 //! Clock maintenance: polls of time servers, random changes of the rate, and leap seconds.
 
 use super::discipline::Tick;
-use crate::kernel::environment::ControlAction;
-use crate::kernel::plan::Synchronisation;
-use crate::kernel::random::draw::{Draw, derive_key, subject};
-use crate::kernel::world::World;
-use crate::node::{ClockChange, Fault, Node, NodeId, SimTime, Sink};
+use crate::environment::ControlAction;
+use crate::plan::Synchronisation;
+use crate::random::draw::{Draw, derive_key, subject};
+use crate::world::World;
+use pessimist_node::{ClockChange, Fault, Node, NodeId, SimTime, Sink};
 
 /// The change of the time of day by a leap second.
 const LEAP: ClockChange = ClockChange::Step(-1_000_000_000);
 
 impl<N: Node> World<N> {
     /// Schedules the first maintenance tasks of all clocks.
-    pub(in crate::kernel) fn start_clocks(&mut self) {
+    pub(crate) fn start_clocks(&mut self) {
         let plan = self.environment.plan.clone();
         for &node in plan.clocks.keys() {
             let Some(discipline) = self.processes[node.index()].clock.discipline() else { continue };
@@ -33,7 +33,7 @@ impl<N: Node> World<N> {
     }
 
     /// Performs a maintenance task of a clock, and schedules the next one. Only a step of the clock is an event of the run.
-    pub(in crate::kernel) fn tick<S: Sink<N>>(&mut self, node: NodeId, tick: Tick, sink: &mut S) {
+    pub(crate) fn tick<S: Sink<N>>(&mut self, node: NodeId, tick: Tick, sink: &mut S) {
         self.environment.upkeep -= usize::from(tick.goes_on());
         let clock = &self.processes[node.index()].clock;
         let Some((polls, wanders, gap)) = clock.discipline().map(|s| (s.polls, s.wanders, s.gap(tick))) else {

@@ -1,11 +1,11 @@
 //! The network: the way of a message from its sender to its receiver.
 
 use super::outcomes::LinkOutcome;
-use crate::kernel::environment::Environment;
-use crate::kernel::plan::{Link, MessageAction, OnCut, Order};
-use crate::kernel::process::{Envelope, Waiting};
-use crate::kernel::world::{Job, World};
-use crate::node::{EventId, Fault, Kinds, LossReason, Node, NodeId, SimSpan, SimTime, Sink, What};
+use crate::environment::Environment;
+use crate::plan::{Link, MessageAction, OnCut, Order};
+use crate::process::{Envelope, Waiting};
+use crate::world::{Job, World};
+use pessimist_node::{EventId, Fault, Kinds, LossReason, Node, NodeId, SimSpan, SimTime, Sink, What};
 
 /// A message that is on its way.
 #[derive(Clone, Copy, Debug)]
@@ -39,14 +39,7 @@ impl Environment {
 impl<N: Node> World<N> {
     /// Sends a message.
     #[inline]
-    pub(in crate::kernel) fn send<S: Sink<N>>(
-        &mut self,
-        from: NodeId,
-        to: NodeId,
-        msg: N::Msg,
-        cause: EventId,
-        sink: &mut S,
-    ) {
+    pub(crate) fn send<S: Sink<N>>(&mut self, from: NodeId, to: NodeId, msg: N::Msg, cause: EventId, sink: &mut S) {
         let index = self.environment.wiring.index(from, to);
         let state = self.environment.links[index];
         let planned = self.environment.wiring.link(index);
@@ -101,7 +94,7 @@ impl<N: Node> World<N> {
 
     /// Handles a message at the end of its link, which may have been cut in the meantime.
     #[inline]
-    pub(in crate::kernel) fn arrive<S: Sink<N>>(&mut self, envelope: Envelope<N::Msg>, sink: &mut S) {
+    pub(crate) fn arrive<S: Sink<N>>(&mut self, envelope: Envelope<N::Msg>, sink: &mut S) {
         let index = self.environment.wiring.index(envelope.from, envelope.to);
         let state = self.environment.links[index];
         if envelope.lost {
@@ -116,18 +109,13 @@ impl<N: Node> World<N> {
     }
 
     /// Reports a message as lost.
-    pub(in crate::kernel) fn lose<S: Sink<N>>(
-        &mut self,
-        envelope: Envelope<N::Msg>,
-        reason: LossReason,
-        sink: &mut S,
-    ) {
+    pub(crate) fn lose<S: Sink<N>>(&mut self, envelope: Envelope<N::Msg>, reason: LossReason, sink: &mut S) {
         let Envelope { from, to, msg, send, .. } = envelope;
         self.emit(None, Some(send), What::Lost { from, to, reason, msg: &msg }, sink);
     }
 
     /// Delivers the messages that waited on these links and do not have to wait any more, in the order in which they started to wait.
-    pub(in crate::kernel) fn let_go(&mut self, links: &[(NodeId, NodeId)]) {
+    pub(crate) fn let_go(&mut self, links: &[(NodeId, NodeId)]) {
         let (Environment { wiring, links: states, now, .. }, queue) = (&self.environment, &mut self.queue);
         let freed = |envelope: &Envelope<N::Msg>| {
             let state = states[wiring.index(envelope.from, envelope.to)];

@@ -1,8 +1,8 @@
 //! The links between nodes: their settings, and their current faults.
 
-use crate::kernel::plan::{Link, Plan};
-use crate::kernel::random::draw::{Key, derive_key};
-use crate::node::{NodeId, SimSpan, SimTime};
+use crate::plan::{Link, Plan};
+use crate::random::draw::{Key, derive_key};
+use pessimist_node::{NodeId, SimSpan, SimTime};
 
 /// The part of the network that does not change during a run.
 #[derive(Clone, Debug)]

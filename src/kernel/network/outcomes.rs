@@ -1,9 +1,9 @@
 //! The delay, loss and duplication of each message: drawn at random, or taken from the record of an earlier run.
 
-use crate::kernel::plan::Link;
-use crate::kernel::random::draw::{Draw, Key, happens, subject};
-use crate::kernel::random::law::Law;
-use crate::node::SimSpan;
+use crate::plan::Link;
+use crate::random::draw::{Draw, Key, happens, subject};
+use crate::random::law::Law;
+use pessimist_node::SimSpan;
 use std::collections::hash_map::Entry;
 use std::hash::{BuildHasherDefault, Hash, Hasher};
 use std::sync::Arc;

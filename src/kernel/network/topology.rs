@@ -4,8 +4,8 @@
 //! name. Routes never change: if a cable is cut, messages do not take another route, as on a network whose routers learn of the cut slowly
 //! or have no other route. So the cut of a cable affects exactly the pairs of nodes whose route uses it.
 
-use crate::kernel::random::law::Law;
-use crate::node::{NodeId, SortedMap};
+use crate::random::law::Law;
+use pessimist_node::{NodeId, SortedMap};
 use petgraph::algo::dijkstra;
 use petgraph::graph::{NodeIndex, UnGraph};
 use petgraph::visit::EdgeRef;
@@ -135,7 +135,7 @@ impl Topology {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::node::{Cluster, SimSpan};
+    use pessimist_node::{Cluster, SimSpan};
 
     /// Builds a topology from the names of sites, and from cables as (name, both ends, milliseconds). Each site has one node, or none if
     /// its name begins with `-`.

@@ -1,6 +1,6 @@
 //! The planned errors of clocks, and their synchronisation.
 
-use crate::node::{LocalSpan, SimSpan, SimTime};
+use pessimist_node::{LocalSpan, SimSpan, SimTime};
 
 /// The errors and the synchronisation of a node's clock.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -3,16 +3,19 @@
 //! A plan is a scenario with all names resolved and all defaults filled in. A world and its clones share one plan.
 
 mod clocks;
-mod rules;
+pub(crate) mod rules;
 
 pub use clocks::*;
-pub use rules::*;
+pub use rules::{
+    Action, DRAWN_KEY, FactPattern, LinkAction, LinkSelector, MessageAction, MessagePattern, NodeAction,
+    NodeSelector, OTHER_KEY, Pattern, Rule, RuleId, Trigger, UNNAMED,
+};
 
-use crate::kernel::network::topology::Topology;
-use crate::kernel::random::keys::Keys;
-use crate::kernel::random::law::Law;
-use crate::kernel::schedule::steps::Schedule;
-use crate::node::{Cluster, DiskMode, NodeId, SimSpan, SimTime};
+use crate::network::topology::Topology;
+use crate::random::keys::Keys;
+use crate::random::law::Law;
+use crate::schedule::steps::Schedule;
+use pessimist_node::{Cluster, DiskMode, NodeId, SimSpan, SimTime};
 use std::collections::BTreeMap;
 
 /// A complete plan. The fields are public because tests and generators build their own plans.

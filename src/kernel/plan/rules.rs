@@ -1,7 +1,7 @@
 //! Rules: the faults, client operations and questions of a run, each with the condition that starts it.
 
-use crate::kernel::random::law::Law;
-use crate::node::{ClockChange, Datum, DiskMode, Fact, FactKind, LocalSpan, NodeId, Op, Retry, SimSpan, SimTime};
+use crate::random::law::Law;
+use pessimist_node::{ClockChange, Datum, DiskMode, Fact, FactKind, LocalSpan, NodeId, Op, Retry, SimSpan, SimTime};
 
 /// A planned action: a fault, a client's operation or a question.
 #[derive(Clone, Debug)]
@@ -25,13 +25,13 @@ pub const DRAWN_KEY: &str = "~";
 pub const OTHER_KEY: &str = "~~";
 
 /// The placeholder for a number that was not used before.
-pub(crate) const FRESH: Datum = Datum::Absent;
+pub const FRESH: Datum = Datum::Absent;
 
 /// The placeholder for such a number with a minus sign, as a text that nobody writes.
-pub(crate) const MINUS_FRESH: &str = "\0minus";
+pub const MINUS_FRESH: &str = "\0minus";
 
 /// Returns whether an operation has a placeholder for a random key.
-pub(crate) fn has_drawn_key(op: &Op) -> bool {
+pub fn has_drawn_key(op: &Op) -> bool {
     op.keys().iter().any(|key| [DRAWN_KEY, OTHER_KEY].contains(&&**key))
 }
 

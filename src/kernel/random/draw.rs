@@ -4,7 +4,7 @@
 //! subject is, for example, a message's content and how often it was sent on its link, a timer and the time at which it is set, or a rule
 //! and how often it has applied. A draw does not depend on the number of earlier draws, or on the order or number of nodes.
 
-use crate::node::StableHasher;
+use pessimist_node::StableHasher;
 use rand::{Rng, SeedableRng, TryRng};
 use rand_chacha::ChaCha8Rng;
 use std::convert::Infallible;

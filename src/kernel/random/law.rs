@@ -2,7 +2,7 @@
 #![expect(clippy::float_arithmetic, reason = "laws with ln and exp use libm, which is the same on every platform")]
 
 use super::keys::Keys;
-use crate::node::SimSpan;
+use pessimist_node::SimSpan;
 use rand::seq::IndexedRandom;
 use rand::{Rng, RngExt};
 use std::sync::Arc;
@@ -167,7 +167,7 @@ fn standard_normal(chance: &mut impl Rng) -> f64 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::kernel::random::draw::Draw;
+    use crate::random::draw::Draw;
 
     const DRAWS: u64 = 40_000;
 

@@ -2,14 +2,14 @@
 
 use super::state::Ending;
 use super::triggers::Aspect;
-use crate::kernel::environment::{ControlAction, Environment};
-use crate::kernel::network::links::LinkState;
-use crate::kernel::plan::{Action, LinkAction, LinkSelector, NodeAction, NodeSelector, Pattern, RuleId};
-use crate::kernel::process::{Standing, Waiting};
-use crate::kernel::random::draw::{Draw, derive_key, subject};
-use crate::kernel::random::law::chosen;
-use crate::kernel::world::{Job, World};
-use crate::node::{
+use crate::environment::{ControlAction, Environment};
+use crate::network::links::LinkState;
+use crate::plan::{Action, LinkAction, LinkSelector, NodeAction, NodeSelector, Pattern, RuleId};
+use crate::process::{Standing, Waiting};
+use crate::random::draw::{Draw, derive_key, subject};
+use crate::random::law::chosen;
+use crate::world::{Job, World};
+use pessimist_node::{
     ClockChange, DiskMode, EventId, Fault, Kinds, Links, LossReason, Node, NodeId, SimSpan, Sink, What,
 };
 use rand::RngExt;
@@ -173,7 +173,7 @@ impl Environment {
 
 impl<N: Node> World<N> {
     /// Applies a rule: clients receive operations, people are asked a question, or a fault happens.
-    pub(in crate::kernel) fn apply_rule<S: Sink<N>>(&mut self, rule: RuleId, sink: &mut S) {
+    pub(crate) fn apply_rule<S: Sink<N>>(&mut self, rule: RuleId, sink: &mut S) {
         let plan = self.environment.plan.clone();
         let action = &plan.rules[rule].action;
         if let Some(asker) = action.asker() {
@@ -196,14 +196,14 @@ impl<N: Node> World<N> {
     }
 
     /// Gives a client its next operation of a rule.
-    pub(in crate::kernel) fn ask<S: Sink<N>>(&mut self, rule: RuleId, client: NodeId, number: u32, sink: &mut S) {
+    pub(crate) fn ask<S: Sink<N>>(&mut self, rule: RuleId, client: NodeId, number: u32, sink: &mut S) {
         if let Some(operation) = self.environment.next_operation(rule, client, number) {
             self.operate(client, operation, Some(rule), sink);
         }
     }
 
     /// Undoes the action of a rule after its time.
-    pub(in crate::kernel) fn end_rule<S: Sink<N>>(&mut self, rule: RuleId, ending: Ending, sink: &mut S) {
+    pub(crate) fn end_rule<S: Sink<N>>(&mut self, rule: RuleId, ending: Ending, sink: &mut S) {
         let plan = self.environment.plan.clone();
         let fault = match ending {
             Ending::Fault(fault) => fault,

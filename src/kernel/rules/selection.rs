@@ -1,9 +1,9 @@
 //! The choice of the nodes and links that a rule affects: by name, by role or at random.
 
 use super::triggers::Aspect;
-use crate::kernel::environment::Environment;
-use crate::kernel::plan::{LinkSelector, NodeSelector, RuleId};
-use crate::node::{Links, NodeId};
+use crate::environment::Environment;
+use crate::plan::{LinkSelector, NodeSelector, RuleId};
+use pessimist_node::{Links, NodeId};
 use rand::RngExt;
 use rand::seq::{IndexedRandom, SliceRandom};
 

@@ -1,7 +1,7 @@
 //! The state of rules during a run.
 
-use crate::kernel::plan::{Action, Pattern, Plan, Rule, RuleId, Trigger};
-use crate::node::{Fault, Links, NodeId, OperationId, SortedMap};
+use crate::plan::{Action, Pattern, Plan, Rule, RuleId, Trigger};
+use pessimist_node::{Fault, Links, NodeId, OperationId, SortedMap};
 
 /// A rule's mutable state during a run.
 #[derive(Clone, Copy, Debug, Default)]

@@ -1,10 +1,10 @@
 //! Rules: when faults, operations and questions happen. [`faults`](super::faults) performs their actions, and
 //! [`selection`](super::selection) chooses the nodes and links that they affect.
 
-use crate::kernel::environment::{ControlAction, Environment};
-use crate::kernel::plan::{Action, MessageAction, Pattern, Plan, RuleId, Trigger};
-use crate::kernel::random::draw::{Draw, Key, derive_key, subject};
-use crate::node::{Fact, NodeId, Outcome, SimSpan, SimTime};
+use crate::environment::{ControlAction, Environment};
+use crate::plan::{Action, MessageAction, Pattern, Plan, RuleId, Trigger};
+use crate::random::draw::{Draw, Key, derive_key, subject};
+use pessimist_node::{Fact, NodeId, Outcome, SimSpan, SimTime};
 use std::borrow::Cow;
 use std::ops::Range;
 

@@ -9,12 +9,14 @@
 //! change it.
 
 use super::triggers::{Aspect, rule_name};
-use crate::kernel::environment::{ControlAction, Environment};
-use crate::kernel::plan::{Action, DRAWN_KEY, FRESH, MINUS_FRESH, NodeSelector, OTHER_KEY, RuleId, Trigger};
-use crate::kernel::random::draw::{Draw, derive_key, subject};
-use crate::kernel::random::keys::Keys;
-use crate::kernel::random::law::chosen;
-use crate::node::{Datum, Key, NodeId, Op, Operation, OperationId, SortedMap, Step, Transaction};
+use crate::environment::{ControlAction, Environment};
+use crate::plan::rules::{FRESH, MINUS_FRESH};
+use crate::plan::{Action, DRAWN_KEY, NodeSelector, OTHER_KEY, RuleId, Trigger};
+use crate::random::draw::{Draw, derive_key, subject};
+use crate::random::keys::Keys;
+use crate::random::law::chosen;
+use pessimist_node::internal::{rename_keys, value_in_mut, with_changed_steps};
+use pessimist_node::{Datum, Key, NodeId, Op, Operation, OperationId, SortedMap, Step, Transaction};
 
 impl Environment {
     /// Returns the clients for which this rule has separate loops.
@@ -163,7 +165,7 @@ fn with_drawn_keys(transaction: &Transaction, keys: &Keys, chance: &mut Draw) ->
         OTHER_KEY => drawn[1].clone(),
         _ => key.clone(),
     };
-    transaction.changed(|step| step.rename(name))
+    with_changed_steps(transaction, |step| rename_keys(step, name))
 }
 
 /// Returns the operation with a new value: a number that its key has not had before. `last` has the last number of each key. In a
@@ -184,12 +186,12 @@ pub fn with_fresh_value(op: &Op, last: &mut SortedMap<Key, i64>) -> Op {
                 *value = Datum::Int(sign * *number);
             }
         };
-        return transaction.changed(change).to_op();
+        return with_changed_steps(&transaction, change).to_op();
     }
     let number = last.entry(op.key().cloned().unwrap_or_else(|| "".into())).or_insert(0);
     *number += 1;
     let mut op = op.clone();
-    if let Some(value) = op.value_mut() {
+    if let Some(value) = value_in_mut(&mut op) {
         *value = Datum::Int(sign(value).unwrap_or(1) * *number);
     }
     op

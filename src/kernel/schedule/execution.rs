@@ -1,9 +1,9 @@
 //! Executes the steps of a schedule in a run.
 
 use super::steps::{Choice, MessageSelector, Schedule, ScheduleStep, Stuck, TimerSelector};
-use crate::kernel::process::Envelope;
-use crate::kernel::world::{StopReason, World};
-use crate::node::{Fault, Kinds, LossReason, Node, NodeId, SimSpan, Sink};
+use crate::process::Envelope;
+use crate::world::{StopReason, World};
+use pessimist_node::{Fault, Kinds, LossReason, Node, NodeId, SimSpan, Sink};
 
 /// The time between two steps, as it is shown to people.
 const BETWEEN_STEPS: SimSpan = SimSpan::millis(1);
@@ -15,11 +15,7 @@ impl<N: Node> World<N> {
     }
 
     /// Executes the next step of the schedule.
-    pub(in crate::kernel) fn step_by_schedule<S: Sink<N>>(
-        &mut self,
-        schedule: &Schedule,
-        sink: &mut S,
-    ) -> Option<StopReason> {
+    pub(crate) fn step_by_schedule<S: Sink<N>>(&mut self, schedule: &Schedule, sink: &mut S) -> Option<StopReason> {
         let place = self.progress.next;
         let Some(step) = schedule.steps.get(place) else { return Some(StopReason::Scheduled) };
         self.progress.next += 1;
@@ -33,17 +29,13 @@ impl<N: Node> World<N> {
     }
 
     /// Executes a step. If it cannot happen, returns the reason.
-    pub(in crate::kernel) fn take_step<S: Sink<N>>(
-        &mut self,
-        step: &ScheduleStep,
-        sink: &mut S,
-    ) -> Result<(), String> {
+    pub(crate) fn take_step<S: Sink<N>>(&mut self, step: &ScheduleStep, sink: &mut S) -> Result<(), String> {
         self.begin_step(&step.answers);
         self.take(&step.choice, sink)
     }
 
     /// Starts a step in which a handler's calls of `choose` have these results.
-    pub(in crate::kernel) fn begin_step(&mut self, answers: &[u32]) {
+    pub(crate) fn begin_step(&mut self, answers: &[u32]) {
         self.environment.now = self.environment.now + BETWEEN_STEPS;
         self.progress.answers = Some(answers.to_vec());
     }

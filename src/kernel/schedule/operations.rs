@@ -1,9 +1,9 @@
 //! The operations of clients as a fixed list, and the progress of a run with a schedule.
 
 use super::steps::Stuck;
-use crate::kernel::plan::{Action, NodeSelector, Plan, RuleId, Trigger};
-use crate::kernel::rules::workload::with_fresh_value;
-use crate::node::{ClockReading, LocalSpan, LocalTime, NodeId, Operation, OperationId, SortedMap};
+use crate::plan::{Action, NodeSelector, Plan, RuleId, Trigger};
+use crate::rules::workload::with_fresh_value;
+use pessimist_node::{ClockReading, LocalSpan, LocalTime, NodeId, Operation, OperationId, SortedMap};
 
 /// An operation for a client.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -70,7 +70,7 @@ impl Plan {
     }
 
     /// Returns the reading of a node's clock after a number of ticks, in a run with a schedule.
-    pub(in crate::kernel) fn standing_clock(&self, node: NodeId, ticks: u32, tick: LocalSpan) -> ClockReading {
+    pub(crate) fn standing_clock(&self, node: NodeId, ticks: u32, tick: LocalSpan) -> ClockReading {
         let planned = self.clocks.get(&node).copied().unwrap_or_default();
         let passed = LocalSpan(tick.0.saturating_mul(u64::from(ticks)));
         ClockReading { wall: LocalTime(planned.offset_ns) + passed, error: planned.error, uptime: passed }

@@ -9,8 +9,8 @@
 //! happens for a while.
 
 use super::steps::{Schedule, ScheduleStep};
-use crate::kernel::plan::{Action, NodeSelector, Plan, Rule, Trigger};
-use crate::node::{EventId, LocalSpan, NodeId, Op, Retry, SimTime};
+use crate::plan::{Action, NodeSelector, Plan, Rule, Trigger};
+use pessimist_node::{EventId, LocalSpan, NodeId, Op, Retry, SimTime};
 use std::collections::BTreeMap;
 
 /// The recorded events of a run, for a replay.

@@ -2,10 +2,10 @@
 
 use super::script::{Act, Cue, Question, RecordedMessage, Script, Taken};
 use super::steps::{Choice, MessageSelector, ScheduleStep, TimerSelector};
-use crate::kernel::plan::Plan;
-use crate::kernel::process::Envelope;
-use crate::kernel::world::World;
-use crate::node::{Event, EventId, Fault, Kinds, LocalSpan, Node, NodeId, Sink, SortedMap, What, digest};
+use crate::plan::Plan;
+use crate::process::Envelope;
+use crate::world::World;
+use pessimist_node::{Event, EventId, Fault, Kinds, LocalSpan, Node, NodeId, Sink, SortedMap, What, digest};
 use serde::Serialize;
 use std::hash::Hash;
 use std::sync::Arc;

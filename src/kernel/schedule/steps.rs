@@ -1,6 +1,6 @@
 //! The steps of a schedule.
 
-use crate::node::{LocalSpan, NodeId};
+use pessimist_node::{LocalSpan, NodeId};
 use std::fmt;
 
 /// A fixed order of events.

@@ -1,9 +1,9 @@
 //! The limits of a search.
 
 use super::tally::Budget;
-use crate::kernel::schedule::operations::Unlisted;
-use crate::kernel::schedule::steps::Schedule;
-use crate::node::LocalSpan;
+use crate::schedule::operations::Unlisted;
+use crate::schedule::steps::Schedule;
+use pessimist_node::LocalSpan;
 
 /// The limits of a search: its network and its budgets for faults.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -11,8 +11,8 @@ use super::model::Machines;
 use super::space::{Action, Arrivals, How, Print, Successors};
 use super::tables::{self, Branch, Code, Id, Kind, Line, Sent, Sight};
 use super::tally::{Spent, TallyChange};
-use crate::kernel::CLIENTS;
-use crate::node::{Fact, Kinds, Node, NodeId, Observation, Watcher};
+use crate::CLIENTS;
+use pessimist_node::{Fact, Kinds, Node, NodeId, Observation, Watcher};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 // Positions in a state: the tally, the watcher, and the first machine.

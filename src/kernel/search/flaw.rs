@@ -1,6 +1,6 @@
 //! Errors in a protocol's own code that a search finds.
 
-use crate::node::{Cluster, NodeId};
+use pessimist_node::{Cluster, NodeId};
 use std::any::Any;
 
 /// An error in the protocol's own code that makes a search impossible or its results wrong.

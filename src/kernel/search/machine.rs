@@ -1,12 +1,13 @@
 //! The machine of a node in a search: its state, and the outcomes of events.
 //!
-//! The rules are the same as in [`World`](crate::kernel::World), but without time. A test takes random walks through both and compares the
+//! The rules are the same as in [`World`](crate::World), but without time. A test takes random walks through both and compares the
 //! results.
 
-use crate::kernel::Plan;
-use crate::kernel::disk::{Storage, Sync};
-use crate::kernel::process::Process;
-use crate::node::{ClockReading, Ctx, DiskMode, Effect, LocalSpan, Node, NodeId, Observation, Operation};
+use crate::Plan;
+use crate::disk::{Storage, Sync};
+use crate::process::Process;
+use pessimist_node::internal::in_run;
+use pessimist_node::{ClockReading, Ctx, DiskMode, Effect, LocalSpan, Node, NodeId, Observation, Operation};
 use std::ops::RangeInclusive;
 
 /// A node's process, timers and disk.
@@ -186,7 +187,7 @@ impl<N: Node> Outcome<N> {
     ) {
         let mut effects = Vec::new();
         let clock = rules.clock(self.machine.ticks);
-        let mut ctx = Ctx::new(rules.node, &rules.plan.cluster, clock, &mut effects, choose).in_run();
+        let mut ctx = in_run(Ctx::new(rules.node, &rules.plan.cluster, clock, &mut effects, choose));
         handler(&mut self.machine, &mut ctx);
         self.asked_time |= ctx.asked_time();
         let mut own_sync = None;

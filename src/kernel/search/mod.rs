@@ -43,7 +43,7 @@ mod tables;
 mod tally;
 
 #[cfg(test)]
-pub(crate) mod tests;
+mod tests;
 
 pub use bounds::{Bounds, Network, NoSpace};
 pub use flaw::Flaw;

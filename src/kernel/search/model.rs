@@ -4,8 +4,8 @@ use super::bounds::Bounds;
 use super::machine::Rules;
 use super::symmetry::Renaming;
 use super::tables::Tables;
-use crate::kernel::{Command, Plan};
-use crate::node::{Node, NodeId, OperationId, Watcher};
+use crate::{Command, Plan};
+use pessimist_node::{Node, NodeId, OperationId, Watcher};
 use std::sync::Arc;
 
 /// All states of a world of one type of node, watched by `W`.

@@ -9,8 +9,8 @@ use super::space::{Action, Arrivals, Desk, How, Print, Renumber, Space, Successo
 use super::symmetry;
 use super::tables::{self, Kind, Tables};
 use super::tally::Tally;
-use crate::kernel::{Choice, MessageSelector, Plan, Schedule, ScheduleStep, TimerSelector, World};
-use crate::node::{Event, Kinds, Node, NodeId, Observation, Sink, SortedMap, Watcher, What};
+use crate::{Choice, MessageSelector, Plan, Schedule, ScheduleStep, TimerSelector, World};
+use pessimist_node::{Event, Kinds, Node, NodeId, Observation, Sink, SortedMap, Watcher, What};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 

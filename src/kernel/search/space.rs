@@ -2,7 +2,7 @@
 
 use super::flaw::Flaw;
 use super::tables::Code;
-use crate::kernel::schedule::steps::Schedule;
+use crate::schedule::steps::Schedule;
 use std::any::Any;
 use std::fmt::{self, Debug};
 
@@ -151,7 +151,7 @@ pub trait Space: Send + Sync {
     /// it.
     fn schedule(&self, path: &[(Vec<u32>, Action)], desk: &mut Desk) -> Schedule;
 
-    /// Returns the marks that the watchers have set permanently in this state: see [`Watcher::achieved`](crate::node::Watcher::achieved).
+    /// Returns the marks that the watchers have set permanently in this state: see [`Watcher::achieved`](pessimist_node::Watcher::achieved).
     fn achieved(&self, desk: &Desk, state: &[u32]) -> u64;
 
     /// Returns the first error in the protocol's code, if `desk` or an earlier merged desk has found one.

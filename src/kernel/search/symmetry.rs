@@ -9,9 +9,11 @@
 //! some states that it has recognised as renamings, it compares the successors.
 
 use super::machine::Machine;
-use crate::kernel::disk::{Storage, Sync};
-use crate::kernel::{CLIENTS, Plan};
-use crate::node::{Cluster, Effect, Node, NodeId, Wire};
+use crate::disk::{Storage, Sync};
+use crate::{CLIENTS, Plan};
+use pessimist_node::internal::Wire;
+use pessimist_node::internal::is_contact;
+use pessimist_node::{Cluster, Effect, Node, NodeId};
 
 /// An exchange of nodes: the new index of each node, by its old index.
 pub type Renaming = Box<[u16]>;
@@ -27,7 +29,7 @@ pub fn renamings(plan: &Plan, settings: &str, is_asked: &dyn Fn(NodeId) -> bool)
     for group in plan.cluster.groups().iter().filter(|group| group.name != CLIENTS) {
         let is_plain = |node: &NodeId| {
             let named = settings.contains(&format!("{:?}", plan.cluster.name(*node)));
-            let named = named || plan.cluster.is_contact(*node);
+            let named = named || is_contact(&plan.cluster, *node);
             !named && !plan.disks.contains_key(node) && !plan.clocks.contains_key(node) && !is_asked(*node)
         };
         let alike: Vec<u16> =

@@ -1,15 +1,15 @@
 //! Tests that a search has the same rules as a run: a random walk through the search space, repeated as a run with a schedule, ends in
 //! the same world.
-//!
-//! `explore/tests/agree.rs` does this with real protocols.
+
+mod protocols;
 
 use super::expand::{Expander, MACHINES, TALLY};
 use super::machine::Machine;
 use super::tables::{self, Sent, Tables};
 use super::{Arrivals, Bounds, Machines, Network, Print, Space, Successors};
-use crate::kernel::process::Envelope;
-use crate::kernel::{Choice, Plan, World};
-use crate::node::{Node, SortedSet};
+use crate::process::Envelope;
+use crate::{Choice, Plan, World};
+use pessimist_node::{Node, SortedSet};
 use rand::RngExt;
 use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::SeedableRng;
@@ -19,12 +19,7 @@ const STEPS: usize = 50;
 
 /// Takes random walks through a search space, and repeats each as a run. Checks that at the end nodes, disks, caches, syncs, timers,
 /// messages on their way and remaining operations are the same. Returns the types of steps that the walks had.
-pub(crate) fn walks_agree<N: Node>(
-    plan: &Plan,
-    config: N::Config,
-    bounds: &Bounds,
-    walks: u64,
-) -> SortedSet<&'static str> {
+fn walks_agree<N: Node>(plan: &Plan, config: N::Config, bounds: &Bounds, walks: u64) -> SortedSet<&'static str> {
     let space = Machines::<N, ()>::new(plan, config, bounds.clone(), ()).expect("the workload is a list");
     let mut kinds = SortedSet::new();
     for seed in 0..walks {

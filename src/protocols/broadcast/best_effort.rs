@@ -5,7 +5,7 @@
 
 use super::Message;
 use super::member::{Broadcast, Member, send_all};
-use crate::node::{Ctx, NodeId, node_value};
+use pessimist_node::{Ctx, NodeId, node_value};
 
 node_value! {
     /// Best-effort broadcast needs no state.

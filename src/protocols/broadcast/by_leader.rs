@@ -8,11 +8,11 @@
 //!
 //! Each node contains an unchanged node of [`Raft`]. Clients broadcast, replicas deliver.
 
-use crate::node::{
+use crate::raft::storage::Persistent;
+use crate::raft::{Config, Msg, Raft, Timer};
+use pessimist_node::{
     Badge, Cluster, Ctx, Effect, Fact, Key, Node, NodeId, Op, Operation, OperationId, SortedSet, node_value,
 };
-use crate::protocols::raft::storage::Persistent;
-use crate::protocols::raft::{Config, Msg, Raft, Timer};
 
 /// The key to which all broadcasts are appended.
 const BROADCASTS: &str = "broadcasts";

@@ -7,7 +7,7 @@
 
 use super::Message;
 use super::member::{Broadcast, Member, holds_back, send_all};
-use crate::node::{Cluster, Ctx, NodeId, node_value};
+use pessimist_node::{Cluster, Ctx, NodeId, node_value};
 use std::collections::BTreeMap;
 
 node_value! {

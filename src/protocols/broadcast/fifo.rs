@@ -6,7 +6,7 @@
 
 use super::Message;
 use super::member::{Broadcast, Member, holds_back, send_all};
-use crate::node::{Cluster, Ctx, NodeId, SortedMap, SortedSet, node_value};
+use pessimist_node::{Cluster, Ctx, NodeId, SortedMap, SortedSet, node_value};
 
 node_value! {
     /// The next number of each sender, and the messages that arrived too early.

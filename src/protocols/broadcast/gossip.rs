@@ -7,8 +7,8 @@
 //! reaches the other side.
 
 use super::{Message, asked};
-use crate::node::{Badge, Cluster, Ctx, Datum, LocalSpan, Node, NodeId, Operation, SortedMap, node_value};
-use crate::protocols::words;
+use crate::words;
+use pessimist_node::{Badge, Cluster, Ctx, Datum, LocalSpan, Node, NodeId, Operation, SortedMap, node_value};
 use serde::{Deserialize, Serialize};
 
 /// The settings.

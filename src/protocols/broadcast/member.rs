@@ -3,8 +3,8 @@
 //! A member numbers the messages that it broadcasts. The [`Broadcast`] inside decides what to send and when to deliver.
 
 use super::{Message, asked};
-use crate::node::{Badge, Cluster, Ctx, Datum, Effect, Fact, Kinds, Log, Node, NodeId, Operation, Value};
-use crate::protocols::words;
+use crate::words;
+use pessimist_node::{Badge, Cluster, Ctx, Datum, Effect, Fact, Kinds, Log, Node, NodeId, Operation, Value};
 use serde::{Deserialize, Serialize};
 
 /// A broadcast protocol: sends and delivers messages.

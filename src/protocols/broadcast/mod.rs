@@ -52,7 +52,7 @@ pub use reliable::Reliable;
 pub use total::Total;
 pub use uniform::Uniform;
 
-use crate::node::{Ctx, Datum, Fact, Node, NodeId, Op, Operation, Outcome, node_value};
+use pessimist_node::{Ctx, Datum, Fact, Node, NodeId, Op, Operation, Outcome, node_value};
 
 node_value! {
     /// A message that is broadcast.

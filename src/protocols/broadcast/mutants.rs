@@ -6,8 +6,8 @@
 
 use super::member;
 use super::{Member, Message, Reliable};
-use crate::node::{Ctx, Datum, Effect, Fact, Node, NodeId};
-use crate::protocols::mutant::{self, Mutation};
+use crate::mutant::{self, Mutation};
+use pessimist_node::{Ctx, Datum, Effect, Fact, Node, NodeId};
 use serde::{Deserialize, Serialize};
 
 /// A node with a bug.

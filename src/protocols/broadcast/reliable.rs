@@ -7,7 +7,7 @@
 
 use super::Message;
 use super::member::{Broadcast, Member, send_all};
-use crate::node::{Ctx, NodeId, SortedSet, node_value};
+use pessimist_node::{Ctx, NodeId, SortedSet, node_value};
 
 node_value! {
     /// The messages delivered here.

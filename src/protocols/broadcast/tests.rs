@@ -4,7 +4,7 @@
 
 use super::member::{Broadcast, Config};
 use super::{BestEffort, Causal, Fifo, Member, Reliable, Total, Uniform};
-use crate::node::{
+use pessimist_node::{
     ClockReading, Cluster, Ctx, Datum, Effect, Fact, Node, NodeId, Op, Operation, OperationId, Retry, SortedSet,
 };
 use proptest::prelude::*;
@@ -161,7 +161,7 @@ fn ran_with_crash<B: Broadcast>(steps: &[Step], at: usize, who: usize, lost: &[b
 }
 
 proptest! {
-    #![proptest_config(crate::seeded(256))]
+    #![proptest_config(pessimist_testing::seeded(256))]
 
     #[test]
     fn fifo_keeps_each_senders_order(steps in steps()) {

@@ -10,7 +10,7 @@
 
 use super::Message;
 use super::member::{Broadcast, Member, holds_back, send_all};
-use crate::node::{Cluster, Ctx, NodeId, SortedMap, node_value};
+use pessimist_node::{Cluster, Ctx, NodeId, SortedMap, node_value};
 
 node_value! {
     /// A clock, a queue, and the latest timestamp from each node.

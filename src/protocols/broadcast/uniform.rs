@@ -9,7 +9,7 @@
 
 use super::Message;
 use super::member::{Broadcast, Member, holds_back, send_all};
-use crate::node::{Cluster, Ctx, NodeId, SortedMap, SortedSet, node_value};
+use pessimist_node::{Cluster, Ctx, NodeId, SortedMap, SortedSet, node_value};
 
 node_value! {
     /// The messages received, and those delivered here.

@@ -32,9 +32,9 @@
 //!
 //! Flaviu Cristian, *Probabilistic clock synchronization*, 1989. David Mills, *Internet time synchronization*, 1991.
 
-use crate::node::{Badge, Cluster, Ctx, Fact, LocalSpan, LocalTime, Node, NodeId, node_value};
-use crate::protocols::mutant::Mutation;
-use crate::protocols::words::{millis, reading};
+use crate::mutant::Mutation;
+use crate::words::{millis, reading};
+use pessimist_node::{Badge, Cluster, Ctx, Fact, LocalSpan, LocalTime, Node, NodeId, node_value};
 use serde::{Deserialize, Serialize};
 
 /// The settings. Rates are in parts per million.

@@ -31,8 +31,8 @@
 //!
 //! Sandeep Kulkarni, Murat Demirbas, Deepak Madappa, Bharadwaj Avva, Marcelo Leone, *Logical Physical Clocks*, 2014.
 
-use crate::node::{Badge, Cluster, Ctx, Fact, LocalSpan, Node, NodeId, Stamp, node_value};
-use crate::protocols::mutant::Mutation;
+use crate::mutant::Mutation;
+use pessimist_node::{Badge, Cluster, Ctx, Fact, LocalSpan, Node, NodeId, Stamp, node_value};
 use serde::{Deserialize, Serialize};
 
 /// The settings.

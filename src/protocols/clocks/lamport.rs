@@ -11,7 +11,7 @@
 //! can show this, because numbers are totally ordered and events are not (scenario `order/lamport`).
 
 use super::process::Clock;
-use crate::node::{Stamp, node_value};
+use pessimist_node::{Stamp, node_value};
 
 node_value! {
     /// A clock that is one number.

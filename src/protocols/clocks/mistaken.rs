@@ -2,7 +2,7 @@
 
 use super::process::Clock;
 use super::{Lamport, Vector};
-use crate::node::{Stamp, node_value};
+use pessimist_node::{Stamp, node_value};
 
 node_value! {
     /// A Lamport clock that ignores the timestamps of received messages and counts only its own steps. So a receive

@@ -1,6 +1,6 @@
 //! The two clocks of a machine. A protocol must choose one of them.
 
-use crate::node::{Ctx, LocalTime, Node};
+use pessimist_node::{Ctx, LocalTime, Node};
 use serde::{Deserialize, Serialize};
 
 /// The clock to read.

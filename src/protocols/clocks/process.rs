@@ -17,7 +17,9 @@
 //! `Do("work")`: an internal step. `Do("send", "b")`: a message to b. `Do("send all")`: a message to each other
 //! process.
 
-use crate::node::{Badge, Cluster, Ctx, Datum, Fact, Node, NodeId, Op, Operation, Outcome, Stamp, Value, node_value};
+use pessimist_node::{
+    Badge, Cluster, Ctx, Datum, Fact, Node, NodeId, Op, Operation, Outcome, Stamp, Value, node_value,
+};
 use serde::{Deserialize, Serialize};
 
 /// A logical clock.

@@ -2,7 +2,7 @@
 
 use super::cristian::{self, Cristian};
 use super::hybrid::{self, Hybrid, Pair, Stamped};
-use crate::node::{ClockReading, Cluster, Ctx, Effect, Fact, LocalSpan, LocalTime, Node, Stamp};
+use pessimist_node::{ClockReading, Cluster, Ctx, Effect, Fact, LocalSpan, LocalTime, Node, Stamp};
 use proptest::prelude::*;
 
 fn cluster() -> Cluster {
@@ -62,7 +62,7 @@ fn a_large_offset_is_corrected_at_once() {
 }
 
 proptest! {
-    #![proptest_config(crate::seeded(256))]
+    #![proptest_config(pessimist_testing::seeded(256))]
 
     /// Figure 5 of the paper: a new timestamp is larger than the last own one and the received one, and never behind
     /// the clock.

@@ -33,12 +33,12 @@
 //!
 //! James Corbett and others, *Spanner: Google's Globally-Distributed Database*, 2012: sections 3 and 4.1.2.
 
-use crate::node::{
+use crate::mutant::{Mutant, Mutation};
+use crate::words::reading;
+use pessimist_node::{
     Badge, Cluster, Ctx, Datum, Effect, Fact, LocalSpan, LocalTime, Node, NodeId, Operation, OperationId, Outcome,
     SortedMap, Stamp, node_value,
 };
-use crate::protocols::mutant::{Mutant, Mutation};
-use crate::protocols::words::reading;
 use serde::{Deserialize, Serialize};
 
 /// The settings. There are none.

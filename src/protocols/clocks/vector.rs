@@ -12,7 +12,7 @@
 //! Each message contains one number for each process. In general, fewer numbers are not enough (Charron-Bost, 1991).
 
 use super::process::Clock;
-use crate::node::{Stamp, node_value};
+use pessimist_node::{Stamp, node_value};
 
 node_value! {
     /// A clock that counts, for each process, the events that happened before the current one.

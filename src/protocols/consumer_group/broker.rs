@@ -2,8 +2,8 @@
 
 use super::disk::{LogWrite, Logs, Write};
 use super::{Commit, Config, Ctx, Msg, Record, Timer};
-use crate::node::{Cluster, Datum, Fact, Key, NodeId, OperationId, SortedSet, node_value};
-use crate::protocols::words;
+use crate::words;
+use pessimist_node::{Cluster, Datum, Fact, Key, NodeId, OperationId, SortedSet, node_value};
 use std::sync::Arc;
 
 node_value! {

@@ -1,8 +1,8 @@
 //! A producer, which can also read.
 
 use super::{Config, Ctx, Msg, Record, Timer, View};
-use crate::node::{Datum, Fact, Op, Operation, OperationId, node_value};
-use crate::protocols::requests::Requests;
+use crate::requests::Requests;
+use pessimist_node::{Datum, Fact, Op, Operation, OperationId, node_value};
 
 node_value! {
     /// A producer or reader.

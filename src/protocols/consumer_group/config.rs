@@ -1,6 +1,6 @@
 //! The settings of a consumer group.
 
-use crate::node::{Cluster, LocalSpan};
+use pessimist_node::{Cluster, LocalSpan};
 use serde::{Deserialize, Serialize};
 
 /// The moment at which a consumer commits an offset.

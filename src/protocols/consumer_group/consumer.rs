@@ -3,7 +3,7 @@
 use super::disk::Write;
 use super::views::{ViewChange, Views};
 use super::{Commit, Config, Ctx, Msg, Rebuild, Record, Reset, Timer, View};
-use crate::node::{Datum, Fact, Key, NodeId, OperationId, SortedMap, SortedSet, node_value};
+use pessimist_node::{Datum, Fact, Key, NodeId, OperationId, SortedMap, SortedSet, node_value};
 use std::sync::Arc;
 
 node_value! {

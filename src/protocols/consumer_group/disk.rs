@@ -2,7 +2,7 @@
 
 use super::Record;
 use super::views::{ViewChange, Views};
-use crate::node::{Disk, Key, OperationId, SortedMap, SortedSet, node_value};
+use pessimist_node::{Disk, Key, OperationId, SortedMap, SortedSet, node_value};
 
 node_value! {
     /// The state that survives a crash. Each role uses its own part.

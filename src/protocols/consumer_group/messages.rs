@@ -1,7 +1,7 @@
 //! The messages and timers.
 
-use crate::node::{Datum, Key, NodeId, OperationId, node_value};
-use crate::protocols::requests::ClientTimer;
+use crate::requests::ClientTimer;
+use pessimist_node::{Datum, Key, NodeId, OperationId, node_value};
 
 node_value! {
     /// A record.

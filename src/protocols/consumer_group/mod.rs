@@ -61,9 +61,9 @@ mod world;
 pub use config::{Commit, Config, Rebuild, Reset, View};
 pub use messages::{Msg, Record, Timer};
 
-use crate::node::{self, Badge, Cluster, Node, NodeId, Operation, node_value};
+use pessimist_node::{Badge, Cluster, Node, NodeId, Operation, node_value};
 
-type Ctx<'a> = node::Ctx<'a, ConsumerGroup>;
+type Ctx<'a> = pessimist_node::Ctx<'a, ConsumerGroup>;
 
 node_value! {
     /// A node.

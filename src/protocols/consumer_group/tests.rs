@@ -2,7 +2,7 @@
 
 use super::disk::{LogWrite, Logs};
 use super::{Config, ConsumerGroup, Msg, Record, View};
-use crate::node::{ClockReading, Cluster, Ctx, Datum, Effect, Key, Node, NodeId, OperationId};
+use pessimist_node::{ClockReading, Cluster, Ctx, Datum, Effect, Key, Node, NodeId, OperationId};
 
 /// A node of a group with one consumer.
 struct Lab {

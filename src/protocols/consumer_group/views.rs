@@ -1,6 +1,6 @@
 //! Views: what a consumer derives from the records, on its own disk.
 
-use crate::node::{Datum, Key, OperationId, SortedMap, node_value};
+use pessimist_node::{Datum, Key, OperationId, SortedMap, node_value};
 
 node_value! {
     /// The views of all partitions.

@@ -2,7 +2,7 @@
 
 use super::disk::Write;
 use super::{Config, Ctx, Msg};
-use crate::node::{Fact, NodeId, OperationId, SortedSet, node_value};
+use pessimist_node::{Fact, NodeId, OperationId, SortedSet, node_value};
 
 node_value! {
     /// The receiver of the effects.

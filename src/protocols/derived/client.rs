@@ -1,8 +1,8 @@
 //! An application that reads and writes, or somebody at the console of the database.
 
 use super::{Config, Ctx, Feed, Msg, STORES, Timer};
-use crate::node::{Datum, NodeId, Op, Operation, OperationId, SortedMap, SortedSet, node_value};
-use crate::protocols::requests::{ClientTimer, Requests};
+use crate::requests::{ClientTimer, Requests};
+use pessimist_node::{Datum, NodeId, Op, Operation, OperationId, SortedMap, SortedSet, node_value};
 
 node_value! {
     /// A client.

@@ -46,9 +46,7 @@ mod records;
 mod relay;
 mod store;
 
-use crate::node::{
-    self, Badge, Cluster, Datum, Key, LocalSpan, Node, NodeId, Op, Operation, OperationId, node_value,
-};
+use pessimist_node::{Badge, Cluster, Datum, Key, LocalSpan, Node, NodeId, Op, Operation, OperationId, node_value};
 use serde::{Deserialize, Serialize};
 
 /// The group of the stores. The first one is the database.
@@ -121,7 +119,7 @@ impl Config {
     }
 }
 
-type Ctx<'a> = node::Ctx<'a, Derived>;
+type Ctx<'a> = pessimist_node::Ctx<'a, Derived>;
 
 node_value! {
     /// A node.

@@ -2,8 +2,8 @@
 
 use super::store::Write;
 use super::{Config as CorrectConfig, Derived, Msg, STORES};
-use crate::node::{Ctx, Effect, LocalSpan, Node, NodeId};
-use crate::protocols::mutant::{self, Mutation, settings_with_bug};
+use crate::mutant::{self, Mutation, settings_with_bug};
+use pessimist_node::{Ctx, Effect, LocalSpan, Node, NodeId};
 use serde::{Deserialize, Serialize};
 
 /// A node with a bug.

@@ -1,6 +1,6 @@
 //! Numbered changes: the log of a database, or the events in its outbox.
 
-use crate::node::{Datum, Key, Op, SortedMap};
+use pessimist_node::{Datum, Key, Op, SortedMap};
 use serde::ser::SerializeStruct;
 use serde::{Serialize, Serializer};
 

@@ -1,7 +1,7 @@
 //! The relay of an outbox: it publishes events one after the other, and marks each as sent when all stores have it.
 
 use super::{Config, Ctx, Msg, STORES, Timer};
-use crate::node::{LocalSpan, NodeId, Op, SortedSet, node_value};
+use pessimist_node::{LocalSpan, NodeId, Op, SortedSet, node_value};
 
 node_value! {
     /// The relay. It has no disk: after a crash it publishes the same event again, and the stores recognise its number.

@@ -2,8 +2,8 @@
 
 use super::records::{Records, is_deletion};
 use super::{Config, Ctx, Feed, Msg, Timer};
-use crate::node::{Disk, LocalSpan, NodeId, Op, SortedMap, node_value};
-use crate::protocols::store::Store;
+use crate::store::Store;
+use pessimist_node::{Disk, LocalSpan, NodeId, Op, SortedMap, node_value};
 
 node_value! {
     /// A store. Its memory equals its disk.

@@ -2,7 +2,7 @@
 
 use super::store::Write;
 use super::{Config, Derived, Feed, Msg};
-use crate::node::{ClockReading, Cluster, Ctx, Datum, Disk, Effect, LocalSpan, Node, NodeId, Op, OperationId};
+use pessimist_node::{ClockReading, Cluster, Ctx, Datum, Disk, Effect, LocalSpan, Node, NodeId, Op, OperationId};
 
 fn cluster() -> Cluster {
     Cluster::new([("store", vec!["database", "index"]), ("relay", vec!["relay"]), ("client", vec!["shop"])]).unwrap()

@@ -1,6 +1,6 @@
 //! Changes and their identifiers.
 
-use crate::node::{Datum, Key, LocalTime, NodeId, OperationId, Signed, digest, node_value};
+use pessimist_node::{Datum, Key, LocalTime, NodeId, OperationId, Signed, digest, node_value};
 use std::sync::Arc;
 
 node_value! {

@@ -1,7 +1,7 @@
 //! A short description of a set of changes: a Bloom filter.
 
 use super::change::Id;
-use crate::node::node_value;
+use pessimist_node::node_value;
 use std::sync::Arc;
 
 /// Number of bits to set for each change. The paper's evaluation uses seven, and ten bits of space for each change: then one of a hundred

@@ -1,7 +1,7 @@
 //! All changes that a device has, with the past that each of them names.
 
 use super::change::{Change, Id};
-use crate::node::{Signed, SortedMap, SortedSet, node_value};
+use pessimist_node::{Signed, SortedMap, SortedSet, node_value};
 use std::sync::Arc;
 
 node_value! {

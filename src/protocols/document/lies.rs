@@ -11,8 +11,8 @@
 use super::Document;
 use super::change::{Act, Change, Id};
 use super::sync::{is_relay, neighbours};
-use crate::node::{Ctx, Datum, Key, LocalTime, NodeId, Op, OperationId, Signed, SortedSet};
-use crate::protocols::document::access::Right;
+use crate::document::access::Right;
+use pessimist_node::{Ctx, Datum, Key, LocalTime, NodeId, Op, OperationId, Signed, SortedSet};
 
 /// How long before its removal a device claims to have made a change, in nanoseconds. Our choice.
 const BEFORE_REMOVAL: i64 = 1_000_000;

@@ -2,7 +2,7 @@
 
 use super::Document;
 use super::change::{Act, Change, Id};
-use crate::node::{Datum, Key, Signed, SortedMap};
+use pessimist_node::{Datum, Key, Signed, SortedMap};
 
 /// Returns the list that a change adds a line to.
 pub fn list_of(change: &Signed<Change>) -> Option<&Key> {

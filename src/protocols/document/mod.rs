@@ -31,15 +31,15 @@ pub mod sync;
 #[cfg(test)]
 mod tests;
 
-use crate::node::{
-    Badge, Cluster, Ctx, Datum, Fact, Key, LocalSpan, Move, Node, NodeId, Op, Operation, OperationId, Outcome,
-    Rights, Signed, SortedSet, digest, node_value,
-};
-use crate::protocols::words;
+use crate::words;
 use access::{Access, Flaw, Rule};
 use change::{Act, Change, Id};
 use graph::Graph;
 use lists::list_of;
+use pessimist_node::{
+    Badge, Cluster, Ctx, Datum, Fact, Key, LocalSpan, Move, Node, NodeId, Op, Operation, OperationId, Outcome,
+    Rights, Signed, SortedSet, digest, node_value,
+};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 use storage::{Storage, Write};

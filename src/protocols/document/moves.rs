@@ -2,7 +2,7 @@
 
 use super::access::Right;
 use super::{Document, list_of};
-use crate::node::{Cluster, Datum, Key, Move, NodeId, Op, SortedSet};
+use pessimist_node::{Cluster, Datum, Key, Move, NodeId, Op, SortedSet};
 
 /// The list to write to if the document has none.
 const FIRST_LIST: &str = "plan";

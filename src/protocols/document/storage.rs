@@ -4,7 +4,7 @@
 //! nothing that anybody has seen on a device is gone after its next crash.
 
 use super::change::{Change, Id};
-use crate::node::{Disk, NodeId, Signed, SortedMap, node_value};
+use pessimist_node::{Disk, NodeId, Signed, SortedMap, node_value};
 use std::sync::Arc;
 
 node_value! {

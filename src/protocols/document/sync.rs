@@ -35,7 +35,7 @@ use super::change::{Change, Id};
 use super::filter::Filter;
 use super::storage::Write;
 use super::{Config, Document};
-use crate::node::{Cluster, Ctx, LocalSpan, NodeId, Signed, SortedMap, SortedSet, node_value};
+use pessimist_node::{Cluster, Ctx, LocalSpan, NodeId, Signed, SortedMap, SortedSet, node_value};
 use serde::Deserialize;
 use std::sync::Arc;
 

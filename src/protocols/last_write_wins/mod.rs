@@ -33,11 +33,11 @@
 //! Robert Thomas, *A majority consensus approach to concurrency control for multiple copy databases*, 1979 (the rule).
 //! Kyle Kingsbury, *The trouble with timestamps*, 2013 (its problems).
 
-use crate::node::{
+use crate::words;
+use pessimist_node::{
     Badge, Cluster, Ctx, Datum, Fact, Key, LocalTime, Node, NodeId, Op, Operation, OperationId, Outcome, SortedMap,
     SortedSet, Stamp, node_value,
 };
-use crate::protocols::words;
 use serde::{Deserialize, Serialize};
 
 /// The settings. There are none.

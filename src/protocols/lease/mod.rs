@@ -36,12 +36,12 @@
 //!
 //! Cary Gray and David Cheriton, *Leases*, 1989. Martin Kleppmann, *How to do distributed locking*, 2016.
 
-use crate::node::{
+use crate::clocks::own::Clock;
+use crate::words;
+use pessimist_node::{
     Badge, Cluster, Ctx, Datum, Fact, Key, LocalSpan, LocalTime, Node, NodeId, Op, Operation, OperationId, Outcome,
     SortedMap, SortedSet, digest, node_value,
 };
-use crate::protocols::clocks::own::Clock;
-use crate::protocols::words;
 use serde::{Deserialize, Serialize};
 
 /// The settings.

@@ -21,12 +21,11 @@
 //!
 //! Expiry, eviction, several caches, and readers that wait for the one who fills a key. Lost messages are not repeated.
 
-use crate::node::{
-    self, Badge, Cluster, Datum, Disk, Fact, Key, Node, NodeId, Op, Operation, OperationId, Outcome, SortedMap,
-    node_value,
+use crate::store::Store;
+use crate::words;
+use pessimist_node::{
+    Badge, Cluster, Datum, Disk, Fact, Key, Node, NodeId, Op, Operation, OperationId, Outcome, SortedMap, node_value,
 };
-use crate::protocols::store::Store;
-use crate::protocols::words;
 use serde::{Deserialize, Serialize};
 
 /// The settings.
@@ -37,7 +36,7 @@ pub struct Config {
     pub leases: bool,
 }
 
-type Ctx<'a> = node::Ctx<'a, LookAside>;
+type Ctx<'a> = pessimist_node::Ctx<'a, LookAside>;
 
 node_value! {
     /// A node.

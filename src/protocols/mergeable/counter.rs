@@ -1,7 +1,7 @@
 //! Counters.
 
 use super::Merge;
-use crate::node::{NodeId, SortedMap, node_value};
+use pessimist_node::{NodeId, SortedMap, node_value};
 
 node_value! {
     /// A counter that only grows. It keeps a number for each node, which only this node increases. So of two numbers of the same node, the

@@ -18,6 +18,7 @@
 //! caller merges it into its own copy, and may send it to others instead of the whole copy:
 //!
 //! ```
+//! # mod pessimist { pub use {pessimist_node as node, pessimist_protocols as protocols}; }
 //! use pessimist::node::Cluster;
 //! use pessimist::protocols::mergeable::{Counter, Merge};
 //!
@@ -71,7 +72,7 @@ pub use register::{AllWriters, LastWriter, Time};
 pub use set::{AddWins, RemoveWins};
 pub use tree::{Move, Tree};
 
-use crate::node::SortedMap;
+use pessimist_node::SortedMap;
 
 /// A type whose copies merge.
 pub trait Merge {

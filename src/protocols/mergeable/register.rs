@@ -1,8 +1,8 @@
 //! Registers: they hold one value, which is replaced as a whole.
 
 use super::{AddWins, Merge};
-use crate::node::{NodeId, SortedSet, node_value};
-use crate::protocols::versions::Dot;
+use crate::versions::Dot;
+use pessimist_node::{NodeId, SortedSet, node_value};
 use serde::Serialize;
 
 node_value! {

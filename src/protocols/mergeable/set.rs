@@ -1,8 +1,8 @@
 //! Sets. They differ only if an element is added and removed concurrently.
 
 use super::Merge;
-use crate::node::{SortedMap, SortedSet};
-use crate::protocols::versions::Dot;
+use crate::versions::Dot;
+use pessimist_node::{SortedMap, SortedSet};
 use serde::Serialize;
 
 /// A set in which an addition wins over a concurrent removal: the *observed-remove set* (Shapiro and others, 2011, section 3.3.5).

@@ -1,9 +1,9 @@
 //! Tests of the types: merging is commutative, associative and idempotent, and concurrent changes end as the types promise.
 
 use super::*;
-use crate::node::{Cluster, Key, NodeId, SortedSet};
-use crate::protocols::versions::Dot;
-use crate::seeded;
+use crate::versions::Dot;
+use pessimist_node::{Cluster, Key, NodeId, SortedSet};
+use pessimist_testing::seeded;
 use proptest::prelude::*;
 use std::fmt::Debug;
 

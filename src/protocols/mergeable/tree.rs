@@ -1,7 +1,7 @@
 //! A tree whose nodes can be moved, such as the folders of a disk (Kleppmann, Mulligan, Gomes and Beresford, 2021).
 
 use super::{Merge, Time};
-use crate::node::{Key, SortedMap, SortedSet, node_value};
+use pessimist_node::{Key, SortedMap, SortedSet, node_value};
 
 node_value! {
     /// A move: from its time on, a folder is in another one. The first move of a folder creates it.

@@ -1,6 +1,6 @@
 //! The settings of a cluster in a scenario.
 
-use crate::node::{Cluster, LocalSpan};
+use pessimist_node::{Cluster, LocalSpan};
 use serde::{Deserialize, Serialize};
 
 /// The settings. All are optional.

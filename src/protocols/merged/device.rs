@@ -2,13 +2,13 @@
 
 use super::object::{Edit, Object, Objects, Stamp, amount_of, content};
 use super::{Change, Config, Data, Forget, Msg, Ship, Timer};
-use crate::node::{
+use crate::mergeable::{Merge, Time};
+use crate::versions::{Dot, VersionVector};
+use crate::words;
+use pessimist_node::{
     Badge, Cluster, Ctx, Datum, Disk, Fact, Key, Node, NodeId, Op, Operation, OperationId, Outcome, SortedMap,
     digest, node_value,
 };
-use crate::protocols::mergeable::{Merge, Time};
-use crate::protocols::versions::{Dot, VersionVector};
-use crate::protocols::words;
 
 node_value! {
     /// A device.

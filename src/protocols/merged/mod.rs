@@ -48,9 +48,9 @@ mod tests;
 pub use config::{Config, Data, Forget, Ship};
 pub use device::{Merged, Replica};
 
-use crate::node::{Key, OperationId, node_value};
-use crate::protocols::versions::{Dot, VersionVector};
+use crate::versions::{Dot, VersionVector};
 use object::{Edit, Objects};
+use pessimist_node::{Key, OperationId, node_value};
 use std::sync::Arc;
 
 node_value! {

@@ -2,8 +2,8 @@
 
 use super::object::Object;
 use super::{Config as CorrectConfig, Data, Merged, Msg, Replica};
-use crate::node::{Ctx, Node, NodeId};
-use crate::protocols::mutant::{self, Mutation, settings_with_bug};
+use crate::mutant::{self, Mutation, settings_with_bug};
+use pessimist_node::{Ctx, Node, NodeId};
 use serde::{Deserialize, Serialize};
 
 /// A device with a bug.

@@ -1,11 +1,9 @@
 //! The data on a device: objects with names, all of the same type.
 
 use super::Data;
-use crate::node::{Datum, Key, NodeId, Op, SortedMap, SortedSet, node_value};
-use crate::protocols::mergeable::{
-    AddWins, AllWriters, Counter, Largest, LastWriter, Merge, Move, RemoveWins, Time, Tree,
-};
-use crate::protocols::versions::Dot;
+use crate::mergeable::{AddWins, AllWriters, Counter, Largest, LastWriter, Merge, Move, RemoveWins, Time, Tree};
+use crate::versions::Dot;
+use pessimist_node::{Datum, Key, NodeId, Op, SortedMap, SortedSet, node_value};
 
 node_value! {
     /// One object.

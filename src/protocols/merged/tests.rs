@@ -2,10 +2,10 @@
 
 use super::object::content;
 use super::{Config, Data, Forget, Merged, Msg, Replica, Ship, Timer};
-use crate::node::{
+use pessimist_node::{
     ClockReading, Cluster, Ctx, Datum, Disk, Effect, Key, Node, NodeId, Op, Operation, OperationId, Retry, SortedMap,
 };
-use crate::seeded;
+use pessimist_testing::seeded;
 use proptest::prelude::*;
 
 const DATA: [Data; 7] =

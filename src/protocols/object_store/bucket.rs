@@ -2,8 +2,8 @@
 
 use super::messages::{MANIFEST, Manifest, Msg, Name, Object};
 use super::{Config, Ctx};
-use crate::node::{Datum, Disk, Fact, Key, NodeId, SortedMap, SortedSet, node_value};
-use crate::protocols::words;
+use crate::words;
+use pessimist_node::{Datum, Disk, Fact, Key, NodeId, SortedMap, SortedSet, node_value};
 
 /// The rows of each table.
 type Tables = SortedMap<Key, Vec<Datum>>;

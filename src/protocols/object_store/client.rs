@@ -4,8 +4,8 @@ use super::commit::{self, Change, Commit};
 use super::messages::{Msg, RequestId, Row};
 use super::scan::{self, Scan};
 use super::{Config, Ctx, Timer};
-use crate::node::{Datum, Fact, Key, LocalSpan, Op, Operation, OperationId, SortedMap, node_value};
-use crate::protocols::requests::{ClientTimer, Requests};
+use crate::requests::{ClientTimer, Requests};
+use pessimist_node::{Datum, Fact, Key, LocalSpan, Op, Operation, OperationId, SortedMap, node_value};
 
 node_value! {
     /// A client. It has one commit at a time. Rows that arrive meanwhile are written together, into one file.

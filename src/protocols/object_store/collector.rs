@@ -5,8 +5,8 @@
 
 use super::messages::{MANIFEST, Manifest, Msg, Name, Object, RequestId};
 use super::{Config, Ctx, Timer, tell_bucket};
-use crate::node::{Fact, LocalSpan, SortedSet, node_value};
-use crate::protocols::words;
+use crate::words;
+use pessimist_node::{Fact, LocalSpan, SortedSet, node_value};
 use std::sync::Arc;
 
 node_value! {

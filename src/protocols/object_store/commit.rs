@@ -2,7 +2,7 @@
 
 use super::messages::{MANIFEST, Manifest, Msg, Name, Object, RequestId, Row};
 use super::{Ctx, tell_bucket};
-use crate::node::{Fact, OperationId, node_value};
+use pessimist_node::{Fact, OperationId, node_value};
 use std::sync::Arc;
 
 node_value! {

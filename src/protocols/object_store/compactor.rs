@@ -4,8 +4,8 @@ use super::commit::{self, Change, Commit};
 use super::messages::{Msg, RequestId, Row};
 use super::scan::{self, Scan};
 use super::{Config, Ctx, Timer};
-use crate::node::{Fact, LocalSpan, node_value};
-use crate::protocols::words;
+use crate::words;
+use pessimist_node::{Fact, LocalSpan, node_value};
 use std::sync::Arc;
 
 node_value! {

@@ -1,6 +1,6 @@
 //! The objects in the bucket, and the requests for them.
 
-use crate::node::{Datum, Key, NodeId, OperationId, SortedMap, node_value};
+use pessimist_node::{Datum, Key, NodeId, OperationId, SortedMap, node_value};
 use std::sync::Arc;
 
 /// The name of an object.

@@ -59,7 +59,7 @@ mod tests;
 pub use config::Config;
 pub use messages::{Manifest, Msg, Name, Object, RequestId, Row};
 
-use crate::node::{self, Badge, Cluster, Fact, Node, NodeId, Operation, OperationId, node_value};
+use pessimist_node::{Badge, Cluster, Fact, Node, NodeId, Operation, OperationId, node_value};
 
 /// The group of the bucket.
 const BUCKET: &str = "bucket";
@@ -70,7 +70,7 @@ const COMPACTOR: &str = "compactor";
 /// The group of the collector.
 const COLLECTOR: &str = "collector";
 
-type Ctx<'a> = node::Ctx<'a, ObjectStore>;
+type Ctx<'a> = pessimist_node::Ctx<'a, ObjectStore>;
 
 node_value! {
     /// A node.

@@ -2,8 +2,8 @@
 
 use super::messages::{MANIFEST, Manifest, Msg, Object};
 use super::{Config as CorrectConfig, ObjectStore, tell_bucket};
-use crate::node::{Ctx, Node, NodeId, OperationId};
-use crate::protocols::mutant::{self, Mutation, settings_with_bug};
+use crate::mutant::{self, Mutation, settings_with_bug};
+use pessimist_node::{Ctx, Node, NodeId, OperationId};
 use serde::{Deserialize, Serialize};
 
 /// A node with a bug.

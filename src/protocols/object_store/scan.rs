@@ -2,7 +2,7 @@
 
 use super::messages::{MANIFEST, Msg, Name, Object, RequestId, Row};
 use super::{Ctx, tell_bucket};
-use crate::node::{SortedMap, node_value};
+use pessimist_node::{SortedMap, node_value};
 use std::sync::Arc;
 
 node_value! {

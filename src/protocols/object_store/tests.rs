@@ -2,8 +2,8 @@
 
 use super::mutants::{Bug, Mutant};
 use super::*;
-use crate::node::{ClockReading, Ctx, Datum, Disk, Effect, Fact, LocalSpan, Op, Outcome, Retry};
-use crate::protocols::mutant::Mutation;
+use crate::mutant::Mutation;
+use pessimist_node::{ClockReading, Ctx, Datum, Disk, Effect, Fact, LocalSpan, Op, Outcome, Retry};
 
 fn cluster() -> Cluster {
     let groups = [

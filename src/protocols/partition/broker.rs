@@ -2,7 +2,7 @@
 
 use super::truncation::EpochEnd;
 use super::{Config, Ctx, Kept, Leader, Leadership, Msg, Record, Replica, Timer, Truncate};
-use crate::node::{Badge, Datum, Fact, NodeId, node_value};
+use pessimist_node::{Badge, Datum, Fact, NodeId, node_value};
 use std::sync::Arc;
 
 node_value! {

@@ -1,8 +1,8 @@
 //! A producer or reader. It does not know who leads, so it asks all brokers.
 
 use super::{Ctx, Msg, Timer};
-use crate::node::{Fact, Op, Operation, OperationId};
-use crate::protocols::requests::{ClientTimer, Requests};
+use crate::requests::{ClientTimer, Requests};
+use pessimist_node::{Fact, Op, Operation, OperationId};
 
 impl ClientTimer for Timer {
     fn ask_again(id: OperationId) -> Self {

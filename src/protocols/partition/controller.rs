@@ -1,8 +1,8 @@
 //! The controller: decides who leads. There is one, and it stores each decision before anybody hears of it.
 
 use super::{Config, Ctx, Kept, Leadership, Msg, Timer, Write};
-use crate::node::{Cluster, Fact, NodeId, SortedSet, node_value};
-use crate::protocols::words;
+use crate::words;
+use pessimist_node::{Cluster, Fact, NodeId, SortedSet, node_value};
 use std::sync::Arc;
 
 node_value! {

@@ -1,7 +1,7 @@
 //! What a leader remembers about its followers and producers, and how it commits.
 
 use super::{Ctx, Msg, Record, Replica};
-use crate::node::{NodeId, OperationId, SortedMap, SortedSet, node_value};
+use pessimist_node::{NodeId, OperationId, SortedMap, SortedSet, node_value};
 
 node_value! {
     /// The memory of a leader. It begins anew with each epoch.

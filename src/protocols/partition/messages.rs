@@ -2,7 +2,7 @@
 
 use super::truncation::EpochEnd;
 use super::{Leadership, Record};
-use crate::node::{Datum, Key, NodeId, OperationId, node_value};
+use pessimist_node::{Datum, Key, NodeId, OperationId, node_value};
 
 node_value! {
     /// The messages.

@@ -65,9 +65,9 @@ mod truncation;
 pub use messages::{Msg, Timer};
 pub use storage::{Kept, Leadership, Record, Write};
 
-use crate::node::{self, Badge, Cluster, LocalSpan, Node, NodeId, Operation, node_value};
-use crate::protocols::requests::Requests;
+use crate::requests::Requests;
 use leader::Leader;
+use pessimist_node::{Badge, Cluster, LocalSpan, Node, NodeId, Operation, node_value};
 use replica::Replica;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -143,7 +143,7 @@ impl Config {
     }
 }
 
-type Ctx<'a> = node::Ctx<'a, Partition>;
+type Ctx<'a> = pessimist_node::Ctx<'a, Partition>;
 
 node_value! {
     /// A node.

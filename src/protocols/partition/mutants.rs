@@ -2,8 +2,8 @@
 
 use super::broker::Broker;
 use super::{Config as CorrectConfig, Msg, Partition};
-use crate::node::{Ctx, Effect, Node, NodeId};
-use crate::protocols::mutant::{self, Mutation, settings_with_bug, speak_first};
+use crate::mutant::{self, Mutation, settings_with_bug, speak_first};
+use pessimist_node::{Ctx, Effect, Node, NodeId};
 use serde::{Deserialize, Serialize};
 
 /// A node with a bug.

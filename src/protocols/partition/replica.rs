@@ -2,8 +2,8 @@
 
 use super::truncation::end_of;
 use super::{Config, Ctx, Kept, Leadership, Record, Write};
-use crate::node::{Disk, Fact, digest, node_value};
-use crate::protocols::words;
+use crate::words;
+use pessimist_node::{Disk, Fact, digest, node_value};
 
 node_value! {
     /// The content of the disk, and the number of committed records that this broker has declared.

@@ -1,6 +1,6 @@
 //! The state that survives a crash.
 
-use crate::node::{Datum, Disk, Key, NodeId, OperationId, SortedSet, node_value};
+use pessimist_node::{Datum, Disk, Key, NodeId, OperationId, SortedSet, node_value};
 
 node_value! {
     /// A record.

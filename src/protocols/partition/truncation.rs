@@ -1,7 +1,7 @@
 //! The rules by which a follower shortens its log before it follows a new leader.
 
 use super::{Record, Truncate};
-use crate::node::node_value;
+use pessimist_node::node_value;
 
 node_value! {
     /// Where an epoch ends in the log of a leader.

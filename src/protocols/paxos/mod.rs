@@ -36,10 +36,10 @@ mod proposer;
 pub use mutants::{Bug, Config as MutantConfig, Mutant};
 pub use proposer::Proposer;
 
-use crate::node::{
+use crate::words;
+use pessimist_node::{
     Badge, Cluster, Ctx, Datum, Disk, Fact, LocalSpan, Node, NodeId, Operation, OperationId, node_value,
 };
-use crate::protocols::words;
 use serde::{Deserialize, Serialize};
 
 /// The group of the cluster whose nodes vote.

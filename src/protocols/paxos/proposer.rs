@@ -1,10 +1,10 @@
 //! A proposer: opens ballots until a value is chosen.
 
 use super::{ACCEPTORS, Ballot, Config, Msg, Notes, Paxos, Timer, Vote};
-use crate::node::{
+use crate::words;
+use pessimist_node::{
     Cluster, Ctx, Datum, Fact, NodeId, Op, Operation, OperationId, Outcome, SortedMap, SortedSet, node_value,
 };
-use crate::protocols::words;
 
 node_value! {
     /// A proposer.

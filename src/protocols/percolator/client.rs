@@ -2,11 +2,11 @@
 
 use super::table::Lock;
 use super::{Config, Ctx, Msg, ORACLE, Purpose, Timer, Timestamp, Txn, settled};
-use crate::node::{
+use crate::{steps, transactions, words};
+use pessimist_node::{
     Datum, Fact, Key, NodeId, Operation, OperationId, Outcome, Retry, SortedMap, SortedSet, Step, Transaction,
     node_value,
 };
-use crate::protocols::{steps, transactions, words};
 use std::sync::Arc;
 
 node_value! {

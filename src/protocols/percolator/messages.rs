@@ -4,7 +4,7 @@
 
 use super::table::Lock;
 use super::{Timestamp, Txn};
-use crate::node::{Datum, Key, OperationId, node_value};
+use pessimist_node::{Datum, Key, OperationId, node_value};
 
 node_value! {
     /// What a client needs a timestamp for. A late answer to the first request must not become a commit timestamp: other transactions

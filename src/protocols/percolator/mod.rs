@@ -79,8 +79,8 @@ pub use messages::{Msg, Purpose, Timer};
 use super::homes::{self, Homes};
 use super::steps::single_step;
 use super::transactions;
-use crate::node::{
-    self, Badge, Cluster, Fact, Key, LocalSpan, Node, NodeId, Operation, OperationId, Transaction, node_value,
+use pessimist_node::{
+    Badge, Cluster, Fact, Key, LocalSpan, Node, NodeId, Operation, OperationId, Transaction, node_value,
 };
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -134,7 +134,7 @@ impl Config {
     }
 }
 
-type Ctx<'a> = node::Ctx<'a, Percolator>;
+type Ctx<'a> = pessimist_node::Ctx<'a, Percolator>;
 
 /// A position in the order of all events of transactions.
 pub type Timestamp = u64;

@@ -2,8 +2,8 @@
 
 use super::table::Write;
 use super::{Config as CorrectConfig, Msg, Percolator};
-use crate::node::{Ctx, Effect, Node, NodeId};
-use crate::protocols::mutant::{self, Mutation, settings_with_bug};
+use crate::mutant::{self, Mutation, settings_with_bug};
+use pessimist_node::{Ctx, Effect, Node, NodeId};
 use serde::{Deserialize, Serialize};
 
 /// A node with a bug.

@@ -2,7 +2,7 @@
 
 use super::table::{Storage, Write};
 use super::{Config, Ctx, Msg, Timestamp};
-use crate::node::{NodeId, node_value};
+use pessimist_node::{NodeId, node_value};
 
 node_value! {
     /// The oracle.

@@ -2,8 +2,8 @@
 
 use super::table::{Lock, Row, Storage, Write};
 use super::{Ctx, Msg, Timestamp, Txn, settled};
-use crate::node::{Datum, Disk, Fact, Key, NodeId, node_value};
-use crate::protocols::{transactions, words};
+use crate::{transactions, words};
+use pessimist_node::{Datum, Disk, Fact, Key, NodeId, node_value};
 
 node_value! {
     /// A server.

@@ -1,7 +1,7 @@
 //! The disk: on a server the keys with their columns, on the oracle the end of the allocated timestamps.
 
 use super::{Timestamp, Txn};
-use crate::node::{Datum, Disk, Key, LocalTime, SortedMap, node_value};
+use pessimist_node::{Datum, Disk, Key, LocalTime, SortedMap, node_value};
 
 node_value! {
     /// The persistent state. A server uses the rows, and the oracle the timestamp.

@@ -1,6 +1,6 @@
 use super::table::{Lock, Storage, Write};
 use super::{Timestamp, Txn};
-use crate::node::{Datum, Disk, Key, LocalTime, OperationId};
+use pessimist_node::{Datum, Disk, Key, LocalTime, OperationId};
 
 /// Returns a transaction that is named after its start timestamp.
 fn txn(start: Timestamp) -> Txn {

@@ -18,7 +18,7 @@
 //! With [`Config::answer`], they answer each card at once with one of their own.
 
 use super::words::reading;
-use crate::node::{Badge, Cluster, Ctx, Fact, LocalSpan, LocalTime, Node, NodeId, node_value};
+use pessimist_node::{Badge, Cluster, Ctx, Fact, LocalSpan, LocalTime, Node, NodeId, node_value};
 use serde::{Deserialize, Serialize};
 
 /// The settings.

@@ -28,8 +28,8 @@ use super::members::{Configuration, Members, servers};
 use super::messages::{Msg, Request};
 use super::reads::turn_away;
 use super::replica::{Progress, Replica, Role};
-use crate::node::{Cluster, Datum, Fact, Move, NodeId, Op, node_value};
-use crate::protocols::words;
+use crate::words;
+use pessimist_node::{Cluster, Datum, Fact, Move, NodeId, Op, node_value};
 use std::sync::Arc;
 
 /// The names of the operations that begin a change.

@@ -9,9 +9,9 @@
 use super::config::Config;
 use super::messages::{Action, Call, Command, Msg, NotLeader, Request, Response};
 use super::{Ctx, REPLICAS, Timer};
-use crate::node::{Cluster, Fact, NodeId, Operation, OperationId, Retry, SortedMap, node_value};
-use crate::protocols::store::Store;
-use crate::protocols::words;
+use crate::store::Store;
+use crate::words;
+use pessimist_node::{Cluster, Fact, NodeId, Operation, OperationId, Retry, SortedMap, node_value};
 use std::sync::Arc;
 
 node_value! {

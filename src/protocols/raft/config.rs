@@ -1,7 +1,7 @@
 //! The settings of a cluster in a scenario.
 
 use super::REPLICAS;
-use crate::node::{Cluster, LocalSpan};
+use pessimist_node::{Cluster, LocalSpan};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 

@@ -5,7 +5,7 @@ use super::messages::{Entry, Msg, PreVote, PreVoteReply, RequestVote, Vote};
 use super::replica::{Follower, Leader, Progress, Replica, Role, Votes};
 use super::storage::Write;
 use super::{Ctx, Timer};
-use crate::node::{Fact, NodeId, Refusal};
+use pessimist_node::{Fact, NodeId, Refusal};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 impl Replica {

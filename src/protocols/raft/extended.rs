@@ -13,8 +13,8 @@ use super::mutants::extended::Mistake;
 use super::replica::{Leader, Progress, Replica, Role};
 use super::storage::{Persistent, Write};
 use super::{CLIENTS, Config as RaftConfig, REPLICAS, Raft, Timer};
-use crate::node::{Badge, Cluster, Ctx, Effect, Fact, Move, Node, NodeId, Operation, node_value};
-use crate::protocols::mutant;
+use crate::mutant;
+use pessimist_node::{Badge, Cluster, Ctx, Effect, Fact, Move, Node, NodeId, Operation, node_value};
 use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
 

@@ -4,8 +4,8 @@ use super::REPLICAS;
 use super::members::Configuration;
 use super::messages::{Entry, Index};
 use super::replica::{Leader, Replica, Role, Votes};
-use crate::node::{Cluster, NodeId, Op};
-use crate::protocols::words;
+use crate::words;
+use pessimist_node::{Cluster, NodeId, Op};
 use std::fmt::Display;
 
 /// Maximum number of entries to look at, from the end of the log. Our choice.

@@ -15,7 +15,7 @@
 
 use super::Ctx;
 use super::replica::{Replica, Role};
-use crate::node::{LocalSpan, node_value};
+use pessimist_node::{LocalSpan, node_value};
 use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
 

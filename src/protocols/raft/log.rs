@@ -1,6 +1,6 @@
 //! The entries of the log, and the commands in them.
 
-use crate::node::{Fact, NodeId, Op, OperationId, digest, node_value};
+use pessimist_node::{Fact, NodeId, Op, OperationId, digest, node_value};
 use std::sync::Arc;
 
 /// A term number, from 1; 0 before the first term.

@@ -2,8 +2,8 @@
 
 use super::log::{Action, Call, Command};
 use super::members::{CONFIGURATION, MEMBERS};
-use crate::node::{Datum, Key, NodeId, Op, OperationId, Outcome, SortedMap, node_value};
-use crate::protocols::store::{DONE, Store};
+use crate::store::{DONE, Store};
+use pessimist_node::{Datum, Key, NodeId, Op, OperationId, Outcome, SortedMap, node_value};
 
 node_value! {
     /// Keys with their values, and the outcomes of earlier commands. A snapshot must contain both, because a server

@@ -14,7 +14,7 @@ use super::changes::Task;
 use super::log::{Entry, Index};
 use super::replica::{Progress, Replica, Role, majority};
 use super::storage::{Persistent, Write};
-use crate::node::{Cluster, Datum, Fact, Key, NodeId, Op, THE_LOG, node_value};
+use pessimist_node::{Cluster, Datum, Fact, Key, NodeId, Op, THE_LOG, node_value};
 use std::cmp::Reverse;
 
 /// The name of the operation that holds a configuration in the log.

@@ -5,7 +5,7 @@
 
 pub use super::log::{Action, Call, Command, Entry, Index, Term};
 use super::storage::Snapshot;
-use crate::node::{NodeId, OperationId, Outcome, node_value};
+use pessimist_node::{NodeId, OperationId, Outcome, node_value};
 use std::sync::Arc;
 
 node_value! {

@@ -94,7 +94,7 @@ pub use mutants::{Bug, Mutant};
 pub use overlapped::{Overlapped, OverlappedMutant};
 pub use replica::Replica;
 
-use crate::node::{self, Badge, Cluster, Fact, Node, NodeId, Operation, OperationId, node_value};
+use pessimist_node::{Badge, Cluster, Fact, Node, NodeId, Operation, OperationId, node_value};
 use storage::Persistent;
 
 /// The group of the cluster whose nodes are servers.
@@ -103,7 +103,7 @@ pub const REPLICAS: &str = "replica";
 /// The group of the cluster whose nodes are clients.
 pub const CLIENTS: &str = "client";
 
-type Ctx<'a> = node::Ctx<'a, Raft>;
+type Ctx<'a> = pessimist_node::Ctx<'a, Raft>;
 
 node_value! {
     /// A node. Its group decides whether it is a server or a client.

@@ -5,8 +5,8 @@ pub mod extended;
 use super::messages::{AppendEntries, Msg};
 use super::storage::Write;
 use super::{Config as RaftConfig, Raft, Replica, Timer};
-use crate::node::{Ctx, Effect, Node, NodeId};
-use crate::protocols::mutant::{self, Mutation, settings_with_bug};
+use crate::mutant::{self, Mutation, settings_with_bug};
+use pessimist_node::{Ctx, Effect, Node, NodeId};
 use serde::{Deserialize, Serialize};
 
 /// A server or client with a bug.

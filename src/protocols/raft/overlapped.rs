@@ -20,8 +20,8 @@
 use super::messages::Msg;
 use super::storage::Write;
 use super::{Config, Raft, Timer};
-use crate::node::{Ctx, Effect, NodeId, node_value};
-use crate::protocols::mutant::{self, Mutation};
+use crate::mutant::{self, Mutation};
+use pessimist_node::{Ctx, Effect, NodeId, node_value};
 
 /// A node of the overlapped variant. It has the settings of [`Raft`].
 pub type Overlapped = mutant::Mutant<RequestsFirst>;

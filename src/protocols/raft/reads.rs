@@ -13,7 +13,7 @@ use super::machine::Known;
 use super::messages::{Entry, Msg, NotLeader, Request, Response};
 pub use super::replica::Read;
 use super::replica::{Replica, Role};
-use crate::node::{Datum, Key, NodeId, Op, OperationId, Outcome};
+use pessimist_node::{Datum, Key, NodeId, Op, OperationId, Outcome};
 use std::collections::VecDeque;
 
 impl Replica {

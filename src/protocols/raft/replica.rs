@@ -14,7 +14,7 @@ use super::members::Members;
 use super::messages::{Entry, Index, Msg, Term};
 use super::storage::{Persistent, Write};
 use super::{Ctx, Timer};
-use crate::node::{Badge, Fact, Key, NodeId, OperationId, node_value};
+use pessimist_node::{Badge, Fact, Key, NodeId, OperationId, node_value};
 use serde::Serialize;
 use std::collections::{BTreeMap, VecDeque};
 use std::hash::{Hash, Hasher};

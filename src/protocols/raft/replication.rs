@@ -5,7 +5,7 @@ use super::reads::respond;
 use super::replica::{Leader, Progress, Replica, Role};
 use super::storage::Write;
 use super::{Ctx, Timer};
-use crate::node::{Fact, NodeId};
+use pessimist_node::{Fact, NodeId};
 use std::sync::Arc;
 
 impl Replica {

@@ -4,7 +4,7 @@ use super::Ctx;
 use super::messages::{InstallReply, InstallSnapshot, Msg};
 use super::replica::{Replica, Role};
 use super::storage::{Snapshot, Write};
-use crate::node::{Fact, NodeId};
+use pessimist_node::{Fact, NodeId};
 use std::sync::Arc;
 
 impl Replica {

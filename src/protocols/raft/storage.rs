@@ -2,7 +2,7 @@
 
 use super::log::{Entry, Index, Term};
 use super::machine::Machine;
-use crate::node::{Disk, Log, NodeId, node_value};
+use pessimist_node::{Disk, Log, NodeId, node_value};
 use std::sync::Arc;
 
 node_value! {

@@ -1,7 +1,7 @@
 //! The cache: pages that clients need not ask a server for.
 
 use super::{Config, Ctx, Fill, Kept, Msg, Request, Write, find_server};
-use crate::node::{Key, LocalSpan, NodeId, OperationId, SortedMap, SortedSet, node_value};
+use pessimist_node::{Key, LocalSpan, NodeId, OperationId, SortedMap, SortedSet, node_value};
 
 /// The time that the cache waits for a server, in the patience of a client. Our choice; the paper asks for a "permissive timeout" (§3).
 const PERMISSIVE: u64 = 20;

@@ -1,8 +1,8 @@
 //! A client: it waits for a while, tries again, and finally gives up.
 
 use super::{CACHE, Config, Ctx, Fill, Msg, Request, Timer, find_server};
-use crate::node::{Datum, Fact, LocalSpan, NodeId, Operation, OperationId, Outcome, Retry, SortedMap, node_value};
-use crate::protocols::words;
+use crate::words;
+use pessimist_node::{Datum, Fact, LocalSpan, NodeId, Operation, OperationId, Outcome, Retry, SortedMap, node_value};
 
 /// The cost of a retry, in the unit of [`Client::saved`].
 const RETRY: u32 = 100;

@@ -52,8 +52,8 @@ mod client;
 pub mod mutants;
 mod server;
 
-use crate::node::{
-    self, Badge, Cluster, Disk, Fact, Key, LocalSpan, Node, NodeId, Op, Operation, OperationId, SortedSet, node_value,
+use pessimist_node::{
+    Badge, Cluster, Disk, Fact, Key, LocalSpan, Node, NodeId, Op, Operation, OperationId, SortedSet, node_value,
 };
 use serde::{Deserialize, Serialize};
 
@@ -154,7 +154,7 @@ impl Config {
     }
 }
 
-type Ctx<'a> = node::Ctx<'a, Service>;
+type Ctx<'a> = pessimist_node::Ctx<'a, Service>;
 
 fn find_server(ctx: &Ctx) -> NodeId {
     ctx.cluster().group(SERVER)[0]

@@ -1,7 +1,7 @@
 //! A server: it works on one request at a time, and the others wait in its queue.
 
 use super::{Config, Ctx, Kept, Msg, Next, Request, Timer, Write};
-use crate::node::{Fact, LocalSpan, NodeId, OperationId, SortedSet, digest, node_value};
+use pessimist_node::{Fact, LocalSpan, NodeId, OperationId, SortedSet, digest, node_value};
 use std::collections::VecDeque;
 
 node_value! {

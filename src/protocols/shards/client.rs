@@ -3,9 +3,9 @@
 use super::config::{Config, map_service};
 use super::keys::Name;
 use super::{Ctx, Msg, Place, Timer};
-use crate::node::{Fact, Operation, OperationId, SortedMap, SortedSet, node_value};
-use crate::protocols::requests::Requests;
-use crate::protocols::store::Store;
+use crate::requests::Requests;
+use crate::store::Store;
+use pessimist_node::{Fact, Operation, OperationId, SortedMap, SortedSet, node_value};
 use std::sync::Arc;
 
 node_value! {

@@ -2,7 +2,7 @@
 
 use super::keys::{Keys, SLOTS};
 use super::{MAP, SERVERS};
-use crate::node::{Cluster, Datum, Key, LocalSpan, NodeId};
+use pessimist_node::{Cluster, Datum, Key, LocalSpan, NodeId};
 use serde::{Deserialize, Serialize};
 
 /// The settings.

@@ -1,6 +1,6 @@
 //! Which shard a key belongs to, and which server should have which shard.
 
-use crate::node::{Cluster, Key, NodeId, SortedMap, digest};
+use pessimist_node::{Cluster, Key, NodeId, SortedMap, digest};
 use serde::{Deserialize, Serialize};
 use std::ops::Bound;
 

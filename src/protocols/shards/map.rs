@@ -4,11 +4,11 @@ use super::config::Config;
 use super::keys::{Keys, Name};
 use super::storage::{Kept, Plan, Transfer, Write};
 use super::{Ctx, Msg, Place, SERVERS, Timer};
-use crate::node::{
+use crate::requests::Requests;
+use crate::words;
+use pessimist_node::{
     Badge, Cluster, Datum, Fact, Key, LocalSpan, Move, NodeId, Op, Operation, OperationId, SortedMap, node_value,
 };
-use crate::protocols::requests::Requests;
-use crate::protocols::words;
 use std::sync::Arc;
 
 node_value! {

@@ -5,7 +5,7 @@
 
 use super::config::Pages;
 use super::{Ctx, Timer};
-use crate::node::{Fact, Key, LocalSpan, NodeId, Op, OperationId, SortedMap, node_value};
+use pessimist_node::{Fact, Key, LocalSpan, NodeId, Op, OperationId, SortedMap, node_value};
 use std::collections::VecDeque;
 
 node_value! {

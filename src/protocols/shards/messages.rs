@@ -2,8 +2,8 @@
 
 use super::keys::Name;
 use super::{Place, Shard};
-use crate::node::{Op, OperationId, Outcome, SortedMap, node_value};
-use crate::protocols::requests::ClientTimer;
+use crate::requests::ClientTimer;
+use pessimist_node::{Op, OperationId, Outcome, SortedMap, node_value};
 
 node_value! {
     /// The messages.

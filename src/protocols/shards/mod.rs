@@ -73,7 +73,7 @@ pub use keys::Keys;
 pub use messages::{Msg, Timer};
 pub use storage::{Entry, Kept, Place, Plan, Shard, Transfer, Write};
 
-use crate::node::{self, Badge, Cluster, Move, Node, NodeId, Operation, node_value};
+use pessimist_node::{Badge, Cluster, Move, Node, NodeId, Operation, node_value};
 
 /// The group of the servers.
 const SERVERS: &str = "server";
@@ -81,7 +81,7 @@ const SERVERS: &str = "server";
 /// The group of the map service.
 const MAP: &str = "map";
 
-type Ctx<'a> = node::Ctx<'a, Shards>;
+type Ctx<'a> = pessimist_node::Ctx<'a, Shards>;
 
 node_value! {
     /// A node.
@@ -131,7 +131,7 @@ impl Node for Shards {
     fn on_operation(&mut self, ctx: &mut Ctx, operation: Operation) {
         match self {
             Shards::Map(map) => map.on_operation(ctx, operation),
-            Shards::Server(_) => ctx.observe(node::Fact::refused(operation.id)),
+            Shards::Server(_) => ctx.observe(pessimist_node::Fact::refused(operation.id)),
             Shards::Client(client) => client.on_operation(ctx, operation),
         }
     }

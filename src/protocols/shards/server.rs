@@ -5,8 +5,8 @@ use super::keys::{Keys, Name};
 use super::memory::{Memory, Request};
 use super::storage::{Entry, Kept, Plan, Shard, Write};
 use super::{Ctx, Msg, Place, Timer};
-use crate::node::{Cluster, Fact, Key, LocalSpan, NodeId, SortedMap, node_value};
-use crate::protocols::words;
+use crate::words;
+use pessimist_node::{Cluster, Fact, Key, LocalSpan, NodeId, SortedMap, node_value};
 use std::sync::Arc;
 
 node_value! {

@@ -1,8 +1,8 @@
 //! The state that survives a crash.
 
 use super::keys::Name;
-use crate::node::{Disk, Key, NodeId, Op, OperationId, Outcome, SortedMap, node_value};
-use crate::protocols::store::Store;
+use crate::store::Store;
+use pessimist_node::{Disk, Key, NodeId, Op, OperationId, Outcome, SortedMap, node_value};
 
 node_value! {
     /// The owner of a shard since a change of the map.

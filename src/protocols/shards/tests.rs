@@ -4,7 +4,7 @@ use super::config::Pages;
 use super::keys::{Keys, Name};
 use super::memory::Memory;
 use super::storage::Shard;
-use crate::node::{Cluster, Datum, Key, NodeId, Op, OperationId, Outcome, SortedMap, digest};
+use pessimist_node::{Cluster, Datum, Key, NodeId, Op, OperationId, Outcome, SortedMap, digest};
 
 fn cluster() -> Cluster {
     Cluster::new([("server", vec!["s1", "s2", "s3", "s4", "s5"])]).unwrap()

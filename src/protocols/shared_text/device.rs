@@ -4,12 +4,13 @@ use super::edit::{Act, Edit, number};
 use super::request::Request;
 use super::transform::Transformed;
 use super::{Config, Msg, NAME};
-use crate::node::{
+use crate::text::{Order, Text};
+use crate::versions::{Dot, VersionVector};
+use pessimist_node::internal::quoted;
+use pessimist_node::{
     Badge, Cluster, Ctx, Datum, Disk, Fact, LocalSpan, Node, NodeId, Op, Operation, OperationId, Outcome, SortedMap,
-    SortedSet, node_value, quoted,
+    SortedSet, node_value,
 };
-use crate::protocols::text::{Order, Text};
-use crate::protocols::versions::{Dot, VersionVector};
 use std::sync::Arc;
 
 /// Maximum number of letters of a text that people see next to a device.

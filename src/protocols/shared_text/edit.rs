@@ -1,8 +1,8 @@
 //! Edits: what a person did to the text, in a form that means the same on every device.
 
-use crate::node::{OperationId, node_value};
-use crate::protocols::text::Run;
-use crate::protocols::versions::{Dot, VersionVector};
+use crate::text::Run;
+use crate::versions::{Dot, VersionVector};
+use pessimist_node::{OperationId, node_value};
 use std::sync::Arc;
 
 node_value! {

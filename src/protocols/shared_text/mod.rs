@@ -59,8 +59,8 @@ pub use mutants::{Bug, Config as MutantConfig, Mutant};
 use super::text::Text;
 
 use super::text::Order;
-use crate::node::{Cluster, LocalSpan, node_value};
-use crate::protocols::versions::VersionVector;
+use crate::versions::VersionVector;
+use pessimist_node::{Cluster, LocalSpan, node_value};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 

@@ -2,8 +2,8 @@
 
 use super::edit::{Act, Edit};
 use super::{Config as Settings, Device, Msg, Timer};
-use crate::node::{Ctx, Effect, Node, NodeId};
-use crate::protocols::mutant::{self, Mutation, settings_with_bug};
+use crate::mutant::{self, Mutation, settings_with_bug};
+use pessimist_node::{Ctx, Effect, Node, NodeId};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 

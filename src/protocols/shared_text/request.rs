@@ -1,6 +1,6 @@
 //! Reads what a person wants to do: a position and some letters, as a scenario writes them.
 
-use crate::node::Datum;
+use pessimist_node::Datum;
 
 /// A person's request.
 #[derive(Clone, Debug, PartialEq, Eq)]

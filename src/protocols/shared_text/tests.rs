@@ -2,7 +2,7 @@
 
 use super::request::Request;
 use super::transform::{Change, transform};
-use crate::node::{Cluster, Datum, NodeId};
+use pessimist_node::{Cluster, Datum, NodeId};
 
 fn person(place: usize) -> NodeId {
     Cluster::new([("person", vec!["a", "b", "c"])]).unwrap().id(place)

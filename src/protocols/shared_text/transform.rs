@@ -8,8 +8,8 @@
 //! edit meets the others (TP2), and it is not: Imine and others, *Proving correctness of transformation functions in real-time groupware* (2003).
 
 use super::edit::{Act, Edit, number};
-use crate::node::{Fact, NodeId, SortedMap, node_value};
-use crate::protocols::versions::{Dot, VersionVector};
+use crate::versions::{Dot, VersionVector};
+use pessimist_node::{Fact, NodeId, SortedMap, node_value};
 
 node_value! {
     /// A change of one letter.

@@ -1,7 +1,7 @@
 //! The values that a replica holds for a key, with each kind of clock.
 
-use crate::node::{Datum, NodeId, node_value};
-use crate::protocols::versions::{Siblings, VersionVector};
+use crate::versions::{Siblings, VersionVector};
+use pessimist_node::{Datum, NodeId, node_value};
 use serde::{Deserialize, Serialize};
 
 /// The way in which replicas track the values that a client had seen when it wrote.

@@ -43,11 +43,11 @@ mod tests;
 
 pub use held::{Clocks, Held};
 
-use crate::node::{
+use crate::versions::VersionVector;
+use crate::words;
+use pessimist_node::{
     Badge, Cluster, Ctx, Datum, Fact, Key, Node, NodeId, Op, Operation, OperationId, Outcome, SortedMap, node_value,
 };
-use crate::protocols::versions::VersionVector;
-use crate::protocols::words;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 

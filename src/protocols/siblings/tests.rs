@@ -1,8 +1,8 @@
 //! Tests of the three clocks in the case in which they differ: two clients use one server.
 
 use super::{Clocks, Held};
-use crate::node::{Cluster, Datum, NodeId};
-use crate::protocols::versions::VersionVector;
+use crate::versions::VersionVector;
+use pessimist_node::{Cluster, Datum, NodeId};
 
 fn server(place: usize) -> NodeId {
     Cluster::new([("replica", vec!["n1", "n2"])]).unwrap().id(place)

@@ -20,14 +20,14 @@
 //!
 //! # Not implemented
 //!
-//! Deleting outcomes that no client needs any more: see [`machine`](crate::protocols::raft::machine).
+//! Deleting outcomes that no client needs any more: see [`machine`](crate::raft::machine).
 
-use crate::node::{
+use crate::store::Store;
+use crate::words;
+use pessimist_node::{
     Badge, Cluster, Ctx, Disk, Fact, LocalSpan, Node, NodeId, Op, Operation, OperationId, Outcome, Retry, SortedMap,
     digest, node_value,
 };
-use crate::protocols::store::Store;
-use crate::protocols::words;
 use serde::{Deserialize, Serialize};
 
 /// The settings.

@@ -20,9 +20,9 @@
 //!
 //! POSIX.1, `clock_gettime`: CLOCK_REALTIME and CLOCK_MONOTONIC.
 
-use crate::node::{Badge, Cluster, Ctx, Fact, LocalSpan, LocalTime, Node, NodeId, node_value};
-use crate::protocols::clocks::own::Clock;
-use crate::protocols::words::reading;
+use crate::clocks::own::Clock;
+use crate::words::reading;
+use pessimist_node::{Badge, Cluster, Ctx, Fact, LocalSpan, LocalTime, Node, NodeId, node_value};
 use serde::{Deserialize, Serialize};
 
 /// The settings.

@@ -1,7 +1,7 @@
 //! Channels between the nodes of a flow. They keep messages in order, and align barriers.
 
 use super::{Ctx, Msg};
-use crate::node::{LocalTime, NodeId, SortedMap, node_value};
+use pessimist_node::{LocalTime, NodeId, SortedMap, node_value};
 
 node_value! {
     /// The place of a message in its channel.
@@ -139,7 +139,7 @@ impl Channel {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::node::Cluster;
+    use pessimist_node::Cluster;
 
     fn place(number: u64) -> Place {
         Place { attempt: 1, number }

@@ -1,8 +1,8 @@
 //! A client: adds records to the log with the time at which they happened, and reads results.
 
 use super::{Ctx, Msg, Record, Timer, owner};
-use crate::node::{Fact, LocalSpan, LocalTime, Op, Operation, OperationId, SortedMap, node_value};
-use crate::protocols::requests::{ClientTimer, Requests};
+use crate::requests::{ClientTimer, Requests};
+use pessimist_node::{Fact, LocalSpan, LocalTime, Op, Operation, OperationId, SortedMap, node_value};
 
 node_value! {
     /// A client.

@@ -2,8 +2,8 @@
 
 use super::storage::{Storage, Write};
 use super::{Config, Ctx, Effects, Msg, Timer, settled};
-use crate::node::{Cluster, Fact, NodeId, SortedSet, node_value};
-use crate::protocols::words;
+use crate::words;
+use pessimist_node::{Cluster, Fact, NodeId, SortedSet, node_value};
 use std::sync::Arc;
 
 node_value! {

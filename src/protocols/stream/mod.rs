@@ -52,11 +52,10 @@ mod sink;
 mod source;
 mod storage;
 
-use crate::node::{
-    self, Badge, Cluster, Datum, Fact, Key, LocalSpan, LocalTime, Node, NodeId, Operation, OperationId, digest,
-    node_value,
-};
 use channels::Place;
+use pessimist_node::{
+    Badge, Cluster, Datum, Fact, Key, LocalSpan, LocalTime, Node, NodeId, Operation, OperationId, digest, node_value,
+};
 use serde::{Deserialize, Serialize};
 
 /// The way in which the sink has its effects.
@@ -133,7 +132,7 @@ impl Config {
     }
 }
 
-type Ctx<'a> = node::Ctx<'a, Stream>;
+type Ctx<'a> = pessimist_node::Ctx<'a, Stream>;
 
 node_value! {
     /// A node.

@@ -1,8 +1,8 @@
 //! Common mistakes in flows with checkpoints, made on purpose.
 
 use super::{Config as CorrectConfig, Msg, Stream, storage::Saved};
-use crate::node::{Ctx, Node, NodeId};
-use crate::protocols::mutant::{self, Mutation, settings_with_bug};
+use crate::mutant::{self, Mutation, settings_with_bug};
+use pessimist_node::{Ctx, Node, NodeId};
 use serde::{Deserialize, Serialize};
 
 /// A node with a bug.

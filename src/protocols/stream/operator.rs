@@ -3,8 +3,8 @@
 use super::channels::{Inputs, Outputs};
 use super::storage::{Saved, Storage, Write};
 use super::{Config, Ctx, Msg, Record, tell_coordinator};
-use crate::node::{Datum, Fact, Key, LocalSpan, LocalTime, NodeId, SortedMap, node_value};
-use crate::protocols::words;
+use crate::words;
+use pessimist_node::{Datum, Fact, Key, LocalSpan, LocalTime, NodeId, SortedMap, node_value};
 use std::sync::Arc;
 
 node_value! {

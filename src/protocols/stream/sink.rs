@@ -3,7 +3,7 @@
 use super::channels::Inputs;
 use super::storage::{Storage, Write};
 use super::{Config, Ctx, Effects, Msg, Timer, name, settled, tell_coordinator};
-use crate::node::{Fact, NodeId, OperationId, node_value};
+use pessimist_node::{Fact, NodeId, OperationId, node_value};
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 

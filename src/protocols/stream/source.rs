@@ -3,7 +3,7 @@
 use super::channels::Outputs;
 use super::storage::{Saved, Storage, Write};
 use super::{Config, Ctx, Msg, owner, tell_coordinator};
-use crate::node::{LocalSpan, LocalTime, NodeId, node_value};
+use pessimist_node::{LocalSpan, LocalTime, NodeId, node_value};
 use std::sync::Arc;
 
 node_value! {

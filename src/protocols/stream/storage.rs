@@ -1,7 +1,7 @@
 //! The disk of a node. Each role uses its own part of it.
 
 use super::{Ctx, Record, operator::Table};
-use crate::node::{Disk, Log, OperationId, SortedMap, SortedSet, node_value};
+use pessimist_node::{Disk, Log, OperationId, SortedMap, SortedSet, node_value};
 
 node_value! {
     /// The state that survives a crash.

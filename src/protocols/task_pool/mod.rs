@@ -21,11 +21,11 @@
 //!
 //! Map, reduce and their data; failures of the master.
 
-use crate::node::{
-    self, Badge, Cluster, Datum, Fact, LocalSpan, Node, NodeId, Op, Operation, OperationId, Outcome, SortedMap,
-    SortedSet, node_value,
+use crate::words;
+use pessimist_node::{
+    Badge, Cluster, Datum, Fact, LocalSpan, Node, NodeId, Op, Operation, OperationId, Outcome, SortedMap, SortedSet,
+    node_value,
 };
-use crate::protocols::words;
 use serde::{Deserialize, Serialize};
 
 /// The settings.
@@ -46,7 +46,7 @@ impl Default for Config {
     }
 }
 
-type Ctx<'a> = node::Ctx<'a, TaskPool>;
+type Ctx<'a> = pessimist_node::Ctx<'a, TaskPool>;
 
 node_value! {
     /// A node.

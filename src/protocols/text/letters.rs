@@ -1,8 +1,8 @@
 //! The list of letters.
 
 use super::order::{self, Order};
-use crate::node::{SortedMap, node_value};
-use crate::protocols::versions::Dot;
+use crate::versions::Dot;
+use pessimist_node::{SortedMap, node_value};
 use std::fmt;
 use std::sync::Arc;
 

@@ -3,8 +3,8 @@
 //! Each rule goes through the letters between the two neighbours of the new one. Their authors did not know it, and it does not know them.
 
 use super::letters::{Letter, Place, Run, Text};
-use crate::node::node_value;
-use crate::protocols::versions::Dot;
+use crate::versions::Dot;
+use pessimist_node::node_value;
 use serde::Deserialize;
 use std::cmp::{Ordering, Reverse};
 

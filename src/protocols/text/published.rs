@@ -2,14 +2,14 @@
 
 use super::tests::{Edit, Replica, person};
 use super::{Order, Run};
-use crate::protocols::versions::Dot;
+use crate::versions::Dot;
 use serde::Deserialize;
 use std::path::Path;
 use std::process::Command;
 
 /// Returns a compressed file; `None` if it is not present.
 fn read(name: &str) -> Option<String> {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../shared/oracles/text").join(name);
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared/oracles/text").join(name);
     if !path.exists() {
         eprintln!("skipped: {} does not exist", path.display());
         return None;

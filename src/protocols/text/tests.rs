@@ -1,8 +1,8 @@
 //! Compares texts with the tree by which the paper defines FugueMax, and with plain strings.
 
 use super::{Order, Run, Text};
-use crate::node::{Cluster, NodeId};
-use crate::protocols::versions::{Dot, VersionVector};
+use crate::versions::{Dot, VersionVector};
+use pessimist_node::{Cluster, NodeId};
 use proptest::prelude::*;
 
 pub(super) fn person(place: usize) -> NodeId {
@@ -233,7 +233,7 @@ impl Together {
 }
 
 proptest! {
-    #![proptest_config(crate::seeded(64))]
+    #![proptest_config(pessimist_testing::seeded(64))]
 
     #[test]
     fn fugue_max_is_the_walk_of_the_papers_tree(steps in proptest::collection::vec(step(), 0..30)) {

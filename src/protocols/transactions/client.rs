@@ -1,11 +1,11 @@
 //! A client: does the steps of its transactions in order, and keeps the writes until the end.
 
 use super::{Config, Ctx, Isolation, Msg, Part, Timer, Timestamp, Txn, coordinator, name, servers};
-use crate::node::{
+use crate::{steps, words};
+use pessimist_node::{
     Datum, Fact, Key, LocalSpan, NodeId, Operation, Outcome, Retry, SortedMap, SortedSet, Step, Transaction,
     node_value,
 };
-use crate::protocols::{steps, words};
 use std::sync::Arc;
 
 node_value! {

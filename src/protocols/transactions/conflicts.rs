@@ -6,7 +6,7 @@
 //! cycle, as the published algorithm does.
 
 use super::{Timestamp, Txn};
-use crate::node::{Key, SortedMap, SortedSet, node_value};
+use pessimist_node::{Key, SortedMap, SortedSet, node_value};
 
 node_value! {
     /// The running transactions, and those that ended while one of them was running.

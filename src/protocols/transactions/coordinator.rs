@@ -2,8 +2,8 @@
 
 use super::storage::{Storage, Write};
 use super::{Config, Ctx, Msg, Part, Timer, Timestamp, Txn, name, settled};
-use crate::node::{Disk, Fact, NodeId, SortedMap, SortedSet, node_value};
-use crate::protocols::words;
+use crate::words;
+use pessimist_node::{Disk, Fact, NodeId, SortedMap, SortedSet, node_value};
 use std::sync::Arc;
 
 node_value! {

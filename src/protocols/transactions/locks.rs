@@ -1,7 +1,7 @@
 //! Locks on keys: many readers, or one writer.
 
 use super::Txn;
-use crate::node::{Key, SortedMap, SortedSet, node_value};
+use pessimist_node::{Key, SortedMap, SortedSet, node_value};
 
 node_value! {
     /// The locks of a server.

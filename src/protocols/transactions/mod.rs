@@ -49,12 +49,11 @@ mod storage;
 #[cfg(test)]
 mod tests;
 
-use crate::node::{
-    self, Badge, Cluster, Datum, Fact, Key, LocalSpan, Node, NodeId, Operation, OperationId, Step, Transaction,
-    node_value,
+use crate::homes::{self, Homes};
+use crate::steps::single_step;
+use pessimist_node::{
+    Badge, Cluster, Datum, Fact, Key, LocalSpan, Node, NodeId, Operation, OperationId, Step, Transaction, node_value,
 };
-use crate::protocols::homes::{self, Homes};
-use crate::protocols::steps::single_step;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
@@ -157,7 +156,7 @@ fn coordinator(cluster: &Cluster) -> Option<NodeId> {
     cluster.group(COORDINATOR).first().copied()
 }
 
-type Ctx<'a> = node::Ctx<'a, Transactions>;
+type Ctx<'a> = pessimist_node::Ctx<'a, Transactions>;
 
 /// The name of a transaction: the number of its operation.
 type Txn = OperationId;

@@ -3,8 +3,8 @@
 use super::server::Server;
 use super::storage::Write;
 use super::{Config as CorrectConfig, Msg, Transactions};
-use crate::node::{Ctx, Effect, Key, Node, NodeId};
-use crate::protocols::mutant::{self, Mutation, settings_with_bug};
+use crate::mutant::{self, Mutation, settings_with_bug};
+use pessimist_node::{Ctx, Effect, Key, Node, NodeId};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 

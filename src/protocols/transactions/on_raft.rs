@@ -19,14 +19,14 @@
 
 use super::storage::{Storage, Write};
 use super::{CLIENTS, COORDINATOR, Isolation, Part, Timestamp, Transactions, client, coordinator, server, servers};
-use crate::node::{
+use crate::raft::log::{Action, Call, Command, Index};
+use crate::raft::messages::Request;
+use crate::raft::storage::Persistent;
+use crate::raft::{self, Raft};
+use pessimist_node::{
     Badge, Cluster, Ctx, Datum, Disk, Effect, Fact, Key, Node, NodeId, Op, Operation, OperationId, Step, Transaction,
     node_value,
 };
-use crate::protocols::raft::log::{Action, Call, Command, Index};
-use crate::protocols::raft::messages::Request;
-use crate::protocols::raft::storage::Persistent;
-use crate::protocols::raft::{self, Raft};
 use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
 use std::sync::Arc;

@@ -6,9 +6,9 @@ use super::storage::{Storage, Write};
 use super::{
     Config, Ctx, Isolation, Msg, Part, Timer, Timestamp, Txn, coordinator, name, prepared, servers, settled,
 };
-use crate::node::{Datum, Disk, Fact, Key, NodeId, node_value};
-use crate::protocols::steps::written;
-use crate::protocols::words;
+use crate::steps::written;
+use crate::words;
+use pessimist_node::{Datum, Disk, Fact, Key, NodeId, node_value};
 use std::sync::Arc;
 
 node_value! {

@@ -1,8 +1,8 @@
 //! The disk of a server or of the coordinator: versions of each key, promises, and the ends of transactions.
 
 use super::{Part, Timestamp, Txn};
-use crate::node::{Datum, Disk, Key, SortedMap, node_value};
-use crate::protocols::steps::written;
+use crate::steps::written;
+use pessimist_node::{Datum, Disk, Key, SortedMap, node_value};
 use std::sync::Arc;
 
 node_value! {

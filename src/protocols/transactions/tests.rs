@@ -1,7 +1,7 @@
 use super::conflicts::Conflicts;
 use super::locks::{Locks, Mode, circle};
-use crate::node::{Datum, Key, OperationId, Step};
-use crate::protocols::steps::written;
+use crate::steps::written;
+use pessimist_node::{Datum, Key, OperationId, Step};
 
 fn key(name: &str) -> Key {
     name.into()

@@ -19,7 +19,7 @@
 //! [`Messenger`] carries a number from 1. The first general sends the odd ones and the second the even ones, each in
 //! answer to the previous one. At dawn, a general attacks if it has received every messenger that was meant for it.
 
-use crate::node::{Badge, Cluster, Ctx, Datum, Fact, LocalSpan, Node, NodeId, node_value};
+use pessimist_node::{Badge, Cluster, Ctx, Datum, Fact, LocalSpan, Node, NodeId, node_value};
 use serde::{Deserialize, Serialize};
 
 /// The settings.

@@ -1,7 +1,7 @@
 //! Dotted version vectors, and siblings that use them.
 
 use super::vector::{Dot, VersionVector};
-use crate::node::{NodeId, SortedMap, Value, node_value};
+use pessimist_node::{NodeId, SortedMap, Value, node_value};
 use serde::Serialize;
 
 node_value! {

@@ -2,7 +2,7 @@
 //! represent.
 
 use super::{Dot, DottedVersionVector, Siblings, VersionVector};
-use crate::node::{Cluster, NodeId, SortedSet};
+use pessimist_node::{Cluster, NodeId, SortedSet};
 use proptest::prelude::*;
 
 fn server(place: usize) -> NodeId {
@@ -23,7 +23,7 @@ fn joined(one: &VersionVector, other: &VersionVector) -> VersionVector {
     all
 }
 
-fn synced<T: crate::node::Value>(one: &Siblings<T>, other: &Siblings<T>) -> Siblings<T> {
+fn synced<T: pessimist_node::Value>(one: &Siblings<T>, other: &Siblings<T>) -> Siblings<T> {
     let mut all = one.clone();
     all.sync(other);
     all
@@ -122,7 +122,7 @@ fn run(steps: &[Step]) -> Both {
 }
 
 proptest! {
-    #![proptest_config(crate::seeded(256))]
+    #![proptest_config(pessimist_testing::seeded(256))]
 
     #[test]
     fn join_is_a_least_upper_bound(a in any::<[u8; 3]>(), b in any::<[u8; 3]>(), c in any::<[u8; 3]>()) {

@@ -1,6 +1,6 @@
 //! Version vectors: sets of writes without gaps for each server.
 
-use crate::node::{NodeId, SortedMap, node_value};
+use pessimist_node::{NodeId, SortedMap, node_value};
 
 node_value! {
     /// The identity of one write.

@@ -1,13 +1,13 @@
 //! Compares films to the runs that they show.
 
 use super::{Film, Filmed, OUTCOMES, SAMPLES, Texts, micros};
-use crate::node::{Badge, EventId, SimTime, SortedMap, SortedSet};
-use crate::scenario::{RecordedRun, Registry, Scenario, library};
-use crate::trace::{Digest, EventKind, Lines};
+use pessimist_node::{Badge, EventId, SimTime, SortedMap, SortedSet};
+use pessimist_scenario::{RecordedRun, Scenario, library};
+use pessimist_trace::{Digest, EventKind, Lines};
 
 fn filmed(name: &str) -> (RecordedRun, Film) {
     let scenario = Scenario::parse(name, library::find(name).unwrap(), None).unwrap();
-    let runner = Registry::standard().prepare(&scenario).unwrap();
+    let runner = pessimist_registry::standard().prepare(&scenario).unwrap();
     let mut opened = runner.open(scenario.plan.seed, Lines::Digest(Digest::default()), &mut |_, _| true).unwrap();
     let film = Film::new(Filmed {
         scenario: &scenario,

@@ -1,8 +1,10 @@
 //! The errors of clocks and their synchronization, as written in a scenario.
 
 use super::values::Chance;
-use crate::kernel::{ClockPlan, Leap, LeapHow, MAX_RATE_PPB, MIN_RATE_PPB, Ntp, Synchronisation, TrueTime, Wander};
-use crate::node::{LocalSpan, SimSpan, SimTime};
+use pessimist_kernel::{
+    ClockPlan, Leap, LeapHow, MAX_RATE_PPB, MIN_RATE_PPB, Ntp, Synchronisation, TrueTime, Wander,
+};
+use pessimist_node::{LocalSpan, SimSpan, SimTime};
 use serde::de::{self, Visitor};
 use serde::{Deserialize, Deserializer};
 use std::fmt;

@@ -4,9 +4,9 @@
 
 use super::examples;
 use super::values::AT;
-use crate::check::Property;
-use crate::scenario::text::diagnostic::{Checked, Mistake, Span};
-use crate::scenario::text::syntax::{Body, Field, Kind, Node, comma_within};
+use crate::text::diagnostic::{Checked, Mistake, Span};
+use crate::text::syntax::{Body, Field, Kind, Node, comma_within};
+use pessimist_check::Property;
 use serde::de::value::{BorrowedStrDeserializer, U64Deserializer};
 use serde::de::{self, DeserializeSeed, Deserializer as _, Expected, IntoDeserializer as _, Unexpected, Visitor};
 use std::fmt::Display;
@@ -28,10 +28,10 @@ pub fn decode_body<'a, T: de::Deserialize<'a>>(node: &'a Node) -> Checked<T> {
 }
 
 /// The message for values without names in a record.
-pub(in crate::scenario) const UNNAMED: &str = "each value here needs its field's name";
+pub(crate) const UNNAMED: &str = "each value here needs its field's name";
 
 /// Returns the message for a required field that is missing.
-pub(in crate::scenario) fn missing_field(name: &str) -> String {
+pub(crate) fn missing_field(name: &str) -> String {
     format!("the field {name} is missing")
 }
 

@@ -1,10 +1,10 @@
 //! The field `explore`: the settings for an exhaustive search, as written in a scenario.
 
 use super::values::At;
-use crate::check::shapes::shapes;
-use crate::check::{Claim, Property, State};
-use crate::kernel::search::Budget;
-use crate::node::SimSpan;
+use pessimist_check::internal::shapes;
+use pessimist_check::{Claim, Property, State};
+use pessimist_kernel::search::Budget;
+use pessimist_node::SimSpan;
 use serde::Deserialize;
 use serde::de;
 use serde::de::value::EnumAccessDeserializer;

@@ -6,8 +6,8 @@ use super::decode::decode;
 use super::prices::PricesText;
 use super::probe::names_of;
 use super::schema::{At, File};
-use crate::scenario::text::diagnostic::{Checked, Mistake};
-use crate::scenario::text::syntax::Node;
+use crate::text::diagnostic::{Checked, Mistake};
+use crate::text::syntax::Node;
 use serde::de::DeserializeOwned;
 use std::sync::LazyLock;
 

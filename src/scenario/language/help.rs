@@ -3,9 +3,9 @@
 
 pub use super::examples::{CHAPTERS, Chapter, form};
 pub use super::file::fields;
-use crate::check::{Measure, Property};
-use crate::node::FactKind;
-use crate::scenario::text::diagnostic::wrap;
+use crate::text::diagnostic::wrap;
+use pessimist_check::{Measure, Property};
+use pessimist_node::FactKind;
 
 const INTRODUCTION: &str = r#"A scenario is one RON file. Comments begin with //. A duration: "150ms".
   Scenario(

@@ -1,6 +1,7 @@
 //! Prints operations as a scenario's text.
 
-use crate::node::{Datum, Op, Step, quoted};
+use pessimist_node::internal::quoted;
+use pessimist_node::{Datum, Op, Step};
 
 /// Returns an operation as scenarios write it: `Put("x", 7)`.
 pub fn operation_written(op: &Op) -> String {
@@ -32,6 +33,7 @@ fn step_written(step: &Step) -> String {
         Step::Put(key, new) => format!("Put({key:?}, {})", datum_written(new)),
         Step::Append(key, new) => format!("Append({key:?}, {})", datum_written(new)),
         Step::Require { sum, at_least } => format!("Require(sum: {sum:?}, at_least: {at_least})"),
+        _ => unreachable!("all variants are listed"),
     }
 }
 

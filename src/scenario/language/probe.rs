@@ -1,6 +1,6 @@
 //! Reads the names of a type's fields or variants from serde's derive macros.
 
-use crate::scenario::text::diagnostic::{Checked, Mistake};
+use crate::text::diagnostic::{Checked, Mistake};
 use serde::de::{self, DeserializeOwned, Visitor};
 
 /// Returns the names of a type's fields or variants, for error messages, for variants of scenarios and for tests of

@@ -2,7 +2,7 @@
 
 use super::explore::SyncsText;
 use super::values::At;
-use crate::node::SimSpan;
+use pessimist_node::SimSpan;
 use serde::Deserialize;
 
 /// The field `schedule`.

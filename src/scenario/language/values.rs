@@ -1,7 +1,7 @@
 //! Values that occur everywhere in a scenario file: a value with its position, a map in the order of the file, and a
 //! probability.
 
-use crate::scenario::text::diagnostic::Span;
+use crate::text::diagnostic::Span;
 use serde::de::{self, Visitor};
 use serde::{Deserialize, Deserializer};
 use std::fmt;

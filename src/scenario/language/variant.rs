@@ -2,8 +2,8 @@
 //! caused them.
 
 use super::file::fields as known_fields;
-use crate::scenario::text::diagnostic::{Checked, Mistake, nearest};
-use crate::scenario::text::syntax::{Body, Field, Kind, Node};
+use crate::text::diagnostic::{Checked, Mistake, nearest};
+use crate::text::syntax::{Body, Field, Kind, Node};
 
 /// Returns the names of the variants, in the order of the file.
 pub fn names(root: &Node) -> Checked<Vec<String>> {

@@ -3,10 +3,10 @@
 
 use super::clocks::{Rate, SignedSpan};
 use super::values::{At, Chance};
-use crate::check::claim::Plain;
-use crate::check::shapes::shapes;
-use crate::kernel::{Keys, Law};
-use crate::node::{Datum, DiskMode, FactKind, SimSpan};
+use pessimist_check::claim::Plain;
+use pessimist_check::internal::shapes;
+use pessimist_kernel::{Keys, Law};
+use pessimist_node::{Datum, DiskMode, FactKind, SimSpan};
 use serde::de::value::{EnumAccessDeserializer, MapAccessDeserializer, SeqAccessDeserializer};
 use serde::de::{self, IntoDeserializer as _};
 use serde::{Deserialize, Deserializer};

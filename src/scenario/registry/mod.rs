@@ -2,23 +2,18 @@
 
 mod reference;
 pub(super) mod settings;
-#[cfg(feature = "protocols")]
-mod standard;
-#[cfg(feature = "protocols")]
-mod vocabularies;
 mod vocabulary;
 
 pub use reference::Documentation;
 pub use vocabulary::{Others, Role, Vocabulary};
 
-use crate::check::Measure;
-use crate::node::{Cluster, ErasedConfig, Kinds, Node};
-use crate::scenario::language::decode::decode_body;
-#[cfg(feature = "protocols")]
-use crate::scenario::run::prepared::quick;
-use crate::scenario::run::prepared::{Claims, Quick, erased};
-use crate::scenario::run::runner::Runner;
-use crate::scenario::{Diagnostic, Scenario};
+use crate::language::decode::decode_body;
+use crate::run::prepared::{Claims, Quick, erased, quick};
+use crate::run::runner::Runner;
+use crate::{Diagnostic, Scenario};
+use pessimist_check::Measure;
+use pessimist_node::internal::ErasedConfig;
+use pessimist_node::{Cluster, Kinds, Node};
 use settings::Read;
 use std::any::type_name;
 use std::sync::Arc;
@@ -51,14 +46,6 @@ impl Registry {
         Registry { protocols: Vec::new() }
     }
 
-    /// Returns the protocols that come with Pessimist; none if it was built without the feature `protocols`.
-    pub fn standard() -> Self {
-        #[cfg(feature = "protocols")]
-        return standard::registry();
-        #[cfg(not(feature = "protocols"))]
-        Registry::empty()
-    }
-
     /// Adds a protocol, or replaces the protocol with the same name.
     pub fn with<N: Node>(self, name: &'static str) -> Self {
         self.with_checked::<N>(name, |_, _| Ok(()))
@@ -79,18 +66,6 @@ impl Registry {
         check: Check<N>,
     ) -> Self {
         self.add::<N>(name, Some(vocabulary), check, None)
-    }
-
-    /// Adds a protocol that is often run with many seeds. [`Runner::judge`] then runs code that is compiled for this
-    /// protocol alone. It is a sixth faster, and adds two seconds to the build.
-    #[cfg(feature = "protocols")]
-    pub(super) fn with_quick<N: Node>(
-        self,
-        name: &'static str,
-        vocabulary: &'static Vocabulary,
-        check: Check<N>,
-    ) -> Self {
-        self.add::<N>(name, Some(vocabulary), check, Some(quick::<N>))
     }
 
     fn add<N: Node>(
@@ -161,5 +136,18 @@ impl Registry {
             Some(protocol) => (protocol.prepare)(scenario),
             None => Err(scenario.unknown_protocol(self.names().collect::<Vec<_>>())),
         }
+    }
+}
+
+/// Adds protocols that are often run with many seeds.
+pub trait WithQuick {
+    /// Like [`Registry::with_vocabulary`], but [`Runner::judge`] runs code that is compiled for this protocol alone. It is a sixth
+    /// faster, and adds two seconds to an optimised build. Other builds gain nothing from it, so they leave it out.
+    fn with_quick<N: Node>(self, name: &'static str, vocabulary: &'static Vocabulary, check: Check<N>) -> Self;
+}
+
+impl WithQuick for Registry {
+    fn with_quick<N: Node>(self, name: &'static str, vocabulary: &'static Vocabulary, check: Check<N>) -> Self {
+        self.add::<N>(name, Some(vocabulary), check, if cfg!(debug_assertions) { None } else { Some(quick::<N>) })
     }
 }

@@ -2,9 +2,9 @@
 
 use super::settings::{Setting, settings_of};
 use super::{Others, Registry, Role, Vocabulary};
-use crate::check::Property;
-use crate::scenario::text::diagnostic::wrap;
-use crate::trace::hung;
+use crate::text::diagnostic::wrap;
+use pessimist_check::Property;
+use pessimist_trace::hung;
 
 const INTRODUCTION: &str = "\
 Each setting is shown with its default and the values that it accepts. \"needed\"

@@ -3,11 +3,12 @@
 //! The answers come from the code that reads scenarios: it is given a word that no setting accepts, and its error message says what is
 //! accepted there. So this description cannot differ from what a scenario can contain.
 
-use crate::node::{Cluster, ErasedConfig, quoted};
-use crate::scenario::language::decode::{UNNAMED, missing_field};
-use crate::scenario::text::diagnostic::{Checked, Mistake, Span};
-use crate::scenario::text::syntax::{Body, Field, Kind, Node};
-use crate::trace::{Tree, tree_of};
+use crate::language::decode::{UNNAMED, missing_field};
+use crate::text::diagnostic::{Checked, Mistake, Span};
+use crate::text::syntax::{Body, Field, Kind, Node};
+use pessimist_node::Cluster;
+use pessimist_node::internal::{ErasedConfig, quoted};
+use pessimist_trace::{Tree, tree_of};
 
 /// Reads the configuration of a protocol.
 pub type Read = fn(&Node) -> Checked<ErasedConfig>;
@@ -188,4 +189,9 @@ fn written(tree: &Tree, accepted: &str) -> String {
         },
         other => other.to_string(),
     }
+}
+
+/// Returns the name of each protocol, and the function that reads its configuration.
+pub fn readers(registry: &super::Registry) -> Vec<(&'static str, Read)> {
+    registry.protocols().map(|protocol| (protocol.name, protocol.read)).collect()
 }

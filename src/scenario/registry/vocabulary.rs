@@ -4,11 +4,11 @@
 //! unintended role, an unknown operation fails, and a property for which no node declares any evidence is never
 //! violated. So these names are checked before the scenario runs.
 
-use crate::check::Property;
-use crate::node::FactKind;
-use crate::scenario::Scenario;
-use crate::scenario::text::diagnostic::{Checked, Mistake, nearest};
-use crate::scenario::text::syntax::{Body, Kind, Node};
+use crate::Scenario;
+use crate::text::diagnostic::{Checked, Mistake, nearest};
+use crate::text::syntax::{Body, Kind, Node};
+use pessimist_check::Property;
+use pessimist_node::FactKind;
 
 /// The names that a protocol knows.
 #[derive(Clone, Copy, Debug)]

@@ -1,12 +1,12 @@
 //! Claims that a scenario expects to be true, and the check that the names in them exist.
 
 use super::names::Names;
-use crate::check::{self, COUNTED, Claim, Invariant, State};
-use crate::condition::{self, Condition, Problem};
-use crate::node::Cluster;
-use crate::scenario::language::schema::At;
-use crate::scenario::text::diagnostic::{Checked, Mistake, Span};
-use crate::scenario::text::syntax::Node;
+use crate::language::schema::At;
+use crate::text::diagnostic::{Checked, Mistake, Span};
+use crate::text::syntax::Node;
+use pessimist_check::{self as check, COUNTED, Claim, Invariant, State};
+use pessimist_condition::{self as condition, Condition, Problem};
+use pessimist_node::Cluster;
 use std::sync::Arc;
 
 /// One claim that must be true, and its position in the file.

@@ -1,11 +1,11 @@
 //! Resolves the field `contacts`: the server that each client asks first.
 
 use super::names::{Names, not_found};
-use crate::kernel::Plan;
-use crate::node::{Cluster, NodeId, SimSpan, SortedMap};
-use crate::scenario::language::contacts::{ContactText, ContactWord, ContactsText};
-use crate::scenario::language::schema::At;
-use crate::scenario::text::diagnostic::{Checked, Mistake, Span};
+use crate::language::contacts::{ContactText, ContactWord, ContactsText};
+use crate::language::schema::At;
+use crate::text::diagnostic::{Checked, Mistake, Span};
+use pessimist_kernel::Plan;
+use pessimist_node::{Cluster, NodeId, SimSpan, SortedMap};
 
 /// The positions of the names in the field, for errors that depend on the protocol.
 #[derive(Clone, Debug)]

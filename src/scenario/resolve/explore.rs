@@ -2,16 +2,16 @@
 
 use super::claims::{Expectation, check_claim, check_condition, check_state};
 use super::names::Names;
-use crate::check::watch::{Goal, JUDGED, Wanted};
-use crate::check::{Claim, Invariant, Property, State};
-use crate::condition::Condition;
-use crate::kernel::Plan;
-use crate::kernel::search::{Bounds, Network};
-use crate::node::{LocalSpan, OperationId};
-use crate::scenario::language::explore::{AlwaysText, ExploreText, NetworkText, SyncsText};
-use crate::scenario::language::schema::At;
-use crate::scenario::text::diagnostic::{Checked, Mistake, Span};
-use crate::scenario::text::syntax::{Kind, Node};
+use crate::language::explore::{AlwaysText, ExploreText, NetworkText, SyncsText};
+use crate::language::schema::At;
+use crate::text::diagnostic::{Checked, Mistake, Span};
+use crate::text::syntax::{Kind, Node};
+use pessimist_check::watch::{Goal, JUDGED, Wanted};
+use pessimist_check::{Claim, Invariant, Property, State};
+use pessimist_condition::Condition;
+use pessimist_kernel::Plan;
+use pessimist_kernel::search::{Bounds, Network};
+use pessimist_node::{LocalSpan, OperationId};
 use std::sync::Arc;
 
 /// The settings of a search.

@@ -11,18 +11,19 @@ pub(super) mod rules;
 pub(super) mod schedule;
 mod work;
 
-use crate::check::{Answer, Claim, Question};
-use crate::kernel::{Action, DiskPlan, Keys, Plan, Rule, RuleId, SyncHolds, Topology, UNNAMED};
-use crate::node::{Cluster, ClusterError, SimSpan, SimTime};
-use crate::scenario::language::file;
-use crate::scenario::language::schema::{Ask, At, Disk, File, SyncHoldsText, When};
-use crate::scenario::language::words::ActionText;
-use crate::scenario::text::diagnostic::{Checked, Mistake, Span};
-use crate::scenario::text::syntax::{Kind, Node};
+use crate::language::file;
+use crate::language::schema::{Ask, At, Disk, File, SyncHoldsText, When};
+use crate::language::words::ActionText;
+use crate::text::diagnostic::{Checked, Mistake, Span};
+use crate::text::syntax::{Kind, Node};
 use claims::{Expectation, check_claim, check_label};
 use contacts::Contacts;
 use explore::Exploration;
 use names::{Does, Names, RuleName, checked_name};
+use pessimist_check::{Answer, Claim, Question};
+use pessimist_kernel::{Action, DiskPlan, Keys, Plan, Rule, RuleId, SyncHolds, Topology, UNNAMED};
+use pessimist_node::internal::with_contacts;
+use pessimist_node::{Cluster, ClusterError, SimSpan, SimTime};
 use prices::Prices;
 use rules::KindNames;
 use std::collections::BTreeMap;
@@ -51,7 +52,7 @@ pub fn resolve(root: &Node) -> Checked<Resolved> {
     plan.topology = names.topology.clone();
     let contacts = later.contacts.map(|text| contacts::resolve(&names, &plan, &text)).transpose()?;
     let contacts = contacts.map(|(preferred, contacts)| {
-        plan.cluster = plan.cluster.with_contacts(preferred);
+        plan.cluster = with_contacts(&plan.cluster, preferred);
         contacts
     });
     for (name, clock) in &file.clocks.0 {

@@ -1,11 +1,11 @@
 //! Resolves the names of nodes, groups and labels, and reports names that do not exist.
 
-use crate::check::Since;
-use crate::kernel::{Action, DRAWN_KEY, LinkSelector, NodeSelector, OTHER_KEY, Plan, Rule, RuleId, Topology};
-use crate::node::{Cluster, NodeId, Op};
-use crate::scenario::language::schema::At;
-use crate::scenario::language::words::{Links, Who, WhoWord};
-use crate::scenario::text::diagnostic::{Checked, Mistake, nearest};
+use crate::language::schema::At;
+use crate::language::words::{Links, Who, WhoWord};
+use crate::text::diagnostic::{Checked, Mistake, nearest};
+use pessimist_check::Since;
+use pessimist_kernel::{Action, DRAWN_KEY, LinkSelector, NodeSelector, OTHER_KEY, Plan, Rule, RuleId, Topology};
+use pessimist_node::{Cluster, NodeId, Op};
 
 /// All names of a scenario.
 pub struct Names {

@@ -1,10 +1,10 @@
 //! Resolves the network: sites and cables, and the link between any two nodes.
 
 use super::names::{Names, checked_name, place};
-use crate::kernel::{Cable, Link, Site, Topology};
-use crate::node::NodeId;
-use crate::scenario::language::schema::{At, CableText, LinkEntry, Network, Pairs};
-use crate::scenario::text::diagnostic::{Checked, Mistake, Span};
+use crate::language::schema::{At, CableText, LinkEntry, Network, Pairs};
+use crate::text::diagnostic::{Checked, Mistake, Span};
+use pessimist_kernel::{Cable, Link, Site, Topology};
+use pessimist_node::NodeId;
 use std::collections::BTreeMap;
 
 /// Maximum number of sites, and of cables.

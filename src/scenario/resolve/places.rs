@@ -1,7 +1,7 @@
 //! The places of a scenario: where its users and its servers are.
 
-use crate::kernel::{CLIENTS, NodeSelector, Plan};
-use crate::node::{NodeId, SortedSet};
+use pessimist_kernel::{CLIENTS, NodeSelector, Plan};
+use pessimist_node::{NodeId, SortedSet};
 
 /// A site, or a single node if the scenario has no sites.
 #[derive(Clone, Debug, PartialEq, Eq)]

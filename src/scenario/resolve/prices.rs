@@ -2,11 +2,11 @@
 
 use super::names::{checked_name, place};
 use super::places::{Place, places};
-use crate::kernel::Plan;
-use crate::node::SortedMap;
-use crate::scenario::language::prices::PricesText;
-use crate::scenario::language::schema::At;
-use crate::scenario::text::diagnostic::{Checked, Mistake, Span};
+use crate::language::prices::PricesText;
+use crate::language::schema::At;
+use crate::text::diagnostic::{Checked, Mistake, Span};
+use pessimist_kernel::Plan;
+use pessimist_node::SortedMap;
 
 /// Prices, and where they come from.
 #[derive(Clone, Debug, PartialEq)]

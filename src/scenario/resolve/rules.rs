@@ -1,14 +1,14 @@
 //! Converts entries of a scenario to the rules of a plan, and rejects combinations that make no sense.
 
 use super::names::{Names, not_found};
-use crate::kernel::{
+use crate::language::schema::{After, At, File, When};
+use crate::language::words::{ActionText, ClockText, FactText, LawText, MAX_WEIGHT, PatternText, Split};
+use crate::text::diagnostic::{Checked, Mistake, Span};
+use pessimist_kernel::{
     Action, FactPattern, Law, LinkAction, LinkSelector, MessageAction, MessagePattern, NodeAction, NodeSelector,
     Pattern, Rule, RuleId, Trigger,
 };
-use crate::node::{ClockChange, FactKind, SimTime};
-use crate::scenario::language::schema::{After, At, File, When};
-use crate::scenario::language::words::{ActionText, ClockText, FactText, LawText, MAX_WEIGHT, PatternText, Split};
-use crate::scenario::text::diagnostic::{Checked, Mistake, Span};
+use pessimist_node::{ClockChange, FactKind, SimTime};
 
 /// Returns an entry's trigger, and its delay after the trigger.
 pub fn trigger(names: &Names, when: &When, entry: Span) -> Checked<(Trigger, Option<Law>)> {

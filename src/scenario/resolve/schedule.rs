@@ -2,13 +2,13 @@
 
 use super::names::Names;
 use super::rules::KindNames;
-use crate::kernel::{Choice, MessageSelector, Plan, Schedule, ScheduleStep, TimerSelector};
-use crate::node::{Cluster, LocalSpan, NodeId, SimSpan};
-use crate::scenario::language::explore::SyncsText;
-use crate::scenario::language::schedule::{MessageText, ScheduleText, StepText};
-use crate::scenario::language::schema::At;
-use crate::scenario::text::diagnostic::{Checked, Mistake};
-use crate::scenario::text::syntax::Node;
+use crate::language::explore::SyncsText;
+use crate::language::schedule::{MessageText, ScheduleText, StepText};
+use crate::language::schema::At;
+use crate::text::diagnostic::{Checked, Mistake};
+use crate::text::syntax::Node;
+use pessimist_kernel::{Choice, MessageSelector, Plan, Schedule, ScheduleStep, TimerSelector};
+use pessimist_node::{Cluster, LocalSpan, NodeId, SimSpan};
 
 /// Resolves the field `schedule`.
 pub fn resolve(names: &Names, plan: &Plan, text: &ScheduleText, root: &Node) -> Checked<Schedule> {

@@ -2,11 +2,12 @@
 
 use super::names::Names;
 use super::rules::check_menu;
-use crate::kernel::{Action, DRAWN_KEY, FRESH, Keys, MINUS_FRESH, NodeSelector, OTHER_KEY, has_drawn_key};
-use crate::node::{Datum, Key, LocalSpan, Op, SimSpan, Step, Transaction};
-use crate::scenario::language::schema::{At, Work};
-use crate::scenario::language::words::{KeyText, OpText, StepText, Stored};
-use crate::scenario::text::diagnostic::{Checked, Mistake, Span};
+use crate::language::schema::{At, Work};
+use crate::language::words::{KeyText, OpText, StepText, Stored};
+use crate::text::diagnostic::{Checked, Mistake, Span};
+use pessimist_kernel::internal::{FRESH, MINUS_FRESH, has_drawn_key};
+use pessimist_kernel::{Action, DRAWN_KEY, Keys, NodeSelector, OTHER_KEY};
+use pessimist_node::{Datum, Key, LocalSpan, Op, SimSpan, Step, Transaction};
 
 /// Resolves a workload entry to its action and the keys from which it chooses. `entry` is its position.
 pub fn asked(names: &Names, work: &Work, entry: &Span) -> Checked<(Action, Option<Keys>)> {

@@ -4,9 +4,9 @@
 //! crashed node is booted once more outside of the run, and a copy of the judge receives the facts.
 
 use super::panics::caught;
-use crate::check::Judge;
-use crate::kernel::World;
-use crate::node::{ClockReading, Ctx, Effect, Event, EventId, Fact, LocalTime, Node, NodeId, Sink, What};
+use pessimist_check::Judge;
+use pessimist_kernel::World;
+use pessimist_node::{ClockReading, Ctx, Effect, Event, EventId, Fact, LocalTime, Node, NodeId, Sink, What};
 
 /// Reports the contents of crashed nodes' disks to the judge of a finished run.
 pub fn read_disks<N: Node>(world: &World<N>, config: &N::Config, judge: &mut Judge) {

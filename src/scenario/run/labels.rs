@@ -1,11 +1,10 @@
 //! Finds the labels of recorded operations and faults. A trace does not contain them, but the rules of its scenario
 //! do.
 
-use crate::kernel::{
-    Action, LinkAction, MessageAction, NodeAction, NodeSelector, Plan, Rule, Trigger, has_drawn_key,
-};
-use crate::node::{ClockChange, DiskMode, Fault, NodeId, Op, SimTime, Transaction};
-use crate::trace::{Content, Entry};
+use pessimist_kernel::internal::has_drawn_key;
+use pessimist_kernel::{Action, LinkAction, MessageAction, NodeAction, NodeSelector, Plan, Rule, Trigger};
+use pessimist_node::{ClockChange, DiskMode, Fault, NodeId, Op, SimTime, Transaction};
+use pessimist_trace::{Content, Entry};
 
 /// Matches each recorded event to the rule that caused it, as far as the event shows it. A rule that applies once
 /// matches one event.

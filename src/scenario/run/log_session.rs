@@ -2,10 +2,10 @@
 //! messages.
 
 use super::session::{Moment, NodePicture, Picture, Session};
-use crate::explain::{CausalStep, STEPS, why};
-use crate::kernel::{RuleId, StopReason};
-use crate::node::{Badge, EventId, NodeId, SimTime};
-use crate::trace::{Change, ForeignLog, LogMistake, Trace, Tree};
+use pessimist_explain::{CausalStep, STEPS, why};
+use pessimist_kernel::{RuleId, StopReason};
+use pessimist_node::{Badge, EventId, NodeId, SimTime};
+use pessimist_trace::{Change, ForeignLog, LogMistake, Trace, Tree};
 
 /// A log that can be inspected like a run.
 pub struct LogSession(Trace);

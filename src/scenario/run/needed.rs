@@ -6,11 +6,14 @@
 //! of them can be removed.
 
 use super::runner::{RecordedRun, Runner};
-use crate::check::Property;
-use crate::explain::{NeededFault, bearing_faults, missed_write};
-use crate::kernel::{Action, ClockPlan, DiskPlan, Link, LinkAction, NodeAction, Plan, Rule, RuleId, Trigger};
-use crate::node::{ClockChange, DiskMode, EventId, Fact, FactKind, Fault, Links, NodeId, Outcome, SimSpan, SimTime};
-use crate::trace::{FaultRecord, Lines, Trace, fact_words};
+use pessimist_check::Property;
+use pessimist_explain::NeededFault;
+use pessimist_explain::internal::{bearing_faults, missed_write};
+use pessimist_kernel::{Action, ClockPlan, DiskPlan, Link, LinkAction, NodeAction, Plan, Rule, RuleId, Trigger};
+use pessimist_node::{
+    ClockChange, DiskMode, EventId, Fact, FactKind, Fault, Links, NodeId, Outcome, SimSpan, SimTime,
+};
+use pessimist_trace::{FaultRecord, Lines, Trace, fact_words};
 use std::mem::discriminant;
 
 /// Maximum number of events in all runs of a search for the faults. Our choice: a fraction of a second.

@@ -5,13 +5,14 @@ use super::runner::{CheckedRun, Failure, Progress, RecordedRun, Runner};
 use super::session::Session;
 use super::simulated_session::Run;
 use super::{branches, disks};
-use crate::check::watch::{Wanted, Watch};
-use crate::check::{Coverage, Feature, Judge, Measures, Meter, Traffic};
-use crate::condition::Condition;
-use crate::kernel::search::{Bounds, Machines, NoSpace, Space};
-use crate::kernel::{Act, Plan, Script, StopReason, Taken, World};
-use crate::node::{Erased, ErasedConfig, Event, Kinds, Node, SimSpan, SimTime, Sink};
-use crate::trace::{Lines, Tree, tree_of};
+use pessimist_check::watch::{Wanted, Watch};
+use pessimist_check::{Coverage, Feature, Judge, Measures, Meter, Traffic};
+use pessimist_condition::Condition;
+use pessimist_kernel::search::{Bounds, Machines, NoSpace, Space};
+use pessimist_kernel::{Act, Plan, Script, StopReason, Taken, World};
+use pessimist_node::internal::{Erased, ErasedConfig};
+use pessimist_node::{Event, Kinds, Node, SimSpan, SimTime, Sink};
+use pessimist_trace::{Lines, Tree, tree_of};
 use std::sync::Arc;
 
 /// A plan and a configuration for one node type.
@@ -40,7 +41,6 @@ pub type Quick = dyn Fn(Arc<Plan>, &mut Witness) -> Result<Ended, Failure> + Sen
 /// The reason for the end of a run, its time, and the number of events.
 pub type Ended = (StopReason, SimTime, u32);
 
-#[cfg(feature = "protocols")]
 pub fn quick<N: Node>(config: N::Config) -> Arc<Quick> {
     Arc::new(move |plan, watch| ended::<N>(plan, &config, watch))
 }

@@ -4,9 +4,9 @@ use super::needed;
 use super::prepared::runner;
 use super::session::Session;
 use super::simulated_session::Run;
-use crate::explain::{NeededFault, Replayer};
-use crate::node::{EventId, Node};
-use crate::trace::{Change, Tree};
+use pessimist_explain::{NeededFault, Replayer};
+use pessimist_node::{EventId, Node};
+use pessimist_trace::{Change, Tree};
 
 impl<N: Node> Replayer for Run<N> {
     fn changes(&mut self, event: EventId) -> Vec<Change> {

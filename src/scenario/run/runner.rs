@@ -1,12 +1,12 @@
 //! The interface to a scenario that is ready to run, and the results of its runs.
 
 use super::session::Session;
-use crate::check::watch::Wanted;
-use crate::check::{Feature, Judge, Measures, Traffic};
-use crate::kernel::search::{Bounds, NoSpace, Space};
-use crate::kernel::{Act, Plan, Script, StopReason, Stuck, Taken};
-use crate::node::{EventId, SimSpan, SimTime};
-use crate::trace::Lines;
+use pessimist_check::watch::Wanted;
+use pessimist_check::{Feature, Judge, Measures, Traffic};
+use pessimist_kernel::search::{Bounds, NoSpace, Space};
+use pessimist_kernel::{Act, Plan, Script, StopReason, Stuck, Taken};
+use pessimist_node::{EventId, SimSpan, SimTime};
+use pessimist_trace::Lines;
 
 /// A scenario that is ready to run, with any seed, any number of times, on any thread.
 pub trait Runner: Send + Sync {

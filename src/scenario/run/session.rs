@@ -1,9 +1,9 @@
 //! The interface to a finished run, independent of its protocol: the only type-erased access to a simulated world.
 
-use crate::explain::CausalStep;
-use crate::kernel::{RuleId, StopReason, Stuck};
-use crate::node::{Badge, EventId, LocalTime, Move, NodeId, SimTime};
-use crate::trace::{Change, Trace, Tree};
+use pessimist_explain::CausalStep;
+use pessimist_kernel::{RuleId, StopReason, Stuck};
+use pessimist_node::{Badge, EventId, LocalTime, Move, NodeId, SimTime};
+use pessimist_trace::{Change, Trace, Tree};
 
 /// A finished run that can be inspected.
 pub trait Session: Send {
@@ -53,13 +53,13 @@ pub trait Session: Send {
     fn state(&mut self, at: EventId, node: NodeId) -> Option<Tree>;
 
     /// Describes what each node knows after an event and its effects, in the order of the cluster: see
-    /// [`Node::knows`](crate::node::Node::knows). A node that is down knows nothing. Returns an empty list if the states of nodes are not
+    /// [`Node::knows`](pessimist_node::Node::knows). A node that is down knows nothing. Returns an empty list if the states of nodes are not
     /// known.
     fn knowledge(&mut self, _at: EventId) -> Vec<Vec<String>> {
         Vec::new()
     }
 
-    /// Returns the operations that a node offers after an event and its effects: see [`Node::moves`](crate::node::Node::moves).
+    /// Returns the operations that a node offers after an event and its effects: see [`Node::moves`](pessimist_node::Node::moves).
     fn moves(&mut self, _at: EventId, _node: NodeId) -> Vec<Move> {
         Vec::new()
     }
@@ -89,7 +89,7 @@ pub trait Status {
     /// Returns its role and term.
     fn badge(&self) -> Badge;
 
-    /// Returns its knowledge in a few phrases, the most informative one first: see [`Node::knows`](crate::node::Node::knows).
+    /// Returns its knowledge in a few phrases, the most informative one first: see [`Node::knows`](pessimist_node::Node::knows).
     fn knows(&self) -> Vec<String>;
 }
 

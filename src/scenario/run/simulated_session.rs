@@ -8,10 +8,10 @@
 use super::panics::{caught, last_place};
 use super::runner::Failure;
 use super::session::{Flight, Follower, Moment, NodePicture, Panic, Picture, Session, Status};
-use crate::explain::{CausalStep, STEPS, why};
-use crate::kernel::{OutcomeLog, Plan, RuleId, StopReason, Stuck, World};
-use crate::node::{Badge, Cluster, Event, EventId, Kinds, Move, Node, NodeId, SimTime, Sink, What};
-use crate::trace::{Change, Lines, Recorder, Trace, Tree, changes, outline_of};
+use pessimist_explain::{CausalStep, STEPS, why};
+use pessimist_kernel::{OutcomeLog, Plan, RuleId, StopReason, Stuck, World};
+use pessimist_node::{Badge, Cluster, Event, EventId, Kinds, Move, Node, NodeId, SimTime, Sink, What};
+use pessimist_trace::{Change, Lines, Recorder, Trace, Tree, changes, outline_of};
 use serde::Serialize;
 use std::sync::Arc;
 
@@ -250,7 +250,7 @@ impl<N: Node> Session for Run<N> {
             unsynced: world.unsynced(id),
             timers: world.timers(id).into_iter().map(|(timer, due)| (timer_name(timer, cluster), due)).collect(),
         };
-        let flight = |message: crate::kernel::InFlight<'_, N>| Flight {
+        let flight = |message: pessimist_kernel::InFlight<'_, N>| Flight {
             from: message.from,
             to: message.to,
             send: message.send,
@@ -381,8 +381,8 @@ impl<N: Node> Sink<N> for Catcher {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::protocols::raft::{self, Raft};
-    use crate::scenario::{Scenario, library};
+    use crate::{Scenario, library};
+    use pessimist_protocols::raft::{self, Raft};
 
     /// A long run drops checkpoints, and still finds the same state at each event, in both directions.
     #[test]

@@ -3,10 +3,11 @@
 //! Time runs downwards, to scale. Long quiet periods are shortened to a marked break, because most of a run is quiet. A label is next
 //! to its dot, or below the previous label if that one is in the way. The scale is chosen so that labels stay near their dots.
 
+use super::event_words;
 use super::{Exported, Trouble};
-use crate::node::{EventId, Fact, SimTime, SortedMap};
-use crate::trace::record::EventKind;
-use crate::trace::{fitting, width};
+use crate::record::EventKind;
+use crate::{fitting, width};
+use pessimist_node::{EventId, Fact, SimTime, SortedMap};
 
 /// Maximum distance between two lanes, which limits the width of labels. All lengths are in pixels.
 const LANE_GAP: f64 = 240.0;
@@ -284,7 +285,7 @@ impl Moment {
         let asked = |id: &EventId| run.trace.record(*id).kind() == EventKind::Operation;
         let asked = self.events.iter().any(asked);
         for id in self.events.iter().filter(|id| is_told(run, **id) && stamp(id).is_none()) {
-            let words = run.words(*id);
+            let words = event_words(run.trace, *id);
             // The success of an operation that takes no time needs no line.
             let is_plain_end = matches!(run.trace.fact(*id), Some(Fact::Returned { .. })) && words.ends_with(" ok");
             if !(asked && is_plain_end) {

@@ -3,7 +3,7 @@
 use super::Exported;
 use super::diagram::Diagram;
 use super::svg::{details, picture};
-use crate::trace::escape_xml;
+use crate::escape_xml;
 use serde_json::json;
 use std::io::{self, Write};
 

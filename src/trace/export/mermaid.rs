@@ -1,9 +1,10 @@
 //! Mermaid: a sequence diagram as text, for Markdown pages.
 
 use super::Exported;
-use crate::node::{EventId, NodeId, SimTime};
-use crate::trace::record::EventKind;
-use crate::trace::words::plain;
+use super::event_words;
+use crate::record::EventKind;
+use crate::words::plain;
+use pessimist_node::{EventId, NodeId, SimTime};
 use std::io::{self, Write};
 
 /// Maximum length of a diagram that Mermaid draws by default, in UTF-16 code units. From a longer one it draws only an error message.
@@ -21,7 +22,9 @@ pub fn mermaid(run: &Exported<'_>, out: &mut dyn Write) -> io::Result<()> {
 
 /// Returns the lines for an event of another system's log: an arrow from each event that it learned from, or else a note.
 fn lines_of_log(run: &Exported<'_>, id: EventId) -> Vec<String> {
-    let (Some(node), words) = (run.trace.node(id).map(place), text(&run.words(id))) else { return Vec::new() };
+    let (Some(node), words) = (run.trace.node(id).map(place), text(&event_words(run.trace, id))) else {
+        return Vec::new();
+    };
     let senders = run.trace.senders(id).into_iter().filter_map(|sender| run.trace.node(sender));
     let arrows: Vec<String> = senders.map(|sender| format!("{}->>{node}: {words}", place(sender))).collect();
     if arrows.is_empty() { vec![format!("Note over {node}: {words}")] } else { arrows }
@@ -71,9 +74,14 @@ fn words(run: &Exported<'_>, id: EventId) -> Option<String> {
         EventKind::Send => None,
         EventKind::Fault if trace.node(id).is_none() => {
             let last = trace.cluster().len() - 1;
-            Some(format!("Note over p0,p{last}: {} {}", record.time(), text(&run.words(id))))
+            Some(format!("Note over p0,p{last}: {} {}", record.time(), text(&event_words(run.trace, id))))
         }
-        _ => Some(format!("Note over {}: {} {}", place(trace.node(id)?), record.time(), text(&run.words(id)))),
+        _ => Some(format!(
+            "Note over {}: {} {}",
+            place(trace.node(id)?),
+            record.time(),
+            text(&event_words(run.trace, id))
+        )),
     }
 }
 

@@ -7,15 +7,13 @@
 //! | [`perfetto`] | ui.perfetto.dev, chrome://tracing | nothing that a trace contains |
 //! | [`svg`], [`html`] | browsers, slides | nothing; long quiet periods are shortened and marked |
 
-mod diagram;
+#[allow(missing_docs, reason = "public only for the tests of its layout")]
+pub mod diagram;
 mod html;
 mod mermaid;
 mod perfetto;
 mod shiviz;
 mod svg;
-
-#[cfg(test)]
-mod tests;
 
 pub use html::{DiagramPart, html, within_script};
 pub use mermaid::{MERMAID_LIMIT, mermaid, mermaid_overflow};
@@ -25,7 +23,7 @@ pub use svg::svg;
 
 use super::record::{EventKind, Trace};
 use super::words::{fact_words, plain};
-use crate::node::{EventId, Fault, NodeId, SimTime};
+use pessimist_node::{EventId, Fault, NodeId, SimTime};
 
 /// Maximum number of events in a picture. With more it is unreadable, and browsers stall.
 pub const MOST_DRAWN: usize = 5_000;
@@ -57,16 +55,6 @@ impl Exported<'_> {
     fn time(&self, id: EventId) -> SimTime {
         let record = self.trace.record(id);
         if self.trace.is_timed() { record.time() } else { SimTime(u64::from(record.lamport())) }
-    }
-
-    /// Describes an event on one line, without the name of its node at the start.
-    fn words(&self, id: EventId) -> String {
-        let words = plain(&fact_words(self.trace, id));
-        let name = self.trace.node(id).map_or("", |node| self.trace.cluster().name(node));
-        match words.strip_prefix(name).filter(|_| !name.is_empty()) {
-            Some(rest) => rest.trim_start_matches("'s ").trim_start_matches([' ', ':']).to_owned(),
-            None => words,
-        }
     }
 
     fn names(&self) -> impl Iterator<Item = &str> {
@@ -111,9 +99,19 @@ impl Exported<'_> {
 
 /// A period in which a node was down or paused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Trouble {
+pub struct Trouble {
     node: NodeId,
     from: SimTime,
     to: SimTime,
-    is_down: bool,
+    pub is_down: bool,
+}
+
+/// Describes an event on one line, without the name of its node at the start.
+pub fn event_words(trace: &Trace, id: EventId) -> String {
+    let words = plain(&fact_words(trace, id));
+    let name = trace.node(id).map_or("", |node| trace.cluster().name(node));
+    match words.strip_prefix(name).filter(|_| !name.is_empty()) {
+        Some(rest) => rest.trim_start_matches("'s ").trim_start_matches([' ', ':']).to_owned(),
+        None => words,
+    }
 }

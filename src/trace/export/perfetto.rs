@@ -1,8 +1,9 @@
 //! Export to Perfetto and chrome://tracing: trace events as JSON, with an arrow for each message.
 
 use super::Exported;
-use crate::node::{EventId, NodeId};
-use crate::trace::record::EventKind;
+use super::event_words;
+use crate::record::EventKind;
+use pessimist_node::{EventId, NodeId};
 use serde_json::{Value, json};
 use std::io::{self, Write};
 
@@ -34,7 +35,7 @@ pub fn perfetto(run: &Exported<'_>, out: &mut dyn Write) -> io::Result<()> {
             Some(node) => at_a_node(run, id, node, out)?,
             None => {
                 let time = micros(run.trace.record(id).time().0);
-                let mark = json!({"ph": "i", "s": "g", "pid": 0, "name": run.words(id), "ts": time, "args": {"event": id.to_string()}});
+                let mark = json!({"ph": "i", "s": "g", "pid": 0, "name": event_words(run.trace, id), "ts": time, "args": {"event": id.to_string()}});
                 write!(out, ",\n{mark}")?;
             }
         }
@@ -51,7 +52,7 @@ fn at_a_node(run: &Exported<'_>, id: EventId, node: NodeId, out: &mut dyn Write)
         json!({"event": id.to_string(), "lamport": record.lamport(), "vector": stamp, "local_ns": record.local().0});
     details["cause"] = json!(record.cause().map(|cause| cause.to_string()));
     let mut slice = json!({
-        "ph": "X", "pid": 0, "tid": tid, "cat": record.kind().name(), "name": run.words(id),
+        "ph": "X", "pid": 0, "tid": tid, "cat": record.kind().name(), "name": event_words(run.trace, id),
         "ts": time, "dur": micros(width(run, id)), "args": details,
     });
     // An arrow connects slices, not times, because a node can have several events at one time.

@@ -1,8 +1,9 @@
 //! ShiViz: a log with vector clocks.
 
 use super::Exported;
-use crate::node::EventId;
-use crate::trace::DEFAULT_PATTERN;
+use super::event_words;
+use crate::DEFAULT_PATTERN;
+use pessimist_node::EventId;
 use serde_json::{Map, Value};
 use std::io::{self, Write};
 
@@ -20,7 +21,7 @@ pub fn shiviz(run: &Exported<'_>, out: &mut dyn Write) -> io::Result<()> {
         let time = run.trace.record(id).time().0;
         let (seconds, rest) = (time / 1_000_000_000, time % 1_000_000_000);
         let before = if is_timed { format!("{id} {seconds}.{rest:09} ") } else { String::new() };
-        writeln!(out, "{before}{}", run.words(id))?;
+        writeln!(out, "{before}{}", event_words(run.trace, id))?;
         writeln!(out, "{} {}", cluster.name(node), clock(run, id))?;
     }
     out.flush()

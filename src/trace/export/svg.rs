@@ -2,8 +2,9 @@
 
 use super::Exported;
 use super::diagram::{AXIS, Area, Diagram, Dot, End, LINE_HEIGHT, Label, MARGIN, TOP, Way};
-use crate::node::{EventId, SimTime};
-use crate::trace::escape_xml;
+use super::event_words;
+use crate::escape_xml;
+use pessimist_node::{EventId, SimTime};
 use std::fmt::Write as _;
 use std::io::{self, Write};
 
@@ -147,9 +148,10 @@ fn message(page: &mut String, run: &Exported<'_>, diagram: &Diagram, way: &Way, 
         End::UnderWay => {}
     }
     if titles {
-        let told = way
-            .ended
-            .map_or_else(|| run.words(way.send), |ended| format!("{}; {}", run.words(way.send), run.words(ended)));
+        let told = way.ended.map_or_else(
+            || event_words(run.trace, way.send),
+            |ended| format!("{}; {}", event_words(run.trace, way.send), event_words(run.trace, ended)),
+        );
         let _ = write!(page, "<title>{}: {}</title>", way.send, escape_xml(&told));
     }
     page.push_str("</g>\n");
@@ -199,7 +201,7 @@ pub(super) fn details(run: &Exported<'_>, dot: &Dot) -> Vec<String> {
     let line = |id: &EventId| {
         let record = trace.record(*id);
         let cause = record.cause().map_or(String::new(), |cause| format!(", caused by {cause}"));
-        format!("{id}  {}{cause}", run.words(*id))
+        format!("{id}  {}{cause}", event_words(run.trace, *id))
     };
     let mut lines: Vec<String> = dot.events.iter().map(line).collect();
     if let Some(last) = dot.events.last() {

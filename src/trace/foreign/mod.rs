@@ -26,8 +26,8 @@ pub use forms::is_log_text;
 pub use pattern::DEFAULT_PATTERN;
 pub use reading::{JoinedLogs, brings_expression, executions, join_logs};
 
-use crate::node::{Cluster, Fact};
-use crate::trace::record::{EventKind, Record, Trace};
+use crate::record::{EventKind, Record, Trace};
+use pessimist_node::{Cluster, Fact};
 use std::fmt;
 
 /// The log of another system, its clocks checked.
@@ -158,7 +158,7 @@ impl ForeignLog {
             let told =
                 (0..self.hosts.len()).filter(news).map(|other| trace.by_node[other][event.clock[other] as usize - 1]);
             let teller = told.max_by_key(|id| trace.records[*id as usize].lamport);
-            record.set_cause(teller.map(crate::node::EventId));
+            record.set_cause(teller.map(pessimist_node::EventId));
             trace.stamps.learn_all(event.host, record.own, &event.clock);
             known[event.host].clone_from(&event.clock);
             trace.by_node[event.host].push(trace.records.len() as u32);

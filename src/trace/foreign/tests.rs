@@ -15,7 +15,7 @@ const KITCHEN_EXPRESSION: &str = r"(?<date>\S+) (?<host>\w+) +(?<clock>\{.*\}) (
 
 /// Reads a log that ShiViz publishes, if it is present beside the repository.
 fn published(name: &str) -> Option<String> {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../shared/oracles/shiviz").join(name);
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared/oracles/shiviz").join(name);
     let text = std::fs::read_to_string(&path).ok();
     if text.is_none() {
         eprintln!("skipped: there is no {}", path.display());

@@ -1,7 +1,7 @@
 //! A view of a trace as a petgraph graph, without a copy: events are nodes, causes are edges.
 
-use crate::node::EventId;
-use crate::trace::Trace;
+use crate::Trace;
+use pessimist_node::EventId;
 use petgraph::Direction;
 use petgraph::visit::{
     Data, GraphBase, GraphRef, IntoNeighbors, IntoNeighborsDirected, IntoNodeIdentifiers, NodeCount, NodeIndexable,

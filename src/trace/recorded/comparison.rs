@@ -1,7 +1,7 @@
 //! Compares a run with a recorded one, line by line, while it happens.
 
 use super::TraceFile;
-use crate::node::EventId;
+use pessimist_node::EventId;
 use std::cell::RefCell;
 use std::io::Write;
 use std::rc::Rc;

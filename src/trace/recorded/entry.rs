@@ -1,6 +1,6 @@
 //! Recorded events, independent of the version of their file.
 
-use crate::node::{
+use pessimist_node::{
     Ctx, Event, EventId, Fact, Fault, Kinds, LocalTime, LossReason, Node, NodeId, Operation, SimTime, Sink, What,
     node_value,
 };
@@ -46,7 +46,7 @@ node_value! {
 pub struct Kind(&'static str);
 
 impl Serialize for Kind {
-    /// Serializes a variant with this name, which [`kind_of`](crate::node::kind_of) finds.
+    /// Serializes a variant with this name, which [`kind_of`](pessimist_node::kind_of) finds.
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.serialize_unit_variant("Kind", 0, self.0)
     }

@@ -18,12 +18,12 @@ mod tests;
 
 pub use comparison::{Comparison, Departure};
 pub use entry::{Content, Entry, Written};
-pub(crate) use text::{decoded_leniently, with_line_feeds};
+pub use text::{decoded_leniently, with_line_feeds};
 
 use super::Tree;
 use super::digest::Digest;
 use super::record::EventKind;
-use crate::node::{Cluster, EventId, SimTime, Sink};
+use pessimist_node::{Cluster, EventId, SimTime, Sink};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::fmt;

@@ -1,8 +1,8 @@
 //! Converts recorded messages to trees. JSON does not distinguish structs from maps, or names from strings, so this module decides by
 //! Rust's naming conventions.
 
-use crate::node::{Cluster, SortedSet};
-use crate::trace::Tree;
+use crate::Tree;
+use pessimist_node::{Cluster, SortedSet};
 use serde_json::{Map, Value};
 use std::sync::{Mutex, PoisonError};
 

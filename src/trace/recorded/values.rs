@@ -1,6 +1,6 @@
 //! Reads facts, faults and operations in the notation of traces: names of nodes replace their ids, and `none` an absent value.
 
-use crate::node::{
+use pessimist_node::{
     ClockChange, Cluster, Fact, FactKind, Fault, Links, NodeId, Operation, OperationId, Rights, SimSpan, Stamp,
 };
 use serde::de::DeserializeOwned;

@@ -4,7 +4,7 @@ use super::entry::{Content, Entry};
 use super::tree::{kind, lasting};
 use super::values::{Part, fact, fault, operation};
 use super::{EventKind, Footer};
-use crate::node::{Cluster, EventId, LocalTime, NodeId, SimTime};
+use pessimist_node::{Cluster, EventId, LocalTime, NodeId, SimTime};
 use serde_json::Value;
 
 /// Maximum id of an operation, because the checks reserve memory for every id below it.

@@ -64,7 +64,7 @@ impl Both {
 }
 
 proptest! {
-    #![proptest_config(crate::seeded(48))]
+    #![proptest_config(pessimist_testing::seeded(48))]
 
     #[test]
     fn stamps_agree_with_full_vectors((nodes, happenings) in (2usize..6).prop_flat_map(|nodes| (Just(nodes), happenings(nodes)))) {

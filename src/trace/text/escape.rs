@@ -1,6 +1,6 @@
 //! Escapes text for XML, HTML and Markdown, so that names and values of users stay text.
 
-use crate::trace::words::plain;
+use crate::words::plain;
 
 /// Escapes text for XML and HTML: for elements, and for attributes in double quotes. Leaves out characters that XML does not allow, such as
 /// control characters.

@@ -2,7 +2,7 @@
 
 use super::cells::{Cells, fitting, width};
 use super::times::Instants;
-use crate::node::SimTime;
+use pessimist_node::SimTime;
 
 /// A space at which no line breaks.
 pub const GLUE: char = '\u{1f}';

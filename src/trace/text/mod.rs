@@ -2,7 +2,7 @@
 
 mod cells;
 mod escape;
-pub(crate) mod layout;
+pub mod layout;
 mod times;
 
 pub use cells::{Cells, cut, fitting, width};

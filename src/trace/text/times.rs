@@ -3,7 +3,7 @@
 //! The instants of one run all have the same form and width, so that they can stand in a column. Everything that is printed here can also be
 //! typed: see `FromStr` of [`SimSpan`].
 
-use crate::node::{SimSpan, SimTime};
+use pessimist_node::{SimSpan, SimTime};
 
 const SECOND: u64 = 1_000_000_000;
 const MINUTE: u64 = 60 * SECOND;
@@ -138,7 +138,7 @@ mod tests {
     }
 
     proptest! {
-        #![proptest_config(crate::seeded(256))]
+        #![proptest_config(pessimist_testing::seeded(256))]
 
         /// Each printed time can be typed.
         #[test]

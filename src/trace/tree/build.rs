@@ -1,7 +1,7 @@
 //! A serializer that converts values to trees.
 
 use super::{Chunk, Tree};
-use crate::node::{Cluster, LOG_CHUNK_NAME, LOG_ENDS, LOG_NAME, LOG_SHORT, LocalTime, SortedSet};
+use pessimist_node::{Cluster, LOG_CHUNK_NAME, LOG_ENDS, LOG_NAME, LOG_SHORT, LocalTime, SortedSet};
 use serde::ser::{self, Serialize};
 use std::fmt;
 use std::ops::Range;

@@ -2,7 +2,7 @@
 
 use super::build::{Reading, build};
 use super::{Chunk, Tree};
-use crate::node::{Cluster, SortedMap, SortedSet};
+use pessimist_node::{Cluster, SortedMap, SortedSet};
 use serde::Serialize;
 
 /// One difference between two trees.

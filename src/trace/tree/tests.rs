@@ -1,7 +1,7 @@
 //! Outlines and differences.
 
 use super::*;
-use crate::node::{LOG_CHUNK, Log, SortedMap};
+use pessimist_node::{LOG_CHUNK, Log, SortedMap};
 use serde::Serializer;
 use std::cell::Cell;
 

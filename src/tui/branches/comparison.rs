@@ -1,9 +1,9 @@
 //! Compares two branches from the event at which they diverge.
 
-use crate::node::{EventId, SortedMap};
-use crate::trace::{Trace, describe};
-use crate::tui::timeline::row::Row;
-use crate::tui::timeline::words::words;
+use crate::timeline::row::Row;
+use crate::timeline::words::words;
+use pessimist_node::{EventId, SortedMap};
+use pessimist_trace::{Trace, describe};
 
 /// Number of events to compare in each run after they diverge: our choice, a few milliseconds.
 const WITHIN: u32 = 4000;

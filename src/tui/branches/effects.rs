@@ -2,8 +2,8 @@
 
 use super::futures::Edit;
 use super::manual_actions::ManualAction;
-use crate::node::EventId;
-use crate::trace::Trace;
+use pessimist_node::EventId;
+use pessimist_trace::Trace;
 
 /// The effect of an edit on the run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

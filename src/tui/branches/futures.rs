@@ -1,9 +1,9 @@
 //! The changes that make a branch, and the interface that runs them.
 
-use crate::node::EventId;
-use crate::scenario::Session;
-use crate::tui::questions::question::Question;
-use crate::tui::violation::Mark;
+use crate::questions::question::Question;
+use crate::violation::Mark;
+use pessimist_node::EventId;
+use pessimist_scenario::Session;
 
 /// An entry that an edit adds to the scenario.
 #[derive(Clone, Debug, PartialEq, Eq)]

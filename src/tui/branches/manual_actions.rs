@@ -1,10 +1,10 @@
 //! Changes that the user makes to a run by hand, at the cursor's event.
 
 use super::futures::{Edit, Entry};
-use crate::explore::counterfactual::{Counterfactual, MessageWord, sending};
-use crate::node::{EventId, NodeId, SimSpan};
-use crate::scenario::Session;
-use crate::trace::{EventKind, Trace, describe};
+use pessimist_explore::counterfactual::{Counterfactual, MessageWord, sending};
+use pessimist_node::{EventId, NodeId, SimSpan};
+use pessimist_scenario::Session;
+use pessimist_trace::{EventKind, Trace, describe};
 
 /// One change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -172,7 +172,7 @@ fn timers(target: &mut Target<'_>) -> Vec<(NodeId, String)> {
     let picture = target.session.picture(cursor);
     let ids: Vec<NodeId> = target.trace().cluster().ids().collect();
     let kind = |said: &str| said.split([' ', '(', '{']).next().unwrap_or_default().to_owned();
-    let of_node = |(node, state): (NodeId, &crate::scenario::NodePicture)| {
+    let of_node = |(node, state): (NodeId, &pessimist_scenario::NodePicture)| {
         state.timers.iter().map(move |(said, _)| (node, kind(said))).collect::<Vec<_>>()
     };
     let timers = ids.into_iter().zip(&picture.nodes).flat_map(of_node);

@@ -1,10 +1,12 @@
 //! Operations that the user requests while acting as a node.
 
 use super::futures::{Edit, Entry};
-use crate::kernel::CLIENTS;
-use crate::node::{Datum, EventId, Key, Move, NodeId, Op, quoted};
-use crate::scenario::{Session, operation_written};
-use crate::trace::{OperationRecord, Trace, describe};
+use pessimist_kernel::CLIENTS;
+use pessimist_node::internal::quoted;
+use pessimist_node::internal::value_in;
+use pessimist_node::{Datum, EventId, Key, Move, NodeId, Op};
+use pessimist_scenario::{Session, operation_written};
+use pessimist_trace::{OperationRecord, Trace, describe};
 
 /// Maximum number of operations to repeat from the run. Our choice: each has a digit as its key.
 const REPEATED: usize = 9;
@@ -62,7 +64,7 @@ fn repeated(trace: &Trace, op: &Op) -> Move {
 
 /// Returns a value like this one that no operation of the run has, because checks identify a write by its value.
 fn new_value(trace: &Trace, like: &Datum) -> Datum {
-    let used = trace.operations().iter().filter_map(|record| record.operation.op.value());
+    let used = trace.operations().iter().filter_map(|record| value_in(&record.operation.op));
     match like {
         Datum::Int(_) => {
             let numbers = used.filter_map(|value| if let Datum::Int(number) = value { Some(*number) } else { None });

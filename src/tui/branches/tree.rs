@@ -5,7 +5,7 @@
 //! can be saved as an ordinary scenario.
 
 use super::futures::Edit;
-use crate::node::EventId;
+use pessimist_node::EventId;
 
 /// One of the runs of a tree.
 #[derive(Clone, Debug, PartialEq, Eq)]

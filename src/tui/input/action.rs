@@ -1,8 +1,8 @@
 //! The user's actions.
 
 use super::context::Context;
-use crate::tui::branches::manual_actions::ManualAction;
-use crate::tui::pane::Pane;
+use crate::branches::manual_actions::ManualAction;
+use crate::pane::Pane;
 
 /// One action, triggered by a key, the mouse or the clock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

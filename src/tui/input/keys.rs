@@ -51,8 +51,8 @@ const fn line(
     Binding { context, keys, does: Does::Act(action), short, help }
 }
 
-use crate::tui::branches::manual_actions::ManualAction as H;
-use crate::tui::pane::Pane as P;
+use crate::branches::manual_actions::ManualAction as H;
+use crate::pane::Pane as P;
 use Action as A;
 use Context::{Acting, Anywhere, Browser, Edits, Filter, Help, Palette, Panes, Prompt, Question, Run, Search, Value};
 use KeyCode::{BackTab, Backspace, Down, End, Enter, Esc, Home, Left, PageDown, PageUp, Right, Tab, Up};

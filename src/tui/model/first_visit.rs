@@ -1,11 +1,11 @@
 //! The first visit to a scenario, which opens just before the first fault, with the cluster as a large ring.
 
 use super::Model;
-use crate::node::{EventId, Fault};
-use crate::trace::{EventKind, FaultRecord, Trace};
-use crate::tui::pane::{Inspector, Pane};
-use crate::tui::questions::quiz::Standing;
-use crate::tui::show::Show;
+use crate::pane::{Inspector, Pane};
+use crate::questions::quiz::Standing;
+use crate::show::Show;
+use pessimist_node::{EventId, Fault};
+use pessimist_trace::{EventKind, FaultRecord, Trace};
 
 /// Number of events between the start and the first fault, so that a user who steps by hand first sees the cluster work, and is not
 /// asked a question at once.

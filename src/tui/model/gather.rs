@@ -3,16 +3,16 @@
 use super::Model;
 use super::layout::Layout;
 use super::scene::{Backdrop, CLOCKS_WIDTH, Cones, Details, LABEL_WIDTH, Scene, Strips};
-use crate::node::{EventId, NodeId};
-use crate::scenario::Picture;
-use crate::trace::{Trace, Tree};
-use crate::tui::pane::{Inspector, Pane};
-use crate::tui::timeline::columns::Columns;
-use crate::tui::timeline::overview::{self, RowState};
-use crate::tui::timeline::rails::{self, Rail};
-use crate::tui::timeline::row::Row;
-use crate::tui::timeline::rows::Rows;
-use crate::tui::timeline::zoom::Grain;
+use crate::pane::{Inspector, Pane};
+use crate::timeline::columns::Columns;
+use crate::timeline::overview::{self, RowState};
+use crate::timeline::rails::{self, Rail};
+use crate::timeline::row::Row;
+use crate::timeline::rows::Rows;
+use crate::timeline::zoom::Grain;
+use pessimist_node::{EventId, NodeId};
+use pessimist_scenario::Picture;
+use pessimist_trace::{Trace, Tree};
 
 /// Number of later events among which the effects of an event are searched.
 const EFFECTS_WITHIN: u32 = 512;

@@ -1,6 +1,6 @@
 //! The layout of the screen.
 
-use crate::tui::pane::{Inspector, Pane};
+use crate::pane::{Inspector, Pane};
 use ratatui::layout::Rect;
 
 /// Minimum size of the screen: columns and lines.

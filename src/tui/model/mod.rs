@@ -8,22 +8,22 @@ mod open;
 pub mod scene;
 
 use super::outbox::Out;
-use crate::node::{EventId, NodeId, SimTime, SortedSet};
-use crate::trace::{EventKind, Trace};
-use crate::tui::branches::comparison::Comparison;
-use crate::tui::branches::tree::Branches;
-use crate::tui::pane::{Inspector, Pane, Said};
-use crate::tui::questions::asking::Asking;
-use crate::tui::questions::quiz::Quiz;
-use crate::tui::search::query::Query;
-use crate::tui::show::Show;
-use crate::tui::timeline::log_history::LogHistory;
-use crate::tui::timeline::overview::Overview;
-use crate::tui::timeline::rows::Rows;
-use crate::tui::timeline::times::clock;
-use crate::tui::timeline::zoom::{Grain, Zoom};
-use crate::tui::violation::Mark;
+use crate::branches::comparison::Comparison;
+use crate::branches::tree::Branches;
+use crate::pane::{Inspector, Pane, Said};
+use crate::questions::asking::Asking;
+use crate::questions::quiz::Quiz;
+use crate::search::query::Query;
+use crate::show::Show;
+use crate::timeline::log_history::LogHistory;
+use crate::timeline::overview::Overview;
+use crate::timeline::rows::Rows;
+use crate::timeline::times::clock;
+use crate::timeline::zoom::{Grain, Zoom};
+use crate::violation::Mark;
 use mode::Mode;
+use pessimist_node::{EventId, NodeId, SimTime, SortedSet};
+use pessimist_trace::{EventKind, Trace};
 use scene::{Kept, Scene};
 
 /// Playing speeds, in events per second.

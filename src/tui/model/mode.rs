@@ -1,9 +1,9 @@
 //! The debugger's modes: the run itself, and the panels over it such as the help, a prompt, a search or a question.
 
-use crate::node::{Move, NodeId, SimSpan, SimTime};
-use crate::tui::input::context::Context;
-use crate::tui::search::text::Search;
-use crate::tui::search::until::Until;
+use crate::input::context::Context;
+use crate::search::text::Search;
+use crate::search::until::Until;
+use pessimist_node::{Move, NodeId, SimSpan, SimTime};
 
 /// The mode, which decides the meaning of a key.
 #[derive(Clone, Debug, PartialEq)]

@@ -3,16 +3,16 @@
 use super::mode::Mode;
 use super::scene::Kept;
 use super::{Model, USUAL};
-use crate::node::{EventId, SortedSet};
-use crate::tui::branches::futures::Future;
-use crate::tui::branches::tree::Branches;
-use crate::tui::pane::{Inspector, Pane};
-use crate::tui::questions::quiz::Quiz;
-use crate::tui::search::query::Query;
-use crate::tui::show::Show;
-use crate::tui::timeline::log_history::LogHistory;
-use crate::tui::timeline::overview::Overview;
-use crate::tui::timeline::zoom::Zoom;
+use crate::branches::futures::Future;
+use crate::branches::tree::Branches;
+use crate::pane::{Inspector, Pane};
+use crate::questions::quiz::Quiz;
+use crate::search::query::Query;
+use crate::show::Show;
+use crate::timeline::log_history::LogHistory;
+use crate::timeline::overview::Overview;
+use crate::timeline::zoom::Zoom;
+use pessimist_node::{EventId, SortedSet};
 
 impl<'a> Model<'a> {
     /// Creates the model of a run, which must have events, for a screen of 80 by 24.

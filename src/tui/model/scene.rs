@@ -1,13 +1,13 @@
 //! The data for the next frame, so that drawing needs no session.
 
 use super::layout::Layout;
-use crate::node::EventId;
-use crate::scenario::Picture;
-use crate::trace::{Change, Cone, Influence, Trace, Tree};
-use crate::tui::timeline::columns::Columns;
-use crate::tui::timeline::overview::{Cell, RowState};
-use crate::tui::timeline::rails::Rail;
-use crate::tui::timeline::row::Row;
+use crate::timeline::columns::Columns;
+use crate::timeline::overview::{Cell, RowState};
+use crate::timeline::rails::Rail;
+use crate::timeline::row::Row;
+use pessimist_node::EventId;
+use pessimist_scenario::Picture;
+use pessimist_trace::{Change, Cone, Influence, Trace, Tree};
 
 /// The background of a row: the state of each node, the sides of a partition, and the number of events folded before the row.
 #[derive(Clone, Debug)]

@@ -1,13 +1,13 @@
 //! The cluster at the cursor: as a table, its logs as a grid, its clocks on a scale.
 
-use crate::node::NodeId;
-use crate::scenario::NodePicture;
-use crate::trace::log::NodeLog;
-use crate::trace::{Cells, Tree};
-use crate::tui::model::Model;
-use crate::tui::model::scene::Scene;
-use crate::tui::pane::{Said, Tone};
-use crate::tui::timeline::times::{clock, offset, reading};
+use crate::model::Model;
+use crate::model::scene::Scene;
+use crate::pane::{Said, Tone};
+use crate::timeline::times::{clock, offset, reading};
+use pessimist_node::NodeId;
+use pessimist_scenario::NodePicture;
+use pessimist_trace::internal::NodeLog;
+use pessimist_trace::{Cells, Tree};
 
 fn nodes<'a>(model: &'a Model<'a>, scene: &'a Scene) -> impl Iterator<Item = (NodeId, &'a str, &'a NodePicture)> {
     let cluster = model.trace().cluster();
@@ -217,7 +217,7 @@ pub fn clocks(model: &Model, scene: &Scene, width: usize) -> Vec<Said> {
     for (name, local) in known {
         let off = off(local);
         let tone = if off == 0 { Tone::Plain } else { Tone::Bold };
-        let reading = told(reading(instants, crate::node::LocalTime(local)));
+        let reading = told(reading(instants, pessimist_node::LocalTime(local)));
         lines.push((
             format!(" {:<9}{reading:>time_width$}  {:<10} {}", Cells(name), offset(off), scale(place(off), '●')),
             tone,

@@ -1,11 +1,11 @@
 //! Two branches side by side.
 
-use crate::trace::{cut, width as cells};
-use crate::tui::branches::comparison::Event;
-use crate::tui::model::Model;
-use crate::tui::pane::{Said, Tone};
-use crate::tui::timeline::row::Row;
-use crate::tui::timeline::words::words;
+use crate::branches::comparison::Event;
+use crate::model::Model;
+use crate::pane::{Said, Tone};
+use crate::timeline::row::Row;
+use crate::timeline::words::words;
+use pessimist_trace::{cut, width as cells};
 
 /// Minimum width for two runs side by side. On a narrower screen, one is below the other.
 const SIDE_BY_SIDE: usize = 76;
@@ -35,7 +35,7 @@ pub fn lines(model: &Model, width: usize) -> Vec<Said> {
             Some(false) => '~',
             None => own,
         };
-        format!("{mark} {} {} {}", model.clock(crate::node::SimTime(event.time)), event.id, event.words)
+        format!("{mark} {} {} {}", model.clock(pessimist_node::SimTime(event.time)), event.id, event.words)
     };
     if width < SIDE_BY_SIDE {
         for ((name, side), own) in names.iter().zip(&shown).zip(['-', '+']) {

@@ -12,7 +12,7 @@ pub use texts::{next_line, story};
 
 use super::model::Model;
 use super::pane::{Pane, Said};
-use crate::tui::model::scene::Scene;
+use crate::model::scene::Scene;
 
 /// Returns the lines of the current pane for a width in columns. The event pane and the ring are drawn elsewhere.
 pub fn lines(model: &Model, scene: &Scene, width: usize) -> Vec<Said> {

@@ -1,13 +1,13 @@
 //! The state at the cursor in full sentences, for a screen reader: the newest event first, and nothing after the cursor.
 
-use crate::explain::sentence;
-use crate::node::{EventId, Fact, Outcome};
-use crate::trace::fact_words;
-use crate::tui::model::Model;
-use crate::tui::model::scene::Scene;
-use crate::tui::pane::{Said, Tone};
-use crate::tui::timeline::row::Row;
-use crate::tui::timeline::words::words;
+use crate::model::Model;
+use crate::model::scene::Scene;
+use crate::pane::{Said, Tone};
+use crate::timeline::row::Row;
+use crate::timeline::words::words;
+use pessimist_explain::sentence;
+use pessimist_node::{EventId, Fact, Outcome};
+use pessimist_trace::fact_words;
 
 /// Maximum number of earlier turning points to repeat.
 const TURNS: usize = 12;

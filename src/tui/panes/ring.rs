@@ -1,12 +1,12 @@
 //! The cluster as a ring: the messages between its nodes at a moment, and the lines below the ring.
 
-use crate::node::{EventId, Fact, Fault, Outcome, SimTime};
-use crate::scenario::Flight;
-use crate::trace::{EventKind, fact_words};
-use crate::tui::model::Model;
-use crate::tui::model::scene::Scene;
-use crate::tui::pace;
-use crate::tui::pane::{Said, Tone};
+use crate::model::Model;
+use crate::model::scene::Scene;
+use crate::pace;
+use crate::pane::{Said, Tone};
+use pessimist_node::{EventId, Fact, Fault, Outcome, SimTime};
+use pessimist_scenario::Flight;
+use pessimist_trace::{EventKind, fact_words};
 
 /// A message between two nodes, as it is drawn.
 #[derive(Clone, Debug, PartialEq)]

@@ -1,11 +1,11 @@
 //! Panes with text: promises, the scenario, the lesson, the cause of an event, branches.
 
-use crate::explain::CausalStep;
-use crate::node::EventId;
-use crate::scenario::syntax;
-use crate::tui::model::Model;
-use crate::tui::pane::{Said, Tone};
-use crate::tui::questions::quiz::{Standing, verdict};
+use crate::model::Model;
+use crate::pane::{Said, Tone};
+use crate::questions::quiz::{Standing, verdict};
+use pessimist_explain::CausalStep;
+use pessimist_node::EventId;
+use pessimist_scenario::syntax;
 
 /// Returns the state of each checked property at the cursor, with later violations that are not hidden.
 pub fn promises(model: &Model) -> Vec<Said> {
@@ -68,7 +68,7 @@ pub fn next_line(model: &Model) -> Option<usize> {
     let text = |node: &syntax::Node| model.show.source.get(node.span.clone()).unwrap_or_default();
     let labelled =
         label.and_then(|label| entries.iter().find(|entry| text(entry).contains(&format!("label: {label:?}"))));
-    let at = crate::node::SimSpan(trace.record(event).time().0);
+    let at = pessimist_node::SimSpan(trace.record(event).time().0);
     let timed = entries.iter().find(|entry| text(entry).contains(&format!("at: \"{at}\"")));
     let only = (entries.len() == 1).then(|| &entries[0]);
     let entry = labelled.or(timed).or(only)?;

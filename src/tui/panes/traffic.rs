@@ -1,11 +1,11 @@
 //! Messages in flight between nodes, and the clients' operations.
 
-use crate::node::{EventId, Outcome};
-use crate::trace::{Cells, operation_words, outcome_words};
-use crate::tui::model::Model;
-use crate::tui::model::scene::Scene;
-use crate::tui::pane::{Said, Tone};
-use crate::tui::timeline::log_history::End;
+use crate::model::Model;
+use crate::model::scene::Scene;
+use crate::pane::{Said, Tone};
+use crate::timeline::log_history::End;
+use pessimist_node::{EventId, Outcome};
+use pessimist_trace::{Cells, operation_words, outcome_words};
 
 /// Returns the messages in flight at the cursor, the next to arrive first.
 pub fn messages(model: &Model, scene: &Scene) -> Vec<Said> {
@@ -98,7 +98,7 @@ pub fn operations(model: &Model, width: usize) -> Vec<Said> {
         let event = record.event.to_string();
         let is_named = broken.iter().any(|line| line.split(|c: char| !c.is_alphanumeric()).any(|word| word == event));
         let mark = if is_named { '!' } else { ' ' };
-        let head = crate::trace::cut(
+        let head = pessimist_trace::cut(
             &format!("{mark}{:<6} {:<6} {words}", record.event.to_string(), Cells(client)),
             label - 1,
             "…",
@@ -107,8 +107,8 @@ pub fn operations(model: &Model, width: usize) -> Vec<Said> {
     }
     let scale = format!(
         "{} to {}; ┊: the cursor; !: part of a violation",
-        model.clock(crate::node::SimTime(begin)),
-        model.instant(crate::node::SimTime(end))
+        model.clock(pessimist_node::SimTime(begin)),
+        model.instant(pessimist_node::SimTime(end))
     );
     lines.push((if model.knows_time() { scale } else { "in the order of the log".to_owned() }, Tone::Faint));
     lines.extend(broken.iter().map(|line| ((*line).clone(), Tone::Bad)));

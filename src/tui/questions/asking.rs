@@ -4,8 +4,8 @@ use super::generator;
 use super::question::{Question, Topic};
 use super::quiz::Quiz;
 use super::score::Keeps;
-use crate::node::EventId;
-use crate::scenario::Session;
+use pessimist_node::EventId;
+use pessimist_scenario::Session;
 
 /// The tool's own questions, and the settings for questions and scores.
 #[derive(Default)]

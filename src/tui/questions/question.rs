@@ -1,6 +1,6 @@
 //! A question and its topic.
 
-use crate::node::EventId;
+use pessimist_node::EventId;
 
 /// A question from the lesson or from the tool itself, asked before the run shows the answer.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -1,7 +1,7 @@
 //! The questions of a run, and the state of each.
 
 use super::question::Question;
-use crate::node::EventId;
+use pessimist_node::EventId;
 
 /// The state of a question.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

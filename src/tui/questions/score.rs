@@ -1,7 +1,7 @@
 //! Scores of the user's predictions, which are passed to a store outside the debugger.
 
 use super::question::{Question, Topic};
-use crate::node::EventId;
+use pessimist_node::EventId;
 
 /// A prediction of the user, and whether it was right.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -1,13 +1,13 @@
 //! Search queries: terms that an event must match, such as `kind:deliver node:n2 msg:Vote term>3 text~timeout`. They are combined like
-//! [conditions](crate::condition), with `and`, `or`, `not` and parentheses. Between two terms, `and` can be left out.
+//! [conditions](pessimist_condition), with `and`, `or`, `not` and parentheses. Between two terms, `and` can be left out.
 //!
 //! The trace answers most terms. It does not contain the contents of messages: these need a repeated run, so they are checked last.
 
-use crate::condition::{Combined, Logic, Relation};
-use crate::node::{EventId, FactKind, NodeId, SimSpan};
-use crate::scenario::nearest;
-use crate::trace::{EventKind, Trace, Tree};
-use crate::tui::timeline::words;
+use crate::timeline::words;
+use pessimist_condition::{Combined, Logic, Relation};
+use pessimist_node::{EventId, FactKind, NodeId, SimSpan};
+use pessimist_scenario::nearest;
+use pessimist_trace::{EventKind, Trace, Tree};
 
 /// The fields that can be used before a colon.
 const FIELDS: [&str; 7] = ["kind", "node", "msg", "from", "to", "fact", "fault"];

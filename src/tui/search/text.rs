@@ -1,6 +1,6 @@
 //! A search of the text of the rows.
 
-use crate::node::EventId;
+use pessimist_node::EventId;
 
 /// A search that is still running.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

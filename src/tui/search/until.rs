@@ -1,10 +1,10 @@
 //! Conditions on the state of a run, at which the debugger stops: `n2.role = leader`, `any.term >= 3 and not n1.down`.
 
-use crate::condition::{Followed, Source, Value};
-use crate::explain::{condition_in, follow, goes_on};
-use crate::node::{EventId, NodeId, SimTime};
-use crate::scenario::{NodePicture, Picture, Session, nearest};
-use crate::trace::Trace;
+use pessimist_condition::{Followed, Source, Value};
+use pessimist_explain::{condition_in, follow, goes_on};
+use pessimist_node::{EventId, NodeId, SimTime};
+use pessimist_scenario::{NodePicture, Picture, Session, nearest};
+use pessimist_trace::Trace;
 use std::sync::Arc;
 
 /// A run to the next event after which a condition holds.

@@ -1,14 +1,14 @@
 //! Tests of the tool's own questions. Each answer is checked against the run.
 
 use super::*;
-use crate::check::Property;
-use crate::node::{EventId, Fact, Outcome};
-use crate::scenario::{RecordedRun, Registry, Scenario, library};
-use crate::trace::{Lines, Trace};
-use crate::tui::model::mode::Mode;
-use crate::tui::questions::generator;
-use crate::tui::questions::quiz::Standing;
-use crate::tui::{Asking, Question, Score, Topic};
+use crate::model::mode::Mode;
+use crate::questions::generator;
+use crate::questions::quiz::Standing;
+use crate::{Asking, Question, Score, Topic};
+use pessimist_check::Property;
+use pessimist_node::{EventId, Fact, Outcome};
+use pessimist_scenario::{RecordedRun, Scenario, library};
+use pessimist_trace::{Lines, Trace};
 use std::cell::RefCell;
 use std::rc::Rc;
 
@@ -17,7 +17,7 @@ fn opened(name: &str) -> (Scenario, RecordedRun) {
     let (name, variant) = name.split_once(':').map_or((name, None), |(name, variant)| (name, Some(variant)));
     let text = library::find(name).unwrap_or_else(|| panic!("{name} is built in"));
     let scenario = Scenario::parse(name, text, variant).unwrap_or_else(|mistake| panic!("{mistake}"));
-    let runner = Registry::standard().prepare(&scenario).unwrap_or_else(|mistake| panic!("{mistake}"));
+    let runner = pessimist_registry::standard().prepare(&scenario).unwrap_or_else(|mistake| panic!("{mistake}"));
     let opened = runner.open(scenario.plan.seed, Lines::None, &mut |_, _| true).unwrap();
     (scenario, opened)
 }
@@ -67,7 +67,7 @@ fn every_answer_is_an_option_and_is_shown_later() {
             assert!(question.options.contains(question.answer.as_ref().unwrap()), "{name}: {question:?}");
             let distinct: std::collections::BTreeSet<_> = question.options.iter().collect();
             assert_eq!(distinct.len(), question.options.len(), "{name}: {question:?}");
-            assert!(question.options.len() <= crate::tui::questions::quiz::OPTIONS_AT_MOST);
+            assert!(question.options.len() <= crate::questions::quiz::OPTIONS_AT_MOST);
             assert!(question.before.0 > 0 && question.before.0 < trace.len() as u32, "{name}: {question:?}");
             assert!(question.shown.is_none_or(|shown| shown >= question.before), "{name}: {question:?}");
         }
@@ -252,7 +252,7 @@ fn a_quiz_asks_without_a_request_and_no_ask_turns_questions_off() {
     assert!(model.notice.as_ref().is_some_and(|notice| notice.contains("questions are off")));
 }
 
-/// `cargo test --release --lib asking -- --ignored --nocapture`.
+/// `cargo test --release -p pessimist-tui asking -- --ignored --nocapture`.
 #[test]
 #[ignore = "a measurement"]
 #[expect(clippy::disallowed_types, reason = "measures the time that a user waits")]

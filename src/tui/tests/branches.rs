@@ -1,12 +1,12 @@
 //! Tests of changes made by hand and of the branches that they create.
 
 use super::*;
-use crate::node::{EventId, Fault};
-use crate::trace::{EventKind, describe};
-use crate::tui::branches::manual_actions::ManualAction;
-use crate::tui::input::context::Context;
-use crate::tui::pane::Pane;
+use crate::branches::manual_actions::ManualAction;
+use crate::input::context::Context;
+use crate::pane::Pane;
 use insta::assert_snapshot;
+use pessimist_node::{EventId, Fault};
+use pessimist_trace::{EventKind, describe};
 
 fn model() -> Model<'static> {
     sized(Model::new(runs::at_hand()), 80, 24)
@@ -50,7 +50,7 @@ fn every_change_in_the_menu_takes_effect() {
         let mut model = model();
         half(&mut model);
         // Find a message from a node that is not selected.
-        while model.trace().record(model.cursor).kind() != crate::trace::EventKind::Send {
+        while model.trace().record(model.cursor).kind() != pessimist_trace::EventKind::Send {
             press(&mut model, KeyCode::Right);
         }
         keys(&mut model, "4");
@@ -81,7 +81,7 @@ fn two_changes_at_the_same_event_both_take_effect() {
     };
     let pairs = [("4bc", "4br", false), ("4bp", "4bP", false), ("5bc", "4bc", true), ("4bi", "4bc", true)];
     for (place, (first, second, down)) in pairs.into_iter().enumerate() {
-        let cursors = if crate::all_cases() { vec![false, true] } else { vec![place % 2 == 1] };
+        let cursors = if pessimist_testing::all_cases() { vec![false, true] } else { vec![place % 2 == 1] };
         for on_the_first in cursors {
             let mut model = model();
             half(&mut model);

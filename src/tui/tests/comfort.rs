@@ -1,12 +1,12 @@
 //! Tests of colours, the mouse, menus, and output to the clipboard and to files.
 
 use super::*;
-use crate::node::{EventId, SortedSet};
-use crate::tui::Theme;
-use crate::tui::input::context::Context;
-use crate::tui::outbox::Out;
-use crate::tui::update::export::as_svg;
+use crate::Theme;
+use crate::input::context::Context;
+use crate::outbox::Out;
+use crate::update::export::as_svg;
 use insta::assert_snapshot;
+use pessimist_node::{EventId, SortedSet};
 
 #[test]
 fn every_theme_shows_the_same_text() {
@@ -58,7 +58,7 @@ fn the_mouse_cannot_skip_a_question() {
     let mut model = sized(Model::new(runs::with_question()), 80, 24);
     let y = model.scene.as_ref().unwrap().layout.overview.y;
     update(&mut model, Action::Press(79, y));
-    assert!(matches!(model.mode, crate::tui::model::mode::Mode::Question(_)), "{:?}", model.mode);
+    assert!(matches!(model.mode, crate::model::mode::Mode::Question(_)), "{:?}", model.mode);
 }
 
 #[test]
@@ -89,8 +89,8 @@ fn a_frame_is_exported_as_text_and_as_svg() {
     // Characters with a meaning in SVG are escaped.
     let mut buffer = Buffer::empty(ratatui::layout::Rect::new(0, 0, 5, 1));
     buffer.set_string(0, 0, "<&>ab", ratatui::style::Style::new());
-    let svg = as_svg(&buffer, crate::tui::Theme::Safe);
-    let light = as_svg(&buffer, crate::tui::Theme::Light);
+    let svg = as_svg(&buffer, crate::Theme::Safe);
+    let light = as_svg(&buffer, crate::Theme::Light);
     assert!(light.contains("fill=\"#ffffff\"/>") && !svg.contains("#ffffff\"/>"));
     assert!(svg.contains(">&lt;<") && svg.contains(">&amp;<") && svg.contains(">&gt;<"), "{svg}");
 }

@@ -1,10 +1,10 @@
 //! Snapshots of whole frames.
 
 use super::*;
-use crate::node::EventId;
-use crate::tui::Show;
-use crate::tui::browser::Browser;
+use crate::Show;
+use crate::browser::Browser;
 use insta::assert_snapshot;
+use pessimist_node::EventId;
 
 /// Draws a frame at an event.
 fn at(show: Show, size: (u16, u16), place: &str) -> String {
@@ -213,7 +213,9 @@ fn every_screen_can_be_drawn_in_ascii() {
     for (show, steps) in shows {
         let model = |ascii| Model::new(Show { ascii, ..show() });
         let (mut plain, mut drawn) = (model(true), model(false));
-        for size in [SMALL, LARGE, (60, 18), (20, 5)].into_iter().take(if crate::all_cases() { 4 } else { 1 }) {
+        for size in
+            [SMALL, LARGE, (60, 18), (20, 5)].into_iter().take(if pessimist_testing::all_cases() { 4 } else { 1 })
+        {
             (plain, drawn) = (sized(plain, size.0, size.1), sized(drawn, size.0, size.1));
             for step in steps {
                 for model in [&mut plain, &mut drawn] {
@@ -250,20 +252,20 @@ fn a_search_shows_its_progress() {
 #[test]
 fn the_theme_none_draws_no_colours() {
     use ratatui::style::Color;
-    let coloured = |theme: crate::tui::Theme| {
+    let coloured = |theme: crate::Theme| {
         let mut show = runs::troubles();
         show.theme = theme;
         let mut model = sized(Model::new(show), 120, 40);
         keys(&mut model, "ff");
         buffer(&model).content.iter().any(|cell| cell.fg != Color::Reset || cell.bg != Color::Reset)
     };
-    assert!(crate::tui::Theme::ALL[..4].iter().all(|theme| coloured(*theme)));
-    assert!(!coloured(crate::tui::Theme::None));
+    assert!(crate::Theme::ALL[..4].iter().all(|theme| coloured(*theme)));
+    assert!(!coloured(crate::Theme::None));
 }
 
 #[test]
 fn the_list_of_scenarios() {
-    let entry = |name: &str, title: &str, look: &str| crate::tui::Entry {
+    let entry = |name: &str, title: &str, look: &str| crate::Entry {
         name: name.to_owned(),
         title: title.to_owned(),
         look: look.to_owned(),
@@ -274,7 +276,7 @@ fn the_list_of_scenarios() {
         entry("raft/happy", "All goes well", "How many messages does a write take?"),
         entry("raft/leader-crash", "The leader falls silent", "Who notices, and when?"),
     ];
-    let mut browser = Browser::new(entries, false, crate::tui::Theme::None);
+    let mut browser = Browser::new(entries, false, crate::Theme::None);
     let frame = |browser: &Browser| {
         let mut buffer = Buffer::empty(ratatui::layout::Rect::new(0, 0, 80, 16));
         view::draw_browser(browser, &mut buffer);
@@ -294,7 +296,7 @@ fn the_list_of_scenarios() {
     assert_snapshot!("browser_filtered", frame(&browser));
     for (size, filter) in [((80, 16), "/crash"), ((80, 16), "/nothing"), ((20, 5), "")] {
         let drawn = |ascii: bool| {
-            let mut browser = Browser::new(browser.entries.clone(), ascii, crate::tui::Theme::None);
+            let mut browser = Browser::new(browser.entries.clone(), ascii, crate::Theme::None);
             filter.chars().for_each(|letter| act(&mut browser, KeyCode::Char(letter)));
             let mut buffer = Buffer::empty(ratatui::layout::Rect::new(0, 0, size.0, size.1));
             view::draw_browser(&browser, &mut buffer);
@@ -305,7 +307,7 @@ fn the_list_of_scenarios() {
     act(&mut browser, KeyCode::Enter);
     assert_eq!(browser.done, Some(Some("raft/leader-crash".to_owned())));
     // The list reopens with the same filter and selection. After the filter is cleared, the same scenario is selected.
-    let again = Browser::new(browser.entries.clone(), false, crate::tui::Theme::None);
+    let again = Browser::new(browser.entries.clone(), false, crate::Theme::None);
     let mut again = again.at(&browser.left());
     assert_eq!((again.filter.as_str(), again.place), ("crash", 0));
     act(&mut again, KeyCode::Esc);

@@ -1,13 +1,13 @@
 //! Tests of the keys.
 
 use super::*;
-use crate::node::{EventId, SimTime};
-use crate::tui::input::context::Context;
-use crate::tui::input::keys::{Does, Key, TABLE};
-use crate::tui::model::mode::Mode;
-use crate::tui::questions::quiz::Standing;
-use crate::tui::search::text::{SLICE, Search};
+use crate::input::context::Context;
+use crate::input::keys::{Does, Key, TABLE};
+use crate::model::mode::Mode;
+use crate::questions::quiz::Standing;
+use crate::search::text::{SLICE, Search};
 use crossterm::event::KeyEventKind;
+use pessimist_node::{EventId, SimTime};
 
 const CONTEXTS: [Context; 9] = [
     Context::Run,
@@ -432,9 +432,9 @@ fn control_c_quits_in_every_mode() {
 /// Quiet parts pass quickly, and playing pauses for a second at each turning point.
 #[test]
 fn playing_is_fast_in_quiet_parts_and_pauses_at_turning_points() {
-    use crate::tui::model::SPEEDS;
-    use crate::tui::pace::ticks;
-    use crate::tui::timeline::words::{Weight, weight};
+    use crate::model::SPEEDS;
+    use crate::pace::ticks;
+    use crate::timeline::words::{Weight, weight};
     let mut model = Model::new(runs::troubles());
     let is_turn =
         |model: &Model, id| weight(model.trace(), id) != Weight::Plain || model.violations_at(id).next().is_some();
@@ -467,6 +467,6 @@ fn escape_closes_every_panel() {
         keys(&mut model, "o");
         press(&mut model, code);
         press(&mut model, KeyCode::Esc);
-        assert_eq!((model.pane, &model.mode), (crate::tui::pane::Pane::Event, &Mode::Run), "{}", binding.help);
+        assert_eq!((model.pane, &model.mode), (crate::pane::Pane::Event, &Mode::Run), "{}", binding.help);
     }
 }

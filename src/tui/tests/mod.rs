@@ -16,9 +16,9 @@ mod zoom;
 
 use super::model::Model;
 use super::update::update;
-use crate::tui::input::action::Action;
-use crate::tui::input::keys;
-use crate::tui::view;
+use crate::input::action::Action;
+use crate::input::keys;
+use crate::view;
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 use ratatui::Terminal;
 use ratatui::backend::TestBackend;

@@ -1,12 +1,12 @@
 //! Tests of acting as a node: its operations, their values, and the branches that they create.
 
 use super::*;
-use crate::node::{Datum, Op, SimSpan, SortedSet};
-use crate::scenario::{Registry, Scenario, library};
-use crate::tui::branches::moves;
-use crate::tui::model::mode::Mode;
-use crate::tui::pane::Pane;
+use crate::branches::moves;
+use crate::model::mode::Mode;
+use crate::pane::Pane;
 use insta::assert_snapshot;
+use pessimist_node::{Datum, Op, SimSpan, SortedSet};
+use pessimist_scenario::{Scenario, library};
 
 /// Three people plan a party, and Ann removes Ben.
 const PARTY: &str = r#"Scenario(
@@ -154,7 +154,7 @@ fn some_runs_take_no_operations() {
 /// Tries one scenario of each built-in protocol.
 #[test]
 fn every_protocol_understands_the_operations_that_are_offered() {
-    let (registry, mut tried) = (Registry::standard(), SortedSet::new());
+    let (registry, mut tried) = (pessimist_registry::standard(), SortedSet::new());
     for name in library::names() {
         let text = library::find(name).unwrap();
         let scenario = Scenario::parse(name, text, None).unwrap();

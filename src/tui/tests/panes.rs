@@ -1,8 +1,8 @@
 //! Snapshots of the panes on four screen sizes.
 
 use super::*;
-use crate::tui::pane::Pane;
-use crate::tui::{Mark, Show};
+use crate::pane::Pane;
+use crate::{Mark, Show};
 use insta::assert_snapshot;
 
 const SIZES: [(u16, u16); 4] = [(60, 20), (80, 24), (120, 40), (200, 60)];
@@ -27,7 +27,7 @@ fn lesson() -> Show<'static> {
         ("LogMatching".to_owned(), "equal entries have equal logs before them (Raft, Figure 3)".to_owned()),
     ];
     show.violations = vec![Mark {
-        event: crate::node::EventId(900),
+        event: pessimist_node::EventId(900),
         headline: "ElectionSafety: two leaders in term 1".to_owned(),
         lines: vec!["promised: at most one leader a term".to_owned(), "n1 leads since e21, votes n1 n3".to_owned()],
     }];
@@ -75,11 +75,11 @@ fn the_scenario_and_what_fires_next() {
     for (place, fragment) in [("0.992s", "label: \"silence\""), ("1.0s", "every: \"100ms\"")] {
         go_to(&mut model, place);
         keys(&mut model, "os");
-        let marked = crate::tui::panes::next_line(&model).and_then(|line| model.show.source.lines().nth(line));
+        let marked = crate::panes::next_line(&model).and_then(|line| model.show.source.lines().nth(line));
         assert!(marked.is_none_or(|line| line.contains(fragment)), "{place}: {marked:?}");
     }
     go_to(&mut model, "0.992s");
-    assert!(crate::tui::panes::next_line(&model).is_some());
+    assert!(crate::panes::next_line(&model).is_some());
 }
 
 #[test]
@@ -116,7 +116,7 @@ fn a_comparison_starts_at_the_first_difference() {
     let mut model = sized(Model::new(lesson()), 80, 24);
     go_to(&mut model, "0.5s");
     let mut parted = Vec::new();
-    let tries = if crate::all_cases() { 30 } else { 12 };
+    let tries = if pessimist_testing::all_cases() { 30 } else { 12 };
     for _ in 0..tries {
         press(&mut model, KeyCode::Right);
         let departs = model.cursor;
@@ -146,7 +146,7 @@ fn story(model: &Model) -> Vec<String> {
                 "{} {:?} {}",
                 trace.record(id).time(),
                 trace.record(id).cause(),
-                crate::trace::describe(trace, id)
+                pessimist_trace::describe(trace, id)
             )
         })
         .collect()
@@ -182,7 +182,7 @@ fn the_narration_never_mentions_later_events() {
     let mut said = 0;
     while model.cursor.0 + 1 < model.events() {
         let scene = model.scene.as_ref().unwrap();
-        for (line, _) in crate::tui::panes::lines(&model, scene, 200) {
+        for (line, _) in crate::panes::lines(&model, scene, 200) {
             assert!(line.is_ascii() || line.contains('…'), "{line}");
             let words: Vec<&str> = line.split([' ', ',', ':', '.']).collect();
             for pair in words.windows(2).filter(|pair| pair[0].eq_ignore_ascii_case("event")) {

@@ -1,13 +1,13 @@
 //! Tests of single parts of the debugger.
 
 use super::*;
-use crate::node::{EventId, SortedSet};
-use crate::trace::{EventKind, Instants};
-use crate::tui::timeline::overview::sides;
-use crate::tui::timeline::row::Row;
-use crate::tui::timeline::rows::Rows;
-use crate::tui::timeline::words::words;
-use crate::tui::timeline::zoom::Zoom;
+use crate::timeline::overview::sides;
+use crate::timeline::row::Row;
+use crate::timeline::rows::Rows;
+use crate::timeline::words::words;
+use crate::timeline::zoom::Zoom;
+use pessimist_node::{EventId, SortedSet};
+use pessimist_trace::{EventKind, Instants};
 
 fn links(left: &[usize], right: &[usize]) -> SortedSet<(usize, usize)> {
     left.iter().flat_map(|&l| right.iter().flat_map(move |&r| [(l, r), (r, l)])).collect()
@@ -116,7 +116,7 @@ fn texts_are_cut_and_wrapped_to_a_width() {
 
 #[test]
 fn offsets_have_a_sign_and_a_unit_that_fits() {
-    use crate::tui::timeline::times::{offset, reading};
+    use crate::timeline::times::{offset, reading};
     let table = [
         (0, "exact"),
         (-7, "-7 ns"),
@@ -132,7 +132,7 @@ fn offsets_have_a_sign_and_a_unit_that_fits() {
         assert!(told.len() <= 8);
     }
     assert!(!offset(i64::MIN).is_empty());
-    let local = crate::node::LocalTime(-2_250_000_000);
+    let local = pessimist_node::LocalTime(-2_250_000_000);
     assert_eq!(reading(Instants::SHORT, local), "-2.2500");
     assert_eq!(reading(Instants::Hours, local), "-00:00:02.250");
 }

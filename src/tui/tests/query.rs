@@ -1,12 +1,12 @@
 //! Tests of search queries, of running until a condition holds, and of bookmarks.
 
 use super::*;
-use crate::node::EventId;
-use crate::trace::EventKind;
-use crate::tui::model::mode::Mode;
-use crate::tui::search::query::{Query, completed, completions};
-use crate::tui::search::until::Until;
+use crate::model::mode::Mode;
+use crate::search::query::{Query, completed, completions};
+use crate::search::until::Until;
 use insta::assert_snapshot;
+use pessimist_node::EventId;
+use pessimist_trace::EventKind;
 
 /// Counts the events that match a query.
 fn count(model: &Model, text: &str) -> usize {
@@ -99,7 +99,7 @@ fn tab_completes_a_query() {
     keys(&mut model, "node:n2");
     press(&mut model, KeyCode::Enter);
     let trace = model.trace();
-    assert_eq!(trace.record(model.cursor).kind(), crate::trace::EventKind::Deliver);
+    assert_eq!(trace.record(model.cursor).kind(), pessimist_trace::EventKind::Deliver);
     assert_eq!(trace.node(model.cursor), trace.cluster().find("n2"));
     keys(&mut model, "/kind:delivr");
     press(&mut model, KeyCode::Enter);
@@ -114,7 +114,7 @@ fn a_run_continues_until_a_condition_holds() {
         keys(model, "r");
         keys(model, text);
         press(model, KeyCode::Enter);
-        while matches!(model.mode, crate::tui::model::mode::Mode::Until(_)) {
+        while matches!(model.mode, crate::model::mode::Mode::Until(_)) {
             update(model, Action::Tick);
         }
         model.notice.clone().unwrap_or_default()
@@ -143,7 +143,7 @@ fn a_run_continues_until_a_condition_holds() {
 }
 
 fn words_here(model: &Model) -> String {
-    crate::trace::describe(model.trace(), model.cursor)
+    pessimist_trace::describe(model.trace(), model.cursor)
 }
 
 #[test]
@@ -151,10 +151,10 @@ fn a_question_stops_a_run_until_a_condition() {
     let mut model = sized(Model::new(runs::with_question()), 80, 24);
     keys(&mut model, "rn2.role = leader");
     press(&mut model, KeyCode::Enter);
-    while matches!(model.mode, crate::tui::model::mode::Mode::Until(_)) {
+    while matches!(model.mode, crate::model::mode::Mode::Until(_)) {
         update(&mut model, Action::Tick);
     }
-    assert!(matches!(model.mode, crate::tui::model::mode::Mode::Question(_)), "{:?}", model.mode);
+    assert!(matches!(model.mode, crate::model::mode::Mode::Question(_)), "{:?}", model.mode);
 }
 
 #[test]
@@ -189,6 +189,6 @@ fn why_not_is_answered() {
     assert_snapshot!(frame(&model));
     keys(&mut model, "Wn2 flies");
     press(&mut model, KeyCode::Enter);
-    assert!(matches!(model.mode, crate::tui::model::mode::Mode::Prompt(_)), "the prompt stays open");
+    assert!(matches!(model.mode, crate::model::mode::Mode::Prompt(_)), "the prompt stays open");
     assert!(model.notice.is_some());
 }

@@ -1,9 +1,9 @@
 //! Tests with random keys: the model must stay consistent, and every frame can be drawn.
 
 use super::*;
-use crate::tui::Show;
-use crate::tui::model::mode::Mode;
-use crate::tui::questions::quiz::Standing;
+use crate::Show;
+use crate::model::mode::Mode;
+use crate::questions::quiz::Standing;
 use rayon::prelude::*;
 
 /// A small random number generator. Its quality does not matter for choosing keys.
@@ -76,21 +76,21 @@ fn storm(show: Show, seed: u64, actions: u32) {
 }
 
 fn many() -> u32 {
-    crate::cases(if cfg!(debug_assertions) { 3000 } else { 20_000 })
+    pessimist_testing::cases(if cfg!(debug_assertions) { 3000 } else { 20_000 })
 }
 
 #[test]
 fn random_keys_on_a_lesson() {
     let mut show = runs::with_question();
     for (text, before) in [("One?", 10), ("Two?", 10), ("Three?", 200), ("Four?", 1900)] {
-        show.questions.push(runs::question(text, crate::node::EventId(before)));
+        show.questions.push(runs::question(text, pessimist_node::EventId(before)));
     }
     storm(show, 1, many());
 }
 
 #[test]
 fn random_keys_on_a_first_visit() {
-    let mut model = crate::tui::model::first_visit::first_visit(runs::with_question());
+    let mut model = crate::model::first_visit::first_visit(runs::with_question());
     let mut dice = Dice(6);
     for _ in 0..many() / 3 {
         act(&mut dice, &mut model);
@@ -113,7 +113,7 @@ fn random_keys_on_a_tiny_run_and_in_a_crowd() {
     storm(runs::crowd(), 4, many() / 5);
 }
 
-/// Takes a few minutes without optimisation: `cargo test --release --lib tui -- --ignored --nocapture`.
+/// Takes a few minutes without optimisation: `cargo test --release -p pessimist-tui -- --ignored --nocapture`.
 #[test]
 #[ignore = "a measurement"]
 #[expect(clippy::disallowed_types, reason = "measures the time that a user waits")]
@@ -136,15 +136,15 @@ fn keys_on_a_run_of_a_million_events() {
     println!("{} events; a key takes {:?} (median), {:?} (99 of 100)", model.events(), spans[300], spans[594]);
 }
 
-/// Tries built-in scenarios that run quickly, including changes by hand. A release build tries every scenario with 100,000 keys each: `cargo test --release --lib random_keys_on_every_scenario`.
+/// Tries built-in scenarios that run quickly, including changes by hand. A release build tries every scenario with 100,000 keys each: `cargo test --release -p pessimist-tui random_keys_on_every_scenario`.
 #[test]
 fn random_keys_on_every_scenario() {
-    let keys = if cfg!(debug_assertions) { crate::cases(60) } else { 100_000 };
-    let stride = if cfg!(debug_assertions) && !crate::all_cases() { 6 } else { 1 };
-    let names: Vec<&str> = crate::scenario::library::names().step_by(stride).collect();
+    let keys = if cfg!(debug_assertions) { pessimist_testing::cases(60) } else { 100_000 };
+    let stride = if cfg!(debug_assertions) && !pessimist_testing::all_cases() { 6 } else { 1 };
+    let names: Vec<&str> = pessimist_scenario::library::names().step_by(stride).collect();
     names.par_iter().enumerate().for_each(|(place, name)| {
-        let text = crate::scenario::library::find(name).unwrap();
-        let scenario = crate::scenario::Scenario::parse(name, text, None).unwrap();
+        let text = pessimist_scenario::library::find(name).unwrap();
+        let scenario = pessimist_scenario::Scenario::parse(name, text, None).unwrap();
         let is_long = scenario.plan.until.0 > 20_000_000_000;
         if !(is_long && cfg!(debug_assertions)) && scenario.plan.schedule.is_none() {
             storm(runs::with_hands(name, text), place as u64, keys);

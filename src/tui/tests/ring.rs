@@ -1,15 +1,15 @@
 //! Tests of the ring, of playing in the ring, and of the first visit.
 
 use super::*;
-use crate::node::EventId;
-use crate::trace::EventKind;
-use crate::tui::model::first_visit::first_visit;
-use crate::tui::model::mode::Mode;
-use crate::tui::pane::{Inspector, Pane};
-use crate::tui::panes::{signals, told};
-use crate::tui::questions::quiz::Standing;
-use crate::tui::{Show, pace};
+use crate::model::first_visit::first_visit;
+use crate::model::mode::Mode;
+use crate::pane::{Inspector, Pane};
+use crate::panes::{signals, told};
+use crate::questions::quiz::Standing;
+use crate::{Show, pace};
 use insta::assert_snapshot;
+use pessimist_node::EventId;
+use pessimist_trace::EventKind;
 
 /// Draws a frame of a first visit, `ticks` twentieths of a second after Space.
 fn played(show: Show, size: (u16, u16), ticks: u32) -> String {
@@ -168,7 +168,7 @@ fn playing_resumes_after_a_question() {
 fn messages_are_drawn_between_their_nodes() {
     let mut model = sized(first_visit(runs::troubles()), 120, 40);
     let mut seen = [false; 3];
-    let step = if crate::all_cases() { "3l" } else { "19l" };
+    let step = if pessimist_testing::all_cases() { "3l" } else { "19l" };
     while model.cursor.0 + 1 < model.events() {
         let scene = model.scene.as_ref().unwrap();
         for signal in signals(&model, scene) {

@@ -1,17 +1,17 @@
 //! Runs for the debugger's tests.
 
-use crate::kernel::Plan;
-use crate::node::{Cluster, Ctx, EventId, Fact, LocalSpan, Node, NodeId, SimTime, node_value};
-use crate::scenario::{Registry, Run, Scenario, Session};
-use crate::trace::{EventKind, Lines, Trace};
-use crate::tui::{Edit, Future, Futures, Mark, Question, Show};
+use crate::{Edit, Future, Futures, Mark, Question, Show};
+use pessimist_kernel::Plan;
+use pessimist_node::{Cluster, Ctx, EventId, Fact, LocalSpan, Node, NodeId, SimTime, node_value};
+use pessimist_scenario::{Run, Scenario, Session};
+use pessimist_trace::{EventKind, Lines, Trace};
 use std::cell::RefCell;
 use std::sync::Arc;
 
 /// Runs a scenario's text.
 fn run(text: &str) -> (Scenario, Box<dyn Session>) {
     let scenario = Scenario::parse("test.ron", text, None).unwrap_or_else(|error| panic!("{error}"));
-    let runner = Registry::standard().prepare(&scenario).unwrap_or_else(|error| panic!("{error}"));
+    let runner = pessimist_registry::standard().prepare(&scenario).unwrap_or_else(|error| panic!("{error}"));
     let opened = runner.open(scenario.plan.seed, Lines::None, &mut |_, _| true).unwrap();
     (scenario, opened.session)
 }
@@ -26,11 +26,11 @@ pub fn show(name: &str, text: &str) -> Show<'static> {
         look: scenario.look.unwrap_or_default(),
         seed: Some(scenario.plan.seed),
         questions: Vec::new(),
-        asking: crate::tui::Asking::default(),
+        asking: crate::Asking::default(),
         violations: Vec::new(),
         start: None,
         ascii: false,
-        theme: crate::tui::Theme::None,
+        theme: crate::Theme::None,
         source: text.to_owned(),
         lesson: Vec::new(),
         promises: Vec::new(),
@@ -57,7 +57,7 @@ impl Repeat {
             let with = scenario.with_entries(entry.list, std::slice::from_ref(&entry.text));
             scenario = with.map_err(|mistake| mistake.to_string())?;
         }
-        let runner = Registry::standard().prepare(&scenario).map_err(|mistake| mistake.to_string())?;
+        let runner = pessimist_registry::standard().prepare(&scenario).map_err(|mistake| mistake.to_string())?;
         let opened = runner.open(scenario.plan.seed, Lines::None, &mut |_, _| true);
         let session = opened.map_err(|failure| failure.to_string())?.session;
         Ok(Future { session, questions: Vec::new(), violations: Vec::new(), source: scenario.tree.pretty() })
@@ -125,7 +125,7 @@ pub fn with_question() -> Show<'static> {
 
 pub fn question(text: &str, before: EventId) -> Question {
     Question {
-        topic: crate::tui::Topic::Lesson,
+        topic: crate::Topic::Lesson,
         text: text.to_owned(),
         options: ["n1", "n2", "n3", "n5"].map(str::to_owned).to_vec(),
         answer: Some("n2".to_owned()),
@@ -244,7 +244,7 @@ pub fn redlock() -> Show<'static> {
 /// Returns the log of another system.
 pub fn log() -> Show<'static> {
     let text = "x\na {\"a\":1}\ny\nb {\"b\":1}\nz\nb {\"a\":1,\"b\":2}\nw\nc {\"c\":1}\nv\na {\"a\":2}\n";
-    let log = crate::trace::ForeignLog::parse(text, None).unwrap();
-    let session = Box::new(crate::scenario::LogSession::new(&log).unwrap());
+    let log = pessimist_trace::ForeignLog::parse(text, None).unwrap();
+    let session = Box::new(pessimist_scenario::LogSession::new(&log).unwrap());
     Show { session, seed: None, name: "other.log".to_owned(), title: String::new(), look: String::new(), ..tiny() }
 }

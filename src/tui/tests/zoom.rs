@@ -1,11 +1,11 @@
 //! Tests of the zoom levels.
 
 use super::*;
-use crate::node::{EventId, Fact};
-use crate::trace::EventKind;
-use crate::tui::Show;
-use crate::tui::timeline::zoom::Grain;
+use crate::Show;
+use crate::timeline::zoom::Grain;
 use insta::assert_snapshot;
+use pessimist_node::{EventId, Fact};
+use pessimist_trace::EventKind;
 
 /// Draws a frame at an event, zoomed out `times` times.
 fn zoomed(show: Show, size: (u16, u16), place: &str, times: usize) -> String {

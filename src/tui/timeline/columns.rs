@@ -1,8 +1,8 @@
 //! The columns of the space-time view.
 
 use super::times::{clock, digits};
-use crate::node::SimTime;
-use crate::trace::Instants;
+use pessimist_node::SimTime;
+use pessimist_trace::Instants;
 
 /// The columns of the space-time view.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -1,8 +1,8 @@
 //! The logs and operations of a run, collected in one pass, so that a frame does not have to read the whole run.
 
-use crate::node::{EventId, Fact, NodeId, OperationId, Outcome};
-use crate::trace::log::NodeLog;
-use crate::trace::{EventKind, Trace};
+use pessimist_node::{EventId, Fact, NodeId, OperationId, Outcome};
+use pessimist_trace::internal::NodeLog;
+use pessimist_trace::{EventKind, Trace};
 
 /// The outcome of an operation for its client.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -1,10 +1,10 @@
 //! An overview of the whole run: the state of each node in each bucket of time, and the cut links.
 
 use super::row::Row;
-use crate::node::{EventId, Fact, Fault, SimTime, SortedSet};
-use crate::scenario::Session;
-use crate::trace::{EventKind, Trace};
-use crate::tui::violation::Mark;
+use crate::violation::Mark;
+use pessimist_node::{EventId, Fact, Fault, SimTime, SortedSet};
+use pessimist_scenario::Session;
+use pessimist_trace::{EventKind, Trace};
 
 /// The cell of a node in one bucket of time: the most severe change in that bucket, or else the node's state at its end. In
 /// ascending order of severity.

@@ -8,8 +8,8 @@
 
 use super::columns::Columns;
 use super::rows::Rows;
-use crate::node::EventId;
-use crate::trace::EventKind;
+use pessimist_node::EventId;
+use pessimist_trace::EventKind;
 
 /// A message and its rail.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,6 +1,6 @@
 //! A line of the space-time view.
 
-use crate::node::EventId;
+use pessimist_node::EventId;
 
 /// One line: the events from `first` to `last`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

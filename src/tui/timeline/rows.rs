@@ -5,8 +5,8 @@
 
 use super::row::Row;
 use super::zoom::Zoom;
-use crate::node::{EventId, Fact, FactKind};
-use crate::trace::{EventKind, Trace};
+use pessimist_node::{EventId, Fact, FactKind};
+use pessimist_trace::{EventKind, Trace};
 
 /// The rows of a run: the events before `limit` that the zoom level shows.
 #[derive(Clone, Copy)]

@@ -1,7 +1,7 @@
 //! Instants, clock readings and offsets as text.
 
-use crate::node::{LocalTime, SimTime};
-use crate::trace::Instants;
+use pessimist_node::{LocalTime, SimTime};
+use pessimist_trace::Instants;
 
 /// Counts the digits of a number.
 pub fn digits(number: u64) -> u16 {

@@ -1,8 +1,9 @@
 //! The text of a row: a description of its events in a few words.
 
 use super::row::Row;
-use crate::node::{EventId, Fact, LossReason, NodeId, OperationId, Outcome};
-use crate::trace::{EventKind, Trace};
+use pessimist_node::internal::steps_in_short;
+use pessimist_node::{EventId, Fact, LossReason, NodeId, OperationId, Outcome};
+use pessimist_trace::{EventKind, Trace};
 
 /// The importance of a row.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -56,7 +57,7 @@ pub fn words(trace: &Trace, row: Row) -> String {
         EventKind::Operation => {
             let asked = trace.operation(id).map(|record| &record.operation);
             let asked = asked.map_or(String::new(), |operation| match operation.op.transaction() {
-                Some(transaction) => format!("T{}: {}", operation.id.0, transaction.steps_in_short()),
+                Some(transaction) => format!("T{}: {}", operation.id.0, steps_in_short(&transaction)),
                 None => operation.op.to_string(),
             });
             format!("{me}'s task: {asked}")
@@ -69,7 +70,7 @@ pub fn words(trace: &Trace, row: Row) -> String {
         }
         EventKind::Fact => {
             let words = trace.fact(id).map_or(String::new(), |fact| fact_words(trace, me, fact, row));
-            crate::trace::words::with_date(trace, id, words)
+            pessimist_trace::internal::with_date(trace, id, words)
         }
         EventKind::Fault => trace.fault(id).map_or(String::new(), |record| {
             // The scenario's parser generates the labels that begin with ~; the scenario's author did not write them.
@@ -125,19 +126,21 @@ fn fact_words(trace: &Trace, me: &str, fact: &Fact, row: Row) -> String {
         Fact::Released { token } => format!("{me} frees the lock, token {token}"),
         Fact::Decided { value } => format!("{me} DECIDES {value}"),
         Fact::Note(text) => format!("{me}: {text}"),
-        Fact::Stamped { .. } | Fact::ClockEstimated { .. } => crate::trace::words::of_fact(trace, me, fact),
+        Fact::Stamped { .. } | Fact::ClockEstimated { .. } => pessimist_trace::internal::of_fact(trace, me, fact),
         Fact::Replaces { .. } | Fact::Stored { .. } | Fact::Owners { .. } => {
-            crate::trace::words::of_fact(trace, me, fact)
+            pessimist_trace::internal::of_fact(trace, me, fact)
         }
-        Fact::AskedForPreVotes { .. } | Fact::VoteRefused { .. } => crate::trace::words::of_fact(trace, me, fact),
+        Fact::AskedForPreVotes { .. } | Fact::VoteRefused { .. } => {
+            pessimist_trace::internal::of_fact(trace, me, fact)
+        }
         Fact::Prepared { .. } | Fact::Settled { .. } | Fact::Locked { .. } | Fact::Unlocked { .. } => {
-            crate::trace::words::of_fact(trace, me, fact)
+            pessimist_trace::internal::of_fact(trace, me, fact)
         }
         Fact::Changed { .. } | Fact::Shown { .. } | Fact::Hidden { .. } => {
-            crate::trace::words::of_fact(trace, me, fact)
+            pessimist_trace::internal::of_fact(trace, me, fact)
         }
-        Fact::Inserted { .. } | Fact::Erased { .. } => crate::trace::words::of_fact(trace, me, fact),
-        Fact::Consumed { .. } | Fact::Effect { .. } => crate::trace::words::of_fact(trace, me, fact),
+        Fact::Inserted { .. } | Fact::Erased { .. } => pessimist_trace::internal::of_fact(trace, me, fact),
+        Fact::Consumed { .. } | Fact::Effect { .. } => pessimist_trace::internal::of_fact(trace, me, fact),
         Fact::Broadcast { value } => format!("{me} broadcasts {value}"),
         Fact::Deposited { amount } => format!("{me} starts with {amount}"),
         Fact::Recorded { amount } => format!("{me} records {amount}"),
@@ -146,7 +149,7 @@ fn fact_words(trace: &Trace, me: &str, fact: &Fact, row: Row) -> String {
 }
 
 fn what(trace: &Trace, operation: OperationId) -> String {
-    crate::trace::operation_words(trace, operation)
+    pessimist_trace::operation_words(trace, operation)
 }
 
 fn is_read(trace: &Trace, operation: OperationId) -> bool {

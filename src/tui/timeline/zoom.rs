@@ -4,9 +4,9 @@
 //! number of hidden events quickly.
 
 use super::row::Row;
-use crate::node::{EventId, Fact, FactKind, SimSpan, SimTime};
-use crate::trace::{EventKind, Trace};
-use crate::tui::violation::Mark;
+use crate::violation::Mark;
+use pessimist_node::{EventId, Fact, FactKind, SimSpan, SimTime};
+use pessimist_trace::{EventKind, Trace};
 
 /// The zoom level, which decides the events that have a row.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,12 +1,12 @@
 //! Changes a run by hand, and switches between branches.
 
-use crate::tui::branches::comparison::Comparison;
-use crate::tui::branches::effects::{self, Effect};
-use crate::tui::branches::futures::Edit;
-use crate::tui::branches::manual_actions::{self, ManualAction, Target};
-use crate::tui::branches::tree::Branches;
-use crate::tui::model::Model;
-use crate::tui::pane::Pane;
+use crate::branches::comparison::Comparison;
+use crate::branches::effects::{self, Effect};
+use crate::branches::futures::Edit;
+use crate::branches::manual_actions::{self, ManualAction, Target};
+use crate::branches::tree::Branches;
+use crate::model::Model;
+use crate::pane::Pane;
 
 /// The error for a run that cannot be changed.
 pub const FIXED: &str = "this run cannot be changed: it is a log, or its schedule is fixed";

@@ -1,10 +1,10 @@
 //! Copies the command for an event, and exports a frame as text and as a picture.
 
-use crate::trace::escape_xml;
-use crate::tui::model::Model;
-use crate::tui::outbox::Out;
-use crate::tui::theme::Theme;
-use crate::tui::view;
+use crate::model::Model;
+use crate::outbox::Out;
+use crate::theme::Theme;
+use crate::view;
+use pessimist_trace::escape_xml;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::style::Color;

@@ -1,15 +1,15 @@
 //! Moves the cursor through the run.
 
-use crate::node::{EventId, Fact, Fault};
-use crate::trace::Trace;
-use crate::tui::input::action::Action;
-use crate::tui::model::Model;
-use crate::tui::model::gather::effects;
-use crate::tui::model::mode::{Mode, Panel};
-use crate::tui::pace;
-use crate::tui::timeline::row::Row;
-use crate::tui::timeline::rows::Rows;
-use crate::tui::timeline::zoom::Grain;
+use crate::input::action::Action;
+use crate::model::Model;
+use crate::model::gather::effects;
+use crate::model::mode::{Mode, Panel};
+use crate::pace;
+use crate::timeline::row::Row;
+use crate::timeline::rows::Rows;
+use crate::timeline::zoom::Grain;
+use pessimist_node::{EventId, Fact, Fault};
+use pessimist_trace::Trace;
 
 /// Repeats a movement `count` times, or until the cursor cannot move further.
 pub fn travel(model: &mut Model, action: Action, count: Option<u32>) {

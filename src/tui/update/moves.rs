@@ -5,13 +5,13 @@ use super::movement::go;
 use super::notice::told;
 use super::prompt::TYPED_AT_MOST;
 use super::show;
-use crate::node::EventId;
-use crate::trace::EventKind;
-use crate::tui::branches::moves;
-use crate::tui::input::action::Action;
-use crate::tui::model::Model;
-use crate::tui::model::mode::{Acting, Mode};
-use crate::tui::pane::Pane;
+use crate::branches::moves;
+use crate::input::action::Action;
+use crate::model::Model;
+use crate::model::mode::{Acting, Mode};
+use crate::pane::Pane;
+use pessimist_node::EventId;
+use pessimist_trace::EventKind;
 
 /// Opens the list of operations of the selected node, or of the next node that takes any.
 pub fn open(model: &mut Model) -> Result<String, String> {

@@ -1,6 +1,6 @@
 //! Shows the message of an action.
 
-use crate::tui::model::Model;
+use crate::model::Model;
 
 /// Stops playing, calls `act` and shows its message or its error as the notice.
 pub fn told(model: &mut Model, act: impl FnOnce(&mut Model) -> Result<String, String>) {

@@ -1,10 +1,10 @@
 //! Handles the mouse.
 
 use super::movement::go;
-use crate::node::SimTime;
-use crate::tui::model::Model;
-use crate::tui::model::scene::LABEL_WIDTH;
-use crate::tui::view::node_at;
+use crate::model::Model;
+use crate::model::scene::LABEL_WIDTH;
+use crate::view::node_at;
+use pessimist_node::SimTime;
 
 /// Handles a press or a drag of the mouse button. On the time line it moves the cursor to that time, on a row to the row's event; on
 /// a node's name or its place in the ring it selects the node.

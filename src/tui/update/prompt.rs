@@ -3,12 +3,12 @@
 use super::movement::go;
 use super::notice::told;
 use super::{branches, export, search, until};
-use crate::explain::{Wanted, why_not_lines};
-use crate::tui::input::action::Action;
-use crate::tui::model::Model;
-use crate::tui::model::mode::{Asks, Mode, Place, Prompt, place};
-use crate::tui::pane::{Inspector, Pane, Tone};
-use crate::tui::search::query::{self, Query};
+use crate::input::action::Action;
+use crate::model::Model;
+use crate::model::mode::{Asks, Mode, Place, Prompt, place};
+use crate::pane::{Inspector, Pane, Tone};
+use crate::search::query::{self, Query};
+use pessimist_explain::{Wanted, why_not_lines};
 
 /// The notice for a log of another system, of which only the order of events is known.
 pub const NO_TIMES: &str = "the log of another system has no times: go to an event with :";
@@ -48,7 +48,7 @@ fn refuse(model: &mut Model, prompt: &Prompt, refusal: String) {
 fn why_not(model: &mut Model, text: &str) -> Result<(), String> {
     let words: Vec<String> = text.split_whitespace().map(str::to_owned).collect();
     let wanted = Wanted::parse(&words, model.trace())?;
-    let absence = crate::explain::why_not(model.trace(), &wanted, model.cursor);
+    let absence = pessimist_explain::why_not(model.trace(), &wanted, model.cursor);
     let lines = why_not_lines(model.trace(), &wanted, model.cursor, &absence);
     model.why = Some((model.cursor, lines.into_iter().map(|line| (line, Tone::Plain)).collect()));
     if model.inspector == Inspector::Away {

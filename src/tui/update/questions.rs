@@ -1,11 +1,11 @@
 //! Asks questions, and handles the user's answers.
 
 use super::movement::go;
-use crate::tui::input::action::Action;
-use crate::tui::model::Model;
-use crate::tui::model::mode::{Mode, Panel};
-use crate::tui::questions::quiz::{OPTIONS_AT_MOST, Standing};
-use crate::tui::questions::score::Score;
+use crate::input::action::Action;
+use crate::model::Model;
+use crate::model::mode::{Mode, Panel};
+use crate::questions::quiz::{OPTIONS_AT_MOST, Standing};
+use crate::questions::score::Score;
 
 /// Asks the next of the tool's own questions, here or at a later event.
 pub fn put_next(model: &mut Model) -> Result<String, String> {

@@ -1,10 +1,10 @@
 //! Searches the text of the rows, a few thousand events at a time, so that the screen never freezes.
 
 use super::movement::go;
-use crate::node::EventId;
-use crate::tui::model::Model;
-use crate::tui::model::mode::Mode;
-use crate::tui::search::text::Search;
+use crate::model::Model;
+use crate::model::mode::Mode;
+use crate::search::text::Search;
+use pessimist_node::EventId;
 
 /// Starts to search forwards or backwards for an event that matches the query. Hidden events are not searched.
 pub fn begin(model: &mut Model, forwards: bool) {

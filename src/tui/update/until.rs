@@ -1,11 +1,11 @@
 //! Runs until a condition holds, a few events at a time.
 
 use super::movement::go;
-use crate::node::EventId;
-use crate::trace::EventKind;
-use crate::tui::model::Model;
-use crate::tui::model::mode::Mode;
-use crate::tui::search::until::Until;
+use crate::model::Model;
+use crate::model::mode::Mode;
+use crate::search::until::Until;
+use pessimist_node::EventId;
+use pessimist_trace::EventKind;
 
 /// Number of events to check between two frames: our choice, a few milliseconds.
 const SLICE: u32 = 200;

@@ -1,8 +1,8 @@
 //! The list of operations that the user can request as a node.
 
 use super::paint::Canvas;
-use crate::tui::model::Model;
-use crate::tui::model::mode::Acting;
+use crate::model::Model;
+use crate::model::mode::Acting;
 
 /// Draws the list. The value is typed in the line of its operation.
 pub fn draw(canvas: &mut Canvas<'_>, model: &Model, acting: &Acting) {

@@ -2,7 +2,7 @@
 
 use super::header::offers;
 use super::paint::{self, Canvas, wrap};
-use crate::tui::browser::{Browser, Item};
+use crate::browser::{Browser, Item};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 

@@ -1,13 +1,13 @@
 //! The header and the footer.
 
 use super::paint::Canvas;
-use crate::trace::width;
-use crate::tui::input::context::Context;
-use crate::tui::input::keys;
-use crate::tui::model::mode::Mode;
-use crate::tui::model::scene::Scene;
-use crate::tui::model::{Model, SPEEDS};
-use crate::tui::pace;
+use crate::input::context::Context;
+use crate::input::keys;
+use crate::model::mode::Mode;
+use crate::model::scene::Scene;
+use crate::model::{Model, SPEEDS};
+use crate::pace;
+use pessimist_trace::width;
 use ratatui::layout::Rect;
 
 /// Draws the header: the run, the position in it, and the number of violations.

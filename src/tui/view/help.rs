@@ -1,7 +1,7 @@
 //! The help: the table of keys and the legend of symbols.
 
 use super::paint::Canvas;
-use crate::tui::input::keys;
+use crate::input::keys;
 
 /// The symbols and their meanings.
 pub const LEGEND: &[(&str, &str)] = &[

@@ -2,16 +2,16 @@
 
 use super::paint::{Canvas, cut, within, wrap};
 use super::ring;
-use crate::node::{EventId, SimSpan, SimTime};
-use crate::trace::{Change, Influence, Instants, long_span, tree_of};
-use crate::tui::model::Model;
-use crate::tui::model::scene::Scene;
-use crate::tui::pane::{Pane, Tone};
-use crate::tui::questions::quiz::verdict;
-use crate::tui::timeline::row::Row;
-use crate::tui::timeline::times::{clock, offset, reading};
-use crate::tui::timeline::words;
-use crate::tui::{pace, panes};
+use crate::model::Model;
+use crate::model::scene::Scene;
+use crate::pane::{Pane, Tone};
+use crate::questions::quiz::verdict;
+use crate::timeline::row::Row;
+use crate::timeline::times::{clock, offset, reading};
+use crate::timeline::words;
+use crate::{pace, panes};
+use pessimist_node::{EventId, SimSpan, SimTime};
+use pessimist_trace::{Change, Influence, Instants, long_span, tree_of};
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 

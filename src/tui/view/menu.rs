@@ -1,9 +1,9 @@
 //! Menus: the keys of one context, the list of all actions, and the error in a watched file.
 
 use super::paint::Canvas;
-use crate::tui::input::context::Context;
-use crate::tui::input::keys::{self, TABLE};
-use crate::tui::model::Model;
+use crate::input::context::Context;
+use crate::input::keys::{self, TABLE};
+use crate::model::Model;
 
 /// Width of the column of keys.
 const KEY: u16 = 5;

@@ -20,8 +20,8 @@ pub use paint::wrap;
 pub use ring::node_at;
 
 use super::model::Model;
-use crate::tui::model::layout::LEAST;
-use crate::tui::model::mode::Mode;
+use crate::model::layout::LEAST;
+use crate::model::mode::Mode;
 use paint::Canvas;
 use ratatui::buffer::Buffer;
 

@@ -1,12 +1,12 @@
 //! The time line of the whole run: one line per node, with time from left to right.
 
 use super::paint::Canvas;
-use crate::node::{EventId, NodeId, SimTime};
-use crate::trace::Cells;
-use crate::tui::model::Model;
-use crate::tui::model::scene::{LABEL_WIDTH, Scene};
-use crate::tui::timeline::overview::Cell;
-use crate::tui::timeline::times::{offset, reading};
+use crate::model::Model;
+use crate::model::scene::{LABEL_WIDTH, Scene};
+use crate::timeline::overview::Cell;
+use crate::timeline::times::{offset, reading};
+use pessimist_node::{EventId, NodeId, SimTime};
+use pessimist_trace::Cells;
 use ratatui::style::Style;
 
 pub fn draw(canvas: &mut Canvas<'_>, model: &Model, scene: &Scene) {

@@ -1,11 +1,13 @@
 //! Basic drawing: colours, texts cut to their width, boxes, and the replacement of other glyphs by ASCII.
 
-use crate::trace::{self, width};
-use crate::tui::pane::Tone;
-use crate::tui::theme::{Role, Theme};
+use crate::pane::Tone;
+use crate::theme::{Role, Theme};
+use pessimist_trace::{self as trace, width};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::style::{Modifier, Style};
+use ratatui::symbols::border;
+use ratatui::widgets::{Block, Widget};
 
 /// A buffer to draw on, with or without colours.
 pub struct Canvas<'a> {
@@ -121,11 +123,7 @@ impl<'a> Canvas<'a> {
     }
 
     pub fn fill(&mut self, area: Rect, glyph: char, style: Style) {
-        for y in area.top()..area.bottom() {
-            for x in area.left()..area.right() {
-                self.put(x, y, glyph, style);
-            }
-        }
+        area.positions().for_each(|cell| self.put(cell.x, cell.y, glyph, style));
     }
 
     /// Changes the style of an area and keeps its text.
@@ -134,28 +132,9 @@ impl<'a> Canvas<'a> {
         self.buffer.set_style(area, style);
     }
 
-    /// Draws the edges of a box. The glyphs are the corners clockwise from the top left, the horizontal and the vertical line.
-    pub fn frame(
-        &mut self,
-        area: Rect,
-        [left_above, right_above, right_below, left_below, flat, steep]: [char; 6],
-        style: Style,
-    ) {
-        let (right, bottom) = (area.right() - 1, area.bottom() - 1);
-        for x in area.left()..=right {
-            self.put(x, area.top(), flat, style);
-            self.put(x, bottom, flat, style);
-        }
-        for y in area.top()..=bottom {
-            self.put(area.left(), y, steep, style);
-            self.put(right, y, steep, style);
-        }
-        let corners = [(area.left(), area.top(), left_above), (right, area.top(), right_above)];
-        for (x, y, corner) in
-            corners.into_iter().chain([(right, bottom, right_below), (area.left(), bottom, left_below)])
-        {
-            self.put(x, y, corner, style);
-        }
+    /// Draws the edges of a box.
+    pub fn frame(&mut self, area: Rect, edges: border::Set, style: Style) {
+        Block::bordered().border_set(edges).border_style(style).render(area, self.buffer);
     }
 
     /// Draws an empty box with a title just above the last line; returns the area inside it.
@@ -164,7 +143,7 @@ impl<'a> Canvas<'a> {
         let (width, height) = (width.min(columns), height.min(lines - 1));
         let area = Rect::new((columns - width) / 2, lines - 1 - height, width, height);
         self.fill(area, ' ', self.plain());
-        self.frame(area, ['╭', '╮', '╯', '╰', '─', '│'], self.plain());
+        self.frame(area, border::ROUNDED, self.plain());
         self.text(area.left() + 2, area.top(), width.saturating_sub(4), &format!(" {title} "), self.bold());
         Rect::new(area.left() + 2, area.top() + 1, width.saturating_sub(4), height.saturating_sub(2))
     }

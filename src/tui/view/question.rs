@@ -1,9 +1,9 @@
 //! The panel for a question.
 
 use super::paint::{Canvas, wrap};
-use crate::tui::model::Model;
-use crate::tui::model::mode::Panel;
-use crate::tui::questions::quiz::{OPTIONS_AT_MOST, verdict};
+use crate::model::Model;
+use crate::model::mode::Panel;
+use crate::questions::quiz::{OPTIONS_AT_MOST, verdict};
 use ratatui::style::Style;
 
 /// Maximum width of the panel, because wider lines are hard to read.

@@ -1,9 +1,9 @@
 //! The description of a slice of the run.
 
-use crate::node::EventId;
-use crate::tui::model::Model;
-use crate::tui::timeline::row::Row;
-use crate::tui::timeline::words::{Weight, weight, words};
+use crate::model::Model;
+use crate::timeline::row::Row;
+use crate::timeline::words::{Weight, weight, words};
+use pessimist_node::EventId;
 use std::cmp::Reverse;
 
 /// Maximum number of turning points to describe in a slice. Zooming in shows the others.

@@ -2,10 +2,10 @@
 
 use super::super::results::Context;
 use super::{Elected, Raft, Vote};
-use crate::check::claim::Property;
-use crate::check::history::{History, Moment};
-use crate::check::violation::Violation;
-use crate::node::{Cluster, EventId, NodeId};
+use crate::claim::Property;
+use crate::history::{History, Moment};
+use crate::violation::Violation;
+use pessimist_node::{Cluster, EventId, NodeId};
 
 impl Raft {
     pub fn became_candidate(&mut self, context: &mut Context, term: u64) {

@@ -2,11 +2,11 @@
 
 use super::super::results::Context;
 use super::{Commit, Elected, Raft};
-use crate::check::claim::Property;
-use crate::check::model::{Chain, Executed, First};
-use crate::check::violation::Violation;
-use crate::node::{Cluster, EventId, NodeId, OperationId};
-use crate::trace::log::Room;
+use crate::claim::Property;
+use crate::model::{Chain, Executed, First};
+use crate::violation::Violation;
+use pessimist_node::{Cluster, EventId, NodeId, OperationId};
+use pessimist_trace::internal::Room;
 
 impl Raft {
     pub fn appended(

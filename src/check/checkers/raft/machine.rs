@@ -2,10 +2,10 @@
 
 use super::super::results::Context;
 use super::Raft;
-use crate::check::claim::Property;
-use crate::check::model::First;
-use crate::check::violation::Violation;
-use crate::node::{NodeId, OperationId};
+use crate::claim::Property;
+use crate::model::First;
+use crate::violation::Violation;
+use pessimist_node::{NodeId, OperationId};
 
 impl Raft {
     pub fn applied(&mut self, context: &mut Context, index: u64, entry: u64, operation: Option<OperationId>) {

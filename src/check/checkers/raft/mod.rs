@@ -5,10 +5,10 @@ mod logs;
 mod machine;
 
 use super::results::Context;
-use crate::check::claim::Property;
-use crate::check::history::{History, Moment};
-use crate::check::model::{Chain, Firsts, Model};
-use crate::node::{Cluster, EventId, NodeId, SortedMap};
+use crate::claim::Property;
+use crate::history::{History, Moment};
+use crate::model::{Chain, Firsts, Model};
+use pessimist_node::{Cluster, EventId, NodeId, SortedMap};
 
 /// The logs and state machines of all nodes, as their facts show them, and the state of Raft's properties.
 #[derive(Clone, Debug)]

@@ -1,9 +1,9 @@
 //! Preparation of calls for a search: groups them by key and removes those that do not constrain the order.
 
 use super::models::{KnownResult, Model};
-use crate::check::client_history::Call;
-use crate::check::history::Ending;
-use crate::node::{Datum, Key, Op};
+use crate::client_history::Call;
+use crate::history::Ending;
+use pessimist_node::{Datum, Key, Op};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 

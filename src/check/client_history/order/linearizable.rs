@@ -5,7 +5,7 @@ use super::minimize::{Conflict, of_pattern, smallest};
 use super::patterns::{PatternResult, impossible, known};
 use super::problem::Problem;
 use super::search::{Budget, Found, search};
-use crate::check::client_history::Call;
+use crate::client_history::Call;
 
 /// The verdict on a history.
 #[derive(Clone, Debug, PartialEq, Eq)]

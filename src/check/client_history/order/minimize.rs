@@ -9,8 +9,8 @@ use super::entries::{Entry, Keyed, Meaning};
 use super::models::{KnownResult, Model};
 use super::problem::Problem;
 use super::search::{Budget, Found, overwrites, search};
-use crate::check::client_history::Call;
-use crate::node::{Datum, Key, Op};
+use crate::client_history::Call;
+use pessimist_node::{Datum, Key, Op};
 
 /// Calls of one key that no order explains.
 #[derive(Clone, Debug, PartialEq, Eq)]

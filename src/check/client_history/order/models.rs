@@ -4,7 +4,7 @@
 //! lock. Each key is judged separately (Herlihy and Wing, 1990, theorem 1: a history is linearizable if and only if it is
 //! linearizable for each object).
 
-use crate::node::{Datum, Op};
+use pessimist_node::{Datum, Op};
 use std::sync::Arc;
 
 /// The type of a key, which defines its sequential specification.

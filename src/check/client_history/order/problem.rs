@@ -2,7 +2,7 @@
 
 use super::entries::Entry;
 use super::models::Model;
-use crate::node::Op;
+use pessimist_node::Op;
 
 /// The input of the search: the calls to order.
 #[derive(Clone, Debug)]

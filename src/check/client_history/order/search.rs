@@ -14,7 +14,7 @@ use super::entries::Entry;
 use super::models::{KnownResult, Model};
 use super::problem::Problem;
 use super::values::{Values, Wanted, count, finds, groups, predecessors, size, stores, taken};
-use crate::node::{Datum, Op, StableHasher};
+use pessimist_node::{Datum, Op, StableHasher};
 use std::collections::BTreeMap;
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;

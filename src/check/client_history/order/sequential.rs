@@ -8,8 +8,8 @@ use super::entries::{Entry, Meaning, by_key};
 use super::minimize::{found, stored};
 use super::models::{KnownResult, Model};
 use super::search::{Budget, Found, overwrites, print};
-use crate::check::client_history::Call;
-use crate::node::{Datum, Key, Op};
+use crate::client_history::Call;
+use pessimist_node::{Datum, Key, Op};
 use std::collections::BTreeMap;
 
 /// The input of the search: the calls to order.

@@ -4,7 +4,7 @@
 use super::entries::Entry;
 use super::models::{KnownResult, Model};
 use super::problem::Problem;
-use crate::node::{Datum, Op};
+use pessimist_node::{Datum, Op};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The remaining demand for one value of a key.

@@ -1,7 +1,7 @@
 //! The time diagram of some calls or transactions: one bar for each.
 
 use super::wrapped;
-use crate::check::client_history::Point;
+use crate::client_history::Point;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 

@@ -2,10 +2,10 @@
 //! queues.
 
 use super::reasons::spoken;
-use crate::check::client_history::order::entries::Entry;
-use crate::check::client_history::order::minimize::found;
-use crate::check::client_history::order::models::{KnownResult, Model};
-use crate::node::{Datum, Op};
+use crate::client_history::order::entries::Entry;
+use crate::client_history::order::minimize::found;
+use crate::client_history::order::models::{KnownResult, Model};
+use pessimist_node::{Datum, Op};
 
 /// Explains a minimal conflict in a sentence, if it is of a known kind. `names` has one name per call.
 pub fn direct(model: Model, entries: &[Entry], names: &[String]) -> Option<String> {

@@ -5,18 +5,18 @@ mod direct;
 mod reasons;
 
 pub use bars::Places;
-pub(in crate::check) use bars::{Bar, bars, positions};
+pub(crate) use bars::{Bar, bars, positions};
 pub use reasons::spoken;
 
-use crate::check::client_history::Call;
-use crate::check::client_history::order::entries::{Entry, Meaning, by_key};
-use crate::check::client_history::order::minimize::{Conflict, found, stored};
-use crate::check::client_history::order::models::Model;
-use crate::check::client_history::order::sequential::{Disorder, keys_of};
-use crate::check::history::Ending;
-use crate::node::Op;
+use crate::client_history::Call;
+use crate::client_history::order::entries::{Entry, Meaning, by_key};
+use crate::client_history::order::minimize::{Conflict, found, stored};
+use crate::client_history::order::models::Model;
+use crate::client_history::order::sequential::{Disorder, keys_of};
+use crate::history::Ending;
 use bars::COLUMNS;
 use direct::direct;
+use pessimist_node::Op;
 use reasons::{Order, Reasons, reasons};
 use std::collections::BTreeMap;
 

@@ -4,10 +4,10 @@
 //! these it derives which call must precede which, until a call must precede itself or a read should have seen another
 //! value. If these steps lead to no contradiction, the explanation is only that the search tried every order.
 
-use crate::check::client_history::order::entries::Entry;
-use crate::check::client_history::order::minimize::{found, stored};
-use crate::check::client_history::order::models::{KnownResult, Model};
-use crate::node::{Datum, Op};
+use crate::client_history::order::entries::Entry;
+use crate::client_history::order::minimize::{found, stored};
+use crate::client_history::order::models::{KnownResult, Model};
+use pessimist_node::{Datum, Op};
 
 /// One step of the proof: a known fact, and its consequence.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -93,7 +93,7 @@ pub fn reasons(models: &[Model], entries: &[Entry], names: &[String], order: Ord
     // Lists probably come from appends, which are not among the calls if their order does not matter.
     let shows_list =
         |entry: &Entry| matches!((&entry.op, &entry.told), (Op::Get(_), KnownResult::Value(Datum::List(_))));
-    if entries.iter().all(|entry| crate::check::client_history::order::search::overwrites(&entry.op))
+    if entries.iter().all(|entry| crate::client_history::order::search::overwrites(&entry.op))
         && !entries.iter().all(shows_list)
     {
         while deduction.end.is_none() && deduction.deduce() {}

@@ -1,11 +1,11 @@
 //! Results of a comparison other than the clients' measures: which promises runs break, how many had nothing to judge, and the leaders, for
 //! scenarios without client operations.
 
-use crate::check::measures::{Figure, Summary};
-use crate::check::{Claim, Measure, Property};
-use crate::explore::{unexpected, unjudged};
-use crate::node::SortedSet;
-use crate::scenario::{CheckedRun, Scenario};
+use pessimist_check::measures::{Figure, Summary};
+use pessimist_check::{Claim, Measure, Property};
+use pessimist_explore::{unexpected, unjudged};
+use pessimist_node::SortedSet;
+use pessimist_scenario::{CheckedRun, Scenario};
 use std::sync::LazyLock;
 
 /// The share of runs that break any promise; the first row.

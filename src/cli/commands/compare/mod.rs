@@ -12,13 +12,13 @@ mod scale;
 mod table;
 mod work;
 
-use crate::check::measures::{Figure, Interval, Summary, summaries};
-use crate::cli::arguments::{Compare, Comparison};
-use crate::cli::error::{CliError, Exit};
-use crate::cli::files::input::load_by_name;
-use crate::cli::invocation::invocation;
-use crate::cli::output::{create, print};
-use crate::scenario::{Registry, Runner, Scenario};
+use crate::arguments::{Compare, Comparison};
+use crate::error::{CliError, Exit};
+use crate::files::input::load_by_name;
+use crate::invocation::invocation;
+use crate::output::{create, print};
+use pessimist_check::measures::{Figure, Interval, Summary, summaries};
+use pessimist_scenario::{Registry, Runner, Scenario};
 use serde_json::{Map, Value, json};
 use std::io::Write;
 use std::ops::Range;
@@ -33,7 +33,7 @@ struct World {
     title: String,
     /// The measured part of the runs, with `--by`: `ann`.
     part: Option<String>,
-    /// All measures: first the results for promises, then [`FIGURES`](crate::check::measures::FIGURES), then the measures for scenarios
+    /// All measures: first the results for promises, then [`FIGURES`](pessimist_check::measures::FIGURES), then the measures for scenarios
     /// without client operations. Every `World` has the same list.
     summaries: Vec<Summary>,
 }

@@ -2,15 +2,15 @@
 
 use super::work::{finished, with_each_seed};
 use super::{Summary, World, Worlds};
-use crate::check::Measures;
-use crate::check::client_history::Call;
-use crate::check::measures::{short, summaries};
-use crate::cli::arguments::{By, Compare};
-use crate::cli::error::CliError;
-use crate::kernel::Plan;
-use crate::node::{SimSpan, SortedMap};
-use crate::scenario::{Place, Runner, Scenario, places};
-use crate::trace::{Cells, cut, hung};
+use crate::arguments::{By, Compare};
+use crate::error::CliError;
+use pessimist_check::Measures;
+use pessimist_check::client_history::Call;
+use pessimist_check::measures::{short, summaries};
+use pessimist_kernel::Plan;
+use pessimist_node::{SimSpan, SortedMap};
+use pessimist_scenario::{Place, Runner, Scenario, places};
+use pessimist_trace::{Cells, cut, hung};
 
 /// Maximum number of parts of a run: our choice, as many as fit on a few screens.
 const MOST: u64 = 200;

@@ -2,8 +2,8 @@
 
 use super::scale::Scale;
 use super::{Figure, Summary, Worlds, mark};
-use crate::check::measures::short;
-use crate::trace::escape_xml;
+use pessimist_check::measures::short;
+use pessimist_trace::escape_xml;
 use std::fmt::Write;
 
 const MARGIN: f64 = 16.0;

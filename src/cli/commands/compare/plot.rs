@@ -2,8 +2,8 @@
 
 use super::scale::Scale;
 use super::{Summary, Worlds, mark};
-use crate::check::measures::short;
-use crate::trace::{COLUMNS, wrap};
+use pessimist_check::measures::short;
+use pessimist_trace::{COLUMNS, wrap};
 
 /// Width of a measure's line, in characters.
 const WIDTH: usize = 60;

@@ -1,6 +1,6 @@
 //! The axis of a measure: converts values to positions on a line, for character plots and pictures.
 
-use crate::check::measures::Summary;
+use pessimist_check::measures::Summary;
 
 /// Maximum number of steps between the ends.
 const STEPS: f64 = 4.0;

@@ -1,8 +1,8 @@
 //! Measures as a table: a column for each scenario or variant, a row for each measure.
 
 use super::{Summary, World, Worlds, mark};
-use crate::check::measures::short;
-use crate::trace::COLUMNS;
+use pessimist_check::measures::short;
+use pessimist_trace::COLUMNS;
 
 /// Number of spaces between two columns.
 const GAP: usize = 2;

@@ -1,11 +1,11 @@
 //! Many runs in parallel, with a progress bar.
 
-use crate::cli::arguments::Compare;
-use crate::cli::error::{CliError, refuse_endless};
-use crate::cli::interrupts::{heeding, interrupted};
-use crate::cli::invocation::{invocation, words_of};
-use crate::cli::progress::{pool, progress_bar};
-use crate::scenario::{CheckedRun, Failure, Scenario};
+use crate::arguments::Compare;
+use crate::error::{CliError, refuse_endless};
+use crate::interrupts::{heeding, interrupted};
+use crate::invocation::{invocation, words_of};
+use crate::progress::{Progress, pool};
+use pessimist_scenario::{CheckedRun, Failure, Scenario};
 use rayon::prelude::*;
 
 /// Runs each scenario, or each of other `cases`, with each seed. Returns the results of each case in the order of the seeds.
@@ -27,17 +27,17 @@ fn in_parallel<J: Sync, T: Send>(
     one: &(dyn Fn(&J) -> Result<T, CliError> + Sync),
 ) -> Result<Vec<T>, CliError> {
     let pool = pool(compare.jobs)?;
-    let bar = progress_bar(jobs.len() as u64);
+    let bar = Progress::counting(jobs.len() as u64, "seeds");
     let unless_interrupted = |job: &J| {
         let result = (!interrupted()).then(|| one(job));
-        bar.inc(u64::from(result.is_some()));
+        bar.advance(u64::from(result.is_some()));
         result
     };
     let results: Vec<Option<Result<T, CliError>>> =
         heeding(|| pool.install(|| jobs.par_iter().map(unless_interrupted).collect()));
-    // `finish_and_clear` fills the bar, so read its position first.
-    let done = bar.position();
-    bar.finish_and_clear();
+    // `clear` fills the bar, so read its position first.
+    let done = bar.done();
+    bar.clear();
     let results: Option<Result<Vec<T>, CliError>> = results.into_iter().collect();
     results.unwrap_or_else(|| {
         Err(CliError::interrupted(&format!("{done} of {} runs are done; nothing was compared", jobs.len())))

@@ -1,12 +1,12 @@
 //! One of the two runs in a comparison.
 
-use crate::check::{Ruling, Verdict};
-use crate::cli::prepared_run::PreparedRun;
-use crate::cli::prepared_run::history::RunWithHistory;
-use crate::explore::diff::History;
-use crate::node::{EventId, SimTime};
-use crate::scenario::RecordedRun;
-use crate::trace::fact_words;
+use crate::prepared_run::PreparedRun;
+use crate::prepared_run::history::RunWithHistory;
+use pessimist_check::{Ruling, Verdict};
+use pessimist_explore::diff::History;
+use pessimist_node::{EventId, SimTime};
+use pessimist_scenario::RecordedRun;
+use pessimist_trace::fact_words;
 
 /// Maximum number of events to show that only one run has.
 pub const SHOWN: usize = 8;

@@ -1,8 +1,8 @@
 //! The output of `diff` for programs.
 
-use crate::check::Ruling;
-use crate::cli::commands::diff::compared_run::{ClaimVerdict, ComparedRun, SHOWN, ruled, verdicts};
-use crate::explore::diff::{Ended, NONE, Side, compare, operations};
+use crate::commands::diff::compared_run::{ClaimVerdict, ComparedRun, SHOWN, ruled, verdicts};
+use pessimist_check::Ruling;
+use pessimist_explore::diff::{Ended, NONE, Side, compare, operations};
 use serde_json::{Value, json};
 
 pub fn as_json(a: &ComparedRun, b: &ComparedRun) -> Value {

@@ -4,15 +4,15 @@ pub mod compared_run;
 mod json;
 pub mod page;
 
-use crate::cli::arguments::{Diff, Plain, Which};
-use crate::cli::commands::diff::compared_run::ComparedRun;
-use crate::cli::commands::diff::json::as_json;
-use crate::cli::commands::diff::page::lines;
-use crate::cli::error::{CliError, Exit};
-use crate::cli::output::print;
-use crate::cli::prepared_run::PreparedRun;
-use crate::cli::prepared_run::history::RunWithHistory;
-use crate::scenario::{Registry, library};
+use crate::arguments::{Diff, Plain, Which};
+use crate::commands::diff::compared_run::ComparedRun;
+use crate::commands::diff::json::as_json;
+use crate::commands::diff::page::lines;
+use crate::error::{CliError, Exit};
+use crate::output::print;
+use crate::prepared_run::PreparedRun;
+use crate::prepared_run::history::RunWithHistory;
+use pessimist_scenario::{Registry, library};
 use std::path::Path;
 
 pub fn diff(registry: &Registry, diff: &Diff) -> Result<Exit, CliError> {

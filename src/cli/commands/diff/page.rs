@@ -1,9 +1,9 @@
 //! The output of `diff` for people.
 
-use crate::cli::commands::diff::compared_run::{ComparedRun, SHOWN, ruled, verdicts};
-use crate::explore::diff::{Difference, Ended, NONE, Side, compare, operations, weight};
-use crate::node::{EventId, SimTime};
-use crate::trace::{COLUMNS, EventKind, grouped, wrap};
+use crate::commands::diff::compared_run::{ComparedRun, SHOWN, ruled, verdicts};
+use pessimist_explore::diff::{Difference, Ended, NONE, Side, compare, operations, weight};
+use pessimist_node::{EventId, SimTime};
+use pessimist_trace::{COLUMNS, EventKind, grouped, wrap};
 
 /// Maximum number of differing operations, and of differing verdicts, to show.
 const ROWS: usize = 6;

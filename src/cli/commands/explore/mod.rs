@@ -2,17 +2,16 @@
 
 mod report;
 
-use crate::cli::arguments::{Explore, Manner as Asked, Plain};
-use crate::cli::commands::explore::report::SearchReport;
-use crate::cli::error::{CliError, Exit};
-use crate::cli::files::input::load_by_name;
-use crate::cli::interrupts::interrupted;
-use crate::cli::output::{create, print};
-use crate::cli::progress::spinner;
-use crate::explore::{Ended, Limits, Looked, Options, Report, SearchStrategy, limits_of, marks_in, search};
-use crate::kernel::search::{Arrivals, Bounds, Flaw};
-use crate::scenario::{Registry, Scenario};
-use indicatif::ProgressBar;
+use crate::arguments::{Explore, Manner as Asked, Plain};
+use crate::commands::explore::report::SearchReport;
+use crate::error::{CliError, Exit};
+use crate::files::input::load_by_name;
+use crate::interrupts::interrupted;
+use crate::output::{create, print};
+use crate::progress::Progress;
+use pessimist_explore::{Ended, Limits, Looked, Options, Report, SearchStrategy, limits_of, marks_in, search};
+use pessimist_kernel::search::{Arrivals, Bounds, Flaw};
+use pessimist_scenario::{Registry, Scenario};
 use std::io::Write;
 
 pub fn explore(registry: &Registry, explore: &Explore) -> Result<Exit, CliError> {
@@ -70,7 +69,7 @@ pub fn explore(registry: &Registry, explore: &Explore) -> Result<Exit, CliError>
     };
     let options = Options { limits, jobs, reduction: explore.reduction, symmetry: explore.symmetry };
     let report = search(space.as_mut(), manner, marks_in(&scenario.exploration), &options, &mut ask);
-    bar.0.finish_and_clear();
+    bar.0.clear();
     let report = report.map_err(|flaw| CliError::Message(Exit::Broken, tell_flaw(&scenario, &flaw)))?;
     let told = SearchReport { scenario: &scenario, explore, report: &report, alike };
     if let (Some(found), Some(path)) = (&report.found, &explore.out) {
@@ -102,25 +101,22 @@ pub fn explore(registry: &Registry, explore: &Explore) -> Result<Exit, CliError>
 }
 
 /// The progress of a search, on standard error if that is a terminal, and its speed.
-#[expect(clippy::disallowed_types, reason = "prints the speed on standard error")]
-struct Bar(ProgressBar, std::time::Instant);
+struct Bar(Progress);
 
 impl Bar {
-    #[expect(clippy::disallowed_types, reason = "prints the speed on standard error")]
     fn new() -> Self {
-        Bar(spinner(), std::time::Instant::now())
+        Bar(Progress::open_ended())
     }
 
     fn show(&self, looked: Looked) {
-        let speed = looked.states as f64 / self.1.elapsed().as_secs_f64().max(1e-9);
+        let speed = looked.states as f64 / self.0.elapsed().as_secs_f64().max(1e-9);
         let Looked { states, depth, waiting, .. } = looked;
         self.0
             .set_message(format!("{states} states, depth {depth}, {waiting} waiting, {speed:.0} states per second"));
-        self.0.tick();
     }
 
     fn speed(&self, report: &Report) -> String {
-        let seconds = self.1.elapsed().as_secs_f64().max(1e-9);
+        let seconds = self.0.elapsed().as_secs_f64().max(1e-9);
         let (speed, states) = (report.states as f64 / seconds, report.states.max(1));
         format!(
             "{seconds:.1} s, {speed:.0} states per second; {:.1} bytes per visited state; {:.1} MB for waiting states",

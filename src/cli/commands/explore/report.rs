@@ -1,16 +1,16 @@
 //! The report on a search.
 
-use crate::cli::arguments::{Explore, Manner as Asked};
-use crate::cli::error::CliError;
-use crate::cli::invocation::invocation;
-use crate::cli::output::counted;
-use crate::cli::prepared_run::PreparedRun;
-use crate::explain::Standing;
-use crate::explore::{Ended, Found, Report, Searched, Trouble};
-use crate::kernel::search::{Bounds, Network};
-use crate::node::SimTime;
-use crate::scenario::{Exploration, Registry, Scenario, step_told, step_written};
-use crate::trace::{Digest, Lines, grouped, hung};
+use crate::arguments::{Explore, Manner as Asked};
+use crate::error::CliError;
+use crate::invocation::invocation;
+use crate::output::counted;
+use crate::prepared_run::PreparedRun;
+use pessimist_explain::Standing;
+use pessimist_explore::{Ended, Found, Report, Searched, Trouble};
+use pessimist_kernel::search::{Bounds, Network};
+use pessimist_node::SimTime;
+use pessimist_scenario::{Exploration, Registry, Scenario, step_told, step_written};
+use pessimist_trace::{Digest, Lines, grouped, hung};
 use serde_json::json;
 
 /// The report on a search.

@@ -1,8 +1,8 @@
 //! Reads the roster and the rule for late submissions, before anything is graded.
 
-use crate::cli::arguments::Grade;
-use crate::cli::error::CliError;
-use crate::course::grading::{Class, LateRule, Roster};
+use crate::arguments::Grade;
+use crate::error::CliError;
+use pessimist_course::grading::{Class, LateRule, Roster};
 use std::fs;
 
 /// Returns the class that the options describe; `None` without a roster. `folders` are the submissions.

@@ -3,19 +3,18 @@
 mod class;
 mod reports;
 
-use crate::cli::arguments::{Grade, GradeFormat};
-use crate::cli::error::{CliError, Exit};
-use crate::cli::files::source_folder::source_folder;
-use crate::cli::output::{counted, print};
-use crate::course::Sources;
-use crate::course::assignments::Assignment;
-use crate::course::grading::{CASE, Gradebook, Grader, Marked, name_of, write};
-use crate::course::{assignments, memo};
-use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
+use crate::arguments::{Grade, GradeFormat};
+use crate::error::{CliError, Exit};
+use crate::files::source_folder::source_folder;
+use crate::output::{counted, print};
+use crate::progress::Progress;
+use pessimist_course::Sources;
+use pessimist_course::assignments::Assignment;
+use pessimist_course::grading::{CASE, Gradebook, Grader, Marked, name_of, write};
+use pessimist_course::{assignments, memo};
 use rayon::prelude::*;
 use std::collections::BTreeMap;
 use std::fs;
-use std::io::IsTerminal;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, OnceLock};
 
@@ -39,7 +38,7 @@ pub fn grade(grade: &Grade, sources: Option<&Sources>) -> Result<Exit, CliError>
     let work = grade.work.clone().unwrap_or_else(|| std::env::temp_dir().join("pessimist-grade"));
     let work = std::path::absolute(work)?;
     let checkout = source_folder(sources, |carried| carried.unpack_with_solutions(&work.join("sources")))?;
-    let bar = bar(submissions.len());
+    let bar = Progress::counting(submissions.len() as u64, "submissions");
     let grader = Grader {
         assignment,
         secret,
@@ -56,19 +55,19 @@ pub fn grade(grade: &Grade, sources: Option<&Sources>) -> Result<Exit, CliError>
     let pool = rayon::ThreadPoolBuilder::new().num_threads(grade.jobs.unwrap_or(0)).build();
     let pool = pool.map_err(|error| CliError::wrong(error.to_string()))?;
     let prepared = pool.install(|| grader.prepare(&submissions));
-    prepared.inspect_err(|_| bar.finish_and_clear()).map_err(CliError::wrong)?;
+    prepared.inspect_err(|_| bar.clear()).map_err(CliError::wrong)?;
     if grade.cases {
         let written = pool.install(|| submissions.par_iter().map(|one| hand_out(&grader, one)).collect());
-        bar.finish_and_clear();
+        bar.clear();
         return told_cases(written);
     }
     let mark = |submission: &PathBuf| {
         let marked = grader.mark(submission);
-        bar.inc(1);
+        bar.advance(1);
         marked
     };
     let marked: Vec<Marked> = pool.install(|| submissions.par_iter().map(mark).collect());
-    bar.finish_and_clear();
+    bar.clear();
     let book = match &class {
         Some(class) => Gradebook::of_class(assignment, marked, class),
         None => Gradebook::new(assignment, marked),
@@ -162,12 +161,4 @@ fn assignment(grade: &Grade, submissions: &[PathBuf]) -> Result<&'static Assignm
     })?;
     assignments::find(&name)
         .ok_or_else(|| CliError::usage(format!("there is no assignment {name:?}\naccepted: {}", known())))
-}
-
-fn bar(length: usize) -> ProgressBar {
-    let is_seen = std::io::stderr().is_terminal();
-    let target = if is_seen { ProgressDrawTarget::stderr() } else { ProgressDrawTarget::hidden() };
-    let style =
-        ProgressStyle::with_template("{pos} of {len}  {msg}  ({elapsed})").expect("the template is well-formed");
-    ProgressBar::with_draw_target(Some(length as u64), target).with_style(style)
 }

@@ -1,10 +1,10 @@
 //! Writes the grades in all formats, and the list of similar submissions.
 
-use crate::cli::error::CliError;
-use crate::cli::output::{counted, print};
-use crate::course::grading::{Gradebook, name_of, rust_files, write};
-use crate::course::similarity::{SourceText, compare};
-use crate::course::starter_crate::{self, Source};
+use crate::error::CliError;
+use crate::output::{counted, print};
+use pessimist_course::grading::{Gradebook, name_of, rust_files, write};
+use pessimist_course::similarity::{SourceText, compare};
+use pessimist_course::starter_crate::{self, Source};
 use std::fs;
 use std::path::{Path, PathBuf};
 

@@ -5,11 +5,11 @@ pub use kept::Answers;
 
 #[cfg(feature = "tui")]
 mod kept {
-    use crate::cli::commands::run::ask::Answer;
-    use crate::cli::files::score_file::ScoreWriter;
-    use crate::cli::prepared_run::PreparedRun;
-    use crate::explain::{Asked, is_same_answer};
-    use crate::tui::{Question, Score, Topic};
+    use crate::commands::run::ask::Answer;
+    use crate::files::score_file::ScoreWriter;
+    use crate::prepared_run::PreparedRun;
+    use pessimist_explain::{Asked, is_same_answer};
+    use pessimist_tui::{Question, Score, Topic};
 
     /// Stores the answers for one run.
     pub struct Answers {
@@ -56,11 +56,11 @@ pub struct Answers;
 
 #[cfg(not(feature = "tui"))]
 impl Answers {
-    pub fn new(_: &crate::cli::prepared_run::PreparedRun) -> Self {
+    pub fn new(_: &crate::prepared_run::PreparedRun) -> Self {
         Answers
     }
 
-    pub fn keep(&mut self, _: &crate::explain::Asked, _: &super::ask::Answer, _: Option<String>) {}
+    pub fn keep(&mut self, _: &pessimist_explain::Asked, _: &super::ask::Answer, _: Option<String>) {}
 
     pub fn finish(&mut self) {}
 }

@@ -1,9 +1,9 @@
 //! Questions on the terminal that the user answers before the run shows the outcome.
 
-use crate::cli::error::CliError;
-use crate::cli::output::print;
-use crate::explain::Asked;
-use crate::trace::{hung, shown};
+use crate::error::CliError;
+use crate::output::print;
+use pessimist_explain::Asked;
+use pessimist_trace::{hung, shown};
 use std::fmt;
 use std::io::Write;
 

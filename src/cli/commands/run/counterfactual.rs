@@ -1,13 +1,13 @@
 //! The output of `run --but`: the story with the changes, their effects, and how to keep them.
 
-use crate::cli::arguments::Run;
-use crate::cli::commands::diff::compared_run::ComparedRun;
-use crate::cli::commands::diff::page;
-use crate::cli::error::{CliError, Exit};
-use crate::cli::output::{create, print};
-use crate::cli::prepared_run::changes::Changed;
-use crate::cli::prepared_run::history::RunWithHistory;
-use crate::trace::{COLUMNS, wrap};
+use crate::arguments::Run;
+use crate::commands::diff::compared_run::ComparedRun;
+use crate::commands::diff::page;
+use crate::error::{CliError, Exit};
+use crate::output::{create, print};
+use crate::prepared_run::changes::Changed;
+use crate::prepared_run::history::RunWithHistory;
+use pessimist_trace::{COLUMNS, wrap};
 use std::io::Write;
 
 /// Prints the story with the changes, then their effects, then how to keep them.

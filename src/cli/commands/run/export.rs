@@ -1,20 +1,20 @@
 //! Exports a run for other tools, as a picture, or as a page that plays it.
 
-use crate::check::client_history::of_run;
-use crate::check::recorded::write_edn;
-use crate::cli::arguments::{Format, Run};
-use crate::cli::error::CliError;
-use crate::cli::invocation::program;
-use crate::cli::output::create;
-use crate::cli::prepared_run::PreparedRun;
-use crate::node::{SimSpan, SimTime};
-use crate::report::{Film, Filmed, page};
-use crate::scenario::RecordedRun;
-use crate::trace::{
+use crate::arguments::{Format, Run};
+use crate::error::CliError;
+use crate::invocation::program;
+use crate::output::create;
+use crate::prepared_run::PreparedRun;
+use clap::ValueEnum;
+use pessimist_check::client_history::of_run;
+use pessimist_check::recorded::write_edn;
+use pessimist_node::{SimSpan, SimTime};
+use pessimist_report::{Film, Filmed, page};
+use pessimist_scenario::RecordedRun;
+use pessimist_trace::{
     DiagramPart, Exported, Instants, MERMAID_LIMIT, MOST_DRAWN, grouped, mermaid, mermaid_overflow, perfetto, shiviz,
     svg,
 };
-use clap::ValueEnum;
 use std::io::{BufWriter, Write};
 
 /// Maximum number of events for which a page explains why they happened: each explanation needs several more runs.

@@ -1,11 +1,11 @@
 //! Asks a scenario's questions on the terminal while it prints the story.
 
-use crate::cli::commands::run::answers::Answers;
-use crate::cli::commands::run::ask::ask;
-use crate::cli::error::CliError;
-use crate::cli::output::print;
-use crate::cli::prepared_run::PreparedRun;
-use crate::scenario::RecordedRun;
+use crate::commands::run::answers::Answers;
+use crate::commands::run::ask::ask;
+use crate::error::CliError;
+use crate::output::print;
+use crate::prepared_run::PreparedRun;
+use pessimist_scenario::RecordedRun;
 
 impl PreparedRun {
     /// Prints the story up to each question, asks it, and continues.

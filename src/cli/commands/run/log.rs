@@ -1,12 +1,12 @@
 //! Draws the log of another system.
 
 use super::export::{name_of, output};
-use crate::cli::arguments::{Format, Run};
-use crate::cli::error::{CliError, Exit};
-use crate::cli::files::log_file::{log_command, read_execution};
-use crate::cli::invocation::program;
-use crate::node::SimTime;
-use crate::trace::{Exported, MERMAID_LIMIT, MOST_DRAWN, grouped, html, mermaid, mermaid_overflow, shiviz, svg};
+use crate::arguments::{Format, Run};
+use crate::error::{CliError, Exit};
+use crate::files::log_file::{log_command, read_execution};
+use crate::invocation::program;
+use pessimist_node::SimTime;
+use pessimist_trace::{Exported, MERMAID_LIMIT, MOST_DRAWN, grouped, html, mermaid, mermaid_overflow, shiviz, svg};
 
 /// Writes a picture of a log, or joins its files to one for ShiViz.
 pub fn draw(run: &Run) -> Result<Exit, CliError> {

@@ -1,13 +1,13 @@
 //! `scores`: the user's answers to questions, with an evaluation.
 
-use crate::cli::arguments::{Plain, Scores};
-use crate::cli::error::{CliError, Exit};
-use crate::cli::files::score_file::{StoredAnswer, file, read};
-use crate::cli::invocation::{invocation, words_of};
-use crate::cli::output::{counted, print};
-use crate::node::SortedMap;
-use crate::trace::wrap;
-use crate::tui::Topic;
+use crate::arguments::{Plain, Scores};
+use crate::error::{CliError, Exit};
+use crate::files::score_file::{StoredAnswer, file, read};
+use crate::invocation::{invocation, words_of};
+use crate::output::{counted, print};
+use pessimist_node::SortedMap;
+use pessimist_trace::wrap;
+use pessimist_tui::Topic;
 use serde_json::json;
 use std::fmt::Write as _;
 use std::path::Path;

@@ -1,9 +1,9 @@
 //! Scores are written, read and summarized; damaged files are handled.
 
 use super::*;
-use crate::cli::files::score_file::ScoreWriter;
-use crate::node::EventId;
-use crate::tui::Score;
+use crate::files::score_file::ScoreWriter;
+use pessimist_node::EventId;
+use pessimist_tui::Score;
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicU32, Ordering};
 

@@ -2,17 +2,17 @@
 
 pub mod report;
 
-use crate::cli::arguments::{Plain, Sweep};
-use crate::cli::commands::sweep::report::SweepReport;
-use crate::cli::error::{CliError, Exit, stop_of};
-use crate::cli::files::input::load_by_name;
-use crate::cli::interrupts::{heeding, interrupted};
-use crate::cli::invocation::invocation;
-use crate::cli::output::counted;
-use crate::cli::progress::{pool, progress_bar};
-use crate::explore::sweep;
-use crate::explore::sweep::{Asked, Ended, Header, Part, Recording, Swept};
-use crate::scenario::Registry;
+use crate::arguments::{Plain, Sweep};
+use crate::commands::sweep::report::SweepReport;
+use crate::error::{CliError, Exit, stop_of};
+use crate::files::input::load_by_name;
+use crate::interrupts::{heeding, interrupted};
+use crate::invocation::invocation;
+use crate::output::counted;
+use crate::progress::{Progress, pool};
+use pessimist_explore::sweep;
+use pessimist_explore::sweep::{Asked, Ended, Header, Part, Recording, Swept};
+use pessimist_scenario::Registry;
 use std::path::Path;
 
 pub fn sweep(registry: &Registry, sweep: &Sweep) -> Result<Exit, CliError> {
@@ -31,19 +31,18 @@ pub fn sweep(registry: &Registry, sweep: &Sweep) -> Result<Exit, CliError> {
     };
     let before = (swept.seeds, swept.events);
     let pool = pool(sweep.jobs)?;
-    let bar = progress_bar(asked.count());
-    bar.set_position(swept.seeds);
+    let bar = Progress::counting(asked.count(), "seeds").resumed_at(swept.seeds);
     #[expect(clippy::disallowed_types, reason = "prints the speed on standard error")]
     let started = std::time::Instant::now();
     let ask = || {
-        bar.inc(1);
+        bar.advance(1);
         !interrupted()
     };
     let mut keep = |block: &sweep::Block| recording.as_mut().map_or(Ok(()), |recording| recording.keep(block));
     let ended = heeding(|| {
         sweep::sweep((&scenario, runner.as_ref()), &asked, sweep.until_quiet, &mut swept, &pool, &ask, &mut keep)
     });
-    bar.finish_and_clear();
+    bar.clear();
     let ended = ended.map_err(|trouble| stop_of(&scenario, trouble))?;
     let seconds = started.elapsed().as_secs_f64().max(1e-9);
     let told = SweepReport { header: &header, swept: &swept, in_file: sweep.out.is_some() };

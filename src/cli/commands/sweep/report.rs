@@ -1,11 +1,11 @@
 //! The report on a sweep or on merged parts.
 
-use crate::cli::arguments::Plain;
-use crate::cli::error::{CliError, Exit};
-use crate::cli::invocation::{invocation, words_of};
-use crate::cli::output::{counted, print};
-use crate::explore::coverage::Reached;
-use crate::explore::sweep::{Failing, Gap, Header, Part, Swept};
+use crate::arguments::Plain;
+use crate::error::{CliError, Exit};
+use crate::invocation::{invocation, words_of};
+use crate::output::{counted, print};
+use pessimist_explore::coverage::Reached;
+use pessimist_explore::sweep::{Failing, Gap, Header, Part, Swept};
 use serde_json::json;
 
 /// Maximum number of failing seeds to print if a file contains them all, and of features that only one seed reached.

@@ -1,15 +1,15 @@
 //! Branches: runs that the user has changed in the debugger. Each comes from running the scenario again.
 #![expect(clippy::disallowed_types, reason = "a file's modification time is wall-clock time")]
 
-use crate::cli::arguments::View;
-use crate::cli::commands::view::content::{mark, questions};
-use crate::cli::error::CliError;
-use crate::cli::invocation::invocation;
-use crate::cli::prepared_run::{PreparedRun, changes};
-use crate::report::shown_violations;
-use crate::scenario::{Registry, Scenario};
-use crate::trace::{Digest, Lines};
-use crate::tui::{Edit, Future, Futures};
+use crate::arguments::View;
+use crate::commands::view::content::{mark, questions};
+use crate::error::CliError;
+use crate::invocation::invocation;
+use crate::prepared_run::{PreparedRun, changes};
+use pessimist_report::shown_violations;
+use pessimist_scenario::{Registry, Scenario};
+use pessimist_trace::{Digest, Lines};
+use pessimist_tui::{Edit, Future, Futures};
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
@@ -141,10 +141,10 @@ fn written(path: &Path) -> Option<SystemTime> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cli::{Cli, arguments::Command};
-    use crate::node::EventId;
-    use crate::tui::Added;
+    use crate::{Cli, arguments::Command};
     use clap::Parser;
+    use pessimist_node::EventId;
+    use pessimist_tui::Added;
     use std::sync::atomic::{AtomicU32, Ordering};
 
     static NUMBER: AtomicU32 = AtomicU32::new(0);
@@ -153,7 +153,7 @@ mod tests {
     fn with_hands<R>(words: &[&str], does: impl FnOnce(&BranchRunner<'_>, &Path) -> R) -> R {
         let cli = Cli::try_parse_from([&["pessimist", "view"], words].concat()).expect("it can be read");
         let Some(Command::View(view)) = cli.command else { panic!("it is view") };
-        let registry = Registry::standard();
+        let registry = pessimist_registry::standard();
         let made = changes::made(&registry, &view.which).unwrap_or_else(|stop| panic!("{}", said(stop)));
         // Tests run in parallel, so each uses its own folder.
         let number = NUMBER.fetch_add(1, Ordering::Relaxed);

@@ -1,10 +1,10 @@
 //! The texts that the debugger shows next to a run: the lesson, its questions, the promises and the violations.
 
-use crate::check::{Claim, Violation};
-use crate::cli::prepared_run::PreparedRun;
-use crate::report::answered_at;
-use crate::scenario::{RecordedRun, Scenario};
-use crate::tui::{Mark, Question, Topic};
+use crate::prepared_run::PreparedRun;
+use pessimist_check::{Claim, Violation};
+use pessimist_report::answered_at;
+use pessimist_scenario::{RecordedRun, Scenario};
+use pessimist_tui::{Mark, Question, Topic};
 
 /// Returns a lesson's text: title, description, source, simplifications and questions.
 pub fn lesson(scenario: &Scenario) -> Vec<String> {
@@ -38,7 +38,7 @@ pub fn promises(scenario: &Scenario) -> Vec<(String, String)> {
 pub fn questions(made: &PreparedRun, opened: &RecordedRun) -> Vec<Question> {
     let moments = opened.session.moments();
     let asked = made.questions(opened, &[]).into_iter().zip(moments);
-    let question = |(asked, moment): (crate::explain::Asked, &crate::scenario::Moment)| Question {
+    let question = |(asked, moment): (pessimist_explain::Asked, &pessimist_scenario::Moment)| Question {
         answer: asked.answer.or_else(|| made.judged(&made.scenario.questions[moment.question])),
         topic: Topic::Lesson,
         shown: answered_at(opened, &made.scenario.questions[moment.question], asked.before),

@@ -9,14 +9,14 @@ mod screen;
 #[cfg(feature = "tui")]
 mod visits;
 
-use crate::cli::arguments::{Color, View};
-use crate::cli::commands::list;
-use crate::cli::error::{CliError, Exit};
-use crate::cli::files::log_file::{is_log, log_command};
-use crate::cli::interrupts::heeding;
-use crate::cli::invocation::invocation;
-use crate::cli::output::print;
-use crate::scenario::Registry;
+use crate::arguments::{Color, View};
+use crate::commands::list;
+use crate::error::{CliError, Exit};
+use crate::files::log_file::{is_log, log_command};
+use crate::interrupts::heeding;
+use crate::invocation::invocation;
+use crate::output::print;
+use pessimist_scenario::Registry;
 use std::io::IsTerminal;
 
 /// Returns whether standard input and output are a terminal on which the debugger can run.

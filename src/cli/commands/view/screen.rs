@@ -1,23 +1,23 @@
 //! Opens the debugger with a run or with another system's log.
 
-use crate::cli::arguments::{Color, LogOptions, View, Which};
-use crate::cli::commands::list;
-use crate::cli::commands::view::branches::{BranchRunner, watched};
-use crate::cli::commands::view::content::{lesson, mark, promises, questions};
-use crate::cli::commands::view::visits;
-use crate::cli::error::{CliError, Exit};
-use crate::cli::files::config;
-use crate::cli::files::input::{event, moment};
-use crate::cli::files::log_file::{log_command, read_execution};
-use crate::cli::files::score_file::ScoreWriter;
-use crate::cli::files::user_folder::user_folder;
-use crate::cli::prepared_run::changes;
-use crate::cli::prepared_run::recorded::RecordedTrace;
-use crate::node::EventId;
-use crate::report::shown_violations;
-use crate::scenario::{LogSession, Registry, Session as _};
-use crate::trace::Lines;
-use crate::tui::{Asking, Entry, Futures, Place, Score, Show, Theme};
+use crate::arguments::{Color, LogOptions, View, Which};
+use crate::commands::list;
+use crate::commands::view::branches::{BranchRunner, watched};
+use crate::commands::view::content::{lesson, mark, promises, questions};
+use crate::commands::view::visits;
+use crate::error::{CliError, Exit};
+use crate::files::config;
+use crate::files::input::{event, moment};
+use crate::files::log_file::{log_command, read_execution};
+use crate::files::score_file::ScoreWriter;
+use crate::files::user_folder::user_folder;
+use crate::prepared_run::changes;
+use crate::prepared_run::recorded::RecordedTrace;
+use pessimist_node::EventId;
+use pessimist_report::shown_violations;
+use pessimist_scenario::{LogSession, Registry, Session as _};
+use pessimist_trace::Lines;
+use pessimist_tui::{Asking, Entry, Futures, Place, Score, Show, Theme};
 use std::path::PathBuf;
 
 pub fn browse(registry: &Registry, ascii: bool, color: Color) -> Result<Exit, CliError> {
@@ -27,7 +27,7 @@ pub fn browse(registry: &Registry, ascii: bool, color: Color) -> Result<Exit, Cl
     loop {
         let entry = |entry: list::Entry| Entry { name: entry.name.to_owned(), title: entry.title, look: entry.look };
         let entries = list::entries()?.into_iter().map(entry).collect();
-        let Some(scenario) = crate::tui::browse_from(entries, ascii, theme, &mut place)? else {
+        let Some(scenario) = pessimist_tui::browse_from(entries, ascii, theme, &mut place)? else {
             return Ok(Exit::Met);
         };
         let which = Which { scenario, seed: None, variant: None, but: Vec::new() };
@@ -89,7 +89,7 @@ pub fn view(registry: &Registry, view: &View, color: Color) -> Result<Exit, CliE
         futures: is_free.then(|| Box::new(futures) as Box<dyn Futures + '_>),
         session: opened.session,
     };
-    let viewed = if is_first { crate::tui::view_first(show) } else { crate::tui::view(show) };
+    let viewed = if is_first { pessimist_tui::view_first(show) } else { pessimist_tui::view(show) };
     keeper.finish();
     viewed?;
     Ok(Exit::Met)
@@ -119,7 +119,7 @@ pub fn view_log(view: &View, color: Color) -> Result<Exit, CliError> {
         0 => String::new(),
         lines => format!(" Lines that belong to no event: {lines}."),
     };
-    crate::tui::view(Show {
+    pessimist_tui::view(Show {
         name: title,
         title: "the log of another system".to_owned(),
         look: format!(

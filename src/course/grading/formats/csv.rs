@@ -1,7 +1,7 @@
 //! Grades as tables for spreadsheets and for the systems of universities.
 
 use super::earned;
-use crate::course::grading::gradebook::{Entry, Gradebook};
+use crate::grading::gradebook::{Entry, Gradebook};
 
 /// A cell of a table.
 enum Cell {

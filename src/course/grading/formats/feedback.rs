@@ -1,6 +1,6 @@
 //! Feedback for one student.
 
-use crate::course::grading::gradebook::{Entry, Gradebook};
+use crate::grading::gradebook::{Entry, Gradebook};
 use std::fmt::Write;
 
 impl Gradebook<'_> {

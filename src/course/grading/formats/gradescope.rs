@@ -3,9 +3,9 @@
 //! Format: <https://gradescope-autograders.readthedocs.io/en/latest/specs/>
 
 use super::earned;
-use crate::course::assignments::Test;
-use crate::course::grading::gradebook::{Entry, Gradebook};
-use crate::course::grading::marks::Part;
+use crate::assignments::Test;
+use crate::grading::gradebook::{Entry, Gradebook};
+use crate::grading::marks::Part;
 use serde_json::{Value, json};
 
 impl Gradebook<'_> {

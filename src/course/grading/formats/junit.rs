@@ -1,7 +1,7 @@
 //! Grades as JUnit XML, which build servers read.
 
-use crate::course::grading::gradebook::{Entry, Gradebook};
-use crate::trace::escape_xml;
+use crate::grading::gradebook::{Entry, Gradebook};
+use pessimist_trace::escape_xml;
 use std::fmt::Write;
 
 impl Gradebook<'_> {

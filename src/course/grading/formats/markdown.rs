@@ -1,10 +1,10 @@
 //! Grades as Markdown, for code hosting sites, and for one student alone.
 
 use super::earned;
-use crate::course::grading::gradebook::{Entry, Gradebook};
-use crate::course::grading::marks::Part;
-use crate::course::grading::oral_exam::Question;
-use crate::trace::{escape_markdown, markdown_block};
+use crate::grading::gradebook::{Entry, Gradebook};
+use crate::grading::marks::Part;
+use crate::grading::oral_exam::Question;
+use pessimist_trace::{escape_markdown, markdown_block};
 use std::fmt::Write;
 
 impl Gradebook<'_> {

@@ -16,7 +16,7 @@ pub use reports::Report;
 
 use super::gradebook::{Entry, Gradebook};
 use super::marks::Marked;
-use crate::course::assignments::{Assignment, Test};
+use crate::assignments::{Assignment, Test};
 use serde_json::Value;
 
 /// Formats grades as JSON.

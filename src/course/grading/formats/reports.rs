@@ -1,6 +1,6 @@
 //! All formats at once, as files of a folder.
 
-use crate::course::grading::gradebook::{Entry, Gradebook};
+use crate::grading::gradebook::{Entry, Gradebook};
 
 /// A file with grades.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -1,9 +1,9 @@
 use super::*;
-use crate::course::assignments;
-use crate::course::grading::gradebook::Class;
-use crate::course::grading::lateness::LateRule;
-use crate::course::grading::marks::{Outcome, Part};
-use crate::course::grading::roster::{Roster, deadline};
+use crate::assignments;
+use crate::grading::gradebook::Class;
+use crate::grading::lateness::LateRule;
+use crate::grading::marks::{Outcome, Part};
+use crate::grading::roster::{Roster, deadline};
 
 /// A submission whose name and output contain the markup of every format.
 fn hostile() -> (&'static Assignment, Vec<Marked>) {
@@ -93,10 +93,8 @@ fn a_class_has_a_row_for_each_student_and_shows_points_before_and_after() {
 #[test]
 fn feedback_is_about_one_student() {
     let mut book = class();
-    book.entries[0].marked.questions = vec![crate::course::oral_exam::Question {
-        asked: vec!["Why?".to_owned()],
-        answer: vec!["Because.".to_owned()],
-    }];
+    book.entries[0].marked.questions =
+        vec![crate::oral_exam::Question { asked: vec!["Why?".to_owned()], answer: vec!["Because.".to_owned()] }];
     let reports = book.reports(',');
     let paths: Vec<&str> =
         reports.iter().map(|report| report.path.as_str()).filter(|path| path.contains('/')).collect();

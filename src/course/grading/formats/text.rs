@@ -1,9 +1,9 @@
 //! Grades for a terminal.
 
-use crate::course::grading::gradebook::{Entry, Gradebook};
-use crate::course::grading::marks::{Outcome, Part};
-use crate::course::grading::oral_exam::Question;
-use crate::trace::{shown, width};
+use crate::grading::gradebook::{Entry, Gradebook};
+use crate::grading::marks::{Outcome, Part};
+use crate::grading::oral_exam::Question;
+use pessimist_trace::{shown, width};
 use std::fmt::Write;
 
 impl Gradebook<'_> {

@@ -1,12 +1,12 @@
 //! Questions about a submission: two about a run, and one about the purpose of a statement in its code.
 
 use super::Question;
-use crate::course::grading::clean_build::{Built, Downloads, write};
-use crate::course::grading::exam::What;
-use crate::course::grading::grader::Grader;
-use crate::course::grading::inspection::statements;
-use crate::course::grading::marks::{Marked, Outcome};
-use crate::course::grading::sandbox::run;
+use crate::grading::clean_build::{Built, Downloads, write};
+use crate::grading::exam::What;
+use crate::grading::grader::Grader;
+use crate::grading::inspection::statements;
+use crate::grading::marks::{Marked, Outcome};
+use crate::grading::sandbox::run;
 use std::fs;
 use std::path::Path;
 use std::process::Command;
@@ -16,12 +16,7 @@ const STATEMENTS_TRIED: usize = 3;
 
 impl Grader<'_> {
     /// Returns two questions about a run of the submission, and one about its code.
-    pub(in crate::course::grading) fn questions(
-        &self,
-        submission: &Path,
-        built: &Built,
-        marked: &Marked,
-    ) -> Vec<Question> {
+    pub(in crate::grading) fn questions(&self, submission: &Path, built: &Built, marked: &Marked) -> Vec<Question> {
         let task = self.task(What::Viva, self.draw(&format!("questions to {}", marked.name)));
         let ended = run(Command::new(&built.program).current_dir(&built.folder), &task.line(), self.patience);
         let told = ended.ok().and_then(|ended| task.result(&ended.printed));

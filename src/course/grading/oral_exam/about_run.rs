@@ -1,15 +1,15 @@
 //! Questions about a run of a student's protocol: what led to an event, and what would happen without one of the messages.
 
 use super::Question;
-use crate::course::assignments::{Assignment, How};
-use crate::course::lab::Lab;
-use crate::course::lab::failures::is_turn;
-use crate::explain::CausalStep;
-use crate::explore::counterfactual::{Counterfactual, MessageWord};
-use crate::explore::diff::{History, NONE, Reader, compare};
-use crate::node::{EventId, NodeId};
-use crate::scenario::{RecordedRun, Scenario};
-use crate::trace::{Digest, EventKind, Lines, fact_words};
+use crate::assignments::{Assignment, How};
+use crate::lab::Lab;
+use crate::lab::failures::is_turn;
+use pessimist_explain::CausalStep;
+use pessimist_explore::counterfactual::{Counterfactual, MessageWord};
+use pessimist_explore::diff::{History, NONE, Reader, compare};
+use pessimist_node::{EventId, NodeId};
+use pessimist_scenario::{RecordedRun, Scenario};
+use pessimist_trace::{Digest, EventKind, Lines, fact_words};
 
 /// Minimum number of steps that must lead to an event for a question about it.
 const STEPS: usize = 4;

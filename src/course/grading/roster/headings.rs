@@ -1,7 +1,7 @@
 //! Recognizes the columns of a roster by their headings, in the words of several systems.
 
 use super::table::Row;
-use crate::node::SortedMap;
+use pessimist_node::SortedMap;
 
 /// The columns that a roster can have.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -2,7 +2,7 @@
 //!
 //! This is not a library's reader, because a quote that is never closed must be an error here: the rest of the class would be in one cell.
 
-use crate::trace::{decoded_leniently, with_line_feeds};
+use pessimist_trace::internal::{decoded_leniently, with_line_feeds};
 
 /// A row of a table.
 #[derive(Clone, Debug, PartialEq, Eq)]

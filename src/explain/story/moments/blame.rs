@@ -1,8 +1,8 @@
 //! The fault behind an effect: the last one that was active and affected communication between the nodes.
 
-use crate::explain::run_index::RunIndex;
-use crate::node::{ClockChange, DiskMode, EventId, Fault, NodeId};
-use crate::trace::FaultRecord;
+use crate::run_index::RunIndex;
+use pessimist_node::{ClockChange, DiskMode, EventId, Fault, NodeId};
+use pessimist_trace::FaultRecord;
 
 /// Returns the last fault that kept `hearer` from hearing one of `speakers` at some time between two events.
 pub(super) fn silencer(

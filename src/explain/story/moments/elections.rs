@@ -2,10 +2,10 @@
 
 use super::blame::silencer;
 use super::{FEW, FORCED_CANDIDACY, Moment};
-use crate::explain::run_index::{Leadership, RunIndex, Term, arrival_behind, silence};
-use crate::explain::story::says::{Leaders, Prompt};
-use crate::node::{EventId, Fact, Fault, NodeId, SimSpan};
-use crate::trace::EventKind;
+use crate::run_index::{Leadership, RunIndex, Term, arrival_behind, silence};
+use crate::story::says::{Leaders, Prompt};
+use pessimist_node::{EventId, Fact, Fault, NodeId, SimSpan};
+use pessimist_trace::EventKind;
 use std::ops::RangeInclusive;
 
 /// Maximum number of elections without an additional summary.

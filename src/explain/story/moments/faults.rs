@@ -2,10 +2,10 @@
 
 use super::blame;
 use super::{FEW, FORCED_CANDIDACY, Moment};
-use crate::explain::run_index::{Leadership, RunIndex, Truncation};
-use crate::explain::story::says::{Says, Trouble};
-use crate::node::{DiskMode, EventId, Fault, NodeId, OperationId, SortedMap};
-use crate::trace::{FaultRecord, width};
+use crate::run_index::{Leadership, RunIndex, Truncation};
+use crate::story::says::{Says, Trouble};
+use pessimist_node::{DiskMode, EventId, Fault, NodeId, OperationId, SortedMap};
+use pessimist_trace::{FaultRecord, width};
 
 /// Maximum number of faults that are turning points. If there are more, most of them are shown only if there is room.
 const MANY: usize = 24;

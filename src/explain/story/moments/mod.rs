@@ -12,9 +12,9 @@ pub(super) use blame::end as end_of_fault;
 pub(super) use faults::{class, from_start};
 
 use super::says::Says;
-use crate::explain::run_index::RunIndex;
-use crate::node::{EventId, OperationId};
-use crate::trace::Trace;
+use crate::run_index::RunIndex;
+use pessimist_node::{EventId, OperationId};
+use pessimist_trace::Trace;
 use std::cell::OnceCell;
 
 /// Maximum number of faults for which each fault is essential to the story.

@@ -3,12 +3,12 @@
 use super::Moment;
 use super::stages::stage;
 use super::{blame, stages};
-use crate::explain::run_index::{Commit, End, Life, RunIndex};
-use crate::explain::story::says::steps::effects;
-use crate::explain::story::says::{Loss, Requests};
-use crate::explain::words::op_kind;
-use crate::node::{EventId, LossReason, NodeId, OperationId, SortedMap};
-use crate::trace::{EventKind, OperationRecord};
+use crate::run_index::{Commit, End, Life, RunIndex};
+use crate::story::says::steps::effects;
+use crate::story::says::{Loss, Requests};
+use crate::words::op_kind;
+use pessimist_node::{EventId, LossReason, NodeId, OperationId, SortedMap};
+use pessimist_trace::{EventKind, OperationRecord};
 
 /// Maximum number of operations with the same label that have separate lines.
 const FEW: usize = 3;

@@ -1,9 +1,9 @@
 //! Moments of protocols without leaders: deliveries, decisions, locks, notes. Also snapshots.
 
 use super::Moment;
-use crate::explain::run_index::RunIndex;
-use crate::explain::story::says::Says;
-use crate::node::{Datum, EventId, Fact, FactKind, NodeId, Rights, SimSpan, SortedMap, SortedSet};
+use crate::run_index::RunIndex;
+use crate::story::says::Says;
+use pessimist_node::{Datum, EventId, Fact, FactKind, NodeId, Rights, SimSpan, SortedMap, SortedSet};
 
 pub(super) fn tell(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
     let trace = run.trace;

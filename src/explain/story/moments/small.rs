@@ -1,11 +1,11 @@
 //! Stories of very short runs: one line for each handler.
 
 use super::Moment;
-use crate::explain::run_index::RunIndex;
-use crate::explain::story::says::Says;
-use crate::explain::story::says::steps::{effects, told_effects};
-use crate::node::{Fault, NodeId};
-use crate::trace::EventKind;
+use crate::run_index::RunIndex;
+use crate::story::says::Says;
+use crate::story::says::steps::{effects, told_effects};
+use pessimist_node::{Fault, NodeId};
+use pessimist_trace::EventKind;
 
 pub(super) fn tell(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
     let trace = run.trace;

@@ -1,10 +1,10 @@
 //! The stage that an operation had reached when its client gave up on it.
 
-use crate::explain::run_index::{Leadership, RunIndex};
-use crate::explain::story::says::RequestStage;
-use crate::explain::story::says::steps::effects;
-use crate::node::{EventId, LossReason, NodeId};
-use crate::trace::EventKind;
+use crate::run_index::{Leadership, RunIndex};
+use crate::story::says::RequestStage;
+use crate::story::says::steps::effects;
+use pessimist_node::{EventId, LossReason, NodeId};
+use pessimist_trace::EventKind;
 
 /// Returns the stage of the operation at an index of [`Trace::operations`]; `None` if its client did not declare which server it
 /// asked.

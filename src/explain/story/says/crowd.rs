@@ -1,8 +1,8 @@
 //! Short forms of lists of nodes: a few names, then ranges, then only the number of nodes.
 
-use crate::explain::words::listed;
-use crate::node::NodeId;
-use crate::trace::Trace;
+use crate::words::listed;
+use pessimist_node::NodeId;
+use pessimist_trace::Trace;
 
 /// Maximum number of names to write out.
 pub(super) const NAMED: usize = 5;

@@ -1,14 +1,14 @@
 //! Statements about candidates, votes and leaders.
 
 use super::crowd::{NAMED, company};
-use crate::explain::run_index::is_minority;
-use crate::explain::words::{listed, millis, names};
-use crate::node::{EventId, NodeId, SimSpan};
-use crate::trace::Trace;
-use crate::trace::words::count_of;
+use crate::run_index::is_minority;
+use crate::words::{listed, millis, names};
+use pessimist_node::{EventId, NodeId, SimSpan};
+use pessimist_trace::Trace;
+use pessimist_trace::internal::count_of;
 
 #[derive(Clone, Debug, PartialEq)]
-pub(in crate::explain::story) enum Leaders {
+pub(in crate::story) enum Leaders {
     /// A node becomes a candidate.
     Stands { node: NodeId, term: u64, prompt: Prompt },
     /// A node becomes a candidate in a term that already has another candidate. `late`: the term already has a leader, but this
@@ -58,7 +58,7 @@ fn elections(trace: &Trace, won: &[(NodeId, u64)]) -> String {
 
 /// The reason why a node becomes a candidate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::explain::story) enum Prompt {
+pub(in crate::story) enum Prompt {
     /// Its timer fired, and its group has had no candidate before.
     First,
     /// Its timer fired, and it had heard nothing from its group for this long.

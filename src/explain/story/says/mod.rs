@@ -16,11 +16,11 @@ pub(super) use leaders::{Leaders, Prompt};
 pub(super) use requests::{Loss, RequestStage, Requests};
 pub(super) use trouble::Trouble;
 
-use crate::explain::words::millis;
-use crate::node::{EventId, NodeId};
-use crate::trace::Trace;
-use crate::trace::words::fact_words;
+use crate::words::millis;
 use crowd::company;
+use pessimist_node::{EventId, NodeId};
+use pessimist_trace::Trace;
+use pessimist_trace::fact_words;
 use steps::step_words;
 
 #[derive(Clone, Debug, PartialEq)]

@@ -1,13 +1,14 @@
 //! Statements about clients' operations: who asks for them, which logs store them and whether they take effect.
 
 use super::crowd::roster;
-use crate::explain::words::{listed, op_kind, shortened};
-use crate::node::{Datum, EventId, Fact, LossReason, NodeId, OperationId, Outcome};
-use crate::trace::Trace;
-use crate::trace::words::{count_of, grouped, operation_words, outcome_words, wish_words};
+use crate::words::{listed, op_kind, shortened};
+use pessimist_node::{Datum, EventId, Fact, LossReason, NodeId, OperationId, Outcome};
+use pessimist_trace::Trace;
+use pessimist_trace::internal::{count_of, wish_words};
+use pessimist_trace::{grouped, operation_words, outcome_words};
 
 #[derive(Clone, Debug, PartialEq)]
-pub(in crate::explain::story) enum Requests {
+pub(in crate::story) enum Requests {
     /// A client receives an operation to perform.
     Asks { operation: OperationId },
     /// There is no leader. `ever`: there has been one before.
@@ -44,7 +45,7 @@ pub(in crate::explain::story) enum Requests {
 
 /// The stage that an operation had reached when its client gave up.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(in crate::explain::story) enum RequestStage {
+pub(in crate::story) enum RequestStage {
     /// Every request was sent to this node and was lost because the node was down.
     Down(NodeId),
     /// Every request was lost, the last one for this reason.
@@ -67,7 +68,7 @@ pub(in crate::explain::story) enum RequestStage {
 
 /// The way in which an operation was lost for good.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::explain::story) enum Loss {
+pub(in crate::story) enum Loss {
     /// It was never in any log.
     NeverStored,
     /// Other entries were committed at its log indexes.
@@ -150,7 +151,7 @@ impl Requests {
 }
 
 /// Lists operations, at most four in full: `x=1, x=2, x=3 and 7 more`.
-pub(in crate::explain::story) fn row(trace: &Trace, operations: &[OperationId]) -> String {
+pub(in crate::story) fn row(trace: &Trace, operations: &[OperationId]) -> String {
     listed(&shortened(operations.iter().map(|id| operation_words(trace, *id)).collect()))
 }
 

@@ -1,9 +1,9 @@
 //! One handler as a statement: its event, and everything that it did.
 
-use crate::explain::words::listed;
-use crate::node::{EventId, Fact};
-use crate::trace::words::fact_words;
-use crate::trace::{EventKind, Trace};
+use crate::words::listed;
+use pessimist_node::{EventId, Fact};
+use pessimist_trace::fact_words;
+use pessimist_trace::{EventKind, Trace};
 
 /// Describes an event and everything that its handler did.
 pub fn step_words(trace: &Trace, id: EventId) -> String {

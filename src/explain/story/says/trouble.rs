@@ -2,13 +2,13 @@
 
 use super::crowd::{company, roster, uncrowded};
 use super::requests::row;
-use crate::explain::words::listed;
-use crate::node::{ClockChange, DiskMode, EventId, Fault, NodeId, OperationId, SimSpan};
-use crate::trace::words::{fault_words, operation_words, spaced_units};
-use crate::trace::{Trace, long_span};
+use crate::words::listed;
+use pessimist_node::{ClockChange, DiskMode, EventId, Fault, NodeId, OperationId, SimSpan};
+use pessimist_trace::{Trace, long_span};
+use pessimist_trace::{fault_words, operation_words, spaced_units};
 
 #[derive(Clone, Debug, PartialEq)]
-pub(in crate::explain::story) enum Trouble {
+pub(in crate::story) enum Trouble {
     /// A fault happens or ends. `leads`: the term that the affected node leads at that moment. `until`: the event that ends it, if no other
     /// line shows that.
     Strikes { event: EventId, leads: Option<u64>, until: Option<EventId> },

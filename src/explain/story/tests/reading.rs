@@ -1,7 +1,7 @@
 //! An independent reading of a trace, fact by fact, for the test in `truth`. It is as simple as possible.
 
-use crate::node::{EventId, Fact, Fault, NodeId, OperationId, SimSpan, SortedMap};
-use crate::trace::{EventKind, Trace};
+use pessimist_node::{EventId, Fact, Fault, NodeId, OperationId, SimSpan, SortedMap};
+use pessimist_trace::{EventKind, Trace};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Role {

@@ -1,16 +1,16 @@
 //! Checks that stories are true: compares each statement of each line with a reading of the trace that shares no code with the
 //! stories.
 //!
-//! `cargo test --lib stories_are_true` checks a few random runs. To check ten thousand:
-//! `cargo test --release --lib ten_thousand_stories_are_true -- --ignored --nocapture`
+//! `cargo test -p pessimist-explain stories_are_true` checks a few random runs. To check ten thousand:
+//! `cargo test --release -p pessimist-explain ten_thousand_stories_are_true -- --ignored --nocapture`
 
 use super::super::*;
 use super::reading::{Reading, Role};
 use super::{input, leader_crash, lossy, nemesis, partition};
-use crate::explain::story::says::{Leaders, Loss, Prompt, RequestStage, Requests, Trouble};
-use crate::node::{DiskMode, Fact, LossReason, NodeId, Outcome, SimSpan};
-use crate::scenario::{Registry, Scenario, Session, library};
-use crate::trace::{EventKind, Lines};
+use crate::story::says::{Leaders, Loss, Prompt, RequestStage, Requests, Trouble};
+use pessimist_node::{DiskMode, Fact, LossReason, NodeId, Outcome, SimSpan};
+use pessimist_scenario::{Scenario, Session, library};
+use pessimist_trace::{EventKind, Lines};
 use rayon::prelude::*;
 
 /// A statement to check, with its moment.
@@ -347,7 +347,7 @@ impl Case<'_> {
 fn of_scenario(name: &str, variant: Option<&str>, seed: u64) -> Vec<String> {
     let text = library::find(name).expect("it is built in");
     let scenario = Scenario::parse(name, text, variant).unwrap_or_else(|mistake| panic!("{mistake}"));
-    let runner = Registry::standard().prepare(&scenario).unwrap_or_else(|mistake| panic!("{mistake}"));
+    let runner = pessimist_registry::standard().prepare(&scenario).unwrap_or_else(|mistake| panic!("{mistake}"));
     let opened = runner.open(seed, Lines::None, &mut |_, _| true).unwrap_or_else(|failure| panic!("{failure}"));
     let slow = scenario.plan.service.iter().filter(|it| it.1.0 > 0).map(|(node, span)| Fault::Slow(*node, *span));
     let input = StoryInput { from_start: slow.collect(), end: opened.session.end(), ..input(name, &*opened.session) };
@@ -388,7 +388,7 @@ fn judge(runs: u64) {
 
 #[test]
 fn stories_are_true() {
-    judge(u64::from(crate::cases(25)));
+    judge(u64::from(pessimist_testing::cases(25)));
 }
 
 /// Runs that found mistakes in stories or in this check.

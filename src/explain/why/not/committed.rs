@@ -3,10 +3,10 @@
 use super::message_status::MessageStatus;
 use super::standing::Standing;
 use super::{Absence, Asker, Wanted};
-use crate::explain::words::names;
-use crate::node::{EventId, Fact, NodeId};
-use crate::trace::log::Logged;
-use crate::trace::words::count_of;
+use crate::words::names;
+use pessimist_node::{EventId, Fact, NodeId};
+use pessimist_trace::internal::Logged;
+use pessimist_trace::internal::count_of;
 
 /// The copy that counts: the leader's entry at the index.
 struct Copy {

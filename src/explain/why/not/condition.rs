@@ -1,9 +1,9 @@
 //! What is missing for a condition: the value of everything in it, and the event that set it.
 
 use super::{Absence, Asker};
-use crate::condition::{Condition, Followed, Source, Value};
-use crate::explain::conditions::{follow, goes_on};
-use crate::node::{EventId, SimTime};
+use crate::conditions::{follow, goes_on};
+use pessimist_condition::{Condition, Followed, Source, Value};
+use pessimist_node::{EventId, SimTime};
 use std::sync::Arc;
 
 /// The time of an event.

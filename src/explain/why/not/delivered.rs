@@ -2,15 +2,15 @@
 
 use super::message_status::MessageStatus;
 use super::{Absence, Asker};
-use crate::explain::words::{names, shortened};
-use crate::node::{EventId, Fact, NodeId};
-use crate::trace::{EventKind, Trace};
+use crate::words::{names, shortened};
+use pessimist_node::{EventId, Fact, NodeId};
+use pessimist_trace::{EventKind, Trace};
 
 /// Finds a broadcast value and returns it as facts write it. An error lists the values of this run.
 pub(super) fn find(trace: &Trace, text: &str) -> Result<String, String> {
     let mut values: Vec<String> = trace.facts().filter_map(|(_, _, fact)| value(fact)).collect();
     values.extend(trace.operations().iter().filter_map(|record| match &record.operation.op {
-        crate::node::Op::Broadcast(value) => Some(value.to_string()),
+        pessimist_node::Op::Broadcast(value) => Some(value.to_string()),
         _ => None,
     }));
     values.sort();

@@ -4,11 +4,11 @@ use super::message_status::MessageStatus;
 use super::pre_votes::PreVotes;
 use super::standing::Standing;
 use super::{Absence, Asker};
-use crate::explain::why::Explainer;
-use crate::explain::words::names;
-use crate::node::{EventId, Fact, NodeId};
-use crate::trace::EventKind;
-use crate::trace::words::fact_words;
+use crate::why::Explainer;
+use crate::words::names;
+use pessimist_node::{EventId, Fact, NodeId};
+use pessimist_trace::EventKind;
+use pessimist_trace::fact_words;
 
 impl Asker<'_> {
     /// Explains why there is no leader.

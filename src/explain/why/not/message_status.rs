@@ -1,10 +1,10 @@
 //! The fate of a message up to the event in question.
 
 use super::Asker;
-use crate::explain::why::Explainer;
-use crate::node::{EventId, LossReason, NodeId};
-use crate::trace::EventKind;
-use crate::trace::words::fact_words;
+use crate::why::Explainer;
+use pessimist_node::{EventId, LossReason, NodeId};
+use pessimist_trace::EventKind;
+use pessimist_trace::fact_words;
 
 /// The fate of a message.
 pub(super) enum MessageStatus {

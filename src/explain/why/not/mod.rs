@@ -13,12 +13,13 @@ mod returned;
 mod standing;
 
 use super::COLUMNS;
-use crate::condition::Condition;
-use crate::explain::conditions::condition_in;
-use crate::explain::run_index::RunIndex;
-use crate::node::{EventId, NodeId, OperationId};
-use crate::trace::words::{fact_words, operation_words, plain};
-use crate::trace::{Cells, Trace, width, wrap};
+use crate::conditions::condition_in;
+use crate::run_index::RunIndex;
+use pessimist_condition::Condition;
+use pessimist_node::{EventId, NodeId, OperationId};
+use pessimist_trace::internal::plain;
+use pessimist_trace::{Cells, Trace, width, wrap};
+use pessimist_trace::{fact_words, operation_words};
 use std::sync::Arc;
 
 /// A condition that may not have occurred.
@@ -192,6 +193,3 @@ impl Asker<'_> {
         self.back_from_now(node).next().is_some_and(|last| last == event || self.trace.before(event, last))
     }
 }
-
-#[cfg(test)]
-mod tests;

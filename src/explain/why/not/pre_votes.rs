@@ -3,9 +3,9 @@
 use super::message_status::MessageStatus;
 use super::standing::Standing;
 use super::{Absence, Asker};
-use crate::explain::words::{listed, names};
-use crate::node::{EventId, Fact, NodeId, Refusal};
-use crate::trace::EventKind;
+use crate::words::{listed, names};
+use pessimist_node::{EventId, Fact, NodeId, Refusal};
+use pessimist_trace::EventKind;
 
 /// A node's requests for pre-votes since it was last a candidate.
 pub(super) struct PreVotes {

@@ -2,10 +2,10 @@
 
 use super::message_status::MessageStatus;
 use super::{Absence, Asker, Wanted};
-use crate::explain::words::shortened;
-use crate::node::{EventId, Fact, NodeId, OperationId};
-use crate::trace::words::{fact_words, operation_words};
-use crate::trace::{EventKind, Trace};
+use crate::words::shortened;
+use pessimist_node::{EventId, Fact, NodeId, OperationId};
+use pessimist_trace::{EventKind, Trace};
+use pessimist_trace::{fact_words, operation_words};
 
 /// Finds an operation by its label or description. If several match, returns the last one without a reply.
 pub(super) fn find(trace: &Trace, text: &str) -> Result<OperationId, String> {

@@ -1,9 +1,9 @@
 //! The state of each node at one event, derived from its facts and faults.
 
 use super::Asker;
-use crate::node::{EventId, Fact, Fault, NodeId};
-use crate::trace::EventKind;
-use crate::trace::log::NodeLog;
+use pessimist_node::{EventId, Fact, Fault, NodeId};
+use pessimist_trace::EventKind;
+use pessimist_trace::internal::NodeLog;
 
 /// The state of one node at one event.
 #[derive(Default)]

@@ -1,7 +1,7 @@
 #![expect(clippy::float_arithmetic, reason = "the test compares frequencies with their formulas")]
 
 use super::*;
-use crate::kernel::random::draw::Draw;
+use crate::random::draw::Draw;
 
 const DRAWS: u64 = 50_000;
 

@@ -1,9 +1,9 @@
 //! The knowledge that each change's author had of rights, according to the past that the change names.
 
 use super::Right;
-use crate::node::{NodeId, Signed, SortedMap, SortedSet};
-use crate::protocols::document::change::{Change, Id};
-use crate::protocols::document::graph::Graph;
+use crate::document::change::{Change, Id};
+use crate::document::graph::Graph;
+use pessimist_node::{NodeId, Signed, SortedMap, SortedSet};
 
 /// All changes of a device, with the acts about rights in the past of each.
 pub struct Knowledge<'a> {

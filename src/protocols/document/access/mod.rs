@@ -40,8 +40,8 @@ pub use rights::Right;
 
 use super::change::{Change, Id};
 use super::graph::Graph;
-use crate::node::{NodeId, Signed, SortedSet, node_value};
 use knowledge::Knowledge;
+use pessimist_node::{NodeId, Signed, SortedSet, node_value};
 use rights::Members;
 use serde::Deserialize;
 use std::sync::Arc;

@@ -4,9 +4,9 @@
 //! are settings.
 
 use super::Flaw;
-use crate::node::Cluster;
-use crate::protocols::document::{Config as CorrectConfig, Document};
-use crate::protocols::mutant::{self, Mutation};
+use crate::document::{Config as CorrectConfig, Document};
+use crate::mutant::{self, Mutation};
+use pessimist_node::Cluster;
 use serde::{Deserialize, Serialize};
 
 /// A device with a bug.

@@ -1,7 +1,7 @@
 //! The rights of members, and the acts that change them.
 
-use crate::node::{NodeId, Signed, SortedMap, node_value};
-use crate::protocols::document::change::{Act, Change};
+use crate::document::change::{Act, Change};
+use pessimist_node::{NodeId, Signed, SortedMap, node_value};
 
 node_value! {
     /// A member's right. The right to manage includes the right to write.

@@ -5,8 +5,8 @@
 
 use super::Mutual;
 use super::knowledge::Knowledge;
-use crate::node::{SortedMap, SortedSet};
-use crate::protocols::document::change::Id;
+use crate::document::change::Id;
+use pessimist_node::{SortedMap, SortedSet};
 use petgraph::algo::tarjan_scc;
 use petgraph::graph::DiGraph;
 

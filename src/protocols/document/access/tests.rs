@@ -1,9 +1,9 @@
 //! Tests of the rules, with the cases that published systems test themselves with.
 
 use super::*;
-use crate::node::{ClockReading, Cluster, Ctx, Datum, LocalTime, OperationId, SortedMap};
-use crate::protocols::document::Document;
-use crate::protocols::document::change::Act;
+use crate::document::Document;
+use crate::document::change::Act;
+use pessimist_node::{ClockReading, Cluster, Ctx, Datum, LocalTime, OperationId, SortedMap};
 use proptest::prelude::*;
 
 const NAMES: [&str; 7] = ["ann", "ben", "cleo", "dave", "eve", "finn", "gus"];
@@ -232,7 +232,7 @@ fn histories() -> impl Strategy<Value = String> {
 }
 
 proptest! {
-    #![proptest_config(crate::seeded(256))]
+    #![proptest_config(pessimist_testing::seeded(256))]
 
     #[test]
     fn devices_with_the_same_changes_agree_whatever_arrived_first(history in histories(), turns in 1..9_usize) {

@@ -4,7 +4,7 @@ use super::super::storage::Write;
 use super::super::sync::{Msg, Way};
 use super::super::{Config, Document};
 use super::lab::{Cost, Lab};
-use crate::node::{ClockReading, Ctx, Datum, Effect, Fact, Node, Op, Operation, OperationId, Retry};
+use pessimist_node::{ClockReading, Ctx, Datum, Effect, Fact, Node, Op, Operation, OperationId, Retry};
 
 fn lab(sync: Way) -> Lab {
     Lab::new(Config { sync, ..Config::default() })

@@ -3,7 +3,7 @@
 use super::super::change::Id;
 use super::super::graph::Graph;
 use super::lab::Lab;
-use crate::node::{Signed, SortedSet};
+use pessimist_node::{Signed, SortedSet};
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -47,7 +47,7 @@ fn the_order_of_arrival_does_not_matter_also_among_a_thousand() {
 
 /// The folder with published answers, if it is present beside the repository.
 fn oracles() -> Option<PathBuf> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../shared/oracles/hash-graph");
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared/oracles/hash-graph");
     if !folder.exists() {
         eprintln!("skipped: {} does not exist", folder.display());
     }

@@ -4,7 +4,7 @@ use super::super::change::{Act, Change};
 use super::super::storage::Storage;
 use super::super::sync::{Msg, Timer};
 use super::super::{Config, Document};
-use crate::node::{
+use pessimist_node::{
     ClockReading, Cluster, Ctx, Datum, Disk, Effect, Node, NodeId, Op, Operation, OperationId, Retry, Signed,
     SortedMap,
 };

@@ -1,7 +1,7 @@
 //! Tests of requests that a device cannot carry out.
 
 use super::super::{Config, Document};
-use crate::node::{ClockReading, Cluster, Ctx, Datum, Effect, Fact, Node, Op, Operation, OperationId, Retry};
+use pessimist_node::{ClockReading, Cluster, Ctx, Datum, Effect, Fact, Node, Op, Operation, OperationId, Retry};
 
 #[test]
 fn a_refusal_names_its_reason() {

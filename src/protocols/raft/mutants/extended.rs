@@ -5,8 +5,8 @@ use super::super::changes::is_change;
 use super::super::extended::{Config as CorrectConfig, Extended};
 use super::super::messages::Msg;
 use super::super::replica::{Replica, Role};
-use crate::node::{Ctx, Node, NodeId, Operation, node_value};
-use crate::protocols::mutant::{Mutation, settings_with_bug};
+use crate::mutant::{Mutation, settings_with_bug};
+use pessimist_node::{Ctx, Node, NodeId, Operation, node_value};
 use serde::Deserialize;
 
 settings_with_bug! { Config { bug: Bug, extended: CorrectConfig } }

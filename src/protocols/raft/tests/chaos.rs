@@ -6,7 +6,7 @@ use super::super::mutants::Config as MutantConfig;
 use super::super::{Bug, Config, Mutant, Raft, Timer};
 use super::lab::{Lab, Subject};
 use super::{add, get};
-use crate::node::{Datum, Fact, NodeId, Outcome, StableHasher};
+use pessimist_node::{Datum, Fact, NodeId, Outcome, StableHasher};
 use std::collections::BTreeMap;
 use std::hash::Hasher;
 
@@ -142,7 +142,7 @@ fn random_schedules_violate_no_property() {
     ];
     // For more seeds: `PESSIMIST_SEEDS=5000 cargo test raft`.
     let seeds = std::env::var("PESSIMIST_SEEDS")
-        .map_or_else(|_| u64::from(crate::cases(60)), |seeds| seeds.parse().expect("a number of seeds"));
+        .map_or_else(|_| u64::from(pessimist_testing::cases(60)), |seeds| seeds.parse().expect("a number of seeds"));
     for (number, config) in configs.into_iter().enumerate() {
         let ended: usize = (0..seeds)
             .map(|seed| {

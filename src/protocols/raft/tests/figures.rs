@@ -5,7 +5,7 @@ use super::super::{Bug, Config, Mutant, Raft, Timer, mutants};
 use super::elect;
 use super::heartbeat;
 use super::lab::{Lab, Subject};
-use crate::node::Fact;
+use pessimist_node::Fact;
 use std::collections::BTreeMap;
 
 fn logs(logs: &[(&str, &[u64])]) -> BTreeMap<String, Vec<u64>> {

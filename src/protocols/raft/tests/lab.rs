@@ -4,8 +4,10 @@ use super::super::messages::{AppendResult, Msg};
 use super::super::replica::{Replica, Role};
 use super::super::storage::Persistent;
 use super::super::{Extended, Raft, Timer};
-use crate::node::{ClockReading, Cluster, Ctx, Disk, Effect, Fact, Node, NodeId, Op, Operation, OperationId, Retry};
-use crate::protocols::mutant::{Mutant, Mutation};
+use crate::mutant::{Mutant, Mutation};
+use pessimist_node::{
+    ClockReading, Cluster, Ctx, Disk, Effect, Fact, Node, NodeId, Op, Operation, OperationId, Retry,
+};
 use std::collections::{BTreeSet, VecDeque};
 
 /// A node type that gives tests access to the state of its server.

@@ -5,7 +5,7 @@ use super::super::leases::{Lease, LeaseConfig};
 use super::super::{Config, Extended, Timer};
 use super::lab::{Lab, Subject};
 use super::{THREE, elect, get, put};
-use crate::node::LocalSpan;
+use pessimist_node::LocalSpan;
 
 /// Starts three servers that hear their leader n1. x is 1.
 fn led_by_n1(lease: Option<LeaseConfig>) -> Lab<Extended> {

@@ -7,7 +7,7 @@ use super::super::members::Configuration;
 use super::super::{Config, Extended, Timer};
 use super::lab::{Lab, Subject};
 use super::{elect, heartbeat, put};
-use crate::node::{Datum, Fact, Key, Op, OperationId};
+use pessimist_node::{Datum, Fact, Key, Op, OperationId};
 
 const FIVE: &[&str] = &["n1", "n2", "n3", "n4", "n5"];
 
@@ -31,7 +31,7 @@ fn members(servers: &[&str]) -> Op {
 fn known<N: Subject>(lab: &Lab<N>, server: &str) -> String {
     let configuration = &lab.server(server).members.0.as_ref().unwrap().configuration;
     let names =
-        |ids: &[crate::node::NodeId]| ids.iter().map(|id| lab.cluster.name(*id)).collect::<Vec<_>>().join(" ");
+        |ids: &[pessimist_node::NodeId]| ids.iter().map(|id| lab.cluster.name(*id)).collect::<Vec<_>>().join(" ");
     let former = configuration.former.as_ref().map(|former| format!("{} -> ", names(former)));
     former.unwrap_or_default() + &names(&configuration.members)
 }

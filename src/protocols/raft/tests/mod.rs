@@ -11,8 +11,8 @@ mod pitfalls;
 mod scripts;
 
 use super::{Config, Raft, Timer};
-use crate::node::{Datum, Op};
 use lab::Lab;
+use pessimist_node::{Datum, Op};
 
 const THREE: &[&str] = &["n1", "n2", "n3"];
 

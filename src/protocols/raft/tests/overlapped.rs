@@ -4,7 +4,7 @@ use super::super::{Config, Overlapped, OverlappedMutant, Raft, Timer};
 use super::chaos;
 use super::lab::{Lab, Subject};
 use super::{THREE, put};
-use crate::node::Fact;
+use pessimist_node::Fact;
 
 /// n1 asks for votes and gets n2's, while n1's disk still writes. Returns whether n1 became leader before its disk
 /// write was complete, and whether it had become leader afterwards.
@@ -74,7 +74,7 @@ fn counting_the_own_vote_too_early_elects_two_leaders() {
 #[test]
 fn random_schedules_violate_no_property() {
     let config = Config { snapshot_every: Some(4), max_batch: 2, ..Config::default() };
-    for seed in 0..u64::from(crate::cases(60)) {
+    for seed in 0..u64::from(pessimist_testing::cases(60)) {
         chaos::run::<Overlapped>(config.clone(), seed, 4000).unwrap_or_else(|why| panic!("seed {seed}: {why}"));
     }
 }

@@ -5,7 +5,7 @@ use super::super::replica::Role;
 use super::super::{Config, Raft, ReadMode, Timer};
 use super::lab::Lab;
 use super::{THREE, add, elect, get, heartbeat, led_by_n1, put};
-use crate::node::{Fact, LocalSpan, OperationId};
+use pessimist_node::{Fact, LocalSpan, OperationId};
 use proptest::prelude::*;
 use std::collections::BTreeMap;
 
@@ -347,7 +347,7 @@ fn the_state_of_a_server_can_be_serialized() {
 #[test]
 fn an_operation_that_the_store_does_not_support_fails() {
     let mut lab = led_by_n1(Config::default());
-    lab.operate(crate::node::Op::Acquire("lock".into()));
+    lab.operate(pessimist_node::Op::Acquire("lock".into()));
     assert_eq!(lab.returned(), [(0, "Failed".to_owned())]);
     assert_eq!(lab.facts_of("c1").last().unwrap().operation(), Some(OperationId(0)));
 }
@@ -397,7 +397,7 @@ fn diverged_logs() -> impl Strategy<Value = (Vec<u64>, Vec<u64>, usize)> {
 }
 
 proptest! {
-    #![proptest_config(crate::seeded(200))]
+    #![proptest_config(pessimist_testing::seeded(200))]
     /// §5.3, end: the optimization never skips the last matching entry, needs at most one rejection per term, and ends
     /// with identical logs.
     #[test]

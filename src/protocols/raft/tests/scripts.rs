@@ -2,15 +2,15 @@
 
 use super::super::{Config, Raft, Timer};
 use super::lab::Lab;
-use crate::node::{Datum, Op};
 use goldenscript::{Command, Context, Runner};
+use pessimist_node::{Datum, Op};
 use std::error::Error;
 use std::fmt::Write as _;
 
 /// Runs every script. To accept new output: `UPDATE_GOLDENFILES=1 cargo test raft`.
 #[test]
 fn scripts() {
-    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/src/protocols/raft/testscripts");
+    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/raft/testscripts");
     let mut paths: Vec<_> = std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()).collect();
     paths.sort();
     for path in paths {

@@ -1,9 +1,9 @@
 //! A client: writes at the head, reads at the tail, and asks the master if neither answers.
 
 use super::{Config, Ctx, MASTER, Msg, Order, Timer};
-use crate::node::{Cluster, Fact, LocalSpan, Op, Operation, OperationId, Retry, SortedMap, node_value};
-use crate::protocols::store::Store;
-use crate::protocols::words;
+use crate::store::Store;
+use crate::words;
+use pessimist_node::{Cluster, Fact, LocalSpan, Op, Operation, OperationId, Retry, SortedMap, node_value};
 
 node_value! {
     /// A client.

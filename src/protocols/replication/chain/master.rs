@@ -1,7 +1,7 @@
 //! The master: decides which servers form the chain.
 
 use super::{Config, Ctx, Msg, Order, SERVERS, Timer};
-use crate::node::{Cluster, Fact, LocalSpan, NodeId, node_value};
+use pessimist_node::{Cluster, Fact, LocalSpan, NodeId, node_value};
 
 node_value! {
     /// The master.

@@ -52,10 +52,10 @@ pub use master::Master;
 pub use mutants::Mutant;
 pub use server::Server;
 
-use crate::node::{
-    self, Badge, Cluster, Disk, Fact, LocalSpan, Node, NodeId, Op, Operation, OperationId, Outcome, node_value,
+use crate::words;
+use pessimist_node::{
+    Badge, Cluster, Disk, Fact, LocalSpan, Node, NodeId, Op, Operation, OperationId, Outcome, node_value,
 };
-use crate::protocols::words;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
@@ -106,7 +106,7 @@ impl Config {
     }
 }
 
-type Ctx<'a> = node::Ctx<'a, Chain>;
+type Ctx<'a> = pessimist_node::Ctx<'a, Chain>;
 
 node_value! {
     /// A node. Its group decides which of the three kinds it is.

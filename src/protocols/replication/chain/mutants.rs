@@ -3,8 +3,8 @@
 //! writes, so no write completes any more.
 
 use super::{Chain, Config, Msg};
-use crate::node::{Ctx, Effect, node_value};
-use crate::protocols::mutant::{self, Mutation};
+use crate::mutant::{self, Mutation};
+use pessimist_node::{Ctx, Effect, node_value};
 
 /// A node of such a chain.
 pub type Mutant = mutant::Mutant<SendsOnce>;

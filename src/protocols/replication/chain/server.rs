@@ -1,9 +1,9 @@
 //! A server of the chain: the head, the tail, or a server in between.
 
 use super::{Config, Ctx, Entry, MASTER, Msg, Order, Timer};
-use crate::node::{Badge, Cluster, Fact, LocalSpan, Log, NodeId, Op, OperationId, Outcome, digest, node_value};
-use crate::protocols::store::Store;
-use crate::protocols::words;
+use crate::store::Store;
+use crate::words;
+use pessimist_node::{Badge, Cluster, Fact, LocalSpan, Log, NodeId, Op, OperationId, Outcome, digest, node_value};
 use std::sync::Arc;
 
 node_value! {

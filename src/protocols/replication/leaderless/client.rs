@@ -5,11 +5,11 @@ use super::held::{Held, Tag};
 use super::messages::{Msg, Timer};
 use super::ring::preference;
 use super::{Config, FanOut, Leaderless, REPLICAS, Versions};
-use crate::node::{
+use crate::versions::{Siblings, VersionVector};
+use crate::words;
+use pessimist_node::{
     Ctx, Datum, Fact, Key, NodeId, Op, Operation, OperationId, Outcome, Retry, SortedMap, SortedSet, node_value,
 };
-use crate::protocols::versions::{Siblings, VersionVector};
-use crate::protocols::words;
 
 node_value! {
     /// A client.

@@ -1,7 +1,7 @@
 //! The settings of a store in a scenario.
 
 use super::{CLIENTS, REPLICAS};
-use crate::node::{Cluster, LocalSpan};
+use pessimist_node::{Cluster, LocalSpan};
 use serde::{Deserialize, Serialize};
 
 /// The settings of a store. All are optional.

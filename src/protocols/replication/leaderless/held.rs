@@ -1,8 +1,8 @@
 //! The values that a replica holds for a key, and the rule that decides which of two writes survives.
 
 use super::Versions;
-use crate::node::{Datum, NodeId, OperationId, node_value};
-use crate::protocols::versions::Siblings;
+use crate::versions::Siblings;
+use pessimist_node::{Datum, NodeId, OperationId, node_value};
 
 node_value! {
     /// The version of a write. The write with the higher tag is newer (Lynch and Shvartsman 1997).

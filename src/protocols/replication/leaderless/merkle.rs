@@ -6,7 +6,7 @@
 
 use super::held::Held;
 use super::ring::place;
-use crate::node::{Key, digest, node_value};
+use pessimist_node::{Key, digest, node_value};
 use std::collections::BTreeMap;
 
 /// Depth of a tree. Our choice: 4 levels of children, and so sixteen leaves.

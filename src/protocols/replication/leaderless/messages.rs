@@ -2,7 +2,7 @@
 
 use super::held::Held;
 use super::merkle::Part;
-use crate::node::{Key, NodeId, OperationId, node_value};
+use pessimist_node::{Key, NodeId, OperationId, node_value};
 
 node_value! {
     /// The messages between clients and replicas.

@@ -84,7 +84,7 @@ pub use messages::{Msg, Timer};
 pub use mutants::{Bug, Mutant, MutantConfig};
 pub use replica::{Kept, Replica, Write};
 
-use crate::node::{Badge, Cluster, Ctx, Node, NodeId, Operation, node_value};
+use pessimist_node::{Badge, Cluster, Ctx, Node, NodeId, Operation, node_value};
 
 /// The group of the cluster whose nodes hold values.
 pub const REPLICAS: &str = "replica";

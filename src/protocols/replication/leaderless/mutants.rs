@@ -1,9 +1,9 @@
 //! Common mistakes in leaderless stores, made on purpose.
 
 use super::{Config, Held, Leaderless, Msg, Replica};
-use crate::node::{Ctx, Datum, Effect, Node, NodeId};
-use crate::protocols::mutant::{self, Mutation, settings_with_bug};
-use crate::protocols::versions::Siblings;
+use crate::mutant::{self, Mutation, settings_with_bug};
+use crate::versions::Siblings;
+use pessimist_node::{Ctx, Datum, Effect, Node, NodeId};
 use serde::{Deserialize, Serialize};
 
 /// A node with a bug.

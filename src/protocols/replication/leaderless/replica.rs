@@ -5,8 +5,8 @@ use super::merkle::Part;
 use super::messages::{Msg, Timer};
 use super::ring::places_of;
 use super::{Config, Leaderless, REPLICAS};
-use crate::node::{Cluster, Ctx, Datum, Disk, Fact, Key, NodeId, digest, node_value};
-use crate::protocols::words;
+use crate::words;
+use pessimist_node::{Cluster, Ctx, Datum, Disk, Fact, Key, NodeId, digest, node_value};
 use std::collections::BTreeMap;
 
 node_value! {

@@ -1,6 +1,6 @@
 //! The assignment of keys to replicas.
 
-use crate::node::{Key, NodeId, digest};
+use pessimist_node::{Key, NodeId, digest};
 
 /// Returns the position of a key on the ring: the position of its first owner.
 pub fn place(key: &Key, replicas: usize) -> usize {

@@ -3,7 +3,7 @@
 use super::merkle::DEPTH;
 use super::ring::{place, places_of, preference};
 use super::{Config, Held, Leaderless, Msg, Part, REPLICAS, Replica, Tag, Timer, Versions};
-use crate::node::{ClockReading, Cluster, Ctx, Datum, Effect, Key, LocalSpan, Node, NodeId, OperationId};
+use pessimist_node::{ClockReading, Cluster, Ctx, Datum, Effect, Key, LocalSpan, Node, NodeId, OperationId};
 use proptest::prelude::*;
 use std::collections::BTreeMap;
 
@@ -24,7 +24,7 @@ fn merged(one: &Held, other: &Held) -> Held {
 }
 
 proptest! {
-    #![proptest_config(crate::seeded(256))]
+    #![proptest_config(pessimist_testing::seeded(256))]
 
     /// The newest write survives, in whatever order and however often replicas receive the writes. Every repair relies
     /// on this.
@@ -121,7 +121,7 @@ fn keys(numbers: impl IntoIterator<Item = (usize, i64)>) -> BTreeMap<Key, Held> 
 }
 
 proptest! {
-    #![proptest_config(crate::seeded(256))]
+    #![proptest_config(pessimist_testing::seeded(256))]
 
     /// After one comparison, both replicas hold the same data: the newest value of each key.
     #[test]

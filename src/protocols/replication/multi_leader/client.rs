@@ -1,8 +1,8 @@
 //! A client: sends requests to its own leader, and remembers the last known values of each key.
 
 use super::{Config, LEADERS, Msg, MultiLeader, Request, Shown, Timer};
-use crate::node::{Ctx, Fact, Key, LocalSpan, Op, Operation, OperationId, Outcome, Retry, SortedMap, node_value};
-use crate::protocols::words;
+use crate::words;
+use pessimist_node::{Ctx, Fact, Key, LocalSpan, Op, Operation, OperationId, Outcome, Retry, SortedMap, node_value};
 
 node_value! {
     /// A client and its pending operations.

@@ -1,8 +1,8 @@
 //! A write as leaders exchange it, and the values that a leader holds for a key.
 
 use super::Resolve;
-use crate::node::{Datum, Key, LocalTime, OperationId, node_value};
-use crate::protocols::versions::{Dot, DottedVersionVector, Siblings, VersionVector};
+use crate::versions::{Dot, DottedVersionVector, Siblings, VersionVector};
+use pessimist_node::{Datum, Key, LocalTime, OperationId, node_value};
 
 node_value! {
     /// A write that a leader accepted from a client, with all information that the other leaders need.

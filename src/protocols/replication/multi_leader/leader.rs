@@ -2,12 +2,12 @@
 
 use super::held::{Held, Write};
 use super::{Config, Durable, LEADERS, Msg, MultiLeader, Request, Resolve, Shown, Timer};
-use crate::node::{
+use crate::store::DONE;
+use crate::versions::{Dot, VersionVector};
+use crate::words;
+use pessimist_node::{
     Cluster, Ctx, Datum, Disk, Fact, Key, NodeId, Op, OperationId, Outcome, SortedMap, SortedSet, node_value,
 };
-use crate::protocols::store::DONE;
-use crate::protocols::versions::{Dot, VersionVector};
-use crate::protocols::words;
 
 node_value! {
     /// A leader.

@@ -71,10 +71,10 @@ pub use held::{Held, Version, Write};
 pub use leader::Leader;
 pub use mutants::{Bug, Config as MutantConfig, Mutant};
 
-use crate::node::{
+use crate::versions::VersionVector;
+use pessimist_node::{
     Badge, Cluster, Ctx, Datum, Disk, Log, Node, NodeId, Op, Operation, OperationId, Outcome, SortedMap, node_value,
 };
-use crate::protocols::versions::VersionVector;
 
 /// The group of the cluster whose nodes accept writes.
 pub(crate) const LEADERS: &str = "leader";

@@ -1,8 +1,8 @@
 //! Common mistakes with several leaders, made on purpose.
 
 use super::{Config as Settings, Leader, Msg, MultiLeader};
-use crate::node::{Ctx, Effect, Node, NodeId};
-use crate::protocols::mutant::{self, Mutation, settings_with_bug};
+use crate::mutant::{self, Mutation, settings_with_bug};
+use pessimist_node::{Ctx, Effect, Node, NodeId};
 use serde::{Deserialize, Serialize};
 
 /// A node with a bug.

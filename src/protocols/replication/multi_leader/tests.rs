@@ -2,7 +2,7 @@
 //! delivered.
 
 use super::{Bug, Config, Durable, Msg, MultiLeader, Mutant, MutantConfig, Resolve, Timer, Topology};
-use crate::node::{
+use pessimist_node::{
     ClockReading, Cluster, Ctx, Datum, Disk, Effect, Fact, Key, LocalTime, Node, NodeId, Op, Operation, OperationId,
     Outcome, Retry, SortedMap, SortedSet,
 };
@@ -227,7 +227,7 @@ fn ran<N: Node<Msg = Msg, Timer = Timer, Disk = Durable>>(config: N::Config, ste
 }
 
 proptest! {
-    #![proptest_config(crate::seeded(256))]
+    #![proptest_config(pessimist_testing::seeded(256))]
 
     /// Whatever is lost, duplicated, reordered or crashes: in the end all leaders hold the same values, and every
     /// client has its answer.

@@ -3,11 +3,11 @@
 use super::config::{Config, Failover, Fence, Reads};
 use super::messages::{Epoch, Msg};
 use super::{Ctx, DATABASES, Timer};
-use crate::node::{
+use crate::store::Store;
+use crate::words;
+use pessimist_node::{
     Cluster, Fact, LocalSpan, NodeId, Op, Operation, OperationId, Outcome, Retry, SortedMap, node_value,
 };
-use crate::protocols::store::Store;
-use crate::protocols::words;
 use std::sync::Arc;
 
 node_value! {

@@ -1,7 +1,7 @@
 //! The settings of a cluster in a scenario.
 
 use super::{CLIENTS, DATABASES};
-use crate::node::{Cluster, LocalSpan, NodeId};
+use pessimist_node::{Cluster, LocalSpan, NodeId};
 use serde::{Deserialize, Serialize};
 
 /// The settings. All are optional.

@@ -7,9 +7,9 @@ use super::config::{Ack, Config, Failover, Fence, Reads};
 use super::messages::{Entry, Epoch, Index, Msg, Place};
 use super::storage::{Kept, Write};
 use super::{Ctx, Timer};
-use crate::node::{Badge, Cluster, Fact, Log, NodeId, Op, OperationId, Outcome, node_value};
-use crate::protocols::store::Store;
-use crate::protocols::words;
+use crate::store::Store;
+use crate::words;
+use pessimist_node::{Badge, Cluster, Fact, Log, NodeId, Op, OperationId, Outcome, node_value};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 

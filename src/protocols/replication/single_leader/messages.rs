@@ -1,6 +1,6 @@
 //! The messages of the protocol, and the entries of the log.
 
-use crate::node::{Fact, NodeId, Op, OperationId, Outcome, digest, node_value};
+use pessimist_node::{Fact, NodeId, Op, OperationId, Outcome, digest, node_value};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 

@@ -108,7 +108,7 @@ pub use messages::Msg;
 pub use monitor::Monitor;
 pub use mutants::{Bug, Mutant};
 
-use crate::node::{self, Badge, Cluster, Fact, Node, NodeId, Operation, OperationId, node_value};
+use pessimist_node::{Badge, Cluster, Fact, Node, NodeId, Operation, OperationId, node_value};
 use storage::Kept;
 
 /// The group of the cluster whose nodes hold the data.
@@ -120,7 +120,7 @@ pub const CLIENTS: &str = "client";
 /// Maximum number of entries in one message. Our choice.
 const MAX_BATCH: usize = 256;
 
-type Ctx<'a> = node::Ctx<'a, SingleLeader>;
+type Ctx<'a> = pessimist_node::Ctx<'a, SingleLeader>;
 
 node_value! {
     /// A node. Its group decides which of the three kinds it is.

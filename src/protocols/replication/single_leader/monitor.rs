@@ -8,8 +8,8 @@ use super::config::{Ack, Config, Failover, Fence};
 use super::messages::{Epoch, InSync, Msg, Place};
 use super::storage::{Kept, Write};
 use super::{Ctx, DATABASES, Timer};
-use crate::node::{Badge, Cluster, Fact, LocalSpan, NodeId, node_value};
-use crate::protocols::words;
+use crate::words;
+use pessimist_node::{Badge, Cluster, Fact, LocalSpan, NodeId, node_value};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 

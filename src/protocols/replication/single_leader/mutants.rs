@@ -3,8 +3,8 @@
 use super::messages::{Msg, Place};
 use super::storage::Write;
 use super::{Config as LeaderConfig, SingleLeader};
-use crate::node::{Ctx, Effect, Node, NodeId};
-use crate::protocols::mutant::{self, Mutation, settings_with_bug};
+use crate::mutant::{self, Mutation, settings_with_bug};
+use pessimist_node::{Ctx, Effect, Node, NodeId};
 use serde::{Deserialize, Serialize};
 
 /// A node with a bug.

@@ -5,7 +5,7 @@ use super::database::{Database, Role};
 pub use super::database::{Primary, Progress};
 use super::messages::{Entry, Epoch, Index, Msg, Place};
 use super::{Ctx, MAX_BATCH, Timer};
-use crate::node::{Fact, LocalSpan, NodeId};
+use pessimist_node::{Fact, LocalSpan, NodeId};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 

@@ -1,7 +1,7 @@
 //! The state that survives a crash.
 
 use super::messages::{Entry, Epoch, InSync, Index, Place};
-use crate::node::{Disk, Log, NodeId, node_value};
+use pessimist_node::{Disk, Log, NodeId, node_value};
 use std::sync::Arc;
 
 node_value! {

@@ -3,7 +3,7 @@
 use super::config::{Ack, Config, Failover};
 use super::messages::{Entry, Place};
 use super::storage::{Kept, Write};
-use crate::node::{Cluster, LocalSpan, Op, OperationId};
+use pessimist_node::{Cluster, LocalSpan, Op, OperationId};
 use std::sync::Arc;
 
 fn cluster() -> Cluster {

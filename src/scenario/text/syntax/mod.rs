@@ -10,6 +10,6 @@
 mod parser;
 mod tree;
 
-pub(in crate::scenario) use parser::comma_within;
+pub(crate) use parser::comma_within;
 pub use parser::{MAX_DEPTH, parse};
 pub use tree::{Body, Field, Kind, Node};

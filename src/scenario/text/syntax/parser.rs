@@ -1,11 +1,11 @@
 //! Builds the tree from tokens, and explains what is wrong with a text that is no tree.
 
 use super::tree::{Body, Field, Kind, Node};
-use crate::node::SortedMap;
-use crate::scenario::text::attributes::skip_attributes;
-use crate::scenario::text::diagnostic::{Checked, Mistake, Span};
-use crate::scenario::text::lexer::{Lexer, Token};
-use crate::scenario::text::number::{decimal, decimal_comma};
+use crate::text::attributes::skip_attributes;
+use crate::text::diagnostic::{Checked, Mistake, Span};
+use crate::text::lexer::{Lexer, Token};
+use crate::text::number::{decimal, decimal_comma};
+use pessimist_node::SortedMap;
 
 /// Maximum nesting depth of brackets. Scenarios need about ten. Recursive functions on trees rely on this limit.
 pub const MAX_DEPTH: usize = 128;

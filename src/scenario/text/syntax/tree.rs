@@ -1,6 +1,6 @@
 //! The tree of a text, and how it is printed again.
 
-use crate::scenario::text::diagnostic::Span;
+use crate::text::diagnostic::Span;
 use std::fmt::Write as _;
 
 /// A value and its position.

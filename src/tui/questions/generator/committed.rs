@@ -2,9 +2,9 @@
 
 use super::own::{Own, spread};
 use super::run_data::{Entry, RunData};
-use crate::node::{EventId, NodeId, OperationId, SortedMap};
-use crate::trace::fault_words;
-use crate::tui::questions::question::{Question, Topic};
+use crate::questions::question::{Question, Topic};
+use pessimist_node::{EventId, NodeId, OperationId, SortedMap};
+use pessimist_trace::fault_words;
 
 const YES: &str = "yes";
 const REPLACED: &str = "no: another entry replaces it";

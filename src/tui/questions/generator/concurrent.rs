@@ -2,9 +2,9 @@
 
 use super::own::{Own, spread};
 use super::run_data::RunData;
-use crate::node::EventId;
-use crate::trace::{EventKind, fact_words};
-use crate::tui::questions::question::{Question, Topic};
+use crate::questions::question::{Question, Topic};
+use pessimist_node::EventId;
+use pessimist_trace::{EventKind, fact_words};
 
 const CONCURRENT: &str = "neither: they are concurrent";
 

@@ -2,10 +2,10 @@
 
 use super::own::{Own, spread};
 use super::run_data::{NewLeader, RunData};
-use crate::node::{EventId, NodeId};
-use crate::trace::fault_words;
-use crate::tui::questions::question::{Question, Topic};
-use crate::tui::questions::quiz::OPTIONS_AT_MOST;
+use crate::questions::question::{Question, Topic};
+use crate::questions::quiz::OPTIONS_AT_MOST;
+use pessimist_node::{EventId, NodeId};
+use pessimist_trace::fault_words;
 
 const NOBODY: &str = "nobody, in this run";
 

@@ -16,8 +16,8 @@ mod run_data;
 mod survives;
 
 use super::question::Question;
-use crate::trace::Trace;
 use own::Own;
+use pessimist_trace::Trace;
 use run_data::RunData;
 
 /// Maximum number of questions per run: our choice, because more would be tiring.

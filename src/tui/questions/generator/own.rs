@@ -1,8 +1,8 @@
 //! A question that could be asked, and the choice among many.
 
 use super::run_data::RunData;
-use crate::node::EventId;
-use crate::tui::questions::question::{Question, Topic};
+use crate::questions::question::{Question, Topic};
+use pessimist_node::EventId;
 
 /// A question that could be asked.
 pub struct Own {

@@ -2,9 +2,9 @@
 
 use super::own::{Own, spread};
 use super::run_data::RunData;
-use crate::node::{Datum, EventId, Key, Op, OperationId, Outcome, SortedMap};
-use crate::trace::OperationRecord;
-use crate::tui::questions::question::{Question, Topic};
+use crate::questions::question::{Question, Topic};
+use pessimist_node::{Datum, EventId, Key, Op, OperationId, Outcome, SortedMap};
+use pessimist_trace::OperationRecord;
 
 /// Maximum number of values among the options, in addition to "no value".
 const VALUES: usize = 4;

@@ -1,8 +1,8 @@
 //! The data that one pass over a run collects for the questions.
 
-use crate::node::{EventId, Fact, Fault, NodeId, OperationId, Outcome, SortedMap, SortedSet};
-use crate::trace::log::NodeLog;
-use crate::trace::{EventKind, Trace};
+use pessimist_node::{EventId, Fact, Fault, NodeId, OperationId, Outcome, SortedMap, SortedSet};
+use pessimist_trace::internal::NodeLog;
+use pessimist_trace::{EventKind, Trace};
 
 /// The event at which a node became leader.
 #[derive(Clone, Copy)]
@@ -171,7 +171,7 @@ impl<'a> RunData<'a> {
 
     /// Describes an operation: `x=1`.
     pub fn operation(&self, id: OperationId) -> String {
-        crate::trace::operation_words(self.trace, id)
+        pessimist_trace::operation_words(self.trace, id)
     }
 
     pub fn name(&self, node: NodeId) -> &'a str {

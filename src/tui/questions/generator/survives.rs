@@ -5,8 +5,8 @@
 
 use super::own::{Own, spread};
 use super::run_data::RunData;
-use crate::node::{EventId, Fault, NodeId, OperationId, Outcome, SortedMap};
-use crate::tui::questions::question::{Question, Topic};
+use crate::questions::question::{Question, Topic};
+use pessimist_node::{EventId, Fault, NodeId, OperationId, Outcome, SortedMap};
 
 struct Spot {
     write: OperationId,

@@ -3,17 +3,18 @@
 mod places;
 
 use super::paint::{Canvas, within};
-use crate::node::{Cluster, NodeId, SortedMap};
-use crate::scenario::NodePicture;
-use crate::trace::width;
-use crate::tui::model::Model;
-use crate::tui::model::scene::Scene;
-use crate::tui::pane::Pane;
-use crate::tui::panes::{Signal, signals, told};
-use crate::tui::timeline::overview::sides;
+use crate::model::Model;
+use crate::model::scene::Scene;
+use crate::pane::Pane;
+use crate::panes::{Signal, signals, told};
+use crate::timeline::overview::sides;
+use pessimist_node::{Cluster, NodeId, SortedMap};
+use pessimist_scenario::NodePicture;
+use pessimist_trace::width;
 use places::{Look, Places};
 use ratatui::layout::Rect;
 use ratatui::style::Style;
+use ratatui::symbols::border;
 
 /// Minimum heights of a panel for two and for three lines below the ring.
 const TOLD: (u16, u16) = (12, 24);
@@ -93,13 +94,23 @@ impl State {
         }
     }
 
-    /// Returns the glyphs of its box: the corners clockwise from the top left, the horizontal and the vertical edge.
-    fn edges(self) -> [char; 6] {
-        match self {
-            State::Up => ['╭', '╮', '╯', '╰', '─', '│'],
-            State::Leads => ['╔', '╗', '╝', '╚', '═', '║'],
-            State::Paused => ['░'; 6],
-            State::Down => ['·', '·', '·', '·', '╌', '┊'],
+    /// Returns the glyphs of its box.
+    fn edges(self) -> border::Set<'static> {
+        let (corner, flat, steep) = match self {
+            State::Up => return border::ROUNDED,
+            State::Leads => return border::DOUBLE,
+            State::Paused => ("░", "░", "░"),
+            State::Down => ("·", "╌", "┊"),
+        };
+        border::Set {
+            top_left: corner,
+            top_right: corner,
+            bottom_left: corner,
+            bottom_right: corner,
+            vertical_left: steep,
+            vertical_right: steep,
+            horizontal_top: flat,
+            horizontal_bottom: flat,
         }
     }
 

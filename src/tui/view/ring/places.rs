@@ -3,8 +3,8 @@
 //! Positions depend only on the panel's size and on the cluster, never on the nodes' states, so that no node moves while a run is
 //! played.
 
-use crate::node::Cluster;
-use crate::trace::width;
+use pessimist_node::Cluster;
+use pessimist_trace::width;
 use ratatui::layout::Rect;
 
 /// The form in which nodes are drawn, from the largest to the smallest.

@@ -1,18 +1,18 @@
 //! One line of the space-time view: lifelines, rails, the events and their description.
 
-use crate::node::{EventId, Fact, Fault, NodeId};
-use crate::trace::{EventKind, width};
-use crate::tui::model::Model;
-use crate::tui::model::scene::Scene;
-use crate::tui::model::scene::{Backdrop, Relation};
-use crate::tui::timeline::columns::Columns;
-use crate::tui::timeline::overview::Cell;
-use crate::tui::timeline::rails::Rail;
-use crate::tui::timeline::row::Row;
-use crate::tui::timeline::times::digits;
-use crate::tui::timeline::words::{self, Weight};
-use crate::tui::view::paint::Canvas;
-use crate::tui::view::{overview, slice};
+use crate::model::Model;
+use crate::model::scene::Scene;
+use crate::model::scene::{Backdrop, Relation};
+use crate::timeline::columns::Columns;
+use crate::timeline::overview::Cell;
+use crate::timeline::rails::Rail;
+use crate::timeline::row::Row;
+use crate::timeline::times::digits;
+use crate::timeline::words::{self, Weight};
+use crate::view::paint::Canvas;
+use crate::view::{overview, slice};
+use pessimist_node::{EventId, Fact, Fault, NodeId};
+use pessimist_trace::{EventKind, width};
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 

@@ -3,12 +3,12 @@
 mod line;
 
 use super::paint::Canvas;
-use crate::kernel::StopReason;
-use crate::node::Cluster;
-use crate::trace::{fitting, width};
-use crate::tui::model::Model;
-use crate::tui::model::scene::Scene;
+use crate::model::Model;
+use crate::model::scene::Scene;
 use line::{Line, ruled};
+use pessimist_kernel::StopReason;
+use pessimist_node::Cluster;
+use pessimist_trace::{fitting, width};
 
 pub fn draw(canvas: &mut Canvas<'_>, model: &Model, scene: &Scene) {
     let area = scene.layout.space;

@@ -19,7 +19,7 @@ use unwritten::unwritten;
 
 use super::entries::{Entry, Keyed};
 use super::models::Model;
-use crate::node::{Datum, Op};
+use pessimist_node::{Datum, Op};
 use std::collections::BTreeMap;
 
 /// The result of looking for patterns.

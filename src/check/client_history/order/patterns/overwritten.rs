@@ -2,10 +2,10 @@
 //! many other calls there are.
 
 use super::{First, PatternResult, end};
-use crate::check::client_history::order::entries::{Entry, Keyed};
-use crate::check::client_history::order::minimize::{found, stored};
-use crate::check::client_history::order::search::overwrites;
-use crate::node::Datum;
+use crate::client_history::order::entries::{Entry, Keyed};
+use crate::client_history::order::minimize::{found, stored};
+use crate::client_history::order::search::overwrites;
+use pessimist_node::Datum;
 use std::collections::BTreeMap;
 
 /// The writes of a value up to one of them.

@@ -9,9 +9,9 @@
 //! that empties a queue without order while its values are still being added.
 
 use super::{First, PatternResult, end};
-use crate::check::client_history::order::entries::Entry;
-use crate::check::client_history::order::models::{KnownResult, Model};
-use crate::node::{Datum, Op};
+use crate::client_history::order::entries::Entry;
+use crate::client_history::order::models::{KnownResult, Model};
+use pessimist_node::{Datum, Op};
 use std::collections::BTreeMap;
 
 /// A value of a queue: the entries that added and took it, and the period during which it was certainly in the queue.

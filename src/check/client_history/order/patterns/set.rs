@@ -11,9 +11,9 @@
 //! Every cycle in the order of calls contains one of these, because a cycle with two real-time steps can be shortened.
 
 use super::{First, PatternResult, end};
-use crate::check::client_history::order::entries::Entry;
-use crate::check::client_history::order::models::KnownResult;
-use crate::node::Datum;
+use crate::client_history::order::entries::Entry;
+use crate::client_history::order::models::KnownResult;
+use pessimist_node::Datum;
 use std::collections::BTreeMap;
 
 /// A value of a set: the entry that added it, and the first call whose end proves that it is in the set.

@@ -1,10 +1,10 @@
 //! Values that nobody wrote. A call that found one has no place in any order, however many other calls there are.
 
 use super::{First, PatternResult, end};
-use crate::check::client_history::order::entries::{Entry, Keyed};
-use crate::check::client_history::order::minimize::{found, stored};
-use crate::check::client_history::order::models::Model;
-use crate::node::{Datum, Op};
+use crate::client_history::order::entries::{Entry, Keyed};
+use crate::client_history::order::minimize::{found, stored};
+use crate::client_history::order::models::Model;
+use pessimist_node::{Datum, Op};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Looks for a call that found a value which nobody had begun to write when it ended.

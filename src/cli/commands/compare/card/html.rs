@@ -1,7 +1,7 @@
 //! The card as a page to print, or to paste into a report. It loads nothing and contains no script. Every text is escaped.
 
 use super::page::{Name, Page, Table};
-use crate::trace::escape_xml;
+use pessimist_trace::escape_xml;
 use std::fmt::Write;
 
 const STYLE: &str = "\

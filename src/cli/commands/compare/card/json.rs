@@ -1,9 +1,9 @@
 //! The card for programs: one JSON object for each choice.
 
 use super::{Card, Choice};
-use crate::check::measures::Latencies;
-use crate::explore::card::{Damage, Service, Waits};
-use crate::node::SimSpan;
+use pessimist_check::measures::Latencies;
+use pessimist_explore::card::{Damage, Service, Waits};
+use pessimist_node::SimSpan;
 use serde_json::{Value, json};
 
 pub fn lines(card: &Card) -> String {

@@ -1,4 +1,4 @@
-//! `--card`: a page for those who decide and do not read logs. [`crate::explore::card`] defines its figures.
+//! `--card`: a page for those who decide and do not read logs. [`pessimist_explore::card`] defines its figures.
 
 mod html;
 mod json;
@@ -8,11 +8,11 @@ mod words;
 
 use super::letter;
 use super::work::{finished, with_each_seed};
-use crate::cli::arguments::{Compare, Comparison};
-use crate::cli::error::CliError;
-use crate::explore::card::{Deployment, Summary};
-use crate::node::SimSpan;
-use crate::scenario::{Prices, Runner, Scenario};
+use crate::arguments::{Compare, Comparison};
+use crate::error::CliError;
+use pessimist_explore::card::{Deployment, Summary};
+use pessimist_node::SimSpan;
+use pessimist_scenario::{Prices, Runner, Scenario};
 
 /// A choice on the card, with its results.
 struct Choice {

@@ -2,8 +2,8 @@
 
 use super::words::{losses, survives, worst};
 use super::{Card, Choice};
-use crate::check::measures::{Latencies, share};
-use crate::explore::card::{Costs, Waits};
+use pessimist_check::measures::{Latencies, share};
+use pessimist_explore::card::{Costs, Waits};
 
 /// The content of the card in reading order.
 pub struct Page {

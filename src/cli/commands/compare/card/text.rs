@@ -2,9 +2,9 @@
 
 use super::Card;
 use super::page::{Page, Table};
-use crate::cli::arguments::Compare;
-use crate::cli::invocation::{invocation, words_of};
-use crate::trace::{COLUMNS, Cells, hung, width, wrap};
+use crate::arguments::Compare;
+use crate::invocation::{invocation, words_of};
+use pessimist_trace::{COLUMNS, Cells, hung, width, wrap};
 
 /// Number of spaces between two columns.
 const GAP: usize = 2;

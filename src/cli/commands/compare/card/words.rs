@@ -1,7 +1,7 @@
 //! The results of the runs in words.
 
-use crate::explore::card::{Damage, Loss, Summary};
-use crate::node::SimSpan;
+use pessimist_explore::card::{Damage, Loss, Summary};
+use pessimist_node::SimSpan;
 
 /// A delay that people do not notice: 0.1 s (Robert Miller, *Response time in man-computer conversational transactions*, 1968).
 const UNNOTICED: SimSpan = SimSpan::millis(100);

@@ -1,0 +1,44 @@
+#![doc = include_str!("README.md")]
+
+pub mod claim;
+pub mod client_history;
+pub mod measures;
+
+mod checkers;
+mod conditions;
+mod copies;
+mod coverage;
+mod event_set;
+mod history;
+mod judge;
+pub mod model;
+pub mod recorded;
+mod released;
+mod replicas;
+mod requests;
+mod shapes;
+mod texts;
+pub mod transactions;
+mod verdict;
+mod violation;
+pub mod watch;
+
+#[cfg(test)]
+mod tests;
+
+pub use claim::{Answer, Claim, Invariant, Measure, Property, Question, Since, State};
+pub use conditions::{COUNTED, condition};
+pub use coverage::{Coverage, Feature};
+pub use history::{Ending, FaultHistory, History, Leadership, Moment, OperationHistory};
+pub use judge::Judge;
+pub use measures::{Measures, Meter, Traffic};
+pub use released::{Promise, calls};
+pub use verdict::{Ruling, Verdict};
+pub use violation::Violation;
+
+/// Names for the other layers. The crate `pessimist` hides them, so they can change.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::shapes::shapes;
+    pub use crate::verdict::evidence::unseen;
+}

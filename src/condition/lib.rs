@@ -1,0 +1,223 @@
+//! Conditions: a small language for statements about one moment of a run, such as `anna + ben = 100`.
+//!
+//! Scenarios use it for invariants and goals, the debugger to run until something is true, and `why-not` to find what is missing. Like
+//! the judge, a condition sees only facts and operations, so it means the same for every protocol. Only the debugger also knows the
+//! fields of a node's state.
+//!
+//! ```text
+#![doc = include_str!("help.txt")]
+//! ```
+
+mod apart;
+mod follow;
+mod known;
+mod lexer;
+mod logic;
+mod parser;
+mod value;
+
+#[cfg(test)]
+mod tests;
+
+pub use follow::{Followed, Source, Step, Steps};
+pub use logic::{Combined, Logic, Relation};
+pub use parser::{Names, Problem};
+pub use value::Value;
+
+use pessimist_node::{Cluster, FactKind, Key, NodeId};
+use std::fmt;
+use std::sync::Arc;
+
+/// The language on one page, for `pessimist help conditions`.
+pub const HELP: &str = include_str!("help.txt");
+
+/// The accepted forms, shown with a syntax error.
+pub const FORMS: &str = "anna + ben = 100   n2.role = leader   any.term >= 3   count(Decided) = 2   Elections since cut <= 1   and or not";
+
+/// A condition whose names are resolved.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Condition {
+    text: Arc<str>,
+    logic: Logic<Comparison>,
+    /// The labels after `since`, each with the value whose change counts.
+    changes: Vec<(Arc<str>, Subject)>,
+}
+
+/// A comparison, or a value that must be true by itself.
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Comparison {
+    over: Option<Over>,
+    left: Vec<Term>,
+    wanted: Option<(Relation, Vec<Term>)>,
+}
+
+/// The nodes of which a comparison must be true.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Over {
+    Any,
+    Each,
+}
+
+/// One term of a sum.
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Term {
+    is_negative: bool,
+    subject: Subject,
+    /// The index in [`Condition::changes`] if only the change since a moment counts.
+    since: Option<usize>,
+}
+
+/// Something that has a value at each moment.
+#[derive(Clone, Debug, PartialEq, Eq)]
+enum Subject {
+    Fixed(Value),
+    Time,
+    Measure(Arc<str>),
+    Key(Key),
+    /// The value of a key in the newest answer to a client.
+    Read(Key),
+    /// The number of elements of a list.
+    Length(Box<Subject>),
+    /// A property of a node; of the node for which the comparison is evaluated if the node is `None`.
+    Of(Option<NodeId>, Attribute),
+    Facts(Facts),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Attribute {
+    Key(Key),
+    /// The role, the term, or a field that only the debugger knows.
+    Field(Arc<str>),
+}
+
+/// A number that summarizes the facts of a kind, by all nodes or by some.
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Facts {
+    summary: Summary,
+    kind: FactKind,
+    /// For notes: the words that they contain.
+    words: Option<Arc<str>>,
+    by: Option<Arc<[NodeId]>>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Summary {
+    Count,
+    Nodes,
+    First,
+    Last,
+    Most,
+}
+
+/// The fields that every node has in any protocol.
+const FIELDS: [&str; 5] = ["role", "term", "down", "paused", "clock"];
+
+impl Condition {
+    /// Parses a condition.
+    pub fn parse(text: &str, names: &Names<'_>) -> Result<Condition, Box<Problem>> {
+        parser::parse(text, names)
+    }
+
+    /// Returns the text.
+    pub fn text(&self) -> &str {
+        &self.text
+    }
+
+    /// Returns everything that has a value in it, in the order of the text, without fixed values.
+    fn subjects(&self) -> Vec<&Subject> {
+        let mut all = Vec::new();
+        self.logic.each(&mut |comparison| {
+            let wanted = comparison.wanted.iter().flat_map(|wanted| &wanted.1);
+            all.extend(comparison.left.iter().chain(wanted).map(|term| &term.subject));
+        });
+        all.retain(|subject| !matches!(subject, Subject::Fixed(_)));
+        all
+    }
+
+    /// Returns the part that a search cannot judge, because it depends on time or on a whole run.
+    pub fn beyond_searches(&self) -> Option<String> {
+        if let Some((label, _)) = self.changes.first() {
+            return Some(format!("since {label}"));
+        }
+        let needs_run = |subject: &&&Subject| match subject {
+            Subject::Time | Subject::Measure(_) => true,
+            Subject::Facts(facts) => matches!(facts.summary, Summary::First | Summary::Last),
+            Subject::Of(_, Attribute::Field(name)) => ["paused", "clock"].contains(&&**name),
+            _ => false,
+        };
+        let names = |node: NodeId| format!("node {}", node.index());
+        self.subjects().iter().find(needs_run).map(|subject| subject.words(&names))
+    }
+}
+
+impl fmt::Display for Condition {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.text)
+    }
+}
+
+impl Subject {
+    /// Returns whether it has a value at each node, so that a comparison is about one node or all of them.
+    fn is_of_each_node(&self) -> bool {
+        match self {
+            Subject::Of(None, _) => true,
+            Subject::Length(list) => list.is_of_each_node(),
+            _ => false,
+        }
+    }
+
+    /// Returns the same for one node.
+    fn at(&self, node: NodeId) -> Subject {
+        match self {
+            Subject::Of(None, attribute) => Subject::Of(Some(node), attribute.clone()),
+            Subject::Length(list) => Subject::Length(Box::new(list.at(node))),
+            _ => self.clone(),
+        }
+    }
+
+    /// Returns the subject as it is written.
+    fn words(&self, name: &dyn Fn(NodeId) -> String) -> String {
+        match self {
+            Subject::Fixed(value) => value.to_string(),
+            Subject::Time => "time".to_owned(),
+            Subject::Measure(measure) => measure.to_string(),
+            Subject::Key(key) => key.to_string(),
+            Subject::Read(key) => format!("read({key})"),
+            Subject::Length(list) => format!("length({})", list.words(name)),
+            Subject::Of(node, attribute) => {
+                let node = node.map_or_else(|| "any".to_owned(), name);
+                match attribute {
+                    Attribute::Key(key) => format!("{node}.{key}"),
+                    Attribute::Field(field) => format!("{node}.{field}"),
+                }
+            }
+            Subject::Facts(Facts { summary, kind, words, by }) => {
+                let by = by.iter().flat_map(|nodes| nodes.iter()).map(|node| format!(", {}", name(*node)));
+                let what = words.as_ref().map_or_else(|| kind.to_string(), |words| format!("'{words}'"));
+                format!("{}({what}{})", summary.name(), by.collect::<String>())
+            }
+        }
+    }
+}
+
+impl Summary {
+    const ALL: [Summary; 5] = [Summary::Count, Summary::Nodes, Summary::First, Summary::Last, Summary::Most];
+
+    const fn name(self) -> &'static str {
+        match self {
+            Summary::Count => "count",
+            Summary::Nodes => "nodes",
+            Summary::First => "first",
+            Summary::Last => "last",
+            Summary::Most => "most",
+        }
+    }
+}
+
+/// Returns the nodes with a name: one node, or a group.
+fn nodes_called(cluster: &Cluster, name: &str) -> Option<Arc<[NodeId]>> {
+    match cluster.find(name) {
+        Some(node) => Some([node].into()),
+        None => Some(cluster.group(name)).filter(|members| !members.is_empty()).map(Arc::from),
+    }
+}

@@ -1,0 +1,77 @@
+#![doc = include_str!("README.md")]
+
+pub mod assignments;
+pub mod grading;
+mod lab;
+mod released;
+pub mod similarity;
+mod sources;
+pub mod starter_crate;
+
+pub use grading::{exam, examiner, inspection, memo, oral_exam};
+pub use lab::{EFFORT, Explored, Finding, Hints, Kinds, Lab, Ran, compare, facts};
+#[allow(deprecated, reason = "programs written for earlier releases use them")]
+pub use released::{handed_out, office, viva};
+pub use sources::{SourceFile, Sources};
+
+#[doc(hidden)]
+pub use pessimist_node::FactKind as __FactKind;
+
+/// Returns a check's result, or panics with its finding. All macros of this module end with this call.
+#[track_caller]
+pub fn passed<T>(result: Result<T, Box<Finding>>) -> T {
+    match result {
+        Ok(result) => result,
+        Err(finding) => panic!("\n\n{finding}\n"),
+    }
+}
+
+/// Runs a scenario with its own seed or the given one. Fails if an expectation is not met, or if a second run with the same seed differs.
+///
+/// `assert_runs!(registry, "scenarios/calm.ron")`, `assert_runs!(registry, "scenarios/calm.ron", seed: 7)`
+#[macro_export]
+macro_rules! assert_runs {
+    ($registry:expr, $file:expr $(, seed: $seed:expr)? $(,)?) => {{
+        #[allow(unused_mut, unused_assignments, reason = "the seed is optional")]
+        let mut seed: Option<u64> = None;
+        $(seed = Some($seed);)?
+        $crate::passed($crate::Lab::new($registry, env!("CARGO_MANIFEST_DIR")).run($file, seed))
+    }};
+}
+
+/// Runs a scenario with many seeds, on all cores, and reports the lowest seed that fails.
+///
+/// `sweep!(registry, "scenarios/lossy.ron", seeds: 0..500)`
+#[macro_export]
+macro_rules! sweep {
+    ($registry:expr, $file:expr, seeds: $seeds:expr $(,)?) => {
+        $crate::passed($crate::Lab::new($registry, env!("CARGO_MANIFEST_DIR")).sweep($file, $seeds))
+    };
+}
+
+/// Searches every order of events in a small scenario, up to the limits in its field `explore`.
+///
+/// `explore!(registry, "scenarios/small.ron")`
+#[macro_export]
+macro_rules! explore {
+    ($registry:expr, $file:expr $(,)?) => {
+        $crate::passed($crate::Lab::new($registry, env!("CARGO_MANIFEST_DIR")).explore($file))
+    };
+}
+
+/// Compares the facts of some kinds in a run with the student's prediction in `tests/snapshots/NAME.snap`. A `?` there marks a blank to
+/// fill in.
+///
+/// `snapshot!("election", registry, "scenarios/calm.ron", [BecameLeader, Voted])`
+#[macro_export]
+macro_rules! snapshot {
+    ($name:literal, $registry:expr, $file:expr, [$($kind:ident),+ $(,)?] $(,)?) => {{
+        let folder = env!("CARGO_MANIFEST_DIR");
+        let ran = $crate::passed($crate::Lab::new($registry, folder).run($file, None));
+        let facts = $crate::facts(&ran, &[$($crate::__FactKind::$kind),+]);
+        $crate::passed($crate::compare(folder, $name, &ran, &facts));
+        insta::with_settings!({ prepend_module_to_snapshot => false, omit_expression => true }, {
+            insta::assert_snapshot!($name, facts.text());
+        });
+    }};
+}

@@ -1,0 +1,23 @@
+#![doc = include_str!("README.md")]
+
+mod conditions;
+mod run_index;
+mod speech;
+mod story;
+mod why;
+mod words;
+
+pub use conditions::{condition_in, follow, goes_on};
+pub use speech::{aloud, event_aloud, sentence};
+pub use story::{Asked, LINES, Scene, Standing, StoryInput, is_same_answer, narrate, scenes, tell, tell_asking};
+pub use why::{
+    Absence, CausalStep, NeededFault, Past, Replayer, Row, STEPS, TOLD, Violation, Wanted, explain_violation,
+    leading_faults, narrate_violation, past_lines, past_lines_after, whole_past, why, why_lines, why_not,
+    why_not_lines,
+};
+
+/// Names for the other layers. The crate `pessimist` hides them, so they can change.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::why::{bearing_faults, missed_write};
+}

@@ -1,0 +1,35 @@
+#![doc = include_str!("README.md")]
+
+mod clocks;
+mod disk;
+mod environment;
+mod network;
+mod plan;
+mod process;
+mod queue;
+mod random;
+mod released;
+mod rules;
+mod schedule;
+pub mod search;
+mod timers;
+mod world;
+
+pub use network::delivery::InFlight;
+pub use network::outcomes::OutcomeLog;
+pub use network::topology::{Cable, Site, Topology};
+pub use plan::*;
+pub use random::keys::Keys;
+pub use random::law::Law;
+pub use released::*;
+pub use rules::selection::CLIENTS;
+pub use schedule::operations::{Command, Unlisted};
+pub use schedule::script::{Act, Cue, Question, RecordedMessage, Script, Taken};
+pub use schedule::steps::{Choice, MessageSelector, Schedule, ScheduleStep, Stuck, TimerSelector};
+pub use world::{MAX_EVENTS_AT_ONCE, StopReason, World};
+
+/// Names for the other layers. The crate `pessimist` hides them, so they can change.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::plan::rules::{FRESH, MINUS_FRESH, has_drawn_key};
+}

@@ -1,0 +1,243 @@
+// The example in this text needs the kernel, so the crate `pessimist` tests it.
+#![cfg_attr(not(doctest), doc = include_str!("README.md"))]
+
+mod cluster;
+mod ctx;
+mod disk;
+mod erased;
+mod fact;
+mod fault;
+mod kind;
+mod log;
+mod moves;
+mod operation;
+mod released;
+mod signed;
+mod sink;
+mod sorted;
+mod stable_hash;
+mod stamp;
+mod time;
+mod transaction;
+mod watcher;
+mod wire;
+
+pub use cluster::{Cluster, ClusterError, Group, NodeId};
+pub use ctx::{ClockReading, Ctx, Effect};
+pub use disk::Disk;
+pub use fact::{Fact, FactKind, Refusal, Rights, THE_LOG};
+pub use fault::{ClockChange, DiskMode, Fault, Links};
+
+/// Names for the other layers. The crate `pessimist` hides them, so they can change.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::cluster::{is_contact, with_contacts};
+    pub use crate::ctx::in_run;
+    pub use crate::erased::{Erased, ErasedConfig};
+    pub use crate::operation::{quoted, value_in, value_in_mut};
+    pub use crate::transaction::{read_keys, rename_keys, steps_in_short, with_changed_steps};
+    pub use crate::wire::Wire;
+}
+#[doc(hidden)]
+pub use kind::{__Plain, __Wrapped};
+pub use kind::{Kinds, kind_of};
+pub use log::{LOG_CHUNK, LOG_CHUNK_NAME, LOG_ENDS, LOG_NAME, LOG_SHORT, Log};
+pub use moves::Move;
+pub use operation::{Datum, Key, Op, Operation, OperationId, Outcome, Retry};
+pub use released::*;
+pub use signed::Signed;
+pub use sink::{Event, EventId, LossReason, Sink, What};
+pub use sorted::{MapEntry, SortedMap, SortedSet};
+pub use stable_hash::{StableHasher, WideHasher, digest, fingerprint};
+pub use stamp::Stamp;
+pub use time::{LocalSpan, LocalTime, SimSpan, SimTime};
+pub use transaction::{Step, Transaction, sum_of};
+pub use watcher::{Observation, Watcher};
+pub use wire::wire_size;
+
+use serde::{Serialize, de::DeserializeOwned};
+use std::fmt::Debug;
+use std::hash::Hash;
+
+/// Plain data that can be copied, compared, hashed and serialized. Node states, messages, timers and disk writes are values.
+///
+/// Every type that has the traits below is a `Value` automatically. [`node_value!`](crate::node_value) derives all of them.
+/// Derive them and never write them by hand, because a search recognises a state that it has visited by comparing all fields.
+pub trait Value: Clone + Eq + Ord + Hash + Debug + Serialize + Send + Sync + 'static {}
+
+impl<T: Clone + Eq + Ord + Hash + Debug + Serialize + Send + Sync + 'static> Value for T {}
+
+/// One process of a distributed system.
+///
+/// The type that implements `Node` is the state that the process keeps in memory. The methods are handlers: the
+/// simulator calls one when something happens to the process. Only [`Node::boot`] and [`Node::on_message`] are required.
+///
+/// - The simulator calls one handler of a node at a time, and each handler runs to its end.
+/// - A handler uses nothing except its arguments, so every run can be repeated exactly.
+/// - To send a message, set a timer or write to disk, a handler calls a method of its [`Ctx`].
+/// - A crash deletes everything in memory. A restart calls [`Node::boot`] again, with what is left on the disk.
+pub trait Node: Value {
+    /// The settings of the protocol, which a scenario can change. Use `()` if there are none.
+    type Config: Clone + Serialize + DeserializeOwned + Send + Sync + 'static;
+    /// The messages between nodes, usually an enum. Stories and scenarios refer to a message by its variant's name.
+    type Msg: Value + Kinds;
+    /// The timers of a node, usually an enum. Setting a timer that is already set moves it.
+    type Timer: Value + Kinds;
+    /// The data that survives a crash. Use `()` if the protocol stores nothing on disk.
+    type Disk: Disk;
+
+    /// Returns the disk of a node that has never written anything.
+    #[doc(hidden)]
+    fn blank_disk(_config: &Self::Config) -> Self::Disk {
+        Self::Disk::default()
+    }
+
+    /// Creates the state of a process that starts, for the first time or after a crash. After a crash, `disk` is all
+    /// that is left: memory and timers are lost, so set the timers here.
+    fn boot(ctx: &mut Ctx<Self>, config: &Self::Config, disk: &Self::Disk) -> Self;
+
+    /// Handles a message that has arrived from the node `from`.
+    fn on_message(&mut self, ctx: &mut Ctx<Self>, from: NodeId, msg: Self::Msg);
+
+    /// Handles a timer of this node that has fired. A timer fires once. To repeat it, set it again.
+    fn on_timer(&mut self, _ctx: &mut Ctx<Self>, _timer: Self::Timer) {}
+
+    /// Starts an operation, such as a read or a write. Only clients receive operations: from the scenario's workload, or
+    /// from a person in the debugger.
+    fn on_operation(&mut self, _ctx: &mut Ctx<Self>, _operation: Operation) {}
+
+    /// Starts a transaction: an operation with several reads and writes. A protocol without transactions refuses it.
+    ///
+    /// `operation` has its number and its timeout. If it commits, its outcome is a list with the results of its reads, in order.
+    fn on_transaction(&mut self, ctx: &mut Ctx<Self>, operation: Operation, _transaction: Transaction) {
+        ctx.observe(Fact::note("this protocol has no transactions"));
+        ctx.observe(Fact::refused(operation.id));
+    }
+
+    /// Starts an operation of any kind.
+    #[doc(hidden)]
+    fn on_request(&mut self, ctx: &mut Ctx<Self>, operation: Operation) {
+        match operation.op.transaction() {
+            Some(transaction) => self.on_transaction(ctx, operation, transaction),
+            None => self.on_operation(ctx, operation),
+        }
+    }
+
+    /// Returns the servers of which each client chooses one, with [`Ctx::contact`], to ask it first. A scenario can then choose for the
+    /// client. The error says why clients have no choice, for example because only the leader answers.
+    fn contacts<'a>(_config: &Self::Config, _cluster: &'a Cluster) -> Result<&'a [NodeId], &'static str> {
+        Err("its clients have no choice")
+    }
+
+    /// Returns a short label that people see next to the node: its role, and its term if it has one.
+    fn badge(&self) -> Badge {
+        Badge::default()
+    }
+
+    /// Describes the state to people in at most five short phrases, such as `log: x=1 y=7`. Put the most important one
+    /// first, because a picture of the cluster shows only that one. Without phrases, people see the fields of the state.
+    fn knows(&self, _cluster: &Cluster) -> Vec<String> {
+        Vec::new()
+    }
+
+    /// Returns the operations that make sense for this node now. `me` is its id. In the debugger, a person can act as the node and choose
+    /// one of them. Without moves, the debugger offers the operations that the run's clients request.
+    fn moves(&self, _me: NodeId, _cluster: &Cluster) -> Vec<Move> {
+        Vec::new()
+    }
+}
+
+/// A node's role in one short label, such as `leader 3`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub struct Badge {
+    /// The role's name in lower case, at most ten letters. Empty if the protocol has no roles.
+    pub role: &'static str,
+    /// The term, epoch or ballot, if the protocol has one.
+    pub term: Option<u64>,
+    /// Whether this node is a leader now. A leader's label is emphasised.
+    pub leads: bool,
+}
+
+impl Badge {
+    /// Returns the badge of a role without a term.
+    pub const fn role(role: &'static str) -> Self {
+        Badge { role, term: None, leads: false }
+    }
+}
+
+/// Declares types with all the traits that messages, timers and node states need: it derives those of [`Value`] and implements
+/// [`Kinds`]. Write the types as usual, with their comments and with further derives if you need them.
+///
+/// ```
+/// # mod pessimist { pub use pessimist_node as node; }
+/// pessimist::node::node_value! {
+///     /// Asks for a vote.
+///     pub enum Msg { Ask { term: u64 }, Grant(u64) }
+///     #[derive(Copy, Default)]
+///     pub struct Term(pub u64);
+/// }
+/// assert!(Msg::Grant(1) > Msg::Ask { term: 2 });
+/// ```
+#[macro_export]
+macro_rules! node_value {
+    () => {};
+    // One type: its name, the list of its variants, its declaration, and the types that follow it.
+    (@type $name:ident [$($variants:expr),*] $item:item $($rest:tt)*) => {
+        // Serde takes its path as a text, which cannot contain `$crate`. A module can repeat an import only if it ends with `*`.
+        #[allow(unused_imports, reason = "only the first one in a module is used")]
+        use $crate::__serde_path::*;
+
+        #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, $crate::__Serialize)]
+        #[serde(crate = "__pessimist_serde")]
+        $item
+
+        impl $crate::Kinds for $name {
+            const NAME: &'static str = stringify!($name);
+
+            fn variants() -> Vec<&'static str> {
+                #[allow(unused_imports, reason = "unused if every variant wraps an enum, or if none wraps anything")]
+                use $crate::__Plain as _;
+                let variants: Vec<Vec<&'static str>> = vec![$($variants),*];
+                variants.concat()
+            }
+        }
+
+        $crate::node_value! { $($rest)* }
+    };
+    // A variant without fields, a variant that wraps one value, and a variant with any other fields.
+    (@variant $name:ident) => { vec![stringify!($name)] };
+    (@variant $name:ident ($inner:ty)) => {{
+        let within = $crate::__Wrapped::<$inner>::variants();
+        if within.is_empty() { vec![stringify!($name)] } else { within }
+    }};
+    (@variant $name:ident $($fields:tt)*) => { vec![stringify!($name)] };
+    (
+        $(#[$meta:meta])* $vis:vis enum $name:ident { $(
+            $(#[$about:meta])* $variant:ident $(( $($inner:ty),* $(,)? ))? $({ $($fields:tt)* })?
+        ),* $(,)? } $($rest:tt)*
+    ) => {
+        $crate::node_value! {
+            @type $name [$($crate::node_value!(@variant $variant $(($($inner),*))? $({ $($fields)* })?)),*]
+            $(#[$meta])* $vis enum $name {
+                $($(#[$about])* $variant $(($($inner),*))? $({ $($fields)* })?),*
+            }
+            $($rest)*
+        }
+    };
+    ($(#[$meta:meta])* $vis:vis struct $name:ident ($inner_vis:vis $inner:ty); $($rest:tt)*) => {
+        $crate::node_value! {
+            @type $name [$crate::__Wrapped::<$inner>::variants()]
+            $(#[$meta])* $vis struct $name ($inner_vis $inner); $($rest)*
+        }
+    };
+    ($(#[$meta:meta])* $vis:vis struct $name:ident $($rest:tt)*) => {
+        $crate::node_value! { @type $name [] $(#[$meta])* $vis struct $name $($rest)* }
+    };
+}
+
+#[doc(hidden)]
+pub mod __serde_path {
+    pub use serde as __pessimist_serde;
+}
+#[doc(hidden)]
+pub use serde::Serialize as __Serialize;

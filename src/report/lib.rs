@@ -1,0 +1,21 @@
+#![doc = include_str!("README.md")]
+
+mod budget;
+mod film;
+mod pace;
+mod page;
+mod questions;
+mod setting;
+mod verdicts;
+
+pub use budget::{unfinished, unfinished_run};
+pub use film::{Film, Filmed};
+pub use page::{PLAYER, page};
+pub use questions::{answered_at, judge_options, judged, questions};
+pub use verdicts::{shown_violations, standings, unjudged};
+
+/// Names for the other layers. The crate `pessimist` hides them, so they can change.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::setting::{from_start, in_words};
+}

@@ -1,0 +1,366 @@
+#![doc = include_str!("README.md")]
+
+mod text;
+
+mod language;
+
+mod resolve;
+
+mod edit;
+mod refusals;
+
+mod run;
+
+mod registry;
+
+pub mod library;
+mod released;
+
+#[cfg(test)]
+mod tests;
+
+pub use language::operations::operation_written;
+pub use language::{contacts, help, prices, schema, words};
+pub use registry::{Documentation, Others, Registry, Role, Vocabulary};
+pub use released::*;
+pub use resolve::claims::Expectation;
+pub use resolve::explore::Exploration;
+pub use resolve::places::{Place, places};
+pub use resolve::prices::{Prices, Provider};
+pub use resolve::rules::can_end;
+pub use resolve::schedule::{step_told, step_written};
+pub use run::branches::moved_branches;
+pub use run::log_session::LogSession;
+pub use run::needed::{Effect, needed_faults};
+pub use run::panics::hush_protocol_panics;
+pub use run::recorded_session::{Reopened, Rerun, Unopened, reopen, run_again};
+pub use run::runner::{CheckedRun, Failure, Progress, RecordedRun, Runner};
+pub use run::session::{Flight, Follower, Moment, NodePicture, Panic, Picture, Session, Status};
+pub use run::simulated_session::Run;
+pub use text::diagnostic::{Diagnostic, Mistake, Span, nearest};
+pub use text::{diagnostic, syntax};
+
+/// Names for the other layers. The crate `pessimist` hides them, so they can change.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::language::explore::ExploreText;
+    pub use crate::language::probe::names_of;
+    pub use crate::refusals::workload_entry;
+    pub use crate::registry::WithQuick;
+    pub use crate::registry::settings::{readers, settings_of};
+}
+
+use diagnostic::Checked;
+use language::{decode, variant};
+use pessimist_check::{Answer, Claim, Question};
+use pessimist_condition::Condition;
+use pessimist_kernel::{Action, Plan};
+use pessimist_trace::internal::with_line_feeds;
+use resolve::contacts::Contacts;
+use resolve::names::Names;
+use resolve::rules::{self, KindNames};
+use serde::de::DeserializeOwned;
+use std::io::Read;
+use std::path::Path;
+use std::sync::Arc;
+use syntax::{Body, Kind, Node};
+
+/// Maximum size of a scenario in bytes: 1 MiB, about two hundred times the longest scenario that we ship.
+pub const MAX_BYTES: usize = 1 << 20;
+
+/// A parsed scenario. The registry, which knows its protocol, can run it.
+#[derive(Clone, Debug)]
+pub struct Scenario {
+    /// The file's name, as the user gave it.
+    pub name: String,
+    /// The title shown to users.
+    pub title: String,
+    /// A hint about what to watch for, in a sentence or two.
+    pub look: Option<String>,
+    /// The incident or paper that the scenario is based on.
+    pub source: Option<String>,
+    /// The details that the scenario leaves out or simplifies.
+    pub simplified: Option<String>,
+    /// The protocol and its configuration, not yet read.
+    pub protocol: ProtocolText,
+    /// The plan of the run.
+    pub plan: Plan,
+    /// The questions for the user; [`Action::Ask`] holds an index into this list.
+    pub questions: Vec<Question>,
+    /// The claims that must be true for the scenario to show its point.
+    pub expect: Vec<Expectation>,
+    /// The limits and goals of an exhaustive search.
+    pub exploration: Exploration,
+    /// The names of all variants.
+    pub variants: Vec<String>,
+    /// The name of the variant that was applied, if any.
+    pub variant: Option<String>,
+    /// The parsed content without comments and variants, after this variant was applied. Parsing it yields the same
+    /// scenario.
+    pub content: String,
+    /// The same content as a tree, its fields in the order of the file. Tools change it and [print](Node::pretty) it
+    /// again.
+    pub tree: Node,
+    /// 16 hexadecimal digits of the content's BLAKE3 hash.
+    pub hash: String,
+    kinds: KindNames,
+    prices: Option<Prices>,
+    contacts: Option<Contacts>,
+    text: Arc<str>,
+}
+
+/// The protocol's name and its configuration. Only the registry knows the configuration's type.
+#[derive(Clone, Debug, PartialEq)]
+pub struct ProtocolText {
+    /// The name, without quotes, such as `Raft`.
+    pub name: String,
+    /// The position of the name.
+    pub name_span: Span,
+    node: Node,
+}
+
+impl Scenario {
+    /// Returns the text from which the scenario was parsed.
+    pub fn text(&self) -> &str {
+        &self.text
+    }
+
+    /// Returns the prices of servers and traffic, if the scenario has them.
+    pub fn prices(&self) -> Option<&Prices> {
+        self.prices.as_ref()
+    }
+
+    /// Parses a scenario and applies one of its variants if `variant` is given. Error messages call the file `name`.
+    ///
+    /// Without `variant`, all variants are parsed as well, so that a mistake in one is found before a user runs it.
+    pub fn parse(name: &str, text: &str, variant: Option<&str>) -> Result<Scenario, Diagnostic> {
+        read(name, text, variant).map_err(|mistake| {
+            // A text that is too long to parse is also too long to print.
+            let text = if text.len() > MAX_BYTES { "" } else { text };
+            Diagnostic { file: name.to_owned(), source: text.into(), mistake }
+        })
+    }
+
+    /// Describes what the scenario says and its variant drops, because it replaces whole fields. Authors often mean to keep it.
+    pub fn left_out_by_variant(&self) -> Vec<String> {
+        match (&self.variant, syntax::parse(&self.text)) {
+            (Some(variant), Ok(root)) => language::variant::left_out(&root, variant),
+            _ => Vec::new(),
+        }
+    }
+
+    /// Reads a scenario from a file.
+    pub fn load(path: &Path, variant: Option<&str>) -> Result<Scenario, Diagnostic> {
+        let name = path.display().to_string();
+        let refuse = |mistake| Diagnostic { file: name.clone(), source: "".into(), mistake };
+        if path.is_dir() {
+            let mistake = Mistake::says(format!("{name} is a directory; expected a scenario file"));
+            return Err(refuse(mistake.note("pessimist list  shows the scenarios that are built in")));
+        }
+        let file = std::fs::File::open(path).map_err(|error| {
+            let mistake = Mistake::says(match error.kind() {
+                std::io::ErrorKind::NotFound => format!("there is no file {name}"),
+                std::io::ErrorKind::PermissionDenied => format!("you have no permission to read {name}"),
+                _ => format!("{name} cannot be opened: {error}"),
+            });
+            refuse(mistake.note("pessimist list  shows the scenarios that are built in"))
+        })?;
+        Scenario::from_reader(&name, file, variant)
+    }
+
+    /// Reads a scenario from any reader, such as standard input. Rejects more than [`MAX_BYTES`] without reading
+    /// further.
+    pub fn from_reader(name: &str, reader: impl Read, variant: Option<&str>) -> Result<Scenario, Diagnostic> {
+        let refuse = |source: &str, mistake| Diagnostic { file: name.to_owned(), source: source.into(), mistake };
+        let mut bytes = vec![];
+        if let Err(error) = reader.take(MAX_BYTES as u64 + 1).read_to_end(&mut bytes) {
+            return Err(refuse("", Mistake::says(format!("{name} cannot be read: {error}"))));
+        }
+        if bytes.len() > MAX_BYTES {
+            return Err(refuse("", too_long(name)));
+        }
+        match std::str::from_utf8(&bytes) {
+            Ok(text) => Scenario::parse(name, &with_line_feeds(text), variant),
+            Err(error) => {
+                let at = error.valid_up_to();
+                let mistake = Mistake::says(format!("{name} is not UTF-8 text: byte {at} is {:#04x}", bytes[at]));
+                Err(refuse("", mistake.note("save it as UTF-8, and check that it is a scenario")))
+            }
+        }
+    }
+
+    /// Returns the conditions in claims about this scenario, which its judge must [follow](pessimist_check::Judge::following).
+    pub fn conditions(&self) -> Vec<Arc<Condition>> {
+        let asked = self.questions.iter().filter_map(|question| match question {
+            Question::Guess { answer: Answer::Whether(claim), .. } | Question::Judge { claim, .. } => Some(claim),
+            Question::Guess { .. } => None,
+        });
+        let expected = self.expect.iter().chain(&self.exploration.expect).map(|expectation| &expectation.claim);
+        resolve::claims::conditions(&self.plan.cluster, expected.chain(asked))
+    }
+
+    /// Replaces the seed.
+    pub fn set_seed(&mut self, seed: u64) {
+        self.plan.seed = seed;
+    }
+
+    /// Parses a claim about this scenario that the user entered on the command line or in the debugger.
+    pub fn claim(&self, text: &str) -> Result<Claim, Diagnostic> {
+        later(
+            text,
+            |node, names| {
+                let at = schema::At { value: decode::decode::<Claim>(node)?, span: node.head() };
+                resolve::claims::check_claim(&names, node, &at)?;
+                Ok(at.value)
+            },
+            &self.plan,
+        )
+    }
+
+    /// Parses a fault that the user injects by hand, such as `Crash("n3")`. Rejects faults that act on a message.
+    pub fn fault(&self, text: &str) -> Result<Action, Diagnostic> {
+        later(
+            text,
+            |node, names| {
+                let at = schema::At { value: decode::decode(node)?, span: node.head() };
+                match rules::action(&names, &at)? {
+                    Action::Message(_) => {
+                        Err(Mistake::says("this fault acts on a message, and there is no message here").at(at.span))
+                    }
+                    action => Ok(action),
+                }
+            },
+            &self.plan,
+        )
+    }
+
+    /// Adds the file's name and text to a mistake that a later stage found in this scenario.
+    pub fn diagnostic(&self, mistake: Box<Mistake>) -> Diagnostic {
+        Diagnostic { file: self.name.clone(), source: self.text.clone(), mistake }
+    }
+
+    /// Parses the same text again with one of its variants applied.
+    pub fn with_variant(&self, variant: &str) -> Result<Scenario, Diagnostic> {
+        Scenario::parse(&self.name, &self.text, Some(variant))
+    }
+}
+
+impl ProtocolText {
+    /// Reads the configuration as the protocol's own type. Errors point into the scenario's file.
+    pub fn config<C: DeserializeOwned>(&self, scenario: &Scenario) -> Result<C, Diagnostic> {
+        let told = |mistake| match &scenario.variant {
+            Some(_) => variant::unknown_field(mistake, &scenario.text),
+            None => mistake,
+        };
+        decode::decode_body(&self.node).map_err(|mistake| scenario.diagnostic(told(mistake)))
+    }
+
+    /// Returns the text of the configuration after the variant was applied.
+    pub fn text(&self) -> String {
+        self.node.canonical()
+    }
+}
+
+/// Parses a text that the user enters after the scenario was read.
+fn later<T>(text: &str, read: impl Fn(&Node, Names) -> Checked<T>, plan: &Plan) -> Result<T, Diagnostic> {
+    let text = if text.len() > MAX_BYTES { "" } else { text };
+    let read = syntax::parse(text).and_then(|node| read(&node, Names::of_plan(plan)));
+    read.map_err(|mistake| Diagnostic { file: "your input".to_owned(), source: text.into(), mistake })
+}
+
+fn too_long(name: &str) -> Box<Mistake> {
+    Mistake::says(format!("{name} is longer than 1 MiB, the limit for a scenario"))
+        .note("if it is a trace, run it again with  pessimist replay TRACE")
+}
+
+fn no_scenario(span: Span) -> Box<Mistake> {
+    Mistake::says("expected a scenario, which begins with  Scenario(title: \"...\", ...").at(span)
+}
+
+/// Returns whether a text is not a scenario but another format, such as YAML: its first line begins with a lower-case
+/// word and contains no parenthesis.
+fn is_foreign(text: &str) -> bool {
+    let first = text.lines().find(|line| !line.trim().is_empty()).unwrap_or_default();
+    first.starts_with(|c: char| c.is_ascii_lowercase()) && !first.contains('(')
+}
+
+fn read(name: &str, text: &str, variant: Option<&str>) -> Checked<Scenario> {
+    if text.len() > MAX_BYTES {
+        return Err(too_long(name));
+    }
+    let tree = syntax::parse(text).map_err(|mistake| if is_foreign(text) { no_scenario(0..1) } else { mistake })?;
+    let begins = match &tree.kind {
+        Kind::Record(Body::Fields(_)) => true,
+        Kind::Word(word, Some(Body::Fields(_))) => word == "Scenario",
+        _ => false,
+    };
+    if !begins {
+        let mistake = no_scenario(tree.head());
+        return Err(match tree.kind {
+            Kind::Map(_) => mistake.label("write ( ) instead of { }"),
+            _ => mistake,
+        });
+    }
+    let variants = variant::names(&tree)?;
+    let scenario = one(name, text, &tree, variants.clone(), variant)?;
+    if variant.is_none() {
+        for other in &variants {
+            one(name, text, &tree, vec![], Some(other))?;
+        }
+    }
+    Ok(scenario)
+}
+
+/// Parses the scenario with one variant applied.
+fn one(name: &str, text: &str, tree: &Node, variants: Vec<String>, variant: Option<&str>) -> Checked<Scenario> {
+    let mut tree = variant::apply(tree, variant)?;
+    let resolved = resolve::resolve(&tree)?;
+    let protocol = protocol(&tree)?;
+    if let Kind::Record(Body::Fields(fields)) | Kind::Word(_, Some(Body::Fields(fields))) = &mut tree.kind {
+        fields.retain(|field| field.name != "variants");
+    }
+    let content = tree.canonical();
+    let hash = blake3::hash(content.trim_start_matches("Scenario").as_bytes()).to_hex()[..16].to_owned();
+    let file = resolved.file;
+    Ok(Scenario {
+        name: name.to_owned(),
+        title: file.title,
+        look: file.look,
+        source: file.source,
+        simplified: file.simplified,
+        protocol,
+        plan: resolved.plan,
+        questions: resolved.questions,
+        expect: resolved.expect,
+        exploration: resolved.exploration,
+        variants,
+        variant: variant.map(str::to_owned),
+        content,
+        tree,
+        hash,
+        kinds: resolved.kinds,
+        prices: resolved.prices,
+        contacts: resolved.contacts,
+        text: text.into(),
+    })
+}
+
+fn protocol(tree: &Node) -> Checked<ProtocolText> {
+    let Some(field) = tree.field("protocol") else {
+        return Err(Mistake::says("the field protocol is missing").at(tree.head()));
+    };
+    let node = field.value.clone();
+    match &node.kind {
+        Kind::Word(name, None | Some(Body::Fields(_))) => {
+            Ok(ProtocolText { name: name.clone(), name_span: node.head(), node })
+        }
+        Kind::Word(name, Some(Body::Values(values))) if values.is_empty() => {
+            Ok(ProtocolText { name: name.clone(), name_span: node.head(), node })
+        }
+        _ => {
+            let mistake =
+                Mistake::says("expected a protocol: a name without quotes, with named fields").at(node.head());
+            Err(mistake.label("such as Raft(heartbeat: \"50ms\")"))
+        }
+    }
+}

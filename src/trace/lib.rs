@@ -1,0 +1,53 @@
+#![doc = include_str!("README.md")]
+
+mod digest;
+mod export;
+mod foreign;
+mod line;
+mod links;
+mod log;
+mod order;
+mod record;
+mod recorded;
+mod recorder;
+mod stamps;
+mod text;
+mod tree;
+mod words;
+
+pub use digest::Digest;
+pub use export::{
+    DiagramPart, Exported, MERMAID_LIMIT, MOST_DRAWN, html, mermaid, mermaid_overflow, perfetto, shiviz, svg,
+    within_script,
+};
+pub use foreign::{
+    DEFAULT_PATTERN, Execution, ForeignEvent, ForeignLog, JoinedLogs, LogFile, LogMistake, Pairs, brings_expression,
+    executions, is_log_text, join_logs,
+};
+pub use line::{describe, json_line, log_line, recorded_log_line};
+pub use order::{Causality, Cone, Crossing, Cut, Influence};
+pub use record::{EventKind, FaultRecord, OperationRecord, Record, Trace};
+pub use recorded::{
+    Comparison, Content, Departure, Entry, Footer, Header, RecordedVerdict, TRACE_FORMAT, TRACE_VERSION, TraceFile,
+    TraceMistake, Written,
+};
+pub use recorder::{Lines, Recorder};
+pub use stamps::Stamps;
+pub use text::{
+    COLUMNS, Cells, Instants, cut, escape_markdown, escape_xml, fitting, hung, long_span, markdown_block, width, wrap,
+};
+pub use tree::{Change, Tree, changes, outline_of, tree_of};
+pub use words::plain as shown;
+pub use words::{fact_words, fault_words, grouped, operation_words, outcome_words, spaced_units};
+
+/// Names for the other layers. The crate `pessimist` hides them, so they can change.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::export::{diagram, event_words};
+    pub use crate::log::{Entry, Logged, NodeLog, Places, Room};
+    pub use crate::recorded::{decoded_leniently, with_line_feeds};
+    pub use crate::text::layout;
+    pub use crate::words::{
+        bare, clock_words, count_of, of_fact, plain, side_by_side, spaced, wish_words, with_date,
+    };
+}

@@ -1,0 +1,96 @@
+//! The terminal debugger, which steps through a run forwards and backwards.
+//!
+//! It follows the Elm architecture. The `Model` holds the whole state. One table (`keys`) maps each key to an `Action`, and also
+//! provides the footer and the help. `update` applies the action to the model; `view` draws the model and changes nothing. All data
+//! about the run comes from a [`Session`](pessimist_scenario::Session): nothing here simulates anything.
+//!
+//! The time to draw a frame does not depend on the length of the run, because a frame reads only the events around the cursor, and
+//! the overview is computed once.
+//!
+//! A part imports only parts above it:
+//!
+//! | part | content |
+//! |---|---|
+//! | `timeline`, `questions`, `search`, `branches` | the types and rules of each topic, which do not know the model |
+//! | `input` | keys and actions |
+//! | `model` | the state, and the data for the next frame |
+//! | `pace` | the speed of playing |
+//! | `panes` | the lines of each panel below the events |
+//! | `view` | drawing |
+//! | `update` | changes of the model, one file for each group of actions |
+//! | `terminal`, `termination`, `rehearse` | the event loop, signals that end the process, and a replacement of the loop for tests |
+
+mod branches;
+mod browser;
+mod input;
+mod model;
+mod outbox;
+mod pace;
+mod pane;
+mod panes;
+mod questions;
+mod rehearse;
+mod released;
+mod search;
+mod show;
+mod terminal;
+mod termination;
+mod theme;
+mod timeline;
+mod update;
+mod view;
+mod violation;
+
+#[cfg(test)]
+mod tests;
+
+pub use branches::futures::{Edit, Entry as Added, Future, Futures};
+pub use browser::{Entry, Place};
+pub use questions::asking::Asking;
+pub use questions::question::{Question, Topic};
+pub use questions::score::{Keeps, Score};
+pub use rehearse::rehearse;
+pub use released::*;
+pub use show::Show;
+pub use terminal::restore;
+pub use theme::Theme;
+pub use violation::Mark;
+
+use std::io;
+
+/// Opens the debugger on a run and returns when the user quits.
+///
+/// Fails if there is no terminal; the error names the command that prints the run without one.
+pub fn view(show: Show<'_>) -> io::Result<()> {
+    require(&show)?;
+    terminal::run(model::Model::new(show))
+}
+
+/// Like [`view`], for a user who opens the scenario for the first time: shows the cluster as a large ring and opens just before
+/// the first fault, unless [`Show::start`] names another event.
+pub fn view_first(show: Show<'_>) -> io::Result<()> {
+    require(&show)?;
+    terminal::run(model::first_visit::first_visit(show))
+}
+
+/// Fails if there is no terminal, or if the run has no events.
+fn require(show: &Show<'_>) -> io::Result<()> {
+    terminal::require(&format!("to see the run without one: {}", show.command_run))?;
+    if show.session.trace().is_empty() {
+        return Err(io::Error::new(io::ErrorKind::InvalidInput, "this run has no events: there is nothing to show"));
+    }
+    Ok(())
+}
+
+/// Lets the user choose a scenario; returns `None` if they quit without choosing one.
+///
+/// Fails if there is no terminal.
+pub fn browse(entries: Vec<Entry>, ascii: bool, theme: Theme) -> io::Result<Option<String>> {
+    browse_from(entries, ascii, theme, &mut Place::default())
+}
+
+/// Like [`browse`], but starts at `place`, where the user last left the list, and updates it.
+pub fn browse_from(entries: Vec<Entry>, ascii: bool, theme: Theme, place: &mut Place) -> io::Result<Option<String>> {
+    terminal::require("to see the scenarios without one: pessimist list")?;
+    terminal::browse(browser::Browser::new(entries, ascii, theme).at(place), place)
+}
