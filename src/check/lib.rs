@@ -8,6 +8,7 @@ mod checkers;
 mod conditions;
 mod copies;
 mod coverage;
+mod empty_reads;
 mod event_set;
 mod history;
 mod judge;

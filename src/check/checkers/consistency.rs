@@ -4,6 +4,7 @@ use super::isolation::IsolationLevels;
 use super::results::Finding;
 use crate::claim::Property;
 use crate::client_history::{Budget, Call, Judgement, Meaning, Places, Undecided, linearizable, of_run, pages};
+use crate::empty_reads::normalize_calls;
 use crate::history::{History, Moment};
 use crate::violation::Violation;
 use pessimist_node::{Cluster, EventId, SimTime};
@@ -46,7 +47,7 @@ impl Consistency {
 }
 
 fn judge_linearizable(history: &History, cluster: &Cluster) -> Finding {
-    let calls = of_run(history, cluster);
+    let calls = normalize_calls(of_run(history, cluster));
     let mut budget = Budget { states: STATES, go_on: &mut || true };
     match linearizable(&calls, Meaning::RUN, &mut budget) {
         Judgement::Explained { calls: 0, .. } => Finding::Kept("no client learned anything".to_owned()),
@@ -63,7 +64,7 @@ fn judge_linearizable(history: &History, cluster: &Cluster) -> Finding {
 }
 
 fn judge_sequential(history: &History, cluster: &Cluster) -> Finding {
-    let calls = of_run(history, cluster);
+    let calls = normalize_calls(of_run(history, cluster));
     let mut budget = Budget { states: STATES, go_on: &mut || true };
     match crate::client_history::sequential(&calls, Meaning::RUN, &mut budget) {
         Ok(None) => Finding::Kept("one order explains all calls, but not in real time".to_owned()),

@@ -3,6 +3,7 @@
 use super::results::Finding;
 use crate::claim::Property;
 use crate::client_history::Places;
+use crate::empty_reads::normalize_transactions;
 use crate::history::{History, Moment};
 use crate::transactions::{Anomaly, Doubt, Isolation, Judge, Outcome, Transaction, Verdict, of_run, story};
 use crate::violation::Violation;
@@ -40,7 +41,7 @@ impl IsolationLevels {
 }
 
 fn judge(promise: Property, level: Isolation, history: &History, cluster: &Cluster) -> Finding {
-    let transactions = of_run(history, cluster);
+    let transactions = normalize_transactions(of_run(history, cluster));
     match Judge::new(&transactions).verdict(level, &mut || true) {
         Verdict::Holds => {
             let committed = transactions.iter().filter(|it| it.outcome == Outcome::Committed).count();

@@ -72,6 +72,11 @@ pub fn tell_all(sink: &mut impl Sink<Toy>, history: &str) {
     }
 }
 
+/// Parses a value that a client writes or reads: a number, or `[]`.
+fn datum(word: &str) -> Option<Datum> {
+    if word == "[]" { Some(Datum::List([].into())) } else { word.parse().ok().map(Datum::Int) }
+}
+
 fn tell(sink: &mut impl Sink<Toy>, number: u32, line: &str) {
     let cluster = cluster();
     let words: Vec<&str> = line.split_whitespace().collect();
@@ -119,17 +124,17 @@ fn tell(sink: &mut impl Sink<Toy>, number: u32, line: &str) {
             return event(me, None, What::Operation { operation: &operation, label: None });
         }
         "read" => {
-            let results = words[3..].iter().map(|word| word.parse().map_or(Datum::Absent, Datum::Int)).collect();
+            let results = words[3..].iter().map(|word| datum(word).unwrap_or_default()).collect();
             Fact::Returned { operation: operation().unwrap(), outcome: Outcome::Ok(Datum::List(results)) }
         }
         "puts" | "gets" | "adds" | "deletes" | "puts-y" | "gets-y" => {
             let key = if words[1].ends_with("-y") { "y".into() } else { "x".into() };
-            let value = words.get(3).and_then(|word| word.parse().ok()).unwrap_or(1);
+            let value = words.get(3).and_then(|word| datum(word)).unwrap_or(Datum::Int(1));
             let op = match words[1] {
                 "gets" | "gets-y" => Op::Get(key),
-                "adds" => Op::Append(key, Datum::Int(value)),
+                "adds" => Op::Append(key, value),
                 "deletes" => Op::Delete(key),
-                _ => Op::Put(key, Datum::Int(value)),
+                _ => Op::Put(key, value),
             };
             let operation = Operation { id: operation().unwrap(), op, timeout: None, retry: Retry::Never };
             return event(me, None, What::Operation { operation: &operation, label: words.get(3).copied() });
@@ -146,7 +151,7 @@ fn tell(sink: &mut impl Sink<Toy>, number: u32, line: &str) {
         "commits" => Fact::Committed { index: count(2), term: 0 },
         "applies" => Fact::Applied { index: count(2), entry: entry(3), operation: operation() },
         "ok" => {
-            let value = words.get(3).map_or(Datum::Absent, |word| Datum::Int(word.parse().unwrap()));
+            let value = words.get(3).map_or(Datum::Absent, |word| datum(word).unwrap());
             Fact::Returned { operation: operation().unwrap(), outcome: Outcome::Ok(value) }
         }
         "failed" => Fact::Returned { operation: operation().unwrap(), outcome: Outcome::Failed },

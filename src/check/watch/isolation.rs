@@ -1,6 +1,7 @@
 //! The monitor for isolation levels. It keeps all transactions, because each of them can be part of a later anomaly.
 
 use crate::client_history::Point;
+use crate::empty_reads::normalize_transactions;
 use crate::history::Ending;
 use crate::transactions::{Isolation, Judge, Transaction, Verdict, asked};
 use pessimist_node::{Fact, NodeId, Observation, Op, OperationId, Outcome, SortedMap};
@@ -53,6 +54,6 @@ impl Transactions {
             let client = format!("{node:?}").into();
             Some(Transaction { name: None, client, invoked: place(*id, 0), ended, outcome, steps })
         };
-        self.asked.iter().filter_map(transaction).collect()
+        normalize_transactions(self.asked.iter().filter_map(transaction).collect())
     }
 }

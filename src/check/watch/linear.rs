@@ -8,6 +8,7 @@
 //! An operation whose outcome its client never learns stays open, because it may take effect at any later time.
 
 use super::super::client_history::{KnownResult, Model};
+use crate::empty_reads::is_empty_list;
 use pessimist_node::{Datum, Fact, Key, NodeId, Observation, Op, OperationId, Outcome, SortedMap, SortedSet};
 use serde::Serialize;
 use std::sync::Arc;
@@ -77,11 +78,13 @@ impl Ways {
         };
         self.take_effect();
         let name = name_of(client);
+        let is_empty_read = matches!((&op, outcome), (Op::Get(_), Outcome::Ok(value)) if is_empty_list(value));
         self.ways = std::mem::take(&mut self.ways)
             .into_iter()
             .filter_map(|mut way| {
                 let before = way.taken.remove(&id)?;
-                Model::Store.step(&before, &name, &op, &told).map(|_| way)
+                let found_nothing = is_empty_read && before == Datum::Absent;
+                (found_nothing || Model::Store.step(&before, &name, &op, &told).is_some()).then_some(way)
             })
             .collect();
         self.open.remove(&id);

@@ -167,3 +167,23 @@ fn monitor_and_judge_agree_on_random_client_histories() {
     }
     assert!((100..500).contains(&broken), "{broken} of 600 are broken: too few of one kind show little");
 }
+
+#[test]
+fn an_empty_list_is_a_key_without_a_value() {
+    for promise in [Linearizable, ReadCommitted, SnapshotIsolated, Serializable, StrictlySerializable] {
+        for history in [
+            "c1 gets #0 \n c1 ok #0 [] \n c2 gets #1 \n c2 ok #1",
+            "c1 gets #0 \n c1 ok #0 [] \n c1 adds #1 7 \n c1 ok #1",
+            "c1 txn #0 x ? y 1 \n c1 read #0 [] \n c2 txn #1 x ? y ? \n c2 read #1 - 1",
+            "c1 puts #0 [] \n c1 ok #0 \n c1 gets #1 \n c1 ok #1 []",
+            "c1 puts #0 [] \n c1 failed #0 \n c1 gets #1 \n c1 ok #1 []",
+        ] {
+            assert!(!is_broken(promise, history), "{promise}: {history}");
+        }
+    }
+    assert!(!is_broken(Linearizable, "c1 gets #0 \n c1 ok #0 [] \n c1 puts #1 [] \n c1 ok #1"));
+    for promise in [Linearizable, StrictlySerializable] {
+        assert!(is_broken(promise, "c1 adds #0 7 \n c1 ok #0 \n c1 gets #1 \n c1 ok #1 []"), "{promise}");
+    }
+    assert!(is_broken(Linearizable, "c1 puts #0 [] \n c1 ok #0 \n c1 gets #1 \n c1 ok #1"));
+}
