@@ -152,6 +152,9 @@ shapes! {
 }
 
 /// A state that a run can reach.
+///
+/// If a label names several operations, `Ok`, `Done` and `Applied` need one of them, at or after the moment from which the claim counts.
+/// `AllHave` needs all that had time to be answered.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(remote = "Self")]
 pub enum State {
@@ -165,7 +168,7 @@ pub enum State {
     Applied(String),
     /// Every running node of the group that applies operations has applied the labelled one.
     AllHave(String),
-    /// All running nodes of the group have applied the same operations.
+    /// All running nodes of the group have applied the same operations. After a fault, time counts from the end of the fault.
     Converged,
     /// A [condition](pessimist_condition) is true. Written as the condition alone, in quotes.
     #[serde(skip_deserializing)]
@@ -483,7 +486,7 @@ words! {
         FreshReads = "answered reads that missed no such write",
         LostWrites = "acknowledged writes that are missing at the end",
         ResurrectedWrites = "writes that came back after a newer write or a deletion",
-        AvailablePercent = "percentage of operations answered, of those that had time to be, rounded down",
+        AvailablePercent = "percentage of operations that returned ok, of those that had time to, rounded down; a refusal is not ok",
         WriteP50Ms = "median latency of answered writes in milliseconds, rounded up",
         WriteP99Ms = "99th percentile latency of answered writes in milliseconds, rounded up",
         ReadP50Ms = "median latency of answered reads in milliseconds, rounded up",
@@ -492,7 +495,7 @@ words! {
         HonestEditsLost = "edits that a device hides at the end, although their authors had not heard that they were removed",
         LongestLeaderlessMs = "the longest time in milliseconds in which no node led, rounded down",
         UnknownPercent = "percentage of operations that their clients gave up",
-        LongestSilenceMs = "the longest time in milliseconds from a request until any client got an answer, rounded up",
+        LongestSilenceMs = "the longest time in milliseconds from a request until any operation returned ok, rounded up",
         WriteMaxMs = "longest latency of answered writes in milliseconds, rounded up",
         ReadMaxMs = "longest latency of answered reads in milliseconds, rounded up",
         MessagesPerOperation = "messages between nodes, for each operation that clients started",

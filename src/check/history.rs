@@ -455,7 +455,7 @@ impl History {
 }
 
 /// Returns whether one fault undoes another.
-fn undoes(end: &Fault, begun: &Fault) -> bool {
+pub(super) fn undoes(end: &Fault, begun: &Fault) -> bool {
     use Fault::*;
     let within =
         |ended: &[(NodeId, NodeId)], begun: &[(NodeId, NodeId)]| ended.iter().all(|link| begun.contains(link));

@@ -58,6 +58,13 @@ pub struct Judge {
     requests: Requests,
     /// The total size of all messages; `None` if it is not measured.
     pub(super) message_bytes: Option<u64>,
+    /// Whether the run has ended because nothing more could happen.
+    pub(super) is_quiet: bool,
+}
+
+/// Tells a judge that its run has ended because nothing more could happen. Then more time would not have helped an open request.
+pub fn mark_quiet(judge: &mut Judge) {
+    judge.is_quiet = true;
 }
 
 impl Judge {
@@ -85,6 +92,7 @@ impl Judge {
             conditions: None,
             requests: Requests::default(),
             message_bytes: None,
+            is_quiet: false,
             cluster,
         }
     }

@@ -40,6 +40,7 @@ pub use violation::Violation;
 /// Names for the other layers. The crate `pessimist` hides them, so they can change.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::judge::mark_quiet;
     pub use crate::shapes::shapes;
     pub use crate::verdict::evidence::unseen;
 }

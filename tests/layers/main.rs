@@ -16,6 +16,7 @@ mod explain {
 }
 
 mod check {
+    mod claims;
     mod monitors;
     mod mutants;
     mod runs;

@@ -1,9 +1,10 @@
 //! Measures of a run from the clients' point of view: availability, latency, cost, lost writes and stale reads.
 //!
-//! - *Answered*: operations that returned ok. For a compare-and-set, a lock and a transaction, a refusal is an answer too, because
-//!   it is a normal result. Any other refusal is not (Gilbert and Lynch, "Brewer's conjecture ...", 2002: an error is no response).
+//! - *Answered*: operations that returned ok, of whatever kind. A refusal is no answer, even for a compare-and-set, a lock or a
+//!   transaction: the outcome does not show whether the request was wrong or the service could not work.
 //! - *Due*: operations that had time to be answered: they ended, or they waited until the run's end for at least as long as
-//!   the slowest answer took. So an operation from the last moment of the run does not reduce availability.
+//!   the slowest answer took. So an operation from the last moment of the run does not reduce availability. If the run ended because
+//!   nothing more could happen, all operations are due.
 //! - *Available*: the share of due operations that were answered.
 //! - *Longest silence*: the longest time from a request by any client until any client got an answer, or until the last
 //!   waiting client gave up. If there are few requests, it is at least as long as the clients' timeouts, because an outage is
@@ -148,7 +149,7 @@ impl Measures {
             bytes: Some(meter.bytes),
             lost: judge.lost_operations().map(|lost| lost.len() as u64),
             stale: (!reads.is_empty()).then_some((stale as u64, reads.len() as u64)),
-            ..Measures::of_calls(&calls, end)
+            ..judge.measure_calls(&calls, end)
         }
     }
 
@@ -159,6 +160,12 @@ impl Measures {
 }
 
 impl Judge {
+    /// Computes the measures of some calls of this run, which ended at `end`.
+    pub(crate) fn measure_calls(&self, calls: &[Call], end: SimTime) -> Measures {
+        let measures = Measures::of_calls(calls, end);
+        if self.is_quiet { Measures { due: measures.asked(), ..measures } } else { measures }
+    }
+
     /// Returns the acknowledged writes that are lost, as if the run ended now: those that the survivor's log lacks, or, if there
     /// are no logs, those that replicas do not hold any more. `None` if no node declares the facts that would show them.
     pub fn lost_operations(&self) -> Option<BTreeSet<OperationId>> {
@@ -193,11 +200,7 @@ impl<N: Node> Sink<N> for Meter {
 }
 
 fn is_answered(call: &Call) -> bool {
-    match call.ending {
-        Ending::Ok(_) => true,
-        Ending::Failed => matches!(call.op, Op::Cas { .. } | Op::Acquire(_)) || call.op.transaction().is_some(),
-        Ending::Unknown | Ending::Pending => false,
-    }
+    matches!(call.ending, Ending::Ok(_))
 }
 
 /// Returns whether only one protocol knows this operation, such as `Do("move")`. In runs with ordinary writes, these are an administrator's
@@ -212,7 +215,7 @@ fn span(call: &Call) -> Option<SimSpan> {
 }
 
 fn latency(call: &Call) -> Option<SimSpan> {
-    if matches!(call.ending, Ending::Ok(_)) { span(call) } else { None }
+    if is_answered(call) { span(call) } else { None }
 }
 
 fn longest_silence(calls: &[Call], end: SimTime) -> Option<SimSpan> {

@@ -30,7 +30,7 @@ impl Measures {
             Measures {
                 lost: lost.as_ref().map(|lost| places().filter(|place| lost.contains(&ids[*place])).count() as u64),
                 stale: judged().next().map(|_| (stale, judged().count() as u64)),
-                ..Measures::of_calls(&own, end)
+                ..judge.measure_calls(&own, end)
             }
         };
         (0..count).map(measures).collect()

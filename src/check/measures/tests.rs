@@ -59,11 +59,11 @@ fn a_command_to_the_system_is_no_slow_write() {
 }
 
 #[test]
-fn a_refusal_is_an_answer_only_if_it_is_a_normal_result() {
+fn a_refusal_is_no_answer() {
     let cas = Op::Cas { key: "x".into(), expected: Datum::Int(1), new: Datum::Int(2) };
     let refused = |op| call(op, 0, Some(5), Ending::Failed);
     let run = of(&[refused(cas), refused(Op::Put("x".into(), Datum::Int(1)))]);
-    assert_eq!((run.answered, run.due, run.writes.failed), (1, 2, 2));
+    assert_eq!((run.answered, run.due, run.writes.failed), (0, 2, 2));
     assert_eq!(run.writes.latencies, Latencies::default());
 }
 

@@ -62,7 +62,7 @@ impl Judge {
                 self.resurrected(&self.calls()).map(|(_, count)| count as f64).map_err(Unmeasured::Undecided)
             }
             Measure::AvailablePercent => {
-                let Measures { answered, due, .. } = Measures::of_calls(&self.calls(), end);
+                let Measures { answered, due, .. } = self.measure_calls(&self.calls(), end);
                 let percent = (answered * 100).checked_div(due).map(|percent| percent as f64);
                 percent.ok_or_else(|| Unmeasured::nothing("no operation to measure"))
             }

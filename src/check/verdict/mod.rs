@@ -1,8 +1,10 @@
 //! Verdicts: whether a claim is true of a run, and why.
 
 mod answer;
+mod due;
 pub mod evidence;
 mod measured;
+mod outages;
 mod states;
 mod stores;
 
@@ -96,8 +98,9 @@ const NAMED_LEADERS: usize = 4;
 impl Judge {
     /// Judges whether a claim is true of the run, which ended at `end`.
     ///
-    /// If a label names several operations, the claim must be true of all of them. If it names several moments, the
-    /// expected state must follow each of them.
+    /// If a label names several operations, the claim must be true of all that had time to be answered; a
+    /// [`State`](super::State) says itself how many it needs. If a label names several moments, the expected state must follow each
+    /// of them.
     pub fn verdict(&self, claim: &Claim, end: SimTime) -> Verdict {
         self.ruling(claim, end).1
     }
@@ -123,11 +126,11 @@ impl Judge {
             Claim::Violated(promise) => self.find_promise(*promise).negated(),
             Claim::Eventually { that, after, within } => self.find_state(that, after.as_ref(), *within, end),
             Claim::Always(invariant) => self.find_always(invariant, end),
-            Claim::Durable(label) => self.find_durable(label),
-            Claim::Got(label, value) => self.find_result(label, value),
-            Claim::Ok(label) => self.find_endings(label, "ok"),
-            Claim::Failed(label) => self.find_endings(label, "failed"),
-            Claim::Unknown(label) => self.find_endings(label, "unknown"),
+            Claim::Durable(label) => self.find_durable(label, end),
+            Claim::Got(label, value) => self.find_result(label, value, end),
+            Claim::Ok(label) => self.find_endings(label, "ok", end),
+            Claim::Failed(label) => self.find_endings(label, "failed", end),
+            Claim::Unknown(label) => self.find_endings(label, "unknown", end),
             Claim::Noted(words) => match self.history.notes.iter().find(|(_, note)| note.contains(words)) {
                 Some((moment, note)) => Finding::new(true, format!("noted: {note}"), Some(moment.event)),
                 None => Finding::new(false, format!("no node noted {words:?}"), None),
@@ -241,9 +244,10 @@ impl Judge {
 
     // Operations.
 
-    fn find_durable(&self, label: &str) -> Finding {
+    fn find_durable(&self, label: &str, end: SimTime) -> Finding {
         let survivors = self.survivors();
-        let operations: Vec<&OperationHistory> = self.history.labelled(label).collect();
+        let operations = self.due_operations(label, end);
+        let left_out = self.tell_left_out(label, &operations);
         let Some(first) = operations.first() else { return Finding::never(label) };
         let is_store = survivors.is_empty() && self.knows_stores();
         if survivors.is_empty() && !is_store && !self.evidence.has(FactKind::Appended) {
@@ -258,25 +262,29 @@ impl Judge {
         let lost: Vec<_> = operations.iter().filter(|operation| !survives(operation)).collect();
         let event = took_effect(first);
         match lost.as_slice() {
-            [] if operations.len() == 1 => Finding::new(true, format!("{} survived", first.op), event),
-            [] => Finding::new(true, format!("{label}: all {} survived", operations.len()), event),
+            [] if operations.len() == 1 => Finding::new(true, format!("{} survived{left_out}", first.op), event),
+            [] => Finding::new(true, format!("{label}: all {} survived{left_out}", operations.len()), event),
             [only] if took_effect(only).is_none() => {
                 Finding::new(false, format!("{} never took effect", only.op), None)
             }
             [only] => Finding::new(false, format!("{} was applied and lost", only.op), None),
             lost => {
-                let text = format!("{label}: {} of {} did not survive", lost.len(), operations.len());
+                let text = format!("{label}: {} of {} did not survive{left_out}", lost.len(), operations.len());
                 Finding::new(false, text, None)
             }
         }
     }
 
-    fn find_result(&self, label: &str, wanted: &Datum) -> Finding {
+    fn find_result(&self, label: &str, wanted: &Datum, end: SimTime) -> Finding {
+        let operations = self.due_operations(label, end);
+        let left_out = self.tell_left_out(label, &operations);
         let mut last = None;
-        for operation in self.history.labelled(label) {
+        for operation in operations {
             let event = operation.ended.map(|moment| moment.event);
             match &operation.ending {
-                Ending::Ok(value) if value == wanted => last = Some((format!("{label} got {value}"), event)),
+                Ending::Ok(value) if value == wanted => {
+                    last = Some((format!("{label} got {value}{left_out}"), event))
+                }
                 Ending::Ok(value) => return Finding::new(false, format!("{label} got {value}, not {wanted}"), event),
                 other => return Finding::new(false, format!("{label} got no answer: {}", other.word()), event),
             }
@@ -284,9 +292,10 @@ impl Judge {
         last.map_or_else(|| Finding::never(label), |(text, event)| Finding::new(true, text, event))
     }
 
-    /// Checks that all operations of a label ended with the wanted outcome: ok, failed or unknown.
-    fn find_endings(&self, label: &str, wanted: &str) -> Finding {
-        let operations: Vec<&OperationHistory> = self.history.labelled(label).collect();
+    /// Checks that all due operations of a label ended with the wanted outcome: ok, failed or unknown.
+    fn find_endings(&self, label: &str, wanted: &str, end: SimTime) -> Finding {
+        let operations = self.due_operations(label, end);
+        let left_out = self.tell_left_out(label, &operations);
         let Some(last) = operations.last() else { return Finding::never(label) };
         let other = operations.iter().find(|operation| operation.ending.word() != wanted);
         let settled = other.unwrap_or(last).ended.map(|moment| moment.event);
@@ -296,6 +305,6 @@ impl Judge {
         });
         let counts: Vec<String> = counts.into_iter().flatten().collect();
         let expected = if other.is_some() { format!(", {wanted} expected") } else { String::new() };
-        Finding::new(other.is_none(), format!("{label}: {}{expected}", counts.join(", ")), settled)
+        Finding::new(other.is_none(), format!("{label}: {}{expected}{left_out}", counts.join(", ")), settled)
     }
 }

@@ -17,29 +17,58 @@ impl Judge {
         within: Option<SimSpan>,
         end: SimTime,
     ) -> Finding {
-        let moments = after.map_or_else(|| vec![Moment::START], |since| self.history.moments(since));
+        let mut moments = after.map_or_else(|| vec![Moment::START], |since| self.due_moments(since, end));
+        let mut from = after.map(|since| format!(" after {}", self.beginning(since))).unwrap_or_default();
+        let mut outages = Vec::new();
+        if let (State::Converged, Some(since)) = (that, after) {
+            outages = self.history.outages(since.label());
+            for moment in &mut moments {
+                let over = outages.iter().find(|outage| outage.from == *moment).and_then(|outage| outage.until);
+                *moment = self.history.after_boot(over.unwrap_or(*moment));
+            }
+            if outages.iter().any(|outage| outage.until.is_some()) {
+                from = format!(" after the end of {:?}", since.label());
+            }
+        }
         let what = tell_state(that);
         let limit = within.map(|span| format!(" within {}", brief(span))).unwrap_or_default();
-        let from = after.map(|since| format!(" after {}", self.beginning(since))).unwrap_or_default();
         let claim = format!("{what}{limit}{from}");
         let mut slowest: Option<(SimSpan, EventId)> = None;
+        let mut caveat = "";
         for moment in &moments {
-            let Some(reached) = self.first(that, *moment) else {
+            let reached = self.first(that, *moment, end);
+            let judged = reached.map_or(end, |reached| reached.time);
+            let is_during = outages.iter().any(|outage| outage.covers(judged));
+            let during = if is_during { ", judged during the fault" } else { "" };
+            let Some(reached) = reached else {
                 if let Some(why) = self.unseen(that) {
                     return Finding::absent(format!("{claim}: {why}"));
                 }
-                let text = format!("{claim}: not in the remaining {}", brief(end.since(moment.time)));
+                let text = format!("{claim}: not in the remaining {}{during}", brief(end.since(moment.time)));
                 return Finding::new(false, text, Some(moment.event));
             };
             let took = reached.time.since(moment.time);
             if within.is_some_and(|within| took > within) {
-                return Finding::new(false, format!("{claim}: took {}", brief(took)), Some(reached.event));
+                return Finding::new(false, format!("{claim}: took {}{during}", brief(took)), Some(reached.event));
+            }
+            if is_during {
+                caveat = during;
             }
             slowest = slowest.max(Some((took, reached.event)));
         }
         match slowest {
             None => Finding::never(&after.map(Since::to_string).unwrap_or_default()),
-            Some((took, event)) => Finding::new(true, format!("{claim}: {}", brief(took)), Some(event)),
+            Some((took, event)) => Finding::new(true, format!("{claim}: {}{caveat}", brief(took)), Some(event)),
+        }
+    }
+
+    /// Returns the moments from which a claim counts, without the requests that had no time to be answered.
+    fn due_moments(&self, since: &Since, end: SimTime) -> Vec<Moment> {
+        match since {
+            Since::Beginning(label) if self.history.labelled(label).next().is_some() => {
+                self.due_operations(label, end).iter().map(|operation| operation.invoked).collect()
+            }
+            _ => self.history.moments(since),
         }
     }
 
@@ -56,23 +85,22 @@ impl Judge {
     /// Returns the first moment from `after` on at which the run is in a state; `after` itself if it was in that state already.
     ///
     /// Once some node has applied an operation, the operation counts as applied for ever, whatever happens to the node.
-    fn first(&self, state: &State, after: Moment) -> Option<Moment> {
+    fn first(&self, state: &State, after: Moment, end: SimTime) -> Option<Moment> {
         match state {
             State::HasLeader => {
                 let lasting = |until: Option<Moment>| until.is_none_or(|until| until.event > after.event);
                 let spans = self.history.leaderships().filter(|span| lasting(span.until));
                 spans.map(|span| span.from.max(after)).min()
             }
-            State::Ok(label) => self.all(label, after, |operation| match operation.ending {
+            State::Ok(label) => self.first_of_label(label, after, |operation| match operation.ending {
                 Ending::Ok(_) => operation.ended,
                 _ => None,
             }),
-            State::Done(label) => self.all(label, after, |operation| operation.ended),
-            State::Applied(label) => {
-                self.all(label, after, |operation| operation.applied.or_else(|| self.first_stored(operation)))
-            }
+            State::Done(label) => self.first_of_label(label, after, |operation| operation.ended),
+            State::Applied(label) => self
+                .first_of_label(label, after, |operation| operation.applied.or_else(|| self.first_stored(operation))),
             State::AllHave(label) => {
-                let operations: Vec<&OperationHistory> = self.history.labelled(label).collect();
+                let operations = self.due_operations(label, end);
                 first_held(self.reached_steps(&operations)?, after).filter(|_| !operations.is_empty())
             }
             State::Converged => first_held(self.equal_steps()?, after),
@@ -97,15 +125,19 @@ impl Judge {
         }
     }
 
-    /// Returns the first moment from `after` on at which `happened` has a value for all operations of a label.
-    fn all(
+    /// Returns the first moment from `after` on at which something happens to an operation of a label.
+    ///
+    /// A single operation cannot succeed again, so it also counts if it was earlier. Of several, an earlier one does not count, because it
+    /// does not show that the system still works.
+    fn first_of_label(
         &self,
         label: &str,
         after: Moment,
         happened: impl Fn(&OperationHistory) -> Option<Moment>,
     ) -> Option<Moment> {
-        let moments = self.history.labelled(label).map(happened).collect::<Option<Vec<Moment>>>()?;
-        moments.into_iter().max().map(|last| last.max(after))
+        let is_single = self.history.labelled(label).nth(1).is_none();
+        let moments = self.history.labelled(label).filter_map(happened);
+        moments.filter(|moment| is_single || *moment >= after).min().map(|first| first.max(after))
     }
 
     /// Returns when every running node of the groups that apply operations had applied all of these. A node that boots has

@@ -5,6 +5,7 @@ use super::runner::{CheckedRun, Failure, Progress, RecordedRun, Runner};
 use super::session::Session;
 use super::simulated_session::Run;
 use super::{branches, disks};
+use pessimist_check::internal::mark_quiet;
 use pessimist_check::watch::{Wanted, Watch};
 use pessimist_check::{Coverage, Feature, Judge, Measures, Meter, Traffic};
 use pessimist_condition::Condition;
@@ -51,6 +52,9 @@ fn ended<N: Node>(plan: Arc<Plan>, config: &N::Config, watch: &mut Witness) -> R
     let over = caught(|| world.run(&mut (&mut *watch as &mut dyn Sink<N>)))?;
     world.stuck().map_or(Ok(()), |stuck| Err(Failure::Stuck(stuck.clone())))?;
     disks::read_disks(&world, config, &mut watch.0);
+    if over == StopReason::Quiet {
+        mark_quiet(&mut watch.0);
+    }
     Ok((over, world.now(), world.events()))
 }
 
@@ -121,6 +125,9 @@ impl<N: Node> Prepared<N> {
         let run = Run::<N>::to_panic(plan, config, lines, watch, progress)?;
         let session = Box::new(run.ok_or(Failure::Interrupted)?);
         disks::read_disks(session.last(), &self.config, &mut watch.0);
+        if session.over() == StopReason::Quiet {
+            mark_quiet(&mut watch.0);
+        }
         session.stuck().map_or(Ok(()), |stuck| Err(Failure::Stuck(stuck.clone())))?;
         Ok(session)
     }

@@ -10,6 +10,7 @@ use super::runner::{Failure, Progress, RecordedRun, Runner};
 use super::session::{self, Flight, Follower, Moment, NodePicture, Picture, Session};
 use crate::Scenario;
 use pessimist_check::Judge;
+use pessimist_check::internal::mark_quiet;
 use pessimist_explain::{CausalStep, Replayer, STEPS, why};
 use pessimist_kernel::{RuleId, StopReason};
 use pessimist_node::{Badge, EventId, Fact, Fault, LocalTime, NodeId, SimTime};
@@ -162,6 +163,9 @@ fn recorded(
         trace: Arc::new(trace),
         end,
     };
+    if session.over == StopReason::Quiet {
+        mark_quiet(&mut judge);
+    }
     Ok(RecordedRun { session: Box::new(session), judge })
 }
 
