@@ -1,7 +1,7 @@
 //! Who read, wrote and saw which versions of each key.
 
+use super::Transaction;
 use super::anomalies::{Anomaly, Doubt};
-use super::{Outcome, Transaction};
 use pessimist_node::{Datum, Key};
 use std::collections::BTreeMap;
 
@@ -36,6 +36,11 @@ impl KeyFacts {
         self.reads[first..].iter().take_while(move |(_, other)| *other == version).map(|(reader, _)| *reader)
     }
 
+    /// Returns the versions whose order is not known: `(writer, version)`.
+    pub fn unordered(&self) -> impl Iterator<Item = (usize, usize)> + '_ {
+        (self.ordered..self.versions.len()).filter_map(|version| Some((self.versions[version].writer?, version)))
+    }
+
     /// Returns whether one version is certainly earlier than another.
     pub fn is_known(&self, before: usize, after: usize) -> bool {
         before < after && before < self.ordered
@@ -45,7 +50,7 @@ impl KeyFacts {
 /// Everything that the results of transactions say, before any search.
 pub struct Facts<'a> {
     /// The transactions.
-    pub transactions: &'a [Transaction],
+    pub transactions: Vec<&'a Transaction>,
     /// Whether each of them took effect. One with an unknown outcome did if somebody read its writes; otherwise it need not have.
     pub took_effect: Vec<bool>,
     /// The keys.
@@ -64,6 +69,9 @@ pub struct Write<'a> {
     pub value: &'a Datum,
     /// Whether it is the last one of its transaction to this key.
     pub is_final: bool,
+    pub is_aborted: bool,
+    /// The position in the history at which its transaction began.
+    pub began: u32,
 }
 
 /// A read of a key in a committed transaction.
@@ -74,6 +82,8 @@ pub struct Read<'a> {
     pub value: &'a Datum,
     /// Whether the transaction had not yet written the key.
     pub is_external: bool,
+    /// The position in the history at which its transaction ended.
+    pub ended: u32,
 }
 
 impl<'a> Read<'a> {
@@ -94,36 +104,33 @@ pub struct Accesses<'a> {
     pub is_register: bool,
     pub writes: Vec<Write<'a>>,
     pub reads: Vec<Read<'a>>,
-    /// The indices in `writes` for each value.
-    pub of_value: BTreeMap<&'a Datum, Vec<usize>>,
+    pub of_value: BTreeMap<&'a Datum, Writes>,
 }
 
-/// The origin of a value.
-pub enum Origin<'b, 'a> {
-    /// One transaction wrote it that may have taken effect.
-    Write(&'b Write<'a>),
-    /// Only a transaction wrote it that took no effect.
-    Aborted(usize),
-    /// Two writes are possible.
-    Either(usize, usize),
-    /// Nobody wrote it.
-    Nobody,
+/// The writes of one value, as indices in [`Accesses::writes`], in the order in which their transactions began.
+#[derive(Default)]
+pub struct Writes {
+    /// Those that other transactions may see.
+    pub clean: Vec<usize>,
+    /// Those of aborted transactions, and those to a register that their own transaction replaced.
+    pub dirty: Vec<usize>,
 }
 
 impl<'a> Accesses<'a> {
+    /// Groups the writes by their values.
+    pub fn index_values(&mut self) {
+        let mut writes: Vec<(usize, &Write<'a>)> = self.writes.iter().enumerate().collect();
+        writes.sort_by_key(|(_, write)| write.began);
+        for (index, write) in writes {
+            let of_value = self.of_value.entry(write.value).or_default();
+            let is_dirty = write.is_aborted || !self.is_list && !write.is_final;
+            if is_dirty { of_value.dirty.push(index) } else { of_value.clean.push(index) }
+        }
+    }
+
     /// Returns the longest read of a list, the first one if there are several.
     pub fn longest(&self) -> Option<&Read<'a>> {
         self.reads.iter().rev().max_by_key(|read| read.items().len())
-    }
-
-    /// Returns the values whose writes are proven by reads. Reads of a list begin with the same elements, so the longest one has most.
-    pub fn seen(&self) -> Vec<&'a Datum> {
-        if self.is_list {
-            let longest = self.longest().map_or(&[][..], Read::items);
-            longest.iter().chain(self.reads.iter().filter_map(|read| read.items().last())).collect()
-        } else {
-            self.reads.iter().map(|read| read.value).collect()
-        }
     }
 
     /// Returns the writes of a transaction.
@@ -138,17 +145,19 @@ impl<'a> Accesses<'a> {
         self.of_value.contains_key(value)
     }
 
-    /// Finds out who wrote a value.
-    pub fn origin(&self, value: &Datum, transactions: &[Transaction]) -> Origin<'_, 'a> {
-        let Some(places) = self.of_value.get(value) else { return Origin::Nobody };
-        let has_aborted = |place: &&usize| transactions[self.writes[**place].by].outcome == Outcome::Aborted;
-        let mut possible = places.iter().filter(|place| !has_aborted(place)).map(|place| &self.writes[*place]);
-        match (possible.next(), possible.next_back()) {
-            (None, _) => Origin::Aborted(self.writes[places[0]].by),
-            (Some(write), None) => Origin::Write(write),
-            // A transaction may write the same value to a register again.
-            (Some(first), Some(last)) if first.by == last.by && !self.is_list => Origin::Write(last),
-            (Some(first), Some(last)) => Origin::Either(first.by, last.by),
-        }
+    /// Returns the writes of a value.
+    pub fn writes_with(&self, value: &Datum) -> &Writes {
+        static NONE: Writes = Writes { clean: Vec::new(), dirty: Vec::new() };
+        self.of_value.get(value).unwrap_or(&NONE)
+    }
+
+    /// Returns the clean write of a value, if there is exactly one.
+    pub fn only_write(&self, value: &Datum) -> Option<&Write<'a>> {
+        if let [only] = self.writes_with(value).clean[..] { Some(&self.writes[only]) } else { None }
+    }
+
+    /// Returns those of the writes of a value whose transactions had begun when the transaction of a read ended.
+    pub fn begun<'b>(&self, writes: &'b [usize], read: &Read) -> &'b [usize] {
+        &writes[..writes.partition_point(|index| self.writes[*index].began <= read.ended)]
     }
 }

@@ -16,16 +16,16 @@ pub enum Anomaly {
         /// The element.
         value: Datum,
     },
-    /// Two reads of a list have different elements at the same position.
+    /// Two reads of a list have different elements at the same position, or a read contradicts the order of one transaction's appends.
     IncompatibleOrder {
-        /// The transactions with the two reads.
+        /// The transactions with the two reads; or the one that appended, and the one that read.
         readers: [usize; 2],
         /// The list.
         key: Key,
-        /// The values that they read.
+        /// The values that they read. For a transaction that appended: two of its elements, in its order.
         values: [Datum; 2],
     },
-    /// A read returned a value that nobody wrote.
+    /// A read returned a value that nobody wrote, and that was not there from the beginning.
     UnwrittenRead {
         /// The transaction that read it.
         reader: usize,
@@ -56,13 +56,13 @@ pub enum Anomaly {
         /// The value.
         value: Datum,
     },
-    /// A transaction read an element before it appended it.
+    /// A transaction read a value before it wrote or appended it.
     FutureRead {
         /// The transaction.
         reader: usize,
-        /// The list.
+        /// The key.
         key: Key,
-        /// The element.
+        /// The value or element.
         value: Datum,
     },
     /// A read contradicts what the same transaction had read or written before.
@@ -105,10 +105,11 @@ impl Anomaly {
         }
     }
 
-    /// Returns the weakest level that forbids it, for anomalies other than cycles.
+    /// Returns the weakest level that forbids it.
     pub(super) fn weakest_level(&self) -> Isolation {
         match self {
             Anomaly::Internal { .. } | Anomaly::LostUpdate { .. } => Isolation::SnapshotIsolation,
+            Anomaly::Cycle(cycle) => cycle.weakest_level(),
             _ => Isolation::ReadCommitted,
         }
     }
@@ -117,11 +118,11 @@ impl Anomaly {
     pub(super) fn rank(&self) -> u8 {
         match self {
             Anomaly::DuplicateElement { .. } => 0,
-            Anomaly::IncompatibleOrder { .. } => 1,
-            Anomaly::UnwrittenRead { .. } => 2,
-            Anomaly::AbortedRead { .. } => 3,
-            Anomaly::IntermediateRead { .. } => 4,
-            Anomaly::FutureRead { .. } => 5,
+            Anomaly::FutureRead { .. } => 1,
+            Anomaly::AbortedRead { .. } => 2,
+            Anomaly::IncompatibleOrder { .. } => 3,
+            Anomaly::UnwrittenRead { .. } => 4,
+            Anomaly::IntermediateRead { .. } => 5,
             Anomaly::Internal { .. } => 6,
             Anomaly::LostUpdate { .. } => 7,
             Anomaly::Cycle(_) => 8,
@@ -160,23 +161,36 @@ pub struct Cycle {
 impl Cycle {
     /// Returns its name: `G0`, `G1c`, `G-single`, `G-nonadjacent` or `G2-item`, with `-realtime` if real time is needed.
     pub fn name(&self) -> String {
-        let is = |relation: Relation| move |link: &&Link| link.relation == relation;
-        let count = |relation| self.links.iter().filter(is(relation)).count();
-        let next = self.links.iter().cycle().skip(1);
-        let are_apart = self
-            .links
-            .iter()
-            .zip(next)
-            .all(|(one, next)| one.relation != Relation::ReadWrite || next.relation != Relation::ReadWrite);
-        let name = match count(Relation::ReadWrite) {
-            0 if count(Relation::WriteRead) == 0 => "G0",
-            0 => "G1c",
-            1 => "G-single",
-            _ if are_apart => "G-nonadjacent",
-            _ => "G2-item",
-        };
-        let time = if count(Relation::RealTime) > 0 || self.has_order_in_time { "-realtime" } else { "" };
-        format!("{name}{time}")
+        format!("{}{}", self.class().0, if self.needs_real_time() { "-realtime" } else { "" })
+    }
+
+    /// Returns the weakest level that forbids it.
+    pub(super) fn weakest_level(&self) -> Isolation {
+        if self.needs_real_time() { Isolation::StrictSerializable } else { self.class().1 }
+    }
+
+    /// Returns whether it needs an order of writes that no read shows directly.
+    pub(super) fn assumes_order(&self) -> bool {
+        self.links.iter().any(|link| link.order == Evidence::ByContradiction)
+    }
+
+    fn needs_real_time(&self) -> bool {
+        self.has_order_in_time || self.links.iter().any(|link| link.relation == Relation::RealTime)
+    }
+
+    /// Returns its name and the weakest level that forbids it, without regard to real time.
+    fn class(&self) -> (&'static str, Isolation) {
+        let count = |relation| self.links.iter().filter(|link| link.relation == relation).count();
+        let mut pairs = self.links.iter().zip(self.links.iter().cycle().skip(1));
+        let are_apart =
+            pairs.all(|(one, next)| one.relation != Relation::ReadWrite || next.relation != Relation::ReadWrite);
+        match count(Relation::ReadWrite) {
+            0 if count(Relation::WriteRead) == 0 => ("G0", Isolation::ReadCommitted),
+            0 => ("G1c", Isolation::ReadCommitted),
+            1 => ("G-single", Isolation::SnapshotIsolation),
+            _ if are_apart => ("G-nonadjacent", Isolation::SnapshotIsolation),
+            _ => ("G2-item", Isolation::Serializable),
+        }
     }
 }
 
@@ -215,7 +229,7 @@ pub enum Evidence {
 pub enum Doubt {
     /// Two writes can have led to a result.
     Ambiguous {
-        /// The transactions that wrote the value.
+        /// The transactions that wrote the value. They are the same if one appended it twice, or if it may also be the initial value.
         writers: [usize; 2],
         /// The key.
         key: Key,

@@ -1,4 +1,4 @@
-//! The events of transactions, in an order that agrees with all known relations.
+//! The events of transactions, and which of them must come before which.
 //!
 //! For snapshot isolation, a transaction consists of two events: it reads when it begins, and writes when it commits. Then a path of events
 //! never has two `rw` in a row, which is the rule for the cycles that this level forbids. For other levels, it is one event.
@@ -7,156 +7,115 @@ use super::Transaction;
 use super::graph::Graph;
 use super::levels::CycleKind;
 use super::relation::Relation;
-use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
-/// Events, and which of them must come before which.
+/// Events and their relations. The events of transactions have the lowest numbers; the others are moments in time.
 pub struct Events {
     /// Whether a transaction has two events.
-    are_split: bool,
+    pub are_split: bool,
     /// The number of transactions.
     transactions: usize,
-    /// The events in an order that agrees with all relations.
-    pub order: Vec<usize>,
-    /// For each event, the events that must come after it, and the position of the first one.
-    after: Vec<u32>,
-    first: Vec<usize>,
-    /// The events in the order in which they probably took place: the place of each one.
-    places: Vec<u32>,
+    /// For each event, the events that must come before it.
+    pub before: Vec<Vec<u32>>,
 }
 
 impl Events {
-    /// Orders the events; `None` if that is impossible, because the relations have a forbidden cycle.
-    pub fn new(transactions: &[Transaction], graph: &Graph, kind: CycleKind) -> Option<Self> {
-        let (are_split, count) = (kind.are_rw_apart, transactions.len());
-        let nodes = if are_split { graph.nodes + count } else { graph.nodes };
-        let mut events = Events {
-            are_split,
-            transactions: count,
-            order: Vec::with_capacity(nodes),
-            after: vec![],
-            first: vec![0; nodes + 1],
-            places: vec![0; nodes],
-        };
-        events.guess_places(transactions);
-        let steps = graph.steps.iter().filter(|step| step.relation.bit() & kind.relations != 0);
-        let mut arcs: Vec<(u32, u32)> = steps
-            .map(|step| match step.relation {
-                Relation::ReadWrite => (events.begin(step.from) as u32, events.commit(step.to) as u32),
-                _ => (events.commit(step.from) as u32, events.begin(step.to) as u32),
-            })
-            .collect();
+    /// Creates events that have an order if and only if the graph has no cycle of this kind.
+    pub fn new(graph: &Graph, kind: CycleKind) -> Self {
+        let (are_split, transactions) = (kind.are_rw_apart, graph.transactions);
+        let count = if are_split { graph.nodes + transactions } else { graph.nodes };
+        let mut events = Events { are_split, transactions, before: vec![Vec::new(); count] };
+        for step in graph.steps.iter().filter(|step| step.relation.bit() & kind.relations != 0) {
+            match step.relation {
+                Relation::ReadWrite => events.relate(events.begin(step.from), events.commit(step.to)),
+                _ => events.relate(events.commit(step.from), events.begin(step.to)),
+            }
+        }
         if are_split {
-            arcs.extend((0..count).map(|node| (events.begin(node) as u32, events.commit(node) as u32)));
+            (0..transactions).for_each(|node| events.relate(events.begin(node), events.commit(node)));
         }
-        arcs.sort_unstable();
-        arcs.dedup();
-        arcs.iter().for_each(|(from, _)| events.first[*from as usize + 1] += 1);
-        (0..nodes).for_each(|event| events.first[event + 1] += events.first[event]);
-        events.after = arcs.into_iter().map(|(_, to)| to).collect();
-        events.sort().then_some(events)
+        events
     }
 
-    fn guess_places(&mut self, transactions: &[Transaction]) {
-        let mut times = vec![0; self.count()];
-        for (node, transaction) in transactions.iter().enumerate() {
-            times[self.begin(node)] = transaction.invoked.place;
-            times[self.commit(node)] = transaction.certain_end().unwrap_or(transaction.invoked).place;
-        }
-        let mut order: Vec<usize> = (0..self.count()).collect();
-        order.sort_by_key(|event| times[*event]);
-        order.iter().enumerate().for_each(|(place, event)| self.places[*event] = place as u32);
+    /// Requires one event to come before another.
+    pub fn relate(&mut self, from: u32, to: u32) {
+        self.before[to as usize].push(from);
     }
 
-    /// Puts the events in order. Returns whether there is one.
-    fn sort(&mut self) -> bool {
-        let mut missing = self.predecessors();
-        self.order = (0..self.count()).filter(|event| missing[*event] == 0).collect();
-        let mut next = 0;
-        while next < self.order.len() {
-            for place in self.first[self.order[next]]..self.first[self.order[next] + 1] {
-                let after = self.after[place] as usize;
-                missing[after] -= 1;
-                if missing[after] == 0 {
-                    self.order.push(after);
-                }
-            }
-            next += 1;
-        }
-        next == self.count()
-    }
-
-    /// Returns the place of each event in an order that agrees with all relations, and otherwise with the probable one.
-    pub fn probable(&self) -> Vec<usize> {
-        let mut missing = self.predecessors();
-        let first = (0..self.count()).filter(|event| missing[*event] == 0);
-        let mut ready: BinaryHeap<Reverse<(usize, usize)>> =
-            first.map(|event| Reverse((self.place(event), event))).collect();
-        let mut places = vec![0; self.count()];
-        let mut count = 0;
-        while let Some(Reverse((_, event))) = ready.pop() {
-            places[event] = count;
-            count += 1;
-            for after in self.after(event) {
-                missing[after] -= 1;
-                ready.extend((missing[after] == 0).then(|| Reverse((self.place(after), after))));
-            }
-        }
-        places
-    }
-
-    /// Returns the number of events.
-    pub fn count(&self) -> usize {
-        self.places.len()
-    }
-
-    /// Returns the number of events in which transactions read or write. They are the first ones.
-    pub fn of_transactions(&self) -> usize {
-        if self.are_split { 2 * self.transactions } else { self.transactions }
+    /// Adds a moment that comes after some events.
+    pub fn add_moment(&mut self, after: Vec<u32>) -> u32 {
+        self.before.push(after);
+        self.before.len() as u32 - 1
     }
 
     /// Returns the event at which a transaction reads.
-    pub fn begin(&self, node: usize) -> usize {
+    pub fn begin(&self, node: usize) -> u32 {
         // A moment in time has one event.
-        if self.are_split && node >= self.transactions { node + self.transactions } else { node }
+        if node >= self.transactions { self.commit(node) } else { node as u32 }
     }
 
     /// Returns the event at which a transaction writes.
-    pub fn commit(&self, node: usize) -> usize {
-        if self.are_split { node + self.transactions } else { node }
-    }
-
-    /// Returns whether a transaction reads in an event.
-    pub fn is_begin(&self, event: usize) -> bool {
-        event < self.transactions
-    }
-
-    /// Returns whether a transaction writes in an event.
-    pub fn is_commit(&self, event: usize) -> bool {
-        !self.are_split && event < self.transactions || self.are_split && event >= self.transactions
+    pub fn commit(&self, node: usize) -> u32 {
+        (if self.are_split { node + self.transactions } else { node }) as u32
     }
 
     /// Returns the transaction of an event; `None` for a moment in time.
-    pub fn transaction(&self, event: usize) -> Option<usize> {
-        let transaction =
-            if self.are_split && event >= self.transactions { event - self.transactions } else { event };
-        (transaction < self.transactions).then_some(transaction)
+    pub fn transaction(&self, event: u32) -> Option<usize> {
+        (event < self.commit(self.transactions)).then(|| event as usize % self.transactions)
     }
 
-    /// Returns the events that must come after an event.
-    pub fn after(&self, event: usize) -> impl Iterator<Item = usize> + '_ {
-        self.after[self.first[event]..self.first[event + 1]].iter().map(|after| *after as usize)
+    /// Returns the events in an order that agrees with all relations, and otherwise with the ends of the transactions. If there is none,
+    /// returns the events of a cycle.
+    pub fn order(&self, transactions: &[&Transaction]) -> Result<Vec<u32>, Vec<u32>> {
+        let with_time = |event: u32| {
+            let end = self.transaction(event).and_then(|index| transactions[index].certain_end());
+            (end.map_or(u32::MAX, |end| end.place), event)
+        };
+        let mut successors = vec![0_u32; self.before.len()];
+        self.before.iter().flatten().for_each(|event| successors[*event as usize] += 1);
+        // The order grows from its end. So a stale read moves to the past alone, and does not delay all later writes.
+        let last = (0..self.before.len() as u32).filter(|event| successors[*event as usize] == 0);
+        let mut ready: BinaryHeap<(u32, u32)> = last.map(with_time).collect();
+        let mut order = Vec::with_capacity(self.before.len());
+        while let Some((_, event)) = ready.pop() {
+            order.push(event);
+            for earlier in &self.before[event as usize] {
+                successors[*earlier as usize] -= 1;
+                ready.extend((successors[*earlier as usize] == 0).then(|| with_time(*earlier)));
+            }
+        }
+        if order.len() < self.before.len() {
+            return Err(self.cycle(&successors));
+        }
+        order.reverse();
+        // Each moment follows its last predecessor directly.
+        let mut rank = vec![0; order.len()];
+        for (place, event) in order.iter().enumerate() {
+            let earliest = || self.before[*event as usize].iter().map(|it| rank[*it as usize]).max().unwrap_or(0);
+            rank[*event as usize] = if self.transaction(*event).is_some() { place } else { earliest() };
+        }
+        order.sort_by_key(|event| rank[*event as usize]);
+        Ok(order)
     }
 
-    /// Returns the number of events that must come directly before each event.
-    pub fn predecessors(&self) -> Vec<u32> {
-        let mut counts = vec![0; self.count()];
-        self.after.iter().for_each(|after| counts[*after as usize] += 1);
-        counts
+    /// Returns a cycle among the events that have successors left.
+    fn cycle(&self, successors: &[u32]) -> Vec<u32> {
+        let mut next = vec![0; successors.len()];
+        let mut start = 0;
+        for event in (0..successors.len() as u32).filter(|event| successors[*event as usize] > 0) {
+            self.before[event as usize].iter().for_each(|earlier| next[*earlier as usize] = event);
+            start = event;
+        }
+        // A walk with as many steps as there are events ends on a cycle.
+        let start = (0..next.len()).fold(start, |event, _| next[event as usize]);
+        std::iter::successors(Some(start), |event| Some(next[*event as usize]).filter(|next| *next != start))
+            .collect()
     }
+}
 
-    /// Returns the place of an event in the order in which they probably took place.
-    pub fn place(&self, event: usize) -> usize {
-        self.places[event] as usize
-    }
+/// Returns the position of each event in an order.
+pub fn positions(order: &[u32]) -> Vec<u32> {
+    let mut positions = vec![0; order.len()];
+    order.iter().enumerate().for_each(|(position, event)| positions[*event as usize] = position as u32);
+    positions
 }

@@ -1,7 +1,9 @@
 //! Compares verdicts with the definitions: small random histories are tried in every order, and larger ones come from stores that keep a
 //! level by construction.
 
+use super::internal::items;
 use super::*;
+use crate::client_history::Places;
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 use std::collections::BTreeMap;
@@ -53,6 +55,8 @@ struct Running<'a> {
     transaction: &'a Transaction,
     snapshot: Store,
     written_since: Vec<Key>,
+    /// Whether nobody has committed since it began.
+    is_new: bool,
 }
 
 fn written(transaction: &Transaction) -> Vec<Key> {
@@ -70,7 +74,7 @@ fn has_snapshots(store: &Store, waiting: &[&Transaction], running: &[Running]) -
     }
     let commits = (0..running.len()).any(|next| {
         let mut others = running.to_vec();
-        let Running { transaction, mut snapshot, written_since } = others.remove(next);
+        let Running { transaction, mut snapshot, written_since, .. } = others.remove(next);
         let keys = written(transaction);
         if keys.iter().any(|key| written_since.contains(key)) || !repeats(&mut snapshot, transaction) {
             return false;
@@ -78,6 +82,7 @@ fn has_snapshots(store: &Store, waiting: &[&Transaction], running: &[Running]) -
         let mut store = store.clone();
         store.extend(keys.iter().map(|key| (key.clone(), snapshot[key].clone())));
         others.iter_mut().for_each(|other| other.written_since.extend(keys.iter().cloned()));
+        others.iter_mut().for_each(|other| other.is_new = false);
         has_snapshots(&store, waiting, &others)
     });
     // Only the set of snapshots matters, so the first transaction that waits may begin, or wait for a commit.
@@ -85,8 +90,13 @@ fn has_snapshots(store: &Store, waiting: &[&Transaction], running: &[Running]) -
         || (0..waiting.len()).any(|next| {
             let (mut waiting, mut running) = (waiting.to_vec(), running.to_vec());
             let transaction = waiting.remove(next);
-            running.push(Running { transaction, snapshot: store.clone(), written_since: vec![] });
-            has_snapshots(store, &waiting, &running)
+            // Transactions that begin between the same two commits may begin in any order, so one order is enough.
+            let is_later = |last: &Running| last.is_new && last.transaction.invoked > transaction.invoked;
+            if running.last().is_some_and(is_later) {
+                return false;
+            }
+            running.push(Running { transaction, snapshot: store.clone(), written_since: vec![], is_new: true });
+            repeats(&mut store.clone(), transaction) && has_snapshots(store, &waiting, &running)
         })
 }
 
@@ -272,4 +282,161 @@ fn stores_that_keep_a_level_pass() {
             );
         }
     }
+}
+
+#[test]
+fn long_histories_of_many_clients_are_decided() {
+    for (seed, keys) in [10, 10, 100, 100].into_iter().enumerate() {
+        let mut chance = ChaCha8Rng::seed_from_u64(seed as u64);
+        let count = pessimist_testing::cases(5000) as usize;
+        let has_registers = |history: &Vec<Transaction>| {
+            history.iter().flat_map(|it| &it.steps).any(|step| matches!(step, Step::Write(..)))
+        };
+        let history = std::iter::repeat_with(|| random(&mut chance, Manner::Serial, count, 100, keys))
+            .find(has_registers)
+            .unwrap();
+        assert!(holds(&history, Isolation::StrictSerializable), "seed {seed}");
+        let stopped = Judge::new(&history).verdict(Isolation::StrictSerializable, &mut || false);
+        assert_eq!(stopped, Verdict::Undecided(Doubt::Stopped));
+    }
+}
+
+/// Returns whether the transactions can commit in an order in which each read shows an earlier committed state, or own writes.
+fn reads_committed(stores: &[Store], left: &[&Transaction]) -> bool {
+    left.is_empty()
+        || (0..left.len()).any(|next| {
+            let (mut stores, mut left) = (stores.to_vec(), left.to_vec());
+            let (mut store, mut visible) = (stores[stores.len() - 1].clone(), stores.clone());
+            let fits = left.remove(next).steps.iter().all(|step| {
+                apply(&mut store, step);
+                visible.push(store.clone());
+                let Step::Read(key, value) = step else { return true };
+                visible.iter().any(|store| store.get(key).unwrap_or(&Datum::Absent) == value)
+            });
+            stores.push(store);
+            fits && reads_committed(&stores, &left)
+        })
+}
+
+/// Returns whether a level holds from an initial state, for some choice of the unknown transactions that took effect.
+fn holds_by_definition(history: &[Transaction], initial: &Store, level: Isolation) -> bool {
+    let with = |outcome| history.iter().filter(move |it| it.outcome == outcome);
+    let mut unknown: Vec<Transaction> = with(Outcome::Unknown).cloned().collect();
+    unknown.iter_mut().for_each(|it| it.steps.retain(|step| !matches!(step, Step::Read(..))));
+    (0..1 << unknown.len()).any(|chosen| {
+        let chosen = unknown.iter().enumerate().filter(|(bit, _)| chosen >> bit & 1 == 1).map(|(_, it)| it);
+        let all: Vec<&Transaction> = with(Outcome::Committed).chain(chosen).collect();
+        match level {
+            Isolation::ReadCommitted => reads_committed(std::slice::from_ref(initial), &all),
+            Isolation::SnapshotIsolation => has_snapshots(initial, &all, &[]),
+            _ => has_serial_order(initial, &all, level == Isolation::StrictSerializable),
+        }
+    })
+}
+
+/// Gives a history aborted and unknown transactions, wrong results, and perhaps repeated and initial values.
+fn disturb(chance: &mut ChaCha8Rng, history: &mut [Transaction], is_list: bool) {
+    let values = if chance.random_ratio(1, 2) { 4 } else { 100 };
+    let initial = if !is_list && chance.random_ratio(1, 2) { Datum::Int(1) } else { Datum::Absent };
+    let reduced =
+        |value: &Datum| if let Datum::Int(number) = value { Datum::Int(number % values) } else { initial.clone() };
+    for transaction in history {
+        transaction.outcome =
+            *[Outcome::Aborted, Outcome::Unknown].get(chance.random_range(0..10)).unwrap_or(&transaction.outcome);
+        for step in &mut transaction.steps {
+            let is_wrong = matches!(step, Step::Read(..)) && chance.random_ratio(1, 6);
+            let (Step::Read(_, value) | Step::Write(_, value) | Step::Append(_, value)) = step;
+            let other = reduced(&Datum::Int(chance.random_range(0..9)));
+            let mut list: Vec<Datum> = items(value).iter().map(reduced).collect();
+            match chance.random_range(0..3) {
+                _ if !is_wrong => {}
+                _ if !is_list => *value = other,
+                0 => list.reverse(),
+                1 if !list.is_empty() => _ = list.remove(chance.random_range(0..list.len())),
+                _ => list.push(other),
+            }
+            *value = if list.is_empty() { reduced(value) } else { Datum::List(list.into()) };
+        }
+    }
+}
+
+/// Returns the values with which a key may have begun, each with whether the judge must consider it: it must if a read showed it before any
+/// write of it had begun.
+fn initial_values(history: &[Transaction], key: &str) -> BTreeMap<Datum, bool> {
+    let mut values = BTreeMap::from([(Datum::Absent, true)]);
+    for reader in history.iter().filter(|it| it.outcome == Outcome::Committed) {
+        for step in &reader.steps {
+            let Step::Read(other, value) = step else { continue };
+            if **other != *key {
+                continue;
+            }
+            if let Datum::List(list) = value {
+                let is_appended = |item: &Datum| {
+                    history.iter().any(|it| it.steps.contains(&Step::Append(other.clone(), item.clone())))
+                };
+                let unwritten: Vec<Datum> = list.iter().take_while(|item| !is_appended(item)).cloned().collect();
+                values.extend((!unwritten.is_empty()).then(|| (Datum::List(unwritten.into()), true)));
+            } else {
+                let mut begun = history.iter().filter(|it| Some(it.invoked) < reader.ended);
+                *values.entry(value.clone()).or_default() |=
+                    !begun.any(|it| it.steps.contains(&Step::Write(other.clone(), value.clone())));
+            }
+        }
+    }
+    values
+}
+
+/// Returns whether an anomaly is a dirty read whose value was written again after the read. The definitions without real time accept that.
+fn is_retried(history: &[Transaction], anomaly: &Anomaly) -> bool {
+    let (Anomaly::AbortedRead { reader, key, value, .. } | Anomaly::IntermediateRead { reader, key, value, .. }) =
+        anomaly
+    else {
+        return false;
+    };
+    let mut later = history.iter().filter(|it| Some(it.invoked) > history[*reader].ended).flat_map(|it| &it.steps);
+    later.any(|step| matches!(step, Step::Write(to, it) | Step::Append(to, it) if to == key && it == value))
+}
+
+#[test]
+fn verdicts_on_disturbed_histories_agree_with_all_orders() {
+    let (mut counts, tries) = ([0; 3], pessimist_testing::cases(2500));
+    for seed in 0..u64::from(tries) {
+        let mut chance = ChaCha8Rng::seed_from_u64(seed);
+        let manner = [Manner::Shared, Manner::Careless, Manner::Committed, Manner::Serial, Manner::Snapshots]
+            [(seed % 5) as usize];
+        let (count, clients) = (chance.random_range(2..7), chance.random_range(1..5));
+        let mut history = random(&mut chance, manner, count, clients, 2);
+        let is_list = history.iter().flat_map(|it| &it.steps).any(|step| matches!(step, Step::Append(..)));
+        disturb(&mut chance, &mut history, is_list);
+        let [firsts, seconds] = ["k0", "k1"].map(|key| initial_values(&history, key));
+        let holds = |level, from_any: bool| {
+            let mut pairs = firsts.iter().flat_map(|first| seconds.iter().map(move |second| (first, second)));
+            pairs.any(|(first, second)| {
+                let initial = Store::from([("k0".into(), first.0.clone()), ("k1".into(), second.0.clone())]);
+                (from_any || *first.1 && *second.1) && holds_by_definition(&history, &initial, level)
+            })
+        };
+        let judge = Judge::new(&history);
+        for (level, together) in Isolation::ALL.into_iter().zip(judge.verdicts(&mut || true)) {
+            let verdict = judge.verdict(level, &mut || true);
+            assert_eq!(std::mem::discriminant(&verdict), std::mem::discriminant(&together), "seed {seed}, {level}");
+            let (kind, agrees) = match &verdict {
+                Verdict::Holds => (0, holds(level, true)),
+                Verdict::Broken(anomaly) => {
+                    let story = story::of(&history, anomaly, Places::Lines).lines.concat();
+                    // The name is right if the weakest level that forbids it is broken.
+                    let named = if is_retried(&history, anomaly) {
+                        Isolation::StrictSerializable
+                    } else {
+                        anomaly.weakest_level()
+                    };
+                    (1, anomaly.weakest_level() <= level && !holds(named, false) && !story.contains("limit"))
+                }
+                Verdict::Undecided(doubt) => (2, is_list && matches!(doubt, Doubt::Ambiguous { .. })),
+            };
+            assert!(agrees, "seed {seed}, {level}: {verdict:?} for {history:?}");
+            counts[kind] += 1;
+        }
+    }
+    assert!(counts[0] > tries && counts[1] > tries && counts[2] < tries / 4, "holds, broken, undecided: {counts:?}");
 }

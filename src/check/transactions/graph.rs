@@ -2,6 +2,10 @@
 
 use super::accesses::{Facts, KeyFacts};
 use super::relation::Relation;
+use std::collections::BTreeMap;
+
+/// Maximum number of relations for which a graph relates all versions of a key, not only neighbours. Our choice: about 50 MB.
+const MAX_COMPLETE: usize = 1_000_000;
 
 /// One transaction before another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -21,10 +25,9 @@ pub struct Step {
 }
 
 /// An order of two versions of a key: the key, the earlier version, the later one.
-pub type Pair = (usize, usize, usize);
+type Pair = (usize, usize, usize);
 
 /// Transactions and their relations. Nodes from `transactions` on are moments in time.
-#[derive(Clone)]
 pub struct Graph {
     /// The number of transactions.
     pub transactions: usize,
@@ -32,13 +35,64 @@ pub struct Graph {
     pub nodes: usize,
     /// The relations.
     pub steps: Vec<Step>,
+    /// Whether it also relates versions that do not follow one another directly. Otherwise its cycles may have detours.
+    pub is_complete: bool,
 }
 
 impl Graph {
+    /// Creates a graph with who read from whom, real time, and the order that the reads of lists show.
+    pub fn known(facts: &Facts) -> Self {
+        let mut graph = Graph::certain(facts);
+        for (key, of_key) in facts.keys.iter().enumerate() {
+            graph.add_order(key, of_key, &(0..of_key.ordered).collect::<Vec<_>>());
+            graph.add_unordered(key, of_key);
+        }
+        graph
+    }
+
+    /// Creates a graph with the relations that need no assumption about the order of writes.
+    pub fn evident(facts: &Facts) -> Self {
+        let size =
+            |of_key: &KeyFacts| of_key.versions.len().saturating_mul(of_key.versions.len() + of_key.reads.len());
+        let is_complete = facts.keys.iter().map(size).fold(0, usize::saturating_add) <= MAX_COMPLETE;
+        let mut graph = Graph { is_complete, ..Graph::known(facts) };
+        for (key, of_key) in facts.keys.iter().enumerate() {
+            // A transaction that reads a version and replaces it writes the later one. It needs no `ww`, because it has a `wr`.
+            let written: BTreeMap<usize, usize> = of_key.unordered().collect();
+            for reads in of_key.reads.chunk_by(|one, next| one.1 == next.1) {
+                if let Some((writer, after)) = reads.iter().find_map(|(reader, _)| written.get_key_value(reader)) {
+                    for (reader, before) in reads {
+                        graph.relate(*reader, *writer, Relation::ReadWrite, (key, *before, *after));
+                    }
+                }
+            }
+            for before in (0..of_key.ordered).filter(|_| is_complete) {
+                (before + 1..of_key.versions.len()).for_each(|after| graph.add_pair(facts, (key, before, after)));
+            }
+        }
+        graph
+    }
+
+    /// Creates the graph for an order of all writes. `commits` has the position of each transaction.
+    pub fn ordered(facts: &Facts, commits: &[u32]) -> Self {
+        let mut graph = Graph::evident(facts);
+        for (key, of_key) in facts.keys.iter().enumerate() {
+            let mut order: Vec<usize> = (0..of_key.versions.len()).collect();
+            order[of_key.ordered..].sort_by_key(|version| of_key.versions[*version].writer.map(|it| commits[it]));
+            graph.add_order(key, of_key, &order);
+            if graph.is_complete {
+                for (index, before) in order.iter().enumerate().skip(of_key.ordered) {
+                    order[index + 1..].iter().for_each(|after| graph.add_pair(facts, (key, *before, *after)));
+                }
+            }
+        }
+        graph
+    }
+
     /// Creates a graph with the relations that no order of versions can change: who read from whom, and real time.
-    pub fn certain(facts: &Facts) -> Self {
+    fn certain(facts: &Facts) -> Self {
         let transactions = facts.transactions.len();
-        let mut graph = Graph { transactions, nodes: transactions, steps: Vec::new() };
+        let mut graph = Graph { transactions, nodes: transactions, steps: Vec::new(), is_complete: false };
         for (key, of_key) in facts.keys.iter().enumerate() {
             for (reader, version) in &of_key.reads {
                 if let Some(writer) = of_key.versions[*version].writer {
@@ -83,7 +137,7 @@ impl Graph {
     }
 
     /// Adds the relations that follow from an order of versions of a key, in which each directly replaces the one before it.
-    pub fn add_order(&mut self, key: usize, of_key: &KeyFacts, order: &[usize]) {
+    fn add_order(&mut self, key: usize, of_key: &KeyFacts, order: &[usize]) {
         let mut written: Option<(usize, usize)> = None;
         let mut read: Vec<(usize, usize)> = Vec::new();
         for version in order {
@@ -101,7 +155,7 @@ impl Graph {
     }
 
     /// Adds the relations between the last version whose order is known and the later ones.
-    pub fn add_unordered(&mut self, key: usize, of_key: &KeyFacts) {
+    fn add_unordered(&mut self, key: usize, of_key: &KeyFacts) {
         let last = (0..of_key.ordered).rev().find_map(|version| Some((version, of_key.versions[version].writer?)));
         let Some((before, earlier)) = last else { return };
         for (after, version) in of_key.versions.iter().enumerate().skip(of_key.ordered) {
@@ -112,7 +166,7 @@ impl Graph {
     }
 
     /// Adds the relations that follow if one version is earlier than another.
-    pub fn add_pair(&mut self, facts: &Facts, pair: Pair) {
+    fn add_pair(&mut self, facts: &Facts, pair: Pair) {
         let (key, before, after) = pair;
         let of_key = &facts.keys[key];
         let Some(later) = of_key.versions[after].writer else { return };

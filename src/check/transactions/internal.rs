@@ -36,7 +36,8 @@ pub fn contradiction((reader, transaction): (usize, &Transaction)) -> Option<Ano
     None
 }
 
-fn items(value: &Datum) -> &[Datum] {
+/// Returns the elements of a list; none for other values.
+pub fn items(value: &Datum) -> &[Datum] {
     match value {
         Datum::List(items) => items,
         _ => &[],

@@ -40,6 +40,16 @@ impl Isolation {
         }
     }
 
+    /// Returns the next weaker level.
+    pub(super) fn weaker(self) -> Option<Isolation> {
+        Isolation::ALL.into_iter().rfind(|other| *other < self)
+    }
+
+    /// Returns the kind that includes all forbidden cycles.
+    pub(super) fn widest(self) -> CycleKind {
+        self.forbidden()[self.forbidden().len() - 1]
+    }
+
     /// Returns the forbidden kinds of cycles, the worst first. The last one includes all others.
     pub(super) fn forbidden(self) -> &'static [CycleKind] {
         const fn any(relations: u8) -> CycleKind {
@@ -85,4 +95,11 @@ pub struct CycleKind {
     pub relations: u8,
     /// Whether only cycles count in which no two `rw` follow one another. Snapshot isolation allows the others (Cerone and Gotsman, 2018).
     pub are_rw_apart: bool,
+}
+
+impl CycleKind {
+    /// Returns the kind whose cycles may also use real time.
+    pub fn in_real_time(self) -> Self {
+        CycleKind { relations: self.relations | REAL_TIME, ..self }
+    }
 }

@@ -1,6 +1,6 @@
 //! The versions of a list. Each read shows the order of all appends before it.
 
-use super::accesses::{Accesses, Facts, KeyFacts, Origin, Read, Version};
+use super::accesses::{Accesses, Facts, KeyFacts, Read, Version, Write};
 use super::anomalies::{Anomaly, Doubt};
 use pessimist_node::{Datum, Key};
 use std::collections::BTreeMap;
@@ -18,58 +18,38 @@ pub fn versions(key: &Key, accesses: &Accesses, facts: &mut Facts) -> KeyFacts {
         witness: longest.map(|read| read.by),
         reads: vec![],
     };
-    // The version after each number of elements.
-    let mut versions_by_length = vec![0; initial + 1];
-    // The first version that ends with an element.
-    let mut version_of: BTreeMap<&Datum, usize> = items[..initial].iter().map(|value| (value, 0)).collect();
-    for value in &items[initial..] {
-        let reader = longest.map_or(0, |read| read.by);
-        let (key, mut again) = (key.clone(), version_of.contains_key(value));
-        let mut writer = None;
-        match accesses.origin(value, facts.transactions) {
-            Origin::Either(one, other) => {
-                // Both may have appended it, one after the other.
-                again = false;
-                facts.doubt = Some(Doubt::Ambiguous { writers: [one, other], key, value: value.clone() });
-            }
-            _ if again => facts.anomalies.push(Anomaly::DuplicateElement { reader, key, value: value.clone() }),
-            Origin::Write(write) => writer = Some(write.by),
-            Origin::Aborted(writer) => {
-                facts.anomalies.push(Anomaly::AbortedRead { reader, writer, key, value: value.clone() });
-            }
-            Origin::Nobody => facts.anomalies.push(Anomaly::UnwrittenRead { reader, key, value: value.clone() }),
+    // The number of times that each element occurs.
+    let mut counts: BTreeMap<&Datum, usize> = BTreeMap::new();
+    for (value, read) in items.iter().zip(first_reads(accesses, items)).skip(initial) {
+        let count = *counts.entry(value).and_modify(|count| *count += 1).or_insert(1);
+        facts.anomalies.extend(unexplained(key, accesses, read, value, count));
+        let write = accesses.only_write(value);
+        facts.anomalies.extend(write.and_then(|write| out_of_turn(key, accesses, read, write, &counts)));
+        if let [one, .., other] = accesses.writes_with(value).clean[..] {
+            let writers = [one, other].map(|index| accesses.writes[index].by);
+            facts.doubt = Some(Doubt::Ambiguous { writers, key: key.clone(), value: value.clone() });
         }
-        if !again {
-            version_of.entry(value).or_insert(of_key.versions.len());
-            of_key.versions.push(Version { value: value.clone(), writer });
-        }
-        versions_by_length.push(of_key.versions.len() - 1);
+        of_key.versions.push(Version { value: value.clone(), writer: write.map(|write| write.by) });
     }
     of_key.ordered = of_key.versions.len();
     let mut last = None;
     for write in accesses.writes.iter().filter(|write| facts.took_effect[write.by]) {
         // Appends of one transaction that nobody read follow one another, so they count as one.
-        if !version_of.contains_key(write.value) && last.replace(write.by) != Some(write.by) {
+        if !counts.contains_key(write.value) && last.replace(write.by) != Some(write.by) {
             of_key.versions.push(Version { value: write.value.clone(), writer: Some(write.by) });
         }
     }
     for read in &accesses.reads {
-        let shared = items.iter().zip(read.items()).take_while(|(one, other)| one == other).count();
-        if shared < read.items().len() {
+        if !items.starts_with(read.items()) {
             facts.anomalies.push(incompatible(key, longest, read));
-        }
-        facts.anomalies.extend(future_read(key, accesses, read, &version_of));
-        let version = match read.items().last() {
-            Some(value) if shared < read.items().len() => version_of.get(value).copied(),
-            _ => Some(versions_by_length[shared]),
-        };
-        let Some(version) = version.filter(|version| of_key.versions[*version].writer != Some(read.by)) else {
             continue;
-        };
-        of_key.reads.push((read.by, version));
-        facts
-            .anomalies
-            .extend(read.items().last().and_then(|value| intermediate_read(key, accesses, read, value, facts)));
+        }
+        facts.anomalies.extend(future_read(key, accesses, read));
+        facts.anomalies.extend(intermediate_read(key, accesses, read));
+        let version = read.items().len() - initial;
+        if of_key.versions[version].writer != Some(read.by) {
+            of_key.reads.push((read.by, version));
+        }
     }
     of_key.reads.sort_unstable_by_key(|(reader, version)| (*version, *reader));
     of_key.reads.dedup();
@@ -79,8 +59,54 @@ pub fn versions(key: &Key, accesses: &Accesses, facts: &mut Facts) -> KeyFacts {
 /// Returns the number of elements that the list had before the first transaction: nobody appended them, and every read has them.
 fn initial_length(accesses: &Accesses, items: &[Datum]) -> usize {
     let unwritten = items.iter().take_while(|value| !accesses.is_written(value)).count();
-    let begins = |read: &Read| read.items().starts_with(&items[..unwritten]);
-    if accesses.reads.iter().all(begins) { unwritten } else { 0 }
+    accesses.reads.iter().map(|read| read.items().len()).fold(unwritten, usize::min)
+}
+
+/// Returns for each element of the longest read the read that showed it first.
+fn first_reads<'b, 'a>(accesses: &'b Accesses<'a>, items: &[Datum]) -> Vec<&'b Read<'a>> {
+    let mut reads: Vec<&Read> = accesses.reads.iter().collect();
+    reads.sort_by_key(|read| read.ended);
+    let mut first = Vec::new();
+    for read in reads {
+        if read.items().len() > first.len() && items.starts_with(read.items()) {
+            first.resize(read.items().len(), read);
+        }
+    }
+    first
+}
+
+/// Checks that there are enough appends for a read that shows an element `count` times.
+fn unexplained(key: &Key, accesses: &Accesses, read: &Read, value: &Datum, count: usize) -> Option<Anomaly> {
+    let writes = accesses.writes_with(value);
+    let needs_dirty = |clean: &[usize], dirty: &[usize]| clean.len() < count && count <= clean.len() + dirty.len();
+    let (reader, key, value) = (read.by, key.clone(), value.clone());
+    // A retry that began after the read does not make a dirty read clean.
+    if needs_dirty(accesses.begun(&writes.clean, read), accesses.begun(&writes.dirty, read))
+        || needs_dirty(&writes.clean, &writes.dirty)
+    {
+        Some(Anomaly::AbortedRead { reader, writer: accesses.writes[writes.dirty[0]].by, key, value })
+    } else if !accesses.is_written(&value) {
+        Some(Anomaly::UnwrittenRead { reader, key, value })
+    } else {
+        (count > writes.clean.len()).then_some(Anomaly::DuplicateElement { reader, key, value })
+    }
+}
+
+/// Checks that the previous append of the same transaction is among the elements that a read shows before an append.
+fn out_of_turn(
+    key: &Key,
+    accesses: &Accesses,
+    read: &Read,
+    write: &Write,
+    earlier: &BTreeMap<&Datum, usize>,
+) -> Option<Anomaly> {
+    let own = accesses.writes_of(write.by);
+    let previous = own[..own.partition_point(|other| other.step < write.step)].last()?;
+    (!earlier.contains_key(previous.value)).then(|| Anomaly::IncompatibleOrder {
+        readers: [write.by, read.by],
+        key: key.clone(),
+        values: [Datum::List([previous.value.clone(), write.value.clone()].into()), read.value.clone()],
+    })
 }
 
 fn incompatible(key: &Key, longest: Option<&Read>, read: &Read) -> Anomaly {
@@ -89,29 +115,25 @@ fn incompatible(key: &Key, longest: Option<&Read>, read: &Read) -> Anomaly {
 }
 
 /// Checks that a read has no element that its transaction appends later, and that nobody else can have appended.
-fn future_read(key: &Key, accesses: &Accesses, read: &Read, version_of: &BTreeMap<&Datum, usize>) -> Option<Anomaly> {
-    let later = accesses.writes_of(read.by).iter().filter(|write| write.step > read.step);
-    let is_only = |value: &Datum| {
-        accesses.of_value[value]
-            .iter()
-            .map(|place| &accesses.writes[*place])
-            .all(|write| write.by == read.by && write.step > read.step)
-    };
-    let mut seen = later.filter(|write| {
-        version_of.contains_key(write.value) && read.items().contains(write.value) && is_only(write.value)
-    });
-    seen.next().map(|write| Anomaly::FutureRead { reader: read.by, key: key.clone(), value: write.value.clone() })
+fn future_read(key: &Key, accesses: &Accesses, read: &Read) -> Option<Anomaly> {
+    let is_later = |write: &Write| write.by == read.by && write.step > read.step;
+    let is_only = |value| accesses.writes_with(value).clean.iter().all(|index| is_later(&accesses.writes[*index]));
+    let mut own = accesses.writes_of(read.by).iter();
+    let write = own.find(|write| is_only(write.value) && read.items().contains(write.value))?;
+    let (reader, key, value) = (read.by, key.clone(), write.value.clone());
+    Some(match accesses.writes_with(write.value).dirty.first() {
+        Some(aborted) => Anomaly::AbortedRead { reader, writer: accesses.writes[*aborted].by, key, value },
+        None => Anomaly::FutureRead { reader, key, value },
+    })
 }
 
 /// Checks that the writer of the last element that a read has appended nothing after it.
-fn intermediate_read(key: &Key, accesses: &Accesses, read: &Read, value: &Datum, facts: &Facts) -> Option<Anomaly> {
-    match accesses.origin(value, facts.transactions) {
-        Origin::Write(write) if !write.is_final && write.by != read.by => Some(Anomaly::IntermediateRead {
-            reader: read.by,
-            writer: write.by,
-            key: key.clone(),
-            value: value.clone(),
-        }),
-        _ => None,
-    }
+fn intermediate_read(key: &Key, accesses: &Accesses, read: &Read) -> Option<Anomaly> {
+    let write = accesses.only_write(read.items().last()?).filter(|write| !write.is_final && write.by != read.by)?;
+    Some(Anomaly::IntermediateRead {
+        reader: read.by,
+        writer: write.by,
+        key: key.clone(),
+        value: write.value.clone(),
+    })
 }

@@ -17,24 +17,28 @@
 //! The order of writes to registers may stay open if strict serializability is broken, because then real time says little about it. The search
 //! for an order can reach its limit.
 //!
-//! There are no predicates, such as "all rows with a price above 5". Values under one key must differ: if two transactions write the same
-//! one, nobody can know which of them a reader saw.
+//! There are no predicates, such as "all rows with a price above 5". Values under one key should differ: if two transactions write the same
+//! one, a read does not show which of them it saw. For registers the judge tries a limited number of `interpretations`; for lists it reports
+//! only the anomalies that do not depend on the answer.
 
 mod accesses;
 mod anomalies;
-mod arrangement;
 mod asked;
 mod cycles;
+mod diagnosis;
 mod events;
+mod excerpt;
 mod facts;
 mod graph;
-mod inferred;
+mod grounds;
 mod internal;
+mod interpretations;
 mod levels;
 mod lists;
 mod orders;
 mod registers;
 mod relation;
+mod solver;
 pub mod story;
 
 #[cfg(test)]
@@ -49,6 +53,8 @@ pub use relation::Relation;
 
 use super::client_history::Point;
 use accesses::Facts;
+use interpretations::{Choices, Interpretations};
+use orders::{Searched, search};
 use pessimist_node::{Datum, Key};
 use std::sync::Arc;
 
@@ -111,33 +117,54 @@ pub enum Verdict {
 
 /// Judges transactions at several levels. A key must be either a register or a list.
 pub struct Judge<'a> {
+    transactions: &'a [Transaction],
+    /// The facts that hold in every interpretation.
     facts: Facts<'a>,
+    /// Whether there are several interpretations.
+    has_choices: bool,
 }
 
 impl<'a> Judge<'a> {
     /// Finds out who read whose writes.
     pub fn new(transactions: &'a [Transaction]) -> Self {
-        Judge { facts: Facts::of(transactions) }
+        let mut choices = Choices::default();
+        let facts = Facts::of(transactions, &mut choices);
+        Judge { transactions, facts, has_choices: choices.asked > 0 }
     }
 
     /// Judges one level. The search ends without a verdict when `go_on` returns false.
     pub fn verdict(&self, level: Isolation, go_on: &mut dyn FnMut() -> bool) -> Verdict {
-        let direct = self.facts.anomalies.iter().filter(|anomaly| anomaly.weakest_level() <= level);
-        if let Some(worst) = direct.min_by_key(|anomaly| anomaly.rank()) {
-            return Verdict::Broken(worst.clone());
+        match verdict(&self.facts, level, go_on) {
+            open @ Verdict::Undecided(Doubt::Ambiguous { .. }) if self.has_choices => {
+                self.interpreted(level, go_on).unwrap_or(open)
+            }
+            verdict => verdict,
         }
-        // Real time shows most of the order of writes, so try first whether a stronger level holds.
-        let stronger = Isolation::ALL.into_iter().rev().take_while(|stronger| *stronger > level);
-        let mut stronger = stronger.filter(|_| level > Isolation::ReadCommitted);
-        let verdict = if stronger.any(|stronger| orders::is_evident(&self.facts, stronger, go_on)) {
-            Verdict::Holds
-        } else {
-            orders::search(&self.facts, level, go_on)
-        };
-        match (verdict, &self.facts.doubt) {
-            (Verdict::Holds, Some(doubt)) => Verdict::Undecided(doubt.clone()),
-            (verdict, _) => verdict,
+    }
+
+    /// Judges a level by trying interpretations: it holds if it holds in one, and is broken if it is broken in all.
+    fn interpreted(&self, level: Isolation, go_on: &mut dyn FnMut() -> bool) -> Option<Verdict> {
+        let mut interpretations = Interpretations::new(self.transactions);
+        let mut refuted = Vec::new();
+        for facts in &mut interpretations {
+            match order(&facts, level, go_on) {
+                Searched::Order(_) => return facts.doubt.is_none().then_some(Verdict::Holds),
+                Searched::Refuted(_) => refuted.push(facts),
+                Searched::Stopped => return None,
+            }
         }
+        if !interpretations.is_exhausted() {
+            return None;
+        }
+        // Only the mildest anomaly is certain, so take an interpretation that keeps the strongest level.
+        let mut broken = level;
+        while let Some(weaker) = broken.weaker() {
+            if let Some(facts) = refuted.iter().find(|it| !matches!(order(it, weaker, go_on), Searched::Refuted(_))) {
+                return Some(verdict(facts, broken, go_on));
+            }
+            broken = weaker;
+        }
+        Some(verdict(refuted.first()?, broken, go_on))
     }
 
     /// Judges all levels, the weakest first.
@@ -151,15 +178,47 @@ impl<'a> Judge<'a> {
         if strongest == Verdict::Holds {
             return [const { Verdict::Holds }; 4];
         }
-        let mut serializable = self.verdict(Isolation::Serializable, go_on);
-        let snapshot = match &serializable {
+        let mut below = |stronger: &Verdict, level| match stronger {
             Verdict::Holds => Verdict::Holds,
-            _ => self.verdict(Isolation::SnapshotIsolation, go_on),
+            Verdict::Broken(anomaly) if !self.has_choices && is_proof(anomaly, level) => stronger.clone(),
+            _ => self.verdict(level, go_on),
         };
+        let mut serializable = below(&strongest, Isolation::Serializable);
+        let snapshot = below(&serializable, Isolation::SnapshotIsolation);
         if matches!(snapshot, Verdict::Broken(_)) {
             serializable = snapshot.clone();
         }
         let strongest = if matches!(serializable, Verdict::Broken(_)) { serializable.clone() } else { strongest };
         [weakest, snapshot, serializable, strongest]
     }
+}
+
+/// Returns whether the anomaly of a stronger level proves that this level is broken, too.
+fn is_proof(anomaly: &Anomaly, level: Isolation) -> bool {
+    anomaly.weakest_level() <= level
+        && !matches!(anomaly, Anomaly::Cycle(cycle) if cycle.assumes_order() && !cycle.is_smallest)
+}
+
+/// Judges one level by some facts.
+fn verdict(facts: &Facts, level: Isolation, go_on: &mut dyn FnMut() -> bool) -> Verdict {
+    let direct = facts.anomalies.iter().filter(|anomaly| anomaly.weakest_level() <= level);
+    if let Some(worst) = direct.min_by_key(|anomaly| anomaly.rank()) {
+        return Verdict::Broken(worst.clone());
+    }
+    match order(facts, level, go_on) {
+        Searched::Order(_) => facts.doubt.clone().map_or(Verdict::Holds, Verdict::Undecided),
+        Searched::Refuted(near) => Verdict::Broken(Anomaly::Cycle(diagnosis::cycle(facts, level, &near, go_on))),
+        Searched::Stopped => Verdict::Undecided(Doubt::Stopped),
+    }
+}
+
+/// Looks for an order of all writes with which a level holds.
+fn order(facts: &Facts, level: Isolation, go_on: &mut dyn FnMut() -> bool) -> Searched {
+    // Real time shows most of the order of writes, and most databases respect it without promising to.
+    if matches!(level, Isolation::SnapshotIsolation | Isolation::Serializable)
+        && let found @ Searched::Order(_) = search(facts, level.widest().in_real_time(), go_on)
+    {
+        return found;
+    }
+    search(facts, level.widest(), go_on)
 }

@@ -1,6 +1,8 @@
 //! Explains an anomaly: a time diagram of its transactions, their steps, and who came before whom.
 
-use super::{Anomaly, Cycle, Evidence, Link, Outcome, Relation, Step, Transaction};
+use super::grounds::Grounds;
+use super::internal::items;
+use super::{Anomaly, Cycle, Evidence, Isolation, Link, Outcome, Relation, Step, Transaction};
 use crate::client_history::pages::{Bar, bars, positions, wrapped};
 use crate::client_history::{Places, spoken};
 use pessimist_node::{Datum, Key};
@@ -24,29 +26,29 @@ struct Teller<'a> {
     transactions: &'a [Transaction],
     /// The transactions of the story, in the order in which they began.
     named: Vec<usize>,
+    grounds: Grounds,
     places: Places,
 }
 
 /// Explains an anomaly.
 pub fn of(transactions: &[Transaction], anomaly: &Anomaly, places: Places) -> Story {
+    let grounds = Grounds::of(transactions, anomaly);
     let mut named = anomaly.transactions();
+    named.extend(&grounds.transactions);
     named.sort_by_key(|index| (transactions[*index].invoked, *index));
     named.dedup();
-    let teller = Teller { transactions, named, places };
+    let teller = Teller { transactions, named, grounds, places };
     let shown = teller.bars();
     let mut lines = bars(&shown, places);
     lines.extend(teller.steps(anomaly));
     let what = match anomaly {
         Anomaly::Cycle(cycle) => {
             // The circle begins with the transaction that began first.
-            let first = cycle.links.iter().position(|link| link.from == teller.named[0]).unwrap_or(0);
+            let first =
+                teller.named.iter().find_map(|it| cycle.links.iter().position(|link| link.from == *it)).unwrap_or(0);
             let (end, beginning) = cycle.links.split_at(first);
             beginning.iter().chain(end).for_each(|link| lines.extend(teller.link(link)));
-            if cycle.links.iter().any(|link| link.order == Evidence::ByContradiction) {
-                let what = if cycle.has_order_in_time { "the reads or real time" } else { "the reads" };
-                lines.push(format!("  Any other order of these writes contradicts {what}, too."));
-            }
-            lines.extend(wrapped("  ", &teller.conclusion(cycle)));
+            lines.extend(wrapped("  ", &teller.conclusion(cycle, beginning[0].from)));
             match (usual_name(cycle), cycle.links.len()) {
                 (Some(name), _) => format!("{name}, two transactions each came before the other"),
                 (None, 2) => "two transactions each came before the other".to_owned(),
@@ -59,6 +61,7 @@ pub fn of(transactions: &[Transaction], anomaly: &Anomaly, places: Places) -> St
             what.to_owned()
         }
     };
+    lines.extend(teller.alternatives(anomaly).iter().flat_map(|text| wrapped("  ", text)));
     lines.extend(positions(&shown, places));
     Story { headline: format!("{what} ({})", anomaly.name()), lines }
 }
@@ -70,7 +73,8 @@ fn usual_name(cycle: &Cycle) -> Option<&'static str> {
         (Relation::ReadWrite, Relation::ReadWrite) => Some("write skew"),
         (Relation::WriteWrite, Relation::WriteWrite) => Some("dirty write"),
         (Relation::ReadWrite, Relation::RealTime) | (Relation::RealTime, Relation::ReadWrite) => Some("stale read"),
-        (Relation::ReadWrite, _) | (_, Relation::ReadWrite) => Some("read skew"),
+        (Relation::ReadWrite, Relation::WriteRead) | (Relation::WriteRead, Relation::ReadWrite) => Some("read skew"),
+        (Relation::ReadWrite, _) | (_, Relation::ReadWrite) if one.key == other.key => Some("lost update"),
         _ => None,
     }
 }
@@ -91,6 +95,14 @@ fn keys(anomaly: &Anomaly, transaction: usize) -> Vec<&Key> {
             let links = cycle.links.iter().filter(|link| link.relation != Relation::RealTime);
             links.filter(concerns).map(|link| &link.key).collect()
         }
+    }
+}
+
+fn times(count: usize) -> String {
+    match count {
+        1 => "once".to_owned(),
+        2 => "twice".to_owned(),
+        _ => format!("{count} times"),
     }
 }
 
@@ -140,7 +152,10 @@ impl Teller<'_> {
             let keys = keys(anomaly, *index);
             let matters = |step: &&Step| {
                 let (Step::Read(key, _) | Step::Write(key, _) | Step::Append(key, _)) = step;
-                keys.contains(&key)
+                // Only the reads of a committed transaction have results.
+                let is_known =
+                    !matches!(step, Step::Read(..)) || self.transactions[*index].outcome == Outcome::Committed;
+                is_known && (keys.contains(&key) || self.grounds.keys.contains(key))
             };
             let steps = self.transactions[*index].steps.iter();
             let mut words: Vec<String> = steps.filter(matters).map(step_words).collect();
@@ -197,8 +212,43 @@ impl Teller<'_> {
         wrapped(&format!("  {from} before {to}  "), &format!("{fact}{evidence}"))
     }
 
-    fn conclusion(&self, cycle: &Cycle) -> String {
-        let first = self.name(self.named[0]);
+    /// Returns the results of a transaction's reads of a key.
+    fn results<'b>(&'b self, transaction: usize, key: &'b Key) -> impl Iterator<Item = &'b Datum> {
+        self.transactions[transaction].steps.iter().filter_map(move |step| match step {
+            Step::Read(other, value) if other == key => Some(value),
+            _ => None,
+        })
+    }
+
+    /// Names the reads that exclude all other explanations, if the anomaly makes an assumption.
+    fn alternatives(&self, anomaly: &Anomaly) -> Option<String> {
+        let subject = match anomaly {
+            Anomaly::UnwrittenRead { key, value, .. } | Anomaly::FutureRead { key, value, .. } => {
+                let (reader, initial) = self.grounds.initial.as_ref()?;
+                let (reader, value, initial) = (self.name(*reader), spoken(value), spoken(initial));
+                return Some(format!(
+                    "And {key} cannot have begun both with {value} and with {initial}, which {reader} read."
+                ));
+            }
+            _ if self.grounds.assumes_sources => {
+                "A value that was read has several possible sources. Any other source or order of the writes"
+            }
+            Anomaly::Cycle(cycle) if cycle.assumes_order() => "Any other order of these writes",
+            _ => return None,
+        };
+        let time = if anomaly.weakest_level() == Isolation::StrictSerializable { "real time or " } else { "" };
+        let read = |(reader, key): &(usize, Key)| format!("{}'s read of {key}", self.name(*reader));
+        let reads: Vec<String> = self.grounds.reads.iter().take(MAX_TRANSACTIONS).map(read).collect();
+        let reads = match self.grounds.reads.len() - reads.len() {
+            _ if reads.is_empty() => "other reads; the search for these reached its limit".to_owned(),
+            0 => reads.join(" or "),
+            more => format!("{} or one of {more} more", reads.join(" or ")),
+        };
+        Some(format!("{subject} contradicts {time}{reads}."))
+    }
+
+    fn conclusion(&self, cycle: &Cycle, first: usize) -> String {
+        let first = self.name(first);
         let smaller = if cycle.is_smallest {
             ""
         } else {
@@ -210,25 +260,18 @@ impl Teller<'_> {
     /// Explains an anomaly that needs no cycle: its headline, and the contradiction.
     fn direct(&self, anomaly: &Anomaly) -> (&'static str, String) {
         match anomaly {
-            Anomaly::DuplicateElement { reader, key, value } => (
-                "a list has an element twice",
-                format!("{} read {} in {key} twice. It was appended once.", self.name(*reader), spoken(value)),
-            ),
-            Anomaly::IncompatibleOrder { readers: [one, other], key, values } => {
-                let (one, other) = (self.name(*one), self.name(*other));
-                let [first, second] = [&values[0], &values[1]].map(spoken);
-                let hence =
-                    format!("{one} read {key} = {first}, and {other} {second}. Neither list begins with the other.");
-                ("two reads contradict each other", hence)
-            }
+            Anomaly::DuplicateElement { reader, key, value } => self.duplicate(*reader, key, value),
+            Anomaly::IncompatibleOrder { readers, key, values } => self.incompatible(*readers, key, values),
             Anomaly::UnwrittenRead { reader, key, value } => (
                 "a read returned what nobody had written",
                 format!("{} read {} in {key}. Nobody wrote it.", self.name(*reader), spoken(value)),
             ),
             Anomaly::AbortedRead { reader, writer, key, value } => {
+                let others = self.other_writes(*reader, key, value);
                 let (reader, writer, value) = (self.name(*reader), self.name(*writer), spoken(value));
-                let hence =
-                    format!("{reader} read {value} in {key}, which {writer} wrote. But {writer} took no effect.");
+                let hence = format!(
+                    "{reader} read {value} in {key}, which {writer} wrote. But {writer} took no effect.{others}"
+                );
                 ("a transaction read from an aborted one", hence)
             }
             Anomaly::IntermediateRead { reader, writer, key, value } => {
@@ -238,16 +281,30 @@ impl Teller<'_> {
                 ("a transaction read from an unfinished one", hence)
             }
             Anomaly::FutureRead { reader, key, value } => {
+                let is_list = self.transactions[*reader].steps.contains(&Step::Append(key.clone(), value.clone()));
+                let wrote = if is_list { "appended" } else { "wrote" };
                 let (reader, value) = (self.name(*reader), spoken(value));
                 (
                     "a transaction read its own later write",
-                    format!("{reader} read {value} in {key} before it appended it."),
+                    format!("{reader} read {value} in {key} before it {wrote} it."),
                 )
             }
             Anomaly::Internal { reader, key, expected, found } => {
+                // Before its first read, a transaction knows only the end of a list.
+                let steps = self.transactions[*reader].steps.iter();
+                let before = steps.take_while(|step| !matches!(step, Step::Read(other, _) if other == key));
+                let appended: Vec<Datum> = before
+                    .filter_map(|step| match step {
+                        Step::Append(other, value) if other == key => Some(value.clone()),
+                        _ => None,
+                    })
+                    .collect();
+                let is_end =
+                    self.results(*reader, key).next().is_some_and(|first| !items(first).ends_with(&appended));
+                let how = if is_end { "as a list that ends with" } else { "=" };
                 let (reader, expected, found) = (self.name(*reader), spoken(expected), spoken(found));
                 let hence =
-                    format!("After its earlier steps, {reader} had to read {key} = {expected}. It read {found}.");
+                    format!("After its earlier steps, {reader} had to read {key} {how} {expected}. It read {found}.");
                 ("a transaction contradicts itself", hence)
             }
             Anomaly::LostUpdate { writers: [one, other], key, .. } => {
@@ -259,6 +316,45 @@ impl Teller<'_> {
             }
             Anomaly::Cycle(_) => ("", String::new()),
         }
+    }
+
+    fn duplicate(&self, reader: usize, key: &Key, value: &Datum) -> (&'static str, String) {
+        let append = Step::Append(key.clone(), value.clone());
+        let appended = self.transactions.iter().flat_map(|it| &it.steps).filter(|step| **step == append).count();
+        let counts = self.results(reader, key).map(|list| items(list).iter().filter(|it| *it == value).count());
+        let (read, reader, value) = (counts.max().unwrap_or(0), self.name(reader), spoken(value));
+        (
+            if read == 2 { "a list has an element twice" } else { "a list has an element too often" },
+            format!("{reader} read {value} in {key} {}. It was appended {}.", times(read), times(appended)),
+        )
+    }
+
+    fn incompatible(&self, both: [usize; 2], key: &Key, values: &[Datum; 2]) -> (&'static str, String) {
+        let ([one, other], [first, second]) = (both.map(|it| self.name(it)), values.each_ref().map(spoken));
+        let is_read = self.transactions[both[0]].outcome == Outcome::Committed
+            && self.results(both[0], key).any(|list| *list == values[0]);
+        if let ([earlier, later], false) = (items(&values[0]), is_read) {
+            let (earlier, later) = (spoken(earlier), spoken(later));
+            let hence = format!(
+                "{one} appended {earlier} to {key}, and then {later}. {other} read {later} with no {earlier} before it."
+            );
+            return ("a read contradicts the order of a transaction's appends", hence);
+        }
+        let hence = format!("{one} read {key} = {first}, and {other} {second}. Neither list begins with the other.");
+        ("two reads contradict each other", hence)
+    }
+
+    /// Says why a retry of an aborted write does not explain a read, if the retry came too late.
+    fn other_writes(&self, reader: usize, key: &Key, value: &Datum) -> String {
+        let is_same =
+            |step: &Step| matches!(step, Step::Write(to, it) | Step::Append(to, it) if to == key && it == value);
+        let end = self.transactions[reader].ended;
+        let is_late = |it: &&Transaction| end.is_some_and(|end| end < it.invoked) && it.outcome != Outcome::Aborted;
+        let retry = self.transactions.iter().filter(is_late).find(|it| it.steps.iter().any(is_same));
+        retry.map_or_else(String::new, |retry| {
+            let (word, place, reader) = (self.place_word(), retry.invoked.place, self.name(reader));
+            format!(" Another write of {} ({word} {place}) began only after {reader} had ended.", spoken(value))
+        })
     }
 
     fn place_word(&self) -> &'static str {

@@ -161,7 +161,7 @@ fn registers_are_judged_although_their_order_is_not_recorded() {
         (&["x=1 y?1", "y=1 x?1"], READ_COMMITTED, "G1c"),
         (&["!x=1", "x?1"], READ_COMMITTED, "G1a, aborted read"),
         (&["x=1 x=2", "x?1"], READ_COMMITTED, "G1b, intermediate read"),
-        (&["x?1 x?2"], SNAPSHOT, "internal contradiction"),
+        (&["x=2", "x?1 x?2"], SNAPSHOT, "internal contradiction"),
         (&["x?1 x=2 x?1"], SNAPSHOT, "internal contradiction"),
         (&["x?0 x=1", "x?0 x=2"], SNAPSHOT, "lost update"),
         (&["x?- y?1", "y=1 x=2"], SNAPSHOT, "G-single"),
@@ -190,6 +190,69 @@ fn reads_after_the_end_of_both_writers_show_their_order() {
     history.extend([transaction(2, (6, 7), "x?2"), transaction(3, (8, 9), "y?2")]);
     assert_eq!(judged(&history)[..3], ["holds"; 3]);
     assert!(judged(&history)[3].ends_with("-realtime"));
+}
+
+#[test]
+fn a_register_has_one_initial_value_which_may_be_written_again() {
+    let toggled = ["x?7 x=8", "x?8 x=7"];
+    check(&overlapping(&toggled), NEVER, "");
+    check(&sequential(&toggled.repeat(50)), NEVER, "");
+    check(&sequential(&["x?7", "x=8", "x=7", "x?7"]), NEVER, "");
+    check(&sequential(&["x?7", "!x=7", "x?7"]), NEVER, "");
+    check(&sequential(&["x?-", "x=7", "x=-", "x?-"]), NEVER, "");
+    check(&sequential(&["x?-", "x?7 x=8", "x?8 x=7"]), READ_COMMITTED, "G1c");
+    check(&sequential(&["x?7", "x=8", "x?7", "x=7"]), STRICT, "G-single-realtime");
+    check(&sequential(&["x?7", "x?8"]), READ_COMMITTED, "read of an unwritten value");
+    check(&sequential(&["x?7", "x?-"]), READ_COMMITTED, "read of an unwritten value");
+    check(&sequential(&["x?7 x=7", "x?5"]), READ_COMMITTED, "future read");
+}
+
+#[test]
+fn own_appends_keep_their_order() {
+    for read in ["x?[5,4,6]", "x?[5]", "x?[6,5]", "x?[5,6]"] {
+        check(&overlapping(&["x+4 x+5", "x+6", read]), READ_COMMITTED, "incompatible order");
+    }
+}
+
+#[test]
+fn a_retry_does_not_make_a_dirty_read_clean() {
+    check(&sequential(&["!x+4", "x?[4]", "x+4", "x+5", "x?[4,5]"]), READ_COMMITTED, "G1a, aborted read");
+    check(&sequential(&["!x+4", "x+4", "x?[4,4]"]), READ_COMMITTED, "G1a, aborted read");
+    check(&sequential(&["!x=4", "x?4", "x=4"]), READ_COMMITTED, "G1a, aborted read");
+    check(&sequential(&["!x+4", "x+4", "x?[4]"]), NEVER, "");
+    check(&sequential(&["!x=4", "x=4", "x?4"]), NEVER, "");
+}
+
+#[test]
+fn stories_say_what_the_history_proves() {
+    let cases: &[(&[&str], &str)] = &[
+        (&["a=1 b=1", "a=2 b=2", "a?2 b?1 c?-"], "read skew, two transactions each came before the other (G-single)"),
+        (&["a=1 b=1", "a=2 b=2", "a?2 b?1 c?-"], "writes contradicts T3's read of a or T3's read of b."),
+        (&["a=4", "b=1", "a=5", "a?4 b?1"], "writes contradicts real time or T3's read of a."),
+        (&["a=4", "a=4", "a=5", "a?4"], "Any other source or order of the writes contradicts real time or T4's read"),
+        (&["a+1", "a+2", "a+3 b+1", "a?- b?[1]", "a?[1,2,3]"], "read skew, two transactions"),
+        (&["a+1", "a?- a+2", "a?[1,2]"], "lost update, two transactions"),
+        (&["!a?- a+4", "a?[4]"], "committed T1 append 4 to a T2 read"),
+        (&["!a+4", "a?[4]", "a+4"], "Another write of 4 (line 5) began only after T2 had ended."),
+        (&["a+4", "a+5 a?[4]"], "had to read a as a list that ends with [5]."),
+        (&["a+4", "a?[4] a+5 a?[4]"], "had to read a = [4 5]."),
+        (
+            &["a?-", "a?[4,4]"],
+            "Nobody wrote it. And a cannot have begun both with 4 and with nothing, which T1 read.",
+        ),
+        (&["a+4", "a+4", "a?[4,4,4]"], "read 4 in a 3 times. It was appended twice."),
+        (&["a+4 a+5", "a?[5]"], "T1 appended 4 to a, and then 5. T2 read 5 with no 4 before it."),
+        (&["a?3", "a?4 a=4"], "T2 read 4 in a before it wrote it."),
+    ];
+    for (history, expected) in cases {
+        let transactions = sequential(history);
+        let [.., Verdict::Broken(anomaly)] = Judge::new(&transactions).verdicts(&mut || true) else {
+            panic!("{history:?} is accepted");
+        };
+        let story = story::of(&transactions, &anomaly, Places::Lines);
+        let told = format!("{}\n{}", story.headline, story.lines.join("\n"));
+        assert!(told.split_whitespace().collect::<Vec<_>>().join(" ").contains(expected), "{history:?}: {told}");
+    }
 }
 
 #[test]
@@ -233,7 +296,7 @@ fn a_long_circle_is_drawn_within_80_columns() {
 
 #[test]
 fn equal_values_leave_a_verdict_open_only_if_it_depends_on_them() {
-    assert_eq!(judged(&overlapping(&["x=1", "x=1", "x?1"])), ["?"; 4]);
+    assert_eq!(judged(&overlapping(&["x=1", "x=1", "x?1"])), ["holds"; 4]);
     assert_eq!(judged(&overlapping(&["x+1", "x+1", "x?[1]"])), ["?"; 4]);
     assert_eq!(judged(&overlapping(&["x+1", "x+1", "y?-"])), ["holds"; 4]);
     assert_eq!(judged(&overlapping(&["x+1", "x+1", "x?[1]", "!y+1", "y?[1]"]))[0], "G1a, aborted read");
