@@ -10,6 +10,8 @@ mod card;
 mod differences;
 #[path = "command_line/grading.rs"]
 mod grading;
+#[path = "command_line/histories.rs"]
+mod histories;
 #[path = "command_line/logs.rs"]
 mod logs;
 #[path = "command_line/sweeps.rs"]
@@ -516,8 +518,8 @@ fn recorded(name: &str, text: &str) -> String {
 fn golden_verdicts_on_transactions() {
     let skew = "tests/data/histories/write-skew.edn";
     let stale = "0 :invoke :txn [[:append x 1]]\n0 :ok :txn [[:append x 1]]\n1 :invoke :txn [[:r x nil]]\n1 :ok :txn [[:r x []]]\n";
-    let twice = "0 :invoke :txn [[:w x 1]]\n0 :ok :txn [[:w x 1]]\n1 :invoke :txn [[:w x 1]]\n1 :ok :txn [[:w x 1]]\n\
-        2 :invoke :txn [[:r x nil]]\n2 :ok :txn [[:r x 1]]\n";
+    let twice = "0 :invoke :txn [[:append x 1]]\n0 :ok :txn [[:append x 1]]\n1 :invoke :txn [[:append x 1]]\n1 :ok :txn [[:append x 1]]\n\
+        2 :invoke :txn [[:r x nil]]\n2 :ok :txn [[:r x [1]]]\n";
     let mixed = "0 :invoke :txn [[:append x 1]]\n0 :ok :txn [[:append x 1]]\n0 :invoke :txn [[:w x 2]]\n";
     let changed = "0 :invoke :txn [[:append x 1]]\n0 :ok :txn [[:append x 2]]\n";
     let of = |name: &str, text: &str| recorded(name, text);

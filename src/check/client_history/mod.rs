@@ -5,6 +5,7 @@
 //! verdict needs no knowledge of the protocol.
 
 pub mod causal;
+pub(crate) mod counter;
 mod order;
 pub mod pages;
 pub mod sessions;

@@ -7,7 +7,7 @@ use super::{Kind, Mistake};
 use crate::client_history::{Call, Conflict, Point};
 use crate::history::Ending;
 use pessimist_node::{Datum, Key, Op};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 /// The value of every key before the first call. A history does not show it; without it, keys start without a value.
@@ -19,7 +19,7 @@ impl Initial {
     pub fn read(text: &str, kind: Kind) -> Result<Self, Mistake> {
         if !has_value(kind) {
             let text = format!("a {} has no initial value: it starts empty or free", kind.name());
-            let accepted = "accepted: an initial value for the models register and kv".to_owned();
+            let accepted = "accepted: an initial value for the models register, kv and counter".to_owned();
             return Err(Mistake { line: None, text, accepted });
         }
         value(text).map(Initial)
@@ -42,13 +42,8 @@ impl Initial {
     }
 
     /// Returns the initial value that probably explains a conflict: one that nobody had written, found by a call before which no write
-    /// had ended.
+    /// had ended. There is none if another call shows a different one.
     pub fn likely(calls: &[Call], conflict: &Conflict, kind: Kind) -> Option<Self> {
-        let found = |call: &Call| match (&call.op, &call.ending) {
-            (Op::Get(_), Ending::Ok(value)) => Some(value.clone()),
-            (Op::Cas { expected, .. }, Ending::Ok(_)) => Some(expected.clone()),
-            _ => None,
-        };
         let writes: Vec<&Call> = calls
             .iter()
             .filter(|call| {
@@ -66,7 +61,10 @@ impl Initial {
         };
         let shown = conflict.shown.iter().map(|place| &calls[*place]);
         let mut values = shown.filter_map(|call| found(call).filter(|value| is_initial(call, value)));
-        values.find(|value| has_value(kind) && *value != Datum::Absent).map(Initial)
+        values
+            .find(|value| has_value(kind) && *value != Datum::Absent)
+            .filter(|value| !is_contradicted(calls, value, kind))
+            .map(Initial)
     }
 }
 
@@ -78,6 +76,35 @@ impl fmt::Display for Initial {
             other => f.write_str(&written(other)),
         }
     }
+}
+
+/// Returns the value that a call certainly found.
+fn found(call: &Call) -> Option<Datum> {
+    match (&call.op, &call.ending) {
+        (Op::Get(_), Ending::Ok(value)) => Some(value.clone()),
+        (Op::Cas { expected, .. }, Ending::Ok(_)) => Some(expected.clone()),
+        _ => None,
+    }
+}
+
+/// Returns whether a call found another value than `initial` that nobody had begun to write.
+fn is_contradicted(calls: &[Call], initial: &Datum, kind: Kind) -> bool {
+    let model = kind.meaning().model;
+    // The first write of each value to each key; without a value if that depends on the old one.
+    let mut first: BTreeMap<(Option<&Key>, Option<Datum>), &Call> = BTreeMap::new();
+    for call in calls.iter().filter(|call| !call.op.is_read() && call.ending != Ending::Failed) {
+        let value = match &call.op {
+            Op::Put(_, new) | Op::Cas { new, .. } => Some(model.plain(new)),
+            Op::Delete(_) => Some(Datum::Absent),
+            _ => None,
+        };
+        first.entry((call.op.key(), value)).or_insert(call);
+    }
+    calls.iter().any(|call| {
+        let has_begun = |value| first.get(&(call.op.key(), value)).is_some_and(|write| !call.is_before(write));
+        found(call)
+            .is_some_and(|value| value != *initial && !has_begun(None) && !has_begun(Some(model.plain(&value))))
+    })
 }
 
 /// Returns whether the keys of a model have one value each, which can be there from the beginning.

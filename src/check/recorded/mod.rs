@@ -7,6 +7,7 @@
 //! `:fail` says that an operation took no effect, and nothing about the reason. A read that returned `nil` found no value; Knossos
 //! instead takes it for a read with an unknown result. `:drain` stands for dequeues until the queue is empty.
 
+pub(crate) mod counter;
 mod edn;
 mod initial;
 mod jepsen;
@@ -15,6 +16,8 @@ mod pairing;
 mod transactions;
 mod write;
 
+#[cfg(test)]
+mod brute_force_tests;
 #[cfg(test)]
 mod tests;
 

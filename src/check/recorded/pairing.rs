@@ -11,6 +11,8 @@ use std::sync::Arc;
 /// The calls found so far.
 pub struct Pairing {
     kind: Kind,
+    /// Whether the operations of a set stand for those of a counter.
+    is_counter: bool,
     /// Whether every value is a pair of a key and a value, as in Jepsen's independent tests.
     is_independent: bool,
     has_lines: bool,
@@ -32,7 +34,20 @@ impl Pairing {
             said.key.is_none() && (is_pair || is_cas && said.value.triple().is_some())
         };
         let is_independent = invoked.peek().is_some() && invoked.all(is_tuple);
-        Pairing { kind, is_independent, has_lines, calls: vec![], open: BTreeMap::new(), drains: vec![] }
+        Pairing {
+            kind,
+            is_counter: false,
+            is_independent,
+            has_lines,
+            calls: vec![],
+            open: BTreeMap::new(),
+            drains: vec![],
+        }
+    }
+
+    /// Prepares for the entries of a counter.
+    pub fn for_counter(said: &[Said], has_lines: bool) -> Self {
+        Pairing { is_counter: true, ..Pairing::new(Kind::Set, said, has_lines) }
     }
 
     /// Combines the beginning and the end of each operation into a call.
@@ -101,6 +116,18 @@ impl Pairing {
                 let text = format!(":drain returns the values that it took, found {other}");
                 return wrong(text, "accepted: a vector of values in the order in which they were taken: [1 2]");
             }
+            (Type::Ok, Op::Get(_), other) if self.is_counter && !matches!(other, Edn::Int(_) | Edn::Nil) => {
+                let text = format!("expected a whole number from a read of a counter, found {other}");
+                return wrong(text, "accepted: a number such as 3, or nil for 0; for sets, --model set");
+            }
+            (Type::Ok, Op::Get(_), other)
+                if self.kind == Kind::Set
+                    && !self.is_counter
+                    && !matches!(other, Edn::Set(_) | Edn::Items(_) | Edn::Nil) =>
+            {
+                let text = format!("expected the elements of a set from a read, found {other}");
+                return wrong(text, "accepted: #{1 2}, [1 2] or nil; for a sum, --model counter");
+            }
             (Type::Ok, Op::Get(_), Edn::Set(items)) if self.kind == Kind::Set => vec![Ending::Ok(list(items))],
             (Type::Ok, Op::Get(_) | Op::Take(_), value) => vec![Ending::Ok(datum(value))],
             (Type::Ok, ..) => vec![Ending::Ok(Datum::Absent)],
@@ -144,10 +171,11 @@ impl Pairing {
 
     fn op(&self, said: &Said) -> Result<Op, Mistake> {
         let kind = self.kind;
+        let name = if self.is_counter { "counter" } else { kind.name() };
         let wrong = |text: String, accepted: String| Mistake { line: Some(said.line), text, accepted };
         if !kind.operations().contains(&&*said.operation) {
             let accepted: Vec<String> = kind.operations().iter().map(|name| format!(":{name}")).collect();
-            let text = format!("a {} has no operation :{}", kind.name(), said.operation);
+            let text = format!("a {} has no operation :{}", name, said.operation);
             return Err(wrong(text, format!("accepted: {}; or another --model", accepted.join(" "))));
         }
         // A compare-and-set may name its key first: `[key old new]`.
@@ -158,12 +186,16 @@ impl Pairing {
         let key: Key = match (&said.key, said.value.pair()) {
             (Some(key), _) => key_of(key),
             (None, Some((key, _))) if self.is_independent => key_of(key),
-            _ => kind.name().into(),
+            _ => name.into(),
         };
         let value = self.inner(&said.value);
         Ok(match &*said.operation {
             "read" | "get" => Op::Get(key),
             "write" | "put" => Op::Put(key, datum(value)),
+            "add" if self.is_counter && !matches!(value, Edn::Int(_)) => {
+                let text = format!("expected a whole number to add to a counter, found {value}");
+                return Err(wrong(text, "accepted: a number such as 1 or -2".to_owned()));
+            }
             "append" | "add" | "enqueue" => Op::Append(key, datum(value)),
             "delete" => Op::Delete(key),
             "dequeue" | "drain" => Op::Take(key),

@@ -12,7 +12,7 @@ use std::collections::BTreeSet;
 const MAX_WORK: usize = 2_000_000;
 
 /// The work that a search does between two questions whether to go on, in the same unit.
-const WORK_PER_QUESTION: usize = 200;
+const WORK_PER_QUESTION: usize = 1000;
 
 impl<'a> Facts<'a> {
     /// Returns the facts of some transactions, whose indices must be sorted. In the result they are numbered from 0; only witnesses keep their

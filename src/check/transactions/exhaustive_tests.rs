@@ -440,3 +440,22 @@ fn verdicts_on_disturbed_histories_agree_with_all_orders() {
     }
     assert!(counts[0] > tries && counts[1] > tries && counts[2] < tries / 4, "holds, broken, undecided: {counts:?}");
 }
+
+/// These histories are too long for a trial of all orders, but the solver learns clauses in them. Without real time it must find the order by
+/// itself, and the graph of that order must have no cycle.
+#[test]
+fn the_solver_finds_a_hidden_order() {
+    for seed in 0..u64::from(pessimist_testing::cases(100)) {
+        let mut chance = ChaCha8Rng::seed_from_u64(seed);
+        let mut history = random(&mut chance, Manner::Serial, 120, 1, 8);
+        for transaction in &mut history {
+            transaction.invoked.place = 0;
+            transaction.ended = Some(Point { place: chance.random(), time: None });
+        }
+        let facts = Judge::new(&history).facts;
+        for kind in [Isolation::SnapshotIsolation, Isolation::Serializable].map(Isolation::widest) {
+            let Searched::Order(commits) = orders::search(&facts, kind, &mut || true) else { panic!("seed {seed}") };
+            assert!(cycles::smallest(&graph::Graph::ordered(&facts, &commits), kind, 0).is_none(), "seed {seed}");
+        }
+    }
+}

@@ -4,7 +4,7 @@ use super::accesses::Facts;
 use super::excerpt::breaking;
 use super::internal::items;
 use super::interpretations::Interpretations;
-use super::orders::{Searched, search};
+use super::orders::{Searched, order, search};
 use super::{Anomaly, Isolation, Judge, Step, Transaction};
 use pessimist_node::{Datum, Key};
 use std::collections::BTreeSet;
@@ -61,7 +61,7 @@ fn against_alternatives(transactions: &[Transaction], anomaly: &Anomaly) -> Opti
     let (judge, level, named) = (Judge::new(transactions), anomaly.weakest_level(), anomaly.transactions());
     let assumes_sources = judge.has_choices
         && !judge.facts.anomalies.contains(anomaly)
-        && matches!(search(&judge.facts, level.widest(), &mut || true), Searched::Order(_));
+        && matches!(order(&judge.facts, level, &mut || true), Searched::Order(_));
     if !assumes_sources && !matches!(anomaly, Anomaly::Cycle(cycle) if cycle.assumes_order()) {
         return None;
     }

@@ -54,7 +54,7 @@ pub use relation::Relation;
 use super::client_history::Point;
 use accesses::Facts;
 use interpretations::{Choices, Interpretations};
-use orders::{Searched, search};
+use orders::{Searched, order};
 use pessimist_node::{Datum, Key};
 use std::sync::Arc;
 
@@ -210,15 +210,4 @@ fn verdict(facts: &Facts, level: Isolation, go_on: &mut dyn FnMut() -> bool) -> 
         Searched::Refuted(near) => Verdict::Broken(Anomaly::Cycle(diagnosis::cycle(facts, level, &near, go_on))),
         Searched::Stopped => Verdict::Undecided(Doubt::Stopped),
     }
-}
-
-/// Looks for an order of all writes with which a level holds.
-fn order(facts: &Facts, level: Isolation, go_on: &mut dyn FnMut() -> bool) -> Searched {
-    // Real time shows most of the order of writes, and most databases respect it without promising to.
-    if matches!(level, Isolation::SnapshotIsolation | Isolation::Serializable)
-        && let found @ Searched::Order(_) = search(facts, level.widest().in_real_time(), go_on)
-    {
-        return found;
-    }
-    search(facts, level.widest(), go_on)
 }

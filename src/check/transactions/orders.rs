@@ -4,13 +4,14 @@
 //! occupies its key from its first write to its last read, and the level holds if the events have an order in which no two chains of a key
 //! overlap. The [solver](super::solver) looks for such an order.
 
+use super::Step;
 use super::accesses::{Facts, KeyFacts};
 use super::events::{Events, positions};
 use super::graph::Graph;
-use super::levels::CycleKind;
-use super::relation::RW;
+use super::levels::{CycleKind, Isolation};
+use super::relation::{RW, Relation};
 use super::solver::{Chain, Failure, solve};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The result of [`search`].
 pub enum Searched {
@@ -22,9 +23,64 @@ pub enum Searched {
     Stopped,
 }
 
+/// Looks for an order of all versions with which a level holds. Tries easier questions first.
+pub fn order(facts: &Facts, level: Isolation, go_on: &mut dyn FnMut() -> bool) -> Searched {
+    let (mut graph, kind) = (Graph::known(facts), level.widest());
+    if matches!(level, Isolation::SnapshotIsolation | Isolation::Serializable) {
+        // Real time shows most of the order of writes, and most databases respect it without promising to.
+        if let found @ Searched::Order(_) = search_in(facts, &graph, kind.in_real_time(), go_on) {
+            return found;
+        }
+        // Others answer read-only transactions from a replica that lags behind.
+        let only_reads = |node: usize| {
+            facts.transactions.get(node).is_some_and(|it| it.steps.iter().all(|step| matches!(step, Step::Read(..))))
+        };
+        graph.steps.retain(|step| step.relation != Relation::RealTime || !only_reads(step.to));
+        if let found @ Searched::Order(_) = search_in(facts, &graph, kind.in_real_time(), go_on) {
+            return found;
+        }
+        if let Some(near) = fractured_read(facts) {
+            return Searched::Refuted(near);
+        }
+    }
+    search_in(facts, &graph, kind, go_on)
+}
+
+/// Looks for two writers of which each must have overwritten the other, because a reader of both got the one's value for a key that both
+/// wrote. Returns the writers and the readers. This takes one pass, whereas a search without real time may not get that far.
+fn fractured_read(facts: &Facts) -> Option<Vec<usize>> {
+    // For each transaction: the keys that it wrote, and the keys that it read with their writers.
+    let mut written = vec![Vec::new(); facts.transactions.len()];
+    let mut sources = vec![Vec::new(); facts.transactions.len()];
+    for (key, of_key) in facts.keys.iter().enumerate() {
+        of_key.versions.iter().filter_map(|version| version.writer).for_each(|writer| written[writer].push(key));
+        for (reader, version) in &of_key.reads {
+            sources[*reader].extend(of_key.versions[*version].writer.map(|writer| (key, writer)));
+        }
+    }
+    // For two writers, a reader which shows that the first one was earlier.
+    let mut witnesses = BTreeMap::new();
+    for (reader, sources) in sources.iter().enumerate() {
+        for earlier in sources.iter().map(|(_, writer)| *writer).collect::<BTreeSet<usize>>() {
+            let found = written[earlier].iter().filter_map(|key| sources.binary_search_by_key(key, |it| it.0).ok());
+            for later in found.map(|index| sources[index].1).filter(|later| *later != earlier) {
+                if let Some(other) = witnesses.get(&(later, earlier)) {
+                    return Some(vec![earlier, later, reader, *other]);
+                }
+                witnesses.insert((earlier, later), reader);
+            }
+        }
+    }
+    None
+}
+
 /// Looks for an order of all versions without a cycle of this kind.
 pub fn search(facts: &Facts, kind: CycleKind, go_on: &mut dyn FnMut() -> bool) -> Searched {
-    let mut events = Events::new(&Graph::known(facts), kind);
+    search_in(facts, &Graph::known(facts), kind, go_on)
+}
+
+fn search_in(facts: &Facts, known: &Graph, kind: CycleKind, go_on: &mut dyn FnMut() -> bool) -> Searched {
+    let mut events = Events::new(known, kind);
     let mut chains = Vec::new();
     // Without `rw`, every order of the events will do.
     if kind.relations & RW != 0 {

@@ -24,7 +24,7 @@ pub struct Story {
 
 struct Teller<'a> {
     transactions: &'a [Transaction],
-    /// The transactions of the story, in the order in which they began.
+    /// The transactions of the story, in the order in which they began. If not all can be printed, those of the anomaly come first.
     named: Vec<usize>,
     grounds: Grounds,
     places: Places,
@@ -37,6 +37,10 @@ pub fn of(transactions: &[Transaction], anomaly: &Anomaly, places: Places) -> St
     named.extend(&grounds.transactions);
     named.sort_by_key(|index| (transactions[*index].invoked, *index));
     named.dedup();
+    if named.len() > MAX_TRANSACTIONS {
+        let own = anomaly.transactions();
+        named.sort_by_cached_key(|index| !own.contains(index));
+    }
     let teller = Teller { transactions, named, grounds, places };
     let shown = teller.bars();
     let mut lines = bars(&shown, places);
@@ -238,10 +242,12 @@ impl Teller<'_> {
         };
         let time = if anomaly.weakest_level() == Isolation::StrictSerializable { "real time or " } else { "" };
         let read = |(reader, key): &(usize, Key)| format!("{}'s read of {key}", self.name(*reader));
-        let reads: Vec<String> = self.grounds.reads.iter().take(MAX_TRANSACTIONS).map(read).collect();
+        let is_shown = |(reader, _): &&(usize, Key)| self.named.iter().take(MAX_TRANSACTIONS).any(|it| it == reader);
+        let reads: Vec<String> = self.grounds.reads.iter().filter(is_shown).map(read).collect();
         let reads = match self.grounds.reads.len() - reads.len() {
-            _ if reads.is_empty() => "other reads; the search for these reached its limit".to_owned(),
+            0 if reads.is_empty() => "other reads; the search for these reached its limit".to_owned(),
             0 => reads.join(" or "),
+            more if reads.is_empty() => format!("one of {more} reads that are not shown"),
             more => format!("{} or one of {more} more", reads.join(" or ")),
         };
         Some(format!("{subject} contradicts {time}{reads}."))

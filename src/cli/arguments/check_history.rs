@@ -25,7 +25,7 @@ pub struct CheckHistory {
     /// The isolation level that transactions must keep [default: report all levels; the exit code is that of strict-serializable]
     #[arg(long, value_name = "LEVEL")]
     pub isolation: Option<Level>,
-    /// Value of every key before the first operation, such as 0; for register and kv. Without it, keys start without a value
+    /// Value of every key before the first operation, such as 0; for register, kv and counter. Without it, keys start without a value, and counters at 0
     #[arg(long, value_name = "V", allow_hyphen_values = true)]
     pub initial: Option<String>,
     /// Maximum number of states to visit; beyond it, the history is undecided
@@ -61,6 +61,8 @@ pub enum Model {
     Mutex,
     /// Transactions, as Elle reads them: [[:append :x 1] [:r :x [1]]] or [[:w :x 1] [:r :x 1]].
     Txn,
+    /// :add :read, of whole numbers; a read returns the sum.
+    Counter,
 }
 
 /// Isolation levels of transactions, from the weakest to the strongest.

@@ -8,6 +8,7 @@ use crate::interrupts::{heeding, interrupted};
 use crate::output::print;
 use pessimist_check::Property;
 use pessimist_check::client_history::{Budget, Call, Conflict, Judgement, Places, linearizable, pages};
+use pessimist_check::internal::{Counter, read_counter};
 use pessimist_check::recorded::{Initial, Kind, Mistake, Recorded, read};
 use pessimist_node::{SimSpan, SortedSet};
 use serde_json::json;
@@ -16,24 +17,30 @@ use std::borrow::Cow;
 /// Maximum number of states to visit while trying another model. Our choice: about a second.
 const ADVICE_STATES: u64 = 200_000;
 
+/// The type of the keys of a history. Counters have a judge of their own.
+#[derive(Clone, Copy)]
+enum Object {
+    Counter(Counter),
+    Other(Kind),
+}
+
 pub fn check_history(check: &CheckHistory) -> Result<Exit, CliError> {
     let limit: SimSpan = check.limit_time.parse().map_err(CliError::usage)?;
     if check.isolation.is_some() && check.model != Model::Txn {
         return Err(CliError::usage("--isolation is for transactions: --model txn"));
     }
-    let kind = match check.model {
+    let object = match check.model {
         Model::Txn => return check_transactions(check, limit),
-        Model::Register => Kind::Register,
-        Model::Kv => Kind::KeyValue,
-        Model::Queue => Kind::Queue,
-        Model::Set => Kind::Set,
-        Model::Lock => Kind::Lock,
-        Model::Bag => Kind::Bag,
-        Model::Mutex => Kind::Mutex,
+        Model::Counter => Object::Counter(counter(check)?),
+        Model::Register => Object::Other(Kind::Register),
+        Model::Kv => Object::Other(Kind::KeyValue),
+        Model::Queue => Object::Other(Kind::Queue),
+        Model::Set => Object::Other(Kind::Set),
+        Model::Lock => Object::Other(Kind::Lock),
+        Model::Bag => Object::Other(Kind::Bag),
+        Model::Mutex => Object::Other(Kind::Mutex),
     };
-    let wrong = |mistake: Mistake| CliError::usage(format!("--initial: {}\n{}", mistake.text, mistake.accepted));
-    let initial = check.initial.as_deref().map(|text| Initial::read(text, kind)).transpose().map_err(wrong)?;
-    let recorded = recorded(check, kind)?;
+    let (initial, recorded) = recorded(check, object)?;
     let calls = match initial {
         Some(initial) => Cow::Owned(initial.before(&recorded.calls)),
         None => Cow::Borrowed(recorded.calls.as_slice()),
@@ -42,9 +49,12 @@ pub fn check_history(check: &CheckHistory) -> Result<Exit, CliError> {
     let started = std::time::Instant::now();
     let mut go_on = || !interrupted() && started.elapsed().as_nanos() < u128::from(limit.0);
     let mut budget = Budget { states: check.limit_states, go_on: &mut go_on };
-    let judgement = heeding(|| linearizable(&calls, kind.meaning(), &mut budget));
+    let judgement = heeding(|| match object {
+        Object::Counter(counter) => counter.judge(&calls, &mut budget),
+        Object::Other(kind) => linearizable(&calls, kind.meaning(), &mut budget),
+    });
     let ran_out = budget.states == 0;
-    let advice = heeding(|| advice(&calls, &judgement, kind, &mut go_on));
+    let advice = heeding(|| advice(&calls, &judgement, object, &mut go_on));
     if let (Judgement::Undecided { decided, keys, states }, true) = (&judgement, interrupted()) {
         return Err(CliError::interrupted(&format!(
             "{} visited; {decided} of {} linearizable, the rest undecided",
@@ -52,7 +62,7 @@ pub fn check_history(check: &CheckHistory) -> Result<Exit, CliError> {
             counted(*keys, "key")
         )));
     }
-    let shown = Shown { check, kind, recorded: &recorded, calls: &calls, advice, ran_out };
+    let shown = Shown { check, object, recorded: &recorded, calls: &calls, advice, ran_out };
     print(&match check.format {
         Plain::Text => shown.as_text(&judgement),
         Plain::Json => shown.as_json(&judgement),
@@ -64,8 +74,24 @@ pub fn check_history(check: &CheckHistory) -> Result<Exit, CliError> {
     })
 }
 
-fn recorded(check: &CheckHistory, kind: Kind) -> Result<Recorded, CliError> {
-    read(&text_of(check)?, kind).map_err(|mistake| wrong_file(check, mistake))
+fn counter(check: &CheckHistory) -> Result<Counter, CliError> {
+    let text = check.initial.as_deref().unwrap_or("0");
+    let wrong = |_| CliError::usage(format!("--initial: expected a whole number for a counter, found {text}"));
+    Ok(Counter { initial: text.parse().map_err(wrong)? })
+}
+
+/// Returns the value to write to each key before the first call, and the calls.
+fn recorded(check: &CheckHistory, object: Object) -> Result<(Option<Initial>, Recorded), CliError> {
+    let wrong = |mistake: Mistake| CliError::usage(format!("--initial: {}\n{}", mistake.text, mistake.accepted));
+    let (initial, recorded) = match object {
+        Object::Counter(_) => (None, read_counter(&text_of(check)?)),
+        Object::Other(kind) => {
+            let initial =
+                check.initial.as_deref().map(|text| Initial::read(text, kind)).transpose().map_err(wrong)?;
+            (initial, read(&text_of(check)?, kind))
+        }
+    };
+    Ok((initial, recorded.map_err(|mistake| wrong_file(check, mistake))?))
 }
 
 /// An option that probably makes a history linearizable.
@@ -76,8 +102,8 @@ struct Advice {
 }
 
 /// Returns the likely cause of a conflict if it is not the system, but the question: the initial value or the model.
-fn advice(calls: &[Call], judgement: &Judgement, kind: Kind, go_on: &mut dyn FnMut() -> bool) -> Option<Advice> {
-    let Judgement::Unexplained(conflict) = judgement else { return None };
+fn advice(calls: &[Call], judgement: &Judgement, object: Object, go_on: &mut dyn FnMut() -> bool) -> Option<Advice> {
+    let (Judgement::Unexplained(conflict), Object::Other(kind)) = (judgement, object) else { return None };
     if let Some(initial) = Initial::likely(calls, conflict, kind) {
         let option = format!("--initial {}", as_word(&initial.to_string()));
         let condition =
@@ -109,7 +135,7 @@ fn as_word(text: &str) -> String {
 /// A verdict, and the history that it is about.
 struct Shown<'a> {
     check: &'a CheckHistory,
-    kind: Kind,
+    object: Object,
     recorded: &'a Recorded,
     /// The recorded calls, after those that write the initial values.
     calls: &'a [Call],
@@ -144,10 +170,14 @@ impl Shown<'_> {
                 } else {
                     ("--limit-time", "--limit-time 10m".to_owned())
                 };
+                let ranges = match self.object {
+                    Object::Counter(_) => "  each read is within the range that its open adds allow\n",
+                    Object::Other(_) => "",
+                };
                 format!(
                     "NOT DECIDED  stopped at {limit}, after {}\n  \
                      {decided} of {} linearizable, no conflict found in the rest\n\
-                     TRY  {more}",
+                     {ranges}TRY  {more}",
                     counted(*states as usize, "state"),
                     counted(*keys, "key"),
                 )
@@ -161,9 +191,16 @@ impl Shown<'_> {
         calls - (self.calls.len() - self.recorded.calls.len())
     }
 
-    fn page(&self, conflict: &Conflict) -> String {
+    fn explanation(&self, conflict: &Conflict) -> pages::Explanation {
         let places = if self.recorded.has_lines { Places::Lines } else { Places::Entries };
-        let told = pages::of_conflict(self.calls, conflict, self.kind.meaning(), places);
+        match self.object {
+            Object::Counter(counter) => counter.explain(self.calls, conflict, places),
+            Object::Other(kind) => pages::of_conflict(self.calls, conflict, kind.meaning(), places),
+        }
+    }
+
+    fn page(&self, conflict: &Conflict) -> String {
+        let told = self.explanation(conflict);
         let mut lines = vec![format!("BROKEN  Linearizable({}): {}", conflict.key, told.headline)];
         lines.extend(pages::wrapped("  promised  ", Property::Linearizable.promise()));
         lines.extend(told.lines);
@@ -180,7 +217,6 @@ impl Shown<'_> {
                 "verdict": "linearizable", "operations": self.recorded_of(*calls), "keys": keys,
             }),
             Judgement::Unexplained(conflict) => {
-                let places = if self.recorded.has_lines { Places::Lines } else { Places::Entries };
                 let one = |place: &usize| {
                     let call = &calls[*place];
                     json!({
@@ -196,7 +232,7 @@ impl Shown<'_> {
                     "key": &*conflict.key,
                     "conflict": conflict.shown.iter().map(one).collect::<Vec<_>>(),
                     "smallest": conflict.is_smallest,
-                    "explanation": pages::of_conflict(calls, conflict, self.kind.meaning(), places).lines,
+                    "explanation": self.explanation(conflict).lines,
                 })
             }
             Judgement::Undecided { decided, keys, states } => json!({

@@ -15,7 +15,7 @@ use serde_json::{Map, Value, json};
 pub fn check_transactions(check: &CheckHistory, limit: SimSpan) -> Result<Exit, CliError> {
     if check.initial.is_some() {
         return Err(CliError::usage(
-            "--initial is for register and kv: the reads of transactions show the initial values",
+            "--initial is for register, kv and counter: the reads of transactions show the initial values",
         ));
     }
     let recorded = read_transactions(&text_of(check)?).map_err(|mistake| wrong_file(check, mistake))?;
@@ -112,11 +112,16 @@ impl Shown<'_> {
         let (why, advice) = match doubt {
             Doubt::Ambiguous { writers, key, value } => {
                 let [one, other] = writers.map(|writer| self.recorded.transactions[writer].invoked.place);
-                let place = if self.recorded.has_lines { "lines" } else { "entries" };
-                (
+                let (place, places) = if self.recorded.has_lines { ("line", "lines") } else { ("entry", "entries") };
+                let sources = if one == other {
                     format!(
-                        "{key} was read with {value}, and the transactions that began on {place} {one} and {other} can have led to it"
-                    ),
+                        "one write of the transaction that began on {place} {one} is not its only possible source"
+                    )
+                } else {
+                    format!("the transactions that began on {places} {one} and {other} can have led to it")
+                };
+                (
+                    format!("{key} was read with {value}, and {sources}"),
                     "a history in which each write of a key has its own value",
                 )
             }
@@ -127,7 +132,7 @@ impl Shown<'_> {
             Doubt::Stopped if self.is_late => ("stopped at --limit-time".to_owned(), "--limit-time 10m"),
             Doubt::Stopped => (
                 "the reads do not show the order of the writes, and too many orders are possible".to_owned(),
-                "a history with appends to lists, which show their order",
+                "a history with appends to lists, which show their order, or with fewer clients for each key",
             ),
         };
         let mut lines = wrapped("NOT DECIDED  ", &format!("{level}: {why}"));

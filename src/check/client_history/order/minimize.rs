@@ -170,6 +170,9 @@ impl Shrinking<'_, '_> {
         loop {
             let before = kept.len();
             for chunk in kept.clone().chunks(size) {
+                if self.is_exhausted() {
+                    return;
+                }
                 let mut freed = treatments.clone();
                 chunk.iter().for_each(|place| freed[*place] = Treatment::Free);
                 if self.conflicts(&freed, late) {
@@ -184,11 +187,17 @@ impl Shrinking<'_, '_> {
         }
     }
 
+    /// Returns whether no more attempts are allowed, and records it.
+    fn is_exhausted(&mut self) -> bool {
+        let is_exhausted = self.states == 0 || !(self.go_on)();
+        self.met_limit |= is_exhausted;
+        is_exhausted
+    }
+
     /// Returns whether no order explains the kept calls; false also if the search reaches its limit.
     fn conflicts(&mut self, treatments: &[Treatment], late: u32) -> bool {
         // Ask here too, because many short searches may never ask.
-        if self.states == 0 || !(self.go_on)() {
-            self.met_limit = true;
+        if self.is_exhausted() {
             return false;
         }
         let problem = self.problem(treatments, late);

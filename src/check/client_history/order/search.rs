@@ -40,7 +40,7 @@ pub struct Budget<'a> {
 
 impl Budget<'_> {
     /// Spends one state; returns false if the budget is used up.
-    pub(super) fn spend(&mut self) -> bool {
+    pub(crate) fn spend(&mut self) -> bool {
         self.states = self.states.saturating_sub(1);
         self.states > 0 && (!self.states.is_multiple_of(256) || (self.go_on)())
     }

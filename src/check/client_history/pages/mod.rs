@@ -14,7 +14,7 @@ use crate::client_history::order::minimize::{Conflict, found, stored};
 use crate::client_history::order::models::Model;
 use crate::client_history::order::sequential::{Disorder, keys_of};
 use crate::history::Ending;
-use bars::COLUMNS;
+use bars::{COLUMNS, MOST_BARS};
 use direct::direct;
 use pessimist_node::Op;
 use reasons::{Order, Reasons, reasons};
@@ -43,7 +43,7 @@ pub fn of_conflict(calls: &[Call], conflict: &Conflict, meaning: Meaning, places
     let names = names(&shown);
     let entries: Vec<Entry> =
         conflict.shown.iter().filter_map(|place| Entry::of(*place, &calls[*place], meaning)).collect();
-    let reasons = match direct(conflict.model, &entries, &names) {
+    let reasons = match direct(calls, conflict.model, &entries, &names) {
         Some(hence) => Reasons { steps: Vec::new(), hence },
         None => reasons(&vec![conflict.model; entries.len()], &entries, &names, Order::Time),
     };
@@ -51,6 +51,29 @@ pub fn of_conflict(calls: &[Call], conflict: &Conflict, meaning: Meaning, places
     let past = tell_past(calls, conflict, meaning, &names);
     let bars = bars_of(&shown, &names);
     let mut lines = body(&bars, &reasons, &past, &ending, places);
+    lines.extend(conclusion(&bars, conflict.is_smallest, places));
+    let headline = headline(shown.len(), "no order");
+    Explanation { about: Some(conflict.key.to_string()), headline, hence: reasons.hence, lines }
+}
+
+/// Explains a conflict by a text. `hence` gets a function that returns the name of a shown call.
+pub(super) fn of_calls(
+    calls: &[Call],
+    conflict: &Conflict,
+    places: Places,
+    hence: impl FnOnce(&dyn Fn(usize) -> String) -> String,
+) -> Explanation {
+    let mut order = conflict.shown.clone();
+    if order.len() > MOST_BARS {
+        // The calls that the text names must be among those that are drawn.
+        order.sort_by_cached_key(|place| !conflict.needed.contains(place));
+    }
+    let shown: Vec<&Call> = order.iter().map(|place| &calls[*place]).collect();
+    let names = names(&shown);
+    let name = |call| names[order.iter().position(|other| *other == call).expect("the call is shown")].clone();
+    let reasons = Reasons { steps: Vec::new(), hence: hence(&name) };
+    let bars = bars_of(&shown, &names);
+    let mut lines = body(&bars, &reasons, &[], &reasons.hence, places);
     lines.extend(conclusion(&bars, conflict.is_smallest, places));
     let headline = headline(shown.len(), "no order");
     Explanation { about: Some(conflict.key.to_string()), headline, hence: reasons.hence, lines }
@@ -156,7 +179,7 @@ fn names(shown: &[&Call]) -> Vec<String> {
         let letter = letters[place];
         let count = counts.entry(letter).or_default();
         *count += 1;
-        if letters.iter().filter(|other| **other == letter).count() == 1 {
+        if *count == 1 && letters.iter().filter(|other| **other == letter).count() == 1 {
             letter.to_owned()
         } else {
             format!("{letter}{count}")

@@ -77,18 +77,12 @@ const MOST_ENTRIES: usize = 64;
 
 /// Proves that these calls have no valid order. `names` has one name per call.
 pub fn reasons(models: &[Model], entries: &[Entry], names: &[String], order: Order) -> Reasons {
-    let mut deduction = Deduction {
-        models,
-        order,
-        entries,
-        names,
-        befores: Vec::new(),
-        known: vec![vec![None; entries.len()]; entries.len()],
-        end: None,
-    };
+    let mut deduction =
+        Deduction { models, order, entries, names, befores: Vec::new(), known: Vec::new(), end: None };
     if entries.len() > MOST_ENTRIES {
         return deduction.told();
     }
+    deduction.known = vec![vec![None; entries.len()]; entries.len()];
     deduction.compare_times();
     // Lists probably come from appends, which are not among the calls if their order does not matter.
     let shows_list =

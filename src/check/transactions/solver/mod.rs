@@ -14,7 +14,7 @@ use std::collections::BTreeMap;
 
 /// Maximum number of steps in which the solver gets no further in the history. Our choice: a few seconds. The problem is NP-complete, so more
 /// time seldom helps.
-const MAX_STALL: u64 = 400_000_000;
+const MAX_STALL: u64 = 200_000_000;
 
 /// Maximum number of variables and of literals in clauses; beyond it, the solver forgets them. Our choice: less than 200 MB.
 const MAX_LEARNED: usize = 1_000_000;

@@ -1,14 +1,15 @@
-//! PatternResult patterns of conflict, found without a search.
+//! Known patterns of conflict, found without a search.
 //!
 //! If every value is added only once, each conflict involves a few calls in one of a few patterns. Looking for these takes one
 //! pass over the calls, however many orders there are.
 //!
 //! - [`queue`] knows the patterns of queues, with order or without.
 //! - [`set`] knows those of sets.
-//! - For locks we look only for the most common pattern, and leave the rest to the search.
+//! - [`lock`] knows only the most common ones of locks, and leaves the rest to the search.
 //! - [`impossible`] looks for single values that a call cannot have found, in a key of any type: nobody wrote them, or they had been
 //!   overwritten.
 
+mod lock;
 mod overwritten;
 mod queue;
 mod set;
@@ -42,6 +43,7 @@ pub enum PatternResult {
 pub fn known(keyed: &Keyed) -> PatternResult {
     let is_queue = |entry: &Entry| matches!(entry.op, Op::Append(..) | Op::Take(_));
     let is_set = |entry: &Entry| matches!(entry.op, Op::Append(..) | Op::Get(_));
+    let is_lock = |entry: &Entry| matches!(entry.op, Op::Acquire(_) | Op::Release(_));
     let entries = &keyed.entries;
     match keyed.model {
         Model::Store | Model::Bag if entries.iter().all(is_queue) => {
@@ -50,7 +52,7 @@ pub fn known(keyed: &Keyed) -> PatternResult {
         Model::Set if entries.iter().all(is_set) => {
             added_once(entries).map_or(PatternResult::Nothing, |added| set::known(entries, &added))
         }
-        Model::Lock => lock(entries),
+        Model::Lock | Model::Mutex if entries.iter().all(is_lock) => lock::known(entries, keyed.model),
         _ => PatternResult::Nothing,
     }
 }
@@ -103,34 +105,4 @@ impl First {
     fn told(self, otherwise: PatternResult) -> PatternResult {
         self.0.map_or(otherwise, |(stuck, entries)| PatternResult::Conflict { entries, stuck })
     }
-}
-
-/// Looks for two clients that certainly held a lock at the same time.
-fn lock(entries: &[Entry]) -> PatternResult {
-    let mut releases: BTreeMap<&str, Vec<&Entry>> = BTreeMap::new();
-    for entry in entries.iter().filter(|entry| matches!(entry.op, Op::Release(_))) {
-        releases.entry(&entry.client).or_default().push(entry);
-    }
-    let mut first = First::default();
-    let mut holders: Vec<(usize, u32)> = Vec::new();
-    let mut acquired: Vec<usize> =
-        (0..entries.len()).filter(|place| matches!(entries[*place].op, Op::Acquire(_))).collect();
-    acquired.retain(|place| entries[*place].ended.is_some());
-    acquired.sort_by_key(|place| entries[*place].ended);
-    for acquire in acquired {
-        let entry = &entries[acquire];
-        let own = releases.get(&*entry.client).into_iter().flatten();
-        let until = own.filter(|release| end(release) > entry.invoked).map(|release| release.invoked).min();
-        let until = until.unwrap_or(u32::MAX);
-        holders.retain(|(_, until)| *until > end(entry));
-        if until < end(entry) {
-            continue;
-        }
-        if let Some((other, _)) = holders.first() {
-            first.add(entries, vec![*other, acquire]);
-            break;
-        }
-        holders.push((acquire, until));
-    }
-    first.told(PatternResult::Nothing)
 }

@@ -1,0 +1,220 @@
+//! Counters: calls add numbers, which may be negative, and reads return the sum.
+//!
+//! While adds are open, a read may return a range of numbers. One pass finds the reads outside their range, and reads that go backwards. That
+//! is not enough for linearizability: 3 is in the range of an open add of 5. So a [search](search::search) for an order follows.
+
+mod search;
+
+use super::order::entries::{Entry, Keyed, Meaning, by_key};
+use super::order::models::KnownResult;
+use super::order::search::Found;
+use super::pages::{Explanation, of_calls};
+use super::{Budget, Call, Conflict, Judgement, Places};
+use pessimist_node::{Datum, Op};
+use search::{Access, search};
+
+/// Maximum number of states for one attempt to do without some reads. Our choice.
+const STATES: u64 = 100_000;
+
+/// Maximum number of reads of which each is tried without. Our choice: the page has room for fewer.
+const MAX_READS: usize = 64;
+
+/// The model of a counter. An add is an [`Op::Append`] of a number.
+#[derive(Clone, Copy, Debug)]
+pub struct Counter {
+    /// The value of each key before the first call.
+    pub initial: i64,
+}
+
+impl Counter {
+    /// Judges whether a history is linearizable, key by key. The `needed` calls of a conflict are its reads.
+    pub fn judge(self, calls: &[Call], budget: &mut Budget<'_>) -> Judgement {
+        let keyed = by_key(calls, Meaning::RUN);
+        let tallies: Vec<Tally> = keyed.iter().map(|keyed| Tally::new(keyed, self)).collect();
+        let (given, mut decided) = (budget.states, 0);
+        if let Some(conflict) =
+            tallies.iter().find_map(|tally| Some(tally.conflict(&tally.impossible_reads()?, true)))
+        {
+            return Judgement::Unexplained(conflict);
+        }
+        for tally in &tallies {
+            match tally.search(&tally.reads, budget) {
+                Found::Order => decided += 1,
+                Found::None(stuck) => return Judgement::Unexplained(tally.minimize(stuck, budget.go_on)),
+                Found::Undecided => {}
+            }
+        }
+        if decided < keyed.len() {
+            return Judgement::Undecided { decided, keys: keyed.len(), states: given - budget.states };
+        }
+        Judgement::Explained { calls: keyed.iter().map(|keyed| keyed.entries.len()).sum(), keys: keyed.len() }
+    }
+
+    /// Explains a conflict that [`Counter::judge`] has found in these calls.
+    pub fn explain(self, calls: &[Call], conflict: &Conflict, places: Places) -> Explanation {
+        let keyed = by_key(calls, Meaning::RUN);
+        let keyed = keyed.iter().find(|keyed| keyed.key == conflict.key).expect("the conflict is about these calls");
+        let tally = Tally::new(keyed, self);
+        let reads: Vec<&Access> = tally.reads.iter().filter(|read| conflict.needed.contains(&read.call)).collect();
+        of_calls(calls, conflict, places, |name| {
+            let (first, got, sum) = (name(reads[0].call), reads[0].number, tally.settled(reads[0].invoked));
+            let start = format!(
+                "The counter starts at {}, and the adds that had ended before {first} began make it {sum}.",
+                self.initial
+            );
+            match (&reads[..], tally.range(reads[0])) {
+                ([_], (low, high)) if low == high => format!("{start} Hence {first} must get {sum}. It got {got}."),
+                ([_], (low, high)) if got < low || high < got => {
+                    format!("{start} With the open adds, {first} must get {low} to {high}. It got {got}.")
+                }
+                ([_], _) => format!("{start} No order of the open adds leads to {got}, which {first} got."),
+                ([one, other], _) if tally.goes_back(one, other) => {
+                    let second = name(other.call);
+                    format!(
+                        "{first} ended before {second} began, and no add is negative. Hence {second} must get at least {got}. It got {}.",
+                        other.number
+                    )
+                }
+                _ => format!("{start} No order of the other adds gives each of these reads its number."),
+            }
+        })
+    }
+}
+
+/// Sums of the numbers before each position of a history.
+struct Sums(Vec<(u32, i128)>);
+
+impl Sums {
+    fn new(numbers: impl Iterator<Item = (u32, i128)>) -> Self {
+        let mut sums: Vec<(u32, i128)> = numbers.collect();
+        sums.sort_unstable();
+        (1..sums.len()).for_each(|index| sums[index].1 += sums[index - 1].1);
+        Sums(sums)
+    }
+
+    fn before(&self, position: u32) -> i128 {
+        self.0[..self.0.partition_point(|(other, _)| *other < position)].last().map_or(0, |(_, sum)| *sum)
+    }
+}
+
+/// The calls of one counter, in the order in which they began.
+struct Tally<'a> {
+    keyed: &'a Keyed,
+    initial: i128,
+    adds: Vec<Access>,
+    reads: Vec<Access>,
+    /// For the negative and for the positive adds: their sums by beginning, and by end.
+    sums: [(Sums, Sums); 2],
+}
+
+impl<'a> Tally<'a> {
+    fn new(keyed: &'a Keyed, counter: Counter) -> Self {
+        let access = |entry: &Entry| {
+            let number = match (&entry.op, &entry.told) {
+                (Op::Append(_, Datum::Int(number)), _) | (_, KnownResult::Value(Datum::Int(number))) => *number,
+                _ => 0,
+            };
+            let (invoked, ended) = (entry.invoked, entry.ended.unwrap_or(u32::MAX));
+            Access { call: entry.call, is_read: entry.op.is_read(), number: number.into(), invoked, ended }
+        };
+        let accesses = keyed.entries.iter().map(access).filter(|access| access.is_read || access.number != 0);
+        let (reads, adds): (Vec<Access>, Vec<Access>) = accesses.partition(|access| access.is_read);
+        let sums = [-1, 1].map(|sign| {
+            let adds = adds.iter().filter(|add| add.number.signum() == sign);
+            (
+                Sums::new(adds.clone().map(|add| (add.invoked, add.number))),
+                Sums::new(adds.map(|add| (add.ended, add.number))),
+            )
+        });
+        Tally { keyed, initial: counter.initial.into(), adds, reads, sums }
+    }
+
+    /// Returns the value after the adds that had ended before a position.
+    fn settled(&self, position: u32) -> i128 {
+        self.initial + self.sums.iter().map(|(_, ended)| ended.before(position)).sum::<i128>()
+    }
+
+    /// Returns bounds for the result of a read.
+    fn range(&self, read: &Access) -> (i128, i128) {
+        let open =
+            |(begun, ended): &(Sums, Sums)| begun.before(read.ended.saturating_add(1)) - ended.before(read.invoked);
+        self.sums.each_ref().map(|sums| self.settled(read.invoked) + open(sums)).into()
+    }
+
+    /// Returns whether a later read returned less than an earlier one, although the counter only grows.
+    fn goes_back(&self, earlier: &Access, later: &Access) -> bool {
+        earlier.ended < later.invoked && later.number < earlier.number && self.sums[0].0.before(u32::MAX) == 0
+    }
+
+    /// Returns the first read that is outside its range, or the first two that go backwards.
+    fn impossible_reads(&self) -> Option<Vec<Access>> {
+        let mut by_end = self.reads.clone();
+        by_end.sort_by_key(|read| read.ended);
+        let mut by_end = by_end.into_iter().peekable();
+        let mut highest: Option<Access> = None;
+        self.reads.iter().find_map(|read| {
+            let (low, high) = self.range(read);
+            if !(low..=high).contains(&read.number) {
+                return Some(vec![*read]);
+            }
+            let ended = std::iter::from_fn(|| by_end.next_if(|other| other.ended < read.invoked));
+            highest = highest.into_iter().chain(ended).max_by_key(|other| other.number);
+            highest.filter(|earlier| self.goes_back(earlier, read)).map(|earlier| vec![earlier, *read])
+        })
+    }
+
+    /// Returns some reads, and the adds that were open between the beginning of the first and the end of the last.
+    fn with_open_adds(&self, reads: &[Access]) -> Vec<Access> {
+        let end = reads.iter().map(|read| read.ended).max().unwrap_or(0);
+        let is_open =
+            |add: &&Access| reads.first().is_some_and(|first| first.invoked <= add.ended) && add.invoked <= end;
+        let mut accesses: Vec<Access> = self.adds.iter().filter(is_open).chain(reads).copied().collect();
+        accesses.sort_by_key(|access| access.invoked);
+        accesses
+    }
+
+    /// Looks for an order of all adds and these reads.
+    fn search(&self, reads: &[Access], budget: &mut Budget<'_>) -> Found {
+        reads
+            .first()
+            .map_or(Found::Order, |first| search(&self.with_open_adds(reads), self.settled(first.invoked), budget))
+    }
+
+    /// Returns a conflict with few reads; the search got no further than the position `stuck`.
+    fn minimize(&self, stuck: u32, go_on: &mut dyn FnMut() -> bool) -> Box<Conflict> {
+        let mut attempt = |reads: &[Access]| self.search(reads, &mut Budget { states: STATES, go_on });
+        let (middle, count) = (self.reads.partition_point(|read| read.invoked < stuck), self.reads.len());
+        let around = |radius: usize| &self.reads[middle.saturating_sub(radius)..count.min(middle + radius)];
+        let mut windows = (0..=count.ilog2()).map(|power| around(1 << power));
+        let mut reads =
+            windows.find(|reads| matches!(attempt(reads), Found::None(_))).unwrap_or(&self.reads).to_vec();
+        let mut is_smallest = reads.len() <= MAX_READS;
+        for index in (0..reads.len()).rev().take(MAX_READS) {
+            let rest = [&reads[..index], &reads[index + 1..]].concat();
+            match attempt(&rest) {
+                Found::None(_) => reads = rest,
+                Found::Order => {}
+                Found::Undecided => is_smallest = false,
+            }
+        }
+        self.conflict(&reads, is_smallest)
+    }
+
+    fn conflict(&self, reads: &[Access], is_smallest: bool) -> Box<Conflict> {
+        let shown = match reads {
+            [earlier, later] if self.goes_back(earlier, later) => reads.to_vec(),
+            _ => self.with_open_adds(reads),
+        };
+        let end = reads.iter().map(|read| read.ended).max().unwrap_or(0);
+        Box::new(Conflict {
+            key: self.keyed.key.clone(),
+            model: self.keyed.model,
+            shown: shown.iter().map(|access| access.call).collect(),
+            needed: reads.iter().map(|read| read.call).collect(),
+            droppable: Vec::new(),
+            past: self.adds.iter().filter(|add| add.ended < reads[0].invoked).map(|add| add.call).collect(),
+            is_smallest,
+            prefix: self.keyed.entries.partition_point(|entry| entry.invoked < end),
+        })
+    }
+}
