@@ -19,17 +19,22 @@ const MAX_WORK: usize = 30_000_000;
 
 /// Returns a cycle for a level that is broken. The transactions `near` take part in the contradiction.
 pub fn cycle(facts: &Facts, level: Isolation, near: &[usize], go_on: &mut dyn FnMut() -> bool) -> Cycle {
-    if let Some(cycle) = worst(facts, &Graph::evident(facts), level) {
-        return without_detours(facts, cycle, level);
+    if let Some(cycle) = evident(facts, level) {
+        return cycle;
     }
     let kept = breaking(std::slice::from_ref(facts), level, near, &[], go_on);
     let kept = kept.unwrap_or_else(|| (0..facts.transactions.len()).collect());
     renumbered(of_excerpt(&facts.excerpt(&kept), level, go_on), &kept)
 }
 
+/// Returns a forbidden cycle that needs no assumption about the order of writes.
+pub fn evident(facts: &Facts, level: Isolation) -> Option<Cycle> {
+    worst(facts, &Graph::evident(facts), level).map(|cycle| without_detours(facts, cycle, level))
+}
+
 /// Returns a cycle of the weakest level that an excerpt breaks.
 fn of_excerpt(facts: &Facts, level: Isolation, go_on: &mut dyn FnMut() -> bool) -> Cycle {
-    if let Some(cycle) = worst(facts, &Graph::evident(facts), level) {
+    if let Some(cycle) = evident(facts, level) {
         return cycle;
     }
     let weaker = level.weaker().expect("the cycles that break read committed are evident");

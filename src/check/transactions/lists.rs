@@ -47,7 +47,8 @@ pub fn versions(key: &Key, accesses: &Accesses, facts: &mut Facts) -> KeyFacts {
         facts.anomalies.extend(future_read(key, accesses, read));
         facts.anomalies.extend(intermediate_read(key, accesses, read));
         let version = read.items().len() - initial;
-        if of_key.versions[version].writer != Some(read.by) {
+        // An element that several transactions appended may be the reader's own.
+        if of_key.versions[version].writer.map_or(version == 0 || read.is_external, |writer| writer != read.by) {
             of_key.reads.push((read.by, version));
         }
     }

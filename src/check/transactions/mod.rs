@@ -206,7 +206,10 @@ fn verdict(facts: &Facts, level: Isolation, go_on: &mut dyn FnMut() -> bool) -> 
         return Verdict::Broken(worst.clone());
     }
     match order(facts, level, go_on) {
-        Searched::Order(_) => facts.doubt.clone().map_or(Verdict::Holds, Verdict::Undecided),
+        // The search does not relate versions across an element whose writer is not known, so an evident cycle may remain.
+        Searched::Order(_) => facts.doubt.clone().map_or(Verdict::Holds, |doubt| {
+            diagnosis::evident(facts, level).map(Anomaly::Cycle).map_or(Verdict::Undecided(doubt), Verdict::Broken)
+        }),
         Searched::Refuted(near) => Verdict::Broken(Anomaly::Cycle(diagnosis::cycle(facts, level, &near, go_on))),
         Searched::Stopped => Verdict::Undecided(Doubt::Stopped),
     }
