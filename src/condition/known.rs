@@ -163,7 +163,7 @@ impl Known {
         let needed = &self.needed;
         let transaction = Transaction::of(&operation.op);
         let reads = match &transaction {
-            Some(transaction) => read_keys(&transaction).any(|key| needed.reads.contains(key)),
+            Some(transaction) => read_keys(transaction).any(|key| needed.reads.contains(key)),
             None => operation.op.is_read() && operation.op.key().is_some_and(|key| needed.reads.contains(key)),
         };
         if reads {
