@@ -97,6 +97,14 @@ impl<N: Node> World<N> {
     pub(crate) fn arrive<S: Sink<N>>(&mut self, envelope: Envelope<N::Msg>, sink: &mut S) {
         let index = self.environment.wiring.index(envelope.from, envelope.to);
         let state = self.environment.links[index];
+        match state.released {
+            Some(last) if envelope.send > last => {
+                self.queue.add(self.environment.now, Job::Deliver(envelope));
+                return;
+            }
+            Some(last) if envelope.send == last => self.environment.links[index].released = None,
+            _ => {}
+        }
         if envelope.lost {
             self.lose(envelope, LossReason::Chance, sink);
         } else if state.cuts > 0 && self.environment.wiring.link(index).on_cut == OnCut::Drop {
@@ -114,19 +122,38 @@ impl<N: Node> World<N> {
         self.emit(None, Some(send), What::Lost { from, to, reason, msg: &msg }, sink);
     }
 
-    /// Delivers the messages that waited on these links and do not have to wait any more, in the order in which they started to wait.
+    /// Delivers the messages that waited on these links and do not have to wait any more, in the order in which they started to wait. A
+    /// link that keeps order delivers them in the order of sending, and not before earlier messages that are still on their way.
     pub(crate) fn let_go(&mut self, links: &[(NodeId, NodeId)]) {
-        let (Environment { wiring, links: states, now, .. }, queue) = (&self.environment, &mut self.queue);
-        let freed = |envelope: &Envelope<N::Msg>| {
-            let state = states[wiring.index(envelope.from, envelope.to)];
-            state.cuts == 0 && !state.holds && links.contains(&(envelope.from, envelope.to))
-        };
+        let Environment { wiring, links: states, now, .. } = &mut self.environment;
+        let link_of = |envelope: &Envelope<N::Msg>| wiring.index(envelope.from, envelope.to);
+        let keeps_order = |envelope: &Envelope<N::Msg>| wiring.link(link_of(envelope)).order != Order::Any;
+        let mut freed: Vec<Envelope<N::Msg>> = Vec::new();
         for envelope in std::mem::take(&mut self.held) {
-            if freed(&envelope) {
-                queue.add(*now, Job::Deliver(envelope));
-            } else {
+            let link = link_of(&envelope);
+            if states[link].cuts > 0 || states[link].holds || !links.contains(&(envelope.from, envelope.to)) {
                 self.held.push(envelope);
+                continue;
             }
+            let of_link = freed.iter().enumerate().rev().take_while(|_| keeps_order(&envelope));
+            let later = of_link
+                .filter(|(_, other)| link_of(other) == link)
+                .take_while(|(_, other)| other.send > envelope.send);
+            freed.insert(later.last().map_or(freed.len(), |(place, _)| place), envelope);
+        }
+        let on_their_way = self.queue.iter().filter_map(|(due, job)| match job {
+            Job::Deliver(envelope) if keeps_order(envelope) => Some((link_of(envelope), envelope.send, due.time())),
+            _ => None,
+        });
+        let on_their_way: Vec<_> = on_their_way.collect();
+        for envelope in freed {
+            let link = link_of(&envelope);
+            let earlier = on_their_way.iter().filter(|(other, send, _)| *other == link && *send < envelope.send);
+            let due = earlier.map(|(.., due)| *due).max();
+            if due.is_none() && keeps_order(&envelope) {
+                states[link].released = Some(envelope.send);
+            }
+            self.queue.add(due.unwrap_or(*now), Job::Deliver(envelope));
         }
     }
 

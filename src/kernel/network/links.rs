@@ -2,7 +2,7 @@
 
 use crate::plan::{Link, Plan};
 use crate::random::draw::{Key, derive_key};
-use pessimist_node::{NodeId, SimSpan, SimTime};
+use pessimist_node::{EventId, NodeId, SimSpan, SimTime};
 
 /// The part of the network that does not change during a run.
 #[derive(Clone, Debug)]
@@ -73,6 +73,8 @@ pub struct LinkState {
     pub lag: SimSpan,
     /// The latest arrival time of all messages so far. Only links that keep the order of messages use it.
     pub last_arrival: SimTime,
+    /// On such a link, the last of the messages that have just been released. Later messages must wait for it.
+    pub released: Option<EventId>,
 }
 
 /// Returns a key for random draws at each node, for one purpose.
