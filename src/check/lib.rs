@@ -40,8 +40,8 @@ pub use violation::Violation;
 /// Names for the other layers. The crate `pessimist` hides them, so they can change.
 #[doc(hidden)]
 pub mod internal {
-    pub use crate::judge::mark_quiet;
     pub use crate::client_history::counter::Counter;
+    pub use crate::judge::mark_quiet;
     pub use crate::recorded::counter::read_counter;
     pub use crate::shapes::shapes;
     pub use crate::verdict::evidence::unseen;

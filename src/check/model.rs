@@ -151,6 +151,8 @@ pub struct Executed {
     operations: Log<u32>,
     /// The number of operations, and the sum of their digests: equal for two nodes that executed the same operations.
     sum: (u64, u64),
+    /// Whether it contains operations that reached the disk just before a crash, so that the node could not declare them.
+    pub(crate) has_undeclared: bool,
 }
 
 const NO_OPERATION: u32 = u32::MAX;

@@ -21,6 +21,9 @@
 //! content of its disk when it boots ([`Fact::Restored`](pessimist_node::Fact::Restored)). So the caller, who has the disks,
 //! boots the crashed nodes once more on a copy of the judge and passes that copy to [`Judge::after_restart`]. Without it the
 //! judge assumes that a crashed node's disk holds everything that the node had declared.
+//!
+//! A node without a log declares only how many operations its disk holds. If these are more than it had declared before, the judge does
+//! not know which, and reports no write as missing that could be among them.
 
 use crate::claim::Property;
 use crate::history::OperationHistory;
@@ -91,7 +94,11 @@ impl Judge {
                 let is_committed = operation.applied.is_some() || index <= self.history.committed;
                 is_committed && survivor.model.log.digest_at(index) == Some(digest)
             });
-            in_log || survivor.applied.contains(&operation.id) || self.consumption.has_effect(operation.id)
+            let may_be_undeclared = operation.applied.is_none() && survivor.model.executed.has_undeclared;
+            in_log
+                || may_be_undeclared
+                || survivor.applied.contains(&operation.id)
+                || self.consumption.has_effect(operation.id)
         })
     }
 

@@ -119,13 +119,16 @@ impl Raft {
         former.chain(group).find(agrees).map(|(_, executed)| executed.up_to(index))
     }
 
-    /// Returns the entries that a node without a log had executed before it booted. Its disk may hold one operation more than
+    /// Returns the entries that a node without a log had executed before it booted. Its disk may hold more operations than
     /// it had declared.
     fn executed_before(&self, node: NodeId, index: u64) -> Executed {
         let former = self.models[node.index()].former.as_deref();
-        let Some((_, executed)) = former.filter(|(log, _)| log.last() == 0) else { return Executed::after(index) };
+        // An earlier snapshot of such a node has left an entry without a term.
+        let has_no_log = |log: &Chain| log.last() == 0 || log.term_at(log.last()) == Some(0);
+        let Some((_, executed)) = former.filter(|(log, _)| has_no_log(log)) else { return Executed::after(index) };
         let mut executed = executed.clone();
         executed.push(index, None);
+        executed.has_undeclared = true;
         executed
     }
 
