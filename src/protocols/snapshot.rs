@@ -20,7 +20,7 @@
 //!
 //! # Not implemented
 //!
-//! Collecting the parts at one node, and a second snapshot.
+//! Collecting the parts at one node, and a second snapshot. Crashes of accounts: as in the paper, no process fails.
 //!
 //! # The mutant
 //!

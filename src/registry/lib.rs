@@ -5,6 +5,7 @@ mod vocabularies;
 use pessimist_node::Cluster;
 use pessimist_protocols::mutant::Mutant;
 use pessimist_protocols::replication::{chain, leaderless, multi_leader, single_leader};
+use pessimist_protocols::timeouts::WithTimeouts;
 use pessimist_protocols::{
     broadcast, clocks, consumer_group, derived, document, last_write_wins, lease, look_aside, merged, object_store,
     partition, paxos, percolator, postcards, raft, service, shards, shared_text, siblings, single_server, snapshot,
@@ -43,10 +44,14 @@ pub fn standard() -> Registry {
         .with_vocabulary::<Mutant<clocks::cristian::NoWay>>("CristianMutant", &known::CRISTIAN, any)
         .with_vocabulary::<clocks::Hybrid>("Hybrid", &known::HYBRID, any)
         .with_vocabulary::<Mutant<clocks::hybrid::Deaf>>("HybridMutant", &known::HYBRID, any)
-        .with_vocabulary::<clocks::TrueTime>("TrueTime", &known::TRUE_TIME, any)
-        .with_vocabulary::<Mutant<clocks::true_time::NoWait>>("TrueTimeMutant", &known::TRUE_TIME, any)
-        .with_vocabulary::<last_write_wins::LastWriteWins>("LastWriteWins", &known::LAST_WRITE_WINS, any)
-        .with_vocabulary::<lease::Lease>("Lease", &known::LEASE, any)
+        .with_vocabulary::<WithTimeouts<clocks::TrueTime>>("TrueTime", &known::TRUE_TIME, any)
+        .with_vocabulary::<WithTimeouts<Mutant<clocks::true_time::NoWait>>>("TrueTimeMutant", &known::TRUE_TIME, any)
+        .with_vocabulary::<WithTimeouts<last_write_wins::LastWriteWins>>(
+            "LastWriteWins",
+            &known::LAST_WRITE_WINS,
+            any,
+        )
+        .with_vocabulary::<WithTimeouts<lease::Lease>>("Lease", &known::LEASE, any)
         .with_quick::<transactions::Transactions>(
             "Transactions",
             &known::TRANSACTIONS,
@@ -72,6 +77,11 @@ pub fn standard() -> Registry {
             &known::CONSUMER_GROUP,
             consumer_group::mutants::Config::check_within,
         )
+        .with_vocabulary::<Mutant<consumer_group::mutants::DropsPartitions>>(
+            "RebalanceMutant",
+            &known::CONSUMER_GROUP,
+            consumer_group::Config::check_within,
+        )
         .with_vocabulary::<stream::Stream>("Stream", &known::STREAM, stream::Config::check_within)
         .with_vocabulary::<stream::mutants::Mutant>(
             "StreamMutant",
@@ -94,8 +104,8 @@ pub fn standard() -> Registry {
             &known::OBJECT_STORE,
             object_store::mutants::Config::check_within,
         )
-        .with_vocabulary::<look_aside::LookAside>("LookAside", &known::LOOK_ASIDE, any)
-        .with_vocabulary::<task_pool::TaskPool>("TaskPool", &known::TASK_POOL, any)
+        .with_vocabulary::<WithTimeouts<look_aside::LookAside>>("LookAside", &known::LOOK_ASIDE, any)
+        .with_vocabulary::<WithTimeouts<task_pool::TaskPool>>("TaskPool", &known::TASK_POOL, any)
         .with_vocabulary::<service::Service>("Service", &known::SERVICE, service::Config::check_within)
         .with_vocabulary::<service::mutants::Mutant>(
             "ServiceMutant",
@@ -160,7 +170,7 @@ pub fn standard() -> Registry {
         )
         .with_vocabulary::<broadcast::Mutant>("BroadcastMutant", &known::BROADCAST, any)
         .with_vocabulary::<snapshot::Account>("Snapshot", &known::SNAPSHOT, any)
-        .with_vocabulary::<siblings::Cart>("Siblings", &known::SIBLINGS, any)
+        .with_vocabulary::<WithTimeouts<siblings::Cart>>("Siblings", &known::SIBLINGS, any)
         .with_quick::<multi_leader::MultiLeader>(
             "MultiLeader",
             &known::MULTI_LEADER,

@@ -20,7 +20,8 @@
 //! # Not implemented
 //!
 //! Only gossip and Raft send lost messages again; the other protocols assume that links are reliable while both ends
-//! run. Nodes that crash do not return, because they would not know what they had sent and delivered.
+//! run. Nodes that crash do not return, because they would not know what they had sent and delivered. [`best_effort`] and
+//! [`total`] also need links that deliver no message twice.
 //!
 //! # References
 //!

@@ -12,6 +12,8 @@
 //! Messages may be delayed, lost or duplicated. Clocks are nearly synchronized: no two differ by more than
 //! [`Config::epsilon`]. The algorithm does not use that bound; only the guarantee depends on it.
 //!
+//! A node that crashes does not return. Its pair is only in its memory, so after a restart its timestamps could go back.
+//!
 //! # Guarantees
 //!
 //! Always: if one event happened before another, its pair is smaller (Theorem 1). If the clocks are within the bound:

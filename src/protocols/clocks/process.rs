@@ -12,6 +12,8 @@
 //! A [`Clock`] defines how an own step and a received timestamp change it. A process updates its clock before it acts,
 //! so a message carries the timestamp of its send event.
 //!
+//! A process that crashes does not return, as in the papers. Its clock is only in its memory, and would begin at zero again.
+//!
 //! # Operations
 //!
 //! `Do("work")`: an internal step. `Do("send", "b")`: a message to b. `Do("send all")`: a message to each other

@@ -26,7 +26,7 @@ impl Broker {
         // Nobody knows how old a record is after a restart, so it may live longer than it should.
         let records = broker.logs.partitions.values().flat_map(|log| &log.records);
         records.for_each(|record| broker.limit_age(ctx, record.operation));
-        broker.rebalance(ctx);
+        broker.rebalance(ctx, None);
         broker
     }
 
@@ -51,7 +51,7 @@ impl Broker {
             Timer::Silent(member) if self.members.remove(&member) => {
                 let name = ctx.cluster().name(member).to_owned();
                 ctx.observe(Fact::note(format!("{name} is silent and loses its partitions")));
-                self.rebalance(ctx);
+                self.rebalance(ctx, None);
             }
             Timer::Expire(operation) => self.on_expire(ctx, operation),
             _ => {}
@@ -74,10 +74,12 @@ impl Broker {
     fn on_sign_of_life(&mut self, ctx: &mut Ctx, from: NodeId, generation: u64) {
         ctx.set_timer(Timer::Silent(from), self.config.session);
         if self.members.insert(from) {
-            self.rebalance(ctx);
+            self.rebalance(ctx, None);
         } else if generation < self.logs.generation {
-            // It has restarted, or the message with its partitions was lost.
+            // It has restarted, the message with its partitions was lost, or it has not given a partition back yet.
             self.assign(ctx, from);
+        } else if self.targets().any(|(partition, target)| target != from && self.owner(&partition) == Some(from)) {
+            self.rebalance(ctx, Some(from));
         }
     }
 
@@ -91,38 +93,62 @@ impl Broker {
         }
     }
 
-    /// Stores how far the group has come. A consumer of an older generation has lost its partitions.
+    /// Stores how far the group has come, unless the consumer has lost the partition since that generation.
     fn on_commit(&mut self, ctx: &mut Ctx, from: NodeId, generation: u64, partition: Key, offset: u64) {
-        if self.config.fence && generation < self.logs.generation {
+        let owns =
+            self.logs.owners.get(&partition).is_some_and(|(owner, since)| *owner == from && *since <= generation);
+        let gives_back = generation == self.logs.generation && !self.assigned(from).any(|own| own == partition);
+        if self.config.fence && !owns {
             let name = ctx.cluster().name(from).to_owned();
             ctx.observe(Fact::note(format!("{name} belongs to an older generation: its commit is refused")));
+            if gives_back {
+                ctx.send(from, Msg::Gone { partition, offset, left: (offset, offset) });
+            }
             return;
         }
-        if self.logs.committed.get(&partition) != Some(&offset) {
+        // The owner's commits can overtake each other. Only a rebuild goes back, to the first record.
+        let is_overtaken = owns && (1..self.logs.committed(&partition)).contains(&offset);
+        if !is_overtaken && self.logs.committed.get(&partition) != Some(&offset) {
             self.write(ctx, LogWrite::Commit(partition.clone(), offset));
         }
-        if self.config.commit == Commit::Before {
+        if self.config.commit == Commit::Before || gives_back {
             ctx.send(from, Msg::Committed(partition, offset));
         }
     }
 
-    /// Distributes the partitions over the members.
-    fn rebalance(&mut self, ctx: &mut Ctx) {
-        self.write(ctx, LogWrite::Generation(self.logs.generation + 1));
-        for member in self.members.clone() {
-            self.assign(ctx, member);
-        }
+    /// Begins a generation. A partition moves only if its owner is no member any more, or is the one that has given it back (KIP-848).
+    fn rebalance(&mut self, ctx: &mut Ctx, given_back_by: Option<NodeId>) {
+        let generation = self.logs.generation + 1;
+        let owners = self.targets().map(|(partition, target)| {
+            let keeps =
+                |owner: NodeId| owner == target || self.members.contains(&owner) && Some(owner) != given_back_by;
+            let kept = self.logs.owners.get(&partition).copied().filter(|(owner, _)| keeps(*owner));
+            (partition, kept.unwrap_or((target, generation)))
+        });
+        self.write(ctx, LogWrite::Generation(generation, owners.collect()));
+        self.members.iter().for_each(|member| self.assign(ctx, *member));
+    }
+
+    /// Returns each partition with the member that should have it.
+    fn targets(&self) -> impl Iterator<Item = (Key, NodeId)> {
+        self.config.partitions.iter().map(|name| Key::from(name.as_str())).zip(self.members.iter().copied().cycle())
+    }
+
+    fn owner(&self, partition: &Key) -> Option<NodeId> {
+        self.logs.owners.get(partition).map(|(owner, _)| *owner)
+    }
+
+    /// Returns the partitions that a member owns and should keep.
+    fn assigned(&self, member: NodeId) -> impl Iterator<Item = Key> {
+        let own = self
+            .targets()
+            .filter(move |(partition, target)| *target == member && self.owner(partition) == Some(member));
+        own.map(|(partition, _)| partition)
     }
 
     fn assign(&self, ctx: &mut Ctx, member: NodeId) {
-        let place = self.members.iter().position(|other| *other == member).unwrap_or(0);
-        let own = self.config.partitions.iter().skip(place).step_by(self.members.len().max(1));
-        let with_offset = |name: &String| {
-            let partition = Key::from(name.as_str());
-            let offset = self.logs.committed(&partition);
-            (partition, offset)
-        };
-        ctx.send(member, Msg::Assign(self.logs.generation, own.map(with_offset).collect()));
+        let own = self.assigned(member).map(|partition| (partition.clone(), self.logs.committed(&partition)));
+        ctx.send(member, Msg::Assign(self.logs.generation, own.collect()));
     }
 
     fn limit_age(&self, ctx: &mut Ctx, operation: OperationId) {

@@ -14,6 +14,8 @@ node_value! {
         generation: u64,
         /// The partitions that it owns, as far as it knows.
         partitions: SortedMap<Key, Progress>,
+        /// Those of them that it must give back.
+        leaving: SortedSet<Key>,
         /// The partitions that already had a record in progress when the timer last fired.
         overdue: SortedSet<Key>,
         views: Views,
@@ -40,6 +42,7 @@ impl Consumer {
             config: Arc::new(config.clone()),
             generation: 0,
             partitions: SortedMap::new(),
+            leaving: SortedSet::new(),
             overdue: SortedSet::new(),
             views: views.clone(),
         };
@@ -51,9 +54,7 @@ impl Consumer {
     pub fn on_message(&mut self, ctx: &mut Ctx, from: NodeId, msg: Msg) {
         match msg {
             Msg::Assign(generation, partitions) if generation > self.generation => {
-                self.generation = generation;
-                self.partitions = partitions.into_iter().map(|(name, offset)| self.begin(name, offset)).collect();
-                self.fetch(ctx);
+                self.on_assign(ctx, generation, partitions)
             }
             Msg::Records(partition, offset, record) => self.on_record(ctx, partition, offset, record),
             Msg::Committed(partition, offset) => self.on_committed(ctx, &partition, offset),
@@ -79,16 +80,50 @@ impl Consumer {
         }
     }
 
+    /// Goes on in the partitions that it keeps, begins the new ones, and starts to give the others back.
+    fn on_assign(&mut self, ctx: &mut Ctx, generation: u64, assigned: Vec<(Key, u64)>) {
+        // During a generation that it has missed, another consumer may have come further.
+        let has_missed_one = generation > self.generation + 1;
+        self.generation = generation;
+        self.leaving = self.partitions.keys().cloned().collect();
+        for (partition, committed) in assigned {
+            self.leaving.remove(&partition);
+            if self.partitions.get(&partition).is_none_or(|own| has_missed_one && own.committed < committed) {
+                self.partitions.insert(partition.clone(), self.begin(&partition, committed));
+            }
+        }
+        self.fetch(ctx);
+    }
+
+    /// Forgets a partition that it gives back. After the last one, it confirms the generation, so that others can have them.
+    fn leave(&mut self, ctx: &mut Ctx, partition: &Key) {
+        self.leaving.remove(partition);
+        self.partitions.remove(partition);
+        if self.leaving.is_empty() {
+            self.tell_broker(ctx, Msg::Beat(self.generation));
+        }
+    }
+
+    /// Forgets all partitions with their records in progress, if this generation is new. Only a mutant does this.
+    pub(super) fn drop_partitions(&mut self, generation: u64) {
+        if generation > self.generation {
+            self.partitions = SortedMap::new();
+        }
+    }
+
     /// Begins at the committed offset. A view has its own position, on the same disk.
-    fn begin(&self, partition: Key, committed: u64) -> (Key, Progress) {
+    fn begin(&self, partition: &Key, committed: u64) -> Progress {
         let next = match self.config.view {
             View::Nothing => committed,
-            _ => self.views.get(&partition).next,
+            _ => self.views.get(partition).next,
         };
-        (partition, Progress { next, record: None, committed })
+        Progress { next, record: None, committed }
     }
 
     fn on_record(&mut self, ctx: &mut Ctx, partition: Key, offset: u64, record: Record) {
+        if self.leaving.contains(&partition) {
+            return;
+        }
         let is_next = |progress: &&mut Progress| progress.next == offset && progress.record.is_none();
         let Some(progress) = self.partitions.get_mut(&partition).filter(is_next) else {
             return; // A copy, or a partition that it has lost.
@@ -119,6 +154,8 @@ impl Consumer {
         if progress.record.is_some() && progress.next + 1 == offset && progress.committed < offset {
             progress.committed = offset;
             self.work(ctx, partition);
+        } else if progress.record.is_none() && progress.committed == offset && self.leaving.contains(partition) {
+            self.leave(ctx, partition);
         }
     }
 
@@ -139,11 +176,20 @@ impl Consumer {
         if is_new {
             self.tell_broker(ctx, Msg::Commit(self.generation, partition.clone(), next));
         }
-        self.tell_broker(ctx, Msg::Fetch(partition, next));
+        if !self.leaving.contains(&partition) {
+            self.tell_broker(ctx, Msg::Fetch(partition, next));
+        }
     }
 
     /// Its next record has been deleted. `left` are the offsets from the first record that is left to the next one that comes.
     fn on_gone(&mut self, ctx: &mut Ctx, partition: Key, offset: u64, left: (u64, u64)) {
+        if left.0 == offset {
+            // No record was deleted: the broker has taken the partition away before this consumer could give it back.
+            if self.leaving.contains(&partition) {
+                self.leave(ctx, &partition);
+            }
+            return;
+        }
         let is_next = |progress: &&mut Progress| progress.next == offset && progress.record.is_none();
         let Some(progress) = self.partitions.get_mut(&partition).filter(is_next) else { return };
         progress.next = match self.config.reset {
@@ -154,6 +200,7 @@ impl Consumer {
                     "record {offset} of {partition} is gone, so it stops and calls for help"
                 )));
                 self.partitions.remove(&partition);
+                self.leaving.remove(&partition);
                 return;
             }
         };
@@ -181,7 +228,8 @@ impl Consumer {
 
     /// Shows that it is alive, and asks again for everything that it waits for.
     pub fn on_again(&mut self, ctx: &mut Ctx) {
-        self.tell_broker(ctx, if self.generation == 0 { Msg::Join } else { Msg::Beat(self.generation) });
+        let confirmed = if self.leaving.is_empty() { self.generation } else { self.generation - 1 };
+        self.tell_broker(ctx, if confirmed == 0 { Msg::Join } else { Msg::Beat(confirmed) });
         self.fetch(ctx);
         let busy = self.partitions.iter().filter(|(_, progress)| progress.record.is_some());
         let busy: SortedSet<Key> = busy.map(|(name, _)| name.clone()).collect();
@@ -190,10 +238,14 @@ impl Consumer {
         ctx.set_timer(Timer::Again, self.config.patience);
     }
 
-    /// Asks for the next record of each partition in which it has nothing to do.
+    /// Asks for the next record of each partition in which it has nothing to do. If it gives the partition back, it commits instead.
     fn fetch(&self, ctx: &mut Ctx) {
         for (partition, progress) in self.partitions.iter().filter(|(_, progress)| progress.record.is_none()) {
-            self.tell_broker(ctx, Msg::Fetch(partition.clone(), progress.next));
+            let request = match self.leaving.contains(partition) {
+                true => Msg::Commit(self.generation, partition.clone(), progress.committed),
+                false => Msg::Fetch(partition.clone(), progress.next),
+            };
+            self.tell_broker(ctx, request);
         }
     }
 

@@ -2,7 +2,9 @@
 
 use super::Record;
 use super::views::{ViewChange, Views};
-use pessimist_node::{Disk, Key, OperationId, SortedMap, SortedSet, node_value};
+use pessimist_node::{Disk, Key, NodeId, OperationId, SortedMap, SortedSet, node_value};
+
+pub type Owners = SortedMap<Key, (NodeId, u64)>;
 
 node_value! {
     /// The state that survives a crash. Each role uses its own part.
@@ -25,6 +27,8 @@ node_value! {
         pub committed: SortedMap<Key, u64>,
         /// The last generation of the group.
         pub generation: u64,
+        /// The consumer that may work on each partition, and the generation since which it may.
+        pub owners: Owners,
         /// The numbers of all records, also of deleted ones.
         pub numbers: SortedSet<OperationId>,
     }
@@ -55,7 +59,7 @@ node_value! {
         /// The group has consumed everything before this offset.
         Commit(Key, u64),
         /// A new generation of the group begins.
-        Generation(u64),
+        Generation(u64, Owners),
         /// The records before this offset are deleted.
         Delete(Key, u64),
     }
@@ -81,7 +85,7 @@ impl Logs {
                 self.partitions.entry(partition).or_default().records.push(record);
             }
             LogWrite::Commit(partition, offset) => drop(self.committed.insert(partition, offset)),
-            LogWrite::Generation(generation) => self.generation = generation,
+            LogWrite::Generation(generation, owners) => (self.generation, self.owners) = (generation, owners),
             LogWrite::Delete(partition, offset) => {
                 self.partitions.entry(partition).or_default().delete_before(offset)
             }

@@ -24,9 +24,9 @@ node_value! {
         Listed(OperationId, Datum),
         /// A consumer wants to join the group.
         Join,
-        /// The broker gives a consumer its partitions, each with the next offset.
+        /// The broker gives a consumer its partitions, each with the next offset. It must give all others back.
         Assign(u64, Vec<(Key, u64)>),
-        /// A consumer is alive, and knows this generation.
+        /// A consumer is alive, and has given back what this generation takes from it.
         Beat(u64),
         /// A consumer asks for the record at an offset.
         Fetch(Key, u64),
@@ -38,9 +38,9 @@ node_value! {
         Act(Key, u64, OperationId),
         /// It has happened.
         Acted(Key, u64),
-        /// The broker has stored this offset. It says so only if consumers commit before the effect.
+        /// The broker has stored this offset. It says so only if consumers commit before the effect, or give the partition back.
         Committed(Key, u64),
-        /// The record at this offset has been deleted.
+        /// The record at this offset has been deleted, or the consumer has lost the partition that it wants to give back.
         Gone {
             /// The partition.
             partition: Key,

@@ -10,7 +10,11 @@
 //! A topic has one or more partitions, each a log of its own. The broker gives each partition to one consumer of the group, and remembers how
 //! far the group has come: the *committed offset*. A consumer fetches the record at the next offset, has its effect, and commits the offset
 //! behind it. If a consumer is silent for longer than its session, the broker increases the *generation* and distributes the partitions again
-//! (Apache Kafka, documentation, "Consumers"; KIP-848). With [`Config::fence`] it refuses commits of older generations.
+//! (Apache Kafka, documentation, "Consumers"; KIP-848). With [`Config::fence`] it refuses the commits of a consumer that has lost the partition.
+//!
+//! A partition moves away from a living member in two steps (KIP-848). First the broker assigns it to nobody. The member finishes its
+//! record, commits, and confirms the generation with its heartbeat. Only then does the next generation give the partition to another member.
+//! So a consumer that joins repeats no effect.
 //!
 //! # Guarantees
 //!
@@ -41,7 +45,7 @@
 //!
 //! # Not implemented
 //!
-//! - Replication of the broker (`partition` has it), transactions across partitions, incremental rebalancing.
+//! - Replication of the broker (`partition` has it), transactions across partitions.
 //! - Views that move with their partition: a group with a view has one consumer.
 //! - Compaction. The broker deletes single records, Kafka whole segments.
 //! - A group without a committed offset begins with the first record. Kafka applies `auto.offset.reset` here too.

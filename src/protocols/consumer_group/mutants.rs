@@ -82,3 +82,24 @@ fn assign_twice(effects: &mut [Effect<ConsumerGroup>]) {
         second.clone_from(first);
     }
 }
+
+/// A bug in rebalancing: with each new generation, a consumer drops its records in progress and begins again at the committed offsets. So
+/// a consumer that joins makes a healthy one repeat an effect, even in a partition that it keeps.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub struct DropsPartitions;
+
+impl Mutation for DropsPartitions {
+    type Protocol = ConsumerGroup;
+    type Config = CorrectConfig;
+
+    fn read(config: &CorrectConfig) -> (Self, CorrectConfig) {
+        (DropsPartitions, config.clone())
+    }
+
+    fn on_message(&mut self, node: &mut ConsumerGroup, ctx: &mut Ctx<ConsumerGroup>, from: NodeId, msg: Msg) {
+        if let (ConsumerGroup::Consumer(consumer), Msg::Assign(generation, _)) = (&mut *node, &msg) {
+            consumer.drop_partitions(*generation);
+        }
+        node.on_message(ctx, from, msg);
+    }
+}

@@ -205,12 +205,13 @@ impl Replica {
         ctx.send(client, Msg::Reply(operation, Outcome::Ok(value)));
     }
 
-    /// Stores a version if its timestamp is higher. This is the whole rule.
+    /// Stores a version if its timestamp is higher. This is the whole rule. A clock that stands still gives two writes the same timestamp;
+    /// then the larger value wins, so that all replicas choose the same.
     fn merge(&mut self, ctx: &mut Ctx<LastWriteWins>, key: &Key, version: Version) {
-        if version.stamp > self.held(key).stamp {
+        if version > self.held(key) {
             ctx.observe(Fact::Stored { key: key.clone(), values: [version.value.clone()].into() });
             self.registers.insert(key.clone(), version);
-        } else if version.stamp < self.held(key).stamp {
+        } else if version < self.held(key) {
             ctx.observe(Fact::note(format!("ignores {key}={}: older", version.value)));
         }
     }

@@ -29,7 +29,8 @@
 //!
 //! # Not implemented
 //!
-//! Renewal of a lease; restarts of lock nodes; clients with two operations at once (the second fails). Two steps of
+//! Renewal of a lease; restarts of lock nodes and of the storage, which would forget their tokens;
+//! clients with two operations at once (the second fails). Two steps of
 //! Redlock: releasing a minority of locks, and checking the lease as soon as there is a majority.
 //!
 //! # References
@@ -37,6 +38,7 @@
 //! Cary Gray and David Cheriton, *Leases*, 1989. Martin Kleppmann, *How to do distributed locking*, 2016.
 
 use crate::clocks::own::Clock;
+use crate::timeouts::Patient;
 use crate::words;
 use pessimist_node::{
     Badge, Cluster, Ctx, Datum, Fact, Key, LocalSpan, LocalTime, Node, NodeId, Op, Operation, OperationId, Outcome,
@@ -232,6 +234,20 @@ impl Node for Lease {
             Lease::Lock(lock) => lock.knows(cluster),
             Lease::Storage(storage) => storage.knows(),
             Lease::Client(client) => client.knows(cluster),
+        }
+    }
+}
+
+impl Patient for Lease {
+    /// Stops asking for the lock, or gives it back. A write that is on its way can still arrive.
+    fn abandon(&mut self, ctx: &mut Ctx<Self>, operation: OperationId) {
+        let Lease::Client(client) = self else { return };
+        let Some(task) = client.task.take_if(|task| task.operation == operation) else { return };
+        ctx.cancel_timer(Timer::Again);
+        ctx.cancel_timer(Timer::Write);
+        if task.holds {
+            ctx.observe(Fact::Released { token: task.token });
+            to_locks(ctx, || Msg::Unlock);
         }
     }
 }

@@ -12,6 +12,9 @@
 //! With [`Config::leases`] the cache gives a number to a reader who has to fill a key. A deletion makes all numbers of the key invalid, and
 //! the cache accepts a value only with a valid number (Nishtala and others, "Scaling Memcache at Facebook", 2013, §3.2.1).
 //!
+//! A cache that restarts has forgotten its deletions, so it accepts only numbers that it has given out since. To use no number twice, it
+//! counts its starts on its disk.
+//!
 //! # Guarantees
 //!
 //! With leases, a key that nobody writes any more is soon equal in the cache and in the database, if no deletion is lost. Reads are not
@@ -19,7 +22,8 @@
 //!
 //! # Not implemented
 //!
-//! Expiry, eviction, several caches, and readers that wait for the one who fills a key. Lost messages are not repeated.
+//! Expiry, eviction, several caches, and readers that wait for the one who fills a key. Lost messages are not repeated. The
+//! database does not recognise a copy of a write.
 
 use crate::store::Store;
 use crate::words;
@@ -49,10 +53,12 @@ node_value! {
         Client(SortedMap<OperationId, Pending>),
     }
 
-    /// The cache. It loses everything in a crash.
+    /// The cache. It loses its content in a crash.
     pub struct Cache {
         leases: bool,
         values: Store,
+        /// The first number since the cache started.
+        first: u64,
         /// The number for the next reader who misses a key.
         next: u64,
         /// For each deleted key, the first number that was given out after the deletion. Smaller ones are invalid.
@@ -90,7 +96,7 @@ node_value! {
         Dropped(OperationId),
     }
 
-    /// The disk of the database.
+    /// The disk: the values of the database, or the number of starts of the cache.
     #[derive(Default)]
     pub struct Kept(Store);
 }
@@ -112,12 +118,7 @@ impl Node for LookAside {
     fn boot(ctx: &mut Ctx, config: &Config, disk: &Kept) -> Self {
         match ctx.cluster().group_of(ctx.me()).name.as_str() {
             "database" => LookAside::Database(disk.0.clone()),
-            "cache" => LookAside::Cache(Cache {
-                leases: config.leases,
-                values: Store::default(),
-                next: 1,
-                valid_from: SortedMap::new(),
-            }),
+            "cache" => LookAside::Cache(Cache::boot(ctx, config, disk)),
             _ => LookAside::Client(SortedMap::new()),
         }
     }
@@ -171,7 +172,21 @@ fn tell(ctx: &mut Ctx, group: &str, msg: Msg) {
     }
 }
 
+/// Maximum number of leases between two starts of the cache.
+const LEASES_PER_START: u64 = 1_000_000_000;
+
 impl Cache {
+    fn boot(ctx: &mut Ctx, config: &Config, disk: &Kept) -> Self {
+        let key = Key::from("starts");
+        let earlier = if let Datum::Int(starts) = disk.0.get(&key) { starts } else { 0 };
+        if config.leases {
+            ctx.write(Op::Put(key, Datum::Int(earlier + 1)));
+            ctx.sync();
+        }
+        let first = earlier.unsigned_abs() * LEASES_PER_START + 1;
+        Cache { leases: config.leases, values: Store::default(), first, next: first, valid_from: SortedMap::new() }
+    }
+
     fn on_message(&mut self, ctx: &mut Ctx, from: NodeId, msg: Msg) {
         match msg {
             Msg::Look(id, key) => match self.values.get(&key) {
@@ -182,6 +197,9 @@ impl Cache {
                 value => ctx.send(from, Msg::Hit(id, value)),
             },
             Msg::Fill(key, value, lease) => {
+                if self.leases && !(self.first..self.next).contains(&lease) {
+                    return ctx.observe(Fact::note(format!("the cache has restarted since: {value} is refused")));
+                }
                 if self.leases && lease < self.valid_from.get(&key).copied().unwrap_or(0) {
                     return ctx.observe(Fact::note(format!("{key} was deleted since: {value} is refused")));
                 }
@@ -200,7 +218,8 @@ impl Cache {
 fn on_answer(pending: &mut SortedMap<OperationId, Pending>, ctx: &mut Ctx, msg: Msg) {
     let value = match &msg {
         Msg::Miss(id, lease) => {
-            let Some(it) = pending.get_mut(id) else { return };
+            // A second number could be newer than the value that is already on its way.
+            let Some(it) = pending.get_mut(id).filter(|it| it.lease == 0) else { return };
             it.lease = *lease;
             let key = it.op.key().cloned().unwrap_or_default();
             return tell(ctx, "database", Msg::Read(*id, key));

@@ -45,7 +45,7 @@ impl Disk for Objects {
 }
 
 impl Objects {
-    fn version(&self, name: &str) -> u64 {
+    pub(super) fn version(&self, name: &str) -> u64 {
         self.0.get(name).map_or(0, |(version, _)| *version)
     }
 

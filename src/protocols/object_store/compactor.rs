@@ -1,10 +1,10 @@
 //! The compactor: it merges small files into a large one, so that readers need fewer requests.
 
+use super::bucket::{Objects, Write};
 use super::commit::{self, Change, Commit};
-use super::messages::{Msg, RequestId, Row};
+use super::messages::{Msg, Object, RequestId, Row};
 use super::scan::{self, Scan};
 use super::{Config, Ctx, Timer};
-use crate::words;
 use pessimist_node::{Fact, LocalSpan, node_value};
 use std::sync::Arc;
 
@@ -15,6 +15,8 @@ node_value! {
         patience: LocalSpan,
         /// A round that takes longer begins again, because the collector could take its new file for garbage.
         limit: LocalSpan,
+        /// The number of its starts, including the present one.
+        starts: u64,
         /// The number of the present round.
         round: RequestId,
         task: Task,
@@ -31,11 +33,16 @@ node_value! {
     }
 }
 
+/// The object on the compactor's own disk whose version counts its starts.
+const STARTS: &str = "starts";
+
 impl Compactor {
-    pub fn boot(ctx: &mut Ctx, config: &Config) -> Self {
+    pub fn boot(ctx: &mut Ctx, config: &Config, disk: &Objects) -> Self {
         ctx.set_timer(Timer::Round, config.compact);
+        ctx.write(Write::Put(STARTS.into(), Object::Rows([].into())));
+        ctx.sync();
         let (Config { compact: every, patience, .. }, limit) = (*config, LocalSpan(config.grace.0 / 2));
-        Compactor { every, patience, limit, round: RequestId(0), task: Task::Rests }
+        Compactor { every, patience, limit, starts: disk.version(STARTS) + 1, round: RequestId(0), task: Task::Rests }
     }
 
     pub fn on_round(&mut self, ctx: &mut Ctx) {
@@ -92,12 +99,12 @@ impl Compactor {
         }
     }
 
-    /// Begins to replace the files that it has read. The new name contains the time, because no name may be used twice.
+    /// Begins to replace the files that it has read. No name may be used twice, so it does not depend on a clock, which can stand still.
     fn merge(&mut self, ctx: &mut Ctx) {
         let Task::Reads(scan) = &self.task else { return };
         let rows: Arc<[Row]> = scan.rows().cloned().collect();
         let old = scan.files().unwrap_or_default().to_vec();
-        let file = format!("merged-{}", words::reading(ctx.now()));
+        let file = format!("merged-{}.{}", self.starts, self.round.0);
         self.task = Task::Commits(Commit::new(self.round, file.into(), rows, Change::Merge(old)));
         self.ask(ctx);
     }

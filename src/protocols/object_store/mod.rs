@@ -36,7 +36,8 @@
 //!
 //! The bucket is one node, which stands for a replicated service. Iceberg and Delta Lake write a new file of metadata for each version,
 //! so that one can read old versions; here each version replaces the last. There are no caches, no statistics about the content of files,
-//! no deletions of rows, and no levels: the compactor merges all files each time.
+//! no deletions of rows, and no levels: the compactor merges all files each time. Real systems give files random names; here the
+//! compactor numbers them, and for that it counts its starts on a disk of its own.
 //!
 //! # References
 //!
@@ -110,7 +111,7 @@ impl Node for ObjectStore {
     fn boot(ctx: &mut Ctx, config: &Config, disk: &bucket::Objects) -> Self {
         match ctx.cluster().group_of(ctx.me()).name.as_str() {
             BUCKET => ObjectStore::Bucket(bucket::Bucket::boot(ctx, config, disk)),
-            COMPACTOR => ObjectStore::Compactor(compactor::Compactor::boot(ctx, config)),
+            COMPACTOR => ObjectStore::Compactor(compactor::Compactor::boot(ctx, config, disk)),
             COLLECTOR => ObjectStore::Collector(collector::Collector::boot(ctx, config)),
             _ => ObjectStore::Client(client::Client::new(config)),
         }

@@ -26,7 +26,7 @@
 //!
 //! 1. It gets a start timestamp, and reads the values of that moment. It keeps its writes to itself.
 //! 2. *Prewrite*: it writes each new value with a lock, one key after the other. The first lock is the primary; each other lock contains the
-//!    primary's key. If a key is locked, or has been written since the start, the transaction is aborted.
+//!    primary's key. If a living transaction has locked a key, or the key has been written since the start, the transaction is aborted.
 //! 3. It gets a commit timestamp. All locks are in place by now, so a transaction that starts later finds either the locks or the new values
 //!    (§2.3).
 //! 4. It replaces the primary lock with a write record, if the lock is still there. **This is the moment of the commit.**
@@ -54,6 +54,8 @@
 //!
 //! - A rollback leaves a record in the column `write`. Without it, a late copy of a prewrite could lock a key again after its rollback,
 //!   and the transaction could still commit. The variant `forgets-rollbacks` of `transactions/percolator-nemesis` shows the result.
+//! - A prewrite that finds an abandoned lock cleans it up, and tries again. In Figure 6 it aborts and only reads clean up, so a key that
+//!   nobody reads could never be written again.
 //! - A client removes the locks of a transaction that it aborts. Figure 6 leaves them to others.
 //! - A lock counts as abandoned if it is old by the clock of the client that finds it. The paper also asks a lock service (Chubby) whether
 //!   the owner is alive, and lets owners renew their locks.

@@ -20,6 +20,11 @@
 //!   the request on to all servers. The dissertation calls this message TimeoutNow. n2 starts an election, and the others vote although
 //!   they have just heard a leader.
 //!
+//! The transfer differs from the dissertation. There, TimeoutNow goes to n2 alone, and n2's request for votes has a flag that allows it to
+//! disturb the leader (§4.2.3). Here the leader gives this permission to each server. That costs one more message for each of them. And
+//! a server that protects its leader refuses its vote if the permission is lost, or arrives after n2's request. If n2 then gets no
+//! majority, the transfer fails, and the cluster can be without a leader until the next election timeout. Safety is not affected.
+//!
 //! A leader measures time in heartbeats here, and gives up on a server that does not catch up.
 
 use super::Ctx;

@@ -25,6 +25,9 @@ node_value! {
         /// together with an old leader still names that leader. Without this field, the client would alternate between
         /// the two for ever.
         silent: Option<NodeId>,
+        /// The number of refusals that have named the silent server as leader. It is counted only if members can change.
+        #[serde(skip)]
+        hints_ignored: u8,
         /// Operations that wait for an answer.
         pending: SortedMap<OperationId, Pending>,
     }
@@ -48,7 +51,7 @@ impl Client {
             [] => None,
             _ => Some(servers[ctx.choose(servers.len() as u32) as usize]),
         };
-        Client { config: Arc::new(config.clone()), server, silent: None, pending: SortedMap::new() }
+        Client { config: Arc::new(config.clone()), server, silent: None, hints_ignored: 0, pending: SortedMap::new() }
     }
 
     /// Sends a command under its serial number, and remembers it until it ends.
@@ -117,6 +120,18 @@ impl Client {
         pending.asked = None;
         self.turn_away_from(ctx, from, leader);
         ctx.set_timer(Timer::AskAgain(operation), self.config.pause());
+    }
+
+    /// Gives the silent server another chance if refusals keep naming it. A server that was removed names an old leader for ever, so the
+    /// client could otherwise go back and forth between these two and never reach the leader.
+    pub(super) fn reconsider(&mut self, refusal: &NotLeader) {
+        const MAX_IGNORED: u8 = 8;
+        if refusal.leader.is_some() && refusal.leader == self.silent {
+            self.hints_ignored += 1;
+            if self.hints_ignored == MAX_IGNORED {
+                (self.silent, self.hints_ignored) = (None, 0);
+            }
+        }
     }
 
     /// Handles a timer that has fired.

@@ -96,6 +96,9 @@ impl Node for Extended {
     }
 
     fn on_message(&mut self, ctx: &mut Ctx<Self>, from: NodeId, msg: Msg) {
+        if let (Raft::Client(client), Msg::NotLeader(refusal)) = (&mut self.0, &msg) {
+            client.reconsider(refusal);
+        }
         within(ctx, |ctx| self.0.on_message(ctx, from, msg));
     }
 

@@ -3,4 +3,5 @@
 pub mod chain;
 pub mod leaderless;
 pub mod multi_leader;
+mod newest;
 pub mod single_leader;

@@ -46,7 +46,8 @@ pub use held::{Clocks, Held};
 use crate::versions::VersionVector;
 use crate::words;
 use pessimist_node::{
-    Badge, Cluster, Ctx, Datum, Fact, Key, Node, NodeId, Op, Operation, OperationId, Outcome, SortedMap, node_value,
+    Badge, Cluster, Ctx, Datum, Fact, Key, Node, NodeId, Op, Operation, OperationId, Outcome, SortedMap, SortedSet,
+    node_value,
 };
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
@@ -76,6 +77,8 @@ node_value! {
         held: SortedMap<Key, Held>,
         #[serde(skip)]
         clocks: Clocks,
+        /// The writes that it has executed. A copy of one would bring back a value that has been replaced since.
+        executed: SortedSet<OperationId>,
     }
 
     /// A client, with the last values of each key that it has seen.
@@ -117,7 +120,11 @@ impl Node for Cart {
 
     fn boot(ctx: &mut Ctx<Self>, config: &Config, (): &()) -> Self {
         if ctx.cluster().group("replica").contains(&ctx.me()) {
-            return Cart::Replica(Replica { held: SortedMap::new(), clocks: config.clocks });
+            return Cart::Replica(Replica {
+                held: SortedMap::new(),
+                clocks: config.clocks,
+                executed: SortedSet::new(),
+            });
         }
         Cart::Client(Client { apart: config.apart, ..Client::default() })
     }
@@ -126,7 +133,9 @@ impl Node for Cart {
         match (self, msg) {
             (Cart::Replica(replica), Msg::Get(operation, key)) => replica.reply(ctx, from, operation, &key),
             (Cart::Replica(replica), Msg::Put(operation, key, value, context)) => {
-                replica.on_put(ctx, &key, value, &context);
+                if replica.executed.insert(operation) {
+                    replica.on_put(ctx, &key, value, &context);
+                }
                 replica.reply(ctx, from, operation, &key);
             }
             (Cart::Replica(replica), Msg::Held(key, held)) => {

@@ -116,6 +116,11 @@ impl Inputs {
         }
     }
 
+    /// Returns the last watermark from one node.
+    pub fn watermark_of(&self, from: NodeId) -> Option<LocalTime> {
+        self.channels.get(&from)?.watermark
+    }
+
     /// Returns the lowest watermark of all channels, if each has one.
     fn watermark(&self) -> Option<LocalTime> {
         self.channels.values().map(|channel| channel.watermark).min().flatten()

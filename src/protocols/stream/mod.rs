@@ -23,7 +23,8 @@
 //! *Event time.* A record belongs to the window in which it happened, not to the one in which it arrives. The sources send *watermarks*: all
 //! windows up to this time can be closed. A record that comes after that is late. It is dropped, or corrects the result if
 //! [`Config::lateness`] allows it (Akidau and others, "The Dataflow Model", 2015, §2.3; a correction contains only the late record, which
-//! the paper calls *discarding*).
+//! the paper calls *discarding*). A source takes its watermarks from the times of the records and from its own clock. It stores the latter in
+//! its log. So whether a record is too late is decided when it reaches the log, and no later failure changes that.
 //!
 //! # Guarantees
 //!

@@ -2,7 +2,7 @@
 
 use super::channels::{Inputs, Outputs};
 use super::storage::{Saved, Storage, Write};
-use super::{Config, Ctx, Msg, Record, tell_coordinator};
+use super::{Config, Ctx, Msg, Record, owner, tell_coordinator};
 use crate::words;
 use pessimist_node::{Datum, Fact, Key, LocalSpan, LocalTime, NodeId, SortedMap, node_value};
 use std::sync::Arc;
@@ -100,13 +100,15 @@ impl Operator {
             return self.publish(ctx, vec![record]);
         }
         let end = self.config.window_start(record.time) + self.config.window;
-        if Some(end) > self.table.closed {
+        // The watermark of the record's own source decides. How far the other sources have come can differ after a recovery.
+        let watermark = self.inputs.watermark_of(owner(ctx.cluster(), "source", &record.key));
+        if Some(end + self.config.lateness) <= watermark {
+            ctx.observe(Fact::note(format!("{} of {} is too late and is dropped", record.value, record.key)));
+        } else if Some(end) > self.table.closed {
             self.table.windows.entry((end, record.key.clone())).or_default().push(record);
-        } else if Some(end + self.config.lateness) > self.table.closed {
+        } else {
             ctx.observe(Fact::note(format!("{} of {} is late and corrects the result", record.value, record.key)));
             self.publish(ctx, vec![record]);
-        } else {
-            ctx.observe(Fact::note(format!("{} of {} is too late and is dropped", record.value, record.key)));
         }
     }
 

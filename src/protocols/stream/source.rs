@@ -3,7 +3,7 @@
 use super::channels::Outputs;
 use super::storage::{Saved, Storage, Write};
 use super::{Config, Ctx, Msg, owner, tell_coordinator};
-use pessimist_node::{LocalSpan, LocalTime, NodeId, node_value};
+use pessimist_node::{Disk, LocalSpan, LocalTime, NodeId, node_value};
 use std::sync::Arc;
 
 node_value! {
@@ -42,6 +42,7 @@ impl Source {
             Msg::Append(record) => {
                 let operation = record.operation;
                 if !self.storage.log.iter().any(|known| known.operation == operation) {
+                    self.log_watermark(ctx);
                     self.storage.write(ctx, Write::Append(record));
                 }
                 ctx.send(from, Msg::Appended(operation));
@@ -79,34 +80,47 @@ impl Source {
         if self.outputs.are_part_of(0) {
             return;
         }
-        self.announce(ctx, self.latest);
+        self.announce(ctx);
         while let Some(record) = self.storage.log.get(self.position).cloned() {
             self.position += 1;
             self.latest = self.latest.max(Some(record.time));
             let operator = owner(ctx.cluster(), "operator", &record.key);
             self.outputs.send(ctx, operator, |place| Msg::Record(place, record));
-            self.announce(ctx, self.latest);
+            self.announce(ctx);
         }
     }
 
     /// Stores its position, and sends barriers.
     fn on_begin(&mut self, ctx: &mut Ctx, checkpoint: u64) {
-        if self.config.window != LocalSpan::ZERO {
-            // It has read everything, so nothing older than now is on its way, except for late records.
-            let now = ctx.now();
-            self.announce(ctx, Some(now));
-        }
+        self.log_watermark(ctx);
         let state = Saved::Position(self.position);
         self.storage.write(ctx, Write::Save { checkpoint, after: self.last, state });
         self.last = checkpoint;
+        self.announce(ctx);
         self.outputs.send_all(ctx, "operator", |place| Msg::Barrier(place, checkpoint));
         tell_coordinator(ctx, Msg::Saved { checkpoint });
     }
 
-    /// Sends a watermark if windows end before this time, minus the delay that is allowed to records.
-    fn announce(&mut self, ctx: &mut Ctx, latest: Option<LocalTime>) {
-        let Some(latest) = latest.filter(|_| self.config.window != LocalSpan::ZERO) else { return };
-        let time = self.config.window_start(latest - self.config.delay);
+    /// Returns the end of the last window that can be closed at this time, or `None` if there are no windows.
+    fn closable(&self, time: LocalTime) -> Option<LocalTime> {
+        (self.config.window != LocalSpan::ZERO).then(|| self.config.window_start(time - self.config.delay))
+    }
+
+    /// Adds a watermark by the source's own clock to the log, so that a recovery finds it at the same position. The caller syncs the disk.
+    fn log_watermark(&mut self, ctx: &mut Ctx) {
+        if self.config.window != LocalSpan::ZERO
+            && let Some(time) = self.closable(ctx.now())
+            && Some(&time) > self.storage.watermarks.values().next_back()
+        {
+            self.storage.apply(Write::Watermark(time));
+            ctx.write(Write::Watermark(time));
+        }
+    }
+
+    /// Sends the watermark of the present position, if it is new. It depends on nothing but the log.
+    fn announce(&mut self, ctx: &mut Ctx) {
+        let logged = self.storage.watermarks.range(..=self.position).next_back().map(|(_, time)| *time);
+        let Some(time) = logged.max(self.latest.and_then(|latest| self.closable(latest))) else { return };
         if Some(time) > self.watermark {
             self.watermark = Some(time);
             self.outputs.send_all(ctx, "operator", |place| Msg::Watermark(place, time));

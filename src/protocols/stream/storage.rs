@@ -1,7 +1,7 @@
 //! The disk of a node. Each role uses its own part of it.
 
 use super::{Ctx, Record, operator::Table};
-use pessimist_node::{Disk, Log, OperationId, SortedMap, SortedSet, node_value};
+use pessimist_node::{Disk, LocalTime, Log, OperationId, SortedMap, SortedSet, node_value};
 
 node_value! {
     /// The state that survives a crash.
@@ -11,6 +11,8 @@ node_value! {
         pub attempt: u64,
         /// A source: the log.
         pub log: Log<Record>,
+        /// A source: the watermarks that it has taken from its clock, by the position in the log before which they stand.
+        pub watermarks: SortedMap<usize, LocalTime>,
         /// A source or operator: its state at the last complete checkpoint, and at one that may not be complete.
         pub saved: SortedMap<u64, Saved>,
         /// A sink: the effects that it has promised, by checkpoint.
@@ -56,6 +58,8 @@ node_value! {
         Complete(u64),
         /// The numbers of checkpoints up to this one may have been used.
         Used(u64),
+        /// A watermark at the end of the log.
+        Watermark(LocalTime),
     }
 }
 
@@ -66,6 +70,7 @@ impl Disk for Storage {
         match write {
             Write::Attempt(attempt) => self.attempt = attempt,
             Write::Append(record) => self.log.push(record),
+            Write::Watermark(time) => drop(self.watermarks.insert(self.log.len(), time)),
             Write::Save { checkpoint, after, state } => {
                 self.saved.retain(|saved, _| *saved == after);
                 self.saved.insert(checkpoint, state);

@@ -17,9 +17,17 @@
 //! Each operation of a client is one task. [`Msg::Submit`]; [`Msg::Run`]; [`Msg::Work`], which a worker sends to itself for each piece of work, so
 //! that a slow node works slowly; [`Msg::Finished`]; [`Msg::Done`].
 //!
+//! Twice a second, the master asks each busy worker with [`Msg::Work`] whether it still works (§3.3). The worker answers with the same
+//! message, or with [`Msg::Finished`]. If it has lost the task, it gives it back with [`Msg::Submit`]. A worker that leaves two questions
+//! unanswered seems to be dead.
+//!
+//! # Guarantees
+//!
+//! Each task that reaches the master runs at least once, if some worker stays up and connected for long enough.
+//!
 //! # Not implemented
 //!
-//! Map, reduce and their data; failures of the master.
+//! Map, reduce and their data; failures of the master. Messages between a client and the master are not repeated.
 
 use crate::words;
 use pessimist_node::{
@@ -46,6 +54,11 @@ impl Default for Config {
     }
 }
 
+/// The time between two questions of the master to a busy worker. Our choice.
+const ASK_EVERY: LocalSpan = LocalSpan::millis(500);
+/// Number of unanswered questions after which the task of a worker goes to another one.
+const MAX_UNANSWERED: u8 = 2;
+
 type Ctx<'a> = pessimist_node::Ctx<'a, TaskPool>;
 
 node_value! {
@@ -70,6 +83,8 @@ node_value! {
     pub struct Master {
         backup: bool,
         idle: SortedSet<NodeId>,
+        /// The other workers, each with its task and the number of questions that it has not answered.
+        busy: SortedMap<NodeId, (OperationId, u8)>,
         /// The tasks that nobody works on.
         queue: SortedMap<OperationId, NodeId>,
         /// The tasks that somebody works on: the client, and the workers.
@@ -78,11 +93,11 @@ node_value! {
 
     /// The messages.
     pub enum Msg {
-        /// A client has a task.
+        /// A client has a task, or a worker gives one back.
         Submit(OperationId),
         /// A worker gets a task.
         Run(OperationId),
-        /// A worker does the next piece.
+        /// A worker does the next piece. Between master and worker: the question whether it does, and the answer yes.
         Work(OperationId),
         /// A worker has finished a task.
         Finished(OperationId),
@@ -90,10 +105,10 @@ node_value! {
         Done(OperationId),
     }
 
-    /// The timer of a worker.
+    /// The timer.
     #[derive(Copy)]
     pub enum Timer {
-        /// A piece of work is done.
+        /// A piece of work is done. At the master: it is time to ask the workers about their pieces.
         Piece,
     }
 }
@@ -109,10 +124,11 @@ impl Node for TaskPool {
             "master" => TaskPool::Master(Master {
                 backup: config.backup,
                 idle: ctx.cluster().group("worker").iter().copied().collect(),
+                busy: SortedMap::new(),
                 queue: SortedMap::new(),
                 running: SortedMap::new(),
             }),
-            "worker" => TaskPool::Worker { pieces: config.pieces, piece: config.piece, task: None },
+            "worker" => TaskPool::Worker { pieces: config.pieces.max(1), piece: config.piece, task: None },
             _ => TaskPool::Client(SortedSet::new()),
         }
     }
@@ -120,11 +136,19 @@ impl Node for TaskPool {
     fn on_message(&mut self, ctx: &mut Ctx, from: NodeId, msg: Msg) {
         match (self, msg) {
             (TaskPool::Master(master), msg) => master.on_message(ctx, from, msg),
-            (TaskPool::Worker { pieces, piece, task }, Msg::Run(id)) => {
+            (TaskPool::Worker { pieces, piece, task }, Msg::Run(id)) if task.is_none_or(|(known, _)| known != id) => {
                 *task = Some((id, *pieces));
                 ctx.set_timer(Timer::Piece, *piece);
             }
-            (TaskPool::Worker { piece, task: Some((task, left)), .. }, Msg::Work(id)) if *task == id => {
+            (TaskPool::Worker { task, .. }, Msg::Work(id)) if from != ctx.me() => {
+                let answer = match task.filter(|(known, _)| *known == id) {
+                    Some((_, 0)) => Msg::Finished(id),
+                    Some(_) => Msg::Work(id),
+                    None => Msg::Submit(id),
+                };
+                ctx.send(from, answer);
+            }
+            (TaskPool::Worker { piece, task: Some((task, left)), .. }, Msg::Work(id)) if *task == id && *left > 0 => {
                 *left -= 1;
                 if *left > 0 {
                     return ctx.set_timer(Timer::Piece, *piece);
@@ -144,8 +168,10 @@ impl Node for TaskPool {
 
     /// A worker sends itself a message for the next piece. A slow node gets its messages late, so it works slowly.
     fn on_timer(&mut self, ctx: &mut Ctx, _: Timer) {
-        if let TaskPool::Worker { task: Some((task, _)), .. } = self {
-            ctx.send(ctx.me(), Msg::Work(*task));
+        match self {
+            TaskPool::Worker { task: Some((task, _)), .. } => ctx.send(ctx.me(), Msg::Work(*task)),
+            TaskPool::Master(master) => master.ask_workers(ctx),
+            _ => {}
         }
     }
 
@@ -180,18 +206,67 @@ impl Node for TaskPool {
 
 impl Master {
     fn on_message(&mut self, ctx: &mut Ctx, from: NodeId, msg: Msg) {
+        let had_tasks = self.has_tasks();
         match msg {
-            Msg::Submit(task) => drop(self.queue.insert(task, from)),
+            Msg::Submit(task) if ctx.cluster().group("worker").contains(&from) => {
+                self.take_back(from, task);
+                self.set_idle(from, task);
+            }
+            Msg::Submit(task) if !self.running.contains_key(&task) => drop(self.queue.insert(task, from)),
+            Msg::Work(_) => drop(self.busy.entry(from).and_modify(|(_, unanswered)| *unanswered = 0)),
             Msg::Finished(task) => {
-                self.idle.insert(from);
+                self.set_idle(from, task);
                 // The first result counts. A later one of the same task is ignored.
-                if let Some((client, _)) = self.running.remove(&task) {
+                if let Some(client) =
+                    self.running.remove(&task).map(|(client, _)| client).or(self.queue.remove(&task))
+                {
                     ctx.send(client, Msg::Done(task));
                 }
             }
             _ => return,
         }
         self.distribute(ctx);
+        match (had_tasks, self.has_tasks()) {
+            (false, true) => ctx.set_timer(Timer::Piece, ASK_EVERY),
+            (true, false) => ctx.cancel_timer(Timer::Piece),
+            _ => {}
+        }
+    }
+
+    fn has_tasks(&self) -> bool {
+        !self.queue.is_empty() || !self.running.is_empty()
+    }
+
+    /// Asks all busy workers whether they still work, also those that seem to be dead: they may come back (§3.3).
+    fn ask_workers(&mut self, ctx: &mut Ctx) {
+        for (worker, (task, unanswered)) in self.busy.clone() {
+            if unanswered == MAX_UNANSWERED {
+                ctx.observe(Fact::note(format!("{} is silent and loses its task", ctx.cluster().name(worker))));
+                self.take_back(worker, task);
+            }
+            self.busy.insert(worker, (task, unanswered.min(MAX_UNANSWERED) + 1));
+            ctx.send(worker, Msg::Work(task));
+        }
+        self.distribute(ctx);
+        ctx.set_timer(Timer::Piece, ASK_EVERY);
+    }
+
+    /// Puts the task of a worker back into the queue, unless another worker has it too.
+    fn take_back(&mut self, worker: NodeId, task: OperationId) {
+        let Some((client, workers)) = self.running.get_mut(&task) else { return };
+        workers.remove(&worker);
+        if workers.is_empty() {
+            self.queue.insert(task, *client);
+            self.running.remove(&task);
+        }
+    }
+
+    /// Records that a worker has ended a task. A late message about an earlier task changes nothing.
+    fn set_idle(&mut self, worker: NodeId, task: OperationId) {
+        if self.busy.get(&worker).is_some_and(|(current, _)| *current == task) {
+            self.busy.remove(&worker);
+            self.idle.insert(worker);
+        }
     }
 
     /// Gives tasks to idle workers: first those that nobody works on, then those that are still running.
@@ -209,6 +284,7 @@ impl Master {
                 return;
             };
             self.idle.remove(&worker);
+            self.busy.insert(worker, (task, 0));
             ctx.send(worker, Msg::Run(task));
         }
     }

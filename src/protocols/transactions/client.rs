@@ -115,6 +115,10 @@ impl Client {
         let Some(running) = self.running.get_mut(&txn).filter(|running| running.phase == Phase::Reads) else {
             return;
         };
+        // The server chooses a moment for each request that names none. Only the moment of the first answer counts.
+        if running.part.snapshot.zip(snapshot).is_some_and(|(own, shown)| own != shown) {
+            return self.ask(ctx, txn);
+        }
         running.part.snapshot = running.part.snapshot.or(snapshot);
         running.values.insert(key, value);
         self.go_on(ctx, txn);
@@ -122,7 +126,7 @@ impl Client {
 
     /// Does as many steps as possible, and then commits.
     fn go_on(&mut self, ctx: &mut Ctx, txn: Txn) {
-        let tracks_reads = matches!(self.config.isolation, Isolation::Locks | Isolation::Serializable);
+        let tracks_reads = self.config.isolation.tracks_reads();
         let Some(running) = self.running.get_mut(&txn) else { return };
         while let Some(step) = running.steps.get(running.current).cloned() {
             if !step.is_read() {
@@ -167,7 +171,9 @@ impl Client {
     /// Sends the request that the transaction waits for, for the first time or again.
     fn ask(&mut self, ctx: &mut Ctx, txn: Txn) {
         let Some(running) = self.running.get_mut(&txn) else { return };
-        let center = coordinator(ctx.cluster()).unwrap_or_else(|| servers(ctx.cluster())[0]);
+        // Serializable snapshot isolation checks and commits in one step, so its only server decides.
+        let deciding = coordinator(ctx.cluster()).filter(|_| self.config.isolation != Isolation::Serializable);
+        let center = deciding.unwrap_or_else(|| servers(ctx.cluster())[0]);
         match running.phase {
             Phase::Begins => ctx.send(center, Msg::Begin { txn }),
             Phase::Reads => {

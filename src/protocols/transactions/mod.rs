@@ -26,6 +26,12 @@
 //! the coordinator writes "commit" to its disk: this is the moment of the commit. Between its promise and the decision, a server is in
 //! doubt: it can neither commit nor abort, and must keep the keys locked. If the coordinator is down, that lasts until it is back.
 //!
+//! # Restarts
+//!
+//! Locks and tracked reads are only in a server's memory, so a restart aborts every transaction that had one there and no promise. A
+//! database knows these transactions by their broken connections. Here there are no connections, so a server writes the number of a
+//! transaction to its disk before it answers the first read. The two weaker levels keep nothing in memory, and their transactions go on.
+//!
 //! # Guarantees
 //!
 //! Each level keeps its promise, with any number of servers, whatever crashes or is lost. A transaction ends in the same way everywhere. If
@@ -77,6 +83,13 @@ pub enum Isolation {
     Serializable,
     /// Strict two-phase locking, which is strictly serializable.
     Locks,
+}
+
+impl Isolation {
+    /// Returns whether a server must know until the commit what a transaction has read.
+    fn tracks_reads(self) -> bool {
+        matches!(self, Isolation::Locks | Isolation::Serializable)
+    }
 }
 
 /// The settings.

@@ -37,6 +37,9 @@ impl Mutation for Bug {
     }
 
     fn on_message(&mut self, node: &mut Transactions, ctx: &mut Ctx<Transactions>, from: NodeId, mut msg: Msg) {
+        if let (Bug::OwnSnapshots, Msg::Value { snapshot, .. }) = (*self, &mut msg) {
+            *snapshot = None;
+        }
         let Transactions::Server(server) = node else { return node.on_message(ctx, from, msg) };
         match (self, &mut msg) {
             (Bug::OwnSnapshots, Msg::Read { snapshot, .. }) => *snapshot = None,

@@ -334,6 +334,7 @@ fn datum_of(write: &Write) -> Datum {
         Write::Commit { txn, at, part: it } => vec![number(txn.0.into()), number(*at), part(it)],
         Write::Promise { txn, part: it } => vec![number(txn.0.into()), part(it)],
         Write::End { txn, commit } => vec![number(txn.0.into()), end(commit)],
+        Write::Reader { txn } => vec![number(txn.0.into())],
     };
     Datum::List(parts.into())
 }
@@ -358,6 +359,7 @@ fn write_of(datum: &Datum) -> Option<Write> {
     Some(match &parts[1..] {
         [at, Datum::List(it)] => Write::Commit { txn, at: number(at)?, part: part(it)? },
         [Datum::List(it)] => Write::Promise { txn, part: part(it)? },
+        [] => Write::Reader { txn },
         [commit] => Write::End { txn, commit: number(commit) },
         _ => return None,
     })
@@ -378,6 +380,7 @@ mod tests {
             Write::Promise { txn, part: Arc::default() },
             Write::End { txn, commit: Some(9) },
             Write::End { txn, commit: None },
+            Write::Reader { txn },
         ];
         for write in all {
             assert_eq!(write_of(&datum_of(&write)), Some(write));

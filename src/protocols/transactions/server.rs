@@ -8,7 +8,7 @@ use super::{
 };
 use crate::steps::written;
 use crate::words;
-use pessimist_node::{Datum, Disk, Fact, Key, NodeId, node_value};
+use pessimist_node::{Datum, Disk, Fact, Key, NodeId, SortedSet, node_value};
 use std::sync::Arc;
 
 node_value! {
@@ -21,6 +21,8 @@ node_value! {
         conflicts: Conflicts,
         /// Requests that wait until others release their locks, the oldest first.
         waiting: Vec<Waiting>,
+        /// The transactions whose locks or reads were lost in a crash.
+        interrupted: SortedSet<Txn>,
     }
 
     /// A request that waits.
@@ -30,6 +32,8 @@ node_value! {
         request: Msg,
     }
 }
+
+const RESTARTED: &str = "the server has restarted since it began";
 
 /// Whether a server can commit its part of a transaction.
 enum Check {
@@ -50,7 +54,14 @@ impl Server {
             ctx.set_timer(Timer::InDoubt(*txn), config.patience);
         }
         let (config, storage) = (Arc::new(config.clone()), disk.clone());
-        Server { config, storage, locks, conflicts: Conflicts::default(), waiting: Vec::new() }
+        Server {
+            config,
+            storage,
+            locks,
+            conflicts: Conflicts::default(),
+            waiting: Vec::new(),
+            interrupted: disk.readers.clone(),
+        }
     }
 
     pub fn on_message(&mut self, ctx: &mut Ctx, from: NodeId, msg: Msg) {
@@ -90,13 +101,20 @@ impl Server {
     // Reads.
 
     fn on_read(&mut self, ctx: &mut Ctx, from: NodeId, txn: Txn, key: &Key, snapshot: Option<Timestamp>) {
-        if self.storage.ended.contains_key(&txn) {
+        if self.storage.ended.get(&txn) == Some(&None) {
+            return ctx.send(from, Msg::Ended { txn, committed: false });
+        }
+        if self.is_too_late(txn) {
             return; // A late copy of a request.
         }
         let waiting = Waiting { from, txn, request: Msg::Read { txn, key: key.clone(), snapshot } };
+        if self.interrupted.contains(&txn) {
+            return self.refuse(ctx, &waiting, RESTARTED);
+        }
         if !self.blockers(&waiting).is_empty() {
             return self.wait(ctx, waiting);
         }
+        self.remember_reader(ctx, txn);
         let (value, snapshot) = match self.config.isolation {
             Isolation::ReadCommitted => (self.latest(key), None),
             Isolation::Locks => {
@@ -113,7 +131,7 @@ impl Server {
                     self.conflicts.begin(txn, self.storage.last);
                 }
                 let Some(at) = self.conflicts.snapshot(txn) else {
-                    return self.refuse(ctx, &waiting, "the server has restarted since it began");
+                    return self.refuse(ctx, &waiting, RESTARTED);
                 };
                 let writers = self.storage.newer(key, at).map(|version| version.by);
                 if let Err(other) = self.conflicts.read(txn, key, writers) {
@@ -124,6 +142,15 @@ impl Server {
             }
         };
         ctx.send(from, Msg::Value { txn, key: key.clone(), value, snapshot });
+    }
+
+    /// Stores that a transaction depends on this server's memory. Otherwise a copy of its request could get a new lock after a crash, while
+    /// the client goes on with the value from before.
+    fn remember_reader(&mut self, ctx: &mut Ctx, txn: Txn) {
+        if self.config.isolation.tracks_reads() && !self.storage.readers.contains(&txn) {
+            self.write(ctx, Write::Reader { txn });
+            ctx.sync();
+        }
     }
 
     fn latest(&self, key: &Key) -> Datum {
@@ -209,6 +236,9 @@ impl Server {
     fn check(&self, txn: Txn, part: &Part) -> Check {
         let keys = part.written_keys();
         let refused = |why: String| Check::Refused(why);
+        if self.interrupted.contains(&txn) {
+            return refused(RESTARTED.to_owned());
+        }
         if let Some(key) = keys.iter().find(|key| written(key, &self.latest(key), &part.writes).is_none()) {
             return refused(format!("{key} is not a list"));
         }
@@ -220,7 +250,7 @@ impl Server {
             (Isolation::Locks, Some(_)) => Check::Wait,
             (_, Some((other, key))) => refused(format!("{} is about to write {key}", name(other))),
             (Isolation::Serializable, None) if !part.reads.is_empty() && self.conflicts.snapshot(txn).is_none() => {
-                refused("the server has restarted since it began".to_owned())
+                refused(RESTARTED.to_owned())
             }
             (Isolation::Snapshot | Isolation::Serializable, None) => {
                 let began = part.snapshot.unwrap_or(Timestamp::MAX);
@@ -297,6 +327,7 @@ impl Server {
 
     fn release(&mut self, ctx: &mut Ctx, txn: Txn) {
         self.locks.release(txn);
+        self.interrupted.remove(&txn);
         self.conflicts.abort(txn);
         self.waiting.retain(|waiting| waiting.txn != txn);
         for timer in [Timer::Idle(txn), Timer::Blocked(txn), Timer::InDoubt(txn)] {

@@ -2,7 +2,7 @@
 
 use super::{Part, Timestamp, Txn};
 use crate::steps::written;
-use pessimist_node::{Datum, Disk, Key, SortedMap, node_value};
+use pessimist_node::{Datum, Disk, Key, SortedMap, SortedSet, node_value};
 use std::sync::Arc;
 
 node_value! {
@@ -11,6 +11,8 @@ node_value! {
     pub struct Storage {
         /// The versions of each key, the oldest first.
         versions: SortedMap<Key, Vec<Version>>,
+        /// The transactions whose locks or reads this server has only in its memory.
+        pub(super) readers: SortedSet<Txn>,
         /// The transactions that this server has promised to commit if told to.
         pub(super) promised: SortedMap<Txn, Arc<Part>>,
         /// How each transaction ended: the timestamp of its commit, or `None` if it was aborted.
@@ -53,6 +55,11 @@ node_value! {
             txn: Txn,
             /// The timestamp of the commit, or `None` if it is aborted.
             commit: Option<Timestamp>,
+        },
+        /// Record that a transaction reads here.
+        Reader {
+            /// The transaction.
+            txn: Txn,
         },
     }
 }
@@ -103,7 +110,11 @@ impl Disk for Storage {
     type Write = Write;
 
     fn apply(&mut self, write: Write) {
+        if let Write::Commit { txn, .. } | Write::Promise { txn, .. } | Write::End { txn, .. } = &write {
+            self.readers.remove(txn);
+        }
         match write {
+            Write::Reader { txn } => drop(self.readers.insert(txn)),
             Write::Commit { txn, at, part } => {
                 self.commit(txn, at, &part);
                 self.ended.insert(txn, Some(at));

@@ -1,6 +1,7 @@
 //! A server of the chain: the head, the tail, or a server in between.
 
 use super::{Config, Ctx, Entry, MASTER, Msg, Order, Timer};
+use crate::replication::newest::Newest;
 use crate::store::Store;
 use crate::words;
 use pessimist_node::{Badge, Cluster, Fact, LocalSpan, Log, NodeId, Op, OperationId, Outcome, digest, node_value};
@@ -21,6 +22,8 @@ node_value! {
         outcomes: Log<Outcome>,
         /// Index up to which the tail is known to have all writes. Later writes are the paper's Sent list.
         done: u64,
+        #[serde(skip)]
+        newest: Newest,
     }
 }
 
@@ -35,7 +38,16 @@ impl Server {
             ctx.sync();
         }
         let (log, store, outcomes) = (Log::new(), Store::default(), Log::new());
-        let server = Server { me, heartbeat: config.heartbeat, order, log, store, outcomes, done: 0 };
+        let server = Server {
+            me,
+            heartbeat: config.heartbeat,
+            order,
+            log,
+            store,
+            outcomes,
+            done: 0,
+            newest: Newest::default(),
+        };
         if server.order.head() == Some(me) {
             ctx.observe(Fact::BecameLeader { term: server.order.number });
         }
@@ -78,7 +90,7 @@ impl Server {
 
     pub(super) fn on_message(&mut self, ctx: &mut Ctx, from: NodeId, msg: Msg) {
         match msg {
-            Msg::Request { operation, op, again } => self.on_request(ctx, from, operation, op, again),
+            Msg::Request { operation, op, .. } => self.on_request(ctx, from, operation, op),
             Msg::Update { first, entries } if self.order.before(self.me) == Some(from) => {
                 self.on_update(ctx, from, first, entries);
             }
@@ -101,7 +113,7 @@ impl Server {
         }
     }
 
-    fn on_request(&mut self, ctx: &mut Ctx, from: NodeId, operation: OperationId, op: Op, again: bool) {
+    fn on_request(&mut self, ctx: &mut Ctx, from: NodeId, operation: OperationId, op: Op) {
         if op.is_read() && self.is_tail() {
             let outcome = self.store.execute(&op);
             return ctx.send(from, Msg::Reply { operation, outcome });
@@ -110,7 +122,7 @@ impl Server {
             return ctx.send(from, Msg::NotMine { operation });
         }
         let held = || self.log.iter().position(|held| held.operation == operation);
-        match again.then(held).flatten() {
+        match self.newest.may_contain(from, operation).then(held).flatten() {
             Some(position) if (position as u64) < self.done => {
                 let outcome = self.outcomes.get(position).cloned().unwrap_or(Outcome::Failed);
                 ctx.send(from, Msg::Reply { operation, outcome });
@@ -148,6 +160,7 @@ impl Server {
         let (outcome, changed) = self.store.execute_declared(&entry.op);
         changed.into_iter().for_each(|key| ctx.observe(self.store.stored(&key)));
         self.outcomes.push(outcome);
+        self.newest.add(entry.client, entry.operation);
         self.log.push(entry);
         if self.is_tail() {
             self.answer(ctx);

@@ -7,6 +7,7 @@ use super::config::{Ack, Config, Failover, Fence, Reads};
 use super::messages::{Entry, Epoch, Index, Msg, Place};
 use super::storage::{Kept, Write};
 use super::{Ctx, Timer};
+use crate::replication::newest::Newest;
 use crate::store::Store;
 use crate::words;
 use pessimist_node::{Badge, Cluster, Fact, Log, NodeId, Op, OperationId, Outcome, node_value};
@@ -56,6 +57,9 @@ node_value! {
         pub in_sync_known: BTreeSet<NodeId>,
         /// Time of the last change to `in_sync`.
         pub in_sync_since: u64,
+        /// The newest operations in its log.
+        #[serde(skip)]
+        pub(super) newest: Newest,
     }
 
     /// A follower's progress, as far as its primary knows.
@@ -108,8 +112,8 @@ impl Database {
         }
         self.check_lease(ctx);
         match msg {
-            Msg::Request { epoch, operation, op, again } => {
-                self.on_request(ctx, from, epoch, operation, op, again);
+            Msg::Request { epoch, operation, op, .. } => {
+                self.on_request(ctx, from, epoch, operation, op);
             }
             Msg::Ship { epoch, prev, entries } => self.on_ship(ctx, from, epoch, prev, entries),
             Msg::Have { epoch, index } => self.on_have(ctx, from, epoch, index),
@@ -191,7 +195,7 @@ impl Database {
         changed.iter().for_each(|key| ctx.observe(self.store.stored(key)));
     }
 
-    fn on_request(&mut self, ctx: &mut Ctx, from: NodeId, epoch: Epoch, operation: OperationId, op: Op, again: bool) {
+    fn on_request(&mut self, ctx: &mut Ctx, from: NodeId, epoch: Epoch, operation: OperationId, op: Op) {
         if op.is_read() && self.config.reads != Reads::Leader {
             return self.answer_read(ctx, from, operation, &op);
         }
@@ -204,7 +208,7 @@ impl Database {
         } else if op.is_read() {
             self.answer_read(ctx, from, operation, &op);
         } else {
-            self.take_write(ctx, Entry { epoch: self.kept.epoch, client: from, operation, op }, again);
+            self.take_write(ctx, Entry { epoch: self.kept.epoch, client: from, operation, op });
         }
     }
 

@@ -5,6 +5,7 @@ use super::database::{Database, Role};
 pub use super::database::{Primary, Progress};
 use super::messages::{Entry, Epoch, Index, Msg, Place};
 use super::{Ctx, MAX_BATCH, Timer};
+use crate::replication::newest::Newest;
 use pessimist_node::{Fact, LocalSpan, NodeId};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -17,6 +18,8 @@ impl Database {
         // The inherited entries are on the new primary's own disk. The other databases must confirm them again.
         let acknowledged = if self.config.ack == Ack::Async { last } else { 0 };
         let everyone: BTreeSet<NodeId> = ctx.peers().iter().copied().collect();
+        let mut newest = Newest::default();
+        self.kept.log.iter().for_each(|entry| newest.add(entry.client, entry.operation));
         self.role = Role::Primary(Primary {
             leads: false,
             acknowledged,
@@ -26,6 +29,7 @@ impl Database {
             in_sync: everyone.clone(),
             in_sync_known: everyone,
             in_sync_since: now,
+            newest,
         });
         if self.config.lease().is_none() {
             self.begin_to_lead(ctx);
@@ -102,9 +106,12 @@ impl Database {
     }
 
     /// Accepts a client's write. If the client repeats the request, the primary first searches its log for the write.
-    pub(super) fn take_write(&mut self, ctx: &mut Ctx, entry: Entry, again: bool) {
+    pub(super) fn take_write(&mut self, ctx: &mut Ctx, entry: Entry) {
+        let Role::Primary(primary) = &mut self.role else { return };
+        let may_be_held = primary.newest.may_contain(entry.client, entry.operation);
+        primary.newest.add(entry.client, entry.operation);
         let held = || self.kept.log.iter().position(|held| held.operation == entry.operation);
-        let index = match again.then(held).flatten() {
+        let index = match may_be_held.then(held).flatten() {
             Some(position) => {
                 let index = position as Index + 1;
                 if let Some(outcome) = self.outcomes.get(position).filter(|_| index <= self.acknowledged()) {

@@ -1,0 +1,135 @@
+//! Runs every protocol, with each of its settings, under every kind of fault that its essay does not exclude.
+//!
+//! `STORM_SEEDS=10000` sets the number of seeds, and `STORM=Raft` selects protocols by the beginning of their names. A storm that fails is
+//! saved as a scenario, and the message has the command that shows the run.
+
+mod model;
+mod regressions;
+mod storm;
+
+use model::Model;
+use pessimist::check::{Ending, Ruling};
+use pessimist::scenario::{Registry, Runner, Scenario};
+use rayon::prelude::*;
+use std::path::Path;
+use std::{env, fs};
+
+/// Number of seeds from which on a promise must have had something to judge in a quarter of the runs.
+const MANY_SEEDS: u64 = 100;
+
+fn prepared(text: &str) -> Result<(Scenario, Box<dyn Runner>), String> {
+    let scenario = Scenario::parse("storm.ron", text, None).map_err(|mistake| mistake.to_string())?;
+    let runner = Registry::standard().prepare(&scenario).map_err(|mistake| mistake.to_string())?;
+    Ok((scenario, runner))
+}
+
+/// Runs a scenario with these seeds, and describes the first one that misses an expectation. With `has_premise`, runs that miss the first
+/// expectation do not count.
+fn sweep(text: &str, seeds: std::ops::Range<u64>, has_premise: bool) -> Result<(), String> {
+    let (scenario, runner) = prepared(text)?;
+    let held = |seed: u64| -> Result<Vec<usize>, String> {
+        let run = runner.judge(seed).map_err(|failure| format!("--seed {seed}\n  {failure}"))?;
+        let mut held = Vec::new();
+        for (place, expectation) in scenario.expect.iter().enumerate() {
+            match run.judge.ruling(&expectation.claim, run.end) {
+                (Ruling::Held, _) => held.push(place),
+                _ if has_premise && place == 0 => break,
+                (Ruling::NothingToJudge, _) => {}
+                (_, verdict) => return Err(format!("--seed {seed}\n  {}: {}", expectation.text, verdict.text)),
+            }
+        }
+        Ok(held)
+    };
+    let runs: Vec<_> = seeds.into_par_iter().map(held).collect();
+    let failures: Vec<&String> = runs.iter().filter_map(|run| run.as_ref().err()).collect();
+    if let Some(first) = failures.first() {
+        return Err(format!("{first} ({} of {} seeds fail)", failures.len(), runs.len()));
+    }
+    for (place, expectation) in scenario.expect.iter().enumerate() {
+        let judged = runs.iter().flatten().filter(|held| held.contains(&place)).count();
+        if runs.len() as u64 >= MANY_SEEDS && judged < runs.len() / 4 {
+            return Err(format!("\n  {} was judged in only {judged} of {} runs", expectation.text, runs.len()));
+        }
+    }
+    Ok(())
+}
+
+fn storm_of(model: &Model) -> String {
+    storm::storm(model, Registry::standard().vocabulary(&model.protocol).expect("our protocols have one"))
+}
+
+#[test]
+fn every_protocol_keeps_its_promises() {
+    let usual = if cfg!(debug_assertions) { 2 } else { 300 };
+    let seeds = env::var("STORM_SEEDS").map_or(usual, |seeds| seeds.parse().expect("STORM_SEEDS is a number"));
+    let wanted = env::var("STORM").unwrap_or_default();
+    let mut models = model::all(&Registry::standard());
+    models.retain(|model| wanted.split(',').any(|wanted| model.name().starts_with(wanted)));
+    assert!(!models.is_empty(), "no protocol begins with {wanted:?}");
+    let failure = |(number, model): (usize, &Model)| {
+        let text = storm_of(model);
+        let seeds = if model.promises.is_empty() { seeds.min(usual) } else { seeds };
+        let failure = sweep(&text, 0..seeds, model.provided.is_some()).err()?;
+        let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("{}-{number}.ron", model.protocol));
+        fs::write(&path, text).unwrap();
+        Some(format!("{}\n  pessimist run {} {failure}", model.name(), path.display()))
+    };
+    let failures: Vec<String> = models.par_iter().enumerate().filter_map(failure).collect();
+    let promising = models.iter().filter(|model| !model.promises.is_empty()).count();
+    println!("{promising} storms with {seeds} seeds each, and {} without promises", models.len() - promising);
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
+}
+
+#[test]
+fn a_storm_finds_a_promise_that_a_setting_or_an_excluded_fault_breaks() {
+    let models = model::written();
+    let mut repeats = models.iter().find(|model| model.protocol == "SingleServer").unwrap().clone();
+    let mut forgets = repeats.clone();
+    repeats.settings.insert("deduplicate".to_owned(), "false".to_owned());
+    forgets.without.clear();
+    for model in [repeats, forgets] {
+        let failure = sweep(&storm_of(&model), 0..100, false).unwrap_err();
+        assert!(failure.contains("seeds fail"), "{failure}");
+    }
+}
+
+fn essays(folder: &Path) -> String {
+    let essay = |path: std::path::PathBuf| match path.is_dir() {
+        true => essays(&path),
+        false => fs::read_to_string(path).unwrap().lines().filter_map(|line| line.strip_prefix("//!")).collect(),
+    };
+    fs::read_dir(folder).unwrap().map(|entry| essay(entry.unwrap().path())).collect()
+}
+
+#[test]
+fn each_excluded_fault_is_quoted_from_an_essay() {
+    let essays = essays(&Path::new(env!("CARGO_MANIFEST_DIR")).join("src/protocols"));
+    for model in model::all(&Registry::standard()) {
+        for (fault, words) in &model.without {
+            assert!(essays.contains(words), "{} excludes {fault:?}, but no essay says {words:?}", model.protocol);
+        }
+    }
+}
+
+#[test]
+fn an_operation_of_an_isolated_node_ends_within_its_timeout() {
+    let registry = Registry::standard();
+    let mut models = model::all(&registry);
+    models.dedup_by(|one, other| one.protocol == other.protocol);
+    let mut waiting = Vec::new();
+    for model in models {
+        let vocabulary = registry.vocabulary(&model.protocol).unwrap();
+        let asker = format!("\"{}1\"", storm::askers(&model, vocabulary));
+        for operation in storm::operations(&model, vocabulary) {
+            let fields = format!(
+                "workload: [(at: \"3900ms\", by: {asker}, timeout: \"50ms\", {})], faults: [(at: \"1ms\", do: Cut(All))]",
+                storm::request(&operation)
+            );
+            let run = prepared(&storm::scenario(&model, vocabulary, &fields)).unwrap().1.judge(1).unwrap();
+            if run.judge.history().operations().next().unwrap().ending == Ending::Pending {
+                waiting.push(format!("{}: {operation}", model.protocol));
+            }
+        }
+    }
+    assert!(waiting.is_empty(), "{waiting:#?}");
+}
