@@ -15,6 +15,7 @@ pub enum Fault {
     Restart(String),
     /// Messages are lost, at random or because links are cut.
     Loss,
+    Pauses,
     Duplicates,
     Reordering,
     /// Wall clocks stop and jump.

@@ -52,7 +52,7 @@ pub fn request(operation: &str) -> String {
 
 fn faults(model: &Model, groups: &[(String, usize)]) -> Vec<String> {
     let mut entries = Vec::new();
-    let mut nodes = vec!["Pause(Random)".to_owned()];
+    let mut nodes = Vec::from_iter(model.allows(Fault::Pauses).then(|| "Pause(Random)".to_owned()));
     for (group, _) in groups.iter().filter(|(group, _)| model.allows(Fault::Crash(group.clone()))) {
         let crash = format!("Crash(AnyOf({group:?}))");
         match model.allows(Fault::Restart(group.clone())) {

@@ -19,6 +19,8 @@ pub struct Locks {
     holders: Vec<Holder>,
     /// The last token that each client acquired.
     last: SortedMap<NodeId, u64>,
+    /// The first operation of each client since its last crash. It has forgotten earlier ones, so they get no new token.
+    first: SortedMap<NodeId, OperationId>,
     /// The token of each write.
     tokens: SortedMap<OperationId, u64>,
     /// The largest token that each resource has seen, with the write that carried it.
@@ -38,13 +40,17 @@ struct Holder {
 impl Locks {
     /// Records that a client begins an operation, with the token that it has, if any.
     pub fn invoked(&mut self, client: NodeId, operation: OperationId) {
+        self.first.entry(client).or_insert(operation);
         self.tokens.extend(self.last.get(&client).map(|token| (operation, *token)));
     }
 
     /// Checks *MutualExclusion*: at most one node holds a lock.
     pub fn acquired(&mut self, context: &mut Context, key: Option<&Key>, token: u64) {
         let Context { at, node, cluster, .. } = *context;
-        let is_waiting = |it: &&OperationHistory| it.client == node && it.ending == Ending::Pending;
+        let first = self.first.get(&node).copied();
+        let is_waiting = |it: &&OperationHistory| {
+            it.client == node && it.ending == Ending::Pending && first.is_some_and(|first| first <= it.id)
+        };
         let waiting = context.history.operations().filter(is_waiting).map(|it| (it.id, token));
         self.last.insert(node, token);
         self.tokens.extend(waiting);
@@ -70,6 +76,7 @@ impl Locks {
     /// Records that a node holds no lock any more.
     pub fn crashed(&mut self, node: NodeId) {
         self.holders.retain(|holder| holder.node != node);
+        self.first.remove(&node);
     }
 
     /// Checks *FencingOrder*: a resource applies no write whose token is older than one that it has seen.

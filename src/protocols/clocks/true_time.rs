@@ -28,6 +28,7 @@
 //! # Not implemented
 //!
 //! Paxos, locks, transactions over several servers and snapshot reads: everything in Spanner except its clock.
+//! A server has no disk, so after a restart it does not recognise a copy of an earlier request.
 //!
 //! # References
 //!
@@ -37,7 +38,7 @@ use crate::mutant::{Mutant, Mutation};
 use crate::words::reading;
 use pessimist_node::{
     Badge, Cluster, Ctx, Datum, Effect, Fact, LocalSpan, LocalTime, Node, NodeId, Operation, OperationId, Outcome,
-    SortedMap, Stamp, node_value,
+    SortedMap, SortedSet, Stamp, node_value,
 };
 use serde::{Deserialize, Serialize};
 
@@ -62,6 +63,8 @@ node_value! {
         last: LocalTime,
         /// The timestamps of the waiting transactions.
         waiting: SortedMap<OperationId, LocalTime>,
+        /// The transactions that have a timestamp.
+        stamped: SortedSet<OperationId>,
     }
 
     /// The messages of the protocol.
@@ -96,7 +99,13 @@ impl Node for TrueTime {
 
     fn on_message(&mut self, ctx: &mut Ctx<Self>, from: NodeId, msg: Msg) {
         match (self, msg) {
-            (TrueTime::Server(server), Msg::Commit(operation)) => server.on_commit(ctx, from, operation),
+            (TrueTime::Server(server), Msg::Commit(operation)) => {
+                // A copy of a request must not move its transaction to a later timestamp.
+                let is_new = server.stamped.insert(operation);
+                if is_new {
+                    server.on_commit(ctx, from, operation);
+                }
+            }
             (TrueTime::Client, Msg::Committed(operation)) => {
                 ctx.observe(Fact::Returned { operation, outcome: Outcome::Ok(Datum::Absent) });
             }
@@ -127,7 +136,7 @@ impl Node for TrueTime {
     }
 
     fn knows(&self, _: &Cluster) -> Vec<String> {
-        let TrueTime::Server(Server { last, waiting }) = self else { return vec!["keeps no state".to_owned()] };
+        let TrueTime::Server(Server { last, waiting, .. }) = self else { return vec!["keeps no state".to_owned()] };
         let waits = waiting.values().next().map(|until| format!("waits until {} s", reading(*until)));
         let last = match *last {
             LocalTime(0) => "has committed nothing".to_owned(),

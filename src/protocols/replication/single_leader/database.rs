@@ -27,6 +27,9 @@ node_value! {
         pub(super) outcomes: Log<Outcome>,
         /// The current role.
         pub(super) role: Role,
+        /// The newest operations in its log, while it is the primary.
+        #[serde(skip)]
+        pub(super) newest: Newest,
     }
 
     /// The role of a database.
@@ -57,9 +60,6 @@ node_value! {
         pub in_sync_known: BTreeSet<NodeId>,
         /// Time of the last change to `in_sync`.
         pub in_sync_since: u64,
-        /// The newest operations in its log.
-        #[serde(skip)]
-        pub(super) newest: Newest,
     }
 
     /// A follower's progress, as far as its primary knows.
@@ -83,8 +83,14 @@ impl Database {
     pub(super) fn boot(ctx: &mut Ctx, config: &Config, disk: &Kept) -> Self {
         let config = Arc::new(config.clone());
         let kept = disk.clone();
-        let mut database =
-            Database { config, kept, store: Store::default(), outcomes: Log::new(), role: Role::Follower };
+        let mut database = Database {
+            config,
+            kept,
+            store: Store::default(),
+            outcomes: Log::new(),
+            role: Role::Follower,
+            newest: Newest::default(),
+        };
         let (is_new, last) = (database.kept.epoch == 0, database.kept.last().index);
         if is_new {
             let primary = database.config.first_primary(ctx.cluster());

@@ -18,8 +18,8 @@ impl Database {
         // The inherited entries are on the new primary's own disk. The other databases must confirm them again.
         let acknowledged = if self.config.ack == Ack::Async { last } else { 0 };
         let everyone: BTreeSet<NodeId> = ctx.peers().iter().copied().collect();
-        let mut newest = Newest::default();
-        self.kept.log.iter().for_each(|entry| newest.add(entry.client, entry.operation));
+        self.newest = Newest::default();
+        self.kept.log.iter().for_each(|entry| self.newest.add(entry.client, entry.operation));
         self.role = Role::Primary(Primary {
             leads: false,
             acknowledged,
@@ -29,7 +29,6 @@ impl Database {
             in_sync: everyone.clone(),
             in_sync_known: everyone,
             in_sync_since: now,
-            newest,
         });
         if self.config.lease().is_none() {
             self.begin_to_lead(ctx);
@@ -107,9 +106,8 @@ impl Database {
 
     /// Accepts a client's write. If the client repeats the request, the primary first searches its log for the write.
     pub(super) fn take_write(&mut self, ctx: &mut Ctx, entry: Entry) {
-        let Role::Primary(primary) = &mut self.role else { return };
-        let may_be_held = primary.newest.may_contain(entry.client, entry.operation);
-        primary.newest.add(entry.client, entry.operation);
+        let may_be_held = self.newest.may_contain(entry.client, entry.operation);
+        self.newest.add(entry.client, entry.operation);
         let held = || self.kept.log.iter().position(|held| held.operation == entry.operation);
         let index = match may_be_held.then(held).flatten() {
             Some(position) => {
