@@ -3,15 +3,13 @@
 //! The layers work with the registry of `pessimist_scenario`, which knows no protocol. So a change in a protocol compiles none of them
 //! again. This one wraps it to add [`Registry::standard`].
 
-use pessimist_node::{Cluster, Node};
+use pessimist_node::Node;
+use pessimist_node::internal::ConfigCheck;
 use pessimist_scenario::{Diagnostic, Documentation, Runner, Scenario, Vocabulary};
 use std::ops::Deref;
 
 /// The protocols that scenarios can name.
 pub struct Registry(pessimist_scenario::Registry);
-
-/// Returns why a configuration is invalid, if it is.
-type Check<N> = fn(&<N as Node>::Config, &Cluster) -> Result<(), String>;
 
 impl Registry {
     /// Returns a registry without protocols.
@@ -22,7 +20,7 @@ impl Registry {
     /// Returns the protocols that come with Pessimist; none if it was built without the feature `protocols`.
     pub fn standard() -> Self {
         #[cfg(feature = "protocols")]
-        return Registry(pessimist_registry::standard());
+        return Registry(specialised(pessimist_registry::standard()));
         #[cfg(not(feature = "protocols"))]
         Registry::empty()
     }
@@ -34,7 +32,7 @@ impl Registry {
 
     /// Adds a protocol whose configuration can be invalid, by itself or for a cluster. `check` returns the reason in
     /// a sentence for users. The error message points at the first field that the sentence names.
-    pub fn with_checked<N: Node>(self, name: &'static str, check: Check<N>) -> Self {
+    pub fn with_checked<N: Node>(self, name: &'static str, check: ConfigCheck<N>) -> Self {
         Registry(self.0.with_checked::<N>(name, check))
     }
 
@@ -44,7 +42,7 @@ impl Registry {
         self,
         name: &'static str,
         vocabulary: &'static Vocabulary,
-        check: Check<N>,
+        check: ConfigCheck<N>,
     ) -> Self {
         Registry(self.0.with_vocabulary::<N>(name, vocabulary, check))
     }
@@ -73,6 +71,16 @@ impl Registry {
     pub fn documented_reference(&self, name: Option<&str>, documentation: &dyn Documentation) -> Option<String> {
         self.0.documented_reference(name, documentation)
     }
+}
+
+/// Compiles the simulator for each often swept protocol. This code needs full optimisation, unlike the rest of `pessimist_registry`, so it is
+/// compiled here. Unoptimised builds gain nothing from it, and web pages do not sweep.
+#[cfg(feature = "protocols")]
+fn specialised(mut registry: pessimist_scenario::Registry) -> pessimist_scenario::Registry {
+    if cfg!(not(any(debug_assertions, target_family = "wasm"))) {
+        pessimist_protocols::list(&mut pessimist_scenario::internal::Specialiser(&mut registry));
+    }
+    registry
 }
 
 impl Deref for Registry {

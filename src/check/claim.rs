@@ -5,6 +5,8 @@
 //! operation or a moment of the scenario.
 
 use super::shapes::shapes;
+use pessimist_node::FactKind;
+use pessimist_node::internal::Evidence;
 use pessimist_node::{Datum, SimSpan};
 use serde::de;
 use serde::de::value::{EnumAccessDeserializer, MapAccessDeserializer};
@@ -545,5 +547,38 @@ shapes! {
             Absent,
         }
         Word::deserialize(EnumAccessDeserializer::new(access)).map(|Word::Absent| Plain(Datum::Absent))
+    }
+}
+
+impl From<Property> for Evidence {
+    fn from(property: Property) -> Self {
+        use Property::*;
+        Evidence::Fact(match property {
+            ElectionSafety | SinglePrimary => FactKind::BecameLeader,
+            LeaderAppendOnly | LogMatching | LeaderCompleteness | RaftSafety => FactKind::Appended,
+            StateMachineSafety | AcksDurable => FactKind::Applied,
+            Linearizable
+            | SequentiallyConsistent
+            | ReadYourWrites
+            | MonotonicReads
+            | MonotonicWrites
+            | WritesFollowReads
+            | CausallyConsistent => return Evidence::Reads,
+            CausalDelivery | FifoDelivery | TotalOrder | ReliableDelivery | BroadcastValidity | Integrity
+            | UniformAgreement => FactKind::Delivered,
+            ReadCommitted | SnapshotIsolated | Serializable | StrictlySerializable => return Evidence::Transactions,
+            OffsetsInOrder => FactKind::Consumed,
+            EffectOnce => FactKind::Effect,
+            Intent => FactKind::Inserted,
+            StrongConvergence => FactKind::Shown,
+            Authorised | SameVerdict | NoBackdating => FactKind::Shown,
+            Agreement => FactKind::Decided,
+            MutualExclusion | FencingOrder => FactKind::Acquired,
+            Convergence | WritesKept | NoResurrection => FactKind::Stored,
+            SiblingsConcurrent => FactKind::Replaces,
+            ClockCondition | StrongClockCondition | TimestampBound | ExternalConsistency => FactKind::Stamped,
+            ClockError => FactKind::ClockEstimated,
+            ConsistentCut | MoneyConserved => FactKind::Recorded,
+        })
     }
 }

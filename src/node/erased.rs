@@ -258,7 +258,7 @@ impl Erased {
 }
 
 /// A protocol with its settings.
-trait Protocol: Send + Sync {
+trait Protocol: Any + Send + Sync {
     fn boot(&self, ctx: &mut Ctx<Erased>, disk: &ErasedDisk) -> Erased;
     fn blank_disk(&self) -> ErasedDisk;
     fn written(&self) -> &dyn erased_serde::Serialize;
@@ -288,6 +288,12 @@ impl ErasedConfig {
     /// Erases the type of a protocol's settings.
     pub fn new<N: Node>(config: N::Config) -> Self {
         ErasedConfig(Arc::new(Settings::<N>(config)))
+    }
+
+    /// Returns the settings as their original type. Panics if they belong to another protocol.
+    pub fn of_protocol<N: Node>(&self) -> &N::Config {
+        let settings: &dyn Any = &*self.0;
+        &settings.downcast_ref::<Settings<N>>().expect("the settings belong to this protocol").0
     }
 }
 

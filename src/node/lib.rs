@@ -1,6 +1,7 @@
 // The example in this text needs the kernel, so the crate `pessimist` tests it.
 #![cfg_attr(not(doctest), doc = include_str!("README.md"))]
 
+mod catalog;
 mod cluster;
 mod ctx;
 mod disk;
@@ -31,6 +32,7 @@ pub use fault::{ClockChange, DiskMode, Fault, Links};
 /// Names for the other layers. The crate `pessimist` hides them, so they can change.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::catalog::{Catalog, ConfigCheck, Evidence, Others, Role, Vocabulary};
     pub use crate::cluster::{is_contact, with_contacts};
     pub use crate::ctx::in_run;
     pub use crate::erased::{Erased, ErasedConfig};

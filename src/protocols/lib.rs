@@ -7,6 +7,7 @@
 //! end of the sync. So the disk of such a node must not keep a write whose sync has not ended.
 
 pub mod broadcast;
+mod catalog;
 pub mod clocks;
 pub mod consumer_group;
 pub mod derived;
@@ -43,3 +44,40 @@ pub mod transactions;
 pub mod two_generals;
 pub mod versions;
 mod words;
+
+use pessimist_node::internal::Catalog;
+
+/// Adds all protocols to a catalog, in the order of `pessimist help protocols`.
+#[doc(hidden)]
+pub fn list(catalog: &mut impl Catalog) {
+    raft::list(catalog);
+    paxos::list(catalog);
+    postcards::list(catalog);
+    single_server::list(catalog);
+    two_generals::list(catalog);
+    clocks::list(catalog);
+    last_write_wins::list(catalog);
+    lease::list(catalog);
+    transactions::list(catalog);
+    consumer_group::list(catalog);
+    stream::list(catalog);
+    partition::list(catalog);
+    object_store::list(catalog);
+    look_aside::list(catalog);
+    task_pool::list(catalog);
+    service::list(catalog);
+    derived::list(catalog);
+    document::list(catalog);
+    merged::list(catalog);
+    shared_text::list(catalog);
+    shards::list(catalog);
+    percolator::list(catalog);
+    stopwatch::list(catalog);
+    broadcast::list(catalog);
+    snapshot::list(catalog);
+    siblings::list(catalog);
+    replication::multi_leader::list(catalog);
+    replication::leaderless::list(catalog);
+    replication::chain::list(catalog);
+    replication::single_leader::list(catalog);
+}

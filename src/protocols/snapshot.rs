@@ -199,3 +199,15 @@ impl Account {
         }
     }
 }
+
+/// Adds this protocol to those that scenarios can name.
+pub(crate) fn list(catalog: &mut impl crate::Catalog) {
+    use crate::catalog::*;
+    const VOCABULARY: &Vocabulary = &Vocabulary {
+        operations: &["Do"],
+        tasks: &[("snapshot", "")],
+        facts: &[Recorded, ChannelRecorded, Deposited],
+        ..PEERS
+    };
+    catalog.add::<Account>("Snapshot", VOCABULARY, any);
+}

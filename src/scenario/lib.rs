@@ -46,7 +46,7 @@ pub mod internal {
     pub use crate::language::explore::ExploreText;
     pub use crate::language::probe::names_of;
     pub use crate::refusals::workload_entry;
-    pub use crate::registry::WithQuick;
+    pub use crate::registry::Specialiser;
     pub use crate::registry::settings::{readers, settings_of};
 }
 
@@ -248,11 +248,7 @@ impl Scenario {
 impl ProtocolText {
     /// Reads the configuration as the protocol's own type. Errors point into the scenario's file.
     pub fn config<C: DeserializeOwned>(&self, scenario: &Scenario) -> Result<C, Diagnostic> {
-        let told = |mistake| match &scenario.variant {
-            Some(_) => variant::unknown_field(mistake, &scenario.text),
-            None => mistake,
-        };
-        decode::decode_body(&self.node).map_err(|mistake| scenario.diagnostic(told(mistake)))
+        decode::decode_body(&self.node).map_err(|mistake| scenario.unreadable_config(mistake))
     }
 
     /// Returns the text of the configuration after the variant was applied.

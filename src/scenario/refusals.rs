@@ -7,6 +7,14 @@ use pessimist_kernel::search::NoSpace;
 use pessimist_node::NodeId;
 
 impl Scenario {
+    /// Returns the error for settings that the protocol cannot read.
+    pub(crate) fn unreadable_config(&self, mistake: Box<Mistake>) -> Diagnostic {
+        self.diagnostic(match &self.variant {
+            Some(_) => crate::language::variant::unknown_field(mistake, &self.text),
+            None => mistake,
+        })
+    }
+
     /// Returns the error for an unknown protocol, with the nearest name and all names in `known`.
     pub fn unknown_protocol<'a>(&self, known: impl IntoIterator<Item = &'a str> + Clone) -> Diagnostic {
         let ProtocolText { name, name_span, .. } = &self.protocol;

@@ -142,7 +142,7 @@ fn protocols_report_the_facts_that_they_list() {
         let runner = registry.prepare(&base).unwrap();
         let Ok(opened) = runner.open(base.plan.seed, Lines::None, &mut |_, _| true) else { continue };
         let found: BTreeSet<FactKind> = opened.session.trace().facts().map(|(.., fact)| fact.kind()).collect();
-        // Clients of all protocols declare these. `vocabularies.rs` says why `Service` does not list `Applied`.
+        // Clients of all protocols declare these. `service::list` says why `Service` does not list `Applied`.
         let is_common = |kind: &FactKind| {
             matches!(kind, Asked | Returned | TimedOut | Note) || protocol.starts_with("Service") && *kind == Applied
         };

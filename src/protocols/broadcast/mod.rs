@@ -86,3 +86,26 @@ fn asked<N: Node>(ctx: &mut Ctx<N>, operation: Operation) -> Option<Datum> {
     ctx.observe(Fact::Returned { operation: id, outcome: Outcome::Ok(Datum::Absent) });
     Some(value)
 }
+
+/// Adds these protocols to those that scenarios can name.
+pub(crate) fn list(catalog: &mut impl crate::Catalog) {
+    use crate::catalog::*;
+    const BROADCAST: &Vocabulary =
+        &Vocabulary { operations: &["Broadcast"], facts: &[Broadcast, Delivered], ..PEERS };
+    const LEADER_BROADCAST: &Vocabulary = &Vocabulary {
+        groups: &[required("replica"), CLIENT],
+        operations: &["Broadcast", "Get", "Put", "Append", "Cas", "Delete", "Take"],
+        // After a crash, there are also the other facts of Raft. No scenario shows them, so they are not listed.
+        facts: &[Broadcast, Delivered, Appended, Applied, BecameLeader, BecameCandidate, Voted, Committed],
+        ..ONLY_GROUPS
+    };
+    catalog.add::<Member<BestEffort>>("BestEffortBroadcast", BROADCAST, any);
+    catalog.add::<Member<Reliable>>("ReliableBroadcast", BROADCAST, any);
+    catalog.add::<Member<Uniform>>("UniformBroadcast", BROADCAST, any);
+    catalog.add::<Gossip>("GossipBroadcast", BROADCAST, any);
+    catalog.add::<Member<Fifo>>("FifoBroadcast", BROADCAST, any);
+    catalog.add::<Member<Causal>>("CausalBroadcast", BROADCAST, any);
+    catalog.add::<Member<Total>>("TimestampBroadcast", BROADCAST, any);
+    catalog.add::<ByLeader>("LeaderBroadcast", LEADER_BROADCAST, crate::raft::Config::check_within);
+    catalog.add::<Mutant>("BroadcastMutant", BROADCAST, any);
+}

@@ -32,3 +32,34 @@ pub use lamport::Lamport;
 pub use process::Process;
 pub use true_time::TrueTime;
 pub use vector::Vector;
+
+/// Adds these protocols to those that scenarios can name.
+pub(crate) fn list(catalog: &mut impl crate::Catalog) {
+    use crate::catalog::*;
+    const CRISTIAN: &Vocabulary =
+        &Vocabulary { groups: &[required("server"), CLIENT], facts: &[ClockEstimated], ..WITH_CLIENTS };
+    const HYBRID: &Vocabulary = &Vocabulary { facts: &[Stamped], ..PEERS };
+    // Every operation is committed as a transaction.
+    const TRUE_TIME: &Vocabulary = &Vocabulary {
+        groups: &[required("server"), CLIENT],
+        operations: &["Do", "Get", "Put", "Append", "Cas", "Delete", "Take", "Acquire", "Release", "Broadcast"],
+        facts: &[ClockEstimated, Stamped],
+        ..WITH_CLIENTS
+    };
+    const LOGICAL_CLOCKS: &Vocabulary = &Vocabulary {
+        operations: &["Do"],
+        tasks: &[("work", ""), ("send", r#""b""#), ("send all", "")],
+        facts: &[Stamped],
+        ..PEERS
+    };
+    catalog.add::<Cristian>("Cristian", CRISTIAN, any);
+    catalog.add::<crate::mutant::Mutant<cristian::NoWay>>("CristianMutant", CRISTIAN, any);
+    catalog.add::<Hybrid>("Hybrid", HYBRID, any);
+    catalog.add::<crate::mutant::Mutant<hybrid::Deaf>>("HybridMutant", HYBRID, any);
+    catalog.add::<WithTimeouts<TrueTime>>("TrueTime", TRUE_TIME, any);
+    catalog.add::<WithTimeouts<crate::mutant::Mutant<true_time::NoWait>>>("TrueTimeMutant", TRUE_TIME, any);
+    catalog.add::<Process<Lamport>>("LamportClocks", LOGICAL_CLOCKS, any);
+    catalog.add::<Process<Vector>>("VectorClocks", LOGICAL_CLOCKS, any);
+    catalog.add::<Process<mistaken::Deaf>>("LamportMutant", LOGICAL_CLOCKS, any);
+    catalog.add::<Process<mistaken::Still>>("VectorMutant", LOGICAL_CLOCKS, any);
+}

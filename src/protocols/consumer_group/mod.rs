@@ -140,3 +140,22 @@ impl Node for ConsumerGroup {
         }
     }
 }
+
+/// Adds these protocols to those that scenarios can name.
+pub(crate) fn list(catalog: &mut impl crate::Catalog) {
+    use crate::catalog::*;
+    const VOCABULARY: &Vocabulary = &Vocabulary {
+        groups: &[one("broker"), required("consumer"), one("world"), CLIENT],
+        operations: &["Append", "Get", "Do"],
+        tasks: &[("deploy", ""), ("rebuild", "")],
+        facts: &[Consumed, Effect],
+        ..WITH_CLIENTS
+    };
+    catalog.add::<ConsumerGroup>("ConsumerGroup", VOCABULARY, Config::check_within);
+    catalog.add::<mutants::Mutant>("ConsumerGroupMutant", VOCABULARY, mutants::Config::check_within);
+    catalog.add::<crate::mutant::Mutant<mutants::DropsPartitions>>(
+        "RebalanceMutant",
+        VOCABULARY,
+        Config::check_within,
+    );
+}

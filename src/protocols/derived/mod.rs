@@ -254,3 +254,18 @@ impl Node for Derived {
 
 #[cfg(test)]
 mod tests;
+
+/// Adds these protocols to those that scenarios can name.
+pub(crate) fn list(catalog: &mut impl crate::Catalog) {
+    use crate::catalog::*;
+    // The group `console` has direct access to the database.
+    const VOCABULARY: &Vocabulary = &Vocabulary {
+        groups: &[required("store"), at_most_one("relay"), optional("console"), CLIENT],
+        operations: &["Get", "Put", "Delete", "Do"],
+        tasks: &[("search", r#""lamp""#)],
+        facts: &[Stored],
+        ..WITH_CLIENTS
+    };
+    catalog.add::<Derived>("Derived", VOCABULARY, Config::check_within);
+    catalog.add::<mutants::Mutant>("DerivedMutant", VOCABULARY, mutants::Config::check_within);
+}

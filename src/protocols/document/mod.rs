@@ -280,3 +280,27 @@ impl Document {
         }
     }
 }
+
+/// Adds these protocols to those that scenarios can name.
+pub(crate) fn list(catalog: &mut impl crate::Catalog) {
+    use crate::catalog::*;
+    // The group `relay` only passes changes on.
+    const VOCABULARY: &Vocabulary = &Vocabulary {
+        groups: &[optional("relay")],
+        operations: &["Append", "Get", "Do"],
+        tasks: &[
+            ("grant", r#""bob""#),
+            ("promote", r#""bob""#),
+            ("demote", r#""bob""#),
+            ("revoke", r#""bob""#),
+            ("sync", ""),
+            ("backdate", r#"["plan", "tea"]"#),
+            ("equivocate", r#"["plan", "tea", "milk"]"#),
+        ],
+        facts: &[Changed, Shown, Hidden, Stored],
+        ..PEERS
+    };
+    catalog.add::<Document>("Document", VOCABULARY, Config::check_within);
+    catalog.add::<mutants::Mutant>("DocumentMutant", VOCABULARY, mutants::Config::check_within);
+    catalog.add::<access::mutants::Mutant>("AccessMutant", VOCABULARY, access::mutants::Config::check_within);
+}

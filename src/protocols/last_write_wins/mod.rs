@@ -220,3 +220,15 @@ impl Replica {
         self.registers.get(key).cloned().unwrap_or(Version { stamp: (LocalTime(i64::MIN), 0), value: Datum::Absent })
     }
 }
+
+/// Adds this protocol to those that scenarios can name.
+pub(crate) fn list(catalog: &mut impl crate::Catalog) {
+    use crate::catalog::*;
+    const VOCABULARY: &Vocabulary = &Vocabulary {
+        groups: &[required("replica"), CLIENT],
+        operations: &["Get", "Put"],
+        facts: &[Stamped, Stored],
+        ..WITH_CLIENTS
+    };
+    catalog.add::<WithTimeouts<LastWriteWins>>("LastWriteWins", VOCABULARY, any);
+}

@@ -389,3 +389,15 @@ fn to_storage(ctx: &mut Ctx<Lease>, msg: Msg) {
         ctx.send(storage, msg);
     }
 }
+
+/// Adds this protocol to those that scenarios can name.
+pub(crate) fn list(catalog: &mut impl crate::Catalog) {
+    use crate::catalog::*;
+    const VOCABULARY: &Vocabulary = &Vocabulary {
+        groups: &[required("lock"), one("storage"), CLIENT],
+        operations: &["Get", "Put"],
+        facts: &[Acquired, Released, Applied],
+        ..WITH_CLIENTS
+    };
+    catalog.add::<WithTimeouts<Lease>>("Lease", VOCABULARY, any);
+}

@@ -238,3 +238,14 @@ fn on_answer(pending: &mut SortedMap<OperationId, Pending>, ctx: &mut Ctx, msg: 
     }
     ctx.observe(Fact::Returned { operation: id, outcome: Outcome::Ok(value) });
 }
+
+/// Adds this protocol to those that scenarios can name.
+pub(crate) fn list(catalog: &mut impl crate::Catalog) {
+    use crate::catalog::*;
+    const VOCABULARY: &Vocabulary = &Vocabulary {
+        groups: &[one("database"), one("cache"), CLIENT],
+        operations: &["Get", "Put", "Delete"],
+        ..WITH_CLIENTS
+    };
+    catalog.add::<WithTimeouts<LookAside>>("LookAside", VOCABULARY, any);
+}

@@ -91,3 +91,16 @@ node_value! {
         Forget(VersionVector),
     }
 }
+
+/// Adds these protocols to those that scenarios can name.
+pub(crate) fn list(catalog: &mut impl crate::Catalog) {
+    use crate::catalog::*;
+    const VOCABULARY: &Vocabulary = &Vocabulary {
+        operations: &["Append", "Get", "Put", "Delete", "Do"],
+        tasks: &[("like", r#""photo""#), ("unlike", r#""photo""#), ("move", r#"["photos", "archive"]"#)],
+        facts: &[Changed, Shown, Stored],
+        ..PEERS
+    };
+    catalog.add::<Merged>("Merged", VOCABULARY, Config::check_within);
+    catalog.add::<mutants::Mutant>("MergedMutant", VOCABULARY, mutants::Config::check_within);
+}

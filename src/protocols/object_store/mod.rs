@@ -171,3 +171,16 @@ fn tell_bucket(ctx: &mut Ctx, msg: Msg) {
         ctx.send(bucket, msg);
     }
 }
+
+/// Adds these protocols to those that scenarios can name.
+pub(crate) fn list(catalog: &mut impl crate::Catalog) {
+    use crate::catalog::*;
+    const VOCABULARY: &Vocabulary = &Vocabulary {
+        groups: &[one("bucket"), at_most_one("compactor"), at_most_one("collector"), CLIENT],
+        operations: &["Append", "Get"],
+        facts: &[Stored],
+        ..WITH_CLIENTS
+    };
+    catalog.add::<ObjectStore>("ObjectStore", VOCABULARY, Config::check_within);
+    catalog.add::<mutants::Mutant>("ObjectStoreMutant", VOCABULARY, mutants::Config::check_within);
+}

@@ -209,3 +209,16 @@ impl Node for Partition {
         }
     }
 }
+
+/// Adds these protocols to those that scenarios can name.
+pub(crate) fn list(catalog: &mut impl crate::Catalog) {
+    use crate::catalog::*;
+    const VOCABULARY: &Vocabulary = &Vocabulary {
+        groups: &[required("broker"), one("controller"), CLIENT],
+        operations: &["Append", "Get"],
+        facts: &[Appended, Applied, BecameLeader, BecameFollower, Committed, Truncated, Recovered, Restored],
+        ..WITH_CLIENTS
+    };
+    catalog.add::<Partition>("Partition", VOCABULARY, Config::check_within);
+    catalog.add::<mutants::Mutant>("PartitionMutant", VOCABULARY, mutants::Config::check_within);
+}

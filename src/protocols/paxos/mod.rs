@@ -246,3 +246,17 @@ impl Notes {
         [vote].into_iter().chain(promise).collect()
     }
 }
+
+/// Adds these protocols to those that scenarios can name.
+pub(crate) fn list(catalog: &mut impl crate::Catalog) {
+    use crate::catalog::*;
+    const VOCABULARY: &Vocabulary = &Vocabulary {
+        groups: &[required("acceptor")],
+        operations: &["Do"],
+        tasks: &[("propose", r#""tea""#)],
+        facts: &[Decided],
+        ..WITH_CLIENTS
+    };
+    catalog.add::<Paxos>("Paxos", VOCABULARY, Config::check_within);
+    catalog.add::<Mutant>("PaxosMutant", VOCABULARY, MutantConfig::check_within);
+}

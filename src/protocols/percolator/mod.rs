@@ -234,3 +234,16 @@ impl Node for Percolator {
         }
     }
 }
+
+/// Adds these protocols to those that scenarios can name.
+pub(crate) fn list(catalog: &mut impl crate::Catalog) {
+    use crate::catalog::*;
+    const VOCABULARY: &Vocabulary = &Vocabulary {
+        groups: &[required("server"), one("oracle"), CLIENT],
+        operations: &["Txn", "Get", "Put", "Append"],
+        facts: &[Prepared, Settled],
+        ..WITH_CLIENTS
+    };
+    catalog.add::<Percolator>("Percolator", VOCABULARY, Config::check_within);
+    catalog.add::<mutants::Mutant>("PercolatorMutant", VOCABULARY, mutants::Config::check_within);
+}

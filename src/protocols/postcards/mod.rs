@@ -109,3 +109,9 @@ impl Node for Postcards {
         vec![format!("cards to write: {}", self.to_write), answers.to_owned()]
     }
 }
+
+/// Adds this protocol to those that scenarios can name.
+pub(crate) fn list(catalog: &mut impl crate::Catalog) {
+    use crate::catalog::*;
+    catalog.add::<Postcards>("Postcards", &PEERS, any);
+}

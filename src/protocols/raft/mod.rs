@@ -187,3 +187,49 @@ impl Node for Raft {
         }
     }
 }
+
+/// Adds these protocols to those that scenarios can name.
+pub(crate) fn list(catalog: &mut impl crate::Catalog) {
+    use crate::catalog::*;
+    // Only the extended protocol declares the last one.
+    const FACTS: &[FactKind] = &[
+        Appended,
+        Applied,
+        BecameLeader,
+        BecameCandidate,
+        BecameFollower,
+        Voted,
+        Committed,
+        Truncated,
+        Compacted,
+        Installed,
+        Recovered,
+        Restored,
+        Owners,
+    ];
+    const RAFT: &Vocabulary = &Vocabulary {
+        groups: &[required("replica"), CLIENT],
+        operations: STORE,
+        facts: FACTS.split_last().unwrap().1,
+        ..ONLY_GROUPS
+    };
+    const RAFT_EXTENDED: &Vocabulary = &Vocabulary {
+        operations: &["Get", "Put", "Append", "Cas", "Delete", "Take", "Do"],
+        tasks: &[
+            ("add", r#""n4""#),
+            ("remove", r#""n1""#),
+            ("members", r#"["n1", "n2", "n4"]"#),
+            ("lead", r#""n2""#),
+        ],
+        facts: FACTS,
+        ..*RAFT
+    };
+    catalog.add_swept::<Raft>("Raft", RAFT, Config::check_within);
+    catalog.add::<Mutant>("RaftMutant", RAFT, mutants::Config::check_within);
+    catalog.add::<Overlapped>("RaftOverlapped", RAFT, Config::check_within);
+    catalog.add::<OverlappedMutant>("RaftOverlappedMutant", RAFT, Config::check_within);
+    catalog.add::<Extended>("RaftExtended", RAFT_EXTENDED, extended::Config::check_within);
+    catalog.add::<ExtendedMutant>("RaftExtendedMutant", RAFT_EXTENDED, |config, cluster| {
+        config.extended.check_within(cluster)
+    });
+}

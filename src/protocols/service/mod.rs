@@ -304,3 +304,17 @@ impl Node for Service {
 
 #[cfg(test)]
 mod tests;
+
+/// Adds these protocols to those that scenarios can name.
+pub(crate) fn list(catalog: &mut impl crate::Catalog) {
+    use crate::catalog::*;
+    const VOCABULARY: &Vocabulary = &Vocabulary {
+        groups: &[one("server"), at_most_one("cache"), CLIENT],
+        operations: &["Get", "Do"],
+        // Servers also declare the reads that they apply. If `Applied` were here, promises about writes would seem to be judged.
+        facts: &[Effect],
+        ..WITH_CLIENTS
+    };
+    catalog.add::<Service>("Service", VOCABULARY, Config::check_within);
+    catalog.add::<mutants::Mutant>("ServiceMutant", VOCABULARY, mutants::Config::check_within);
+}

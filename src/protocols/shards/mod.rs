@@ -159,3 +159,23 @@ impl Node for Shards {
         }
     }
 }
+
+/// Adds these protocols to those that scenarios can name.
+pub(crate) fn list(catalog: &mut impl crate::Catalog) {
+    use crate::catalog::*;
+    // People change the map at the map service, and clients read and write.
+    const VOCABULARY: &Vocabulary = &Vocabulary {
+        groups: &[required("server"), one("map"), CLIENT],
+        operations: &["Get", "Put", "Append", "Cas", "Delete", "Take", "Do"],
+        tasks: &[
+            ("join", r#""s5""#),
+            ("leave", r#""s5""#),
+            ("move", r#"["s2", "a key"]"#),
+            ("split", r#"["s2", "a key"]"#),
+        ],
+        facts: &[Stored],
+        ..WITH_CLIENTS
+    };
+    catalog.add::<Shards>("Shards", VOCABULARY, Config::check_within);
+    catalog.add::<mutants::Mutant>("ShardsMutant", VOCABULARY, mutants::Config::check_within);
+}

@@ -112,3 +112,16 @@ node_value! {
         Have(VersionVector),
     }
 }
+
+/// Adds these protocols to those that scenarios can name.
+pub(crate) fn list(catalog: &mut impl crate::Catalog) {
+    use crate::catalog::*;
+    const VOCABULARY: &Vocabulary = &Vocabulary {
+        operations: &["Get", "Do"],
+        tasks: &[("type", r#"["after this", "new"]"#), ("erase", r#""a word""#)],
+        facts: &[Stored, Inserted, Erased, Shown],
+        ..PEERS
+    };
+    catalog.add::<Device>("SharedText", VOCABULARY, Config::check_within);
+    catalog.add::<Mutant>("SharedTextMutant", VOCABULARY, |config, cluster| config.shared_text.check_within(cluster));
+}

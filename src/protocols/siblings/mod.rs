@@ -236,3 +236,15 @@ impl Client {
         ctx.observe(Fact::Returned { operation, outcome: Outcome::Ok(Datum::List(values)) });
     }
 }
+
+/// Adds this protocol to those that scenarios can name.
+pub(crate) fn list(catalog: &mut impl crate::Catalog) {
+    use crate::catalog::*;
+    const VOCABULARY: &Vocabulary = &Vocabulary {
+        groups: &[required("replica"), CLIENT],
+        operations: &["Get", "Put"],
+        facts: &[Replaces, Stored],
+        ..WITH_CLIENTS
+    };
+    catalog.add::<WithTimeouts<Cart>>("Siblings", VOCABULARY, any);
+}

@@ -238,3 +238,11 @@ impl Client {
         }
     }
 }
+
+/// Adds this protocol to those that scenarios can name.
+pub(crate) fn list(catalog: &mut impl crate::Catalog) {
+    use crate::catalog::*;
+    const VOCABULARY: &Vocabulary =
+        &Vocabulary { groups: &[required("server"), CLIENT], operations: STORE, facts: &[Applied], ..WITH_CLIENTS };
+    catalog.add::<SingleServer>("SingleServer", VOCABULARY, any);
+}

@@ -142,3 +142,9 @@ impl Stopwatch {
         }
     }
 }
+
+/// Adds this protocol to those that scenarios can name.
+pub(crate) fn list(catalog: &mut impl crate::Catalog) {
+    use crate::catalog::*;
+    catalog.add::<Stopwatch>("Stopwatch", &PEERS, any);
+}

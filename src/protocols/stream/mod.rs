@@ -312,3 +312,16 @@ impl Node for Stream {
         }
     }
 }
+
+/// Adds these protocols to those that scenarios can name.
+pub(crate) fn list(catalog: &mut impl crate::Catalog) {
+    use crate::catalog::*;
+    const VOCABULARY: &Vocabulary = &Vocabulary {
+        groups: &[required("source"), required("operator"), one("sink"), one("coordinator"), CLIENT],
+        operations: &["Append", "Get"],
+        facts: &[Effect, Prepared, Settled],
+        ..WITH_CLIENTS
+    };
+    catalog.add::<Stream>("Stream", VOCABULARY, Config::check_within);
+    catalog.add::<mutants::Mutant>("StreamMutant", VOCABULARY, mutants::Config::check_within);
+}

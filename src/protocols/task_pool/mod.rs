@@ -289,3 +289,15 @@ impl Master {
         }
     }
 }
+
+/// Adds this protocol to those that scenarios can name.
+pub(crate) fn list(catalog: &mut impl crate::Catalog) {
+    use crate::catalog::*;
+    const VOCABULARY: &Vocabulary = &Vocabulary {
+        groups: &[one("master"), required("worker"), CLIENT],
+        operations: &["Do"],
+        facts: &[Effect],
+        ..WITH_CLIENTS
+    };
+    catalog.add::<WithTimeouts<TaskPool>>("TaskPool", VOCABULARY, any);
+}

@@ -378,3 +378,24 @@ impl Node for Transactions {
         }
     }
 }
+
+/// Adds these protocols to those that scenarios can name.
+pub(crate) fn list(catalog: &mut impl crate::Catalog) {
+    use crate::catalog::*;
+    const TRANSACTIONS: &Vocabulary = &Vocabulary {
+        groups: &[required("server"), at_most_one("coordinator"), CLIENT],
+        operations: &["Txn", "Get", "Put", "Append"],
+        facts: &[Prepared, Settled],
+        ..WITH_CLIENTS
+    };
+    // Each group is a server, except for the coordinator and the clients.
+    const TRANSACTIONS_ON_RAFT: &Vocabulary = &Vocabulary {
+        groups: &[required("coordinator"), CLIENT],
+        operations: &["Txn", "Get", "Put", "Append"],
+        facts: &[Prepared, Settled, Appended, Applied, BecameLeader, BecameCandidate, Voted, Committed],
+        ..PEERS
+    };
+    catalog.add_swept::<Transactions>("Transactions", TRANSACTIONS, Config::check_within);
+    catalog.add::<on_raft::OnRaft>("TransactionsOnRaft", TRANSACTIONS_ON_RAFT, on_raft::Config::check_within);
+    catalog.add::<mutants::Mutant>("TransactionsMutant", TRANSACTIONS, mutants::Config::check_within);
+}

@@ -127,3 +127,10 @@ impl General {
         if is_mine { self.messengers } else { self.messengers.saturating_sub(1) }
     }
 }
+
+/// Adds this protocol to those that scenarios can name.
+pub(crate) fn list(catalog: &mut impl crate::Catalog) {
+    use crate::catalog::*;
+    const VOCABULARY: &Vocabulary = &Vocabulary { facts: &[Decided], ..PEERS };
+    catalog.add::<General>("TwoGenerals", VOCABULARY, any);
+}

@@ -4,19 +4,18 @@ mod reference;
 pub(super) mod settings;
 mod vocabulary;
 
+pub use pessimist_node::internal::{Others, Role, Vocabulary};
 pub use reference::Documentation;
-pub use vocabulary::{Others, Role, Vocabulary};
 
 use crate::language::decode::decode_body;
 use crate::run::prepared::{Claims, Quick, erased, quick};
 use crate::run::runner::Runner;
 use crate::{Diagnostic, Scenario};
 use pessimist_check::Measure;
-use pessimist_node::internal::ErasedConfig;
-use pessimist_node::{Cluster, Kinds, Node};
+use pessimist_node::internal::{Catalog, ConfigCheck, ErasedConfig};
+use pessimist_node::{Cluster, Kinds, Node, NodeId};
 use settings::Read;
 use std::any::type_name;
-use std::sync::Arc;
 
 /// The protocols that scenarios can name.
 pub struct Registry {
@@ -31,14 +30,48 @@ pub(super) struct Protocol {
     pub(super) vocabulary: Option<&'static Vocabulary>,
     /// Reads its configuration.
     pub(super) read: Read,
-    prepare: Box<Prepare>,
+    check: Box<ErasedCheck>,
+    contacts: for<'a> fn(&ErasedConfig, &'a Cluster) -> Result<&'a [NodeId], &'static str>,
+    messages: fn() -> Vec<&'static str>,
+    timers: fn() -> Vec<&'static str>,
+    quick: Option<Quick>,
 }
 
-/// Returns why a configuration is invalid, if it is.
-type Check<N> = fn(&<N as Node>::Config, &Cluster) -> Result<(), String>;
+type ErasedCheck = dyn Fn(&ErasedConfig, &Cluster) -> Result<(), String> + Send + Sync;
 
-/// Reads a scenario's configuration as the protocol's own type.
-type Prepare = dyn Fn(&Scenario) -> Result<Box<dyn Runner>, Diagnostic> + Send + Sync;
+impl Protocol {
+    /// Erases a protocol's type. This is the only generic function here, so the others are compiled once and not for each protocol.
+    fn new<N: Node>(name: &'static str, vocabulary: Option<&'static Vocabulary>, check: ConfigCheck<N>) -> Self {
+        Protocol {
+            name,
+            config: type_name::<N::Config>(),
+            vocabulary,
+            read: |node| decode_body::<N::Config>(node).map(ErasedConfig::new::<N>),
+            check: Box::new(move |config, cluster| check(config.of_protocol::<N>(), cluster)),
+            contacts: |config, cluster| N::contacts(config.of_protocol::<N>(), cluster),
+            messages: N::Msg::kinds,
+            timers: N::Timer::kinds,
+            quick: None,
+        }
+    }
+
+    fn prepare(&self, scenario: &Scenario) -> Result<Box<dyn Runner>, Diagnostic> {
+        let config = (self.read)(&scenario.protocol.node).map_err(|mistake| scenario.unreadable_config(mistake))?;
+        (self.check)(&config, &scenario.plan.cluster).map_err(|why| scenario.refused_config(&why))?;
+        if let Some(known) = self.vocabulary {
+            vocabulary::check(known, scenario).map_err(|mistake| scenario.diagnostic(mistake))?;
+        }
+        let messages = (self.messages)();
+        scenario.check_kinds(&messages, &(self.timers)())?;
+        scenario.check_contacts((self.contacts)(&config, &scenario.plan.cluster))?;
+        let claims = Claims {
+            conditions: scenario.conditions(),
+            invariants: scenario.exploration.invariants.clone(),
+            measures_bytes: scenario.content.contains(Measure::BytesPerOperation.name()),
+        };
+        Ok(erased(scenario.plan.clone(), config, messages, self.quick, claims))
+    }
+}
 
 impl Registry {
     /// Returns a registry without protocols.
@@ -53,50 +86,26 @@ impl Registry {
 
     /// Adds a protocol whose configuration can be invalid, by itself or for a cluster. `check` returns the reason in
     /// a sentence for users. The error message points at the first field that the sentence names.
-    pub fn with_checked<N: Node>(self, name: &'static str, check: Check<N>) -> Self {
-        self.add::<N>(name, None, check, None)
+    pub fn with_checked<N: Node>(mut self, name: &'static str, check: ConfigCheck<N>) -> Self {
+        self.insert(Protocol::new::<N>(name, None, check));
+        self
     }
 
     /// Adds a protocol that declares which names it knows. Scenarios with any other group, operation or promise are
     /// rejected when they are prepared.
     pub fn with_vocabulary<N: Node>(
-        self,
-        name: &'static str,
-        vocabulary: &'static Vocabulary,
-        check: Check<N>,
-    ) -> Self {
-        self.add::<N>(name, Some(vocabulary), check, None)
-    }
-
-    fn add<N: Node>(
         mut self,
         name: &'static str,
-        vocabulary: Option<&'static Vocabulary>,
-        check: Check<N>,
-        quick: Option<fn(N::Config) -> Arc<Quick>>,
+        vocabulary: &'static Vocabulary,
+        check: ConfigCheck<N>,
     ) -> Self {
-        self.protocols.retain(|protocol| protocol.name != name);
-        let prepare = move |scenario: &Scenario| -> Result<Box<dyn Runner>, Diagnostic> {
-            let config: N::Config = scenario.protocol.config(scenario)?;
-            check(&config, &scenario.plan.cluster).map_err(|why| scenario.refused_config(&why))?;
-            vocabulary
-                .map_or(Ok(()), |known| known.check(scenario))
-                .map_err(|mistake| scenario.diagnostic(mistake))?;
-            scenario.check_kinds(&N::Msg::kinds(), &N::Timer::kinds())?;
-            scenario.check_contacts(N::contacts(&config, &scenario.plan.cluster))?;
-            let quick = quick.map(|quick| quick(config.clone()));
-            let claims = Claims {
-                conditions: scenario.conditions(),
-                invariants: scenario.exploration.invariants.clone(),
-                measures_bytes: scenario.content.contains(Measure::BytesPerOperation.name()),
-            };
-            let config = ErasedConfig::new::<N>(config);
-            Ok(erased(scenario.plan.clone(), config, N::Msg::kinds(), quick, claims))
-        };
-        let read: Read = |node| decode_body::<N::Config>(node).map(ErasedConfig::new::<N>);
-        let config = type_name::<N::Config>();
-        self.protocols.push(Protocol { name, config, vocabulary, read, prepare: Box::new(prepare) });
+        self.add::<N>(name, vocabulary, check);
         self
+    }
+
+    fn insert(&mut self, protocol: Protocol) {
+        self.protocols.retain(|known| known.name != protocol.name);
+        self.protocols.push(protocol);
     }
 
     /// Returns all protocols.
@@ -133,21 +142,27 @@ impl Registry {
 
     fn prepare_one(&self, scenario: &Scenario) -> Result<Box<dyn Runner>, Diagnostic> {
         match self.protocols.iter().find(|protocol| protocol.name == scenario.protocol.name) {
-            Some(protocol) => (protocol.prepare)(scenario),
+            Some(protocol) => protocol.prepare(scenario),
             None => Err(scenario.unknown_protocol(self.names().collect::<Vec<_>>())),
         }
     }
 }
 
-/// Adds protocols that are often run with many seeds.
-pub trait WithQuick {
-    /// Like [`Registry::with_vocabulary`], but [`Runner::judge`] runs code that is compiled for this protocol alone. It is a sixth
-    /// faster, and adds two seconds to an optimised build. Other builds gain nothing from it, so they leave it out.
-    fn with_quick<N: Node>(self, name: &'static str, vocabulary: &'static Vocabulary, check: Check<N>) -> Self;
+impl Catalog for Registry {
+    fn add<N: Node>(&mut self, name: &'static str, vocabulary: &'static Vocabulary, check: ConfigCheck<N>) {
+        self.insert(Protocol::new::<N>(name, Some(vocabulary), check));
+    }
 }
 
-impl WithQuick for Registry {
-    fn with_quick<N: Node>(self, name: &'static str, vocabulary: &'static Vocabulary, check: Check<N>) -> Self {
-        self.add::<N>(name, Some(vocabulary), check, if cfg!(debug_assertions) { None } else { Some(quick::<N>) })
+/// Gives the often swept protocols of a registry a simulator that is compiled for each of them alone. [`Runner::judge`] uses it.
+pub struct Specialiser<'a>(pub &'a mut Registry);
+
+impl Catalog for Specialiser<'_> {
+    fn add<N: Node>(&mut self, _: &'static str, _: &'static Vocabulary, _: ConfigCheck<N>) {}
+
+    fn add_swept<N: Node>(&mut self, name: &'static str, _: &'static Vocabulary, _: ConfigCheck<N>) {
+        for protocol in self.0.protocols.iter_mut().filter(|protocol| protocol.name == name) {
+            protocol.quick = Some(quick::<N>);
+        }
     }
 }

@@ -21,7 +21,7 @@ struct Prepared<N: Node> {
     plan: Plan,
     config: N::Config,
     messages: Vec<&'static str>,
-    quick: Option<Arc<Quick>>,
+    quick: Option<(Quick, ErasedConfig)>,
     claims: Claims,
 }
 
@@ -36,14 +36,14 @@ pub struct Claims {
     pub measures_bytes: bool,
 }
 
-/// The function [`ended`] for one protocol and its configuration.
-pub type Quick = dyn Fn(Arc<Plan>, &mut Witness) -> Result<Ended, Failure> + Send + Sync;
+/// The function [`ended`] for one protocol.
+pub type Quick = fn(Arc<Plan>, &ErasedConfig, &mut Witness) -> Result<Ended, Failure>;
 
 /// The reason for the end of a run, its time, and the number of events.
 pub type Ended = (StopReason, SimTime, u32);
 
-pub fn quick<N: Node>(config: N::Config) -> Arc<Quick> {
-    Arc::new(move |plan, watch| ended::<N>(plan, &config, watch))
+pub fn quick<N: Node>(plan: Arc<Plan>, config: &ErasedConfig, watch: &mut Witness) -> Result<Ended, Failure> {
+    ended::<N>(plan, config.of_protocol::<N>(), watch)
 }
 
 /// Runs a plan to its end while the witness watches.
@@ -70,9 +70,10 @@ pub fn erased(
     plan: Plan,
     config: ErasedConfig,
     messages: Vec<&'static str>,
-    quick: Option<Arc<Quick>>,
+    quick: Option<Quick>,
     claims: Claims,
 ) -> Box<dyn Runner> {
+    let quick = quick.map(|quick| (quick, config.clone()));
     Box::new(Prepared::<Erased> { plan, config, messages, quick, claims })
 }
 
@@ -140,7 +141,7 @@ impl<N: Node> Prepared<N> {
             (session.over(), session.end(), session.trace().len() as u32)
         } else {
             match &self.quick {
-                Some(quick) => quick(self.plan(seed), &mut watch)?,
+                Some((quick, config)) => quick(self.plan(seed), config, &mut watch)?,
                 None => ended::<N>(self.plan(seed), &self.config, &mut watch)?,
             }
         };

@@ -308,3 +308,16 @@ impl Node for Chain {
         }
     }
 }
+
+/// Adds these protocols to those that scenarios can name.
+pub(crate) fn list(catalog: &mut impl crate::Catalog) {
+    use crate::catalog::*;
+    const VOCABULARY: &Vocabulary = &Vocabulary {
+        groups: &[required("replica"), one("master"), CLIENT],
+        operations: STORE,
+        facts: &[Appended, Applied, BecameLeader, Committed, Stored],
+        ..ONLY_GROUPS
+    };
+    catalog.add_swept::<Chain>("Chain", VOCABULARY, Config::check_within);
+    catalog.add::<Mutant>("ChainMutant", VOCABULARY, Config::check_within);
+}

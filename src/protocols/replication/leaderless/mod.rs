@@ -155,3 +155,16 @@ impl Node for Leaderless {
         }
     }
 }
+
+/// Adds these protocols to those that scenarios can name.
+pub(crate) fn list(catalog: &mut impl crate::Catalog) {
+    use crate::catalog::*;
+    const VOCABULARY: &Vocabulary = &Vocabulary {
+        groups: &[required("replica"), CLIENT],
+        operations: &["Get", "Put", "Delete"],
+        facts: &[Replaces, Stored, Owners],
+        ..WITH_CLIENTS
+    };
+    catalog.add_swept::<Leaderless>("Leaderless", VOCABULARY, Config::check_within);
+    catalog.add::<Mutant>("LeaderlessMutant", VOCABULARY, |config, cluster| config.store.check_within(cluster));
+}

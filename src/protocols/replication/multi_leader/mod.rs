@@ -224,3 +224,17 @@ impl Node for MultiLeader {
         }
     }
 }
+
+/// Adds these protocols to those that scenarios can name.
+pub(crate) fn list(catalog: &mut impl crate::Catalog) {
+    use crate::catalog::*;
+    const VOCABULARY: &Vocabulary = &Vocabulary {
+        groups: &[required("leader"), CLIENT],
+        operations: &["Get", "Put", "Append", "Delete"],
+        facts: &[Replaces, Stored],
+        ..WITH_CLIENTS
+    };
+    catalog.add_swept::<MultiLeader>("MultiLeader", VOCABULARY, Config::check_within);
+    catalog
+        .add::<Mutant>("MultiLeaderMutant", VOCABULARY, |config, cluster| config.multi_leader.check_within(cluster));
+}

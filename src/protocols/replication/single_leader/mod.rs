@@ -213,3 +213,17 @@ impl Node for SingleLeader {
         }
     }
 }
+
+/// Adds these protocols to those that scenarios can name.
+pub(crate) fn list(catalog: &mut impl crate::Catalog) {
+    use crate::catalog::*;
+    // The group of its monitors is named in the protocol's configuration.
+    const VOCABULARY: &Vocabulary = &Vocabulary {
+        groups: &[required("db"), CLIENT],
+        operations: STORE,
+        facts: &[Appended, Applied, BecameLeader, BecameFollower, Committed, Truncated, Recovered, Stored],
+        ..ONLY_GROUPS
+    };
+    catalog.add_swept::<SingleLeader>("SingleLeader", VOCABULARY, Config::check_within);
+    catalog.add::<Mutant>("SingleLeaderMutant", VOCABULARY, mutants::Config::check_within);
+}

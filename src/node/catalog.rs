@@ -1,0 +1,80 @@
+//! How a protocol describes itself to scenarios: its name, and the groups, operations and facts that it knows.
+
+use super::{Cluster, FactKind, Node};
+
+/// Returns why a configuration is invalid, if it is.
+pub type ConfigCheck<N> = fn(&<N as Node>::Config, &Cluster) -> Result<(), String>;
+
+/// A collection of protocols that scenarios can name.
+pub trait Catalog {
+    /// Adds a protocol.
+    fn add<N: Node>(&mut self, name: &'static str, vocabulary: &'static Vocabulary, check: ConfigCheck<N>);
+
+    /// Adds a protocol that is often run with many seeds. An optimised build compiles the simulator once more for it alone, which makes
+    /// sweeps a sixth faster and the build some seconds longer.
+    fn add_swept<N: Node>(&mut self, name: &'static str, vocabulary: &'static Vocabulary, check: ConfigCheck<N>) {
+        self.add::<N>(name, vocabulary, check);
+    }
+}
+
+/// The names that a protocol knows.
+#[derive(Clone, Copy, Debug)]
+pub struct Vocabulary {
+    /// The groups that have a special role.
+    pub groups: &'static [Role],
+    /// The role of nodes in any other group.
+    pub others: Others,
+    /// The operations that it understands, by the words in scenarios, such as `Put`.
+    pub operations: &'static [&'static str],
+    /// The names that it understands in `Do("name")`, each with an example of its argument, which is empty if there is none.
+    /// If there are no names and `Do` is among its operations, it accepts any name.
+    pub tasks: &'static [(&'static str, &'static str)],
+    /// The facts that its nodes declare. They determine which properties can be judged, and faults and questions can wait for them.
+    pub facts: &'static [FactKind],
+}
+
+/// A group with a special role.
+#[derive(Clone, Copy, Debug)]
+pub struct Role {
+    /// The group's name.
+    pub group: &'static str,
+    /// Whether the group must exist.
+    pub required: bool,
+    /// Maximum number of nodes in it.
+    pub most: usize,
+}
+
+/// The role of nodes in groups that the protocol does not know by name.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Others {
+    /// Other groups are rejected, unless the protocol's configuration names them.
+    Refused,
+    /// They are clients.
+    Clients,
+    /// All nodes have the same role, regardless of their group.
+    Peers,
+}
+
+/// The evidence that is needed to check a property.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Evidence {
+    /// Facts of this kind.
+    Fact(FactKind),
+    /// The values that clients read.
+    Reads,
+    /// Transactions of clients.
+    Transactions,
+}
+
+impl Vocabulary {
+    /// Returns whether the protocol's nodes provide the evidence that is needed to check a property.
+    pub fn can_judge(&self, property: impl Into<Evidence>) -> bool {
+        match property.into() {
+            Evidence::Fact(FactKind::Decided) if self.facts.contains(&FactKind::Settled) => true,
+            Evidence::Fact(FactKind::Acquired) if self.facts.contains(&FactKind::Locked) => true,
+            Evidence::Fact(kind) => self.facts.contains(&kind),
+            Evidence::Transactions => self.operations.contains(&"Txn"),
+            Evidence::Reads => self.operations.contains(&"Get"),
+        }
+    }
+}
