@@ -6,6 +6,8 @@
 //! Some nodes stand for the outside world, such as a bank, and store which effects they have had. An effect and its record are one step: the
 //! end of the sync. So the disk of such a node must not keep a write whose sync has not ended.
 
+#![allow(missing_docs, reason = "a comment that only repeats a name is left out")]
+
 pub mod broadcast;
 mod catalog;
 pub mod clocks;

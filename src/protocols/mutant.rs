@@ -20,7 +20,6 @@ pub trait Mutation: Value {
     /// Returns the mutation, and the settings of the correct protocol.
     fn read(config: &Self::Config) -> (Self, <Self::Protocol as Node>::Config);
 
-    /// Handles a message.
     fn on_message(
         &mut self,
         node: &mut Self::Protocol,
@@ -31,7 +30,6 @@ pub trait Mutation: Value {
         node.on_message(ctx, from, msg);
     }
 
-    /// Handles an operation.
     fn on_operation(&mut self, node: &mut Self::Protocol, ctx: &mut Ctx<Self::Protocol>, operation: Operation) {
         node.on_operation(ctx, operation);
     }
@@ -50,7 +48,6 @@ pub trait Mutation: Value {
 /// protocol. Scenarios use the names of both fields.
 macro_rules! settings_with_bug {
     ($config:ident { bug: $bug:ty, $correct:ident: $settings:ty }) => {
-        /// The settings of a protocol with a bug.
         #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
         #[serde(deny_unknown_fields)]
         pub struct $config {
@@ -81,7 +78,6 @@ pub struct Mutant<M: Mutation> {
 }
 
 impl<M: Mutation> Mutant<M> {
-    /// Returns the wrapped node.
     pub fn node(&self) -> &M::Protocol {
         &self.node
     }

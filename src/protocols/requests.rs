@@ -16,9 +16,7 @@ node_value! {
 
 /// The timers that a protocol needs for its clients.
 pub trait ClientTimer {
-    /// The client asks again.
     fn ask_again(id: OperationId) -> Self;
-    /// The client gives up.
     fn give_up(id: OperationId) -> Self;
 }
 
@@ -77,7 +75,6 @@ impl Requests {
         }
     }
 
-    /// Gives up on an operation.
     pub fn give_up<N: Node<Timer: ClientTimer>>(&mut self, ctx: &mut Ctx<N>, id: OperationId) {
         if self.waiting.remove(&id).is_some() {
             ctx.cancel_timer(N::Timer::ask_again(id));
@@ -85,7 +82,6 @@ impl Requests {
         }
     }
 
-    /// Describes the operations that wait.
     pub fn knows(&self) -> Vec<String> {
         vec![words::waits_for(self.waiting.values().map(|operation| &operation.op))]
     }

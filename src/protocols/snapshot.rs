@@ -32,7 +32,6 @@ use pessimist_node::{
 };
 use serde::{Deserialize, Serialize};
 
-/// The settings.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Config {
@@ -64,7 +63,6 @@ impl Default for Config {
 }
 
 node_value! {
-    /// An account.
     pub struct Account {
         balance: i64,
         amount: i64,
@@ -78,7 +76,6 @@ node_value! {
         channels: SortedMap<NodeId, i64>,
     }
 
-    /// All messages of the protocol.
     pub enum Msg {
         /// A transfer of money.
         Transfer(Transfer),
@@ -89,11 +86,9 @@ node_value! {
     /// A transfer of money.
     #[derive(Copy)]
     pub struct Transfer {
-        /// The amount.
         pub amount: i64,
     }
 
-    /// Timers.
     #[derive(Copy)]
     pub enum Timer {
         /// The next transfer is due.

@@ -40,7 +40,6 @@ impl Serialize for Held {
 pub const DONE: Outcome = Outcome::Ok(Datum::Absent);
 
 impl Store {
-    /// Returns the value of a key.
     pub fn get(&self, key: &Key) -> Datum {
         self.0.get(key).map(Held::datum).unwrap_or_default()
     }
@@ -80,12 +79,10 @@ impl Store {
         matches!(self.0.get(key), Some(Held::List(_)))
     }
 
-    /// Iterates over the keys with their values.
     pub fn iter(&self) -> impl Iterator<Item = (&Key, Datum)> {
         self.0.iter().map(|(key, held)| (key, held.datum()))
     }
 
-    /// Iterates over the keys.
     pub fn keys(&self) -> impl ExactSizeIterator<Item = &Key> + Clone {
         self.0.keys()
     }

@@ -38,7 +38,6 @@ pub struct WithTimeouts<N> {
     given_up: SortedSet<OperationId>,
 }
 
-/// The timers of [`WithTimeouts`].
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Timer<T> {
     /// A client gives up.

@@ -21,7 +21,6 @@ node_value! {
 
     /// A message with the messages that it may depend on.
     pub struct Dependent {
-        /// The message.
         pub message: Message,
         /// Number of messages that its sender had delivered before, by sender.
         pub after: BTreeMap<NodeId, u64>,

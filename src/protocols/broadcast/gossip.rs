@@ -11,7 +11,6 @@ use crate::words;
 use pessimist_node::{Badge, Cluster, Ctx, Datum, LocalSpan, Node, NodeId, Operation, SortedMap, node_value};
 use serde::{Deserialize, Serialize};
 
-/// The settings.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Config {

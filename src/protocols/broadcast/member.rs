@@ -9,13 +9,10 @@ use serde::{Deserialize, Serialize};
 
 /// A broadcast protocol: sends and delivers messages.
 pub trait Broadcast: Value + Default {
-    /// The messages between nodes.
     type Msg: Value + Kinds;
 
-    /// Broadcasts a message from this node.
     fn broadcast(&mut self, ctx: &mut Ctx<Member<Self>>, message: Message);
 
-    /// Handles a message from another node.
     fn receive(&mut self, ctx: &mut Ctx<Member<Self>>, from: NodeId, msg: Self::Msg);
 
     /// Describes messages that were received but not delivered, and the reason: see [`Node::knows`].
@@ -24,12 +21,10 @@ pub trait Broadcast: Value + Default {
     }
 }
 
-/// The settings. There are none.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Config {}
 
-/// A member of the group.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Member<B> {
     /// Number of messages that it has broadcast.
@@ -93,7 +88,6 @@ impl<B: Broadcast> Member<B> {
     }
 }
 
-/// Sends a message to all other nodes.
 pub(super) fn send_all<N: Node>(ctx: &mut Ctx<N>, msg: &N::Msg) {
     ctx.others().for_each(|other| ctx.send(other, msg.clone()));
 }

@@ -62,7 +62,6 @@ node_value! {
         pub from: NodeId,
         /// Number of messages that this node had broadcast before.
         pub number: u64,
-        /// The content.
         pub value: Datum,
     }
 }

@@ -10,10 +10,8 @@ use crate::mutant::{self, Mutation};
 use pessimist_node::{Ctx, Datum, Effect, Fact, Node, NodeId};
 use serde::{Deserialize, Serialize};
 
-/// A node with a bug.
 pub type Mutant = mutant::Mutant<Bug>;
 
-/// The settings of a group with a bug.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Config {
@@ -21,7 +19,6 @@ pub struct Config {
     pub bug: Bug,
 }
 
-/// A known bug.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Bug {
     /// A node delivers a duplicate again (violates integrity).

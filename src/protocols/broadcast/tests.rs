@@ -96,7 +96,6 @@ impl<B: Broadcast> Lab<B> {
         self.crashed = Some(id);
     }
 
-    /// Delivers all messages in flight.
     fn settle(&mut self) {
         while !self.wire.is_empty() {
             self.take(Step::Arrive(0));

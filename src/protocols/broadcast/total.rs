@@ -24,7 +24,6 @@ node_value! {
         heard: SortedMap<NodeId, u64>,
     }
 
-    /// All messages of the protocol.
     pub enum Msg {
         /// A broadcast message.
         Publish(Publish),
@@ -36,7 +35,6 @@ node_value! {
     pub struct Publish {
         /// The sender's timestamp.
         pub time: u64,
-        /// The message.
         pub message: Message,
     }
 

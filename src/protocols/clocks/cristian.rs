@@ -94,7 +94,6 @@ node_value! {
         pub error: LocalSpan,
     }
 
-    /// The messages of the protocol.
     #[derive(Copy)]
     pub enum Msg {
         /// A client asks for the time.

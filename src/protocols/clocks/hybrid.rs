@@ -37,7 +37,6 @@ use crate::mutant::Mutation;
 use pessimist_node::{Badge, Cluster, Ctx, Fact, LocalSpan, Node, NodeId, Stamp, node_value};
 use serde::{Deserialize, Serialize};
 
-/// The settings.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Config {
@@ -56,7 +55,6 @@ impl Default for Config {
 }
 
 node_value! {
-    /// A node and its clock.
     pub struct Hybrid {
         pair: Pair,
         to_send: u32,

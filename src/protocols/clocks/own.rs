@@ -13,7 +13,6 @@ pub enum Clock {
 }
 
 impl Clock {
-    /// Returns the reading of this clock.
     pub fn now<N: Node>(self, ctx: &Ctx<N>) -> LocalTime {
         match self {
             Clock::Wall => ctx.now(),

@@ -35,16 +35,13 @@ pub trait Clock: Value {
     /// Updates the clock for the receipt of a message with this timestamp.
     fn receive(&mut self, stamp: &Stamp);
 
-    /// Returns the current timestamp.
     fn stamp(&self) -> Stamp;
 }
 
-/// The settings. There are none.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Config {}
 
-/// A process with its clock.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Process<C> {
     clock: C,

@@ -42,7 +42,6 @@ use pessimist_node::{
 };
 use serde::{Deserialize, Serialize};
 
-/// The settings. There are none.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Config {}
@@ -67,7 +66,6 @@ node_value! {
         stamped: SortedSet<OperationId>,
     }
 
-    /// The messages of the protocol.
     #[derive(Copy)]
     pub enum Msg {
         /// A client requests a commit.
@@ -79,7 +77,6 @@ node_value! {
     /// The wait of a transaction may be over.
     #[derive(Copy)]
     pub struct Waited {
-        /// The transaction.
         pub operation: OperationId,
         /// The client that expects the answer.
         pub client: NodeId,

@@ -7,7 +7,6 @@ use pessimist_node::{Cluster, Datum, Fact, Key, NodeId, OperationId, SortedSet, 
 use std::sync::Arc;
 
 node_value! {
-    /// The broker.
     pub struct Broker {
         #[serde(skip)]
         config: Arc<Config>,
@@ -181,7 +180,6 @@ impl Broker {
         ctx.sync();
     }
 
-    /// Describes the partitions and the members.
     pub fn knows(&self, cluster: &Cluster) -> Vec<String> {
         let partitions = self
             .logs

@@ -66,7 +66,6 @@ impl Client {
         })
     }
 
-    /// Describes the operations that wait.
     pub fn knows(&self) -> Vec<String> {
         self.requests.knows()
     }

@@ -43,7 +43,6 @@ pub enum Rebuild {
     ViewOnly,
 }
 
-/// The settings.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Config {
@@ -90,7 +89,6 @@ impl Default for Config {
 }
 
 impl Config {
-    /// Checks the settings.
     pub fn check_within(&self, cluster: &Cluster) -> Result<(), String> {
         if self.partitions.is_empty() {
             return Err("expected at least one name in partitions, found none".to_owned());

@@ -7,7 +7,6 @@ use pessimist_node::{Datum, Fact, Key, NodeId, OperationId, SortedMap, SortedSet
 use std::sync::Arc;
 
 node_value! {
-    /// A consumer.
     pub struct Consumer {
         #[serde(skip)]
         config: Arc<Config>,
@@ -261,7 +260,6 @@ impl Consumer {
         ctx.sync();
     }
 
-    /// Describes its partitions.
     pub fn knows(&self) -> Vec<String> {
         let partitions = self.partitions.iter().map(|(name, progress)| format!("{name} at {}", progress.next));
         let partitions: Vec<String> = partitions.collect();

@@ -21,7 +21,6 @@ node_value! {
     /// The partitions, and what the broker knows about the group.
     #[derive(Default)]
     pub struct Logs {
-        /// The partitions.
         pub partitions: SortedMap<Key, Log>,
         /// The offset before which the group has consumed everything.
         pub committed: SortedMap<Key, u64>,
@@ -42,7 +41,6 @@ node_value! {
         pub records: Vec<Record>,
     }
 
-    /// A write to the disk.
     pub enum Write {
         /// The broker writes.
         Logs(LogWrite),
@@ -58,7 +56,6 @@ node_value! {
         Append(Key, Record),
         /// The group has consumed everything before this offset.
         Commit(Key, u64),
-        /// A new generation of the group begins.
         Generation(u64, Owners),
         /// The records before this offset are deleted.
         Delete(Key, u64),

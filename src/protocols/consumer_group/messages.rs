@@ -4,15 +4,12 @@ use crate::requests::ClientTimer;
 use pessimist_node::{Datum, Key, NodeId, OperationId, node_value};
 
 node_value! {
-    /// A record.
     pub struct Record {
         /// The operation that produced it.
         pub operation: OperationId,
-        /// Its content.
         pub value: Datum,
     }
 
-    /// The messages.
     pub enum Msg {
         /// A producer appends a record to a partition.
         Produce(Key, Record),
@@ -42,7 +39,6 @@ node_value! {
         Committed(Key, u64),
         /// The record at this offset has been deleted, or the consumer has lost the partition that it wants to give back.
         Gone {
-            /// The partition.
             partition: Key,
             /// The offset that a consumer has asked for.
             offset: u64,
@@ -57,7 +53,6 @@ node_value! {
         Done(OperationId),
     }
 
-    /// The timers.
     #[derive(Copy)]
     pub enum Timer {
         /// Sends everything again that was not answered.

@@ -70,11 +70,9 @@ use pessimist_node::{Badge, Cluster, Node, NodeId, Operation, node_value};
 type Ctx<'a> = pessimist_node::Ctx<'a, ConsumerGroup>;
 
 node_value! {
-    /// A node.
     pub enum ConsumerGroup {
         /// The broker, which keeps the partitions.
         Broker(broker::Broker),
-        /// A consumer.
         Consumer(consumer::Consumer),
         /// The outside world, for example a bank.
         World(world::World),

@@ -6,12 +6,10 @@ use crate::mutant::{self, Mutation, settings_with_bug};
 use pessimist_node::{Ctx, Effect, Node, NodeId, OperationId, SortedSet};
 use serde::{Deserialize, Serialize};
 
-/// A node with a bug.
 pub type Mutant = mutant::Mutant<Mistake>;
 
 settings_with_bug! { Config { bug: Bug, group: CorrectConfig } }
 
-/// A known bug.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Bug {
     /// A consumer commits a record before it has done anything about it. A crash in between loses the record.

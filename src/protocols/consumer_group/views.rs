@@ -22,13 +22,10 @@ node_value! {
         pub next: u64,
     }
 
-    /// A change of the views.
     pub enum ViewChange {
         /// The view of a partition contains one more record.
         Add(Key, Sum),
-        /// The corrected version is installed.
         Deploy,
-        /// All views are dropped.
         Drop(OperationId),
     }
 }
@@ -50,7 +47,6 @@ impl Views {
         }
     }
 
-    /// Describes each view.
     pub fn knows(&self) -> impl Iterator<Item = String> {
         self.sums.iter().map(|(name, sum)| format!("{name} is {}", sum.value))
     }

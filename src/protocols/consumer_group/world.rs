@@ -36,7 +36,6 @@ impl World {
         ctx.observe(Fact::Effect { operation });
     }
 
-    /// Describes its memory.
     pub fn knows(&self) -> Vec<String> {
         vec![match self.remembers {
             true => format!("remembers {} effects", self.done.len()),

@@ -5,7 +5,6 @@ use crate::requests::{ClientTimer, Requests};
 use pessimist_node::{Datum, NodeId, Op, Operation, OperationId, SortedMap, SortedSet, node_value};
 
 node_value! {
-    /// A client.
     pub struct Client {
         feed: Feed,
         requests: Requests,
@@ -84,7 +83,6 @@ impl Client {
         self.requests.give_up(ctx, id);
     }
 
-    /// Describes the operations that wait.
     pub fn knows(&self) -> Vec<String> {
         self.requests.knows()
     }

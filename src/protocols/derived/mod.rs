@@ -71,7 +71,6 @@ pub enum Feed {
     Outbox,
 }
 
-/// The settings.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Config {
@@ -91,7 +90,6 @@ impl Default for Config {
 }
 
 impl Config {
-    /// Checks the settings.
     pub fn check_within(&self, cluster: &Cluster) -> Result<(), String> {
         let has_relay = !cluster.group(RELAY).is_empty();
         if self.patience == LocalSpan::ZERO {
@@ -122,7 +120,6 @@ impl Config {
 type Ctx<'a> = pessimist_node::Ctx<'a, Derived>;
 
 node_value! {
-    /// A node.
     pub enum Derived {
         /// The database, or a copy.
         Keeper(store::Keeper),
@@ -132,7 +129,6 @@ node_value! {
         Relay(relay::Relay),
     }
 
-    /// The messages.
     pub enum Msg {
         /// An application writes to a store.
         Write(OperationId, Op),
@@ -162,9 +158,7 @@ node_value! {
         },
         /// An application writes to the database, and puts an event into the outbox, in one transaction.
         WriteAndTell {
-            /// The operation.
             id: OperationId,
-            /// The change of the data.
             change: Op,
             /// The event for the other stores.
             event: Op,
@@ -175,14 +169,12 @@ node_value! {
         Event {
             /// Its number, from 0.
             number: u64,
-            /// The event.
             event: Op,
         },
         /// All stores have the event with this number.
         Sent(u64),
     }
 
-    /// The timers.
     #[derive(Copy)]
     pub enum Timer {
         /// A client asks again.

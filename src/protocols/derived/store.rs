@@ -20,7 +20,6 @@ node_value! {
     /// What a store keeps for the others.
     #[derive(Copy)]
     pub enum Source {
-        /// Nothing.
         Nothing,
         /// A log of all its changes.
         Log,
@@ -45,7 +44,6 @@ node_value! {
         pub change: Option<Op>,
         /// A new record for the log or the outbox.
         pub record: Option<Op>,
-        /// The number of a record to remove.
         pub removed: Option<u64>,
         /// The new number of changes of the database that this store contains.
         pub position: Option<u64>,

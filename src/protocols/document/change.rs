@@ -17,7 +17,6 @@ node_value! {
         pub after: Arc<[Id]>,
         /// The time on the author's clock, or the time that the author claims.
         pub time: LocalTime,
-        /// Its effect.
         pub act: Act,
         /// The client's operation that it carries out.
         pub operation: OperationId,
@@ -27,11 +26,9 @@ node_value! {
     pub enum Act {
         /// Adds a line to a list.
         Add {
-            /// The name of the list.
             list: Key,
             /// The line above it, by the change that added that line. `None` at the top.
             below: Option<Id>,
-            /// The text.
             line: Datum,
         },
         /// Lets a node write.

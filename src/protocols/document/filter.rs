@@ -31,7 +31,6 @@ impl Filter {
         !self.0.is_empty() && marks(id, self.0.len()).all(|(word, bit)| self.0[word] & bit != 0)
     }
 
-    /// Returns the size in bits.
     pub fn size(&self) -> usize {
         self.0.len() * 32
     }

@@ -61,12 +61,10 @@ impl Graph {
         self.changes.insert(id, change);
     }
 
-    /// Returns whether a change is there.
     pub fn has(&self, id: Id) -> bool {
         self.changes.contains_key(&id)
     }
 
-    /// Returns a change.
     pub fn get(&self, id: Id) -> Option<&Signed<Change>> {
         self.changes.get(&id)
     }

@@ -35,7 +35,6 @@ impl Document {
         lines
     }
 
-    /// Returns the content of a list.
     pub(super) fn content(&self, list: &Key) -> Datum {
         let line = |id: &Id| match &self.graph.get(*id)?.value().act {
             Act::Add { line, .. } => Some(line.clone()),

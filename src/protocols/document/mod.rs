@@ -45,7 +45,6 @@ use std::sync::Arc;
 use storage::{Storage, Write};
 use sync::{Links, Msg, Timer, Way};
 
-/// The settings.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Config {
@@ -199,7 +198,6 @@ impl Node for Document {
 const USAGE: &str =
     r#"expected Do("revoke", "ben"), Do("backdate", ["plan", "tea"]) or Do("equivocate", ["plan", "tea", "milk"])"#;
 
-/// Refuses an operation, and says why.
 fn refuse(ctx: &mut Ctx<Document>, operation: OperationId, why: &str) {
     ctx.observe(Fact::note(why));
     ctx.observe(Fact::refused(operation));

@@ -7,13 +7,11 @@ use crate::mutant::{self, Mutation, settings_with_bug};
 use pessimist_node::{Ctx, Effect, Fact, NodeId, SortedSet, node_value};
 use serde::Deserialize;
 
-/// A device with a bug.
 pub type Mutant = mutant::Mutant<Mistake>;
 
 settings_with_bug! { Config { bug: Bug, document: CorrectConfig } }
 
 node_value! {
-    /// A known bug.
     #[derive(Copy, Deserialize)]
     pub enum Bug {
         /// A device says "ok" before the change is on its disk.

@@ -17,9 +17,7 @@ node_value! {
         pub common: SortedMap<NodeId, Arc<[Id]>>,
     }
 
-    /// One write.
     pub enum Write {
-        /// A change.
         Change(Signed<Change>),
         /// The changes in common with another device.
         Common(NodeId, Arc<[Id]>),

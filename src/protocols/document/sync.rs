@@ -56,7 +56,6 @@ node_value! {
         Filter,
     }
 
-    /// The messages between devices.
     pub enum Msg {
         /// The sender starts to sync, or answers somebody who does.
         Heads(Heads),
@@ -78,7 +77,6 @@ node_value! {
         pub asks: bool,
     }
 
-    /// The timers.
     pub enum Timer {
         /// The other device has not answered for too long.
         Retry(NodeId),
@@ -182,7 +180,6 @@ impl Document {
         }
     }
 
-    /// Handles a message of another device.
     pub(super) fn receive(&mut self, ctx: &mut Ctx<Self>, from: NodeId, msg: Msg) {
         match msg {
             Msg::Heads(heads) => self.on_heads(ctx, from, heads),

@@ -40,7 +40,6 @@ use pessimist_node::{
 };
 use serde::{Deserialize, Serialize};
 
-/// The settings. There are none.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Config {}
@@ -66,7 +65,6 @@ node_value! {
     pub struct Version {
         /// The wall clock reading and the index of the node that accepted the write.
         pub stamp: (LocalTime, u64),
-        /// The value.
         pub value: Datum,
     }
 
@@ -78,7 +76,6 @@ node_value! {
         answered: SortedSet<NodeId>,
     }
 
-    /// The messages of the protocol.
     pub enum Msg {
         /// A client sends an operation.
         Request(OperationId, Op),

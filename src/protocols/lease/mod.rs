@@ -46,7 +46,6 @@ use pessimist_node::{
 };
 use serde::{Deserialize, Serialize};
 
-/// The settings.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Config {
@@ -88,7 +87,6 @@ node_value! {
         Client(Client),
     }
 
-    /// A lock node.
     pub struct Lock {
         /// The holder and the end of its lease.
         lent: Option<(NodeId, LocalTime)>,
@@ -98,18 +96,15 @@ node_value! {
         expiry: Clock,
     }
 
-    /// The storage.
     #[derive(Default)]
     pub struct Storage {
         values: SortedMap<Key, Datum>,
-        /// Number of writes.
         writes: u64,
         /// The largest token of any write.
         token: u64,
         fencing: bool,
     }
 
-    /// A client.
     pub struct Client {
         /// The current write, and its state of the lock.
         task: Option<Task>,
@@ -119,7 +114,6 @@ node_value! {
         check: bool,
     }
 
-    /// A write that needs the lock.
     pub struct Task {
         operation: OperationId,
         key: Key,
@@ -134,7 +128,6 @@ node_value! {
         holds: bool,
     }
 
-    /// The messages of the protocol.
     pub enum Msg {
         /// A client asks for the lock.
         Lock(OperationId),
@@ -146,13 +139,10 @@ node_value! {
         Unlock,
         /// A client writes a value.
         Write {
-            /// The operation.
             operation: OperationId,
             /// The token of the lock that the client holds.
             token: u64,
-            /// The key.
             key: Key,
-            /// The value.
             value: Datum,
         },
         /// A client reads a key.
@@ -161,7 +151,6 @@ node_value! {
         Done(OperationId, Outcome),
     }
 
-    /// Timers of a client.
     #[derive(Copy)]
     pub enum Timer {
         /// The next request for the lock is due.

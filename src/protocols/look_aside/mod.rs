@@ -32,7 +32,6 @@ use pessimist_node::{
 };
 use serde::{Deserialize, Serialize};
 
-/// The settings.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Config {
@@ -43,11 +42,8 @@ pub struct Config {
 type Ctx<'a> = pessimist_node::Ctx<'a, LookAside>;
 
 node_value! {
-    /// A node.
     pub enum LookAside {
-        /// The database.
         Database(Store),
-        /// The cache.
         Cache(Cache),
         /// An application, with its operations that have not ended.
         Client(SortedMap<OperationId, Pending>),
@@ -65,14 +61,12 @@ node_value! {
         valid_from: SortedMap<Key, u64>,
     }
 
-    /// An operation that has not ended.
     pub struct Pending {
         op: Op,
         /// The number with which to fill the cache.
         lease: u64,
     }
 
-    /// The messages.
     pub enum Msg {
         /// A client asks the cache for a key.
         Look(OperationId, Key),

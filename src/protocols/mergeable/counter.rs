@@ -73,7 +73,6 @@ impl Largest {
         Largest(self.0.saturating_add(amount))
     }
 
-    /// Returns the number.
     pub fn value(self) -> i64 {
         self.0
     }

@@ -32,7 +32,6 @@ impl<T> LastWriter<T> {
         LastWriter(Some((time, value)))
     }
 
-    /// Returns the value.
     pub fn value(&self) -> Option<&T> {
         self.0.as_ref().map(|(_, value)| value)
     }
@@ -64,7 +63,6 @@ impl<T: Ord + Clone> AllWriters<T> {
         AllWriters(difference)
     }
 
-    /// Returns the values.
     pub fn values(&self) -> SortedSet<&T> {
         self.0.elements()
     }

@@ -36,7 +36,6 @@ impl<T: Ord + Clone> AddWins<T> {
         AddWins { added: SortedSet::new(), removed: seen.map(|addition| (addition.clone(), tag)).collect() }
     }
 
-    /// Returns the elements.
     pub fn elements(&self) -> SortedSet<&T> {
         self.added.iter().map(|(element, _)| element).collect()
     }
@@ -90,7 +89,6 @@ impl<T: Ord + Clone> RemoveWins<T> {
         RemoveWins { known: SortedSet::new(), barred: self.barred.add(tag, elements) }
     }
 
-    /// Returns the elements.
     pub fn elements(&self) -> SortedSet<&T> {
         let barred = self.barred.elements();
         self.known.iter().filter(|element| !barred.contains(element)).collect()

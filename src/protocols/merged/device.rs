@@ -27,7 +27,6 @@ node_value! {
     pub struct Replica {
         /// The changes in it. There are no gaps: from each device, it has the first changes up to a number.
         pub has: VersionVector,
-        /// The objects.
         pub objects: Objects,
         /// All changes, unless devices send their whole copies.
         pub changes: SortedMap<Dot, Change>,
@@ -132,7 +131,6 @@ fn number_of(dot: Dot) -> u64 {
 }
 
 impl Merged {
-    /// Returns its copy of the data.
     pub const fn replica(&self) -> &Replica {
         &self.replica
     }

@@ -60,21 +60,16 @@ node_value! {
         pub dot: Dot,
         /// The changes that its author had. Receivers make them first.
         pub after: VersionVector,
-        /// The name of the object.
         pub name: Key,
-        /// Its effect.
         pub edit: Edit,
-        /// The client's operation.
         pub operation: OperationId,
     }
 
-    /// The messages between devices.
     pub enum Msg {
         /// The whole copy of the sender.
         State {
             /// The changes in it.
             has: VersionVector,
-            /// The objects.
             objects: Objects,
         },
         /// Some changes.
@@ -83,7 +78,6 @@ node_value! {
         Has(VersionVector),
     }
 
-    /// Timers.
     pub enum Timer {
         /// Tell the others what this device has.
         Compare,

@@ -6,12 +6,10 @@ use crate::mutant::{self, Mutation, settings_with_bug};
 use pessimist_node::{Ctx, Node, NodeId};
 use serde::{Deserialize, Serialize};
 
-/// A device with a bug.
 pub type Mutant = mutant::Mutant<Bug>;
 
 settings_with_bug! { Config { bug: Bug, merged: CorrectConfig } }
 
-/// A known bug.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Bug {
     /// A device makes every change that arrives, also one that it has made before. Operations then count twice; deltas do no harm.

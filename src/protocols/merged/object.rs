@@ -6,7 +6,6 @@ use crate::versions::Dot;
 use pessimist_node::{Datum, Key, NodeId, Op, SortedMap, SortedSet, node_value};
 
 node_value! {
-    /// One object.
     pub enum Object {
         /// Counts.
         Counter(Counter),

@@ -19,7 +19,6 @@ node_value! {
     #[derive(Default)]
     pub struct Objects(SortedMap<Name, (u64, Object)>);
 
-    /// A change of the disk.
     pub enum Write {
         /// An object is written.
         Put(Name, Object),

@@ -10,7 +10,6 @@ use pessimist_node::{Fact, LocalSpan, SortedSet, node_value};
 use std::sync::Arc;
 
 node_value! {
-    /// The collector.
     pub struct Collector {
         grace: LocalSpan,
         patience: LocalSpan,

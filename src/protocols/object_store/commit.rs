@@ -6,7 +6,6 @@ use pessimist_node::{Fact, OperationId, node_value};
 use std::sync::Arc;
 
 node_value! {
-    /// A commit that has not ended.
     pub struct Commit {
         pub request: RequestId,
         pub file: Name,
@@ -15,7 +14,6 @@ node_value! {
         step: Step,
     }
 
-    /// The change of the manifest.
     pub enum Change {
         /// Add the file. It has the rows of a writer's operations up to this one.
         Append(OperationId),
@@ -23,7 +21,6 @@ node_value! {
         Merge(Vec<Name>),
     }
 
-    /// The next step.
     pub enum Step {
         /// Write the file.
         Save,
@@ -73,7 +70,6 @@ impl Commit {
         }
     }
 
-    /// Handles an answer of the bucket.
     pub fn on_answer(&mut self, ctx: &mut Ctx, answer: Msg) -> Progress {
         match (&self.step, answer) {
             (Step::Save, Msg::Saved(_, file)) if file == self.file => self.look(),

@@ -9,7 +9,6 @@ use pessimist_node::{Fact, LocalSpan, node_value};
 use std::sync::Arc;
 
 node_value! {
-    /// The compactor.
     pub struct Compactor {
         every: LocalSpan,
         patience: LocalSpan,

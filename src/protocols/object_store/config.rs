@@ -3,7 +3,6 @@
 use pessimist_node::{Cluster, LocalSpan};
 use serde::{Deserialize, Serialize};
 
-/// The settings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Config {
@@ -32,7 +31,6 @@ impl Default for Config {
 }
 
 impl Config {
-    /// Checks the settings.
     pub fn check_within(&self, _: &Cluster) -> Result<(), String> {
         let spans =
             [("patience", self.patience, "200ms"), ("compact", self.compact, "500ms"), ("grace", self.grace, "2s")];

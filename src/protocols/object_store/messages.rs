@@ -3,7 +3,6 @@
 use pessimist_node::{Datum, Key, NodeId, OperationId, SortedMap, node_value};
 use std::sync::Arc;
 
-/// The name of an object.
 pub type Name = Arc<str>;
 
 /// The name of the object that lists all files with rows.
@@ -17,7 +16,6 @@ node_value! {
     #[derive(Copy)]
     pub struct RequestId(pub u32);
 
-    /// An object.
     pub enum Object {
         /// A file with rows. It never changes.
         Rows(Arc<[Row]>),
@@ -44,7 +42,6 @@ node_value! {
         PutIf {
             /// The number of the request.
             request: RequestId,
-            /// The object's name.
             name: Name,
             /// The version that the writer has read. 0 if there was no such object.
             version: u64,
@@ -59,11 +56,9 @@ node_value! {
         Found {
             /// The number of the request.
             request: RequestId,
-            /// The object's name.
             name: Name,
             /// The number of times that it was written.
             version: u64,
-            /// Its content.
             object: Object,
         },
         /// The answer to [`Msg::Get`] if there is no such object.

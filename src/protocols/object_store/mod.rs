@@ -62,19 +62,15 @@ pub use messages::{Manifest, Msg, Name, Object, RequestId, Row};
 
 use pessimist_node::{Badge, Cluster, Fact, Node, NodeId, Operation, OperationId, node_value};
 
-/// The group of the bucket.
 const BUCKET: &str = "bucket";
 
-/// The group of the compactor.
 const COMPACTOR: &str = "compactor";
 
-/// The group of the collector.
 const COLLECTOR: &str = "collector";
 
 type Ctx<'a> = pessimist_node::Ctx<'a, ObjectStore>;
 
 node_value! {
-    /// A node.
     pub enum ObjectStore {
         /// The object store.
         Bucket(bucket::Bucket),
@@ -86,7 +82,6 @@ node_value! {
         Collector(collector::Collector),
     }
 
-    /// The timers.
     #[derive(Copy)]
     pub enum Timer {
         /// A client asks again.
@@ -165,7 +160,6 @@ impl Node for ObjectStore {
     }
 }
 
-/// Sends a request to the bucket.
 fn tell_bucket(ctx: &mut Ctx, msg: Msg) {
     if let Some(&bucket) = ctx.cluster().group(BUCKET).first() {
         ctx.send(bucket, msg);

@@ -6,12 +6,10 @@ use crate::mutant::{self, Mutation, settings_with_bug};
 use pessimist_node::{Ctx, Node, NodeId, OperationId};
 use serde::{Deserialize, Serialize};
 
-/// A node with a bug.
 pub type Mutant = mutant::Mutant<Bug>;
 
 settings_with_bug! { Config { bug: Bug, store: CorrectConfig } }
 
-/// A known bug.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Bug {
     /// A writer that gets no answer to its commit commits again, without a look for itself in the manifest.

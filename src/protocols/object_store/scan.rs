@@ -6,7 +6,6 @@ use pessimist_node::{SortedMap, node_value};
 use std::sync::Arc;
 
 node_value! {
-    /// A scan that has not ended.
     #[derive(Default)]
     pub struct Scan {
         /// The names in the manifest.
@@ -46,7 +45,6 @@ impl Scan {
         }
     }
 
-    /// Handles an answer of the bucket.
     pub fn on_answer(&mut self, answer: Msg) -> Progress {
         match (&self.files, answer) {
             (None, Msg::Found { object: Object::Manifest(manifest), .. }) => self.files = Some(manifest.files),

@@ -6,7 +6,6 @@ use pessimist_node::{Badge, Datum, Fact, NodeId, node_value};
 use std::sync::Arc;
 
 node_value! {
-    /// A broker.
     pub struct Broker {
         #[serde(skip)]
         config: Arc<Config>,
@@ -198,7 +197,6 @@ impl Broker {
         Badge { role, term: Some(self.epoch()), leads: self.leads() }
     }
 
-    /// Describes the log.
     pub fn knows(&self) -> Vec<String> {
         self.replica.knows()
     }

@@ -6,7 +6,6 @@ use pessimist_node::{Cluster, Fact, NodeId, SortedSet, node_value};
 use std::sync::Arc;
 
 node_value! {
-    /// The controller.
     pub struct Controller {
         #[serde(skip)]
         config: Arc<Config>,
@@ -125,7 +124,6 @@ impl Controller {
         }
     }
 
-    /// Describes the decision.
     pub fn knows(&self, cluster: &Cluster) -> Vec<String> {
         let leader = self.leadership.leader.map_or("nobody", |leader| cluster.name(leader));
         vec![

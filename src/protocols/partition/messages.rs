@@ -5,7 +5,6 @@ use super::{Leadership, Record};
 use pessimist_node::{Datum, Key, NodeId, OperationId, node_value};
 
 node_value! {
-    /// The messages.
     pub enum Msg {
         /// A broker is alive.
         Alive {
@@ -50,9 +49,7 @@ node_value! {
             epoch: u64,
             /// The offset of the first record.
             offset: u64,
-            /// The records.
             records: Vec<Record>,
-            /// The high watermark.
             high: u64,
         },
         /// A producer appends a record.
@@ -65,7 +62,6 @@ node_value! {
         Contents(OperationId, Datum),
     }
 
-    /// The timers.
     #[derive(Copy)]
     pub enum Timer {
         /// A broker shows that it is alive, and repeats what was not answered.

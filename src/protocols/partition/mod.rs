@@ -83,7 +83,6 @@ pub enum Truncate {
     Fenced,
 }
 
-/// The settings.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Config {
@@ -109,7 +108,6 @@ impl Default for Config {
 }
 
 impl Config {
-    /// Checks the settings.
     pub fn check_within(&self, cluster: &Cluster) -> Result<(), String> {
         if self.patience == LocalSpan::ZERO {
             return Err("expected patience to be longer than 0s, found 0s; 50ms is usual".to_owned());
@@ -146,11 +144,8 @@ impl Config {
 type Ctx<'a> = pessimist_node::Ctx<'a, Partition>;
 
 node_value! {
-    /// A node.
     pub enum Partition {
-        /// A broker.
         Broker(broker::Broker),
-        /// The controller.
         Controller(controller::Controller),
         /// A producer or reader.
         Client(Requests),

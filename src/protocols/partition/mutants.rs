@@ -6,12 +6,10 @@ use crate::mutant::{self, Mutation, settings_with_bug, speak_first};
 use pessimist_node::{Ctx, Effect, Node, NodeId};
 use serde::{Deserialize, Serialize};
 
-/// A node with a bug.
 pub type Mutant = mutant::Mutant<Bug>;
 
 settings_with_bug! { Config { bug: Bug, partition: CorrectConfig } }
 
-/// A known bug.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Bug {
     /// The leader confirms a record when it has written it to its own log, before the in-sync replicas have it.

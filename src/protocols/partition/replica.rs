@@ -113,7 +113,6 @@ impl Replica {
         ctx.write(write);
     }
 
-    /// Describes the log.
     pub fn knows(&self) -> Vec<String> {
         let values = |first: usize| self.disk.log[first..].iter().map(|record| words::value(&record.value));
         vec![

@@ -3,15 +3,12 @@
 use pessimist_node::{Datum, Disk, Key, NodeId, OperationId, SortedSet, node_value};
 
 node_value! {
-    /// A record.
     pub struct Record {
         /// The epoch of the leader that appended it.
         pub epoch: u64,
         /// The operation that produced it. A producer that asks again uses the same number. Records of an initial log have none.
         pub operation: Option<OperationId>,
-        /// Its key.
         pub key: Key,
-        /// Its content.
         pub value: Datum,
     }
 
@@ -24,11 +21,9 @@ node_value! {
         pub epoch: u64,
         /// The leader; `None` if no in-sync replica is alive.
         pub leader: Option<NodeId>,
-        /// The in-sync replicas.
         pub in_sync: SortedSet<NodeId>,
     }
 
-    /// The content of a disk.
     #[derive(Default)]
     pub struct Kept {
         pub(super) log: Vec<Record>,
@@ -38,15 +33,12 @@ node_value! {
         pub(super) leadership: Leadership,
     }
 
-    /// A write to the disk.
     pub enum Write {
         /// New records at the end of the log.
         Append(Vec<Record>),
         /// The log ends after this number of records.
         Truncate(u64),
-        /// The high watermark.
         High(u64),
-        /// A decision of the controller.
         Leadership(Leadership),
     }
 }

@@ -45,7 +45,6 @@ use serde::{Deserialize, Serialize};
 /// The group of the cluster whose nodes vote.
 pub const ACCEPTORS: &str = "acceptor";
 
-/// The settings.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Config {
@@ -95,9 +94,7 @@ node_value! {
 
     /// A vote for a value in a ballot.
     pub struct Vote {
-        /// The ballot.
         pub ballot: Ballot,
-        /// The value.
         pub value: Datum,
     }
 
@@ -110,7 +107,6 @@ node_value! {
         pub vote: Option<Vote>,
     }
 
-    /// The messages of the protocol.
     pub enum Msg {
         /// A proposer opens a ballot (phase 1a).
         Prepare(Ballot),
@@ -124,7 +120,6 @@ node_value! {
         Refused(Ballot),
     }
 
-    /// Timers of a proposer.
     #[derive(Copy)]
     pub enum Timer {
         /// Opens a new ballot, because the last one has no result.

@@ -7,7 +7,6 @@ use pessimist_node::{
 };
 
 node_value! {
-    /// A proposer.
     pub struct Proposer {
         #[serde(skip)]
         config: Config,

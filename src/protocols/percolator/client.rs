@@ -10,14 +10,12 @@ use pessimist_node::{
 use std::sync::Arc;
 
 node_value! {
-    /// A client.
     pub struct Client {
         #[serde(skip)]
         config: Arc<Config>,
         running: SortedMap<OperationId, Running>,
     }
 
-    /// A transaction that has not ended.
     pub struct Running {
         operation: Operation,
         steps: Arc<[Step]>,
@@ -25,7 +23,6 @@ node_value! {
         start: Timestamp,
         /// The values at the start timestamp, as far as they have arrived.
         values: SortedMap<Key, Datum>,
-        /// The results of its reads.
         results: Vec<Datum>,
         /// The new value of each key that it writes. The first key has the primary lock.
         writes: Vec<(Key, Datum)>,
@@ -285,7 +282,6 @@ impl Client {
         }
     }
 
-    /// Describes the running transactions.
     pub fn knows(&self) -> Vec<String> {
         let phases = self.running.iter().map(|(id, running)| {
             let phase = match running.phase {

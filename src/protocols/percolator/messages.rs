@@ -17,18 +17,15 @@ node_value! {
         Commit,
     }
 
-    /// The messages.
     pub enum Msg {
         /// A client asks the oracle for a timestamp.
         GetTimestamp {
-            /// The client's operation.
             operation: OperationId,
             /// What it is for.
             purpose: Purpose,
         },
         /// The oracle answers.
         Timestamp {
-            /// The client's operation.
             operation: OperationId,
             /// What it is for.
             purpose: Purpose,
@@ -37,72 +34,54 @@ node_value! {
         },
         /// A client reads a key.
         Read {
-            /// The transaction.
             txn: Txn,
-            /// The key.
             key: Key,
         },
         /// A server answers with the value at the start of the transaction.
         Value {
-            /// The transaction.
             txn: Txn,
-            /// The key.
             key: Key,
-            /// Its value.
             value: Datum,
         },
         /// A server cannot answer a read or a prewrite, because another transaction has locked the key.
         Locked {
             /// The transaction that asked.
             txn: Txn,
-            /// The key.
             key: Key,
             /// The lock of the other transaction.
             lock: Lock,
         },
         /// A client locks a key and stores its new value.
         Prewrite {
-            /// The key.
             key: Key,
-            /// The value.
             value: Datum,
-            /// The lock.
             lock: Lock,
         },
         /// A server answers.
         Prewritten {
-            /// The transaction.
             txn: Txn,
-            /// The key.
             key: Key,
             /// Whether the key is locked now. If not, the transaction cannot commit.
             ok: bool,
         },
         /// A client replaces a lock with a write record.
         Commit {
-            /// The transaction.
             txn: Txn,
-            /// The key.
             key: Key,
-            /// The commit timestamp.
             at: Timestamp,
             /// Whether this is the primary lock, so that the transaction commits only if the lock is still there.
             is_primary: bool,
         },
         /// A server answers.
         Committed {
-            /// The transaction.
             txn: Txn,
-            /// The key.
             key: Key,
             /// Whether the write is committed. If not, somebody has removed the lock.
             ok: bool,
         },
         /// A client removes a lock of a transaction that will never commit.
         Rollback {
-            /// The transaction.
             txn: Txn,
-            /// The key.
             key: Key,
         },
         /// A client has found an abandoned lock, and asks the server of the primary lock how the transaction ended. If it has not ended, the
@@ -128,7 +107,6 @@ node_value! {
         },
     }
 
-    /// The timers of a client.
     #[derive(Copy)]
     pub enum Timer {
         /// It asks again.

@@ -87,10 +87,8 @@ use pessimist_node::{
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
-/// The group of the servers.
 pub const SERVERS: &str = "server";
 
-/// The group of the oracle.
 pub const ORACLE: &str = "oracle";
 
 /// The settings. All are optional.
@@ -142,7 +140,6 @@ type Ctx<'a> = pessimist_node::Ctx<'a, Percolator>;
 pub type Timestamp = u64;
 
 node_value! {
-    /// A node.
     pub enum Percolator {
         /// A client, which runs transactions.
         Client(client::Client),
@@ -155,9 +152,7 @@ node_value! {
     /// A transaction, as others see it. The start timestamp identifies it in the store; the operation gives it a name for people.
     #[derive(Copy)]
     pub struct Txn {
-        /// Its start timestamp.
         pub start: Timestamp,
-        /// The client's operation.
         pub operation: OperationId,
     }
 }

@@ -5,7 +5,6 @@ use super::{Config, Ctx, Msg, Timestamp};
 use pessimist_node::{NodeId, node_value};
 
 node_value! {
-    /// The oracle.
     pub struct Oracle {
         #[serde(skip)]
         batch: u64,
@@ -35,7 +34,6 @@ impl Oracle {
         ctx.send(from, Msg::Timestamp { operation, purpose, at: self.next });
     }
 
-    /// Describes the timestamps.
     pub fn knows(&self) -> Vec<String> {
         vec![format!("last timestamp {}", self.next), format!("allocated up to {}", self.allocated)]
     }

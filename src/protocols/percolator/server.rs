@@ -6,7 +6,6 @@ use crate::{transactions, words};
 use pessimist_node::{Datum, Disk, Fact, Key, NodeId, node_value};
 
 node_value! {
-    /// A server.
     pub struct Server {
         storage: Storage,
     }
@@ -108,7 +107,6 @@ impl Server {
         self.storage.rows.values_mut().for_each(Row::forget_rollbacks);
     }
 
-    /// Describes the last committed values and the locks.
     pub fn knows(&self) -> Vec<String> {
         let values = self.storage.rows.iter().map(|(key, row)| (key, row.value_at(Timestamp::MAX)));
         let values: Vec<String> = values

@@ -24,7 +24,6 @@ node_value! {
         write: SortedMap<Timestamp, Record>,
     }
 
-    /// A lock.
     pub struct Lock {
         /// The transaction that holds it.
         pub txn: Txn,
@@ -42,31 +41,22 @@ node_value! {
         pub committed: bool,
     }
 
-    /// A write to the disk.
     pub enum Write {
         /// Store a value that is not committed, and lock its key.
         Prewrite {
-            /// The key.
             key: Key,
-            /// The value.
             value: Datum,
-            /// The lock.
             lock: Lock,
         },
         /// Replace a lock with a write record.
         Commit {
-            /// The key.
             key: Key,
-            /// The transaction.
             txn: Txn,
-            /// The commit timestamp.
             at: Timestamp,
         },
         /// Remove a lock and its value, and record that the transaction can never commit.
         Rollback {
-            /// The key.
             key: Key,
-            /// The transaction.
             txn: Txn,
         },
         /// Allocate all timestamps before this one.
@@ -75,7 +65,6 @@ node_value! {
 }
 
 impl Storage {
-    /// Returns the row of a key.
     pub fn row(&self, key: &Key) -> Option<&Row> {
         self.rows.get(key)
     }
@@ -88,12 +77,10 @@ impl Row {
         record.and_then(|record| self.data.get(&record.txn.start)).cloned().unwrap_or_default()
     }
 
-    /// Returns the lock, if there is one.
     pub fn lock(&self) -> Option<&Lock> {
         self.lock.as_ref()
     }
 
-    /// Returns whether a transaction holds the lock.
     pub fn is_locked_by(&self, txn: Txn) -> bool {
         self.lock.as_ref().is_some_and(|lock| lock.txn == txn)
     }

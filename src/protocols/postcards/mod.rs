@@ -21,7 +21,6 @@ use super::words::reading;
 use pessimist_node::{Badge, Cluster, Ctx, Fact, LocalSpan, LocalTime, Node, NodeId, node_value};
 use serde::{Deserialize, Serialize};
 
-/// The settings.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Config {
@@ -48,7 +47,6 @@ node_value! {
         answer: bool,
     }
 
-    /// A postcard.
     #[derive(Copy)]
     pub struct Card {
         /// The reading of the writer's clock.

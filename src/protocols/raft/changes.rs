@@ -48,7 +48,6 @@ node_value! {
     pub struct Task {
         /// The request.
         command: Arc<Command>,
-        /// Its effect.
         goal: Goal,
         /// Index that these servers must have reached at the end of this round.
         round_end: Index,
@@ -56,7 +55,6 @@ node_value! {
         heartbeats: u64,
     }
 
-    /// The effect of a change.
     pub enum Goal {
         /// This configuration replaces the current one.
         Members(Configuration),
@@ -282,7 +280,6 @@ impl Replica {
         }
     }
 
-    /// Refuses a change, and says why.
     fn refuse_change(&mut self, ctx: &mut Ctx, command: Arc<Command>, why: String) {
         let Some(call) = command.call() else { return };
         ctx.observe(Fact::note(format!("refuses, because {why}")));
@@ -313,7 +310,6 @@ fn bare(name: &Datum) -> String {
     }
 }
 
-/// Returns the server with this name.
 fn server(ctx: &Ctx, name: &Datum) -> Result<NodeId, String> {
     let alone = Datum::List([name.clone()].into());
     known(ctx, &alone).map(|servers| servers[0]).map_err(|_| format!("{} is no server of this cluster", bare(name)))

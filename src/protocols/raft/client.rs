@@ -15,7 +15,6 @@ use pessimist_node::{Cluster, Fact, NodeId, Operation, OperationId, Retry, Sorte
 use std::sync::Arc;
 
 node_value! {
-    /// A client.
     pub struct Client {
         #[serde(skip)]
         config: Arc<Config>,
@@ -32,7 +31,6 @@ node_value! {
         pending: SortedMap<OperationId, Pending>,
     }
 
-    /// An operation that waits for an answer.
     pub struct Pending {
         /// The command, identical in every attempt.
         command: Arc<Command>,
@@ -89,7 +87,6 @@ impl Client {
         }
     }
 
-    /// Handles a message from a server.
     pub(super) fn on_message(&mut self, ctx: &mut Ctx, from: NodeId, msg: Msg) {
         match msg {
             Msg::Response(response) => self.on_response(ctx, from, response),
@@ -134,7 +131,6 @@ impl Client {
         }
     }
 
-    /// Handles a timer that has fired.
     pub(super) fn on_timer(&mut self, ctx: &mut Ctx, timer: Timer) {
         match timer {
             Timer::AskAgain(operation) => self.on_ask_again(ctx, operation),
@@ -176,7 +172,6 @@ impl Client {
         }
     }
 
-    /// Describes the pending operations and the assumed leader.
     pub(super) fn knows(&self, cluster: &Cluster) -> Vec<String> {
         let calls = self.pending.values().map(|pending| pending.command.call());
         let operations = calls.map(|call| call.map_or(String::new(), |call| call.op.to_string()));

@@ -157,7 +157,6 @@ fn within<R>(ctx: &mut Ctx<Extended>, handler: impl FnOnce(&mut Ctx<Raft>) -> R)
     })
 }
 
-/// Starts a server.
 fn boot(ctx: &mut Ctx<Raft>, config: &Config, disk: &Persistent) -> Replica {
     let first = config.first_members(ctx.cluster());
     let initial = if first.contains(&ctx.me()) { Configuration::of(first.clone()) } else { Configuration::default() };

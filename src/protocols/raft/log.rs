@@ -25,7 +25,6 @@ node_value! {
         digest: u64,
     }
 
-    /// The content of a command.
     pub enum Action {
         /// Nothing. A leader starts its term with a no-op (§8). It contains the term, so that the no-ops of two terms
         /// differ.
@@ -42,19 +41,16 @@ node_value! {
         pub serial: OperationId,
         /// The lowest serial number whose answer the client still awaited when it first sent this request.
         pub lowest_awaited: OperationId,
-        /// The requested operation.
         pub op: Op,
     }
 }
 
 impl Command {
-    /// Creates a command with this content.
     pub fn new(action: Action) -> Arc<Self> {
         let digest = digest(&action);
         Arc::new(Command { action, digest })
     }
 
-    /// Returns the content of the command.
     pub fn action(&self) -> &Action {
         &self.action
     }
@@ -74,12 +70,10 @@ impl Command {
 }
 
 impl Entry {
-    /// Creates the no-op of a term.
     pub fn no_op(term: Term) -> Self {
         Entry { term, command: Command::new(Action::NoOp(term)) }
     }
 
-    /// Returns the fact that this entry was appended.
     pub fn appended(&self, index: Index) -> Fact {
         let (entry, operation) = (self.command.digest, self.command.operation());
         Fact::Appended { index, term: self.term, entry, operation }
@@ -91,7 +85,6 @@ impl Entry {
         Fact::Restored { index, term: self.term, entry, operation }
     }
 
-    /// Returns the fact that this entry was applied.
     pub fn applied(&self, index: Index) -> Fact {
         Fact::Applied { index, entry: self.command.digest, operation: self.command.operation() }
     }

@@ -63,7 +63,6 @@ impl Configuration {
         Configuration::of(self.members.iter().chain(self.former.iter().flatten()).copied().collect()).members
     }
 
-    /// Returns whether a server is in this configuration.
     pub(super) fn contains(&self, server: NodeId) -> bool {
         self.members.contains(&server) || self.former.as_ref().is_some_and(|former| former.contains(&server))
     }

@@ -9,7 +9,6 @@ use pessimist_node::{NodeId, OperationId, Outcome, node_value};
 use std::sync::Arc;
 
 node_value! {
-    /// All messages of the protocol.
     pub enum Msg {
         /// A candidate asks for a vote.
         RequestVote(RequestVote),
@@ -49,7 +48,6 @@ node_value! {
     pub struct Vote {
         /// The voter's term. A candidate with a lower term steps down.
         pub term: Term,
-        /// Whether the voter grants its vote.
         pub granted: bool,
     }
 
@@ -69,7 +67,6 @@ node_value! {
         pub term: Term,
         /// The term of the request, so that a late reply is not taken for the reply to a newer request.
         pub next_term: Term,
-        /// Whether the server would grant its vote.
         pub granted: bool,
     }
 
@@ -95,11 +92,9 @@ node_value! {
         pub term: Term,
         /// The round of the AppendEntries that this message answers.
         pub round: u64,
-        /// The outcome of the request.
         pub result: AppendResult,
     }
 
-    /// The outcome of an AppendEntries.
     pub enum AppendResult {
         /// The follower's log matches the leader's up to this index.
         Match(Index),
@@ -143,15 +138,12 @@ node_value! {
 
     /// The answer to a client: the operation was executed, now or earlier.
     pub struct Response {
-        /// The operation.
         pub operation: OperationId,
-        /// Its outcome.
         pub outcome: Outcome,
     }
 
     /// The answer of a server that does not lead. It neither keeps the request nor forwards it.
     pub struct NotLeader {
-        /// The operation.
         pub operation: OperationId,
         /// The leader, as far as the sender knows.
         pub leader: Option<NodeId>,

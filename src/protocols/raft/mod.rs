@@ -110,7 +110,6 @@ node_value! {
     pub enum Raft {
         /// A server.
         Replica(Replica),
-        /// A client.
         Client(Client),
     }
 

@@ -46,7 +46,6 @@ node_value! {
     pub struct Volatile {
         /// Index of the last entry that this server knows to be committed.
         pub commit_index: Index,
-        /// Index of the last applied entry.
         pub last_applied: Index,
         /// The state machine. It is shared with the snapshot until the next command changes it.
         pub machine: Arc<Machine>,
@@ -94,11 +93,8 @@ node_value! {
 
     /// A read that waits for its answer.
     pub struct Read {
-        /// The client that sent it.
         pub client: NodeId,
-        /// The number of the operation.
         pub operation: OperationId,
-        /// The key to read.
         pub key: Key,
         /// Index up to which the log must be applied before the answer.
         pub read_index: Index,
@@ -185,7 +181,6 @@ impl Replica {
         ctx.observe(Fact::Recovered { index: persistent.last_index(), term: persistent.current_term });
     }
 
-    /// Handles a message from another server or a client.
     pub(super) fn on_message(&mut self, ctx: &mut Ctx, from: NodeId, msg: Msg) {
         // Dissertation §4.2.3: while a server hears its leader, it neither votes for another server nor adopts its
         // term. Otherwise a server that returns from a partition would depose a leader that all others still follow.
@@ -211,7 +206,6 @@ impl Replica {
         self.sync(ctx);
     }
 
-    /// Handles a timer that has fired.
     pub(super) fn on_timer(&mut self, ctx: &mut Ctx, timer: Timer) {
         match timer {
             Timer::Election => self.on_election_timeout(ctx),

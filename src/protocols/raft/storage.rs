@@ -28,7 +28,6 @@ node_value! {
         pub last_index: Index,
         /// Term of that entry.
         pub last_term: Term,
-        /// The state machine.
         pub machine: Arc<Machine>,
     }
 
@@ -37,16 +36,13 @@ node_value! {
         /// Sets the term, and the vote in it, if any. This must be one write: with the new term but the old vote, or
         /// the new vote but the old term, a server could vote twice in a term.
         Vote {
-            /// The term.
             term: Term,
-            /// The vote.
             voted_for: Option<NodeId>,
         },
         /// Stores entries from an index on, and deletes the entries that were there and after it.
         Entries {
             /// Index of the first entry.
             first: Index,
-            /// The entries.
             entries: Vec<Entry>,
         },
         /// Replaces the entries that the snapshot covers. Later entries stay if the log matches the snapshot, and are
@@ -98,12 +94,10 @@ impl Persistent {
         self.snapshot.as_ref().map_or(0, |snapshot| snapshot.last_term)
     }
 
-    /// Returns the index of the last entry.
     pub fn last_index(&self) -> Index {
         self.snapshot_index() + self.log.len() as Index
     }
 
-    /// Returns the term of the last entry.
     pub fn last_term(&self) -> Term {
         self.log.last().map_or(self.snapshot_term(), |entry| entry.term)
     }

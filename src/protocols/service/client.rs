@@ -11,7 +11,6 @@ const RETRY: u32 = 100;
 const MOST_SAVED: u32 = 10;
 
 node_value! {
-    /// A client.
     pub struct Client {
         #[serde(skip)]
         config: Config,
@@ -25,7 +24,6 @@ node_value! {
         in_time: u32,
     }
 
-    /// An operation that has not ended.
     pub struct Pending {
         operation: Operation,
         /// The number of the current attempt, from 1. Only its answer counts.

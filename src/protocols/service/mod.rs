@@ -57,10 +57,8 @@ use pessimist_node::{
 };
 use serde::{Deserialize, Serialize};
 
-/// The group of the server.
 const SERVER: &str = "server";
 
-/// The group of the cache.
 const CACHE: &str = "cache";
 
 /// The request that a server takes from its queue next.
@@ -81,7 +79,6 @@ pub enum Fill {
     ByCache,
 }
 
-/// The settings.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Config {
@@ -134,7 +131,6 @@ impl Default for Config {
 }
 
 impl Config {
-    /// Checks the settings.
     pub fn check_within(&self, _: &Cluster) -> Result<(), String> {
         let spans = [("work", Some(self.work)), ("patience", Some(self.patience)), ("count", self.count)];
         if let Some((name, _)) = spans.iter().find(|(_, span)| *span == Some(LocalSpan::ZERO)) {
@@ -161,19 +157,14 @@ fn find_server(ctx: &Ctx) -> NodeId {
 }
 
 node_value! {
-    /// A node.
     pub enum Service {
-        /// A server.
         Server(server::Server),
-        /// The cache.
         Cache(cache::Cache),
-        /// A client.
         Client(client::Client),
     }
 
     /// One attempt to get an operation done.
     pub struct Request {
-        /// The operation.
         pub id: OperationId,
         /// The number of the attempt, from 1.
         pub attempt: u32,
@@ -183,7 +174,6 @@ node_value! {
         pub patience: Option<LocalSpan>,
     }
 
-    /// The messages.
     pub enum Msg {
         /// A server should do this.
         Request(Request),
@@ -199,7 +189,6 @@ node_value! {
         Fill(Key),
     }
 
-    /// The timers.
     #[derive(Copy)]
     pub enum Timer {
         /// A server has done its work for a request.
@@ -227,7 +216,6 @@ node_value! {
         done: SortedSet<OperationId>,
     }
 
-    /// A write to the disk.
     #[derive(Copy)]
     pub enum Write {
         /// This node runs.

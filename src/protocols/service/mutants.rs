@@ -5,12 +5,10 @@ use crate::mutant::{self, Mutation, settings_with_bug};
 use pessimist_node::{Ctx, Effect, LocalSpan, Node, NodeId, OperationId, SortedMap, node_value};
 use serde::{Deserialize, Serialize};
 
-/// A node with a bug.
 pub type Mutant = mutant::Mutant<Faulty>;
 
 settings_with_bug! { Config { bug: Bug, service: CorrectConfig } }
 
-/// A known bug.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Bug {
     /// A server confirms an order when it arrives, and not when it is done. The order can still be refused, dropped or lost in a crash.

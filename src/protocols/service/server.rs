@@ -5,7 +5,6 @@ use pessimist_node::{Fact, LocalSpan, NodeId, OperationId, SortedSet, digest, no
 use std::collections::VecDeque;
 
 node_value! {
-    /// A server.
     pub struct Server {
         #[serde(skip)]
         config: Config,

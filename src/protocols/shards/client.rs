@@ -9,7 +9,6 @@ use pessimist_node::{Fact, Operation, OperationId, SortedMap, SortedSet, node_va
 use std::sync::Arc;
 
 node_value! {
-    /// A client.
     pub struct Client {
         #[serde(skip)]
         config: Arc<Config>,
@@ -93,7 +92,6 @@ impl Client {
         });
     }
 
-    /// Describes the operations that wait.
     pub fn knows(&self) -> Vec<String> {
         self.requests.knows()
     }

@@ -5,7 +5,6 @@ use super::{MAP, SERVERS};
 use pessimist_node::{Cluster, Datum, Key, LocalSpan, NodeId};
 use serde::{Deserialize, Serialize};
 
-/// The settings.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Config {
@@ -126,7 +125,6 @@ impl Keys {
     }
 }
 
-/// Returns the map service.
 pub(super) fn map_service(cluster: &Cluster) -> NodeId {
     cluster.group(MAP)[0]
 }

@@ -12,7 +12,6 @@ use pessimist_node::{
 use std::sync::Arc;
 
 node_value! {
-    /// The map service.
     pub struct MapService {
         #[serde(skip)]
         config: Arc<Config>,
@@ -179,12 +178,10 @@ impl MapService {
         Ok((members, owners))
     }
 
-    /// Returns the version of the map.
     pub fn badge(&self) -> Badge {
         Badge { term: Some(self.plan.version), ..Badge::role("map") }
     }
 
-    /// Describes the map.
     pub fn knows(&self, cluster: &Cluster) -> Vec<String> {
         let count = |server: &NodeId| self.plan.places.values().filter(|place| place.server == *server).count();
         let servers = self.plan.members.iter().map(|server| format!("{}: {}", cluster.name(*server), count(server)));

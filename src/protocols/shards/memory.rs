@@ -9,13 +9,9 @@ use pessimist_node::{Fact, Key, LocalSpan, NodeId, Op, OperationId, SortedMap, n
 use std::collections::VecDeque;
 
 node_value! {
-    /// The request of a client.
     pub struct Request {
-        /// The client.
         pub from: NodeId,
-        /// The number of the operation.
         pub id: OperationId,
-        /// The operation.
         pub op: Op,
         /// The last change of the shard that the client knows.
         pub version: u64,
@@ -130,7 +126,6 @@ impl Memory {
         self.waiting.pop_front()
     }
 
-    /// Describes how much of the data fits.
     pub fn knows(&self) -> String {
         format!("{} pages, {} fit into memory", self.size(), self.limits.fit)
     }

@@ -6,7 +6,6 @@ use crate::requests::ClientTimer;
 use pessimist_node::{Op, OperationId, Outcome, SortedMap, node_value};
 
 node_value! {
-    /// The messages.
     pub enum Msg {
         /// A client asks the map service for the map.
         Where,
@@ -14,9 +13,7 @@ node_value! {
         Map(SortedMap<Name, Place>),
         /// A client asks a server for an operation.
         Request {
-            /// The number of the operation.
             id: OperationId,
-            /// The operation.
             op: Op,
             /// The number of the change by which the server got the shard, as far as the client knows.
             version: u64,
@@ -25,9 +22,7 @@ node_value! {
         Answer(OperationId, Outcome),
         /// The server does not have the shard any more.
         Moved {
-            /// The operation.
             id: OperationId,
-            /// The shard.
             shard: Name,
             /// The place to which it went.
             to: Place,
@@ -41,14 +36,12 @@ node_value! {
         },
         /// The old owner sends them to the new one.
         HandOver {
-            /// The shards.
             shards: SortedMap<Name, Shard>,
             /// The number of the change.
             version: u64,
         },
         /// The new owner has them on its disk.
         Installed {
-            /// The shards.
             shards: Vec<Name>,
             /// The number of the change.
             version: u64,
@@ -62,7 +55,6 @@ node_value! {
         },
     }
 
-    /// The timers.
     #[derive(Copy)]
     pub enum Timer {
         /// The map service repeats its orders.

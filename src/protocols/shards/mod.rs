@@ -75,7 +75,6 @@ pub use storage::{Entry, Kept, Place, Plan, Shard, Transfer, Write};
 
 use pessimist_node::{Badge, Cluster, Move, Node, NodeId, Operation, node_value};
 
-/// The group of the servers.
 const SERVERS: &str = "server";
 
 /// The group of the map service.
@@ -84,13 +83,10 @@ const MAP: &str = "map";
 type Ctx<'a> = pessimist_node::Ctx<'a, Shards>;
 
 node_value! {
-    /// A node.
     pub enum Shards {
         /// The map service.
         Map(map::MapService),
-        /// A server.
         Server(server::Server),
-        /// A client.
         Client(client::Client),
     }
 }

@@ -6,12 +6,10 @@ use crate::mutant::{self, Mutation, settings_with_bug};
 use pessimist_node::{Ctx, Effect, Node, NodeId};
 use serde::{Deserialize, Serialize};
 
-/// A node with a bug.
 pub type Mutant = mutant::Mutant<Bug>;
 
 settings_with_bug! { Config { bug: Bug, shards: CorrectConfig } }
 
-/// A known bug.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Bug {
     /// The old owner answers until the new one has the data. What it writes in between stays behind.

@@ -10,7 +10,6 @@ use pessimist_node::{Cluster, Fact, Key, LocalSpan, NodeId, SortedMap, node_valu
 use std::sync::Arc;
 
 node_value! {
-    /// A server.
     pub struct Server {
         #[serde(skip)]
         config: Arc<Config>,

@@ -8,7 +8,6 @@ node_value! {
     /// The owner of a shard since a change of the map.
     #[derive(Copy)]
     pub struct Place {
-        /// The server.
         pub server: NodeId,
         /// The number of the change. Of two places, the one with the higher number is true.
         pub version: u64,
@@ -17,7 +16,6 @@ node_value! {
     /// The content of a shard.
     #[derive(Default)]
     pub struct Shard {
-        /// The keys and their values.
         pub values: Store,
         /// The outcomes of all operations that have changed something.
         pub answers: SortedMap<OperationId, Outcome>,
@@ -31,14 +29,12 @@ node_value! {
         Here {
             /// The number of the change by which it came.
             version: u64,
-            /// The content.
             shard: Shard,
         },
         /// The server has stopped to answer for it, and sends it to its new owner.
         Leaving {
             /// The new owner.
             to: Place,
-            /// The content.
             shard: Shard,
         },
         /// The server does not have it.
@@ -56,7 +52,6 @@ node_value! {
         pub from: NodeId,
         /// The new owner.
         pub to: NodeId,
-        /// The shards.
         pub shards: Vec<Name>,
     }
 
@@ -72,7 +67,6 @@ node_value! {
         pub open: Vec<Transfer>,
     }
 
-    /// The content of a disk.
     #[derive(Default)]
     pub struct Kept {
         /// The map. Only the map service has it.
@@ -81,7 +75,6 @@ node_value! {
         pub(super) entries: SortedMap<Name, Entry>,
     }
 
-    /// A write to the disk.
     pub enum Write {
         /// The map service has decided something.
         Plan(Plan),
@@ -89,11 +82,8 @@ node_value! {
         Entries(SortedMap<Name, Entry>),
         /// A server has executed an operation, with its outcome.
         Execute {
-            /// The shard.
             shard: Name,
-            /// The number of the operation.
             id: OperationId,
-            /// The operation.
             op: Op,
         },
     }

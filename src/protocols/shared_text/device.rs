@@ -17,7 +17,6 @@ use std::sync::Arc;
 const WIDTH: usize = 40;
 
 node_value! {
-    /// A device.
     pub struct Device {
         content: Content,
         edits: SortedMap<Dot, Edit>,
@@ -43,7 +42,6 @@ node_value! {
     #[derive(Default)]
     pub struct Edits(SortedSet<Edit>);
 
-    /// The only timer.
     #[derive(Copy)]
     pub enum Timer {
         /// Ask whether the edits of this device have arrived.

@@ -20,7 +20,6 @@ node_value! {
         pub operation: Option<OperationId>,
     }
 
-    /// A person's action.
     pub enum Act {
         /// Typed these letters, between two others: see [`Run`].
         Type {
@@ -28,7 +27,6 @@ node_value! {
             left: Option<Dot>,
             /// The letter after them.
             right: Option<Dot>,
-            /// The letters.
             letters: Arc<str>,
         },
         /// Erased these letters.

@@ -102,7 +102,6 @@ impl Config {
 }
 
 node_value! {
-    /// The messages between devices.
     pub enum Msg {
         /// Edits that the receiver may lack.
         Edits(Arc<[Edit]>),

@@ -7,12 +7,10 @@ use pessimist_node::{Ctx, Effect, Node, NodeId};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
-/// A device with a bug.
 pub type Mutant = mutant::Mutant<Bug>;
 
 settings_with_bug! { Config { bug: Bug, shared_text: Settings } }
 
-/// A known bug.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Bug {
     /// A device puts new letters directly after the letter that they name. So the order of letters in the same gap is that of their arrival.

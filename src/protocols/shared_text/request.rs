@@ -2,7 +2,6 @@
 
 use pessimist_node::Datum;
 
-/// A person's request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Request {
     /// Type letters at a position.

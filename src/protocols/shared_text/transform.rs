@@ -17,16 +17,12 @@ node_value! {
     pub enum Change {
         /// Type a letter at a position.
         Type {
-            /// The position.
             at: usize,
-            /// The letter.
             glyph: char,
-            /// Its author.
             by: NodeId,
         },
         /// Erase the letter at a position.
         Erase {
-            /// The position.
             at: usize,
         },
         /// Somebody else has already erased the letter.
@@ -70,7 +66,6 @@ impl Transformed {
         self.letters.iter().skip(at).map(|(id, _)| *id)
     }
 
-    /// Returns the text.
     pub fn content(&self) -> String {
         self.letters.iter().map(|(_, glyph)| glyph).collect()
     }

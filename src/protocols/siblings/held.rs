@@ -41,7 +41,6 @@ impl Held {
         }
     }
 
-    /// Returns the values.
     pub fn values(&self) -> Vec<Datum> {
         match self {
             Held::OfEachValue(versions) => versions.iter().map(|(value, _)| value.clone()).collect(),

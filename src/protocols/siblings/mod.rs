@@ -52,7 +52,6 @@ use pessimist_node::{
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
-/// The settings.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Config {
@@ -72,7 +71,6 @@ node_value! {
         Client(Client),
     }
 
-    /// A replica.
     pub struct Replica {
         held: SortedMap<Key, Held>,
         #[serde(skip)]
@@ -99,7 +97,6 @@ node_value! {
         pub context: VersionVector,
     }
 
-    /// The messages of the protocol.
     pub enum Msg {
         /// A client reads a key.
         Get(OperationId, Key),

@@ -30,7 +30,6 @@ use pessimist_node::{
 };
 use serde::{Deserialize, Serialize};
 
-/// The settings.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Config {
@@ -49,9 +48,7 @@ impl Default for Config {
 node_value! {
     /// A node. Those of the group `server` are servers, of which clients use the first; all others are clients.
     pub enum SingleServer {
-        /// The server.
         Server(Server),
-        /// A client.
         Client(Client),
     }
 
@@ -78,31 +75,24 @@ node_value! {
         remembered: Option<(OperationId, Outcome)>,
     }
 
-    /// A client and its pending operations.
     pub struct Client {
         waiting: SortedMap<OperationId, Operation>,
         patience: LocalSpan,
     }
 
-    /// The messages of the protocol.
     pub enum Msg {
         /// A client sends an operation.
         Request {
-            /// The operation's number.
             operation: OperationId,
-            /// The operation to execute.
             op: Op,
         },
         /// The server's answer.
         Reply {
-            /// The operation's number.
             operation: OperationId,
-            /// The outcome.
             outcome: Outcome,
         },
     }
 
-    /// Timers of a client.
     #[derive(Copy)]
     pub enum Timer {
         /// The client sends this operation again.

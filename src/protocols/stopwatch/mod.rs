@@ -25,7 +25,6 @@ use crate::words::reading;
 use pessimist_node::{Badge, Cluster, Ctx, Fact, LocalSpan, LocalTime, Node, NodeId, node_value};
 use serde::{Deserialize, Serialize};
 
-/// The settings.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Config {
@@ -44,7 +43,6 @@ impl Default for Config {
 }
 
 node_value! {
-    /// A node with a stopwatch.
     pub struct Stopwatch {
         clock: Clock,
         rest: LocalSpan,
@@ -53,7 +51,6 @@ node_value! {
         resting: Option<(LocalTime, LocalSpan)>,
     }
 
-    /// The messages of the protocol.
     #[derive(Copy)]
     pub enum Msg {
         /// A request.

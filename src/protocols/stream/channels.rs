@@ -13,14 +13,12 @@ node_value! {
         pub number: u64,
     }
 
-    /// The sending ends of channels.
     #[derive(Default)]
     pub struct Outputs {
         attempt: u64,
         sent: SortedMap<NodeId, u64>,
     }
 
-    /// The receiving ends of channels.
     #[derive(Default)]
     pub struct Inputs {
         attempt: u64,

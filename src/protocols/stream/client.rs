@@ -5,7 +5,6 @@ use crate::requests::{ClientTimer, Requests};
 use pessimist_node::{Fact, LocalSpan, LocalTime, Op, Operation, OperationId, SortedMap, node_value};
 
 node_value! {
-    /// A client.
     pub struct Client {
         requests: Requests,
         /// The time at which each record happened. It stays the same if the record is sent again.

@@ -7,7 +7,6 @@ use pessimist_node::{Cluster, Fact, NodeId, SortedSet, node_value};
 use std::sync::Arc;
 
 node_value! {
-    /// The coordinator.
     pub struct Coordinator {
         #[serde(skip)]
         config: Arc<Config>,
@@ -142,7 +141,6 @@ impl Coordinator {
         }
     }
 
-    /// Describes the last complete checkpoint, and what is missing.
     pub fn knows(&self, cluster: &Cluster) -> Vec<String> {
         let mut phrases = vec![match self.storage.complete {
             0 => "no checkpoint".to_owned(),

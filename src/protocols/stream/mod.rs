@@ -70,7 +70,6 @@ pub enum Effects {
     Transactional,
 }
 
-/// The settings.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Config {
@@ -108,7 +107,6 @@ impl Default for Config {
 }
 
 impl Config {
-    /// Checks the settings.
     pub fn check_within(&self, _: &Cluster) -> Result<(), String> {
         let spans = [
             ("checkpoint", self.checkpoint),
@@ -136,7 +134,6 @@ impl Config {
 type Ctx<'a> = pessimist_node::Ctx<'a, Stream>;
 
 node_value! {
-    /// A node.
     pub enum Stream {
         /// A part of the log, and its reader.
         Source(source::Source),
@@ -150,19 +147,16 @@ node_value! {
         Client(client::Client),
     }
 
-    /// A record of the log.
     pub struct Record {
         /// The operation that produced it.
         pub operation: OperationId,
         /// The key to which it belongs.
         pub key: Key,
-        /// Its content.
         pub value: Datum,
         /// The time at which it happened, by the clock of the client.
         pub time: LocalTime,
     }
 
-    /// The messages.
     pub enum Msg {
         /// A client adds a record to the log.
         Append(Record),
@@ -184,7 +178,6 @@ node_value! {
         Restore {
             /// The number of this recovery.
             attempt: u64,
-            /// The checkpoint.
             checkpoint: u64,
         },
         /// The node has done so.
@@ -196,27 +189,22 @@ node_value! {
         Begin {
             /// The number of the last recovery.
             attempt: u64,
-            /// The checkpoint.
             checkpoint: u64,
         },
         /// A node has stored its state at this checkpoint.
         Saved {
-            /// The checkpoint.
             checkpoint: u64,
         },
         /// The checkpoint is complete: the sink should commit what it has prepared.
         Commit {
-            /// The checkpoint.
             checkpoint: u64,
         },
         /// The sink has done so.
         Committed {
-            /// The checkpoint.
             checkpoint: u64,
         },
     }
 
-    /// The timers.
     #[derive(Copy)]
     pub enum Timer {
         /// The next checkpoint is due.

@@ -8,7 +8,6 @@ use pessimist_node::{Datum, Fact, Key, LocalSpan, LocalTime, NodeId, SortedMap, 
 use std::sync::Arc;
 
 node_value! {
-    /// An operator.
     pub struct Operator {
         #[serde(skip)]
         pub(super) config: Arc<Config>,
@@ -130,7 +129,6 @@ impl Operator {
         self.outputs.send_all(ctx, "sink", |place| Msg::Result(place, operations.clone()));
     }
 
-    /// Describes the results, and the open windows.
     pub fn knows(&self) -> Vec<String> {
         let results = self.table.results.iter().map(|(key, values)| {
             let last = words::last_few(values.len(), |first| values[first..].iter());

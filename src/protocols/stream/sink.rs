@@ -106,7 +106,6 @@ impl Sink {
         }
     }
 
-    /// Describes the effects that it has not had yet.
     pub fn knows(&self) -> Vec<String> {
         match self.config.sink {
             Effects::AtOnce => vec!["remembers nothing".to_owned()],

@@ -7,7 +7,6 @@ use pessimist_node::{Disk, LocalSpan, LocalTime, NodeId, node_value};
 use std::sync::Arc;
 
 node_value! {
-    /// A source.
     pub struct Source {
         #[serde(skip)]
         config: Arc<Config>,
@@ -127,7 +126,6 @@ impl Source {
         }
     }
 
-    /// Describes the log.
     pub fn knows(&self) -> Vec<String> {
         vec![format!("log: {} of {} records sent", self.position, self.storage.log.len())]
     }

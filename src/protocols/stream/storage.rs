@@ -29,11 +29,9 @@ node_value! {
     pub enum Saved {
         /// The position of a source in the log.
         Position(usize),
-        /// The state of an operator.
         Table(Table),
     }
 
-    /// A write to the disk.
     pub enum Write {
         /// A new recovery begins.
         Attempt(u64),
@@ -41,11 +39,9 @@ node_value! {
         Append(Record),
         /// The state at a checkpoint.
         Save {
-            /// The checkpoint.
             checkpoint: u64,
             /// The last complete checkpoint. Older ones are not needed any more.
             after: u64,
-            /// The state.
             state: Saved,
         },
         /// The sink promises these effects.

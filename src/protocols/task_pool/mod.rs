@@ -36,7 +36,6 @@ use pessimist_node::{
 };
 use serde::{Deserialize, Serialize};
 
-/// The settings.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Config {
@@ -62,11 +61,8 @@ const MAX_UNANSWERED: u8 = 2;
 type Ctx<'a> = pessimist_node::Ctx<'a, TaskPool>;
 
 node_value! {
-    /// A node.
     pub enum TaskPool {
-        /// The master.
         Master(Master),
-        /// A worker.
         Worker {
             /// The pieces of work in a task.
             pieces: u32,
@@ -79,7 +75,6 @@ node_value! {
         Client(SortedSet<OperationId>),
     }
 
-    /// The master.
     pub struct Master {
         backup: bool,
         idle: SortedSet<NodeId>,
@@ -91,7 +86,6 @@ node_value! {
         running: SortedMap<OperationId, (NodeId, SortedSet<NodeId>)>,
     }
 
-    /// The messages.
     pub enum Msg {
         /// A client has a task, or a worker gives one back.
         Submit(OperationId),
@@ -105,7 +99,6 @@ node_value! {
         Done(OperationId),
     }
 
-    /// The timer.
     #[derive(Copy)]
     pub enum Timer {
         /// A piece of work is done. At the master: it is time to ask the workers about their pieces.

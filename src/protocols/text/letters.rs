@@ -20,18 +20,14 @@ node_value! {
         pub left: Option<Dot>,
         /// The letter after them, which may have been erased before; `None` at the end of the text.
         pub right: Option<Dot>,
-        /// The letters.
         pub letters: Arc<str>,
     }
 
-    /// A letter in a text.
     #[derive(Copy)]
     pub struct Letter {
-        /// Its identifier.
         pub id: Dot,
         /// The letter itself.
         pub glyph: char,
-        /// Whether somebody has erased it.
         pub is_erased: bool,
         /// See [`Run::known`].
         pub known: u64,
@@ -77,7 +73,6 @@ impl Run {
         })
     }
 
-    /// Returns the identifiers of the letters.
     pub fn ids(&self) -> impl Iterator<Item = Dot> {
         self.letters().map(|letter| letter.id)
     }
@@ -121,7 +116,6 @@ impl Text {
         self.homes.contains_key(&letter)
     }
 
-    /// Returns whether a letter has been erased.
     pub fn is_erased(&self, letter: Dot) -> bool {
         self.place(letter).is_some_and(|place| self.letter(place).is_erased)
     }
@@ -185,7 +179,6 @@ impl Text {
         self.chunks.splice(chunk..=chunk, parts);
     }
 
-    /// Returns the place of a letter.
     pub(super) fn place(&self, letter: Dot) -> Option<Place> {
         let home = self.homes.get(&letter)?;
         let chunk = self.chunks.iter().position(|chunk| chunk.name == *home)?;
@@ -193,7 +186,6 @@ impl Text {
         Some(Place(chunk, offset))
     }
 
-    /// Returns the place of the letter at a position.
     fn place_at(&self, mut at: usize) -> Option<Place> {
         let chunk = self.chunks.iter().position(|chunk| {
             let is_here = at < chunk.shown;

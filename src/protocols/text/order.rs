@@ -47,7 +47,6 @@ pub(super) fn place_before(text: &Text, order: Order, run: &Run) -> Option<Place
 }
 
 impl Gap<'_> {
-    /// Returns the letters in the gap.
     fn letters(&self) -> impl Iterator<Item = (Place, &Letter)> {
         let first = self.text.after(self.left);
         let letters = first.into_iter().flat_map(|first| self.text.list_from(first));

@@ -9,14 +9,12 @@ use pessimist_node::{
 use std::sync::Arc;
 
 node_value! {
-    /// A client.
     pub struct Client {
         #[serde(skip)]
         config: Arc<Config>,
         running: SortedMap<Txn, Running>,
     }
 
-    /// A transaction that has not ended.
     pub struct Running {
         operation: Operation,
         steps: Arc<[Step]>,
@@ -219,7 +217,6 @@ impl Client {
         }
     }
 
-    /// Describes the running transactions.
     pub fn knows(&self) -> Vec<String> {
         let phases = self.running.iter().map(|(txn, running)| {
             let phase = match running.phase {

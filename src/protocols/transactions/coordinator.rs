@@ -7,7 +7,6 @@ use pessimist_node::{Disk, Fact, NodeId, SortedMap, SortedSet, node_value};
 use std::sync::Arc;
 
 node_value! {
-    /// The coordinator.
     pub struct Coordinator {
         #[serde(skip)]
         config: Arc<Config>,
@@ -19,7 +18,6 @@ node_value! {
     /// A transaction that is being voted on.
     pub struct Open {
         client: NodeId,
-        /// The part of each server.
         parts: SortedMap<NodeId, Arc<Part>>,
         /// The servers that have voted yes.
         yes: SortedSet<NodeId>,
@@ -112,7 +110,6 @@ impl Coordinator {
         ctx.send(open.client, Msg::Ended { txn, committed: commit.is_some() });
     }
 
-    /// Describes the open votes.
     pub fn knows(&self) -> Vec<String> {
         let open = self
             .open
@@ -125,7 +122,6 @@ impl Coordinator {
     }
 }
 
-/// Gives each server its part of a transaction.
 fn split(ctx: &Ctx, config: &Config, part: &Part) -> SortedMap<NodeId, Arc<Part>> {
     let mut parts: SortedMap<NodeId, Part> = SortedMap::new();
     let empty = || Part { snapshot: part.snapshot, ..Part::default() };

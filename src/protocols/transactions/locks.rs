@@ -4,7 +4,6 @@ use super::Txn;
 use pessimist_node::{Key, SortedMap, SortedSet, node_value};
 
 node_value! {
-    /// The locks of a server.
     #[derive(Default)]
     pub struct Locks {
         holders: SortedMap<Key, SortedMap<Txn, Mode>>,
@@ -38,7 +37,6 @@ impl Locks {
         self.holders.get(key).is_some_and(|holders| holders.contains_key(&txn))
     }
 
-    /// Releases all locks of a transaction.
     pub fn release(&mut self, txn: Txn) {
         self.holders.retain(|_, holders| {
             holders.remove(&txn);

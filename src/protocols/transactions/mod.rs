@@ -63,13 +63,10 @@ use pessimist_node::{
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
-/// The group of the servers.
 pub const SERVERS: &str = "server";
 
-/// The group of the coordinator.
 pub const COORDINATOR: &str = "coordinator";
 
-/// The group of the clients.
 const CLIENTS: &str = "client";
 
 /// An isolation level, and the method that provides it.
@@ -92,7 +89,6 @@ impl Isolation {
     }
 }
 
-/// The settings.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Config {
@@ -164,7 +160,6 @@ fn servers(cluster: &Cluster) -> Vec<NodeId> {
     }
 }
 
-/// Returns the coordinator, if the cluster has one.
 fn coordinator(cluster: &Cluster) -> Option<NodeId> {
     cluster.group(COORDINATOR).first().copied()
 }
@@ -178,13 +173,11 @@ type Txn = OperationId;
 type Timestamp = u64;
 
 node_value! {
-    /// A node.
     pub enum Transactions {
         /// A client, which runs transactions.
         Client(client::Client),
         /// A server, which stores keys.
         Server(server::Server),
-        /// The coordinator.
         Coordinator(coordinator::Coordinator),
     }
 
@@ -199,88 +192,72 @@ node_value! {
         pub writes: Vec<Step>,
     }
 
-    /// The messages.
     pub enum Msg {
         /// A client asks the coordinator for a snapshot.
         Begin {
-            /// The transaction.
             txn: Txn,
         },
         /// The coordinator answers.
         Snapshot {
-            /// The transaction.
             txn: Txn,
             /// The last commit that the transaction sees.
             at: Timestamp,
         },
         /// A client reads a key.
         Read {
-            /// The transaction.
             txn: Txn,
-            /// The key.
             key: Key,
             /// The moment to show; `None` if the server may choose.
             snapshot: Option<Timestamp>,
         },
         /// A server answers.
         Value {
-            /// The transaction.
             txn: Txn,
-            /// The key.
             key: Key,
-            /// Its value.
             value: Datum,
             /// The moment that the value shows.
             snapshot: Option<Timestamp>,
         },
         /// A client wants to commit.
         Commit {
-            /// The transaction.
             txn: Txn,
             /// Its reads and writes.
             part: Arc<Part>,
         },
         /// A client is told how its transaction ended.
         Ended {
-            /// The transaction.
             txn: Txn,
             /// Whether it took effect.
             committed: bool,
         },
         /// A client has abandoned a transaction before its commit.
         Abandon {
-            /// The transaction.
             txn: Txn,
         },
         /// The coordinator asks a server for its vote.
         Prepare {
-            /// The transaction.
             txn: Txn,
             /// The part of this server.
             part: Arc<Part>,
         },
         /// A server votes.
         Vote {
-            /// The transaction.
             txn: Txn,
             /// Whether the server promises to commit its part if told to.
             yes: bool,
         },
         /// The coordinator's decision.
         Decision {
-            /// The transaction.
             txn: Txn,
             /// The timestamp of the commit, or `None` if it is aborted.
             commit: Option<Timestamp>,
         },
         /// A server in doubt asks for the decision.
         WhatAbout {
-            /// The transaction.
             txn: Txn,
         },
     }
 
-    /// The timers.
     #[derive(Copy)]
     pub enum Timer {
         /// A client asks again.

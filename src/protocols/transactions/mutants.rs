@@ -8,12 +8,10 @@ use pessimist_node::{Ctx, Effect, Key, Node, NodeId};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
-/// A node with a bug.
 pub type Mutant = mutant::Mutant<Bug>;
 
 settings_with_bug! { Config { bug: Bug, store: CorrectConfig } }
 
-/// A known bug.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Bug {
     /// A server votes yes, but does not write its promise to the disk. After a crash it has forgotten the transaction.

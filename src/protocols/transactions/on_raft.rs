@@ -31,7 +31,6 @@ use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-/// The settings.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Config {
@@ -89,7 +88,6 @@ node_value! {
         held: VecDeque<(Index, Effect<Transactions>)>,
     }
 
-    /// The messages.
     pub enum Msg {
         /// A message within a group.
         Raft(raft::Msg),
@@ -97,7 +95,6 @@ node_value! {
         Store(super::Msg),
     }
 
-    /// The timers.
     #[derive(Copy)]
     pub enum Timer {
         /// A timer of Raft.

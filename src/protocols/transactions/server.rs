@@ -12,7 +12,6 @@ use pessimist_node::{Datum, Disk, Fact, Key, NodeId, SortedSet, node_value};
 use std::sync::Arc;
 
 node_value! {
-    /// A server.
     pub struct Server {
         #[serde(skip)]
         config: Arc<Config>,
@@ -25,7 +24,6 @@ node_value! {
         interrupted: SortedSet<Txn>,
     }
 
-    /// A request that waits.
     pub struct Waiting {
         from: NodeId,
         txn: Txn,
@@ -347,7 +345,6 @@ impl Server {
 
     // For planted bugs.
 
-    /// Returns whether a key has a value.
     pub(super) fn has(&self, key: &Key) -> bool {
         self.storage.latest(key).is_some()
     }
@@ -364,7 +361,6 @@ impl Server {
         }
     }
 
-    /// Describes the values, the promises and the locks.
     pub fn knows(&self) -> Vec<String> {
         let values = self.storage.values().map(|(key, value)| format!("{key}={}", words::value(value)));
         let mut phrases = vec![words::held(values)];

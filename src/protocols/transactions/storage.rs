@@ -27,38 +27,30 @@ node_value! {
         pub at: Timestamp,
         /// The transaction that wrote it.
         pub by: Txn,
-        /// The value.
         pub value: Datum,
     }
 
-    /// A write to the disk.
     pub enum Write {
         /// Commit a transaction at once.
         Commit {
-            /// The transaction.
             txn: Txn,
             /// The timestamp of the commit.
             at: Timestamp,
-            /// The writes.
             part: Arc<Part>,
         },
         /// Promise to commit a transaction if told to.
         Promise {
-            /// The transaction.
             txn: Txn,
-            /// The writes.
             part: Arc<Part>,
         },
         /// Record how a transaction ended, and carry out what was promised.
         End {
-            /// The transaction.
             txn: Txn,
             /// The timestamp of the commit, or `None` if it is aborted.
             commit: Option<Timestamp>,
         },
         /// Record that a transaction reads here.
         Reader {
-            /// The transaction.
             txn: Txn,
         },
     }

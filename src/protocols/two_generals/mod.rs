@@ -22,7 +22,6 @@
 use pessimist_node::{Badge, Cluster, Ctx, Datum, Fact, LocalSpan, Node, NodeId, node_value};
 use serde::{Deserialize, Serialize};
 
-/// The settings.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Config {
@@ -39,7 +38,6 @@ impl Default for Config {
 }
 
 node_value! {
-    /// One of the two generals.
     pub struct General {
         /// Number of the last messenger that arrived.
         received: u32,

@@ -43,7 +43,6 @@ impl<T> Default for Siblings<T> {
 }
 
 impl<T: Value> Siblings<T> {
-    /// Creates a set with a single value.
     pub fn one(clock: DottedVersionVector, value: T) -> Self {
         Siblings { versions: SortedMap::from([(clock.dot, (clock.past, value))]) }
     }

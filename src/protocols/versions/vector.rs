@@ -32,7 +32,6 @@ impl VersionVector {
         self.counts.values().sum()
     }
 
-    /// Returns whether a write is in the set.
     pub fn contains(&self, dot: Dot) -> bool {
         dot.number <= self.count(dot.server)
     }
@@ -79,12 +78,10 @@ impl VersionVector {
         self.counts.iter().map(|(&server, &number)| Dot { server, number })
     }
 
-    /// Returns the number of writes in the set.
     pub fn len(&self) -> u64 {
         self.counts.values().sum()
     }
 
-    /// Returns whether the set is empty.
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }

@@ -112,7 +112,6 @@ impl<'a> Knowledge<'a> {
         first.map_or((2, 0, None), |(before, act)| (1, before, Some(act)))
     }
 
-    /// Returns the author of a change.
     pub fn author(&self, id: Id) -> NodeId {
         self.change(id).by()
     }

@@ -9,10 +9,8 @@ use crate::mutant::{self, Mutation};
 use pessimist_node::Cluster;
 use serde::{Deserialize, Serialize};
 
-/// A device with a bug.
 pub type Mutant = mutant::Mutant<Bug>;
 
-/// The settings of a document with a bug.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Config {

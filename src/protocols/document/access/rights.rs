@@ -23,7 +23,6 @@ impl Act {
         }
     }
 
-    /// Returns whether this act changes rights.
     pub fn is_about_rights(&self) -> bool {
         self.needs() == Right::Manage
     }

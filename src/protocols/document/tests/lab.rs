@@ -117,7 +117,6 @@ impl Lab {
         self.nodes[place] = self.boot(place);
     }
 
-    /// Returns the number of lines that a device shows.
     pub fn lines(&self, place: usize) -> usize {
         self.nodes[place].lines(&"list".into()).len()
     }

@@ -12,7 +12,6 @@ use serde::Deserialize;
 settings_with_bug! { Config { bug: Bug, extended: CorrectConfig } }
 
 node_value! {
-    /// A known bug.
     #[derive(Copy, Deserialize)]
     pub enum Bug {
         /// A leader begins a change before it has committed an entry of its own term (violates the rule that Ongaro added

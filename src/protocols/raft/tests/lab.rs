@@ -36,7 +36,6 @@ impl<M: Mutation<Protocol: Subject>> Subject for Mutant<M> {
     }
 }
 
-/// The test bench.
 pub struct Lab<N: Subject> {
     pub cluster: Cluster,
     config: N::Config,
@@ -153,7 +152,6 @@ impl<N: Subject> Lab<N> {
         self.run(id, |node, ctx| *node = Some(N::boot(ctx, &config, &disk)));
     }
 
-    /// Fires a timer that is set.
     pub fn fire(&mut self, name: &str, timer: Timer) {
         let id = self.id(name);
         let was_set = self.benches[id.index()].timers.remove(&timer);
@@ -167,7 +165,6 @@ impl<N: Subject> Lab<N> {
         self.benches[index].timers.clear();
     }
 
-    /// Returns all timers that are set.
     pub fn timers(&self) -> Vec<(NodeId, Timer)> {
         let of = |(bench, id): (&Bench<N>, NodeId)| bench.timers.iter().map(move |timer| (id, *timer)).collect();
         self.benches.iter().zip(self.cluster.ids()).flat_map::<Vec<_>, _>(of).collect()
@@ -181,7 +178,6 @@ impl<N: Subject> Lab<N> {
         self.benches[self.id(name).index()].held.is_some()
     }
 
-    /// Returns whether a timer is set.
     pub fn is_set(&self, name: &str, timer: Timer) -> bool {
         self.benches[self.id(name).index()].timers.contains(&timer)
     }

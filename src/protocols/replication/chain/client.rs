@@ -6,7 +6,6 @@ use crate::words;
 use pessimist_node::{Cluster, Fact, LocalSpan, Op, Operation, OperationId, Retry, SortedMap, node_value};
 
 node_value! {
-    /// A client.
     pub struct Client {
         order: Order,
         #[serde(skip)]
@@ -15,7 +14,6 @@ node_value! {
         pending: SortedMap<OperationId, Pending>,
     }
 
-    /// An operation that waits for an answer.
     pub struct Pending {
         op: Op,
         retry: Retry,

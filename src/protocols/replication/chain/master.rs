@@ -4,7 +4,6 @@ use super::{Config, Ctx, Msg, Order, SERVERS, Timer};
 use pessimist_node::{Cluster, Fact, LocalSpan, NodeId, node_value};
 
 node_value! {
-    /// The master.
     pub struct Master {
         order: Order,
         #[serde(skip)]

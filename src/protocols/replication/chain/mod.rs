@@ -111,11 +111,8 @@ type Ctx<'a> = pessimist_node::Ctx<'a, Chain>;
 node_value! {
     /// A node. Its group decides which of the three kinds it is.
     pub enum Chain {
-        /// A server.
         Server(Server),
-        /// The master.
         Master(Master),
-        /// A client.
         Client(Client),
     }
 
@@ -123,7 +120,6 @@ node_value! {
     pub struct Order {
         /// Version of the chain, from 1. It increases with every change.
         pub number: u64,
-        /// The servers.
         pub servers: Vec<NodeId>,
     }
 
@@ -131,47 +127,36 @@ node_value! {
     pub struct Entry {
         /// Version of the chain when the head accepted this write.
         pub number: u64,
-        /// The client that requested it.
         pub client: NodeId,
-        /// The client's number for it.
         pub operation: OperationId,
-        /// The operation to execute.
         pub op: Op,
     }
 
-    /// All messages of the protocol.
     pub enum Msg {
         /// A client sends a write to the head, or a read to the tail.
         Request {
-            /// The operation's number.
             operation: OperationId,
-            /// The operation to execute.
             op: Op,
             /// Whether the client has sent it before.
             again: bool,
         },
         /// The answer to a client.
         Reply {
-            /// The operation's number.
             operation: OperationId,
-            /// The outcome.
             outcome: Outcome,
         },
         /// The answer of a server that is not responsible and has done nothing.
         NotMine {
-            /// The operation's number.
             operation: OperationId,
         },
         /// A server forwards writes to its successor.
         Update {
             /// Index of the first write.
             first: u64,
-            /// The writes.
             entries: Vec<Arc<Entry>>,
         },
         /// The tail, and so every server, has all writes up to an index.
         Ack {
-            /// The index.
             index: u64,
         },
         /// A server reports to its new predecessor which writes it has.
@@ -191,7 +176,6 @@ node_value! {
         Chain(Order),
     }
 
-    /// Timers.
     #[derive(Copy)]
     pub enum Timer {
         /// The server's next heartbeat is due.
@@ -233,12 +217,10 @@ impl Order {
         self.servers.last().copied()
     }
 
-    /// Returns the successor of a server.
     fn next(&self, server: NodeId) -> Option<NodeId> {
         self.servers.iter().copied().skip_while(|other| *other != server).nth(1)
     }
 
-    /// Returns the predecessor of a server.
     fn before(&self, server: NodeId) -> Option<NodeId> {
         self.servers.iter().copied().take_while(|other| *other != server).last()
     }

@@ -8,7 +8,6 @@ use pessimist_node::{Badge, Cluster, Fact, LocalSpan, Log, NodeId, Op, Operation
 use std::sync::Arc;
 
 node_value! {
-    /// A server.
     pub struct Server {
         me: NodeId,
         #[serde(skip)]

@@ -12,7 +12,6 @@ use pessimist_node::{
 };
 
 node_value! {
-    /// A client.
     pub struct Client {
         pending: SortedMap<OperationId, Pending>,
         seen: SortedMap<Key, Seen>,
@@ -29,7 +28,6 @@ node_value! {
         context: VersionVector,
     }
 
-    /// An operation that is still in progress.
     pub struct Pending {
         key: Key,
         /// The value to write; `None` for a read. Writing `Absent` is a deletion.
@@ -307,7 +305,6 @@ impl Client {
 }
 
 impl Pending {
-    /// Returns the operation that the application requested.
     fn op(&self) -> Op {
         match &self.value {
             None => Op::Get(self.key.clone()),

@@ -9,9 +9,7 @@ node_value! {
     pub enum Msg {
         /// A client asks a replica to store a value.
         Store {
-            /// The operation.
             operation: OperationId,
-            /// The key.
             key: Key,
             /// The new value with its version.
             held: Held,
@@ -20,40 +18,32 @@ node_value! {
         },
         /// A replica confirms that the value is on its disk.
         Stored {
-            /// The operation.
             operation: OperationId,
         },
         /// A client asks a replica for the values of a key.
         Fetch {
-            /// The operation.
             operation: OperationId,
-            /// The key.
             key: Key,
         },
         /// The answer to `Fetch`.
         Fetched {
-            /// The operation.
             operation: OperationId,
             /// The values that the replica holds.
             held: Held,
         },
         /// A client sends a newer value to a replica that returned an old one. There is no answer.
         Repair {
-            /// The key.
             key: Key,
             /// The newer value.
             held: Held,
         },
         /// A substitute sends an owner the values that it kept for the owner.
         HandOff {
-            /// The key.
             key: Key,
-            /// The value.
             held: Held,
         },
         /// The owner confirms that the value is on its disk.
         HandedOff {
-            /// The key.
             key: Key,
             /// The digest of the value that was handed over. The substitute may hold a newer one by now.
             digest: u64,
@@ -62,7 +52,6 @@ node_value! {
         Hashes(Vec<(Part, u64)>),
         /// A replica sends another its data of a part in which they differ.
         Items {
-            /// The part.
             part: Part,
             /// The keys with their values.
             items: Vec<(Key, Held)>,
@@ -71,7 +60,6 @@ node_value! {
         },
     }
 
-    /// Timers.
     #[derive(Copy)]
     pub enum Timer {
         /// A client has waited long enough for silent replicas.

@@ -6,12 +6,10 @@ use crate::versions::Siblings;
 use pessimist_node::{Ctx, Datum, Effect, Node, NodeId};
 use serde::{Deserialize, Serialize};
 
-/// A node with a bug.
 pub type Mutant = mutant::Mutant<Bug>;
 
 settings_with_bug! { MutantConfig { bug: Bug, store: Config } }
 
-/// A known bug.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Bug {
     /// A client waits for one confirmation too few: it acknowledges a write when `w - 1` replicas have stored it.

@@ -30,7 +30,6 @@ node_value! {
     pub struct Write {
         /// The owner for which the value is kept, if it is a hint.
         pub hint: Option<NodeId>,
-        /// The key.
         pub key: Key,
         /// The new value; `None` deletes the entry.
         pub held: Option<Held>,

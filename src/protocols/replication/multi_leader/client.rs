@@ -5,7 +5,6 @@ use crate::words;
 use pessimist_node::{Ctx, Fact, Key, LocalSpan, Op, Operation, OperationId, Outcome, Retry, SortedMap, node_value};
 
 node_value! {
-    /// A client and its pending operations.
     pub struct Client {
         shown: SortedMap<Key, Shown>,
         waiting: SortedMap<OperationId, Waiting>,
@@ -13,7 +12,6 @@ node_value! {
         patience: LocalSpan,
     }
 
-    /// A pending operation.
     pub struct Waiting {
         request: Request,
         retry: Retry,

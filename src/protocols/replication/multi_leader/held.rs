@@ -11,7 +11,6 @@ node_value! {
         /// apply the writes of one leader in the order of these numbers, so a version vector can describe which writes a
         /// leader has.
         pub dot: Dot,
-        /// The key.
         pub key: Key,
         /// The value; `Absent` for a deletion.
         pub value: Datum,

@@ -10,7 +10,6 @@ use pessimist_node::{
 };
 
 node_value! {
-    /// A leader.
     pub struct Leader {
         /// The writes that it has applied, as stored on its disk.
         durable: Durable,

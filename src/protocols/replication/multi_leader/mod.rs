@@ -105,23 +105,18 @@ node_value! {
 
     /// A client's request.
     pub struct Request {
-        /// The operation.
         pub operation: OperationId,
-        /// The operation to execute.
         pub op: Op,
         /// The context of the last values that the client received for this key.
         pub context: VersionVector,
     }
 
-    /// All messages of the protocol.
     pub enum Msg {
         /// A client sends an operation.
         Request(Request),
         /// The leader's answer to a client.
         Reply {
-            /// The operation.
             operation: OperationId,
-            /// The outcome.
             outcome: Outcome,
             /// The current values of the key.
             shown: Shown,
@@ -134,7 +129,6 @@ node_value! {
         Missing(Vec<Write>),
     }
 
-    /// Timers.
     #[derive(Copy)]
     pub enum Timer {
         /// A leader's next comparison with its sources is due.

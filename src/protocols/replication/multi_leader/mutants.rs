@@ -5,12 +5,10 @@ use crate::mutant::{self, Mutation, settings_with_bug};
 use pessimist_node::{Ctx, Effect, Node, NodeId};
 use serde::{Deserialize, Serialize};
 
-/// A node with a bug.
 pub type Mutant = mutant::Mutant<Bug>;
 
 settings_with_bug! { Config { bug: Bug, multi_leader: Settings } }
 
-/// A known bug.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Bug {
     /// A leader assumes that each client has seen everything that the leader holds, so it detects no conflict between

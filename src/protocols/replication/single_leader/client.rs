@@ -11,7 +11,6 @@ use pessimist_node::{
 use std::sync::Arc;
 
 node_value! {
-    /// A client.
     pub struct Client {
         #[serde(skip)]
         config: Arc<Config>,
@@ -25,7 +24,6 @@ node_value! {
         pending: SortedMap<OperationId, Pending>,
     }
 
-    /// An operation that waits for an answer.
     pub struct Pending {
         op: Op,
         retry: Retry,
@@ -178,7 +176,6 @@ impl Client {
         }
     }
 
-    /// Describes the pending operations and the assumed primary.
     pub(super) fn knows(&self, cluster: &Cluster) -> Vec<String> {
         let waits = words::waits_for(self.pending.values().map(|pending| &pending.op));
         let primary = self.primary.map(|primary| format!("takes {} for the primary", cluster.name(primary)));

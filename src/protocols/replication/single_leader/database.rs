@@ -15,7 +15,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 node_value! {
-    /// A database.
     pub struct Database {
         #[serde(skip)]
         pub(super) config: Arc<Config>,
@@ -25,14 +24,12 @@ node_value! {
         store: Store,
         /// The outcome of each applied write, in log order.
         pub(super) outcomes: Log<Outcome>,
-        /// The current role.
         pub(super) role: Role,
         /// The newest operations in its log, while it is the primary.
         #[serde(skip)]
         pub(super) newest: Newest,
     }
 
-    /// The role of a database.
     pub enum Role {
         /// Copies a primary's log, or waits for a primary.
         Follower,

@@ -15,11 +15,8 @@ node_value! {
     pub struct Entry {
         /// The epoch of the primary that accepted it.
         pub epoch: Epoch,
-        /// The client that requested it.
         pub client: NodeId,
-        /// The client's number for it.
         pub operation: OperationId,
-        /// The operation to execute.
         pub op: Op,
     }
 
@@ -33,15 +30,12 @@ node_value! {
         pub index: Index,
     }
 
-    /// All messages of the protocol.
     pub enum Msg {
         /// A client sends an operation to a database.
         Request {
             /// The newest epoch that the client has heard of.
             epoch: Epoch,
-            /// The operation's number.
             operation: OperationId,
-            /// The operation to execute.
             op: Op,
             /// Whether the client has sent it before without getting an answer.
             again: bool,
@@ -50,16 +44,13 @@ node_value! {
         Reply {
             /// The epoch of the sender.
             epoch: Epoch,
-            /// The operation's number.
             operation: OperationId,
-            /// The outcome.
             outcome: Outcome,
         },
         /// The answer of a node that is not the primary and has done nothing.
         NotPrimary {
             /// The newest epoch that the sender has heard of.
             epoch: Epoch,
-            /// The operation's number.
             operation: OperationId,
             /// The primary, as far as the sender knows.
             primary: Option<NodeId>,
@@ -77,7 +68,6 @@ node_value! {
         Have {
             /// The epoch of the primary that it follows.
             epoch: Epoch,
-            /// The index.
             index: Index,
         },
         /// A follower reports that its log lacks the entry before the new ones.
@@ -105,7 +95,6 @@ node_value! {
         },
         /// A monitor asks another for its vote, in order to choose the primary of an epoch.
         Elect {
-            /// The epoch.
             epoch: Epoch,
         },
         /// The answer to `Elect`.
@@ -163,7 +152,6 @@ node_value! {
 }
 
 impl Entry {
-    /// Returns the digest of its content.
     fn digest(&self) -> u64 {
         digest(&(self.operation, &self.op))
     }

@@ -125,15 +125,11 @@ type Ctx<'a> = pessimist_node::Ctx<'a, SingleLeader>;
 node_value! {
     /// A node. Its group decides which of the three kinds it is.
     pub enum SingleLeader {
-        /// A database.
         Database(Database),
-        /// A monitor.
         Monitor(Monitor),
-        /// A client.
         Client(Client),
     }
 
-    /// Timers.
     #[derive(Copy)]
     pub enum Timer {
         /// The primary's next heartbeat is due.

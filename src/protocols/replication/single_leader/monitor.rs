@@ -14,7 +14,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 node_value! {
-    /// A monitor.
     pub struct Monitor {
         #[serde(skip)]
         config: Arc<Config>,

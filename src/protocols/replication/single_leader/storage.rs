@@ -24,9 +24,7 @@ node_value! {
     pub enum Write {
         /// Sets the epoch and its primary.
         Reign {
-            /// The epoch.
             epoch: Epoch,
-            /// Its primary.
             primary: Option<NodeId>,
         },
         /// Stores entries from an index on, and deletes the entries that were there and after it.
@@ -38,7 +36,6 @@ node_value! {
         },
         /// Records a vote.
         Vote {
-            /// The epoch.
             epoch: Epoch,
         },
         /// Sets the in-sync databases.
@@ -70,7 +67,6 @@ impl Kept {
         }
     }
 
-    /// Returns the position of the last entry.
     pub fn last(&self) -> Place {
         self.place(self.log.len() as Index)
     }
@@ -80,7 +76,6 @@ impl Kept {
         Place { epoch: self.entry(index).map_or(0, |entry| entry.epoch), index }
     }
 
-    /// Returns the entry at an index.
     pub fn entry(&self, index: Index) -> Option<&Arc<Entry>> {
         self.log.get(usize::try_from(index.checked_sub(1)?).ok()?)
     }
