@@ -27,6 +27,7 @@ pub mod paxos;
 pub mod percolator;
 pub mod postcards;
 pub mod raft;
+mod released;
 pub mod replication;
 mod requests;
 pub mod service;

@@ -38,8 +38,8 @@ impl Broadcast for Causal {
 
     fn receive(&mut self, ctx: &mut Ctx<Member<Self>>, _: NodeId, message: Dependent) {
         self.held_back.push(message);
-        while let Some(place) = self.held_back.iter().position(|held| self.is_due(held)) {
-            let Dependent { message, .. } = self.held_back.remove(place);
+        while let Some(index) = self.held_back.iter().position(|held| self.is_due(held)) {
+            let Dependent { message, .. } = self.held_back.remove(index);
             if message.number == self.count(message.from) {
                 self.deliver(ctx, &message);
             }

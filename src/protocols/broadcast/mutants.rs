@@ -44,7 +44,7 @@ impl Mutation for Bug {
         from: NodeId,
         message: Message,
     ) {
-        let (told, mut is_new) = (message.clone(), false);
+        let (copy, mut is_new) = (message.clone(), false);
         ctx.with(
             |ctx| node.on_message(ctx, from, message),
             |ctx, effect| {
@@ -53,7 +53,7 @@ impl Mutation for Bug {
             },
         );
         if *self == Bug::DeliversAgain && !is_new {
-            told.deliver(ctx);
+            copy.deliver(ctx);
         }
     }
 

@@ -63,8 +63,8 @@ impl<B: Broadcast> Lab<B> {
 
     fn take(&mut self, step: Step) {
         match step {
-            Step::Broadcast(place) => {
-                let (id, number) = (self.cluster.id(place % self.cluster.len()), self.before.len() as i64);
+            Step::Broadcast(index) => {
+                let (id, number) = (self.cluster.id(index % self.cluster.len()), self.before.len() as i64);
                 if self.crashed == Some(id) {
                     return;
                 }
@@ -89,8 +89,8 @@ impl<B: Broadcast> Lab<B> {
 
     /// Crashes a node. For each of its messages in flight, `lost` decides whether it is lost; any further ones are
     /// lost.
-    fn crash(&mut self, place: usize, lost: &[bool]) {
-        let id = self.cluster.id(place % self.cluster.len());
+    fn crash(&mut self, index: usize, lost: &[bool]) {
+        let id = self.cluster.id(index % self.cluster.len());
         let mut turns = lost.iter().copied().chain(std::iter::repeat(true));
         self.wire.retain(|(from, ..)| *from != id || !turns.next().unwrap_or_default());
         self.crashed = Some(id);
@@ -133,10 +133,10 @@ fn is_complete<B: Broadcast>(lab: &Lab<B>) -> bool {
 /// sender count.
 fn is_in_order<B: Broadcast>(lab: &Lab<B>, of_sender: bool) -> bool {
     lab.delivered.iter().all(|delivered| {
-        delivered.iter().enumerate().all(|(place, number)| {
+        delivered.iter().enumerate().all(|(index, number)| {
             let (sender, before) = &lab.before[*number as usize];
             let counts = |other: &&i64| !of_sender || lab.before[**other as usize].0 == *sender;
-            before.iter().filter(counts).all(|other| delivered[..place].contains(other))
+            before.iter().filter(counts).all(|other| delivered[..index].contains(other))
         })
     })
 }

@@ -21,8 +21,8 @@ node_value! {
 }
 
 impl Clock for Deaf {
-    fn new(place: usize, count: usize) -> Self {
-        Deaf { clock: Lamport::new(place, count) }
+    fn new(index: usize, count: usize) -> Self {
+        Deaf { clock: Lamport::new(index, count) }
     }
 
     fn tick(&mut self) {
@@ -39,8 +39,8 @@ impl Clock for Deaf {
 }
 
 impl Clock for Still {
-    fn new(place: usize, count: usize) -> Self {
-        Still { clock: Vector::new(place, count) }
+    fn new(index: usize, count: usize) -> Self {
+        Still { clock: Vector::new(index, count) }
     }
 
     fn tick(&mut self) {

@@ -26,8 +26,8 @@ use serde::{Deserialize, Serialize};
 
 /// A logical clock.
 pub trait Clock: Value {
-    /// Creates the clock of the process at position `place` of `count`.
-    fn new(place: usize, count: usize) -> Self;
+    /// Creates the clock of the process at position `index` of `count`.
+    fn new(index: usize, count: usize) -> Self;
 
     /// Updates the clock for an internal step or a send event.
     fn tick(&mut self);
@@ -62,8 +62,8 @@ impl<C: Clock> Node for Process<C> {
     type Disk = ();
 
     fn boot(ctx: &mut Ctx<Self>, _: &Config, (): &()) -> Self {
-        let place = ctx.peers().iter().position(|peer| *peer == ctx.me()).unwrap_or_default();
-        Process { clock: C::new(place, ctx.peers().len()) }
+        let index = ctx.peers().iter().position(|peer| *peer == ctx.me()).unwrap_or_default();
+        Process { clock: C::new(index, ctx.peers().len()) }
     }
 
     fn on_operation(&mut self, ctx: &mut Ctx<Self>, operation: Operation) {

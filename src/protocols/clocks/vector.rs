@@ -24,8 +24,8 @@ node_value! {
 }
 
 impl Clock for Vector {
-    fn new(place: usize, count: usize) -> Self {
-        Vector { place, known: vec![0; count] }
+    fn new(index: usize, count: usize) -> Self {
+        Vector { place: index, known: vec![0; count] }
     }
 
     fn tick(&mut self) {

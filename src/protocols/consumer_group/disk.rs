@@ -1,7 +1,7 @@
 //! The contents of a disk.
 
 use super::Record;
-use super::views::{ViewChange, Views};
+use super::consumer::{ViewChange, Views};
 use pessimist_node::{Disk, Key, NodeId, OperationId, SortedMap, SortedSet, node_value};
 
 pub type Owners = SortedMap<Key, (NodeId, u64)>;
@@ -108,8 +108,8 @@ impl Log {
 
     /// Returns the offset of the last record that an operation has produced.
     pub fn find(&self, operation: OperationId) -> Option<u64> {
-        let place = self.records.iter().rposition(|record| record.operation == operation)?;
-        Some(self.first + place as u64)
+        let index = self.records.iter().rposition(|record| record.operation == operation)?;
+        Some(self.first + index as u64)
     }
 
     fn delete_before(&mut self, offset: u64) {

@@ -25,7 +25,7 @@ impl ClientTimer for Timer {
 
 impl Client {
     pub fn new(config: &Config, is_console: bool) -> Self {
-        // From the console, one writes only to the database, and sends no events.
+        // A client in the group `console` writes only to the database, and sends no events.
         let feed = if is_console { Feed::Capture } else { config.feed };
         Client { feed, requests: Requests::new(config.patience), done: SortedMap::new() }
     }

@@ -42,7 +42,6 @@
 
 mod client;
 pub mod mutants;
-mod records;
 mod relay;
 mod store;
 

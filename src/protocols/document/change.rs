@@ -44,7 +44,7 @@ node_value! {
 
 impl Id {
     /// Returns the identifier of a signed change. The client's operation is not part of it, because it only serves to tell the story of a run.
-    pub fn of(change: &Signed<Change>) -> Self {
+    pub fn from_change(change: &Signed<Change>) -> Self {
         let Change { after, time, act, operation: _ } = change.value();
         Id(digest(&(change.by(), after, time, act)))
     }

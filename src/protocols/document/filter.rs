@@ -41,7 +41,7 @@ impl Filter {
 fn marks(id: Id, words: usize) -> impl Iterator<Item = (usize, u32)> {
     let (first, step) = (id.number() >> 32, (id.number() & 0xffff_ffff) | 1);
     (0..MARKS).map(move |mark| {
-        let place = first.wrapping_add(mark.wrapping_mul(step)) % (words as u64 * 32);
-        ((place / 32) as usize, 1 << (place % 32))
+        let bit = first.wrapping_add(mark.wrapping_mul(step)) % (words as u64 * 32);
+        ((bit / 32) as usize, 1 << (bit % 32))
     })
 }

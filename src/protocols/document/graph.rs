@@ -28,7 +28,7 @@ impl Graph {
     /// Adds a change. Returns the changes that can now be taken, in order: none if a part of its past is missing, and several if others
     /// have waited for it.
     pub fn add(&mut self, change: Signed<Change>) -> Vec<Id> {
-        let id = Id::of(&change);
+        let id = Id::from_change(&change);
         if self.has(id) || self.waiting.contains_key(&id) {
             return Vec::new();
         }

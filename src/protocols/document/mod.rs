@@ -22,7 +22,6 @@ pub mod change;
 pub mod filter;
 pub mod graph;
 mod lies;
-mod lists;
 mod moves;
 pub mod mutants;
 pub mod storage;
@@ -35,10 +34,9 @@ use crate::words;
 use access::{Access, Flaw, Rule};
 use change::{Act, Change, Id};
 use graph::Graph;
-use lists::list_of;
 use pessimist_node::{
     Badge, Cluster, Ctx, Datum, Fact, Key, LocalSpan, Move, Node, NodeId, Op, Operation, OperationId, Outcome,
-    Rights, Signed, SortedSet, digest, node_value,
+    Rights, Signed, SortedMap, SortedSet, digest, node_value,
 };
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
@@ -220,7 +218,7 @@ fn declare(ctx: &mut Ctx<Document>, signed: &Signed<Change>) {
         Act::Add { .. } => None,
     };
     ctx.observe(Fact::Changed {
-        change: Id::of(signed).number(),
+        change: Id::from_change(signed).number(),
         after: after.iter().map(|id| id.number()).collect(),
         time: Some(*time),
         rights,
@@ -276,6 +274,46 @@ impl Document {
             let values = [self.content(&key)].into();
             ctx.observe(Fact::Stored { key, values });
         }
+    }
+}
+
+/// Returns the list that a change adds a line to.
+pub fn list_of(change: &Signed<Change>) -> Option<&Key> {
+    match &change.value().act {
+        Act::Add { list, .. } => Some(list),
+        _ => None,
+    }
+}
+
+impl Document {
+    /// Returns the lines of a list that are shown, in order, each by the change that added it.
+    fn lines(&self, list: &Key) -> Vec<Id> {
+        let mut below: SortedMap<Option<Id>, Vec<Id>> = SortedMap::new();
+        for (id, change) in self.graph.iter() {
+            if let Act::Add { list: its, below: above, .. } = &change.value().act
+                && its == list
+            {
+                below.entry(*above).or_default().push(id);
+            }
+        }
+        // A line stands below the line that its author chose. Lines below the same one stand in the order of their identifiers.
+        let (mut lines, mut next) = (Vec::new(), vec![None]);
+        while let Some(anchor) = next.pop() {
+            let is_hidden = anchor.is_some_and(|id| !self.shown.contains(&id));
+            lines.extend(anchor.filter(|_| !is_hidden));
+            if !is_hidden || self.access.keeps_place() {
+                next.extend(below.get(&anchor).into_iter().flatten().rev().map(|id| Some(*id)));
+            }
+        }
+        lines
+    }
+
+    fn content(&self, list: &Key) -> Datum {
+        let line = |id: &Id| match &self.graph.get(*id)?.value().act {
+            Act::Add { line, .. } => Some(line.clone()),
+            _ => None,
+        };
+        Datum::List(self.lines(list).iter().filter_map(line).collect())
     }
 }
 

@@ -60,7 +60,7 @@ impl Mistake {
     /// Removes the changes that a device has sent before from a message.
     fn send_once(&mut self, effect: Effect<Document>) -> Effect<Document> {
         let Effect::Send { to, msg: Msg::Changes(changes) } = effect else { return effect };
-        let new = changes.iter().filter(|change| self.sent.insert((to, Id::of(change)))).cloned();
+        let new = changes.iter().filter(|change| self.sent.insert((to, Id::from_change(change)))).cloned();
         Effect::Send { to, msg: Msg::Changes(new.collect()) }
     }
 }

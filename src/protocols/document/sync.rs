@@ -230,7 +230,7 @@ impl Document {
 
     fn on_changes(&mut self, ctx: &mut Ctx<Self>, from: NodeId, changes: &[Signed<Change>]) {
         let genuine: Vec<Signed<Change>> = changes.iter().filter(|change| ctx.verifies(change)).cloned().collect();
-        let received: SortedSet<Id> = genuine.iter().map(Id::of).collect();
+        let received: SortedSet<Id> = genuine.iter().map(Id::from_change).collect();
         let taken = self.take(ctx, genuine);
         if is_relay(ctx.cluster(), ctx.me()) && !taken.is_empty() {
             let news: Arc<[Signed<Change>]> = taken.iter().filter_map(|id| self.graph.get(*id).cloned()).collect();
@@ -257,7 +257,7 @@ impl Document {
         if missing.is_empty() {
             let common = self.graph.latest(&(mine | theirs));
             if self.links.common.insert(whom, common.clone()).as_ref() != Some(&common) {
-                // A crash may lose this. Then the next sync costs more, and finds the same.
+                // A crash may lose this write. Then the next sync needs more messages, but has the same result.
                 ctx.write(Write::Common(whom, common));
             }
             self.links.open.remove(&whom);

@@ -135,8 +135,8 @@ impl Node for LastWriteWins {
         let mut phrases =
             vec![words::held(registers.iter().map(|(key, version)| format!("{key}={}", version.value)))];
         // The key, the time of its write, and the node whose clock showed it.
-        phrases.extend(registers.iter().take(3).map(|(key, Version { stamp: (time, place), .. })| {
-            let name = cluster.name(cluster.id(*place as usize));
+        phrases.extend(registers.iter().take(3).map(|(key, Version { stamp: (time, index), .. })| {
+            let name = cluster.name(cluster.id(*index as usize));
             format!("{key} written at {} s by the clock of {name}", words::reading(*time))
         }));
         if !begun.is_empty() {

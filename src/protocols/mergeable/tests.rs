@@ -7,12 +7,12 @@ use pessimist_testing::seeded;
 use proptest::prelude::*;
 use std::fmt::Debug;
 
-fn node(place: usize) -> NodeId {
-    Cluster::new([("device", vec!["a", "b", "c"])]).unwrap().id(place)
+fn node(index: usize) -> NodeId {
+    Cluster::new([("device", vec!["a", "b", "c"])]).unwrap().id(index)
 }
 
-fn dot(place: usize, number: u64) -> Dot {
-    Dot { server: node(place), number }
+fn dot(index: usize, number: u64) -> Dot {
+    Dot { server: node(index), number }
 }
 
 fn merged<T: Merge + Clone>(one: &T, other: &T) -> T {
@@ -108,7 +108,7 @@ proptest! {
 fn a_move(choice: usize) -> Move {
     let folder = choice / 2;
     let into = (folder + 1 + choice % 2) % 3;
-    let [folder, into] = [folder, into].map(|place| Key::from(NAMES[place]));
+    let [folder, into] = [folder, into].map(|index| Key::from(NAMES[index]));
     Move { time: Time { number: 0, node: node(0) }, folder, into: Some(into) }
 }
 
@@ -160,9 +160,9 @@ fn an_element_comes_back_if_its_tombstone_is_dropped() {
 /// Figure 2 of Kleppmann and others (2021): A moves into B while B moves into A.
 #[test]
 fn of_two_moves_that_close_a_circle_one_has_no_effect() {
-    let time = |place: usize| Time { number: 9, node: node(place) };
-    let into = |place: usize, folder: &str, into: &str| Move {
-        time: time(place),
+    let time = |index: usize| Time { number: 9, node: node(index) };
+    let into = |index: usize, folder: &str, into: &str| Move {
+        time: time(index),
         folder: folder.into(),
         into: Some(into.into()),
     };
@@ -170,8 +170,11 @@ fn of_two_moves_that_close_a_circle_one_has_no_effect() {
         let (one, other) = (tree.move_folder(into(0, "x", "y")), tree.move_folder(into(1, "y", "x")));
         let there = merged(&merged(&tree, &one), &other);
         assert_eq!(there, merged(&merged(&tree, &other), &one));
-        let left: Vec<(&str, Option<&str>)> =
-            there.reachable().into_iter().map(|(folder, place)| (&**folder, place.map(|place| &**place))).collect();
+        let left: Vec<(&str, Option<&str>)> = there
+            .reachable()
+            .into_iter()
+            .map(|(folder, parent)| (&**folder, parent.map(|parent| &**parent)))
+            .collect();
         let is_right = left == [("x", Some("y")), ("y", None), ("z", None)];
         assert!(is_right || left == [("z", None)], "{left:?}");
         assert_eq!(is_right, tree != with_folders(Tree::with_circles()));

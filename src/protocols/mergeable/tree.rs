@@ -53,13 +53,14 @@ impl Tree {
     }
 
     /// Returns the folder around a folder: `Some(None)` at the top, `None` if there is no such folder.
-    pub fn place(&self, folder: &str) -> Option<Option<&Key>> {
+    pub fn parent(&self, folder: &str) -> Option<Option<&Key>> {
         self.places.get(folder).map(Option::as_ref)
     }
 
     /// Returns the folders that can be reached from the top, each with the folder around it.
     pub fn reachable(&self) -> SortedMap<&Key, Option<&Key>> {
-        let is_reachable = |folder: &Key| self.path(folder).last().is_some_and(|last| self.place(last) == Some(None));
+        let is_reachable =
+            |folder: &Key| self.path(folder).last().is_some_and(|last| self.parent(last) == Some(None));
         self.places
             .iter()
             .filter(|(folder, _)| is_reachable(folder))
@@ -73,18 +74,18 @@ impl Tree {
         let mut next = Some(folder);
         while let Some(folder) = next.filter(|folder| seen.insert(*folder)) {
             path.push(folder);
-            next = self.place(folder).flatten();
+            next = self.parent(folder).flatten();
         }
         path
     }
 
     /// Applies a move at its place in the order (`apply_op` of the paper).
     fn apply(&mut self, wanted: &Move) {
-        let place = self.log.partition_point(|(done, _)| done.time < wanted.time);
-        if self.log.get(place).is_some_and(|(done, _)| done.time == wanted.time) {
+        let index = self.log.partition_point(|(done, _)| done.time < wanted.time);
+        if self.log.get(index).is_some_and(|(done, _)| done.time == wanted.time) {
             return;
         }
-        let later = self.log.split_off(place);
+        let later = self.log.split_off(index);
         for (done, before) in later.iter().rev() {
             self.undo(done, before);
         }

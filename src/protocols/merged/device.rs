@@ -168,7 +168,7 @@ impl Merged {
             // A move names a folder, so it applies to the tree that has it.
             Op::Do(_, Datum::List(folders)) => {
                 let Some(Datum::Text(folder)) = folders.first() else { return None };
-                let has_it = |object: &Object| matches!(object, Object::Tree(tree) if tree.place(folder).is_some());
+                let has_it = |object: &Object| matches!(object, Object::Tree(tree) if tree.parent(folder).is_some());
                 let mut trees = objects.iter().filter(|(_, object)| has_it(object));
                 let (name, _) = trees.next()?;
                 trees.next().is_none().then(|| (name.clone(), None))

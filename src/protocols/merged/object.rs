@@ -87,11 +87,11 @@ impl Object {
                 Object::AllWriters(values.write(dot, Some(value.clone())))
             }
             (Object::AllWriters(values), Op::Delete(_), None) => Object::AllWriters(values.write(dot, None)),
-            (Object::Tree(tree), Op::Append(_, Datum::Text(folder)), None) if tree.place(folder).is_none() => {
+            (Object::Tree(tree), Op::Append(_, Datum::Text(folder)), None) if tree.parent(folder).is_none() => {
                 Object::Tree(tree.move_folder(Move { time, folder: folder.clone(), into: None }))
             }
             (Object::Tree(tree), Op::Do(_, Datum::List(folders)), None) => match &**folders {
-                [Datum::Text(folder), Datum::Text(into)] if tree.place(into).is_some() => {
+                [Datum::Text(folder), Datum::Text(into)] if tree.parent(into).is_some() => {
                     Object::Tree(tree.move_folder(Move { time, folder: folder.clone(), into: Some(into.clone()) }))
                 }
                 _ => return None,

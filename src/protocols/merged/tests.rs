@@ -39,37 +39,37 @@ impl Lab {
         let cluster = Cluster::new([("device", vec!["a", "b", "c"])]).unwrap();
         let disks = vec![Replica::default(); 3];
         let mut lab = Lab { config, cluster, devices: Vec::new(), disks, messages: Vec::new(), edits: 0 };
-        (0..3).for_each(|place| {
-            let device = lab.boot(place);
+        (0..3).for_each(|index| {
+            let device = lab.boot(index);
             lab.devices.push(device);
         });
         lab
     }
 
-    fn boot(&mut self, place: usize) -> Merged {
-        let (config, disk) = (self.config.clone(), self.disks[place].clone());
-        self.run(place, |ctx| Merged::boot(ctx, &config, &disk))
+    fn boot(&mut self, index: usize) -> Merged {
+        let (config, disk) = (self.config.clone(), self.disks[index].clone());
+        self.run(index, |ctx| Merged::boot(ctx, &config, &disk))
     }
 
     /// Runs a handler, and carries out its effects.
-    fn run<R>(&mut self, place: usize, handler: impl FnOnce(&mut Ctx<Merged>) -> R) -> R {
+    fn run<R>(&mut self, index: usize, handler: impl FnOnce(&mut Ctx<Merged>) -> R) -> R {
         let (mut effects, mut choose) = (Vec::new(), |_| 0);
-        let me = self.cluster.id(place);
+        let me = self.cluster.id(index);
         let result = handler(&mut Ctx::new(me, &self.cluster, ClockReading::default(), &mut effects, &mut choose));
         for effect in effects {
             match effect {
                 Effect::Send { to, msg } => self.messages.push((me, to, msg)),
-                Effect::Write(write) => self.disks[place].apply(write),
+                Effect::Write(write) => self.disks[index].apply(write),
                 _ => {}
             }
         }
         result
     }
 
-    fn with_device(&mut self, place: usize, handler: impl FnOnce(&mut Merged, &mut Ctx<Merged>)) {
-        let mut device = self.devices[place].clone();
-        self.run(place, |ctx| handler(&mut device, ctx));
-        self.devices[place] = device;
+    fn with_device(&mut self, index: usize, handler: impl FnOnce(&mut Merged, &mut Ctx<Merged>)) {
+        let mut device = self.devices[index].clone();
+        self.run(index, |ctx| handler(&mut device, ctx));
+        self.devices[index] = device;
     }
 
     fn edit(&mut self, device: usize, choice: usize) {
@@ -99,8 +99,8 @@ impl Lab {
         self.messages.clear();
     }
 
-    fn content(&self, place: usize) -> SortedMap<Key, Vec<Datum>> {
-        content(&self.devices[place].replica().objects)
+    fn content(&self, index: usize) -> SortedMap<Key, Vec<Datum>> {
+        content(&self.devices[index].replica().objects)
     }
 
     /// Checks that devices with the same changes have the same content.
@@ -161,9 +161,9 @@ proptest! {
                     }
                 }
                 let [states, operations, deltas] = &labs;
-                for place in 0..3 {
-                    prop_assert_eq!(states.content(place), operations.content(place), "{:?}", data);
-                    prop_assert_eq!(states.content(place), deltas.content(place), "{:?}", data);
+                for index in 0..3 {
+                    prop_assert_eq!(states.content(index), operations.content(index), "{:?}", data);
+                    prop_assert_eq!(states.content(index), deltas.content(index), "{:?}", data);
                 }
             }
         }
@@ -183,8 +183,8 @@ proptest! {
                     match *step {
                         Step::Edit { device, choice } => lab.edit(device, choice),
                         Step::Arrive { message, twice } if !lab.messages.is_empty() => {
-                            let place = message % lab.messages.len();
-                            let arrived = if twice { lab.messages[place].clone() } else { lab.messages.remove(place) };
+                            let index = message % lab.messages.len();
+                            let arrived = if twice { lab.messages[index].clone() } else { lab.messages.remove(index) };
                             lab.deliver(arrived);
                         }
                         Step::Crash { device } => lab.devices[device] = lab.boot(device),

@@ -1,7 +1,6 @@
 //! The bucket: it stores objects by name, and knows nothing about their content.
 
-use super::messages::{MANIFEST, Manifest, Msg, Name, Object};
-use super::{Config, Ctx};
+use super::{Config, Ctx, MANIFEST, Manifest, Msg, Name, Object};
 use crate::words;
 use pessimist_node::{Datum, Disk, Fact, Key, NodeId, SortedMap, SortedSet, node_value};
 

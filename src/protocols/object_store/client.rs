@@ -1,9 +1,8 @@
 //! An application. It reads and writes the bucket itself, and has no disk.
 
 use super::commit::{self, Change, Commit};
-use super::messages::{Msg, RequestId, Row};
 use super::scan::{self, Scan};
-use super::{Config, Ctx, Timer};
+use super::{Config, Ctx, Msg, RequestId, Row, Timer};
 use crate::requests::{ClientTimer, Requests};
 use pessimist_node::{Datum, Fact, Key, LocalSpan, Op, Operation, OperationId, SortedMap, node_value};
 

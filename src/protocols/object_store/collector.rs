@@ -3,8 +3,7 @@
 //! Such a file may be garbage: its writer has crashed, or its rows were merged into another one. Or somebody has just written it, and is
 //! about to put its name into the manifest. From outside, the two look the same.
 
-use super::messages::{MANIFEST, Manifest, Msg, Name, Object, RequestId};
-use super::{Config, Ctx, Timer, tell_bucket};
+use super::{Config, Ctx, MANIFEST, Manifest, Msg, Name, Object, RequestId, Timer, tell_bucket};
 use crate::words;
 use pessimist_node::{Fact, LocalSpan, SortedSet, node_value};
 use std::sync::Arc;

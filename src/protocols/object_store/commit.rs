@@ -1,7 +1,6 @@
 //! A commit: write a new file, and then put its name into the manifest.
 
-use super::messages::{MANIFEST, Manifest, Msg, Name, Object, RequestId, Row};
-use super::{Ctx, tell_bucket};
+use super::{Ctx, MANIFEST, Manifest, Msg, Name, Object, RequestId, Row, tell_bucket};
 use pessimist_node::{Fact, OperationId, node_value};
 use std::sync::Arc;
 
@@ -105,11 +104,11 @@ impl Commit {
             Change::Merge(_) if manifest.files.contains(&self.file) => return Progress::Done,
             // Iceberg, "Retry validation": all files must still be there.
             Change::Merge(old) => {
-                let place = manifest.files.iter().position(|file| old.first() == Some(file));
-                let Some(place) = place.filter(|_| old.iter().all(|file| manifest.files.contains(file))) else {
+                let index = manifest.files.iter().position(|file| old.first() == Some(file));
+                let Some(index) = index.filter(|_| old.iter().all(|file| manifest.files.contains(file))) else {
                     return Progress::Impossible;
                 };
-                manifest.files.insert(place, self.file.clone());
+                manifest.files.insert(index, self.file.clone());
                 manifest.files.retain(|file| !old.contains(file));
             }
         }

@@ -2,9 +2,8 @@
 
 use super::bucket::{Objects, Write};
 use super::commit::{self, Change, Commit};
-use super::messages::{Msg, Object, RequestId, Row};
 use super::scan::{self, Scan};
-use super::{Config, Ctx, Timer};
+use super::{Config, Ctx, Msg, Object, RequestId, Row, Timer};
 use pessimist_node::{Fact, LocalSpan, node_value};
 use std::sync::Arc;
 

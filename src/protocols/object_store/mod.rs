@@ -49,18 +49,139 @@ mod client;
 mod collector;
 mod commit;
 mod compactor;
-mod config;
-mod messages;
 pub mod mutants;
 mod scan;
 
 #[cfg(test)]
 mod tests;
 
-pub use config::Config;
-pub use messages::{Manifest, Msg, Name, Object, RequestId, Row};
+use pessimist_node::{
+    Badge, Cluster, Datum, Fact, Key, LocalSpan, Node, NodeId, Operation, OperationId, SortedMap, node_value,
+};
+use serde::{Deserialize, Serialize};
+use std::sync::Arc;
 
-use pessimist_node::{Badge, Cluster, Fact, Node, NodeId, Operation, OperationId, node_value};
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+pub struct Config {
+    /// Whether the bucket compares versions before it replaces the manifest.
+    pub conditional: bool,
+    /// The time without an answer after which a request is repeated.
+    pub patience: LocalSpan,
+    /// The time for which a client collects rows before it writes them into one file. With 0s it writes at once.
+    pub batch: LocalSpan,
+    /// The time between two rounds of the compactor.
+    pub compact: LocalSpan,
+    /// The time for which the collector keeps a file that the manifest does not name.
+    pub grace: LocalSpan,
+}
+
+impl Default for Config {
+    fn default() -> Self {
+        Config {
+            conditional: true,
+            patience: LocalSpan::millis(200),
+            batch: LocalSpan::ZERO,
+            compact: LocalSpan::millis(500),
+            grace: LocalSpan::millis(2000),
+        }
+    }
+}
+
+impl Config {
+    pub fn check_within(&self, _: &Cluster) -> Result<(), String> {
+        let spans =
+            [("patience", self.patience, "200ms"), ("compact", self.compact, "500ms"), ("grace", self.grace, "2s")];
+        match spans.into_iter().find(|(_, span, _)| *span == LocalSpan::ZERO) {
+            Some((name, _, usual)) => {
+                Err(format!("expected {name} to be longer than 0s, found 0s; {usual} is usual"))
+            }
+            None => Ok(()),
+        }
+    }
+}
+
+pub type Name = Arc<str>;
+
+/// The name of the object that lists all files with rows.
+pub const MANIFEST: &str = "manifest";
+
+/// A row: the name of its table, and its value.
+pub type Row = (Key, Datum);
+
+node_value! {
+    /// The number of a request, which its answer repeats. Clients use the number of their operation.
+    #[derive(Copy)]
+    pub struct RequestId(pub u32);
+
+    pub enum Object {
+        /// A file with rows. It never changes.
+        Rows(Arc<[Row]>),
+        /// The list of all files.
+        Manifest(Manifest),
+    }
+
+    /// The list of the files that belong to the database.
+    #[derive(Default)]
+    pub struct Manifest {
+        /// Their names, in the order of their rows.
+        pub files: Vec<Name>,
+        /// For each writer, the last of its operations whose rows are in the files.
+        pub commits: SortedMap<NodeId, OperationId>,
+    }
+
+    /// The requests to the bucket, and its answers.
+    pub enum Msg {
+        /// Read an object.
+        Get(RequestId, Name),
+        /// Write an object.
+        Put(RequestId, Name, Object),
+        /// Write an object if its version is still the same.
+        PutIf {
+            /// The number of the request.
+            request: RequestId,
+            name: Name,
+            /// The version that the writer has read. 0 if there was no such object.
+            version: u64,
+            /// The new content.
+            object: Object,
+        },
+        /// List the names of all objects.
+        List(RequestId),
+        /// Delete an object. There is no answer.
+        Delete(Name),
+        /// The answer to [`Msg::Get`].
+        Found {
+            /// The number of the request.
+            request: RequestId,
+            name: Name,
+            /// The number of times that it was written.
+            version: u64,
+            object: Object,
+        },
+        /// The answer to [`Msg::Get`] if there is no such object.
+        Missing(RequestId, Name),
+        /// The answer to [`Msg::Put`].
+        Saved(RequestId, Name),
+        /// The answer to [`Msg::PutIf`]: the new version is in its place.
+        Replaced(RequestId),
+        /// The answer to [`Msg::PutIf`] if the object has another version.
+        Refused(RequestId),
+        /// The answer to [`Msg::List`].
+        Names(RequestId, Arc<[Name]>),
+    }
+}
+
+impl Msg {
+    /// Returns the number of the request that this message answers; `None` if it is a request.
+    pub fn answers(&self) -> Option<RequestId> {
+        match self {
+            Msg::Found { request, .. } | Msg::Missing(request, _) | Msg::Names(request, _) => Some(*request),
+            Msg::Saved(request, _) | Msg::Replaced(request) | Msg::Refused(request) => Some(*request),
+            Msg::Get(..) | Msg::Put(..) | Msg::PutIf { .. } | Msg::List(_) | Msg::Delete(_) => None,
+        }
+    }
+}
 
 const BUCKET: &str = "bucket";
 

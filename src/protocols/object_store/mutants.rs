@@ -1,7 +1,6 @@
 //! Common mistakes of programs that write to an object store, made on purpose.
 
-use super::messages::{MANIFEST, Manifest, Msg, Object};
-use super::{Config as CorrectConfig, ObjectStore, tell_bucket};
+use super::{Config as CorrectConfig, MANIFEST, Manifest, Msg, Object, ObjectStore, tell_bucket};
 use crate::mutant::{self, Mutation, settings_with_bug};
 use pessimist_node::{Ctx, Node, NodeId, OperationId};
 use serde::{Deserialize, Serialize};

@@ -1,7 +1,6 @@
 //! A scan: read the manifest, and then all files in it.
 
-use super::messages::{MANIFEST, Msg, Name, Object, RequestId, Row};
-use super::{Ctx, tell_bucket};
+use super::{Ctx, MANIFEST, Msg, Name, Object, RequestId, Row, tell_bucket};
 use pessimist_node::{SortedMap, node_value};
 use std::sync::Arc;
 

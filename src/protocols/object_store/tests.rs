@@ -71,10 +71,10 @@ impl<N: Node<Msg = Msg, Timer = Timer>> Lab<N> {
     /// Delivers the first message that the node has sent or will receive, and returns whether there was one.
     fn step(&mut self, name: &str) -> bool {
         let node = cluster().find(name).unwrap();
-        let Some(place) = self.sent.iter().position(|(from, to, _)| [*from, *to].contains(&node)) else {
+        let Some(index) = self.sent.iter().position(|(from, to, _)| [*from, *to].contains(&node)) else {
             return false;
         };
-        let (from, to, msg) = self.sent.remove(place);
+        let (from, to, msg) = self.sent.remove(index);
         self.handle(to, |nodes, ctx| nodes[to.index()].on_message(ctx, from, msg));
         true
     }

@@ -189,7 +189,7 @@ impl Node for Paxos {
 
 impl Ballot {
     /// Returns the ballot in words: `ballot 2 of ann`.
-    pub fn told(self, cluster: &Cluster) -> String {
+    pub fn describe(self, cluster: &Cluster) -> String {
         format!("ballot {} of {}", self.round, cluster.name(self.proposer))
     }
 }
@@ -204,11 +204,11 @@ impl Notes {
             self.ballot = Some(ballot);
             ctx.write(self.clone());
             ctx.sync();
-            let told = match &self.vote {
+            let last_vote = match &self.vote {
                 Some(vote) => format!("it voted for {}", words::value(&vote.value)),
                 None => "it has not voted".to_owned(),
             };
-            ctx.observe(Fact::note(format!("promises {}: {told}", ballot.told(ctx.cluster()))));
+            ctx.observe(Fact::note(format!("promises {}: {last_vote}", ballot.describe(ctx.cluster()))));
         }
         ctx.send(from, Msg::Promise(ballot, self.vote.clone()));
     }
@@ -223,7 +223,7 @@ impl Notes {
             ctx.observe(Fact::note(format!(
                 "votes for {} in {}",
                 words::value(&vote.value),
-                ballot.told(ctx.cluster())
+                ballot.describe(ctx.cluster())
             )));
             (self.ballot, self.vote) = (Some(ballot), Some(vote));
             ctx.write(self.clone());
@@ -235,9 +235,9 @@ impl Notes {
     fn knows(&self, cluster: &Cluster) -> Vec<String> {
         let vote = self.vote.as_ref().map_or_else(
             || "has not voted".to_owned(),
-            |vote| format!("voted for {} in {}", words::value(&vote.value), vote.ballot.told(cluster)),
+            |vote| format!("voted for {} in {}", words::value(&vote.value), vote.ballot.describe(cluster)),
         );
-        let promise = self.ballot.map(|ballot| format!("takes part in {} or a later one", ballot.told(cluster)));
+        let promise = self.ballot.map(|ballot| format!("takes part in {} or a later one", ballot.describe(cluster)));
         [vote].into_iter().chain(promise).collect()
     }
 }

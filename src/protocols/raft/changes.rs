@@ -129,7 +129,7 @@ impl Replica {
         }
         // A majority of each is needed only if several servers change at once (§4.3).
         let former = (&**what == "members").then(|| current.clone());
-        Ok(Goal::Members(Configuration { former, ..Configuration::of(all) }))
+        Ok(Goal::Members(Configuration { former, ..Configuration::from_members(all) }))
     }
 
     /// Sends the log to the servers that must have it before the change (§3.10, §4.2.1).
@@ -187,7 +187,7 @@ impl Replica {
         match joint.filter(|(configuration, _)| configuration.former.is_some()) {
             // §4.3: both majorities have the joint configuration, so the new one can follow.
             Some((both, entry)) => {
-                self.propose_configuration(ctx, &entry.command, &Configuration::of(both.members));
+                self.propose_configuration(ctx, &entry.command, &Configuration::from_members(both.members));
             }
             // §4.2.2: the removal of this leader is committed.
             None if !members.configuration.contains(ctx.me()) => {

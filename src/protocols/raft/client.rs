@@ -166,9 +166,9 @@ impl Client {
     fn turn_away_from(&mut self, ctx: &Ctx, server: NodeId, leader: Option<NodeId>) {
         if self.server == Some(server) {
             let servers = ctx.cluster().group(REPLICAS);
-            let place = servers.iter().position(|other| *other == server).map_or(0, |place| place + 1);
+            let index = servers.iter().position(|other| *other == server).map_or(0, |index| index + 1);
             let leader = leader.filter(|_| leader != self.silent);
-            self.server = leader.or(servers.get(place % servers.len()).copied());
+            self.server = leader.or(servers.get(index % servers.len()).copied());
         }
     }
 

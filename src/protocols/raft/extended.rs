@@ -159,7 +159,8 @@ fn within<R>(ctx: &mut Ctx<Extended>, handler: impl FnOnce(&mut Ctx<Raft>) -> R)
 
 fn boot(ctx: &mut Ctx<Raft>, config: &Config, disk: &Persistent) -> Replica {
     let first = config.first_members(ctx.cluster());
-    let initial = if first.contains(&ctx.me()) { Configuration::of(first.clone()) } else { Configuration::default() };
+    let initial =
+        if first.contains(&ctx.me()) { Configuration::from_members(first.clone()) } else { Configuration::default() };
     let lease = config.lease.map(|lease| Lease::new(lease, config.raft.election.0));
     let mut raft = config.raft.clone();
     if config.leader.is_some() {

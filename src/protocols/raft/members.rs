@@ -52,7 +52,7 @@ node_value! {
 
 impl Configuration {
     /// Returns the configuration with these members.
-    pub(super) fn of(mut members: Vec<NodeId>) -> Self {
+    pub(super) fn from_members(mut members: Vec<NodeId>) -> Self {
         members.sort();
         members.dedup();
         Configuration { members, former: None }
@@ -60,7 +60,8 @@ impl Configuration {
 
     /// Returns all its servers; in the joint phase also those that only the former configuration has.
     fn servers(&self) -> Vec<NodeId> {
-        Configuration::of(self.members.iter().chain(self.former.iter().flatten()).copied().collect()).members
+        Configuration::from_members(self.members.iter().chain(self.former.iter().flatten()).copied().collect())
+            .members
     }
 
     pub(super) fn contains(&self, server: NodeId) -> bool {
@@ -91,7 +92,7 @@ impl Configuration {
                 let former = Some(servers(&lists[0], cluster)?);
                 Some(Configuration { members: servers(&lists[1], cluster)?, former })
             }
-            _ => Some(Configuration::of(servers(value, cluster)?)),
+            _ => Some(Configuration::from_members(servers(value, cluster)?)),
         }
     }
 }
@@ -119,7 +120,7 @@ impl Members {
         let in_snapshot = || {
             let snapshot = persistent.snapshot.as_ref()?;
             let members = servers(&snapshot.machine.values().get(&Key::from(MEMBERS)), cluster)?;
-            Some((snapshot.last_index, Configuration::of(members)))
+            Some((snapshot.last_index, Configuration::from_members(members)))
         };
         let found = (first..=last).rev().find_map(in_log).or_else(in_snapshot);
         found.unwrap_or_else(|| (0, self.initial.clone()))

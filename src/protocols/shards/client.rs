@@ -1,7 +1,6 @@
 //! A client: keeps a map that may be old, and asks the server that it names.
 
-use super::config::{Config, map_service};
-use super::keys::Name;
+use super::config::{Config, Name, map_service};
 use super::{Ctx, Msg, Place, Timer};
 use crate::requests::Requests;
 use crate::store::Store;

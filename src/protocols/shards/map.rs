@@ -1,7 +1,6 @@
 //! The map service: decides which server has which shard, and sees to it that the shards go there. People change the map here.
 
-use super::config::Config;
-use super::keys::{Keys, Name};
+use super::config::{Config, Keys, Name};
 use super::storage::{Kept, Plan, Transfer, Write};
 use super::{Ctx, Msg, Place, SERVERS, Timer};
 use crate::requests::Requests;
@@ -63,8 +62,8 @@ impl MapService {
             Msg::Where => ctx.send(from, Msg::Map(self.announced())),
             Msg::Given { to, keys } if to.version == self.plan.version => {
                 let is_it = |transfer: &Transfer| (transfer.from, transfer.to) == (from, to.server);
-                if let Some(place) = self.plan.open.iter().position(is_it) {
-                    self.plan.open.remove(place);
+                if let Some(index) = self.plan.open.iter().position(is_it) {
+                    self.plan.open.remove(index);
                     self.keys += keys;
                     self.end(ctx);
                 }

@@ -91,15 +91,15 @@ impl Memory {
 
     /// Uses a page, and returns whether it was in memory. If the memory is full, the page that was not used for longest has to go.
     fn touch(&mut self, page: u32) -> bool {
-        let place = self.cached.iter().position(|cached| *cached == page);
-        if let Some(place) = place {
-            self.cached.remove(place);
+        let index = self.cached.iter().position(|cached| *cached == page);
+        if let Some(index) = index {
+            self.cached.remove(index);
         }
         self.cached.push(page);
         if self.cached.len() > self.limits.fit as usize {
             self.cached.remove(0);
         }
-        place.is_some()
+        index.is_some()
     }
 
     pub fn add_request(&mut self, request: Request) {

@@ -1,7 +1,6 @@
 //! A server: answers for the shards that it has, gives them away, and takes others.
 
-use super::config::{Config, first_value, map_service};
-use super::keys::{Keys, Name};
+use super::config::{Config, Keys, Name, first_value, map_service};
 use super::memory::{Memory, Request};
 use super::storage::{Entry, Kept, Plan, Shard, Write};
 use super::{Ctx, Msg, Place, Timer};

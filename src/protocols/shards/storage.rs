@@ -1,6 +1,6 @@
 //! The state that survives a crash.
 
-use super::keys::Name;
+use super::config::Name;
 use crate::store::Store;
 use pessimist_node::{Disk, Key, NodeId, Op, OperationId, Outcome, SortedMap, node_value};
 

@@ -1,7 +1,6 @@
 //! Which keys move when the servers change, and the gaps that they leave.
 
-use super::config::Pages;
-use super::keys::{Keys, Name};
+use super::config::{Keys, Name, Pages};
 use super::memory::Memory;
 use super::storage::Shard;
 use pessimist_node::{Cluster, Datum, Key, NodeId, Op, OperationId, Outcome, SortedMap, digest};

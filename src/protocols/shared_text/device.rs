@@ -1,9 +1,7 @@
 //! A device with a copy of the text.
 
-use super::edit::{Act, Edit, number};
-use super::request::Request;
 use super::transform::Transformed;
-use super::{Config, Msg, NAME};
+use super::{Act, Config, Edit, Msg, NAME, Request, number};
 use crate::text::{Order, Text};
 use crate::versions::{Dot, VersionVector};
 use pessimist_node::internal::quoted;

@@ -43,24 +43,21 @@
 //! The papers at [`text`](super::text). Martin Kleppmann and others, *Local-first software* (2019).
 
 mod device;
-mod edit;
 mod mutants;
-mod request;
 pub mod transform;
 
 #[cfg(test)]
 mod tests;
 
 pub use device::{Device, Timer};
-pub use edit::{Act, Edit};
 pub use mutants::{Bug, Config as MutantConfig, Mutant};
 
+use crate::text::Order;
+use crate::text::Run;
 #[cfg(doc)]
-use super::text::Text;
-
-use super::text::Order;
-use crate::versions::VersionVector;
-use pessimist_node::{Cluster, LocalSpan, node_value};
+use crate::text::Text;
+use crate::versions::{Dot, VersionVector};
+use pessimist_node::{Cluster, Datum, LocalSpan, OperationId, node_value};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
@@ -110,6 +107,128 @@ node_value! {
         /// All edits that the sender has.
         Have(VersionVector),
     }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Request {
+    /// Type letters at a position.
+    Type(usize, String),
+    /// Erase a number of letters from a position on.
+    Erase(usize, usize),
+}
+
+impl Request {
+    /// Reads the request `Do(name, value)`, given the text that the person sees. Returns what is wrong if it cannot be carried out.
+    pub fn read(name: &str, value: &Datum, text: &str) -> Result<Request, String> {
+        let request = match (name, value) {
+            ("type", Datum::Text(letters)) => Request::Type(text.chars().count(), letters.to_string()),
+            ("type", Datum::List(parts)) => match &parts[..] {
+                [Datum::Int(at), Datum::Text(letters)] => Request::Type(position(*at, text)?, letters.to_string()),
+                [Datum::Text(after), Datum::Text(letters)] => {
+                    Request::Type(find(after, text)? + after.chars().count(), letters.to_string())
+                }
+                _ => return Err(usage(name)),
+            },
+            ("erase", Datum::Text(letters)) => Request::Erase(find(letters, text)?, letters.chars().count()),
+            ("erase", Datum::List(parts)) => match &parts[..] {
+                [Datum::Int(at), Datum::Int(count)] => {
+                    let end = position(at.saturating_add(*count), text)?;
+                    let at = position(*at, text)?;
+                    Request::Erase(at, end.saturating_sub(at))
+                }
+                _ => return Err(usage(name)),
+            },
+            _ => return Err(usage(name)),
+        };
+        match &request {
+            Request::Type(_, letters) if letters.is_empty() => Err("there is nothing to type".to_owned()),
+            Request::Erase(_, 0) => Err("there is nothing to erase".to_owned()),
+            _ => Ok(request),
+        }
+    }
+}
+
+/// Checks a position.
+fn position(at: i64, text: &str) -> Result<usize, String> {
+    let length = text.chars().count();
+    usize::try_from(at)
+        .ok()
+        .filter(|at| *at <= length)
+        .ok_or_else(|| format!("expected a position from 0 to {length}, found {at}: the text is {text:?}"))
+}
+
+/// Returns the position of the first occurrence of a word.
+fn find(word: &str, text: &str) -> Result<usize, String> {
+    let at = text.find(word).ok_or_else(|| format!("there is no {word:?} in {text:?}"))?;
+    Ok(text[..at].chars().count())
+}
+
+fn usage(name: &str) -> String {
+    match name {
+        "type" => r#"expected Do("type", "milk"), Do("type", [3, "milk"]) or Do("type", ["eggs", "milk"])"#,
+        "erase" => r#"expected Do("erase", "milk") or Do("erase", [3, 4])"#,
+        _ => r#"expected Do("type", ..), Do("erase", ..) or Get("text")"#,
+    }
+    .to_owned()
+}
+
+node_value! {
+    /// Something that a person did to the text.
+    pub struct Edit {
+        /// The number of the edit. Each typed letter takes one number, and the next edit the number after them.
+        pub id: Dot,
+        /// Everything that its author's device had.
+        pub past: VersionVector,
+        /// The position in the author's text.
+        pub at: usize,
+        /// The person's action there.
+        pub act: Act,
+        /// The operation that it carries out. The text from the beginning has none.
+        pub operation: Option<OperationId>,
+    }
+
+    pub enum Act {
+        /// Typed these letters, between two others: see [`Run`].
+        Type {
+            /// The letter before them.
+            left: Option<Dot>,
+            /// The letter after them.
+            right: Option<Dot>,
+            letters: Arc<str>,
+        },
+        /// Erased these letters.
+        Erase(Arc<[Dot]>),
+    }
+}
+
+impl Edit {
+    /// Returns the last number that the edit takes.
+    pub fn last(&self) -> Dot {
+        let count = match &self.act {
+            Act::Type { letters, .. } => letters.chars().count() as u64,
+            Act::Erase(letters) => letters.len() as u64,
+        };
+        Dot { number: self.id.number + count - 1, ..self.id }
+    }
+
+    /// Returns the typed letters; `None` if the edit erases.
+    pub fn run(&self) -> Option<Run> {
+        match &self.act {
+            Act::Type { left, right, letters } => Some(Run {
+                first: self.id,
+                known: self.past.sum(),
+                left: *left,
+                right: *right,
+                letters: letters.clone(),
+            }),
+            Act::Erase(_) => None,
+        }
+    }
+}
+
+/// Returns the number that stands for a letter or an edit in facts.
+pub fn number(id: Dot) -> u64 {
+    (id.server.index() as u64) << 32 | id.number
 }
 
 /// Adds these protocols to those that scenarios can name.

@@ -1,7 +1,6 @@
 //! Common mistakes with shared texts, made on purpose.
 
-use super::edit::{Act, Edit};
-use super::{Config as Settings, Device, Msg, Timer};
+use super::{Act, Config as Settings, Device, Edit, Msg, Timer};
 use crate::mutant::{self, Mutation, settings_with_bug};
 use pessimist_node::{Ctx, Effect, Node, NodeId};
 use serde::{Deserialize, Serialize};

@@ -1,11 +1,11 @@
 //! Tests of requests, and of the transformation of positions.
 
-use super::request::Request;
+use super::Request;
 use super::transform::{Change, transform};
 use pessimist_node::{Cluster, Datum, NodeId};
 
-fn person(place: usize) -> NodeId {
-    Cluster::new([("person", vec!["a", "b", "c"])]).unwrap().id(place)
+fn person(index: usize) -> NodeId {
+    Cluster::new([("person", vec!["a", "b", "c"])]).unwrap().id(index)
 }
 
 fn list(parts: impl Into<std::sync::Arc<[Datum]>>) -> Datum {

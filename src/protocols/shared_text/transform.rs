@@ -7,7 +7,7 @@
 //! With two devices, both end with the same text (the property TP1). With three, the result also has to be independent of the order in which an
 //! edit meets the others (TP2), and it is not: Imine and others, *Proving correctness of transformation functions in real-time groupware* (2003).
 
-use super::edit::{Act, Edit, number};
+use super::{Act, Edit, number};
 use crate::versions::{Dot, VersionVector};
 use pessimist_node::{Fact, NodeId, SortedMap, node_value};
 

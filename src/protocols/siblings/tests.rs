@@ -4,17 +4,17 @@ use super::{Clocks, Held};
 use crate::versions::VersionVector;
 use pessimist_node::{Cluster, Datum, NodeId};
 
-fn server(place: usize) -> NodeId {
-    Cluster::new([("replica", vec!["n1", "n2"])]).unwrap().id(place)
+fn server(index: usize) -> NodeId {
+    Cluster::new([("replica", vec!["n1", "n2"])]).unwrap().id(index)
 }
 
 /// Lets two clients write in turns, each with the context of its own last write. Returns the values after each write.
-fn by_turns(clocks: Clocks, writes: i64, place: impl Fn(i64) -> usize) -> Vec<Vec<i64>> {
+fn by_turns(clocks: Clocks, writes: i64, server_of: impl Fn(i64) -> usize) -> Vec<Vec<i64>> {
     let mut held = [Held::new(clocks), Held::new(clocks)];
     let mut contexts = [VersionVector::default(), VersionVector::default()];
     let int = |value: Datum| if let Datum::Int(number) = value { number } else { panic!("{value}") };
     let write = |number: i64| {
-        let (client, at) = ((number % 2) as usize, place(number));
+        let (client, at) = ((number % 2) as usize, server_of(number));
         held[at].put(&contexts[client], server(at), Datum::Int(number));
         contexts[client] = held[at].context();
         let other = held[at].clone();

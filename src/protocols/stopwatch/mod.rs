@@ -132,8 +132,8 @@ impl Stopwatch {
     /// Sends a request to the next node of the group.
     fn ask(&self, ctx: &mut Ctx<Self>) {
         let peers = ctx.peers();
-        let place = peers.iter().position(|&peer| peer == ctx.me()).unwrap_or(0);
-        let next = peers[(place + 1) % peers.len()];
+        let index = peers.iter().position(|&peer| peer == ctx.me()).unwrap_or(0);
+        let next = peers[(index + 1) % peers.len()];
         if next != ctx.me() {
             ctx.send(next, Msg::Ping { asked: self.clock.now(ctx) });
         }

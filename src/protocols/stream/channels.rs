@@ -144,12 +144,12 @@ mod tests {
     use super::*;
     use pessimist_node::Cluster;
 
-    fn place(number: u64) -> Place {
+    fn numbered(number: u64) -> Place {
         Place { attempt: 1, number }
     }
 
     fn result(number: u64) -> Msg {
-        Msg::Result(place(number), Vec::new())
+        Msg::Result(numbered(number), Vec::new())
     }
 
     /// Returns the channels from two nodes, and these nodes.
@@ -166,12 +166,12 @@ mod tests {
     #[test]
     fn messages_behind_a_barrier_wait_for_all_barriers() {
         let (mut inputs, a, b) = two();
-        inputs.arrive(a, Msg::Barrier(place(0), 7));
+        inputs.arrive(a, Msg::Barrier(numbered(0), 7));
         inputs.arrive(a, result(1));
-        inputs.arrive(b, Msg::Barrier(place(1), 7));
+        inputs.arrive(b, Msg::Barrier(numbered(1), 7));
         assert_eq!(arrived(&mut inputs), []);
         inputs.arrive(b, result(0));
-        assert_eq!(arrived(&mut inputs), [result(0), Msg::Barrier(place(1), 7), result(1)]);
+        assert_eq!(arrived(&mut inputs), [result(0), Msg::Barrier(numbered(1), 7), result(1)]);
     }
 
     #[test]
@@ -189,7 +189,7 @@ mod tests {
     #[test]
     fn the_slowest_channel_decides_about_the_watermark() {
         let (mut inputs, a, b) = two();
-        let watermark = |number, time| Msg::Watermark(place(number), LocalTime(time));
+        let watermark = |number, time| Msg::Watermark(numbered(number), LocalTime(time));
         inputs.arrive(a, watermark(0, 9));
         assert_eq!(arrived(&mut inputs), []);
         inputs.arrive(b, watermark(0, 5));

@@ -117,12 +117,12 @@ impl Text {
     }
 
     pub fn is_erased(&self, letter: Dot) -> bool {
-        self.place(letter).is_some_and(|place| self.letter(place).is_erased)
+        self.place_of(letter).is_some_and(|place| self.letter(place).is_erased)
     }
 
     /// Returns the letter after another one, or the first letter after `None`. It may be erased.
     pub fn next(&self, letter: Option<Dot>) -> Option<Dot> {
-        let place = letter.and_then(|letter| self.place(letter));
+        let place = letter.and_then(|letter| self.place_of(letter));
         self.after(place).map(|place| self.letter(place).id)
     }
 
@@ -152,7 +152,7 @@ impl Text {
 
     /// Erases a letter. Returns whether it was there to read.
     pub fn erase(&mut self, letter: Dot) -> bool {
-        let Some(Place(chunk, offset)) = self.place(letter) else { return false };
+        let Some(Place(chunk, offset)) = self.place_of(letter) else { return false };
         let chunk = &mut self.chunks[chunk];
         let is_new = !std::mem::replace(&mut chunk.letters[offset].is_erased, true);
         chunk.shown -= usize::from(is_new);
@@ -179,7 +179,7 @@ impl Text {
         self.chunks.splice(chunk..=chunk, parts);
     }
 
-    pub(super) fn place(&self, letter: Dot) -> Option<Place> {
+    pub(super) fn place_of(&self, letter: Dot) -> Option<Place> {
         let home = self.homes.get(&letter)?;
         let chunk = self.chunks.iter().position(|chunk| chunk.name == *home)?;
         let offset = self.chunks[chunk].letters.iter().position(|it| it.id == letter)?;

@@ -34,11 +34,11 @@ struct Gap<'a> {
 
 /// Returns the place of the letter after which a run belongs; `None` if it belongs at the start.
 pub(super) fn place_before(text: &Text, order: Order, run: &Run) -> Option<Place> {
-    let left = run.left.and_then(|left| text.place(left));
+    let left = run.left.and_then(|left| text.place_of(left));
     if text.after(left).map(|next| text.letter(next).id) == run.right {
         return left;
     }
-    let gap = Gap { text, run, left, right: run.right.and_then(|right| text.place(right)) };
+    let gap = Gap { text, run, left, right: run.right.and_then(|right| text.place_of(right)) };
     match order {
         Order::FugueMax => gap.fugue_max(),
         Order::Rga => gap.rga(),
@@ -59,7 +59,7 @@ impl Gap<'_> {
         if other.left == self.run.left {
             return Ordering::Equal;
         }
-        other.left.and_then(|left| self.text.place(left)).cmp(&self.left)
+        other.left.and_then(|left| self.text.place_of(left)).cmp(&self.left)
     }
 
     /// Compares the right neighbour of another letter with that of the run. The end of the text comes last.
@@ -68,7 +68,7 @@ impl Gap<'_> {
             (right, _) if right == self.run.right => Ordering::Equal,
             (None, _) => Ordering::Greater,
             (_, None) => Ordering::Less,
-            (Some(right), Some(own)) => self.text.place(right).cmp(&Some(own)),
+            (Some(right), Some(own)) => self.text.place_of(right).cmp(&Some(own)),
         }
     }
 
@@ -113,7 +113,7 @@ impl Gap<'_> {
                 Ordering::Equal => {}
                 // It belongs to a letter in the gap, and goes where that one goes.
                 Ordering::Greater => {
-                    if other.left.and_then(|left| self.text.place(left)) <= before {
+                    if other.left.and_then(|left| self.text.place_of(left)) <= before {
                         before = Some(place);
                     }
                 }

@@ -108,7 +108,7 @@ fn published_texts() {
         histories.iter().zip(&edits).filter(is_wrong).count()
     };
     assert_eq!((histories.len(), wrong(Order::FugueMax)), (300, 0));
-    // The histories can tell the orders apart.
+    // The orders give different texts for these histories.
     let others = [Order::Yata, Order::Rga].map(wrong);
     assert!(others[0] > 0 && others[1] > 100, "{others:?}");
 }

@@ -5,8 +5,8 @@ use crate::versions::{Dot, VersionVector};
 use pessimist_node::{Cluster, NodeId};
 use proptest::prelude::*;
 
-pub(super) fn person(place: usize) -> NodeId {
-    Cluster::new([("person", vec!["a", "b", "c"])]).unwrap().id(place)
+pub(super) fn person(index: usize) -> NodeId {
+    Cluster::new([("person", vec!["a", "b", "c"])]).unwrap().id(index)
 }
 
 /// Something that somebody did to a text.
@@ -63,8 +63,8 @@ impl Replica {
 /// Lets two people type a word each, from the last letter to the first, and returns the text with both words.
 fn typed_backwards(order: Order) -> String {
     let mut replicas = [Replica::new(order), Replica::new(order)];
-    let mut type_word = |place: usize, word: &str| -> Vec<Edit> {
-        word.chars().rev().map(|letter| replicas[place].types(person(place), 0, &letter.to_string())).collect()
+    let mut type_word = |index: usize, word: &str| -> Vec<Edit> {
+        word.chars().rev().map(|letter| replicas[index].types(person(index), 0, &letter.to_string())).collect()
     };
     let (milk, eggs) = (type_word(0, "milk"), type_word(1, "eggs"));
     eggs.iter().for_each(|edit| replicas[0].take(edit));
@@ -141,8 +141,8 @@ impl Tree {
             (Some(x), Some(y)) if node(*x).is_left != node(*y).is_left => node(*y).is_left.cmp(&node(*x).is_left),
             (Some(x), Some(y)) => {
                 let siblings = self.children(node(*x).parent, node(*x).is_left);
-                let place = |id| siblings.iter().position(|it| it == id);
-                place(x).cmp(&place(y))
+                let rank = |id| siblings.iter().position(|it| it == id);
+                rank(x).cmp(&rank(y))
             }
         }
     }
@@ -224,11 +224,11 @@ impl Together {
         for (from, to) in [(0, 1), (1, 2), (2, 0), (0, 1)] {
             self.take(&Step::Hear { from, to });
         }
-        [0, 1, 2].map(|place| self.letters(place))
+        [0, 1, 2].map(|index| self.letters(index))
     }
 
-    fn letters(&self, place: usize) -> Vec<Dot> {
-        self.replicas[place].text.letters().map(|letter| letter.id).collect()
+    fn letters(&self, index: usize) -> Vec<Dot> {
+        self.replicas[index].text.letters().map(|letter| letter.id).collect()
     }
 }
 
@@ -240,10 +240,10 @@ proptest! {
         let mut together = Together::new(Order::FugueMax);
         for step in &steps {
             together.take(step);
-            for place in 0..3 {
+            for index in 0..3 {
                 let mut walk = Vec::new();
-                together.trees[place].walk(None, &mut walk);
-                prop_assert_eq!(together.letters(place), walk);
+                together.trees[index].walk(None, &mut walk);
+                prop_assert_eq!(together.letters(index), walk);
             }
         }
     }

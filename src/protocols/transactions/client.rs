@@ -113,7 +113,7 @@ impl Client {
         let Some(running) = self.running.get_mut(&txn).filter(|running| running.phase == Phase::Reads) else {
             return;
         };
-        // The server chooses a moment for each request that names none. Only the moment of the first answer counts.
+        // If a request has no snapshot, the server chooses one. The transaction keeps the snapshot of the first answer.
         if running.part.snapshot.zip(snapshot).is_some_and(|(own, shown)| own != shown) {
             return self.ask(ctx, txn);
         }

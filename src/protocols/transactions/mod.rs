@@ -135,7 +135,7 @@ impl Config {
         if count > 1 && self.isolation == Isolation::Serializable {
             return Err(
                 "expected isolation: Locks, Snapshot or ReadCommitted for several servers, found Serializable, which \
-                        needs to see all transactions in one place"
+                        needs to see all transactions in one index"
                     .to_owned(),
             );
         }

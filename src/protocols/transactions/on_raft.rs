@@ -187,7 +187,7 @@ impl OnRaft {
 
     fn take_raft_effect(&mut self, ctx: &mut Ctx<Self>, effect: Effect<Raft>) {
         match effect {
-            // The group answers its own leader, who does not need it.
+            // Raft sends the result of an entry to its client. For our entries, the client is this leader itself, which has the result already.
             Effect::Send { to, .. } if to == ctx.me() => {}
             Effect::Send { to, msg } => ctx.send(to, Msg::Raft(msg)),
             Effect::SetTimer { timer, after } => ctx.set_timer(Timer::Raft(timer), after),

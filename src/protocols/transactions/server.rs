@@ -75,7 +75,7 @@ impl Server {
 
     pub fn on_timer(&mut self, ctx: &mut Ctx, timer: Timer) {
         match timer {
-            // A timer can still end while the disk writes how its transaction ended.
+            // A transaction's timer can still fire while the disk stores the transaction's outcome.
             Timer::Idle(txn) if !self.is_too_late(txn) => {
                 self.explain(ctx, txn, "its client is silent");
                 self.abort(ctx, txn);
@@ -176,7 +176,7 @@ impl Server {
             }
         }
         self.write(ctx, Write::Commit { txn, at, part: part.clone() });
-        // The end of a transaction that only reads matters to nobody else. A crash may delete it.
+        // No other node depends on the outcome of a read-only transaction, so a crash may lose it.
         if !part.writes.is_empty() {
             ctx.sync();
             ctx.observe(settled(txn, true));
@@ -289,7 +289,7 @@ impl Server {
             let others: Vec<String> = circle[1..].iter().map(|other| name(*other)).collect();
             return self.refuse(ctx, &waiting, &format!("deadlock with {}", others.join(" and ")));
         }
-        // A circle can lead through other servers. Nobody sees it, so a lock is not waited for without limit.
+        // No server can see a deadlock that involves other servers, so a request waits for a lock only for a limited time.
         if self.config.isolation == Isolation::Locks && servers(ctx.cluster()).len() > 1 {
             ctx.set_timer(Timer::Blocked(txn), self.config.give_up);
         }
@@ -331,8 +331,8 @@ impl Server {
         for timer in [Timer::Idle(txn), Timer::Blocked(txn), Timer::InDoubt(txn)] {
             ctx.cancel_timer(timer);
         }
-        while let Some(place) = self.waiting.iter().position(|waiting| self.blockers(waiting).is_empty()) {
-            let Waiting { from, txn, request } = self.waiting.remove(place);
+        while let Some(index) = self.waiting.iter().position(|waiting| self.blockers(waiting).is_empty()) {
+            let Waiting { from, txn, request } = self.waiting.remove(index);
             ctx.cancel_timer(Timer::Blocked(txn));
             self.on_message(ctx, from, request);
         }

@@ -5,14 +5,14 @@ use super::{Dot, DottedVersionVector, Siblings, VersionVector};
 use pessimist_node::{Cluster, NodeId, SortedSet};
 use proptest::prelude::*;
 
-fn server(place: usize) -> NodeId {
-    Cluster::new([("server", vec!["a", "b", "c"])]).unwrap().id(place)
+fn server(index: usize) -> NodeId {
+    Cluster::new([("server", vec!["a", "b", "c"])]).unwrap().id(index)
 }
 
 fn vector(counts: [u64; 3]) -> VersionVector {
     let mut vector = VersionVector::default();
-    for (place, count) in counts.into_iter().enumerate().filter(|(_, count)| *count > 0) {
-        vector.add(Dot { server: server(place), number: count });
+    for (index, count) in counts.into_iter().enumerate().filter(|(_, count)| *count > 0) {
+        vector.add(Dot { server: server(index), number: count });
     }
     vector
 }
@@ -95,13 +95,13 @@ impl Both {
                 self.contexts[client] = self.dotted[server].join();
                 self.seen[client] = self.history(&self.held[server]);
             }
-            Step::Write { client, server: place } => {
+            Step::Write { client, server: index } => {
                 let number = self.histories.len() as u32;
-                self.dotted[place].update(&self.contexts[client], server(place), number);
+                self.dotted[index].update(&self.contexts[client], server(index), number);
                 self.histories.push(self.seen[client].clone());
                 let seen = &self.seen[client];
-                self.held[place].retain(|write| !seen.contains(write));
-                self.held[place].insert(number);
+                self.held[index].retain(|write| !seen.contains(write));
+                self.held[index].insert(number);
             }
             Step::Hear { from, to } => {
                 let other = self.dotted[from].clone();
@@ -137,10 +137,10 @@ proptest! {
     }
 
     #[test]
-    fn an_incremented_vector_contains_a_new_write(counts in any::<[u8; 3]>(), place in 0..3usize) {
+    fn an_incremented_vector_contains_a_new_write(counts in any::<[u8; 3]>(), index in 0..3usize) {
         let before = vector(counts.map(u64::from));
         let mut after = before.clone();
-        let dot = after.increment(server(place));
+        let dot = after.increment(server(index));
         prop_assert!(after.contains(dot) && !before.contains(dot));
         prop_assert!(after.descends(&before) && !before.descends(&after));
     }
@@ -150,10 +150,10 @@ proptest! {
     #[test]
     fn dotted_version_vectors_are_causal_histories(steps in proptest::collection::vec(step(), 0..40)) {
         let both = run(&steps);
-        for place in 0..3 {
-            let values: SortedSet<u32> = both.dotted[place].values().copied().collect();
-            prop_assert_eq!(&values, &both.held[place]);
-            let clocks: Vec<_> = both.dotted[place].values().zip(both.dotted[place].clocks()).collect();
+        for index in 0..3 {
+            let values: SortedSet<u32> = both.dotted[index].values().copied().collect();
+            prop_assert_eq!(&values, &both.held[index]);
+            let clocks: Vec<_> = both.dotted[index].values().zip(both.dotted[index].clocks()).collect();
             for other in 0..3 {
                 for (theirs, clock) in both.dotted[other].values().zip(both.dotted[other].clocks()) {
                     for (mine, own) in &clocks {

@@ -104,8 +104,8 @@ impl<'a> Knowledge<'a> {
     /// acts about rights before the one that added them, so nobody is senior to a member whom the author of that act already knew. Identifiers
     /// break ties.
     pub fn seniority(&self, member: NodeId) -> (usize, usize, Option<Id>) {
-        if let Some(place) = self.founders.iter().position(|founder| *founder == member) {
-            return (0, place, None);
+        if let Some(index) = self.founders.iter().position(|founder| *founder == member) {
+            return (0, index, None);
         }
         let additions = self.acts.iter().copied().filter(|act| self.gives(*act, Right::Write) == Some(member));
         let first = additions.map(|act| (self.known[&act].len(), act)).min();

@@ -45,11 +45,11 @@ pub fn valid_acts(known: &Knowledge, mutual: Mutual) -> SortedSet<Id> {
 /// Returns a circle of acts that influence each other, and that no other open act influences.
 fn first_circle(known: &Knowledge, open: &SortedSet<Id>) -> Option<SortedSet<Id>> {
     let mut graph = DiGraph::<Id, ()>::new();
-    let places: SortedMap<Id, _> = open.iter().map(|act| (*act, graph.add_node(*act))).collect();
-    for (other, from) in &places {
-        let influenced = places.iter().filter(|(act, _)| *act != other && known.influences(*other, **act));
+    let vertices: SortedMap<Id, _> = open.iter().map(|act| (*act, graph.add_node(*act))).collect();
+    for (other, from) in &vertices {
+        let influenced = vertices.iter().filter(|(act, _)| *act != other && known.influences(*other, **act));
         influenced.for_each(|(_, to)| _ = graph.add_edge(*from, *to, ()));
     }
     // Tarjan's algorithm returns a circle after all circles that it influences.
-    tarjan_scc(&graph).pop().map(|circle| circle.into_iter().map(|place| graph[place]).collect())
+    tarjan_scc(&graph).pop().map(|circle| circle.into_iter().map(|vertex| graph[vertex]).collect())
 }

@@ -39,7 +39,7 @@ fn read(history: &str) -> Vec<(String, Signed<Change>)> {
         };
         let known =
             |name: &str| changes.iter().find(|(its, _)| its == name).unwrap_or_else(|| panic!("{line}: {name}"));
-        let after = after.split_whitespace().map(|name| Id::of(&known(name).1)).collect();
+        let after = after.split_whitespace().map(|name| Id::from_change(&known(name).1)).collect();
         let (time, operation) = (LocalTime(time.parse().unwrap()), OperationId(0));
         changes.push((words[0].to_owned(), sign(node(words[1]), Change { after, time, act, operation })));
     }
@@ -58,7 +58,8 @@ fn shown(rule: Rule, first: &str, changes: &[(String, Signed<Change>)], flaw: Op
         access.arrive(&taken);
     }
     let shown = access.shown(&graph);
-    let names: SortedMap<Id, &String> = changes.iter().map(|(name, change)| (Id::of(change), name)).collect();
+    let names: SortedMap<Id, &String> =
+        changes.iter().map(|(name, change)| (Id::from_change(change), name)).collect();
     let mut names: Vec<&str> = shown.iter().map(|id| names[id].as_str()).collect();
     names.sort_unstable();
     names.join(" ")
@@ -68,7 +69,8 @@ fn shown(rule: Rule, first: &str, changes: &[(String, Signed<Change>)], flaw: Op
 fn members(rule: Rule, first: &str, history: &str) -> String {
     let changes = read(history);
     let named: SortedSet<Id> = changes.iter().flat_map(|(_, change)| change.value().after.iter().copied()).collect();
-    let heads: Arc<[Id]> = changes.iter().map(|(_, it)| Id::of(it)).filter(|id| !named.contains(id)).collect();
+    let heads: Arc<[Id]> =
+        changes.iter().map(|(_, it)| Id::from_change(it)).filter(|id| !named.contains(id)).collect();
     // Let everybody try a further change that names all others as its past.
     let may = |name: &str, act: Act| {
         let change = Change { after: heads.clone(), time: LocalTime(1000), act, operation: OperationId(0) };
@@ -77,11 +79,11 @@ fn members(rule: Rule, first: &str, history: &str) -> String {
         shown(rule, first, &all, None).contains("attempt")
     };
     let line = || Act::Add { list: "plan".into(), below: None, line: Datum::Int(0) };
-    let told = NAMES.iter().filter(|name| may(name, line())).map(|name| {
+    let allowed = NAMES.iter().filter(|name| may(name, line())).map(|name| {
         let sign = if may(name, Act::Grant(node(name))) { "+" } else { "" };
         format!("{name}{sign}")
     });
-    told.collect::<Vec<_>>().join(" ")
+    allowed.collect::<Vec<_>>().join(" ")
 }
 
 const BOTH_GO: Rule = Rule::StrongRemoval { mutual: Mutual::BothGo };
@@ -192,7 +194,7 @@ fn whoever_was_never_a_member_shows_nothing() {
     for rule in [Rule::Arrival, Rule::Timestamp, Rule::Past, BOTH_GO, SENIOR_STAYS] {
         let history = read("1 cleo writes \n 2 cleo grants cleo \n 3 ann grants dave \n 4 dave writes after 3");
         assert_eq!(shown(rule, "ann", &history, None), "3 4", "{rule:?}");
-        // Who may write may not manage.
+        // The right to write does not include the right to manage.
         let history = read("1 ann grants dave \n 2 dave grants eve after 1 \n 3 eve writes after 2");
         assert_eq!(shown(rule, "ann", &history, None), "1", "{rule:?}");
     }
@@ -218,14 +220,14 @@ fn histories() -> impl Strategy<Value = String> {
     let act = prop::sample::select(vec!["writes", "grants", "promotes", "demotes", "revokes"]);
     let change = (0..4_usize, act, 0..4_usize, any::<prop::sample::Index>(), any::<prop::sample::Index>(), 0..9_i64);
     prop::collection::vec(change, 1..9).prop_map(|changes| {
-        let line = |(place, (by, act, whom, one, other, time)): (usize, (usize, &str, usize, _, _, i64))| {
+        let line = |(index, (by, act, whom, one, other, time)): (usize, (usize, &str, usize, _, _, i64))| {
             let (one, other): (prop::sample::Index, prop::sample::Index) = (one, other);
-            let mut after = SortedSet::from([one.index(place + 1), other.index(place + 1)]);
+            let mut after = SortedSet::from([one.index(index + 1), other.index(index + 1)]);
             after.remove(&0);
             let after: Vec<String> = after.iter().map(usize::to_string).collect();
             let after = if after.is_empty() { String::new() } else { format!(" after {}", after.join(" ")) };
             let whom = if act == "writes" { String::new() } else { format!(" {}", NAMES[whom]) };
-            format!("{} {} {act}{whom}{after} at {time}", place + 1, NAMES[by])
+            format!("{} {} {act}{whom}{after} at {time}", index + 1, NAMES[by])
         };
         changes.into_iter().enumerate().map(line).collect::<Vec<_>>().join("\n")
     })
@@ -254,7 +256,7 @@ proptest! {
                 changes.iter().filter(|(name, _)| shown.split(' ').any(|one| one == name)).collect();
             let mut graph = Graph::default();
             changes.iter().for_each(|(_, change)| drop(graph.add(change.clone())));
-            let knows = |one: &Signed<Change>, other: &Signed<Change>| graph.past([Id::of(one)]).contains(&Id::of(other));
+            let knows = |one: &Signed<Change>, other: &Signed<Change>| graph.past([Id::from_change(one)]).contains(&Id::from_change(other));
             for (_, removal) in &shown {
                 let removed = removal.value().act.takes(Right::Write);
                 let by_removed = shown.iter().filter(|(_, change)| Some(change.by()) == removed);

@@ -26,12 +26,12 @@ fn fifty_changes_on_each_side_cost_as_much_as_the_authors_say() {
 #[test]
 fn devices_send_only_what_the_other_one_lacks() {
     let mut lab = lab(Way::Filter);
-    (0..4).for_each(|place| lab.edit(place, 1));
+    (0..4).for_each(|index| lab.edit(index, 1));
     let pairs = [(1, 2), (2, 3), (3, 4), (1, 2), (2, 1), (3, 0), (1, 0), (2, 0)];
     for (step, (other, changes)) in pairs.into_iter().enumerate() {
         assert_eq!(lab.sync(0, other).changes, changes, "step {step}");
     }
-    assert_eq!([0, 1, 2, 3].map(|place| lab.lines(place)), [4; 4]);
+    assert_eq!([0, 1, 2, 3].map(|index| lab.lines(index)), [4; 4]);
 }
 
 #[test]
@@ -106,7 +106,7 @@ fn a_restarted_device_has_all_its_changes_and_asks_for_more() {
     lab.restart(0);
     assert_eq!(lab.lines(0), 5);
     lab.deliver();
-    assert_eq!([0, 1, 2, 3].map(|place| lab.lines(place)), [6; 4]);
+    assert_eq!([0, 1, 2, 3].map(|index| lab.lines(index)), [6; 4]);
 }
 
 #[test]
@@ -119,10 +119,10 @@ fn a_change_is_on_the_disk_before_anybody_hears_of_it() {
         let op = Op::Append("list".into(), Datum::Int(1));
         node.on_operation(&mut ctx, Operation { id: OperationId(0), op, timeout: None, retry: Retry::Never });
     });
-    let place = |is_it: fn(&Effect<Document>) -> bool| effects.iter().position(is_it).expect("it happens");
-    let written = place(|effect| matches!(effect, Effect::Write(Write::Change(_))));
-    let synced = place(|effect| matches!(effect, Effect::Sync));
-    let told = place(|effect| matches!(effect, Effect::Observe(Fact::Returned { .. })));
-    let sent = place(|effect| matches!(effect, Effect::Send { msg: Msg::Changes(_), .. }));
-    assert!(written < synced && synced < sent && synced < told);
+    let position_of = |is_it: fn(&Effect<Document>) -> bool| effects.iter().position(is_it).expect("it happens");
+    let written = position_of(|effect| matches!(effect, Effect::Write(Write::Change(_))));
+    let synced = position_of(|effect| matches!(effect, Effect::Sync));
+    let returned = position_of(|effect| matches!(effect, Effect::Observe(Fact::Returned { .. })));
+    let sent = position_of(|effect| matches!(effect, Effect::Send { msg: Msg::Changes(_), .. }));
+    assert!(written < synced && synced < sent && synced < returned);
 }

@@ -14,7 +14,7 @@ type Change = Signed<super::super::change::Change>;
 fn chain(length: u32) -> Vec<Change> {
     let (mut lab, mut chain) = (Lab::new(Default::default()), Vec::new());
     for number in 0..length {
-        let after: Vec<Id> = chain.last().map(Id::of).into_iter().collect();
+        let after: Vec<Id> = chain.last().map(Id::from_change).into_iter().collect();
         chain.push(lab.change(number, &after));
     }
     chain
@@ -23,7 +23,7 @@ fn chain(length: u32) -> Vec<Change> {
 #[test]
 fn a_change_waits_for_its_past() {
     let chain = chain(3);
-    let ids: Vec<Id> = chain.iter().map(Id::of).collect();
+    let ids: Vec<Id> = chain.iter().map(Id::from_change).collect();
     let mut graph = Graph::default();
     assert_eq!(graph.add(chain[2].clone()), []);
     assert_eq!(graph.missing([ids[2]]), SortedSet::from([ids[1]]));
@@ -40,9 +40,11 @@ fn the_order_of_arrival_does_not_matter_also_among_a_thousand() {
     chain.iter().for_each(|change| _ = forwards.add(change.clone()));
     chain.iter().rev().for_each(|change| _ = backwards.add(change.clone()));
     assert!(forwards == backwards);
-    let last = Id::of(&chain[999]);
+    let last = Id::from_change(&chain[999]);
     assert_eq!((forwards.heads().len(), forwards.past([last]).len()), (1, 1000));
-    assert!(forwards.is_after(last, Id::of(&chain[0])) && !forwards.is_after(Id::of(&chain[0]), last));
+    assert!(
+        forwards.is_after(last, Id::from_change(&chain[0])) && !forwards.is_after(Id::from_change(&chain[0]), last)
+    );
 }
 
 /// The folder with published answers, if it is present beside the repository.
@@ -74,7 +76,7 @@ impl History {
                 let parents = if number == start { numbers(&span["parents"]) } else { vec![number - 1] };
                 let after = history.ids_of(&parents);
                 let change = lab.change(number as u32, &after);
-                history.ids.push(Id::of(&change));
+                history.ids.push(Id::from_change(&change));
                 history.graph.add(change);
             }
         }
@@ -137,9 +139,9 @@ fn versions_share_what_is_published() {
         let (a, b) = (history.content(&case["a"]), history.content(&case["b"]));
         let mut expected = [BTreeSet::new(), BTreeSet::new(), history.content(&case["expect_common"])];
         for span in case["expect_spans"].as_array().unwrap() {
-            let place = ["OnlyA", "OnlyB", "Shared"].iter().position(|who| *who == span[1]).unwrap();
+            let index = ["OnlyA", "OnlyB", "Shared"].iter().position(|who| *who == span[1]).unwrap();
             let end = |name: &str| span[0][name].as_u64().unwrap() as usize;
-            expected[place].extend(end("start")..end("end"));
+            expected[index].extend(end("start")..end("end"));
         }
         assert_eq!([&a - &b, &b - &a, &a & &b], expected, "{case}");
     }

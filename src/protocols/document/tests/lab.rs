@@ -35,26 +35,26 @@ impl Lab {
         let disks = vec![Storage::default(); cluster.len()];
         let (nodes, wire, timers) = (Vec::new(), VecDeque::new(), Vec::new());
         let mut lab = Lab { config, cluster, nodes, disks, wire, timers, operations: 0 };
-        for place in 0..lab.cluster.len() {
-            let node = lab.boot(place);
+        for index in 0..lab.cluster.len() {
+            let node = lab.boot(index);
             lab.nodes.push(node);
         }
         lab
     }
 
-    fn boot(&mut self, place: usize) -> Document {
-        let (config, disk) = (self.config.clone(), self.disks[place].clone());
-        self.run(place, |ctx| Document::boot(ctx, &config, &disk))
+    fn boot(&mut self, index: usize) -> Document {
+        let (config, disk) = (self.config.clone(), self.disks[index].clone());
+        self.run(index, |ctx| Document::boot(ctx, &config, &disk))
     }
 
     /// Runs a handler. Its messages wait on the wire.
-    fn run<R>(&mut self, place: usize, handler: impl FnOnce(&mut Ctx<Document>) -> R) -> R {
-        let (me, mut effects, mut choose) = (self.cluster.id(place), Vec::new(), |_| 0);
+    fn run<R>(&mut self, index: usize, handler: impl FnOnce(&mut Ctx<Document>) -> R) -> R {
+        let (me, mut effects, mut choose) = (self.cluster.id(index), Vec::new(), |_| 0);
         let result = handler(&mut Ctx::new(me, &self.cluster, ClockReading::default(), &mut effects, &mut choose));
         for effect in effects {
             match effect {
                 Effect::Send { to, msg } => self.wire.push_back((me, to, msg)),
-                Effect::Write(write) => self.disks[place].apply(write),
+                Effect::Write(write) => self.disks[index].apply(write),
                 Effect::SetTimer { timer, .. } => self.timers.push((me, timer)),
                 Effect::CancelTimer(timer) => self.timers.retain(|set| *set != (me, timer.clone())),
                 _ => {}
@@ -63,20 +63,20 @@ impl Lab {
         result
     }
 
-    pub fn with<R>(&mut self, place: usize, handler: impl FnOnce(&mut Document, &mut Ctx<Document>) -> R) -> R {
-        let mut node = self.nodes[place].clone();
-        let result = self.run(place, |ctx| handler(&mut node, ctx));
-        self.nodes[place] = node;
+    pub fn with<R>(&mut self, index: usize, handler: impl FnOnce(&mut Document, &mut Ctx<Document>) -> R) -> R {
+        let mut node = self.nodes[index].clone();
+        let result = self.run(index, |ctx| handler(&mut node, ctx));
+        self.nodes[index] = node;
         result
     }
 
     /// Lets a device make some changes that reach no other device.
-    pub fn edit(&mut self, place: usize, count: u32) {
+    pub fn edit(&mut self, index: usize, count: u32) {
         for _ in 0..count {
             self.operations += 1;
             let op = Op::Append("list".into(), Datum::Int(self.operations.into()));
             let operation = Operation { id: OperationId(self.operations), op, timeout: None, retry: Retry::Never };
-            self.with(place, |node, ctx| node.on_operation(ctx, operation));
+            self.with(index, |node, ctx| node.on_operation(ctx, operation));
         }
         self.wire.clear();
     }
@@ -111,14 +111,14 @@ impl Lab {
     }
 
     /// Crashes a device and starts it again.
-    pub fn restart(&mut self, place: usize) {
-        let me = self.cluster.id(place);
+    pub fn restart(&mut self, index: usize) {
+        let me = self.cluster.id(index);
         self.timers.retain(|(who, _)| *who != me);
-        self.nodes[place] = self.boot(place);
+        self.nodes[index] = self.boot(index);
     }
 
-    pub fn lines(&self, place: usize) -> usize {
-        self.nodes[place].lines(&"list".into()).len()
+    pub fn lines(&self, index: usize) -> usize {
+        self.nodes[index].lines(&"list".into()).len()
     }
 
     /// Returns a change of device a with this past. Its number distinguishes it from others.

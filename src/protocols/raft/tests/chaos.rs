@@ -108,8 +108,8 @@ fn random_step<N: Subject>(lab: &mut Lab<N>, server: &str, draw: &mut Draw) {
         _ if lab.is_syncing(server) && draw.one_in(3) => lab.finish_sync(server),
         _ if !lab.wire.is_empty() => {
             // Deliver mostly in order. Otherwise the servers would never agree on anything.
-            let place = if draw.one_in(4) { draw.below(lab.wire.len()) } else { 0 };
-            let (from, to, msg) = lab.wire.remove(place).expect("the index is within the queue");
+            let position = if draw.one_in(4) { draw.below(lab.wire.len()) } else { 0 };
+            let (from, to, msg) = lab.wire.remove(position).expect("the index is within the queue");
             if draw.one_in(20) {
                 lab.wire.push_back((from, to, msg.clone()));
             }

@@ -209,8 +209,8 @@ impl<N: Subject> Lab<N> {
     /// Delivers the oldest message from one node to another.
     pub fn step(&mut self, from: &str, to: &str) {
         let (from, to) = (self.id(from), self.id(to));
-        let place = self.wire.iter().position(|(f, t, _)| (*f, *t) == (from, to)).expect("a message is in flight");
-        let (from, to, msg) = self.wire.remove(place).unwrap();
+        let position = self.wire.iter().position(|(f, t, _)| (*f, *t) == (from, to)).expect("a message is in flight");
+        let (from, to, msg) = self.wire.remove(position).unwrap();
         self.hand_over(from, to, msg);
     }
 

@@ -183,7 +183,7 @@ fn a_change_counts_even_if_its_client_has_given_up() {
         machine.apply(&Command::new(Action::Call(Call { client, serial, lowest_awaited, op })))
     };
     apply(5, 5, put("x", 1));
-    let configuration = Configuration::of(vec![lab.id("n1"), lab.id("n4")]);
+    let configuration = Configuration::from_members(vec![lab.id("n1"), lab.id("n4")]);
     assert_eq!(apply(1, 1, configuration.to_op(&lab.cluster)), None);
     assert_eq!(machine.values().get(&Key::from("members")).to_string(), r#"["n1" "n4"]"#);
 }

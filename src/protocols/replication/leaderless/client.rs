@@ -1,10 +1,9 @@
 //! A client: coordinates its own operations (§6.4). It asks the owners of a key, counts the answers, and repairs
 //! replicas.
 
+use super::config::preference;
 use super::held::{Held, Tag};
-use super::messages::{Msg, Timer};
-use super::ring::preference;
-use super::{Config, FanOut, Leaderless, REPLICAS, Versions};
+use super::{Config, FanOut, Leaderless, Msg, REPLICAS, Timer, Versions};
 use crate::versions::{Siblings, VersionVector};
 use crate::words;
 use pessimist_node::{
@@ -343,9 +342,9 @@ impl Pending {
         let answers = || self.fetched.values().map(Held::answer);
         if answers().any(|answer| answer != self.newest.answer()) {
             let name = |replica: &NodeId| ctx.cluster().name(*replica);
-            let told = self.fetched.iter().map(|(replica, held)| format!("{}={}", name(replica), held.answer()));
-            let told = told.collect::<Vec<_>>().join(" ");
-            ctx.observe(Fact::note(format!("{} differs: {told}", self.key)));
+            let answers = self.fetched.iter().map(|(replica, held)| format!("{}={}", name(replica), held.answer()));
+            let answers = answers.collect::<Vec<_>>().join(" ");
+            ctx.observe(Fact::note(format!("{} differs: {answers}", self.key)));
         }
     }
 }

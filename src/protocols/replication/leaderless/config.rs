@@ -1,7 +1,7 @@
 //! The settings of a store in a scenario.
 
 use super::{CLIENTS, REPLICAS};
-use pessimist_node::{Cluster, LocalSpan};
+use pessimist_node::{Cluster, Key, LocalSpan, NodeId, digest};
 use serde::{Deserialize, Serialize};
 
 /// The settings of a store. All are optional.
@@ -107,4 +107,22 @@ impl Config {
         }
         Ok(())
     }
+}
+
+/// Returns the position of a key on the ring: the position of its first owner.
+pub fn ring_position(key: &Key, replicas: usize) -> usize {
+    (digest::<str>(key) % replicas.max(1) as u64) as usize
+}
+
+/// Returns all replicas in the order of a key's preference: around the ring from the key's position (§4.3). The first
+/// `n` are its owners; the others can be substitutes.
+pub fn preference<'a>(replicas: &'a [NodeId], key: &Key) -> impl Iterator<Item = NodeId> + use<'a> {
+    let position = ring_position(key, replicas.len());
+    replicas.iter().cycle().skip(position).take(replicas.len()).copied()
+}
+
+/// Returns the positions on the ring whose keys a replica owns.
+pub fn owned_positions(replicas: &[NodeId], n: usize, replica: NodeId) -> Vec<usize> {
+    let owns = |position: usize| replicas.iter().cycle().skip(position).take(n).any(|owner| *owner == replica);
+    (0..replicas.len()).filter(|position| owns(*position)).collect()
 }

@@ -4,8 +4,8 @@
 //! an inner node covers the hashes of its two children. If two hashes match, everything below them matches, and nothing
 //! of it is sent.
 
+use super::config::ring_position;
 use super::held::Held;
-use super::ring::place;
 use pessimist_node::{Key, digest, node_value};
 use std::collections::BTreeMap;
 
@@ -27,8 +27,8 @@ node_value! {
 
 impl Part {
     /// Returns the root: all keys at a position.
-    pub fn root(place: usize) -> Self {
-        Part { place: place as u16, depth: 0, bits: 0 }
+    pub fn root(position: usize) -> Self {
+        Part { place: position as u16, depth: 0, bits: 0 }
     }
 
     /// Returns whether this is a leaf, whose hash covers the keys themselves.
@@ -45,7 +45,8 @@ impl Part {
     pub fn items(self, held: &BTreeMap<Key, Held>, replicas: usize) -> Vec<(Key, Held)> {
         let is_inside = |key: &Key| {
             let bits = digest::<str>(key) >> 32 & 0xffff;
-            place(key, replicas) == usize::from(self.place) && bits >> (16 - self.depth) == u64::from(self.bits)
+            ring_position(key, replicas) == usize::from(self.place)
+                && bits >> (16 - self.depth) == u64::from(self.bits)
         };
         held.iter().filter(|(key, _)| is_inside(key)).map(|(key, held)| (key.clone(), held.clone())).collect()
     }

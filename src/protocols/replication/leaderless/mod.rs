@@ -68,10 +68,8 @@ mod client;
 mod config;
 mod held;
 mod merkle;
-mod messages;
 mod mutants;
 mod replica;
-mod ring;
 
 #[cfg(test)]
 mod tests;
@@ -80,11 +78,79 @@ pub use client::{Client, Pending, Phase, Seen};
 pub use config::{Config, FanOut, Versions};
 pub use held::{Held, Tag};
 pub use merkle::Part;
-pub use messages::{Msg, Timer};
 pub use mutants::{Bug, Mutant, MutantConfig};
 pub use replica::{Kept, Replica, Write};
 
-use pessimist_node::{Badge, Cluster, Ctx, Node, NodeId, Operation, node_value};
+use pessimist_node::{Badge, Cluster, Ctx, Key, Node, NodeId, Operation, OperationId, node_value};
+
+node_value! {
+    /// The messages between clients and replicas.
+    pub enum Msg {
+        /// A client asks a replica to store a value.
+        Store {
+            operation: OperationId,
+            key: Key,
+            /// The new value with its version.
+            held: Held,
+            /// The owner for which a substitute keeps the value (§4.6: a hint).
+            hint: Option<NodeId>,
+        },
+        /// A replica confirms that the value is on its disk.
+        Stored {
+            operation: OperationId,
+        },
+        /// A client asks a replica for the values of a key.
+        Fetch {
+            operation: OperationId,
+            key: Key,
+        },
+        /// The answer to `Fetch`.
+        Fetched {
+            operation: OperationId,
+            /// The values that the replica holds.
+            held: Held,
+        },
+        /// A client sends a newer value to a replica that returned an old one. There is no answer.
+        Repair {
+            key: Key,
+            /// The newer value.
+            held: Held,
+        },
+        /// A substitute sends an owner the values that it kept for the owner.
+        HandOff {
+            key: Key,
+            held: Held,
+        },
+        /// The owner confirms that the value is on its disk.
+        HandedOff {
+            key: Key,
+            /// The digest of the value that was handed over. The substitute may hold a newer one by now.
+            digest: u64,
+        },
+        /// A replica sends another the hashes of parts of its data.
+        Hashes(Vec<(Part, u64)>),
+        /// A replica sends another its data of a part in which they differ.
+        Items {
+            part: Part,
+            /// The keys with their values.
+            items: Vec<(Key, Held)>,
+            /// Whether the receiver should reply with its own data.
+            asks: bool,
+        },
+    }
+
+    #[derive(Copy)]
+    pub enum Timer {
+        /// A client has waited long enough for silent replicas.
+        Patience(OperationId),
+        /// A client gives up on an operation.
+        GiveUp(OperationId),
+        /// A substitute's next attempt to hand over values is due.
+        HandOff,
+        /// A replica's next comparison with another is due.
+        AntiEntropy,
+    }
+}
 
 /// The group of the cluster whose nodes hold values.
 pub const REPLICAS: &str = "replica";

@@ -1,10 +1,9 @@
 //! A replica: stores values, answers clients, and exchanges repairs with other replicas.
 
+use super::config::owned_positions;
 use super::held::Held;
 use super::merkle::Part;
-use super::messages::{Msg, Timer};
-use super::ring::places_of;
-use super::{Config, Leaderless, REPLICAS};
+use super::{Config, Leaderless, Msg, REPLICAS, Timer};
 use crate::words;
 use pessimist_node::{Cluster, Ctx, Datum, Disk, Fact, Key, NodeId, digest, node_value};
 use std::collections::BTreeMap;
@@ -113,8 +112,8 @@ impl Replica {
         let hints = self.kept.hints.iter().take(3);
         let mut phrases: Vec<String> =
             hints.map(|(owner, held)| format!("keeps {} for {}", values(held), cluster.name(*owner))).collect();
-        let place = if self.kept.held.is_empty() { phrases.len() } else { 0 };
-        phrases.insert(place, values(&self.kept.held));
+        let index = if self.kept.held.is_empty() { phrases.len() } else { 0 };
+        phrases.insert(index, values(&self.kept.held));
         phrases
     }
 
@@ -176,9 +175,9 @@ impl Replica {
             ctx.set_timer(Timer::AntiEntropy, period);
         }
         let replicas = ctx.cluster().group(REPLICAS);
-        let places = |replica| places_of(replicas, self.config.n, replica);
-        let mine = places(ctx.me());
-        let shared = |other| places(other).into_iter().filter(|place| mine.contains(place)).collect::<Vec<_>>();
+        let positions_of = |replica| owned_positions(replicas, self.config.n, replica);
+        let mine = positions_of(ctx.me());
+        let shared = |other| positions_of(other).into_iter().filter(|index| mine.contains(index)).collect::<Vec<_>>();
         let peers: Vec<NodeId> = ctx.others().filter(|other| !shared(*other).is_empty()).collect();
         if peers.is_empty() {
             return;

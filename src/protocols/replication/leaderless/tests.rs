@@ -1,7 +1,7 @@
 //! Tests of merging, of the ring, and of two replicas that compare trees.
 
+use super::config::{owned_positions, preference, ring_position};
 use super::merkle::DEPTH;
-use super::ring::{place, places_of, preference};
 use super::{Config, Held, Leaderless, Msg, Part, REPLICAS, Replica, Tag, Timer, Versions};
 use pessimist_node::{ClockReading, Cluster, Ctx, Datum, Effect, Key, LocalSpan, Node, NodeId, OperationId};
 use proptest::prelude::*;
@@ -55,7 +55,7 @@ fn a_key_has_n_owners_and_any_other_replica_can_be_a_substitute() {
         sorted.sort_unstable();
         assert_eq!(sorted, replicas);
         for replica in replicas {
-            let owns = places_of(replicas, 3, *replica).contains(&place(&key, 5));
+            let owns = owned_positions(replicas, 3, *replica).contains(&ring_position(&key, 5));
             assert_eq!(owns, order[..3].contains(replica), "{key}");
         }
     }
@@ -74,22 +74,22 @@ impl Pair {
     fn new(held: [&BTreeMap<Key, Held>; 2]) -> Self {
         let cluster = cluster(2);
         let config = Config { n: 2, anti_entropy: Some(LocalSpan::seconds(1)), ..Config::default() };
-        let boot = |place: usize| {
+        let boot = |index: usize| {
             let (mut effects, mut choose) = (Vec::new(), |_| 0);
-            let mut ctx = Ctx::new(cluster.id(place), &cluster, ClockReading::default(), &mut effects, &mut choose);
+            let mut ctx = Ctx::new(cluster.id(index), &cluster, ClockReading::default(), &mut effects, &mut choose);
             let mut replica = Replica::boot(&mut ctx, &config, &Default::default());
-            replica.kept.held = held[place].clone();
+            replica.kept.held = held[index].clone();
             Leaderless::Replica(replica)
         };
         let replicas = [boot(0), boot(1)];
         Pair { cluster, replicas, wire: Vec::new(), items: 0 }
     }
 
-    fn run(&mut self, place: usize, handler: impl FnOnce(&mut Leaderless, &mut Ctx<Leaderless>)) {
+    fn run(&mut self, index: usize, handler: impl FnOnce(&mut Leaderless, &mut Ctx<Leaderless>)) {
         let (mut effects, mut choose) = (Vec::new(), |_| 0);
-        let id = self.cluster.id(place);
+        let id = self.cluster.id(index);
         let mut ctx = Ctx::new(id, &self.cluster, ClockReading::default(), &mut effects, &mut choose);
-        handler(&mut self.replicas[place], &mut ctx);
+        handler(&mut self.replicas[index], &mut ctx);
         for effect in effects {
             if let Effect::Send { to, msg } = effect {
                 self.items += if let Msg::Items { items, .. } = &msg { items.len() } else { 0 };
@@ -108,8 +108,8 @@ impl Pair {
         }
     }
 
-    fn held(&self, place: usize) -> &BTreeMap<Key, Held> {
-        match &self.replicas[place] {
+    fn held(&self, index: usize) -> &BTreeMap<Key, Held> {
+        match &self.replicas[index] {
             Leaderless::Replica(replica) => &replica.kept.held,
             Leaderless::Client(_) => panic!("both are replicas"),
         }

@@ -152,7 +152,7 @@ impl Leader {
             held.apply(resolve, write);
             // Elements that are added to a set do not conflict.
             if !conflicts.is_empty() && resolve != Resolve::Merge && !is_replaced(write) {
-                ctx.observe(Fact::note(told(write, &conflicts, &held.read(resolve))));
+                ctx.observe(Fact::note(describe_conflict(write, &conflicts, &held.read(resolve))));
             }
         }
         for (key, before) in before {
@@ -206,7 +206,7 @@ impl Leader {
 }
 
 /// Describes a conflict in one sentence.
-fn told(write: &Write, conflicts: &[Datum], left: &Datum) -> String {
+fn describe_conflict(write: &Write, conflicts: &[Datum], left: &Datum) -> String {
     let conflicts: Vec<String> = conflicts.iter().map(Datum::to_string).collect();
     format!("{}: conflict of {} with {}; kept {left}", write.key, write.value, conflicts.join(" "))
 }

@@ -66,32 +66,32 @@ impl<N: Node<Msg = Msg, Timer = Timer, Disk = Durable>> Lab<N> {
             returned,
             clock: 0,
         };
-        for place in 0..lab.cluster.len() {
-            let node = lab.boot(place);
+        for index in 0..lab.cluster.len() {
+            let node = lab.boot(index);
             lab.nodes.push(node);
         }
         lab
     }
 
-    fn boot(&mut self, place: usize) -> N {
-        let (config, disk, mut booted) = (self.config.clone(), self.disks[place].clone(), None);
-        self.held.retain(|(holder, _), _| holder.index() != place);
-        self.run(place, |_, ctx| booted = Some(N::boot(ctx, &config, &disk)));
+    fn boot(&mut self, index: usize) -> N {
+        let (config, disk, mut booted) = (self.config.clone(), self.disks[index].clone(), None);
+        self.held.retain(|(holder, _), _| holder.index() != index);
+        self.run(index, |_, ctx| booted = Some(N::boot(ctx, &config, &disk)));
         booted.unwrap()
     }
 
     /// Runs a handler of a node. Disks write at once, and messages are put in flight.
-    fn run(&mut self, place: usize, handler: impl FnOnce(Option<&mut N>, &mut Ctx<N>)) {
-        let (id, mut effects, mut choose) = (self.cluster.id(place), Vec::new(), |_: u32| 0);
+    fn run(&mut self, index: usize, handler: impl FnOnce(Option<&mut N>, &mut Ctx<N>)) {
+        let (id, mut effects, mut choose) = (self.cluster.id(index), Vec::new(), |_: u32| 0);
         // The clocks are wrong: one leader's clock is ahead, another's has stopped.
         self.clock += 1;
-        let wall = LocalTime([self.clock, self.clock + 50, 7, self.clock / 3][place % LEADERS]);
+        let wall = LocalTime([self.clock, self.clock + 50, 7, self.clock / 3][index % LEADERS]);
         let clock = ClockReading { wall, ..ClockReading::default() };
-        handler(self.nodes.get_mut(place), &mut Ctx::new(id, &self.cluster, clock, &mut effects, &mut choose));
+        handler(self.nodes.get_mut(index), &mut Ctx::new(id, &self.cluster, clock, &mut effects, &mut choose));
         for effect in effects {
             match effect {
                 Effect::Send { to, msg } => self.wire.push((id, to, msg)),
-                Effect::Write(write) => self.disks[place].apply(write),
+                Effect::Write(write) => self.disks[index].apply(write),
                 Effect::Observe(Fact::Stored { key, values }) => {
                     self.held.insert((id, key), values.to_vec());
                 }
@@ -111,8 +111,8 @@ impl<N: Node<Msg = Msg, Timer = Timer, Disk = Durable>> Lab<N> {
         let id = OperationId(self.asked.len() as u32);
         self.asked.push(op.clone());
         let operation = Operation { id, op, timeout: None, retry: Retry::UntilTimeout };
-        let place = LEADERS + client % (2 * LEADERS);
-        self.run(place, |node, ctx| node.unwrap().on_operation(ctx, operation));
+        let index = LEADERS + client % (2 * LEADERS);
+        self.run(index, |node, ctx| node.unwrap().on_operation(ctx, operation));
         id
     }
 
@@ -339,14 +339,14 @@ fn operations_that_need_other_leaders_are_rejected() {
 #[test]
 fn each_topology_sends_to_the_expected_leaders() {
     let cluster = Cluster::new([("leader", vec!["a", "b", "c", "d"])]).unwrap();
-    let told = |topology: &Topology| -> Vec<String> {
+    let links = |topology: &Topology| -> Vec<String> {
         let names = |ids: Vec<NodeId>| ids.into_iter().map(|id| cluster.name(id)).collect::<String>();
         cluster.ids().map(|id| names(topology.targets(&cluster, id))).collect()
     };
     let expected =
         [["bcd", "acd", "abd", "abc"], ["b", "c", "d", "a"], ["b", "acd", "b", "b"], ["b", "c", "ad", "b"]];
     for (topology, expected) in topologies().iter().zip(expected) {
-        assert_eq!(told(topology), expected, "{topology:?}");
+        assert_eq!(links(topology), expected, "{topology:?}");
     }
     let refused = |topology| Config { topology, ..Config::default() }.check_within(&cluster).unwrap_err();
     assert_eq!(

@@ -61,10 +61,10 @@ impl Client {
     fn place_to_read(&mut self, ctx: &Ctx) -> Option<NodeId> {
         let databases = ctx.cluster().group(DATABASES);
         let contact = ctx.contact(databases);
-        let place = databases.iter().position(|database| Some(*database) == contact).unwrap_or(0);
+        let index = databases.iter().position(|database| Some(*database) == contact).unwrap_or(0);
         let begun = if self.config.reads == Reads::InTurn { self.reads } else { 0 };
         self.reads += 1;
-        databases.get((place + begun) % databases.len()).copied()
+        databases.get((index + begun) % databases.len()).copied()
     }
 
     fn ask(&mut self, ctx: &mut Ctx, id: OperationId) {

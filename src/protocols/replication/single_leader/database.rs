@@ -229,7 +229,7 @@ impl Database {
         }
         self.adopt(ctx, epoch, Some(from));
         self.hears_the_other(ctx);
-        if prev.index > self.kept.last().index || self.kept.place(prev.index) != prev {
+        if prev.index > self.kept.last().index || self.kept.place_at(prev.index) != prev {
             return ctx.send(from, Msg::Differs { epoch, place: self.kept.last_up_to(prev) });
         }
         let has = prev.index + entries.len() as Index;

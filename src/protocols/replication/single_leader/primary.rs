@@ -184,7 +184,7 @@ impl Database {
     fn ship(&mut self, ctx: &mut Ctx, to: NodeId) {
         let Role::Primary(primary) = &mut self.role else { return };
         let Some(progress) = primary.followers.get_mut(&to) else { return };
-        let prev = self.kept.place(progress.next - 1);
+        let prev = self.kept.place_at(progress.next - 1);
         let entries = self.kept.log.iter_from(prev.index as usize).take(MAX_BATCH).cloned().collect();
         (progress.is_busy, progress.sent) = (true, ctx.uptime().0);
         ctx.send(to, Msg::Ship { epoch: self.kept.epoch, prev, entries });

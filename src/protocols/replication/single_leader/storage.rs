@@ -68,11 +68,11 @@ impl Kept {
     }
 
     pub fn last(&self) -> Place {
-        self.place(self.log.len() as Index)
+        self.place_at(self.log.len() as Index)
     }
 
     /// Returns the position of the entry at an index, which must not be after the end of the log.
-    pub fn place(&self, index: Index) -> Place {
+    pub fn place_at(&self, index: Index) -> Place {
         Place { epoch: self.entry(index).map_or(0, |entry| entry.epoch), index }
     }
 
@@ -86,12 +86,12 @@ impl Kept {
         let (mut low, mut high) = (0, index.min(self.log.len() as Index));
         while low < high {
             let middle = low + (high - low).div_ceil(2);
-            if self.place(middle).epoch <= epoch {
+            if self.place_at(middle).epoch <= epoch {
                 low = middle;
             } else {
                 high = middle - 1;
             }
         }
-        self.place(low)
+        self.place_at(low)
     }
 }

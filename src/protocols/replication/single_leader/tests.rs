@@ -46,7 +46,7 @@ fn disk(epochs: &[u64]) -> Kept {
 /// do.
 fn meet(primary: &Kept, follower: &Kept) -> (u64, u32) {
     let (mut prev, mut rounds) = (primary.last(), 0);
-    while prev.index > follower.last().index || follower.place(prev.index) != prev {
+    while prev.index > follower.last().index || follower.place_at(prev.index) != prev {
         prev = primary.last_up_to(follower.last_up_to(prev));
         rounds += 1;
         assert!(rounds < 20, "the logs find no common position");
