@@ -1,0 +1,55 @@
+//! Follows the recipe for a new protocol in `ARCHITECTURE.md`, in a copy of the checkout.
+
+use std::fs;
+use std::path::Path;
+use std::process::Command;
+
+/// The files and folders from which the program is built. Cargo also wants the tests and benchmarks that the manifest names.
+const SOURCES: &str =
+    "Cargo.toml Cargo.lock build.rs rustfmt.toml LICENSE-APACHE LICENSE-MIT assignments benches scenarios src tests";
+
+fn copy(from: &Path, to: &Path) {
+    if from.is_file() {
+        fs::copy(from, to).unwrap();
+        return;
+    }
+    fs::create_dir_all(to).unwrap();
+    for name in fs::read_dir(from).unwrap().map(|entry| entry.unwrap().file_name()).filter(|name| name != "target") {
+        copy(&from.join(&name), &to.join(&name));
+    }
+}
+
+#[test]
+fn a_protocol_needs_its_own_folder_and_one_other_file() {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
+    let checkout = root.join("target/recipe/checkout");
+    let _ = fs::remove_dir_all(&checkout);
+    fs::create_dir_all(&checkout).unwrap();
+    SOURCES.split(' ').for_each(|name| copy(&root.join(name), &checkout.join(name)));
+    let read = |path: &str| fs::read_to_string(root.join(path)).unwrap();
+    let write = |path: &str, text: String| fs::write(checkout.join(path), text).unwrap();
+
+    let (module, listed) = ("pub mod letters;", "letters::list(catalog);");
+    let recipe = read("ARCHITECTURE.md");
+    for step in ["`src/protocols/postcards`", "`src/protocols/lib.rs`", module, listed] {
+        assert!(recipe.contains(step), "the recipe does not mention {step}");
+    }
+    fs::create_dir(checkout.join("src/protocols/letters")).unwrap();
+    write("src/protocols/letters/mod.rs", read("src/protocols/postcards/mod.rs").replace("Postcards", "Letters"));
+    let last = "postcards::list(catalog);";
+    write("src/protocols/lib.rs", read("src/protocols/lib.rs").replace(last, &format!("{last} {listed}")) + module);
+    write("letters.ron", read("scenarios/start/no-shared-now.ron").replace("Postcards", "Letters"));
+
+    let pessimist = |words: &[&str]| {
+        let mut cargo = Command::new(env!("CARGO"));
+        cargo.args(["run", "--quiet", "--locked", "--no-default-features", "--features", "protocols", "--"]);
+        cargo.args(words).current_dir(&checkout).env("CARGO_TARGET_DIR", root.join("target/recipe/target"));
+        let output = cargo.output().unwrap();
+        assert!(output.status.success(), "{words:?}: {}", String::from_utf8_lossy(&output.stderr));
+        String::from_utf8(output.stdout).unwrap()
+    };
+    let story = pessimist(&["run", "letters.ron", "--no-ask"]);
+    assert!(story.contains("before it was written"), "{story}");
+    let help = pessimist(&["help", "Letters"]);
+    assert!(help.contains("Letters: there is no shared") && help.contains("Whether cards are answered"), "{help}");
+}
