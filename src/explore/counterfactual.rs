@@ -66,11 +66,11 @@ impl Counterfactual {
             ["drop", sent] => return Ok(Counterfactual::Message(MessageWord::Drop, event(sent)?)),
             ["duplicate", sent] => return Ok(Counterfactual::Message(MessageWord::Duplicate, event(sent)?)),
             ["delay", sent, by] => {
-                let span = span(by.trim_start_matches('+'))?;
+                let span = by.trim_start_matches('+').parse()?;
                 return Ok(Counterfactual::Message(MessageWord::Delay(span), event(sent)?));
             }
             ["arrive", sent, after] => {
-                let span = span(after.trim_start_matches('+'))?;
+                let span = after.trim_start_matches('+').parse()?;
                 return Ok(Counterfactual::Message(MessageWord::Arrive(span), event(sent)?));
             }
             _ => {}
@@ -82,7 +82,7 @@ impl Counterfactual {
             true => Ok(format!("{name:?}")),
             false => Err(format!("{name:?} is not a node here\naccepted: {}", nodes.join(" "))),
         };
-        let (does, when) = match (find(OF_NODE), find(OF_LINK), &words[..]) {
+        let (action, when) = match (find(OF_NODE), find(OF_LINK), &words[..]) {
             (Some(fault), _, [_, name, when @ ..]) => (format!("{fault}({})", node(name)?), when),
             (_, Some(fault), [_, one, other, when @ ..]) if *other != "at" => {
                 (format!("{fault}(Between({}, {}))", node(one)?, node(other)?), when)
@@ -99,14 +99,14 @@ impl Counterfactual {
             ["at", at, "for", lasting] => (*at, Some(*lasting)),
             _ => return Err(unclear()),
         };
-        if span(at)? > until {
+        if at.parse::<SimSpan>()? > until {
             return Err(format!("--but {text:?}: the run already ends at {until}"));
         }
         let lasting = match lasting {
             None => String::new(),
-            Some(lasting) => span(lasting).map(|_| format!(", lasting: {lasting:?}"))?,
+            Some(lasting) => lasting.parse::<SimSpan>().map(|_| format!(", lasting: {lasting:?}"))?,
         };
-        Ok(Counterfactual::Entry(format!("(at: {at:?}, do: {does}{lasting})")))
+        Ok(Counterfactual::Entry(format!("(at: {at:?}, do: {action}{lasting})")))
     }
 
     /// Returns the change as an entry of a scenario's faults. `trace` is the run without the change.
@@ -121,18 +121,14 @@ impl Counterfactual {
             1 => String::new(),
             nth => format!(", nth: {nth}"),
         };
-        let does = match word {
+        let action = match word {
             MessageWord::Drop => "Drop".to_owned(),
             MessageWord::Duplicate => "Duplicate".to_owned(),
             MessageWord::Delay(span) => format!("Delay(\"{span}\")"),
             MessageWord::Arrive(span) => format!("Arrive(\"{span}\")"),
         };
-        Ok(format!("(on: Message(kind: {kind:?}, from: {from:?}, to: {to:?}){nth}, do: {does})"))
+        Ok(format!("(on: Message(kind: {kind:?}, from: {from:?}, to: {to:?}){nth}, do: {action})"))
     }
-}
-
-fn span(text: &str) -> Result<SimSpan, String> {
-    text.parse()
 }
 
 fn name(trace: &Trace, node: Option<pessimist_node::NodeId>) -> &str {
@@ -165,8 +161,9 @@ pub fn sending(trace: &Trace, event: EventId) -> Result<EventId, String> {
 
 /// Returns the number of a sending among those of the same kind, sender and receiver, from 1.
 pub fn nth(trace: &Trace, send: EventId) -> usize {
-    let of = |id: EventId| (trace.node(id), trace.peer(id), trace.name(id));
-    let is_like = |id: &EventId| trace.record(*id).kind() == EventKind::Send && of(*id) == of(send);
+    let kind_and_link = |id: EventId| (trace.node(id), trace.peer(id), trace.name(id));
+    let is_like =
+        |id: &EventId| trace.record(*id).kind() == EventKind::Send && kind_and_link(*id) == kind_and_link(send);
     trace.ids().take(send.0 as usize + 1).filter(is_like).count()
 }
 
@@ -209,7 +206,7 @@ mod tests {
             "pause n2 at 3s for ever",
             "",
         ];
-        let told = wrong.map(|text| format!("{text}\n{}\n", read(text).unwrap_err()));
-        insta::assert_snapshot!(told.join("\n"));
+        let errors = wrong.map(|text| format!("{text}\n{}\n", read(text).unwrap_err()));
+        insta::assert_snapshot!(errors.join("\n"));
     }
 }

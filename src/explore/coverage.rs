@@ -29,12 +29,10 @@ impl Reached {
         self.features.len() > before
     }
 
-    /// Returns the number of features.
     pub fn len(&self) -> usize {
         self.features.len()
     }
 
-    /// Returns whether there are no features.
     pub fn is_empty(&self) -> bool {
         self.features.is_empty()
     }
@@ -50,7 +48,10 @@ impl Reached {
     }
 
     /// Combines the results of [`once`](Reached::once) and [`often`](Reached::often).
-    pub fn of(once: impl IntoIterator<Item = (Feature, u64)>, often: impl IntoIterator<Item = Feature>) -> Self {
+    pub fn from_features(
+        once: impl IntoIterator<Item = (Feature, u64)>,
+        often: impl IntoIterator<Item = Feature>,
+    ) -> Self {
         let once = once.into_iter().map(|(feature, seed)| (feature, Some(seed)));
         Reached { features: once.chain(often.into_iter().map(|feature| (feature, None))).collect() }
     }

@@ -19,7 +19,7 @@ pub fn failure_of(scenario: &Scenario, judged: &CheckedRun) -> Option<String> {
     broken_expectation(scenario, judged).or_else(|| {
         let unjudged = unjudged(scenario, judged).into_iter();
         let lines =
-            unjudged.map(|(place, why)| Unjudged { claim: &scenario.expect[place].text, why: &why }.to_string());
+            unjudged.map(|(index, why)| Unjudged { claim: &scenario.expect[index].text, why: &why }.to_string());
         Some(lines.collect::<Vec<_>>().join("\n")).filter(|text| !text.is_empty())
     })
 }
@@ -27,7 +27,7 @@ pub fn failure_of(scenario: &Scenario, judged: &CheckedRun) -> Option<String> {
 /// Returns the first expectation that a run violated. Expectations with nothing to judge do not count: see
 /// [`unjudged`].
 pub fn broken_expectation(scenario: &Scenario, judged: &CheckedRun) -> Option<String> {
-    if let Some((_, what)) = broken_as_it_went(scenario, judged) {
+    if let Some((_, what)) = first_unexpected(scenario, judged) {
         return Some(what);
     }
     scenario.expect.iter().find_map(|expectation| {
@@ -39,9 +39,9 @@ pub fn broken_expectation(scenario: &Scenario, judged: &CheckedRun) -> Option<St
 
 /// Returns the indices of the expectations for which the run gave nothing to judge, each with the reason.
 pub fn unjudged(scenario: &Scenario, judged: &CheckedRun) -> Vec<(usize, String)> {
-    let nothing = |(place, expectation): (usize, &Expectation)| {
+    let nothing = |(index, expectation): (usize, &Expectation)| {
         let (ruling, verdict) = judged.judge.ruling(&expectation.claim, judged.end);
-        (ruling == Ruling::NothingToJudge).then_some((place, verdict.text))
+        (ruling == Ruling::NothingToJudge).then_some((index, verdict.text))
     };
     scenario.expect.iter().enumerate().filter_map(nothing).collect()
 }
@@ -51,7 +51,6 @@ pub fn unjudged(scenario: &Scenario, judged: &CheckedRun) -> Vec<(usize, String)
 pub struct Unjudged<'a> {
     /// The text of the expectation.
     pub claim: &'a str,
-    /// The reason why there was nothing to judge.
     pub why: &'a str,
 }
 
@@ -80,17 +79,21 @@ const NEEDS_A_QUIET_END: &[Property] =
 /// Returns the expected promise that a run broke, and a description. Events that happened too late, or not before the
 /// end, do not count, because added faults explain them.
 pub fn broken_promise(scenario: &Scenario, judged: &CheckedRun) -> Option<(Property, String)> {
-    broken_as_it_went(scenario, judged).or_else(|| {
+    first_unexpected(scenario, judged).or_else(|| {
         scenario.expect.iter().find_map(|expectation| {
-            let Claim::Holds(promise) = expectation.claim else { return None };
-            let counts = !promise.parts().iter().any(|part| NEEDS_A_QUIET_END.contains(part));
-            let broken = judged.judge.violation(promise).filter(|_| counts)?;
-            Some((promise, format!("BROKEN {} at {}: {}", broken.promise, broken.event, broken.headline)))
+            let Claim::Holds(property) = expectation.claim else { return None };
+            let counts = !property.parts().iter().any(|part| NEEDS_A_QUIET_END.contains(part));
+            let broken = judged.judge.violation(property).filter(|_| counts)?;
+            Some((property, describe(&broken)))
         })
     })
 }
 
-fn broken_as_it_went(scenario: &Scenario, judged: &CheckedRun) -> Option<(Property, String)> {
+fn first_unexpected(scenario: &Scenario, judged: &CheckedRun) -> Option<(Property, String)> {
     let first = unexpected(scenario, &judged.judge).min_by_key(|violation| violation.event)?;
-    Some((first.promise, format!("BROKEN {} at {}: {}", first.promise, first.event, first.headline)))
+    Some((first.promise, describe(first)))
+}
+
+fn describe(violation: &Violation) -> String {
+    format!("BROKEN {} at {}: {}", violation.promise, violation.event, violation.headline)
 }

@@ -1,20 +1,28 @@
 //! Tools for many runs: exhaustive search up to a bound, sweeps over seeds, minimal failing runs, comparisons of two runs,
 //! and what a deployment costs and loses.
 
-pub mod card;
-pub mod coverage;
-pub mod hunt;
-pub mod sweep;
+#![allow(missing_docs, reason = "protocols and scenarios are not written against these names")]
 
+pub mod card;
 pub mod counterfactual;
+pub mod coverage;
 pub mod diff;
 mod failure;
+pub mod hunt;
+mod parallel;
 mod released;
 mod search;
 pub mod shrink;
+pub mod sweep;
 mod verdict;
 
 pub use failure::{Unjudged, broken_expectation, broken_promise, failure_of, unexpected, unjudged};
 pub use released::*;
 pub use search::{Ended, Found, Limits, Looked, Marks, Options, Report, SearchStrategy, Trouble, search};
 pub use verdict::{Searched, Verdict, limits_of, marks_in, marks_of};
+
+/// Names for the other layers. The crate `pessimist` hides them, so they can change.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::parallel::in_parallel;
+}

@@ -9,15 +9,15 @@ use pessimist_scenario::Exploration;
 
 /// Returns the meaning of the marks for these promises and goals.
 pub fn marks_of(wanted: &Wanted) -> Marks {
-    let eventually = (0..wanted.eventually.len()).fold(0, |marks, place| marks | 1 << wanted.eventually(place));
+    let eventually = (0..wanted.eventually.len()).fold(0, |marks, index| marks | 1 << wanted.eventually(index));
     Marks { never: wanted.never(), eventually }
 }
 
 /// Returns the meaning of all marks of a scenario's search.
 pub fn marks_in(exploration: &Exploration) -> Marks {
     let marks = marks_of(&exploration.wanted);
-    let places = 0..exploration.invariants.len();
-    Marks { never: places.fold(marks.never, |never, place| never | 1 << Exploration::invariant(place)), ..marks }
+    let indices = 0..exploration.invariants.len();
+    Marks { never: indices.fold(marks.never, |never, index| never | 1 << Exploration::invariant(index)), ..marks }
 }
 
 /// Returns the limits that a scenario sets.
@@ -28,18 +28,14 @@ pub fn limits_of(exploration: &Exploration) -> Limits {
 /// The verdict about one promise or goal.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Verdict {
-    /// The verdict's category.
     pub standing: Standing,
-    /// The description.
     pub text: String,
 }
 
 /// A search and its result.
 #[derive(Clone, Copy, Debug)]
 pub struct Searched<'a> {
-    /// The settings of the search.
     pub exploration: &'a Exploration,
-    /// The result.
     pub report: &'a Report,
 }
 
@@ -53,33 +49,33 @@ impl<'a> Searched<'a> {
     /// Returns the condition that was found false.
     pub fn broken_condition(self) -> Option<&'a str> {
         let found = self.report.found.as_ref()?;
-        let is_it = |place: &usize| Exploration::invariant(*place) == found.mark;
-        let place = (0..self.exploration.invariants.len()).find(is_it)?;
-        Some(self.exploration.invariants[place].text())
+        let is_it = |index: &usize| Exploration::invariant(*index) == found.mark;
+        let index = (0..self.exploration.invariants.len()).find(is_it)?;
+        Some(self.exploration.invariants[index].text())
     }
 
     /// Returns the goal that every run must reach and that the search found missing in one, as written in the file.
     pub fn missed(self) -> Option<&'a str> {
         let found = self.report.found.as_ref()?;
-        let place = (found.mark as usize).checked_sub(self.exploration.wanted.always.len())?;
-        self.exploration.ends.get(place).map(String::as_str)
+        let index = (found.mark as usize).checked_sub(self.exploration.wanted.always.len())?;
+        self.exploration.ends.get(index).map(String::as_str)
     }
 
     fn is_reached(self, goal: usize) -> bool {
         self.report.met >> self.exploration.wanted.sometimes(goal) & 1 == 1
     }
 
-    /// Returns the promises for which no state gave anything to judge. Returns none if the search ended because it
+    /// Returns the promises for which no state gave anything to judge. The list is empty if the search ended because it
     /// found a failing run.
     pub fn unjudged(self) -> Vec<Property> {
         let wanted = &self.exploration.wanted;
-        let is_idle = |place: usize| wanted.judged(place).is_some_and(|mark| self.report.met >> mark & 1 == 0);
-        let places = (0..wanted.always.len()).filter(|place| self.report.found.is_none() && is_idle(*place));
-        places.map(|place| wanted.always[place]).collect()
+        let is_idle = |index: usize| wanted.judged(index).is_some_and(|mark| self.report.met >> mark & 1 == 0);
+        let indices = (0..wanted.always.len()).filter(|index| self.report.found.is_none() && is_idle(*index));
+        indices.map(|index| wanted.always[index]).collect()
     }
 
-    fn expects_broken(self, promise: Property) -> bool {
-        let names = |claim: &Claim| matches!(claim, Claim::Violated(named) if named.parts().contains(&promise));
+    fn expects_broken(self, property: Property) -> bool {
+        let names = |claim: &Claim| matches!(claim, Claim::Violated(named) if named.parts().contains(&property));
         self.exploration.expect.iter().any(|expectation| names(&expectation.claim))
     }
 
@@ -96,17 +92,17 @@ impl<'a> Searched<'a> {
         let Exploration { wanted, goals, ends, .. } = self.exploration;
         let verdict = |standing, text| Verdict { standing, text };
         let unjudged = self.unjudged();
-        let promises = wanted.always.iter().map(|promise| {
-            if unjudged.contains(promise) {
-                return verdict(Standing::Broken, format!("{promise}: {}", unseen(*promise)));
+        let properties = wanted.always.iter().map(|property| {
+            if unjudged.contains(property) {
+                return verdict(Standing::Broken, format!("{property}: {}", unseen(*property)));
             }
-            match (self.broken() == Some(*promise), self.expects_broken(*promise)) {
-                (true, true) => verdict(Standing::Shown, format!("{promise} broken, as expected")),
-                (true, false) => verdict(Standing::Broken, format!("{promise}: {}", promise.promise())),
+            match (self.broken() == Some(*property), self.expects_broken(*property)) {
+                (true, true) => verdict(Standing::Shown, format!("{property} broken, as expected")),
+                (true, false) => verdict(Standing::Broken, format!("{property}: {}", property.promise())),
                 (false, true) => {
-                    verdict(Standing::Broken, format!("{promise} should be broken, but was {}", self.kept()))
+                    verdict(Standing::Broken, format!("{property} should be broken, but was {}", self.how_far_kept()))
                 }
-                (false, false) => verdict(Standing::Held, format!("{promise}: {}", self.kept())),
+                (false, false) => verdict(Standing::Held, format!("{property}: {}", self.how_far_kept())),
             }
         });
         let conditions = self.exploration.invariants.iter().map(|condition| {
@@ -115,9 +111,9 @@ impl<'a> Searched<'a> {
                 (true, true) => verdict(Standing::Shown, format!("{condition}: false, as expected")),
                 (true, false) => verdict(Standing::Broken, format!("{condition}: false in some run")),
                 (false, true) => {
-                    verdict(Standing::Broken, format!("{condition} should be false, but was {}", self.kept()))
+                    verdict(Standing::Broken, format!("{condition} should be false, but was {}", self.how_far_kept()))
                 }
-                (false, false) => verdict(Standing::Held, format!("{condition}: {}", self.kept())),
+                (false, false) => verdict(Standing::Held, format!("{condition}: {}", self.how_far_kept())),
             }
         });
         let ends = ends.iter().map(|goal| match (self.missed() == Some(goal.as_str()), self.report.ended) {
@@ -128,7 +124,7 @@ impl<'a> Searched<'a> {
             }
             (false, _) => verdict(Standing::Broken, format!("{goal}: not judged, because the search did not finish")),
         });
-        let goals = goals.iter().enumerate().map(|(place, goal)| match (self.is_reached(place), self.report.ended) {
+        let goals = goals.iter().enumerate().map(|(index, goal)| match (self.is_reached(index), self.report.ended) {
             (true, _) => verdict(Standing::Held, format!("{goal} is reached in some run")),
             (false, Ended::Found) => verdict(Standing::Held, format!("{goal}: not reached before the search ended")),
             (false, _) => verdict(
@@ -136,10 +132,10 @@ impl<'a> Searched<'a> {
                 format!("{goal} was never reached: nothing is known about runs that reach it"),
             ),
         });
-        promises.chain(conditions).chain(ends).chain(goals).collect()
+        properties.chain(conditions).chain(ends).chain(goals).collect()
     }
 
-    fn kept(self) -> &'static str {
+    fn how_far_kept(self) -> &'static str {
         match self.report.ended {
             Ended::Complete => "kept in every state within these bounds",
             Ended::Found => "kept until the search ended",
@@ -154,7 +150,7 @@ impl<'a> Searched<'a> {
     pub fn is_as_expected(self) -> bool {
         let is_true = |claim: &Claim| self.is_true(claim);
         let found = self.report.found.is_some();
-        let is_shown = self.broken().is_some_and(|promise| self.expects_broken(promise))
+        let is_shown = self.broken().is_some_and(|property| self.expects_broken(property))
             || self.broken_condition().is_some_and(|condition| self.expects_false(condition));
         // A goal may be farther from the start than the failing run that ended the search.
         let goals =
@@ -170,12 +166,12 @@ impl<'a> Searched<'a> {
 
     fn is_true(self, claim: &Claim) -> bool {
         match claim {
-            Claim::Holds(promise) => {
+            Claim::Holds(property) => {
                 let unjudged = self.unjudged();
-                self.broken().is_none_or(|broken| !promise.parts().contains(&broken))
-                    && !promise.parts().iter().all(|part| unjudged.contains(part))
+                self.broken().is_none_or(|broken| !property.parts().contains(&broken))
+                    && !property.parts().iter().all(|part| unjudged.contains(part))
             }
-            Claim::Violated(promise) => self.broken().is_some_and(|broken| promise.parts().contains(&broken)),
+            Claim::Violated(property) => self.broken().is_some_and(|broken| property.parts().contains(&broken)),
             Claim::Always(invariant) => self.broken_condition() != Some(invariant.that.trim()),
             Claim::Not(claim) => !self.is_true(claim),
             _ => false,

@@ -20,10 +20,10 @@ fn summary(scenario: &Scenario, outage: Option<SimSpan>) -> Summary {
     let runner = pessimist_registry::standard().prepare(scenario).unwrap_or_else(|error| panic!("{error}"));
     let deployment = Deployment::new(scenario, outage).unwrap();
     let cases = deployment.cases(runner.as_ref());
-    let run = |place: usize, case: &dyn Runner| {
-        (0..3).map(|seed| deployment.run(case, seed, place == 0).unwrap().1).collect::<Vec<_>>()
+    let run = |index: usize, case: &dyn Runner| {
+        (0..3).map(|seed| deployment.run(case, seed, index == 0).unwrap().1).collect::<Vec<_>>()
     };
-    let runs: Vec<_> = cases.iter().enumerate().map(|(place, case)| run(place, case.as_ref())).collect();
+    let runs: Vec<_> = cases.iter().enumerate().map(|(index, case)| run(index, case.as_ref())).collect();
     deployment.summary(&runs)
 }
 
@@ -31,7 +31,7 @@ const ALONE: &str = "SingleLeader(primary: \"s1\")";
 
 #[test]
 fn the_costs_of_a_month_match_a_calculation_by_hand() {
-    let node = |place: u16| scenario(ALONE, "").plan.cluster.id(place.into());
+    let node = |index: u16| scenario(ALONE, "").plan.cluster.id(index.into());
     let [s1, s2, ann, bob] = [0, 1, 2, 3].map(node);
     let place = |name: &str, users: &[NodeId], servers: &[NodeId]| Place {
         name: name.to_owned(),
@@ -59,12 +59,12 @@ fn the_costs_of_a_month_match_a_calculation_by_hand() {
     };
     // One provider: 2 GB between its sites, 3 + 4 GB to users. Data from users costs nothing.
     let one = prices(vec![provider("P", &[0, 1], 10.0)]);
-    near(costs::of_run(&one, &places, &traffic, month), 20.0, 2.0 * 0.01 + 7.0 * 0.5, 9.0);
+    near(monthly_costs(&one, &places, &traffic, month), 20.0, 2.0 * 0.01 + 7.0 * 0.5, 9.0);
     // Two providers: the 2 GB leave the first one.
     let two = prices(vec![provider("P", &[0], 10.0), provider("Q", &[1], 30.0)]);
-    near(costs::of_run(&two, &places, &traffic, month), 40.0, 9.0 * 0.5, 9.0);
+    near(monthly_costs(&two, &places, &traffic, month), 40.0, 9.0 * 0.5, 9.0);
     // The same traffic in half the time is twice as much in a month.
-    near(costs::of_run(&two, &places, &traffic, SimTime(month.0 / 2)), 40.0, 18.0 * 0.5, 18.0);
+    near(monthly_costs(&two, &places, &traffic, SimTime(month.0 / 2)), 40.0, 18.0 * 0.5, 18.0);
 }
 
 #[test]
@@ -119,11 +119,11 @@ fn scenarios_without_users_or_servers_are_refused() {
     let manual = text.replace("until: \"2s\"", "faults: [(after: (event: 3), do: Crash(\"s1\"))], until: \"2s\"");
     let peers = "Scenario(title: \"Peers\", protocol: MultiLeader(), cluster: {\"leader\": [\"a\"]}, \
                  workload: [(at: \"1s\", by: \"a\", op: Get(\"x\"))])";
-    let told = [
+    let errors = [
         refused(&idle, None),
         refused(&manual, None),
         refused(peers, None),
         refused(&text, Some(SimSpan::seconds(1))),
     ];
-    insta::assert_snapshot!(told.join("\n"));
+    insta::assert_snapshot!(errors.join("\n"));
 }

@@ -7,7 +7,7 @@ use std::cell::RefCell;
 use std::io::Write;
 use std::rc::Rc;
 
-/// No event.
+/// The number that stands for a missing event.
 pub const NONE: u32 = u32::MAX;
 
 /// The stored data of an event.
@@ -21,14 +21,12 @@ pub struct Observation {
     pub causes: [u32; 2],
     /// The index in [`History::names`] of the kind of message, timer, fact or fault; the empty name for other events.
     pub name: u16,
-    /// The kind of event.
     pub kind: EventKind,
 }
 
 /// An operation and its result.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Ended {
-    /// The client.
     pub client: String,
     /// The request in short form: `x=1`.
     pub asked: String,
@@ -41,7 +39,6 @@ pub struct Ended {
 /// The data by which two runs are compared.
 #[derive(Clone, Debug, Default)]
 pub struct History {
-    /// The events, in order.
     pub events: Vec<Observation>,
     /// The names of the events, each once.
     pub names: Vec<String>,
@@ -60,7 +57,7 @@ impl History {
     pub fn add(&mut self, line: &str) -> Result<bool, String> {
         let (mut kind, mut time, mut causes, mut name, mut node) = (None, None, [NONE; 2], "", "");
         let mut content: Vec<(&str, &str)> = Vec::with_capacity(6);
-        for field in Fields::of(line) {
+        for field in Fields::from_line(line) {
             let (field, value) = field.ok_or("it is not a JSON object")?;
             match field {
                 "event" => kind = EventKind::ALL.into_iter().find(|kind| kind.name() == unquoted(value)),
@@ -82,22 +79,22 @@ impl History {
         if causes.iter().any(|cause| *cause != NONE && *cause as usize >= self.events.len()) {
             return Err("its cause has not happened yet".to_owned());
         }
-        let name = self.name(name);
+        let name = self.intern(name);
         self.events.push(Observation { key: digest(&content), time, causes, name, kind });
         self.note_operation(node, kind, &content);
         Ok(true)
     }
 
-    fn name(&mut self, name: &str) -> u16 {
+    /// Returns the index of a name, and adds the name if it is new.
+    fn intern(&mut self, name: &str) -> u16 {
         let known = self.names.iter().position(|known| known == name);
-        let place = known.unwrap_or_else(|| {
+        let index = known.unwrap_or_else(|| {
             self.names.push(name.to_owned());
             self.names.len() - 1
         });
-        place as u16
+        index as u16
     }
 
-    /// Returns the name of an event.
     pub fn name_of(&self, event: u32) -> &str {
         &self.names[usize::from(self.events[event as usize].name)]
     }
@@ -111,8 +108,12 @@ impl History {
                 let asked = serde_json::from_value(operation["op"].clone())
                     .map_or_else(|_| operation["op"].to_string(), |op: Op| op.to_string());
                 self.by_number.extend(operation["id"].as_u64().map(|id| (id, self.operations.len())));
-                let (client, told) = (node.to_owned(), "no answer".to_owned());
-                self.operations.push(Ended { client, asked, told, is_ok: false });
+                self.operations.push(Ended {
+                    client: node.to_owned(),
+                    asked,
+                    told: "no answer".to_owned(),
+                    is_ok: false,
+                });
             }
             EventKind::Fact => {
                 let is_end = |text: &&str| text.starts_with("{\"Returned\"") || text.starts_with("{\"TimedOut\"");
@@ -121,8 +122,8 @@ impl History {
                     Value::Null => (false, &fact["TimedOut"]),
                     returned => (true, returned),
                 };
-                let place = end["operation"].as_u64().and_then(|id| self.by_number.get(&id));
-                let Some(operation) = place.map(|place| &mut self.operations[*place]) else { return };
+                let index = end["operation"].as_u64().and_then(|id| self.by_number.get(&id));
+                let Some(operation) = index.map(|index| &mut self.operations[*index]) else { return };
                 match serde_json::from_value(end["outcome"].clone()) {
                     Ok(Outcome::Ok(pessimist_node::Datum::Absent)) if !operation.asked.starts_with("get ") => {
                         (operation.told, operation.is_ok) = ("ok".to_owned(), true);
@@ -161,7 +162,6 @@ impl Write for Reader {
     }
 }
 
-/// Removes the quotes around a string.
 fn unquoted(value: &str) -> &str {
     value.trim_matches('"')
 }
@@ -180,7 +180,7 @@ struct Fields<'a> {
 }
 
 impl<'a> Fields<'a> {
-    fn of(line: &'a str) -> Self {
+    fn from_line(line: &'a str) -> Self {
         Fields { line: line.trim(), at: 0 }
     }
 
@@ -256,7 +256,7 @@ mod tests {
     use super::*;
 
     fn fields(line: &str) -> Vec<Option<(&str, &str)>> {
-        Fields::of(line).collect()
+        Fields::from_line(line).collect()
     }
 
     #[test]

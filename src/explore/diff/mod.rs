@@ -71,7 +71,7 @@ pub fn compare(a: &History, b: &History, shown: usize) -> Difference {
     let same = |(a, b): &(&Observation, &Observation)| a.key == b.key;
     let same_before = a.events.iter().zip(&b.events).take_while(same).count();
     let common = a.events.iter().zip(&b.events).take(same_before);
-    let first_moved = common.enumerate().find(|(_, (a, b))| a.time != b.time).map(|(place, _)| place as u32);
+    let first_moved = common.enumerate().find(|(_, (a, b))| a.time != b.time).map(|(index, _)| index as u32);
     let pairs = of_a.iter().zip(&a.events).filter(|(twin, _)| **twin != NONE);
     let at_same_instant = pairs.filter(|(twin, event)| b.events[**twin as usize].time == event.time).count();
     Difference {
@@ -88,7 +88,7 @@ pub fn compare(a: &History, b: &History, shown: usize) -> Difference {
 fn twins(a: &History, b: &History) -> [Vec<u32>; 2] {
     let sorted = |history: &History| {
         let mut keys: Vec<(u64, u32)> =
-            history.events.iter().enumerate().map(|(place, event)| (event.key, place as u32)).collect();
+            history.events.iter().enumerate().map(|(index, event)| (event.key, index as u32)).collect();
         keys.sort_unstable();
         keys
     };
@@ -122,7 +122,7 @@ fn side(history: &History, twins: Vec<u32>, same_before: usize, shown: usize) ->
         parts_at: (same_before < twins.len()).then_some(same_before as u32),
         first_own,
         in_future: own_ids().filter(|id| future.get(*id as usize) == Some(&true)).count(),
-        telling: telling(history, own_ids(), shown),
+        telling: most_important(history, own_ids(), shown),
         own,
         twins,
     }
@@ -132,9 +132,9 @@ fn side(history: &History, twins: Vec<u32>, same_before: usize, shown: usize) ->
 /// their effects. `tip` itself is not included.
 fn future(history: &History, tip: u32) -> Vec<bool> {
     let mut within = vec![false; history.events.len()];
-    for (place, event) in history.events.iter().enumerate() {
+    for (index, event) in history.events.iter().enumerate() {
         let follows = |cause: &u32| *cause == tip || within.get(*cause as usize) == Some(&true);
-        within[place] = event.causes.iter().any(follows);
+        within[index] = event.causes.iter().any(follows);
     }
     within
 }
@@ -145,7 +145,7 @@ const FIRST: usize = 3;
 const ALIKE: usize = 2;
 
 /// Returns the first few of some events and the most important ones, in order.
-fn telling(history: &History, ids: impl Iterator<Item = u32>, shown: usize) -> Vec<u32> {
+fn most_important(history: &History, ids: impl Iterator<Item = u32>, shown: usize) -> Vec<u32> {
     let ids: Vec<u32> = ids.collect();
     let mut picked: Vec<u32> = ids.iter().copied().take(FIRST.min(shown)).collect();
     let weigh = |id: &u32| (std::cmp::Reverse(weight(history, *id)), *id);

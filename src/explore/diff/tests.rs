@@ -96,13 +96,15 @@ fn a_lost_message_changes_only_its_causal_future() {
 
 #[test]
 fn operations_are_matched_by_their_requests() {
-    let ended = |asked: &str, told: &str| {
-        let (client, asked, told) = ("c1".to_owned(), asked.to_owned(), told.to_owned());
-        Ended { client, asked, is_ok: told == "ok", told }
+    let ended = |asked: &str, answer: &str| Ended {
+        client: "c1".to_owned(),
+        asked: asked.to_owned(),
+        told: answer.to_owned(),
+        is_ok: answer == "ok",
     };
-    let of = |operations: &[Ended]| History { operations: operations.to_vec(), ..History::default() };
-    let a = of(&[ended("x=1", "ok"), ended("get x", "ok: 1"), ended("get x", "UNKNOWN")]);
-    let b = of(&[ended("get x", "ok: 1"), ended("x=1", "ok"), ended("get x", "ok: 1"), ended("y=2", "ok")]);
+    let history = |operations: &[Ended]| History { operations: operations.to_vec(), ..History::default() };
+    let a = history(&[ended("x=1", "ok"), ended("get x", "ok: 1"), ended("get x", "UNKNOWN")]);
+    let b = history(&[ended("get x", "ok: 1"), ended("x=1", "ok"), ended("get x", "ok: 1"), ended("y=2", "ok")]);
     let (alike, otherwise) = operations(&a, &b);
     assert_eq!(alike.into_iter().collect::<Vec<_>>(), [("ok".to_owned(), 1), ("ok: 1".to_owned(), 1)]);
     let expected =

@@ -15,18 +15,18 @@ mod tests;
 
 pub use plan::{Draws, Plan};
 
-use super::failure::broken_promise;
-use super::sweep::Trouble;
+use crate::failure::broken_promise;
+use crate::parallel::in_parallel;
+use crate::sweep::{Ending, Trouble, run_seed};
 use pessimist_check::{Feature, Property};
-use pessimist_kernel::{Rule, StopReason, Trigger};
+use pessimist_kernel::{Rule, Trigger};
 use pessimist_node::SortedSet;
-use pessimist_scenario::{Failure, Registry, Runner, Scenario};
-use plan::Field;
+use pessimist_scenario::{Registry, Runner, Scenario};
+use plan::Planner;
 use rand::RngExt;
 use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::SeedableRng;
 use rayon::ThreadPool;
-use rayon::prelude::*;
 
 /// Number of plans that run before the pool is updated: our choice.
 pub const GENERATION: u64 = 32;
@@ -35,7 +35,7 @@ pub const GENERATION: u64 = 32;
 /// Our choice.
 const AFRESH: u64 = 6;
 
-/// The same for a scenario that has random faults of its own. There a new seed reaches new states by itself, so each plan gets one.
+/// [`AFRESH`] for a scenario with random faults of its own. There a new seed reaches new states by itself, so each plan gets one.
 const AFRESH_WITH_FAULTS: u64 = 2;
 
 fn has_random_faults(scenario: &Scenario) -> bool {
@@ -69,22 +69,18 @@ pub struct Hunted {
     pub last_new: u64,
     /// The plan that breaks a promise, if one was found.
     pub found: Option<Prey>,
-    /// Whether the user interrupted the hunt.
     pub is_interrupted: bool,
 }
 
 /// A plan that breaks a promise.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Prey {
-    /// The plan.
     pub plan: Plan,
     /// The broken promise; `None` if the protocol's own code panicked.
     pub promise: Option<Property>,
-    /// The description of the failure.
     pub what: String,
 }
 
-/// The result of one run.
 struct Run {
     events: u32,
     features: Vec<Feature>,
@@ -92,11 +88,11 @@ struct Run {
 }
 
 /// Returns the random generator for one plan of a generation. Generation 0 is the unchanged scenario.
-fn draws(seed: u64, generation: u64, place: u64) -> Draws {
+fn draws(seed: u64, generation: u64, index: u64) -> Draws {
     let mut material = [0; 32];
     material[..8].copy_from_slice(&seed.to_le_bytes());
     material[8..16].copy_from_slice(&generation.to_le_bytes());
-    material[16..24].copy_from_slice(&place.to_le_bytes());
+    material[16..24].copy_from_slice(&index.to_le_bytes());
     ChaCha8Rng::from_seed(material)
 }
 
@@ -114,11 +110,10 @@ pub fn hunt(
     let (mut hunted, mut reached, mut plans) = (Hunted::default(), SortedSet::new(), Vec::new());
     let messages = runner.messages();
     let is_random = has_random_faults(scenario);
-    let mut generation = vec![Plan::of(scenario)];
+    let mut generation = vec![Plan::from_scenario(scenario)];
     for number in 1.. {
-        let runs = pool.install(|| {
-            let one = |plan: &Plan| ask().then(|| run(registry, scenario, plan));
-            generation.par_iter().map(one).collect::<Vec<_>>()
+        let runs = in_parallel(Some(pool), generation.len(), &|index| {
+            ask().then(|| run(registry, scenario, &generation[index]))
         });
         for (plan, run) in generation.iter().zip(runs) {
             let Some(run) = run.transpose()? else {
@@ -134,8 +129,8 @@ pub fn hunt(
                 hunted.last_new = hunted.runs;
             }
             (hunted.pool, hunted.features) = (plans.len(), reached.len());
-            if let Some((promise, what)) = run.broken {
-                hunted.found = Some(Prey { plan: plan.clone(), promise, what });
+            if let Some((property, what)) = run.broken {
+                hunted.found = Some(Prey { plan: plan.clone(), promise: property, what });
                 return Ok(hunted);
             }
         }
@@ -143,24 +138,31 @@ pub fn hunt(
         if left == 0 {
             break;
         }
-        let field = Field::new(scenario, &messages, reached.iter().filter_map(|feature: &Feature| feature.fact()));
-        generation =
-            (0..left.min(GENERATION)).map(|place| bred(&field, &plans, (hunt, is_random), (number, place))).collect();
+        let planner =
+            Planner::new(scenario, &messages, reached.iter().filter_map(|feature: &Feature| feature.fact()));
+        generation = (0..left.min(GENERATION))
+            .map(|index| next_plan(&planner, &plans, (hunt, is_random), (number, index)))
+            .collect();
     }
     Ok(hunted)
 }
 
 /// Makes the next plan: a changed one from the pool, or a new one. `is_random` tells whether the scenario has random faults of its own.
-fn bred(field: &Field, plans: &[Plan], (hunt, is_random): (Hunt, bool), (generation, place): (u64, u64)) -> Plan {
+fn next_plan(
+    planner: &Planner,
+    plans: &[Plan],
+    (hunt, is_random): (Hunt, bool),
+    (generation, index): (u64, u64),
+) -> Plan {
     let afresh = if is_random { AFRESH_WITH_FAULTS } else { AFRESH };
-    let mut draws = draws(hunt.seed, generation, place);
+    let mut draws = draws(hunt.seed, generation, index);
     if !hunt.guided || plans.is_empty() || draws.random_range(0..afresh) == 0 {
-        return field.afresh(&mut draws);
+        return planner.afresh(&mut draws);
     }
     // Later plans reached rarer states, so of two random plans the later one is used.
     let mut one = || draws.random_range(0..plans.len());
     let (parent, mate) = (one().max(one()), one());
-    let plan = field.changed(&plans[parent], &plans[mate], &mut draws);
+    let plan = planner.changed(&plans[parent], &plans[mate], &mut draws);
     if is_random { plan.reseeded(&mut draws) } else { plan }
 }
 
@@ -168,17 +170,11 @@ fn run(registry: &Registry, scenario: &Scenario, plan: &Plan) -> Result<Run, Tro
     let changed = plan.scenario(scenario).and_then(|changed| Ok((registry.prepare(&changed)?, changed)));
     // The scenario was already parsed and prepared, so an error here is a mistake in the added faults.
     let (runner, changed) = changed.unwrap_or_else(|mistake| panic!("the hunt added an invalid fault: {mistake}"));
-    let (judged, features) = match runner.cover(plan.seed) {
-        Ok(covered) => covered,
-        Err(Failure::Panicked(text)) => {
-            let what = format!("the protocol's own code panicked: {text}");
-            return Ok(Run { events: 0, features: vec![], broken: Some((None, what)) });
+    Ok(match run_seed(runner.as_ref(), plan.seed, true)? {
+        Ending::Finished(judged, features) => {
+            let broken = broken_promise(&changed, &judged).map(|(property, what)| (Some(property), what));
+            Run { events: judged.events, features, broken }
         }
-        Err(failure) => return Err(Trouble::Failed(failure)),
-    };
-    if let StopReason::Events | StopReason::Standstill = judged.over {
-        return Err(Trouble::Endless(judged.over, judged.end));
-    }
-    let broken = broken_promise(&changed, &judged).map(|(promise, what)| (Some(promise), what));
-    Ok(Run { events: judged.events, features, broken })
+        Ending::Panicked(what) => Run { events: 0, features: vec![], broken: Some((None, what)) },
+    })
 }

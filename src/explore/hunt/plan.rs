@@ -2,7 +2,7 @@
 
 use pessimist_kernel::CLIENTS;
 use pessimist_node::{FactKind, SimSpan};
-use pessimist_scenario::syntax::{Body, Field as Named, Kind, Node, parse};
+use pessimist_scenario::syntax::{Field, Kind, Node, parse};
 use pessimist_scenario::{Diagnostic, Scenario};
 use rand::RngExt;
 use rand::seq::IndexedRandom;
@@ -12,8 +12,8 @@ use rand_chacha::ChaCha8Rng;
 pub type Draws = ChaCha8Rng;
 
 /// Maximum number of faults in a new plan, and in any plan: our choices.
-const FRESH: u64 = 24;
-const MOST: usize = 48;
+const MAX_NEW_FAULTS: u64 = 24;
+const MAX_FAULTS: usize = 48;
 
 /// Upper limit of random seeds, so that they are short enough to type.
 const SEEDS: u64 = 1_000_000;
@@ -21,13 +21,10 @@ const SEEDS: u64 = 1_000_000;
 /// A seed, and the faults that are added to a scenario.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Plan {
-    /// The seed.
     pub seed: u64,
-    /// The faults.
     pub faults: Vec<Planned>,
 }
 
-/// A fault that is added.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Planned {
     when: When,
@@ -113,7 +110,7 @@ fn millis(span: SimSpan) -> String {
 
 impl Plan {
     /// Returns the plan of the unchanged scenario.
-    pub fn of(scenario: &Scenario) -> Self {
+    pub fn from_scenario(scenario: &Scenario) -> Self {
         Plan { seed: scenario.plan.seed, faults: vec![] }
     }
 
@@ -135,7 +132,7 @@ impl Plan {
     fn tree(&self, scenario: &Scenario, expect: Option<&str>) -> Node {
         let read = |text: &str| parse(text).unwrap_or_else(|mistake| panic!("{text}: {mistake:?}"));
         let mut tree = scenario.tree.clone();
-        if let Kind::Record(Body::Fields(fields)) | Kind::Word(_, Some(Body::Fields(fields))) = &mut tree.kind {
+        if let Some(fields) = tree.fields_mut() {
             fields.retain(|field| field.name != "ask" && field.name != "explore");
             let added = self.faults.iter().map(|fault| read(&fault.written()));
             match &mut field(fields, "faults", || read("[]")).kind {
@@ -152,23 +149,23 @@ impl Plan {
 }
 
 /// Returns the field with this name, and adds it first if it is missing.
-fn field<'a>(fields: &'a mut Vec<Named>, name: &str, missing: impl FnOnce() -> Node) -> &'a mut Node {
-    let place = fields.iter().position(|field| field.name == name).unwrap_or_else(|| {
-        fields.push(Named { name: name.to_owned(), name_span: 0..0, value: missing() });
+fn field<'a>(fields: &'a mut Vec<Field>, name: &str, missing: impl FnOnce() -> Node) -> &'a mut Node {
+    let index = fields.iter().position(|field| field.name == name).unwrap_or_else(|| {
+        fields.push(Field { name: name.to_owned(), name_span: 0..0, value: missing() });
         fields.len() - 1
     });
-    &mut fields[place].value
+    &mut fields[index].value
 }
 
-/// The material for plans: nodes, messages, facts and the end of the run.
-pub struct Field<'a> {
+/// Makes random plans for a scenario's servers, messages and facts.
+pub struct Planner<'a> {
     nodes: Vec<&'a str>,
     messages: &'a [&'static str],
     facts: Vec<FactKind>,
     until: SimSpan,
 }
 
-impl<'a> Field<'a> {
+impl<'a> Planner<'a> {
     /// Collects the servers of a scenario, the messages of its protocol, and the facts that were seen.
     pub fn new(scenario: &'a Scenario, messages: &'a [&'static str], facts: impl Iterator<Item = FactKind>) -> Self {
         let cluster = &scenario.plan.cluster;
@@ -176,7 +173,7 @@ impl<'a> Field<'a> {
             let id = cluster.find(name).expect("the cluster has its own nodes");
             cluster.groups().len() == 1 || !cluster.group(CLIENTS).contains(&id)
         };
-        Field {
+        Planner {
             nodes: cluster.names().iter().map(String::as_str).filter(is_server).collect(),
             messages,
             facts: facts.collect(),
@@ -186,7 +183,7 @@ impl<'a> Field<'a> {
 
     /// Makes a new plan that is independent of others.
     pub fn afresh(&self, draws: &mut Draws) -> Plan {
-        let count = spread(1, FRESH, draws) as usize;
+        let count = spread(1, MAX_NEW_FAULTS, draws) as usize;
         Plan { seed: draws.random_range(0..SEEDS), faults: (0..count).map(|_| self.fault(draws)).collect() }
     }
 
@@ -196,19 +193,19 @@ impl<'a> Field<'a> {
         for _ in 0..draws.random_range(1..=4) {
             self.change(&mut plan, mate, draws);
         }
-        plan.faults.truncate(MOST);
+        plan.faults.truncate(MAX_FAULTS);
         plan
     }
 
     fn change(&self, plan: &mut Plan, mate: &Plan, draws: &mut Draws) {
-        let place = (!plan.faults.is_empty()).then(|| draws.random_range(0..plan.faults.len()));
-        match (draws.random_range(0..10), place) {
+        let index = (!plan.faults.is_empty()).then(|| draws.random_range(0..plan.faults.len()));
+        match (draws.random_range(0..10), index) {
             (0..=2, _) | (_, None) => plan.faults.push(self.fault(draws)),
-            (3, Some(place)) => drop(plan.faults.remove(place)),
+            (3, Some(index)) => drop(plan.faults.remove(index)),
             (4, _) => plan.seed = draws.random_range(0..SEEDS),
-            (5 | 6, Some(place)) => self.moved(&mut plan.faults[place].when, draws),
-            (7, Some(place)) => plan.faults[place].lasting = self.lasting(draws),
-            (8, Some(place)) => plan.faults[place].what = self.what(draws),
+            (5 | 6, Some(index)) => self.moved(&mut plan.faults[index].when, draws),
+            (7, Some(index)) => plan.faults[index].lasting = self.lasting(draws),
+            (8, Some(index)) => plan.faults[index].what = self.what(draws),
             (_, Some(_)) => plan.faults.extend(mate.faults.choose(draws).cloned()),
         }
     }
@@ -289,8 +286,8 @@ impl<'a> Field<'a> {
     fn cut(&self, draws: &mut Draws) -> What {
         let mut sides = [vec![], vec![]];
         let alone = draws.random_range(0..self.nodes.len());
-        for (place, node) in self.nodes.iter().enumerate() {
-            let is_left = place == alone || (place != (alone + 1) % self.nodes.len() && draws.random_bool(0.4));
+        for (index, node) in self.nodes.iter().enumerate() {
+            let is_left = index == alone || (index != (alone + 1) % self.nodes.len() && draws.random_bool(0.4));
             sides[usize::from(!is_left)].push((*node).to_owned());
         }
         What::Cut(sides)

@@ -13,13 +13,13 @@ fn random_faults_can_be_parsed() {
     let registry = pessimist_registry::standard();
     let messages = registry.prepare(&scenario).unwrap().messages();
     let facts = [pessimist_node::FactKind::Voted, pessimist_node::FactKind::BecameLeader];
-    let field = Field::new(&scenario, &messages, facts.into_iter());
+    let planner = Planner::new(&scenario, &messages, facts.into_iter());
     let mut kinds: SortedMap<String, u32> = SortedMap::new();
-    let mut plan = field.afresh(&mut draws(0, 0, 0));
-    for place in 1..60 {
-        let mut draws = draws(7, 1, place);
-        let mate = field.afresh(&mut draws);
-        plan = field.changed(&plan, &mate, &mut draws);
+    let mut plan = planner.afresh(&mut draws(0, 0, 0));
+    for index in 1..60 {
+        let mut draws = draws(7, 1, index);
+        let mate = planner.afresh(&mut draws);
+        plan = planner.changed(&plan, &mate, &mut draws);
         for plan in [&mate, &plan] {
             let read = plan.scenario(&scenario).unwrap_or_else(|mistake| panic!("{mistake}"));
             registry.prepare(&read).unwrap_or_else(|mistake| panic!("{mistake}"));
@@ -41,7 +41,7 @@ fn random_faults_can_be_parsed() {
 #[test]
 fn every_plan_has_its_own_random_numbers() {
     let mut seen = SortedSet::new();
-    for (seed, generation, place) in [(0, 0, 0), (0, 0, 1), (0, 1, 0), (1, 0, 0)] {
-        assert!(seen.insert(draws(seed, generation, place).random_range(0..u64::MAX)));
+    for (seed, generation, index) in [(0, 0, 0), (0, 0, 1), (0, 1, 0), (1, 0, 0)] {
+        assert!(seen.insert(draws(seed, generation, index).random_range(0..u64::MAX)));
     }
 }

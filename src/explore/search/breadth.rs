@@ -4,11 +4,11 @@
 //! shard stores new states: the fingerprint of a state determines its shard, and each shard adds the units' states in
 //! the order of the units. So the result does not depend on the number of workers.
 
-use super::path::{lowest, retrace};
-use super::report::{Ask, Ended, Found, Looked, Marks, Options, Report, Trouble};
 use super::visited::{NONE, StateId, Visited};
+use super::{Ask, Ended, Found, Looked, Marks, Options, Path, Report, Trouble, lowest, refuse_flaw};
+use crate::parallel::in_parallel;
 use pessimist_kernel::search::{Arrivals, Desk, Flaw, Print, Renumber, Space, Successors};
-use rayon::prelude::*;
+use std::sync::Mutex;
 
 /// The number of shards, the number of states in a unit, and the number of units after which new states are added.
 /// Our choices. If several equally short runs fail, these numbers determine which one is found first.
@@ -26,9 +26,9 @@ struct Waiting {
 }
 
 impl Waiting {
-    fn state(&self, place: usize) -> &[u32] {
-        let start = if place == 0 { 0 } else { self.ends[place - 1] as usize };
-        &self.words[start..self.ends[place] as usize]
+    fn state(&self, index: usize) -> &[u32] {
+        let start = if index == 0 { 0 } else { self.ends[index - 1] as usize };
+        &self.words[start..self.ends[index] as usize]
     }
 
     fn push(&mut self, state: &[u32], id: StateId, arrivals: Arrivals) -> &mut [u32] {
@@ -47,7 +47,7 @@ impl Waiting {
 
 /// The states that one unit found for one shard.
 #[derive(Default)]
-struct New {
+struct NewStates {
     words: Vec<u32>,
     ends: Vec<u32>,
     prints: Vec<Print>,
@@ -57,7 +57,7 @@ struct New {
 
 /// The result of one unit.
 struct Unit {
-    new: Vec<New>,
+    new: Vec<NewStates>,
     transitions: u64,
     ends: u64,
     met: u64,
@@ -65,23 +65,23 @@ struct Unit {
     hit: Option<(StateId, Print, u32)>,
 }
 
-/// A cache of fingerprints that a unit found recently, so that repeated states are skipped early. Each place holds
+/// A cache of fingerprints that a unit found recently, so that repeated states are skipped early. Each slot holds
 /// one fingerprint.
-struct Late(Vec<Print>);
+struct RecentPrints(Vec<Print>);
 
-impl Late {
+impl RecentPrints {
     /// The size of the cache. Our choice: about as many states as a unit finds if they are small, and few enough for
     /// a core's own cache.
-    const PLACES: usize = 1 << 12;
+    const SLOTS: usize = 1 << 12;
 
     fn new() -> Self {
-        Late(vec![0; Self::PLACES])
+        RecentPrints(vec![0; Self::SLOTS])
     }
 
     /// Returns whether a state is not in the cache, and adds it.
     fn is_new(&mut self, print: Print) -> bool {
-        let place = &mut self.0[(print >> 64) as usize % Self::PLACES];
-        std::mem::replace(place, print) != print
+        let slot = &mut self.0[(print >> 64) as usize % Self::SLOTS];
+        std::mem::replace(slot, print) != print
     }
 }
 
@@ -89,8 +89,8 @@ fn shard_of(print: Print) -> usize {
     print as usize % SHARDS
 }
 
-fn id_of(shard: usize, place: u32) -> StateId {
-    place * SHARDS as u32 + shard as u32
+fn id_of(shard: usize, index: u32) -> StateId {
+    index * SHARDS as u32 + shard as u32
 }
 
 struct Breadth<'a> {
@@ -105,8 +105,7 @@ struct Breadth<'a> {
 }
 
 pub fn search(space: &mut dyn Space, marks: Marks, options: &Options, ask: &mut Ask<'_>) -> Result<Report, Flaw> {
-    let limits = options.limits;
-    let pool = rayon::ThreadPoolBuilder::new().num_threads(options.jobs).build().expect("threads can be started");
+    let (limits, pool) = (options.limits, options.pool());
     let mut breadth = Breadth::new(space, marks, options);
     if let Some(mark) = lowest(space.start().2 & marks.never) {
         breadth.found(space, &[], mark);
@@ -118,7 +117,7 @@ pub fn search(space: &mut dyn Space, marks: Marks, options: &Options, ask: &mut 
         for (round, units) in units.chunks(ROUND).enumerate() {
             let hit = pool.install(|| breadth.round(space, units))?;
             if let Some((from, print, mark)) = hit {
-                let mut prints = breadth.way_to(from);
+                let mut prints = breadth.path_to(from);
                 prints.push(print);
                 breadth.found(space, &prints, mark);
                 return Ok(breadth.end(space));
@@ -128,12 +127,8 @@ pub fn search(space: &mut dyn Space, marks: Marks, options: &Options, ask: &mut 
                 + breadth.next.iter().map(|next| next.ids.len()).sum::<usize>();
             let report = &breadth.report;
             let looked = Looked { states: report.states, depth: report.depth, waiting: left as u64 };
-            if let Some(over) = limits.over(report.states, breadth.bytes(), left as u64) {
-                breadth.report.ended = over;
-                return Ok(breadth.end(space));
-            }
-            if !ask(looked) {
-                breadth.report.ended = Ended::Interrupted;
+            if let Some(ended) = limits.reason_to_end(looked, breadth.bytes(), ask) {
+                breadth.report.ended = ended;
                 return Ok(breadth.end(space));
             }
         }
@@ -166,8 +161,8 @@ impl<'a> Breadth<'a> {
         let (state, print, met) = space.start();
         let print = if options.symmetry { space.canonical(&mut space.desk(), &state) } else { print };
         let shard = shard_of(print);
-        let place = breadth.visited[shard].insert(print, NONE).expect("the first state is new");
-        breadth.waiting[shard].push(&state, id_of(shard, place), Arrivals::UNKNOWN);
+        let index = breadth.visited[shard].insert(print, NONE).expect("the first state is new");
+        breadth.waiting[shard].push(&state, id_of(shard, index), Arrivals::UNKNOWN);
         breadth.report.met = met;
         breadth
     }
@@ -202,24 +197,20 @@ impl<'a> Breadth<'a> {
         units: &[(usize, std::ops::Range<usize>)],
     ) -> Result<Option<(StateId, Print, u32)>, Flaw> {
         let shared = &*space;
-        let worked: Vec<(Unit, Desk)> = units
-            .par_iter()
-            .map(|(shard, places)| self.work(shared, &self.waiting[*shard], places.clone()))
-            .collect();
+        let worked = in_parallel(None, units.len(), &|index| {
+            let (shard, indices) = &units[index];
+            self.expand_unit(shared, &self.waiting[*shard], indices.clone())
+        });
         let (units, desks): (Vec<Unit>, Vec<Desk>) = worked.into_iter().unzip();
         let renumbers = space.settle(desks);
-        let desk = space.desk();
-        if let Some(flaw) = space.flaw(&desk) {
-            return Err(flaw.clone());
-        }
+        refuse_flaw(space, &space.desk())?;
         let (nearer, options) = (&self.nearer, self.options);
-        let shards = self.visited.par_iter_mut().zip(self.next.par_iter_mut()).enumerate();
-        let twins: Vec<Vec<Twins>> = shards
-            .map(|(shard, (visited, next))| {
-                take_in((shard, nearer[shard]), visited, next, &units, &renumbers, options)
-            })
-            .collect();
-        if twins.iter().flatten().any(|(one, other)| !goes_on_alike(space, one, other)) {
+        let shards: Vec<_> = self.visited.iter_mut().zip(&mut self.next).map(Mutex::new).collect();
+        let twins = in_parallel(None, SHARDS, &|shard| {
+            let (visited, next) = &mut *shards[shard].lock().expect("only this job uses the shard");
+            add_to_shard((shard, nearer[shard]), visited, next, &units, &renumbers, options)
+        });
+        if twins.iter().flatten().any(|(one, other)| !have_same_successors(space, one, other)) {
             return Err(Flaw::NotAlike);
         }
         for unit in &units {
@@ -233,12 +224,12 @@ impl<'a> Breadth<'a> {
     }
 
     /// Returns the fingerprints on the path to a state, without that of the start.
-    fn way_to(&self, mut id: StateId) -> Vec<Print> {
+    fn path_to(&self, mut id: StateId) -> Vec<Print> {
         let mut prints = Vec::new();
         while id != NONE {
-            let (visited, place) = (&self.visited[id as usize % SHARDS], id / SHARDS as u32);
-            prints.push(visited.print(place));
-            id = visited.note(place);
+            let (visited, index) = (&self.visited[id as usize % SHARDS], id / SHARDS as u32);
+            prints.push(visited.print(index));
+            id = visited.note(index);
         }
         prints.pop();
         prints.reverse();
@@ -247,7 +238,7 @@ impl<'a> Breadth<'a> {
 
     fn found(&mut self, space: &dyn Space, prints: &[Print], mark: u32) {
         let mut desk = space.desk();
-        let path = retrace(space, &mut desk, prints, Some(mark), self.options.symmetry);
+        let path = retrace(space, &mut desk, prints, mark, self.options.symmetry);
         let schedule = space.schedule(&path, &mut desk);
         self.report.depth = self.report.depth.max(path.len() as u32);
         self.report.met |= 1 << mark;
@@ -256,16 +247,16 @@ impl<'a> Breadth<'a> {
     }
 
     /// Computes the successors of some states.
-    fn work(&self, space: &dyn Space, waiting: &Waiting, places: std::ops::Range<usize>) -> (Unit, Desk) {
+    fn expand_unit(&self, space: &dyn Space, waiting: &Waiting, indices: std::ops::Range<usize>) -> (Unit, Desk) {
         let Options { reduction, symmetry, .. } = *self.options;
         let mut desk = space.desk();
-        let (mut next, mut late) = (Successors::default(), Late::new());
-        let new = (0..SHARDS).map(|_| New::default()).collect();
+        let (mut next, mut recent) = (Successors::default(), RecentPrints::new());
+        let new = (0..SHARDS).map(|_| NewStates::default()).collect();
         let mut unit = Unit { new, transitions: 0, ends: 0, met: 0, hit: None };
-        for place in places {
+        for index in indices {
             next.clear();
-            let arrivals = if reduction { waiting.arrivals[place] } else { Arrivals::UNKNOWN };
-            space.expand(&mut desk, waiting.state(place), arrivals, &mut next);
+            let arrivals = if reduction { waiting.arrivals[index] } else { Arrivals::UNKNOWN };
+            space.expand(&mut desk, waiting.state(index), arrivals, &mut next);
             unit.transitions += next.len() as u64;
             unit.ends += u64::from(next.is_empty() && !next.is_held_back && !next.is_reduced);
             for at in 0..next.len() {
@@ -274,10 +265,10 @@ impl<'a> Breadth<'a> {
                 if unit.hit.is_none()
                     && let Some(mark) = lowest(next.marks[at] & self.marks.never)
                 {
-                    unit.hit = Some((waiting.ids[place], print, mark));
+                    unit.hit = Some((waiting.ids[index], print, mark));
                 }
                 // A reduction needs every path on which a state is reached.
-                if !reduction && !late.is_new(print) {
+                if !reduction && !recent.is_new(print) {
                     continue;
                 }
                 let shard = shard_of(print);
@@ -287,7 +278,7 @@ impl<'a> Breadth<'a> {
                     new.words.extend_from_slice(next.state(at));
                     new.ends.push(new.words.len() as u32);
                     new.prints.push(print);
-                    new.parents.push(waiting.ids[place]);
+                    new.parents.push(waiting.ids[index]);
                     new.arrivals.push(next.actions[at].arrival(next.seen[at]));
                 }
             }
@@ -295,11 +286,8 @@ impl<'a> Breadth<'a> {
         (unit, desk)
     }
 
-    fn end(mut self, space: &dyn Space) -> Report {
-        self.report.bytes = self.visited.iter().map(|visited| visited.bytes() as u64).sum();
-        self.report.parts = space.sizes();
-        self.report.looked_at_clocks = space.looked_at_clocks();
-        self.report
+    fn end(self, space: &dyn Space) -> Report {
+        self.report.end(space, self.visited.iter().map(Visited::bytes).sum())
     }
 }
 
@@ -312,7 +300,7 @@ const TWINS: usize = 2;
 /// Adds the states that units have found for one shard, in the order of the units. The first `nearer` states of the
 /// shard are nearer to the start. For each of the others, if a reduction is used, it records the ways in which the
 /// state was reached. If symmetry is used, returns some twins.
-fn take_in(
+fn add_to_shard(
     (shard, nearer): (usize, u32),
     visited: &mut Visited,
     next: &mut Waiting,
@@ -328,12 +316,12 @@ fn take_in(
             let end = new.ends[at] as usize;
             let state = &new.words[start..end];
             start = end;
-            if let Some(place) = visited.insert(*print, new.parents[at]) {
-                renumber.apply(next.push(state, id_of(shard, place), new.arrivals[at]));
+            if let Some(index) = visited.insert(*print, new.parents[at]) {
+                renumber.apply(next.push(state, id_of(shard, index), new.arrivals[at]));
                 continue;
             }
-            let known = visited.find(*print).and_then(|place| place.checked_sub(nearer));
-            let Some(known) = known.map(|place| place as usize) else { continue };
+            let known = visited.find(*print).and_then(|index| index.checked_sub(nearer));
+            let Some(known) = known.map(|index| index as usize) else { continue };
             if options.reduction {
                 next.arrivals[known] = next.arrivals[known].and(new.arrivals[at]);
             }
@@ -347,8 +335,30 @@ fn take_in(
     twins
 }
 
+/// Finds the path from the start through the states with these fingerprints. The list does not include the start. The
+/// last step must set `mark`.
+fn retrace(space: &dyn Space, desk: &mut Desk, prints: &[Print], mark: u32, symmetry: bool) -> Path {
+    let mut state = space.start().0;
+    let mut next = Successors::default();
+    let mut path = Path::new();
+    for (index, print) in prints.iter().enumerate() {
+        next.clear();
+        space.expand(desk, &state, Arrivals::UNKNOWN, &mut next);
+        let needed = (index + 1 == prints.len()).then_some(mark);
+        let is_there = |at: usize, desk: &mut Desk| match symmetry {
+            false => next.prints[at] == *print,
+            true => space.canonical(desk, next.state(at)) == *print,
+        };
+        let is_it = |at: &usize| is_there(*at, desk) && needed.is_none_or(|mark| next.marks[*at] >> mark & 1 == 1);
+        let at = (0..next.len()).find(is_it).expect("the path of a search can be repeated");
+        path.push((state, next.actions[at]));
+        state = next.state(at).to_vec();
+    }
+    path
+}
+
 /// Returns whether the successors of two twins are the same except for names.
-fn goes_on_alike(space: &dyn Space, one: &[u32], other: &[u32]) -> bool {
+fn have_same_successors(space: &dyn Space, one: &[u32], other: &[u32]) -> bool {
     let mut desk = space.desk();
     let [one, other] = [one, other].map(|state| {
         let mut next = Successors::default();

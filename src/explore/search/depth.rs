@@ -9,9 +9,8 @@
 //! as a step back to a state on the current path. A state without successors is not an end if only an exhausted
 //! budget prevents them.
 
-use super::path::{Path, lowest};
-use super::report::{Ask, Ended, Found, Looked, Marks, Options, Report, Trouble};
 use super::visited::Visited;
+use super::{Ask, Ended, Found, Looked, Marks, Options, Path, Report, Trouble, lowest, refuse_flaw};
 use pessimist_kernel::search::{Arrivals, Desk, Flaw, Print, Space, Successors};
 use pessimist_node::SortedMap;
 
@@ -19,7 +18,7 @@ use pessimist_node::SortedMap;
 const ASK_EVERY: u64 = 1 << 12;
 
 /// A state on the current path, its successors, and the number of successors that were already visited.
-struct Here {
+struct PathEntry {
     state: Vec<u32>,
     print: Print,
     next: Successors,
@@ -30,11 +29,11 @@ struct Depth<'a> {
     space: &'a dyn Space,
     desk: Desk,
     visited: Visited,
-    way: Vec<Here>,
+    path: Vec<PathEntry>,
     /// Unused path entries, kept so that their memory can be reused.
-    spare: Vec<Here>,
+    spare: Vec<PathEntry>,
     /// The states on the current path, each with its distance from the start.
-    on_way: SortedMap<Print, usize>,
+    on_path: SortedMap<Print, usize>,
     marks: Marks,
     report: Report,
 }
@@ -47,9 +46,9 @@ pub fn search(space: &mut dyn Space, marks: Marks, options: &Options, ask: &mut 
         space: &*space,
         desk: space.desk(),
         visited: Visited::new(),
-        way: Vec::new(),
+        path: Vec::new(),
         spare: Vec::new(),
-        on_way: SortedMap::new(),
+        on_path: SortedMap::new(),
         marks,
         report,
     };
@@ -60,7 +59,7 @@ pub fn search(space: &mut dyn Space, marks: Marks, options: &Options, ask: &mut 
     }
     let mut looked_at = 0u64;
     while depth.report.found.is_none()
-        && let Some(here) = depth.way.last_mut()
+        && let Some(here) = depth.path.last_mut()
     {
         let at = here.at;
         if at == here.next.len() {
@@ -74,64 +73,56 @@ pub fn search(space: &mut dyn Space, marks: Marks, options: &Options, ask: &mut 
             depth.found(mark, Trouble::Broken);
             break;
         }
-        let far = depth.way.len() as u32;
+        let distance = depth.path.len() as u32;
         if marks.eventually != 0 && depth.closes_cycle(print) {
             break;
         }
-        let known = depth.visited.find(print).map(|place| (place, depth.visited.note(place)));
+        let known = depth.visited.find(print).map(|index| (index, depth.visited.note(index)));
         match known {
-            None => _ = depth.visited.insert(print, far),
-            Some((place, before)) if limits.depth.is_some() && before > far => depth.visited.set_note(place, far),
+            None => _ = depth.visited.insert(print, distance),
+            Some((index, before)) if limits.depth.is_some() && before > distance => {
+                depth.visited.set_note(index, distance)
+            }
             Some(_) => continue,
         }
-        depth.report.depth = depth.report.depth.max(far);
-        if limits.depth.is_some_and(|most| far >= most) {
+        depth.report.depth = depth.report.depth.max(distance);
+        if limits.depth.is_some_and(|most| distance >= most) {
             continue;
         }
-        let state = depth.way[far as usize - 1].next.state(at).to_vec();
+        let state = depth.path[distance as usize - 1].next.state(at).to_vec();
         let is_first = known.is_none_or(|(_, before)| limits.depth.is_some_and(|most| before >= most));
         depth.enter(&state, print, is_first);
         looked_at += 1;
-        if let Some(flaw) = depth.space.flaw(&depth.desk) {
-            return Err(flaw.clone());
-        }
+        refuse_flaw(depth.space, &depth.desk)?;
         if looked_at.is_multiple_of(ASK_EVERY) {
-            let (states, waiting) = (depth.visited.len() as u64, depth.way.len() as u64);
-            if let Some(over) = limits.over(states, depth.visited.bytes() as u64, waiting) {
-                depth.report.ended = over;
-                break;
-            }
-            if !ask(Looked { states, depth: far, waiting }) {
-                depth.report.ended = Ended::Interrupted;
+            let looked =
+                Looked { states: depth.visited.len() as u64, depth: distance, waiting: depth.path.len() as u64 };
+            if let Some(ended) = limits.reason_to_end(looked, depth.visited.bytes() as u64, ask) {
+                depth.report.ended = ended;
                 break;
             }
         }
     }
-    if let Some(flaw) = depth.space.flaw(&depth.desk) {
-        return Err(flaw.clone());
-    }
+    refuse_flaw(depth.space, &depth.desk)?;
     let mut report = depth.report;
     if let (Ended::Complete, Some(most)) = (report.ended, limits.depth) {
-        let places = 0..depth.visited.len() as u32;
-        match places.filter(|place| depth.visited.note(*place) >= most).count() as u64 {
+        let indices = 0..depth.visited.len() as u32;
+        match indices.filter(|index| depth.visited.note(*index) >= most).count() as u64 {
             0 => {}
             beyond => report.ended = Ended::Depth(beyond),
         }
     }
     report.states = depth.visited.len() as u64;
-    report.bytes = depth.visited.bytes() as u64;
-    let desk = depth.desk;
+    let Depth { desk, visited, .. } = depth;
     space.settle(vec![desk]);
-    report.parts = space.sizes();
-    report.looked_at_clocks = space.looked_at_clocks();
-    Ok(report)
+    Ok(report.end(space, visited.bytes()))
 }
 
 impl Depth<'_> {
     /// Adds a state to the path and computes its successors. Counts them only if the state is expanded for the first
     /// time.
     fn enter(&mut self, state: &[u32], print: Print, is_first: bool) {
-        let fresh = || Here { state: Vec::new(), print: 0, next: Successors::default(), at: 0 };
+        let fresh = || PathEntry { state: Vec::new(), print: 0, next: Successors::default(), at: 0 };
         let mut here = self.spare.pop().unwrap_or_else(fresh);
         here.state.clear();
         here.state.extend_from_slice(state);
@@ -144,33 +135,33 @@ impl Depth<'_> {
             self.report.ends += u64::from(is_end);
         }
         if self.marks.eventually != 0 {
-            self.on_way.insert(print, self.way.len());
+            self.on_path.insert(print, self.path.len());
         }
-        self.way.push(here);
+        self.path.push(here);
         if is_end && let Some(mark) = lowest(self.marks.eventually & !self.space.achieved(&self.desk, state)) {
             self.found(mark, Trouble::Missed);
         }
     }
 
     fn leave(&mut self) {
-        if let Some(here) = self.way.pop() {
-            self.on_way.remove(&here.print);
+        if let Some(here) = self.path.pop() {
+            self.on_path.remove(&here.print);
             self.spare.push(here);
         }
     }
 
     /// Returns whether a step leads back to a state on the path while a liveness goal is missing on the whole cycle.
     fn closes_cycle(&mut self, print: Print) -> bool {
-        let Some(place) = self.on_way.get(&print).copied() else { return false };
-        let achieved = self.space.achieved(&self.desk, &self.way[place].state);
+        let Some(index) = self.on_path.get(&print).copied() else { return false };
+        let achieved = self.space.achieved(&self.desk, &self.path[index].state);
         let Some(mark) = lowest(self.marks.eventually & !achieved) else { return false };
-        self.found(mark, Trouble::Lasso(place));
+        self.found(mark, Trouble::Lasso(index));
         true
     }
 
     /// Records the current path as the result.
     fn found(&mut self, mark: u32, trouble: Trouble) {
-        let steps = self.way.iter().filter(|here| here.at > 0);
+        let steps = self.path.iter().filter(|here| here.at > 0);
         let path: Path = steps.map(|here| (here.state.clone(), here.next.actions[here.at - 1])).collect();
         let schedule = self.space.schedule(&path, &mut self.desk);
         self.report.ended = Ended::Found;

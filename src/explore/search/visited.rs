@@ -33,26 +33,25 @@ impl Visited {
         Visited { slots: vec![0; 1 << 8], prints: Vec::new(), notes: Vec::new(), count: 0 }
     }
 
-    /// Returns the number of states.
     pub fn len(&self) -> usize {
         self.count
     }
 
-    /// Returns the memory that they take in bytes.
+    /// Returns the memory of the states in bytes.
     pub fn bytes(&self) -> usize {
         self.slots.capacity() * 8 + self.prints.len() * BLOCK * size_of::<Print>() + self.notes.len() * BLOCK * 4
     }
 
-    pub fn print(&self, place: u32) -> Print {
-        self.prints[place as usize / BLOCK][place as usize % BLOCK]
+    pub fn print(&self, index: u32) -> Print {
+        self.prints[index as usize / BLOCK][index as usize % BLOCK]
     }
 
-    pub fn note(&self, place: u32) -> u32 {
-        self.notes[place as usize / BLOCK][place as usize % BLOCK]
+    pub fn note(&self, index: u32) -> u32 {
+        self.notes[index as usize / BLOCK][index as usize % BLOCK]
     }
 
-    pub fn set_note(&mut self, place: u32, note: u32) {
-        self.notes[place as usize / BLOCK][place as usize % BLOCK] = note;
+    pub fn set_note(&mut self, index: u32, note: u32) {
+        self.notes[index as usize / BLOCK][index as usize % BLOCK] = note;
     }
 
     /// Returns the slot that holds a state or would hold it, and the state's index if it is there.
@@ -65,9 +64,9 @@ impl Visited {
             if kept == 0 {
                 return (slot, None);
             }
-            let place = kept as u32 - 1;
-            if kept >> 32 == part(print) && self.print(place) == print {
-                return (slot, Some(place));
+            let index = kept as u32 - 1;
+            if kept >> 32 == part(print) && self.print(index) == print {
+                return (slot, Some(index));
             }
             slot = (slot + 1) & mask;
         }
@@ -100,12 +99,12 @@ impl Visited {
     fn grow(&mut self) {
         self.slots = vec![0; self.slots.len() * 2];
         let mask = self.slots.len() - 1;
-        for (place, print) in self.prints.iter().flatten().enumerate() {
+        for (index, print) in self.prints.iter().flatten().enumerate() {
             let mut slot = (print >> 64) as usize & mask;
             while self.slots[slot] != 0 {
                 slot = (slot + 1) & mask;
             }
-            self.slots[slot] = part(*print) << 32 | (place as u64 + 1);
+            self.slots[slot] = part(*print) << 32 | (index as u64 + 1);
         }
     }
 }
@@ -126,12 +125,12 @@ mod tests {
     fn each_state_is_new_only_once() {
         let mut seen = Visited::new();
         let prints: Vec<Print> = (0u32..100_000).map(|number| fingerprint(&number)).collect();
-        for (place, print) in prints.iter().enumerate() {
-            assert_eq!(seen.insert(*print, place as u32 / 2), Some(place as u32));
+        for (index, print) in prints.iter().enumerate() {
+            assert_eq!(seen.insert(*print, index as u32 / 2), Some(index as u32));
         }
-        for (place, print) in prints.iter().enumerate() {
+        for (index, print) in prints.iter().enumerate() {
             assert_eq!(seen.insert(*print, 7), None);
-            assert_eq!((seen.find(*print), seen.note(place as u32)), (Some(place as u32), place as u32 / 2));
+            assert_eq!((seen.find(*print), seen.note(index as u32)), (Some(index as u32), index as u32 / 2));
         }
         assert_eq!((seen.len(), seen.find(fingerprint(&100_000u32))), (100_000, None));
         assert!(seen.bytes() < 64 * seen.len(), "{} bytes", seen.bytes());

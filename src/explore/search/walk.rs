@@ -1,13 +1,12 @@
 //! Random walks: each goes from the start to an end, to the depth limit, or to a forbidden mark.
 
-use super::path::{Path, lowest};
-use super::report::{Ask, Ended, Found, Limits, Looked, Marks, Options, Report, Trouble};
 use super::visited::Visited;
+use super::{Ask, Ended, Found, Limits, Looked, Marks, Options, Path, Report, Trouble, lowest, refuse_flaw};
+use crate::parallel::in_parallel;
 use pessimist_kernel::search::{Arrivals, Desk, Flaw, Print, Space, Successors};
 use rand::RngExt;
 use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::SeedableRng;
-use rayon::prelude::*;
 
 /// Default maximum number of steps in a walk. Our choice.
 const STEPS: u32 = 1000;
@@ -33,28 +32,23 @@ pub fn search(
     (walks, seed): (u64, u64),
     ask: &mut Ask<'_>,
 ) -> Result<Report, Flaw> {
-    let limits = options.limits;
-    let pool = rayon::ThreadPoolBuilder::new().num_threads(options.jobs).build().expect("threads can be started");
+    let (limits, pool) = (options.limits, options.pool());
     let mut visited = Visited::new();
     let mut report = Report { ended: Ended::Walked(walks), ..Report::begin(space.start().2) };
     visited.insert(space.start().1, 0);
     let starts: Vec<u64> = (0..walks).step_by(UNIT as usize).collect();
     for round in starts.chunks(ROUND as usize) {
         let shared = &*space;
-        let walk = |start: &u64| {
-            let mut desk = shared.desk();
-            let walked: Vec<Walked> = (*start..walks.min(start + UNIT))
-                .map(|number| one(shared, &mut desk, marks, limits, seed.wrapping_add(number)))
+        let done = in_parallel(Some(&pool), round.len(), &|index| {
+            let (start, mut desk) = (round[index], shared.desk());
+            let walked: Vec<Walked> = (start..walks.min(start + UNIT))
+                .map(|number| walk_once(shared, &mut desk, marks, limits, seed.wrapping_add(number)))
                 .collect();
             (walked, desk)
-        };
-        let done: Vec<(Vec<Walked>, Desk)> = pool.install(|| round.par_iter().map(walk).collect());
+        });
         let (walked, desks): (Vec<_>, Vec<_>) = done.into_iter().unzip();
         space.settle(desks);
-        let desk = space.desk();
-        if let Some(flaw) = space.flaw(&desk) {
-            return Err(flaw.clone());
-        }
+        refuse_flaw(space, &space.desk())?;
         for walk in walked.into_iter().flatten() {
             walk.prints.iter().for_each(|print| _ = visited.insert(*print, 0));
             report.transitions += walk.transitions;
@@ -72,22 +66,15 @@ pub fn search(
         if report.found.is_some() {
             break;
         }
-        if let Some(over) = limits.over(report.states, visited.bytes() as u64, waiting) {
-            report.ended = over;
-            break;
-        }
-        if !ask(looked) {
-            report.ended = Ended::Interrupted;
+        if let Some(ended) = limits.reason_to_end(looked, visited.bytes() as u64, ask) {
+            report.ended = ended;
             break;
         }
     }
-    report.bytes = visited.bytes() as u64;
-    report.parts = space.sizes();
-    report.looked_at_clocks = space.looked_at_clocks();
-    Ok(report)
+    Ok(report.end(space, visited.bytes()))
 }
 
-fn one(space: &dyn Space, desk: &mut Desk, marks: Marks, limits: Limits, seed: u64) -> Walked {
+fn walk_once(space: &dyn Space, desk: &mut Desk, marks: Marks, limits: Limits, seed: u64) -> Walked {
     let mut chance = ChaCha8Rng::seed_from_u64(seed);
     let mut walked = Walked { prints: Vec::new(), transitions: 0, depth: 0, ends: 0, met: 0, found: None };
     let (mut state, ..) = space.start();

@@ -2,7 +2,7 @@
 //! simplified.
 
 use super::reason::Reason;
-use super::reduce::Tries;
+use super::reduce::{Tries, index_pairs};
 use super::tree;
 use pessimist_check::Property;
 use pessimist_kernel::{Act, Cue, ScheduleStep, Script};
@@ -17,7 +17,7 @@ const PAIRS_UP_TO: usize = 64;
 /// A script that breaks a promise, and the scenario in which it is played.
 pub struct Case<'a> {
     pub(super) registry: &'a Registry,
-    pub(super) promise: Property,
+    pub(super) property: Property,
     pub(super) reason: Arc<Reason>,
     pub(super) prepared: Arc<PreparedScenario>,
     pub script: Script,
@@ -38,7 +38,6 @@ struct Played {
     cues: Vec<Cue>,
     /// The steps that these cues caused.
     steps: Vec<ScheduleStep>,
-    /// The number of its events.
     events: u32,
 }
 
@@ -49,19 +48,19 @@ impl<'a> Case<'a> {
         registry: &'a Registry,
         scenario: &Scenario,
         runner: &dyn Runner,
-        promise: Property,
+        property: Property,
         reason: &Arc<Reason>,
     ) -> Option<Self> {
         let script = runner.script(scenario.plan.seed).ok()?;
         let mut tree = tree::only(&scenario.tree, tree::KEPT);
         tree::set(&mut tree, "seed", &scenario.plan.seed.to_string());
-        Case::prepared(registry, promise, reason, &tree, script)
+        Case::from_tree(registry, property, reason, &tree, script)
     }
 
     /// Plays the script in the scenario that `tree` describes. Returns `None` if it does not break the promise there.
-    pub(super) fn prepared(
+    pub(super) fn from_tree(
         registry: &'a Registry,
-        promise: Property,
+        property: Property,
         reason: &Arc<Reason>,
         tree: &Node,
         script: Script,
@@ -69,37 +68,47 @@ impl<'a> Case<'a> {
         if !reason.has_all_groups(tree) {
             return None;
         }
-        let scenario = Scenario::parse("the shrunk scenario", &tree.pretty(), None).ok()?;
-        let runner = registry.prepare(&scenario).ok()?;
-        Case::on(registry, promise, reason, Arc::new(PreparedScenario { scenario, runner }), script)
+        Case::from_prepared(
+            registry,
+            property,
+            reason,
+            Arc::new(PreparedScenario::from_tree(registry, tree)?),
+            script,
+        )
     }
 
     /// Plays the script in a scenario. Returns `None` if it does not break the promise there.
-    fn on(
+    fn from_prepared(
         registry: &'a Registry,
-        promise: Property,
+        property: Property,
         reason: &Arc<Reason>,
         prepared: Arc<PreparedScenario>,
         script: Script,
     ) -> Option<Self> {
-        let Played { cues, steps, events } = prepared.play(&script, promise, reason)?;
+        let Played { cues, steps, events } = prepared.play(&script, property, reason)?;
         let reason = reason.clone();
-        Some(Case { registry, promise, reason, prepared, script: Script { cues, ..script }, steps, events })
+        Some(Case { registry, property, reason, prepared, script: Script { cues, ..script }, steps, events })
     }
 
     /// Returns the case with another tree or script, if that breaks the promise too.
     fn with(&self, tree: &Node, script: Script) -> Option<Case<'a>> {
-        Case::prepared(self.registry, self.promise, &self.reason, tree, script)
+        Case::from_tree(self.registry, self.property, &self.reason, tree, script)
     }
 
     /// Returns the case with other cues, if they break the promise too.
     pub(super) fn with_cues(&self, cues: Vec<Cue>) -> Option<Case<'a>> {
-        Case::on(self.registry, self.promise, &self.reason, self.prepared.clone(), Script { cues, ..self.script })
+        Case::from_prepared(
+            self.registry,
+            self.property,
+            &self.reason,
+            self.prepared.clone(),
+            Script { cues, ..self.script },
+        )
     }
 
     fn test(&self, cues: &[Cue]) -> Option<Vec<Cue>> {
         let script = Script { cues: cues.to_vec(), ..self.script };
-        Some(self.prepared.play(&script, self.promise, &self.reason)?.cues)
+        Some(self.prepared.play(&script, self.property, &self.reason)?.cues)
     }
 
     /// Replaces the cues with others that are known to break the promise.
@@ -109,7 +118,6 @@ impl<'a> Case<'a> {
         }
     }
 
-    /// Returns the scenario in which the script is played.
     pub fn scenario(&self) -> &Scenario {
         &self.prepared.scenario
     }
@@ -121,13 +129,13 @@ impl<'a> Case<'a> {
 
     /// Makes the case as small as possible.
     pub fn shrink(&mut self, tries: &mut Tries<'_>) {
-        let mortal = self.mortal();
+        let crashing_groups = self.crashing_groups();
         // Start with the changes that can remove much at once.
         self.change(tries, Self::quicker_syncs);
         self.change(tries, Self::fewer_nodes);
-        self.change(tries, Self::without_a_sort);
+        self.change(tries, Self::without_a_kind);
         self.leave_out(tries);
-        if self.elsewhere(&mortal, tries) {
+        if self.search_small_models(&crashing_groups, tries) {
             self.leave_out(tries);
         }
         while !tries.is_over() && self.detour(tries) {
@@ -136,7 +144,7 @@ impl<'a> Case<'a> {
     }
 
     /// Returns the groups in which a node crashes.
-    fn mortal(&self) -> SortedSet<String> {
+    fn crashing_groups(&self) -> SortedSet<String> {
         let cluster = &self.scenario().plan.cluster;
         let group = |cue: &Cue| match cue.act {
             Act::Crash(node, _) => Some(cluster.group_of(node).name.clone()),
@@ -152,8 +160,8 @@ impl<'a> Case<'a> {
             let cues = tries.reduce(self.script.cues.clone(), |cues| self.test(cues));
             self.take(cues);
             self.change(tries, Self::fewer_nodes);
-            self.change(tries, Self::plainer);
-            self.change(tries, Self::other_parts);
+            self.change(tries, Self::simpler);
+            self.change(tries, Self::swapped_nodes);
             if before == (self.script.clone(), self.scenario().content.clone()) && !self.drop_pair(tries) {
                 return;
             }
@@ -178,11 +186,11 @@ impl<'a> Case<'a> {
         let mut next = 0;
         loop {
             let changes = kind(self);
-            let place = |number: usize| (next + number) % changes.len();
+            let index = |number: usize| (next + number) % changes.len();
             tries.left(self.script.cues.len());
-            let found = tries.first(changes.len(), |number| self.changed(&changes[place(number)]));
+            let found = tries.first(changes.len(), |number| self.changed(&changes[index(number)]));
             let Some((number, case)) = found else { return };
-            next = place(number);
+            next = index(number);
             *self = case;
         }
     }
@@ -191,18 +199,15 @@ impl<'a> Case<'a> {
     /// another.
     fn fewer_nodes(&self) -> Vec<Simplification> {
         let cluster = &self.scenario().plan.cluster;
-        let asks = |node: &NodeId| {
-            self.script.cues.iter().any(|cue| matches!(&cue.act, Act::Ask(question) if question.client == *node))
-        };
         let mut changes = Vec::new();
         for group in cluster.groups() {
             let members = &group.members;
             changes.extend(members.iter().map(|node| Simplification::Without(vec![*node])));
-            for (place, first) in members.iter().enumerate() {
-                changes
-                    .extend(members[place + 1..].iter().map(|second| Simplification::Without(vec![*first, *second])));
-            }
-            let clients: Vec<&NodeId> = members.iter().filter(|node| asks(node)).collect();
+            changes.extend(
+                index_pairs(members.len())
+                    .map(|(one, other)| Simplification::Without(vec![members[one], members[other]])),
+            );
+            let clients: Vec<&NodeId> = members.iter().filter(|node| self.is_client(**node)).collect();
             changes.extend(clients.iter().skip(1).map(|client| Simplification::Fold(**client, *clients[0])));
         }
         changes
@@ -210,32 +215,38 @@ impl<'a> Case<'a> {
 
     /// Returns changes that leave out all steps of one kind: all messages of a kind on a link, or all crashes of a
     /// node.
-    fn without_a_sort(&self) -> Vec<Simplification> {
-        let mut sorts: SortedMap<Sort, usize> = SortedMap::new();
+    fn without_a_kind(&self) -> Vec<Simplification> {
+        let mut kinds: SortedMap<StepKind, usize> = SortedMap::new();
         for cue in &self.script.cues {
-            *sorts.entry(sort(&cue.act)).or_default() += 1;
+            *kinds.entry(step_kind(&cue.act)).or_default() += 1;
         }
-        let mut sorts: Vec<(Sort, usize)> = sorts.into_iter().filter(|(_, count)| *count > 1).collect();
-        sorts.sort_by_key(|(_, count)| std::cmp::Reverse(*count));
-        sorts.into_iter().map(|(sort, _)| Simplification::Sort(sort)).collect()
+        let mut kinds: Vec<(StepKind, usize)> = kinds.into_iter().filter(|(_, count)| *count > 1).collect();
+        kinds.sort_by_key(|(_, count)| std::cmp::Reverse(*count));
+        kinds.into_iter().map(|(step_kind, _)| Simplification::StepKind(step_kind)).collect()
     }
 
-    /// Returns changes that exchange two nodes of a group, so that a client need not try one node after the other.
-    /// Returns none if no client does.
-    fn other_parts(&self) -> Vec<Simplification> {
+    /// Returns changes that exchange two nodes of a group, so that a client reaches the right node without trying others first. The
+    /// list is empty unless a client's timer expires in the script, because only then does a client try another node.
+    fn swapped_nodes(&self) -> Vec<Simplification> {
+        if !self.script.cues.iter().any(|cue| self.is_client_timeout(cue)) {
+            return Vec::new();
+        }
         let mut changes = Vec::new();
-        for group in self.scenario().plan.cluster.groups() {
-            for (place, first) in group.members.iter().enumerate() {
-                changes.extend(group.members[place + 1..].iter().map(|second| Simplification::Swap(*first, *second)));
-            }
+        for members in self.scenario().plan.cluster.groups().iter().map(|group| &group.members) {
+            changes.extend(
+                index_pairs(members.len()).map(|(one, other)| Simplification::Swap(members[one], members[other])),
+            );
         }
-        if self.script.cues.iter().any(|cue| self.is_patience(cue)) { changes } else { Vec::new() }
+        changes
     }
 
-    /// Returns whether a cue is the timeout of a client.
-    fn is_patience(&self, cue: &Cue) -> bool {
-        let asks = |other: &Cue| matches!(&other.act, Act::Ask(question) if question.client == cue.act.node());
-        matches!(cue.act, Act::Expire(..)) && self.script.cues.iter().any(asks)
+    /// Returns whether a node requests an operation in the script.
+    fn is_client(&self, node: NodeId) -> bool {
+        self.script.cues.iter().any(|cue| matches!(&cue.act, Act::Ask(question) if question.client == node))
+    }
+
+    fn is_client_timeout(&self, cue: &Cue) -> bool {
+        matches!(cue.act, Act::Expire(node, ..) if self.is_client(node))
     }
 
     /// Returns the change that makes disk syncs complete immediately, unless they already do.
@@ -244,7 +255,7 @@ impl<'a> Case<'a> {
     }
 
     /// Returns changes that set fields to their defaults and simplify cues.
-    fn plainer(&self) -> Vec<Simplification> {
+    fn simpler(&self) -> Vec<Simplification> {
         let mut changes = self.quicker_syncs();
         let fields = tree::optional_fields(&self.scenario().tree);
         let stays = |path: &tree::Path| {
@@ -252,8 +263,8 @@ impl<'a> Case<'a> {
             !can_go || self.reason.kept.iter().any(|kept| kept.starts_with(path))
         };
         changes.extend(fields.into_iter().filter(|path| !stays(path)).map(Simplification::Field));
-        for (place, cue) in self.script.cues.iter().enumerate() {
-            changes.extend(plainer(cue, self.reason.has_put).into_iter().map(|cue| Simplification::Cue(place, cue)));
+        for (index, cue) in self.script.cues.iter().enumerate() {
+            changes.extend(simpler(cue, self.reason.has_put).into_iter().map(|cue| Simplification::Cue(index, cue)));
         }
         changes
     }
@@ -266,42 +277,40 @@ impl<'a> Case<'a> {
                 self.with(tree, Script { cues, syncs_at_once: true, ..*script })
             }
             Simplification::Field(path) => self.with(&tree::without(tree, path)?, script.clone()),
-            Simplification::Cue(place, cue) => {
+            Simplification::Cue(index, cue) => {
                 let mut script = script.clone();
-                script.cues[*place] = cue.clone();
+                script.cues[*index] = cue.clone();
                 self.with(tree, script)
             }
-            Simplification::Sort(gone) => {
-                let cues = script.cues.iter().filter(|cue| sort(&cue.act) != *gone).cloned().collect();
+            Simplification::StepKind(gone) => {
+                let cues = script.cues.iter().filter(|cue| step_kind(&cue.act) != *gone).cloned().collect();
                 self.with(tree, Script { cues, ..*script })
             }
             Simplification::Swap(first, second) => {
-                let name = |node: NodeId| {
-                    Some(if node == *first {
-                        *second
-                    } else if node == *second {
-                        *first
-                    } else {
-                        node
-                    })
+                let name = |node: NodeId| match node {
+                    _ if node == *first => Some(*second),
+                    _ if node == *second => Some(*first),
+                    _ => Some(node),
                 };
-                let patient = script.cues.iter().filter(|cue| !self.is_patience(cue));
+                let kept = script.cues.iter().filter(|cue| !self.is_client_timeout(cue));
                 let cue = |cue: &Cue| Some(Cue { act: cue.act.renamed(&name)?, ..cue.clone() });
-                self.with(tree, Script { cues: patient.filter_map(cue).collect(), ..*script })
+                self.with(tree, Script { cues: kept.filter_map(cue).collect(), ..*script })
             }
-            Simplification::Without(nodes) => self.among(nodes, &|node| (!nodes.contains(&node)).then_some(node)),
+            Simplification::Without(nodes) => {
+                self.without_nodes(nodes, &|node| (!nodes.contains(&node)).then_some(node))
+            }
             Simplification::Fold(from, to) => {
-                self.among(&[*from], &|node| Some(if node == *from { *to } else { node }))
+                self.without_nodes(&[*from], &|node| Some(if node == *from { *to } else { node }))
             }
         }
     }
 
     /// Returns the case without some nodes. `stands_for` returns the remaining node that replaces a node, if any.
-    fn among(&self, gone: &[NodeId], stands_for: &impl Fn(NodeId) -> Option<NodeId>) -> Option<Case<'a>> {
+    fn without_nodes(&self, gone: &[NodeId], stands_for: &impl Fn(NodeId) -> Option<NodeId>) -> Option<Case<'a>> {
         let cluster = &self.scenario().plan.cluster;
         let names: Vec<&str> = gone.iter().map(|node| cluster.name(*node)).collect();
         let tree = tree::without_nodes(&self.scenario().tree, &names)?;
-        let smaller = Scenario::parse("the shrunk scenario", &tree.pretty(), None).ok()?.plan.cluster;
+        let smaller = tree::scenario(&tree)?.plan.cluster;
         // A node is identified by its name, because its index can differ in the smaller cluster.
         let renamed = |node: NodeId| smaller.find(cluster.name(stands_for(node)?));
         let cue = |cue: &Cue| Some(Cue { act: cue.act.renamed(&renamed)?, ..cue.clone() });
@@ -313,7 +322,7 @@ impl<'a> Case<'a> {
 /// A change that leaves out or simplifies one part.
 enum Simplification {
     SyncsAtOnce,
-    Sort(Sort),
+    StepKind(StepKind),
     Swap(NodeId, NodeId),
     Field(Vec<String>),
     Cue(usize, Cue),
@@ -322,9 +331,9 @@ enum Simplification {
 }
 
 /// The kind of a step: the type of the action, the kind of message or timer, and the nodes.
-type Sort = (u8, String, NodeId, NodeId);
+type StepKind = (u8, String, NodeId, NodeId);
 
-fn sort(act: &Act) -> Sort {
+fn step_kind(act: &Act) -> StepKind {
     let (number, kind, from) = match act {
         Act::Deliver(known, _) => (0, known.kind.clone(), known.from),
         Act::Expire(node, kind, _) => (1, kind.clone(), *node),
@@ -337,7 +346,7 @@ fn sort(act: &Act) -> Sort {
 }
 
 /// Returns simpler variants of a cue. An operation keeps its kind, unless the scenario also uses `Put`.
-fn plainer(cue: &Cue, has_put: bool) -> Vec<Cue> {
+fn simpler(cue: &Cue, has_put: bool) -> Vec<Cue> {
     let mut cues = Vec::new();
     if cue.answers.iter().any(|answer| *answer > 0) {
         cues.push(Cue { answers: Vec::new(), ..cue.clone() });
@@ -371,14 +380,20 @@ fn plainer(cue: &Cue, has_put: bool) -> Vec<Cue> {
 }
 
 impl PreparedScenario {
+    /// Returns `None` if the tree is not a scenario that can be run.
+    pub(super) fn from_tree(registry: &Registry, tree: &Node) -> Option<Self> {
+        let scenario = tree::scenario(tree)?;
+        Some(PreparedScenario { runner: registry.prepare(&scenario).ok()?, scenario })
+    }
+
     /// Plays a script. If it breaks the promise, returns only the part that was needed for it, after playing that
     /// part again.
-    fn play(&self, script: &Script, promise: Property, reason: &Reason) -> Option<Played> {
+    fn play(&self, script: &Script, property: Property, reason: &Reason) -> Option<Played> {
         if !reason.restarts && script.cues.iter().any(|cue| matches!(cue.act, Act::Restart(_))) {
             return None;
         }
         let (judged, taken) = self.runner.rehearse(self.scenario.plan.seed, script).ok()?;
-        let violation = judged.judge.violation(promise)?;
+        let violation = judged.judge.violation(property)?;
         let crashes = || {
             script.cues.iter().zip(&taken).any(|(cue, taken)| {
                 matches!(cue.act, Act::Crash(..))
@@ -394,14 +409,14 @@ impl PreparedScenario {
             Some(Played { cues: script.cues.clone(), steps, events: judged.events })
         };
         // Events after the violation are not needed, unless the promise concerns whole runs.
-        let until = pairs().position(|(_, (_, events))| *events > violation.event.0).map_or(0, |place| place + 1);
+        let until = pairs().position(|(_, (_, events))| *events > violation.event.0).map_or(0, |index| index + 1);
         let mut counts = vec![until, pairs().count()];
         counts.dedup();
         counts.into_iter().find_map(|count| match count == script.cues.len() {
             true => as_it_is(),
             false => {
                 let cues = pairs().take(count).map(|(cue, _)| cue.clone()).collect();
-                self.play(&Script { cues, ..*script }, promise, reason)
+                self.play(&Script { cues, ..*script }, property, reason)
             }
         })
     }

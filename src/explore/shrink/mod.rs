@@ -8,28 +8,26 @@
 //! operations, nodes and settings.
 
 mod case;
-mod detour;
-mod keep;
 mod reason;
 mod reduce;
 mod scenario;
-mod text;
+mod shorter_runs;
 mod tree;
-mod worlds;
 
 #[cfg(test)]
 mod tests;
 
-pub use keep::Keep;
+pub use reason::Keep;
 pub use reduce::{Stand, Tries};
 pub use scenario::shrink_unfinished;
 
-use super::unexpected;
+use crate::unexpected;
 use case::Case;
-use pessimist_check::{Claim, Property, Ruling};
-use pessimist_node::Fault;
+use pessimist_check::{Claim, Property, Ruling, Violation};
+use pessimist_kernel::{Choice, Schedule};
+use pessimist_node::{EventId, Fact, Fault};
 use pessimist_scenario::{CheckedRun, Failure, RecordedRun, Registry, Scenario};
-use pessimist_trace::{Lines, Trace};
+use pessimist_trace::{EventKind, Lines, Trace, fact_words};
 use reason::Reason;
 use std::sync::Arc;
 
@@ -42,27 +40,60 @@ pub enum Goal {
     Missed(usize),
 }
 
+impl Goal {
+    /// Returns the failure as an expectation of the smaller scenario.
+    fn expectation(self, scenario: &Scenario) -> String {
+        match self {
+            Goal::Broken(property) => format!("[Violated({property})]"),
+            Goal::Missed(index) => format!("[Not({})]", scenario.expect[index].text),
+        }
+    }
+
+    /// Returns the expectation that a correct protocol meets.
+    pub fn wish(self, scenario: &Scenario) -> String {
+        match self {
+            Goal::Broken(property) => format!("Holds({property})"),
+            Goal::Missed(index) => scenario.expect[index].text.clone(),
+        }
+    }
+
+    /// Describes the failure in a few words.
+    pub fn words(self, scenario: &Scenario) -> String {
+        match self {
+            Goal::Broken(property) => format!("{property} is broken"),
+            Goal::Missed(index) => format!("{} is missed", scenario.expect[index].text),
+        }
+    }
+
+    /// Returns the broken property, unless it is a liveness property.
+    fn broken_safety(self) -> Option<Property> {
+        match self {
+            Goal::Broken(property) if !property.is_liveness() => Some(property),
+            _ => None,
+        }
+    }
+}
+
 /// Returns the failure of a run, or `None` if the run is as its scenario expects.
 pub fn goal_of(scenario: &Scenario, judged: &CheckedRun) -> Option<Goal> {
     let judge = &judged.judge;
     if let Some(violation) = unexpected(scenario, judge).min_by_key(|violation| violation.event) {
         return Some(Goal::Broken(violation.promise));
     }
-    let ruling = |place: &usize| judge.ruling(&scenario.expect[*place].claim, judged.end).0;
-    let missed: Vec<usize> = (0..scenario.expect.len()).filter(|place| ruling(place) != Ruling::Held).collect();
+    let ruling = |index: &usize| judge.ruling(&scenario.expect[*index].claim, judged.end).0;
+    let missed: Vec<usize> = (0..scenario.expect.len()).filter(|index| ruling(index) != Ruling::Held).collect();
     // An expectation that was not met says more than one that had nothing to judge.
-    let place = missed.iter().find(|place| ruling(place) != Ruling::NothingToJudge).or(missed.first())?;
-    let broken = match scenario.expect[*place].claim {
-        Claim::Holds(promise) => judge.violation(promise),
+    let index = missed.iter().find(|index| ruling(index) != Ruling::NothingToJudge).or(missed.first())?;
+    let broken = match scenario.expect[*index].claim {
+        Claim::Holds(property) => judge.violation(property),
         _ => None,
     };
-    Some(broken.map_or(Goal::Missed(*place), |violation| Goal::Broken(violation.promise)))
+    Some(broken.map_or(Goal::Missed(*index), |violation| Goal::Broken(violation.promise)))
 }
 
 /// The size of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Extent {
-    /// The number of its events.
     pub events: usize,
     /// The number of its faults. Repairs do not count.
     pub faults: usize,
@@ -80,7 +111,6 @@ pub struct Shrunk {
     pub to: Extent,
     /// The number of candidates that were tried.
     pub tries: u64,
-    /// Whether the user interrupted the search.
     pub is_interrupted: bool,
 }
 
@@ -134,11 +164,7 @@ fn shrink_as(
     ask: &mut (dyn FnMut(Stand) -> bool + Send),
 ) -> Result<Shrunk, Failure> {
     let runner = registry.prepare(scenario).map_err(|mistake| Failure::Panicked(mistake.to_string()))?;
-    let mut going = true;
-    let opened = runner.open(scenario.plan.seed, Lines::None, &mut |_, _| {
-        going = ask(Stand::default());
-        going
-    })?;
+    let opened = runner.open(scenario.plan.seed, Lines::None, &mut |_, _| ask(Stand::default()))?;
     let from = extent(opened.session.trace());
     let mut tries = Tries::new(ask);
     let judged = CheckedRun {
@@ -149,21 +175,20 @@ fn shrink_as(
     };
     let reason = Arc::new(Reason::new(registry, scenario, goal, &judged, keep));
     let as_script = match goal {
-        Goal::Broken(promise) if reason.fits_a_schedule && form == Form::Shortest => {
-            Case::new(registry, scenario, runner.as_ref(), promise, &reason)
+        Goal::Broken(property) if reason.fits_a_schedule && form == Form::Shortest => {
+            Case::new(registry, scenario, runner.as_ref(), property, &reason)
         }
         _ => None,
     };
-    let (text, steps, to) = match (as_script, goal) {
-        (Some(mut case), Goal::Broken(promise)) => {
+    let (text, steps, to) = match as_script {
+        Some(mut case) => {
             case.shrink(&mut tries);
-            text::of_case(registry, &case, promise)?
+            as_schedule(&case)?
         }
-        _ => {
-            let text = {
-                let repeats_less = form == Form::Scenario;
-                scenario::smaller_tree(registry, scenario, &reason, &judged, repeats_less, &mut tries).pretty()
-            };
+        None => {
+            let repeats_less = form == Form::Scenario;
+            let text =
+                scenario::smaller_tree(registry, scenario, &reason, &judged, repeats_less, &mut tries).pretty();
             let to = extent(open(registry, &text)?.session.trace());
             (text, Vec::new(), to)
         }
@@ -185,20 +210,67 @@ fn extent(trace: &Trace) -> Extent {
     Extent { events: trace.len(), faults }
 }
 
-impl Goal {
-    /// Returns the failure as an expectation of the smaller scenario.
-    fn expectation(self, scenario: &Scenario) -> String {
-        match self {
-            Goal::Broken(promise) => format!("[Violated({promise})]"),
-            Goal::Missed(place) => format!("[Not({})]", scenario.expect[place].text),
-        }
-    }
+/// Maximum number of effects that are described next to a step. Our choice: one line.
+const MAX_EFFECTS: usize = 2;
 
-    /// Returns the expectation that a correct protocol meets.
-    pub fn wish(self, scenario: &Scenario) -> String {
-        match self {
-            Goal::Broken(promise) => format!("Holds({promise})"),
-            Goal::Missed(place) => scenario.expect[place].text.clone(),
+/// Returns a script as a scenario with a schedule, its steps in words, and the size of its run.
+fn as_schedule(case: &Case<'_>) -> Result<(String, Vec<String>, Extent), Failure> {
+    let (registry, property, cluster) = (case.registry, case.property, &case.scenario().plan.cluster);
+    let schedule =
+        Schedule { steps: case.steps.clone(), tick: case.script.tick, syncs_at_once: case.script.syncs_at_once };
+    let questions = case.script.cues.iter().filter_map(|cue| cue.act.question());
+    let mut scenario = case.scenario().clone();
+    tree::set_workload(&mut scenario.tree, cluster, questions);
+    let title = format!("\"{}: {property} broken\"", scenario.title.replace(['"', '\\'], "'"));
+    tree::set(&mut scenario.tree, "title", &title);
+    tree::sort_fields(&mut scenario.tree);
+    let expect = [format!("Violated({property})")];
+    let opened = open(registry, &scenario.laid_down(&schedule, &expect, &[]))?;
+    let broken = opened.judge.violation(property);
+    let last = schedule.steps.len();
+    let notes: Vec<String> = (1..=last).map(|step| describe_effects(&opened, step, broken.as_ref())).collect();
+    let steps = notes.iter().zip(1..).map(|(note, step)| {
+        // The first event of a step is the step itself. Its effects follow.
+        let what = events_of_step(opened.session.trace(), step).next();
+        let mut what = what.map_or_else(String::new, |event| fact_words(opened.session.trace(), event));
+        if let Choice::Duplicate(_) = schedule.steps[step - 1].choice {
+            what += ", which the network duplicates";
         }
+        if note.is_empty() { what } else { format!("{what}; {note}") }
+    });
+    let steps = steps.collect();
+    Ok((scenario.laid_down(&schedule, &expect, &notes), steps, extent(opened.session.trace())))
+}
+
+/// Returns the events of a step. The steps of a schedule are a millisecond apart.
+fn events_of_step(trace: &Trace, step: usize) -> impl Iterator<Item = EventId> {
+    trace.ids().filter(move |event| trace.record(*event).time().0 == step as u64 * 1_000_000)
+}
+
+/// Describes the effects of a step in a few words.
+fn describe_effects(opened: &RecordedRun, step: usize, broken: Option<&Violation>) -> String {
+    let trace = opened.session.trace();
+    let events: Vec<EventId> = events_of_step(trace, step).collect();
+    if let Some(violation) = broken.filter(|violation| events.contains(&violation.event)) {
+        return format!("BROKEN: {}", violation.headline);
+    }
+    let facts = events
+        .iter()
+        .filter(|event| trace.record(**event).kind() == EventKind::Fact && adds_information(trace, **event));
+    let mut effects: Vec<String> = facts.map(|event| fact_words(trace, *event)).collect();
+    let more = effects.len().saturating_sub(MAX_EFFECTS);
+    effects.truncate(MAX_EFFECTS);
+    if more > 0 {
+        effects.push(format!("{more} more"));
+    }
+    effects.join("; ")
+}
+
+/// Returns whether a fact adds information to its step. A candidate's vote for itself, for example,
+/// does not.
+fn adds_information(trace: &Trace, event: EventId) -> bool {
+    match trace.fact(event) {
+        Some(Fact::Voted { candidate, .. }) => trace.node(event) != Some(*candidate),
+        _ => true,
     }
 }

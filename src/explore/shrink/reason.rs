@@ -22,13 +22,14 @@
 //! show a pause, a wrong clock or a slow disk, because nothing has a duration in it. If one of these is a cause, the
 //! run does not get a fixed order of events, and the entry stays in the scenario.
 
+use super::Goal;
+use super::case::PreparedScenario;
 use super::tree::{self, Path};
-use super::{Goal, Keep};
 use pessimist_check::{Claim, Measure, Property};
 use pessimist_kernel::{Action, CLIENTS};
 use pessimist_node::{Cluster, Op};
 use pessimist_scenario::syntax::{Body, Kind, Node};
-use pessimist_scenario::{CheckedRun, Registry, Scenario};
+use pessimist_scenario::{CheckedRun, Registry, Scenario, nearest};
 
 /// Number of additional seeds with which a scenario is tried without a fault. Our choice: a fault that is rarely
 /// needed is not a cause.
@@ -36,7 +37,7 @@ const SEEDS: u64 = 3;
 
 /// Faults that a schedule can show by a step or by leaving one out. For example, a lost, held or late message does
 /// not arrive.
-const IN_A_SCHEDULE: &[&str] = &[
+const SCHEDULABLE_FAULTS: &[&str] = &[
     "Crash",
     "Restart",
     "Expire",
@@ -78,14 +79,14 @@ pub(super) struct Reason {
 }
 
 impl Reason {
-    /// Determines the reason why a run fails.
     pub fn new(registry: &Registry, scenario: &Scenario, goal: Goal, judged: &CheckedRun, keep: &Keep) -> Self {
         let has_put = scenario.plan.rules.iter().any(|rule| puts(&rule.action));
         let in_script = |path: &Path| tree::KEPT.contains(&path[0].as_str());
         let claim = match goal {
-            Goal::Missed(place) => Some(scenario.expect[place].claim.clone()),
+            Goal::Missed(index) => Some(scenario.expect[index].claim.clone()),
             Goal::Broken(_) => None,
         };
+        let is_liveness = matches!(goal, Goal::Broken(property) if property.is_liveness());
         let mut reason = Reason {
             goal,
             claim,
@@ -93,7 +94,7 @@ impl Reason {
             has_put,
             needs_crash: false,
             restarts: restarts(&scenario.tree),
-            fits_a_schedule: !owed(goal) && !is_of_time(goal) && keep.0.iter().all(in_script),
+            fits_a_schedule: !is_liveness && !is_about_clocks(goal) && keep.0.iter().all(in_script),
             kept: keep.0.clone(),
             groups: groups(&scenario.tree)
                 .into_iter()
@@ -101,13 +102,13 @@ impl Reason {
                 .filter(|name| !is_client(name))
                 .collect(),
         };
-        reason.kind = reason.told(&scenario.plan.cluster, judged).unwrap_or_default();
+        reason.kind = reason.failure_kind(&scenario.plan.cluster, judged).unwrap_or_default();
         for (path, what) in faults(&scenario.tree) {
             if !reason.is_cause(registry, scenario, &path) {
                 continue;
             }
             reason.needs_crash |= what == "Crash";
-            reason.fits_a_schedule &= IN_A_SCHEDULE.contains(&what.as_str());
+            reason.fits_a_schedule &= SCHEDULABLE_FAULTS.contains(&what.as_str());
             reason.kept.push(path);
         }
         reason
@@ -115,14 +116,10 @@ impl Reason {
 
     /// Returns whether the scenario fails in this way only with that part.
     fn is_cause(&self, registry: &Registry, scenario: &Scenario, path: &Path) -> bool {
-        let without = || {
-            let tree = tree::without(&scenario.tree, path)?;
-            let scenario = Scenario::parse("without a fault", &tree.pretty(), None).ok()?;
-            let runner = registry.prepare(&scenario).ok()?;
-            Some((scenario, runner))
-        };
+        let without =
+            tree::without(&scenario.tree, path).and_then(|tree| PreparedScenario::from_tree(registry, &tree));
         // A fault to which other entries refer cannot be left out anyway.
-        let Some((other, runner)) = without() else { return false };
+        let Some(PreparedScenario { scenario: other, runner }) = without else { return false };
         let seed = scenario.plan.seed;
         (seed..=seed.saturating_add(SEEDS))
             .all(|seed| runner.judge(seed).is_ok_and(|judged| !self.is_met(&other, &judged)))
@@ -130,13 +127,13 @@ impl Reason {
 
     /// Returns whether a run of a scenario with the same expectations fails in the same way.
     pub fn is_met(&self, scenario: &Scenario, judged: &CheckedRun) -> bool {
-        self.told(&scenario.plan.cluster, judged).is_some_and(|kind| kind == self.kind)
+        self.failure_kind(&scenario.plan.cluster, judged).is_some_and(|kind| kind == self.kind)
     }
 
     /// Returns the kind of a run's failure, or `None` if the run does not fail.
-    fn told(&self, cluster: &Cluster, judged: &CheckedRun) -> Option<String> {
+    fn failure_kind(&self, cluster: &Cluster, judged: &CheckedRun) -> Option<String> {
         let headline = match (self.goal, &self.claim) {
-            (Goal::Broken(promise), _) => judged.judge.violation(promise)?.headline,
+            (Goal::Broken(property), _) => judged.judge.violation(property)?.headline,
             (Goal::Missed(_), claim) => {
                 let verdict = judged.judge.verdict(claim.as_ref()?, judged.end);
                 (!verdict.holds).then_some(verdict.text)?
@@ -155,26 +152,26 @@ impl Reason {
         if self.kept.iter().any(|kept| kept.starts_with(path)) {
             return false;
         }
-        let mut yields = Yields::of(self.goal, self.claim.as_ref());
+        let mut removable = Removable::for_goal(self.goal, self.claim.as_ref());
         // The missing event may need a fault: a snapshot, for example, is sent only to a server that was cut off.
-        yields.troubles &= yields.is_safety || !self.kind.ends_with(NEVER);
+        removable.faults &= removable.is_safety || !self.kind.ends_with(NEVER);
         let path: Vec<&str> = path.iter().map(String::as_str).collect();
         match path[..] {
             ["look" | "source" | "simplified" | "ask" | "explore" | "variants" | "prices"] => true,
-            ["cluster", _] | ["cluster", _, _] => yields.nodes,
-            ["workload"] | ["workload", _] => yields.work,
-            ["workload", _, "op", _] => yields.work && yields.is_safety,
-            ["until"] => yields.is_safety,
-            ["faults"] | ["clocks" | "service"] | ["clocks" | "service", _] | ["sync_holds"] => yields.troubles,
-            ["faults", place] => {
-                let entry = tree.field("faults").and_then(|faults| item(&faults.value, place));
-                yields.troubles && (yields.is_safety || !entry.is_some_and(mends))
+            ["cluster", _] | ["cluster", _, _] => removable.nodes,
+            ["workload"] | ["workload", _] => removable.workload,
+            ["workload", _, "op", _] => removable.workload && removable.is_safety,
+            ["until"] => removable.is_safety,
+            ["faults"] | ["clocks" | "service"] | ["clocks" | "service", _] | ["sync_holds"] => removable.faults,
+            ["faults", index] => {
+                let entry = index.parse().ok().and_then(|index: usize| tree::entries(tree, "faults").get(index));
+                removable.faults && (removable.is_safety || !entry.is_some_and(mends))
             }
-            ["faults", _, "do", _] => yields.is_safety,
-            ["disk" | "disks"] => yields.troubles && is_harsh(tree, path[0]),
-            ["network", .., "loss" | "duplicate" | "reorder"] => yields.troubles,
+            ["faults", _, "do", _] => removable.is_safety,
+            ["disk" | "disks"] => removable.faults && is_harsh(tree, path[0]),
+            ["network", .., "loss" | "duplicate" | "reorder"] => removable.faults,
             // Without these settings a message may arrive earlier, and others may have to wait for its effects.
-            ["network", "links"] | ["network", "links", _] => yields.is_safety,
+            ["network", "links"] | ["network", "links", _] => removable.is_safety,
             _ => false,
         }
     }
@@ -186,11 +183,11 @@ impl Reason {
     }
 
     /// Returns whether a smaller tree has enough nodes for a correct protocol to finish.
-    pub fn has_nodes_enough(&self, tree: &Node, whole: &Node) -> bool {
+    pub fn has_enough_nodes(&self, tree: &Node, whole: &Node) -> bool {
         if !self.has_all_groups(tree) {
             return false;
         }
-        if matches!(self.goal, Goal::Broken(promise) if !promise.is_liveness()) || groups(tree) == groups(whole) {
+        if self.goal.broken_safety().is_some() || groups(tree) == groups(whole) {
             return true;
         }
         let is_calm = tree.field("faults").is_none();
@@ -203,19 +200,19 @@ impl Reason {
 }
 
 /// The kinds of parts that can be left out without making a correct protocol fail.
-struct Yields {
+struct Removable {
     is_safety: bool,
-    troubles: bool,
-    work: bool,
+    faults: bool,
+    workload: bool,
     nodes: bool,
 }
 
-impl Yields {
-    fn of(goal: Goal, claim: Option<&Claim>) -> Self {
-        let all = Yields { is_safety: true, troubles: true, work: true, nodes: true };
+impl Removable {
+    fn for_goal(goal: Goal, claim: Option<&Claim>) -> Self {
+        let all = Removable { is_safety: true, faults: true, workload: true, nodes: true };
         match (goal, claim) {
-            (Goal::Broken(promise), _) if !promise.is_liveness() => all,
-            (Goal::Broken(_), _) | (_, Some(Claim::AtMost(..))) => Yields { is_safety: false, ..all },
+            _ if goal.broken_safety().is_some() => all,
+            (Goal::Broken(_), _) | (_, Some(Claim::AtMost(..))) => Removable { is_safety: false, ..all },
             (_, claim) => {
                 // With fewer faults these happen even earlier.
                 let is_helped = match claim {
@@ -224,25 +221,20 @@ impl Yields {
                     }
                     claim => matches!(claim, Some(Claim::Ok(_) | Claim::Durable(_) | Claim::Eventually { .. })),
                 };
-                Yields { is_safety: false, troubles: is_helped, work: false, nodes: false }
+                Removable { is_safety: false, faults: is_helped, workload: false, nodes: false }
             }
         }
     }
 }
 
-fn owed(goal: Goal) -> bool {
-    matches!(goal, Goal::Broken(promise) if promise.is_liveness())
-}
-
 /// Returns whether a promise concerns clocks, which stand still in a schedule.
-fn is_of_time(goal: Goal) -> bool {
+fn is_about_clocks(goal: Goal) -> bool {
     matches!(goal, Goal::Broken(Property::ClockError | Property::TimestampBound | Property::ExternalConsistency))
 }
 
 /// Returns whether a fault of the scenario restarts a process.
 fn restarts(tree: &Node) -> bool {
-    let Some(Kind::List(entries)) = tree.field("faults").map(|faults| &faults.value.kind) else { return false };
-    entries.iter().any(|entry| {
+    tree::entries(tree, "faults").iter().any(|entry| {
         let what = entry.canonical();
         what.contains("Restart") || what.contains("Crash") && entry.field("lasting").is_some()
     })
@@ -261,26 +253,20 @@ fn kind(headline: &str, cluster: &Cluster) -> String {
     const COUNTS: &[&str] = &["one", "two", "three", "four", "five", "six", "this", "these", "is", "are"];
     let unquoted = headline.split('"').step_by(2).collect::<Vec<_>>().join(" ");
     let words = unquoted.split_whitespace().map(|word| word.trim_matches(|letter: char| !letter.is_alphanumeric()));
-    let tells = |word: &&str| {
+    let is_significant = |word: &&str| {
         let is_value = word.is_empty() || word.contains(|letter: char| letter.is_ascii_digit());
         !is_value && cluster.find(word).is_none() && !COUNTS.contains(word)
     };
-    words.filter(tells).collect::<Vec<_>>().join(" ")
+    words.filter(is_significant).collect::<Vec<_>>().join(" ")
 }
 
 /// Returns the entries of `faults` that do exactly one thing, each with the word for it.
 fn faults(tree: &Node) -> Vec<(Path, String)> {
-    let Some(Kind::List(entries)) = tree.field("faults").map(|faults| &faults.value.kind) else { return Vec::new() };
-    let one = |(place, entry): (usize, &Node)| match &entry.field("do")?.value.kind {
-        Kind::Word(word, _) if word != "OneOf" => Some((vec!["faults".to_owned(), place.to_string()], word.clone())),
+    let one = |(index, entry): (usize, &Node)| match &entry.field("do")?.value.kind {
+        Kind::Word(word, _) if word != "OneOf" => Some((vec!["faults".to_owned(), index.to_string()], word.clone())),
         _ => None,
     };
-    entries.iter().enumerate().filter_map(one).collect()
-}
-
-fn item<'a>(list: &'a Node, place: &str) -> Option<&'a Node> {
-    let Kind::List(items) = &list.kind else { return None };
-    items.get(place.parse::<usize>().ok()?)
+    tree::entries(tree, "faults").iter().enumerate().filter_map(one).collect()
 }
 
 /// Returns whether an entry undoes the effects of others, or can do so.
@@ -312,4 +298,45 @@ fn groups(tree: &Node) -> Vec<(String, usize)> {
     let Some(Kind::Map(groups)) = tree.field("cluster").map(|cluster| &cluster.value.kind) else { return Vec::new() };
     let size = |members: &Node| if let Kind::List(members) = &members.kind { members.len() } else { 0 };
     groups.iter().map(|(name, members)| (name.canonical(), size(members))).collect()
+}
+
+/// The parts of a scenario that are kept when it is made smaller.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Keep(Vec<Path>);
+
+impl Keep {
+    /// Returns the parts with these names: the label of a fault or operation, or the path of a setting such as
+    /// `network.loss`. An unknown name is an error that lists the accepted ones.
+    pub fn named(scenario: &Scenario, names: &[String]) -> Result<Self, String> {
+        let known = named_parts(&scenario.tree);
+        let find = |name: &String| {
+            let paths = known.iter().filter(|(known, _)| known == name).map(|(_, path)| path.clone());
+            let paths: Vec<Path> = paths.collect();
+            if paths.is_empty() { Err(unknown_name(name, &known)) } else { Ok(paths) }
+        };
+        Ok(Keep(names.iter().map(find).collect::<Result<Vec<_>, _>>()?.concat()))
+    }
+}
+
+fn unknown_name(name: &str, known: &[(String, Path)]) -> String {
+    let names = known.iter().map(|(name, _)| name.as_str());
+    let near = nearest(name, names.clone()).map_or(String::new(), |near| format!(": did you mean {near}?"));
+    let accepted = names.collect::<Vec<_>>().join("  ");
+    format!("this scenario has no label and no setting {name:?}{near}\naccepted: {accepted}")
+}
+
+/// Returns all names of parts, labels first.
+fn named_parts(tree: &Node) -> Vec<(String, Path)> {
+    let mut known = Vec::new();
+    for list in ["faults", "workload"] {
+        for (index, entry) in tree::entries(tree, list).iter().enumerate() {
+            if let Some(Kind::Text(label)) = entry.field("label").map(|field| &field.value.kind) {
+                known.push((label.clone(), vec![list.to_owned(), index.to_string()]));
+            }
+        }
+    }
+    let is_setting = |path: &Path| path.iter().all(|name| name.parse::<usize>().is_err()) && path[0] != "cluster";
+    let bare = |path: &Path| path.iter().map(|name| name.trim_matches('"')).collect::<Vec<_>>().join(".");
+    known.extend(tree::parts(tree).into_iter().filter(is_setting).map(|path| (bare(&path), path)));
+    known
 }

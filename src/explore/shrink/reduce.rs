@@ -3,7 +3,7 @@
 //! parts of one size are tried once, from the end of the list, because most unnecessary items are there. And the test
 //! can return an even shorter list.
 
-use rayon::prelude::*;
+use crate::parallel::in_parallel;
 
 /// The progress of a search for the smallest list.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -27,7 +27,6 @@ pub struct Tries<'a> {
 }
 
 impl<'a> Tries<'a> {
-    /// Starts with no candidates tried.
     pub fn new(ask: &'a mut (dyn FnMut(Stand) -> bool + Send)) -> Self {
         Tries { stand: Stand::default(), runs_each: 1, is_over: false, ask }
     }
@@ -72,12 +71,12 @@ impl<'a> Tries<'a> {
                 return None;
             }
             let end = candidates.min(next + at_a_time);
-            let results: Vec<Option<R>> = (next..end).into_par_iter().map(&test).collect();
-            for (place, result) in (next..).zip(results) {
+            let results = in_parallel(None, end - next, &|offset| test(next + offset));
+            for (index, result) in (next..).zip(results) {
                 self.stand.tries += 1;
                 self.stand.work += self.stand.left as u64 * self.runs_each;
                 if let Some(result) = result {
-                    return Some((place, result));
+                    return Some((index, result));
                 }
             }
             next = end;
@@ -122,12 +121,16 @@ impl<'a> Tries<'a> {
         items: &[T],
         test: impl Fn(&[T]) -> Option<Vec<T>> + Sync,
     ) -> Option<Vec<T>> {
-        let pairs: Vec<(usize, usize)> =
-            (0..items.len()).flat_map(|first| (first + 1..items.len()).map(move |second| (first, second))).collect();
-        let found = self.first(pairs.len(), |number| {
-            let (first, second) = pairs[number];
-            test(&[&items[..first], &items[first + 1..second], &items[second + 1..]].concat())
-        });
-        found.map(|(_, rest)| rest)
+        let pairs: Vec<(usize, usize)> = index_pairs(items.len()).collect();
+        self.first(pairs.len(), |number| test(&without_pair(items, pairs[number]))).map(|(_, rest)| rest)
     }
+}
+
+/// Returns each pair of different indices below `count` once, the lower index first.
+pub(super) fn index_pairs(count: usize) -> impl Iterator<Item = (usize, usize)> {
+    (0..count).flat_map(move |first| (first + 1..count).map(move |second| (first, second)))
+}
+
+pub(super) fn without_pair<T: Clone>(items: &[T], (first, second): (usize, usize)) -> Vec<T> {
+    [&items[..first], &items[first + 1..second], &items[second + 1..]].concat()
 }

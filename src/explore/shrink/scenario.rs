@@ -2,13 +2,16 @@
 
 use super::reason::Reason;
 use super::tree::{self, Path};
-use super::{Goal, Stand, Tries};
+use super::{Stand, Tries};
 use pessimist_node::SortedSet;
 use pessimist_scenario::syntax::{Kind, Node};
 use pessimist_scenario::{CheckedRun, Registry, Scenario};
 
 /// Maximum number of rounds in which parts are left out. Each round can only make the tree smaller. Our choice.
 const ROUNDS: usize = 4;
+
+/// Returns `Some` if the scenario in a tree still shows the failure.
+type FailureTest<'a> = dyn Fn(&Node) -> Option<()> + Sync + 'a;
 
 /// Returns the scenario with as few parts as still show the failure. `repeats_less` also lowers the number of operations.
 pub fn smaller_tree(
@@ -20,11 +23,11 @@ pub fn smaller_tree(
     tries: &mut Tries<'_>,
 ) -> Node {
     let (seed, goal) = (scenario.plan.seed, reason.goal);
-    let does = |tree: &Node| {
-        if !reason.has_nodes_enough(tree, &scenario.tree) {
+    let still_fails = |tree: &Node| {
+        if !reason.has_enough_nodes(tree, &scenario.tree) {
             return None;
         }
-        let scenario = Scenario::parse("the shrunk scenario", &tree.pretty(), None).ok()?;
+        let scenario = tree::scenario(tree)?;
         let judged = registry.prepare(&scenario).ok()?.judge(seed).ok()?;
         reason.is_met(&scenario, &judged).then_some(())
     };
@@ -33,29 +36,20 @@ pub fn smaller_tree(
     tree::set(&mut tree, "seed", &seed.to_string());
     // If something is missing, fewer operations could explain that.
     if repeats_less && reason.can_go(&tree, &["workload".to_owned()]) {
-        repeat_less(&mut tree, &does, tries);
+        repeat_less(&mut tree, &still_fails, tries);
     }
     for _ in 0..ROUNDS {
         // Nothing after the event at which the promise was broken is needed.
-        let broken = match goal {
-            Goal::Broken(promise) if !promise.is_liveness() => {
-                judged.judge.violation(promise).map(|violation| violation.time.0)
-            }
-            _ => None,
+        let violation = goal.broken_safety().and_then(|property| judged.judge.violation(property));
+        let with_until = |until: String| {
+            let mut tree = tree.clone();
+            tree::set(&mut tree, "until", &format!("\"{until}\""));
+            tree
         };
-        let untils: Vec<Node> = broken
-            .into_iter()
-            .flat_map(rounded_up)
-            .map(|until| {
-                let mut tree = tree.clone();
-                tree::set(&mut tree, "until", &format!("\"{until}\""));
-                tree
-            })
-            .collect();
-        if let Some((place, ())) = tries.first(untils.len(), |place| does(&untils[place])) {
-            tree = untils[place].clone();
-        }
-        let is_done = !leave_out(&mut tree, &|tree, path| reason.can_go(tree, path), &does, tries);
+        let candidates =
+            violation.iter().flat_map(|violation| rounded_up(violation.time.0)).map(with_until).collect();
+        take_first(&mut tree, candidates, &still_fails, tries);
+        let is_done = !leave_out(&mut tree, &|tree, path| reason.can_go(tree, path), &still_fails, tries);
         if is_done || tries.is_over() {
             break;
         }
@@ -63,11 +57,11 @@ pub fn smaller_tree(
     tree
 }
 
-/// Returns the scenario with as few operations, faults and troubles of the network as possible, as long as `does` returns true for it.
+/// Returns the scenario with as few operations, faults and troubles of the network as possible, as long as `still_fails` returns true for it.
 /// This is for runs that have no verdict, because the protocol's code panics or the run never ends.
 pub fn shrink_unfinished(
     scenario: &Scenario,
-    does: impl Fn(&Scenario) -> bool + Sync,
+    still_fails: impl Fn(&Scenario) -> bool + Sync,
     ask: &mut (dyn FnMut(Stand) -> bool + Send),
 ) -> Node {
     let can_go = |_: &Node, path: &[String]| match path {
@@ -75,33 +69,35 @@ pub fn shrink_unfinished(
         [one] => ["faults", "look", "source", "simplified", "ask", "variants", "prices"].contains(&one.as_str()),
         _ => false,
     };
-    let does = |tree: &Node| {
-        let smaller = Scenario::parse("the shrunk scenario", &tree.pretty(), None).ok()?;
-        does(&smaller).then_some(())
-    };
+    let still_fails = |tree: &Node| still_fails(&tree::scenario(tree)?).then_some(());
     let mut tree = scenario.tree.clone();
     tree::set(&mut tree, "seed", &scenario.plan.seed.to_string());
     let mut tries = Tries::new(ask);
-    repeat_less(&mut tree, &does, &mut tries);
-    leave_out(&mut tree, &can_go, &does, &mut tries);
+    repeat_less(&mut tree, &still_fails, &mut tries);
+    leave_out(&mut tree, &can_go, &still_fails, &mut tries);
     tree
 }
 
-/// Lowers the number of times that each operation is repeated, as long as the tree still `does` the same.
-fn repeat_less(tree: &mut Node, does: &(impl Fn(&Node) -> Option<()> + Sync), tries: &mut Tries<'_>) {
-    for place in 0..repetitions(tree).len() {
-        let Kind::Number(times) = &repetitions(tree)[place].kind else { continue };
+/// Lowers the number of times that each operation is repeated, as long as the tree still fails.
+fn repeat_less(tree: &mut Node, still_fails: &FailureTest<'_>, tries: &mut Tries<'_>) {
+    for index in 0..repetitions(tree).len() {
+        let Kind::Number(times) = &repetitions(tree)[index].kind else { continue };
         let Ok(times) = times.parse::<u64>() else { continue };
         let with = |fewer: u64| {
             let mut tree = tree.clone();
-            repetitions(&mut tree)[place].kind = Kind::Number(fewer.to_string());
+            repetitions(&mut tree)[index].kind = Kind::Number(fewer.to_string());
             tree
         };
         let fewer = [1, 2, times / 4, times / 2].into_iter().filter(|fewer| (1..times).contains(fewer));
-        let candidates: Vec<Node> = fewer.map(with).collect();
-        if let Some((found, ())) = tries.first(candidates.len(), |candidate| does(&candidates[candidate])) {
-            *tree = candidates[found].clone();
-        }
+        let candidates = fewer.map(with).collect();
+        take_first(tree, candidates, still_fails, tries);
+    }
+}
+
+/// Replaces the tree with the first candidate that still fails, if there is one.
+fn take_first(tree: &mut Node, mut candidates: Vec<Node>, still_fails: &FailureTest<'_>, tries: &mut Tries<'_>) {
+    if let Some((index, ())) = tries.first(candidates.len(), |index| still_fails(&candidates[index])) {
+        *tree = candidates.swap_remove(index);
     }
 }
 
@@ -116,12 +112,12 @@ fn repetitions(tree: &mut Node) -> Vec<&mut Node> {
     times.collect()
 }
 
-/// Leaves out as many parts of a tree as possible among those that `can_go`, as long as the tree still `does` the same. Returns whether it
+/// Leaves out as many parts of a tree as possible among those that `can_go`, as long as the tree still fails. Returns whether it
 /// left out any.
 fn leave_out(
     tree: &mut Node,
     can_go: &dyn Fn(&Node, &[String]) -> bool,
-    does: &(impl Fn(&Node) -> Option<()> + Sync),
+    still_fails: &FailureTest<'_>,
     tries: &mut Tries<'_>,
 ) -> bool {
     let (parts, stay): (Vec<Path>, Vec<Path>) = tree::parts(tree).into_iter().partition(|path| can_go(tree, path));
@@ -134,7 +130,7 @@ fn leave_out(
         tree::pruned(&whole, &Vec::new(), &|path| must(path) || kept.contains(path))
     };
     let left = tries.reduce(parts.clone(), |parts| {
-        does(&with(parts))?;
+        still_fails(&with(parts))?;
         // If a part is left out, its contents are gone with it.
         let kept: SortedSet<&Path> = parts.iter().chain(&stay).collect();
         let stands = |path: &Path| {

@@ -1,12 +1,28 @@
-//! Functions that remove parts from a scenario's tree.
+//! Finds, sets and removes the parts of a scenario's syntax tree.
 
+use pessimist_kernel::Question;
+use pessimist_node::{Cluster, Retry, SimSpan};
 use pessimist_scenario::syntax::{Body, Field, Kind, Node, parse};
+use pessimist_scenario::{Scenario, operation_written};
 
 /// The fields of a scenario that have an effect when a script determines the events.
 pub const KEPT: &[&str] = &["title", "protocol", "cluster", "clocks", "disk", "disks", "sync_holds", "seed"];
 
 /// The path to a part of a tree: names of fields, keys of maps, indices in lists.
 pub type Path = Vec<String>;
+
+/// Parses the scenario in a tree.
+pub fn scenario(tree: &Node) -> Option<Scenario> {
+    Scenario::parse("the shrunk scenario", &tree.pretty(), None).ok()
+}
+
+/// Returns the entries of a list such as `faults`; none if the scenario does not have this field.
+pub fn entries<'a>(tree: &'a Node, list: &str) -> &'a [Node] {
+    match tree.field(list).map(|field| &field.value.kind) {
+        Some(Kind::List(entries)) => entries,
+        _ => &[],
+    }
+}
 
 /// Returns the tree with only these fields.
 pub fn only(tree: &Node, names: &[&str]) -> Node {
@@ -22,6 +38,22 @@ pub fn set(tree: &mut Node, name: &str, text: &str) {
     let (Ok(value), Some(fields)) = (parse(text), tree.fields_mut()) else { return };
     fields.retain(|field| field.name != name);
     fields.push(Field { name: name.to_owned(), name_span: 0..0, value });
+}
+
+/// Sets the workload to these operations of clients, if there are any. Their times have no effect in a schedule.
+pub fn set_workload<'a>(tree: &mut Node, cluster: &Cluster, questions: impl Iterator<Item = &'a Question>) {
+    let entry = |Question { client, op, timeout, retry, .. }: &Question| {
+        let mut text = format!("(at: \"0s\", by: {:?}, op: {}", cluster.name(*client), operation_written(op));
+        text.extend(timeout.map(|span| format!(", timeout: \"{}\"", SimSpan(span.0))));
+        if *retry != Retry::default() {
+            text += &format!(", retry: {retry:?}");
+        }
+        text + ")"
+    };
+    let entries: Vec<String> = questions.map(entry).collect();
+    if !entries.is_empty() {
+        set(tree, "workload", &format!("[{}]", entries.join(", ")));
+    }
 }
 
 /// Returns the tree without some nodes: removes them from the cluster, and removes settings for them alone. Returns
@@ -63,36 +95,31 @@ pub fn parts(tree: &Node) -> Vec<Path> {
         if !["protocol", "cluster"].contains(&field.name.as_str()) {
             paths.push(path.clone());
         }
-        within(&field.value, &path, &mut paths);
+        collect_parts(&field.value, &path, &mut paths);
     }
     paths
 }
 
 /// Collects the parts of a node. `at` is the node's path in the tree.
-fn within(node: &Node, at: &Path, paths: &mut Vec<Path>) {
+fn collect_parts(node: &Node, at: &Path, paths: &mut Vec<Path>) {
     for (name, part) in children(node) {
         let path: Path = at.iter().cloned().chain([name]).collect();
         paths.push(path.clone());
-        within(part, &path, paths);
+        collect_parts(part, &path, paths);
     }
 }
 
 /// Returns the parts of a node that can be removed, each with its name. Values without names cannot be removed.
 fn children(node: &Node) -> Vec<(String, &Node)> {
     match &node.kind {
-        Kind::Record(Body::Fields(fields)) | Kind::Word(_, Some(Body::Fields(fields))) => {
-            fields.iter().map(|field| (field.name.clone(), &field.value)).collect()
-        }
-        Kind::List(items) => items.iter().enumerate().map(|(place, item)| (place.to_string(), item)).collect(),
+        Kind::List(items) => items.iter().enumerate().map(|(index, item)| (index.to_string(), item)).collect(),
         Kind::Map(pairs) => pairs.iter().map(|(key, value)| (key.canonical(), value)).collect(),
         Kind::Word(_, Some(Body::Values(values))) => match values.as_slice() {
             // A choice among several: `OneOf([...])`.
-            [Node { kind: Kind::List(items), .. }] => {
-                items.iter().enumerate().map(|(place, item)| (place.to_string(), item)).collect()
-            }
+            [list @ Node { kind: Kind::List(_), .. }] => children(list),
             _ => Vec::new(),
         },
-        _ => Vec::new(),
+        _ => node.fields().iter().map(|field| (field.name.clone(), &field.value)).collect(),
     }
 }
 
@@ -107,7 +134,7 @@ pub fn without(tree: &Node, path: &[String]) -> Option<Node> {
 pub fn pruned(node: &Node, at: &Path, keep: &impl Fn(&Path) -> bool) -> Node {
     let below = |name: String| -> Path { at.iter().cloned().chain([name]).collect() };
     let list = |items: &[Node]| -> Vec<Node> {
-        let items = items.iter().enumerate().map(|(place, item)| (below(place.to_string()), item));
+        let items = items.iter().enumerate().map(|(index, item)| (below(index.to_string()), item));
         items.filter(|(path, _)| keep(path)).map(|(path, item)| pruned(item, &path, keep)).collect()
     };
     let fields = |fields: &[Field]| -> Vec<Field> {
@@ -130,11 +157,7 @@ pub fn pruned(node: &Node, at: &Path, keep: &impl Fn(&Path) -> bool) -> Node {
         Kind::Word(word, Some(Body::Values(values)))
             if matches!(values.as_slice(), [Node { kind: Kind::List(_), .. }]) =>
         {
-            let inner = |node: &Node| match &node.kind {
-                Kind::List(items) => Node { kind: Kind::List(list(items)), ..node.clone() },
-                _ => node.clone(),
-            };
-            Kind::Word(word.clone(), Some(Body::Values(values.iter().map(inner).collect())))
+            Kind::Word(word.clone(), Some(Body::Values(vec![pruned(&values[0], at, keep)])))
         }
         other => other.clone(),
     };
@@ -144,12 +167,10 @@ pub fn pruned(node: &Node, at: &Path, keep: &impl Fn(&Path) -> bool) -> Node {
 /// The order of the fields in a generated scenario.
 const ORDER: &[&str] = &["title", "protocol", "cluster", "clocks", "disk", "disks", "sync_holds", "workload"];
 
-/// Returns the tree with its fields in the usual order.
-pub fn ordered(tree: &Node) -> Node {
-    let mut tree = tree.clone();
-    let place = |field: &Field| ORDER.iter().position(|name| *name == field.name).unwrap_or(ORDER.len());
+/// Puts the fields of a generated scenario in the usual order.
+pub fn sort_fields(tree: &mut Node) {
+    let position = |field: &Field| ORDER.iter().position(|name| *name == field.name).unwrap_or(ORDER.len());
     if let Some(fields) = tree.fields_mut() {
-        fields.sort_by_key(place);
+        fields.sort_by_key(position);
     }
-    tree
 }

@@ -1,9 +1,11 @@
 //! The results of a sweep as JSON Lines: a header, then for each block of seeds one line per failing seed and one
-//! line that closes the block. A block that is not closed does not count, so a file can end anywhere.
+//! line that closes the block. A block that is not closed does not count, so a file can end anywhere. The files of a sweep's parts
+//! can be merged.
 
 use super::{Asked, Block, Failing, Part};
 use crate::coverage::{Reached, vocabulary};
 use pessimist_check::Feature;
+use pessimist_node::SortedMap;
 use pessimist_scenario::Scenario;
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -12,8 +14,7 @@ use std::io::{self, Read, Seek, SeekFrom, Write};
 use std::ops::Range;
 use std::path::Path;
 
-/// The version of the file format.
-const FORM: u32 = 1;
+const FORMAT_VERSION: u32 = 1;
 
 /// The first line: the settings of the sweep. Files can be merged only if their first lines differ in nothing but the
 /// part.
@@ -26,7 +27,6 @@ pub struct Header {
     pub version: String,
     /// The scenario's name on the command line.
     pub scenario: String,
-    /// The variant.
     pub variant: Option<String>,
     /// The hash of the scenario's content.
     pub hash: String,
@@ -42,7 +42,7 @@ impl Header {
     /// Returns the header for a sweep of a scenario. `called` is the scenario's name on the command line.
     pub fn new(called: &str, scenario: &Scenario, asked: &Asked) -> Self {
         Header {
-            sweep: FORM,
+            sweep: FORMAT_VERSION,
             version: env!("CARGO_PKG_VERSION").to_owned(),
             scenario: called.to_owned(),
             variant: scenario.variant.clone(),
@@ -53,7 +53,6 @@ impl Header {
         }
     }
 
-    /// Returns the settings of the sweep.
     pub fn asked(&self) -> Asked {
         let [start, end] = self.seeds;
         let [number, of] = self.part;
@@ -192,9 +191,9 @@ pub fn read(text: &[u8]) -> Result<Option<(Header, Vec<Block>, usize)>, Refused>
     let header = header.filter(Header::makes_sense).ok_or_else(|| "it is not the file of a sweep".to_owned())?;
     let asked = header.asked();
     let mut due = asked.blocks(0);
-    let (mut blocks, mut failing, mut place, mut kept) = (Vec::new(), Vec::new(), first.len(), first.len());
+    let (mut blocks, mut failing, mut position, mut kept) = (Vec::new(), Vec::new(), first.len(), first.len());
     for (number, line) in lines.enumerate() {
-        place += line.len();
+        position += line.len();
         let damaged = || format!("its line {} is damaged", number + 2);
         match serde_json::from_slice(line).map_err(|_| damaged())? {
             Line::Failing { seed, failure } => failing.push(Failing { seed, what: failure }),
@@ -210,7 +209,7 @@ pub fn read(text: &[u8]) -> Result<Option<(Header, Vec<Block>, usize)>, Refused>
                     return Err(damaged().into());
                 }
                 blocks.push(Block { seeds, events, failing, reached });
-                kept = place;
+                kept = position;
             }
         }
     }
@@ -223,7 +222,7 @@ fn reached(once: Option<Vec<(u64, u64)>>, often: Option<Vec<u64>>, seeds: &Range
     let of_one = |(feature, seed): (u64, u64)| Some((Feature::of(feature)?, seed)).filter(|_| seeds.contains(&seed));
     let once: Vec<(Feature, u64)> = once.into_iter().map(of_one).collect::<Option<_>>()?;
     let often: Vec<Feature> = often.into_iter().map(Feature::of).collect::<Option<_>>()?;
-    Some(Some(Reached::of(once, often)))
+    Some(Some(Reached::from_features(once, often)))
 }
 
 /// The file to which a sweep writes its results while it runs.
@@ -263,4 +262,59 @@ impl Recording {
     pub fn keep(&mut self, block: &Block) -> io::Result<()> {
         self.0.write_all(block.lines().as_bytes())
     }
+}
+
+/// A part: the name of its file, and the contents.
+struct PartFile {
+    called: String,
+    header: Header,
+    blocks: Vec<Block>,
+}
+
+/// Merges files, each given by name and contents. Returns the header of the whole sweep and all its blocks in order,
+/// or an error if parts are missing or do not fit together.
+pub fn merge(files: Vec<(String, Vec<u8>)>) -> Result<(Header, Vec<Block>), String> {
+    let mut part_files = SortedMap::new();
+    let mut first: Option<(String, Header)> = None;
+    for (called, text) in files {
+        let in_file = |why: &str| format!("{called}: {why}");
+        let (header, blocks, _) =
+            read(&text).map_err(|why| in_file(&why.to_string()))?.ok_or_else(|| in_file("it is empty"))?;
+        let (other, whole) = first.get_or_insert_with(|| (called.clone(), header.clone()));
+        let (part, of) = (header.asked().part, whole.asked().part.of);
+        if let Some(difference) = whole.difference(&header) {
+            return Err(in_file(&format!("it does not belong to {other}: {difference}")));
+        }
+        if part.of != of {
+            return Err(in_file(&format!("it is one of {} parts, and {other} is one of {of}", part.of)));
+        }
+        if let Some(PartFile { called: other, .. }) = part_files.get(&part.number) {
+            return Err(in_file(&format!("{other} already has part {part}")));
+        }
+        part_files.insert(part.number, PartFile { called, header, blocks });
+    }
+    let (_, header) = first.ok_or_else(|| "there is nothing to merge".to_owned())?;
+    let of = header.asked().part.of;
+    let missing: Vec<String> =
+        (1..=of).filter(|number| !part_files.contains_key(number)).map(|number| format!("{number}/{of}")).collect();
+    if !missing.is_empty() {
+        let (what, are) = if missing.len() == 1 { ("part", "is") } else { ("parts", "are") };
+        return Err(format!("{what} {} {are} missing", missing.join(", ")));
+    }
+    part_files.values().try_for_each(refuse_incomplete)?;
+    let header = header.with_part(Part::WHOLE);
+    let mut parts: Vec<_> = part_files.into_values().map(|file| file.blocks.into_iter()).collect();
+    let next = |index: usize| parts[index % of as usize].next().expect("the parts are complete");
+    let blocks = (0..header.asked().blocks(0).count()).map(next).collect();
+    Ok((header, blocks))
+}
+
+fn refuse_incomplete(file: &PartFile) -> Result<(), String> {
+    let asked = file.header.asked();
+    let Some(next) = asked.blocks(file.blocks.len()).next() else { return Ok(()) };
+    let done: u64 = file.blocks.iter().map(|block| block.seeds.end - block.seeds.start).sum();
+    let (called, all, next) = (&file.called, asked.count(), next.start);
+    Err(format!(
+        "{called}: {done} of its {all} seeds are done, {next}.. is next; repeat the command that wrote it to continue"
+    ))
 }

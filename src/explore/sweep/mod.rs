@@ -3,32 +3,33 @@
 //! Everything works in blocks: the results in a file, the parts that several machines share, and the decision to stop
 //! because nothing new was found. So the result does not depend on the number of threads or on interruptions, and
 //! merged parts equal the whole sweep, byte for byte.
+//!
+//! A seed that gives an expectation nothing to judge is listed among the failing ones, with [`Unjudged`] lines instead of a failure, so
+//! that the files have one format for both. Such seeds fail the sweep only if every seed gave the same expectation nothing to judge.
 
 mod file;
-mod merge;
-mod outcome;
 
 #[cfg(test)]
 mod tests;
 
-pub use file::{Header, Recording, Refused, read};
-pub use merge::merge;
-pub use outcome::Gap;
+pub use file::{Header, Recording, Refused, merge, read};
 
-use super::coverage::Reached;
-use super::failure::failure_of;
+use crate::Unjudged;
+use crate::coverage::Reached;
+use crate::failure::failure_of;
+use crate::parallel::in_parallel;
+use pessimist_check::Feature;
 use pessimist_kernel::StopReason;
-use pessimist_node::SimTime;
-use pessimist_scenario::{Failure, Runner, Scenario};
+use pessimist_node::{SimTime, SortedMap};
+use pessimist_scenario::{CheckedRun, Failure, Runner, Scenario};
 use rayon::ThreadPool;
-use rayon::prelude::*;
 use std::ops::Range;
 
 /// Maximum number of seeds in a block: our choice. A million seeds take four thousand lines.
-const MOST: u64 = 256;
+const MAX_BLOCK_SEEDS: u64 = 256;
 
 /// Minimum number of blocks in a sweep, if it has enough seeds, so that there is work for every machine. Our choice.
-const FEWEST_BLOCKS: u64 = 64;
+const MIN_BLOCKS: u64 = 64;
 
 /// Number of seeds in a round for each thread, so that no thread waits long for another at the end of a round.
 const ROUND: u64 = 8;
@@ -54,7 +55,6 @@ pub struct Part {
 }
 
 impl Part {
-    /// The whole sweep.
     pub const WHOLE: Part = Part { number: 1, of: 1 };
 }
 
@@ -67,7 +67,7 @@ impl std::fmt::Display for Part {
 impl Asked {
     /// Returns the number of seeds in a block, which depends only on the number of seeds in the sweep.
     pub fn block(&self) -> u64 {
-        ((self.seeds.end - self.seeds.start) / FEWEST_BLOCKS).clamp(1, MOST)
+        ((self.seeds.end - self.seeds.start) / MIN_BLOCKS).clamp(1, MAX_BLOCK_SEEDS)
     }
 
     /// Returns the blocks of this part in order, starting at index `from`.
@@ -88,16 +88,20 @@ impl Asked {
 /// [`Failing::unjudged`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Failing {
-    /// The seed.
     pub seed: u64,
-    /// The description of the failure.
     pub what: String,
+}
+
+impl Failing {
+    /// Returns the expectations for which this seed gave nothing to judge; none if the seed failed.
+    pub fn unjudged(&self) -> Vec<Unjudged<'_>> {
+        self.what.lines().map(Unjudged::read).collect::<Option<_>>().unwrap_or_default()
+    }
 }
 
 /// A block of seeds after all of them have run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Block {
-    /// The seeds.
     pub seeds: Range<u64>,
     /// The number of events in all its runs.
     pub events: u64,
@@ -110,11 +114,8 @@ pub struct Block {
 /// The combined results of a sweep's blocks so far.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Swept {
-    /// The number of blocks.
     pub blocks: usize,
-    /// The number of seeds.
     pub seeds: u64,
-    /// The number of events.
     pub events: u64,
     /// The seeds that failed, in order.
     pub failing: Vec<Failing>,
@@ -139,6 +140,41 @@ impl Swept {
             self.quiet = 0;
         }
     }
+
+    /// Returns the seeds that broke or missed an expectation.
+    pub fn failed(&self) -> impl Iterator<Item = &Failing> {
+        self.failing.iter().filter(|failing| failing.unjudged().is_empty())
+    }
+
+    /// Returns the expectations for which some seeds gave nothing to judge.
+    pub fn gaps(&self) -> Vec<Gap<'_>> {
+        let mut gaps: SortedMap<&str, Gap<'_>> = SortedMap::new();
+        for failing in &self.failing {
+            for Unjudged { claim, why } in failing.unjudged() {
+                let gap = gaps.entry(claim).or_insert(Gap { claim, why, first: failing.seed, seeds: 0 });
+                gap.seeds += 1;
+            }
+        }
+        gaps.into_values().collect()
+    }
+
+    /// Returns whether no seed failed and each expectation was judged for at least one seed.
+    pub fn is_as_expected(&self) -> bool {
+        self.failed().next().is_none() && self.gaps().iter().all(|gap| gap.seeds < self.seeds)
+    }
+}
+
+/// An expectation for which some seeds gave nothing to judge.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Gap<'a> {
+    /// The text of the expectation.
+    pub claim: &'a str,
+    /// The reason that the first of these seeds gave.
+    pub why: &'a str,
+    /// The first of these seeds.
+    pub first: u64,
+    /// The number of these seeds.
+    pub seeds: u64,
 }
 
 /// The reason why a sweep cannot continue.
@@ -165,7 +201,6 @@ pub enum Ended {
     Complete,
     /// The requested number of seeds reached nothing new.
     Quiet,
-    /// The user interrupted it.
     Interrupted,
 }
 
@@ -191,8 +226,9 @@ pub fn sweep(
             return Ok(Ended::Complete);
         }
         let seeds: Vec<u64> = blocks.iter().cloned().flatten().collect();
-        let one = |seed: &u64| ask().then(|| run(scenario, runner, *seed, asked.coverage));
-        let runs: Vec<Option<Result<Run, Trouble>>> = pool.install(|| seeds.par_iter().map(one).collect());
+        let runs = in_parallel(Some(pool), seeds.len(), &|index| {
+            ask().then(|| run(scenario, runner, seeds[index], asked.coverage))
+        });
         let mut runs = runs.into_iter().map_while(|run| run);
         for seeds in blocks {
             let Some(block) = block(seeds, &mut runs)? else { return Ok(Ended::Interrupted) };
@@ -215,27 +251,37 @@ struct Run {
 }
 
 fn run(scenario: &Scenario, runner: &dyn Runner, seed: u64, coverage: bool) -> Result<Run, Trouble> {
-    let judged = match coverage {
-        true => runner.cover(seed).map(|(judged, features)| (judged, Some(features))),
-        false => runner.judge(seed).map(|judged| (judged, None)),
-    };
-    let (judged, features) = match judged {
-        Ok(judged) => judged,
-        Err(Failure::Panicked(text)) => {
-            let failure = Some(format!("the protocol's own code panicked: {text}"));
-            return Ok(Run { seed, events: 0, failure, reached: coverage.then(Reached::default) });
+    let mut reached = coverage.then(Reached::default);
+    let (events, failure) = match run_seed(runner, seed, coverage)? {
+        Ending::Finished(judged, features) => {
+            if let Some(reached) = &mut reached {
+                reached.add(seed, &features);
+            }
+            (judged.events, failure_of(scenario, &judged))
         }
-        Err(failure) => return Err(Trouble::Failed(failure)),
+        Ending::Panicked(failure) => (0, Some(failure)),
     };
-    if let StopReason::Events | StopReason::Standstill = judged.over {
-        return Err(Trouble::Endless(judged.over, judged.end));
+    Ok(Run { seed, events, failure, reached })
+}
+
+/// The end of a run that does not stop a sweep or a hunt.
+pub(crate) enum Ending {
+    /// The run, and its features if coverage was requested.
+    Finished(Box<CheckedRun>, Vec<Feature>),
+    /// The protocol's own code panicked, as this sentence describes.
+    Panicked(String),
+}
+
+pub(crate) fn run_seed(runner: &dyn Runner, seed: u64, coverage: bool) -> Result<Ending, Trouble> {
+    let run = if coverage { runner.cover(seed) } else { runner.judge(seed).map(|judged| (judged, Vec::new())) };
+    match run {
+        Ok((CheckedRun { over: over @ (StopReason::Events | StopReason::Standstill), end, .. }, _)) => {
+            Err(Trouble::Endless(over, end))
+        }
+        Ok((judged, features)) => Ok(Ending::Finished(Box::new(judged), features)),
+        Err(Failure::Panicked(text)) => Ok(Ending::Panicked(format!("the protocol's own code panicked: {text}"))),
+        Err(failure) => Err(Trouble::Failed(failure)),
     }
-    let reached = features.map(|features| {
-        let mut reached = Reached::default();
-        reached.add(seed, &features);
-        reached
-    });
-    Ok(Run { seed, events: judged.events, failure: failure_of(scenario, &judged), reached })
 }
 
 /// Combines the next runs into a block. Returns `None` if there are not enough of them.
