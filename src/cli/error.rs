@@ -2,10 +2,10 @@
 
 use crate::arguments::Color;
 use pessimist_explore::sweep::Trouble;
-use pessimist_kernel::StopReason;
-use pessimist_node::SimTime;
 use pessimist_report::unfinished;
 use pessimist_scenario::{Diagnostic, Failure, Scenario};
+use std::fmt::Display;
+use std::path::Path;
 use std::process::ExitCode;
 
 /// The outcome of a command, used as the process's exit code.
@@ -53,14 +53,47 @@ impl CliError {
         CliError::Message(Exit::Wrong, text.into())
     }
 
+    pub fn unreadable(name: impl Display, error: std::io::Error) -> Self {
+        CliError::wrong(format!("{name} cannot be read: {error}"))
+    }
+
+    pub fn unwritable(path: &Path, error: std::io::Error) -> Self {
+        CliError::wrong(format!("{} cannot be written: {error}", path.display()))
+    }
+
     /// Returns the error for a command that the user interrupted; `how_far` describes the progress until then.
     pub fn interrupted(how_far: &str) -> Self {
         let separator = if how_far.is_empty() { "" } else { ": " };
         CliError::Message(Exit::Interrupted, format!("interrupted{separator}{how_far}"))
     }
 
+    /// Converts the failure of a run into an error; `again` is the command that reproduces it.
+    pub fn from_failure(failure: Failure, again: &str) -> Self {
+        match failure {
+            Failure::Interrupted => CliError::interrupted(""),
+            Failure::Output(error) => error.into(),
+            departed @ (Failure::Departed { .. } | Failure::Stuck(_)) => {
+                CliError::wrong(format!("{departed}\nThe results of this run are invalid."))
+            }
+            Failure::Panicked(text) => {
+                CliError::Message(Exit::Broken, format!("the protocol's own code panicked: {text}\nAGAIN  {again}"))
+            }
+        }
+    }
+
+    /// Returns the error for a sweep or hunt that could not continue.
+    pub fn from_trouble(scenario: &Scenario, trouble: Trouble) -> Self {
+        match trouble {
+            Trouble::Endless(over, end) => {
+                CliError::wrong(unfinished(scenario, over, end).unwrap_or_else(|| "a run would never end".to_owned()))
+            }
+            Trouble::Failed(failure) => CliError::from_failure(failure, ""),
+            Trouble::Unwritten(error) => CliError::wrong(format!("results cannot be saved: {error}")),
+        }
+    }
+
     /// Prints the message on standard error and returns the exit code.
-    pub fn tell(self, color: Color) -> Exit {
+    pub fn print(self, color: Color) -> Exit {
         match self {
             CliError::Mistake(diagnostic) => {
                 eprintln!("{}", diagnostic.render(color.is_used_on(&std::io::stderr())));
@@ -90,37 +123,4 @@ impl From<std::io::Error> for CliError {
             _ => CliError::wrong(format!("writing failed: {error}")),
         }
     }
-}
-
-impl CliError {
-    /// Converts the failure of a run into an error; `again` is the command that reproduces it.
-    pub fn from_failure(failure: Failure, again: &str) -> Self {
-        match failure {
-            Failure::Interrupted => CliError::interrupted(""),
-            Failure::Output(error) => error.into(),
-            departed @ (Failure::Departed { .. } | Failure::Stuck(_)) => {
-                CliError::wrong(format!("{departed}\nThe results of this run are invalid."))
-            }
-            Failure::Panicked(text) => {
-                CliError::Message(Exit::Broken, format!("the protocol's own code panicked: {text}\nAGAIN  {again}"))
-            }
-        }
-    }
-}
-
-/// Returns the error for a sweep or hunt that could not continue.
-pub fn stop_of(scenario: &Scenario, trouble: Trouble) -> CliError {
-    match trouble {
-        Trouble::Endless(over, end) => match refuse_endless(scenario, over, end) {
-            Err(stop) => stop,
-            Ok(()) => CliError::wrong("a run would never end"),
-        },
-        Trouble::Failed(failure) => CliError::from_failure(failure, ""),
-        Trouble::Unwritten(error) => CliError::wrong(format!("results cannot be saved: {error}")),
-    }
-}
-
-/// Rejects a run that would never end: the scenario is wrong.
-pub fn refuse_endless(scenario: &Scenario, over: StopReason, end: SimTime) -> Result<(), CliError> {
-    unfinished(scenario, over, end).map_or(Ok(()), |why| Err(CliError::wrong(why)))
 }

@@ -7,8 +7,6 @@ mod arguments;
 mod commands;
 mod error;
 mod files;
-mod interrupts;
-mod invocation;
 mod output;
 mod prepared_run;
 mod progress;
@@ -45,11 +43,11 @@ pub fn main_with_sources(registry: impl Into<Registry>, sources: &Sources) -> Ex
 
 /// Executes one command, as [`main_with`] does, and returns its exit status. The first of the arguments is the program's name.
 pub fn execute(registry: &Registry, arguments: impl IntoIterator<Item = OsString>) -> Exit {
-    main_of(registry, None, arguments)
+    parse_and_execute(registry, None, arguments)
 }
 
 fn guarded_main(registry: &Registry, sources: Option<&Sources>) -> ExitCode {
-    match std::panic::catch_unwind(AssertUnwindSafe(|| main_of(registry, sources, std::env::args_os()))) {
+    match std::panic::catch_unwind(AssertUnwindSafe(|| parse_and_execute(registry, sources, std::env::args_os()))) {
         Ok(exit) => exit.into(),
         Err(_) => {
             eprintln!(
@@ -60,8 +58,12 @@ fn guarded_main(registry: &Registry, sources: Option<&Sources>) -> ExitCode {
     }
 }
 
-fn main_of(registry: &Registry, sources: Option<&Sources>, arguments: impl IntoIterator<Item = OsString>) -> Exit {
-    interrupts::watch_for_interrupts();
+fn parse_and_execute(
+    registry: &Registry,
+    sources: Option<&Sources>,
+    arguments: impl IntoIterator<Item = OsString>,
+) -> Exit {
+    progress::watch_for_interrupts();
     let cli = match Cli::command().try_get_matches_from(arguments).and_then(|matches| Cli::from_arg_matches(&matches))
     {
         Ok(cli) => cli,
@@ -107,7 +109,7 @@ fn main_of(registry: &Registry, sources: Option<&Sources>, arguments: impl IntoI
         Some(Command::Man { command }) => man(command.as_deref()),
         Some(Command::Help { topic }) => help(registry, sources, topic.as_deref()),
     };
-    result.unwrap_or_else(|stop| stop.tell(cli.color))
+    result.unwrap_or_else(|error| error.print(cli.color))
 }
 
 fn man(command: Option<&str>) -> Result<Exit, CliError> {

@@ -1,4 +1,4 @@
-//! Output on the terminal and to files.
+//! Output on the terminal and to files, and commands in it that the user can paste into a shell.
 
 use crate::error::CliError;
 use std::fs::File;
@@ -13,12 +13,30 @@ pub fn print(text: &str) -> Result<(), CliError> {
     Ok(())
 }
 
-/// Creates a file for output.
-pub fn create(path: &Path) -> Result<BufWriter<File>, CliError> {
-    let file = File::create(path);
-    Ok(BufWriter::new(
-        file.map_err(|error| CliError::wrong(format!("{} cannot be written: {error}", path.display())))?,
-    ))
+/// Opens the file that `--out` names, or else standard output.
+pub fn writer(out: Option<&Path>) -> Result<Box<dyn Write>, CliError> {
+    let Some(path) = out else { return Ok(Box::new(BufWriter::new(std::io::stdout()))) };
+    Ok(Box::new(BufWriter::new(File::create(path).map_err(|error| CliError::unwritable(path, error))?)))
+}
+
+pub fn write_file(path: &Path, text: &str) -> Result<(), CliError> {
+    Ok(File::create(path).map_err(|error| CliError::unwritable(path, error))?.write_all(text.as_bytes())?)
+}
+
+/// Writes a text and a line feed to the file that `--out` names, or else to standard output.
+pub fn print_to(out: Option<&Path>, text: &str) -> Result<(), CliError> {
+    out.map_or_else(|| print(text), |path| write_file(path, &format!("{text}\n")))
+}
+
+/// Puts `head` before the first line, and as many spaces before the others.
+pub fn headed(head: &str, lines: impl IntoIterator<Item = String>) -> Vec<String> {
+    let heads = std::iter::once(head).chain(std::iter::repeat(""));
+    heads.zip(lines).map(|(start, line)| format!("{start:width$}{line}", width = head.len())).collect()
+}
+
+/// Returns the name of a scenario and its variant: `raft/nemesis (vote-not-persisted)`.
+pub fn with_variant(scenario: &str, variant: Option<&str>) -> String {
+    variant.map_or_else(|| scenario.to_owned(), |variant| format!("{scenario} ({variant})"))
 }
 
 /// Returns a number with its noun: `1 step`, `3 crashes`.
@@ -28,4 +46,54 @@ pub fn counted(count: u64, what: &str) -> String {
         (_, true) => format!("{count} {what}es"),
         (_, false) => format!("{count} {what}s"),
     }
+}
+
+/// Returns the command that started Pessimist, so that users can paste printed commands: through cargo, by path, or by name.
+/// `PESSIMIST_COMMAND` overrides it, for wrapper scripts.
+fn program() -> String {
+    if let Some(command) = std::env::var_os("PESSIMIST_COMMAND") {
+        return command.to_string_lossy().into_owned();
+    }
+    let through_cargo = std::env::var_os("CARGO").is_some() && std::env::var_os("CARGO_MANIFEST_DIR").is_some();
+    if through_cargo {
+        let release = if cfg!(debug_assertions) { "" } else { "--release " };
+        return format!("cargo run {release}--");
+    }
+    let typed = std::env::args().next().unwrap_or_else(|| "pessimist".to_owned());
+    let name =
+        Path::new(&typed).file_name().map_or_else(|| typed.clone(), |name| name.to_string_lossy().into_owned());
+    let path = std::env::var_os("PATH").unwrap_or_default();
+    let same = |folder: std::path::PathBuf| {
+        let found = std::fs::canonicalize(folder.join(&name));
+        found.is_ok_and(|found| std::fs::canonicalize(&typed).is_ok_and(|started| started == found))
+    };
+    if !typed.contains(std::path::MAIN_SEPARATOR) || std::env::split_paths(&path).any(same) { name } else { typed }
+}
+
+/// Returns a command that the user can paste into a shell.
+pub fn invocation(words: &[&str]) -> String {
+    let words: Vec<String> = words.iter().map(|word| quoted(word, "/._-:@%+=,")).collect();
+    format!("{} {}", program(), words.join(" "))
+}
+
+/// Quotes a word for a shell, unless it has only letters, digits and these `harmless` characters.
+pub fn quoted(word: &str, harmless: &str) -> String {
+    let is_plain = !word.is_empty() && word.chars().all(|c| c.is_ascii_alphanumeric() || harmless.contains(c));
+    if is_plain { word.to_owned() } else { format!("'{}'", word.replace('\'', r"'\''")) }
+}
+
+/// Returns the [`invocation`] of a command on a scenario or one of its variants, with `more` words at the end.
+pub fn scenario_command(command: &str, scenario: &str, variant: Option<&str>, more: &[&str]) -> String {
+    let variant = variant.map(|variant| ["--variant", variant]);
+    invocation(&[&[command, scenario], variant.as_slice().as_flattened(), more].concat())
+}
+
+/// Returns the [`invocation`] of a command on the run with this seed.
+pub fn seed_command(command: &str, scenario: &str, variant: Option<&str>, seed: u64, more: &[&str]) -> String {
+    scenario_command(command, scenario, variant, &[&["--seed", &seed.to_string()], more].concat())
+}
+
+/// Replaces the way in which Pessimist was started here by its name, for a command in a picture that is passed on to others.
+pub fn for_others(command: &str) -> String {
+    format!("pessimist{}", command.strip_prefix(&program()).unwrap_or(command))
 }

@@ -1,11 +1,11 @@
-//! Long work: the threads for it, and its progress on standard error.
+//! Long work: the threads for it, its progress on standard error, and its interruption by Ctrl-C.
 
 #![expect(clippy::disallowed_types, reason = "progress is shown in real time")]
 
-use crate::error::CliError;
+use crate::error::{CliError, Exit};
 use std::io::{IsTerminal, Write};
 use std::sync::Mutex;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 /// Creates the thread pool for parallel runs; without a number of jobs, it has one thread per core.
@@ -59,8 +59,9 @@ impl Progress {
         self.done.load(Ordering::Relaxed)
     }
 
-    pub fn elapsed(&self) -> Duration {
-        self.start.elapsed()
+    /// Returns the time since the start; never zero, so that a speed can be computed from it.
+    pub fn seconds(&self) -> f64 {
+        self.start.elapsed().as_secs_f64().max(1e-9)
     }
 
     pub fn advance(&self, items: u64) {
@@ -89,7 +90,7 @@ impl Progress {
         }
         if is_urgent || drawn.is_none_or(|drawn| drawn.elapsed() >= REDRAW) {
             *drawn = Some(Instant::now());
-            overwrite(&self.line(message, self.elapsed().as_secs_f64()));
+            overwrite(&self.line(message, self.seconds()));
         }
     }
 
@@ -115,6 +116,47 @@ fn overwrite(text: &str) {
     let room = size.map_or(80, |(width, _)| usize::from(width.0)).saturating_sub(1);
     let line = format!("\r{:room$}\r{}", "", pessimist_trace::cut(text, room, ".."));
     let _ = std::io::stderr().write_all(line.as_bytes());
+}
+
+static INTERRUPTED: AtomicBool = AtomicBool::new(false);
+static IS_INTERRUPTIBLE: AtomicBool = AtomicBool::new(false);
+
+/// Installs the handler for Ctrl-C. Work inside [`interruptible`] is asked to stop; any other work, and a second Ctrl-C, ends the process at
+/// once.
+pub fn watch_for_interrupts() {
+    #[cfg(unix)]
+    {
+        static WATCH: std::sync::Once = std::sync::Once::new();
+        WATCH.call_once(|| {
+            let Ok(mut signals) = signal_hook::iterator::Signals::new([signal_hook::consts::SIGINT]) else { return };
+            let _ = std::thread::Builder::new().spawn(move || signals.forever().for_each(|_| on_interrupt()));
+        });
+    }
+    #[cfg(windows)]
+    let _ = ctrlc::set_handler(on_interrupt);
+}
+
+#[cfg(any(unix, windows))]
+fn on_interrupt() {
+    if INTERRUPTED.swap(true, Ordering::Relaxed) || !IS_INTERRUPTIBLE.load(Ordering::Relaxed) {
+        #[cfg(feature = "tui")]
+        pessimist_tui::restore();
+        eprintln!("\ninterrupted");
+        std::process::exit(Exit::Interrupted as i32);
+    }
+}
+
+/// Runs work that checks [`interrupted`] regularly and can report its progress.
+pub fn interruptible<R>(work: impl FnOnce() -> R) -> R {
+    let before = IS_INTERRUPTIBLE.swap(true, Ordering::Relaxed);
+    let result = work();
+    IS_INTERRUPTIBLE.store(before, Ordering::Relaxed);
+    result
+}
+
+/// Returns whether the user has pressed Ctrl-C.
+pub fn interrupted() -> bool {
+    INTERRUPTED.load(Ordering::Relaxed)
 }
 
 #[cfg(test)]

@@ -1,17 +1,49 @@
 //! `hunt`: varies seeds and faults to find a run that breaks a promise.
 
-use crate::arguments::{Hunt, Plain};
-use crate::error::{CliError, Exit, stop_of};
+use crate::arguments::Plain;
+use crate::error::{CliError, Exit};
 use crate::files::input::load_by_name;
-use crate::interrupts::{heeding, interrupted};
-use crate::invocation::invocation;
-use crate::output::{counted, create, print};
-use crate::progress::{Progress, pool};
+use crate::output::{counted, invocation, print, scenario_command, with_variant, write_file};
+use crate::progress::{Progress, interrupted, interruptible, pool};
+use clap::Args;
 use pessimist_explore::hunt;
 use pessimist_explore::hunt::{Hunted, Prey};
 use pessimist_scenario::{Registry, Scenario};
 use serde_json::json;
-use std::io::Write;
+use std::path::PathBuf;
+
+#[derive(Args, Debug)]
+#[command(
+    after_help = "Adds crashes, pauses, partitions, clock steps and message loss to the scenario's own faults. Checks the \
+    promises that the scenario's field expect says are kept. Liveness promises are not checked: an event that is missing \
+    at the end of a run may still happen later."
+)]
+pub struct Hunt {
+    /// A scenario file, - for standard input, or a built-in scenario such as raft/hunt
+    #[arg(value_name = "SCENARIO")]
+    pub scenario: String,
+    /// One of the scenario's variants
+    #[arg(long, value_name = "V")]
+    pub variant: Option<String>,
+    /// Maximum number of runs
+    #[arg(long, value_name = "N", default_value_t = 10_000, value_parser = clap::value_parser!(u64).range(1..))]
+    pub runs: u64,
+    /// The seed of the hunt itself: another seed tries other faults
+    #[arg(long, value_name = "N", default_value_t = 0)]
+    pub seed: u64,
+    /// Choose faults at random, without learning from earlier runs, to measure what learning gains
+    #[arg(long)]
+    pub blind: bool,
+    /// Maximum number of runs in parallel [default: all cores]. Results do not depend on it
+    #[arg(long, value_name = "N")]
+    pub jobs: Option<usize>,
+    /// Write a scenario that reproduces the violation to this file
+    #[arg(long, value_name = "FILE")]
+    pub out: Option<PathBuf>,
+    /// Output format
+    #[arg(long, default_value = "text")]
+    pub format: Plain,
+}
 
 pub fn hunt(registry: &Registry, hunt: &Hunt) -> Result<Exit, CliError> {
     let scenario = load_by_name(&hunt.scenario, hunt.variant.as_deref())?;
@@ -30,19 +62,17 @@ pub fn hunt(registry: &Registry, hunt: &Hunt) -> Result<Exit, CliError> {
         !interrupted()
     };
     let asked = hunt::Hunt { seed: hunt.seed, runs: hunt.runs, guided: !hunt.blind };
-    #[expect(clippy::disallowed_types, reason = "prints the speed on standard error")]
-    let started = std::time::Instant::now();
-    let hunted = heeding(|| hunt::hunt(registry, (&scenario, runner.as_ref()), asked, &pool, &ask));
+    let hunted = interruptible(|| hunt::hunt(registry, (&scenario, runner.as_ref()), asked, &pool, &ask));
     bar.clear();
-    let hunted = hunted.map_err(|trouble| stop_of(&scenario, trouble))?;
-    let seconds = started.elapsed().as_secs_f64().max(1e-9);
-    let told = HuntReport { scenario: &scenario, hunt, hunted: &hunted };
+    let hunted = hunted.map_err(|trouble| CliError::from_trouble(&scenario, trouble))?;
+    let seconds = bar.seconds();
+    let report = HuntReport { scenario: &scenario, hunt, hunted: &hunted };
     match hunt.format {
-        Plain::Json => print(&told.json().to_string())?,
-        Plain::Text => print(&told.text().join("\n"))?,
+        Plain::Json => print(&report.json().to_string())?,
+        Plain::Text => print(&report.text().join("\n"))?,
     }
     if let (Some(found), Some(path)) = (&hunted.found, &hunt.out) {
-        write!(create(path)?, "{}", told.as_scenario(found))?;
+        write_file(path, &report.as_scenario(found))?;
     }
     eprintln!(
         "{seconds:.1} s, {:.0} runs a second, {} in parallel",
@@ -51,12 +81,11 @@ pub fn hunt(registry: &Registry, hunt: &Hunt) -> Result<Exit, CliError> {
     );
     if hunted.is_interrupted {
         let how_far = format!("{} of {} runs are done; no violation found", hunted.runs, hunt.runs);
-        return Err(CliError::interrupted(&format!("{how_far}\nAGAIN  {}", told.command(&[]))));
+        return Err(CliError::interrupted(&format!("{how_far}\nAGAIN  {}", report.command(&[]))));
     }
     Ok(if hunted.found.is_some() { Exit::Broken } else { Exit::Met })
 }
 
-/// The report on a hunt.
 struct HuntReport<'a> {
     scenario: &'a Scenario,
     hunt: &'a Hunt,
@@ -66,10 +95,7 @@ struct HuntReport<'a> {
 impl HuntReport<'_> {
     fn text(&self) -> Vec<String> {
         let Hunted { runs, events, pool, features, last_new, ref found, .. } = *self.hunted;
-        let name = match &self.scenario.variant {
-            Some(variant) => format!("{} ({variant})", self.hunt.scenario),
-            None => self.hunt.scenario.clone(),
-        };
+        let name = with_variant(&self.hunt.scenario, self.scenario.variant.as_deref());
         let (manner, seed) = (if self.hunt.blind { ", blind" } else { "" }, self.hunt.seed);
         let mut lines = vec![
             format!("hunt {name}  seed {seed}{manner}"),
@@ -106,17 +132,15 @@ impl HuntReport<'_> {
 
     fn command(&self, more: &[&str]) -> String {
         let (runs, seed) = (self.hunt.runs.to_string(), self.hunt.seed.to_string());
-        let mut words = vec!["hunt", self.hunt.scenario.as_str()];
-        words.extend(self.hunt.variant.iter().flat_map(|variant| ["--variant", variant.as_str()]));
-        words.extend(["--runs", &runs, "--seed", &seed]);
+        let mut words = vec!["--runs", &runs, "--seed", &seed];
         words.extend(self.hunt.blind.then_some("--blind"));
         words.extend(more);
-        invocation(&words)
+        scenario_command("hunt", &self.hunt.scenario, self.hunt.variant.as_deref(), &words)
     }
 
     /// Returns the found run as a scenario that expects this violation.
     fn as_scenario(&self, prey: &Prey) -> String {
-        let expect = prey.promise.map_or_else(String::new, |promise| format!("Violated({promise})"));
+        let expect = prey.promise.map_or_else(String::new, |property| format!("Violated({property})"));
         format!("// Found by {}\n{}", self.command(&[]), prey.plan.text(self.scenario, &expect))
     }
 
@@ -124,7 +148,7 @@ impl HuntReport<'_> {
         let Hunted { runs, events, pool, features, last_new, ref found, .. } = *self.hunted;
         let found = found.as_ref().map(|prey| {
             let faults: Vec<String> = prey.plan.faults.iter().map(|fault| fault.written()).collect();
-            json!({"promise": prey.promise.map(|promise| promise.name()), "what": prey.what, "seed": prey.plan.seed,
+            json!({"promise": prey.promise.map(|property| property.name()), "what": prey.what, "seed": prey.plan.seed,
                 "faults": faults, "scenario": self.as_scenario(prey)})
         });
         json!({

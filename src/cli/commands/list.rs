@@ -1,21 +1,28 @@
 //! `list`: the built-in scenarios, by chapter.
 
-use crate::arguments::{List, Plain};
+use crate::arguments::Plain;
 use crate::error::{CliError, Exit};
-use crate::invocation::invocation;
-use crate::output::print;
+use crate::output::{invocation, print};
+use clap::Args;
 use pessimist_scenario::{Scenario, library};
 use serde_json::json;
+
+#[derive(Args, Debug)]
+pub struct List {
+    /// List only scenarios whose name, title or description contains this text
+    pub filter: Option<String>,
+    /// Output format
+    #[arg(long, default_value = "text")]
+    pub format: Plain,
+}
 
 /// One built-in scenario, as shown in lists.
 pub struct Entry {
     /// Its name, which begins with the chapter.
     pub name: &'static str,
-    /// Its title.
     pub title: String,
     /// The question that its run answers.
     pub look: String,
-    /// Its variants.
     pub variants: Vec<String>,
 }
 

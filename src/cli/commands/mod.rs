@@ -1,12 +1,10 @@
 //! The commands, one module each.
 
 pub mod check_history;
-mod check_transactions;
 pub mod compare;
 pub mod diff;
 pub mod explore;
 pub mod grade;
-mod history_file;
 pub mod hunt;
 pub mod list;
 pub mod merge;

@@ -1,16 +1,37 @@
 //! `new`: creates a crate for an assignment or for a protocol of one's own.
 
-use crate::arguments::New;
 use crate::error::{CliError, Exit};
-use crate::files::source_folder::source_folder;
-use crate::files::user_folder::user_folder;
+use crate::files::folders::{source_folder, user_folder};
 use crate::output::print;
-use pessimist_course::Sources;
-use pessimist_course::assignments;
+use clap::Args;
 use pessimist_course::assignments::Assignment;
 use pessimist_course::starter_crate::{Source, crate_name, files, protocol_files};
+use pessimist_course::{Sources, assignments};
 use pessimist_scenario::nearest;
-use std::{fs, io};
+use std::io;
+use std::path::PathBuf;
+
+#[derive(Args, Debug)]
+pub struct New {
+    /// The folder to create
+    #[arg(value_name = "DIR")]
+    pub folder: PathBuf,
+    /// The assignment; leave it out to see the list
+    #[arg(long, value_name = "NAME")]
+    pub assignment: Option<String>,
+    /// A name for a protocol of your own, such as LastWriteWins
+    #[arg(long, value_name = "NAME", conflicts_with = "assignment")]
+    pub protocol: Option<String>,
+    /// Depend on this published version of Pessimist instead of the sources of this program
+    #[arg(long, value_name = "VERSION", conflicts_with = "git")]
+    pub version: Option<String>,
+    /// Depend on this Git repository
+    #[arg(long, value_name = "URL")]
+    pub git: Option<String>,
+    /// The commit or tag in that repository
+    #[arg(long, value_name = "REV", requires = "git")]
+    pub rev: Option<String>,
+}
 
 pub fn new(new: &New, sources: Option<&Sources>) -> Result<Exit, CliError> {
     match (&new.assignment, &new.protocol) {
@@ -72,7 +93,7 @@ fn refuse_existing(new: &New) -> Result<(), CliError> {
     }
 }
 
-/// Returns the place from which the new crate takes Pessimist.
+/// Returns the source from which the new crate takes Pessimist.
 fn source(new: &New, sources: Option<&Sources>) -> Result<Source, CliError> {
     Ok(match (&new.version, &new.git, &new.rev) {
         (Some(version), None, _) => Source::Version(version.clone()),
@@ -84,7 +105,7 @@ fn source(new: &New, sources: Option<&Sources>) -> Result<Source, CliError> {
     })
 }
 
-/// Tells the user about the sources that the crate needs.
+/// Returns the note about the folder of sources that the crate needs.
 fn kept(source: &Source) -> String {
     match source {
         Source::Folder(sources) => format!("KEEP  {sources}\n      the crate is built with these sources\n\n"),
@@ -110,9 +131,7 @@ fn lasting_sources(carried: Option<&Sources>) -> Result<String, CliError> {
 fn write(new: &New, files: Vec<(String, String)>) -> Result<(), CliError> {
     for (path, text) in files {
         let path = new.folder.join(path);
-        let wrong = |error: std::io::Error| CliError::wrong(format!("{} cannot be written: {error}", path.display()));
-        path.parent().map_or(Ok(()), fs::create_dir_all).map_err(wrong)?;
-        fs::write(&path, text).map_err(wrong)?;
+        pessimist_course::grading::write(&path, &text).map_err(|error| CliError::unwritable(&path, error))?;
     }
     Ok(())
 }

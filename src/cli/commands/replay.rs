@@ -1,14 +1,21 @@
 //! `replay`: runs a trace again and prints the first event that differs.
 
-use crate::arguments::Replay;
 use crate::error::{CliError, Exit};
 use crate::files::input::read_trace;
 use crate::files::trace_file;
 use crate::output::print;
 use crate::prepared_run::PreparedRun;
+use clap::Args;
 use pessimist_scenario::{Registry, Scenario, library, run_again};
 use pessimist_trace::{Departure, Header};
+use std::path::PathBuf;
 use std::sync::Arc;
+
+#[derive(Args, Debug)]
+pub struct Replay {
+    /// A trace written by run --format jsonl
+    pub trace: PathBuf,
+}
 
 pub fn replay(registry: &Registry, replay: &Replay) -> Result<Exit, CliError> {
     let path = replay.trace.display().to_string();
@@ -16,8 +23,8 @@ pub fn replay(registry: &Registry, replay: &Replay) -> Result<Exit, CliError> {
     let header = &file.header;
     let scenario = trace_file::scenario(header)?;
     note_changes(header, &scenario);
-    let made = PreparedRun::new(registry, scenario, &header.scenario, header.variant.as_deref())?;
-    let (opened, departure) = run_again(&file, &mut |lines| made.open(lines))?;
+    let prepared = PreparedRun::new(registry, scenario, &header.scenario, header.variant.as_deref())?;
+    let (opened, departure) = run_again(&file, &mut |lines| prepared.open(lines))?;
     let (events, digest) = (opened.session.trace().len(), opened.session.digest().unwrap_or_default());
     if let Some(Departure { event, recorded, now }) = departure {
         let line = |line: Option<String>, ends: &str| line.unwrap_or_else(|| ends.to_owned());

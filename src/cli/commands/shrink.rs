@@ -1,28 +1,52 @@
 //! `shrink`: reduces a failing run to a minimal one that fails in the same way.
 
-use crate::arguments::{Plain, Shrink};
+use crate::arguments::{Plain, Which};
 use crate::error::{CliError, Exit};
-use crate::files::input::load;
-use crate::interrupts::{heeding, interrupted};
-use crate::invocation::{invocation, words_of};
-use crate::output::{counted, create, print};
+use crate::files::input::load_by_name;
+use crate::output::{counted, headed, invocation, print, seed_command, with_variant, write_file};
 use crate::prepared_run::PreparedRun;
-use crate::progress::{Progress, pool};
+use crate::progress::{Progress, interrupted, interruptible, pool};
+use clap::Args;
 use pessimist_check::{Claim, Property};
 use pessimist_explore::shrink::{Extent, Goal, Keep, Shrunk, Stand, goal_of, shrink_keeping};
 use pessimist_scenario::{CheckedRun, Registry, Scenario};
-use pessimist_trace::{Digest, Lines, grouped};
+use pessimist_trace::grouped;
+use pessimist_trace::internal::count_of;
 use serde_json::json;
-use std::io::Write;
+use std::path::PathBuf;
+
+#[derive(Args, Debug)]
+#[command(
+    after_help = "Exit codes: 0 minimized; 1 this run does not fail; 130 interrupted, with the smallest scenario so far."
+)]
+pub struct Shrink {
+    #[command(flatten)]
+    pub which: Which,
+    /// The promise that must stay broken, such as ElectionSafety [default: the first that makes the run fail]
+    #[arg(long, value_name = "P")]
+    pub promise: Option<String>,
+    /// Do not remove this: the label of a fault or an operation, or a setting such as network.loss; may be repeated
+    #[arg(long, value_name = "LABEL|PATH")]
+    pub keep: Vec<String>,
+    /// Number of threads [default: all cores]. Results do not depend on it
+    #[arg(long, value_name = "N")]
+    pub jobs: Option<usize>,
+    /// Output format
+    #[arg(long, default_value = "text")]
+    pub format: Plain,
+    /// Write the result to this file, as a scenario for run, view and why
+    #[arg(long, value_name = "FILE")]
+    pub out: Option<PathBuf>,
+}
 
 pub fn shrink(registry: &Registry, shrink: &Shrink) -> Result<Exit, CliError> {
-    let scenario = load(&shrink.which)?;
+    let mut scenario = load_by_name(&shrink.which.scenario, shrink.which.variant.as_deref())?;
+    scenario.set_seed(shrink.which.seed.unwrap_or(scenario.plan.seed));
     let keep = Keep::named(&scenario, &shrink.keep).map_err(CliError::usage)?;
     let again = command(shrink, &scenario, "run", &[]);
     let judged = registry.prepare(&scenario)?.judge(scenario.plan.seed);
     let judged = judged.map_err(|failure| CliError::from_failure(failure, &again))?;
-    let goal = goal(shrink, &scenario, &judged)?;
-    let Some(goal) = goal else {
+    let Some(goal) = goal(shrink, &scenario, &judged)? else {
         let text = format!("this run meets all expectations: there is nothing to shrink\nAGAIN  {again}");
         return Err(CliError::Message(Exit::Broken, text));
     };
@@ -32,18 +56,16 @@ pub fn shrink(registry: &Registry, shrink: &Shrink) -> Result<Exit, CliError> {
         !interrupted()
     };
     let pool = pool(shrink.jobs)?;
-    let shrunk = heeding(|| pool.install(|| shrink_keeping(registry, &scenario, goal, &keep, &mut ask)));
+    let shrunk = interruptible(|| pool.install(|| shrink_keeping(registry, &scenario, goal, &keep, &mut ask)));
     bar.clear();
     let shrunk = shrunk.map_err(|failure| CliError::from_failure(failure, &again))?;
-    let told = ShrinkReport { shrink, scenario: &scenario, goal, shrunk: &shrunk };
+    let report = ShrinkReport { shrink, scenario: &scenario, goal, shrunk: &shrunk };
     if let Some(path) = &shrink.out {
-        let mut file = create(path)?;
-        file.write_all(told.text().as_bytes())?;
-        file.flush()?;
+        write_file(path, &report.text())?;
     }
     match shrink.format {
-        Plain::Json => print(&told.json().to_string())?,
-        Plain::Text => print(&told.lines(registry)?.join("\n"))?,
+        Plain::Json => print(&report.json().to_string())?,
+        Plain::Text => print(&report.lines(registry)?.join("\n"))?,
     }
     Ok(if shrunk.is_interrupted { Exit::Interrupted } else { Exit::Met })
 }
@@ -52,32 +74,28 @@ pub fn shrink(registry: &Registry, shrink: &Shrink) -> Result<Exit, CliError> {
 /// scenario expects.
 fn goal(shrink: &Shrink, scenario: &Scenario, judged: &CheckedRun) -> Result<Option<Goal>, CliError> {
     let judge = &judged.judge;
-    let broken = |promise: Property| judge.violation(promise).map(|violation| Goal::Broken(violation.promise));
+    let broken = |property: Property| judge.violation(property).map(|violation| Goal::Broken(violation.promise));
     if let Some(name) = &shrink.promise {
-        let Claim::Violated(promise) = scenario.claim(&format!("Violated({name})"))? else {
+        let Claim::Violated(property) = scenario.claim(&format!("Violated({name})"))? else {
             return Err(CliError::usage(format!("unknown promise {name:?}")));
         };
         let keeps = || {
-            CliError::Message(Exit::Broken, format!("this run does not break {promise}: there is nothing to shrink"))
+            CliError::Message(Exit::Broken, format!("this run does not break {property}: there is nothing to shrink"))
         };
-        return broken(promise).map(Some).ok_or_else(keeps);
+        return broken(property).map(Some).ok_or_else(keeps);
     }
     let wrong = goal_of(scenario, judged);
     let shown = scenario.expect.iter().find_map(|expectation| match expectation.claim {
-        Claim::Violated(promise) => broken(promise),
+        Claim::Violated(property) => broken(property),
         _ => None,
     });
     Ok(wrong.or(shown))
 }
 
 fn command(shrink: &Shrink, scenario: &Scenario, command: &str, more: &[&str]) -> String {
-    let seed = scenario.plan.seed.to_string();
-    let mut words = words_of(command, &shrink.which.scenario, shrink.which.variant.as_deref(), &seed);
-    words.extend(more);
-    invocation(&words)
+    seed_command(command, &shrink.which.scenario, shrink.which.variant.as_deref(), scenario.plan.seed, more)
 }
 
-/// The report on a minimized run.
 struct ShrinkReport<'a> {
     shrink: &'a Shrink,
     scenario: &'a Scenario,
@@ -86,23 +104,22 @@ struct ShrinkReport<'a> {
 }
 
 fn extent(extent: Extent) -> String {
-    let events = if extent.events == 1 { "event" } else { "events" };
-    format!("{} {events} and {}", grouped(extent.events as u64), counted(extent.faults as u64, "fault"))
+    format!("{} and {}", count_of(extent.events, "event"), counted(extent.faults as u64, "fault"))
 }
 
 impl ShrinkReport<'_> {
     /// Returns the minimal scenario, after comments that describe its origin.
     fn text(&self) -> String {
         let Shrunk { from, to, text, .. } = self.shrunk;
-        let made = command(self.shrink, self.scenario, "shrink", &self.wishes());
+        let origin = command(self.shrink, self.scenario, "shrink", &self.options());
         let goal = self.goal.words(self.scenario);
-        format!("// Made by: {made}\n// In it {goal}. From {} to {}.\n{text}", extent(*from), extent(*to))
+        format!("// Made by: {origin}\n// In it {goal}. From {} to {}.\n{text}", extent(*from), extent(*to))
     }
 
     /// Returns the options that the user gave in addition to the run.
-    fn wishes(&self) -> Vec<&str> {
-        let promise = self.shrink.promise.iter().flat_map(|name| ["--promise", name.as_str()]);
-        promise.chain(self.shrink.keep.iter().flat_map(|name| ["--keep", name.as_str()])).collect()
+    fn options(&self) -> Vec<&str> {
+        let property = self.shrink.promise.iter().flat_map(|name| ["--promise", name.as_str()]);
+        property.chain(self.shrink.keep.iter().flat_map(|name| ["--keep", name.as_str()])).collect()
     }
 
     fn path(&self) -> String {
@@ -111,8 +128,7 @@ impl ShrinkReport<'_> {
 
     fn lines(&self, registry: &Registry) -> Result<Vec<String>, CliError> {
         let Shrunk { from, to, tries, steps, is_interrupted, .. } = self.shrunk;
-        let mut name = self.shrink.which.scenario.clone();
-        name.extend(self.shrink.which.variant.iter().map(|variant| format!(" ({variant})")));
+        let name = with_variant(&self.shrink.which.scenario, self.shrink.which.variant.as_deref());
         let mut lines = vec![
             format!("shrink {name}  seed {}", self.scenario.plan.seed),
             format!("  {}", self.scenario.title),
@@ -127,22 +143,21 @@ impl ShrinkReport<'_> {
         if steps.is_empty() {
             lines.extend(self.text().lines().map(str::to_owned));
         }
-        lines.extend(steps.iter().enumerate().map(|(place, step)| format!("  {:>3}  {step}", place + 1)));
+        lines.extend(steps.iter().enumerate().map(|(index, step)| format!("  {:>3}  {step}", index + 1)));
         lines.push(String::new());
         let path = self.path();
         if !*is_interrupted {
             // After an interruption, do not make the user wait for another run.
-            let made = PreparedRun::new(registry, Scenario::parse(&path, &self.text(), None)?, &path, None)?;
-            let opened = made.open(Lines::Digest(Digest::default()))?;
-            lines.extend(made.found(&opened));
+            let prepared = PreparedRun::from_text(registry, &path, &self.text())?;
+            let opened = prepared.open_with_digest()?;
+            lines.extend(prepared.found_violation(&opened));
         }
         if self.shrink.out.is_none() {
-            let mut more = self.wishes();
+            let mut more = self.options();
             more.extend(["--out", &path]);
             lines.push(format!("KEEP IT  {}", command(self.shrink, self.scenario, "shrink", &more)));
         }
-        lines.push(format!("NEXT  {}", invocation(&["run", &path])));
-        lines.push(format!("      {}", invocation(&["view", &path])));
+        lines.extend(headed("NEXT  ", ["run", "view"].map(|command| invocation(&[command, &path]))));
         Ok(lines)
     }
 

@@ -1,15 +1,28 @@
 //! `stats`: counts the events of a trace, or of another system's log.
 
-use crate::arguments::{Plain, Stats};
+use crate::arguments::Plain;
 use crate::error::{CliError, Exit};
 use crate::files::input::{is_trace, read_trace};
-use crate::files::log_file::read_log;
+use crate::files::log_file::{LogOptions, read_log};
 use crate::files::trace_file;
 use crate::output::print;
+use clap::Args;
 use pessimist_node::EventId;
 use pessimist_trace::{Cells, Execution, ForeignEvent, ForeignLog, Lines, Recorder, TraceFile, grouped};
 use serde_json::json;
 use std::path::Path;
+
+#[derive(Args, Debug)]
+pub struct Stats {
+    /// A trace, or a log of any system with vector clocks
+    #[arg(value_name = "FILE")]
+    pub log: String,
+    #[command(flatten)]
+    pub logs: LogOptions,
+    /// Output format
+    #[arg(long, default_value = "text")]
+    pub format: Plain,
+}
 
 /// Counts a log's events and hosts, and the pairs of ordered and of concurrent events.
 pub fn stats(stats: &Stats) -> Result<Exit, CliError> {
@@ -24,21 +37,21 @@ pub fn stats(stats: &Stats) -> Result<Exit, CliError> {
         };
     }
     let executions = read_log(&stats.log, logs)?;
-    let files = std::iter::once(&stats.log).chain(&logs.more).cloned().collect::<Vec<_>>().join(" ");
+    let files = logs.files(&stats.log).join(" ");
     let several = executions.len() > 1;
-    let mut told = Vec::new();
+    let mut reports = Vec::new();
     for Execution { name, log } in &executions {
         note_forgotten(log);
         let name = Some(name.as_str()).filter(|_| several);
-        told.push(match stats.format {
+        reports.push(match stats.format {
             Plain::Text => as_text(&files, name, log),
             Plain::Json => as_json(name, log),
         });
     }
     if several && stats.format == Plain::Text {
-        told.insert(0, format!("{} executions, each counted separately", grouped(executions.len() as u64)));
+        reports.insert(0, format!("{} executions, each counted separately", grouped(executions.len() as u64)));
     }
-    print(&told.join(if stats.format == Plain::Text { "\n\n" } else { "\n" }))?;
+    print(&reports.join(if stats.format == Plain::Text { "\n\n" } else { "\n" }))?;
     Ok(Exit::Met)
 }
 
@@ -64,21 +77,20 @@ fn note_forgotten(log: &ForeignLog) {
 
 fn as_text(file: &str, execution: Option<&str>, log: &ForeignLog) -> String {
     let pairs = log.pairs();
-    let number = |count: u64| grouped(count);
     let mut lines = vec![
         execution.map_or_else(|| file.to_owned(), |name| format!("{file}, execution {name}")),
-        format!("events            {:>12}", number(log.events.len() as u64)),
-        format!("hosts             {:>12}", number(log.hosts.len() as u64)),
-        format!("pairs             {:>12}", number(pairs.ordered + pairs.concurrent)),
-        format!("  ordered         {:>12}", number(pairs.ordered)),
-        format!("  concurrent      {:>12}", number(pairs.concurrent)),
-        format!("longest chain     {:>12}", number(u64::from(log.longest_chain()))),
+        format!("events            {:>12}", grouped(log.events.len() as u64)),
+        format!("hosts             {:>12}", grouped(log.hosts.len() as u64)),
+        format!("pairs             {:>12}", grouped(pairs.ordered + pairs.concurrent)),
+        format!("  ordered         {:>12}", grouped(pairs.ordered)),
+        format!("  concurrent      {:>12}", grouped(pairs.concurrent)),
+        format!("longest chain     {:>12}", grouped(u64::from(log.longest_chain()))),
     ];
     if log.passed_over > 0 {
-        lines.push(format!("lines of no event {:>12}", number(log.passed_over as u64)));
+        lines.push(format!("lines of no event {:>12}", grouped(log.passed_over as u64)));
     }
     lines.push("events of each host".to_owned());
-    let of_host = |(host, count): (&String, usize)| format!("  {:<15} {:>12}", Cells(host), number(count as u64));
+    let of_host = |(host, count): (&String, usize)| format!("  {:<15} {:>12}", Cells(host), grouped(count as u64));
     lines.extend(log.hosts.iter().zip(log.counts()).map(of_host));
     lines.join("\n")
 }
@@ -87,7 +99,7 @@ fn as_json(execution: Option<&str>, log: &ForeignLog) -> String {
     let pairs = log.pairs();
     let hosts: serde_json::Map<_, _> =
         log.hosts.iter().cloned().zip(log.counts().into_iter().map(Into::into)).collect();
-    let mut told = json!({
+    let mut object = json!({
         "events": log.events.len(),
         "hosts": hosts,
         "ordered": pairs.ordered,
@@ -96,9 +108,9 @@ fn as_json(execution: Option<&str>, log: &ForeignLog) -> String {
         "lines_of_no_event": log.passed_over,
     });
     if let Some(name) = execution {
-        told["execution"] = json!(name);
+        object["execution"] = json!(name);
     }
-    told.to_string()
+    object.to_string()
 }
 
 /// Converts the node events of a trace into a log with vector clocks. Network events are left out, but counted.

@@ -1,10 +1,12 @@
 //! `why` and `why-not`: explain what caused an event, or what is missing for an event.
 
-use crate::arguments::{Plain, Why, WhyNot};
+use crate::arguments::{Plain, Which};
 use crate::error::{CliError, Exit};
-use crate::files::input::{event, moment};
+use crate::files::input::{parse_event, parse_moment};
 use crate::output::print;
-use crate::prepared_run::{PreparedRun, changes};
+use crate::prepared_run::PreparedRun;
+use crate::prepared_run::changes::prepare_with_changes;
+use clap::Args;
 use pessimist_explain::{
     CausalStep, Wanted, leading_faults, past_lines_after, whole_past, why_lines, why_not as absence, why_not_lines,
 };
@@ -14,18 +16,46 @@ use pessimist_scenario::{RecordedRun, Registry};
 use pessimist_trace::{COLUMNS, Lines, wrap};
 use serde_json::json;
 
+#[derive(Args, Debug)]
+pub struct Why {
+    #[command(flatten)]
+    pub which: Which,
+    /// The event, such as e131
+    #[arg(value_name = "EVENT")]
+    pub event: String,
+    /// Show all earlier events that could have influenced it, with repeated ones counted, not only the main steps
+    #[arg(long)]
+    pub all: bool,
+    /// Output format
+    #[arg(long, default_value = "text")]
+    pub format: Plain,
+}
+
+#[derive(Args, Debug)]
+pub struct WhyNot {
+    #[command(flatten)]
+    pub which: Which,
+    /// The missing event: committed 5; leader; leader n2; delivered VALUE; delivered VALUE NODE; returned OPERATION
+    #[arg(value_name = "WHAT", required = true, num_args = 1..)]
+    pub what: Vec<String>,
+    /// Ask at this time, such as 1.5s, or at this event, such as e131 [default: the end of the run]
+    #[arg(long, value_name = "T|EVENT")]
+    pub at: Option<String>,
+}
+
 pub fn why(registry: &Registry, why: &Why) -> Result<Exit, CliError> {
-    let made = changes::made(registry, &why.which)?;
-    let mut opened = made.open(Lines::None)?;
-    made.note_record(&opened);
-    let id = event(&why.event, opened.session.trace().len())?;
+    let prepared = prepare_with_changes(registry, &why.which)?;
+    let mut opened = prepared.open(Lines::None)?;
+    prepared.note_record(&opened);
+    let id = parse_event(&why.event, opened.session.trace().len())?;
+    let steps = opened.session.why(id);
     if why.all {
-        let steps = opened.session.why(id);
         let (faults, trace) = (leading_faults(&steps), opened.session.trace());
         let past = whole_past(trace, id);
-        let told = match why.format {
+        let text = match why.format {
             Plain::Text => {
-                past_lines_after(trace, &past, faults).join("\n") + &format!("\nAT  {}", at(&made, &id.to_string()))
+                past_lines_after(trace, &past, faults).join("\n")
+                    + &format!("\nAT  {}", at(&prepared, &id.to_string()))
             }
             Plain::Json => json!({
                 "event": id.0,
@@ -36,26 +66,25 @@ pub fn why(registry: &Registry, why: &Why) -> Result<Exit, CliError> {
             })
             .to_string(),
         };
-        print(&told)?;
+        print(&text)?;
         return Ok(Exit::Met);
     }
-    let steps = opened.session.why(id);
-    let told = match why.format {
+    let text = match why.format {
         Plain::Text => {
             let mut lines = why_lines(id, &steps);
-            lines.extend(conclusions(&made, &opened, id));
-            lines.push(format!("AT  {}", at(&made, &id.to_string())));
+            lines.extend(conclusions(&prepared, &opened, id));
+            lines.push(format!("AT  {}", at(&prepared, &id.to_string())));
             lines.join("\n")
         }
         Plain::Json => json!({"event": id.0, "steps": steps.iter().map(step).collect::<Vec<_>>()}).to_string(),
     };
-    print(&told)?;
+    print(&text)?;
     Ok(Exit::Met)
 }
 
 /// Returns what the judge concludes about the properties that an event violates.
-fn conclusions(made: &PreparedRun, opened: &RecordedRun, id: EventId) -> Vec<String> {
-    let violations = shown_violations(&made.scenario, &opened.judge).into_iter().filter(|it| it.event == id);
+fn conclusions(prepared: &PreparedRun, opened: &RecordedRun, id: EventId) -> Vec<String> {
+    let violations = shown_violations(&prepared.scenario, &opened.judge).into_iter().filter(|it| it.event == id);
     violations.filter_map(|it| it.insight).flat_map(|text| wrap(&text, COLUMNS, COLUMNS)).collect()
 }
 
@@ -63,17 +92,17 @@ fn step(step: &CausalStep) -> serde_json::Value {
     json!({"event": step.event.0, "words": step.words, "note": step.note})
 }
 
-fn at(made: &PreparedRun, id: &str) -> String {
-    made.command("view", &["--at", id])
+fn at(prepared: &PreparedRun, id: &str) -> String {
+    prepared.command("view", &["--at", id])
 }
 
 pub fn why_not(registry: &Registry, why: &WhyNot) -> Result<Exit, CliError> {
-    let made = changes::made(registry, &why.which)?;
-    let opened = made.open(Lines::None)?;
-    made.note_record(&opened);
+    let prepared = prepare_with_changes(registry, &why.which)?;
+    let opened = prepared.open(Lines::None)?;
+    prepared.note_record(&opened);
     let trace = opened.session.trace();
     let at = match why.at.as_deref() {
-        Some(text) => moment(text, trace)?,
+        Some(text) => parse_moment(text, trace)?,
         None => trace.ids().next_back().ok_or_else(|| CliError::usage("nothing happens in this run"))?,
     };
     let wanted = Wanted::parse(&why.what, trace).map_err(CliError::usage)?;
@@ -82,11 +111,11 @@ pub fn why_not(registry: &Registry, why: &WhyNot) -> Result<Exit, CliError> {
     if let Some(next) = &absence.ask {
         let words = next.words(trace);
         let words: Vec<&str> = words.split(' ').chain(["--at"]).collect();
-        lines.push(format!("ASK  {}", made.command("why-not", &[words.as_slice(), &[&at.to_string()]].concat())));
+        lines.push(format!("ASK  {}", prepared.command("why-not", &[words.as_slice(), &[&at.to_string()]].concat())));
     }
     lines.push(match absence.happened {
-        Some(event) => format!("WHY  {}", made.command("why", &[&event.to_string()])),
-        None => format!("AT  {}", self::at(&made, &at.to_string())),
+        Some(event) => format!("WHY  {}", prepared.command("why", &[&event.to_string()])),
+        None => format!("AT  {}", self::at(&prepared, &at.to_string())),
     });
     print(&lines.join("\n"))?;
     Ok(Exit::Met)

@@ -1,22 +1,17 @@
 //! The user's permanent settings: `config.ron` in the XDG configuration folder. Options on the command line override them.
 
 use crate::error::CliError;
-use crate::files::user_folder::user_folder;
+use crate::files::folders::user_folder;
 use pessimist_scenario::syntax::{Body, Kind, Node, parse};
 use pessimist_scenario::{Diagnostic, Mistake};
 use pessimist_tui::Theme;
 
-/// The accepted fields.
 const FIELDS: [&str; 3] = ["theme", "ascii", "ask"];
 
-/// The user's settings.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Config {
-    /// The debugger's colour theme.
     pub theme: Option<Theme>,
-    /// Whether to draw with ASCII only.
     pub ascii: bool,
-    /// Whether to skip the questions.
     pub no_ask: bool,
 }
 
@@ -33,8 +28,7 @@ pub fn load() -> Result<Config, CliError> {
 }
 
 fn read(file: &str, text: &str) -> Result<Config, Diagnostic> {
-    let told = |mistake| Diagnostic { file: file.to_owned(), source: text.into(), mistake };
-    fields(text).map_err(told)
+    fields(text).map_err(|mistake| Diagnostic { file: file.to_owned(), source: text.into(), mistake })
 }
 
 fn fields(text: &str) -> Result<Config, Box<Mistake>> {
@@ -54,8 +48,8 @@ fn fields(text: &str) -> Result<Config, Box<Mistake>> {
     for field in fields {
         match field.name.as_str() {
             "theme" => config.theme = Some(theme(&field.value)?),
-            "ascii" => config.ascii = truth(&field.value)?,
-            "ask" => config.no_ask = !truth(&field.value)?,
+            "ascii" => config.ascii = boolean(&field.value)?,
+            "ask" => config.no_ask = !boolean(&field.value)?,
             other => {
                 let mistake = Mistake::says(format!("unknown field {other}"));
                 return Err(mistake.at(field.name_span.clone()).one_of(other, FIELDS));
@@ -66,18 +60,18 @@ fn fields(text: &str) -> Result<Config, Box<Mistake>> {
 }
 
 fn theme(value: &Node) -> Result<Theme, Box<Mistake>> {
-    let said = match &value.kind {
+    let name = match &value.kind {
         Kind::Text(text) => text.as_str(),
         _ => "",
     };
-    let known = Theme::ALL.into_iter().find(|theme| theme.name() == said);
+    let known = Theme::ALL.into_iter().find(|theme| theme.name() == name);
     known.ok_or_else(|| {
         let mistake = Mistake::says("unknown theme").at(value.span.clone());
-        mistake.one_of(said, Theme::ALL.map(Theme::name))
+        mistake.one_of(name, Theme::ALL.map(Theme::name))
     })
 }
 
-fn truth(value: &Node) -> Result<bool, Box<Mistake>> {
+fn boolean(value: &Node) -> Result<bool, Box<Mistake>> {
     match &value.kind {
         Kind::Word(word, None) if word == "true" => Ok(true),
         Kind::Word(word, None) if word == "false" => Ok(false),

@@ -1,24 +1,14 @@
 //! Reads the files that commands take: scenarios and traces.
 
-use crate::arguments::Which;
 use crate::error::CliError;
 use crate::files::trace_file;
-use crate::invocation::invocation;
+use crate::output::invocation;
 use pessimist_node::{EventId, SimSpan, SimTime};
 use pessimist_scenario::{Scenario, library};
 use pessimist_trace::{Trace, TraceFile};
 use std::fs::File;
 use std::io::Read;
 use std::path::Path;
-
-/// Loads the selected scenario and sets its seed, but does not apply the changes of `--but`.
-pub fn load(which: &Which) -> Result<Scenario, CliError> {
-    let mut scenario = load_by_name(&which.scenario, which.variant.as_deref())?;
-    if let Some(seed) = which.seed {
-        scenario.set_seed(seed);
-    }
-    Ok(scenario)
-}
 
 /// Loads a built-in scenario, a file, or standard input. For a trace, returns the scenario that was run.
 pub fn load_by_name(name: &str, variant: Option<&str>) -> Result<Scenario, CliError> {
@@ -81,7 +71,7 @@ pub fn is_trace(path: &Path, may_be_a_log: bool) -> bool {
 /// Reads a file that must be a trace.
 pub fn read_trace(path: &Path) -> Result<TraceFile, CliError> {
     let name = path.display();
-    let bytes = std::fs::read(path).map_err(|error| CliError::wrong(format!("{name} cannot be read: {error}")))?;
+    let bytes = std::fs::read(path).map_err(|error| CliError::unreadable(&name, error))?;
     TraceFile::read(bytes).map_err(|mistake| CliError::wrong(mistake.of_file(&name.to_string())))
 }
 
@@ -102,7 +92,7 @@ fn trace_in(
 ) -> Result<(Vec<u8>, Option<Box<TraceFile>>), CliError> {
     /// Maximum size of a trace.
     const MAX_BYTES: u64 = 1 << 30;
-    let wrong = |error: std::io::Error| CliError::wrong(format!("{name} cannot be read: {error}"));
+    let wrong = |error| CliError::unreadable(name, error);
     let mut bytes = Vec::new();
     reader.take(BEGINNING).read_to_end(&mut bytes).map_err(wrong)?;
     if !TraceFile::is_meant(name, &bytes) {
@@ -120,7 +110,7 @@ fn trace_in(
 }
 
 /// Reads `e131` or `131`.
-pub fn event(text: &str, events: usize) -> Result<EventId, CliError> {
+pub fn parse_event(text: &str, events: usize) -> Result<EventId, CliError> {
     let number = text.strip_prefix('e').unwrap_or(text).parse::<u32>();
     let number = number.map_err(|_| CliError::usage(format!("expected an event such as e131, found {text:?}")))?;
     if (number as usize) < events {
@@ -130,9 +120,9 @@ pub fn event(text: &str, events: usize) -> Result<EventId, CliError> {
 }
 
 /// Reads `e131`, `1.5s` or, as the stories of long runs print it, `2d07:15:00.169`.
-pub fn moment(text: &str, trace: &Trace) -> Result<EventId, CliError> {
+pub fn parse_moment(text: &str, trace: &Trace) -> Result<EventId, CliError> {
     if text.starts_with('e') {
-        return event(text, trace.len());
+        return parse_event(text, trace.len());
     }
     let is_number = text.ends_with(|c: char| c.is_ascii_digit()) && !text.contains(':');
     let written = if is_number { format!("{text}s") } else { text.to_owned() };

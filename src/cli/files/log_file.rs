@@ -1,8 +1,8 @@
 //! Reads the logs of other systems. One run can have several files.
 
-use crate::arguments::LogOptions;
 use crate::error::CliError;
-use crate::invocation::invocation;
+use crate::output::invocation;
+use clap::Args;
 use pessimist_trace::internal::decoded_leniently;
 use pessimist_trace::{Execution, ForeignLog, JoinedLogs, LogFile, TraceFile, is_log_text, join_logs};
 use std::fs::File;
@@ -14,6 +14,39 @@ const MAX_BYTES: u64 = 1 << 30;
 
 /// Number of bytes that are enough to recognize a log: TLC prints some pages before the first state.
 const BEGINNING: u64 = 64 << 10;
+
+/// The heading of the options that apply only to logs.
+const LOGS: &str = "Logs of other systems";
+
+/// How to read the logs of other systems.
+#[derive(Args, Clone, Debug, Default)]
+pub struct LogOptions {
+    /// More files of the same run: GoVector writes one for each process
+    #[arg(value_name = "LOG")]
+    pub more: Vec<String>,
+    /// Regular expression that matches one event, as in ShiViz, with the groups host, clock and event [default: recognized]
+    #[arg(long, help_heading = LOGS, value_name = "R")]
+    pub regex: Option<String>,
+    /// Regular expression that separates the executions in a log; its group trace names them
+    #[arg(long, help_heading = LOGS, value_name = "R")]
+    pub delimiter: Option<String>,
+    /// Read only this execution, if a log has several
+    #[arg(long, help_heading = LOGS, value_name = "NAME")]
+    pub execution: Option<String>,
+}
+
+impl LogOptions {
+    /// Returns the options that the user gave, each with its value.
+    fn given(&self) -> impl Iterator<Item = [&str; 2]> {
+        let options = [("--regex", &self.regex), ("--delimiter", &self.delimiter), ("--execution", &self.execution)];
+        options.into_iter().filter_map(|(option, value)| Some([option, value.as_deref()?]))
+    }
+
+    /// Returns the names of all files of the log whose first file is `name`.
+    pub fn files<'a>(&'a self, name: &'a str) -> Vec<&'a str> {
+        std::iter::once(name).chain(self.more.iter().map(String::as_str)).collect()
+    }
+}
 
 /// Returns whether the input is another system's log: because of its content, its file name, or an option that applies only to logs.
 /// Rejects such an option for other input.
@@ -33,15 +66,8 @@ pub fn is_log(name: &str, options: &LogOptions) -> Result<bool, CliError> {
     if has_extension("log") && !is_ours {
         return Ok(true);
     }
-    let more = options.more.first();
-    let given = [
-        ("--regex", &options.regex),
-        ("--delimiter", &options.delimiter),
-        ("--execution", &options.execution),
-        ("a second file", &more.cloned()),
-    ];
-    match given.iter().find(|(_, given)| given.is_some()) {
-        Some((what, _)) if is_ours || !path.is_file() => {
+    match options.given().map(|[option, _]| option).next().or(options.more.first().map(|_| "a second file")) {
+        Some(what) if is_ours || !path.is_file() => {
             Err(CliError::usage(format!("{what} works only with logs of other systems; {name} is not one")))
         }
         Some(_) => Ok(true),
@@ -52,18 +78,18 @@ pub fn is_log(name: &str, options: &LogOptions) -> Result<bool, CliError> {
 /// Reads the executions in a log, whose first file is `name`, and prints notes about lines that were not read as events. An error names
 /// the file and the wrong line.
 pub fn read_log(name: &str, options: &LogOptions) -> Result<Vec<Execution>, CliError> {
-    let names: Vec<&str> = std::iter::once(name).chain(options.more.iter().map(String::as_str)).collect();
+    let names = options.files(name);
     let texts = names.iter().map(|name| read(name)).collect::<Result<Vec<String>, CliError>>()?;
     let files: Vec<LogFile<'_>> = names.iter().zip(&texts).map(|(name, text)| LogFile { name, text }).collect();
     let joined = join_logs(&files, options.regex.as_deref(), options.delimiter.as_deref());
     let JoinedLogs { mut executions, notes } = joined.map_err(|mistake| {
-        let place = match (files.len(), mistake.line) {
+        let position = match (files.len(), mistake.line) {
             (1, Some(line)) => format!("{name}:{line}: "),
             (1, None) => format!("{name}: "),
             // The text names the file.
             _ => String::new(),
         };
-        CliError::wrong(format!("{place}{}\n{}", mistake.text, mistake.accepted))
+        CliError::wrong(format!("{position}{}\n{}", mistake.text, mistake.accepted))
     })?;
     notes.iter().for_each(|note| eprintln!("note: {note}"));
     if let Some(wanted) = &options.execution {
@@ -71,8 +97,8 @@ pub fn read_log(name: &str, options: &LogOptions) -> Result<Vec<Execution>, CliE
         executions.retain(|execution| execution.name == *wanted);
         if executions.is_empty() {
             let accepted = names.join(", ");
-            let told = format!("this log has no execution called {wanted:?}\naccepted: {accepted}");
-            return Err(CliError::usage(told));
+            let text = format!("this log has no execution called {wanted:?}\naccepted: {accepted}");
+            return Err(CliError::usage(text));
         }
     }
     Ok(executions)
@@ -86,24 +112,18 @@ pub fn read_execution(name: &str, options: &LogOptions) -> Result<(String, Forei
     if several {
         eprintln!("note: this is the execution {execution:?}; --execution NAME selects another");
     }
-    let files = std::iter::once(name).chain(options.more.iter().map(String::as_str)).collect::<Vec<_>>().join(" ");
+    let files = options.files(name).join(" ");
     let title = if several || options.execution.is_some() { format!("{files}, {execution}") } else { files };
     Ok((title, log))
 }
 
 /// Returns the command line that runs a command on a log, with the same files and options, and `more` words.
 pub fn log_command(command: &str, name: &str, options: &LogOptions, more: &[&str]) -> String {
-    let given =
-        [("--regex", &options.regex), ("--delimiter", &options.delimiter), ("--execution", &options.execution)];
-    let mut words = vec![command, name];
-    words.extend(options.more.iter().map(String::as_str));
-    words.extend(given.iter().filter_map(|(option, value)| Some([*option, value.as_deref()?])).flatten());
-    words.extend(more);
-    invocation(&words)
+    invocation(&[vec![command], options.files(name), options.given().flatten().collect(), more.to_vec()].concat())
 }
 
 fn read(name: &str) -> Result<String, CliError> {
-    let wrong = |error: std::io::Error| CliError::wrong(format!("{name} cannot be read: {error}"));
+    let wrong = |error| CliError::unreadable(name, error);
     if std::fs::metadata(name).map_err(wrong)?.len() > MAX_BYTES {
         return Err(CliError::wrong(format!("{name} is too large: a log can have at most 1 GiB")));
     }

@@ -2,10 +2,9 @@
 
 #[cfg(feature = "tui")]
 pub mod config;
+pub mod folders;
 pub mod input;
 pub mod log_file;
 #[cfg(feature = "tui")]
 pub mod score_file;
-pub mod source_folder;
 pub mod trace_file;
-pub mod user_folder;

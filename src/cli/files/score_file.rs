@@ -1,7 +1,7 @@
 //! The file with the user's answers to questions. It stays on this machine and is never sent anywhere.
 
 use crate::error::CliError;
-use crate::files::user_folder::user_folder;
+use crate::files::folders::state_folder;
 use pessimist_tui::Score;
 use serde::{Deserialize, Serialize};
 use std::fs::OpenOptions;
@@ -34,8 +34,7 @@ pub struct StoredAnswer {
 
 /// Returns the file that stores scores, or the reason why there is none.
 pub fn file() -> Result<PathBuf, String> {
-    let folder = user_folder("XDG_STATE_HOME", ".local/state");
-    Ok(folder.ok_or("neither XDG_STATE_HOME nor HOME is set")?.join("scores.jsonl"))
+    Ok(state_folder()?.join("scores.jsonl"))
 }
 
 /// Stores the answers for one run. Lines that cannot be written are kept and written with the next answer.
@@ -117,10 +116,10 @@ pub fn read(path: &Path) -> Result<(Vec<StoredAnswer>, Vec<String>), CliError> {
     };
     let text = String::from_utf8_lossy(&bytes);
     let (mut records, mut damaged) = (Vec::new(), Vec::new());
-    for (place, line) in text.lines().enumerate().filter(|(_, line)| !line.trim().is_empty()) {
+    for (index, line) in text.lines().enumerate().filter(|(_, line)| !line.trim().is_empty()) {
         match serde_json::from_str(line) {
             Ok(record) => records.push(record),
-            Err(why) => damaged.push(format!("{}:{}: {why}", path.display(), place + 1)),
+            Err(why) => damaged.push(format!("{}:{}: {why}", path.display(), index + 1)),
         }
     }
     Ok((records, damaged))

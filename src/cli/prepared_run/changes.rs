@@ -1,24 +1,25 @@
-//! `--but`: changes single facts of a scenario.
+//! `--but`: changes single facts of a scenario, and records runs so that they can be compared.
 
 use crate::arguments::Which;
 use crate::error::CliError;
+use crate::files::trace_file::HashedLines;
 use crate::prepared_run::PreparedRun;
-use crate::prepared_run::history::RunWithHistory;
 use pessimist_explore::counterfactual::{Counterfactual, nth, sending};
+use pessimist_explore::diff::{History, Reader};
 use pessimist_node::SimSpan;
-use pessimist_scenario::Registry;
-use pessimist_trace::{Trace, fact_words};
+use pessimist_scenario::{RecordedRun, Registry};
+use pessimist_trace::{Digest, Lines, Trace, fact_words};
 
 /// Returns the selected run, with the changes of `--but`.
-pub fn made(registry: &Registry, which: &Which) -> Result<PreparedRun, CliError> {
-    let made = PreparedRun::called_for(registry, which, None)?;
-    Ok(if which.but.is_empty() { made } else { changed(registry, made, &which.but)?.made })
+pub fn prepare_with_changes(registry: &Registry, which: &Which) -> Result<PreparedRun, CliError> {
+    let prepared = PreparedRun::called_for(registry, which, None)?;
+    Ok(if which.but.is_empty() { prepared } else { changed(registry, prepared, &which.but)?.prepared })
 }
 
 /// A scenario with changes, and the unchanged run, to which their event numbers refer.
 pub struct Changed {
     /// The scenario with its changes.
-    pub made: PreparedRun,
+    pub prepared: PreparedRun,
     /// The unchanged run.
     pub without: RunWithHistory,
     /// The changes, written as entries of the scenario's field faults.
@@ -28,28 +29,29 @@ pub struct Changed {
 }
 
 /// Applies changes to a scenario. It first runs the unchanged scenario, because changes name events of that run.
-pub fn changed(registry: &Registry, made: PreparedRun, but: &[String]) -> Result<Changed, CliError> {
-    let plan = &made.scenario.plan;
+pub fn changed(registry: &Registry, prepared: PreparedRun, but: &[String]) -> Result<Changed, CliError> {
+    let plan = &prepared.scenario.plan;
     if plan.schedule.is_some() {
         let help = "change the steps of the schedule instead";
         return Err(CliError::usage(format!(
             "{}: this scenario has a fixed schedule, so faults have no effect\n{help}",
-            made.scenario.name
+            prepared.scenario.name
         )));
     }
     let read = |text: &String| {
         Counterfactual::parse(text, plan.cluster.names(), SimSpan(plan.until.0)).map_err(CliError::usage)
     };
     let changes = but.iter().map(read).collect::<Result<Vec<Counterfactual>, CliError>>()?;
-    let without = RunWithHistory::of(made)?;
+    let without = RunWithHistory::record(prepared)?;
     let trace = without.opened.session.trace();
     let entries = changes.iter().map(|change| change.entry(trace).map_err(CliError::usage));
     let entries = entries.collect::<Result<Vec<String>, CliError>>()?;
     let words = changes.iter().zip(but).map(|(change, text)| in_words(change, text, trace)).collect();
-    let scenario = without.made.scenario.with_faults(&entries)?;
-    let mut made = without.made.with(registry, scenario)?;
-    made.but = but.to_vec();
-    Ok(Changed { made, without, entries, words })
+    let scenario = without.prepared.scenario.with_faults(&entries)?;
+    let mut prepared =
+        PreparedRun::new(registry, scenario, &without.prepared.called, without.prepared.variant.as_deref())?;
+    prepared.but = but.to_vec();
+    Ok(Changed { prepared, without, entries, words })
 }
 
 /// Describes a change: `drop e131: AppendEntries from n1 to n2, the 17th of its kind on that link`.
@@ -78,4 +80,22 @@ fn ordinal(number: usize) -> String {
         _ => "th",
     };
     format!("the {number}{ending}")
+}
+
+/// A run, and its events in the form that comparisons use.
+pub struct RunWithHistory {
+    pub prepared: PreparedRun,
+    pub opened: RecordedRun,
+    pub history: History,
+    pub lines_digest: String,
+}
+
+impl RunWithHistory {
+    /// Runs the scenario.
+    pub fn record(prepared: PreparedRun) -> Result<RunWithHistory, CliError> {
+        let reader = Reader::default();
+        let lines = HashedLines::new(Box::new(reader.clone()));
+        let opened = prepared.open(Lines::Json(Digest::default(), Box::new(lines.clone())))?;
+        Ok(RunWithHistory { prepared, opened, lines_digest: lines.digest(), history: reader.take() })
+    }
 }

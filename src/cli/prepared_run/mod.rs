@@ -1,27 +1,26 @@
-//! A scenario that is ready to be run, and the command that runs it again.
+//! The run that the user selected, ready to be opened: a scenario's, or the one in a trace.
 
 pub mod changes;
-pub mod history;
-mod questions;
 pub mod recorded;
-mod selection;
-pub mod story;
+mod story;
 
-use crate::error::{CliError, Exit};
-use crate::interrupts::{heeding, interrupted};
-use crate::invocation::{invocation, words_of};
-use crate::prepared_run::recorded::{RecordedTrace, Source};
-use pessimist_check::{Judge, Ruling, Verdict};
-use pessimist_explore::unexpected;
+use crate::arguments::Which;
+use crate::error::CliError;
+use crate::files::input::{Input, input, trace};
+use crate::files::trace_file;
+use crate::output::{scenario_command, seed_command};
+use crate::progress::{interrupted, interruptible};
+use pessimist_check::Verdict;
 use pessimist_node::{SimSpan, SimTime};
 use pessimist_report::unfinished_run;
-use pessimist_scenario::{Failure, Panic, RecordedRun, Registry, Scenario, moved_branches};
-use pessimist_trace::{Lines, describe, grouped, long_span};
+use pessimist_scenario::{Failure, RecordedRun, Registry, Scenario, moved_branches};
+use pessimist_trace::{Digest, Lines, TraceFile, grouped, long_span};
+use recorded::{RecordedTrace, Source};
 use std::cell::OnceCell;
+use std::path::Path;
 
 /// A scenario that is ready to be run, and how the user named it.
 pub struct PreparedRun {
-    /// The scenario.
     pub scenario: Scenario,
     pub(super) runner: Source,
     /// The scenario's name as written on the command line.
@@ -30,11 +29,94 @@ pub struct PreparedRun {
     /// The changes of `--but`, as written by the user. They are already applied to the scenario.
     pub but: Vec<String>,
     /// The measures of its run as text, computed when first needed.
-    pub(super) card: OnceCell<String>,
+    card: OnceCell<String>,
 }
 
 impl PreparedRun {
-    /// Prepares a scenario.
+    /// Returns the selected run: a scenario's, or the one in a trace. `until` ends either early.
+    ///
+    /// A trace contains one run. For another seed or a change, this release runs the trace's scenario.
+    pub fn called_for(registry: &Registry, which: &Which, until: Option<SimTime>) -> Result<PreparedRun, CliError> {
+        let name = &which.scenario;
+        let file = match input(name, which.variant.as_deref())? {
+            Input::Trace(file) => file,
+            Input::Scenario(mut scenario) => {
+                scenario.plan.seed = which.seed.unwrap_or(scenario.plan.seed);
+                scenario.plan.until = until.unwrap_or(scenario.plan.until);
+                return PreparedRun::new(registry, *scenario, name, which.variant.as_deref());
+            }
+        };
+        let seed = which.seed.unwrap_or(file.header.seed);
+        if seed == file.header.seed && which.but.is_empty() {
+            return PreparedRun::from_trace(registry, *file, name, until);
+        }
+        let what = if seed == file.header.seed { "the change".to_owned() } else { format!("seed {seed}") };
+        eprintln!(
+            "note: {name} contains the run of seed {}; for {what}, this release runs its scenario again",
+            file.header.seed
+        );
+        let mut scenario = trace_file::scenario(&file.header)?;
+        scenario.plan.seed = seed;
+        scenario.plan.until = until.unwrap_or(scenario.plan.until);
+        PreparedRun::new(registry, scenario, name, None)
+    }
+
+    /// Returns the selected run for a comparison. A trace that was edited after recording is accepted, because the comparison shows the
+    /// edits.
+    pub fn compared(registry: &Registry, which: &Which) -> Result<PreparedRun, CliError> {
+        let name = &which.scenario;
+        match trace(Path::new(name), which.variant.as_deref())? {
+            Some(mut file) if which.seed.is_none_or(|seed| seed == file.header.seed) => {
+                if let Err(mistake) = file.check_digest() {
+                    eprintln!("note: {name}: {}", mistake.text);
+                    file.accept_changes();
+                }
+                PreparedRun::from_trace(registry, *file, name, None)
+            }
+            _ => PreparedRun::called_for(registry, which, None),
+        }
+    }
+
+    fn from_trace(
+        registry: &Registry,
+        mut file: TraceFile,
+        name: &str,
+        until: Option<SimTime>,
+    ) -> Result<PreparedRun, CliError> {
+        if let Some(until) = until {
+            file.check_digest().map_err(|mistake| CliError::wrong(mistake.of_file(name)))?;
+            file.end_at(until);
+        }
+        if file.events() == 0 {
+            let mistake = file.cut_short().map(|mistake| mistake.of_file(name));
+            return Err(CliError::wrong(
+                mistake.unwrap_or_else(|| format!("{name}: this trace has no events before that time")),
+            ));
+        }
+        let prepare = |scenario: &Scenario| registry.prepare(scenario).map_err(|why| why.mistake.to_string());
+        let (scenario, runner) = match trace_file::scenario(&file.header) {
+            Ok(scenario) => {
+                let runner = prepare(&scenario);
+                (scenario, runner)
+            }
+            Err(why) => {
+                let reason = format!("this release does not read its scenario: {}", why.mistake);
+                (trace_file::bare_scenario(&file.header)?, Err(reason))
+            }
+        };
+        if scenario.plan.cluster.names() != file.header.nodes {
+            let text = "the header is damaged: its nodes differ from those of its scenario";
+            return Err(CliError::wrong(format!("{name}:1: {text}\ncopy the file again, or record it again")));
+        }
+        let source = Source::Trace(Box::new(RecordedTrace::new(file, name, runner)));
+        Ok(PreparedRun::from_source(scenario, source, name, None))
+    }
+
+    /// Prepares a scenario that this program has generated for the file at `path`.
+    pub fn from_text(registry: &Registry, path: &str, text: &str) -> Result<Self, CliError> {
+        PreparedRun::new(registry, Scenario::parse(path, text, None)?, path, None)
+    }
+
     pub fn new(
         registry: &Registry,
         scenario: Scenario,
@@ -42,11 +124,10 @@ impl PreparedRun {
         variant: Option<&str>,
     ) -> Result<Self, CliError> {
         let runner = registry.prepare(&scenario)?;
-        Ok(PreparedRun::of_source(scenario, Source::Runner(runner), called, variant))
+        Ok(PreparedRun::from_source(scenario, Source::Runner(runner), called, variant))
     }
 
-    /// Combines a scenario with the source of its runs.
-    pub(super) fn of_source(scenario: Scenario, runner: Source, called: &str, variant: Option<&str>) -> Self {
+    fn from_source(scenario: Scenario, runner: Source, called: &str, variant: Option<&str>) -> Self {
         PreparedRun {
             scenario,
             runner,
@@ -65,11 +146,6 @@ impl PreparedRun {
         }
     }
 
-    /// Replaces the scenario and keeps the name by which the user selected it.
-    pub fn with(&self, registry: &Registry, scenario: Scenario) -> Result<Self, CliError> {
-        PreparedRun::new(registry, scenario, &self.called, self.variant.as_deref())
-    }
-
     /// Returns the run's name: `raft/leader-crash@42 but crash n2 at 3s`.
     pub fn called(&self) -> String {
         let mut name = self.called.clone();
@@ -83,15 +159,13 @@ impl PreparedRun {
 
     /// Returns the command line that runs another command on this run.
     pub fn command(&self, command: &str, more: &[&str]) -> String {
-        let seed = self.scenario.plan.seed.to_string();
-        let mut words = match self.record() {
+        let changes = self.but.iter().flat_map(|change| ["--but", change.as_str()]);
+        let more: Vec<&str> = changes.chain(more.iter().copied()).collect();
+        match self.record() {
             // A trace has only the seed that it was recorded with.
-            Some(_) => vec![command, &self.called],
-            None => words_of(command, &self.called, self.variant.as_deref(), &seed),
-        };
-        words.extend(self.but.iter().flat_map(|change| ["--but", change.as_str()]));
-        words.extend(more);
-        invocation(&words)
+            Some(_) => scenario_command(command, &self.called, None, &more),
+            None => seed_command(command, &self.called, self.variant.as_deref(), self.scenario.plan.seed, &more),
+        }
     }
 
     /// Runs the scenario.
@@ -103,15 +177,15 @@ impl PreparedRun {
         };
         let runner = match &self.runner {
             Source::Runner(runner) => runner,
-            Source::Trace(record) => return heeding(|| record.open(&self.scenario, lines, &mut progress)),
+            Source::Trace(record) => return interruptible(|| record.open(&self.scenario, lines, &mut progress)),
         };
-        let opened = heeding(|| runner.open_to_panic(self.scenario.plan.seed, lines, &mut progress));
+        let opened = interruptible(|| runner.open_to_panic(self.scenario.plan.seed, lines, &mut progress));
         let opened = opened.map_err(|failure| match failure {
             Failure::Interrupted => {
                 let (events, until) = (grouped(reached.0.into()), self.scenario.plan.until);
-                let told =
+                let in_words =
                     |time: SimTime| long_span(SimSpan(time.0), 1_000_000_000).unwrap_or_else(|| format!("{time} s"));
-                let (time, until) = (told(reached.1), told(until));
+                let (time, until) = (in_words(reached.1), in_words(until));
                 CliError::interrupted(&format!("at {time} of {until}, after {events} events"))
             }
             failure => CliError::from_failure(failure, &self.command("run", &[])),
@@ -125,18 +199,8 @@ impl PreparedRun {
         Ok(opened)
     }
 
-    /// Returns the ruling on each expectation; for a trace, the recorded one.
-    pub fn rulings(&self, opened: &RecordedRun) -> Vec<(Ruling, Verdict)> {
-        let judged = self.judged_rulings(opened);
-        match self.record() {
-            Some(record) => record.rulings(judged),
-            None => judged,
-        }
-    }
-
-    /// Returns the verdict on each expectation.
-    pub fn verdicts(&self, opened: &RecordedRun) -> Vec<Verdict> {
-        self.rulings(opened).into_iter().map(|(_, verdict)| verdict).collect()
+    pub fn open_with_digest(&self) -> Result<RecordedRun, CliError> {
+        self.open(Lines::Digest(Digest::default()))
     }
 
     /// Prints notes about a trace on standard error, for commands whose output has no place for them.
@@ -153,11 +217,6 @@ impl PreparedRun {
         self.record().and_then(RecordedTrace::cut_short).iter().for_each(|cut| eprintln!("note: {cut}"));
     }
 
-    fn judged_rulings(&self, opened: &RecordedRun) -> Vec<(Ruling, Verdict)> {
-        let end = opened.session.end();
-        self.scenario.expect.iter().map(|expectation| opened.judge.ruling(&expectation.claim, end)).collect()
-    }
-
     /// Returns notes that explain a shown trace, once it is open; other runs have none.
     pub fn notes(&self, opened: &RecordedRun) -> Vec<String> {
         let of_record = |record: &RecordedTrace| {
@@ -167,35 +226,5 @@ impl PreparedRun {
             notes
         };
         self.record().map_or_else(Vec::new, of_record)
-    }
-
-    /// Returns the exit code after this run. If a trace was cut short, the outcome is unknown and this is an error.
-    pub fn exit(&self, opened: &RecordedRun) -> Result<Exit, CliError> {
-        if let Some(cut) = self.record().and_then(RecordedTrace::cut_short) {
-            return Err(CliError::wrong(cut));
-        }
-        if let Some(panic) = opened.session.panic() {
-            return Err(self.panicked(opened, panic));
-        }
-        let recorded = self.record().and_then(|record| record.was_met(self.scenario.expect.len()));
-        let is_met = recorded.unwrap_or_else(|| self.met(&self.verdicts(opened), &opened.judge));
-        Ok(if is_met { Exit::Met } else { Exit::Broken })
-    }
-
-    fn met(&self, verdicts: &[Verdict], judge: &Judge) -> bool {
-        verdicts.iter().all(|verdict| verdict.holds) && unexpected(&self.scenario, judge).next().is_none()
-    }
-
-    /// Returns the error for a run in which the protocol's code panicked.
-    fn panicked(&self, opened: &RecordedRun, panic: &Panic) -> CliError {
-        let (trace, event) = (opened.session.trace(), panic.event);
-        let place = panic.place.as_ref().map(|place| format!(" ({place})")).unwrap_or_default();
-        let handled = match trace.get(event).and_then(|_| trace.node(event)) {
-            Some(node) => format!("{} was handling {event}: {}", trace.cluster().name(node), describe(trace, event)),
-            None => "before the first event".to_owned(),
-        };
-        let look = self.command("view", &["--at", &event.to_string()]);
-        let text = format!("the protocol's own code panicked: {}{place}\n{handled}\nLOOK  {look}", panic.text);
-        CliError::Message(Exit::Broken, text)
     }
 }

@@ -1,6 +1,7 @@
 //! Recorded traces as input: `run`, `why`, `view` and `diff` show the run in a trace as it was recorded.
 
 use crate::error::CliError;
+use crate::output::with_variant;
 use pessimist_check::{Claim, Measures, Meter, Ruling, Verdict};
 use pessimist_scenario::{CheckedRun, Failure, Progress, RecordedRun, Rerun, Runner, Scenario, Unopened, reopen};
 use pessimist_trace::{EventKind, Lines, RecordedVerdict, TraceFile, recorded_log_line};
@@ -9,7 +10,6 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 /// The source of a prepared scenario's runs.
 pub enum Source {
-    /// A runner, which runs the scenario.
     Runner(Box<dyn Runner>),
     /// A trace with one recorded run.
     Trace(Box<RecordedTrace>),
@@ -24,33 +24,24 @@ impl Source {
         }
     }
 
-    /// Runs a seed and checks it.
-    pub fn judge(&self, seed: u64) -> Result<CheckedRun, String> {
-        match self {
-            Source::Runner(runner) => runner.judge(seed).map_err(|failure| failure.to_string()),
-            Source::Trace(record) => record.same_runner()?.judge(seed).map_err(|failure| failure.to_string()),
-        }
+    pub fn judge(&self, seed: u64) -> Option<CheckedRun> {
+        self.runner()?.judge(seed).ok()
     }
 
-    /// Runs a seed, checks it and measures it. For a trace, message sizes are unknown.
-    pub fn measure(&self, seed: u64) -> Result<(CheckedRun, Measures), String> {
+    /// Returns the measures of the run with this seed. For a trace that cannot be run again, message sizes are unknown.
+    pub fn measure(&self, seed: u64) -> Option<Measures> {
         match self {
-            Source::Runner(runner) => runner.measure(seed).map_err(|failure| failure.to_string()),
-            Source::Trace(record) => match record.same_runner() {
-                Ok(runner) => runner.measure(seed).map_err(|failure| failure.to_string()),
-                Err(why) => {
-                    let judged = record.judged.lock().unwrap_or_else(PoisonError::into_inner).take().ok_or(why)?;
-                    let measures = Measures::of_run(&judged.judge, &Meter::default(), judged.end);
-                    Ok((judged, Measures { bytes: None, ..measures }))
-                }
-            },
+            Source::Trace(record) if !record.is_same() => {
+                let judged = record.judged.lock().unwrap_or_else(PoisonError::into_inner).take()?;
+                Some(Measures { bytes: None, ..Measures::of_run(&judged.judge, &Meter::default(), judged.end) })
+            }
+            _ => Some(self.runner()?.measure(seed).ok()?.1),
         }
     }
 }
 
 /// A trace, and the result of running its scenario again.
 pub struct RecordedTrace {
-    /// The trace.
     pub file: Arc<TraceFile>,
     /// The name by which the user selected it.
     name: String,
@@ -62,7 +53,6 @@ pub struct RecordedTrace {
 }
 
 impl RecordedTrace {
-    /// Combines a trace with the runner for its scenario.
     pub fn new(file: TraceFile, name: &str, runner: Result<Box<dyn Runner>, String>) -> Self {
         RecordedTrace {
             file: Arc::new(file),
@@ -131,8 +121,8 @@ impl RecordedTrace {
             }
             Lines::Log(_, mut out) => {
                 for id in trace.ids() {
-                    let is_told = trace.record(id).kind() != EventKind::Lost;
-                    let message = self.file.message(id, trace.cluster()).filter(|_| is_told);
+                    let shows_message = trace.record(id).kind() != EventKind::Lost;
+                    let message = self.file.message(id, trace.cluster()).filter(|_| shows_message);
                     writeln!(out, "{}", recorded_log_line(trace, id, message))?;
                 }
                 out.flush()?;
@@ -144,8 +134,8 @@ impl RecordedTrace {
     /// Returns notes for the reader: which run was recorded, and from which event on states are not available.
     pub fn notes(&self) -> Vec<String> {
         let header = &self.file.header;
-        let variant = header.variant.as_ref().map_or(String::new(), |variant| format!(" ({variant})"));
-        let whose = format!("a run of {}{variant}, recorded by Pessimist {}", header.scenario, header.pessimist);
+        let name = with_variant(&header.scenario, header.variant.as_deref());
+        let whose = format!("a run of {name}, recorded by Pessimist {}", header.pessimist);
         let mut notes = vec![match self.rerun.get() {
             Some(Rerun::Departs(departure)) => format!(
                 "{whose}. This release acts differently from {} on. This shows the recording; states are not available \
@@ -180,10 +170,10 @@ impl RecordedTrace {
             (true, true) => Ruling::Held,
             (true, false) => Ruling::Broken,
         };
-        let in_place = |(was, (_, now)): (&RecordedVerdict, (Ruling, Verdict))| {
+        let as_recorded = |(was, (_, now)): (&RecordedVerdict, (Ruling, Verdict))| {
             (ruling(was), Verdict { holds: was.holds, text: was.text.clone(), ..now })
         };
-        recorded.iter().zip(judged).map(in_place).collect()
+        recorded.iter().zip(judged).map(as_recorded).collect()
     }
 
     /// Returns whether every recorded expectation was met, if this release cannot read the expectations.
@@ -202,13 +192,13 @@ impl RecordedTrace {
         let word = |holds| if holds { "held" } else { "BROKEN" };
         let recorded = self.recorded_verdicts();
         if recorded.len() != judged.len() {
-            let told =
+            let describe =
                 |was: &RecordedVerdict| format!("{}, as recorded: {}: {}", word(was.holds), was.claim, was.text);
-            return recorded.iter().map(told).collect();
+            return recorded.iter().map(describe).collect();
         }
         let by_facts = |claim: &Claim| matches!(claim, Claim::Holds(_) | Claim::Violated(_));
         let differ = |(was, now): &(&RecordedVerdict, &Verdict)| by_facts(&now.claim) && was.holds != now.holds;
-        let told = |(was, now): (&RecordedVerdict, &Verdict)| {
+        let describe = |(was, now): (&RecordedVerdict, &Verdict)| {
             format!(
                 "recorded as {}, but this release judges {}: {}: {}",
                 word(was.holds),
@@ -217,6 +207,6 @@ impl RecordedTrace {
                 now.text
             )
         };
-        recorded.iter().zip(judged).filter(differ).map(told).collect()
+        recorded.iter().zip(judged).filter(differ).map(describe).collect()
     }
 }

@@ -1,53 +1,105 @@
-//! The story of a run: the verdicts, broken promises, and suggested next commands.
+//! Judges a run and explains it: the rulings on its expectations, its exit code, and its story with the broken promises and the
+//! commands to run next.
 
-use crate::invocation::{invocation, words_of};
+use crate::error::{CliError, Exit};
+use crate::output::{headed, scenario_command, seed_command, with_variant};
 use crate::prepared_run::PreparedRun;
+use crate::prepared_run::recorded::RecordedTrace;
 use pessimist_check::{Claim, Measure, Measures, Meter, Property, Question, Ruling, Verdict, Violation};
-use pessimist_explain::{StoryInput as Telling, explain_violation, narrate, tell_asking};
+use pessimist_explain::{Asked, StoryInput, explain_violation, narrate, tell_asking};
+use pessimist_explore::unexpected;
 use pessimist_node::{EventId, Fact, Fault};
 use pessimist_report::internal::{from_start, in_words};
 use pessimist_report::{shown_violations, standings, unjudged};
-use pessimist_scenario::{Effect, RecordedRun, needed_faults};
-use pessimist_trace::{COLUMNS, hung, wrap};
+use pessimist_scenario::{Effect, Panic, RecordedRun, needed_faults};
+use pessimist_trace::{COLUMNS, describe, hung, wrap};
 use std::ops::Range;
 
 /// Minimum number of operations for measures to be meaningful; verbose stories always have them.
-const MEASURED: u64 = 20;
+const MIN_MEASURED: u64 = 20;
 
 /// Number of events from which on a run is too long to suggest a thousand of them.
-const LONG: usize = 100_000;
+const LONG_RUN: usize = 100_000;
 
 /// Maximum number of unjudged expectations that are listed with their reasons.
-const TOLD_UNJUDGED: usize = 3;
+const MAX_UNJUDGED: usize = 3;
 
 impl PreparedRun {
-    /// Returns the story, with the user's answers so far.
-    pub fn story(&self, opened: &RecordedRun, verbose: bool, answered: &[String]) -> Vec<String> {
-        self.story_asking(opened, verbose, answered).0
+    /// Returns the ruling on each expectation; for a trace, the recorded one.
+    pub fn rulings(&self, opened: &RecordedRun) -> Vec<(Ruling, Verdict)> {
+        let judged = self.judged_rulings(opened);
+        match self.record() {
+            Some(record) => record.rulings(judged),
+            None => judged,
+        }
     }
 
-    /// Returns the story, and the lines that each question occupies.
-    pub fn story_asking(
+    pub(super) fn judged_rulings(&self, opened: &RecordedRun) -> Vec<(Ruling, Verdict)> {
+        let end = opened.session.end();
+        self.scenario.expect.iter().map(|expectation| opened.judge.ruling(&expectation.claim, end)).collect()
+    }
+
+    /// Returns the exit code after this run. If a trace was cut short, the outcome is unknown and this is an error.
+    pub fn exit(&self, opened: &RecordedRun) -> Result<Exit, CliError> {
+        if let Some(cut) = self.record().and_then(RecordedTrace::cut_short) {
+            return Err(CliError::wrong(cut));
+        }
+        if let Some(panic) = opened.session.panic() {
+            return Err(self.panicked(opened, panic));
+        }
+        let recorded = self.record().and_then(|record| record.was_met(self.scenario.expect.len()));
+        let is_met = recorded.unwrap_or_else(|| {
+            self.rulings(opened).iter().all(|(_, verdict)| verdict.holds)
+                && unexpected(&self.scenario, &opened.judge).next().is_none()
+        });
+        Ok(if is_met { Exit::Met } else { Exit::Broken })
+    }
+
+    /// Returns the error for a run in which the protocol's code panicked.
+    fn panicked(&self, opened: &RecordedRun, panic: &Panic) -> CliError {
+        let (trace, event) = (opened.session.trace(), panic.event);
+        let position = panic.place.as_ref().map(|position| format!(" ({position})")).unwrap_or_default();
+        let handled = match trace.get(event).and_then(|_| trace.node(event)) {
+            Some(node) => format!("{} was handling {event}: {}", trace.cluster().name(node), describe(trace, event)),
+            None => "before the first event".to_owned(),
+        };
+        let look = self.command("view", &["--at", &event.to_string()]);
+        let text = format!("the protocol's own code panicked: {}{position}\n{handled}\nLOOK  {look}", panic.text);
+        CliError::Message(Exit::Broken, text)
+    }
+
+    /// Returns the story as `run` prints it if it asks no questions, with the notes about a trace.
+    pub fn story_with_notes(&self, opened: &RecordedRun, verbose: bool, is_narrated: bool) -> Vec<String> {
+        let notes = self.notes(opened);
+        if is_narrated {
+            return [notes, self.narration(opened, verbose)].concat();
+        }
+        const HEAD: &str = "RECORDED  ";
+        let width = COLUMNS - HEAD.len();
+        let notes = notes.iter().flat_map(|note| note.lines()).flat_map(|line| wrap(line, width, width));
+        let (mut story, _) = self.story(opened, verbose, &[]);
+        let below_heading = story.iter().position(String::is_empty).unwrap_or(story.len());
+        story.splice(below_heading..below_heading, headed(HEAD, notes));
+        story
+    }
+
+    /// Returns the story with the user's answers so far, and the lines that each question occupies.
+    pub fn story(
         &self,
         opened: &RecordedRun,
         verbose: bool,
         answered: &[String],
     ) -> (Vec<String>, Vec<Range<usize>>) {
-        let shown = shown_violations(&self.scenario, &opened.judge);
-        let main = shown.iter().find(|violation| violation.promise != Property::SinglePrimary).map(|it| it.promise);
         let (mut whole, mut brief) = (Vec::new(), Vec::new());
-        for violation in &shown {
-            if verbose || Some(violation.promise) == main {
-                whole.extend(self.breach(opened, violation));
-                whole.push(String::new());
-            } else if !self.mentioned(violation.promise) {
-                brief.extend(self.brief_breach(violation));
-                brief.push(String::new());
+        for (violation, is_main) in self.violations(opened, verbose) {
+            match is_main {
+                true => whole.extend(self.describe_violation(opened, &violation).into_iter().chain([String::new()])),
+                false => brief.extend(self.describe_briefly(&violation).into_iter().chain([String::new()])),
             }
         }
         let unjudged = not_judged(&unjudged(&self.rulings(opened)), verbose);
-        let telling = self.telling(opened, verbose, answered, brief.len() + unjudged.len());
-        let (mut lines, questions) = tell_asking(opened.session.trace(), &telling);
+        let input = self.story_input(opened, verbose, answered, brief.len() + unjudged.len());
+        let (mut lines, questions) = tell_asking(opened.session.trace(), &input);
         let after = lines.iter().position(|line| line.starts_with("VERDICTS")).map_or(lines.len(), |at| at + 1);
         lines.splice(after..after, unjudged);
         let next = lines.iter().rposition(|line| line.starts_with("NEXT")).unwrap_or(lines.len());
@@ -59,42 +111,51 @@ impl PreparedRun {
     }
 
     /// Returns the story in full sentences, for screen readers. For secondary violations, it omits the events that caused them.
-    pub fn narration(&self, opened: &RecordedRun, verbose: bool) -> Vec<String> {
-        let shown = shown_violations(&self.scenario, &opened.judge);
-        let main = shown.iter().find(|violation| violation.promise != Property::SinglePrimary).map(|it| it.promise);
+    fn narration(&self, opened: &RecordedRun, verbose: bool) -> Vec<String> {
         let (mut broken, mut taken) = (Vec::new(), 0);
-        for violation in &shown {
-            let told = self.told(opened, violation);
-            if verbose || Some(violation.promise) == main {
-                broken.push(told);
-            } else if !self.mentioned(violation.promise) {
-                taken += self.brief_breach(violation).len() + 1;
-                broken.push(pessimist_explain::Violation { culprits: Vec::new(), ..told });
+        for (violation, is_main) in self.violations(opened, verbose) {
+            let mut for_story = self.for_story(opened, &violation);
+            if !is_main {
+                taken += self.describe_briefly(&violation).len() + 1;
+                for_story.culprits.clear();
             }
+            broken.push(for_story);
         }
-        let mut telling = self.telling(opened, verbose, &[], taken);
-        telling.name.extend(self.but.iter().map(|change| format!(", but {change}")));
-        let mut lines = narrate(opened.session.trace(), &telling, &broken);
+        let mut input = self.story_input(opened, verbose, &[], taken);
+        input.name.extend(self.but.iter().map(|change| format!(", but {change}")));
+        let mut lines = narrate(opened.session.trace(), &input, &broken);
         let after = lines.iter().position(|line| line.starts_with("The verdicts")).map_or(lines.len(), |at| at + 1);
         let unjudged = unjudged(&self.rulings(opened)).into_iter().map(|text| format!("Not judged: {text}."));
         lines.splice(after..after, unjudged);
         lines
     }
 
-    /// Describes the violation in a run that a search has found, and prints where to look.
-    pub fn found(&self, opened: &RecordedRun) -> Vec<String> {
+    /// Describes the violation in a run that a search has found, and where to look.
+    pub fn found_violation(&self, opened: &RecordedRun) -> Vec<String> {
         let shown = shown_violations(&self.scenario, &opened.judge);
-        shown.iter().take(1).flat_map(|violation| self.breach(opened, violation)).collect()
+        shown.iter().take(1).flat_map(|violation| self.describe_violation(opened, violation)).collect()
+    }
+
+    /// Returns the violations that the story describes, each with whether it is a main one, which is described in full. A secondary
+    /// violation is left out if a verdict reports it.
+    fn violations(&self, opened: &RecordedRun, verbose: bool) -> Vec<(Violation, bool)> {
+        let shown = shown_violations(&self.scenario, &opened.judge);
+        let main = shown.iter().map(|violation| violation.promise).find(|it| *it != Property::SinglePrimary);
+        let described = |violation: Violation| {
+            let is_main = verbose || Some(violation.promise) == main;
+            (is_main || !self.has_verdict(violation.promise)).then_some((violation, is_main))
+        };
+        shown.into_iter().filter_map(described).collect()
     }
 
     /// Returns whether a verdict already reports this promise.
-    fn mentioned(&self, promise: Property) -> bool {
-        let about = |claim: &Claim| matches!(claim, Claim::Holds(named) | Claim::Violated(named) if named.parts().contains(&promise));
+    fn has_verdict(&self, property: Property) -> bool {
+        let about = |claim: &Claim| matches!(claim, Claim::Holds(named) | Claim::Violated(named) if named.parts().contains(&property));
         self.scenario.expect.iter().any(|expectation| about(&expectation.claim))
     }
 
     /// Describes a secondary violation in a few lines.
-    fn brief_breach(&self, violation: &Violation) -> Vec<String> {
+    fn describe_briefly(&self, violation: &Violation) -> Vec<String> {
         let at = violation.event.to_string();
         let mut lines = vec![format!("BROKEN  {} at {at}: {}", violation.promise, violation.headline)];
         lines.extend(violation.seen.iter().take(2).map(|seen| format!("  seen  {seen}")));
@@ -102,14 +163,14 @@ impl PreparedRun {
         lines
     }
 
-    /// Describes a violation in full, and prints where to look.
-    fn breach(&self, opened: &RecordedRun, violation: &Violation) -> Vec<String> {
-        let mut lines = explain_violation(opened.session.trace(), &self.told(opened, violation));
+    /// Describes a violation in full, and where to look.
+    fn describe_violation(&self, opened: &RecordedRun, violation: &Violation) -> Vec<String> {
+        let mut lines = explain_violation(opened.session.trace(), &self.for_story(opened, violation));
         // The judge and the story can contain the same conclusion; keep one.
-        let mut said: Vec<String> = Vec::new();
+        let mut earlier_lines: Vec<String> = Vec::new();
         lines.retain(|line| {
-            let fresh = !said.iter().any(|earlier| earlier == line.trim());
-            said.push(line.trim().to_owned());
+            let fresh = !earlier_lines.iter().any(|earlier| earlier == line.trim());
+            earlier_lines.push(line.trim().to_owned());
             fresh
         });
         lines.extend(self.other_variants());
@@ -117,7 +178,7 @@ impl PreparedRun {
     }
 
     /// Converts a violation for the story.
-    fn told(&self, opened: &RecordedRun, violation: &Violation) -> pessimist_explain::Violation {
+    fn for_story(&self, opened: &RecordedRun, violation: &Violation) -> pessimist_explain::Violation {
         let at = violation.event.to_string();
         let (culprits, from_start) = self.culprits(opened, violation);
         pessimist_explain::Violation {
@@ -150,30 +211,28 @@ impl PreparedRun {
 
     /// Returns commands that run the other variants, to show which setting the promise depends on.
     fn other_variants(&self) -> Vec<String> {
-        let seed = self.scenario.plan.seed.to_string();
+        let seed = self.scenario.plan.seed;
         let others: Vec<Option<&str>> = match self.scenario.variant {
             Some(_) => vec![None],
             None => self.scenario.variants.iter().take(2).map(|name| Some(name.as_str())).collect(),
         };
-        let commands = others.into_iter().map(|other| invocation(&words_of("run", &self.called, other, &seed)));
-        commands.enumerate().map(|(n, text)| format!("{}{text}", if n == 0 { "TRY  " } else { "     " })).collect()
+        headed("TRY  ", others.into_iter().map(|other| seed_command("run", &self.called, other, seed, &[])))
     }
 
-    fn telling(&self, opened: &RecordedRun, verbose: bool, answered: &[String], taken: usize) -> Telling {
-        let mut name = self.called.clone();
-        name.extend(self.variant.iter().map(|variant| format!(" ({variant})")));
+    fn story_input(&self, opened: &RecordedRun, verbose: bool, answered: &[String], taken: usize) -> StoryInput {
         let is_about_many_runs =
             self.scenario.questions.iter().any(|question| matches!(question, Question::Judge { .. }));
         let rulings = self.rulings(opened);
-        Telling {
-            name,
+        StoryInput {
+            name: with_variant(&self.called, self.variant.as_deref()),
             title: self.scenario.title.clone(),
             seed: self.scenario.plan.seed,
             setting: in_words(&self.scenario),
             from_start: from_start(&self.scenario.plan),
             end: opened.session.end(),
             questions: self.questions(opened, answered),
-            judged: (answered.is_empty() && is_about_many_runs).then(|| self.plain_run()),
+            judged: (answered.is_empty() && is_about_many_runs)
+                .then(|| scenario_command("run", &self.called, self.variant.as_deref(), &[])),
             verdicts: standings(&rulings, opened, verbose),
             lost: opened.judge.lost_operations(),
             measures: self.card(opened, verbose),
@@ -184,23 +243,33 @@ impl PreparedRun {
         }
     }
 
+    /// Returns the questions that came up, in order, with the answers given so far.
+    pub fn questions(&self, opened: &RecordedRun, answered: &[String]) -> Vec<Asked> {
+        let mut questions = pessimist_report::questions(&self.scenario, opened);
+        for (asked, earlier_lines) in
+            questions.iter_mut().zip(answered).filter(|(_, earlier_lines)| !earlier_lines.is_empty())
+        {
+            asked.answered = Some(earlier_lines.clone());
+        }
+        questions
+    }
+
+    /// Answers a question about many runs: `sometimes: in 63 of 200 seeds`.
+    pub fn answer_from_many_runs(&self, question: &Question) -> Option<String> {
+        let runner = &self.runner;
+        pessimist_report::judged(question, &|seed| runner.judge(seed))
+    }
+
     /// Returns the run's measures, if it has enough operations for them to be meaningful.
     fn card(&self, opened: &RecordedRun, verbose: bool) -> String {
-        if !verbose && opened.judge.history().count(Measure::Invoked) < MEASURED {
+        if !verbose && opened.judge.history().count(Measure::Invoked) < MIN_MEASURED {
             return String::new();
         }
         let measure = || match opened.session.message_bytes() {
             Some(bytes) => Measures::of_run(&opened.judge, &Meter::of_bytes(bytes), opened.session.end()).card(),
-            None => self.runner.measure(self.scenario.plan.seed).map_or_else(|_| String::new(), |(_, it)| it.card()),
+            None => self.runner.measure(self.scenario.plan.seed).map_or_else(String::new, |it| it.card()),
         };
         self.card.get_or_init(measure).clone()
-    }
-
-    /// Returns the command that runs the scenario with its default seed.
-    fn plain_run(&self) -> String {
-        let mut words = vec!["run", &self.called];
-        words.extend(self.variant.iter().flat_map(|variant| ["--variant", variant.as_str()]));
-        invocation(&words)
     }
 
     /// Returns the commands to run next. `why` explains the expectation that was not met, the last election, or the last answer.
@@ -224,11 +293,9 @@ impl PreparedRun {
         if self.scenario.plan.schedule.is_some() || !self.but.is_empty() || self.record().is_some() {
             return next;
         }
-        let mut sweep = vec!["sweep", &self.called];
-        sweep.extend(self.variant.iter().flat_map(|variant| ["--variant", variant.as_str()]));
         // A thousand runs of a long scenario would take minutes.
-        sweep.extend(["--seeds", if trace.len() < LONG { "0..1000" } else { "0..100" }]);
-        next.push(invocation(&sweep));
+        let seeds = if trace.len() < LONG_RUN { "0..1000" } else { "0..100" };
+        next.push(scenario_command("sweep", &self.called, self.variant.as_deref(), &["--seeds", seeds]));
         next
     }
 }
@@ -236,20 +303,10 @@ impl PreparedRun {
 /// Returns the story's lines about expectations that were not judged; if there are many, only the first few.
 fn not_judged(unjudged: &[String], verbose: bool) -> Vec<String> {
     const HEAD: &str = "  NOT JUDGED  ";
-    let told = if verbose || unjudged.len() <= TOLD_UNJUDGED { unjudged.len() } else { TOLD_UNJUDGED - 1 };
-    let mut lines: Vec<String> = unjudged[..told].iter().flat_map(|text| hung(HEAD, text)).collect();
-    if told < unjudged.len() {
-        lines.extend(hung(HEAD, &format!("{} more had nothing to judge (--verbose)", unjudged.len() - told)));
+    let listed = if verbose || unjudged.len() <= MAX_UNJUDGED { unjudged.len() } else { MAX_UNJUDGED - 1 };
+    let mut lines: Vec<String> = unjudged[..listed].iter().flat_map(|text| hung(HEAD, text)).collect();
+    if listed < unjudged.len() {
+        lines.extend(hung(HEAD, &format!("{} more had nothing to judge (--verbose)", unjudged.len() - listed)));
     }
     lines
-}
-
-/// Formats notes as lines of a page: `RECORDED  a run of ..`.
-pub fn note_lines(notes: &[String]) -> Vec<String> {
-    const HEAD: &str = "RECORDED  ";
-    let width = COLUMNS - HEAD.len();
-    let lines = notes.iter().flat_map(|note| note.lines()).flat_map(|line| wrap(line, width, width));
-    let headed =
-        |(place, line): (usize, String)| format!("{:<1$}{line}", if place == 0 { HEAD } else { "" }, HEAD.len());
-    lines.enumerate().map(headed).collect()
 }

@@ -4,121 +4,116 @@
 //! which value is larger. This rule is cautious: values with overlapping intervals may differ too, and more seeds can show it.
 
 mod card;
-mod judged;
+mod charts;
 mod parts;
-mod picture;
-mod plot;
-mod scale;
+mod results;
 mod table;
-mod work;
 
-use crate::arguments::{Compare, Comparison};
+use crate::arguments::seeds;
 use crate::error::{CliError, Exit};
 use crate::files::input::load_by_name;
-use crate::invocation::invocation;
-use crate::output::{create, print};
-use pessimist_check::measures::{Figure, Interval, Summary, summaries};
-use pessimist_scenario::{Registry, Runner, Scenario};
+use crate::output::{invocation, print_to, seed_command};
+use crate::progress::{Progress, interrupted, interruptible, pool};
+use clap::{Args, ValueEnum};
+use pessimist_check::measures::{Interval, Summary};
+use pessimist_explore::internal::in_parallel;
+use pessimist_node::SimSpan;
+use pessimist_report::unfinished;
+use pessimist_scenario::{CheckedRun, Failure, Registry, Runner, Scenario};
+use results::{Candidate, Candidates};
 use serde_json::{Map, Value, json};
-use std::io::Write;
 use std::ops::Range;
-use work::{finished, with_each_seed};
+use std::path::PathBuf;
 
-/// A scenario or a variant, with its results.
-struct World {
-    /// Its name in tables and pictures: `A`.
-    letter: String,
-    scenario: String,
-    variant: Option<String>,
-    title: String,
-    /// The measured part of the runs, with `--by`: `ann`.
-    part: Option<String>,
-    /// All measures: first the results for promises, then [`FIGURES`](pessimist_check::measures::FIGURES), then the measures for scenarios
-    /// without client operations. Every `World` has the same list.
-    summaries: Vec<Summary>,
+#[derive(Args, Debug)]
+pub struct Compare {
+    /// Scenario files, - for standard input, or built-in scenarios: one column each, compared with the first
+    #[arg(value_name = "SCENARIO", required = true, num_args = 1..)]
+    pub scenarios: Vec<String>,
+    /// Add this variant of each scenario; may be repeated
+    #[arg(long = "variant", value_name = "V", conflicts_with = "every_variant")]
+    pub variants: Vec<String>,
+    /// Add all variants of each scenario
+    #[arg(long = "variants")]
+    pub every_variant: bool,
+    /// The seeds from A up to B, without B; the same for all
+    #[arg(long, value_name = "A..B", value_parser = seeds)]
+    pub seeds: Range<u64>,
+    /// Maximum number of runs in parallel [default: all cores]
+    #[arg(long, value_name = "N")]
+    pub jobs: Option<usize>,
+    /// Output format: a table, one JSON object per scenario or variant, a picture, or a page
+    #[arg(long, default_value = "text")]
+    pub format: Comparison,
+    /// Write to this file instead of standard output
+    #[arg(long, value_name = "FILE")]
+    pub out: Option<PathBuf>,
+    /// Draw the numbers below the table
+    #[arg(long)]
+    pub plot: bool,
+    /// Draw with plain ASCII only
+    #[arg(long)]
+    pub ascii: bool,
+    /// In JSON, add the value for each seed
+    #[arg(long)]
+    pub values: bool,
+    /// Measure the operations of each client, of each site, or of each span of time separately
+    #[arg(long, value_name = "client|site|T", value_parser = by, conflicts_with = "plot")]
+    pub by: Option<By>,
+    /// Print a page for those who decide: what each choice costs a month, how long users wait, and what is lost if a site or a provider
+    /// vanishes. Prices stand in the scenario: see help scenario
+    #[arg(long, conflicts_with_all = ["by", "plot", "values"])]
+    pub card: bool,
+    /// With --card: what vanishes returns after this time with its data, instead of never
+    #[arg(long, value_name = "T", requires = "card")]
+    pub outage: Option<SimSpan>,
 }
 
-impl World {
-    fn new(place: usize, called: &str, scenario: &Scenario, part: Option<&str>, summaries: Vec<Summary>) -> Self {
-        let (variant, title) = (scenario.variant.clone(), scenario.title.clone());
-        let part = part.map(str::to_owned);
-        World { letter: letter(place), scenario: called.to_owned(), variant, title, part, summaries }
-    }
-
-    /// Returns the name of its scenario and variant: `raft/nemesis (vote-not-persisted)`.
-    fn scenario_name(&self) -> String {
-        self.variant.as_ref().map_or_else(|| self.scenario.clone(), |name| format!("{} ({name})", self.scenario))
-    }
-
-    /// Returns the whole name, with the part of the runs if it measures only a part.
-    fn name(&self) -> String {
-        let part = self.part.as_ref().map(|part| format!(", {part}")).unwrap_or_default();
-        self.scenario_name() + &part
-    }
-
-    fn is_without_clients(&self) -> bool {
-        let mut operations = self.summaries.iter().filter(|summary| summary.figure.name == "operations");
-        operations.all(|summary| summary.values.iter().all(|asked| *asked == Some(0.0)))
-    }
+/// The parts of runs to measure.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum By {
+    /// Each client.
+    Client,
+    /// Each site.
+    Site,
+    /// Spans of this length.
+    Span(SimSpan),
 }
 
-/// The compared scenarios and variants.
-struct Worlds {
-    worlds: Vec<World>,
-    seeds: Range<u64>,
-}
-
-impl Worlds {
-    /// Returns the measures that any of them has, with a summary for each. A row that repeats the previous one is left out.
-    fn figures(&self) -> Vec<(&'static Figure, Vec<&Summary>)> {
-        let mut rows: Vec<(&'static Figure, Vec<&Summary>)> = Vec::new();
-        for (place, Summary { figure, .. }) in self.worlds[0].summaries.iter().enumerate() {
-            let row: Vec<&Summary> = self.worlds.iter().map(|world| &world.summaries[place]).collect();
-            let repeats = |(_, last): &(_, Vec<&Summary>)| row.iter().zip(last).all(|(one, last)| one.repeats(last));
-            if row.iter().any(|one| one.interval.is_some()) && !rows.last().is_some_and(repeats) {
-                rows.push((figure, row));
-            }
+impl std::fmt::Display for By {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match self {
+            By::Client => f.write_str("client"),
+            By::Site => f.write_str("site"),
+            // Without spaces, so that it is one word on the command line.
+            By::Span(span) => f.write_str(&span.to_string().replace(' ', "")),
         }
-        rows
-    }
-
-    /// Returns the measures that differ, to be drawn, and a sentence that lists those that are the same in all.
-    fn drawn(&self) -> (Vec<(&'static Figure, Vec<&Summary>)>, Option<String>) {
-        let is_same = |row: &[&Summary]| row.iter().all(|one| one.interval == row[0].interval);
-        let (same, drawn): (Vec<_>, Vec<_>) =
-            self.figures().into_iter().partition(|(_, row)| row.len() > 1 && is_same(row));
-        let same: Vec<&str> = same.iter().map(|(figure, _)| figure.words).collect();
-        (drawn, (!same.is_empty()).then(|| format!("The same in all: {}.", same.join(", "))))
-    }
-
-    /// Returns whether no client performs any operation in any run.
-    fn are_without_clients(&self) -> bool {
-        self.worlds.iter().all(World::is_without_clients)
-    }
-
-    /// Returns the legend: the letters with the scenarios' names, one per line.
-    fn legend(&self) -> Vec<String> {
-        let width = self.worlds.iter().map(|world| world.name().len()).max().unwrap_or(0);
-        let line = |world: &World| format!("{}  {:width$}  {}", world.letter, world.name(), world.title);
-        self.worlds.iter().map(line).collect()
-    }
-
-    /// Describes the seeds: `50 seeds (0..50)`.
-    fn seeds(&self) -> String {
-        let count = self.seeds.end - self.seeds.start;
-        let seeds = if count == 1 { "seed" } else { "seeds" };
-        format!("{count} {seeds} ({}..{})", self.seeds.start, self.seeds.end)
     }
 }
 
-/// Returns `>` if an interval is above that of the first scenario and does not overlap it, `<` if it is below.
-fn mark(first: &Summary, other: &Summary) -> &'static str {
-    let bounds = |summary: &Summary| summary.interval.and_then(|interval| interval.bounds);
-    match (bounds(first), bounds(other)) {
-        (Some(first), Some(other)) if other.is_above(&first) => ">",
-        (Some(first), Some(other)) if first.is_above(&other) => "<",
-        _ => "",
+/// Reads `client`, `site` or `10s`.
+fn by(text: &str) -> Result<By, String> {
+    match text {
+        "client" => Ok(By::Client),
+        "site" => Ok(By::Site),
+        _ => match text.parse() {
+            Ok(SimSpan::ZERO) | Err(_) => Err("expected client, site, or a span of time such as 10s".to_owned()),
+            Ok(span) => Ok(By::Span(span)),
+        },
     }
+}
+
+/// Output formats of `compare`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub enum Comparison {
+    /// A table, for people.
+    Text,
+    /// For programs: one JSON object per line.
+    Json,
+    /// Dots with error bars, for slides.
+    Svg,
+    /// A page to print or to paste into a report; only with --card.
+    Html,
 }
 
 pub fn compare(registry: &Registry, compare: &Compare) -> Result<Exit, CliError> {
@@ -129,50 +124,18 @@ pub fn compare(registry: &Registry, compare: &Compare) -> Result<Exit, CliError>
     let runners = scenarios.iter().map(|(_, scenario)| Ok(registry.prepare(scenario)?));
     let runners: Vec<Box<dyn Runner>> = runners.collect::<Result<_, CliError>>()?;
     let text = match compare.by {
-        _ if compare.card => card::text(compare, &scenarios, &runners)?,
+        _ if compare.card => card::card(compare, &scenarios, &runners)?,
         Some(by) => {
-            let worlds = parts::worlds(compare, by, &scenarios, &runners)?;
-            formatted(compare, &worlds, &parts::lines)
+            let candidates = parts::measure_parts(compare, by, &scenarios, &runners)?;
+            formatted(compare, &candidates, &parts::lines)
         }
         None => {
-            let worlds = worlds(compare, &scenarios, &runners)?;
-            formatted(compare, &worlds, &table::lines)
+            let candidates = results::measure_whole_runs(compare, &scenarios, &runners)?;
+            formatted(compare, &candidates, &table::lines)
         }
     };
-    let Some(path) = &compare.out else { return print(&text).map(|()| Exit::Met) };
-    let mut file = create(path)?;
-    writeln!(file, "{}", text.trim_end())?;
-    file.flush()?;
+    print_to(compare.out.as_deref(), text.trim_end())?;
     Ok(Exit::Met)
-}
-
-/// Measures whole runs.
-fn worlds(
-    compare: &Compare,
-    scenarios: &[(String, Scenario)],
-    runners: &[Box<dyn Runner>],
-) -> Result<Worlds, CliError> {
-    let promises = scenarios.iter().flat_map(|(_, scenario)| judged::promises(scenario)).collect();
-    let measure = |place: usize, seed: u64| {
-        let (judged, measures) = finished(&scenarios[place], seed, runners[place].measure(seed))?;
-        Ok((judged.judge.figures(&measures), judged::RunResults::of(&scenarios[place].1, &judged, &promises)))
-    };
-    let runs = with_each_seed(compare, scenarios.len(), &measure)?;
-    let (mut worlds, mut told) = (Vec::new(), Vec::new());
-    for ((place, (called, scenario)), runs) in scenarios.iter().enumerate().zip(runs) {
-        let (runs, of_promises): (Vec<_>, Vec<_>) = runs.into_iter().unzip();
-        told.push(of_promises);
-        worlds.push(World::new(place, called, scenario, None, summaries(&runs)));
-    }
-    let is_any_without_clients = worlds.iter().any(World::is_without_clients);
-    for ((world, mut first), told) in worlds.iter_mut().zip(judged::first_rows(&told)).zip(&told) {
-        first.append(&mut world.summaries);
-        world.summaries = first;
-        if is_any_without_clients {
-            world.summaries.extend(judged::without_clients(told));
-        }
-    }
-    Ok(Worlds { worlds, seeds: compare.seeds.clone() })
 }
 
 /// Returns the requested scenarios and variants in order, each with its name on the command line.
@@ -188,28 +151,24 @@ fn scenarios(compare: &Compare) -> Result<Vec<(String, Scenario)>, CliError> {
     Ok(all)
 }
 
-fn letter(place: usize) -> String {
-    let letter = char::from(b'A' + (place % 26) as u8);
-    if place < 26 { letter.to_string() } else { format!("{letter}{}", place / 26) }
-}
-
 /// Formats a comparison. `lines` returns its table.
-fn formatted(compare: &Compare, worlds: &Worlds, lines: &dyn Fn(&Worlds) -> Vec<String>) -> String {
+fn formatted(compare: &Compare, candidates: &Candidates, lines: &dyn Fn(&Candidates) -> Vec<String>) -> String {
     match compare.format {
         Comparison::Text => {
-            let mut lines = lines(worlds);
+            let mut lines = lines(candidates);
             if compare.plot {
                 lines.push(String::new());
-                lines.extend(plot::lines(worlds, compare.ascii));
+                lines.extend(charts::plot(candidates, compare.ascii));
             }
             lines.extend(["".to_owned(), format!("NEXT  {}", picture_command(compare))]);
             lines.join("\n")
         }
         Comparison::Json => {
-            let lines = worlds.worlds.iter().map(|world| json(world, &worlds.seeds, compare.values).to_string());
+            let lines =
+                candidates.all.iter().map(|candidate| json(candidate, &candidates.seeds, compare.values).to_string());
             lines.collect::<Vec<_>>().join("\n")
         }
-        Comparison::Svg | Comparison::Html => picture::svg(worlds),
+        Comparison::Svg | Comparison::Html => charts::svg(candidates),
     }
 }
 
@@ -228,22 +187,56 @@ fn picture_command(compare: &Compare) -> String {
     invocation(&words)
 }
 
-fn json(world: &World, seeds: &Range<u64>, with_values: bool) -> Value {
+fn json(candidate: &Candidate, seeds: &Range<u64>, with_values: bool) -> Value {
     let measure = |summary: &Summary| {
         let Interval { count, mean, bounds } = summary.interval?;
-        let mut told =
+        let mut object =
             json!({"n": count, "mean": mean, "low": bounds.map(|it| it.low), "high": bounds.map(|it| it.high)});
         if with_values {
-            told["values"] = json!(summary.values);
+            object["values"] = json!(summary.values);
         }
-        Some((summary.figure.name.to_owned(), told))
+        Some((summary.figure.name.to_owned(), object))
     };
-    let measures: Map<String, Value> = world.summaries.iter().filter_map(measure).collect();
-    let mut told = json!({
-        "scenario": world.scenario, "variant": world.variant, "seeds": [seeds.start, seeds.end], "measures": measures
+    let measures: Map<String, Value> = candidate.summaries.iter().filter_map(measure).collect();
+    let mut object = json!({
+        "scenario": candidate.scenario, "variant": candidate.variant, "seeds": [seeds.start, seeds.end], "measures": measures
     });
-    if let Some(part) = &world.part {
-        told["part"] = json!(part);
+    if let Some(part) = &candidate.part {
+        object["part"] = json!(part);
     }
-    told
+    object
+}
+
+/// Runs each scenario, or each of other `cases`, with each seed. Returns the results of each case in the order of the seeds, or the first
+/// error in this order.
+fn with_each_seed<T: Send>(
+    compare: &Compare,
+    cases: usize,
+    run: &(dyn Fn(usize, u64) -> Result<T, CliError> + Sync),
+) -> Result<Vec<Vec<T>>, CliError> {
+    let seeds = compare.seeds.clone().count();
+    let (pool, count) = (pool(compare.jobs)?, cases * seeds);
+    let bar = Progress::counting(count as u64, "seeds");
+    let unless_interrupted = |job: usize| {
+        let result = (!interrupted()).then(|| run(job / seeds, compare.seeds.start + (job % seeds) as u64));
+        bar.advance(u64::from(result.is_some()));
+        result
+    };
+    let results = interruptible(|| in_parallel(Some(&pool), count, &unless_interrupted));
+    bar.clear();
+    let results: Option<Result<Vec<T>, CliError>> = results.into_iter().collect();
+    let how_far = || format!("{} of {count} runs are done; nothing was compared", bar.done());
+    let mut results = results.ok_or_else(|| CliError::interrupted(&how_far()))??.into_iter();
+    Ok((0..cases).map(|_| results.by_ref().take(seeds).collect()).collect())
+}
+
+/// Returns a run, or an error if it failed or would never end. `called` is the scenario's name on the command line.
+fn finished<T>(
+    (called, scenario): &(String, Scenario),
+    seed: u64,
+    run: Result<(CheckedRun, T), Failure>,
+) -> Result<(CheckedRun, T), CliError> {
+    let again = || seed_command("run", called, scenario.variant.as_deref(), seed, &[]);
+    let (judged, measured) = run.map_err(|failure| CliError::from_failure(failure, &again()))?;
+    unfinished(scenario, judged.over, judged.end).map_or(Ok((judged, measured)), |why| Err(CliError::wrong(why)))
 }

@@ -1,19 +1,18 @@
 //! `--by`: the measures of each client, of each site, or of each span of time.
 
-use super::work::{finished, with_each_seed};
-use super::{Summary, World, Worlds};
-use crate::arguments::{By, Compare};
+use super::results::{Candidate, Candidates};
+use super::{By, Compare, finished, with_each_seed};
 use crate::error::CliError;
 use pessimist_check::Measures;
 use pessimist_check::client_history::Call;
-use pessimist_check::measures::{short, summaries};
+use pessimist_check::measures::{Summary, short, summaries};
 use pessimist_kernel::Plan;
 use pessimist_node::{SimSpan, SortedMap};
 use pessimist_scenario::{Place, Runner, Scenario, places};
 use pessimist_trace::{Cells, cut, hung};
 
 /// Maximum number of parts of a run: our choice, as many as fit on a few screens.
-const MOST: u64 = 200;
+const MAX_PARTS: u64 = 200;
 
 /// The columns of the table: two lines of a heading, and a figure.
 const FIGURES: [(&str, &str, &str); 9] = [
@@ -60,8 +59,9 @@ impl Division {
             }
             By::Span(span) => {
                 let count = plan.until.0.div_ceil(span.0);
-                if count > MOST {
-                    let text = format!("--by {by} divides this run into {count} parts; at most {MOST} are possible");
+                if count > MAX_PARTS {
+                    let text =
+                        format!("--by {by} divides this run into {count} parts; at most {MAX_PARTS} are possible");
                     return Err(CliError::usage(text));
                 }
                 ((0..count).map(|part| format!("from {}", SimSpan(part * span.0))).collect(), SortedMap::new())
@@ -80,66 +80,67 @@ impl Division {
 }
 
 /// Measures each part of each scenario.
-pub fn worlds(
+pub fn measure_parts(
     compare: &Compare,
     by: By,
     scenarios: &[(String, Scenario)],
     runners: &[Box<dyn Runner>],
-) -> Result<Worlds, CliError> {
+) -> Result<Candidates, CliError> {
     let divisions = scenarios.iter().map(|(_, scenario)| Division::new(by, &scenario.plan));
     let divisions: Vec<Division> = divisions.collect::<Result<_, _>>()?;
-    let measure = |place: usize, seed: u64| {
-        let run = runners[place].judge(seed).map(|judged| (judged, ()));
-        let (judged, ()) = finished(&scenarios[place], seed, run)?;
-        let division = &divisions[place];
+    let measure = |index: usize, seed: u64| {
+        let run = runners[index].judge(seed).map(|judged| (judged, ()));
+        let (judged, ()) = finished(&scenarios[index], seed, run)?;
+        let division = &divisions[index];
         let parts =
             Measures::of_parts(&judged.judge, judged.end, division.names.len(), &|call| division.part_of(call));
         Ok(parts.iter().map(Measures::figures).collect::<Vec<_>>())
     };
     let runs = with_each_seed(compare, scenarios.len(), &measure)?;
-    let mut worlds = Vec::new();
+    let mut candidates = Vec::new();
     for (((called, scenario), division), runs) in scenarios.iter().zip(&divisions).zip(runs) {
         for (part, name) in division.names.iter().enumerate() {
             let of_part: Vec<Vec<Option<f64>>> = runs.iter().map(|run| run[part].clone()).collect();
             let mut summaries = summaries(&of_part);
             // Messages belong to no part.
             summaries.retain(|summary| summary.figure.name != "messages_per_operation");
-            worlds.push(World::new(worlds.len(), called, scenario, Some(name), summaries));
+            candidates.push(Candidate::new(candidates.len(), called, scenario, Some(name), summaries));
         }
     }
-    if worlds.iter().all(World::is_without_clients) {
+    if candidates.iter().all(Candidate::is_without_clients) {
         return Err(CliError::usage("there are no client operations to measure: leave out --by"));
     }
-    Ok(Worlds { worlds, seeds: compare.seeds.clone() })
+    Ok(Candidates { all: candidates, seeds: compare.seeds.clone() })
 }
 
 /// Maximum width of the names of parts, so that all columns fit.
-const NAME: usize = 16;
+const NAME_WIDTH: usize = 16;
 
 /// Returns a table for each scenario, with a line for each part.
-pub fn lines(worlds: &Worlds) -> Vec<String> {
-    let value = |world: &World, figure: &str| {
-        let summary: &Summary = world.summaries.iter().find(|summary| summary.figure.name == figure)?;
+pub fn lines(candidates: &Candidates) -> Vec<String> {
+    let value = |candidate: &Candidate, figure: &str| {
+        let summary: &Summary = candidate.summaries.iter().find(|summary| summary.figure.name == figure)?;
         summary.interval.map(|interval| short(interval.mean))
     };
-    let is_used =
-        |(.., figure): &&(&str, &str, &str)| worlds.worlds.iter().any(|world| value(world, figure).is_some());
+    let is_used = |(.., figure): &&(&str, &str, &str)| {
+        candidates.all.iter().any(|candidate| value(candidate, figure).is_some())
+    };
     let columns: Vec<_> = FIGURES.iter().filter(is_used).collect();
     let line = |name: &str, cells: Vec<String>| {
         let cells: String = cells.iter().map(|cell| format!(" {cell:>6}")).collect();
-        format!("{:<NAME$}{cells}", Cells(&cut(name, NAME, ".."))).trim_end().to_owned()
+        format!("{:<NAME_WIDTH$}{cells}", Cells(&cut(name, NAME_WIDTH, ".."))).trim_end().to_owned()
     };
     let mut lines = Vec::new();
-    for group in worlds.worlds.chunk_by(|one, other| one.scenario_name() == other.scenario_name()) {
+    for group in candidates.all.chunk_by(|one, other| one.scenario_name() == other.scenario_name()) {
         lines.extend(hung(&format!("{}  ", group[0].scenario_name()), &group[0].title));
         lines.push(line("", columns.iter().map(|column| column.0.to_owned()).collect()));
         lines.push(line("", columns.iter().map(|column| column.1.to_owned()).collect()));
-        for world in group {
-            let cells = columns.iter().map(|column| value(world, column.2).unwrap_or_else(|| "-".to_owned()));
-            lines.push(line(world.part.as_deref().unwrap_or_default(), cells.collect()));
+        for candidate in group {
+            let cells = columns.iter().map(|column| value(candidate, column.2).unwrap_or_else(|| "-".to_owned()));
+            lines.push(line(candidate.part.as_deref().unwrap_or_default(), cells.collect()));
         }
         lines.push(String::new());
     }
-    lines.push(format!("Means over {}. An operation belongs to the time at which it begins.", worlds.seeds()));
+    lines.push(format!("Means over {}. An operation belongs to the time at which it begins.", candidates.seeds()));
     lines
 }

@@ -1,7 +1,7 @@
 //! Measures as a table: a column for each scenario or variant, a row for each measure.
 
-use super::{Summary, World, Worlds, mark};
-use pessimist_check::measures::short;
+use super::results::{Candidate, Candidates, mark};
+use pessimist_check::measures::{Summary, short};
 use pessimist_trace::COLUMNS;
 
 /// Number of spaces between two columns.
@@ -9,24 +9,24 @@ const GAP: usize = 2;
 
 /// Returns the table and an explanation of its signs, in lines of at most 80 columns. If not all columns fit, there are several tables.
 /// Each begins with the first scenario, because all others are compared with it.
-pub fn lines(worlds: &Worlds) -> Vec<String> {
-    let mut lines = worlds.legend();
+pub fn lines(candidates: &Candidates) -> Vec<String> {
+    let mut lines = candidates.legend();
     let rows: Vec<(&str, Vec<String>)> =
-        worlds.figures().iter().map(|(figure, row)| (figure.words, cells(row))).collect();
+        candidates.figures().iter().map(|(figure, row)| (figure.words, cells(row))).collect();
     let label = rows.iter().map(|row| row.0.len()).max().unwrap_or(0);
-    let widths: Vec<usize> = (0..worlds.worlds.len())
+    let widths: Vec<usize> = (0..candidates.all.len())
         .map(|column| rows.iter().map(|row| row.1[column].len()).max().unwrap_or(0))
         .collect();
     for columns in tables(&widths, label) {
         lines.push(String::new());
-        let heads = columns.iter().map(|column| worlds.worlds[*column].letter.as_str());
+        let heads = columns.iter().map(|column| candidates.all[*column].letter.as_str());
         lines.push(line("", label, &columns, &widths, heads));
         for (words, cells) in &rows {
             lines.push(line(words, label, &columns, &widths, columns.iter().map(|column| cells[*column].as_str())));
         }
     }
     lines.push(String::new());
-    lines.extend(remarks(worlds));
+    lines.extend(remarks(candidates));
     lines
 }
 
@@ -75,25 +75,25 @@ fn cells(row: &[&Summary]) -> Vec<String> {
     row.iter().map(cell).collect()
 }
 
-fn remarks(worlds: &Worlds) -> Vec<String> {
-    let mut lines = vec![format!("Means over {}. [ ] is the 95 % confidence interval:", worlds.seeds())];
+fn remarks(candidates: &Candidates) -> Vec<String> {
+    let mut lines = vec![format!("Means over {}. [ ] is the 95 % confidence interval:", candidates.seeds())];
     lines.push("Student's t; for shares of runs, Wilson's. No [ ]: narrower than the digits.".to_owned());
-    if worlds.seeds.end - worlds.seeds.start == 1 {
+    if candidates.seeds.end - candidates.seeds.start == 1 {
         lines.push("One run is not enough for a comparison: use more seeds.".to_owned());
     }
-    if worlds.worlds.len() > 1 {
+    if candidates.all.len() > 1 {
         lines.push("> <  larger or smaller than in A, and the two intervals do not overlap.".to_owned());
     }
-    if worlds.are_without_clients() {
+    if candidates.are_without_clients() {
         lines.push("There are no client operations: only leaders and messages are measured.".to_owned());
     }
-    let runs = worlds.seeds.end - worlds.seeds.start;
-    for (figure, row) in worlds.figures() {
-        let partly = |(world, summary): (&World, &&Summary)| {
+    let runs = candidates.seeds.end - candidates.seeds.start;
+    for (figure, row) in candidates.figures() {
+        let partly = |(candidate, summary): (&Candidate, &&Summary)| {
             let count = summary.interval.map_or(0, |interval| interval.count);
-            (0 < count && count < runs).then(|| format!("{count} runs of {}", world.letter))
+            (0 < count && count < runs).then(|| format!("{count} runs of {}", candidate.letter))
         };
-        let partly: Vec<String> = worlds.worlds.iter().zip(&row).filter_map(partly).collect();
+        let partly: Vec<String> = candidates.all.iter().zip(&row).filter_map(partly).collect();
         if !partly.is_empty() {
             lines.push(format!("Only {} have a {}.", partly.join(", "), figure.words));
         }

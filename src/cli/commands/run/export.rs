@@ -1,9 +1,9 @@
-//! Exports a run for other tools, as a picture, or as a page that plays it.
+//! Exports a run for other tools, as a picture, or as a page that plays it, and draws the logs of other systems.
 
-use crate::arguments::{Format, Run};
-use crate::error::CliError;
-use crate::invocation::program;
-use crate::output::create;
+use super::{Format, Run};
+use crate::error::{CliError, Exit};
+use crate::files::log_file::{log_command, read_execution};
+use crate::output::{for_others, with_variant, writer};
 use crate::prepared_run::PreparedRun;
 use clap::ValueEnum;
 use pessimist_check::client_history::of_run;
@@ -12,10 +12,10 @@ use pessimist_node::{SimSpan, SimTime};
 use pessimist_report::{Film, Filmed, page};
 use pessimist_scenario::RecordedRun;
 use pessimist_trace::{
-    DiagramPart, Exported, Instants, MERMAID_LIMIT, MOST_DRAWN, grouped, mermaid, mermaid_overflow, perfetto, shiviz,
-    svg,
+    DiagramPart, Exported, Instants, MERMAID_LIMIT, MOST_DRAWN, grouped, html, mermaid, mermaid_overflow, perfetto,
+    shiviz, svg,
 };
-use std::io::{BufWriter, Write};
+use std::io::Write;
 
 /// Maximum number of events for which a page explains why they happened: each explanation needs several more runs.
 const MOST_EXPLAINED: usize = 50_000;
@@ -33,95 +33,85 @@ pub fn refuse_from_without_picture(run: &Run) -> Result<(), CliError> {
 }
 
 /// Writes the run in the requested format.
-pub fn export(run: &Run, made: &PreparedRun, opened: &mut RecordedRun) -> Result<(), CliError> {
+pub fn export(run: &Run, prepared: &PreparedRun, opened: &mut RecordedRun) -> Result<(), CliError> {
     if run.format == Format::Html {
-        return export_page(run, made, opened);
+        return export_page(run, prepared, opened);
     }
-    let exported = exported(run, made, opened)?;
-    refuse_what_cannot_be_read(run, made, &exported)?;
+    let exported = exported(run, prepared, opened)?;
+    refuse_what_cannot_be_read(run, prepared, &exported)?;
     let write = match run.format {
         Format::Shiviz => shiviz,
         Format::Mermaid => mermaid,
         Format::Perfetto => perfetto,
         _ => svg,
     };
-    Ok(write(&exported, &mut output(run)?)?)
+    Ok(write(&exported, &mut writer(run.out.as_deref())?)?)
 }
 
 /// Writes the page that plays the run, with a diagram unless the run has too many events.
-fn export_page(run: &Run, made: &PreparedRun, opened: &mut RecordedRun) -> Result<(), CliError> {
-    let exported = exported(run, made, opened)?;
+fn export_page(run: &Run, prepared: &PreparedRun, opened: &mut RecordedRun) -> Result<(), CliError> {
+    let exported = exported(run, prepared, opened)?;
     let from = exported.from;
-    let diagram = match refuse_what_cannot_be_read(run, made, &exported) {
+    let diagram = match refuse_what_cannot_be_read(run, prepared, &exported) {
         Ok(()) => Ok(DiagramPart::new(&exported)),
         Err(_) if exported.shown().next().is_some() => Err(format!(
             "This run has {} events; a diagram shows at most {}. To draw a part of it: {}",
             grouped(exported.shown().count() as u64),
             grouped(MOST_DRAWN as u64),
-            made.command("run", &["--format", "svg", "--from", "1s", "--until", "2s"])
+            prepared.command("run", &["--format", "svg", "--from", "1s", "--until", "2s"])
         )),
-        Err(stop) => return Err(stop),
+        Err(error) => return Err(error),
     };
-    let rulings = made.rulings(opened);
-    let runner = &made.runner;
-    let judge = |seed| runner.judge(seed).ok();
+    let rulings = prepared.rulings(opened);
+    let runner = &prepared.runner;
+    let judge = |seed| runner.judge(seed);
     let explained = opened.session.trace().len() <= MOST_EXPLAINED;
     let film = Film::new(Filmed {
-        scenario: &made.scenario,
+        scenario: &prepared.scenario,
         opened,
         rulings: &rulings,
         judge: Some(&judge),
         explained,
         from,
     });
-    Ok(page(&film, diagram, &mut output(run)?)?)
+    Ok(page(&film, diagram, &mut writer(run.out.as_deref())?)?)
 }
 
 /// Returns the run to export, from the requested time on.
-fn exported<'a>(run: &Run, made: &PreparedRun, opened: &'a RecordedRun) -> Result<Exported<'a>, CliError> {
+fn exported<'a>(run: &Run, prepared: &PreparedRun, opened: &'a RecordedRun) -> Result<Exported<'a>, CliError> {
     let from = run.from.as_deref().map_or(Ok(SimSpan::ZERO), str::parse).map_err(CliError::usage)?;
-    let scenario = &made.scenario;
-    let variant = scenario.variant.as_ref().map_or(String::new(), |variant| format!(" ({variant})"));
+    let scenario = &prepared.scenario;
     let mut exported = Exported {
         trace: opened.session.trace(),
-        name: format!("{}{variant}, seed {}", scenario.name, scenario.plan.seed),
+        name: format!("{}, seed {}", with_variant(&scenario.name, scenario.variant.as_deref()), scenario.plan.seed),
         title: scenario.title.clone(),
         caption: Vec::new(),
         from: SimTime(from.0),
         end: opened.session.end(),
     };
-    exported.caption = caption(run, made, &exported, opened.session.digest().unwrap_or("unknown"));
+    exported.caption = caption(run, prepared, &exported, opened.session.digest().unwrap_or("unknown"));
     Ok(exported)
 }
 
-pub fn output(run: &Run) -> Result<Box<dyn Write>, CliError> {
-    Ok(match &run.out {
-        Some(path) => Box::new(create(path)?),
-        None => Box::new(BufWriter::new(std::io::stdout())),
-    })
-}
-
 /// Returns the command that draws the same picture, and a description of the picture.
-fn caption(run: &Run, made: &PreparedRun, exported: &Exported<'_>, digest: &str) -> Vec<String> {
+fn caption(run: &Run, prepared: &PreparedRun, exported: &Exported<'_>, digest: &str) -> Vec<String> {
     let format = name_of(run.format);
     let mut options = vec!["--format", format.as_str()];
     options.extend(run.from.iter().flat_map(|from| ["--from", from]));
     options.extend(run.until.iter().flat_map(|until| ["--until", until]));
-    // Pictures are passed on to others, for whom the way Pessimist was started here does not work.
-    let command = made.command("run", &options);
-    let again = command.strip_prefix(&program()).unwrap_or(&command);
+    let again = for_others(&prepared.command("run", &options));
     let (shown, all) = (exported.shown().count() as u64, exported.trace.len() as u64);
     let of_all = if shown < all { format!(" of {}", grouped(all)) } else { String::new() };
-    vec![format!("pessimist{again}"), format!("{}{of_all} events, digest of the run {digest}", grouped(shown))]
+    vec![again, format!("{}{of_all} events, digest of the run {digest}", grouped(shown))]
 }
 
 /// Returns a format's name on the command line.
-pub fn name_of(format: Format) -> String {
+fn name_of(format: Format) -> String {
     format.to_possible_value().map_or_else(String::new, |value| value.get_name().to_owned())
 }
 
 /// Rejects a picture with no events, or with too many to read.
-fn refuse_what_cannot_be_read(run: &Run, made: &PreparedRun, exported: &Exported<'_>) -> Result<(), CliError> {
+fn refuse_what_cannot_be_read(run: &Run, prepared: &PreparedRun, exported: &Exported<'_>) -> Result<(), CliError> {
     if !is_picture(run.format) {
         return Ok(());
     }
@@ -149,14 +139,88 @@ fn refuse_what_cannot_be_read(run: &Run, made: &PreparedRun, exported: &Exported
         _ => format!("{}us", last / 1_000),
     };
     let (format, from) = (name_of(run.format), run.from.as_deref().unwrap_or("0ms"));
-    let narrower = made.command("run", &["--format", &format, "--from", from, "--until", &until]);
+    let narrower = prepared.command("run", &["--format", &format, "--from", from, "--until", &until]);
     Err(CliError::usage(format!("{most}\nnarrow it:  {narrower}")))
 }
 
 /// Writes the clients' operations as a Jepsen history.
 pub fn export_edn(run: &Run, opened: &RecordedRun) -> Result<(), CliError> {
     let calls = of_run(opened.judge.history(), opened.judge.cluster());
-    let mut out = output(run)?;
+    let mut out = writer(run.out.as_deref())?;
     out.write_all(write_edn(&calls).as_bytes())?;
     Ok(out.flush()?)
+}
+
+/// Writes a picture of a log, or joins its files to one for ShiViz.
+pub fn draw_log(run: &Run) -> Result<Exit, CliError> {
+    let name = &run.which.scenario;
+    let command = |command, more: &[&str]| log_command(command, name, &run.logs, more);
+    let write = match run.format {
+        Format::Svg => svg,
+        Format::Html => html,
+        Format::Mermaid => mermaid,
+        Format::Shiviz => shiviz,
+        _ => {
+            return Err(CliError::usage(format!(
+                "{name} is the log of another system, which cannot be run again\n\
+                count its events:  {}\nwalk through it:   {}\ndraw it:           {}",
+                command("stats", &[]),
+                command("view", &[]),
+                command("run", &["--format", "svg"])
+            )));
+        }
+    };
+    refuse_options_for_log(run)?;
+    let (title, log) = read_execution(name, &run.logs)?;
+    let events = log.events.len();
+    if events > MOST_DRAWN && run.format != Format::Shiviz {
+        return Err(CliError::usage(format!(
+            "a picture shows at most {MOST_DRAWN} events, found {events}\nwalk through all of them:  {}",
+            command("view", &[])
+        )));
+    }
+    let trace = log.trace().map_err(|mistake| CliError::wrong(format!("{name}: {mistake}\n{}", mistake.accepted)))?;
+    let again = command("run", &["--format", &name_of(run.format)]);
+    let pairs = log.pairs();
+    let [events, hosts, ordered, concurrent] =
+        [events as u64, log.hosts.len() as u64, pairs.ordered, pairs.concurrent].map(grouped);
+    let exported = Exported {
+        trace: &trace,
+        name: title.clone(),
+        title,
+        caption: vec![
+            for_others(&again),
+            format!("{events} events, {hosts} hosts, {ordered} ordered and {concurrent} concurrent pairs"),
+        ],
+        from: SimTime::ZERO,
+        end: SimTime::ZERO,
+    };
+    if run.format == Format::Mermaid && mermaid_overflow(&exported).is_some() {
+        return Err(CliError::usage(format!(
+            "Mermaid draws at most {} characters, and these {events} events need more\ndraw them as a picture:  {}",
+            grouped(MERMAID_LIMIT as u64),
+            command("run", &["--format", "svg"])
+        )));
+    }
+    write(&exported, &mut writer(run.out.as_deref())?)?;
+    Ok(Exit::Met)
+}
+
+/// Rejects the options that need a run of our own.
+fn refuse_options_for_log(run: &Run) -> Result<(), CliError> {
+    let which = &run.which;
+    let given = [
+        ("--seed", which.seed.is_some()),
+        ("--variant", which.variant.is_some()),
+        ("--but", !which.but.is_empty()),
+        ("--from", run.from.is_some()),
+        ("--until", run.until.is_some()),
+        ("--narrate", run.narrate),
+    ];
+    match given.iter().find(|(_, is_given)| *is_given) {
+        Some((option, _)) => {
+            Err(CliError::usage(format!("{option} does not work with {}, the log of another system", which.scenario)))
+        }
+        None => Ok(()),
+    }
 }

@@ -1,122 +1,175 @@
 //! `run`: one run, printed as a story, as a list of events, or as a trace.
 
-mod answers;
-mod ask;
-mod counterfactual;
 mod export;
-mod interactive;
-mod log;
+mod questions;
 
-use crate::arguments::{Format, Run};
+use crate::arguments::Which;
+use crate::commands::diff::{ComparedRun, comparison_lines};
 use crate::error::{CliError, Exit};
-use crate::files::log_file::is_log;
+use crate::files::log_file::{LogOptions, is_log};
 use crate::files::trace_file;
-use crate::output::{create, print};
+use crate::output::{headed, print, print_to, writer};
 use crate::prepared_run::PreparedRun;
-use crate::prepared_run::changes::changed;
-use crate::prepared_run::story::note_lines;
-use counterfactual::tell_changed;
+use crate::prepared_run::changes::{Changed, RunWithHistory, changed};
+use clap::{Args, ValueEnum};
 use export::{export, export_edn, refuse_from_without_picture};
 use pessimist_node::{SimSpan, SimTime};
-use pessimist_scenario::{Registry, library};
-use pessimist_trace::{Digest, Lines};
+use pessimist_scenario::{RecordedRun, Registry, library};
+use pessimist_trace::{COLUMNS, Digest, Lines, wrap};
+use questions::print_and_ask;
 use std::fs::File;
-use std::io::{BufWriter, IsTerminal, Write};
+use std::io::{IsTerminal, Write};
 use std::mem::ManuallyDrop;
+use std::path::{Path, PathBuf};
+
+#[derive(Args, Debug)]
+pub struct Run {
+    /// The run. With --format svg, html, mermaid or shiviz also a log with vector clocks
+    #[command(flatten)]
+    pub which: Which,
+    #[command(flatten)]
+    pub logs: LogOptions,
+    /// Stop at this simulated time, such as 1.5s
+    #[arg(long, value_name = "T")]
+    pub until: Option<String>,
+    /// Leave earlier events out of a picture (mermaid, svg, html)
+    #[arg(long, value_name = "T")]
+    pub from: Option<String>,
+    /// Output format: a story, a list of events, a picture, or the format of another tool
+    #[arg(long, default_value = "story")]
+    pub format: Format,
+    /// Write to this file instead of standard output
+    #[arg(long, value_name = "FILE")]
+    pub out: Option<PathBuf>,
+    /// Do not ask for predictions; without a terminal, nothing is asked
+    #[arg(long)]
+    pub no_ask: bool,
+    /// Print all details: every verdict with its promise
+    #[arg(long)]
+    pub verbose: bool,
+    /// Print the story in full sentences, one per line, for screen readers; asks no questions
+    #[arg(long)]
+    pub narrate: bool,
+}
+
+/// Output formats of `run`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub enum Format {
+    /// The main events, in at most 45 lines.
+    Story,
+    /// Every event on its own line, for people.
+    Log,
+    /// Every event on its own line, as JSON: the native trace format.
+    Jsonl,
+    /// A log with vector clocks, for ShiViz, and for stats and view.
+    Shiviz,
+    /// A sequence diagram as text, for Markdown.
+    Mermaid,
+    /// A space-time diagram.
+    Svg,
+    /// A space-time diagram that explains the event under the pointer.
+    Html,
+    /// Trace events as JSON, for ui.perfetto.dev.
+    Perfetto,
+    /// The clients' operations as a Jepsen history, for check-history.
+    Edn,
+}
 
 pub fn run(registry: &Registry, run: &Run) -> Result<Exit, CliError> {
     if is_log(&run.which.scenario, &run.logs)? {
-        return log::draw(run);
+        return export::draw_log(run);
     }
     refuse_from_without_picture(run)?;
     if run.narrate && run.format != Format::Story {
         return Err(CliError::usage("--narrate works only with the story format: leave out --format"));
     }
     let until = run.until.as_ref().map(|until| until.parse::<SimSpan>().map_err(CliError::usage)).transpose()?;
-    let made = PreparedRun::called_for(registry, &run.which, until.map(|until| SimTime(until.0)))?;
+    let prepared = PreparedRun::called_for(registry, &run.which, until.map(|until| SimTime(until.0)))?;
     if run.which.but.is_empty() {
-        return made.run(run);
+        return print_run(&prepared, run);
     }
-    let changed = changed(registry, made, &run.which.but)?;
+    let changed = changed(registry, prepared, &run.which.but)?;
     match run.format {
-        Format::Story if !run.narrate => tell_changed(changed, run),
-        _ => changed.made.run(run),
+        Format::Story if !run.narrate => print_changed(changed, run),
+        _ => print_run(&changed.prepared, run),
     }
 }
 
-/// Inserts the notes about a trace below the story's heading.
-fn with_notes(mut story: Vec<String>, notes: &[String]) -> Vec<String> {
-    let heading = story.iter().position(String::is_empty).unwrap_or(story.len());
-    story.splice(heading..heading, note_lines(notes));
-    story
-}
-
-impl PreparedRun {
-    /// Runs the scenario and prints the requested format.
-    fn run(&self, run: &Run) -> Result<Exit, CliError> {
-        match run.format {
-            Format::Story => {
-                if library::find(&self.called).is_none() {
-                    self.scenario.left_out_by_variant().iter().for_each(|note| eprintln!("note: {note}"));
-                }
-                // The program ends after the story, so freeing a long trace would only cost time.
-                let opened = ManuallyDrop::new(self.open(Lines::Digest(Digest::default()))?);
-                let asks = !run.no_ask
-                    && !run.narrate
-                    && run.out.is_none()
-                    && std::io::stdin().is_terminal()
-                    && std::io::stdout().is_terminal();
-                let told = || match run.narrate {
-                    true => [self.notes(&opened), self.narration(&opened, run.verbose)].concat(),
-                    false => with_notes(self.story(&opened, run.verbose, &[]), &self.notes(&opened)),
-                };
-                match &run.out {
-                    Some(path) => {
-                        let story = told();
-                        let mut file = create(path)?;
-                        writeln!(file, "{}", story.join("\n"))?;
-                        file.flush()?;
-                    }
-                    None if asks => self.tell_and_ask(&opened, run.verbose)?,
-                    None => print(&told().join("\n"))?,
-                }
-                self.exit(&opened)
-            }
-            Format::Log | Format::Jsonl => {
-                let out: Box<dyn Write> = match &run.out {
-                    Some(path) => Box::new(create(path)?),
-                    None => Box::new(BufWriter::new(std::io::stdout())),
-                };
-                if let (Format::Jsonl, Some(record)) = (run.format, self.record()) {
-                    let opened = self.open(Lines::None)?;
-                    record.file.write(out)?;
-                    return self.exit(&opened);
-                }
-                if run.format == Format::Log {
-                    let opened = self.open(Lines::Log(Digest::default(), out))?;
-                    return self.exit(&opened);
-                }
-                let mut out = out;
-                writeln!(out, "{}", trace_file::header(&self.scenario))?;
-                let lines = trace_file::HashedLines::new(out);
-                let opened = self.open(Lines::Json(Digest::default(), Box::new(lines.clone())))?;
-                let footer = trace_file::footer(opened.session.as_ref(), &lines, &self.rulings(&opened));
-                match &run.out {
-                    Some(path) => writeln!(File::options().append(true).open(path)?, "{footer}")?,
-                    None => print(&footer)?,
-                }
-                self.exit(&opened)
-            }
-            Format::Edn => {
-                let opened = self.open(Lines::None)?;
-                export_edn(run, &opened)?;
-                self.exit(&opened)
-            }
-            Format::Shiviz | Format::Mermaid | Format::Svg | Format::Html | Format::Perfetto => {
-                let mut opened = self.open(Lines::Digest(Digest::default()))?;
-                export(run, self, &mut opened)?;
-                self.exit(&opened)
-            }
+/// Runs the scenario and prints the requested format.
+fn print_run(prepared: &PreparedRun, run: &Run) -> Result<Exit, CliError> {
+    let out = run.out.as_deref();
+    let opened = match run.format {
+        Format::Story => return print_story(prepared, run),
+        Format::Log => prepared.open(Lines::Log(Digest::default(), writer(out)?))?,
+        Format::Jsonl => write_trace(prepared, out)?,
+        Format::Edn => {
+            let opened = prepared.open(Lines::None)?;
+            export_edn(run, &opened)?;
+            opened
         }
+        Format::Shiviz | Format::Mermaid | Format::Svg | Format::Html | Format::Perfetto => {
+            let mut opened = prepared.open_with_digest()?;
+            export(run, prepared, &mut opened)?;
+            opened
+        }
+    };
+    prepared.exit(&opened)
+}
+
+fn print_story(prepared: &PreparedRun, run: &Run) -> Result<Exit, CliError> {
+    if library::find(&prepared.called).is_none() {
+        prepared.scenario.left_out_by_variant().iter().for_each(|note| eprintln!("note: {note}"));
     }
+    // The program ends after the story, so freeing a long trace would only cost time.
+    let opened = ManuallyDrop::new(prepared.open_with_digest()?);
+    let is_interactive = run.out.is_none() && std::io::stdin().is_terminal() && std::io::stdout().is_terminal();
+    if is_interactive && !run.no_ask && !run.narrate {
+        print_and_ask(prepared, &opened, run.verbose)?;
+    } else {
+        print_to(run.out.as_deref(), &prepared.story_with_notes(&opened, run.verbose, run.narrate).join("\n"))?;
+    }
+    prepared.exit(&opened)
+}
+
+fn write_trace(prepared: &PreparedRun, path: Option<&Path>) -> Result<RecordedRun, CliError> {
+    let mut out = writer(path)?;
+    if let Some(record) = prepared.record() {
+        let opened = prepared.open(Lines::None)?;
+        record.file.write(out)?;
+        return Ok(opened);
+    }
+    writeln!(out, "{}", trace_file::header(&prepared.scenario))?;
+    let lines = trace_file::HashedLines::new(out);
+    let opened = prepared.open(Lines::Json(Digest::default(), Box::new(lines.clone())))?;
+    let footer = trace_file::footer(opened.session.as_ref(), &lines, &prepared.rulings(&opened));
+    match path {
+        Some(path) => writeln!(File::options().append(true).open(path)?, "{footer}")?,
+        None => print(&footer)?,
+    }
+    Ok(opened)
+}
+
+/// Prints the story with the changes, then their effects, then how to keep them.
+fn print_changed(changed: Changed, run: &Run) -> Result<Exit, CliError> {
+    let Changed { prepared, without, entries, words } = changed;
+    let with = RunWithHistory::record(prepared)?;
+    let mut lines: Vec<String> =
+        words.iter().flat_map(|words| headed("BUT  ", wrap(words, COLUMNS - 5, COLUMNS - 5))).collect();
+    lines.push(String::new());
+    // The comparison at the end suggests the next commands, for both runs.
+    let (story, _) = with.prepared.story(&with.opened, run.verbose, &[]);
+    lines.extend(story.into_iter().take_while(|line| !line.starts_with("NEXT")));
+    let exit = with.prepared.exit(&with.opened)?;
+    lines.push("Random decisions are unchanged: what differs below follows from the change.".to_owned());
+    if with.opened.session.digest() == without.opened.session.digest() {
+        lines.push("The change had no effect: its target did not exist or was already so.".to_owned());
+    }
+    lines.push(String::new());
+    let (without, with) = (ComparedRun::from_run(without), ComparedRun::from_run(with));
+    lines.extend(comparison_lines(&without, &with));
+    lines.push(String::new());
+    lines.push("KEEP  in the scenario's faults:".to_owned());
+    lines.extend(entries.iter().map(|entry| format!("      {entry},")));
+    print_to(run.out.as_deref(), &lines.join("\n"))?;
+    Ok(exit)
 }

@@ -1,18 +1,28 @@
 //! `scores`: the user's answers to questions, with an evaluation.
 
-use crate::arguments::{Plain, Scores};
+use crate::arguments::Plain;
 use crate::error::{CliError, Exit};
 use crate::files::score_file::{StoredAnswer, file, read};
-use crate::invocation::{invocation, words_of};
-use crate::output::{counted, print};
+use crate::output::{counted, invocation, print, seed_command};
+use clap::Args;
 use pessimist_node::SortedMap;
-use pessimist_trace::wrap;
+use pessimist_trace::{COLUMNS, wrap};
 use pessimist_tui::Topic;
 use serde_json::json;
 use std::fmt::Write as _;
 use std::path::Path;
 
-/// Shows, exports or deletes the stored answers.
+#[derive(Args, Debug)]
+#[command(after_help = "You give answers in view: press Q, start it with --quiz, or answer a lesson's questions.")]
+pub struct Scores {
+    /// A summary, or every answer as one JSON object per line
+    #[arg(long, default_value = "text")]
+    pub format: Plain,
+    /// Delete all answers
+    #[arg(long, conflicts_with = "format")]
+    pub reset: bool,
+}
+
 pub fn scores(scores: &Scores) -> Result<Exit, CliError> {
     let path = file().map_err(CliError::usage)?;
     let (records, damaged) = read(&path)?;
@@ -38,7 +48,7 @@ pub fn scores(scores: &Scores) -> Result<Exit, CliError> {
             let lines = records.iter().map(|record| json!(record).to_string());
             print(&lines.collect::<Vec<_>>().join("\n"))?;
         }
-        Plain::Text => print(&told(&records, &path))?,
+        Plain::Text => print(&summary(&records, &path))?,
     }
     Ok(Exit::Met)
 }
@@ -57,7 +67,7 @@ struct Tally {
 }
 
 impl Tally {
-    fn of<'a>(records: impl IntoIterator<Item = &'a StoredAnswer>) -> Tally {
+    fn from_answers<'a>(records: impl IntoIterator<Item = &'a StoredAnswer>) -> Tally {
         let mut tally = Tally::default();
         for record in records {
             tally.asked += 1;
@@ -96,24 +106,22 @@ fn per_cent(share: f64) -> String {
 /// Minimum confidence, in per cent, for a wrong answer to count as a misconception: our choice.
 const CONFIDENT: u8 = 60;
 /// Maximum number of misconceptions to show.
-const TOLD: usize = 5;
-/// Number of columns.
-const WIDTH: usize = 80;
+const MAX_MISCONCEPTIONS: usize = 5;
 
-fn told(records: &[StoredAnswer], path: &Path) -> String {
+fn summary(records: &[StoredAnswer], path: &Path) -> String {
     if records.is_empty() {
         let view = invocation(&["view", "raft/leader-crash", "--quiz"]);
         return format!("No answers yet in {}\nNEXT  {view}", path.display());
     }
-    let all = Tally::of(records);
+    let all = Tally::from_answers(records);
     let mut text =
         format!("{}, {} right\nin {}\n\n", counted(records.len() as u64, "answer"), all.right, path.display());
     text += "             asked  right   sure   Brier\n";
     for (topic, records) in by_topic(records) {
-        let _ = writeln!(text, "{}", Tally::of(records).line(topic));
+        let _ = writeln!(text, "{}", Tally::from_answers(records).line(topic));
     }
     let _ = writeln!(text, "{}\n", all.line("all"));
-    for line in wrap(&calibration(&all), WIDTH, WIDTH) {
+    for line in wrap(&calibration(&all), COLUMNS, COLUMNS) {
         let _ = writeln!(text, "{line}");
     }
     text + &misconceptions(records) + &next(records)
@@ -123,8 +131,8 @@ fn told(records: &[StoredAnswer], path: &Path) -> String {
 fn by_topic(records: &[StoredAnswer]) -> Vec<(&str, Vec<&StoredAnswer>)> {
     let mut topics: SortedMap<(usize, &str), Vec<&StoredAnswer>> = SortedMap::new();
     for record in records {
-        let place = Topic::ALL.iter().position(|topic| topic.name() == record.topic);
-        topics.entry((place.unwrap_or(usize::MAX), &record.topic)).or_default().push(record);
+        let position = Topic::ALL.iter().position(|topic| topic.name() == record.topic);
+        topics.entry((position.unwrap_or(usize::MAX), &record.topic)).or_default().push(record);
     }
     topics.into_iter().map(|((_, name), records)| (name, records)).collect()
 }
@@ -139,12 +147,12 @@ fn calibration(all: &Tally) -> String {
         _ => "about as sure as you are right",
     };
     // The table counts all answers, this only those with a confidence.
-    let of = match all.rated == all.asked {
+    let subject = match all.rated == all.asked {
         true => "You".to_owned(),
         false => format!("In the {} of {} answers with a confidence, you", all.rated, all.asked),
     };
     format!(
-        "{of} were {} sure on average and {} right: {judged}. Brier {brier:.2} is the mean squared difference between \
+        "{subject} were {} sure on average and {} right: {judged}. Brier {brier:.2} is the mean squared difference between \
          confidence and truth: 0 is perfect, 0.25 is always 50% sure, 1 is always sure and wrong.",
         per_cent(sure),
         per_cent(right)
@@ -164,17 +172,15 @@ fn misconceptions(records: &[StoredAnswer]) -> String {
     let mut kinds: Vec<_> = kinds.into_iter().collect();
     kinds.sort_by_key(|(_, records)| std::cmp::Reverse(records.len()));
     let mut text = format!("\nWRONG, AND {CONFIDENT}% SURE OR MORE\n");
-    for ((topic, said, answer), records) in kinds.iter().take(TOLD) {
+    for ((topic, said, answer), records) in kinds.iter().take(MAX_MISCONCEPTIONS) {
         let _ = writeln!(text, "{:>3} x {topic}: you said {said:?}, it was {answer:?}", records.len());
         let last = records[records.len() - 1];
         let indent = |line: String| format!("      {line}\n");
-        text.extend(wrap(&last.question, WIDTH - 6, WIDTH - 6).into_iter().map(indent));
+        text.extend(wrap(&last.question, COLUMNS - 6, COLUMNS - 6).into_iter().map(indent));
         if !last.by_hand {
-            let seed = last.seed.to_string();
-            let mut words = words_of("view", &last.scenario, last.variant.as_deref(), &seed);
-            let place = format!("e{}", last.before.saturating_sub(1));
-            words.extend(["--at", &place]);
-            let _ = writeln!(text, "      {}", invocation(&words));
+            let at = format!("e{}", last.before.saturating_sub(1));
+            let view = seed_command("view", &last.scenario, last.variant.as_deref(), last.seed, &["--at", &at]);
+            let _ = writeln!(text, "      {view}");
         }
     }
     text
@@ -192,7 +198,7 @@ pub const PRACTICE: [(Topic, &[&str]); 5] = [
 /// Suggests practice for the topic with the largest difference between confidence and truth.
 fn next(records: &[StoredAnswer]) -> String {
     let off = |tally: &Tally| tally.brier().unwrap_or(1.0 - tally.share());
-    let worst = by_topic(records).into_iter().map(|(topic, records)| (off(&Tally::of(records)), topic));
+    let worst = by_topic(records).into_iter().map(|(topic, records)| (off(&Tally::from_answers(records)), topic));
     let Some((_, topic)) = worst.max_by(|a, b| a.0.total_cmp(&b.0)) else { return String::new() };
     let seen = |name: &str| records.iter().filter(|record| record.scenario == name).count();
     let practice = PRACTICE.iter().find(|(known, _)| known.name() == topic).map(|(_, names)| *names);

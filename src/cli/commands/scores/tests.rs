@@ -19,7 +19,7 @@ fn score(topic: Topic, said: &str, answer: &str, sure: Option<u8>) -> Score {
     Score { topic, question, before: EventId(12), said, answer, right, sure, by_hand: false }
 }
 
-fn keeper(file: PathBuf) -> ScoreWriter {
+fn writer(file: PathBuf) -> ScoreWriter {
     ScoreWriter { scenario: "raft/figure-8".to_owned(), variant: None, seed: 7, file: Ok(file), waiting: Vec::new() }
 }
 
@@ -27,26 +27,27 @@ fn keeper(file: PathBuf) -> ScoreWriter {
 fn stored_answers_are_read_and_summarized() {
     let folder = folder();
     let file = folder.join("scores.jsonl");
-    let mut keeper = keeper(file.clone());
+    let mut writer = writer(file.clone());
     for (said, sure) in [("no", Some(80)), ("yes", Some(100)), ("no", Some(60)), ("no", Some(40)), ("yes", None)] {
-        assert_eq!(keeper.keep(score(Topic::Survives, said, "yes", sure)), Ok(()));
+        assert_eq!(writer.keep(score(Topic::Survives, said, "yes", sure)), Ok(()));
     }
-    assert_eq!(keeper.keep(score(Topic::Lesson, "n1", "n1", Some(100))), Ok(()));
+    assert_eq!(writer.keep(score(Topic::Lesson, "n1", "n1", Some(100))), Ok(()));
     let (records, damaged) = read(&file).unwrap();
     assert_eq!((records.len(), damaged.len()), (6, 0));
     let first = &records[0];
     assert_eq!((first.seed, first.before, first.said.as_str(), first.sure), (7, 12, "no", Some(80)));
-    let told = told(&records, &file);
+    let summary = summary(&records, &file);
     // (0.8^2 + 0 + 0.6^2 + 0.4^2) / 4; with the lesson's answer, the same sum / 5.
-    assert!(told.contains("\nsurvives         5      2    70%    0.29\n"), "{told}");
-    assert!(told.contains("\nall              6      3    76%    0.23\n"), "{told}");
-    assert!(told.contains("  2 x survives: you said \"no\", it was \"yes\""), "{told}");
+    assert!(summary.contains("\nsurvives         5      2    70%    0.29\n"), "{summary}");
+    assert!(summary.contains("\nall              6      3    76%    0.23\n"), "{summary}");
+    assert!(summary.contains("  2 x survives: you said \"no\", it was \"yes\""), "{summary}");
     assert!(
-        told.contains("--at e11") && told.replace('\n', " ").contains("76% sure on average and 40% right: too sure"),
-        "{told}"
+        summary.contains("--at e11")
+            && summary.replace('\n', " ").contains("76% sure on average and 40% right: too sure"),
+        "{summary}"
     );
-    assert!(told.contains("raft/nemesis --quiz"), "{told}");
-    assert!(told.lines().all(|line| line.len() <= 80 || line.contains("scores.jsonl")), "{told}");
+    assert!(summary.contains("raft/nemesis --quiz"), "{summary}");
+    assert!(summary.lines().all(|line| line.len() <= 80 || line.contains("scores.jsonl")), "{summary}");
     std::fs::remove_dir_all(folder).unwrap();
 }
 
@@ -57,7 +58,7 @@ fn damaged_lines_are_reported_and_the_rest_counts() {
     let file = folder.join("scores.jsonl");
     // The second line is incomplete: a new record must not be appended to it.
     std::fs::write(&file, b"\xff\xfe\n{\"version\": \"0.1").unwrap();
-    keeper(file.clone()).keep(score(Topic::Read, "1", "2", None)).unwrap();
+    writer(file.clone()).keep(score(Topic::Read, "1", "2", None)).unwrap();
     let (records, damaged) = read(&file).unwrap();
     assert_eq!((records.len(), damaged.len()), (1, 2));
     assert!(damaged[1].contains("scores.jsonl:2: "), "{damaged:?}");
@@ -71,10 +72,10 @@ fn answers_that_cannot_be_written_are_written_later() {
     // A folder has the name of the file.
     let file = folder.join("scores.jsonl");
     std::fs::create_dir(&file).unwrap();
-    let mut keeper = keeper(file.clone());
-    assert!(keeper.keep(score(Topic::Read, "1", "2", None)).unwrap_err().contains("scores.jsonl"));
+    let mut writer = writer(file.clone());
+    assert!(writer.keep(score(Topic::Read, "1", "2", None)).unwrap_err().contains("scores.jsonl"));
     std::fs::remove_dir(&file).unwrap();
-    assert_eq!(keeper.keep(score(Topic::Read, "2", "2", None)), Ok(()));
+    assert_eq!(writer.keep(score(Topic::Read, "2", "2", None)), Ok(()));
     assert_eq!(read(&file).unwrap().0.len(), 2);
     std::fs::remove_dir_all(folder).unwrap();
 }

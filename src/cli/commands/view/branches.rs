@@ -1,14 +1,15 @@
 //! Branches: runs that the user has changed in the debugger. Each comes from running the scenario again.
 #![expect(clippy::disallowed_types, reason = "a file's modification time is wall-clock time")]
 
-use crate::arguments::View;
-use crate::commands::view::content::{mark, questions};
+use super::View;
+use super::screen::{mark, questions};
 use crate::error::CliError;
-use crate::invocation::invocation;
-use crate::prepared_run::{PreparedRun, changes};
+use crate::output::invocation;
+use crate::prepared_run::PreparedRun;
+use crate::prepared_run::changes::prepare_with_changes;
 use pessimist_report::shown_violations;
 use pessimist_scenario::{Registry, Scenario};
-use pessimist_trace::{Digest, Lines};
+use pessimist_trace::Lines;
 use pessimist_tui::{Edit, Future, Futures};
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
@@ -27,35 +28,35 @@ pub struct BranchRunner<'a> {
 }
 
 impl BranchRunner<'_> {
-    fn made(&self, edits: &[Edit]) -> Result<PreparedRun, String> {
+    fn prepare(&self, edits: &[Edit]) -> Result<PreparedRun, String> {
         let mut scenario = self.scenario.clone();
         for entry in edits.iter().flat_map(|edit| &edit.entries) {
             let with = scenario.with_entries(entry.list, std::slice::from_ref(&entry.text));
             scenario = with.map_err(|mistake| mistake.to_string())?;
         }
         let which = &self.view.which;
-        PreparedRun::new(self.registry, scenario, &which.scenario, which.variant.as_deref()).map_err(said)
+        PreparedRun::new(self.registry, scenario, &which.scenario, which.variant.as_deref()).map_err(error_text)
     }
 
     fn text(&self, edits: &[Edit]) -> Result<String, String> {
-        let told: String =
+        let comments: String =
             edits.iter().map(|edit| format!("// By hand after {}: {}.\n", edit.after, edit.words)).collect();
-        let made = self.made(edits)?;
-        Ok(format!("// A branch of {}\n{told}{}", made.called(), made.scenario.written()))
+        let prepared = self.prepare(edits)?;
+        Ok(format!("// A branch of {}\n{comments}{}", prepared.called(), prepared.scenario.written()))
     }
 }
 
 impl Futures for BranchRunner<'_> {
     fn future(&self, edits: &[Edit]) -> Result<Future, String> {
-        let made = self.made(edits)?;
-        let opened = made.open(Lines::None).map_err(said)?;
+        let prepared = self.prepare(edits)?;
+        let opened = prepared.open(Lines::None).map_err(error_text)?;
         if opened.session.trace().is_empty() {
             return Err("this run has no events".to_owned());
         }
         Ok(Future {
-            questions: if self.no_ask { Vec::new() } else { questions(&made, &opened) },
-            violations: shown_violations(&made.scenario, &opened.judge).iter().map(mark).collect(),
-            source: if edits.is_empty() { made.scenario.text().to_owned() } else { made.scenario.written() },
+            questions: if self.no_ask { Vec::new() } else { questions(&prepared, &opened) },
+            violations: shown_violations(&prepared.scenario, &opened.judge).iter().map(mark).collect(),
+            source: if edits.is_empty() { prepared.scenario.text().to_owned() } else { prepared.scenario.written() },
             session: opened.session,
         })
     }
@@ -67,13 +68,12 @@ impl Futures for BranchRunner<'_> {
         let text = self.text(edits)?;
         std::fs::write(path, &text).map_err(|why| format!("{path}: {why}; nothing was saved"))?;
         // Reads the written file and runs it, to check that it reproduces the same run.
-        let scenario = Scenario::parse(path, &text, None).map_err(|mistake| mistake.to_string())?;
-        let saved = PreparedRun::new(self.registry, scenario, path, None).map_err(said)?;
-        let digest = |made: &PreparedRun| {
-            let opened = made.open(Lines::Digest(Digest::default())).map_err(said)?;
+        let saved = PreparedRun::from_text(self.registry, path, &text).map_err(error_text)?;
+        let digest = |prepared: &PreparedRun| {
+            let opened = prepared.open_with_digest().map_err(error_text)?;
             Ok::<_, String>(opened.session.digest().unwrap_or_default().to_owned())
         };
-        let (here, there) = (digest(&self.made(edits)?)?, digest(&saved)?);
+        let (here, there) = (digest(&self.prepare(edits)?)?, digest(&saved)?);
         match here == there {
             true => Ok(format!("saved, digest {there}:  {}", invocation(&["run", path]))),
             false => Err(format!("{path} was saved, but its run differs: digest {there} instead of {here}")),
@@ -103,18 +103,18 @@ impl Futures for BranchRunner<'_> {
             return None;
         }
         *before = now;
-        let made = match changes::made(self.registry, &self.view.which) {
-            Ok(made) => made,
-            Err(stop) => return Some(Err(said(stop))),
+        let prepared = match prepare_with_changes(self.registry, &self.view.which) {
+            Ok(prepared) => prepared,
+            Err(error) => return Some(Err(error_text(error))),
         };
-        self.scenario = made.scenario;
+        self.scenario = prepared.scenario;
         Some(self.future(&[]))
     }
 }
 
 /// Returns an error as text for the screen.
-fn said(stop: CliError) -> String {
-    match stop {
+fn error_text(error: CliError) -> String {
+    match error {
         CliError::Mistake(diagnostic) => diagnostic.to_string(),
         CliError::Message(_, text) => text,
     }
@@ -150,19 +150,20 @@ mod tests {
     static NUMBER: AtomicU32 = AtomicU32::new(0);
 
     /// Runs a closure with the manual actions on a run that these command line words select.
-    fn with_hands<R>(words: &[&str], does: impl FnOnce(&BranchRunner<'_>, &Path) -> R) -> R {
+    fn with_branches<R>(words: &[&str], does: impl FnOnce(&BranchRunner<'_>, &Path) -> R) -> R {
         let cli = Cli::try_parse_from([&["pessimist", "view"], words].concat()).expect("it can be read");
         let Some(Command::View(view)) = cli.command else { panic!("it is view") };
         let registry = pessimist_registry::standard();
-        let made = changes::made(&registry, &view.which).unwrap_or_else(|stop| panic!("{}", said(stop)));
+        let prepared =
+            prepare_with_changes(&registry, &view.which).unwrap_or_else(|error| panic!("{}", error_text(error)));
         // Tests run in parallel, so each uses its own folder.
         let number = NUMBER.fetch_add(1, Ordering::Relaxed);
         let folder = std::env::temp_dir().join(format!("pessimist-hands-{}-{number}", std::process::id()));
         std::fs::create_dir_all(&folder).expect("it can be made");
-        let (scenario, kept) = (made.scenario.clone(), Ok(folder.clone()));
-        let hands =
+        let (scenario, kept) = (prepared.scenario.clone(), Ok(folder.clone()));
+        let branches =
             BranchRunner { registry: &registry, scenario, view: &view, no_ask: true, folder: kept, watched: None };
-        let result = does(&hands, &folder);
+        let result = does(&branches, &folder);
         std::fs::remove_dir_all(&folder).expect("it is ours");
         result
     }
@@ -181,13 +182,13 @@ mod tests {
             &["raft/leader-crash", "--seed", "7"],
             &["raft/nemesis", "--variant", "pre-vote-check-quorum", "--seed", "3"],
         ] {
-            with_hands(words, |hands, folder| {
+            with_branches(words, |branches, folder| {
                 let path = folder.join("mine.ron").display().to_string();
-                let told = hands.save(&[crash()], &path).unwrap_or_else(|why| panic!("{words:?}: {why}"));
-                assert!(told.starts_with("saved, digest "), "{told}");
-                let again = hands.save(&[crash()], &path).unwrap_err();
+                let text = branches.save(&[crash()], &path).unwrap_or_else(|why| panic!("{words:?}: {why}"));
+                assert!(text.starts_with("saved, digest "), "{text}");
+                let again = branches.save(&[crash()], &path).unwrap_err();
                 assert!(again.contains("already exists"), "{again}");
-                let future = hands.future(&[crash()]).unwrap_or_else(|why| panic!("{why}"));
+                let future = branches.future(&[crash()]).unwrap_or_else(|why| panic!("{why}"));
                 assert!(future.source.contains("Crash(\"n2\")"), "{}", future.source);
             });
         }
@@ -195,8 +196,8 @@ mod tests {
 
     #[test]
     fn saved_branches_are_not_overwritten() {
-        with_hands(&["raft/leader-crash"], |hands, _| {
-            let kept = || hands.keep(&[crash()], "branch 1").unwrap_or_else(|why| panic!("{why}"));
+        with_branches(&["raft/leader-crash"], |branches, _| {
+            let kept = || branches.keep(&[crash()], "branch 1").unwrap_or_else(|why| panic!("{why}"));
             let (one, other) = (kept(), kept());
             assert_ne!(one, other);
             assert_eq!(std::fs::read_to_string(one).ok(), std::fs::read_to_string(other).ok());
@@ -205,13 +206,13 @@ mod tests {
 
     #[test]
     fn impossible_actions_are_refused_with_a_reason() {
-        with_hands(&["raft/leader-crash"], |hands, folder| {
+        with_branches(&["raft/leader-crash"], |branches, folder| {
             let mut edit = crash();
             edit.entries[0].text = "(at: \"300ms\", do: Crash(\"n9\"))".to_owned();
-            let told = hands.future(&[edit]).err().unwrap_or_default();
-            assert!(told.contains("n9"), "{told}");
+            let text = branches.future(&[edit]).err().unwrap_or_default();
+            assert!(text.contains("n9"), "{text}");
             let nowhere = folder.join("no").join("such.ron").display().to_string();
-            assert!(hands.save(&[crash()], &nowhere).unwrap_err().contains("nothing was saved"));
+            assert!(branches.save(&[crash()], &nowhere).unwrap_err().contains("nothing was saved"));
         });
     }
 }

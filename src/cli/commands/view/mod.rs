@@ -3,21 +3,46 @@
 #[cfg(feature = "tui")]
 mod branches;
 #[cfg(feature = "tui")]
-mod content;
-#[cfg(feature = "tui")]
 mod screen;
-#[cfg(feature = "tui")]
-mod visits;
 
-use crate::arguments::{Color, View};
+use crate::arguments::{Color, Which};
 use crate::commands::list;
 use crate::error::{CliError, Exit};
-use crate::files::log_file::{is_log, log_command};
-use crate::interrupts::heeding;
-use crate::invocation::invocation;
-use crate::output::print;
+use crate::files::log_file::{LogOptions, is_log, log_command};
+use crate::output::{invocation, print};
+use crate::progress::interruptible;
+use clap::Args;
 use pessimist_scenario::Registry;
 use std::io::IsTerminal;
+
+#[derive(Args, Debug)]
+pub struct View {
+    /// The run. Traces and logs of other systems (F.log) can be opened too
+    #[command(flatten)]
+    pub which: Which,
+    /// Start at this time, such as 1.5s, or at this event, such as e131
+    #[arg(long, value_name = "T|EVENT")]
+    pub at: Option<String>,
+    #[command(flatten)]
+    pub logs: LogOptions,
+    /// Draw with plain ASCII only
+    #[arg(long)]
+    pub ascii: bool,
+    /// The colour theme. To set theme, ascii and ask permanently, use config.ron in the XDG config folder: Config(theme: "light", ascii:
+    /// true, ask: false)
+    #[cfg(feature = "tui")]
+    #[arg(long, value_name = "NAME")]
+    pub theme: Option<pessimist_tui::Theme>,
+    /// Do not ask for predictions
+    #[arg(long, conflicts_with = "quiz")]
+    pub no_ask: bool,
+    /// Ask generated questions too: who leads, what is committed, what a read returns; see scores
+    #[arg(long)]
+    pub quiz: bool,
+    /// Reload the run whenever the scenario file changes
+    #[arg(long)]
+    pub watch: bool,
+}
 
 /// Returns whether standard input and output are a terminal on which the debugger can run.
 fn on_a_terminal() -> bool {
@@ -30,7 +55,7 @@ pub fn browse(registry: &Registry, ascii: bool, color: Color) -> Result<Exit, Cl
         print(&list::as_text(&list::entries()?))?;
         return Ok(Exit::Met);
     }
-    heeding(|| screen::browse(registry, ascii, color))
+    interruptible(|| screen::browse(registry, ascii, color))
 }
 
 /// Opens a run in the debugger.
@@ -47,7 +72,7 @@ pub fn view(registry: &Registry, view: &View, color: Color) -> Result<Exit, CliE
         )));
     }
     // The debugger must restore the terminal when it ends, and it handles Ctrl-C as a key.
-    heeding(|| if is_log { screen::view_log(view, color) } else { screen::view(registry, view, color) })
+    interruptible(|| if is_log { screen::view_log(view, color) } else { screen::view(registry, view, color) })
 }
 
 #[cfg(not(feature = "tui"))]

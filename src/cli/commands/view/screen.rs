@@ -1,24 +1,28 @@
-//! Opens the debugger with a run or with another system's log.
+//! Opens the debugger with a run or with another system's log, and with the texts that it shows next to a run: the lesson, its
+//! questions, the promises and the violations.
 
-use crate::arguments::{Color, LogOptions, View, Which};
+use super::View;
+use super::branches::{BranchRunner, watched};
+use crate::arguments::{Color, Which};
 use crate::commands::list;
-use crate::commands::view::branches::{BranchRunner, watched};
-use crate::commands::view::content::{lesson, mark, promises, questions};
-use crate::commands::view::visits;
 use crate::error::{CliError, Exit};
 use crate::files::config;
-use crate::files::input::{event, moment};
-use crate::files::log_file::{log_command, read_execution};
+use crate::files::folders::state_folder;
+use crate::files::input::{parse_event, parse_moment};
+use crate::files::log_file::{LogOptions, log_command, read_execution};
 use crate::files::score_file::ScoreWriter;
-use crate::files::user_folder::user_folder;
-use crate::prepared_run::changes;
+use crate::prepared_run::PreparedRun;
+use crate::prepared_run::changes::prepare_with_changes;
 use crate::prepared_run::recorded::RecordedTrace;
+use pessimist_check::{Claim, Violation};
 use pessimist_node::EventId;
-use pessimist_report::shown_violations;
-use pessimist_scenario::{LogSession, Registry, Session as _};
+use pessimist_report::{answered_at, shown_violations};
+use pessimist_scenario::{LogSession, RecordedRun, Registry, Scenario, Session as _};
 use pessimist_trace::Lines;
-use pessimist_tui::{Asking, Entry, Futures, Place, Score, Show, Theme};
-use std::path::PathBuf;
+use pessimist_tui::{Asking, Entry, Futures, Mark, Place, Question, Score, Show, Theme, Topic};
+use std::fs::{self, OpenOptions};
+use std::io::Write;
+use std::path::{Path, PathBuf};
 
 pub fn browse(registry: &Registry, ascii: bool, color: Color) -> Result<Exit, CliError> {
     let config = config::load()?;
@@ -48,32 +52,32 @@ pub fn browse(registry: &Registry, ascii: bool, color: Color) -> Result<Exit, Cl
 pub fn view(registry: &Registry, view: &View, color: Color) -> Result<Exit, CliError> {
     let config = config::load()?;
     let no_ask = view.no_ask || config.no_ask;
-    let made = changes::made(registry, &view.which)?;
-    let opened = made.open(Lines::None)?;
-    let start = view.at.as_deref().map(|text| moment(text, opened.session.trace())).transpose()?;
-    let questions = if no_ask { Vec::new() } else { questions(&made, &opened) };
-    let violations = shown_violations(&made.scenario, &opened.judge).iter().map(mark).collect();
-    let scenario = &made.scenario;
-    let is_free = scenario.plan.schedule.is_none() && made.record().is_none_or(RecordedTrace::is_same);
+    let prepared = prepare_with_changes(registry, &view.which)?;
+    let opened = prepared.open(Lines::None)?;
+    let start = view.at.as_deref().map(|text| parse_moment(text, opened.session.trace())).transpose()?;
+    let questions = if no_ask { Vec::new() } else { questions(&prepared, &opened) };
+    let violations = shown_violations(&prepared.scenario, &opened.judge).iter().map(mark).collect();
+    let scenario = &prepared.scenario;
+    let is_free = scenario.plan.schedule.is_none() && prepared.record().is_none_or(RecordedTrace::is_same);
     let watched = if view.watch { Some(watched(view)?) } else { None };
     let futures =
         BranchRunner { registry, scenario: scenario.clone(), view, no_ask, folder: state_folder(), watched };
     let is_changed = !view.which.but.is_empty();
-    let mut keeper = ScoreWriter::new(&view.which.scenario, view.which.variant.as_deref(), scenario.plan.seed);
+    let mut writer = ScoreWriter::new(&view.which.scenario, view.which.variant.as_deref(), scenario.plan.seed);
     let asking = Asking::new(
         no_ask,
         view.quiz,
         Box::new(|score: Score| {
             let by_hand = score.by_hand || is_changed;
-            keeper.keep(Score { by_hand, ..score })
+            writer.keep(Score { by_hand, ..score })
         }),
     );
     // `--at` names another position, and `--quiz` asks from the beginning.
-    let is_first = start.is_none() && !view.quiz && visits::is_first(state_folder(), &view.which.scenario);
+    let is_first = start.is_none() && !view.quiz && is_first_visit(state_folder(), &view.which.scenario);
     let show = Show {
         name: scenario.name.clone(),
         title: scenario.title.clone(),
-        look: [made.notes(&opened), scenario.look.iter().cloned().collect()].concat().join(" "),
+        look: [prepared.notes(&opened), scenario.look.iter().cloned().collect()].concat().join(" "),
         seed: Some(scenario.plan.seed),
         questions,
         asking,
@@ -81,8 +85,8 @@ pub fn view(registry: &Registry, view: &View, color: Color) -> Result<Exit, CliE
         start,
         ascii: view.ascii || config.ascii,
         theme: theme(view.theme, config, color),
-        command_run: made.command("run", &[]),
-        command_view: made.command("view", &[]),
+        command_run: prepared.command("run", &[]),
+        command_view: prepared.command("view", &[]),
         source: scenario.text().to_owned(),
         lesson: lesson(scenario),
         promises: promises(scenario),
@@ -90,7 +94,7 @@ pub fn view(registry: &Registry, view: &View, color: Color) -> Result<Exit, CliE
         session: opened.session,
     };
     let viewed = if is_first { pessimist_tui::view_first(show) } else { pessimist_tui::view(show) };
-    keeper.finish();
+    writer.finish();
     viewed?;
     Ok(Exit::Met)
 }
@@ -101,11 +105,6 @@ fn theme(asked: Option<Theme>, config: config::Config, color: Color) -> Theme {
         true => asked.or(config.theme).unwrap_or_default(),
         false => Theme::None,
     }
-}
-
-/// Returns the folder for the user's saved files: the XDG state folder.
-fn state_folder() -> Result<PathBuf, String> {
-    user_folder("XDG_STATE_HOME", ".local/state").ok_or("neither XDG_STATE_HOME nor HOME is set".to_owned())
 }
 
 /// Opens another system's log in the debugger.
@@ -139,9 +138,121 @@ pub fn view_log(view: &View, color: Color) -> Result<Exit, CliError> {
 /// Returns the event at which to start. Logs contain no times.
 fn start(text: &str, session: &LogSession) -> Result<EventId, CliError> {
     if text.starts_with('e') {
-        return event(text, session.trace().len());
+        return parse_event(text, session.trace().len());
     }
     Err(CliError::usage(format!(
         "expected an event such as e131, found {text:?}: logs of other systems have no times"
     )))
+}
+
+/// Returns a lesson's text: title, description, source, simplifications and questions.
+fn lesson(scenario: &Scenario) -> Vec<String> {
+    let paragraphs = [
+        Some(scenario.title.clone()),
+        scenario.look.clone(),
+        scenario.source.as_ref().map(|source| format!("From: {source}.")),
+        scenario.simplified.as_ref().map(|simplified| format!("Simplified: {simplified}")),
+    ];
+    let questions = scenario.questions.iter().map(|question| format!("? {}", question.text()));
+    paragraphs.into_iter().flatten().chain(questions).collect()
+}
+
+/// Returns the promises that the scenario expects to hold or to be broken, each with its description.
+fn promises(scenario: &Scenario) -> Vec<(String, String)> {
+    let named = scenario.expect.iter().flat_map(|expectation| match &expectation.claim {
+        Claim::Holds(property) | Claim::Violated(property) => property.parts(),
+        _ => &[],
+    });
+    let mut promises: Vec<(String, String)> = Vec::new();
+    for property in named {
+        let described = (property.name().to_owned(), property.promise().to_owned());
+        if !promises.contains(&described) {
+            promises.push(described);
+        }
+    }
+    promises
+}
+
+/// Returns the questions that came up in the run, including the answers to questions about many seeds.
+pub fn questions(prepared: &PreparedRun, opened: &RecordedRun) -> Vec<Question> {
+    let moments = opened.session.moments();
+    let asked = prepared.questions(opened, &[]).into_iter().zip(moments);
+    let question = |(asked, moment): (pessimist_explain::Asked, &pessimist_scenario::Moment)| Question {
+        answer: asked
+            .answer
+            .or_else(|| prepared.answer_from_many_runs(&prepared.scenario.questions[moment.question])),
+        topic: Topic::Lesson,
+        shown: answered_at(opened, &prepared.scenario.questions[moment.question], asked.before),
+        text: asked.text,
+        options: asked.options,
+        because: asked.because,
+        before: asked.before,
+    };
+    asked.map(question).collect()
+}
+
+pub fn mark(violation: &Violation) -> Mark {
+    let promised = format!("promised: {}", violation.promise.promise());
+    Mark {
+        event: violation.event,
+        headline: format!("{}: {}", violation.promise, violation.headline),
+        lines: std::iter::once(promised).chain(violation.seen.clone()).chain(violation.insight.clone()).collect(),
+    }
+}
+
+/// Records a visit to a scenario in a file of the state folder, one name per line, and returns whether it is the first.
+fn is_first_visit(folder: Result<PathBuf, String>, scenario: &str) -> bool {
+    let Ok(folder) = folder else { return true };
+    let (file, name) = (folder.join("visited"), visit_name(scenario));
+    let known = fs::read(&file).unwrap_or_default();
+    if String::from_utf8_lossy(&known).lines().any(|line| line == name) {
+        return false;
+    }
+    // A failure only means that the next visit counts as the first again.
+    let _ = append_visit(&file, &name);
+    true
+}
+
+/// Returns the name of a built-in scenario, or the absolute path of a file.
+fn visit_name(scenario: &str) -> String {
+    let path = fs::canonicalize(scenario).ok().filter(|path| path.is_file());
+    path.map_or_else(|| scenario.to_owned(), |path| path.display().to_string()).replace('\n', " ")
+}
+
+fn append_visit(file: &Path, name: &str) -> std::io::Result<()> {
+    if let Some(folder) = file.parent() {
+        fs::create_dir_all(folder)?;
+    }
+    OpenOptions::new().append(true).create(true).open(file)?.write_all(format!("{name}\n").as_bytes())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_first_visit_to_a_scenario_counts_as_first() {
+        let folder = std::env::temp_dir().join(format!("pessimist-visits-{}", std::process::id()));
+        let first = |scenario: &str| is_first_visit(Ok(folder.join("state")), scenario);
+        assert!(first("raft/leader-crash") && !first("raft/leader-crash"));
+        assert!(first("raft/stale-read") && !first("raft/stale-read") && !first("raft/leader-crash"));
+        // Different paths to a file count as the same file.
+        let file = folder.join("mine.ron");
+        fs::write(&file, "").expect("the folder is there");
+        assert!(first(&file.display().to_string()));
+        assert!(!first(&folder.join("state/../mine.ron").display().to_string()));
+        fs::remove_dir_all(&folder).expect("it is ours");
+    }
+
+    #[test]
+    fn without_a_state_folder_every_visit_counts_as_first() {
+        let file = std::env::temp_dir().join(format!("pessimist-no-folder-{}", std::process::id()));
+        fs::write(&file, "").expect("it can be written");
+        for folder in [Err("neither is set".to_owned()), Ok(file.join("state"))] {
+            assert!(
+                is_first_visit(folder.clone(), "raft/leader-crash") && is_first_visit(folder, "raft/leader-crash")
+            );
+        }
+        fs::remove_file(&file).expect("it is ours");
+    }
 }

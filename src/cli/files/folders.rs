@@ -1,9 +1,23 @@
-//! The folder with Pessimist's sources, with which `new` and `grade` build crates.
+//! The folders for the user's own files, and the one with Pessimist's sources, with which `new` and `grade` build crates.
 
 use crate::error::CliError;
 use pessimist_course::Sources;
 use std::io;
 use std::path::{Path, PathBuf};
+
+/// Returns Pessimist's folder in an XDG base directory, which is named by `variable` or else lies below the home folder. The XDG
+/// specification says that a relative path in such a variable is invalid and has to be ignored.
+pub fn user_folder(variable: &str, below_home: &str) -> Option<PathBuf> {
+    let named = std::env::var_os(variable).map(PathBuf::from).filter(|path| path.is_absolute());
+    let base = named.or_else(|| Some(std::env::home_dir().filter(|home| home.is_absolute())?.join(below_home)))?;
+    Some(base.join("pessimist"))
+}
+
+/// Returns the folder for scores, visits and saved branches, or the reason why there is none.
+#[cfg(feature = "tui")]
+pub fn state_folder() -> Result<PathBuf, String> {
+    user_folder("XDG_STATE_HOME", ".local/state").ok_or("neither XDG_STATE_HOME nor HOME is set".to_owned())
+}
 
 /// Returns the folder that this program was built in. In a checkout, this layer is a crate in a subfolder; in an archive it is not.
 fn built_in() -> &'static Path {

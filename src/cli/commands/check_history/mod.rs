@@ -1,21 +1,102 @@
 //! `check-history`: checks whether a history recorded by another system's test is linearizable. Transactions have a module of their own.
 
-use super::check_transactions::check_transactions;
-use super::history_file::{counted, name, text_of, wrong_file};
-use crate::arguments::{CheckHistory, Model, Plain};
+mod transactions;
+
+use crate::arguments::Plain;
 use crate::error::{CliError, Exit};
-use crate::interrupts::{heeding, interrupted};
-use crate::output::print;
+use crate::output::{print, quoted};
+use crate::progress::{interrupted, interruptible};
+use clap::{Args, ValueEnum};
 use pessimist_check::Property;
 use pessimist_check::client_history::{Budget, Call, Conflict, Judgement, Places, linearizable, pages};
 use pessimist_check::internal::{Counter, read_counter};
 use pessimist_check::recorded::{Initial, Kind, Mistake, Recorded, read};
 use pessimist_node::{SimSpan, SortedSet};
+use pessimist_trace::internal::{count_of, decoded_leniently};
 use serde_json::json;
 use std::borrow::Cow;
+use std::io::Read;
+use std::path::PathBuf;
+use transactions::check_transactions;
 
 /// Maximum number of states to visit while trying another model. Our choice: about a second.
 const ADVICE_STATES: u64 = 200_000;
+
+/// Maximum size of a history.
+const MAX_BYTES: u64 = 1 << 28;
+
+#[derive(Args, Debug)]
+#[command(
+    after_help = "Exit codes: 0 linearizable, or the isolation level holds; 1 not; 4 not decided; 3 the file is wrong.\n\n\
+    How Jepsen logs and EDN are read:\n\
+    \x20 :ok     it took effect\n\
+    \x20 :fail   it took no effect, for any reason: it constrains nothing\n\
+    \x20 :info   it may take effect at any later time, or never\n\
+    \x20 :drain  stands for dequeues until the queue is empty\n\
+    \x20 nil     from a read: there was no value; from a dequeue: the queue was empty"
+)]
+pub struct CheckHistory {
+    /// A Jepsen log or an EDN history; - for standard input
+    #[arg(value_name = "FILE")]
+    pub file: PathBuf,
+    /// The type of the object; each key is checked separately
+    #[arg(long, value_name = "M")]
+    pub model: Model,
+    /// The isolation level that transactions must keep [default: report all levels; the exit code is that of strict-serializable]
+    #[arg(long, value_name = "LEVEL")]
+    pub isolation: Option<Level>,
+    /// Value of every key before the first operation, such as 0; for register, kv and counter. Without it, keys start without a value, and counters at 0
+    #[arg(long, value_name = "V", allow_hyphen_values = true)]
+    pub initial: Option<String>,
+    /// Maximum number of states to visit; beyond it, the history is undecided
+    #[arg(long, value_name = "N", default_value_t = 5_000_000, value_parser = clap::value_parser!(u64).range(1..))]
+    pub limit_states: u64,
+    /// Maximum time, such as 30s or 2m
+    #[arg(long, value_name = "T", default_value = "30s")]
+    pub limit_time: String,
+    /// Output format
+    #[arg(long, default_value = "text")]
+    pub format: Plain,
+}
+
+/// Object types that a recorded history can be checked against.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub enum Model {
+    /// :read :write :cas.
+    #[value(alias = "cas-register")]
+    Register,
+    /// :get :put :append :cas :delete, by key; appends build a text, or a list if reads return lists.
+    Kv,
+    /// :enqueue :dequeue :drain, first in, first out.
+    #[value(alias = "fifo-queue")]
+    Queue,
+    /// :enqueue :dequeue :drain, in any order.
+    #[value(alias = "unordered-queue")]
+    Bag,
+    /// :add :read.
+    Set,
+    /// :acquire :release; only the holder can release it.
+    Lock,
+    /// :acquire :release; any process can release it.
+    Mutex,
+    /// Transactions, as Elle reads them: [[:append :x 1] [:r :x [1]]] or [[:w :x 1] [:r :x 1]].
+    Txn,
+    /// :add :read, of whole numbers; a read returns the sum.
+    Counter,
+}
+
+/// Isolation levels of transactions, from the weakest to the strongest.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub enum Level {
+    /// Transactions read only what others have committed.
+    ReadCommitted,
+    /// Each transaction reads from one snapshot, and no update is lost.
+    SnapshotIsolation,
+    /// The transactions might have run one after another.
+    Serializable,
+    /// The same, each between its beginning and its end.
+    StrictSerializable,
+}
 
 /// The type of the keys of a history. Counters have a judge of their own.
 #[derive(Clone, Copy)]
@@ -45,27 +126,26 @@ pub fn check_history(check: &CheckHistory) -> Result<Exit, CliError> {
         Some(initial) => Cow::Owned(initial.before(&recorded.calls)),
         None => Cow::Borrowed(recorded.calls.as_slice()),
     };
-    #[expect(clippy::disallowed_types, reason = "the user set a limit of real time")]
-    let started = std::time::Instant::now();
-    let mut go_on = || !interrupted() && started.elapsed().as_nanos() < u128::from(limit.0);
+    let is_late = timer(limit);
+    let mut go_on = || !interrupted() && !is_late();
     let mut budget = Budget { states: check.limit_states, go_on: &mut go_on };
-    let judgement = heeding(|| match object {
+    let judgement = interruptible(|| match object {
         Object::Counter(counter) => counter.judge(&calls, &mut budget),
         Object::Other(kind) => linearizable(&calls, kind.meaning(), &mut budget),
     });
-    let ran_out = budget.states == 0;
-    let advice = heeding(|| advice(&calls, &judgement, object, &mut go_on));
+    let is_out_of_states = budget.states == 0;
+    let advice = interruptible(|| advice(&calls, &judgement, object, &mut go_on));
     if let (Judgement::Undecided { decided, keys, states }, true) = (&judgement, interrupted()) {
         return Err(CliError::interrupted(&format!(
             "{} visited; {decided} of {} linearizable, the rest undecided",
-            counted(*states as usize, "state"),
-            counted(*keys, "key")
+            count_of(*states as usize, "state"),
+            count_of(*keys, "key")
         )));
     }
-    let shown = Shown { check, object, recorded: &recorded, calls: &calls, advice, ran_out };
+    let report = HistoryReport { check, object, recorded: &recorded, calls: &calls, advice, is_out_of_states };
     print(&match check.format {
-        Plain::Text => shown.as_text(&judgement),
-        Plain::Json => shown.as_json(&judgement),
+        Plain::Text => report.as_text(&judgement),
+        Plain::Json => report.as_json(&judgement),
     })?;
     Ok(match judgement {
         Judgement::Explained { .. } => Exit::Met,
@@ -84,11 +164,11 @@ fn counter(check: &CheckHistory) -> Result<Counter, CliError> {
 fn recorded(check: &CheckHistory, object: Object) -> Result<(Option<Initial>, Recorded), CliError> {
     let wrong = |mistake: Mistake| CliError::usage(format!("--initial: {}\n{}", mistake.text, mistake.accepted));
     let (initial, recorded) = match object {
-        Object::Counter(_) => (None, read_counter(&text_of(check)?)),
+        Object::Counter(_) => (None, read_counter(&read_file(check)?)),
         Object::Other(kind) => {
             let initial =
                 check.initial.as_deref().map(|text| Initial::read(text, kind)).transpose().map_err(wrong)?;
-            (initial, read(&text_of(check)?, kind))
+            (initial, read(&read_file(check)?, kind))
         }
     };
     Ok((initial, recorded.map_err(|mistake| wrong_file(check, mistake))?))
@@ -101,11 +181,11 @@ struct Advice {
     condition: String,
 }
 
-/// Returns the likely cause of a conflict if it is not the system, but the question: the initial value or the model.
+/// Returns the likely cause of a conflict if it lies in the options instead of in the system: the initial value or the model.
 fn advice(calls: &[Call], judgement: &Judgement, object: Object, go_on: &mut dyn FnMut() -> bool) -> Option<Advice> {
     let (Judgement::Unexplained(conflict), Object::Other(kind)) = (judgement, object) else { return None };
     if let Some(initial) = Initial::likely(calls, conflict, kind) {
-        let option = format!("--initial {}", as_word(&initial.to_string()));
+        let option = format!("--initial {}", quoted(&initial.to_string(), "_-+.:/"));
         let condition =
             format!("if {} starts with {initial}: the first calls found it, and nobody had written it", conflict.key);
         return Some(Advice { option, condition });
@@ -122,18 +202,8 @@ fn advice(calls: &[Call], judgement: &Judgement, object: Object, go_on: &mut dyn
     fits.then(|| Advice { option: option.to_owned(), condition: condition.to_owned() })
 }
 
-/// Quotes a text for a shell if that is necessary.
-fn as_word(text: &str) -> String {
-    let is_plain = |c: char| c.is_ascii_alphanumeric() || "_-+.:/".contains(c);
-    if !text.is_empty() && text.chars().all(is_plain) {
-        text.to_owned()
-    } else {
-        format!("'{}'", text.replace('\'', r"'\''"))
-    }
-}
-
 /// A verdict, and the history that it is about.
-struct Shown<'a> {
+struct HistoryReport<'a> {
     check: &'a CheckHistory,
     object: Object,
     recorded: &'a Recorded,
@@ -141,31 +211,24 @@ struct Shown<'a> {
     calls: &'a [Call],
     advice: Option<Advice>,
     /// Whether the check stopped at the limit of states, rather than at the time limit.
-    ran_out: bool,
+    is_out_of_states: bool,
 }
 
-impl Shown<'_> {
+impl HistoryReport<'_> {
     fn as_text(&self, judgement: &Judgement) -> String {
-        let calls = &self.recorded.calls;
-        let clients: SortedSet<&str> = calls.iter().map(|call| &*call.client).collect();
-        let head = format!(
-            "{}: {}, {}, {}",
-            name(self.check),
-            self.recorded.form,
-            counted(calls.len(), "operation"),
-            counted(clients.len(), "process")
-        );
-        let told = match judgement {
+        let clients = self.recorded.calls.iter().map(|call| &*call.client).collect();
+        let head = heading(self.check, self.recorded.form, "operation", clients);
+        let verdict = match judgement {
             Judgement::Explained { calls, keys } => {
                 let each = if *keys > 1 { ", for each key separately" } else { "" };
                 format!(
                     "LINEARIZABLE  one order explains all {}{each}",
-                    counted(self.recorded_of(*calls), "operation")
+                    count_of(self.recorded_count(*calls), "operation")
                 )
             }
             Judgement::Unexplained(conflict) => self.page(conflict),
             Judgement::Undecided { decided, keys, states } => {
-                let (limit, more) = if self.ran_out {
+                let (limit, more) = if self.is_out_of_states {
                     ("--limit-states", format!("--limit-states {}", self.check.limit_states.saturating_mul(10)))
                 } else {
                     ("--limit-time", "--limit-time 10m".to_owned())
@@ -178,16 +241,16 @@ impl Shown<'_> {
                     "NOT DECIDED  stopped at {limit}, after {}\n  \
                      {decided} of {} linearizable, no conflict found in the rest\n\
                      {ranges}TRY  {more}",
-                    counted(*states as usize, "state"),
-                    counted(*keys, "key"),
+                    count_of(*states as usize, "state"),
+                    count_of(*keys, "key"),
                 )
             }
         };
-        format!("{head}\n{told}")
+        format!("{head}\n{verdict}")
     }
 
-    /// Returns the number of recorded calls among some that include the writes of the initial values.
-    fn recorded_of(&self, calls: usize) -> usize {
+    /// Subtracts the writes of the initial values from a number of calls.
+    fn recorded_count(&self, calls: usize) -> usize {
         calls - (self.calls.len() - self.recorded.calls.len())
     }
 
@@ -200,10 +263,10 @@ impl Shown<'_> {
     }
 
     fn page(&self, conflict: &Conflict) -> String {
-        let told = self.explanation(conflict);
-        let mut lines = vec![format!("BROKEN  Linearizable({}): {}", conflict.key, told.headline)];
+        let explanation = self.explanation(conflict);
+        let mut lines = vec![format!("BROKEN  Linearizable({}): {}", conflict.key, explanation.headline)];
         lines.extend(pages::wrapped("  promised  ", Property::Linearizable.promise()));
-        lines.extend(told.lines);
+        lines.extend(explanation.lines);
         if let Some(Advice { option, condition }) = &self.advice {
             lines.extend(pages::wrapped("TRY  ", &format!("{option}  {condition}")));
         }
@@ -212,13 +275,13 @@ impl Shown<'_> {
 
     fn as_json(&self, judgement: &Judgement) -> String {
         let calls = self.calls;
-        let mut told = match judgement {
+        let mut object = match judgement {
             Judgement::Explained { calls, keys } => json!({
-                "verdict": "linearizable", "operations": self.recorded_of(*calls), "keys": keys,
+                "verdict": "linearizable", "operations": self.recorded_count(*calls), "keys": keys,
             }),
             Judgement::Unexplained(conflict) => {
-                let one = |place: &usize| {
-                    let call = &calls[*place];
+                let one = |index: &usize| {
+                    let call = &calls[*index];
                     json!({
                         "process": call.client.trim_start_matches('p'),
                         "operation": call.op.to_string(),
@@ -240,8 +303,49 @@ impl Shown<'_> {
             }),
         };
         if let Some(advice) = &self.advice {
-            told["try"] = json!(advice.option);
+            object["try"] = json!(advice.option);
         }
-        told.to_string()
+        object.to_string()
     }
+}
+
+/// Returns the error for a mistake in the file.
+fn wrong_file(check: &CheckHistory, mistake: Mistake) -> CliError {
+    let line = mistake.line.map_or(String::new(), |line| format!(":{line}"));
+    CliError::wrong(format!("{}{line}: {}\n{}", file_name(check), mistake.text, mistake.accepted))
+}
+
+/// Reads the file, or standard input.
+fn read_file(check: &CheckHistory) -> Result<String, CliError> {
+    let file_name = file_name(check);
+    let wrong = |error| CliError::unreadable(&file_name, error);
+    let mut bytes = Vec::new();
+    let from: Box<dyn Read> = if check.file.as_os_str() == "-" {
+        Box::new(std::io::stdin())
+    } else {
+        Box::new(std::fs::File::open(&check.file).map_err(wrong)?)
+    };
+    from.take(MAX_BYTES + 1).read_to_end(&mut bytes).map_err(wrong)?;
+    if bytes.len() as u64 > MAX_BYTES {
+        return Err(CliError::wrong(format!("{file_name} is too large: a history can have at most 256 MiB")));
+    }
+    Ok(decoded_leniently(&bytes))
+}
+
+/// Returns the name of the file for messages.
+fn file_name(check: &CheckHistory) -> String {
+    if check.file.as_os_str() == "-" { "standard input".to_owned() } else { check.file.display().to_string() }
+}
+
+/// Returns the first line of the output. `clients` has the client of each operation or transaction.
+fn heading(check: &CheckHistory, form: impl std::fmt::Display, items: &str, clients: Vec<&str>) -> String {
+    let processes = clients.iter().collect::<SortedSet<_>>().len();
+    format!("{}: {form}, {}, {}", file_name(check), count_of(clients.len(), items), count_of(processes, "process"))
+}
+
+/// Returns a function that returns whether `limit` has passed since this call.
+fn timer(limit: SimSpan) -> impl Fn() -> bool {
+    #[expect(clippy::disallowed_types, reason = "the user set a limit of real time")]
+    let started = std::time::Instant::now();
+    move || started.elapsed().as_nanos() >= u128::from(limit.0)
 }

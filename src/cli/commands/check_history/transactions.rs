@@ -1,15 +1,16 @@
 //! `check-history --model txn`: checks which isolation levels a history of transactions keeps.
 
-use super::history_file::{counted, name, text_of, wrong_file};
-use crate::arguments::{CheckHistory, Level, Plain};
+use super::{CheckHistory, Level, heading, read_file, timer, wrong_file};
+use crate::arguments::Plain;
 use crate::error::{CliError, Exit};
-use crate::interrupts::{heeding, interrupted};
 use crate::output::print;
+use crate::progress::{interrupted, interruptible};
 use pessimist_check::client_history::Places;
 use pessimist_check::client_history::pages::wrapped;
 use pessimist_check::recorded::{RecordedTransactions, read_transactions};
 use pessimist_check::transactions::{Anomaly, Doubt, Isolation, Judge, Outcome, Transaction, Verdict, story};
-use pessimist_node::{SimSpan, SortedSet};
+use pessimist_node::SimSpan;
+use pessimist_trace::internal::count_of;
 use serde_json::{Map, Value, json};
 
 pub fn check_transactions(check: &CheckHistory, limit: SimSpan) -> Result<Exit, CliError> {
@@ -18,12 +19,10 @@ pub fn check_transactions(check: &CheckHistory, limit: SimSpan) -> Result<Exit, 
             "--initial is for register, kv and counter: the reads of transactions show the initial values",
         ));
     }
-    let recorded = read_transactions(&text_of(check)?).map_err(|mistake| wrong_file(check, mistake))?;
-    #[expect(clippy::disallowed_types, reason = "the user set a limit of real time")]
-    let started = std::time::Instant::now();
-    let is_late = || started.elapsed().as_nanos() >= u128::from(limit.0);
+    let recorded = read_transactions(&read_file(check)?).map_err(|mistake| wrong_file(check, mistake))?;
+    let is_late = timer(limit);
     let mut go_on = || !interrupted() && !is_late();
-    let verdicts = heeding(|| {
+    let verdicts = interruptible(|| {
         let judge = Judge::new(&recorded.transactions);
         match check.isolation.map(isolation) {
             Some(level) => vec![(level, judge.verdict(level, &mut go_on))],
@@ -31,12 +30,12 @@ pub fn check_transactions(check: &CheckHistory, limit: SimSpan) -> Result<Exit, 
         }
     });
     if interrupted() {
-        return Err(CliError::interrupted(&counted(recorded.transactions.len(), "transaction")));
+        return Err(CliError::interrupted(&count_of(recorded.transactions.len(), "transaction")));
     }
-    let shown = Shown { check, recorded: &recorded, verdicts: &verdicts, is_late: is_late() };
+    let report = HistoryReport { check, recorded: &recorded, verdicts: &verdicts, is_late: is_late() };
     print(&match check.format {
-        Plain::Text => shown.as_text(),
-        Plain::Json => shown.as_json().to_string(),
+        Plain::Text => report.as_text(),
+        Plain::Json => report.as_json().to_string(),
     })?;
     // The strongest level comes last.
     Ok(match verdicts.last() {
@@ -56,7 +55,7 @@ fn isolation(level: Level) -> Isolation {
 }
 
 /// The verdicts, and the history that they are about.
-struct Shown<'a> {
+struct HistoryReport<'a> {
     check: &'a CheckHistory,
     recorded: &'a RecordedTransactions,
     verdicts: &'a [(Isolation, Verdict)],
@@ -64,17 +63,10 @@ struct Shown<'a> {
     is_late: bool,
 }
 
-impl Shown<'_> {
+impl HistoryReport<'_> {
     fn as_text(&self) -> String {
-        let transactions = &self.recorded.transactions;
-        let clients: SortedSet<&str> = transactions.iter().map(|one| &*one.client).collect();
-        let mut lines = vec![format!(
-            "{}: {}, {}, {}",
-            name(self.check),
-            self.recorded.form,
-            counted(transactions.len(), "transaction"),
-            counted(clients.len(), "process")
-        )];
+        let clients = self.recorded.transactions.iter().map(|one| &*one.client).collect();
+        let mut lines = vec![heading(self.check, self.recorded.form, "transaction", clients)];
         if self.verdicts.len() > 1 {
             lines.extend(self.verdicts.iter().map(|(level, verdict)| format!("  {level:<19}  {}", word(verdict))));
         }
@@ -112,13 +104,11 @@ impl Shown<'_> {
         let (why, advice) = match doubt {
             Doubt::Ambiguous { writers, key, value } => {
                 let [one, other] = writers.map(|writer| self.recorded.transactions[writer].invoked.place);
-                let (place, places) = if self.recorded.has_lines { ("line", "lines") } else { ("entry", "entries") };
+                let (unit, units) = if self.recorded.has_lines { ("line", "lines") } else { ("entry", "entries") };
                 let sources = if one == other {
-                    format!(
-                        "one write of the transaction that began on {place} {one} is not its only possible source"
-                    )
+                    format!("one write of the transaction that began on {unit} {one} is not its only possible source")
                 } else {
-                    format!("the transactions that began on {places} {one} and {other} can have led to it")
+                    format!("the transactions that began on {units} {one} and {other} can have led to it")
                 };
                 (
                     format!("{key} was read with {value}, and {sources}"),
@@ -143,7 +133,7 @@ impl Shown<'_> {
     fn as_json(&self) -> Value {
         let transactions = &self.recorded.transactions;
         let levels = self.verdicts.iter().map(|(level, verdict)| (level.to_string(), json!(json_word(verdict))));
-        let mut told = json!({
+        let mut object = json!({
             "verdict": self.verdicts.last().map(|(_, verdict)| json_word(verdict)),
             "isolation": levels.collect::<Map<String, Value>>(),
             "transactions": transactions.len(),
@@ -165,15 +155,15 @@ impl Shown<'_> {
                     })
                 };
                 let story = story::of(transactions, anomaly, self.places());
-                told["broken"] = json!(level.to_string());
-                told["anomaly"] = json!(anomaly.name());
-                told["conflict"] = anomaly.transactions().iter().map(one).collect();
-                told["explanation"] = json!(story.lines);
+                object["broken"] = json!(level.to_string());
+                object["anomaly"] = json!(anomaly.name());
+                object["conflict"] = anomaly.transactions().iter().map(one).collect();
+                object["explanation"] = json!(story.lines);
             }
-            Some((level, Verdict::Undecided(doubt))) => told["explanation"] = json!(self.doubt(*level, doubt)),
+            Some((level, Verdict::Undecided(doubt))) => object["explanation"] = json!(self.doubt(*level, doubt)),
             _ => {}
         }
-        told
+        object
     }
 }
 

@@ -1,0 +1,206 @@
+//! Measures as dots with whiskers on a common axis: drawn with characters, or as a picture with a small panel for each measure.
+
+use super::results::{Candidates, mark};
+use pessimist_check::measures::{Figure, Summary, short};
+use pessimist_trace::{COLUMNS, escape_xml, wrap};
+use std::fmt::Write;
+
+/// Maximum number of steps between the ends.
+const STEPS: f64 = 4.0;
+/// Tolerance for rounding errors, as a part of a step.
+const SLACK: f64 = 1e-6;
+
+/// An axis between two round numbers.
+struct Scale {
+    low: f64,
+    high: f64,
+    step: f64,
+}
+
+impl Scale {
+    /// Returns an axis on which all intervals of a measure fit. It begins at zero unless all intervals would then lie in its upper half.
+    fn fitting(row: &[&Summary]) -> Self {
+        let intervals = row.iter().filter_map(|summary| summary.interval);
+        let ends = intervals.map(|interval| {
+            interval.bounds.map_or((interval.mean, interval.mean), |bounds| (bounds.low, bounds.high))
+        });
+        let (low, high) =
+            ends.fold((f64::INFINITY, 0.0), |(low, high): (f64, f64), (from, to)| (low.min(from), high.max(to)));
+        let low = if low < high / 2.0 || low >= high { 0.0 } else { low };
+        let high = if high > low { high } else { low + 1.0 };
+        // Returns the number of the last step at or below `low` and of the first at or above `high`. `SLACK` absorbs rounding errors: 100
+        // is two steps of 50.
+        let ends = |step: f64| ((low / step + SLACK).floor(), (high / step - SLACK).ceil());
+        let steps = (0..).flat_map(|power| [1.0, 2.0, 5.0].map(|digit: f64| digit * 1e-6 * 10f64.powi(power)));
+        let fits = |step: &f64| ends(*step).1 - ends(*step).0 <= STEPS;
+        let step = steps.into_iter().find(fits).unwrap_or(1.0);
+        let (first, last) = ends(step);
+        Scale { low: first * step, high: last * step, step }
+    }
+
+    /// Returns the round numbers along the axis.
+    fn ticks(&self) -> Vec<f64> {
+        let count = ((self.high - self.low) / self.step).round() as u32;
+        (0..=count).map(|index| self.low + f64::from(index) * self.step).collect()
+    }
+
+    /// Returns a value's position, from 0 to 1.
+    fn position(&self, value: f64) -> f64 {
+        (value - self.low) / (self.high - self.low)
+    }
+}
+
+/// Width of a measure's line, in characters.
+const PLOT_WIDTH: usize = 60;
+
+/// The characters for a dot and its whiskers: the line, its ends, the mean.
+struct Glyphs {
+    line: char,
+    left: char,
+    right: char,
+    mean: char,
+}
+
+const ASCII: Glyphs = Glyphs { line: '-', left: '|', right: '|', mean: 'o' };
+const UNICODE: Glyphs = Glyphs { line: '\u{2500}', left: '\u{251c}', right: '\u{2524}', mean: '\u{25cf}' };
+
+/// Returns a block for each measure: a line for each scenario or variant, on a common scale.
+pub fn plot(candidates: &Candidates, ascii: bool) -> Vec<String> {
+    let glyphs = if ascii { ASCII } else { UNICODE };
+    let (drawn_figures, same) = candidates.drawn();
+    let mut lines = Vec::new();
+    for (figure, row) in drawn_figures {
+        let scale = Scale::fitting(&row);
+        let low = short(scale.low);
+        lines.push(figure.words.to_owned());
+        lines.push(format!("     {low}{:>width$}", short(scale.high), width = PLOT_WIDTH - low.len()));
+        for (candidate, summary) in candidates.all.iter().zip(&row) {
+            let mean = summary.interval.map_or_else(|| "-".to_owned(), |interval| short(interval.mean));
+            let line = format!(
+                "  {:<3}{}  {mean} {}",
+                candidate.letter,
+                whiskers(summary, &scale, &glyphs),
+                mark(row[0], summary)
+            );
+            lines.push(line.trim_end().to_owned());
+        }
+    }
+    lines.extend(same.iter().flat_map(|same| wrap(same, COLUMNS, COLUMNS)));
+    lines
+}
+
+fn whiskers(summary: &Summary, scale: &Scale, glyphs: &Glyphs) -> String {
+    let mut cells = vec![' '; PLOT_WIDTH];
+    let Some(interval) = summary.interval else { return cells.into_iter().collect() };
+    let column =
+        |value: f64| ((scale.position(value) * (PLOT_WIDTH - 1) as f64).round() as usize).min(PLOT_WIDTH - 1);
+    if let Some(bounds) = interval.bounds {
+        let (left, right) = (column(bounds.low), column(bounds.high));
+        cells[left..=right].fill(glyphs.line);
+        (cells[left], cells[right]) = (glyphs.left, glyphs.right);
+    }
+    cells[column(interval.mean)] = glyphs.mean;
+    cells.into_iter().collect()
+}
+
+const MARGIN: f64 = 16.0;
+const PANELS_A_ROW: usize = 3;
+const PANEL: f64 = 300.0;
+const GAP: f64 = 20.0;
+/// Height of one row in a panel.
+const ROW: f64 = 24.0;
+/// Space above a panel's rows for its title, and below them for its axis.
+const HEAD: f64 = 26.0;
+const FOOT: f64 = 32.0;
+/// Start and length of a panel's line; the number is to its right.
+const LEFT: f64 = 30.0;
+const LENGTH: f64 = 200.0;
+
+/// Letters identify the rows, so colours carry no meaning alone. Most colour-blind people can tell these apart (Okabe and Ito).
+const COLOURS: [&str; 6] = ["#0072b2", "#d55e00", "#009e73", "#cc79a7", "#8a6d00", "#444444"];
+
+const STYLE: &str = "\
+text{font:12px ui-monospace,Menlo,Consolas,monospace;fill:#111}.title{font-size:17px;font-weight:bold}
+.figure{font-size:13px;font-weight:bold}.number{text-anchor:end}.tick{font-size:10px;fill:#555;text-anchor:middle}
+.note{font-size:11px;fill:#444}.grid{stroke:#ddd}.axis{stroke:#777}.whisker{stroke-width:2.2;fill:none}";
+
+/// Returns the picture as a complete SVG file.
+pub fn svg(candidates: &Candidates) -> String {
+    let (figures, same) = candidates.drawn();
+    let legend = 52.0 + 18.0 * candidates.all.len() as f64;
+    let height = HEAD + ROW * candidates.all.len() as f64 + FOOT;
+    let rows = figures.len().div_ceil(PANELS_A_ROW) as f64;
+    let width = 2.0 * MARGIN + PANELS_A_ROW as f64 * PANEL + (PANELS_A_ROW - 1) as f64 * GAP;
+    let bottom = legend + rows * (height + GAP);
+    let whole = bottom + 62.0;
+    let mut page = format!(
+        "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width:.0}\" height=\"{whole:.0}\" viewBox=\"0 0 {width:.0} {whole:.0}\">\n\
+         <style>{STYLE}</style>\n<rect width=\"100%\" height=\"100%\" fill=\"#fff\"/>\n"
+    );
+    text(&mut page, "title", MARGIN, 30.0, &format!("Compared over {}", candidates.seeds()));
+    for (index, line) in candidates.legend().iter().enumerate() {
+        let y = 56.0 + 18.0 * index as f64;
+        let _ = writeln!(
+            page,
+            "<circle cx=\"{:.1}\" cy=\"{:.1}\" r=\"4.5\" fill=\"{}\"/>",
+            MARGIN + 5.0,
+            y - 4.0,
+            colour(index)
+        );
+        text(&mut page, "world", MARGIN + 18.0, y, line);
+    }
+    for (index, (figure, row)) in figures.iter().enumerate() {
+        let (x, y) = ((index % PANELS_A_ROW) as f64 * (PANEL + GAP), (index / PANELS_A_ROW) as f64 * (height + GAP));
+        let _ = writeln!(page, "<g transform=\"translate({:.1} {:.1})\">", MARGIN + x, legend + y);
+        panel(&mut page, candidates, figure, row);
+        page.push_str("</g>\n");
+    }
+    let note = "Dot: the mean of the runs. Whiskers: the 95 % confidence interval (Student's t; for shares of runs, Wilson's).";
+    text(&mut page, "note", MARGIN, bottom + 12.0, note);
+    if candidates.all.len() > 1 {
+        let note = "> <  larger or smaller than in A, and the two intervals do not overlap.";
+        text(&mut page, "note", MARGIN, bottom + 28.0, note);
+    }
+    text(&mut page, "note", MARGIN, bottom + 44.0, &same.unwrap_or_default());
+    page + "</svg>\n"
+}
+
+fn colour(index: usize) -> &'static str {
+    COLOURS[index % COLOURS.len()]
+}
+
+fn panel(page: &mut String, candidates: &Candidates, figure: &Figure, row: &[&Summary]) {
+    let scale = Scale::fitting(row);
+    let at = |value: f64| LEFT + LENGTH * scale.position(value);
+    let bottom = HEAD + ROW * row.len() as f64;
+    text(page, "figure", 0.0, 14.0, figure.words);
+    for tick in scale.ticks() {
+        let _ = writeln!(page, "<path class=\"grid\" d=\"M{0:.1} {HEAD}V{bottom:.1}\"/>", at(tick));
+        text(page, "tick", at(tick), bottom + 14.0, &short(tick));
+    }
+    let _ = writeln!(page, "<path class=\"axis\" d=\"M{LEFT} {bottom:.1}H{:.1}\"/>", LEFT + LENGTH);
+    for (index, summary) in row.iter().enumerate() {
+        let (y, colour) = (HEAD + ROW * (index as f64 + 0.5), colour(index));
+        text(page, "world", 4.0, y + 4.0, &candidates.all[index].letter);
+        let Some(interval) = summary.interval else {
+            text(page, "number", PANEL, y + 4.0, "-  ");
+            continue;
+        };
+        let _ = write!(page, "<g stroke=\"{colour}\" fill=\"{colour}\">");
+        if let Some(bounds) = interval.bounds.filter(|bounds| bounds.low < bounds.high) {
+            let (low, high, top, foot) = (at(bounds.low), at(bounds.high), y - 5.0, y + 5.0);
+            let path = format!("M{low:.1} {top:.1}V{foot:.1}M{low:.1} {y:.1}H{high:.1}M{high:.1} {top:.1}V{foot:.1}");
+            let _ = write!(page, "<path class=\"whisker\" d=\"{path}\"/>");
+            let tooltip = format!("{} [{}, {}]", short(interval.mean), short(bounds.low), short(bounds.high));
+            let _ = write!(page, "<title>{tooltip}</title>");
+        }
+        let _ = writeln!(page, "<circle cx=\"{:.1}\" cy=\"{y:.1}\" r=\"4.5\"/></g>", at(interval.mean));
+        let number = format!("{} {:1}", short(interval.mean), mark(row[0], summary));
+        text(page, "number", PANEL, y + 4.0, &number);
+    }
+}
+
+fn text(page: &mut String, class: &str, x: f64, y: f64, words: &str) {
+    let words = escape_xml(words);
+    let _ = writeln!(page, "<text class=\"{class}\" x=\"{x:.1}\" y=\"{y:.1}\" xml:space=\"preserve\">{words}</text>");
+}

@@ -1,0 +1,439 @@
+//! `diff`: shows where two runs first differ, what followed from that, and what stayed the same.
+
+use crate::arguments::{Plain, Which};
+use crate::error::{CliError, Exit};
+use crate::output::{headed, print};
+use crate::prepared_run::PreparedRun;
+use crate::prepared_run::changes::RunWithHistory;
+use clap::Args;
+use pessimist_check::{Ruling, Verdict};
+use pessimist_explore::diff::{Difference, Ended, History, NONE, Side, compare, operations, weight};
+use pessimist_node::{EventId, SimTime};
+use pessimist_scenario::{RecordedRun, Registry, library};
+use pessimist_trace::internal::count_of;
+use pessimist_trace::{COLUMNS, EventKind, fact_words, grouped, wrap};
+use serde_json::{Value, json};
+use std::path::Path;
+
+#[derive(Args, Debug)]
+#[command(after_help = "Exit codes: 0 the runs are equal; 1 they differ.\n\
+    Events are matched by node, kind, content and occurrence, not by number or time.")]
+pub struct Diff {
+    /// A run: SCENARIO, SCENARIO@SEED or SCENARIO:VARIANT@SEED; or a trace written by run --format jsonl
+    #[arg(value_name = "A")]
+    pub a: String,
+    /// The run to compare it with
+    #[arg(value_name = "B", required_unless_present = "seeds", conflicts_with = "seeds")]
+    pub b: Option<String>,
+    /// Compare two seeds of A
+    #[arg(long, value_name = "M,N", value_delimiter = ',')]
+    pub seeds: Vec<u64>,
+    /// Output format
+    #[arg(long, default_value = "text")]
+    pub format: Plain,
+}
+
+pub fn diff(registry: &Registry, diff: &Diff) -> Result<Exit, CliError> {
+    let first = RunName::parse(&diff.a)?;
+    let (first, second) = match (&diff.b, diff.seeds.as_slice()) {
+        (Some(b), _) => (first, RunName::parse(b)?),
+        (None, &[one, other]) if first.seed.is_none() => (first.with_seed(one), first.with_seed(other)),
+        (None, [_, _]) => return Err(CliError::usage(format!("{} already names a seed: leave out --seeds", diff.a))),
+        (None, _) => return Err(CliError::usage("--seeds expects two seeds, such as 3,7")),
+    };
+    let (a, b) = rayon::join(|| first.run(registry), || second.run(registry));
+    let (a, b) = (a?, b?);
+    match diff.format {
+        Plain::Text => print(&comparison_lines(&a, &b).join("\n"))?,
+        Plain::Json => print(&as_json(&a, &b).to_string())?,
+    }
+    Ok(if a.lines_digest == b.lines_digest { Exit::Met } else { Exit::Broken })
+}
+
+/// The user's name for a run: a scenario, optionally with a variant and a seed, or a trace.
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct RunName {
+    scenario: String,
+    variant: Option<String>,
+    seed: Option<u64>,
+}
+
+impl RunName {
+    /// Parses `SCENARIO`, `SCENARIO@SEED`, `SCENARIO:VARIANT` or `SCENARIO:VARIANT@SEED`. If a scenario or file has the complete text as
+    /// its name, it is used.
+    fn parse(text: &str) -> Result<RunName, CliError> {
+        let is_there = |name: &str| library::find(name).is_some() || Path::new(name).exists();
+        let whole = |name: &str, seed| RunName { scenario: name.to_owned(), variant: None, seed };
+        if is_there(text) {
+            return Ok(whole(text, None));
+        }
+        let help = "write a run as  SCENARIO@SEED  or  SCENARIO:VARIANT@SEED";
+        let not_a_seed = |seed| CliError::usage(format!("{text}: expected a seed, found {seed:?}\n{help}"));
+        let (name, seed) = match text.rsplit_once('@') {
+            Some((name, seed)) => (name, Some(seed.parse().map_err(|_| not_a_seed(seed))?)),
+            None => (text, None),
+        };
+        Ok(match name.rsplit_once(':') {
+            Some((scenario, variant)) if !is_there(name) => {
+                RunName { scenario: scenario.to_owned(), variant: Some(variant.to_owned()), seed }
+            }
+            _ => whole(name, seed),
+        })
+    }
+
+    /// Runs it, or reads its trace.
+    fn run(&self, registry: &Registry) -> Result<ComparedRun, CliError> {
+        let RunName { scenario, variant, seed } = self.clone();
+        let prepared = PreparedRun::compared(registry, &Which { scenario, variant, seed, but: Vec::new() })?;
+        let recorded = RunWithHistory::record(prepared)?;
+        recorded.prepared.note_cut_short();
+        Ok(ComparedRun::from_run(recorded))
+    }
+
+    fn with_seed(&self, seed: u64) -> RunName {
+        RunName { seed: Some(seed), ..self.clone() }
+    }
+}
+
+/// Maximum number of events to show that only one run has.
+const MAX_OWN_EVENTS: usize = 8;
+
+/// One of the two runs in a comparison.
+pub struct ComparedRun {
+    name: String,
+    history: History,
+    /// The digest that `run` shows. Older traces can show a different digest for the same run.
+    digest: String,
+    /// The digest of its event lines: equal if and only if the runs are equal.
+    lines_digest: String,
+    verdicts: Vec<ClaimVerdict>,
+    prepared: PreparedRun,
+    opened: RecordedRun,
+}
+
+/// A verdict, in the form that comparisons use.
+struct ClaimVerdict {
+    claim: String,
+    ruling: Ruling,
+    text: String,
+}
+
+impl ComparedRun {
+    pub fn from_run(recorded: RunWithHistory) -> ComparedRun {
+        let RunWithHistory { prepared, opened, history, lines_digest } = recorded;
+        let verdict = |(ruling, verdict): (Ruling, Verdict)| ClaimVerdict {
+            claim: format!("{:?}", verdict.claim),
+            ruling,
+            text: verdict.text,
+        };
+        ComparedRun {
+            name: prepared.called(),
+            digest: opened.session.digest().unwrap_or_default().to_owned(),
+            verdicts: prepared.rulings(&opened).into_iter().map(verdict).collect(),
+            history,
+            lines_digest,
+            prepared,
+            opened,
+        }
+    }
+
+    /// Describes an event in a few words.
+    fn words(&self, event: u32) -> String {
+        fact_words(self.opened.session.trace(), EventId(event))
+    }
+
+    fn time(&self, event: u32) -> SimTime {
+        SimTime(self.history.events[event as usize].time)
+    }
+
+    /// Formats an event: `  0.169     n3 LEADS term 1                                    e31`
+    fn line(&self, event: u32) -> String {
+        let id = EventId(event).to_string();
+        let mark = match weight(&self.history, event) {
+            9 => '!',
+            8 => '*',
+            _ => ' ',
+        };
+        let head = format!("  {}  {mark}  {}", seconds(self.time(event)), shortened(&self.words(event)));
+        format!("{head:<width$} {id}", width = COLUMNS - 12)
+    }
+
+    fn command(&self, command: &str, more: &[&str]) -> String {
+        self.prepared.command(command, more)
+    }
+}
+
+/// Returns the word for a ruling that precedes its text.
+fn ruling_word(ruling: Ruling) -> &'static str {
+    match ruling {
+        Ruling::Held => "held",
+        Ruling::Broken => "BROKEN",
+        _ => "not judged",
+    }
+}
+
+/// Returns the verdicts that are equal in both runs, and the pairs that differ.
+fn verdicts<'a>(
+    a: &'a ComparedRun,
+    b: &'a ComparedRun,
+) -> (Vec<&'a ClaimVerdict>, Vec<(&'a ClaimVerdict, &'a ClaimVerdict)>) {
+    let mut left: Vec<&ClaimVerdict> = b.verdicts.iter().collect();
+    let mut pairs = Vec::new();
+    for verdict in &a.verdicts {
+        if let Some(index) = left.iter().position(|other| other.claim == verdict.claim) {
+            pairs.push((verdict, left.remove(index)));
+        }
+    }
+    let (same, other): (Vec<_>, Vec<_>) =
+        pairs.into_iter().partition(|(a, b)| ruling_word(a.ruling) == ruling_word(b.ruling));
+    (same.into_iter().map(|(a, _)| a).collect(), other)
+}
+
+/// Maximum number of differing operations, and of differing verdicts, to show.
+const MAX_ROWS: usize = 6;
+
+/// Shortens a text to fit on a line. Control characters are replaced, because a trace can contain any text.
+fn shortened(text: &str) -> String {
+    const MAX_LENGTH: usize = 55;
+    let plain = |letter: char| if letter.is_control() { '?' } else { letter };
+    match text.chars().count() {
+        ..=MAX_LENGTH => text.chars().map(plain).collect(),
+        _ => text.chars().map(plain).take(MAX_LENGTH - 2).collect::<String>() + "..",
+    }
+}
+
+/// Formats a time: `0.169`
+fn seconds(time: SimTime) -> String {
+    format!("{:>3}.{:03}", time.0 / 1_000_000_000, time.0 / 1_000_000 % 1000)
+}
+
+/// Formats a time exactly: `0.169372014`
+fn exact_seconds(time: SimTime) -> String {
+    format!("{}.{:09}", time.0 / 1_000_000_000, time.0 % 1_000_000_000)
+}
+
+/// Formats a duration with at most two decimals: `37.1 ms`.
+fn span(ns: u64) -> String {
+    let (unit, name) = match ns {
+        1_000_000_000.. => (1_000_000_000, "s"),
+        1_000_000.. => (1_000_000, "ms"),
+        1_000.. => (1_000, "us"),
+        _ => return format!("{ns} ns"),
+    };
+    let text = format!("{}.{:02}", ns / unit, ns % unit * 100 / unit);
+    format!("{} {name}", text.trim_end_matches('0').trim_end_matches('.'))
+}
+
+/// Returns the comparison for people.
+pub fn comparison_lines(a: &ComparedRun, b: &ComparedRun) -> Vec<String> {
+    let mut lines = heading(a, b);
+    if a.lines_digest == b.lines_digest {
+        lines.push(format!("EQUAL  both are the same run, event by event; digest {}", a.digest));
+        return lines;
+    }
+    let difference = compare(&a.history, &b.history, MAX_OWN_EVENTS);
+    let pair = [("A", a, b), ("B", b, a)];
+    lines.extend(first_difference(&difference, pair));
+    if difference.matched < a.history.events.len().max(b.history.events.len()) {
+        for ((letter, run, _), side) in pair.iter().zip(&difference.sides) {
+            lines.extend(only_in(letter, run, side));
+        }
+    }
+    lines.extend(outcomes(&difference, a, b));
+    lines.push(String::new());
+    lines.extend(headed("NEXT  ", next(&difference, pair)));
+    lines
+}
+
+fn heading(a: &ComparedRun, b: &ComparedRun) -> Vec<String> {
+    let width = a.name.len().max(b.name.len());
+    let line = |head: &str, letter: &str, run: &ComparedRun| {
+        let count = grouped(run.history.events.len() as u64);
+        format!("{head:<6}{letter}  {:<width$}  {count} events", run.name)
+    };
+    vec![line("DIFF", "A", a), line("", "B", b), String::new()]
+}
+
+fn first_difference(difference: &Difference, pair: [(&str, &ComparedRun, &ComparedRun); 2]) -> Vec<String> {
+    let same = grouped(difference.same_before as u64);
+    if difference.is_same_order() {
+        let mut lines = vec![format!("ONLY TIMES DIFFER: the same {same} events in the same order")];
+        if let Some(event) = difference.first_moved {
+            lines.push(format!("  first at {}: {}", EventId(event), shortened(&pair[0].1.words(event))));
+            lines.extend(
+                pair.iter().map(|(letter, run, _)| format!("  {letter}  {} s", exact_seconds(run.time(event)))),
+            );
+        }
+        return lines;
+    }
+    let mut lines = vec![format!("FIRST DIFFERENCE, after {same} equal events")];
+    for ((letter, run, other), side) in pair.iter().zip(&difference.sides) {
+        let Some(event) = side.parts_at else {
+            lines.push(format!("  {letter}  ends here"));
+            continue;
+        };
+        lines.push(format!("  {letter}{}", run.line(event)));
+        let other_letter = if *letter == "A" { "B" } else { "A" };
+        let in_other = match side.twins[event as usize] {
+            NONE => "never has it".to_owned(),
+            twin => {
+                let (here, there) = (run.time(event).0, other.time(twin).0);
+                let moved = match there.cmp(&here) {
+                    std::cmp::Ordering::Equal => "at the same instant".to_owned(),
+                    std::cmp::Ordering::Greater => format!("{} later", span(there - here)),
+                    std::cmp::Ordering::Less => format!("{} earlier", span(here - there)),
+                };
+                format!("has it as {}, {moved}", EventId(twin))
+            }
+        };
+        lines.push(format!("                 {other_letter} {in_other}"));
+    }
+    lines
+}
+
+/// Describes the events that only one run has: how many follow from the first one, their kinds, and the most important ones.
+fn only_in(letter: &str, run: &ComparedRun, side: &Side) -> Vec<String> {
+    let Some(first) = side.first_own else {
+        return vec![String::new(), format!("ONLY IN {letter}  nothing")];
+    };
+    let kinds = side.own.iter().map(|(kind, count)| in_words(*kind, *count)).collect::<Vec<_>>().join(", ");
+    let (own, in_future) = (side.own_events() as u64, side.in_future as u64);
+    let follow = match (own, in_future) {
+        // A network event has no causal future.
+        (1, _) | (_, 0) => String::new(),
+        (own, _) if in_future + 1 == own => format!(", all in the causal future of {}", EventId(first)),
+        _ => format!(", {} of them in the causal future of {}", grouped(in_future), EventId(first)),
+    };
+    let count = count_of(side.own_events(), "event");
+    let mut lines = vec![String::new(), format!("ONLY IN {letter}  {count}{follow}")];
+    if own > 1 {
+        lines.extend(wrap(&kinds, COLUMNS - 11, COLUMNS - 11).into_iter().map(|line| format!("           {line}")));
+    }
+    lines.extend(side.telling.iter().map(|event| run.line(*event)));
+    lines
+}
+
+fn in_words(kind: EventKind, count: usize) -> String {
+    let noun = match kind {
+        EventKind::Boot => "boot",
+        EventKind::Deliver => "arrival",
+        EventKind::TimerFired => "timer",
+        EventKind::SyncDone => "sync",
+        EventKind::Operation => "operation",
+        EventKind::Send => "sending",
+        EventKind::Lost => "loss",
+        EventKind::Fact => "fact",
+        EventKind::Fault => "fault",
+    };
+    count_of(count, noun)
+}
+
+/// Describes the outcomes that differ, and those that are the same.
+fn outcomes(difference: &Difference, a: &ComparedRun, b: &ComparedRun) -> Vec<String> {
+    let (alike, otherwise) = operations(&a.history, &b.history);
+    let (same_verdicts, other_verdicts) = verdicts(a, b);
+    let mut rows: Vec<[String; 3]> = Vec::new();
+    for [of_a, of_b] in &otherwise {
+        let either = of_a.as_ref().or(of_b.as_ref()).expect("one of the runs has it");
+        let answer =
+            |ended: &Option<Ended>| ended.as_ref().map_or_else(|| "not asked".to_owned(), |it| it.told.clone());
+        rows.push([format!("{} {}", either.client, either.asked), answer(of_a), answer(of_b)]);
+    }
+    let more = rows.len().saturating_sub(MAX_ROWS);
+    rows.truncate(MAX_ROWS);
+    let mut lines = Vec::new();
+    if !rows.is_empty() || !other_verdicts.is_empty() {
+        lines.extend([String::new(), "DIFFERENT OUTCOMES".to_owned()]);
+    }
+    let width = |column: usize| rows.iter().map(|row| row[column].len()).max().unwrap_or(0);
+    let (first, second) = (width(0), width(1));
+    lines.extend(rows.iter().map(|[what, of_a, of_b]| format!("  {what:<first$}   A {of_a:<second$}   B {of_b}")));
+    if more > 0 {
+        lines.push(format!("  and {} more operations", grouped(more as u64)));
+    }
+    for (of_a, of_b) in other_verdicts.iter().take(MAX_ROWS) {
+        lines.push(format!("  {}", of_a.claim));
+        for (letter, verdict) in [("A", of_a), ("B", of_b)] {
+            let head = format!("    {letter} {:<7}", ruling_word(verdict.ruling));
+            lines.extend(headed(&head, wrap(&verdict.text, COLUMNS - head.len(), COLUMNS - head.len())));
+        }
+    }
+    lines.extend([String::new(), "THE SAME IN BOTH".to_owned()]);
+    let (matched, still) = (difference.matched as u64, difference.at_same_instant as u64);
+    lines.push(format!("  {} events, {} of them at the same time", grouped(matched), grouped(still)));
+    let count: usize = alike.values().sum();
+    if count > 0 {
+        let how = alike.iter().map(|(how, count)| format!("{} {how}", grouped(*count as u64))).collect::<Vec<_>>();
+        lines.push(format!("  {} operations with the same outcome: {}", grouped(count as u64), how.join(", ")));
+    }
+    let count = |word: &str| same_verdicts.iter().filter(|verdict| ruling_word(verdict.ruling) == word).count();
+    let counts = ["held", "BROKEN", "not judged"].map(|word| (count(word), word.to_lowercase()));
+    let counts: Vec<String> =
+        counts.iter().filter(|(count, _)| *count > 0).map(|(n, how)| format!("{n} {how}")).collect();
+    if !counts.is_empty() {
+        lines.push(format!("  verdicts: {}", counts.join(", ")));
+    }
+    lines
+}
+
+/// Suggests commands: where to look in each run, and which event to ask about.
+fn next(difference: &Difference, pair: [(&str, &ComparedRun, &ComparedRun); 2]) -> Vec<String> {
+    let mut next = Vec::new();
+    for ((_, run, _), side) in pair.iter().zip(&difference.sides) {
+        let at = side.parts_at.or(side.first_own).or(difference.first_moved);
+        next.extend(at.map(|at| run.command("view", &["--at", &EventId(at).to_string()])));
+    }
+    // Suggests the most important event that `why` can explain; for equal importance, one in B, because B is compared with A.
+    let mut asked = Vec::new();
+    for (index, ((_, run, _), side)) in pair.iter().zip(&difference.sides).enumerate().rev() {
+        let kind = |event: &&u32| run.history.events[**event as usize].kind;
+        let at_a_node =
+            side.telling.iter().filter(|event| !matches!(kind(event), EventKind::Fault | EventKind::Lost));
+        let weigh = |event: &u32| (std::cmp::Reverse(weight(&run.history, *event)), 1 - index, *event);
+        asked.extend(at_a_node.map(weigh).min());
+    }
+    if let Some((_, index, event)) = asked.into_iter().min() {
+        next.push(pair[1 - index].1.command("why", &[&EventId(event).to_string()]));
+    }
+    next
+}
+
+fn as_json(a: &ComparedRun, b: &ComparedRun) -> Value {
+    let difference = compare(&a.history, &b.history, MAX_OWN_EVENTS);
+    let (alike, otherwise) = operations(&a.history, &b.history);
+    let (same_verdicts, other_verdicts) = verdicts(a, b);
+    let event =
+        |run: &ComparedRun, event: u32| json!({"event": event, "time": run.time(event).0, "words": run.words(event)});
+    let side = |run: &ComparedRun, side: &Side| {
+        json!({
+            "name": run.name,
+            "events": run.history.events.len(),
+            "digest": run.digest,
+            "first": side.parts_at.map(|at| event(run, at)),
+            "first_in_other": side.parts_at.map(|at| side.twins[at as usize]).filter(|twin| *twin != NONE),
+            "only_here": side.own_events(),
+            "first_only_here": side.first_own,
+            "in_its_future": side.in_future,
+            "kinds": side.own.iter().map(|(kind, count)| (kind.name().to_owned(), json!(count))).collect::<serde_json::Map<_, _>>(),
+            "shown": side.telling.iter().map(|id| event(run, *id)).collect::<Vec<_>>(),
+        })
+    };
+    let answer = |ended: &Option<Ended>| ended.as_ref().map(|ended| ended.told.clone());
+    let operation = |[of_a, of_b]: &[Option<Ended>; 2]| {
+        let either = of_a.as_ref().or(of_b.as_ref()).expect("one of the runs has it");
+        json!({"client": either.client, "asked": either.asked, "a": answer(of_a), "b": answer(of_b)})
+    };
+    let verdict_json = |it: &ClaimVerdict| json!({"holds": it.ruling == Ruling::Held, "judged": ruling_word(it.ruling) != "not judged", "text": it.text});
+    let verdict = |(a, b): &(&ClaimVerdict, &ClaimVerdict)| json!({"claim": a.claim, "a": verdict_json(a), "b": verdict_json(b)});
+    json!({
+        "equal": a.lines_digest == b.lines_digest,
+        "same_before": difference.same_before,
+        "only_times_differ": a.lines_digest != b.lines_digest && difference.is_same_order(),
+        "matched": difference.matched,
+        "at_same_instant": difference.at_same_instant,
+        "a": side(a, &difference.sides[0]),
+        "b": side(b, &difference.sides[1]),
+        "operations": {"alike": alike, "otherwise": otherwise.iter().map(operation).collect::<Vec<_>>()},
+        "verdicts": {"alike": same_verdicts.len(), "otherwise": other_verdicts.iter().map(verdict).collect::<Vec<_>>()},
+    })
+}

@@ -1,0 +1,254 @@
+//! `sweep`: runs many seeds on all cores, and lists the failing ones with the promise that each broke.
+
+use crate::arguments::{Plain, seeds};
+use crate::error::{CliError, Exit};
+use crate::files::input::load_by_name;
+use crate::output::{counted, invocation, print, seed_command};
+use crate::progress::{Progress, interrupted, interruptible, pool};
+use clap::Args;
+use pessimist_explore::coverage::Reached;
+use pessimist_explore::sweep;
+use pessimist_explore::sweep::{Asked, Ended, Failing, Gap, Header, Part, Recording, Swept};
+use pessimist_scenario::Registry;
+use serde_json::json;
+use std::ops::Range;
+use std::path::{Path, PathBuf};
+
+#[derive(Args, Debug)]
+pub struct Sweep {
+    /// A scenario file, - for standard input, or a built-in scenario such as raft/nemesis
+    #[arg(value_name = "SCENARIO")]
+    pub scenario: String,
+    /// One of the scenario's variants
+    #[arg(long, value_name = "V")]
+    pub variant: Option<String>,
+    /// The seeds from A up to B, without B
+    #[arg(long, value_name = "A..B", value_parser = seeds)]
+    pub seeds: Range<u64>,
+    /// Run only part i of n, to share a sweep among n machines; see merge
+    #[arg(long, value_name = "i/n", value_parser = part, requires = "out")]
+    pub partition: Option<Part>,
+    /// Maximum number of runs in parallel [default: all cores]
+    #[arg(long, value_name = "N")]
+    pub jobs: Option<usize>,
+    /// Save results to this file during the sweep; to resume, repeat the same command
+    #[arg(long, value_name = "FILE")]
+    pub out: Option<PathBuf>,
+    /// Report which kinds of states and faults the seeds reach
+    #[arg(long)]
+    pub coverage: bool,
+    /// Stop after N seeds in a row have reached no new kind of state or fault
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..), conflicts_with = "partition")]
+    pub until_quiet: Option<u64>,
+    /// Output format of the failing seeds
+    #[arg(long, default_value = "text")]
+    pub format: Plain,
+}
+
+/// Reads `3/16`.
+fn part(text: &str) -> Result<Part, String> {
+    let form = || format!("expected a part such as 3/16 (the third of sixteen), found {text:?}");
+    let (number, of) = text.split_once('/').ok_or_else(form)?;
+    let part = Part { number: number.parse().map_err(|_| form())?, of: of.parse().map_err(|_| form())? };
+    if part.of > MAX_PARTS {
+        return Err(format!("expected at most {MAX_PARTS} parts, found {}", part.of));
+    }
+    if !(1..=part.of).contains(&part.number) {
+        return Err(format!("expected a part from 1/{0} to {0}/{0}, found {text}", part.of));
+    }
+    Ok(part)
+}
+
+/// Maximum number of parts: our choice, as many as the largest job arrays have.
+const MAX_PARTS: u64 = 1_000_000;
+
+pub fn sweep(registry: &Registry, sweep: &Sweep) -> Result<Exit, CliError> {
+    let scenario = load_by_name(&sweep.scenario, sweep.variant.as_deref())?;
+    let runner = registry.prepare(&scenario)?;
+    let asked = Asked {
+        seeds: sweep.seeds.clone(),
+        part: sweep.partition.unwrap_or(Part::WHOLE),
+        coverage: sweep.coverage || sweep.until_quiet.is_some(),
+    };
+    let header = Header::new(&sweep.scenario, &scenario, &asked);
+    let mut swept = Swept::default();
+    let mut recording = match &sweep.out {
+        Some(path) => Some(resume(path, &header, &mut swept)?),
+        None => None,
+    };
+    let before = (swept.seeds, swept.events);
+    let pool = pool(sweep.jobs)?;
+    let bar = Progress::counting(asked.count(), "seeds").resumed_at(swept.seeds);
+    let ask = || {
+        bar.advance(1);
+        !interrupted()
+    };
+    let mut keep = |block: &sweep::Block| recording.as_mut().map_or(Ok(()), |recording| recording.keep(block));
+    let ended = interruptible(|| {
+        sweep::sweep((&scenario, runner.as_ref()), &asked, sweep.until_quiet, &mut swept, &pool, &ask, &mut keep)
+    });
+    bar.clear();
+    let ended = ended.map_err(|trouble| CliError::from_trouble(&scenario, trouble))?;
+    let seconds = bar.seconds();
+    let report = SweepReport { header: &header, swept: &swept, in_file: sweep.out.is_some() };
+    report.print(sweep.format)?;
+    if before.0 > 0 {
+        eprintln!("{} were already in the file", counted(before.0, "seed"));
+    }
+    let speed = (swept.events - before.1) as f64 / seconds / 1e6;
+    eprintln!("{seconds:.1} s, {speed:.2} million events a second, {} in parallel", pool.current_num_threads());
+    if ended == Ended::Interrupted {
+        let how_far = format!("{} of {} seeds are done", swept.seeds, asked.count());
+        return Err(CliError::interrupted(&format!("{how_far}\nRESUME  {}", resume_command(sweep, &asked, &swept))));
+    }
+    Ok(report.exit())
+}
+
+/// Opens a sweep's file and loads the results that it already contains.
+fn resume(path: &Path, header: &Header, swept: &mut Swept) -> Result<Recording, CliError> {
+    let (recording, blocks) = Recording::open(path, header).map_err(|why| {
+        let help = "The file is unchanged. Choose another file, or remove this one.";
+        CliError::wrong(format!("{} cannot be continued by this sweep: {why}\n{help}", path.display()))
+    })?;
+    blocks.into_iter().for_each(|block| swept.add(block));
+    Ok(recording)
+}
+
+/// Returns the command that runs the remaining seeds.
+fn resume_command(sweep: &Sweep, asked: &Asked, swept: &Swept) -> String {
+    let next = asked.blocks(swept.blocks).next().map_or(asked.seeds.end, |block| block.start);
+    // Only a file stores which seeds are done.
+    let first = if sweep.out.is_some() { asked.seeds.start } else { next };
+    let (seeds, part) = (format!("{first}..{}", asked.seeds.end), asked.part.to_string());
+    let quiet = sweep.until_quiet.map(|most| most.to_string());
+    let out = sweep.out.as_ref().map(|path| path.display().to_string());
+    let jobs = sweep.jobs.map(|jobs| jobs.to_string());
+    let mut words = vec!["sweep", sweep.scenario.as_str()];
+    let options = [
+        ("--variant", sweep.variant.as_deref()),
+        ("--seeds", Some(seeds.as_str())),
+        ("--partition", sweep.partition.map(|_| part.as_str())),
+        ("--until-quiet", quiet.as_deref()),
+        ("--jobs", jobs.as_deref()),
+        ("--out", out.as_deref()),
+    ];
+    words.extend(options.iter().filter_map(|(option, value)| Some([*option, (*value)?])).flatten());
+    if sweep.coverage {
+        words.push("--coverage");
+    }
+    if sweep.format == Plain::Json {
+        words.extend(["--format", "json"]);
+    }
+    invocation(&words)
+}
+
+/// Maximum number of failing seeds to print if a file contains them all, and of features that only one seed reached.
+const MAX_LISTED: usize = 20;
+
+/// The report on a sweep or on merged parts.
+pub struct SweepReport<'a> {
+    pub header: &'a Header,
+    pub swept: &'a Swept,
+    /// Whether a file contains all failing seeds.
+    pub in_file: bool,
+}
+
+impl SweepReport<'_> {
+    /// Returns success if no seed failed and every expectation had something to judge in at least one seed.
+    pub fn exit(&self) -> Exit {
+        if self.swept.is_as_expected() { Exit::Met } else { Exit::Broken }
+    }
+
+    pub fn print(&self, format: Plain) -> Result<(), CliError> {
+        match format {
+            Plain::Json => self.json(),
+            Plain::Text => self.text(),
+        }
+    }
+
+    /// Returns the start and the end of the seeds that were run. A whole sweep that stopped early has run only the first seeds.
+    fn seeds(&self) -> [u64; 2] {
+        let Asked { seeds, part, .. } = self.header.asked();
+        [seeds.start, if part == Part::WHOLE { seeds.start + self.swept.seeds } else { seeds.end }]
+    }
+
+    fn command(&self, seed: u64) -> String {
+        let Header { scenario, variant, .. } = self.header;
+        seed_command("run", scenario, variant.as_deref(), seed, &[])
+    }
+
+    fn text(&self) -> Result<(), CliError> {
+        let Swept { seeds, events, .. } = *self.swept;
+        let failing: Vec<&Failing> = self.swept.failed().collect();
+        let unjudged = (self.swept.failing.len() - failing.len()) as u64;
+        let listed = if self.in_file { MAX_LISTED } else { usize::MAX };
+        for Failing { seed, what } in failing.iter().take(listed) {
+            print(&format!("seed {seed}  {what}\n  {}", self.command(*seed)))?;
+        }
+        if failing.len() > listed {
+            print(&format!("and {} more, listed in the file", counted((failing.len() - listed) as u64, "seed")))?;
+        }
+        for Gap { claim, why, first, seeds: count } in self.swept.gaps() {
+            let which = if count == seeds { "in every seed" } else { &format!("in {count} of {seeds} seeds") };
+            print(&format!("NOTHING TO JUDGE {which}  {claim}: {why}\n  {}", self.command(first)))?;
+        }
+        let failed = failing.len() as u64;
+        let apart = if unjudged == 0 { String::new() } else { format!(", {unjudged} with nothing to judge") };
+        let ([start, end], part, met) = (self.seeds(), self.header.asked().part, seeds - failed - unjudged);
+        let part = if part == Part::WHOLE { String::new() } else { format!(", part {part}") };
+        print(&format!(
+            "{seeds} seeds ({start}..{end}{part}): {met} as expected, {failed} not{apart}; {events} events"
+        ))?;
+        self.swept.reached.as_ref().map_or(Ok(()), |reached| self.reached(reached))
+    }
+
+    /// Prints the number of features that the seeds reached, and those that only one seed reached.
+    fn reached(&self, reached: &Reached) -> Result<(), CliError> {
+        print(&format!(
+            "{} kinds of states and faults reached, no new one in the last {}",
+            reached.len(),
+            counted(self.swept.quiet, "seed")
+        ))?;
+        let once: Vec<_> = reached.once().collect();
+        if !once.is_empty() {
+            print(&format!("reached by one seed only: {}", once.len()))?;
+        }
+        for (feature, seed) in once.iter().take(MAX_LISTED) {
+            print(&format!("  seed {seed:<6} {feature}"))?;
+        }
+        if once.len() > MAX_LISTED {
+            print(&format!("  and {} more: --format json prints all", once.len() - MAX_LISTED))?;
+        }
+        Ok(())
+    }
+
+    fn json(&self) -> Result<(), CliError> {
+        let Swept { seeds, events, failing, reached, quiet, .. } = self.swept;
+        for one in failing {
+            let Failing { seed, what } = one;
+            let command = self.command(*seed);
+            let unjudged: Vec<_> =
+                one.unjudged().iter().map(|it| json!({"claim": it.claim, "why": it.why})).collect();
+            print(&match unjudged.is_empty() {
+                true => json!({"seed": seed, "failure": what, "command": command}).to_string(),
+                false => json!({"seed": seed, "nothing_to_judge": unjudged, "command": command}).to_string(),
+            })?;
+        }
+        let asked = self.header.asked();
+        let failed = self.swept.failed().count();
+        let mut summary = json!({"seeds": self.seeds(), "runs": seeds, "failing": failed, "events": events});
+        if failed < failing.len() {
+            summary["nothing_to_judge"] = json!(failing.len() - failed);
+        }
+        if asked.part != Part::WHOLE {
+            summary["part"] = json!([asked.part.number, asked.part.of]);
+        }
+        if let Some(reached) = reached {
+            let once = reached.once().map(|(feature, seed)| json!({"feature": feature.to_string(), "seed": seed}));
+            summary["features"] = json!(reached.len());
+            summary["quiet"] = json!(quiet);
+            summary["once"] = once.collect();
+        }
+        print(&summary.to_string())
+    }
+}
