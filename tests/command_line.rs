@@ -64,13 +64,13 @@ fn golden_traces() {
 fn golden_shrink() {
     let file = tempdir().join("small.ron");
     let path = file.to_str().expect("the path is UTF-8");
-    let told = stdout(&["shrink", "raft/forgotten-vote", "--jobs", "1"]);
+    let printed = stdout(&["shrink", "raft/forgotten-vote", "--jobs", "1"]);
     if all_cases() {
-        assert_eq!(told, stdout(&["shrink", "raft/forgotten-vote", "--jobs", "3"]));
+        assert_eq!(printed, stdout(&["shrink", "raft/forgotten-vote", "--jobs", "3"]));
     }
     assert_eq!(exit(&["shrink", "raft/forgotten-vote", "--jobs", "3", "--out", path]), 0);
     let text = std::fs::read_to_string(&file).expect("it was written");
-    insta::assert_snapshot!("shrink", format!("{told}\n{}", text.replace(path, "small.ron")));
+    insta::assert_snapshot!("shrink", format!("{printed}\n{}", text.replace(path, "small.ron")));
     assert_eq!(exit(&["run", path]), 0);
     assert_eq!(exit(&["shrink", path]), 0);
     assert_eq!(exit(&["shrink", "raft/happy-path"]), 1);
@@ -105,16 +105,16 @@ fn golden_reasons() {
         "why-not raft/majority-partition leader --at 1.5s",
         "why-not raft/figure-8 committed 2 --at e105",
     ];
-    let told = asked.map(|command| {
+    let printed = asked.map(|command| {
         let words: Vec<&str> = command.split(' ').collect();
-        let told = stdout(&words);
+        let printed = stdout(&words);
         assert!(
-            words.contains(&"json") || told.lines().all(|line| line.len() <= 80 || line.starts_with("A")),
-            "{told}"
+            words.contains(&"json") || printed.lines().all(|line| line.len() <= 80 || line.starts_with("A")),
+            "{printed}"
         );
-        format!("$ pessimist {command}\n{told}")
+        format!("$ pessimist {command}\n{printed}")
     });
-    insta::assert_snapshot!("reasons", told.join("\n"));
+    insta::assert_snapshot!("reasons", printed.join("\n"));
 }
 
 /// Covers searches that find a violation, find nothing, miss a goal, or reach a limit.
@@ -134,20 +134,20 @@ fn golden_searches() {
         ("explore tests/data/search-vacuous.ron --variant round", 1),
         ("explore raft/search-mutants --variant heartbeat-skips-consistency-check --format json", 0),
     ];
-    let told = asked.map(|(command, code)| {
+    let printed = asked.map(|(command, code)| {
         let words: Vec<&str> = command.split(' ').collect();
         let output = pessimist(&words);
-        let told = String::from_utf8(output.stdout).expect("the output is UTF-8");
-        assert_eq!(output.status.code(), Some(code), "{command}: {told}");
+        let printed = String::from_utf8(output.stdout).expect("the output is UTF-8");
+        assert_eq!(output.status.code(), Some(code), "{command}: {printed}");
         let is_fine = |line: &str| line.is_ascii() && (line.len() <= 80 || line.contains("pessimist "));
-        assert!(words.contains(&"json") || told.lines().all(is_fine), "{told}");
+        assert!(words.contains(&"json") || printed.lines().all(is_fine), "{printed}");
         if all_cases() || command.contains("one-timeout") {
             let again = pessimist(&[&words[..], &["--jobs", "1"]].concat());
-            assert_eq!(String::from_utf8_lossy(&again.stdout), told, "{command}, with one thread");
+            assert_eq!(String::from_utf8_lossy(&again.stdout), printed, "{command}, with one thread");
         }
-        format!("$ pessimist {command}\n{told}")
+        format!("$ pessimist {command}\n{printed}")
     });
-    insta::assert_snapshot!("searches", told.join("\n"));
+    insta::assert_snapshot!("searches", printed.join("\n"));
 }
 
 #[test]
@@ -207,9 +207,9 @@ fn stats_reads_an_exported_log() {
     let numbers: serde_json::Value = serde_json::from_str(&stdout(&["stats", name, "--format", "json"])).unwrap();
     let hosts: Vec<&String> = numbers["hosts"].as_object().expect("the hosts are an object").keys().collect();
     assert_eq!((hosts.len(), &numbers["lines_of_no_event"]), (6, &serde_json::json!(0)));
-    let told = pessimist(&["view", name]);
-    assert_eq!(told.status.code(), Some(2));
-    assert!(String::from_utf8_lossy(&told.stderr).contains(&format!("pessimist stats {name}")));
+    let printed = pessimist(&["view", name]);
+    assert_eq!(printed.status.code(), Some(2));
+    assert!(String::from_utf8_lossy(&printed.stderr).contains(&format!("pessimist stats {name}")));
 }
 
 #[test]
@@ -238,18 +238,18 @@ fn the_caption_of_a_picture_contains_its_command() {
 
 #[test]
 fn the_error_for_a_long_picture_suggests_a_shorter_period() {
-    let told = pessimist(&["run", "raft/leader-crash", "--until", "30s", "--format", "svg"]);
-    let said = String::from_utf8_lossy(&told.stderr).into_owned();
+    let printed = pessimist(&["run", "raft/leader-crash", "--until", "30s", "--format", "svg"]);
+    let said = String::from_utf8_lossy(&printed.stderr).into_owned();
     assert_eq!(
-        (told.status.code(), said.contains("narrow it:  pessimist run raft/leader-crash")),
+        (printed.status.code(), said.contains("narrow it:  pessimist run raft/leader-crash")),
         (Some(2), true),
         "{said}"
     );
     // Mermaid draws nothing if a diagram has too many characters.
-    let told = pessimist(&["run", "raft/leader-crash", "--format", "mermaid"]);
-    let said = String::from_utf8_lossy(&told.stderr).into_owned();
+    let printed = pessimist(&["run", "raft/leader-crash", "--format", "mermaid"]);
+    let said = String::from_utf8_lossy(&printed.stderr).into_owned();
     let until = said.trim().rsplit(' ').next().expect("the suggestion ends with a time");
-    assert_eq!((told.status.code(), said.contains("at most 50,000 characters")), (Some(2), true), "{said}");
+    assert_eq!((printed.status.code(), said.contains("at most 50,000 characters")), (Some(2), true), "{said}");
     assert_eq!(exit(&["run", "raft/leader-crash", "--format", "mermaid", "--until", until]), 0, "{said}");
     assert_eq!(exit(&["run", "start/two-generals", "--from", "1s"]), 2);
     assert_eq!(exit(&["run", "start/two-generals", "--from", "1h", "--format", "svg"]), 2);
@@ -266,8 +266,8 @@ fn a_story_is_at_most_45_lines_of_80_columns() {
 #[test]
 fn golden_narrations() {
     for name in ["raft/leader-crash", "start/two-generals"] {
-        let told = stdout(&["run", name, "--narrate"]);
-        insta::assert_snapshot!(format!("narration_{}", name.replace('/', "_")), told);
+        let printed = stdout(&["run", name, "--narrate"]);
+        insta::assert_snapshot!(format!("narration_{}", name.replace('/', "_")), printed);
     }
 }
 
@@ -287,9 +287,9 @@ fn a_narration_contains_only_text_that_can_be_read_aloud() {
         "order/snapshot",
     ];
     for name in names {
-        let told = stdout(&["run", name, "--narrate"]);
-        assert!(told.lines().count() > 8, "{name}");
-        for line in told.lines() {
+        let printed = stdout(&["run", name, "--narrate"]);
+        assert!(printed.lines().count() > 8, "{name}");
+        for line in printed.lines() {
             let is_command = line.contains("pessimist");
             assert!(line.is_ascii() && !line.contains("  ") && !line.trim().is_empty(), "{name}: {line:?}");
             if is_command {
@@ -336,11 +336,11 @@ fn a_trace_replays_and_a_damaged_trace_is_refused() {
         (lines[1..].join("\n"), "is not the header of a trace".to_owned()),
         (String::new(), "is empty".to_owned()),
     ];
-    for (text, told) in damaged {
+    for (text, printed) in damaged {
         std::fs::write(&path, text).unwrap();
         let output = pessimist(&["replay", name]);
         let said = format!("{}{}", String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
-        assert!(matches!(output.status.code(), Some(1 | 3)) && said.contains(&told), "{told}: {said}");
+        assert!(matches!(output.status.code(), Some(1 | 3)) && said.contains(&printed), "{printed}: {said}");
     }
 }
 
@@ -537,9 +537,9 @@ fn golden_verdicts_on_transactions() {
         (skew.to_owned(), &["--initial", "1"]),
         (skew.to_owned(), &["--isolation", "chaos"]),
     ];
-    let told = asked.map(|(file, more)| golden(&[&["check-history", &file, "--model", "txn"], more].concat()));
+    let printed = asked.map(|(file, more)| golden(&[&["check-history", &file, "--model", "txn"], more].concat()));
     let register = golden(&["check-history", skew, "--model", "register", "--isolation", "serializable"]);
-    insta::assert_snapshot!("transactions", format!("{}\n{register}", told.join("\n")));
+    insta::assert_snapshot!("transactions", format!("{}\n{register}", printed.join("\n")));
 }
 
 /// Returns a command with its output and its exit code. The folder of the build is left out.
@@ -547,8 +547,8 @@ fn golden(words: &[&str]) -> String {
     let output = pessimist(words);
     let said = [output.stdout, output.stderr].map(|said| String::from_utf8(said).expect("the output is UTF-8"));
     let code = output.status.code().unwrap_or(-1);
-    let told = format!("$ pessimist {}\n{}exit {code}\n", words.join(" "), said.concat());
-    told.replace(tempdir().to_str().expect("the path is UTF-8"), "FOLDER")
+    let transcript = format!("$ pessimist {}\n{}exit {code}\n", words.join(" "), said.concat());
+    transcript.replace(tempdir().to_str().expect("the path is UTF-8"), "FOLDER")
 }
 
 /// Checks histories that a student could submit, including damaged ones.
@@ -596,11 +596,11 @@ fn golden_verdicts_on_histories() {
         vec!["missing.edn".into(), "--model".into(), "kv".into()],
         vec![of("empty.edn", ""), "--model".into(), "kv".into()],
     ];
-    let told = asked.map(|words| {
+    let printed = asked.map(|words| {
         let words: Vec<&str> = ["check-history"].into_iter().chain(words.iter().map(String::as_str)).collect();
         golden(&words)
     });
-    insta::assert_snapshot!("histories", told.join("\n"));
+    insta::assert_snapshot!("histories", printed.join("\n"));
 }
 
 #[test]
@@ -610,8 +610,8 @@ fn a_run_and_its_recorded_history_get_the_same_verdict() {
     {
         let history = recorded("run.edn", &stdout(&["run", scenario, "--seed", seed, "--format", "edn"]));
         let words = ["check-history", &history, "--model", "kv"];
-        let (told, code) = stdout_and_exit(&words);
-        assert_eq!(code, expected, "{scenario}: {told}");
+        let (printed, code) = stdout_and_exit(&words);
+        assert_eq!(code, expected, "{scenario}: {printed}");
         let own = stdout(&["run", scenario, "--seed", seed]);
         assert_eq!(own.contains("BROKEN  Linearizable"), expected == 1, "{scenario}: {own}");
     }
@@ -628,9 +628,9 @@ fn transactions_of_a_run_and_of_its_recorded_history_get_the_same_verdict() {
     for (run, level, anomaly) in cases {
         let history = recorded("txn.edn", &stdout(&[&["run"], run, &["--format", "edn"]].concat()));
         let words = ["check-history", &history, "--model", "txn", "--isolation", level];
-        let ((told, code), own) = (stdout_and_exit(&words), stdout(&[&["run"], run].concat()));
-        assert_eq!(code, i32::from(!anomaly.is_empty()), "{run:?} {level}: {told}");
-        assert!(told.contains(anomaly) && own.contains(anomaly), "{run:?} {level}: {told}\n{own}");
+        let ((printed, code), own) = (stdout_and_exit(&words), stdout(&[&["run"], run].concat()));
+        assert_eq!(code, i32::from(!anomaly.is_empty()), "{run:?} {level}: {printed}");
+        assert!(printed.contains(anomaly) && own.contains(anomaly), "{run:?} {level}: {printed}\n{own}");
     }
 }
 
@@ -647,19 +647,19 @@ fn scores_are_reported_exported_and_removed() {
         let text = |bytes| String::from_utf8(bytes).expect("the output is UTF-8");
         (output.status.code(), text(output.stdout), text(output.stderr))
     };
-    let (code, told, _) = scores(&[]);
-    assert!(code == Some(0) && told.contains("No answers yet"), "{told}");
-    assert!(told.contains("pessimist view raft/leader-crash --quiz"), "{told}");
+    let (code, printed, _) = scores(&[]);
+    assert!(code == Some(0) && printed.contains("No answers yet"), "{printed}");
+    assert!(printed.contains("pessimist view raft/leader-crash --quiz"), "{printed}");
     let line = r#"{"version":"0.1.0","scenario":"raft/nemesis","seed":3,"topic":"leader","question":"Who?","before":9,"said":"n1","answer":"n2","right":false,"sure":80}"#;
     std::fs::write(state.join("pessimist/scores.jsonl"), format!("{line}\nnonsense\n")).expect("it can be written");
-    let (code, told, said) = scores(&[]);
-    assert!(code == Some(0) && told.contains("1 answer, 0 right"), "{told}");
-    assert!(told.contains("pessimist view raft/nemesis --seed 3 --at e8"), "{told}");
+    let (code, printed, said) = scores(&[]);
+    assert!(code == Some(0) && printed.contains("1 answer, 0 right"), "{printed}");
+    assert!(printed.contains("pessimist view raft/nemesis --seed 3 --at e8"), "{printed}");
     assert!(said.contains("scores.jsonl:2: "), "{said}");
     let (_, exported, _) = scores(&["--format", "json"]);
     assert!(exported.contains(r#""said":"n1""#) && exported.lines().count() == 1, "{exported}");
-    let (_, told, _) = scores(&["--reset"]);
-    assert!(told.starts_with("1 answer, 1 damaged line removed from "), "{told}");
+    let (_, printed, _) = scores(&["--reset"]);
+    assert!(printed.starts_with("1 answer, 1 damaged line removed from "), "{printed}");
     assert!(scores(&[]).1.contains("No answers yet"));
 }
 
@@ -675,8 +675,8 @@ fn new_creates_the_crate_of_an_assignment() {
     let folder = tempdir().join("lab");
     let _ = std::fs::remove_dir_all(&folder);
     let path = folder.display().to_string();
-    let told = stdout(&["new", &path, "--assignment", "gossip"]);
-    assert!(told.contains("HANDOUT.md") && told.contains("cargo test"), "{told}");
+    let printed = stdout(&["new", &path, "--assignment", "gossip"]);
+    assert!(printed.contains("HANDOUT.md") && printed.contains("cargo test"), "{printed}");
     for file in [
         "Cargo.toml",
         "Cargo.lock",
@@ -709,8 +709,8 @@ fn new_creates_a_crate_for_a_protocol_of_ones_own() {
     let path = folder.display().to_string();
     for (name, why) in [("quorum", "it becomes a Rust type"), ("Node", "already uses this name")] {
         let refused = pessimist(&["new", &path, "--protocol", name]);
-        let told = String::from_utf8_lossy(&refused.stderr);
-        assert!(refused.status.code() == Some(2) && told.contains(why) && !folder.exists(), "{told}");
+        let printed = String::from_utf8_lossy(&refused.stderr);
+        assert!(refused.status.code() == Some(2) && printed.contains(why) && !folder.exists(), "{printed}");
     }
     assert_eq!(exit(&["new", &path, "--protocol", "SlowQuorum"]), 0);
     let text = |file| std::fs::read_to_string(folder.join(file)).unwrap();

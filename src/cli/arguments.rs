@@ -24,7 +24,6 @@ pub struct Cli {
     pub command: Option<Command>,
 }
 
-/// When to use colour.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Color {
     /// On a terminal, unless NO_COLOR is set.
@@ -36,7 +35,6 @@ pub enum Color {
 }
 
 impl Color {
-    /// Returns whether output to this stream uses colour.
     pub(crate) fn is_used_on(self, stream: &impl IsTerminal) -> bool {
         match self {
             Color::Always => true,
@@ -107,7 +105,7 @@ pub enum Command {
 }
 
 /// The scenario, variant and seed that select a run.
-#[derive(Args, Clone, Debug)]
+#[derive(Args, Clone, Debug, Default)]
 pub struct Which {
     /// A scenario file, a trace, - for standard input, or a built-in scenario such as raft/leader-crash
     #[arg(value_name = "SCENARIO")]

@@ -27,13 +27,11 @@ pub enum Counterfactual {
 /// An action on one message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum MessageWord {
-    /// The message is lost.
     Drop,
     /// The message takes this much longer.
     Delay(SimSpan),
     /// The message arrives this long after its sending.
     Arrive(SimSpan),
-    /// The message arrives twice.
     Duplicate,
 }
 

@@ -20,7 +20,6 @@ pub fn marks_in(exploration: &Exploration) -> Marks {
     Marks { never: indices.fold(marks.never, |never, index| never | 1 << Exploration::invariant(index)), ..marks }
 }
 
-/// Returns the limits that a scenario sets.
 pub fn limits_of(exploration: &Exploration) -> Limits {
     Limits { depth: exploration.depth, states: exploration.states, ..Limits::NONE }
 }
@@ -32,7 +31,6 @@ pub struct Verdict {
     pub text: String,
 }
 
-/// A search and its result.
 #[derive(Clone, Copy, Debug)]
 pub struct Searched<'a> {
     pub exploration: &'a Exploration,
@@ -46,7 +44,6 @@ impl<'a> Searched<'a> {
         self.exploration.wanted.always.get(found.mark as usize).copied()
     }
 
-    /// Returns the condition that was found false.
     pub fn broken_condition(self) -> Option<&'a str> {
         let found = self.report.found.as_ref()?;
         let is_it = |index: &usize| Exploration::invariant(*index) == found.mark;
@@ -87,7 +84,6 @@ impl<'a> Searched<'a> {
         self.exploration.expect.iter().any(|expectation| names(&expectation.claim))
     }
 
-    /// Returns the verdict about each promise and goal.
     pub fn verdicts(self) -> Vec<Verdict> {
         let Exploration { wanted, goals, ends, .. } = self.exploration;
         let verdict = |standing, text| Verdict { standing, text };

@@ -50,9 +50,9 @@ fn stdout_of_file(title: &str) -> String {
 fn golden_parts() {
     let by =
         |by: &str| stdout(&["compare", "replication/town-hall", "--variant", "copy", "--seeds", "0..3", "--by", by]);
-    let told = ["site", "client", "1s"].map(by);
-    assert!(told.iter().flat_map(|table| table.lines()).all(|line| line.len() <= 80 || line.starts_with("NEXT")));
-    insta::assert_snapshot!("parts", told.join("\n"));
+    let printed = ["site", "client", "1s"].map(by);
+    assert!(printed.iter().flat_map(|table| table.lines()).all(|line| line.len() <= 80 || line.starts_with("NEXT")));
+    insta::assert_snapshot!("parts", printed.join("\n"));
 }
 
 /// The operations of the parts add up to those of the whole run.
@@ -79,7 +79,7 @@ fn parts_add_up_to_the_whole() {
 #[test]
 fn invalid_cards_and_parts_are_refused() {
     let seeds = ["--seeds", "0..2"];
-    let told = |words: &[&str]| {
+    let refusal = |words: &[&str]| {
         let output = pessimist(&[&["compare"], words, &seeds].concat());
         let said = String::from_utf8_lossy(&output.stderr).into_owned();
         let first: Vec<&str> = said.lines().take_while(|line| !line.is_empty()).collect();
@@ -97,7 +97,7 @@ fn invalid_cards_and_parts_are_refused() {
         &["replication/town-hall", "--by", "1us"],
         &["raft/leader-crash", "--by", "site"],
     ];
-    insta::assert_snapshot!("refused-cards", asked.map(told).join("\n"));
+    insta::assert_snapshot!("refused-cards", asked.map(refusal).join("\n"));
     assert_eq!(
         exit(&["compare", "raft/leader-crash", "--seeds", "0..2", "--card"]),
         0,

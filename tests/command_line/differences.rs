@@ -3,24 +3,24 @@
 use super::{all_cases, exit, pessimist, stdout, tempdir};
 
 /// Runs a command; returns its whole output and its exit code.
-fn told(arguments: &[&str]) -> String {
+fn transcript(arguments: &[&str]) -> String {
     let output = pessimist(arguments);
     let words: Vec<String> = arguments.iter().map(|word| word.replace(tempdir().to_str().unwrap(), "DIR")).collect();
     let said = String::from_utf8_lossy(&output.stdout) + String::from_utf8_lossy(&output.stderr);
     // The columns depend on the length of the folder's name, so join repeated blanks.
-    let told = said.replace(tempdir().to_str().unwrap(), "DIR");
+    let replaced = said.replace(tempdir().to_str().unwrap(), "DIR");
     let squeezed = |line: &str| line.split(' ').filter(|word| !word.is_empty()).collect::<Vec<_>>().join(" ");
-    let said = match told == said {
-        true => told,
-        false => told.lines().map(|line| squeezed(line) + "\n").collect(),
+    let said = match replaced == said {
+        true => replaced,
+        false => replaced.lines().map(|line| squeezed(line) + "\n").collect(),
     };
     format!("$ pessimist {}\n{said}exit {}\n", words.join(" "), output.status.code().unwrap())
 }
 
 /// Returns the part of a text from the first line that begins with `begin`.
 fn from<'a>(text: &'a str, begin: &str) -> &'a str {
-    let place = text.find(&format!("\n{begin}")).unwrap_or_else(|| panic!("no line begins with {begin}: {text}"));
-    &text[place + 1..]
+    let index = text.find(&format!("\n{begin}")).unwrap_or_else(|| panic!("no line begins with {begin}: {text}"));
+    &text[index + 1..]
 }
 
 #[test]
@@ -35,8 +35,8 @@ fn golden_differences() {
         "diff start/two-generals@3 --seeds 3,7",
         "diff start/two-generals --seeds 3",
     ];
-    let told = asked.map(|command| told(&command.split(' ').collect::<Vec<_>>()));
-    insta::assert_snapshot!("differences", told.join("\n"));
+    let printed = asked.map(|command| transcript(&command.split(' ').collect::<Vec<_>>()));
+    insta::assert_snapshot!("differences", printed.join("\n"));
 }
 
 #[test]
@@ -44,11 +44,11 @@ fn diff_compares_the_recorded_events_of_a_trace() {
     let path = tempdir().join("diff.jsonl");
     let name = path.to_str().expect("the path is UTF-8");
     assert_eq!(exit(&["run", "start/two-generals", "--format", "jsonl", "--out", name]), 0);
-    let equal = told(&["diff", name, "start/two-generals"]);
+    let equal = transcript(&["diff", name, "start/two-generals"]);
     // Change the trace as if another version of the protocol had written it.
     let text = std::fs::read_to_string(&path).unwrap().replace("\"attack\"", "\"retreat\"");
     std::fs::write(&path, text).unwrap();
-    let other = told(&["diff", name, "start/two-generals"]);
+    let other = transcript(&["diff", name, "start/two-generals"]);
     insta::assert_snapshot!("differences-of-traces", format!("{equal}\n{other}"));
 }
 
@@ -56,15 +56,15 @@ fn diff_compares_the_recorded_events_of_a_trace() {
 fn golden_counterfactuals() {
     let run = |but: &[&str]| {
         let words: Vec<&str> = but.iter().flat_map(|change| ["--but", change]).collect();
-        told(&[&["run", "raft/leader-crash"][..], &words].concat())
+        transcript(&[&["run", "raft/leader-crash"][..], &words].concat())
     };
     let whole = run(&["drop e93"]);
     let parts = [["delay e63 +5ms"], ["duplicate e724"], ["crash n2 at 500ms for 300ms"]].map(|but| {
-        let told = run(&but);
+        let printed = run(&but);
         format!(
             "{}{}",
-            from(&format!("\n{told}"), "BUT").lines().next().unwrap(),
-            &format!("\n{}", from(&told, "Random decisions"))
+            from(&format!("\n{printed}"), "BUT").lines().next().unwrap(),
+            &format!("\n{}", from(&printed, "Random decisions"))
         )
     });
     let wrong = ["drop e57", "drop e99999", "dorp e93", "crash n9 at 1s", "crash n2 at 9s", "delay e93"]
@@ -94,6 +94,6 @@ fn the_suggested_entry_reproduces_a_changed_run() {
 
 #[test]
 fn why_explains_events_of_a_changed_run() {
-    let why = told(&["why", "raft/leader-crash", "--but", "drop e93", "e771"]);
+    let why = transcript(&["why", "raft/leader-crash", "--but", "drop e93", "e771"]);
     assert!(why.contains("n2 leads term 2") && why.contains("--but 'drop e93'"), "{why}");
 }

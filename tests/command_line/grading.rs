@@ -13,12 +13,12 @@ fn read(path: &str) -> String {
 }
 
 /// Returns the solution of an assignment with the planted mistake at this index.
-fn mutant(assignment: &str, place: usize) -> String {
+fn mutant(assignment: &str, index: usize) -> String {
     let [solution, mutants] =
         ["solution", "mutants"].map(|file| read(&format!("assignments/{assignment}/{file}.rs")));
     let mutants = mutants.replace("super::solution", "crate::solution");
     let registry =
-        format!("pub fn registry() -> pessimist::scenario::Registry {{ mutants::registries().remove({place}).1 }}");
+        format!("pub fn registry() -> pessimist::scenario::Registry {{ mutants::registries().remove({index}).1 }}");
     format!("mod solution {{\n{}\n}}\nmod mutants {{\n{}\n}}\n{registry}\n", inner(&solution), inner(&mutants))
 }
 
@@ -79,7 +79,7 @@ const LARGE: &str = "ntp";
 fn large_class(size: usize) -> Vec<(String, String)> {
     let [solution, skeleton] = ["solution", "skeleton"].map(|file| read(&format!("assignments/{LARGE}/{file}.rs")));
     let mut kinds = vec![solution];
-    kinds.extend((0..MUTANTS).map(|place| mutant(LARGE, place)));
+    kinds.extend((0..MUTANTS).map(|index| mutant(LARGE, index)));
     kinds.push(skeleton);
     let student = |number: usize| {
         let constant = format!("\n/// A constant of this student.\npub const STUDENT: usize = {number};\n");

@@ -11,7 +11,7 @@ fn checked(name: &str, calls: &str, options: &str) -> String {
 
 #[test]
 fn golden_verdicts_on_counters() {
-    let told = [
+    let printed = [
         ("add 2, add 3, read 5", "--model counter"),
         ("add [a 2], add [b 3], read [a 12]", "--model counter --initial 10"),
         ("add 2, add 3, read 3", "--model counter"),
@@ -25,7 +25,7 @@ fn golden_verdicts_on_counters() {
     ];
     insta::assert_snapshot!(
         "counters",
-        told.map(|(calls, options)| checked("counter.txt", calls, options)).join("\n")
+        printed.map(|(calls, options)| checked("counter.txt", calls, options)).join("\n")
     );
 }
 
@@ -39,7 +39,7 @@ fn an_initial_value_is_advised_only_if_no_read_contradicts_it() {
         ("read 8, read 9", false),
         ("read [a 8], read [b nil]", false),
     ] {
-        let told = checked("advice.txt", calls, "--model register");
-        assert_eq!(told.contains("TRY  --initial"), is_advised, "{told}");
+        let printed = checked("advice.txt", calls, "--model register");
+        assert_eq!(printed.contains("TRY  --initial"), is_advised, "{printed}");
     }
 }

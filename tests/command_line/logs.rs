@@ -69,14 +69,14 @@ fn a_log_is_drawn_with_its_lines_between_hosts() {
 #[test]
 fn run_names_the_commands_for_a_log() {
     let [alice, bob] = govector("named");
-    for (arguments, told) in [
+    for (arguments, expected) in [
         (vec!["run", &*alice], format!("walk through it:   pessimist view {alice}")),
         (vec!["run", &alice, "--format", "svg", "--seed", "1"], "--seed does not work with".to_owned()),
         (vec!["run", "raft/leader-crash", &bob], "a second file works only with logs of other systems".to_owned()),
         (vec!["run", "raft/leader-crash", "--regex", "x"], "--regex works only with logs".to_owned()),
     ] {
         let output = pessimist(&arguments);
-        assert_eq!((output.status.code(), errors(&output).contains(&told)), (Some(2), true), "{output:?}");
+        assert_eq!((output.status.code(), errors(&output).contains(&expected)), (Some(2), true), "{output:?}");
     }
 }
 

@@ -20,11 +20,11 @@ fn pessimist(folder: &Path, words: &str) -> Output {
     command.output().expect("the program can be started")
 }
 
-fn told(output: &Output) -> (Option<i32>, String) {
+fn exit_and_stdout(output: &Output) -> (Option<i32>, String) {
     (output.status.code(), String::from_utf8_lossy(&output.stdout).into_owned())
 }
 
-fn said(folder: &Path, words: &str) -> String {
+fn error_transcript(folder: &Path, words: &str) -> String {
     let output = pessimist(folder, words);
     let error = String::from_utf8_lossy(&output.stderr).into_owned();
     format!("$ pessimist {words}\n{error}exit {}\n", output.status.code().expect("it ends by itself"))
@@ -38,20 +38,21 @@ fn bytes(folder: &Path, name: &str) -> Vec<u8> {
 fn merged_parts_equal_the_whole_sweep() {
     let folder = folder("parts");
     let sweep = "sweep raft/nemesis --variant votes-without-up-to-date-check --seeds 0..5 --coverage";
-    let whole = told(&pessimist(&folder, &format!("{sweep} --jobs 2 --out whole.jsonl")));
+    let whole = exit_and_stdout(&pessimist(&folder, &format!("{sweep} --jobs 2 --out whole.jsonl")));
     assert_eq!(whole.0, Some(1), "{}", whole.1);
-    let again = told(&pessimist(&folder, &format!("{sweep} --jobs 1 --out one.jsonl")));
+    let again = exit_and_stdout(&pessimist(&folder, &format!("{sweep} --jobs 1 --out one.jsonl")));
     assert_eq!((&again, bytes(&folder, "one.jsonl")), (&whole, bytes(&folder, "whole.jsonl")));
     let divisions = [(3, 2), (2, 1), (4, 1), (1, 2)];
     for (of, jobs) in divisions.into_iter().take(if super::all_cases() { 4 } else { 1 }) {
         let names: Vec<String> = (1..=of).map(|part| format!("{part}-of-{of}.jsonl")).collect();
-        for (place, name) in names.iter().enumerate() {
+        for (index, name) in names.iter().enumerate() {
             let part =
-                pessimist(&folder, &format!("{sweep} --jobs {jobs} --partition {}/{of} --out {name}", place + 1));
+                pessimist(&folder, &format!("{sweep} --jobs {jobs} --partition {}/{of} --out {name}", index + 1));
             assert!(matches!(part.status.code(), Some(0 | 1)), "{part:?}");
         }
         let backwards: Vec<&str> = names.iter().rev().map(String::as_str).collect();
-        let merged = told(&pessimist(&folder, &format!("merge {} --out merged.jsonl", backwards.join(" "))));
+        let merged =
+            exit_and_stdout(&pessimist(&folder, &format!("merge {} --out merged.jsonl", backwards.join(" "))));
         assert_eq!(merged, whole);
         assert_eq!(bytes(&folder, "merged.jsonl"), bytes(&folder, "whole.jsonl"), "of {of}");
     }
@@ -62,7 +63,7 @@ fn merged_parts_equal_the_whole_sweep() {
 fn a_killed_sweep_can_be_resumed() {
     let folder = folder("killed");
     let sweep = "sweep raft/forgotten-vote --variant honest --seeds 0..6 --coverage --out kept.jsonl";
-    let whole = told(&pessimist(&folder, sweep));
+    let whole = exit_and_stdout(&pessimist(&folder, sweep));
     let text = bytes(&folder, "kept.jsonl");
     let ends: Vec<usize> =
         text.iter().enumerate().filter(|(_, byte)| **byte == b'\n').map(|(at, _)| at + 1).collect();
@@ -82,7 +83,7 @@ fn a_killed_sweep_can_be_resumed() {
     let cuts = [0, last + 1, ends[0], text.len(), 1, ends[0] - 1, ends[0] + 1, last - 1, last, text.len() - 1];
     for at in cuts.into_iter().take(if super::all_cases() { 10 } else { 4 }) {
         std::fs::write(folder.join("kept.jsonl"), &text[..at]).unwrap();
-        assert_eq!(told(&pessimist(&folder, sweep)), whole, "cut at {at}");
+        assert_eq!(exit_and_stdout(&pessimist(&folder, sweep)), whole, "cut at {at}");
         assert_eq!(bytes(&folder, "kept.jsonl"), text, "cut at {at}");
     }
 }
@@ -100,11 +101,11 @@ fn a_sweep_counts_seeds_with_nothing_to_judge() {
     };
     std::fs::write(folder.join("none.ron"), scenario("Holds(AcksDurable)", "0.0")).unwrap();
     std::fs::write(folder.join("some.ron"), scenario("Holds(Linearizable)", "0.5")).unwrap();
-    let (code, text) = told(&pessimist(&folder, "sweep none.ron --seeds 0..4"));
+    let (code, text) = exit_and_stdout(&pessimist(&folder, "sweep none.ron --seeds 0..4"));
     assert_eq!(code, Some(1), "{text}");
     assert!(text.starts_with("NOTHING TO JUDGE in every seed  Holds(AcksDurable): "), "{text}");
     assert!(text.contains("0 as expected, 0 not, 4 with nothing to judge"), "{text}");
-    let whole = told(&pessimist(&folder, "sweep some.ron --seeds 0..20 --out whole.jsonl"));
+    let whole = exit_and_stdout(&pessimist(&folder, "sweep some.ron --seeds 0..20 --out whole.jsonl"));
     assert_eq!(whole.0, Some(0), "{}", whole.1);
     assert!(
         whole.1.contains("NOTHING TO JUDGE in ") && whole.1.contains(" of 20 seeds  Holds(Linearizable)"),
@@ -114,7 +115,7 @@ fn a_sweep_counts_seeds_with_nothing_to_judge() {
     for part in ["1/2", "2/2"] {
         pessimist(&folder, &format!("sweep some.ron --seeds 0..20 --partition {part} --out {}.jsonl", &part[..1]));
     }
-    assert_eq!(told(&pessimist(&folder, "merge 1.jsonl 2.jsonl")), whole);
+    assert_eq!(exit_and_stdout(&pessimist(&folder, "merge 1.jsonl 2.jsonl")), whole);
 }
 
 #[test]
@@ -123,7 +124,7 @@ fn until_quiet_stops_early_with_the_same_result_for_any_number_of_jobs() {
     let sweep = |jobs: u32, file: &str| {
         let words =
             format!("sweep start/silence-means-unknown --seeds 0..1000 --until-quiet 60 --jobs {jobs} --out {file}");
-        told(&pessimist(&folder, &words))
+        exit_and_stdout(&pessimist(&folder, &words))
     };
     let (one, two) = (sweep(1, "one.jsonl"), sweep(2, "two.jsonl"));
     assert_eq!((&one, bytes(&folder, "one.jsonl")), (&two, bytes(&folder, "two.jsonl")));
@@ -151,7 +152,7 @@ fn golden_refusals() {
     write("damaged.jsonl", &text.replacen("\"events\":", "\"events\":-", 1));
     write("notes.txt", "Remember the milk.\n");
     write("empty.jsonl", "");
-    let told: Vec<String> = [
+    let printed: Vec<String> = [
         format!("{sweep} --partition 2/3 --out 1.jsonl"),
         format!("{sweep} --out 1.jsonl"),
         format!("{sweep} --partition 1/3 --coverage --out 1.jsonl"),
@@ -175,13 +176,13 @@ fn golden_refusals() {
         "hunt raft/search-forgotten-vote --runs 0".to_owned(),
     ]
     .iter()
-    .map(|words| said(&folder, words))
+    .map(|words| error_transcript(&folder, words))
     .collect();
     let finished = pessimist(&folder, &format!("{sweep} --partition 3/3 --out 3.jsonl"));
     assert_eq!(finished.status.code(), Some(0), "{finished:?}");
-    let short = said(&folder, "merge 1.jsonl short.jsonl 3.jsonl");
+    let short = error_transcript(&folder, "merge 1.jsonl short.jsonl 3.jsonl");
     assert_eq!(String::from_utf8_lossy(&bytes(&folder, "notes.txt")), "Remember the milk.\n");
-    insta::assert_snapshot!("refusals", format!("{}\n{short}", told.join("\n")));
+    insta::assert_snapshot!("refusals", format!("{}\n{short}", printed.join("\n")));
 }
 
 fn hunted(variant: Option<&str>, guided: bool, runs: u64, jobs: usize) -> Hunted {
@@ -205,9 +206,9 @@ fn a_hunt_is_the_same_with_any_number_of_jobs() {
 fn the_result_of_a_hunt_can_be_run() {
     let folder = folder("hunt");
     let output = pessimist(&folder, "hunt raft/hunt --variant votes-without-up-to-date-check --out found.ron");
-    let (code, text) = told(&output);
+    let (code, text) = exit_and_stdout(&output);
     assert_eq!((code, text.contains("NEXT  pessimist run found.ron")), (Some(1), true), "{text}");
-    let (code, story) = told(&pessimist(&folder, "run found.ron"));
+    let (code, story) = exit_and_stdout(&pessimist(&folder, "run found.ron"));
     assert_eq!(code, Some(0), "{story}");
     let what = text.lines().find_map(|line| line.strip_prefix("FOUND  ")).expect("it was found");
     // A story wraps long lines, so compare the words only.
@@ -240,11 +241,12 @@ fn a_sweep_with_gnu_parallel_gives_the_same_result() {
         return eprintln!("skipped: GNU parallel is not installed");
     }
     let folder = folder("parallel");
-    let whole = told(&pessimist(&folder, "sweep start/two-generals --seeds 0..100 --coverage --out alone.jsonl"));
+    let whole =
+        exit_and_stdout(&pessimist(&folder, "sweep start/two-generals --seeds 0..100 --coverage --out alone.jsonl"));
     let mut command = script("parallel.sh", &folder, "start/two-generals 0..100 3");
     command.args(["all parts", "--coverage"]);
     let output = command.output().expect("bash can be started");
-    assert_eq!(told(&output), whole, "{output:?}");
+    assert_eq!(exit_and_stdout(&output), whole, "{output:?}");
     assert_eq!(bytes(&folder, "all parts/whole.jsonl"), bytes(&folder, "alone.jsonl"));
 }
 
@@ -255,7 +257,7 @@ fn a_sweep_as_a_slurm_array_gives_the_same_result() {
         return eprintln!("skipped: bash is not installed");
     }
     let folder = folder("slurm");
-    let whole = told(&pessimist(&folder, "sweep start/two-generals --seeds 0..100 --out alone.jsonl"));
+    let whole = exit_and_stdout(&pessimist(&folder, "sweep start/two-generals --seeds 0..100 --out alone.jsonl"));
     let words = "start/two-generals 0..100 parts";
     for task in ["1", "2", "3"] {
         let mut command = script("slurm-array.sh", &folder, words);
@@ -263,7 +265,7 @@ fn a_sweep_as_a_slurm_array_gives_the_same_result() {
         assert!(output.status.success(), "{output:?}");
     }
     let merged = "merge parts/part-1.jsonl parts/part-2.jsonl parts/part-3.jsonl --out parts/whole.jsonl";
-    assert_eq!(told(&pessimist(&folder, merged)), whole);
+    assert_eq!(exit_and_stdout(&pessimist(&folder, merged)), whole);
     assert_eq!(bytes(&folder, "parts/whole.jsonl"), bytes(&folder, "alone.jsonl"));
     let outside = script("slurm-array.sh", &folder, words).env_remove("SLURM_ARRAY_TASK_ID").output().unwrap();
     assert_eq!(outside.status.code(), Some(2));
@@ -294,8 +296,8 @@ fn the_kubernetes_manifest_is_an_indexed_job() {
         lines.iter().find_map(|line| line.trim().strip_prefix(name)).map(|value| value.trim_matches([' ', '"']))
     };
     let after = |name: &str| {
-        let place = lines.iter().position(|line| line.trim() == name).expect("the variable is set");
-        lines[place + 1].trim().strip_prefix("value: ").expect("it has a value").trim_matches('"').to_owned()
+        let index = lines.iter().position(|line| line.trim() == name).expect("the variable is set");
+        lines[index + 1].trim().strip_prefix("value: ").expect("it has a value").trim_matches('"').to_owned()
     };
     let parts = after("- name: PARTS");
     assert_eq!((value("completions:"), value("parallelism:")), (Some(parts.as_str()), Some(parts.as_str())));

@@ -230,32 +230,32 @@ fn faults<'a>(lines: &[&'a str]) -> Vec<&'a str> {
 #[test]
 fn the_explanation_of_a_violation_starts_with_the_fault_that_caused_it() {
     let mut wrong = Vec::new();
-    for (place, (setting, promise, amiss, words)) in BROKEN.iter().enumerate() {
-        let protocol = match *promise {
+    for (index, (setting, property, amiss, words)) in BROKEN.iter().enumerate() {
+        let protocol = match *property {
             _ if !setting.starts_with("cluster") => "",
             "CausalDelivery" | "TotalOrder" => "protocol: FifoBroadcast(), ",
             _ => "protocol: BestEffortBroadcast(), ",
         };
         let scenario =
-            format!("Scenario(title: \"t\", {protocol}{setting}, {amiss}, expect: [Violated({promise})], seed: 1)");
-        let name = place.to_string();
+            format!("Scenario(title: \"t\", {protocol}{setting}, {amiss}, expect: [Violated({property})], seed: 1)");
+        let name = index.to_string();
         let run = pessimist(&["run", "--verbose"], &name, &scenario, &[]);
         let Some((event, lines)) = reason(&run) else {
-            wrong.push(format!("{promise}, {amiss}: no reason\n{run}"));
+            wrong.push(format!("{property}, {amiss}: no reason\n{run}"));
             continue;
         };
         if !lines[0].contains(words) {
-            wrong.push(format!("{promise}, {amiss}: {words:?} is not the first line\n{}", lines.join("\n")));
+            wrong.push(format!("{property}, {amiss}: {words:?} is not the first line\n{}", lines.join("\n")));
         }
-        let innocent = amiss.matches("at: ").count() > 1 && place >= BROKEN.len() - 3;
+        let innocent = amiss.matches("at: ").count() > 1 && index >= BROKEN.len() - 3;
         if innocent && faults(&lines).len() != 1 {
-            wrong.push(format!("{promise}, {amiss}: more than one fault is named\n{}", lines.join("\n")));
+            wrong.push(format!("{property}, {amiss}: more than one fault is named\n{}", lines.join("\n")));
         }
         // Linearizability needs a search, which only `run` performs.
         let why = pessimist(&["why"], &name, &scenario, &[event]);
         let (_, lines) = reason(&why).expect("every event has a reason");
         if !lines[0].contains(words) {
-            wrong.push(format!("why {event} of {promise}, {amiss}: {words:?} is not first\n{}", lines.join("\n")));
+            wrong.push(format!("why {event} of {property}, {amiss}: {words:?} is not first\n{}", lines.join("\n")));
         }
     }
     assert!(wrong.is_empty(), "{} of {}:\n{}", wrong.len(), BROKEN.len(), wrong.join("\n\n"));
@@ -263,13 +263,13 @@ fn the_explanation_of_a_violation_starts_with_the_fault_that_caused_it() {
 
 #[test]
 fn the_explanation_of_a_client_timeout_names_its_fault() {
-    for (place, (amiss, words)) in GIVES_UP.iter().enumerate() {
+    for (index, (amiss, words)) in GIVES_UP.iter().enumerate() {
         let scenario = format!(
             r#"Scenario(title: "t", protocol: SingleServer(), cluster: {{"server": ["s"], "client": ["c1"]}},
             workload: [(every: "100ms", until: "3s", by: "c1", op: Put("x", Fresh), timeout: "150ms")],
             faults: [{amiss}], until: "4s", seed: 1)"#
         );
-        let name = format!("up{place}");
+        let name = format!("up{index}");
         let trace = pessimist(&["run", "--format", "jsonl"], &name, &scenario, &[]);
         // The first line of a trace is its header.
         let line = trace.lines().skip(1).position(|line| line.contains("TimedOut")).expect("a client gives up");
@@ -296,9 +296,9 @@ fn a_violation_without_a_fault_names_no_fault() {
 fn refused_pre_votes_are_named_with_their_reason() {
     let scenario = r#"Scenario(title: "t", protocol: Raft(pre_vote: true), cluster: {"replica": ["n1", "n2", "n3"]},
         faults: [(at: "50ms", do: Expire("n1", "Election")), (at: "1s", do: Cut(Between("n1", "n3")))], until: "3s", seed: 1)"#;
-    let told = pessimist(&["why-not"], "pre-vote", scenario, &["leader", "n3"]);
-    assert!(told.contains("asked 9 times") && told.contains("whether it would win term 2"), "{told}");
-    assert!(told.contains("REFUSED, 9 times: it had heard from n1, leader of term 1"), "{told}");
-    assert!(told.contains("LOST: CUT n1 | n3"), "{told}");
-    assert!(!told.contains("never sought"), "{told}");
+    let printed = pessimist(&["why-not"], "pre-vote", scenario, &["leader", "n3"]);
+    assert!(printed.contains("asked 9 times") && printed.contains("whether it would win term 2"), "{printed}");
+    assert!(printed.contains("REFUSED, 9 times: it had heard from n1, leader of term 1"), "{printed}");
+    assert!(printed.contains("LOST: CUT n1 | n3"), "{printed}");
+    assert!(!printed.contains("never sought"), "{printed}");
 }

@@ -34,14 +34,15 @@ pub struct Diff {
 }
 
 pub fn diff(registry: &Registry, diff: &Diff) -> Result<Exit, CliError> {
-    let first = RunName::parse(&diff.a)?;
+    let first = parse_run(&diff.a)?;
+    let with_seed = |seed| Which { seed: Some(seed), ..first.clone() };
     let (first, second) = match (&diff.b, diff.seeds.as_slice()) {
-        (Some(b), _) => (first, RunName::parse(b)?),
-        (None, &[one, other]) if first.seed.is_none() => (first.with_seed(one), first.with_seed(other)),
+        (Some(b), _) => (first, parse_run(b)?),
+        (None, &[one, other]) if first.seed.is_none() => (with_seed(one), with_seed(other)),
         (None, [_, _]) => return Err(CliError::usage(format!("{} already names a seed: leave out --seeds", diff.a))),
         (None, _) => return Err(CliError::usage("--seeds expects two seeds, such as 3,7")),
     };
-    let (a, b) = rayon::join(|| first.run(registry), || second.run(registry));
+    let (a, b) = rayon::join(|| open(registry, &first), || open(registry, &second));
     let (a, b) = (a?, b?);
     match diff.format {
         Plain::Text => print(&comparison_lines(&a, &b).join("\n"))?,
@@ -50,55 +51,38 @@ pub fn diff(registry: &Registry, diff: &Diff) -> Result<Exit, CliError> {
     Ok(if a.lines_digest == b.lines_digest { Exit::Met } else { Exit::Broken })
 }
 
-/// The user's name for a run: a scenario, optionally with a variant and a seed, or a trace.
-#[derive(Clone, Debug, PartialEq, Eq)]
-struct RunName {
-    scenario: String,
-    variant: Option<String>,
-    seed: Option<u64>,
+/// Parses `SCENARIO`, `SCENARIO@SEED`, `SCENARIO:VARIANT` or `SCENARIO:VARIANT@SEED`. If a scenario or file has the complete text as
+/// its name, it is used.
+fn parse_run(text: &str) -> Result<Which, CliError> {
+    let is_there = |name: &str| library::find(name).is_some() || Path::new(name).exists();
+    let whole = |name: &str, seed| Which { scenario: name.to_owned(), seed, ..Which::default() };
+    if is_there(text) {
+        return Ok(whole(text, None));
+    }
+    let help = "write a run as  SCENARIO@SEED  or  SCENARIO:VARIANT@SEED";
+    let not_a_seed = |seed| CliError::usage(format!("{text}: expected a seed, found {seed:?}\n{help}"));
+    let (name, seed) = match text.rsplit_once('@') {
+        Some((name, seed)) => (name, Some(seed.parse().map_err(|_| not_a_seed(seed))?)),
+        None => (text, None),
+    };
+    Ok(match name.rsplit_once(':') {
+        Some((scenario, variant)) if !is_there(name) => {
+            Which { variant: Some(variant.to_owned()), ..whole(scenario, seed) }
+        }
+        _ => whole(name, seed),
+    })
 }
 
-impl RunName {
-    /// Parses `SCENARIO`, `SCENARIO@SEED`, `SCENARIO:VARIANT` or `SCENARIO:VARIANT@SEED`. If a scenario or file has the complete text as
-    /// its name, it is used.
-    fn parse(text: &str) -> Result<RunName, CliError> {
-        let is_there = |name: &str| library::find(name).is_some() || Path::new(name).exists();
-        let whole = |name: &str, seed| RunName { scenario: name.to_owned(), variant: None, seed };
-        if is_there(text) {
-            return Ok(whole(text, None));
-        }
-        let help = "write a run as  SCENARIO@SEED  or  SCENARIO:VARIANT@SEED";
-        let not_a_seed = |seed| CliError::usage(format!("{text}: expected a seed, found {seed:?}\n{help}"));
-        let (name, seed) = match text.rsplit_once('@') {
-            Some((name, seed)) => (name, Some(seed.parse().map_err(|_| not_a_seed(seed))?)),
-            None => (text, None),
-        };
-        Ok(match name.rsplit_once(':') {
-            Some((scenario, variant)) if !is_there(name) => {
-                RunName { scenario: scenario.to_owned(), variant: Some(variant.to_owned()), seed }
-            }
-            _ => whole(name, seed),
-        })
-    }
-
-    /// Runs it, or reads its trace.
-    fn run(&self, registry: &Registry) -> Result<ComparedRun, CliError> {
-        let RunName { scenario, variant, seed } = self.clone();
-        let prepared = PreparedRun::compared(registry, &Which { scenario, variant, seed, but: Vec::new() })?;
-        let recorded = RunWithHistory::record(prepared)?;
-        recorded.prepared.note_cut_short();
-        Ok(ComparedRun::from_run(recorded))
-    }
-
-    fn with_seed(&self, seed: u64) -> RunName {
-        RunName { seed: Some(seed), ..self.clone() }
-    }
+/// Runs a scenario, or reads a trace.
+fn open(registry: &Registry, which: &Which) -> Result<ComparedRun, CliError> {
+    let recorded = RunWithHistory::record(PreparedRun::compared(registry, which)?)?;
+    recorded.prepared.note_cut_short();
+    Ok(ComparedRun::from_run(recorded))
 }
 
 /// Maximum number of events to show that only one run has.
 const MAX_OWN_EVENTS: usize = 8;
 
-/// One of the two runs in a comparison.
 pub struct ComparedRun {
     name: String,
     history: History,

@@ -64,7 +64,6 @@ pub struct Explore {
     pub out: Option<PathBuf>,
 }
 
-/// The search strategies of `explore`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Manner {
     /// Breadth first: finds a shortest path to a violation.
@@ -132,7 +131,9 @@ pub fn explore(registry: &Registry, explore: &Explore) -> Result<Exit, CliError>
     let options = Options { limits, jobs, reduction: explore.reduction, symmetry: explore.symmetry };
     let report = search(space.as_mut(), manner, marks_in(&scenario.exploration), &options, &mut ask);
     bar.clear();
-    let report = report.map_err(|flaw| CliError::Message(Exit::Broken, describe_flaw(&scenario, &flaw)))?;
+    let invalid = "The search stopped, because its results would be invalid.";
+    let describe = |flaw: Flaw| format!("{}: {}\n{invalid}", scenario.name, flaw.words(&scenario.plan.cluster));
+    let report = report.map_err(|flaw| CliError::Message(Exit::Broken, describe(flaw)))?;
     let output = SearchReport { scenario: &scenario, explore, report: &report, alike };
     if let (Some(found), Some(path)) = (&report.found, &explore.out) {
         write_file(path, &output.as_scenario(found))?;
@@ -168,13 +169,6 @@ pub fn explore(registry: &Registry, explore: &Explore) -> Result<Exit, CliError>
     })
 }
 
-/// Describes a flaw in the protocol's own code.
-fn describe_flaw(scenario: &Scenario, flaw: &Flaw) -> String {
-    let said = flaw.words(&scenario.plan.cluster);
-    format!("{}: {said}\nThe search stopped, because its results would be invalid.", scenario.name)
-}
-
-/// The report on a search.
 struct SearchReport<'a> {
     scenario: &'a Scenario,
     explore: &'a Explore,
@@ -245,29 +239,22 @@ impl<'a> SearchReport<'a> {
 
     fn coverage(&self) -> String {
         let found = self.report.found.as_ref().map(|found| found.trouble);
+        let unexpanded = "were not expanded, so later states are unknown";
         match (self.report.ended, found) {
             (Ended::Complete, _) => "These are all states that the limits allow.".to_owned(),
             (Ended::Found, Some(Trouble::Broken)) if self.explore.manner == Manner::Breadth => {
                 "No shorter run leads to any of these.".to_owned()
             }
             (Ended::Found, _) => "The search stopped there.".to_owned(),
-            (Ended::Depth(left), _) => {
-                format!(
-                    "Visited every state up to this depth; {} states at the limit were not expanded.",
-                    grouped(left)
-                )
-            }
-            (Ended::States(left), _) => format!(
-                "Stopped at the limit of states: {} were not expanded, so later states are unknown.",
+            (Ended::Depth(left), _) => format!(
+                "Visited every state up to this depth; {} states at the limit were not expanded.",
                 grouped(left)
             ),
-            (Ended::Memory(left), _) => format!(
-                "Stopped at the memory limit: {} states were not expanded, so later states are unknown.",
-                grouped(left)
-            ),
-            (Ended::Walked(walks), _) => {
-                format!("{} random walks are a sample, not a proof.", grouped(walks))
+            (Ended::States(left), _) => format!("Stopped at the limit of states: {} {unexpanded}.", grouped(left)),
+            (Ended::Memory(left), _) => {
+                format!("Stopped at the memory limit: {} states {unexpanded}.", grouped(left))
             }
+            (Ended::Walked(walks), _) => format!("{} random walks are a sample, not a proof.", grouped(walks)),
             (Ended::Interrupted, _) => "Interrupted: the rest is unknown.".to_owned(),
         }
     }
@@ -293,7 +280,6 @@ impl<'a> SearchReport<'a> {
         broken.into_iter().chain(is_false).collect()
     }
 
-    /// Returns the found run as a scenario.
     pub fn as_scenario(&self, found: &Found) -> String {
         let text = self.scenario.scheduled(&found.schedule, &self.expectations());
         let steps = counted(found.schedule.steps.len() as u64, "step");
@@ -410,14 +396,12 @@ impl<'a> SearchReport<'a> {
 
 /// Describes the possible faults and the order of messages.
 fn bounds_in_words(bounds: &Bounds) -> String {
-    let mut parts = vec![
-        match bounds.network {
-            Network::Unordered => "messages can overtake each other",
-            Network::Duplicating => "messages can overtake each other and arrive repeatedly",
-            Network::Ordered => "messages arrive in order on each link",
-        }
-        .to_owned(),
-    ];
+    let order = match bounds.network {
+        Network::Unordered => "messages can overtake each other",
+        Network::Duplicating => "messages can overtake each other and arrive repeatedly",
+        Network::Ordered => "messages arrive in order on each link",
+    };
+    let mut parts = vec![order.to_owned()];
     for (budget, what) in [
         (bounds.timeouts, "timeout"),
         (bounds.crashes, "crash"),

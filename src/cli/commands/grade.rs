@@ -73,7 +73,6 @@ pub struct Grade {
     pub work: Option<PathBuf>,
 }
 
-/// Output formats of `grade`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum GradeFormat {
     /// For people

@@ -16,7 +16,6 @@ pub struct List {
     pub format: Plain,
 }
 
-/// One built-in scenario, as shown in lists.
 pub struct Entry {
     /// Its name, which begins with the chapter.
     pub name: &'static str,

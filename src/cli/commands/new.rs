@@ -5,6 +5,7 @@ use crate::files::folders::{source_folder, user_folder};
 use crate::output::print;
 use clap::Args;
 use pessimist_course::assignments::Assignment;
+use pessimist_course::grading::write;
 use pessimist_course::starter_crate::{Source, crate_name, files, protocol_files};
 use pessimist_course::{Sources, assignments};
 use pessimist_scenario::nearest;
@@ -50,9 +51,7 @@ fn for_assignment(new: &New, name: &str, sources: Option<&Sources>) -> Result<Ex
         let nearest = nearest(name, names).map_or(String::new(), |name| format!("nearest: {name}\n"));
         CliError::usage(format!("there is no assignment {name:?}\n{nearest}{}", known()))
     })?;
-    refuse_existing(new)?;
-    let source = source(new, sources)?;
-    write(new, files(assignment, &source))?;
+    let source = create(new, sources, &|source| files(assignment, source))?;
     let folder = new.folder.display();
     let given = |(name, _): &(&str, &str)| format!("  {:<18} provided: do not change it\n", format!("src/{name}"));
     print(&format!(
@@ -70,9 +69,7 @@ fn for_assignment(new: &New, name: &str, sources: Option<&Sources>) -> Result<Ex
 
 fn for_protocol(new: &New, name: &str, sources: Option<&Sources>) -> Result<Exit, CliError> {
     let crate_name = crate_name(name).map_err(CliError::usage)?;
-    refuse_existing(new)?;
-    let source = source(new, sources)?;
-    write(new, protocol_files(name, &crate_name, &source))?;
+    let source = create(new, sources, &|source| protocol_files(name, &crate_name, source))?;
     let folder = new.folder.display();
     print(&format!(
         "{folder}  the protocol {name}\n\n  src/lib.rs          the protocol: a server that stores values, until you change it\n  \
@@ -83,17 +80,23 @@ fn for_protocol(new: &New, name: &str, sources: Option<&Sources>) -> Result<Exit
     Ok(Exit::Met)
 }
 
-fn refuse_existing(new: &New) -> Result<(), CliError> {
-    match new.folder.exists() {
-        true => Err(CliError::wrong(format!(
-            "{} already exists; nothing was written\nchoose another folder, or move this one away",
-            new.folder.display()
-        ))),
-        false => Ok(()),
+/// The path and the text of each file of a crate.
+type Files = Vec<(String, String)>;
+
+/// Writes the files of the crate, and returns the source from which it takes Pessimist.
+fn create(new: &New, sources: Option<&Sources>, files: &dyn Fn(&Source) -> Files) -> Result<Source, CliError> {
+    if new.folder.exists() {
+        let help = "choose another folder, or move this one away";
+        return Err(CliError::wrong(format!("{} already exists; nothing was written\n{help}", new.folder.display())));
     }
+    let source = source(new, sources)?;
+    for (path, text) in files(&source) {
+        let path = new.folder.join(path);
+        write(&path, &text).map_err(|error| CliError::unwritable(&path, error))?;
+    }
+    Ok(source)
 }
 
-/// Returns the source from which the new crate takes Pessimist.
 fn source(new: &New, sources: Option<&Sources>) -> Result<Source, CliError> {
     Ok(match (&new.version, &new.git, &new.rev) {
         (Some(version), None, _) => Source::Version(version.clone()),
@@ -126,14 +129,6 @@ fn lasting_sources(carried: Option<&Sources>) -> Result<String, CliError> {
         let path = path.display();
         CliError::wrong(format!("{path} is not UTF-8, as Cargo.toml requires; set XDG_DATA_HOME to another folder"))
     })
-}
-
-fn write(new: &New, files: Vec<(String, String)>) -> Result<(), CliError> {
-    for (path, text) in files {
-        let path = new.folder.join(path);
-        pessimist_course::grading::write(&path, &text).map_err(|error| CliError::unwritable(&path, error))?;
-    }
-    Ok(())
 }
 
 fn known() -> String {

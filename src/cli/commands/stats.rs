@@ -55,7 +55,6 @@ pub fn stats(stats: &Stats) -> Result<Exit, CliError> {
     Ok(Exit::Met)
 }
 
-/// Counts the events of a trace written by Pessimist.
 fn trace_stats(stats: &Stats) -> Result<Exit, CliError> {
     let name = &stats.log;
     let log = recorded_log(&read_trace(Path::new(name))?, name)?;

@@ -90,7 +90,6 @@ fn trace_in(
     reader: &mut dyn Read,
     variant: Option<&str>,
 ) -> Result<(Vec<u8>, Option<Box<TraceFile>>), CliError> {
-    /// Maximum size of a trace.
     const MAX_BYTES: u64 = 1 << 30;
     let wrong = |error| CliError::unreadable(name, error);
     let mut bytes = Vec::new();

@@ -9,7 +9,6 @@ use std::fs::File;
 use std::io::Read;
 use std::path::Path;
 
-/// Maximum size of a log.
 const MAX_BYTES: u64 = 1 << 30;
 
 /// Number of bytes that are enough to recognize a log: TLC prints some pages before the first state.

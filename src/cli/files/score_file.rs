@@ -93,7 +93,7 @@ impl ScoreWriter {
 }
 
 /// Appends lines to a file. If its last line is incomplete, they begin on a new line.
-fn append(path: &Path, lines: &[String]) -> std::io::Result<()> {
+pub fn append(path: &Path, lines: &[String]) -> std::io::Result<()> {
     if let Some(folder) = path.parent() {
         std::fs::create_dir_all(folder)?;
     }

@@ -10,7 +10,6 @@ use std::cell::RefCell;
 use std::io::Write;
 use std::rc::Rc;
 
-/// Returns the header line.
 pub fn header(scenario: &Scenario) -> String {
     let header = Header {
         format: TRACE_FORMAT.to_owned(),

@@ -12,7 +12,7 @@ use pessimist_trace::{Digest, Lines, Trace, fact_words};
 
 /// Returns the selected run, with the changes of `--but`.
 pub fn prepare_with_changes(registry: &Registry, which: &Which) -> Result<PreparedRun, CliError> {
-    let prepared = PreparedRun::called_for(registry, which, None)?;
+    let prepared = PreparedRun::select(registry, which, None)?;
     Ok(if which.but.is_empty() { prepared } else { changed(registry, prepared, &which.but)?.prepared })
 }
 
@@ -91,7 +91,6 @@ pub struct RunWithHistory {
 }
 
 impl RunWithHistory {
-    /// Runs the scenario.
     pub fn record(prepared: PreparedRun) -> Result<RunWithHistory, CliError> {
         let reader = Reader::default();
         let lines = HashedLines::new(Box::new(reader.clone()));

@@ -36,15 +36,16 @@ impl PreparedRun {
     /// Returns the selected run: a scenario's, or the one in a trace. `until` ends either early.
     ///
     /// A trace contains one run. For another seed or a change, this release runs the trace's scenario.
-    pub fn called_for(registry: &Registry, which: &Which, until: Option<SimTime>) -> Result<PreparedRun, CliError> {
+    pub fn select(registry: &Registry, which: &Which, until: Option<SimTime>) -> Result<PreparedRun, CliError> {
         let name = &which.scenario;
+        let run = |mut scenario: Scenario| {
+            scenario.plan.seed = which.seed.unwrap_or(scenario.plan.seed);
+            scenario.plan.until = until.unwrap_or(scenario.plan.until);
+            PreparedRun::new(registry, scenario, name, which.variant.as_deref())
+        };
         let file = match input(name, which.variant.as_deref())? {
             Input::Trace(file) => file,
-            Input::Scenario(mut scenario) => {
-                scenario.plan.seed = which.seed.unwrap_or(scenario.plan.seed);
-                scenario.plan.until = until.unwrap_or(scenario.plan.until);
-                return PreparedRun::new(registry, *scenario, name, which.variant.as_deref());
-            }
+            Input::Scenario(scenario) => return run(*scenario),
         };
         let seed = which.seed.unwrap_or(file.header.seed);
         if seed == file.header.seed && which.but.is_empty() {
@@ -55,10 +56,7 @@ impl PreparedRun {
             "note: {name} contains the run of seed {}; for {what}, this release runs its scenario again",
             file.header.seed
         );
-        let mut scenario = trace_file::scenario(&file.header)?;
-        scenario.plan.seed = seed;
-        scenario.plan.until = until.unwrap_or(scenario.plan.until);
-        PreparedRun::new(registry, scenario, name, None)
+        run(trace_file::scenario(&file.header)?)
     }
 
     /// Returns the selected run for a comparison. A trace that was edited after recording is accepted, because the comparison shows the
@@ -73,7 +71,7 @@ impl PreparedRun {
                 }
                 PreparedRun::from_trace(registry, *file, name, None)
             }
-            _ => PreparedRun::called_for(registry, which, None),
+            _ => PreparedRun::select(registry, which, None),
         }
     }
 
@@ -93,15 +91,11 @@ impl PreparedRun {
                 mistake.unwrap_or_else(|| format!("{name}: this trace has no events before that time")),
             ));
         }
-        let prepare = |scenario: &Scenario| registry.prepare(scenario).map_err(|why| why.mistake.to_string());
-        let (scenario, runner) = match trace_file::scenario(&file.header) {
-            Ok(scenario) => {
-                let runner = prepare(&scenario);
-                (scenario, runner)
-            }
+        let (runner, scenario) = match trace_file::scenario(&file.header) {
+            Ok(scenario) => (registry.prepare(&scenario).map_err(|why| why.mistake.to_string()), scenario),
             Err(why) => {
                 let reason = format!("this release does not read its scenario: {}", why.mistake);
-                (trace_file::bare_scenario(&file.header)?, Err(reason))
+                (Err(reason), trace_file::bare_scenario(&file.header)?)
             }
         };
         if scenario.plan.cluster.names() != file.header.nodes {

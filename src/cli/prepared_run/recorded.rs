@@ -11,7 +11,6 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 /// The source of a prepared scenario's runs.
 pub enum Source {
     Runner(Box<dyn Runner>),
-    /// A trace with one recorded run.
     Trace(Box<RecordedTrace>),
 }
 
@@ -111,12 +110,11 @@ impl RecordedTrace {
                 out.flush()?;
             }
             Lines::Log(digest, out) if self.is_same() => {
-                let log = Lines::Log(digest, out);
-                let written =
-                    self.same_runner().map_err(CliError::wrong)?.open(scenario.plan.seed, log, &mut |_, _| true);
-                match written {
-                    Err(Failure::Output(error)) => return Err(error.into()),
-                    written => drop(written),
+                let runner = self.same_runner().map_err(CliError::wrong)?;
+                if let Err(Failure::Output(error)) =
+                    runner.open(scenario.plan.seed, Lines::Log(digest, out), &mut |_, _| true)
+                {
+                    return Err(error.into());
                 }
             }
             Lines::Log(_, mut out) => {

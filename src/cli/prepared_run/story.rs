@@ -58,13 +58,13 @@ impl PreparedRun {
     /// Returns the error for a run in which the protocol's code panicked.
     fn panicked(&self, opened: &RecordedRun, panic: &Panic) -> CliError {
         let (trace, event) = (opened.session.trace(), panic.event);
-        let position = panic.place.as_ref().map(|position| format!(" ({position})")).unwrap_or_default();
+        let location = panic.place.as_ref().map(|location| format!(" ({location})")).unwrap_or_default();
         let handled = match trace.get(event).and_then(|_| trace.node(event)) {
             Some(node) => format!("{} was handling {event}: {}", trace.cluster().name(node), describe(trace, event)),
             None => "before the first event".to_owned(),
         };
         let look = self.command("view", &["--at", &event.to_string()]);
-        let text = format!("the protocol's own code panicked: {}{position}\n{handled}\nLOOK  {look}", panic.text);
+        let text = format!("the protocol's own code panicked: {}{location}\n{handled}\nLOOK  {look}", panic.text);
         CliError::Message(Exit::Broken, text)
     }
 
@@ -177,7 +177,6 @@ impl PreparedRun {
         lines
     }
 
-    /// Converts a violation for the story.
     fn for_story(&self, opened: &RecordedRun, violation: &Violation) -> pessimist_explain::Violation {
         let at = violation.event.to_string();
         let (culprits, from_start) = self.culprits(opened, violation);

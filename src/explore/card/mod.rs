@@ -154,11 +154,9 @@ impl Deployment {
 pub struct Summary {
     /// The costs of a month; `None` without prices.
     pub costs: Option<Costs>,
-    /// The usual waits at each place with users.
     pub waits: Vec<Waits>,
     /// The runs without faults.
     pub usual: Damage,
-    /// The runs with each loss.
     pub losses: Vec<(Loss, Damage)>,
 }
 
@@ -191,7 +189,6 @@ impl Costs {
         self.servers + self.traffic
     }
 
-    /// Returns the mean over several runs.
     pub fn mean(runs: &[Costs]) -> Costs {
         let mean = |value: fn(&Costs) -> f64| runs.iter().map(value).sum::<f64>() / runs.len().max(1) as f64;
         Costs {
@@ -231,7 +228,6 @@ pub struct Outcome {
     /// The times that users waited for an answer, in no order, for each place.
     waits: Vec<[Vec<SimSpan>; 2]>,
     costs: Option<Costs>,
-    /// The number of acknowledged writes.
     acknowledged: u64,
     /// The number of these that are gone at the end; `None` if the protocol does not show it.
     lost: Option<u64>,

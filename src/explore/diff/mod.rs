@@ -19,7 +19,6 @@ pub use history::{Ended, History, NONE, Observation, Reader};
 use pessimist_trace::EventKind;
 use std::collections::BTreeMap;
 
-/// The differences between two runs.
 #[derive(Clone, Debug)]
 pub struct Difference {
     /// The number of events that are the same before the orders diverge.
@@ -52,7 +51,6 @@ pub struct Side {
 }
 
 impl Side {
-    /// Returns the number of events that only this run has.
     pub fn own_events(&self) -> usize {
         self.own.values().sum()
     }

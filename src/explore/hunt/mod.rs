@@ -43,7 +43,6 @@ fn has_random_faults(scenario: &Scenario) -> bool {
     scenario.plan.rules.iter().any(is_random)
 }
 
-/// The settings of a hunt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Hunt {
     /// The seed of the hunt's own random decisions.
@@ -54,7 +53,6 @@ pub struct Hunt {
     pub guided: bool,
 }
 
-/// The result of a hunt.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Hunted {
     /// The number of runs, including the one that was found.
@@ -63,7 +61,6 @@ pub struct Hunted {
     pub events: u64,
     /// The number of plans that reached something new.
     pub pool: usize,
-    /// The number of features that were reached.
     pub features: usize,
     /// The number of the run that reached the last new feature.
     pub last_new: u64,

@@ -18,7 +18,6 @@ const MAX_FAULTS: usize = 48;
 /// Upper limit of random seeds, so that they are short enough to type.
 const SEEDS: u64 = 1_000_000;
 
-/// A seed, and the faults that are added to a scenario.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Plan {
     pub seed: u64,
@@ -90,12 +89,8 @@ impl Planned {
             What::Crash(node) => format!("Crash({node:?})"),
             What::Pause(node) => format!("Pause({node:?})"),
             What::Cut(sides) => format!("Partition({sides:?})"),
-            What::Clock { node, back, by } => {
-                format!(
-                    "Clock({node:?}, Step({}))",
-                    if *back { millis(*by).replacen('"', "\"-", 1) } else { millis(*by) }
-                )
-            }
+            What::Clock { node, back: false, by } => format!("Clock({node:?}, Step({}))", millis(*by)),
+            What::Clock { node, back: true, by } => format!("Clock({node:?}, Step(\"-{}))", &millis(*by)[1..]),
             What::Drop { .. } => unreachable!("written above"),
         };
         text + ")"
@@ -114,7 +109,6 @@ impl Plan {
         Plan { seed: scenario.plan.seed, faults: vec![] }
     }
 
-    /// Returns the same faults with a new seed.
     pub fn reseeded(self, draws: &mut Draws) -> Self {
         Plan { seed: draws.random_range(0..SEEDS), ..self }
     }

@@ -37,7 +37,6 @@ fn random_faults_can_be_parsed() {
     assert_eq!(words, ["Clock", "Crash", "Drop", "Partition", "Pause"]);
 }
 
-/// The random numbers of different plans differ.
 #[test]
 fn every_plan_has_its_own_random_numbers() {
     let mut seen = SortedSet::new();

@@ -55,7 +55,6 @@ struct NewStates {
     arrivals: Vec<Arrivals>,
 }
 
-/// The result of one unit.
 struct Unit {
     new: Vec<NewStates>,
     transitions: u64,
@@ -167,7 +166,6 @@ impl<'a> Breadth<'a> {
         breadth
     }
 
-    /// Returns the memory of the waiting states in bytes.
     fn waiting_bytes(&self) -> u64 {
         self.waiting.iter().chain(&self.next).map(Waiting::bytes).sum::<usize>() as u64
     }

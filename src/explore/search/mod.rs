@@ -37,7 +37,6 @@ fn refuse_flaw(space: &dyn Space, desk: &Desk) -> Result<(), Flaw> {
     space.flaw(desk).cloned().map_or(Ok(()), Err)
 }
 
-/// Returns the lowest mark of a set.
 fn lowest(marks: u64) -> Option<u32> {
     (marks != 0).then(|| marks.trailing_zeros())
 }
@@ -129,7 +128,6 @@ pub struct Looked {
     pub waiting: u64,
 }
 
-/// The result of a search.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Report {
     /// The number of different states that were visited.
@@ -180,7 +178,6 @@ impl Report {
     }
 }
 
-/// The reason why a search ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Ended {
     /// Every state within the bounds was visited.

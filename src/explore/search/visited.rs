@@ -37,7 +37,6 @@ impl Visited {
         self.count
     }
 
-    /// Returns the memory of the states in bytes.
     pub fn bytes(&self) -> usize {
         self.slots.capacity() * 8 + self.prints.len() * BLOCK * size_of::<Print>() + self.notes.len() * BLOCK * 4
     }

@@ -15,7 +15,6 @@ const STEPS: u32 = 1000;
 const UNIT: u64 = 16;
 const ROUND: u64 = 16;
 
-/// The result of one walk.
 struct Walked {
     prints: Vec<Print>,
     transitions: u64,

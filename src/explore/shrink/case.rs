@@ -14,101 +14,103 @@ use std::sync::Arc;
 /// Maximum number of steps for which every pair is tried to be left out. Our choice: two thousand tries.
 const PAIRS_UP_TO: usize = 64;
 
+/// The failure that every smaller case must show, and the protocols with which cases are run.
+#[derive(Clone, Copy)]
+pub struct Target<'a> {
+    pub registry: &'a Registry,
+    pub property: Property,
+    pub reason: &'a Reason,
+}
+
 /// A script that breaks a promise, and the scenario in which it is played.
 pub struct Case<'a> {
-    pub(super) registry: &'a Registry,
-    pub(super) property: Property,
-    pub(super) reason: Arc<Reason>,
-    pub(super) prepared: Arc<PreparedScenario>,
+    pub target: Target<'a>,
+    pub prepared: Arc<PreparedScenario>,
     pub script: Script,
     pub steps: Vec<ScheduleStep>,
-    /// The number of events in the run.
-    pub(super) events: u32,
+    pub events: u32,
 }
 
 /// A scenario in which scripts are played.
-pub(super) struct PreparedScenario {
-    pub(super) scenario: Scenario,
-    pub(super) runner: Box<dyn Runner>,
+pub struct PreparedScenario {
+    pub scenario: Scenario,
+    pub runner: Box<dyn Runner>,
 }
 
-/// A replay that breaks the promise.
-struct Played {
-    /// The cues that were needed for it.
-    cues: Vec<Cue>,
-    /// The steps that these cues caused.
-    steps: Vec<ScheduleStep>,
-    events: u32,
+impl PreparedScenario {
+    /// Returns `None` if the tree is not a scenario that can be run.
+    pub fn from_tree(registry: &Registry, tree: &Node) -> Option<Self> {
+        let scenario = tree::scenario(tree)?;
+        Some(PreparedScenario { runner: registry.prepare(&scenario).ok()?, scenario })
+    }
 }
 
 impl<'a> Case<'a> {
     /// Records a run of a scenario as a script. Returns `None` if the script does not break the promise in the same
     /// way as the run.
-    pub fn new(
-        registry: &'a Registry,
-        scenario: &Scenario,
-        runner: &dyn Runner,
-        property: Property,
-        reason: &Arc<Reason>,
-    ) -> Option<Self> {
+    pub fn new(target: Target<'a>, scenario: &Scenario, runner: &dyn Runner) -> Option<Self> {
         let script = runner.script(scenario.plan.seed).ok()?;
         let mut tree = tree::only(&scenario.tree, tree::KEPT);
         tree::set(&mut tree, "seed", &scenario.plan.seed.to_string());
-        Case::from_tree(registry, property, reason, &tree, script)
+        Case::from_tree(target, &tree, script)
     }
 
     /// Plays the script in the scenario that `tree` describes. Returns `None` if it does not break the promise there.
-    pub(super) fn from_tree(
-        registry: &'a Registry,
-        property: Property,
-        reason: &Arc<Reason>,
-        tree: &Node,
-        script: Script,
-    ) -> Option<Self> {
-        if !reason.has_all_groups(tree) {
+    pub fn from_tree(target: Target<'a>, tree: &Node, script: Script) -> Option<Self> {
+        if !target.reason.has_all_groups(tree) {
             return None;
         }
-        Case::from_prepared(
-            registry,
-            property,
-            reason,
-            Arc::new(PreparedScenario::from_tree(registry, tree)?),
-            script,
-        )
+        Case::play(target, Arc::new(PreparedScenario::from_tree(target.registry, tree)?), script)
     }
 
-    /// Plays the script in a scenario. Returns `None` if it does not break the promise there.
-    fn from_prepared(
-        registry: &'a Registry,
-        property: Property,
-        reason: &Arc<Reason>,
-        prepared: Arc<PreparedScenario>,
-        script: Script,
-    ) -> Option<Self> {
-        let Played { cues, steps, events } = prepared.play(&script, property, reason)?;
-        let reason = reason.clone();
-        Some(Case { registry, property, reason, prepared, script: Script { cues, ..script }, steps, events })
+    /// Plays a script. If it breaks the promise, returns the case with only the part that was needed for it, after playing that part
+    /// again.
+    fn play(target: Target<'a>, prepared: Arc<PreparedScenario>, script: Script) -> Option<Self> {
+        let (Target { property, reason, .. }, plan) = (target, &prepared.scenario.plan);
+        if !reason.restarts && script.cues.iter().any(|cue| matches!(cue.act, Act::Restart(_))) {
+            return None;
+        }
+        let (judged, taken) = prepared.runner.rehearse(plan.seed, &script).ok()?;
+        let violation = judged.judge.violation(property)?;
+        let crashes = || {
+            script.cues.iter().zip(&taken).any(|(cue, taken)| {
+                matches!(cue.act, Act::Crash(..))
+                    && taken.as_ref().is_some_and(|(_, events)| *events <= violation.event.0)
+            })
+        };
+        if !reason.is_like(&violation.headline, &plan.cluster) || reason.needs_crash && !crashes() {
+            return None;
+        }
+        let pairs = || script.cues.iter().zip(&taken).filter_map(|(cue, step)| Some((cue, step.as_ref()?)));
+        let as_it_is = || {
+            let steps = pairs().map(|(_, (step, _))| step.clone()).collect();
+            Some(Case { target, prepared: prepared.clone(), script: script.clone(), steps, events: judged.events })
+        };
+        // Events after the violation are not needed, unless the promise concerns whole runs.
+        let until = pairs().position(|(_, (_, events))| *events > violation.event.0).map_or(0, |index| index + 1);
+        let mut counts = vec![until, pairs().count()];
+        counts.dedup();
+        counts.into_iter().find_map(|count| match count == script.cues.len() {
+            true => as_it_is(),
+            false => {
+                let cues = pairs().take(count).map(|(cue, _)| cue.clone()).collect();
+                Case::play(target, prepared.clone(), Script { cues, ..script })
+            }
+        })
     }
 
     /// Returns the case with another tree or script, if that breaks the promise too.
     fn with(&self, tree: &Node, script: Script) -> Option<Case<'a>> {
-        Case::from_tree(self.registry, self.property, &self.reason, tree, script)
+        Case::from_tree(self.target, tree, script)
     }
 
     /// Returns the case with other cues, if they break the promise too.
-    pub(super) fn with_cues(&self, cues: Vec<Cue>) -> Option<Case<'a>> {
-        Case::from_prepared(
-            self.registry,
-            self.property,
-            &self.reason,
-            self.prepared.clone(),
-            Script { cues, ..self.script },
-        )
+    pub fn with_cues(&self, cues: Vec<Cue>) -> Option<Case<'a>> {
+        Case::play(self.target, self.prepared.clone(), Script { cues, ..self.script })
     }
 
     fn test(&self, cues: &[Cue]) -> Option<Vec<Cue>> {
-        let script = Script { cues: cues.to_vec(), ..self.script };
-        Some(self.prepared.play(&script, self.property, &self.reason)?.cues)
+        Some(self.with_cues(cues.to_vec())?.script.cues)
     }
 
     /// Replaces the cues with others that are known to break the promise.
@@ -143,7 +145,6 @@ impl<'a> Case<'a> {
         }
     }
 
-    /// Returns the groups in which a node crashes.
     fn crashing_groups(&self) -> SortedSet<String> {
         let cluster = &self.scenario().plan.cluster;
         let group = |cue: &Cue| match cue.act {
@@ -259,12 +260,14 @@ impl<'a> Case<'a> {
         let mut changes = self.quicker_syncs();
         let fields = tree::optional_fields(&self.scenario().tree);
         let stays = |path: &tree::Path| {
-            let can_go = path[0] == "seed" || self.reason.can_go(&self.scenario().tree, &path[..1]);
-            !can_go || self.reason.kept.iter().any(|kept| kept.starts_with(path))
+            let can_go = path[0] == "seed" || self.target.reason.can_go(&self.scenario().tree, &path[..1]);
+            !can_go || self.target.reason.kept.iter().any(|kept| kept.starts_with(path))
         };
         changes.extend(fields.into_iter().filter(|path| !stays(path)).map(Simplification::Field));
         for (index, cue) in self.script.cues.iter().enumerate() {
-            changes.extend(simpler(cue, self.reason.has_put).into_iter().map(|cue| Simplification::Cue(index, cue)));
+            changes.extend(
+                simpler(cue, self.target.reason.has_put).into_iter().map(|cue| Simplification::Cue(index, cue)),
+            );
         }
         changes
     }
@@ -377,47 +380,4 @@ fn simpler(cue: &Cue, has_put: bool) -> Vec<Cue> {
         _ => {}
     }
     cues
-}
-
-impl PreparedScenario {
-    /// Returns `None` if the tree is not a scenario that can be run.
-    pub(super) fn from_tree(registry: &Registry, tree: &Node) -> Option<Self> {
-        let scenario = tree::scenario(tree)?;
-        Some(PreparedScenario { runner: registry.prepare(&scenario).ok()?, scenario })
-    }
-
-    /// Plays a script. If it breaks the promise, returns only the part that was needed for it, after playing that
-    /// part again.
-    fn play(&self, script: &Script, property: Property, reason: &Reason) -> Option<Played> {
-        if !reason.restarts && script.cues.iter().any(|cue| matches!(cue.act, Act::Restart(_))) {
-            return None;
-        }
-        let (judged, taken) = self.runner.rehearse(self.scenario.plan.seed, script).ok()?;
-        let violation = judged.judge.violation(property)?;
-        let crashes = || {
-            script.cues.iter().zip(&taken).any(|(cue, taken)| {
-                matches!(cue.act, Act::Crash(..))
-                    && taken.as_ref().is_some_and(|(_, events)| *events <= violation.event.0)
-            })
-        };
-        if !reason.is_like(&violation.headline, &self.scenario.plan.cluster) || reason.needs_crash && !crashes() {
-            return None;
-        }
-        let pairs = || script.cues.iter().zip(&taken).filter_map(|(cue, step)| Some((cue, step.as_ref()?)));
-        let as_it_is = || {
-            let steps = pairs().map(|(_, (step, _))| step.clone()).collect();
-            Some(Played { cues: script.cues.clone(), steps, events: judged.events })
-        };
-        // Events after the violation are not needed, unless the promise concerns whole runs.
-        let until = pairs().position(|(_, (_, events))| *events > violation.event.0).map_or(0, |index| index + 1);
-        let mut counts = vec![until, pairs().count()];
-        counts.dedup();
-        counts.into_iter().find_map(|count| match count == script.cues.len() {
-            true => as_it_is(),
-            false => {
-                let cues = pairs().take(count).map(|(cue, _)| cue.clone()).collect();
-                self.play(&Script { cues, ..*script }, property, reason)
-            }
-        })
-    }
 }

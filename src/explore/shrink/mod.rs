@@ -22,19 +22,17 @@ pub use reduce::{Stand, Tries};
 pub use scenario::shrink_unfinished;
 
 use crate::unexpected;
-use case::Case;
+use case::{Case, Target};
 use pessimist_check::{Claim, Property, Ruling, Violation};
 use pessimist_kernel::{Choice, Schedule};
 use pessimist_node::{EventId, Fact, Fault};
 use pessimist_scenario::{CheckedRun, Failure, RecordedRun, Registry, Scenario};
 use pessimist_trace::{EventKind, Lines, Trace, fact_words};
 use reason::Reason;
-use std::sync::Arc;
 
 /// The failure that the smaller run must show as well.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Goal {
-    /// This promise is broken.
     Broken(Property),
     /// This claim of the scenario, given by its index, is missed.
     Missed(usize),
@@ -57,7 +55,6 @@ impl Goal {
         }
     }
 
-    /// Describes the failure in a few words.
     pub fn words(self, scenario: &Scenario) -> String {
         match self {
             Goal::Broken(property) => format!("{property} is broken"),
@@ -146,7 +143,6 @@ pub fn shrink_scenario(
     shrink_as(Form::Scenario, registry, scenario, goal, &Keep::default(), ask)
 }
 
-/// The form of the smaller run.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Form {
     /// A schedule, if it can show the failure, because it is the shortest form.
@@ -173,10 +169,10 @@ fn shrink_as(
         end: opened.session.end(),
         events: opened.session.trace().len() as u32,
     };
-    let reason = Arc::new(Reason::new(registry, scenario, goal, &judged, keep));
+    let reason = Reason::new(registry, scenario, goal, &judged, keep);
     let as_script = match goal {
         Goal::Broken(property) if reason.fits_a_schedule && form == Form::Shortest => {
-            Case::new(registry, scenario, runner.as_ref(), property, &reason)
+            Case::new(Target { registry, property, reason: &reason }, scenario, runner.as_ref())
         }
         _ => None,
     };
@@ -215,7 +211,7 @@ const MAX_EFFECTS: usize = 2;
 
 /// Returns a script as a scenario with a schedule, its steps in words, and the size of its run.
 fn as_schedule(case: &Case<'_>) -> Result<(String, Vec<String>, Extent), Failure> {
-    let (registry, property, cluster) = (case.registry, case.property, &case.scenario().plan.cluster);
+    let (Target { registry, property, .. }, cluster) = (case.target, &case.scenario().plan.cluster);
     let schedule =
         Schedule { steps: case.steps.clone(), tick: case.script.tick, syncs_at_once: case.script.syncs_at_once };
     let questions = case.script.cues.iter().filter_map(|cue| cue.act.question());
@@ -247,7 +243,6 @@ fn events_of_step(trace: &Trace, step: usize) -> impl Iterator<Item = EventId> {
     trace.ids().filter(move |event| trace.record(*event).time().0 == step as u64 * 1_000_000)
 }
 
-/// Describes the effects of a step in a few words.
 fn describe_effects(opened: &RecordedRun, step: usize, broken: Option<&Violation>) -> String {
     let trace = opened.session.trace();
     let events: Vec<EventId> = events_of_step(trace, step).collect();

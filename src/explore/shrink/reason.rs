@@ -57,8 +57,7 @@ const SCHEDULABLE_FAULTS: &[&str] = &[
 /// The end of the verdict on a claim that refers to an event that did not happen, such as `after: "installed"`.
 const NEVER: &str = "never happened";
 
-/// The reason why a run fails.
-pub(super) struct Reason {
+pub struct Reason {
     pub goal: Goal,
     /// The claim that is missed, if the failure is a missed claim.
     claim: Option<Claim>,
@@ -66,13 +65,11 @@ pub(super) struct Reason {
     kind: String,
     /// Whether the scenario contains the operation `Put`.
     pub has_put: bool,
-    /// Whether a crash is a cause.
     pub needs_crash: bool,
     /// Whether processes restart in the scenario.
     pub restarts: bool,
     /// Whether a schedule can show all causes and all parts that the user wants to keep.
     pub fits_a_schedule: bool,
-    /// The parts of the scenario that stay.
     pub kept: Vec<Path>,
     /// The groups that the protocol needs besides clients.
     groups: Vec<String>,
@@ -87,6 +84,7 @@ impl Reason {
             Goal::Broken(_) => None,
         };
         let is_liveness = matches!(goal, Goal::Broken(property) if property.is_liveness());
+        let groups = groups(&scenario.tree).into_iter().map(|(name, _)| name);
         let mut reason = Reason {
             goal,
             claim,
@@ -96,11 +94,7 @@ impl Reason {
             restarts: restarts(&scenario.tree),
             fits_a_schedule: !is_liveness && !is_about_clocks(goal) && keep.0.iter().all(in_script),
             kept: keep.0.clone(),
-            groups: groups(&scenario.tree)
-                .into_iter()
-                .map(|(name, _)| name)
-                .filter(|name| !is_client(name))
-                .collect(),
+            groups: groups.filter(|name| !is_client(name)).collect(),
         };
         reason.kind = reason.failure_kind(&scenario.plan.cluster, judged).unwrap_or_default();
         for (path, what) in faults(&scenario.tree) {

@@ -36,7 +36,6 @@ impl<'a> Tries<'a> {
         self.stand.tries
     }
 
-    /// Sets the number of items that are left.
     pub fn left(&mut self, items: usize) {
         self.stand.left = items;
     }

@@ -34,7 +34,7 @@ impl<'a> Case<'a> {
     /// Takes the smallest run that a search finds, if it is smaller than this case. Nodes of the groups in `crashing_groups`
     /// can crash in it.
     pub fn search_small_models(&mut self, crashing_groups: &SortedSet<String>, tries: &mut Tries<'_>) -> bool {
-        if !JUDGED.contains(&self.property) {
+        if !JUDGED.contains(&self.target.property) {
             return false;
         }
         let mut is_smaller = false;
@@ -79,11 +79,8 @@ impl<'a> Case<'a> {
         tries: &mut Tries<'_>,
     ) -> Option<Case<'a>> {
         let cluster = &self.scenario().plan.cluster;
-        let gone: Vec<&str> = cluster
-            .ids()
-            .map(|node| cluster.name(node))
-            .filter(|name| !nodes.iter().any(|node| node == name))
-            .collect();
+        let names = cluster.names().iter();
+        let gone: Vec<&str> = names.filter(|name| !nodes.contains(name)).map(String::as_str).collect();
         let bare = match gone.is_empty() {
             true => self.scenario().tree.clone(),
             false => tree::without_nodes(&self.scenario().tree, &gone)?,
@@ -91,7 +88,7 @@ impl<'a> Case<'a> {
         let questions = self.script.cues.iter().filter_map(|cue| cue.act.question());
         let mut model = tree::only(&bare, tree::KEPT);
         tree::set_workload(&mut model, cluster, questions.filter(|it| !gone.contains(&cluster.name(it.client))));
-        let PreparedScenario { scenario, runner } = PreparedScenario::from_tree(self.registry, &model)?;
+        let PreparedScenario { scenario, runner } = PreparedScenario::from_tree(self.target.registry, &model)?;
         let count = |is_it: fn(&Act) -> bool| self.script.cues.iter().filter(|cue| is_it(&cue.act)).count();
         let bounds = Bounds {
             crashes: Some(if crashing_groups.is_empty() { 0 } else { CRASHES }),
@@ -101,7 +98,7 @@ impl<'a> Case<'a> {
             syncs_at_once,
             ..Bounds::default()
         };
-        let wanted = Wanted { always: vec![self.property], eventually: Vec::new(), sometimes: Vec::new() };
+        let wanted = Wanted { always: vec![self.target.property], eventually: Vec::new(), sometimes: Vec::new() };
         let marks = Marks { never: wanted.never(), eventually: 0 };
         let mut space = runner.space(&bounds, &wanted).ok()?;
         let limits = Limits { depth: Some(self.script.cues.len() as u32), states: STATES, ..Limits::NONE };
@@ -115,7 +112,7 @@ impl<'a> Case<'a> {
         if script.cues.iter().any(|cue| matches!(cue.act, Act::Crash(node, _) if !may_crash(node))) {
             return None;
         }
-        Case::from_tree(self.registry, self.property, &self.reason, &bare, script)
+        Case::from_tree(self.target, &bare, script)
     }
 
     /// Inserts the first step that makes the run smaller in the end. Returns whether there is one.

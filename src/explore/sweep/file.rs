@@ -59,7 +59,6 @@ impl Header {
         Asked { seeds: start..end, part: Part { number, of }, coverage: self.coverage.is_some() }
     }
 
-    /// Returns the same header for another part.
     pub fn with_part(&self, part: Part) -> Self {
         Header { part: [part.number, part.of], ..self.clone() }
     }
@@ -264,7 +263,6 @@ impl Recording {
     }
 }
 
-/// A part: the name of its file, and the contents.
 struct PartFile {
     called: String,
     header: Header,

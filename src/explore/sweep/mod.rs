@@ -78,7 +78,6 @@ impl Asked {
         starts.take_while(move |start| *start < end).map(move |start| start..(start + block).min(end))
     }
 
-    /// Returns the number of seeds in this part.
     pub fn count(&self) -> u64 {
         self.blocks(0).map(|block| block.end - block.start).sum()
     }
@@ -103,7 +102,6 @@ impl Failing {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Block {
     pub seeds: Range<u64>,
-    /// The number of events in all its runs.
     pub events: u64,
     /// The seeds that failed, in order.
     pub failing: Vec<Failing>,
@@ -126,7 +124,6 @@ pub struct Swept {
 }
 
 impl Swept {
-    /// Adds the next block.
     pub fn add(&mut self, block: Block) {
         let count = block.seeds.end - block.seeds.start;
         self.blocks += 1;
@@ -194,7 +191,6 @@ impl From<std::io::Error> for Trouble {
     }
 }
 
-/// The reason why a sweep has ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Ended {
     /// Every seed was run.
@@ -242,7 +238,6 @@ pub fn sweep(
     Ok(Ended::Quiet)
 }
 
-/// The result of one seed.
 struct Run {
     seed: u64,
     events: u32,

@@ -53,7 +53,6 @@ fn quiet_counts_from_the_last_block_with_something_new() {
     assert_eq!(once, [(3, 13)]);
 }
 
-/// A block can be parsed again from its lines.
 #[test]
 fn a_block_can_be_parsed_from_its_lines() {
     let text = "{\"sweep\":1,\"version\":\"0.1.0\",\"scenario\":\"s\",\"variant\":null,\"hash\":\"h\",\"seeds\":[0,128],\

@@ -145,13 +145,13 @@ fn a_node_that_is_not_deterministic() {
 
 #[test]
 fn a_hash_or_equality_that_ignores_a_field() {
-    let told = |node: NodeId, difference: &str| (name(node), difference.to_owned());
+    let named = |node: NodeId, difference: &str| (name(node), difference.to_owned());
     let Some(Flaw::HashForgets { node, difference }) = flaw(Fault::StateHash) else { panic!("not noticed") };
-    assert_eq!(told(node, &difference), ("n2".to_owned(), "heard: 0 and heard: 1".to_owned()));
+    assert_eq!(named(node, &difference), ("n2".to_owned(), "heard: 0 and heard: 1".to_owned()));
     let Some(Flaw::EqForgets { node, difference }) = flaw(Fault::StateEq) else { panic!("not noticed") };
-    assert_eq!(told(node, &difference), ("n2".to_owned(), "heard: 0 and heard: 1".to_owned()));
+    assert_eq!(named(node, &difference), ("n2".to_owned(), "heard: 0 and heard: 1".to_owned()));
     let Some(Flaw::HashForgets { node, difference }) = flaw(Fault::MessageHash) else { panic!("not noticed") };
-    assert_eq!(told(node, &difference), ("n1".to_owned(), "said: 1 and said: 2".to_owned()));
+    assert_eq!(named(node, &difference), ("n1".to_owned(), "said: 1 and said: 2".to_owned()));
 }
 
 #[test]

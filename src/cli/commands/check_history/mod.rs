@@ -309,7 +309,6 @@ impl HistoryReport<'_> {
     }
 }
 
-/// Returns the error for a mistake in the file.
 fn wrong_file(check: &CheckHistory, mistake: Mistake) -> CliError {
     let line = mistake.line.map_or(String::new(), |line| format!(":{line}"));
     CliError::wrong(format!("{}{line}: {}\n{}", file_name(check), mistake.text, mistake.accepted))

@@ -72,9 +72,7 @@ pub struct Compare {
 /// The parts of runs to measure.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum By {
-    /// Each client.
     Client,
-    /// Each site.
     Site,
     /// Spans of this length.
     Span(SimSpan),
@@ -103,7 +101,6 @@ fn by(text: &str) -> Result<By, String> {
     }
 }
 
-/// Output formats of `compare`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Comparison {
     /// A table, for people.

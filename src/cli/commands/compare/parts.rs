@@ -79,7 +79,6 @@ impl Division {
     }
 }
 
-/// Measures each part of each scenario.
 pub fn measure_parts(
     compare: &Compare,
     by: By,

@@ -109,7 +109,6 @@ pub fn mark(first: &Summary, other: &Summary) -> &'static str {
     }
 }
 
-/// Measures whole runs.
 pub fn measure_whole_runs(
     compare: &Compare,
     scenarios: &[(String, Scenario)],
@@ -162,7 +161,6 @@ static EDITS_LOST: Figure = Figure::number("honest_edits_lost", Measure::HonestE
 
 static UNJUDGED: Figure = Figure::share("runs_with_nothing_to_judge_percent", "runs with nothing to judge %");
 
-/// Measures for scenarios without client operations.
 static WITHOUT_CLIENTS: [Figure; 5] = [
     Figure::number("elections", Measure::Elections.words()),
     Figure::number("leaders", Measure::Leaders.words()),
@@ -171,7 +169,6 @@ static WITHOUT_CLIENTS: [Figure; 5] = [
     Figure::number("longest_leaderless_ms", Measure::LongestLeaderlessMs.words()),
 ];
 
-/// The results of one run.
 struct RunResults {
     broken: SortedSet<Property>,
     /// `None` if no device declares which changes it shows.
@@ -228,13 +225,9 @@ fn first_rows(candidates: &[Vec<RunResults>]) -> Vec<Vec<Summary>> {
         figure.summary(runs.iter().map(|run| Some(f64::from(u8::from(happened(run))))).collect())
     };
     let rows = |runs: &Vec<RunResults>| {
-        let mut rows: Vec<Summary> = match broken.len() {
-            0 => vec![share(runs, &BREAKS_ANY, &|_| false)],
-            _ => broken
-                .iter()
-                .map(|property| share(runs, &BREAKS[*property as usize], &|run| run.broken.contains(property)))
-                .collect(),
-        };
+        let breaks = |it: &Property| share(runs, &BREAKS[*it as usize], &|run| run.broken.contains(it));
+        let mut rows: Vec<Summary> = broken.iter().map(breaks).collect();
+        rows.extend(broken.is_empty().then(|| share(runs, &BREAKS_ANY, &|_| false)));
         rows.push(EDITS_LOST.summary(runs.iter().map(|run| run.edits_lost).collect()));
         rows.extend(is_unjudged.then(|| share(runs, &UNJUDGED, &|run| run.is_unjudged)));
         rows

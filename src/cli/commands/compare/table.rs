@@ -19,10 +19,11 @@ pub fn lines(candidates: &Candidates) -> Vec<String> {
         .collect();
     for columns in tables(&widths, label) {
         lines.push(String::new());
-        let heads = columns.iter().map(|column| candidates.all[*column].letter.as_str());
-        lines.push(line("", label, &columns, &widths, heads));
-        for (words, cells) in &rows {
-            lines.push(line(words, label, &columns, &widths, columns.iter().map(|column| cells[*column].as_str())));
+        let letters: Vec<String> = candidates.all.iter().map(|candidate| candidate.letter.clone()).collect();
+        for (head, cells) in [("", letters)].iter().chain(&rows) {
+            let cell = |column: &usize| format!("{:GAP$}{:width$}", "", cells[*column], width = widths[*column]);
+            let cells: String = columns.iter().map(cell).collect();
+            lines.push(format!("{head:label$}{cells}").trim_end().to_owned());
         }
     }
     lines.push(String::new());
@@ -44,20 +45,6 @@ fn tables(widths: &[usize], label: usize) -> Vec<Vec<usize>> {
         tables.last_mut().expect("there is a table").push(column);
     }
     tables
-}
-
-fn line<'a>(
-    head: &str,
-    label: usize,
-    columns: &[usize],
-    widths: &[usize],
-    cells: impl Iterator<Item = &'a str>,
-) -> String {
-    let mut line = format!("{head:label$}");
-    for (cell, column) in cells.zip(columns) {
-        line += &format!("{:GAP$}{cell:width$}", "", width = widths[*column]);
-    }
-    line.trim_end().to_owned()
 }
 
 /// Formats a row's cells: `94.1 [93.8, 94.4] >`.

@@ -32,7 +32,6 @@ pub fn refuse_from_without_picture(run: &Run) -> Result<(), CliError> {
     Ok(())
 }
 
-/// Writes the run in the requested format.
 pub fn export(run: &Run, prepared: &PreparedRun, opened: &mut RecordedRun) -> Result<(), CliError> {
     if run.format == Format::Html {
         return export_page(run, prepared, opened);

@@ -52,7 +52,6 @@ pub struct Run {
     pub narrate: bool,
 }
 
-/// Output formats of `run`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Format {
     /// The main events, in at most 45 lines.
@@ -84,7 +83,7 @@ pub fn run(registry: &Registry, run: &Run) -> Result<Exit, CliError> {
         return Err(CliError::usage("--narrate works only with the story format: leave out --format"));
     }
     let until = run.until.as_ref().map(|until| until.parse::<SimSpan>().map_err(CliError::usage)).transpose()?;
-    let prepared = PreparedRun::called_for(registry, &run.which, until.map(|until| SimTime(until.0)))?;
+    let prepared = PreparedRun::select(registry, &run.which, until.map(|until| SimTime(until.0)))?;
     if run.which.but.is_empty() {
         return print_run(&prepared, run);
     }

@@ -49,7 +49,6 @@ pub fn print_and_ask(prepared: &PreparedRun, opened: &RecordedRun, verbose: bool
     Ok(())
 }
 
-/// A user's answer to a question.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Answer {
     answer: String,

@@ -105,7 +105,6 @@ fn per_cent(share: f64) -> String {
 
 /// Minimum confidence, in per cent, for a wrong answer to count as a misconception: our choice.
 const CONFIDENT: u8 = 60;
-/// Maximum number of misconceptions to show.
 const MAX_MISCONCEPTIONS: usize = 5;
 
 fn summary(records: &[StoredAnswer], path: &Path) -> String {

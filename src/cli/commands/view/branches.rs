@@ -112,7 +112,6 @@ impl Futures for BranchRunner<'_> {
     }
 }
 
-/// Returns an error as text for the screen.
 fn error_text(error: CliError) -> String {
     match error {
         CliError::Mistake(diagnostic) => diagnostic.to_string(),

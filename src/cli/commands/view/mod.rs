@@ -15,7 +15,7 @@ use clap::Args;
 use pessimist_scenario::Registry;
 use std::io::IsTerminal;
 
-#[derive(Args, Debug)]
+#[derive(Args, Debug, Default)]
 pub struct View {
     /// The run. Traces and logs of other systems (F.log) can be opened too
     #[command(flatten)]

@@ -9,8 +9,8 @@ use crate::error::{CliError, Exit};
 use crate::files::config;
 use crate::files::folders::state_folder;
 use crate::files::input::{parse_event, parse_moment};
-use crate::files::log_file::{LogOptions, log_command, read_execution};
-use crate::files::score_file::ScoreWriter;
+use crate::files::log_file::{log_command, read_execution};
+use crate::files::score_file::{ScoreWriter, append};
 use crate::prepared_run::PreparedRun;
 use crate::prepared_run::changes::prepare_with_changes;
 use crate::prepared_run::recorded::RecordedTrace;
@@ -20,9 +20,8 @@ use pessimist_report::{answered_at, shown_violations};
 use pessimist_scenario::{LogSession, RecordedRun, Registry, Scenario, Session as _};
 use pessimist_trace::Lines;
 use pessimist_tui::{Asking, Entry, Futures, Mark, Place, Question, Score, Show, Theme, Topic};
-use std::fs::{self, OpenOptions};
-use std::io::Write;
-use std::path::{Path, PathBuf};
+use std::fs;
+use std::path::PathBuf;
 
 pub fn browse(registry: &Registry, ascii: bool, color: Color) -> Result<Exit, CliError> {
     let config = config::load()?;
@@ -34,18 +33,8 @@ pub fn browse(registry: &Registry, ascii: bool, color: Color) -> Result<Exit, Cl
         let Some(scenario) = pessimist_tui::browse_from(entries, ascii, theme, &mut place)? else {
             return Ok(Exit::Met);
         };
-        let which = Which { scenario, seed: None, variant: None, but: Vec::new() };
-        let view_of = View {
-            which,
-            at: None,
-            logs: LogOptions::default(),
-            ascii,
-            no_ask: false,
-            quiz: false,
-            theme: None,
-            watch: false,
-        };
-        view(registry, &view_of, color)?;
+        let which = Which { scenario, ..Which::default() };
+        view(registry, &View { which, ascii, ..View::default() }, color)?;
     }
 }
 
@@ -209,7 +198,7 @@ fn is_first_visit(folder: Result<PathBuf, String>, scenario: &str) -> bool {
         return false;
     }
     // A failure only means that the next visit counts as the first again.
-    let _ = append_visit(&file, &name);
+    let _ = append(&file, &[name]);
     true
 }
 
@@ -217,13 +206,6 @@ fn is_first_visit(folder: Result<PathBuf, String>, scenario: &str) -> bool {
 fn visit_name(scenario: &str) -> String {
     let path = fs::canonicalize(scenario).ok().filter(|path| path.is_file());
     path.map_or_else(|| scenario.to_owned(), |path| path.display().to_string()).replace('\n', " ")
-}
-
-fn append_visit(file: &Path, name: &str) -> std::io::Result<()> {
-    if let Some(folder) = file.parent() {
-        fs::create_dir_all(folder)?;
-    }
-    OpenOptions::new().append(true).create(true).open(file)?.write_all(format!("{name}\n").as_bytes())
 }
 
 #[cfg(test)]

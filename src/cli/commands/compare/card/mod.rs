@@ -18,14 +18,12 @@ use std::fmt::Write;
 /// A choice on the card, with its results.
 struct Choice {
     letter: String,
-    /// Its name on the card.
     name: String,
     scenario: String,
     variant: Option<String>,
     summary: Summary,
 }
 
-/// The results of all choices.
 struct Card {
     /// The subject that all choices share.
     heading: String,

@@ -10,7 +10,6 @@ pub struct Page {
     pub heading: String,
     /// A row for each choice.
     pub choices: Table,
-    /// The recommended choices.
     pub advice: Vec<String>,
     /// The heading of the losses.
     pub if_lost: &'static str,
