@@ -3,6 +3,7 @@
 use pessimist_course::Sources;
 use pessimist_scenario::Documentation;
 use regex::Regex;
+use std::path::Path;
 use std::sync::LazyLock;
 
 /// The comments in these sources.
@@ -60,11 +61,12 @@ impl SourceDocumentation<'_> {
         std::str::from_utf8(file.1).ok()
     }
 
-    /// Returns the variants of an enum in this module, or else in another one of the same protocol.
+    /// Returns the variants of an enum in this module, or else in the nearest other one: first in its folder, then in the folders around that.
     fn choices(&self, module: &str, name: &str) -> Option<Vec<Part>> {
-        let protocol: Vec<&str> = module.split('/').take(2).collect();
-        let folder = format!("src/{}", protocol.join("/"));
-        let files = self.0.library.iter().filter(|(path, _)| path.starts_with(&folder));
+        let folders = Path::new(module).ancestors().take_while(|folder| folder.components().count() >= 2);
+        let files = folders
+            .map(|folder| Path::new("src").join(folder))
+            .flat_map(|folder| self.0.library.iter().filter(move |(path, _)| Path::new(path).starts_with(&folder)));
         let sources = files.filter_map(|(_, content)| std::str::from_utf8(content).ok());
         self.source(module)
             .into_iter()
@@ -124,6 +126,18 @@ mod tests {
         pub way: Option<Way>,\n    /// The wind.\n    pub wind: u32,\n}\n";
     const WAYS: &str = "pub enum Way {\n    /// Over the hill.\n    High {\n        /// The height.\n        metres: u32,\n    },\n    \
         Low,\n    /// Along the river,\n    /// slowly.\n    River(u8),\n}\n";
+
+    #[test]
+    fn a_protocol_has_its_own_messages_and_not_those_of_its_neighbour() {
+        let library = vec![
+            ("src/protocols/mail/horse/mod.rs", "pub enum Msg {\n    Parcel,\n}\n".as_bytes()),
+            ("src/protocols/mail/pigeon/config.rs", SOURCE.as_bytes()),
+            ("src/protocols/mail/pigeon/mod.rs", "pub enum Msg {\n    Note,\n}\n".as_bytes()),
+        ];
+        let sources = Sources { library: library.leak(), solutions: &[] };
+        let messages = SourceDocumentation(&sources).messages("pessimist_protocols::mail::pigeon::config::Config");
+        assert_eq!(messages, [("Note".to_owned(), String::new())]);
+    }
 
     #[test]
     fn settings_are_explained_by_their_comments() {
