@@ -1,6 +1,10 @@
 //! Lists the sources that the program carries, as Rust code for `src/main.rs`.
 //!
-//! An installed program has no checkout. It unpacks these files when it creates a student's crate and when it grades one.
+//! An installed program has no checkout. It unpacks these files when it creates a student's crate and when it grades one. The library
+//! among them has the assignments' skeletons in place of the solutions that they are cut from.
+
+#[path = "src/course/skeletons/mod.rs"]
+mod skeletons;
 
 use std::path::{Path, PathBuf};
 use std::{env, fs, io};
@@ -9,29 +13,49 @@ use std::{env, fs, io};
 const SINGLE_FILES: [&str; 5] = ["Cargo.toml", "Cargo.lock", "rustfmt.toml", "LICENSE-APACHE", "LICENSE-MIT"];
 /// Files of `src` that the library is built without.
 const NOT_LIBRARY: [&str; 5] = ["main.rs", "tests", "tests.rs", "snapshots", "testscripts"];
-/// Files of an assignment that only `grade` needs. They contain our solution.
-const SOLUTION: [&str; 3] = ["mod.rs", "mutants.rs", "solution.rs"];
+/// Rust files in `assignments` that students get unchanged. All others can contain our solution, so only `grade` unpacks them.
+const FOR_STUDENTS: [&str; 4] = ["exam.rs", "lib.rs", "main.rs", "tests.rs"];
 
 fn main() -> io::Result<()> {
     let variable = |name: &str| env::var_os(name).map(PathBuf::from).ok_or(io::Error::other(format!("no {name}")));
-    let root = variable("CARGO_MANIFEST_DIR")?;
+    let (root, out) = (variable("CARGO_MANIFEST_DIR")?, variable("OUT_DIR")?);
     let mut library = SINGLE_FILES.map(str::to_owned).to_vec();
     list(&root, "src", &|name| !NOT_LIBRARY.contains(&name), &mut library)?;
     // A new assignment or scenario also changes a file in `src`. Do not watch their folders, because the library would be compiled again
-    // after each change of a solution.
+    // after each change of a planted mistake.
     for path in ["build.rs"].into_iter().chain(library.iter().map(String::as_str)) {
         println!("cargo::rerun-if-changed={path}");
     }
     list(&root, "scenarios", &|_| true, &mut library)?;
-    list(&root, "assignments", &|name| !SOLUTION.contains(&name) && name != "solution.snap", &mut library)?;
+    list(&root, "assignments", &|name| !name.contains('.') || is_for_library(name), &mut library)?;
+    let starters = skeletons::write_skeletons(&root, &out)?;
     let mut solutions = Vec::new();
-    list(&root, "assignments", &|name| !name.contains('.') || SOLUTION.contains(&name), &mut solutions)?;
+    list(&root, "assignments", &|name| !name.contains('.') || name.ends_with(".rs"), &mut solutions)?;
+    solutions.retain(|path| !library.contains(path) && !starters.contains(path));
     let code = format!(
-        "pessimist::course::Sources {{ library: &[{}], solutions: &[{}] }}",
+        "pessimist::course::Sources {{ library: &[{}{}], solutions: &[{}] }}",
         included(&root, &library),
+        included(&out, &starters),
         included(&root, &solutions)
     );
-    fs::write(variable("OUT_DIR")?.join("sources.rs"), code)
+    fs::write(out.join("sources.rs"), code)?;
+    fs::write(out.join("assignment_modules.rs"), assignment_modules(&root, &out)?)
+}
+
+/// Returns whether the library has the file of this name in `assignments`.
+fn is_for_library(name: &str) -> bool {
+    let is_data = [".md", ".ron", ".snap"].iter().any(|end| name.ends_with(end));
+    FOR_STUDENTS.contains(&name) || is_data && name != "solution.snap"
+}
+
+/// Returns Rust code for `tests/assignments.rs`: a module for each assignment, with its solution, its mistakes and its skeleton.
+fn assignment_modules(root: &Path, out: &Path) -> io::Result<String> {
+    let module = |name: &String| {
+        let skeleton = out.join(format!("assignments/{name}/skeleton.rs"));
+        let (name, modules) = (name.replace('-', "_"), skeletons::solution_modules(root, name));
+        format!("pub mod {name} {{\n{modules}#[allow(unused)]\n#[path = {skeleton:?}]\npub mod skeleton;\n}}\n")
+    };
+    Ok(skeletons::assignment_names(root)?.iter().map(module).collect())
 }
 
 /// Adds the files in a folder whose names, and whose folders' names, are accepted. Paths are relative and have `/` on every system.

@@ -3,9 +3,10 @@
 use pessimist::course::assignments::{self, Assignment, How, Test};
 use pessimist::course::exam::take;
 use pessimist::course::starter_crate::{Source, files};
-use pessimist::course::{Finding, Hints, Lab, facts};
+use pessimist::course::{Finding, Hints, Lab, Sources, facts};
 use pessimist::node::FactKind;
 use pessimist::scenario::Registry;
+use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -20,17 +21,21 @@ mod own_protocol;
 #[path = "assignments/shown.rs"]
 mod shown;
 
-/// Includes the folder of each assignment, also the files that students do not get, and defines the tests of each.
-macro_rules! assignments {
-    ($($module:ident $name:literal $path:literal),* $(,)?) => {
-        $(#[path = $path] mod $module;)*
+/// The solution, the mistakes and the skeleton of each assignment, which `build.rs` lists.
+#[allow(clippy::duplicate_mod, reason = "assignments share modules")]
+mod modules {
+    include!(concat!(env!("OUT_DIR"), "/assignment_modules.rs"));
+}
 
+/// Defines the tests of each assignment.
+macro_rules! assignments {
+    ($($module:ident $name:literal),* $(,)?) => {
         /// The names of the tested assignments.
         const TRIED: &[&str] = &[$($name),*];
 
         mod each {
             $(mod $module {
-                use crate::$module::{mutants, skeleton, solution};
+                use crate::modules::$module::{mutants, skeleton, solution};
 
                 #[test]
                 fn its_solution_passes() {
@@ -93,23 +98,23 @@ macro_rules! assignments {
 }
 
 assignments! {
-    delivery "delivery" "../assignments/delivery/mod.rs",
-    versioned_kv "versioned-kv" "../assignments/versioned-kv/mod.rs",
-    clocks "clocks" "../assignments/clocks/mod.rs",
-    ntp "ntp" "../assignments/ntp/mod.rs",
-    gossip "gossip" "../assignments/gossip/mod.rs",
-    failure_detector "failure-detector" "../assignments/failure-detector/mod.rs",
-    primary_backup "primary-backup" "../assignments/primary-backup/mod.rs",
-    leaderless "leaderless" "../assignments/leaderless/mod.rs",
-    raft_a "raft-a" "../assignments/raft-a/mod.rs",
-    raft_b "raft-b" "../assignments/raft-b/mod.rs",
-    raft_c "raft-c" "../assignments/raft-c/mod.rs",
-    raft_d "raft-d" "../assignments/raft-d/mod.rs",
-    raft_kv "raft-kv" "../assignments/raft-kv/mod.rs",
-    fenced_lock "fenced-lock" "../assignments/fenced-lock/mod.rs",
-    event_log "event-log" "../assignments/event-log/mod.rs",
-    shared_list "shared-list" "../assignments/shared-list/mod.rs",
-    two_phase_commit "two-phase-commit" "../assignments/two-phase-commit/mod.rs",
+    delivery "delivery",
+    versioned_kv "versioned-kv",
+    clocks "clocks",
+    ntp "ntp",
+    gossip "gossip",
+    failure_detector "failure-detector",
+    primary_backup "primary-backup",
+    leaderless "leaderless",
+    raft_a "raft-a",
+    raft_b "raft-b",
+    raft_c "raft-c",
+    raft_d "raft-d",
+    raft_kv "raft-kv",
+    fenced_lock "fenced-lock",
+    event_log "event-log",
+    shared_list "shared-list",
+    two_phase_commit "two-phase-commit",
 }
 
 /// The first public seed.
@@ -122,7 +127,7 @@ const HIDDEN_SEEDS: u64 = 50_000;
 struct Folder(PathBuf);
 
 impl Folder {
-    fn of(assignment: &Assignment, what: &str) -> Self {
+    fn with_scenarios(assignment: &Assignment, what: &str) -> Self {
         let path = std::env::temp_dir().join(format!("pessimist-{}-{what}-{}", assignment.name, std::process::id()));
         for (folder, files) in [("scenarios", assignment.scenarios), ("hidden", assignment.hidden)] {
             fs::create_dir_all(path.join(folder)).unwrap();
@@ -155,7 +160,7 @@ fn sit<T>(
     lab: impl FnOnce(&Path) -> Lab,
     look: impl FnOnce(&mut dyn Iterator<Item = (&'static Test, Box<Finding>)>) -> T,
 ) -> T {
-    let folder = Folder::of(assignment, what);
+    let folder = Folder::with_scenarios(assignment, what);
     let lab = lab(&folder.0).with_hints(Hints::Story);
     look(&mut assignment.exam.iter().filter_map(|test| Some((test, take(&lab, &quick(test), first_seed).err()?))))
 }
@@ -195,11 +200,27 @@ fn each_assignment_is_tested_and_worth_a_hundred_points() {
     }
 }
 
-/// Each folder contains all parts of its crate, so three folders have a copy of the client of Raft's log.
 #[test]
 fn the_raft_assignments_have_the_same_client() {
     let given = |name| assignment(name).given;
     assert_eq!((given("raft-c"), given("raft-d")), (given("raft-b"), given("raft-b")));
+}
+
+/// A student's crate depends on the folder into which `new` unpacks the library.
+#[test]
+fn the_carried_library_has_the_skeletons_and_no_solutions() {
+    static SOURCES: Sources = include!(concat!(env!("OUT_DIR"), "/sources.rs"));
+    let carried = SOURCES.library.iter().filter_map(|(path, content)| {
+        Some((path.strip_prefix("assignments/")?.to_owned(), str::from_utf8(content).unwrap()))
+    });
+    let (mut code, data): (BTreeMap<_, _>, BTreeMap<_, _>) = carried.partition(|(path, _)| path.ends_with(".rs"));
+    for Assignment { name, skeleton, tests, given, .. } in assignments::ALL {
+        for (file, text) in [("skeleton.rs", *skeleton), ("tests.rs", *tests)].iter().chain(*given) {
+            assert_eq!(code.remove(&format!("{name}/{file}")), Some(*text), "{name}/{file}");
+        }
+    }
+    assert_eq!(Vec::from_iter(code.keys()), ["exam.rs", "main.rs", "own-protocol/lib.rs", "own-protocol/tests.rs"]);
+    assert_eq!(data.keys().find(|path| path.contains("solution")), None);
 }
 
 /// In this test the starter files are modules of a crate with more dependencies than a student's crate.
@@ -242,8 +263,8 @@ fn passes(name: &str, solution: fn() -> Registry) {
     let first_seeds = if cfg!(debug_assertions) { &[PUBLIC_SEEDS][..] } else { &[PUBLIC_SEEDS, HIDDEN_SEEDS] };
     for &first_seed in first_seeds {
         let found = findings(assignment(name), "solution", first_seed, |at| Lab::new(solution(), at));
-        let told: Vec<String> = found.iter().map(|(test, finding)| format!("{}\n{finding}", test.name)).collect();
-        assert!(found.is_empty(), "{}", told.join("\n\n"));
+        let texts: Vec<String> = found.iter().map(|(test, finding)| format!("{}\n{finding}", test.name)).collect();
+        assert!(found.is_empty(), "{}", texts.join("\n\n"));
     }
 }
 
@@ -252,12 +273,12 @@ fn fails_with_a_story(name: &str, skeleton: fn() -> Registry) {
     let missed: u32 = found.iter().map(|(test, _)| test.points).sum();
     assert!(missed >= 80, "the unchanged skeleton gets {} of 100 points", 100 - missed);
     for (test, finding) in &found {
-        let told = finding.to_string();
-        assert!(told.lines().count() <= 34, "{}:\n{told}", test.name);
-        assert!(told.contains("NEXT  cargo run -- "), "{}:\n{told}", test.name);
+        let text = finding.to_string();
+        assert!(text.lines().count() <= 34, "{}:\n{text}", test.name);
+        assert!(text.contains("NEXT  cargo run -- "), "{}:\n{text}", test.name);
     }
-    let told: Vec<String> = found.iter().map(|(test, finding)| format!("{}\n\n{finding}", test.name)).collect();
-    insta::assert_snapshot!(format!("skeleton_{name}"), told.join("\n\n"));
+    let texts: Vec<String> = found.iter().map(|(test, finding)| format!("{}\n\n{finding}", test.name)).collect();
+    insta::assert_snapshot!(format!("skeleton_{name}"), texts.join("\n\n"));
 }
 
 /// Students write a prediction of the run. It must be short, and the handout must show its wording.
@@ -268,14 +289,14 @@ fn can_be_predicted(name: &str, solution: fn() -> Registry) {
     let file = call.split('"').find(|part| part.ends_with(".ron")).unwrap();
     let named: Vec<&str> = call.split(|letter: char| !letter.is_alphanumeric()).collect();
     let kinds: Vec<FactKind> = FactKind::ALL.iter().copied().filter(|kind| named.contains(&kind.name())).collect();
-    let folder = Folder::of(assignment, "predicted");
+    let folder = Folder::with_scenarios(assignment, "predicted");
     let ran = Lab::new(solution(), &folder.0).run(file, None).unwrap_or_else(|finding| panic!("{finding}"));
-    let told = facts(&ran, &kinds).text();
-    assert!(told.lines().count() <= 12, "this prediction is too long:\n{told}");
+    let text = facts(&ran, &kinds).text();
+    assert!(text.lines().count() <= 12, "this prediction is too long:\n{text}");
     // The correct prediction, with which a teacher can replace the one in the starter crate.
     insta::with_settings!({
         snapshot_path => format!("../assignments/{name}"), prepend_module_to_snapshot => false, omit_expression => true,
-    }, { insta::assert_snapshot!("solution", told) });
+    }, { insta::assert_snapshot!("solution", text) });
 
     // Ignore the node, the numbers and the outcome, because students must find these out themselves.
     let form = |line: &str| {
@@ -283,19 +304,19 @@ fn can_be_predicted(name: &str, solution: fn() -> Registry) {
         let words = line.split_whitespace().skip(1).filter(|word| !word.contains(|letter: char| letter.is_numeric()));
         words.collect::<Vec<_>>().join(" ")
     };
-    let forms: Vec<String> = told.lines().map(form).collect();
+    let forms: Vec<String> = text.lines().map(form).collect();
     let handout = assignment.handout.split_whitespace().collect::<Vec<_>>().join(" ");
     let (_, words) = handout.split_once("in these words:").expect("the handout shows the wording");
     for example in words.split("`. ").next().unwrap().split('`').skip(1).step_by(2) {
-        assert!(forms.contains(&form(example)), "the handout shows {example:?}, but the run has\n{told}");
+        assert!(forms.contains(&form(example)), "the handout shows {example:?}, but the run has\n{text}");
     }
 }
 
 fn catches(name: &str, mistakes: Vec<(&'static str, Registry)>) {
-    for (place, (mistake, registry)) in mistakes.into_iter().enumerate() {
+    for (index, (mistake, registry)) in mistakes.into_iter().enumerate() {
         // Skip shrinking, because only the result of the test matters here.
         let lab = |at: &Path| Lab::new(registry, at).without_shrinking();
-        let found = sit(assignment(name), &format!("mutant-{place}"), HIDDEN_SEEDS, lab, |found| found.next());
+        let found = sit(assignment(name), &format!("mutant-{index}"), HIDDEN_SEEDS, lab, |found| found.next());
         let (test, _) = found.unwrap_or_else(|| panic!("no test catches this bug: it {mistake}"));
         println!("{mistake}: caught by \"{}\"", test.name);
     }

@@ -2,7 +2,7 @@
 
 use super::solution::{Causal, Lamport, Message, Told, Vector, registry};
 use pessimist::node::{Ctx, Effect, Fact, Node, NodeId, Stamp, node_value};
-use pessimist::protocols::mutant::{Mutant, Mutation};
+use pessimist::protocols::mutant::Mutant;
 use pessimist::scenario::Registry;
 
 node_value! {
@@ -17,29 +17,13 @@ node_value! {
     pub struct WaitsForWhatItHolds { heard: Vec<u64> }
 }
 
-/// Defines a mutation without settings.
-macro_rules! mutation {
-    ($name:ident of $protocol:ident = $start:expr; $($methods:tt)*) => {
-        impl Mutation for $name {
-            type Protocol = $protocol;
-            type Config = ();
-
-            fn read((): &()) -> (Self, ()) {
-                ($start, ())
-            }
-
-            $($methods)*
-        }
-    };
-}
-
-mutation! { TakesNoMaximum of Lamport = TakesNoMaximum;
+mutation! { TakesNoMaximum of Lamport;
     fn on_message(&mut self, node: &mut Lamport, ctx: &mut Ctx<Lamport>, from: NodeId, _: Message) {
         node.on_message(ctx, from, Message { stamp: Stamp::Number(0) });
     }
 }
 
-mutation! { ReceiptIsNoStep of Lamport = ReceiptIsNoStep;
+mutation! { ReceiptIsNoStep of Lamport;
     fn on_message(&mut self, node: &mut Lamport, ctx: &mut Ctx<Lamport>, from: NodeId, message: Message) {
         let stamp = match message.stamp {
             Stamp::Number(sent) => Stamp::Number(sent.saturating_sub(1)),
@@ -49,7 +33,7 @@ mutation! { ReceiptIsNoStep of Lamport = ReceiptIsNoStep;
     }
 }
 
-mutation! { TakesTheVectorWhole of Vector = TakesTheVectorWhole;
+mutation! { TakesTheVectorWhole of Vector;
     fn on_message(&mut self, node: &mut Vector, ctx: &mut Ctx<Vector>, from: NodeId, message: Message) {
         // It forgets what it knew about the others, and keeps only the last message's numbers.
         for (number, peer) in node.known.iter_mut().zip(ctx.peers()) {
@@ -59,7 +43,7 @@ mutation! { TakesTheVectorWhole of Vector = TakesTheVectorWhole;
     }
 }
 
-mutation! { CountsOnlyItself of Vector = CountsOnlyItself;
+mutation! { CountsOnlyItself of Vector;
     fn on_message(&mut self, node: &mut Vector, ctx: &mut Ctx<Vector>, from: NodeId, message: Message) {
         // It takes over only the sender's own number, not what the sender knew about others.
         let stamp = match message.stamp {
@@ -73,14 +57,14 @@ mutation! { CountsOnlyItself of Vector = CountsOnlyItself;
     }
 }
 
-mutation! { HoldsNothingBack of Causal = HoldsNothingBack;
+mutation! { HoldsNothingBack of Causal;
     fn on_message(&mut self, node: &mut Causal, ctx: &mut Ctx<Causal>, from: NodeId, told: Told) {
         let after = node.delivered.clone();
         node.on_message(ctx, from, Told { after, ..told });
     }
 }
 
-mutation! { InOrderOfSendersOnly of Causal = InOrderOfSendersOnly;
+mutation! { InOrderOfSendersOnly of Causal;
     fn on_message(&mut self, node: &mut Causal, ctx: &mut Ctx<Causal>, from: NodeId, told: Told) {
         let of_sender = |(number, peer): (&u64, &NodeId)| if *peer == told.from { *number } else { 0 };
         let after = told.after.iter().zip(ctx.peers()).map(of_sender).collect();
@@ -88,7 +72,7 @@ mutation! { InOrderOfSendersOnly of Causal = InOrderOfSendersOnly;
     }
 }
 
-mutation! { LooksOnce of Causal = LooksOnce;
+mutation! { LooksOnce of Causal;
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Causal>>) -> Vec<Effect<Causal>> {
         // Messages that the first delivery makes deliverable stay in the queue.
         let mut deliveries = 0;

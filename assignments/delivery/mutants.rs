@@ -2,7 +2,7 @@
 
 use super::solution::{Msg, Party, Stable};
 use pessimist::node::{Ctx, Datum, Effect, Node, NodeId, node_value};
-use pessimist::protocols::mutant::{Mutant, Mutation};
+use pessimist::protocols::mutant::Mutant;
 use pessimist::scenario::Registry;
 use std::collections::BTreeMap;
 
@@ -17,36 +17,20 @@ node_value! {
     pub struct AsksFiveTimes;
 }
 
-/// Defines a mutation without settings.
-macro_rules! mutation {
-    ($name:ident = $start:expr; $($methods:tt)*) => {
-        impl Mutation for $name {
-            type Protocol = Party;
-            type Config = ();
-
-            fn read((): &()) -> (Self, ()) {
-                ($start, ())
-            }
-
-            $($methods)*
-        }
-    };
-}
-
-mutation! { AsksOnce = AsksOnce;
+mutation! { AsksOnce of Party;
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
         effects.into_iter().filter(|effect| !matches!(effect, Effect::SetTimer { .. })).collect()
     }
 }
 
-mutation! { RemembersNothing = RemembersNothing;
+mutation! { RemembersNothing of Party;
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         node.stable.answers.clear();
         node.on_message(ctx, from, msg);
     }
 }
 
-mutation! { RemembersUntilItCrashes = RemembersUntilItCrashes;
+mutation! { RemembersUntilItCrashes of Party;
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
         let forget = |effect| match effect {
             Effect::Write(stable) => Effect::Write(Stable { answers: BTreeMap::new(), ..stable }),
@@ -56,7 +40,7 @@ mutation! { RemembersUntilItCrashes = RemembersUntilItCrashes;
     }
 }
 
-mutation! { WritesTheNumberLater = WritesTheNumberLater { answers: BTreeMap::new() };
+mutation! { WritesTheNumberLater of Party = WritesTheNumberLater { answers: BTreeMap::new() };
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
         let mut apart = Vec::new();
         for effect in effects {
@@ -70,7 +54,7 @@ mutation! { WritesTheNumberLater = WritesTheNumberLater { answers: BTreeMap::new
     }
 }
 
-mutation! { SpeaksBeforeItWrites = SpeaksBeforeItWrites;
+mutation! { SpeaksBeforeItWrites of Party;
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
         let is_said = |effect: &Effect<Party>| matches!(effect, Effect::Send { .. });
         let (said, rest): (Vec<_>, Vec<_>) = effects.into_iter().partition(is_said);
@@ -78,7 +62,7 @@ mutation! { SpeaksBeforeItWrites = SpeaksBeforeItWrites;
     }
 }
 
-mutation! { CountsAnewAfterACrash = CountsAnewAfterACrash;
+mutation! { CountsAnewAfterACrash of Party;
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
         let forget = |effect| match effect {
             Effect::Write(stable) => Effect::Write(Stable { number: 0, ..stable }),
@@ -88,7 +72,7 @@ mutation! { CountsAnewAfterACrash = CountsAnewAfterACrash;
     }
 }
 
-mutation! { OneMemoryForAll = OneMemoryForAll { latest: None };
+mutation! { OneMemoryForAll of Party = OneMemoryForAll { latest: None };
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         // It does not remember which client the number belongs to.
         if let Some(latest) = self.latest.take() {
@@ -99,7 +83,7 @@ mutation! { OneMemoryForAll = OneMemoryForAll { latest: None };
     }
 }
 
-mutation! { AsksFiveTimes = AsksFiveTimes;
+mutation! { AsksFiveTimes of Party;
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
         let to_be_sure = |effect: Effect<Party>| {
             let times = if matches!(effect, Effect::Send { msg: Msg::Request { .. }, .. }) { 5 } else { 1 };

@@ -26,22 +26,6 @@ node_value! {
     pub struct AsksFiveTimes;
 }
 
-/// Defines a mutation without settings.
-macro_rules! mutation {
-    ($name:ident = $start:expr; $($methods:tt)*) => {
-        impl Mutation for $name {
-            type Protocol = Party;
-            type Config = ();
-
-            fn read((): &()) -> (Self, ()) {
-                ($start, ())
-            }
-
-            $($methods)*
-        }
-    };
-}
-
 /// Changes the data in each write.
 fn write(effects: Vec<Effect<Party>>, change: impl Fn(&mut Stable)) -> Vec<Effect<Party>> {
     let changed = |effect| match effect {
@@ -87,7 +71,7 @@ fn push(ctx: &mut Ctx<Party>, node: &Party) {
     }
 }
 
-mutation! { WritesToTheIndexToo = WritesToTheIndexToo;
+mutation! { WritesToTheIndexToo of Party;
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         match (&mut *node, &msg) {
             (Party::Index(Index { stable }), Msg::Write(change)) => execute(ctx, &mut stable.data, &change.op),
@@ -110,7 +94,7 @@ mutation! { WritesToTheIndexToo = WritesToTheIndexToo;
     }
 }
 
-mutation! { CountsChanges = CountsChanges;
+mutation! { CountsChanges of Party;
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, mut msg: Msg) {
         if let (Party::Index(Index { stable }), Msg::Next { position, .. }) = (&*node, &mut msg) {
             *position = stable.position;
@@ -119,7 +103,7 @@ mutation! { CountsChanges = CountsChanges;
     }
 }
 
-mutation! { SendsEachChangeOnce = SendsEachChangeOnce;
+mutation! { SendsEachChangeOnce of Party;
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         let is_new = matches!(msg, Msg::Write(_));
         match (&mut *node, &msg) {
@@ -136,19 +120,19 @@ mutation! { SendsEachChangeOnce = SendsEachChangeOnce;
     }
 }
 
-mutation! { StoresThePositionApart = StoresThePositionApart;
+mutation! { StoresThePositionApart of Party;
     fn spoil(&mut self, ctx: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
         if is_index(ctx) { write_in_two_steps(effects, |stable| stable.position -= 1) } else { effects }
     }
 }
 
-mutation! { KeepsThePositionInMemory = KeepsThePositionInMemory;
+mutation! { KeepsThePositionInMemory of Party;
     fn spoil(&mut self, ctx: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
         if is_index(ctx) { write(effects, |stable| stable.position = 0) } else { effects }
     }
 }
 
-mutation! { StoresTheLogApart = StoresTheLogApart { is_new: false };
+mutation! { StoresTheLogApart of Party = StoresTheLogApart { is_new: false };
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         self.is_new = matches!(msg, Msg::Write(_));
         node.on_message(ctx, from, msg);
@@ -159,13 +143,13 @@ mutation! { StoresTheLogApart = StoresTheLogApart { is_new: false };
     }
 }
 
-mutation! { AnswersBeforeItWrites = AnswersBeforeItWrites;
+mutation! { AnswersBeforeItWrites of Party;
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
         hurry(effects, |effect| matches!(effect, Effect::Send { msg: Msg::Reply { .. }, .. }))
     }
 }
 
-mutation! { TellsTheIndexBeforeItWrites = TellsTheIndexBeforeItWrites;
+mutation! { TellsTheIndexBeforeItWrites of Party;
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         let is_new = matches!(msg, Msg::Write(_));
         node.on_message(ctx, from, msg);
@@ -179,7 +163,7 @@ mutation! { TellsTheIndexBeforeItWrites = TellsTheIndexBeforeItWrites;
     }
 }
 
-mutation! { RepeatsRequests = RepeatsRequests;
+mutation! { RepeatsRequests of Party;
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         match (&mut *node, &msg) {
             (Party::Database(Database { stable, .. }), Msg::Write(change)) => {
@@ -194,7 +178,7 @@ mutation! { RepeatsRequests = RepeatsRequests;
     }
 }
 
-mutation! { LetsAllConsumersWork = LetsAllConsumersWork;
+mutation! { LetsAllConsumersWork of Party;
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         let msg = match msg {
             Msg::Commit { position, .. } => Msg::Fetch { position },
@@ -204,7 +188,7 @@ mutation! { LetsAllConsumersWork = LetsAllConsumersWork;
     }
 }
 
-mutation! { CommitsBeforePayment = CommitsBeforePayment;
+mutation! { CommitsBeforePayment of Party;
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         let is_idle = matches!(node, Party::Consumer(Consumer { order: None, .. }));
         node.on_message(ctx, from, msg);
@@ -216,7 +200,7 @@ mutation! { CommitsBeforePayment = CommitsBeforePayment;
     }
 }
 
-mutation! { CountsAnswers = CountsAnswers;
+mutation! { CountsAnswers of Party;
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         if let (Party::Consumer(consumer), Msg::Charged { order }) = (&mut *node, &msg) {
             consumer.order = Some(*order);
@@ -225,19 +209,19 @@ mutation! { CountsAnswers = CountsAnswers;
     }
 }
 
-mutation! { ChargesBeforeItWrites = ChargesBeforeItWrites;
+mutation! { ChargesBeforeItWrites of Party;
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
         hurry(effects, |effect| matches!(effect, Effect::Observe(Fact::Effect { .. })))
     }
 }
 
-mutation! { ForgetsPayments = ForgetsPayments;
+mutation! { ForgetsPayments of Party;
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
         write(effects, |stable| stable.paid.clear())
     }
 }
 
-mutation! { BelievesOldConsumers = BelievesOldConsumers;
+mutation! { BelievesOldConsumers of Party;
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, mut msg: Msg) {
         if let (Party::Database(Database { stable, .. }), Msg::Commit { generation: Some(generation), .. }) =
             (&*node, &mut msg)
@@ -248,20 +232,20 @@ mutation! { BelievesOldConsumers = BelievesOldConsumers;
     }
 }
 
-mutation! { ForgetsTheirPosition = ForgetsTheirPosition;
+mutation! { ForgetsTheirPosition of Party;
     fn spoil(&mut self, ctx: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
         if is_index(ctx) { effects } else { write(effects, |stable| stable.position = 0) }
     }
 }
 
-mutation! { WaitsForSilentConsumers = WaitsForSilentConsumers;
+mutation! { WaitsForSilentConsumers of Party;
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, mut effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
         effects.retain(|effect| !matches!(effect, Effect::SetTimer { timer: Timer::Silent, .. }));
         effects
     }
 }
 
-mutation! { AsksFiveTimes = AsksFiveTimes;
+mutation! { AsksFiveTimes of Party;
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
         let to_be_sure = |effect: Effect<Party>| {
             let times = if matches!(effect, Effect::Send { msg: Msg::Fetch { .. }, .. }) { 5 } else { 1 };

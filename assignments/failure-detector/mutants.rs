@@ -2,7 +2,7 @@
 
 use super::solution::{Member, Msg, Timer};
 use pessimist::node::{Ctx, Effect, LocalSpan, Node, NodeId, node_value};
-use pessimist::protocols::mutant::{Mutant, Mutation};
+use pessimist::protocols::mutant::Mutant;
 use pessimist::scenario::Registry;
 
 node_value! {
@@ -16,22 +16,6 @@ node_value! {
     pub struct ShoutsThreeTimes;
 }
 
-/// Defines a mutation without settings.
-macro_rules! mutation {
-    ($name:ident = $start:expr; $($methods:tt)*) => {
-        impl Mutation for $name {
-            type Protocol = Member;
-            type Config = ();
-
-            fn read((): &()) -> (Self, ()) {
-                ($start, ())
-            }
-
-            $($methods)*
-        }
-    };
-}
-
 /// Sets the time after which a silent member is declared dead.
 fn with_patience(effects: Vec<Effect<Member>>, after: LocalSpan) -> Vec<Effect<Member>> {
     let change = |effect| match effect {
@@ -41,19 +25,19 @@ fn with_patience(effects: Vec<Effect<Member>>, after: LocalSpan) -> Vec<Effect<M
     effects.into_iter().map(change).collect()
 }
 
-mutation! { IsHasty = IsHasty;
+mutation! { IsHasty of Member;
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Member>>) -> Vec<Effect<Member>> {
         with_patience(effects, LocalSpan::millis(250))
     }
 }
 
-mutation! { IsSlow = IsSlow;
+mutation! { IsSlow of Member;
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Member>>) -> Vec<Effect<Member>> {
         with_patience(effects, LocalSpan::millis(1200))
     }
 }
 
-mutation! { NeverForgives = NeverForgives { missed: Vec::new() };
+mutation! { NeverForgives of Member = NeverForgives { missed: Vec::new() };
     fn on_message(&mut self, node: &mut Member, ctx: &mut Ctx<Member>, from: NodeId, msg: Msg) {
         self.missed.extend(ctx.others().filter(|other| !node.alive.contains(other)));
         let Msg::Heartbeat { mut beats } = msg;
@@ -62,7 +46,7 @@ mutation! { NeverForgives = NeverForgives { missed: Vec::new() };
     }
 }
 
-mutation! { TakesRumoursForLife = TakesRumoursForLife;
+mutation! { TakesRumoursForLife of Member;
     fn on_message(&mut self, node: &mut Member, ctx: &mut Ctx<Member>, from: NodeId, msg: Msg) {
         // It treats every member that others mention as alive.
         let Msg::Heartbeat { beats } = &msg;
@@ -73,7 +57,7 @@ mutation! { TakesRumoursForLife = TakesRumoursForLife;
     }
 }
 
-mutation! { CountsFromOneAgain = CountsFromOneAgain;
+mutation! { CountsFromOneAgain of Member;
     fn on_message(&mut self, node: &mut Member, ctx: &mut Ctx<Member>, from: NodeId, msg: Msg) {
         // It ignores what others report about itself.
         let Msg::Heartbeat { mut beats } = msg;
@@ -82,7 +66,7 @@ mutation! { CountsFromOneAgain = CountsFromOneAgain;
     }
 }
 
-mutation! { BelievesItsOwnEarsOnly = BelievesItsOwnEarsOnly;
+mutation! { BelievesItsOwnEarsOnly of Member;
     fn on_message(&mut self, node: &mut Member, ctx: &mut Ctx<Member>, from: NodeId, msg: Msg) {
         let Msg::Heartbeat { mut beats } = msg;
         beats.retain(|member, _| *member == from || *member == ctx.me());
@@ -90,7 +74,7 @@ mutation! { BelievesItsOwnEarsOnly = BelievesItsOwnEarsOnly;
     }
 }
 
-mutation! { WaitsForAFirstWord = WaitsForAFirstWord { has_booted: false };
+mutation! { WaitsForAFirstWord of Member = WaitsForAFirstWord { has_booted: false };
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, mut effects: Vec<Effect<Member>>) -> Vec<Effect<Member>> {
         // It sets a timer when it hears a member, so there is none for a member that it never heard.
         if !std::mem::replace(&mut self.has_booted, true) {
@@ -100,7 +84,7 @@ mutation! { WaitsForAFirstWord = WaitsForAFirstWord { has_booted: false };
     }
 }
 
-mutation! { ShoutsThreeTimes = ShoutsThreeTimes;
+mutation! { ShoutsThreeTimes of Member;
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Member>>) -> Vec<Effect<Member>> {
         let to_be_sure = |effect: Effect<Member>| {
             let times = if matches!(effect, Effect::Send { .. }) { 3 } else { 1 };

@@ -2,7 +2,7 @@
 
 use super::solution::{Msg, Party, Stable};
 use pessimist::node::{Ctx, Effect, LocalSpan, Node, NodeId, node_value};
-use pessimist::protocols::mutant::{Mutant, Mutation};
+use pessimist::protocols::mutant::Mutant;
 use pessimist::scenario::Registry;
 
 node_value! {
@@ -16,23 +16,7 @@ node_value! {
     pub struct LendsForEver;
 }
 
-/// Defines a mutation without settings.
-macro_rules! mutation {
-    ($name:ident = $start:expr; $($methods:tt)*) => {
-        impl Mutation for $name {
-            type Protocol = Party;
-            type Config = ();
-
-            fn read((): &()) -> (Self, ()) {
-                ($start, ())
-            }
-
-            $($methods)*
-        }
-    };
-}
-
-mutation! { RefusesNobody = RefusesNobody;
+mutation! { RefusesNobody of Party;
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         if let Party::Storage(storage) = node {
             storage.newest = None;
@@ -41,7 +25,7 @@ mutation! { RefusesNobody = RefusesNobody;
     }
 }
 
-mutation! { HearsWritersOnly = HearsWritersOnly { newest: None };
+mutation! { HearsWritersOnly of Party = HearsWritersOnly { newest: None };
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         let writes = matches!(msg, Msg::Write { .. });
         if let Party::Storage(storage) = node {
@@ -54,13 +38,13 @@ mutation! { HearsWritersOnly = HearsWritersOnly { newest: None };
     }
 }
 
-mutation! { CountsInMemory = CountsInMemory;
+mutation! { CountsInMemory of Party;
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
         effects.into_iter().filter(|effect| !matches!(effect, Effect::Write(_))).collect()
     }
 }
 
-mutation! { SpeaksBeforeItWrites = SpeaksBeforeItWrites;
+mutation! { SpeaksBeforeItWrites of Party;
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
         let is_said = |effect: &Effect<Party>| matches!(effect, Effect::Send { .. });
         let (said, rest): (Vec<_>, Vec<_>) = effects.into_iter().partition(is_said);
@@ -68,7 +52,7 @@ mutation! { SpeaksBeforeItWrites = SpeaksBeforeItWrites;
     }
 }
 
-mutation! { LendsAtOnceAfterACrash = LendsAtOnceAfterACrash { begun: false };
+mutation! { LendsAtOnceAfterACrash of Party = LendsAtOnceAfterACrash { begun: false };
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         if let (Party::Lock(lock), false) = (&mut *node, self.begun) {
             lock.free_at = LocalSpan::ZERO;
@@ -78,7 +62,7 @@ mutation! { LendsAtOnceAfterACrash = LendsAtOnceAfterACrash { begun: false };
     }
 }
 
-mutation! { CountsFromTheAnswer = CountsFromTheAnswer;
+mutation! { CountsFromTheAnswer of Party;
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         let msg = match msg {
             Msg::Granted { token, .. } => Msg::Granted { asked: ctx.uptime(), token },
@@ -88,7 +72,7 @@ mutation! { CountsFromTheAnswer = CountsFromTheAnswer;
     }
 }
 
-mutation! { TakesAnyUnlock = TakesAnyUnlock;
+mutation! { TakesAnyUnlock of Party;
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         let msg = match (msg, &*node) {
             (Msg::Unlock { .. }, Party::Lock(lock)) => Msg::Unlock { token: lock.stable.token },
@@ -98,7 +82,7 @@ mutation! { TakesAnyUnlock = TakesAnyUnlock;
     }
 }
 
-mutation! { LendsForEver = LendsForEver;
+mutation! { LendsForEver of Party;
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         node.on_message(ctx, from, msg.clone());
         if let (Party::Lock(lock), Msg::Lock { .. }) = (node, msg)

@@ -1,5 +1,8 @@
+//> //! Assignment 11: a lock with a lease, and a storage server that rejects old tokens. See HANDOUT.md.
+// <solution>
 //! Assignment 11, solution: a lock with a lease (Gray and Cheriton, "Leases", 1989), and a storage server that rejects
 //! old tokens (Kleppmann, "How to do distributed locking", 2016).
+// </solution>
 
 use pessimist::node::{
     Badge, Ctx, Datum, Disk, Fact, Key, LocalSpan, Node, NodeId, Op, Operation, Outcome, node_value,
@@ -8,7 +11,7 @@ use pessimist::scenario::Registry;
 use std::collections::{BTreeMap, VecDeque};
 
 /// Duration of a lease.
-const LEASE: LocalSpan = LocalSpan::millis(100);
+pub const LEASE: LocalSpan = LocalSpan::millis(100);
 
 /// Time after which a client asks for the lock again.
 const AGAIN: LocalSpan = LocalSpan::millis(20);
@@ -23,9 +26,13 @@ node_value! {
 
     /// The lock server.
     pub struct Lock {
+        //> stable: Stable,
+        //> // What else must it remember?
+        // <solution>
         pub stable: Stable,
         /// The server's uptime at which the lock becomes free.
         pub free_at: LocalSpan,
+        // </solution>
     }
 
     /// The lock server's persistent state.
@@ -39,8 +46,11 @@ node_value! {
     #[derive(Default)]
     pub struct Storage {
         values: BTreeMap<Key, Datum>,
+        //> // What else must it remember?
+        // <solution>
         /// The highest token that it has received.
         pub newest: Option<u64>,
+        // </solution>
     }
 
     /// A client that adds values to lists.
@@ -48,10 +58,13 @@ node_value! {
     pub struct Client {
         /// Its operations. It executes the first one; the others wait.
         waiting: VecDeque<Operation>,
+        // <solution>
         /// Whether it waits for the lock.
         wants: bool,
+        // </solution>
         /// The lock's token, while this client believes that it holds the lock.
         holds: Option<u64>,
+        //> // What else must it remember?
     }
 
     /// Messages.
@@ -95,8 +108,11 @@ impl Node for Party {
 
     fn boot(ctx: &mut Ctx<Self>, (): &(), disk: &Stable) -> Self {
         match &*ctx.cluster().group_of(ctx.me()).name {
+            //> "lock" => Party::Lock(Lock { stable: disk.clone() }),
+            // <solution>
             // A client that held the lock when this server crashed may still hold it.
             "lock" => Party::Lock(Lock { stable: disk.clone(), free_at: ctx.uptime() + LEASE }),
+            // </solution>
             "storage" => Party::Storage(Storage::default()),
             _ => Party::Client(Client::default()),
         }
@@ -122,6 +138,7 @@ impl Node for Party {
         let Party::Client(client) = self else { return };
         match timer {
             Timer::AskAgain => client.ask(ctx),
+            //= Timer::LeaseOver => {} // Your part: also set this timer.
             Timer::LeaseOver => client.release(ctx),
         }
     }
@@ -138,6 +155,11 @@ impl Node for Party {
 impl Lock {
     fn on_message(&mut self, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         match msg {
+            //> // Your part: which client can get the lock, for how long, with which token? So far, everybody gets it at
+            //> // once.
+            //> Msg::Lock { asked } => ctx.send(from, Msg::Granted { asked, token: self.stable.token }),
+            //> Msg::Unlock { .. } => {} // Your part.
+            // <solution>
             // While another client may hold the lock, there is no answer, and the client asks again.
             Msg::Lock { asked } if ctx.uptime() >= self.free_at => {
                 self.free_at = ctx.uptime() + LEASE;
@@ -149,6 +171,7 @@ impl Lock {
             }
             // An old holder's release can arrive when another client holds the lock.
             Msg::Unlock { token } if token == self.stable.token => self.free_at = ctx.uptime(),
+            // </solution>
             _ => {}
         }
     }
@@ -157,6 +180,16 @@ impl Lock {
 impl Storage {
     fn on_message(&mut self, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         match msg {
+            //> Msg::Read { token, key } => {
+            //>     let value = self.values.get(&key).cloned().unwrap_or_default();
+            //>     ctx.send(from, Msg::Content { token, value });
+            //> }
+            //> Msg::Write { key, value, .. } => {
+            //>     // Your part: is this write still allowed?
+            //>     self.values.insert(key, value);
+            //>     ctx.send(from, Msg::Written { done: true });
+            //> }
+            // <solution>
             // From now on, the previous holder must not change anything, because the new one has read the list.
             Msg::Read { token, key } => {
                 self.newest = self.newest.max(token);
@@ -171,6 +204,7 @@ impl Storage {
                 }
                 ctx.send(from, Msg::Written { done });
             }
+            // </solution>
             _ => {}
         }
     }
@@ -188,7 +222,9 @@ impl Client {
     }
 
     fn ask(&mut self, ctx: &mut Ctx<Party>) {
+        // <solution>
         self.wants = true;
+        // </solution>
         tell(ctx, "lock", Msg::Lock { asked: ctx.uptime() });
         ctx.set_timer(Timer::AskAgain, AGAIN);
     }
@@ -205,23 +241,36 @@ impl Client {
         }
     }
 
+    //> /// Handles a granted lock. When does the lease begin, and when does it end?
+    // <solution>
     /// Handles a granted lock. The lease began when the server granted the lock. The client does not know that time,
     /// but it was not before the request.
+    // </solution>
+    //= fn on_granted(&mut self, ctx: &mut Ctx<Party>, _asked: LocalSpan, token: u64) {
     fn on_granted(&mut self, ctx: &mut Ctx<Party>, asked: LocalSpan, token: u64) {
+        //> // Your part: does this client still want the lock, and is the lease still valid?
+        // <solution>
         let passed = LocalSpan(ctx.uptime().0 - asked.0);
         if !self.wants || passed >= LEASE {
             return tell(ctx, "lock", Msg::Unlock { token });
         }
+        // </solution>
         let Some(key) = self.waiting.front().and_then(|operation| operation.op.key()) else { return };
         tell(ctx, "storage", Msg::Read { token: Some(token), key: key.clone() });
         ctx.observe(Fact::Acquired { token });
         ctx.cancel_timer(Timer::AskAgain);
+        //> self.holds = Some(token);
+        // <solution>
         ctx.set_timer(Timer::LeaseOver, LocalSpan(LEASE.0 - passed.0));
         (self.wants, self.holds) = (false, Some(token));
+        // </solution>
     }
 
+    //> /// Handles a list's contents. To append a value, writes the list back with the new value.
+    // <solution>
     /// Handles a list's contents. To append a value, writes the list back with the new value. Checking the lease first
     /// would not help, because it can expire before the write arrives.
+    // </solution>
     fn on_content(&mut self, ctx: &mut Ctx<Party>, token: Option<u64>, value: Datum) {
         match (self.waiting.front().map(|operation| &operation.op), token) {
             (Some(Op::Append(key, new)), Some(token)) => {

@@ -2,7 +2,7 @@
 
 use super::solution::{Member, Msg, Round};
 use pessimist::node::{Ctx, Effect, Fact, NodeId, node_value};
-use pessimist::protocols::mutant::{Mutant, Mutation};
+use pessimist::protocols::mutant::Mutant;
 use pessimist::scenario::Registry;
 
 node_value! {
@@ -13,27 +13,13 @@ node_value! {
     pub struct BelievesItself;
 }
 
-impl Mutation for SendsOnce {
-    type Protocol = Member;
-    type Config = ();
-
-    fn read((): &()) -> (Self, ()) {
-        (SendsOnce, ())
-    }
-
+mutation! { SendsOnce of Member;
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Member>>) -> Vec<Effect<Member>> {
         effects.into_iter().filter(|effect| !matches!(effect, Effect::SetTimer { .. })).collect()
     }
 }
 
-impl Mutation for NeverRests {
-    type Protocol = Member;
-    type Config = ();
-
-    fn read((): &()) -> (Self, ()) {
-        (NeverRests, ())
-    }
-
+mutation! { NeverRests of Member;
     fn on_message(&mut self, node: &mut Member, ctx: &mut Ctx<Member>, from: NodeId, msg: Msg) {
         // It sends rumours again although they are acknowledged.
         if matches!(msg, Msg::Tell { .. }) {
@@ -42,14 +28,7 @@ impl Mutation for NeverRests {
     }
 }
 
-impl Mutation for DeliversAgain {
-    type Protocol = Member;
-    type Config = ();
-
-    fn read((): &()) -> (Self, ()) {
-        (DeliversAgain { told: Vec::new() }, ())
-    }
-
+mutation! { DeliversAgain of Member = DeliversAgain { told: Vec::new() };
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, mut effects: Vec<Effect<Member>>) -> Vec<Effect<Member>> {
         for effect in &effects {
             if let Effect::Observe(fact @ Fact::Delivered { .. }) = effect {
@@ -65,14 +44,7 @@ impl Mutation for DeliversAgain {
     }
 }
 
-impl Mutation for TellsTheFirstOnly {
-    type Protocol = Member;
-    type Config = ();
-
-    fn read((): &()) -> (Self, ()) {
-        (TellsTheFirstOnly, ())
-    }
-
+mutation! { TellsTheFirstOnly of Member;
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Member>>) -> Vec<Effect<Member>> {
         let first = |effect| match effect {
             Effect::Send { to, msg: Msg::Tell { mut rumours } } => {
@@ -94,14 +66,7 @@ impl Mutation for TellsTheFirstOnly {
     }
 }
 
-impl Mutation for BelievesItself {
-    type Protocol = Member;
-    type Config = ();
-
-    fn read((): &()) -> (Self, ()) {
-        (BelievesItself, ())
-    }
-
+mutation! { BelievesItself of Member;
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Member>>) -> Vec<Effect<Member>> {
         // It does not forward what it has heard from others: only the broadcaster sends a rumour.
         let hears = effects.iter().any(|effect| matches!(effect, Effect::Send { msg: Msg::Heard { .. }, .. }));

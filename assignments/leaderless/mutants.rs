@@ -2,7 +2,7 @@
 
 use super::solution::{Held, Msg, Party, Timer};
 use pessimist::node::{Ctx, Effect, Fact, Key, Node, NodeId, node_value};
-use pessimist::protocols::mutant::{Mutant, Mutation};
+use pessimist::protocols::mutant::Mutant;
 use pessimist::scenario::Registry;
 
 node_value! {
@@ -15,22 +15,6 @@ node_value! {
     pub struct LooksAtNoName;
     pub struct AsksOnce;
     pub struct TellsNobody;
-}
-
-/// Defines a mutation without settings.
-macro_rules! mutation {
-    ($name:ident = $start:expr; $($methods:tt)*) => {
-        impl Mutation for $name {
-            type Protocol = Party;
-            type Config = ();
-
-            fn read((): &()) -> (Self, ()) {
-                ($start, ())
-            }
-
-            $($methods)*
-        }
-    };
 }
 
 /// Returns the number of the call that an answer belongs to.
@@ -50,7 +34,7 @@ fn believe(node: &mut Party, ctx: &mut Ctx<Party>, call: u64) {
     }
 }
 
-mutation! { AnswersFirst = AnswersFirst;
+mutation! { AnswersFirst of Party;
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         let call = call_of(&msg);
         node.on_message(ctx, from, msg);
@@ -58,7 +42,7 @@ mutation! { AnswersFirst = AnswersFirst;
     }
 }
 
-mutation! { ReadsAndNoMore = ReadsAndNoMore;
+mutation! { ReadsAndNoMore of Party;
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         AnswersFirst.on_message(node, ctx, from, msg);
     }
@@ -70,7 +54,7 @@ mutation! { ReadsAndNoMore = ReadsAndNoMore;
     }
 }
 
-mutation! { TakesGivenUpForFailed = TakesGivenUpForFailed;
+mutation! { TakesGivenUpForFailed of Party;
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
         let end = |effect| match effect {
             Effect::Observe(Fact::TimedOut { operation }) => Effect::Observe(Fact::refused(operation)),
@@ -80,14 +64,14 @@ mutation! { TakesGivenUpForFailed = TakesGivenUpForFailed;
     }
 }
 
-mutation! { GivesANumberTwice = GivesANumberTwice;
+mutation! { GivesANumberTwice of Party;
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         node.counter = 0;
         node.on_message(ctx, from, msg);
     }
 }
 
-mutation! { CountsAnswers = CountsAnswers;
+mutation! { CountsAnswers of Party;
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         // It counts a replica twice that answers twice.
         let answered = node.pending.get(&call_of(&msg)).map(|call| call.answered.clone()).unwrap_or_default();
@@ -97,7 +81,7 @@ mutation! { CountsAnswers = CountsAnswers;
     }
 }
 
-mutation! { KeepsWhatComesLast = KeepsWhatComesLast;
+mutation! { KeepsWhatComesLast of Party;
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         if let Msg::Store { key, .. } = &msg {
             node.held.remove(key);
@@ -106,7 +90,7 @@ mutation! { KeepsWhatComesLast = KeepsWhatComesLast;
     }
 }
 
-mutation! { LooksAtNoName = LooksAtNoName;
+mutation! { LooksAtNoName of Party;
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         // Of two values with the same counter, the first one stays.
         let held = node.held.clone();
@@ -125,14 +109,14 @@ mutation! { LooksAtNoName = LooksAtNoName;
     }
 }
 
-mutation! { AsksOnce = AsksOnce;
+mutation! { AsksOnce of Party;
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
         let asks_again = |effect: &Effect<Party>| matches!(effect, Effect::SetTimer { timer: Timer::AskAgain(_), .. });
         effects.into_iter().filter(|effect| !asks_again(effect)).collect()
     }
 }
 
-mutation! { TellsNobody = TellsNobody;
+mutation! { TellsNobody of Party;
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
         let shares = |effect: &Effect<Party>| matches!(effect, Effect::Send { msg: Msg::Share { .. }, .. });
         effects.into_iter().filter(|effect| !shares(effect)).collect()

@@ -1,5 +1,8 @@
+//> //! Assignment 8: a store without a leader. See HANDOUT.md.
+// <solution>
 //! Assignment 8, solution: a register shared by replicas without a leader (Attiya, Bar-Noy and Dolev, 1995; for several
 //! writers, Lynch and Shvartsman, 1997), and replicas that repair each other (DeCandia and others, 2007, section 4.7).
+// </solution>
 
 use pessimist::node::{Badge, Ctx, Datum, Fact, Key, LocalSpan, Node, NodeId, Op, Operation, Outcome, node_value};
 use pessimist::scenario::Registry;
@@ -18,12 +21,17 @@ node_value! {
     /// A replica or a client.
     pub struct Party {
         /// On a replica: the stored value of each key.
+        //= held: BTreeMap<Key, Held>,
         pub held: BTreeMap<Key, Held>,
         /// On a client: number of its calls so far.
         calls: u64,
+        // <solution>
         /// On a client: the highest counter of its writes.
         pub counter: u64,
+        // </solution>
         /// On a client: its open calls, by number.
+        //> pending: BTreeMap<u64, Call>,
+        //= // What else must a client remember?
         pub pending: BTreeMap<u64, Call>,
     }
 
@@ -43,11 +51,13 @@ node_value! {
 
     /// A client's open call and its progress.
     pub struct Call {
+        //= operation: Operation,
         pub operation: Operation,
         key: Key,
         /// The current request to all replicas.
         request: Msg,
         /// The replicas that have answered the current request.
+        //= answered: BTreeSet<NodeId>,
         pub answered: BTreeSet<NodeId>,
         /// The newest value received so far; later, the value to store.
         newest: Held,
@@ -84,6 +94,7 @@ impl Node for Party {
         if ctx.cluster().group(REPLICAS).contains(&ctx.me()) {
             ctx.set_timer(Timer::Round, ROUND);
         }
+        //= Party { held: BTreeMap::new(), calls: 0, pending: BTreeMap::new() }
         Party { held: BTreeMap::new(), calls: 0, counter: 0, pending: BTreeMap::new() }
     }
 
@@ -122,9 +133,12 @@ impl Node for Party {
             Timer::AskAgain(call) => self.ask(ctx, call),
             Timer::GiveUp(call) => self.end(ctx, call, None),
             Timer::Round => {
+                //> // Your part: a replica that was unavailable has missed writes. How does it get them if no client asks?
+                // <solution>
                 for other in ctx.others() {
                     ctx.send(other, Msg::Share { held: self.held.clone() });
                 }
+                // </solution>
                 ctx.set_timer(Timer::Round, ROUND);
             }
         }
@@ -138,11 +152,16 @@ impl Node for Party {
 impl Party {
     /// Handles a value from its writer, from a reader, or from another replica. Values can arrive in any order.
     fn keep(&mut self, ctx: &mut Ctx<Self>, key: Key, held: Held) {
+        //> // Your part: which of the two values stays? Report `Stored` only if the value has changed.
+        //> ctx.observe(Fact::Stored { key: key.clone(), values: [held.value.clone()].into() });
+        //> self.held.insert(key, held);
+        // <solution>
         let mine = self.held.entry(key.clone()).or_default();
         if held.version > mine.version {
             ctx.observe(Fact::Stored { key, values: [held.value.clone()].into() });
             *mine = held;
         }
+        // </solution>
     }
 
     /// Sends the current request to all replicas that have not answered.
@@ -154,10 +173,23 @@ impl Party {
         ctx.set_timer(Timer::AskAgain(number), PATIENCE);
     }
 
+    //> /// Handles a replica's stored value.
+    // <solution>
     /// Handles a replica's stored value. Any two majorities have a replica in common, so a majority's answers include
     /// the newest completed write. A writer uses a higher version. A reader stores the value too, because it may be
     /// another client's incomplete write.
+    // </solution>
+    //= fn on_fetched(&mut self, ctx: &mut Ctx<Self>, _from: NodeId, number: u64, held: Held) {
     fn on_fetched(&mut self, ctx: &mut Ctx<Self>, from: NodeId, number: u64, held: Held) {
+        //> // Your part: so far, this accepts the first answer, and a reader does nothing else.
+        //> let Some(call) = self.pending.get_mut(&number) else { return };
+        //> if let Op::Put(_, value) = &call.operation.op {
+        //>     call.newest = Held { version: Version::default(), value: value.clone() };
+        //>     self.store(ctx, number);
+        //> } else {
+        //>     self.end(ctx, number, Some(Outcome::Ok(held.value)));
+        //> }
+        // <solution>
         let Some(call) = self.pending.get_mut(&number).filter(|call| matches!(call.request, Msg::Fetch { .. }))
         else {
             return;
@@ -176,6 +208,7 @@ impl Party {
             call.newest = Held { version, value: value.clone() };
         }
         self.store(ctx, number);
+        // </solution>
     }
 
     /// Asks all replicas to store the call's newest value.
@@ -186,8 +219,13 @@ impl Party {
         self.ask(ctx, number);
     }
 
+    //= /// Handles a replica's confirmation that it has stored the value.
     /// Ends the call once a majority stores the value, because every later call will see it then.
+    //= fn on_stored(&mut self, ctx: &mut Ctx<Self>, _from: NodeId, number: u64) {
     fn on_stored(&mut self, ctx: &mut Ctx<Self>, from: NodeId, number: u64) {
+        //> // Your part: so far, one replica is enough.
+        //> self.end(ctx, number, Some(Outcome::Ok(Datum::Absent)));
+        // <solution>
         let Some(call) = self.pending.get_mut(&number).filter(|call| matches!(call.request, Msg::Store { .. }))
         else {
             return;
@@ -197,6 +235,7 @@ impl Party {
             let answer = if call.operation.op.is_read() { call.newest.value.clone() } else { Datum::Absent };
             self.end(ctx, number, Some(Outcome::Ok(answer)));
         }
+        // </solution>
     }
 
     /// Ends a call. Without an outcome, it is unknown whether the call took effect, or still will.
@@ -211,11 +250,13 @@ impl Party {
     }
 }
 
+// <solution>
 /// Returns whether more than half of the replicas have answered.
 fn is_majority(ctx: &Ctx<Party>, answered: &BTreeSet<NodeId>) -> bool {
     answered.len() > ctx.cluster().group(REPLICAS).len() / 2
 }
 
+// </solution>
 /// Returns the protocols that scenarios can use.
 pub fn registry() -> Registry {
     Registry::standard().with::<Party>("Quorums")

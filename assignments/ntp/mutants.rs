@@ -2,7 +2,7 @@
 
 use super::solution::{Msg, Party, Timer};
 use pessimist::node::{Ctx, Effect, Fact, LocalSpan, Node, NodeId, node_value};
-use pessimist::protocols::mutant::{Mutant, Mutation};
+use pessimist::protocols::mutant::Mutant;
 use pessimist::scenario::Registry;
 
 node_value! {
@@ -15,23 +15,7 @@ node_value! {
     pub struct AsksFiveTimes;
 }
 
-/// Defines a mutation without settings.
-macro_rules! mutation {
-    ($name:ident = $start:expr; $($methods:tt)*) => {
-        impl Mutation for $name {
-            type Protocol = Party;
-            type Config = ();
-
-            fn read((): &()) -> (Self, ()) {
-                ($start, ())
-            }
-
-            $($methods)*
-        }
-    };
-}
-
-mutation! { TakesNoTimeForTheAnswer = TakesNoTimeForTheAnswer;
+mutation! { TakesNoTimeForTheAnswer of Party;
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         let msg = match msg {
             Msg::Tell { t3, error, .. } => Msg::Tell { t1: ctx.uptime(), t2: t3, t3, error },
@@ -41,7 +25,7 @@ mutation! { TakesNoTimeForTheAnswer = TakesNoTimeForTheAnswer;
     }
 }
 
-mutation! { TrustsTheServer = TrustsTheServer;
+mutation! { TrustsTheServer of Party;
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         let msg = match msg {
             Msg::Tell { t1, t2, t3, .. } => Msg::Tell { t1, t2, t3, error: LocalSpan(0) },
@@ -51,7 +35,7 @@ mutation! { TrustsTheServer = TrustsTheServer;
     }
 }
 
-mutation! { CountsTheWait = CountsTheWait;
+mutation! { CountsTheWait of Party;
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         // It counts the waiting time at the server as network delay.
         let msg = match msg {
@@ -62,7 +46,7 @@ mutation! { CountsTheWait = CountsTheWait;
     }
 }
 
-mutation! { ForgetsItsAge = ForgetsItsAge { hears: false, error: LocalSpan(0) };
+mutation! { ForgetsItsAge of Party = ForgetsItsAge { hears: false, error: LocalSpan(0) };
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         self.hears = matches!(msg, Msg::Tell { .. });
         node.on_message(ctx, from, msg);
@@ -82,7 +66,7 @@ mutation! { ForgetsItsAge = ForgetsItsAge { hears: false, error: LocalSpan(0) };
     }
 }
 
-mutation! { TakesTheLast = TakesTheLast;
+mutation! { TakesTheLast of Party;
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         if matches!(msg, Msg::Tell { .. }) {
             node.samples.clear();
@@ -91,14 +75,14 @@ mutation! { TakesTheLast = TakesTheLast;
     }
 }
 
-mutation! { AsksOnce = AsksOnce;
+mutation! { AsksOnce of Party;
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
         let asks_again = |effect: &Effect<Party>| matches!(effect, Effect::SetTimer { timer: Timer::Poll, .. });
         effects.into_iter().filter(|effect| !asks_again(effect)).collect()
     }
 }
 
-mutation! { AsksFiveTimes = AsksFiveTimes;
+mutation! { AsksFiveTimes of Party;
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
         let to_be_sure = |effect: Effect<Party>| {
             let times = if matches!(effect, Effect::Send { msg: Msg::Ask { .. }, .. }) { 5 } else { 1 };

@@ -1,23 +1,34 @@
+//> //! Assignment 4: what time is it there? See HANDOUT.md. The names are those of RFC 5905, section 8.
+// <solution>
 //! Assignment 4, solution: a clock estimate from four timestamps, their offset and delay, and the best of the last
 //! samples (Cristian, 1989; Mills, 1991; RFC 5905, sections 8 and 10), with a correct error bound.
+// </solution>
 
 use pessimist::node::{
     Badge, Ctx, Datum, Fact, LocalSpan, LocalTime, Node, NodeId, Op, Operation, Outcome, node_value,
 };
 use pessimist::scenario::Registry;
+// <solution>
 use std::collections::VecDeque;
+// </solution>
 
 /// Time between two requests of a client.
-const POLL: LocalSpan = LocalSpan::seconds(1);
+pub const POLL: LocalSpan = LocalSpan::seconds(1);
 /// Maximum time after which the server answers, because it is busy.
 const BUSY: LocalSpan = LocalSpan::millis(20);
 /// Maximum drift of a client's monotonic clock, in parts per million.
-const DRIFT: u64 = 200;
+pub const DRIFT: u64 = 200;
+// <solution>
 /// Number of samples that a client keeps (RFC 5905: NSTAGE).
 const KEPT: usize = 8;
+// </solution>
 
 node_value! {
     /// The time server, or a client that estimates the server's time.
+    //> pub struct Party {
+    //>     // What must a client remember?
+    //> }
+    // <solution>
     pub struct Party {
         /// The client's samples, the oldest first.
         pub samples: VecDeque<Sample>,
@@ -32,6 +43,7 @@ node_value! {
         /// The uptime at which the answer arrived.
         since: LocalSpan,
     }
+    // </solution>
 
     /// Messages.
     pub enum Msg {
@@ -60,6 +72,7 @@ impl Node for Party {
         if !ctx.cluster().group("server").contains(&ctx.me()) {
             ask(ctx);
         }
+        //= Party {}
         Party { samples: VecDeque::new() }
     }
 
@@ -76,7 +89,9 @@ impl Node for Party {
     fn on_timer(&mut self, ctx: &mut Ctx<Self>, timer: Timer) {
         match timer {
             Timer::Poll => {
+                //> // Report before the next correction: now the estimate is at its worst.
                 self.declare(ctx);
+                //= // Your part: send the next request.
                 ask(ctx);
             }
             Timer::Answer { to, t1, t2 } => {
@@ -102,9 +117,16 @@ impl Node for Party {
 }
 
 impl Party {
+    //> /// Handles an answer.
+    // <solution>
     /// RFC 5905, section 8: computes the offset, as if both directions took equally long, and the delay. Whichever
     /// direction was slower, the offset is wrong by at most half the delay; the errors of both clocks are added.
+    // </solution>
+    //= fn on_tell(&mut self, ctx: &mut Ctx<Self>, _t1: LocalSpan, _t2: LocalTime, _t3: LocalTime, _error: LocalSpan) {
     fn on_tell(&mut self, ctx: &mut Ctx<Self>, t1: LocalSpan, t2: LocalTime, t3: LocalTime, error: LocalSpan) {
+        //> let _t4 = ctx.uptime();
+        //> // Your part: compute the offset, the delay, and the maximum error.
+        // <solution>
         let since = ctx.uptime();
         let (t1, t2, t3, t4) = (t1.0 as i64, t2.0, t3.0, since.0 as i64);
         let offset = ((t2 - t1) + (t3 - t4)) / 2;
@@ -114,16 +136,23 @@ impl Party {
         if self.samples.len() > KEPT {
             self.samples.pop_front();
         }
+        // </solution>
         self.declare(ctx);
     }
 
+    //= /// Estimates the current time and its maximum error, in nanoseconds; `now` is this client's uptime.
     /// Estimates the current time and its maximum error from the best sample. Each sample's error grows with its age.
+    //= fn estimate(&self, _now: LocalSpan) -> Option<(i64, LocalSpan)> {
     fn estimate(&self, now: LocalSpan) -> Option<(i64, LocalSpan)> {
+        //> // Your part.
+        //> None
+        // <solution>
         let aged = self.samples.iter().map(|sample| {
             let error = sample.error + drifted(now.0.saturating_sub(sample.since.0));
             (now.0 as i64 + sample.offset, LocalSpan(error))
         });
         aged.min_by_key(|(_, error)| *error)
+        // </solution>
     }
 
     /// Reports this client's estimate, if it has one, and returns the maximum error.
@@ -134,7 +163,7 @@ impl Party {
     }
 }
 
-/// Sends a request and sets the timer for the next one.
+/// Sends a request, and sets the timer for the next one after `POLL`.
 fn ask(ctx: &mut Ctx<Party>) {
     ctx.set_timer(Timer::Poll, POLL);
     if let Some(&server) = ctx.cluster().group("server").first() {
@@ -142,11 +171,13 @@ fn ask(ctx: &mut Ctx<Party>) {
     }
 }
 
+// <solution>
 /// Returns the maximum drift of a clock over a time span, in nanoseconds, rounded up.
 fn drifted(nanos: u64) -> u64 {
     (nanos * DRIFT).div_ceil(1_000_000 - DRIFT) + 1
 }
 
+// </solution>
 /// Returns the protocols that scenarios can use.
 pub fn registry() -> Registry {
     Registry::standard().with::<Party>("Ntp")

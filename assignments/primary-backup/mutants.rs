@@ -3,7 +3,7 @@
 use super::solution::views::View;
 use super::solution::{Msg, Party, Server, State, Viewstamp};
 use pessimist::node::{Ctx, Effect, Node, NodeId, Op, node_value};
-use pessimist::protocols::mutant::{Mutant, Mutation};
+use pessimist::protocols::mutant::Mutant;
 use pessimist::scenario::Registry;
 use std::collections::BTreeMap;
 
@@ -18,22 +18,6 @@ node_value! {
     pub struct KeepsTheAnswersToItself;
     pub struct CopiesWhenAskedOnly { is_asked: bool }
     pub struct CopiesFiveTimes;
-}
-
-/// Defines a mutation without settings.
-macro_rules! mutation {
-    ($name:ident = $start:expr; $($methods:tt)*) => {
-        impl Mutation for $name {
-            type Protocol = Party;
-            type Config = ();
-
-            fn read((): &()) -> (Self, ()) {
-                ($start, ())
-            }
-
-            $($methods)*
-        }
-    };
 }
 
 /// Changes a server before it handles a message; leaves other nodes unchanged.
@@ -52,7 +36,7 @@ fn answer_now(node: &mut Party, ctx: &mut Ctx<Party>, client: NodeId) {
     });
 }
 
-mutation! { AnswersAtOnce = AnswersAtOnce;
+mutation! { AnswersAtOnce of Party;
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         let is_request = matches!(msg, Msg::Request { .. });
         node.on_message(ctx, from, msg);
@@ -62,7 +46,7 @@ mutation! { AnswersAtOnce = AnswersAtOnce;
     }
 }
 
-mutation! { ReadsAlone = ReadsAlone;
+mutation! { ReadsAlone of Party;
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         let is_read = matches!(msg, Msg::Request { op: Op::Get(_), .. });
         node.on_message(ctx, from, msg);
@@ -72,7 +56,7 @@ mutation! { ReadsAlone = ReadsAlone;
     }
 }
 
-mutation! { ObeysAnyone = ObeysAnyone;
+mutation! { ObeysAnyone of Party;
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         if matches!(msg, Msg::Copy { .. }) {
             with_server(node, |server| server.state.stamp = Viewstamp::default());
@@ -81,7 +65,7 @@ mutation! { ObeysAnyone = ObeysAnyone;
     }
 }
 
-mutation! { TakesOldForNew = TakesOldForNew;
+mutation! { TakesOldForNew of Party;
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         // It compares views, but ignores the order within a view.
         if matches!(msg, Msg::Copy { .. }) {
@@ -91,7 +75,7 @@ mutation! { TakesOldForNew = TakesOldForNew;
     }
 }
 
-mutation! { TakesAnyReceipt = TakesAnyReceipt;
+mutation! { TakesAnyReceipt of Party;
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         let msg = match (&*node, msg) {
             (Party::Server(server), Msg::Copied { .. }) => Msg::Copied { stamp: server.state.stamp },
@@ -101,7 +85,7 @@ mutation! { TakesAnyReceipt = TakesAnyReceipt;
     }
 }
 
-mutation! { GoesOnLeading = GoesOnLeading;
+mutation! { GoesOnLeading of Party;
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         // It accepts the new primary's state without learning why it was sent.
         let msg = match msg {
@@ -112,7 +96,7 @@ mutation! { GoesOnLeading = GoesOnLeading;
     }
 }
 
-mutation! { HoldsWhatItHasHeardOf = HoldsWhatItHasHeardOf { heard: 0 };
+mutation! { HoldsWhatItHasHeardOf of Party = HoldsWhatItHasHeardOf { heard: 0 };
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         if let Msg::View(view) = &msg {
             self.heard = self.heard.max(view.number);
@@ -129,7 +113,7 @@ mutation! { HoldsWhatItHasHeardOf = HoldsWhatItHasHeardOf { heard: 0 };
     }
 }
 
-mutation! { KeepsTheAnswersToItself = KeepsTheAnswersToItself;
+mutation! { KeepsTheAnswersToItself of Party;
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
         let without = |effect| match effect {
             Effect::Send { to, msg: Msg::Copy { view, state } } => {
@@ -142,7 +126,7 @@ mutation! { KeepsTheAnswersToItself = KeepsTheAnswersToItself;
     }
 }
 
-mutation! { CopiesWhenAskedOnly = CopiesWhenAskedOnly { is_asked: false };
+mutation! { CopiesWhenAskedOnly of Party = CopiesWhenAskedOnly { is_asked: false };
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         self.is_asked = matches!(msg, Msg::Request { .. });
         node.on_message(ctx, from, msg);
@@ -156,7 +140,7 @@ mutation! { CopiesWhenAskedOnly = CopiesWhenAskedOnly { is_asked: false };
     }
 }
 
-mutation! { CopiesFiveTimes = CopiesFiveTimes;
+mutation! { CopiesFiveTimes of Party;
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
         let to_be_sure = |effect: Effect<Party>| {
             let times = if matches!(effect, Effect::Send { msg: Msg::Copy { .. }, .. }) { 5 } else { 1 };

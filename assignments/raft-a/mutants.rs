@@ -2,7 +2,7 @@
 
 use super::solution::{Msg, Server, Stable};
 use pessimist::node::{Ctx, Effect, Fact, Node, NodeId, node_value};
-use pessimist::protocols::mutant::{Mutant, Mutation};
+use pessimist::protocols::mutant::Mutant;
 use pessimist::scenario::Registry;
 
 node_value! {
@@ -15,23 +15,7 @@ node_value! {
     pub struct CountsRefusals;
 }
 
-/// Defines a mutation without settings.
-macro_rules! mutation {
-    ($name:ident = $start:expr; $($methods:tt)*) => {
-        impl Mutation for $name {
-            type Protocol = Server;
-            type Config = ();
-
-            fn read((): &()) -> (Self, ()) {
-                ($start, ())
-            }
-
-            $($methods)*
-        }
-    };
-}
-
-mutation! { VotesTwice = VotesTwice;
+mutation! { VotesTwice of Server;
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Server>>) -> Vec<Effect<Server>> {
         let grant = |effect| match effect {
             Effect::Send { to, msg: Msg::Vote { term, .. } } => Effect::Send { to, msg: Msg::Vote { term, granted: true } },
@@ -41,7 +25,7 @@ mutation! { VotesTwice = VotesTwice;
     }
 }
 
-mutation! { ForgetsItsVote = ForgetsItsVote;
+mutation! { ForgetsItsVote of Server;
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Server>>) -> Vec<Effect<Server>> {
         let forget = |effect| match effect {
             Effect::Write(Stable { current_term, .. }) => Effect::Write(Stable { current_term, voted_for: None }),
@@ -51,7 +35,7 @@ mutation! { ForgetsItsVote = ForgetsItsVote;
     }
 }
 
-mutation! { SpeaksBeforeItWrites = SpeaksBeforeItWrites;
+mutation! { SpeaksBeforeItWrites of Server;
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Server>>) -> Vec<Effect<Server>> {
         let is_said = |effect: &Effect<Server>| matches!(effect, Effect::Send { .. } | Effect::Observe(_));
         let (said, rest): (Vec<_>, Vec<_>) = effects.into_iter().partition(is_said);
@@ -59,7 +43,7 @@ mutation! { SpeaksBeforeItWrites = SpeaksBeforeItWrites;
     }
 }
 
-mutation! { NeverStepsDown = NeverStepsDown { led: None };
+mutation! { NeverStepsDown of Server = NeverStepsDown { led: None };
     fn on_message(&mut self, node: &mut Server, ctx: &mut Ctx<Server>, from: NodeId, msg: Msg) {
         // After it has become leader, it ignores higher terms.
         if self.led.is_none_or(|term| msg.term() <= term) {
@@ -77,14 +61,14 @@ mutation! { NeverStepsDown = NeverStepsDown { led: None };
     }
 }
 
-mutation! { LeadsInSilence = LeadsInSilence;
+mutation! { LeadsInSilence of Server;
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Server>>) -> Vec<Effect<Server>> {
         let is_heartbeat = |effect: &Effect<Server>| matches!(effect, Effect::Send { msg: Msg::AppendEntries { .. }, .. });
         effects.into_iter().filter(|effect| !is_heartbeat(effect)).collect()
     }
 }
 
-mutation! { WaitsNoLonger = WaitsNoLonger;
+mutation! { WaitsNoLonger of Server;
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Server>>) -> Vec<Effect<Server>> {
         let fixed = |effect| match effect {
             Effect::SetTimerBetween { timer, least, .. } => Effect::SetTimer { timer, after: least },
@@ -94,7 +78,7 @@ mutation! { WaitsNoLonger = WaitsNoLonger;
     }
 }
 
-mutation! { CountsRefusals = CountsRefusals;
+mutation! { CountsRefusals of Server;
     fn on_message(&mut self, node: &mut Server, ctx: &mut Ctx<Server>, from: NodeId, msg: Msg) {
         let msg = match msg {
             Msg::Vote { term, .. } => Msg::Vote { term, granted: true },

@@ -1,3 +1,4 @@
+//= //! Assignment 9a: Raft's elections. See HANDOUT.md. The names are those of the paper's Figure 2.
 //! Assignment 9a, solution: Raft's elections (Ongaro and Ousterhout, 2014, section 5.2).
 
 use pessimist::node::{self, Badge, Disk, Fact, LocalSpan, Node, NodeId, node_value};
@@ -6,17 +7,19 @@ use std::collections::BTreeSet;
 
 type Ctx<'a> = node::Ctx<'a, Server>;
 
+/// Time between two heartbeats of a leader, and the range of the others' election timeouts.
 const HEARTBEAT: LocalSpan = LocalSpan::millis(50);
 const ELECTION: (LocalSpan, LocalSpan) = (LocalSpan::millis(150), LocalSpan::millis(300));
 
 node_value! {
+    //= /// A server.
     /// A server (Figure 2, state).
     pub struct Server {
         stable: Stable,
         role: Role,
     }
 
-    /// Persistent state.
+    /// Persistent state: change it with `ctx.write(...)`. It is safe after `ctx.sync()`.
     #[derive(Default)]
     pub struct Stable {
         /// The latest term that this server has seen.
@@ -32,6 +35,7 @@ node_value! {
         Leader,
     }
 
+    //= /// Messages between servers. There are no logs yet.
     /// Messages between servers (Figure 2, without logs).
     pub enum Msg {
         RequestVote { term: u64 },
@@ -40,7 +44,7 @@ node_value! {
         AppendReply { term: u64 },
     }
 
-    /// Timers.
+    /// Timers. Setting a timer again restarts it.
     #[derive(Copy)]
     pub enum Timer {
         Election,
@@ -62,33 +66,55 @@ impl Node for Server {
     type Timer = Timer;
     type Disk = Stable;
 
-    fn boot(ctx: &mut Ctx, (): &(), disk: &Stable) -> Self {
+    /// Starts a server, for the first time or after a crash. Only the disk's contents survive.
+    fn boot(ctx: &mut Ctx, _config: &(), disk: &Stable) -> Self {
         let server = Server { stable: disk.clone(), role: Role::Follower };
         server.reset_election_timer(ctx);
         server
     }
 
+    /// Handles a message.
+    //= fn on_message(&mut self, _ctx: &mut Ctx, _from: NodeId, msg: Msg) {
     fn on_message(&mut self, ctx: &mut Ctx, from: NodeId, msg: Msg) {
+        // <solution>
         let term = msg.term();
         if term > self.stable.current_term {
             self.follow(ctx, term);
         }
+        // </solution>
         match msg {
+            //> // Your part. Which rule comes first, whatever the message is?
+            //> Msg::RequestVote { .. } => {}
+            //> Msg::Vote { .. } => {}
+            //> Msg::AppendEntries { .. } => {}
+            // <solution>
             Msg::RequestVote { .. } => self.on_request_vote(ctx, from, term),
             Msg::Vote { granted, .. } => self.on_vote(ctx, from, term, granted),
             Msg::AppendEntries { .. } => self.on_append_entries(ctx, from, term),
+            // </solution>
             Msg::AppendReply { .. } => {}
         }
     }
 
+    /// Handles a timer.
     fn on_timer(&mut self, ctx: &mut Ctx, timer: Timer) {
+        //> match timer {
+        //>     Timer::Election => self.stand(ctx),
+        //>     // Your part.
+        //>     Timer::Heartbeat => {
+        //>         let _ = HEARTBEAT;
+        //>     }
+        //> }
+        // <solution>
         match (timer, &self.role) {
             (Timer::Heartbeat, Role::Leader) => self.send_heartbeats(ctx),
             (Timer::Election, Role::Follower | Role::Candidate { .. }) => self.stand(ctx),
             _ => {}
         }
+        // </solution>
     }
 
+    /// Returns the server's state for displays.
     fn badge(&self) -> Badge {
         let role = match self.role {
             Role::Follower => "follower",
@@ -100,6 +126,8 @@ impl Node for Server {
 }
 
 impl Server {
+    //> /// Starts an election: Figure 2, candidates, rule 1. This is incomplete: what is missing?
+    // <solution>
     /// Figure 2, all servers, rule 2: adopts a higher term; a leader or candidate becomes a follower.
     fn follow(&mut self, ctx: &mut Ctx, term: u64) {
         self.keep(ctx, Stable { current_term: term, voted_for: None });
@@ -112,8 +140,10 @@ impl Server {
     }
 
     /// Starts an election: Figure 2, candidates, rule 1.
+    // </solution>
     fn stand(&mut self, ctx: &mut Ctx) {
         let (term, me) = (self.stable.current_term + 1, ctx.me());
+        //= self.stable = Stable { current_term: term, voted_for: Some(me) };
         self.keep(ctx, Stable { current_term: term, voted_for: Some(me) });
         self.role = Role::Candidate { votes: BTreeSet::from([me]) };
         ctx.observe(Fact::BecameCandidate { term });
@@ -122,8 +152,11 @@ impl Server {
         for other in ctx.others() {
             ctx.send(other, Msg::RequestVote { term });
         }
+        // <solution>
         self.count(ctx);
+        // </solution>
     }
+    // <solution>
 
     /// Figure 2, RequestVote, receiver: votes once per term, for the first candidate that asks.
     fn on_request_vote(&mut self, ctx: &mut Ctx, from: NodeId, term: u64) {
@@ -184,10 +217,13 @@ impl Server {
         }
         self.reset_election_timer(ctx);
     }
+    // </solution>
 
+    /// Sets the election timer. The simulator chooses a new random timeout between the two limits each time.
     fn reset_election_timer(&self, ctx: &mut Ctx) {
         ctx.set_timer_between(Timer::Election, ELECTION.0..=ELECTION.1);
     }
+    // <solution>
 
     /// Changes the persistent state, in memory and on the disk. Later requests wait until the disk has stored it.
     fn keep(&mut self, ctx: &mut Ctx, stable: Stable) {
@@ -195,8 +231,10 @@ impl Server {
         ctx.write(stable);
         ctx.sync();
     }
+    // </solution>
 }
 
+// <solution>
 impl Msg {
     /// Returns the sender's term.
     pub fn term(&self) -> u64 {
@@ -207,6 +245,7 @@ impl Msg {
     }
 }
 
+// </solution>
 /// Returns the protocols that scenarios can use.
 pub fn registry() -> Registry {
     Registry::standard().with::<Server>("Elections")

@@ -1,8 +1,8 @@
 //! Typical mistakes of students, planted in the solution.
 
-use super::solution::{Answer, Config, Msg, Replicated};
+use super::solution::{Answer, Msg, Replicated};
 use pessimist::node::{Ctx, Datum, Effect, Node, NodeId, Outcome, node_value};
-use pessimist::protocols::mutant::{Mutant, Mutation};
+use pessimist::protocols::mutant::Mutant;
 use pessimist::scenario::Registry;
 
 node_value! {
@@ -15,23 +15,7 @@ node_value! {
     pub struct DropsTheTail;
 }
 
-/// Defines a mutation without settings.
-macro_rules! mutation {
-    ($name:ident; $($methods:tt)*) => {
-        impl Mutation for $name {
-            type Protocol = Replicated;
-            type Config = Config;
-
-            fn read(config: &Config) -> (Self, Config) {
-                ($name, config.clone())
-            }
-
-            $($methods)*
-        }
-    };
-}
-
-mutation! { CountsOldTerms;
+mutation! { CountsOldTerms of Replicated;
     fn on_message(&mut self, node: &mut Replicated, ctx: &mut Ctx<Replicated>, from: NodeId, msg: Msg) {
         node.on_message(ctx, from, msg);
         if let Replicated::Server(server) = node {
@@ -40,7 +24,7 @@ mutation! { CountsOldTerms;
     }
 }
 
-mutation! { VotesWithoutLooking;
+mutation! { VotesWithoutLooking of Replicated;
     fn on_message(&mut self, node: &mut Replicated, ctx: &mut Ctx<Replicated>, from: NodeId, msg: Msg) {
         let msg = match msg {
             Msg::RequestVote { term, .. } => {
@@ -52,7 +36,7 @@ mutation! { VotesWithoutLooking;
     }
 }
 
-mutation! { TakesAnything;
+mutation! { TakesAnything of Replicated;
     fn on_message(&mut self, node: &mut Replicated, ctx: &mut Ctx<Replicated>, from: NodeId, mut msg: Msg) {
         // It checks only that the log is long enough, not its entries.
         if let (Replicated::Server(server), Msg::AppendEntries { prev_log_index, prev_log_term, .. }) = (&*node, &mut msg)
@@ -64,7 +48,7 @@ mutation! { TakesAnything;
     }
 }
 
-mutation! { CommitsBeyond;
+mutation! { CommitsBeyond of Replicated;
     fn on_message(&mut self, node: &mut Replicated, ctx: &mut Ctx<Replicated>, from: NodeId, msg: Msg) {
         let leader_commit = match &msg {
             Msg::AppendEntries { leader_commit, .. } => *leader_commit,
@@ -77,7 +61,7 @@ mutation! { CommitsBeyond;
     }
 }
 
-mutation! { AnswersTooEarly;
+mutation! { AnswersTooEarly of Replicated;
     fn on_message(&mut self, node: &mut Replicated, ctx: &mut Ctx<Replicated>, from: NodeId, msg: Msg) {
         let before = match &*node {
             Replicated::Server(server) => server.last_index(),
@@ -96,7 +80,7 @@ mutation! { AnswersTooEarly;
     }
 }
 
-mutation! { NeverGoesBack;
+mutation! { NeverGoesBack of Replicated;
     fn on_message(&mut self, node: &mut Replicated, ctx: &mut Ctx<Replicated>, from: NodeId, msg: Msg) {
         if !matches!(msg, Msg::AppendReply { answer: Answer::Differs { .. }, .. }) {
             node.on_message(ctx, from, msg);
@@ -104,7 +88,7 @@ mutation! { NeverGoesBack;
     }
 }
 
-mutation! { DropsTheTail;
+mutation! { DropsTheTail of Replicated;
     fn on_message(&mut self, node: &mut Replicated, ctx: &mut Ctx<Replicated>, from: NodeId, msg: Msg) {
         // It removes all entries after the last one of a message, even correct ones.
         let end = match &msg {

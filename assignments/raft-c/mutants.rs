@@ -1,8 +1,8 @@
 //! Typical mistakes of students, planted in the solution.
 
-use super::solution::{Answer, Config, Msg, Replicated, Write};
+use super::solution::{Answer, Msg, Replicated, Write};
 use pessimist::node::{Ctx, Effect, Fact, Node, NodeId, node_value};
-use pessimist::protocols::mutant::{Mutant, Mutation};
+use pessimist::protocols::mutant::Mutant;
 use pessimist::scenario::Registry;
 
 node_value! {
@@ -14,30 +14,14 @@ node_value! {
     pub struct SaysNothingOfItsDisk;
 }
 
-/// Defines a mutation without settings.
-macro_rules! mutation {
-    ($name:ident = $start:expr; $($methods:tt)*) => {
-        impl Mutation for $name {
-            type Protocol = Replicated;
-            type Config = Config;
-
-            fn read(config: &Config) -> (Self, Config) {
-                ($start, config.clone())
-            }
-
-            $($methods)*
-        }
-    };
-}
-
-mutation! { KeepsTheLogInMemory = KeepsTheLogInMemory;
+mutation! { KeepsTheLogInMemory of Replicated;
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Replicated>>) -> Vec<Effect<Replicated>> {
         let is_log = |effect: &Effect<Replicated>| matches!(effect, Effect::Write(Write::Entries { .. }));
         effects.into_iter().filter(|effect| !is_log(effect)).collect()
     }
 }
 
-mutation! { SpeaksBeforeItWrites = SpeaksBeforeItWrites;
+mutation! { SpeaksBeforeItWrites of Replicated;
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Replicated>>) -> Vec<Effect<Replicated>> {
         let is_said = |effect: &Effect<Replicated>| matches!(effect, Effect::Send { .. } | Effect::Observe(_));
         let (said, rest): (Vec<_>, Vec<_>) = effects.into_iter().partition(is_said);
@@ -45,7 +29,7 @@ mutation! { SpeaksBeforeItWrites = SpeaksBeforeItWrites;
     }
 }
 
-mutation! { ForgetsItsVote = ForgetsItsVote;
+mutation! { ForgetsItsVote of Replicated;
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Replicated>>) -> Vec<Effect<Replicated>> {
         let forget = |effect| match effect {
             Effect::Write(Write::Vote { term, .. }) => Effect::Write(Write::Vote { term, voted_for: None }),
@@ -55,7 +39,7 @@ mutation! { ForgetsItsVote = ForgetsItsVote;
     }
 }
 
-mutation! { TakesTheDiskForCommitted = TakesTheDiskForCommitted { begun: false };
+mutation! { TakesTheDiskForCommitted of Replicated = TakesTheDiskForCommitted { begun: false };
     fn on_message(&mut self, node: &mut Replicated, ctx: &mut Ctx<Replicated>, from: NodeId, msg: Msg) {
         if let (Replicated::Server(server), false) = (&mut *node, self.begun) {
             server.commit(ctx, server.stable.last_index());
@@ -65,7 +49,7 @@ mutation! { TakesTheDiskForCommitted = TakesTheDiskForCommitted { begun: false }
     }
 }
 
-mutation! { GoesBackOneByOne = GoesBackOneByOne;
+mutation! { GoesBackOneByOne of Replicated;
     fn on_message(&mut self, node: &mut Replicated, ctx: &mut Ctx<Replicated>, from: NodeId, msg: Msg) {
         let msg = match msg {
             Msg::AppendReply { term, answer: Answer::Differs { prev_log_index, .. } } => {
@@ -78,7 +62,7 @@ mutation! { GoesBackOneByOne = GoesBackOneByOne;
     }
 }
 
-mutation! { SaysNothingOfItsDisk = SaysNothingOfItsDisk;
+mutation! { SaysNothingOfItsDisk of Replicated;
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Replicated>>) -> Vec<Effect<Replicated>> {
         // It reports an empty log after a restart, although it uses the old one.
         let is_restored = |effect: &Effect<Replicated>| matches!(effect, Effect::Observe(Fact::Restored { .. }));

@@ -15,22 +15,6 @@ node_value! {
     pub struct SpeaksBeforeItWrites;
 }
 
-/// Defines a mutation without settings.
-macro_rules! mutation {
-    ($name:ident = $start:expr; $($methods:tt)*) => {
-        impl Mutation for $name {
-            type Protocol = Replicated;
-            type Config = Config;
-
-            fn read(config: &Config) -> (Self, Config) {
-                ($start, config.clone())
-            }
-
-            $($methods)*
-        }
-    };
-}
-
 impl Mutation for NeverCompacts {
     type Protocol = Replicated;
     type Config = Config;
@@ -40,7 +24,7 @@ impl Mutation for NeverCompacts {
     }
 }
 
-mutation! { InstallsNoState = InstallsNoState;
+mutation! { InstallsNoState of Replicated;
     fn on_message(&mut self, node: &mut Replicated, ctx: &mut Ctx<Replicated>, from: NodeId, msg: Msg) {
         let msg = match msg {
             Msg::InstallSnapshot { term, snapshot } => {
@@ -52,7 +36,7 @@ mutation! { InstallsNoState = InstallsNoState;
     }
 }
 
-mutation! { TakesOldSnapshots = TakesOldSnapshots;
+mutation! { TakesOldSnapshots of Replicated;
     fn on_message(&mut self, node: &mut Replicated, ctx: &mut Ctx<Replicated>, from: NodeId, msg: Msg) {
         let old = match &msg {
             Msg::InstallSnapshot { snapshot, .. } => Some(snapshot.clone()),
@@ -65,7 +49,7 @@ mutation! { TakesOldSnapshots = TakesOldSnapshots;
     }
 }
 
-mutation! { KeepsTheSnapshotInMemory = KeepsTheSnapshotInMemory;
+mutation! { KeepsTheSnapshotInMemory of Replicated;
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Replicated>>) -> Vec<Effect<Replicated>> {
         // The disk stores the snapshot without its state.
         let spoil = |effect| match effect {
@@ -78,7 +62,7 @@ mutation! { KeepsTheSnapshotInMemory = KeepsTheSnapshotInMemory;
     }
 }
 
-mutation! { StartsWithNothing = StartsWithNothing { begun: false };
+mutation! { StartsWithNothing of Replicated = StartsWithNothing { begun: false };
     fn on_message(&mut self, node: &mut Replicated, ctx: &mut Ctx<Replicated>, from: NodeId, msg: Msg) {
         if let (Replicated::Server(server), false) = (&mut *node, self.begun) {
             server.store = Store::default();
@@ -88,7 +72,7 @@ mutation! { StartsWithNothing = StartsWithNothing { begun: false };
     }
 }
 
-mutation! { SpeaksBeforeItWrites = SpeaksBeforeItWrites;
+mutation! { SpeaksBeforeItWrites of Replicated;
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Replicated>>) -> Vec<Effect<Replicated>> {
         let is_said = |effect: &Effect<Replicated>| matches!(effect, Effect::Send { .. } | Effect::Observe(_));
         let (said, rest): (Vec<_>, Vec<_>) = effects.into_iter().partition(is_said);

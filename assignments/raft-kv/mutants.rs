@@ -1,9 +1,9 @@
 //! Typical mistakes of students, planted in the solution.
 
-use super::solution::raft::{Config, Message, Snapshot, Write};
+use super::solution::raft::{Message, Snapshot, Write};
 use super::solution::{KeyValue, Machine, Msg, Server};
 use pessimist::node::{Ctx, Datum, Effect, Node, NodeId, Op, OperationId, Outcome, node_value};
-use pessimist::protocols::mutant::{Mutant, Mutation};
+use pessimist::protocols::mutant::Mutant;
 use pessimist::scenario::Registry;
 use std::collections::BTreeMap;
 
@@ -18,22 +18,6 @@ node_value! {
     pub struct BeginsInSilence;
 }
 
-/// Defines a mutation without settings. Each one changes how a server handles a message.
-macro_rules! mutation {
-    ($name:ident = $start:expr; $($methods:tt)*) => {
-        impl Mutation for $name {
-            type Protocol = KeyValue;
-            type Config = Config;
-
-            fn read(config: &Config) -> (Self, Config) {
-                ($start, config.clone())
-            }
-
-            $($methods)*
-        }
-    };
-}
-
 /// Returns the node's server, if it is one.
 fn server_of(node: &mut KeyValue) -> Option<&mut Server> {
     match node {
@@ -42,7 +26,7 @@ fn server_of(node: &mut KeyValue) -> Option<&mut Server> {
     }
 }
 
-mutation! { LooksWhenAsked = LooksWhenAsked { done: BTreeMap::new() };
+mutation! { LooksWhenAsked of KeyValue = LooksWhenAsked { done: BTreeMap::new() };
     fn on_message(&mut self, node: &mut KeyValue, ctx: &mut Ctx<KeyValue>, from: NodeId, msg: Msg) {
         let Some(server) = server_of(node) else { return node.on_message(ctx, from, msg) };
         // It compares a new request with the executed commands, but not the log's entries. By then, the log can contain
@@ -58,7 +42,7 @@ mutation! { LooksWhenAsked = LooksWhenAsked { done: BTreeMap::new() };
     }
 }
 
-mutation! { DoesOldThingsAgain = DoesOldThingsAgain;
+mutation! { DoesOldThingsAgain of KeyValue;
     fn on_message(&mut self, node: &mut KeyValue, ctx: &mut Ctx<KeyValue>, from: NodeId, msg: Msg) {
         // It compares with the last number, and executes every command with a different one.
         if let (Some(server), Msg::Request { operation, .. }) = (server_of(node), &msg)
@@ -70,7 +54,7 @@ mutation! { DoesOldThingsAgain = DoesOldThingsAgain;
     }
 }
 
-mutation! { RemembersNoOutcome = RemembersNoOutcome;
+mutation! { RemembersNoOutcome of KeyValue;
     fn on_message(&mut self, node: &mut KeyValue, ctx: &mut Ctx<KeyValue>, from: NodeId, msg: Msg) {
         node.on_message(ctx, from, msg);
         for (_, outcome) in server_of(node).into_iter().flat_map(|server| server.machine.sessions.values_mut()) {
@@ -79,7 +63,7 @@ mutation! { RemembersNoOutcome = RemembersNoOutcome;
     }
 }
 
-mutation! { LeadersRemember = LeadersRemember;
+mutation! { LeadersRemember of KeyValue;
     fn on_message(&mut self, node: &mut KeyValue, ctx: &mut Ctx<KeyValue>, from: NodeId, msg: Msg) {
         node.on_message(ctx, from, msg);
         if let Some(server) = server_of(node).filter(|server| !server.raft.leads()) {
@@ -88,7 +72,7 @@ mutation! { LeadersRemember = LeadersRemember;
     }
 }
 
-mutation! { SnapshotsForget = SnapshotsForget;
+mutation! { SnapshotsForget of KeyValue;
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<KeyValue>>) -> Vec<Effect<KeyValue>> {
         let forget = |snapshot: Snapshot| {
             let machine = Machine { store: snapshot.machine.store, ..Machine::default() };
@@ -105,7 +89,7 @@ mutation! { SnapshotsForget = SnapshotsForget;
     }
 }
 
-mutation! { AsksNobody = AsksNobody;
+mutation! { AsksNobody of KeyValue;
     fn on_message(&mut self, node: &mut KeyValue, ctx: &mut Ctx<KeyValue>, from: NodeId, msg: Msg) {
         match (server_of(node), msg) {
             (Some(server), Msg::Request { operation, op: Op::Get(key) }) if server.raft.leads() => {
@@ -116,7 +100,7 @@ mutation! { AsksNobody = AsksNobody;
     }
 }
 
-mutation! { HearsOne = HearsOne;
+mutation! { HearsOne of KeyValue;
     fn on_message(&mut self, node: &mut KeyValue, ctx: &mut Ctx<KeyValue>, from: NodeId, msg: Msg) {
         // It treats one other server's answer as everybody's.
         let voices = if let Msg::Confirmed { .. } = msg { ctx.others().collect() } else { vec![from] };
@@ -124,7 +108,7 @@ mutation! { HearsOne = HearsOne;
     }
 }
 
-mutation! { BeginsInSilence = BeginsInSilence;
+mutation! { BeginsInSilence of KeyValue;
     fn on_message(&mut self, node: &mut KeyValue, ctx: &mut Ctx<KeyValue>, from: NodeId, msg: Msg) {
         match (server_of(node), msg) {
             (Some(server), Msg::Raft(message)) if !server.raft.leads() => {

@@ -24,22 +24,6 @@ node_value! {
     pub struct AsksFiveTimes;
 }
 
-/// Defines a mutation without settings.
-macro_rules! mutation {
-    ($name:ident = $start:expr; $($methods:tt)*) => {
-        impl Mutation for $name {
-            type Protocol = Party;
-            type Config = ();
-
-            fn read((): &()) -> (Self, ()) {
-                ($start, ())
-            }
-
-            $($methods)*
-        }
-    };
-}
-
 /// Removes the other promises from a server that is asked to promise something, so that it does not see their locks.
 fn hide(node: &mut Party, msg: &Msg, is_hidden: impl Fn(&Txn) -> bool) -> BTreeMap<Txn, Part> {
     match (node, msg) {
@@ -79,7 +63,7 @@ fn speak_first(effects: Vec<Effect<Party>>, is_early: impl Fn(&Msg) -> bool) -> 
     said.into_iter().chain(rest).collect()
 }
 
-mutation! { LocksNothing = LocksNothing { hidden: BTreeMap::new() };
+mutation! { LocksNothing of Party = LocksNothing { hidden: BTreeMap::new() };
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         self.hidden = hide(node, &msg, |_| true);
         node.on_message(ctx, from, msg);
@@ -91,7 +75,7 @@ mutation! { LocksNothing = LocksNothing { hidden: BTreeMap::new() };
     }
 }
 
-mutation! { LocksEverything = LocksEverything;
+mutation! { LocksEverything of Party;
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         match (&*node, &msg) {
             (Party::Server(Server { stable }), Msg::Prepare { txn, .. })
@@ -104,7 +88,7 @@ mutation! { LocksEverything = LocksEverything;
     }
 }
 
-mutation! { KeepsLocksAfterAborts = KeepsLocksAfterAborts;
+mutation! { KeepsLocksAfterAborts of Party;
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         if !matches!(msg, Msg::Decision { commit: false, .. }) {
             node.on_message(ctx, from, msg);
@@ -112,7 +96,7 @@ mutation! { KeepsLocksAfterAborts = KeepsLocksAfterAborts;
     }
 }
 
-mutation! { CountsVotes = CountsVotes;
+mutation! { CountsVotes of Party;
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         if let (Party::Coordinator(coordinator), Msg::Vote { txn, reads: Some(_) }) = (&mut *node, &msg)
             && let Some(ballot) = coordinator.open.get_mut(txn)
@@ -124,19 +108,19 @@ mutation! { CountsVotes = CountsVotes;
     }
 }
 
-mutation! { PromisesInMemory = PromisesInMemory;
+mutation! { PromisesInMemory of Party;
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
         write(effects, |stable| stable.promised.clear())
     }
 }
 
-mutation! { VotesBeforeItWrites = VotesBeforeItWrites;
+mutation! { VotesBeforeItWrites of Party;
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
         speak_first(effects, |msg| matches!(msg, Msg::Vote { .. }))
     }
 }
 
-mutation! { ForgetsLocks = ForgetsLocks { held: BTreeSet::new(), hidden: BTreeMap::new() };
+mutation! { ForgetsLocks of Party = ForgetsLocks { held: BTreeSet::new(), hidden: BTreeMap::new() };
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         self.hidden = hide(node, &msg, |other| !self.held.contains(other));
         node.on_message(ctx, from, msg);
@@ -151,7 +135,7 @@ mutation! { ForgetsLocks = ForgetsLocks { held: BTreeSet::new(), hidden: BTreeMa
     }
 }
 
-mutation! { AbortsAlone = AbortsAlone;
+mutation! { AbortsAlone of Party;
     fn spoil(&mut self, ctx: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
         let abort = |effect| match effect {
             Effect::Send { msg: Msg::WhatAbout { txn }, .. } => {
@@ -163,7 +147,7 @@ mutation! { AbortsAlone = AbortsAlone;
     }
 }
 
-mutation! { CommitsAgain = CommitsAgain;
+mutation! { CommitsAgain of Party;
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         if let Party::Server(server) = node {
             server.stable.done.clear();
@@ -172,19 +156,19 @@ mutation! { CommitsAgain = CommitsAgain;
     }
 }
 
-mutation! { DecidesInMemory = DecidesInMemory;
+mutation! { DecidesInMemory of Party;
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
         write(effects, |stable| stable.decided.clear())
     }
 }
 
-mutation! { AnswersBeforeItWrites = AnswersBeforeItWrites;
+mutation! { AnswersBeforeItWrites of Party;
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
         speak_first(effects, |msg| matches!(msg, Msg::Decision { .. } | Msg::Reply { .. }))
     }
 }
 
-mutation! { ForgetsAborts = ForgetsAborts;
+mutation! { ForgetsAborts of Party;
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         node.on_message(ctx, from, msg);
         if let Party::Coordinator(coordinator) = node {
@@ -193,7 +177,7 @@ mutation! { ForgetsAborts = ForgetsAborts;
     }
 }
 
-mutation! { AnswersNoQuestions = AnswersNoQuestions;
+mutation! { AnswersNoQuestions of Party;
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         if !matches!(msg, Msg::WhatAbout { .. }) {
             node.on_message(ctx, from, msg);
@@ -201,7 +185,7 @@ mutation! { AnswersNoQuestions = AnswersNoQuestions;
     }
 }
 
-mutation! { AsksFiveTimes = AsksFiveTimes;
+mutation! { AsksFiveTimes of Party;
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
         let to_be_sure = |effect: Effect<Party>| {
             let times = if matches!(effect, Effect::Send { msg: Msg::Prepare { .. }, .. }) { 5 } else { 1 };

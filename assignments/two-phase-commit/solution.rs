@@ -1,23 +1,28 @@
 //! Assignment 14: two-phase commit with recovery. See HANDOUT.md.
 //!
+//= //! Change this file. `parts.rs` and `client.rs` are complete.
 //! A transaction commits at the moment at which the coordinator's decision is on its disk.
 
 pub mod client;
 pub mod parts;
 
 use client::Client;
+//= use parts::{Part, Reads, Txn, result};
 use parts::{Part, Reads, Txn, prepared, result, settled};
 use pessimist::node::{self, Badge, Disk, LocalSpan, Node, NodeId, Operation, Outcome, Transaction, node_value};
 use pessimist::protocols::store::Store;
 use pessimist::scenario::Registry;
 use std::collections::{BTreeMap, BTreeSet};
 
+//= /// Time without an answer after which a server asks again.
 /// Time without a decision after which a server asks for it.
-const PATIENCE: LocalSpan = LocalSpan::millis(50);
+pub const PATIENCE: LocalSpan = LocalSpan::millis(50);
 
+// <solution>
 /// Time without all votes after which the coordinator aborts.
 const GIVE_UP: LocalSpan = LocalSpan::millis(200);
 
+// </solution>
 /// The context through which a handler requests effects.
 pub type Ctx<'a> = node::Ctx<'a, Party>;
 
@@ -29,37 +34,52 @@ node_value! {
         Client(Client),
     }
 
+    // <solution>
     #[derive(Default)]
+    // </solution>
     pub struct Coordinator {
         pub stable: Stable,
+        //= /// The transactions that the servers vote on.
         /// The transactions that the servers vote on. A crash aborts them.
         pub open: BTreeMap<Txn, Ballot>,
     }
 
+    /// The votes on a transaction.
     pub struct Ballot {
         client: NodeId,
+        // <solution>
         parts: BTreeMap<NodeId, Part>,
+        // </solution>
         /// The servers that have not voted yet.
+        //> missing: BTreeSet<NodeId>,
+        //= /// The values that the others have read.
         pub missing: BTreeSet<NodeId>,
         reads: Reads,
     }
 
+    // <solution>
     #[derive(Default)]
+    // </solution>
     pub struct Server {
         pub stable: Stable,
     }
 
+    //= /// The data on the disk of a coordinator or a server.
     /// The data that survives a crash.
     #[derive(Default)]
     pub struct Stable {
+        //= /// A server's accounts.
         /// A server's accounts, with the committed transactions.
         pub data: Store,
+        //> // What else must a server remember after a crash? What must the coordinator remember?
+        // <solution>
         /// The parts that a server has promised to commit if it is told to. Their accounts are locked.
         pub promised: BTreeMap<Txn, Part>,
         /// The transactions that a server has committed.
         pub done: BTreeSet<Txn>,
         /// The coordinator's decisions, as it tells them to clients.
         pub decided: BTreeMap<Txn, Outcome>,
+        // </solution>
     }
 
     /// Messages.
@@ -72,17 +92,21 @@ node_value! {
         /// Yes, with the values read, or no.
         Vote { txn: Txn, reads: Option<Reads> },
         Decision { txn: Txn, commit: bool },
+        //= /// A server asks for the decision.
         /// A server in doubt asks for the decision.
         WhatAbout { txn: Txn },
     }
 
+    //= /// Timers. The first two belong to the client. Add others if you need them.
     /// Timers.
     #[derive(Copy)]
     pub enum Timer {
         AskAgain(Txn),
         GiveUp(Txn),
+        // <solution>
         VotesMissing(Txn),
         InDoubt(Txn),
+        // </solution>
     }
 }
 
@@ -103,6 +127,7 @@ impl Node for Party {
     fn boot(ctx: &mut Ctx, (): &(), disk: &Stable) -> Self {
         match &*ctx.cluster().group_of(ctx.me()).name {
             "coordinator" => Party::Coordinator(Coordinator { stable: disk.clone(), open: BTreeMap::new() }),
+            //= "server" => Party::Server(Server { stable: disk.clone() }),
             "server" => Party::Server(Server::boot(ctx, disk)),
             _ => Party::Client(Client::default()),
         }
@@ -132,8 +157,10 @@ impl Node for Party {
 
     fn on_timer(&mut self, ctx: &mut Ctx, timer: Timer) {
         match (self, timer) {
+            // <solution>
             (Party::Coordinator(it), Timer::VotesMissing(txn)) => it.decide(ctx, txn, Outcome::Failed),
             (Party::Server(it), Timer::InDoubt(txn)) => it.ask(ctx, txn),
+            // </solution>
             (Party::Client(it), Timer::AskAgain(txn)) => it.ask(ctx, txn),
             (Party::Client(it), Timer::GiveUp(txn)) => it.end(ctx, txn, None),
             _ => {}
@@ -150,8 +177,16 @@ impl Node for Party {
 }
 
 impl Coordinator {
+    //= /// Handles a client's request: sends each server its part.
     /// Handles a client's request, which may be a repeated one. Asks the servers that have not voted yet.
     fn on_request(&mut self, ctx: &mut Ctx, client: NodeId, txn: Txn, parts: BTreeMap<NodeId, Part>) {
+        //> // Your part, for the second half: the client repeats its request until it has an answer.
+        //> let ballot = Ballot { client, missing: parts.keys().copied().collect(), reads: Reads::new() };
+        //> self.open.insert(txn, ballot);
+        //> for (server, part) in parts {
+        //>     ctx.send(server, Msg::Prepare { txn, part });
+        //> }
+        // <solution>
         if let Some(outcome) = self.stable.decided.get(&txn).cloned() {
             return ctx.send(client, Msg::Reply { txn, outcome });
         }
@@ -162,19 +197,33 @@ impl Coordinator {
         for server in &ballot.missing {
             ctx.send(*server, Msg::Prepare { txn, part: ballot.parts[server].clone() });
         }
+        // </solution>
     }
 
+    /// Handles a vote: the values that the server has read, or `None` for a no.
     fn on_vote(&mut self, ctx: &mut Ctx, from: NodeId, txn: Txn, reads: Option<Reads>) {
         let Some(ballot) = self.open.get_mut(&txn) else { return };
+        //= let Some(reads) = reads else { return self.end(ctx, txn, Outcome::Failed) };
         let Some(reads) = reads else { return self.decide(ctx, txn, Outcome::Failed) };
         ballot.missing.remove(&from);
         ballot.reads.extend(reads);
         if ballot.missing.is_empty() {
             let outcome = result(&ballot.reads);
+            //= self.end(ctx, txn, outcome);
             self.decide(ctx, txn, outcome);
         }
     }
 
+    //> /// Ends a transaction.
+    //> fn end(&mut self, ctx: &mut Ctx, txn: Txn, outcome: Outcome) {
+    //>     // Your part: who else must know this?
+    //>     if let Some(ballot) = self.open.remove(&txn) {
+    //>         ctx.send(ballot.client, Msg::Reply { txn, outcome });
+    //>     }
+    //> }
+    //>
+    //> /// Handles the question of a server that waits for a decision.
+    // <solution>
     /// Decides, unless that was already done, and tells nobody before the decision is on the disk.
     fn decide(&mut self, ctx: &mut Ctx, txn: Txn, outcome: Outcome) {
         if self.stable.decided.contains_key(&txn) {
@@ -195,17 +244,24 @@ impl Coordinator {
 
     /// Answers a server in doubt. If there is neither a ballot nor a decision, a crash has deleted the ballot. The
     /// transaction is aborted then, also on the disk: a late copy of the request must not start it again.
+    // </solution>
+    //= fn on_question(&mut self, _ctx: &mut Ctx, _server: NodeId, _txn: Txn) {
     fn on_question(&mut self, ctx: &mut Ctx, server: NodeId, txn: Txn) {
+        //> // Your part, for the second half.
+        // <solution>
         if self.open.contains_key(&txn) {
             return;
         }
         self.decide(ctx, txn, Outcome::Failed);
         let commit = self.stable.decided[&txn] != Outcome::Failed;
         ctx.send(server, Msg::Decision { txn, commit });
+        // </solution>
     }
 }
 
 impl Server {
+    //> /// Handles the question whether this server can commit its part.
+    // <solution>
     /// Starts with the data on the disk. The server is still in doubt about its promises.
     fn boot(ctx: &mut Ctx, disk: &Stable) -> Self {
         let server = Server { stable: disk.clone() };
@@ -214,7 +270,14 @@ impl Server {
     }
 
     /// Promises to commit a part, or votes no. The vote leaves when the promise is on the disk.
+    // </solution>
     fn on_prepare(&mut self, ctx: &mut Ctx, txn: Txn, part: Part) {
+        //> // Your part: the server should only promise to do this. So far, it does it at once.
+        //> let reads = part.execute(&self.stable.data).map(|(data, reads)| {
+        //>     self.stable.data = data;
+        //>     reads
+        //> });
+        // <solution>
         if self.stable.done.contains(&txn) {
             return; // A late copy of the question.
         }
@@ -228,9 +291,15 @@ impl Server {
             ctx.observe(prepared(txn));
             ctx.set_timer(Timer::InDoubt(txn), PATIENCE);
         }
+        // </solution>
         tell_coordinator(ctx, Msg::Vote { txn, reads });
     }
 
+    //> /// Handles the coordinator's decision.
+    //> fn on_decision(&mut self, _ctx: &mut Ctx, _txn: Txn, _commit: bool) {
+    //>     // Your part.
+    //> }
+    // <solution>
     /// Returns whether another transaction has locked an account of this part.
     fn is_locked(&self, part: &Part) -> bool {
         self.stable.promised.values().any(|other| !other.accounts().is_disjoint(&part.accounts()))
@@ -253,6 +322,7 @@ impl Server {
         tell_coordinator(ctx, Msg::WhatAbout { txn });
         ctx.set_timer(Timer::InDoubt(txn), PATIENCE);
     }
+    // </solution>
 }
 
 /// Sends a message to the coordinator.

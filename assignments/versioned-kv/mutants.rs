@@ -2,7 +2,7 @@
 
 use super::solution::{Msg, Party};
 use pessimist::node::{Ctx, Datum, Effect, Fact, Node, NodeId, Op, Outcome, node_value};
-use pessimist::protocols::mutant::{Mutant, Mutation};
+use pessimist::protocols::mutant::Mutant;
 use pessimist::scenario::Registry;
 
 node_value! {
@@ -15,22 +15,6 @@ node_value! {
     pub struct AsksFiveTimes;
     pub struct DoesNotKnowItself;
     pub struct GivesBackWhatAnotherHas;
-}
-
-/// Defines a mutation without settings.
-macro_rules! mutation {
-    ($name:ident = $start:expr; $($methods:tt)*) => {
-        impl Mutation for $name {
-            type Protocol = Party;
-            type Config = ();
-
-            fn read((): &()) -> (Self, ()) {
-                ($start, ())
-            }
-
-            $($methods)*
-        }
-    };
 }
 
 /// Returns the operation of a client's call.
@@ -49,19 +33,19 @@ fn ends(effects: Vec<Effect<Party>>, outcome: &Outcome) -> Vec<Effect<Party>> {
     effects.into_iter().map(end).collect()
 }
 
-mutation! { TakesUnknownForFailed = TakesUnknownForFailed;
+mutation! { TakesUnknownForFailed of Party;
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
         ends(effects, &Outcome::Failed)
     }
 }
 
-mutation! { TakesUnknownForDone = TakesUnknownForDone;
+mutation! { TakesUnknownForDone of Party;
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
         ends(effects, &Outcome::Ok(Datum::Absent))
     }
 }
 
-mutation! { KnowsNothing = KnowsNothing { hears_stored: false };
+mutation! { KnowsNothing of Party = KnowsNothing { hears_stored: false };
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         self.hears_stored = matches!(msg, Msg::Stored { .. });
         node.on_message(ctx, from, msg);
@@ -79,7 +63,7 @@ mutation! { KnowsNothing = KnowsNothing { hears_stored: false };
     }
 }
 
-mutation! { LooksAtNoVersion = LooksAtNoVersion;
+mutation! { LooksAtNoVersion of Party;
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         let msg = match msg {
             Msg::Put { call, key, value, .. } => {
@@ -92,20 +76,20 @@ mutation! { LooksAtNoVersion = LooksAtNoVersion;
     }
 }
 
-mutation! { KeepsTheVersion = KeepsTheVersion;
+mutation! { KeepsTheVersion of Party;
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         node.on_message(ctx, from, msg);
         node.store.values_mut().for_each(|(_, version)| *version = 0);
     }
 }
 
-mutation! { AsksOnce = AsksOnce;
+mutation! { AsksOnce of Party;
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
         effects.into_iter().filter(|effect| !matches!(effect, Effect::SetTimer { .. })).collect()
     }
 }
 
-mutation! { AsksFiveTimes = AsksFiveTimes;
+mutation! { AsksFiveTimes of Party;
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
         let to_be_sure = |effect: Effect<Party>| {
             let times = if matches!(effect, Effect::Send { msg: Msg::Get { .. }, .. }) { 5 } else { 1 };
@@ -115,7 +99,7 @@ mutation! { AsksFiveTimes = AsksFiveTimes;
     }
 }
 
-mutation! { DoesNotKnowItself = DoesNotKnowItself;
+mutation! { DoesNotKnowItself of Party;
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         // It waits until nobody holds the lock, although it holds the lock itself.
         match &msg {
@@ -126,7 +110,7 @@ mutation! { DoesNotKnowItself = DoesNotKnowItself;
     }
 }
 
-mutation! { GivesBackWhatAnotherHas = GivesBackWhatAnotherHas;
+mutation! { GivesBackWhatAnotherHas of Party;
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, mut msg: Msg) {
         if let Msg::Value { call, value, .. } = &mut msg
             && *value != Datum::Absent

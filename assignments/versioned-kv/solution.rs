@@ -1,6 +1,9 @@
+//> //! Assignment 2: a key-value server with versions, and a lock based on it. See HANDOUT.md.
+// <solution>
 //! Assignment 2, solution: a key-value server with versions, a client that reports unknown outcomes, and a lock based
 //! on both (based on the key/value server lab of MIT's course 6.5840; versions as in Kung and Robinson, "On optimistic
 //! methods for concurrency control", 1981).
+// </solution>
 
 use pessimist::node::{Badge, Ctx, Datum, Fact, Key, LocalSpan, Node, NodeId, Op, Operation, Outcome, node_value};
 use pessimist::scenario::Registry;
@@ -17,11 +20,13 @@ node_value! {
         /// On a client: number of its calls so far.
         calls: u64,
         /// On a client: its open calls, by number.
+        //= pending: BTreeMap<u64, Call>,
         pub pending: BTreeMap<u64, Call>,
     }
 
     /// A client's open call and its progress.
     pub struct Call {
+        //= operation: Operation,
         pub operation: Operation,
         key: Key,
         /// The current request to the server.
@@ -70,6 +75,11 @@ impl Node for Party {
                 let (value, version) = self.store.get(&key).cloned().unwrap_or_default();
                 ctx.send(from, Msg::Value { call, value, version });
             }
+            //> Msg::Put { call, .. } => {
+            //>     // Your part: when can the value be stored?
+            //>     ctx.send(from, Msg::Stored { call, done: false });
+            //> }
+            // <solution>
             Msg::Put { call, key, value, version } => {
                 let held = self.store.entry(key).or_default();
                 let done = held.1 == version;
@@ -78,12 +88,17 @@ impl Node for Party {
                 }
                 ctx.send(from, Msg::Stored { call, done });
             }
+            // </solution>
             Msg::Value { call, value, version } => self.on_value(ctx, call, value, version),
             Msg::Stored { call, done } => self.on_stored(ctx, call, done),
         }
     }
 
+    /// Handles the timer that `ctx.set_timer(AskAgain(call), PATIENCE)` sets.
+    //= fn on_timer(&mut self, _ctx: &mut Ctx<Self>, _timer: AskAgain) {
     fn on_timer(&mut self, ctx: &mut Ctx<Self>, AskAgain(call): AskAgain) {
+        //> // Your part.
+        //= let _ = PATIENCE;
         self.ask(ctx, call);
     }
 
@@ -94,14 +109,14 @@ impl Node for Party {
 
 impl Party {
     /// Reads the call's key from the server.
-    fn get(&mut self, ctx: &mut Ctx<Self>, number: u64) {
+    pub fn get(&mut self, ctx: &mut Ctx<Self>, number: u64) {
         let Some(call) = self.pending.get_mut(&number) else { return };
         call.request = Msg::Get { call: number, key: call.key.clone() };
         self.ask(ctx, number);
     }
 
     /// Asks the server to store a value if the key still has this version.
-    fn put(&mut self, ctx: &mut Ctx<Self>, number: u64, value: Datum, version: u64) {
+    pub fn put(&mut self, ctx: &mut Ctx<Self>, number: u64, value: Datum, version: u64) {
         let Some(call) = self.pending.get_mut(&number) else { return };
         call.request = Msg::Put { call: number, key: call.key.clone(), value, version };
         self.ask(ctx, number);
@@ -113,11 +128,23 @@ impl Party {
         call.puts += u32::from(matches!(call.request, Msg::Put { .. }));
         ctx.observe(Fact::Asked { operation: call.operation.id, server });
         ctx.send(server, call.request.clone());
+        // <solution>
         ctx.set_timer(AskAgain(number), PATIENCE);
+        // </solution>
     }
 
+    //= /// Handles the key's current value and version on the client.
     /// Handles the key's current value. A change names the version that it replaces.
     fn on_value(&mut self, ctx: &mut Ctx<Self>, number: u64, value: Datum, version: u64) {
+        //> let Some(call) = self.pending.get(&number) else { return };
+        //> match &call.operation.op {
+        //>     Op::Get(_) => {}     // Your part.
+        //>     Op::Cas { .. } => {} // Your part. It can continue with `self.put`.
+        //>     Op::Acquire(_) => self.on_holder(ctx, number, true, value, version),
+        //>     Op::Release(_) => self.on_holder(ctx, number, false, value, version),
+        //>     _ => self.end(ctx, number, Some(Outcome::Failed)),
+        //> }
+        // <solution>
         let Some(call) = self.pending.get(&number).filter(|call| matches!(call.request, Msg::Get { .. })) else {
             return;
         };
@@ -128,8 +155,12 @@ impl Party {
             Op::Release(_) => self.on_holder(ctx, number, false, value, version),
             _ => self.end(ctx, number, Some(Outcome::Failed)),
         }
+        // </solution>
     }
 
+    //> /// Handles the answer to a `Put`: the value was stored, or the key has another version. What does the client know
+    //> /// then?
+    // <solution>
     /// Handles the current holder of a lock. The lock is a key that contains the holder's name; this client wants to
     /// insert its own name, or to remove it.
     fn on_holder(&mut self, ctx: &mut Ctx<Self>, number: u64, wanted: bool, holder: Datum, version: u64) {
@@ -149,7 +180,11 @@ impl Party {
 
     /// Handles the answer to a `Put`. If the version differs and the client has asked more than once, its own first
     /// request may have changed it.
+    // </solution>
+    //= fn on_stored(&mut self, _ctx: &mut Ctx<Self>, _number: u64, _done: bool) {
     fn on_stored(&mut self, ctx: &mut Ctx<Self>, number: u64, done: bool) {
+        //> // Your part: call `self.end` with an outcome, or with `None`. For a lock, the client can find out more.
+        // <solution>
         let Some(call) = self.pending.get(&number).filter(|call| matches!(call.request, Msg::Put { .. })) else {
             return;
         };
@@ -160,10 +195,18 @@ impl Party {
             (_, 1) => self.end(ctx, number, Some(Outcome::Failed)),
             _ => self.end(ctx, number, None),
         }
+        // </solution>
     }
 
+    //> /// Part two: handles the current holder of a lock, which is a key that contains the holder's name. `wanted` is whether
+    //> /// this client wants to acquire the lock, or to release it.
+    //> fn on_holder(&mut self, ctx: &mut Ctx<Self>, _number: u64, _wanted: bool, _holder: Datum, _version: u64) {
+    //>     let _me = Datum::Text(ctx.cluster().name(ctx.me()).into());
+    //>     // Your part.
+    //> }
+    //>
     /// Ends a call. Without an outcome, it is unknown whether the call took effect.
-    fn end(&mut self, ctx: &mut Ctx<Self>, number: u64, outcome: Option<Outcome>) {
+    pub fn end(&mut self, ctx: &mut Ctx<Self>, number: u64, outcome: Option<Outcome>) {
         let Some(Call { operation, .. }) = self.pending.remove(&number) else { return };
         ctx.cancel_timer(AskAgain(number));
         ctx.observe(match outcome {

@@ -1,7 +1,10 @@
 //! The assignments that come with Pessimist, built from the folder `assignments`.
 //!
 //! The library contains the files that students get, but not the solutions and the planted mistakes. These are for `grade` and for our own
-//! tests; [`Sources`](super::Sources) has them in an installed program.
+//! tests; [`Sources`](super::Sources) has them in an installed program. Each skeleton is cut out of its solution by a build script;
+//! `skeletons/mod.rs` describes the marks.
+
+#![allow(unexpected_cfgs, reason = "without a build script, nothing declares `skeletons_in_out_dir`")]
 
 /// A file of a student's crate: its path and its text.
 pub type File = (&'static str, &'static str);
@@ -58,6 +61,22 @@ pub enum How {
     Explore,
 }
 
+/// Includes a skeleton or a given file, which the build script has written.
+#[cfg(skeletons_in_out_dir)]
+macro_rules! include_starter {
+    ($name:literal, $module:literal) => {
+        include_str!(concat!(env!("OUT_DIR"), "/assignments/", $name, "/", $module, ".rs"))
+    };
+}
+
+/// Includes a skeleton or a given file in the sources that a program has unpacked. They have no solutions to cut, and no build script.
+#[cfg(not(skeletons_in_out_dir))]
+macro_rules! include_starter {
+    ($name:literal, $module:literal) => {
+        include_str!(concat!("../../assignments/", $name, "/", $module, ".rs"))
+    };
+}
+
 /// Builds an assignment from the files in its folder.
 macro_rules! assignment {
     (
@@ -70,11 +89,8 @@ macro_rules! assignment {
             number: $number,
             title: $title,
             handout: include_str!(concat!("../../assignments/", $name, "/handout.md")),
-            skeleton: include_str!(concat!("../../assignments/", $name, "/skeleton.rs")),
-            given: &[$($((
-                concat!($given, ".rs"),
-                include_str!(concat!("../../assignments/", $name, "/", $given, ".rs")),
-            )),*)?],
+            skeleton: include_starter!($name, "skeleton"),
+            given: &[$($((concat!($given, ".rs"), include_starter!($name, $given))),*)?],
             tests: include_str!(concat!("../../assignments/", $name, "/tests.rs")),
             scenarios: &[$((
                 concat!($scenario, ".ron"),

@@ -5,6 +5,8 @@ pub mod grading;
 mod lab;
 mod released;
 pub mod similarity;
+#[allow(dead_code, reason = "the build scripts use the rest")]
+mod skeletons;
 mod sources;
 pub mod starter_crate;
 

@@ -2,6 +2,7 @@
 
 use super::assignments::Assignment;
 use super::grading::memo;
+use super::skeletons::solution_modules;
 use std::path::Path;
 
 /// The place from which a student's crate takes Pessimist.
@@ -132,9 +133,9 @@ fn within(folder: &str, (name, text): &(&str, &str)) -> (String, String) {
 
 /// Returns the files of a crate with our own solution and the planted mistakes, which it takes from a source checkout.
 pub fn examiner_files(assignment: &Assignment, name: &str, checkout: &Path) -> Vec<(String, String)> {
-    let folder = checkout.join("assignments").join(assignment.name).join("mod.rs");
+    let modules = solution_modules(checkout, assignment.name);
     let program = format!(
-        "#[path = {folder:?}]\nmod assignment;\n\nuse assignment::{{mutants, solution}};\n\n\
+        "{modules}\n\
          fn main() -> std::process::ExitCode {{\n    \
          let examiner = pessimist::course::examiner::Examiner {{ solution: solution::registry, mistakes: mutants::registries }};\n    \
          pessimist::course::examiner::serve(&examiner)\n}}\n"

@@ -17,26 +17,26 @@ const SAVE: &str = ", next to Cargo.toml:\n\n";
 pub fn can_be_used(name: &str, solution: fn() -> Registry, mut mistakes: Vec<(&'static str, Registry)>) {
     let assignment = assignment(name);
     let (mistake, registry) = mistakes.swap_remove(name.len() % mistakes.len());
-    let folder = Folder::of(assignment, "feedback");
+    let folder = Folder::with_scenarios(assignment, "feedback");
     let exam = Lab::new(registry, &folder.0).watched_from_outside(|_| {});
     let mut used = 0;
     for test in assignment.exam.iter().filter(|test| test.scenario.starts_with("hidden/")) {
         let Err(finding) = take(&exam, &quick(test), SECRET) else { continue };
-        let told = finding.to_string();
-        println!("it {mistake}: {}\n{told}\n", test.name);
-        assert!(!told.contains("hidden/") && !told.contains("73190"), "{told}");
+        let report = finding.to_string();
+        println!("it {mistake}: {}\n{report}\n", test.name);
+        assert!(!report.contains("hidden/") && !report.contains("73190"), "{report}");
         let Some((file, text)) = saved(&finding) else { continue };
         fs::write(folder.0.join(&file), text).unwrap();
         if test.how == How::Explore {
-            assert!(exam.explore(&file).is_err(), "{file} does not fail again:\n{told}");
-            assert!(Lab::new(solution(), &folder.0).explore(&file).is_ok(), "the solution fails {file}:\n{told}");
+            assert!(exam.explore(&file).is_err(), "{file} does not fail again:\n{report}");
+            assert!(Lab::new(solution(), &folder.0).explore(&file).is_ok(), "the solution fails {file}:\n{report}");
         } else {
             assert_eq!(exam.run(&file, None).map(|ran| ran.name).unwrap_err().headline, finding.headline);
             let cured = Lab::new(solution(), &folder.0).sweep(&file, 0..20);
             // Without the mistake, there may be nothing left that could break the promise.
             let is_cured =
                 cured.as_ref().map_or_else(|finding| finding.headline.contains("nothing to judge"), |_| true);
-            assert!(is_cured, "the solution fails {file}: {cured:?}\n{told}");
+            assert!(is_cured, "the solution fails {file}: {cured:?}\n{report}");
         }
         used += 1;
     }

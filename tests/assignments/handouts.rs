@@ -20,7 +20,7 @@ fn code(text: &str) -> impl Iterator<Item = &str> {
 /// Splits a command as a shell does. Only single quotes occur.
 fn words(command: &str) -> Vec<String> {
     let parts = command.split('\'').enumerate();
-    let words = parts.flat_map(|(place, part)| match place % 2 {
+    let words = parts.flat_map(|(index, part)| match index % 2 {
         0 => part.split_whitespace().map(str::to_owned).collect(),
         _ => vec![part.to_owned()],
     });
@@ -29,7 +29,7 @@ fn words(command: &str) -> Vec<String> {
 
 /// Returns the assignment's scenarios, with the one that the handout suggests, or else a copy of the first.
 fn folder(assignment: &Assignment, what: &str) -> Folder {
-    let folder = Folder::of(assignment, what);
+    let folder = Folder::with_scenarios(assignment, what);
     let mine = suggested(assignment).unwrap_or_else(|| assignment.scenarios[0].1.to_owned());
     fs::write(folder.0.join(MINE), mine).unwrap();
     // The handout of the last part of Raft's log asks for scenarios of the part before.
@@ -65,7 +65,7 @@ pub fn work(name: &str, solution: &Registry) {
 }
 
 fn run(solution: &Registry, folder: &Folder, words: &[&str], command: &str) {
-    let place = |word: &&str| match *word {
+    let argument = |word: &&str| match *word {
         // A debugger needs a terminal. `run` accepts the same run without one.
         "view" => "run".to_owned(),
         // In a debug build, a few seeds are enough to see that the command works.
@@ -73,7 +73,7 @@ fn run(solution: &Registry, folder: &Folder, words: &[&str], command: &str) {
         word if word.ends_with(".ron") => folder.0.join(word).display().to_string(),
         word => word.to_owned(),
     };
-    let mut arguments: Vec<String> = std::iter::once("lab".to_owned()).chain(words.iter().map(place)).collect();
+    let mut arguments: Vec<String> = std::iter::once("lab".to_owned()).chain(words.iter().map(argument)).collect();
     if arguments[1] == "run" {
         arguments.push("--no-ask".to_owned());
     }
@@ -93,10 +93,10 @@ fn suggested(assignment: &Assignment) -> Option<String> {
     };
     let each = |pattern: &str| {
         let pattern = Regex::new(pattern).unwrap();
-        pattern.captures_iter(&found[2]).map(|found| [1, 2].map(|place| found[place].to_owned())).collect::<Vec<_>>()
+        pattern.captures_iter(&found[2]).map(|found| [1, 2].map(|index| found[index].to_owned())).collect::<Vec<_>>()
     };
-    for [line, place] in each("add the line `([^`]+)` above `([^`]+)`") {
-        change(&format!("  {place}"), &format!("  {line}\n  {place}"));
+    for [line, below] in each("add the line `([^`]+)` above `([^`]+)`") {
+        change(&format!("  {below}"), &format!("  {line}\n  {below}"));
     }
     for [entry, list] in each("add `([^`]+)` to `([a-z]+)`").into_iter().chain(each("and `([^`]+)` to `([a-z]+)`")) {
         change(&format!("{list}: ["), &format!("{list}: [{entry}, "));

@@ -24,11 +24,11 @@ fn fails_too(solution: &Registry, small: &Shrunk) -> Option<String> {
 }
 
 /// Returns the shrunk runs that a student with this bug sees, each with its test; only the first one if `is_sample`.
-fn small_runs(name: &str, place: usize, registry: Registry, is_sample: bool) -> Vec<(&'static Test, Shrunk)> {
+fn small_runs(name: &str, index: usize, registry: Registry, is_sample: bool) -> Vec<(&'static Test, Shrunk)> {
     // The solution must also pass a run that is not fully shrunk, and less shrinking is faster.
     let (most, effort) = if is_sample { (1, EFFORT / 10) } else { (usize::MAX, EFFORT) };
     let assignment = assignment(name);
-    let folder = Folder::of(assignment, &format!("shown-{place}"));
+    let folder = Folder::with_scenarios(assignment, &format!("shown-{index}"));
     let lab = Lab::new(registry, &folder.0).with_hints(Hints::Story).without_shrinking();
     let tests = assignment.exam.iter().filter(|test| test.how != How::Explore);
     let failing = tests.filter_map(|test| Some((test, take(&lab, test, HIDDEN_SEEDS).err()?.run)));
@@ -46,16 +46,16 @@ pub fn passes(name: &str, solution: fn() -> Registry, mistakes: Vec<(&'static st
     // Choose a different bug in each assignment, but always the same one.
     let sample = name.len() % mistakes.len();
     let (mut tried, mut failed) = (0, Vec::new());
-    for (place, (mistake, registry)) in mistakes.into_iter().enumerate() {
-        if is_sample && place != sample {
+    for (index, (mistake, registry)) in mistakes.into_iter().enumerate() {
+        if is_sample && index != sample {
             continue;
         }
-        for (test, small) in small_runs(name, place, registry, is_sample) {
+        for (test, small) in small_runs(name, index, registry, is_sample) {
             tried += 1;
             let wrong = fails_too(&solution(), &small);
-            let told = format!("{mistake}: {}\n{}{}", test.scenario, small.text, small.steps.join("\n"));
-            println!("\n{told}\nsolution: {}", wrong.as_deref().unwrap_or("passes"));
-            failed.extend(wrong.map(|why| format!("the solution fails too, {why}\n{told}")));
+            let report = format!("{mistake}: {}\n{}{}", test.scenario, small.text, small.steps.join("\n"));
+            println!("\n{report}\nsolution: {}", wrong.as_deref().unwrap_or("passes"));
+            failed.extend(wrong.map(|why| format!("the solution fails too, {why}\n{report}")));
         }
     }
     println!("{name}: {tried} small runs, the solution passes {}", tried - failed.len());

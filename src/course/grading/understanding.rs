@@ -6,6 +6,7 @@ use super::grader::{CASE, Grader, name_of};
 use super::marks::Part;
 use super::memo;
 use super::sandbox::{BUSY, run};
+use crate::skeletons::solution_path;
 use crate::starter_crate::examiner_files;
 use serde::de::DeserializeOwned;
 use std::fs;
@@ -53,7 +54,7 @@ impl Grader<'_> {
     /// Returns the program that contains our solution, which is built on first use.
     pub(super) fn built_examiner(&self) -> Result<PathBuf, String> {
         let program = self.examiner.get_or_init(|| {
-            if !self.checkout.join("assignments").join(self.assignment.name).join("mod.rs").is_file() {
+            if !self.checkout.join(solution_path(self.assignment.name)).is_file() {
                 return Err(
                     "a program that was built in a student's crate does not have it; use pessimist".to_owned()
                 );

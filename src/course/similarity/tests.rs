@@ -2,7 +2,7 @@
 
 use super::*;
 
-const STARTER: &str = include_str!("../../../assignments/gossip/skeleton.rs");
+const STARTER: &str = include_str!(concat!(env!("OUT_DIR"), "/assignments/gossip/skeleton.rs"));
 const SOLUTION: &str = include_str!("../../../assignments/gossip/solution.rs");
 /// Solutions of the same assignment that keep other data and send other messages.
 const INDEPENDENT: [&str; 2] = [

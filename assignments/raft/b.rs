@@ -1,6 +1,14 @@
+//> //! Assignment 9b: Raft's log, based on your elections. See HANDOUT.md. The names are those of the paper's Figure 2.
+//> //!
+//= //! Change this file. `client.rs` is complete.
 //! Assignment 9b, solution: Raft's log (Ongaro and Ousterhout, 2014, sections 5.3 and 5.4), based on its elections.
 
 pub mod client;
+// <solution>
+mod dispatch;
+mod elections;
+mod leader;
+// </solution>
 
 use client::Client;
 use pessimist::node::{
@@ -13,7 +21,7 @@ use std::collections::{BTreeMap, BTreeSet};
 type Ctx<'a> = node::Ctx<'a, Replicated>;
 
 /// The answer to a client whose command was executed.
-const DONE: Outcome = Outcome::Ok(Datum::Absent);
+pub const DONE: Outcome = Outcome::Ok(Datum::Absent);
 
 /// Settings that a scenario can change.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -125,50 +133,7 @@ impl Disk for Stable {
     }
 }
 
-impl Node for Replicated {
-    type Config = Config;
-    type Msg = Msg;
-    type Timer = Timer;
-    type Disk = Stable;
-
-    fn boot(ctx: &mut Ctx, config: &Config, disk: &Stable) -> Self {
-        match ctx.cluster().group_of(ctx.me()).name.as_str() {
-            "client" => Replicated::Client(Client::boot()),
-            _ => Replicated::Server(Server::boot(ctx, config, disk)),
-        }
-    }
-
-    fn on_message(&mut self, ctx: &mut Ctx, from: NodeId, msg: Msg) {
-        match self {
-            Replicated::Server(server) => server.on_message(ctx, from, msg),
-            Replicated::Client(client) => client.on_message(ctx, from, msg),
-        }
-    }
-
-    fn on_timer(&mut self, ctx: &mut Ctx, timer: Timer) {
-        match self {
-            Replicated::Server(server) => server.on_timer(ctx, timer),
-            Replicated::Client(client) => client.on_timer(ctx, timer),
-        }
-    }
-
-    fn on_operation(&mut self, ctx: &mut Ctx, operation: Operation) {
-        match self {
-            Replicated::Server(_) => ctx.observe(Fact::refused(operation.id)),
-            Replicated::Client(client) => client.on_operation(ctx, operation),
-        }
-    }
-
-    fn badge(&self) -> Badge {
-        let Replicated::Server(server) = self else { return Badge::role("client") };
-        let (role, leads) = match server.role {
-            Role::Follower => ("follower", false),
-            Role::Candidate { .. } => ("candidate", false),
-            Role::Leader { .. } => ("leader", true),
-        };
-        Badge { role, term: Some(server.stable.current_term), leads }
-    }
-}
+//+ dispatch.rs
 
 impl Entry {
     fn digest(&self) -> u64 {
@@ -177,6 +142,7 @@ impl Entry {
 }
 
 impl Server {
+    /// Starts a server. In this assignment, no server restarts after a crash.
     fn boot(ctx: &mut Ctx, config: &Config, disk: &Stable) -> Self {
         let (config, stable, role) = (config.clone(), disk.clone(), Role::Follower);
         let server = Server { config, stable, log: Vec::new(), commit_index: 0, last_applied: 0, role };
@@ -184,11 +150,21 @@ impl Server {
         server
     }
 
+    /// Handles a message.
     fn on_message(&mut self, ctx: &mut Ctx, from: NodeId, msg: Msg) {
+        // <solution>
         if msg.term() > Some(self.stable.current_term) {
             self.follow(ctx, msg.term().unwrap_or_default());
         }
+        // </solution>
         match msg {
+            //> // Insert your elections from 9a here. What must a voter check in addition?
+            //> Msg::RequestVote { .. } => {}
+            //> Msg::Vote { .. } => {}
+            //> // Your part.
+            //> Msg::AppendEntries { .. } => {}
+            //> Msg::AppendReply { .. } => {}
+            // <solution>
             Msg::RequestVote { term, last_log_index, last_log_term } => {
                 self.on_request_vote(ctx, from, term, (last_log_term, last_log_index));
             }
@@ -198,19 +174,62 @@ impl Server {
                 ctx.send(from, Msg::AppendReply { term: self.stable.current_term, answer });
             }
             Msg::AppendReply { term, answer } => self.on_append_reply(ctx, from, term, answer),
+            // </solution>
             Msg::Request { operation, op } => self.on_request(ctx, from, operation, op),
             Msg::Response { .. } | Msg::NotLeader { .. } => {} // For clients.
         }
     }
 
+    /// Handles a timer.
+    //= fn on_timer(&mut self, _ctx: &mut Ctx, timer: Timer) {
     fn on_timer(&mut self, ctx: &mut Ctx, timer: Timer) {
+        //> match timer {
+        //>     // Insert your code from 9a. What must a leader send regularly?
+        //>     Timer::Election | Timer::Heartbeat => {}
+        //>     Timer::AskAgain(_) | Timer::GiveUp(_) => {} // Only on clients.
+        //> }
+        // <solution>
         match (timer, &self.role) {
             (Timer::Heartbeat, Role::Leader { .. }) => self.replicate_to_all(ctx),
             (Timer::Election, Role::Follower | Role::Candidate { .. }) => self.stand(ctx),
             _ => {}
         }
+        // </solution>
     }
 
+    //> /// Handles a client's request. This is incomplete: what is missing?
+    //> fn on_request(&mut self, ctx: &mut Ctx, client: NodeId, operation: OperationId, op: Op) {
+    //>     if !matches!(self.role, Role::Leader { .. }) {
+    //>         return ctx.send(client, Msg::NotLeader { operation });
+    //>     }
+    //>     let entry = Entry { term: self.stable.current_term, client, operation, op };
+    //>     self.append(ctx, self.last_index() + 1, vec![entry]);
+    //> }
+    //>
+    //> /// Marks the log as committed up to an index. This is incomplete.
+    //> pub fn commit(&mut self, ctx: &mut Ctx, index: u64) {
+    //>     if index <= self.commit_index {
+    //>         return;
+    //>     }
+    //>     self.commit_index = index;
+    //>     ctx.observe(Fact::Committed { index, term: self.stable.current_term });
+    //>     // Your part: apply the new entries in order. The leader answers the client: `Msg::Response` with `DONE`.
+    //> }
+    //>
+    //> /// Inserts entries at an index, replaces all entries from there on, and reports the changes.
+    //> pub fn append(&mut self, ctx: &mut Ctx, first: u64, entries: Vec<Entry>) {
+    //>     assert!(first <= self.last_index() + 1, "a log has no gaps");
+    //>     if first <= self.last_index() {
+    //>         self.log.truncate(first as usize - 1);
+    //>         ctx.observe(Fact::Truncated { index: first });
+    //>     }
+    //>     self.log.extend(entries);
+    //>     for (index, entry) in (first..).zip(self.from(first)) {
+    //>         let (term, operation) = (entry.term, Some(entry.operation));
+    //>         ctx.observe(Fact::Appended { index, term, entry: entry.digest(), operation });
+    //>     }
+    //> }
+    //>
     /// Returns the index of the last entry; 0 if there is none.
     pub fn last_index(&self) -> u64 {
         self.log.len() as u64
@@ -225,98 +244,10 @@ impl Server {
     }
 
     /// Returns the entries from an index on.
-    fn from(&self, index: u64) -> &[Entry] {
+    pub fn from(&self, index: u64) -> &[Entry] {
         &self.log[index as usize - 1..]
     }
-
-    /// Returns the last entry's term and index, which decide whose log is more up to date: the later term first, then
-    /// the longer log (5.4.1).
-    fn last(&self) -> (u64, u64) {
-        (self.term_at(self.last_index()).unwrap_or(0), self.last_index())
-    }
-
-    /// Figure 2, all servers, rule 2: adopts a higher term; a leader or candidate becomes a follower.
-    fn follow(&mut self, ctx: &mut Ctx, term: u64) {
-        self.keep(ctx, Stable { current_term: term, voted_for: None });
-        if self.role != Role::Follower {
-            self.role = Role::Follower;
-            ctx.cancel_timer(Timer::Heartbeat);
-            ctx.observe(Fact::BecameFollower { term });
-            self.reset_election_timer(ctx);
-        }
-    }
-
-    /// Starts an election: Figure 2, candidates, rule 1.
-    fn stand(&mut self, ctx: &mut Ctx) {
-        let (term, me) = (self.stable.current_term + 1, ctx.me());
-        self.keep(ctx, Stable { current_term: term, voted_for: Some(me) });
-        self.role = Role::Candidate { votes: BTreeSet::from([me]) };
-        ctx.observe(Fact::BecameCandidate { term });
-        ctx.observe(Fact::Voted { term, candidate: me });
-        self.reset_election_timer(ctx);
-        let (last_log_term, last_log_index) = self.last();
-        for other in ctx.others() {
-            ctx.send(other, Msg::RequestVote { term, last_log_index, last_log_term });
-        }
-        self.count(ctx);
-    }
-
-    /// Figure 2, RequestVote, receiver: votes once per term, for a candidate whose log is at least as up to date.
-    fn on_request_vote(&mut self, ctx: &mut Ctx, from: NodeId, term: u64, last: (u64, u64)) {
-        let Stable { current_term, voted_for } = self.stable;
-        let is_free = voted_for.is_none_or(|candidate| candidate == from);
-        let granted = term == current_term && is_free && last >= self.last();
-        if granted && voted_for.is_none() {
-            self.keep(ctx, Stable { current_term, voted_for: Some(from) });
-            ctx.observe(Fact::Voted { term, candidate: from });
-        }
-        if granted {
-            self.reset_election_timer(ctx);
-        }
-        ctx.send(from, Msg::Vote { term: current_term, granted });
-    }
-
-    /// Counts a vote: Figure 2, candidates, rule 2.
-    fn on_vote(&mut self, ctx: &mut Ctx, from: NodeId, term: u64, granted: bool) {
-        if let Role::Candidate { votes } = &mut self.role
-            && term == self.stable.current_term
-            && granted
-        {
-            votes.insert(from);
-            self.count(ctx);
-        }
-    }
-
-    fn count(&mut self, ctx: &mut Ctx) {
-        let Role::Candidate { votes } = &self.role else { return };
-        if votes.len() * 2 > ctx.peers().len() {
-            let progress = Progress { next_index: self.last_index() + 1, match_index: 0 };
-            self.role = Role::Leader { followers: ctx.others().map(|other| (other, progress.clone())).collect() };
-            ctx.cancel_timer(Timer::Election);
-            ctx.observe(Fact::BecameLeader { term: self.stable.current_term });
-            self.replicate_to_all(ctx);
-        }
-    }
-
-    /// Candidates, rule 3: accepts the leader of this term.
-    fn heed(&mut self, ctx: &mut Ctx, term: u64) {
-        if let Role::Candidate { .. } = self.role {
-            self.role = Role::Follower;
-            ctx.observe(Fact::BecameFollower { term });
-        }
-        self.reset_election_timer(ctx);
-    }
-
-    /// Figure 2, leaders, rule 2: appends the command to the log, and sends it to the followers.
-    fn on_request(&mut self, ctx: &mut Ctx, client: NodeId, operation: OperationId, op: Op) {
-        if !matches!(self.role, Role::Leader { .. }) {
-            return ctx.send(client, Msg::NotLeader { operation });
-        }
-        let entry = Entry { term: self.stable.current_term, client, operation, op };
-        self.append(ctx, self.last_index() + 1, vec![entry]);
-        self.replicate_to_all(ctx);
-        self.advance_commit_index(ctx); // A single server is a majority.
-    }
+    // <solution>
 
     /// Inserts entries at an index and replaces all entries from there on.
     pub fn append(&mut self, ctx: &mut Ctx, first: u64, entries: Vec<Entry>) {
@@ -330,13 +261,6 @@ impl Server {
             let (term, operation) = (entry.term, Some(entry.operation));
             ctx.observe(Fact::Appended { index, term, entry: entry.digest(), operation });
         }
-    }
-
-    /// Figure 2, leaders, rules 1 and 3: sends each follower the entries that it lacks, as far as is known. Entries
-    /// that it has not acknowledged are sent again, at the latest with the next heartbeat.
-    fn replicate_to_all(&mut self, ctx: &mut Ctx) {
-        ctx.set_timer(Timer::Heartbeat, self.config.heartbeat);
-        ctx.others().for_each(|other| self.replicate(ctx, other));
     }
 
     fn replicate(&self, ctx: &mut Ctx, to: NodeId) {
@@ -407,24 +331,6 @@ impl Server {
         }
     }
 
-    /// Figure 2, leaders, rule 4. An entry of an older term can be on a majority and still be overwritten (Figure 8).
-    /// It is committed by a later entry of the current term.
-    fn advance_commit_index(&mut self, ctx: &mut Ctx) {
-        let stored = self.stored_by_majority();
-        if self.term_at(stored) == Some(self.stable.current_term) {
-            self.commit(ctx, stored);
-        }
-    }
-
-    /// Returns the highest index that a majority has stored, as far as this leader knows.
-    pub fn stored_by_majority(&self) -> u64 {
-        let Role::Leader { followers } = &self.role else { return 0 };
-        let matches = followers.values().map(|progress| progress.match_index);
-        let mut stored: Vec<u64> = matches.chain([self.last_index()]).collect();
-        stored.sort_unstable();
-        stored[(stored.len() - 1) / 2]
-    }
-
     /// Figure 2, all servers, rule 1: applies committed entries in order. The leader answers the clients.
     pub fn commit(&mut self, ctx: &mut Ctx, index: u64) {
         if index <= self.commit_index {
@@ -443,18 +349,22 @@ impl Server {
             }
         }
     }
+    // </solution>
 
+    /// Sets the election timer. The simulator chooses a new random timeout between the two limits each time.
     fn reset_election_timer(&self, ctx: &mut Ctx) {
         let (least, most) = self.config.election;
         ctx.set_timer_between(Timer::Election, least..=most);
     }
+    // <solution>
 
-    /// Changes the persistent state, in memory and on the disk. Later requests wait until the disk has stored it.
-    fn keep(&mut self, ctx: &mut Ctx, stable: Stable) {
-        self.stable = stable.clone();
-        ctx.write(stable);
+    /// Changes the term and the vote, in memory and on the disk. Later requests wait until the disk has stored them.
+    fn keep_vote(&mut self, ctx: &mut Ctx, current_term: u64, voted_for: Option<NodeId>) {
+        self.stable = Stable { current_term, voted_for };
+        ctx.write(self.stable.clone());
         ctx.sync();
     }
+    // </solution>
 }
 
 impl Msg {

@@ -1,6 +1,15 @@
+//> //! Assignment 9d: snapshots in the place of the log's beginning. See HANDOUT.md. The names are those of the paper.
+//> //!
+//= //! Change this file. `client.rs` is complete.
 //! Assignment 9d, solution: snapshots in the place of the log's beginning (Ongaro and Ousterhout, 2014, section 7).
 
 pub mod client;
+// <solution>
+mod dispatch;
+mod elections;
+mod leader;
+mod stored_log;
+// </solution>
 
 use client::Client;
 use pessimist::node::{
@@ -146,7 +155,7 @@ impl Disk for Stable {
 
     fn apply(&mut self, write: Write) {
         match write {
-            Write::Vote { term, voted_for } => (self.current_term, self.voted_for) = (term, voted_for),
+            // <solution>
             Write::Entries { first, entries } => {
                 self.log.truncate((first - self.base() - 1) as usize);
                 self.log.extend(entries);
@@ -157,6 +166,12 @@ impl Disk for Stable {
                 self.log.drain(..covered);
                 self.snapshot = Some(snapshot);
             }
+            // </solution>
+            Write::Vote { term, voted_for } => (self.current_term, self.voted_for) = (term, voted_for),
+            //> // Insert your code from 9c. If a log begins at index 21, where is the entry with index 25?
+            //> Write::Entries { .. } => {}
+            //> // Your part.
+            //> Write::Snapshot { .. } => {}
         }
     }
 }
@@ -181,78 +196,43 @@ impl Stable {
     }
 
     /// Returns the entries from an index on, which must be after the snapshot.
-    fn from(&self, index: u64) -> &[Entry] {
+    pub fn from(&self, index: u64) -> &[Entry] {
         &self.log[(index - self.base() - 1) as usize..]
     }
+    // <solution>
 
     /// Returns the first index of a term. Terms never decrease from one entry to the next.
     fn first_of_term(&self, term: u64) -> u64 {
         self.base() + self.log.partition_point(|entry| entry.term < term) as u64 + 1
     }
+    // </solution>
 }
 
-impl Node for Replicated {
-    type Config = Config;
-    type Msg = Msg;
-    type Timer = Timer;
-    type Disk = Stable;
-
-    fn boot(ctx: &mut Ctx, config: &Config, disk: &Stable) -> Self {
-        match ctx.cluster().group_of(ctx.me()).name.as_str() {
-            "client" => Replicated::Client(Client::boot()),
-            _ => Replicated::Server(Server::boot(ctx, config, disk)),
-        }
-    }
-
-    fn on_message(&mut self, ctx: &mut Ctx, from: NodeId, msg: Msg) {
-        match self {
-            Replicated::Server(server) => server.on_message(ctx, from, msg),
-            Replicated::Client(client) => client.on_message(ctx, from, msg),
-        }
-    }
-
-    fn on_timer(&mut self, ctx: &mut Ctx, timer: Timer) {
-        match self {
-            Replicated::Server(server) => server.on_timer(ctx, timer),
-            Replicated::Client(client) => client.on_timer(ctx, timer),
-        }
-    }
-
-    fn on_operation(&mut self, ctx: &mut Ctx, operation: Operation) {
-        match self {
-            Replicated::Server(_) => ctx.observe(Fact::refused(operation.id)),
-            Replicated::Client(client) => client.on_operation(ctx, operation),
-        }
-    }
-
-    fn badge(&self) -> Badge {
-        let Replicated::Server(server) = self else { return Badge::role("client") };
-        let (role, leads) = match server.role {
-            Role::Follower => ("follower", false),
-            Role::Candidate { .. } => ("candidate", false),
-            Role::Leader { .. } => ("leader", true),
-        };
-        Badge { role, term: Some(server.stable.current_term), leads }
-    }
-}
+//+ dispatch.rs
 
 impl Entry {
-    fn digest(&self) -> u64 {
+    pub fn digest(&self) -> u64 {
         digest(&(self.client, self.operation, &self.op))
     }
 }
 
 impl Server {
+    /// Starts a server, for the first time or after a crash. Only the disk's contents survive.
     fn boot(ctx: &mut Ctx, config: &Config, disk: &Stable) -> Self {
         let (config, stable, role) = (config.clone(), disk.clone(), Role::Follower);
+        //> // Your part: which of these values come from the snapshot? Which facts must be reported?
+        //> let server = Server { config, stable, commit_index: 0, last_applied: 0, store: Store::default(), role };
+        // <solution>
         // A snapshot covers only committed and applied entries.
         let store = disk.snapshot.as_ref().map_or_else(Store::default, |snapshot| snapshot.store.clone());
         let base = stable.base();
         let server = Server { config, stable, commit_index: base, last_applied: base, store, role };
         server.declare_disk(ctx);
+        // </solution>
         server.reset_election_timer(ctx);
         server
     }
+    // <solution>
 
     /// Reports the disk's contents, if there are any. The next leader will tell which entries are committed.
     fn declare_disk(&self, ctx: &mut Ctx) {
@@ -268,12 +248,25 @@ impl Server {
         }
         ctx.observe(Fact::Recovered { index: self.stable.last_index(), term: self.stable.current_term });
     }
+    // </solution>
 
+    /// Handles a message.
     fn on_message(&mut self, ctx: &mut Ctx, from: NodeId, msg: Msg) {
+        // <solution>
         if msg.term() > Some(self.stable.current_term) {
             self.follow(ctx, msg.term().unwrap_or_default());
         }
+        // </solution>
         match msg {
+            //> // Insert your elections and your log from 9c here.
+            //> Msg::RequestVote { .. } => {}
+            //> Msg::Vote { .. } => {}
+            //> Msg::AppendEntries { .. } => {}
+            //> Msg::AppendReply { .. } => {}
+            //> // Your part.
+            //> Msg::InstallSnapshot { .. } => {}
+            //> Msg::Request { operation, .. } => ctx.send(from, Msg::NotLeader { operation }),
+            // <solution>
             Msg::RequestVote { term, last_log_index, last_log_term } => {
                 self.on_request_vote(ctx, from, term, (last_log_term, last_log_index));
             }
@@ -288,126 +281,28 @@ impl Server {
                 ctx.send(from, Msg::AppendReply { term: self.stable.current_term, answer });
             }
             Msg::Request { operation, op } => self.on_request(ctx, from, operation, op),
+            // </solution>
             Msg::Response { .. } | Msg::NotLeader { .. } => {} // For clients.
         }
     }
 
+    /// Handles a timer.
+    //= fn on_timer(&mut self, _ctx: &mut Ctx, timer: Timer) {
     fn on_timer(&mut self, ctx: &mut Ctx, timer: Timer) {
+        //> match timer {
+        //>     // Insert your code from 9c.
+        //>     Timer::Election | Timer::Heartbeat => {}
+        //>     Timer::AskAgain(_) | Timer::GiveUp(_) => {} // Only on clients.
+        //> }
+        // <solution>
         match (timer, &self.role) {
             (Timer::Heartbeat, Role::Leader { .. }) => self.replicate_to_all(ctx),
             (Timer::Election, Role::Follower | Role::Candidate { .. }) => self.stand(ctx),
             _ => {}
         }
+        // </solution>
     }
-
-    /// Returns the last entry's term and index, which decide whose log is more up to date: the later term first, then
-    /// the longer log (5.4.1).
-    fn last(&self) -> (u64, u64) {
-        (self.stable.term_at(self.stable.last_index()).unwrap_or(0), self.stable.last_index())
-    }
-
-    /// Figure 2, all servers, rule 2: adopts a higher term; a leader or candidate becomes a follower.
-    fn follow(&mut self, ctx: &mut Ctx, term: u64) {
-        self.keep(ctx, Write::Vote { term, voted_for: None });
-        if self.role != Role::Follower {
-            self.role = Role::Follower;
-            ctx.cancel_timer(Timer::Heartbeat);
-            ctx.observe(Fact::BecameFollower { term });
-            self.reset_election_timer(ctx);
-        }
-    }
-
-    /// Starts an election: Figure 2, candidates, rule 1.
-    fn stand(&mut self, ctx: &mut Ctx) {
-        let (term, me) = (self.stable.current_term + 1, ctx.me());
-        self.keep(ctx, Write::Vote { term, voted_for: Some(me) });
-        self.role = Role::Candidate { votes: BTreeSet::from([me]) };
-        ctx.observe(Fact::BecameCandidate { term });
-        ctx.observe(Fact::Voted { term, candidate: me });
-        self.reset_election_timer(ctx);
-        let (last_log_term, last_log_index) = self.last();
-        for other in ctx.others() {
-            ctx.send(other, Msg::RequestVote { term, last_log_index, last_log_term });
-        }
-        self.count(ctx);
-    }
-
-    /// Figure 2, RequestVote, receiver: votes once per term, for a candidate whose log is at least as up to date.
-    fn on_request_vote(&mut self, ctx: &mut Ctx, from: NodeId, term: u64, last: (u64, u64)) {
-        let Stable { current_term, voted_for, .. } = self.stable;
-        let is_free = voted_for.is_none_or(|candidate| candidate == from);
-        let granted = term == current_term && is_free && last >= self.last();
-        if granted && voted_for.is_none() {
-            self.keep(ctx, Write::Vote { term, voted_for: Some(from) });
-            ctx.observe(Fact::Voted { term, candidate: from });
-        }
-        if granted {
-            self.reset_election_timer(ctx);
-        }
-        ctx.send(from, Msg::Vote { term: current_term, granted });
-    }
-
-    /// Counts a vote: Figure 2, candidates, rule 2.
-    fn on_vote(&mut self, ctx: &mut Ctx, from: NodeId, term: u64, granted: bool) {
-        if let Role::Candidate { votes } = &mut self.role
-            && term == self.stable.current_term
-            && granted
-        {
-            votes.insert(from);
-            self.count(ctx);
-        }
-    }
-
-    fn count(&mut self, ctx: &mut Ctx) {
-        let Role::Candidate { votes } = &self.role else { return };
-        if votes.len() * 2 > ctx.peers().len() {
-            let progress = Progress { next_index: self.stable.last_index() + 1, match_index: 0 };
-            self.role = Role::Leader { followers: ctx.others().map(|other| (other, progress.clone())).collect() };
-            ctx.cancel_timer(Timer::Election);
-            ctx.observe(Fact::BecameLeader { term: self.stable.current_term });
-            self.replicate_to_all(ctx);
-        }
-    }
-
-    /// Candidates, rule 3: accepts the leader of this term.
-    fn heed(&mut self, ctx: &mut Ctx, term: u64) {
-        if let Role::Candidate { .. } = self.role {
-            self.role = Role::Follower;
-            ctx.observe(Fact::BecameFollower { term });
-        }
-        self.reset_election_timer(ctx);
-    }
-
-    /// Figure 2, leaders, rule 2: appends the command to the log, and sends it to the followers.
-    fn on_request(&mut self, ctx: &mut Ctx, client: NodeId, operation: OperationId, op: Op) {
-        if !matches!(self.role, Role::Leader { .. }) {
-            return ctx.send(client, Msg::NotLeader { operation });
-        }
-        let entry = Entry { term: self.stable.current_term, client, operation, op };
-        self.append(ctx, self.stable.last_index() + 1, vec![entry]);
-        self.replicate_to_all(ctx);
-        self.advance_commit_index(ctx); // A single server is a majority.
-    }
-
-    /// Inserts entries at an index and replaces all entries from there on. Reports about them wait for the disk.
-    fn append(&mut self, ctx: &mut Ctx, first: u64, entries: Vec<Entry>) {
-        let replaces = first <= self.stable.last_index();
-        self.keep(ctx, Write::Entries { first, entries });
-        if replaces {
-            ctx.observe(Fact::Truncated { index: first });
-        }
-        for (index, entry) in (first..).zip(self.stable.from(first)) {
-            let (term, operation) = (entry.term, Some(entry.operation));
-            ctx.observe(Fact::Appended { index, term, entry: entry.digest(), operation });
-        }
-    }
-
-    /// Figure 2, leaders, rules 1 and 3: sends each follower the entries that it lacks, as far as is known. Entries
-    /// that it has not acknowledged are sent again, at the latest with the next heartbeat.
-    fn replicate_to_all(&mut self, ctx: &mut Ctx) {
-        ctx.set_timer(Timer::Heartbeat, self.config.heartbeat);
-        ctx.others().for_each(|other| self.replicate(ctx, other));
-    }
+    // <solution>
 
     fn replicate(&self, ctx: &mut Ctx, to: NodeId) {
         let Role::Leader { followers } = &self.role else { return };
@@ -494,56 +389,6 @@ impl Server {
         }
     }
 
-    /// Figure 2, leaders, rule 3: handles a follower's answer about its log.
-    fn on_append_reply(&mut self, ctx: &mut Ctx, from: NodeId, term: u64, answer: Answer) {
-        if term != self.stable.current_term {
-            return;
-        }
-        match answer {
-            Answer::Agrees { index } => {
-                let Role::Leader { followers } = &mut self.role else { return };
-                let Some(progress) = followers.get_mut(&from) else { return };
-                progress.match_index = progress.match_index.max(index);
-                progress.next_index = progress.next_index.max(index + 1);
-                self.advance_commit_index(ctx);
-            }
-            Answer::Differs { prev_log_index, term, first } => self.go_back(ctx, from, prev_log_index, term, first),
-            Answer::Outdated => {}
-        }
-    }
-
-    /// The end of 5.3: if the leader has entries of the follower's term, the logs may match up to the last of them. If
-    /// it has none, all of the follower's entries of that term are wrong.
-    fn go_back(&mut self, ctx: &mut Ctx, from: NodeId, refused: u64, term: Option<u64>, first: u64) {
-        let own = term.filter(|term| self.stable.log.iter().any(|entry| entry.term == *term));
-        let next = own.map_or(first, |term| self.stable.first_of_term(term + 1));
-        let Role::Leader { followers } = &mut self.role else { return };
-        let Some(progress) = followers.get_mut(&from) else { return };
-        // An old rejection contains no information about later messages.
-        if refused + 1 == progress.next_index && refused > progress.match_index {
-            progress.next_index = next.clamp(progress.match_index + 1, refused);
-            self.replicate(ctx, from);
-        }
-    }
-
-    /// Figure 2, leaders, rule 4. An entry of an older term can be on a majority and still be overwritten (Figure 8).
-    /// It is committed by a later entry of the current term.
-    fn advance_commit_index(&mut self, ctx: &mut Ctx) {
-        let stored = self.stored_by_majority();
-        if self.stable.term_at(stored) == Some(self.stable.current_term) {
-            self.commit(ctx, stored);
-        }
-    }
-
-    /// Returns the highest index that a majority has stored, as far as this leader knows.
-    pub fn stored_by_majority(&self) -> u64 {
-        let Role::Leader { followers } = &self.role else { return 0 };
-        let matches = followers.values().map(|progress| progress.match_index);
-        let mut stored: Vec<u64> = matches.chain([self.stable.last_index()]).collect();
-        stored.sort_unstable();
-        stored[(stored.len() - 1) / 2]
-    }
-
     /// Figure 2, all servers, rule 1: applies committed entries in order. The leader answers the clients.
     pub fn commit(&mut self, ctx: &mut Ctx, index: u64) {
         if index <= self.commit_index {
@@ -564,14 +409,16 @@ impl Server {
         }
         self.take_snapshot_if_due(ctx);
     }
+    // </solution>
 
+    /// Sets the election timer. The simulator chooses a new random timeout between the two limits each time.
     fn reset_election_timer(&self, ctx: &mut Ctx) {
         let (least, most) = self.config.election;
         ctx.set_timer_between(Timer::Election, least..=most);
     }
 
     /// Changes the persistent state, in memory and on the disk. Later requests wait until the disk has stored it.
-    fn keep(&mut self, ctx: &mut Ctx, write: Write) {
+    pub fn keep(&mut self, ctx: &mut Ctx, write: Write) {
         self.stable.apply(write.clone());
         ctx.write(write);
         ctx.sync();

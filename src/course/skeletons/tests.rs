@@ -1,0 +1,57 @@
+//! Marks are cut as described, wrong marks are refused, and no skeleton changes unnoticed.
+
+use super::*;
+use crate::assignments::ALL;
+
+/// Cuts a file, next to which there is `shared.rs`.
+fn skeleton(solution: &str) -> Result<String, String> {
+    let read = |path: &Path| match path.file_name().and_then(|name| name.to_str()) {
+        Some("a.rs") => Ok(solution.to_owned()),
+        Some("shared.rs") => Ok("// <solution>\nuse super::*;\n// </solution>\nstruct Shared;\n".to_owned()),
+        _ => Err(io::Error::other("no such file")),
+    };
+    cut(Path::new("a.rs"), &read).map_err(|error| error.to_string())
+}
+
+#[test]
+fn each_mark_is_cut() {
+    for (solution, expected) in [
+        ("a\n  // <solution>\n  b\n\n  // </solution>\nc", "a\nc"),
+        ("  //> if a {\n  //>     // Your part.\n  //>\n  //> }\nb\n", "  if a {\n      // Your part.\n\n  }\nb\n"),
+        ("  //= None\n  Some(1)\nb\n", "  None\nb\n"),
+        ("a\n//+ shared.rs\nb\n", "a\nstruct Shared;\nb\n"),
+        ("a //> b\n// c\n//> d\n", "a //> b\n// c\nd\n"),
+    ] {
+        assert_eq!(skeleton(solution).unwrap(), expected);
+    }
+}
+
+#[test]
+fn line_ends_of_windows_are_kept() {
+    let solution = "a\r\n// <solution>\r\nb\r\n// </solution>\r\n  //>\r\n  //= c\r\n  d\r\n";
+    assert_eq!(skeleton(solution).unwrap(), "a\r\n\r\n  c\r\n");
+}
+
+#[test]
+fn wrong_marks_are_refused() {
+    for (solution, expected) in [
+        ("a\n// <solution>\nb\n", "a.rs:2: expected // </solution> after this line, found the end of the file"),
+        ("a\n// </solution>\n", "a.rs:2: expected // <solution> before this line, found none"),
+        ("// <solution>\n// <solution>\n// </solution>\n", "a.rs:2: expected // </solution>, found // <solution>"),
+        ("// <solution>\na\n//> b\n// </solution>\n", "a.rs:3: expected // </solution>, found //>"),
+        ("//= a\n", "a.rs:1: expected a line to replace, found the end of the file"),
+        ("//= a\n// <solution>\nb\n// </solution>\n", "a.rs:2: expected a line to replace, found // <solution>"),
+        ("a\n", "a.rs:1: expected marks around the solution's parts, found none"),
+        ("//+ missing.rs\n", "no such file"),
+    ] {
+        assert_eq!(skeleton(solution).unwrap_err(), expected);
+    }
+}
+
+/// An unmarked change of a solution also changes its skeleton. Before you accept a new hash, read the `src/lib.rs` that `new` writes.
+#[test]
+fn students_get_the_skeletons_that_were_reviewed() {
+    let hash = |text: &str| blake3::hash(text.replace('\r', "").as_bytes()).to_hex()[..16].to_owned();
+    let lines: Vec<String> = ALL.iter().map(|it| format!("{} {}", hash(it.skeleton), it.name)).collect();
+    insta::assert_snapshot!(lines.join("\n"));
+}
