@@ -37,8 +37,8 @@ pub mod examiner {
         }
 
         /// Returns a minimal run that shows the mistake with this index, or the next mistake that has a run with a fixed schedule.
-        pub fn case(&self, assignment: &Assignment, place: usize) -> Option<Case> {
-            self.registered().case(assignment, place)
+        pub fn case(&self, assignment: &Assignment, index: usize) -> Option<Case> {
+            self.registered().case(assignment, index)
         }
 
         fn registered(&self) -> pessimist_course::examiner::Examiner {

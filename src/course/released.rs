@@ -1,5 +1,8 @@
 //! Names that earlier releases had, for programs that use them.
 
+use crate::assignments::Assignment;
+use crate::grading::{Marked, Outcome};
+
 /// The former name of [`starter_crate`](super::starter_crate).
 #[deprecated(note = "renamed to starter_crate")]
 pub mod handed_out {
@@ -24,4 +27,20 @@ pub mod viva {
     /// The former name of [`oral_exam::Question`](crate::oral_exam::Question).
     #[deprecated(note = "moved to oral_exam")]
     pub type Question = crate::oral_exam::Question;
+}
+
+impl Outcome {
+    /// The former name of [`describe`](Outcome::describe).
+    #[deprecated(note = "renamed to describe")]
+    pub fn told(&self) -> (&'static str, String) {
+        self.describe()
+    }
+}
+
+impl Marked {
+    /// The former name of [`max_points`](Marked::max_points).
+    #[deprecated(note = "renamed to max_points")]
+    pub fn of(&self, assignment: &Assignment) -> u32 {
+        self.max_points(assignment)
+    }
 }

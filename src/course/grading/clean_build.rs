@@ -19,9 +19,7 @@ pub(super) enum Downloads {
 /// Cargo's settings for all builds. Each submission is built once, so data for later builds would only take time and space.
 const SETTINGS: [&str; 2] = ["--config", "profile.dev.incremental=false"];
 
-/// A submission that was built.
 pub(super) struct Built {
-    /// The folder of its crate.
     pub(super) folder: PathBuf,
     /// The program that runs the exam.
     pub(super) program: PathBuf,
@@ -73,8 +71,8 @@ impl Grader<'_> {
     }
 
     /// Returns the name of the crate that is built for this submission.
-    pub(super) fn crate_name(&self, of: &str) -> String {
-        format!("{}-{}", self.assignment.name, &blake3::hash(of.as_bytes()).to_hex()[..12])
+    pub(super) fn crate_name(&self, submission: &str) -> String {
+        format!("{}-{}", self.assignment.name, &blake3::hash(submission.as_bytes()).to_hex()[..12])
     }
 
     /// Builds a crate of this name and returns the path of its program, or the compiler's errors.

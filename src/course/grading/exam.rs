@@ -47,11 +47,8 @@ pub fn sit(registry: &dyn Fn() -> Registry) -> ExitCode {
 pub struct Task {
     /// The secret word before the result.
     pub word: String,
-    /// The assignment.
     pub assignment: &'static Assignment,
-    /// The kind of task.
     pub what: What,
-    /// The first seed.
     pub first_seed: u64,
 }
 

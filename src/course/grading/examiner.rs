@@ -3,7 +3,7 @@
 //!
 //! Solutions and mistakes are in the folder `assignments`, not in the library. `grade` builds a program from them that calls [`serve`].
 
-use super::marks::Part;
+use super::gradebook::Part;
 use crate::assignments::{self, Assignment, How};
 use crate::lab::Lab;
 use pessimist_explore::shrink::{Goal, goal_of, shrink};
@@ -16,7 +16,6 @@ use std::process::ExitCode;
 
 /// Our solution of an assignment, and a faulty version of it for each planted mistake.
 pub struct Examiner {
-    /// The solution.
     pub solution: Registry,
     /// The mistakes, described by words that follow "it", each with its faulty protocols.
     pub mistakes: Vec<(&'static str, Registry)>,
@@ -38,7 +37,7 @@ pub struct Caught {
 pub struct Case {
     /// The broken promise.
     pub broken: String,
-    /// Its steps.
+    /// The steps of the run, in words.
     pub steps: Vec<String>,
     /// The first step in which a correct protocol would send, record or wait for something else, counted from 1.
     pub first_wrong: usize,
@@ -49,7 +48,7 @@ pub struct Case {
 }
 
 impl Caught {
-    /// Returns its points: some for each mistake, up to a maximum that five mistakes reach. Every assignment has at least five.
+    /// Returns the points for the scenarios: two for each caught mistake, for at most five mistakes. Every assignment has at least five.
     pub fn marked(&self) -> Part {
         const EACH: u32 = 2;
         const OF: u32 = 10;
@@ -75,7 +74,7 @@ impl Case {
     /// Returns the page for the student to complete.
     pub fn page(&self) -> String {
         let Case { broken, steps, choices, .. } = self;
-        let steps = steps.iter().zip(1..).map(|(step, place)| format!("{place:>4}  {step}\n")).collect::<String>();
+        let steps = steps.iter().zip(1..).map(|(step, number)| format!("{number:>4}  {step}\n")).collect::<String>();
         let choices = choices.iter().zip('A'..).map(|(choice, letter)| format!("- {letter}: it {choice}\n"));
         format!(
             "# Somebody else's mistake\n\nThis is a minimal run of another solution of this assignment. In the end {broken}. Its\n\
@@ -93,18 +92,18 @@ impl Case {
             return Part { said: said.to_owned(), ..Case::part() };
         }
         let said = |field: &str| page.lines().rev().find_map(|line| line.trim().strip_prefix(field)).map(str::trim);
-        let letter = |place: &usize| char::from(b'A' + *place as u8).to_string();
+        let letter = |index: &usize| char::from(b'A' + *index as u8).to_string();
         let right: Vec<String> = self.right.iter().map(letter).collect();
         let mistake = said("mistake:").unwrap_or_default().trim_end_matches('.').to_uppercase();
         let step = said("step:").unwrap_or_default();
         let (for_mistake, for_step) = (right.contains(&mistake), step.parse() == Ok(self.first_wrong));
-        let tell = |word: &str, said: &str, is_right: bool, right: &str| match (said, is_right) {
+        let describe = |word: &str, said: &str, is_right: bool, right: &str| match (said, is_right) {
             ("" | "?", _) => format!("no {word} given, correct: {right}"),
             (said, true) => format!("{word} {said}, correct"),
             (said, false) => format!("{word} {said}, correct: {right}"),
         };
-        let mistake = tell("mistake", &mistake, for_mistake, &right.join(" or "));
-        let step = tell("step", step, for_step, &self.first_wrong.to_string());
+        let mistake = describe("mistake", &mistake, for_mistake, &right.join(" or "));
+        let step = describe("step", step, for_step, &self.first_wrong.to_string());
         let points = u32::from(for_mistake) * Case::WORTH.0 + u32::from(for_step) * Case::WORTH.1;
         Part { points, said: format!("{mistake}; {step}"), ..Case::part() }
     }
@@ -122,9 +121,9 @@ pub fn serve(examiner: Examiner) -> ExitCode {
     let answer = match words[..] {
         ["scenarios", name, folder] => assignments::find(name)
             .map(|assignment| serde_json::to_string(&examiner.try_scenarios(assignment, Path::new(folder)))),
-        ["case", name, place] => assignments::find(name)
-            .zip(place.parse().ok())
-            .map(|(assignment, place)| serde_json::to_string(&examiner.case(assignment, place))),
+        ["case", name, index] => assignments::find(name)
+            .zip(index.parse().ok())
+            .map(|(assignment, index)| serde_json::to_string(&examiner.case(assignment, index))),
         _ => None,
     };
     match answer {
@@ -171,18 +170,19 @@ impl Examiner {
     }
 
     /// Returns a minimal run that shows the mistake with this index, or the next mistake that has a run with a fixed schedule.
-    pub fn case(self, assignment: &Assignment, place: usize) -> Option<Case> {
+    pub fn case(self, assignment: &Assignment, index: usize) -> Option<Case> {
         let Examiner { solution, mistakes } = self;
-        let mut places = (place..place + mistakes.len()).map(|place| place % mistakes.len());
-        let (made, (broken, told, steps)) =
-            places.find_map(|place| Some((place, shown(assignment, &mistakes[place].1)?)))?;
+        let mut indices = (index..index + mistakes.len()).map(|index| index % mistakes.len());
+        let (made, (broken, minimal, steps)) =
+            indices.find_map(|index| Some((index, shown(assignment, &mistakes[index].1)?)))?;
         // Returns the digest of a run after this number of steps, and the timers that are set then.
-        let length = told.plan.schedule.as_ref()?.steps.len();
+        let length = minimal.plan.schedule.as_ref()?.steps.len();
         let said = |registry: &Registry, steps: usize| {
-            let mut plan = told.plan.clone();
+            let mut plan = minimal.plan.clone();
             plan.schedule.as_mut()?.steps.truncate(steps);
-            let runner = registry.prepare(&told).ok()?.replanned(plan);
-            let mut opened = runner.open(told.plan.seed, Lines::Digest(Digest::default()), &mut |_, _| true).ok()?;
+            let runner = registry.prepare(&minimal).ok()?.replanned(plan);
+            let mut opened =
+                runner.open(minimal.plan.seed, Lines::Digest(Digest::default()), &mut |_, _| true).ok()?;
             let last = EventId(opened.session.trace().len().checked_sub(1)? as u32);
             let nodes = opened.session.picture(last).nodes.into_iter();
             let timers: Vec<String> =
@@ -191,7 +191,7 @@ impl Examiner {
         };
         let is_same = |one: &Registry, other: &Registry, steps| said(one, steps) == said(other, steps);
         let first_wrong = (1..=length).find(|&steps| !is_same(&mistakes[made].1, &solution, steps))?;
-        let right = (0..mistakes.len()).filter(|&place| is_same(&mistakes[place].1, &mistakes[made].1, length));
+        let right = (0..mistakes.len()).filter(|&index| is_same(&mistakes[index].1, &mistakes[made].1, length));
         let right = right.collect();
         let choices = mistakes.iter().map(|(mistake, _)| (*mistake).to_owned()).collect();
         Some(Case { broken, steps, first_wrong, choices, right })
@@ -233,8 +233,8 @@ fn shown(assignment: &Assignment, registry: &Registry) -> Option<(String, Scenar
         })?;
         scenario.set_seed(seed);
         let shrunk = shrink(registry, &scenario, goal, &mut |stand| stand.tries < TRIES).ok()?;
-        let told = Scenario::parse("the case", &shrunk.text, None).ok()?;
-        told.plan.schedule.as_ref()?;
-        Some((goal.words(&scenario), told, shrunk.steps))
+        let minimal = Scenario::parse("the case", &shrunk.text, None).ok()?;
+        minimal.plan.schedule.as_ref()?;
+        Some((goal.words(&scenario), minimal, shrunk.steps))
     })
 }

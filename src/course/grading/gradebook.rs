@@ -1,31 +1,102 @@
-//! The grades of a class: submissions with their students, and the points that late ones lose.
+//! Grades: of one submission, and of a class with its students and the points that late submissions lose.
 
-use super::lateness::LateRule;
-use super::marks::{Marked, Part};
-use super::roster::{Roster, Student};
-use crate::assignments::Assignment;
+use super::oral_exam::Question;
+use super::roster::{Moment, Roster, Student};
+use crate::assignments::{Assignment, Test};
 
-/// The grades of a class.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Outcome {
+    Passed,
+    /// The test failed, with this finding.
+    Failed(String),
+    /// The test exceeded this number of CPU seconds.
+    Endless(u64),
+    /// The test gave no result, for this reason.
+    Void(String),
+}
+
+impl Outcome {
+    /// Returns a short status and an explanation.
+    pub fn describe(&self) -> (&'static str, String) {
+        match self {
+            Outcome::Passed => ("passed", String::new()),
+            Outcome::Failed(found) => ("failed", found.clone()),
+            Outcome::Endless(seconds) => {
+                ("no end", format!("no end after {seconds} CPU seconds: a handler loops or does far too much"))
+            }
+            Outcome::Void(why) => ("no result", why.clone()),
+        }
+    }
+
+    /// Returns whether the test did not end.
+    pub fn is_endless(&self) -> bool {
+        matches!(self, Outcome::Endless(_))
+    }
+}
+
+/// A graded part other than the tests, which shows understanding.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Part {
+    pub name: &'static str,
+    pub points: u32,
+    /// Maximum number of points.
+    pub of: u32,
+    /// The reason for the points.
+    pub said: String,
+}
+
+/// A submission and its grade.
+#[derive(Clone, Debug, Default)]
+pub struct Marked {
+    /// The name of its folder.
+    pub name: String,
+    /// The outcome of each test of the exam; empty if the tests were not run.
+    pub outcomes: Vec<Outcome>,
+    /// The other graded parts.
+    pub parts: Vec<Part>,
+    /// Notes for the teacher.
+    pub notes: Vec<String>,
+    /// Oral exam questions, if requested.
+    pub questions: Vec<Question>,
+}
+
+impl Marked {
+    pub fn points(&self, assignment: &Assignment) -> u32 {
+        let passed = assignment.exam.iter().zip(&self.outcomes).filter(|(_, outcome)| **outcome == Outcome::Passed);
+        passed.map(|(test, _)| test.points).sum::<u32>() + self.parts.iter().map(|part| part.points).sum::<u32>()
+    }
+
+    pub fn max_points(&self, assignment: &Assignment) -> u32 {
+        assignment.points() + self.parts.iter().map(|part| part.of).sum::<u32>()
+    }
+
+    /// Iterates over the tests of the exam, each with its status and explanation.
+    pub(super) fn each<'a>(
+        &'a self,
+        assignment: &'a Assignment,
+    ) -> impl Iterator<Item = (&'a Test, &'static str, String)> {
+        assignment.exam.iter().enumerate().map(|(index, test)| {
+            let (state, found) = self.outcomes.get(index).map_or(("not run", String::new()), Outcome::describe);
+            (test, state, found)
+        })
+    }
+}
+
 #[derive(Clone, Debug)]
 pub struct Gradebook<'a> {
-    /// The assignment.
     pub assignment: &'a Assignment,
     /// The grade of each student: with a roster in its order, then the submissions of others.
     pub entries: Vec<Entry>,
     /// The rule for late submissions, if there is a deadline.
     pub late_rule: Option<LateRule>,
-    /// Whether there is a roster.
     pub has_roster: bool,
 }
 
-/// The grade of a student.
 #[derive(Clone, Debug, Default)]
 pub struct Entry {
-    /// The submission and its grade.
     pub marked: Marked,
     /// The student; `None` if the roster has no row for this submission.
     pub student: Option<Student>,
-    /// Whether there is a submission.
     pub is_submitted: bool,
     /// By how many days the submission is late; `None` if the roster has no time for it.
     pub days_late: Option<u32>,
@@ -34,13 +105,11 @@ pub struct Entry {
 /// The students of a class, with their submissions and the rule for late ones.
 #[derive(Clone, Debug, Default)]
 pub struct Class {
-    /// The roster.
     pub roster: Roster,
     /// The index of each student's submission.
     pub folders: Vec<Option<usize>>,
     /// By how many days each student's submission is late.
     pub days_late: Vec<Option<u32>>,
-    /// The rule for late submissions.
     pub late_rule: Option<LateRule>,
 }
 
@@ -52,10 +121,10 @@ impl Class {
             Some(rule) => days_late(&roster, rule)?,
             None => vec![None; roster.students.len()],
         };
-        for (place, folder) in assigned.iter().enumerate().filter(|(_, folder)| folder.is_some()) {
-            let first = assigned.iter().position(|other| other == folder).unwrap_or(place);
-            if days_late[first] != days_late[place] {
-                let [one, other] = [first, place].map(|place| roster.students[place].line);
+        for (index, folder) in assigned.iter().enumerate().filter(|(_, folder)| folder.is_some()) {
+            let first = assigned.iter().position(|other| other == folder).unwrap_or(index);
+            if days_late[first] != days_late[index] {
+                let [one, other] = [first, index].map(|index| roster.students[index].line);
                 return Err(format!("lines {one} and {other}: the same submission has two times"));
             }
         }
@@ -64,7 +133,7 @@ impl Class {
 
     /// Returns the indices of the submissions that belong to no student, out of this number.
     pub fn unlisted(&self, submissions: usize) -> Vec<usize> {
-        (0..submissions).filter(|&place| !self.folders.contains(&Some(place))).collect()
+        (0..submissions).filter(|&index| !self.folders.contains(&Some(index))).collect()
     }
 }
 
@@ -73,10 +142,10 @@ fn days_late(roster: &Roster, rule: LateRule) -> Result<Vec<Option<u32>>, String
     if times.iter().all(Option::is_none) {
         return Err("a deadline needs the time of each submission: expected a column \"submitted\"".to_owned());
     }
-    if let Some(place) =
+    if let Some(index) =
         times.iter().position(|time| time.is_some_and(|time| time.has_zone != rule.deadline.has_zone))
     {
-        let Student { line, submitted, .. } = &roster.students[place];
+        let Student { line, submitted, .. } = &roster.students[index];
         let (has, lacks) = if rule.deadline.has_zone {
             ("the deadline", submitted.as_str())
         } else {
@@ -116,7 +185,7 @@ impl<'a> Gradebook<'a> {
                 days_late: days_late.filter(|_| folder.is_some()),
             });
         }
-        let unlisted = class.unlisted(marked.len()).into_iter().map(|place| marked[place].clone());
+        let unlisted = class.unlisted(marked.len()).into_iter().map(|index| marked[index].clone());
         entries.extend(unlisted.map(|marked| Entry { marked, is_submitted: true, ..Entry::default() }));
         Gradebook { assignment, entries, late_rule: class.late_rule, has_roster: true }
     }
@@ -154,5 +223,50 @@ impl Entry {
             Some(student) if !self.is_submitted => student.label(),
             _ => &self.marked.name,
         }
+    }
+}
+
+/// The rule for late submissions. Each day that has begun after the deadline counts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct LateRule {
+    pub deadline: Moment,
+    pub points_a_day: u32,
+    /// The number of days that cost nothing.
+    pub free_days: u32,
+    /// The last day on which a submission gets points, counted from the deadline.
+    pub last_day: Option<u32>,
+}
+
+/// The seconds of a day.
+const DAY: i64 = 86_400;
+
+impl LateRule {
+    /// Returns by how many days a submission is late.
+    pub fn days(&self, submitted: Moment) -> u32 {
+        let late = (submitted.seconds - self.deadline.seconds).max(0);
+        u32::try_from((late + DAY - 1) / DAY).unwrap_or(u32::MAX)
+    }
+
+    /// Returns the points that a submission loses of these `points`.
+    pub fn lost(&self, days: u32, points: u32) -> u32 {
+        if self.last_day.is_some_and(|last| days > last) {
+            return points;
+        }
+        days.saturating_sub(self.free_days).saturating_mul(self.points_a_day).min(points)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_begun_day_costs_points_until_the_last_one() {
+        let at = |seconds| Moment { seconds, has_zone: false };
+        let rule = LateRule { deadline: at(1000), points_a_day: 10, free_days: 1, last_day: Some(3) };
+        let days = [0, 1000, 1001, 1000 + DAY, 1001 + DAY, 1001 + 3 * DAY].map(|seconds| rule.days(at(seconds)));
+        assert_eq!(days, [0, 0, 1, 1, 2, 4]);
+        assert_eq!([0, 1, 2, 3, 4].map(|days| rule.lost(days, 90)), [0, 0, 10, 20, 90]);
+        assert_eq!((rule.lost(3, 5), LateRule { last_day: None, ..rule }.lost(100, 90)), (5, 90));
     }
 }

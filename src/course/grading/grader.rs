@@ -1,13 +1,26 @@
-//! The grader's settings, and the numbers that it derives from the secret.
+//! Grades a submission: first the tests of the exam, each in a separate process, then the parts that show understanding: the student's own
+//! scenarios, the diagnosis of a case, and the memo.
 
+use super::clean_build::{Built, Downloads, write};
+use super::exam::{Task, What};
+use super::examiner::{Case, Caught, own_scenarios};
+use super::gradebook::{Marked, Outcome, Part};
+use super::memo;
+use super::sandbox::{BUSY, run};
 use crate::assignments::Assignment;
+use crate::lab::failures::ANOTHER_RUN;
+use crate::skeletons::solution_path;
+use crate::starter_crate::{Source, exam_files, examiner_files};
+use rayon::prelude::*;
+use serde::de::DeserializeOwned;
 use std::collections::BTreeMap;
+use std::fs;
+use std::hash::{BuildHasher, RandomState};
 use std::path::{Path, PathBuf};
+use std::process::Command;
 use std::sync::{Mutex, OnceLock};
 
-/// The grader and its settings.
 pub struct Grader<'a> {
-    /// The assignment to grade.
     pub assignment: &'static Assignment,
     /// The secret from which hidden seeds and cases are derived.
     pub secret: String,
@@ -31,16 +44,181 @@ pub struct Grader<'a> {
     pub building: Mutex<()>,
 }
 
+/// The file that contains a student's case and the answer.
+pub const CASE: &str = "CASE.md";
+
+/// The name of the unchanged starter crate among the submissions' folders.
+const STARTER: &str = ".starter";
+
+/// Divisor of the time limit for further tests, if the first test did not end.
+const IMPATIENCE: u64 = 10;
+
 impl Grader<'_> {
+    /// Builds and runs the unchanged starter crate, which also downloads and compiles the libraries of all submissions. Builds our solution
+    /// if these submissions need it. Without this check, a missing library or linker would look like a mistake of every student.
+    pub fn prepare(&self, submissions: &[PathBuf]) -> Result<(), String> {
+        (self.say)("preparing the build".to_owned());
+        let folder = self.work.join(self.assignment.name).join(STARTER);
+        let name = self.crate_name(STARTER);
+        for (path, text) in exam_files(self.assignment, &name, &Source::Folder(self.checkout.display().to_string())) {
+            let path = folder.join(path);
+            write(&path, &text).map_err(|error| format!("{} cannot be written: {error}", path.display()))?;
+        }
+        let program = self.compile(&folder, &name, Downloads::Allowed).map_err(|why| {
+            format!(
+                "no submission was graded, because not even the unchanged starter crate can be built here\n{why}\n\
+                 The first grading downloads libraries from the package registry, and needs Rust and a linker."
+            )
+        })?;
+        let built = Built { folder, program };
+        if let (Outcome::Void(why), _) = self.take(&built, 0, self.patience) {
+            let program = built.program.display();
+            return Err(format!(
+                "no submission was graded, because not even the unchanged starter crate can be tested here\n\
+                 {program}: {why}\nChoose a folder where programs may run with --work DIR."
+            ));
+        }
+        let is_needed = |submission: &PathBuf| !own_scenarios(self.assignment, submission).is_empty();
+        if self.has_cases || submissions.iter().any(is_needed) {
+            self.built_examiner().map_err(|why| format!("no submission was graded\n{why}"))?;
+        }
+        Ok(())
+    }
+
+    pub fn mark(&self, submission: &Path) -> Marked {
+        let name = name_of(submission);
+        let mut marked = Marked { name: name.clone(), ..Marked::default() };
+        match self.build(submission, &mut marked.notes) {
+            Ok(Some(built)) => {
+                (self.say)(format!("grading {name}"));
+                self.take_all(&built, &mut marked);
+                if self.is_viva {
+                    (self.say)(format!("preparing questions for {name}"));
+                    marked.questions = self.questions(submission, &built, &marked);
+                }
+                self.delete_programs(&built, &name);
+            }
+            Ok(None) => {}
+            Err(why) => marked.notes.push(why),
+        }
+        marked.parts = self.understanding(submission, &mut marked.notes);
+        marked
+    }
+
+    /// Runs all tests: first one alone, then the others in parallel.
+    fn take_all(&self, built: &Built, marked: &mut Marked) {
+        let take = |test, patience| self.take(built, test, patience);
+        let first = take(0, self.patience);
+        if matches!(&first.0, Outcome::Failed(found) if found.contains(ANOTHER_RUN)) {
+            // The grade would differ each time.
+            let void = Outcome::Void(format!("not run: {ANOTHER_RUN}"));
+            marked.outcomes =
+                std::iter::once(first.0).chain(self.assignment.exam[1..].iter().map(|_| void.clone())).collect();
+            return;
+        }
+        let patience = if first.0.is_endless() { self.patience.div_ceil(IMPATIENCE) } else { self.patience };
+        let others = (1..self.assignment.exam.len()).into_par_iter().map(|test| take(test, patience));
+        let others: Vec<(Outcome, Option<String>)> = others.collect();
+        for (outcome, note) in std::iter::once(first).chain(others) {
+            marked.outcomes.push(outcome);
+            marked.notes.extend(note.filter(|note| !marked.notes.contains(note)).into_iter().collect::<Vec<_>>());
+        }
+    }
+
+    /// Runs one test in a separate process; returns its outcome and a note.
+    pub(super) fn take(&self, built: &Built, test: usize, patience: u64) -> (Outcome, Option<String>) {
+        let task = self.task(What::Test(test), self.draw(&format!("seeds of {test}")));
+        let ended = match run(Command::new(&built.program).current_dir(&built.folder), &task.line(), patience) {
+            Ok(ended) => ended,
+            Err(why) => return (Outcome::Void(why), None),
+        };
+        let is_other = |line: &str| !line.trim().is_empty() && !line.starts_with(&task.word);
+        let note = ended.printed.lines().any(is_other).then(|| "it prints text, which is ignored".to_owned());
+        let result = task.result(&ended.printed).unwrap_or_default();
+        let outcome = match (result["passed"].as_bool(), result["found"].as_str()) {
+            (Some(true), _) => Outcome::Passed,
+            (Some(false), Some(found)) => Outcome::Failed(found.to_owned()),
+            _ if ended.is_endless => Outcome::Endless(patience),
+            _ => Outcome::Void("its process ended before the test was complete".to_owned()),
+        };
+        (outcome, note)
+    }
+
+    /// Returns a task with a random secret word.
+    pub(super) fn task(&self, what: What, first_seed: u64) -> Task {
+        let word = format!("{:016x}", RandomState::new().hash_one("word"));
+        Task { word, assignment: self.assignment, what, first_seed }
+    }
+
+    /// Grades the parts other than the tests, which show understanding.
+    fn understanding(&self, submission: &Path, notes: &mut Vec<String>) -> Vec<Part> {
+        let name = name_of(submission);
+        let mut parts = vec![self.own_scenarios(submission, notes)];
+        if self.has_cases {
+            let text = fs::read_to_string(submission.join(CASE)).unwrap_or_default();
+            parts.push(match self.case(&name) {
+                Ok(case) => case.marked(&text),
+                Err(why) => Part { said: why, ..Case::part() },
+            });
+        }
+        let text = fs::read_to_string(submission.join(memo::FILE)).ok();
+        parts.extend(memo::marked(text.as_deref(), self.memos.as_ref().map(|memos| memos.get(&name).copied())));
+        parts
+    }
+
+    fn own_scenarios(&self, submission: &Path, notes: &mut Vec<String>) -> Part {
+        if own_scenarios(self.assignment, submission).is_empty() {
+            return Caught::default().marked();
+        }
+        let folder = submission.display().to_string();
+        match self.ask::<Caught>(&["scenarios", self.assignment.name, &folder]) {
+            Ok(caught) => {
+                notes.extend(caught.notes.clone());
+                caught.marked()
+            }
+            Err(why) => Part { said: why, ..Caught::default().marked() },
+        }
+    }
+
+    /// Returns the case for the submission with this name.
+    pub fn case(&self, name: &str) -> Result<Case, String> {
+        let index = self.draw(&format!("case of {name}")) % 1000;
+        let case: Option<Case> = self.ask(&["case", self.assignment.name, &index.to_string()])?;
+        case.ok_or_else(|| "no mistake of this assignment has a run with a fixed schedule".to_owned())
+    }
+
+    /// Returns the program that contains our solution, which is built on first use.
+    fn built_examiner(&self) -> Result<PathBuf, String> {
+        let program = self.examiner.get_or_init(|| {
+            if !self.checkout.join(solution_path(self.assignment.name)).is_file() {
+                return Err(
+                    "a program that was built in a student's crate does not have it; use pessimist".to_owned()
+                );
+            }
+            (self.say)("building our own solution".to_owned());
+            let folder = self.work.join(self.assignment.name).join(".examiner");
+            let name = self.crate_name(".examiner");
+            let files = examiner_files(self.assignment, &name, &self.checkout);
+            let written = files.iter().try_for_each(|(path, text)| write(&folder.join(path), text));
+            written.map_err(|error| format!("it cannot be written: {error}"))?;
+            self.compile(&folder, &name, Downloads::Forbidden)
+        });
+        program.clone().map_err(|why| format!("our own solution: {why}"))
+    }
+
+    /// Runs the program that contains our solution, and reads its answer.
+    fn ask<T: DeserializeOwned>(&self, words: &[&str]) -> Result<T, String> {
+        let ended = run(Command::new(self.built_examiner()?).args(words), "", self.patience * BUSY)?;
+        serde_json::from_str(ended.printed.trim())
+            .map_err(|_| "it takes too long or needs too much memory".to_owned())
+    }
+
     /// Derives a number that can be predicted only with the secret.
     pub(super) fn draw(&self, what: &str) -> u64 {
         let hash = blake3::hash(format!("{}\0{}\0{what}", self.secret, self.assignment.name).as_bytes());
         u64::from_le_bytes(hash.as_bytes()[..8].try_into().unwrap_or_default()) >> 24
     }
 }
-
-/// The file that contains a student's case and the answer.
-pub const CASE: &str = "CASE.md";
 
 /// Returns the name of a submission: its folder's name.
 pub fn name_of(submission: &Path) -> String {

@@ -7,7 +7,6 @@
 use proc_macro2::{Delimiter, TokenStream, TokenTree};
 use std::ops::RangeInclusive;
 
-/// The result of inspecting a source file.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Inspection {
     /// Whether the submission is rejected: it is neither built nor run.
@@ -79,19 +78,19 @@ pub fn inspect(path: &str, text: &str) -> Inspection {
 fn collect(stream: TokenStream, is_attribute: bool, uses: &mut Vec<(usize, String)>) {
     let tokens: Vec<TokenTree> = stream.into_iter().collect();
     let is =
-        |place: usize, sign: char| matches!(tokens.get(place), Some(TokenTree::Punct(it)) if it.as_char() == sign);
-    for (place, token) in tokens.iter().enumerate() {
-        let follows = |sign| place > 0 && is(place - 1, sign);
+        |index: usize, sign: char| matches!(tokens.get(index), Some(TokenTree::Punct(it)) if it.as_char() == sign);
+    for (index, token) in tokens.iter().enumerate() {
+        let follows = |sign| index > 0 && is(index - 1, sign);
         match token {
             TokenTree::Group(group) => collect(group.stream(), is_attribute || follows('#'), uses),
             // A lifetime is not a name.
             TokenTree::Ident(ident) if !follows('\'') => {
                 let (line, word) = (ident.span().start().line, ident.to_string());
-                let after = &tokens[place + 1..];
-                if is(place + 1, '!') {
+                let after = &tokens[index + 1..];
+                if is(index + 1, '!') {
                     uses.push((line, format!("{word}!")));
                 }
-                if is_attribute && is(place + 1, '=') {
+                if is_attribute && is(index + 1, '=') {
                     uses.push((line, format!("{word}=")));
                 }
                 if ["std", "pessimist"].contains(&word.as_str()) {

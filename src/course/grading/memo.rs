@@ -1,11 +1,10 @@
 //! The decision memo: one page on which a student judges a solution's use in production. The teacher reads and grades it.
 
-use super::marks::Part;
+use super::gradebook::Part;
 
-/// Its path in a student's crate.
+/// The memo's path in a student's crate.
 pub const FILE: &str = "MEMO.md";
 
-/// The blank form.
 pub const BLANK: &str = include_str!("../../../assignments/memo.md");
 
 /// Maximum number of words: about one page.
@@ -35,13 +34,13 @@ pub fn marked(text: Option<&str>, given: Option<Option<u32>>) -> Option<Part> {
 pub fn read_points(text: &str) -> Result<std::collections::BTreeMap<String, u32>, String> {
     let lines = text.lines().enumerate().filter(|(_, line)| !line.trim().is_empty() && !line.starts_with('#'));
     lines
-        .map(|(place, line)| {
+        .map(|(index, line)| {
             let points = line.rsplit_once(char::is_whitespace).and_then(|(name, points)| {
                 let points = points.parse().ok().filter(|points| *points <= POINTS)?;
                 Some((name.trim().to_owned(), points))
             });
             points.ok_or_else(|| {
-                format!("line {}: expected NAME POINTS, with 0 to {POINTS} points, found {line:?}", place + 1)
+                format!("line {}: expected NAME POINTS, with 0 to {POINTS} points, found {line:?}", index + 1)
             })
         })
         .collect()
@@ -56,10 +55,10 @@ mod tests {
         let points = read_points("# memos\nada 9\nbob  3\n").unwrap();
         assert_eq!(points.get("ada"), Some(&9));
         assert!(read_points("ada 11").unwrap_err().contains("0 to 10"));
-        let of = |text: &str, given| marked(Some(text), Some(given)).unwrap();
+        let part = |text: &str, given| marked(Some(text), Some(given)).unwrap();
         let text = format!("{BLANK}\n{}", "It keeps its promise. ".repeat(30));
-        assert_eq!((of(&text, Some(9)).points, of(&text, None).points), (9, 0));
-        assert_eq!(of(BLANK, Some(9)).said, "missing");
+        assert_eq!((part(&text, Some(9)).points, part(&text, None).points), (9, 0));
+        assert_eq!(part(BLANK, Some(9)).said, "missing");
         assert_eq!(marked(Some(&text), None), None);
     }
 }

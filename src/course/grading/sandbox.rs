@@ -5,8 +5,8 @@ use std::process::{Command, ExitStatus, Stdio};
 use std::sync::mpsc;
 use std::time::Duration;
 
-/// Maximum memory of one process, in kilobytes, if the system can enforce it: our choice. A test reaches its own limit long before, ends,
-/// and reports the reason.
+/// Maximum memory of one process, in kilobytes, if the system can enforce it: our choice. A test has a much lower limit of its
+/// own, at which it reports the reason and ends.
 #[cfg(unix)]
 const MEMORY: u64 = 16 << 20;
 /// Wall-clock limit, as a multiple of the CPU-time limit. A process that exceeds it is assumed to be blocked.
@@ -14,7 +14,7 @@ pub(super) const BUSY: u64 = 4;
 /// Maximum number of bytes to read from a process's output.
 const PRINTED_AT_MOST: u64 = 1 << 20;
 
-/// The end of a process.
+/// The output of a process that has ended.
 pub(super) struct Ended {
     pub(super) printed: String,
     /// Whether it exceeded a time limit.

@@ -1,14 +1,97 @@
-//! Explains why a run failed: the broken expectation, the shortest story, and the causes as far as hints allow them.
+//! Explains why a run failed: the broken expectation, the shortest story, and the causes as far as the teacher's hints allow them.
 
-use super::finding::{Finding, Hints};
 use super::{Lab, is_stopped, name};
 use pessimist_explain::why_lines;
 use pessimist_explore::failure_of;
 use pessimist_explore::shrink::{Goal, Shrunk, goal_of, shrink};
 use pessimist_kernel::StopReason;
 use pessimist_node::{EventId, Fact, FactKind, Fault};
-use pessimist_scenario::{CheckedRun, Failure, Scenario};
+use pessimist_scenario::{CheckedRun, Failure, RecordedRun, Scenario};
 use pessimist_trace::{EventKind, Lines, Trace, describe, fact_words, grouped};
+use std::fmt;
+
+/// How much a failing test explains. The teacher sets it for an assignment with the environment variable `PESSIMIST_HINTS` in
+/// `.cargo/config.toml` of the student's crate.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Hints {
+    /// 1: the broken promise and the story.
+    #[default]
+    Story,
+    /// 2: also a question: which step is wrong first?
+    Question,
+    /// 3: also the causes of the event that shows the violation.
+    Why,
+}
+
+impl Hints {
+    /// Reads the level from the environment; the default is the lowest.
+    pub fn from_environment() -> Self {
+        match std::env::var("PESSIMIST_HINTS").as_deref().map(str::trim) {
+            Ok("2") => Hints::Question,
+            Ok("3") => Hints::Why,
+            _ => Hints::Story,
+        }
+    }
+}
+
+/// The failure of a test.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Finding {
+    /// The run: `scenarios/lossy.ron, seed 17`. Empty if the student does not have its scenario.
+    pub run: String,
+    /// The failure in one line.
+    pub headline: String,
+    /// Details, one per line: the promise, observations, or advice.
+    pub details: Vec<String>,
+    /// The title of the story: a minimal run, or the main events of this run.
+    pub told: String,
+    /// The story, one line per step.
+    pub story: Vec<String>,
+    /// A question that guides the student, if hints allow it.
+    pub question: Option<String>,
+    /// The causes, if hints allow them.
+    pub why: Vec<String>,
+    /// The student's next steps: commands that show the run. If the student does not have its scenario, the first step is to save it.
+    pub next: Vec<String>,
+}
+
+/// Maximum number of lines of the story, so that the finding fits on a screen.
+const STORY: usize = 20;
+
+impl fmt::Display for Finding {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self.run.as_str() {
+            "" => writeln!(f, "{}", self.headline)?,
+            run => writeln!(f, "{run}: {}", self.headline)?,
+        }
+        for detail in &self.details {
+            writeln!(f, "  {detail}")?;
+        }
+        if !self.story.is_empty() {
+            writeln!(f, "\n{}:", self.told)?;
+            let passed = self.story.len().saturating_sub(STORY);
+            if passed > 0 {
+                writeln!(f, "   ..  {} earlier steps", passed + 1)?;
+            }
+            // The line with the number of earlier steps replaces one step.
+            let from = if passed > 0 { passed + 1 } else { 0 };
+            for (index, step) in self.story.iter().enumerate().skip(from) {
+                writeln!(f, "  {:>3}  {step}", index + 1)?;
+            }
+        }
+        if let Some(question) = &self.question {
+            writeln!(f, "\n{question}")?;
+        }
+        if !self.why.is_empty() {
+            writeln!(f)?;
+            self.why.iter().try_for_each(|line| writeln!(f, "  {line}"))?;
+        }
+        for (index, command) in self.next.iter().enumerate() {
+            write!(f, "{}{command}", if index == 0 { "\nNEXT  " } else { "\n      " })?;
+        }
+        Ok(())
+    }
+}
 
 /// Number of main events to show from a run's beginning, and from its end.
 const TURNS: usize = 10;
@@ -29,14 +112,14 @@ impl Lab {
         let mut finding = Finding { run: name(scenario, seed), headline: what, ..Finding::default() };
         let Some(goal) = goal_of(scenario, &judged) else { return Err(finding.into()) };
         let mut at = None;
-        if let Goal::Missed(place) = goal {
-            let expectation = &scenario.expect[place];
+        if let Goal::Missed(index) = goal {
+            let expectation = &scenario.expect[index];
             finding.headline = judged.judge.verdict(&expectation.claim, judged.end).text;
             finding.details.push(format!("expected  {}", expectation.text));
             self.turns(scenario, seed, false, &mut finding);
         }
-        if let Goal::Broken(promise) = goal
-            && let Some(violation) = judged.judge.violation(promise)
+        if let Goal::Broken(property) = goal
+            && let Some(violation) = judged.judge.violation(property)
         {
             finding.headline = format!("{} was broken: {}", violation.name(), violation.headline);
             finding.details.push(format!("promised  {}", violation.promise.promise()));
@@ -164,4 +247,35 @@ pub(crate) fn is_turn(trace: &Trace, id: EventId) -> bool {
         }
         None => trace.fault(id).is_some_and(|record| record.fault != Fault::Mark),
     }
+}
+
+/// The headline for a protocol with its own source of randomness.
+pub(crate) const ANOTHER_RUN: &str = "the same seed gives a different run";
+
+/// Returns the first event that differs between two runs.
+pub(super) fn first_difference(one: &Trace, other: &Trace) -> Option<EventId> {
+    let differs = |id: &EventId| {
+        other.get(*id).is_none_or(|record| record.time() != one.record(*id).time())
+            || describe(one, *id) != describe(other, *id)
+    };
+    one.ids().find(differs)
+}
+
+/// Returns the finding for two runs with the same seed that differ, because the protocol depends on more than its seed.
+pub(super) fn not_the_same(run: &str, one: &RecordedRun, other: &RecordedRun, at: Option<EventId>) -> Finding {
+    let event = |opened: &RecordedRun, id: EventId| match opened.session.trace().get(id) {
+        Some(record) => format!("at {} s {}", record.time(), describe(opened.session.trace(), id)),
+        None => "the run has ended".to_owned(),
+    };
+    let mut details = match at {
+        Some(id) => vec![
+            format!("in the first run, {id} is: {}", event(one, id)),
+            format!("in the second run: {}", event(other, id)),
+        ],
+        None => vec!["the contents of messages differ".to_owned()],
+    };
+    details
+        .push("Does the code read a wall clock, use its own random numbers, or iterate over a HashMap?".to_owned());
+    details.push("Use ctx.now(), ctx.choose() and SortedMap: a run may depend only on its seed.".to_owned());
+    Finding { run: run.to_owned(), headline: ANOTHER_RUN.to_owned(), details, ..Finding::default() }
 }

@@ -2,8 +2,7 @@
 //! another run that fails in the same test: its seed is no secret, and a hidden scenario is replaced by a smaller one that the student can
 //! save and run.
 
-use super::finding::Finding;
-use super::{Lab, cannot_be_run, is_stopped};
+use super::{Finding, Lab, cannot_be_run, is_stopped};
 use pessimist_explore::shrink::{Stand, goal_of, shrink_scenario, shrink_unfinished};
 use pessimist_explore::{broken_expectation, failure_of};
 use pessimist_scenario::{CheckedRun, Failure, Scenario};

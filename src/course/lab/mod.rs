@@ -2,23 +2,21 @@
 
 pub(super) mod failures;
 mod feedback;
-mod finding;
 mod predictions;
-pub(super) mod repeated;
 
 #[cfg(test)]
 mod tests;
 
-pub use finding::{Finding, Hints};
+pub use failures::{Finding, Hints};
 pub use predictions::{Kinds, compare, facts};
 
+use failures::{first_difference, not_the_same};
 use pessimist_explain::Standing;
 use pessimist_explore::{Options, SearchStrategy, Searched, limits_of, marks_in, search, unjudged};
 use pessimist_kernel::StopReason;
 use pessimist_scenario::{CheckedRun, RecordedRun, Registry, Runner, Scenario, step_told};
 use pessimist_trace::{Digest, Lines, grouped};
 use rayon::prelude::*;
-use repeated::{first_difference, not_the_same};
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -30,7 +28,7 @@ pub struct Lab {
     registry: Registry,
     folder: PathBuf,
     hints: Hints,
-    /// Limit of the work for a shorter story.
+    /// Maximum number of steps in all runs that are tried to shorten a story.
     effort: u64,
     patience: Duration,
     last_words: Box<LastWords>,
@@ -45,7 +43,7 @@ type LastWords = dyn Fn(&Finding) + Send + Sync;
 pub struct Ran {
     /// Its name: `scenarios/calm.ron, seed 1`.
     pub name: String,
-    /// The run.
+    /// The recorded run.
     pub opened: RecordedRun,
 }
 
@@ -149,8 +147,8 @@ impl Lab {
                 return true;
             }
             let nothing = judged.map_or(Vec::new(), |judged| unjudged(&scenario, &judged));
-            let is_idle = |place: usize| nothing.iter().any(|(idle, _)| *idle == place);
-            let busy = was_judged.iter().enumerate().filter(|(place, _)| !is_idle(*place));
+            let is_idle = |index: usize| nothing.iter().any(|(idle, _)| *idle == index);
+            let busy = was_judged.iter().enumerate().filter(|(index, _)| !is_idle(*index));
             busy.for_each(|(_, was_judged)| was_judged.store(true, Ordering::Relaxed));
             false
         };
@@ -210,10 +208,10 @@ impl Lab {
             .found
             .as_ref()
             .map_or(Vec::new(), |found| found.schedule.steps.iter().map(|step| step_told(step, cluster)).collect());
-        let told = format!("The shortest way there, among {} visited states", grouped(report.states));
+        let title = format!("The shortest way there, among {} visited states", grouped(report.states));
         Err(Box::new(Finding {
             story,
-            told,
+            told: title,
             question: self.question(),
             ..found_wrong(headline, broken.into_iter().skip(1).collect())
         }))

@@ -1,7 +1,6 @@
 //! Compares a student's predictions with the facts of a run, one by one and in words.
 
-use super::Ran;
-use super::finding::Finding;
+use super::{Finding, Ran};
 use pessimist_node::{EventId, FactKind};
 use pessimist_trace::fact_words;
 use std::path::Path;
@@ -30,28 +29,28 @@ pub fn compare(folder: &str, name: &str, ran: &Ran, facts: &Kinds) -> Result<(),
     let (head, body) = parts(&text);
     let predicted: Vec<&str> = body.lines().map(str::trim_end).collect();
     // The line number as editors count it, including the head.
-    let line = |place: usize| head.lines().count() + place + 1;
+    let line = |index: usize| head.lines().count() + index + 1;
     let boxed = |headline: String, details: Vec<String>| {
         Box::new(Finding { run: format!("{path}, of {}", ran.name), headline, details, ..Finding::default() })
     };
-    if let Some(place) = predicted.iter().position(|line| line.split_whitespace().any(|word| word.contains('?'))) {
+    if let Some(index) = predicted.iter().position(|line| line.split_whitespace().any(|word| word.contains('?'))) {
         let details = vec![
-            format!("found: {}", predicted[place]),
+            format!("found: {}", predicted[index]),
             "Before you run it, replace this with your prediction, one line per event.".to_owned(),
         ];
-        return Err(boxed(format!("line {} is not predicted yet", line(place)), details));
+        return Err(boxed(format!("line {} is not predicted yet", line(index)), details));
     }
     let differs = (0..predicted.len().max(facts.0.len()))
-        .find(|&place| predicted.get(place).copied() != facts.0.get(place).map(|(_, words)| words.as_str()));
-    let Some(place) = differs else { return Ok(()) };
-    let said = predicted.get(place).map_or("nothing more".to_owned(), |line| format!("\"{line}\""));
-    let (headline, predicted) = match facts.0.get(place) {
+        .find(|&index| predicted.get(index).copied() != facts.0.get(index).map(|(_, words)| words.as_str()));
+    let Some(index) = differs else { return Ok(()) };
+    let said = predicted.get(index).map_or("nothing more".to_owned(), |line| format!("\"{line}\""));
+    let (headline, predicted) = match facts.0.get(index) {
         Some((event, words)) => {
-            (format!("{event}: {words}"), format!("your prediction, line {}: {said}", line(place)))
+            (format!("{event}: {words}"), format!("your prediction, line {}: {said}", line(index)))
         }
         None => (
             "no more events of this kind happen".to_owned(),
-            format!("your prediction, line {}: {said}", line(place)),
+            format!("your prediction, line {}: {said}", line(index)),
         ),
     };
     let advice =

@@ -95,7 +95,7 @@ fn runs_that_differ_for_the_same_seed_are_detected() {
     let text = std::fs::read_to_string(folder.0.join("odd.ron")).unwrap().replace("Ok(\"it\")", "AtLeast(Sent, 1)");
     std::fs::write(folder.0.join("odd.ron"), text).unwrap();
     let finding = folder.finding();
-    assert_eq!(finding.headline, super::repeated::ANOTHER_RUN);
+    assert_eq!(finding.headline, super::failures::ANOTHER_RUN);
     assert_eq!(finding.details[0], "the contents of messages differ");
 }
 
@@ -106,14 +106,14 @@ fn a_wrong_prediction_is_reported_with_its_line() {
         .lab()
         .run("odd.ron", None)
         .map_err(|finding| finding.to_string())
-        .unwrap_or_else(|told| panic!("{told}"));
-    let told = facts(&ran, &[FactKind::Returned]);
+        .unwrap_or_else(|finding| panic!("{finding}"));
+    let returned = facts(&ran, &[FactKind::Returned]);
     let predict = |line: &str| {
         let text = format!("---\nsource: tests/public.rs\n---\n{line}\n");
         std::fs::write(folder.0.join("tests/snapshots/odd.snap"), text).unwrap();
-        compare(folder.0.to_str().unwrap(), "odd", &ran, &told)
+        compare(folder.0.to_str().unwrap(), "odd", &ran, &returned)
     };
-    assert_eq!(told.text(), "a is told: answer: 7");
+    assert_eq!(returned.text(), "a is told: answer: 7");
     assert!(predict("a is told: answer: 7").is_ok());
     assert_eq!(predict("? is told: answer: 7").unwrap_err().headline, "line 4 is not predicted yet");
     let other = predict("a is told: answer: 8").unwrap_err();
@@ -128,8 +128,8 @@ fn feedback_on_a_hidden_test_can_be_saved_and_reveals_no_seed() {
         std::fs::create_dir_all(folder.0.join("hidden")).unwrap();
         std::fs::rename(folder.0.join("odd.ron"), folder.0.join("hidden/odd.ron")).unwrap();
         let early = Arc::new(AtomicBool::new(false));
-        let told = early.clone();
-        let exam = folder.lab().watched_from_outside(move |_| told.store(true, Ordering::Relaxed));
+        let reported = early.clone();
+        let exam = folder.lab().watched_from_outside(move |_| reported.store(true, Ordering::Relaxed));
         let finding = exam.sweep("hidden/odd.ron", 731_900..731_910).unwrap_err();
         assert!(early.load(Ordering::Relaxed), "the failure is reported before its explanation");
         let text = finding.to_string();

@@ -49,7 +49,7 @@ fn one_copied_function_is_found() {
     let copied = format!("{start}    fn on_message{function}    /// Handles the timer{end}");
     let given: BTreeSet<u64> = file(STARTER).iter().flat_map(|file| Source::new(file).passages).collect();
     let (one, other) = (file(&copied), file(SOLUTION));
-    let found = common::common(&[Source::new(&one[0])], &[Source::new(&other[0])], &given);
+    let found = common_parts(&[Source::new(&one[0])], &[Source::new(&other[0])], &given);
     let longest = found.iter().max_by_key(|common| common.tokens).unwrap();
     let line = |text: &str, number: usize| text.lines().nth(number - 1).unwrap().to_owned();
     for (place, text) in longest.places.iter().zip([&copied[..], SOLUTION]) {

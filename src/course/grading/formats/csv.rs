@@ -3,7 +3,6 @@
 use super::earned;
 use crate::grading::gradebook::{Entry, Gradebook};
 
-/// A cell of a table.
 enum Cell {
     /// A number that people compute with.
     Number(u32),
@@ -41,7 +40,7 @@ impl Gradebook<'_> {
             row.push(student.map_or("", |student| &student.name[..]).into());
             row.push(student.map_or("", |student| &student.number[..]).into());
         }
-        row.extend([Cell::Number(self.points(entry)), Cell::Number(marked.of(self.assignment))]);
+        row.extend([Cell::Number(self.points(entry)), Cell::Number(marked.max_points(self.assignment))]);
         if self.late_rule.is_some() {
             row.push(Cell::Number(marked.points(self.assignment)));
             row.push(entry.days_late.map_or(Cell::from(""), Cell::Number));
@@ -83,7 +82,7 @@ impl Gradebook<'_> {
                 "",
                 &student.submitted,
             ];
-            let points = [self.points(entry), entry.marked.of(self.assignment)];
+            let points = [self.points(entry), entry.marked.max_points(self.assignment)];
             texts.into_iter().map(Cell::from).chain(points.map(Cell::Number)).collect()
         };
         table(std::iter::once(HEADINGS.map(Cell::from).into()).chain(self.entries.iter().map(row)), ',', is_formula)

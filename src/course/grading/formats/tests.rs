@@ -1,8 +1,6 @@
 use super::*;
 use crate::assignments;
-use crate::grading::gradebook::Class;
-use crate::grading::lateness::LateRule;
-use crate::grading::marks::{Outcome, Part};
+use crate::grading::gradebook::{Class, LateRule, Outcome, Part};
 use crate::grading::roster::{Roster, deadline};
 
 /// A submission whose name and output contain the markup of every format.

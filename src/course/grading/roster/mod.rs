@@ -1,16 +1,13 @@
 //! The list of a course's students, as a university exports it.
 
-mod headings;
 mod moment;
 mod table;
 
 pub use moment::Moment;
 
-use headings::{Column, Columns};
 use moment::{FORM, Order};
-use table::{Row, decoded, rows};
+use table::{Column, Columns, Row, decoded, missing_headings, rows};
 
-/// A student in a roster.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Student {
     /// The full name.
@@ -29,7 +26,6 @@ pub struct Student {
     keys: Vec<String>,
 }
 
-/// The students of a course.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Roster {
     /// The students, in the order of the file.
@@ -44,7 +40,7 @@ impl Roster {
     /// Reads a roster. Returns the reason if it cannot be read without guessing.
     pub fn read(bytes: &[u8]) -> Result<Roster, String> {
         let (text, is_windows) = decoded(bytes)?;
-        // The separator with which the headings make most sense.
+        // Choose the separator that yields the most known headings.
         let readings = [',', ';', '\t'].map(|separator| (separator, rows(&text, separator)));
         let mut mistake = None;
         let mut best: Option<(Columns, Vec<Row>, char)> = None;
@@ -59,7 +55,7 @@ impl Roster {
                 Err(why) => mistake = mistake.or(Some(why)),
             }
         }
-        let (columns, rows, separator) = best.ok_or_else(|| mistake.unwrap_or_else(headings::missing))?;
+        let (columns, rows, separator) = best.ok_or_else(|| mistake.unwrap_or_else(missing_headings))?;
         let mut roster = Roster { has_semicolons: separator == ';', ..Roster::default() };
         if is_windows {
             roster.notes.push("read as Windows-1252; if names look wrong, save the file as UTF-8".to_owned());
@@ -82,11 +78,11 @@ impl Roster {
         const HELP: &str = "Add a column \"folder\" that has the folder of each student.";
         let mut found: Vec<Option<usize>> = vec![None; self.students.len()];
         let names = names(folders);
-        for (place, _) in folders.iter().enumerate() {
-            for student in self.owners(place, &folders[place], &names).map_err(|why| format!("{why}\n{HELP}"))? {
-                if let Some(other) = found[student].replace(place) {
+        for (index, _) in folders.iter().enumerate() {
+            for student in self.owners(index, &folders[index], &names).map_err(|why| format!("{why}\n{HELP}"))? {
+                if let Some(other) = found[student].replace(index) {
                     let line = self.students[student].line;
-                    let (one, other) = (&folders[other], &folders[place]);
+                    let (one, other) = (&folders[other], &folders[index]);
                     return Err(format!("line {line}: this student has two folders, {one:?} and {other:?}\n{HELP}"));
                 }
             }
@@ -96,10 +92,10 @@ impl Roster {
 
     /// Returns the students to whom a folder belongs, given the `names` of all folders. Several students can name the same folder, if they worked
     /// together.
-    fn owners(&self, place: usize, folder: &str, names: &[Vec<String>]) -> Result<Vec<usize>, String> {
+    fn owners(&self, index: usize, folder: &str, names: &[Vec<String>]) -> Result<Vec<usize>, String> {
         let is_in = |names: &Vec<String>, student: &Student| names.contains(&student.folder.to_lowercase());
         let all = || self.students.iter().enumerate();
-        let named = all().filter(|(_, student)| is_in(&names[place], student));
+        let named = all().filter(|(_, student)| is_in(&names[index], student));
         let named: Vec<usize> = named.map(|(student, _)| student).collect();
         if !named.is_empty() {
             return Ok(named);
@@ -107,7 +103,7 @@ impl Roster {
         // A student who names another folder does not have this one.
         let others = all().filter(|(_, student)| !names.iter().any(|names| is_in(names, student)));
         let others: Vec<(usize, &Student)> = others.collect();
-        for name in &names[place] {
+        for name in &names[index] {
             let fits = others.iter().filter(|(_, student)| student.keys.contains(name));
             let fits: Vec<usize> = fits.map(|(student, _)| *student).collect();
             if let [first, second, ..] = fits[..] {
@@ -205,7 +201,7 @@ fn names(folders: &[String]) -> Vec<Vec<String>> {
     let is_shared = |start: &str| folders.len() > 1 && folders.iter().all(|folder| folder.starts_with(start));
     let names = |folder: &String| {
         let mut names = vec![folder.clone()];
-        let ends = folder.match_indices('-').map(|(place, _)| place + 1);
+        let ends = folder.match_indices('-').map(|(index, _)| index + 1);
         names.extend(ends.take_while(|&end| is_shared(&folder[..end])).map(|end| folder[end..].to_owned()));
         // Moodle calls a folder `Ada Lovelace_123_assignsubmission_file`, and the student "Participant 123".
         if let Some((name, number)) =

@@ -4,7 +4,6 @@ use regex::Regex;
 use std::sync::LazyLock;
 use std::time::UNIX_EPOCH;
 
-/// A point in time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Moment {
     /// Seconds since 1970, on the clock that the text refers to, or in UTC if the text names a time zone.

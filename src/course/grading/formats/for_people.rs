@@ -1,0 +1,128 @@
+//! Grades for people: text for a terminal, and Markdown for code hosting sites or for one student alone.
+
+use super::earned;
+use crate::grading::gradebook::{Entry, Gradebook, Outcome, Part};
+use crate::grading::oral_exam::Question;
+use pessimist_trace::{escape_markdown, markdown_block, shown, width};
+use std::fmt::Write;
+
+impl Gradebook<'_> {
+    /// Formats the grades for a terminal.
+    pub fn as_text(&self) -> String {
+        let wide = self.entries.iter().map(|entry| width(&shown(entry.name()))).max().unwrap_or(0).max(10);
+        let mut text = format!("Assignment {}: {}\n\n", self.assignment.number, self.assignment.title);
+        self.entries.iter().for_each(|entry| self.entry_as_text(entry, wide, &mut text));
+        text
+    }
+
+    fn entry_as_text(&self, entry: &Entry, wide: usize, text: &mut String) {
+        let (assignment, marked) = (self.assignment, &entry.marked);
+        let (points, of) = (self.points(entry), marked.max_points(assignment));
+        let passed = marked.outcomes.iter().filter(|outcome| **outcome == Outcome::Passed).count();
+        let tests = assignment.exam.len();
+        let name = shown(entry.name());
+        let student = entry.student.as_ref().filter(|_| entry.is_submitted);
+        let student = student.map_or(String::new(), |student| format!("   {} {}", student.name, student.number));
+        let gap = wide - width(&name);
+        let head = format!("{name}{:gap$}  {points:>3} of {of}   {passed} of {tests} tests{}", "", shown(&student));
+        let _ = writeln!(text, "{}", head.trim_end());
+        // Submissions can print control characters, which terminals interpret as commands.
+        let mut line = |line: String| writeln!(text, "{}", format!("{:<wide$}  {}", "", shown(&line)).trim_end());
+        // Nobody needs a list of all tests for a submission that does not exist.
+        let failed = marked.each(assignment).filter(|(_, state, _)| entry.is_submitted && *state != "passed");
+        for (test, state, found) in failed {
+            let _ = line(format!("  {:>3}  {}: {state}", -i64::from(test.points), test.name));
+            let _ = found.lines().next().map_or(Ok(()), |first| line(format!("       {first}")));
+        }
+        if let Some(late) = self.lateness(entry) {
+            let _ = line(format!("  {:>3}  {late}", -i64::from(self.lost(entry))));
+        }
+        for Part { name, points, of, said } in marked.parts.iter().filter(|_| entry.is_submitted) {
+            let _ = line(format!("  {points:>3} of {of} for {name}: {said}"));
+        }
+        let remarks = self.remarks(entry);
+        for note in marked.notes.iter().map(String::as_str).chain(remarks) {
+            for (index, part) in note.lines().enumerate() {
+                let _ = line(format!("  {}  {part}", if index == 0 { "note" } else { "    " }));
+            }
+        }
+        for (index, Question { asked, answer }) in marked.questions.iter().enumerate() {
+            let _ = line(format!("  question {}", index + 1));
+            let _ = asked.iter().try_for_each(|asked| line(format!("    {asked}")));
+            let _ = line("  answer".to_owned());
+            let _ = answer.iter().try_for_each(|answer| line(format!("    {answer}")));
+        }
+    }
+
+    /// Formats the grades as tables and findings in Markdown.
+    pub fn as_markdown(&self) -> String {
+        let mut text = format!(
+            "# Assignment {}: {}\n\n| submission | points |{}\n|---|---|{}\n",
+            self.assignment.number,
+            self.assignment.title,
+            if self.has_roster { " student |" } else { "" },
+            if self.has_roster { "---|" } else { "" },
+        );
+        for entry in &self.entries {
+            let (name, of) = (escape_markdown(&entry.marked.name), entry.marked.max_points(self.assignment));
+            let _ = write!(text, "| {name} | {} of {of} |", self.points(entry));
+            if self.has_roster {
+                let student = entry.student.as_ref().map(|student| format!("{} {}", student.name, student.number));
+                let _ = write!(text, " {} |", escape_markdown(student.unwrap_or_default().trim()));
+            }
+            text += "\n";
+        }
+        for entry in &self.entries {
+            let _ = write!(text, "\n## {}\n", escape_markdown(entry.name()));
+            self.grade(entry, &mut text);
+            for remark in self.remarks(entry) {
+                let _ = write!(text, "\n- {remark}\n");
+            }
+            for (index, Question { asked, answer }) in entry.marked.questions.iter().enumerate() {
+                let (asked, answer) = (markdown_block(&asked.join("\n")), markdown_block(&answer.join("\n")));
+                let _ = write!(text, "\n\n### Question {}\n\n{asked}", index + 1);
+                let _ = write!(text, "\nAnswer, for the examiner:\n\n{answer}");
+            }
+        }
+        text
+    }
+
+    /// Adds everything about a grade that its student can see: points, notes and findings.
+    fn grade(&self, entry: &Entry, text: &mut String) {
+        let marked = &entry.marked;
+        *text += "\n| test | points |\n|---|---|\n";
+        for (test, state, _) in marked.each(self.assignment) {
+            let _ = writeln!(text, "| {} | {} of {} |", escape_markdown(test.name), earned(test, state), test.points);
+        }
+        for Part { name, points, of, said } in &marked.parts {
+            let _ = writeln!(text, "| {name}: {} | {points} of {of} |", escape_markdown(said));
+        }
+        if let Some(late) = self.lateness(entry) {
+            let _ = writeln!(text, "| {late} | {} |", -i64::from(self.lost(entry)));
+        }
+        for note in &marked.notes {
+            let (first, rest) = note.split_once('\n').unwrap_or((note, ""));
+            let _ = write!(text, "\n- {}", escape_markdown(first));
+            // The other lines are the compiler's, which need their columns.
+            if !rest.is_empty() {
+                let _ = write!(text, "\n\n  {}", markdown_block(rest).trim_end().replace('\n', "\n  "));
+            }
+        }
+        for (test, state, found) in marked.each(self.assignment).filter(|(_, _, found)| !found.is_empty()) {
+            let (name, found) = (escape_markdown(test.name), markdown_block(found.trim_end()));
+            let _ = write!(text, "\n\n**{name}**: {state}\n\n{found}");
+        }
+    }
+
+    /// Formats the grade of one student as Markdown. It contains no name, nothing about other students, and no answers for the examiner.
+    pub fn feedback(&self, entry: &Entry) -> String {
+        let (points, of) = (self.points(entry), entry.marked.max_points(self.assignment));
+        let mut text = format!(
+            "# Assignment {}: {}\n\n{points} of {of} points\n",
+            self.assignment.number, self.assignment.title
+        );
+        self.grade(entry, &mut text);
+        let _ = writeln!(text);
+        text
+    }
+}

@@ -1,0 +1,111 @@
+//! Grades for programs: JSON, Gradescope's `results.json`, and JUnit XML for build servers.
+
+use super::earned;
+use crate::assignments::Test;
+use crate::grading::gradebook::{Entry, Gradebook, Part};
+use pessimist_trace::escape_xml;
+use serde_json::{Value, json};
+use std::fmt::Write;
+
+impl Gradebook<'_> {
+    /// Formats the grades as JSON. The fields `student` and `late` are there only with a roster and a deadline.
+    pub fn as_json(&self) -> Value {
+        json!({
+            "assignment": self.assignment.name,
+            "version": env!("CARGO_PKG_VERSION"),
+            "submissions": self.entries.iter().map(|entry| self.entry_as_json(entry)).collect::<Vec<_>>(),
+        })
+    }
+
+    fn entry_as_json(&self, entry: &Entry) -> Value {
+        let test = |(test, state, found): (&Test, &str, String)| json!({"test": test.name, "state": state, "points": earned(test, state), "of": test.points, "found": found});
+        let part = |part: &Part| json!({"part": part.name, "points": part.points, "of": part.of, "said": part.said});
+        let marked = &entry.marked;
+        let remarks = self.remarks(entry).into_iter().map(str::to_owned);
+        let mut value = json!({
+            "submission": marked.name,
+            "points": self.points(entry),
+            "of": marked.max_points(self.assignment),
+            "tests": marked.each(self.assignment).map(test).collect::<Vec<_>>(),
+            "parts": marked.parts.iter().map(part).collect::<Vec<_>>(),
+            "notes": marked.notes.iter().cloned().chain(remarks).collect::<Vec<_>>(),
+            "questions": marked.questions,
+        });
+        if let Some(student) = &entry.student {
+            value["student"] = json!({"name": student.name, "number": student.number, "login": student.login});
+        }
+        if self.late_rule.is_some() {
+            value["late"] = json!({
+                "submitted": entry.student.as_ref().map(|student| &student.submitted),
+                "days": entry.days_late,
+                "before": marked.points(self.assignment),
+                "lost": self.lost(entry),
+            });
+        }
+        value
+    }
+
+    /// Formats the grade of one submission as `results.json`. Students see the hidden tests when nobody can hand in any more, so they cannot
+    /// look for the hidden seeds.
+    ///
+    /// Format: <https://gradescope-autograders.readthedocs.io/en/latest/specs/>
+    pub fn as_gradescope(&self, entry: &Entry) -> Value {
+        let test = |(test, state, found): (&Test, &str, String)| {
+            let is_hidden = test.scenario.starts_with("hidden/");
+            json!({
+                "name": test.name,
+                "score": earned(test, state),
+                "max_score": test.points,
+                "output": if found.is_empty() && state != "passed" { state.to_owned() } else { found },
+                "visibility": if is_hidden { "after_due_date" } else { "visible" },
+            })
+        };
+        let part =
+            |part: &Part| json!({"name": part.name, "score": part.points, "max_score": part.of, "output": part.said});
+        let marked = &entry.marked;
+        let tests = marked.each(self.assignment).map(test).chain(marked.parts.iter().map(part));
+        let notes = self.lateness(entry).into_iter().chain(marked.notes.iter().cloned());
+        json!({
+            // This overrides the sum of the tests, which does not know about late days.
+            "score": self.points(entry),
+            "output": notes.collect::<Vec<_>>().join("\n\n"),
+            "output_format": "text",
+            "tests": tests.collect::<Vec<_>>(),
+        })
+    }
+
+    /// Formats the grades as JUnit XML. A test's class is the assignment and the submission, because many servers show neither the name of
+    /// a suite nor two tests with the same class and name.
+    pub fn as_junit(&self) -> String {
+        let mut text = String::from("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites>\n");
+        self.entries.iter().for_each(|entry| self.suite(entry, &mut text));
+        text + "</testsuites>\n"
+    }
+
+    fn suite(&self, entry: &Entry, text: &mut String) {
+        let (assignment, marked) = (self.assignment, &entry.marked);
+        let name = escape_xml(entry.name());
+        let failures = marked.each(assignment).filter(|(_, state, _)| *state != "passed").count();
+        let tests = assignment.exam.len();
+        let _ = writeln!(text, "  <testsuite name=\"{name}\" tests=\"{tests}\" failures=\"{failures}\">");
+        for (test, state, found) in marked.each(assignment) {
+            let class = format!("{}.{name}", assignment.name);
+            let head = format!("    <testcase classname=\"{class}\" name=\"{}\"", escape_xml(test.name));
+            let _ = match state {
+                "passed" => writeln!(text, "{head}/>"),
+                _ => writeln!(
+                    text,
+                    "{head}>\n      <failure message=\"{state}\">{}</failure>\n    </testcase>",
+                    escape_xml(&found)
+                ),
+            };
+        }
+        let parts =
+            marked.parts.iter().map(|part| format!("{}: {} of {}: {}", part.name, part.points, part.of, part.said));
+        let remarks = self.remarks(entry).into_iter().map(str::to_owned);
+        let said: Vec<String> =
+            parts.chain(self.lateness(entry)).chain(marked.notes.iter().cloned()).chain(remarks).collect();
+        let _ = writeln!(text, "    <system-out>{}</system-out>", escape_xml(&said.join("\n")));
+        *text += "  </testsuite>\n";
+    }
+}

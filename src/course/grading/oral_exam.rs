@@ -1,0 +1,184 @@
+//! Oral exam questions about a student's own run and code, with the answers for the examiner.
+//!
+//! A student who wrote or understood the code can answer them at a blackboard. They differ between students, because their protocols and
+//! seeds differ.
+
+use super::clean_build::{Built, Downloads, write};
+use super::exam::What;
+use super::gradebook::{Marked, Outcome};
+use super::grader::Grader;
+use super::inspection::statements;
+use super::sandbox::run;
+use crate::assignments::{Assignment, How};
+use crate::lab::Lab;
+use crate::lab::failures::is_turn;
+use pessimist_explain::CausalStep;
+use pessimist_explore::counterfactual::{Counterfactual, MessageWord};
+use pessimist_explore::diff::{History, NONE, Reader, compare};
+use pessimist_node::{EventId, NodeId};
+use pessimist_scenario::{RecordedRun, Scenario};
+use pessimist_trace::{Digest, EventKind, Lines, fact_words};
+use serde::{Deserialize, Serialize};
+use std::fs;
+use std::path::Path;
+use std::process::Command;
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Question {
+    pub asked: Vec<String>,
+    pub answer: Vec<String>,
+}
+
+/// Minimum number of steps that must lead to an event for a question about it.
+const STEPS: usize = 4;
+/// Maximum number of events in an answer about a changed run.
+const EVENTS_IN_ANSWER: usize = 6;
+
+/// Returns two questions about one run of a student's protocol: what led to an event, and what would happen if one message on the way were
+/// lost. Returns none if the protocol does too little.
+pub fn of_run(lab: &Lab, assignment: &Assignment, draw: u64) -> Vec<Question> {
+    let swept = assignment.exam.iter().filter(|test| matches!(test.how, How::Sweep(_)));
+    let files: Vec<&str> = swept.map(|test| test.scenario).filter(|file| file.starts_with("scenarios/")).collect();
+    let turns = (0..files.len()).map(|turn| files[(draw as usize + turn) % files.len()]);
+    turns.filter_map(|file| about_scenario(lab, file, draw)).next().unwrap_or_default()
+}
+
+fn about_scenario(lab: &Lab, file: &str, draw: u64) -> Option<Vec<Question>> {
+    let scenario = lab.load(file, Some(draw % 1000)).ok()?;
+    let (mut opened, history) = open(lab, &scenario)?;
+    let trace = opened.session.trace();
+    let turns: Vec<EventId> = trace.ids().filter(|id| trace.fact(*id).is_some() && is_turn(trace, *id)).collect();
+    let from = draw as usize % turns.len().max(1);
+    let (event, steps) = turns[from..].iter().chain(&turns[..from]).find_map(|event| {
+        let steps = opened.session.why(*event);
+        (steps.len() >= STEPS).then_some((*event, steps))
+    })?;
+    let trace = opened.session.trace();
+    let (time, words) = (trace.record(event).time(), fact_words(trace, event));
+    let run = format!("{file}, seed {}", scenario.plan.seed);
+    let why = Question {
+        asked: vec![
+            format!("In {run}, at {time} s: {words} ({event})."),
+            "What led to it? Go back to the first cause.".to_owned(),
+        ],
+        answer: steps.iter().map(describe_step).collect(),
+    };
+    // Choose the message whose loss has the largest effect.
+    let lost = steps.iter().filter_map(|step| if_lost(lab, &scenario, &opened, &history, event, step.event));
+    let lost = lost.max_by_key(|(mattered, _)| *mattered).map(|(_, question)| question);
+    Some([Some(why), lost].into_iter().flatten().collect())
+}
+
+fn describe_step(step: &CausalStep) -> String {
+    let note = step.note.as_ref().map_or(String::new(), |note| format!(" ({note})"));
+    format!("{}  {}{note}", step.event, step.words)
+}
+
+/// Loses a message that was delivered on the way to an event. Returns a question about the effect, with its rank: whether the event still
+/// happens, and how many other events change.
+fn if_lost(
+    lab: &Lab,
+    scenario: &Scenario,
+    opened: &RecordedRun,
+    history: &History,
+    event: EventId,
+    delivered: EventId,
+) -> Option<((bool, usize), Question)> {
+    let trace = opened.session.trace();
+    let record = trace.get(delivered).filter(|record| record.kind() == EventKind::Deliver)?;
+    let sent = record.cause()?;
+    let entry = Counterfactual::Message(MessageWord::Drop, sent).entry(trace).ok()?;
+    let (changed, other) = open(lab, &scenario.with_faults(&[entry]).ok()?)?;
+    let difference = compare(history, &other, EVENTS_IN_ANSWER);
+    let [before, after] = &difference.sides;
+    let changed = changed.session.trace();
+    let twin = before.twins[event.0 as usize];
+    let now = match twin {
+        NONE => "It does not happen.".to_owned(),
+        twin => format!("It still happens, at {} s.", changed.record(EventId(twin)).time()),
+    };
+    // The question already says that the message is lost.
+    let is_answer = |id: &EventId| ![EventKind::Fault, EventKind::Lost].contains(&changed.record(*id).kind());
+    let only = after.telling.iter().map(|id| EventId(*id)).filter(is_answer);
+    let only = only.map(|id| format!("{} s  {}", changed.record(id).time(), fact_words(changed, id)));
+    let name = |node: Option<NodeId>| node.map_or("?", |node| trace.cluster().name(node));
+    let (kind, from, to) = (trace.name(sent), name(trace.node(sent)), name(trace.peer(sent)));
+    let question = Question {
+        asked: vec![
+            format!("In the same run, {kind} from {from} to {to} ({sent}) is lost."),
+            format!("What happens to {event}, and what does your protocol do instead?"),
+        ],
+        answer: std::iter::once(now).chain(only).collect(),
+    };
+    Some(((twin == NONE, after.own_events()), question))
+}
+
+fn open(lab: &Lab, scenario: &Scenario) -> Option<(RecordedRun, History)> {
+    let reader = Reader::default();
+    let lines = Lines::Json(Digest::default(), Box::new(reader.clone()));
+    let opened = lab.prepare(scenario).ok()?.open(scenario.plan.seed, lines, &mut |_, _| true).ok()?;
+    Some((opened, reader.take()))
+}
+
+/// Maximum number of statements to remove while looking for one that matters.
+const STATEMENTS_TRIED: usize = 3;
+
+impl Grader<'_> {
+    /// Returns two questions about a run of the submission, and one about its code.
+    pub(super) fn questions(&self, submission: &Path, built: &Built, marked: &Marked) -> Vec<Question> {
+        let task = self.task(What::Viva, self.draw(&format!("questions to {}", marked.name)));
+        let ended = run(Command::new(&built.program).current_dir(&built.folder), &task.line(), self.patience);
+        let result = ended.ok().and_then(|ended| task.result(&ended.printed));
+        let mut questions: Vec<Question> =
+            result.and_then(|result| serde_json::from_value(result).ok()).unwrap_or_default();
+        questions.extend(self.about_code(submission, built, marked));
+        questions
+    }
+
+    /// Returns a question about the purpose of one of the student's statements. The answer comes from running the tests without it.
+    fn about_code(&self, submission: &Path, built: &Built, marked: &Marked) -> Option<Question> {
+        if !marked.outcomes.contains(&Outcome::Passed) {
+            return None;
+        }
+        let path = Path::new("src/lib.rs");
+        let text = fs::read_to_string(submission.join(path)).ok()?;
+        let statements = statements(&text);
+        let first = self.draw(&format!("statement of {}", marked.name)) as usize % statements.len().max(1);
+        let turns = statements[first..].iter().chain(&statements[..first]);
+        let mut nothing = None;
+        for lines in turns.take(STATEMENTS_TRIED) {
+            let without = text.lines().enumerate().filter(|(index, _)| !lines.contains(&(index + 1)));
+            let without: Vec<&str> = without.map(|(_, line)| line).collect();
+            write(&built.folder.join(path), &without.join("\n")).ok()?;
+            let Ok(program) = self.compile(&built.folder, &self.crate_name(&marked.name), Downloads::Forbidden)
+            else {
+                continue;
+            };
+            let changed = Built { folder: built.folder.clone(), program };
+            let was_passed = |test: &usize| marked.outcomes.get(*test) == Some(&Outcome::Passed);
+            let exam = self.assignment.exam;
+            let breaks = (0..exam.len()).filter(was_passed).find_map(|test| {
+                let (outcome, _) = self.take(&changed, test, self.patience);
+                let (state, found) = outcome.describe();
+                (outcome != Outcome::Passed).then_some((test, state, found))
+            });
+            let mut asked = vec![format!("Remove {}:{} from your code:", path.display(), lines.start())];
+            asked.extend(
+                text.lines().skip(lines.start() - 1).take(lines.end() - lines.start() + 1).map(str::to_owned),
+            );
+            asked.push("What is this for? Which promise breaks without it, and how?".to_owned());
+            match breaks {
+                Some((test, state, found)) => {
+                    let mut answer = vec![format!("\"{}\": {state}", exam[test].name)];
+                    answer.extend(found.lines().take_while(|line| !line.starts_with("NEXT")).map(str::to_owned));
+                    return Some(Question { asked, answer });
+                }
+                None => {
+                    let answer = vec!["All tests pass without it. Is it needed?".to_owned()];
+                    nothing.get_or_insert(Question { asked, answer });
+                }
+            }
+        }
+        nothing
+    }
+}
