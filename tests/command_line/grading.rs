@@ -12,11 +12,15 @@ fn read(path: &str) -> String {
     fs::read_to_string(root().join(path)).unwrap()
 }
 
+fn skeleton(assignment: &str) -> String {
+    pessimist::course::assignments::find(assignment).unwrap().skeleton.to_owned()
+}
+
 /// Returns the solution of an assignment with the planted mistake at this index.
 fn mutant(assignment: &str, index: usize) -> String {
     let [solution, mutants] =
         ["solution", "mutants"].map(|file| read(&format!("assignments/{assignment}/{file}.rs")));
-    let mutants = mutants.replace("super::solution", "crate::solution");
+    let mutants = read("assignments/mutation.rs") + &mutants.replace("super::solution", "crate::solution");
     let registry =
         format!("pub fn registry() -> pessimist::scenario::Registry {{ mutants::registries().remove({index}).1 }}");
     format!("mod solution {{\n{}\n}}\nmod mutants {{\n{}\n}}\n{registry}\n", inner(&solution), inner(&mutants))
@@ -27,7 +31,7 @@ const MUTANTS: usize = 5;
 
 /// Returns the submissions: the name of the folder and the source, which is usually a changed solution.
 fn submissions() -> Vec<(&'static str, String)> {
-    let (solution, skeleton) = (read("assignments/gossip/solution.rs"), read("assignments/gossip/skeleton.rs"));
+    let (solution, skeleton) = (read("assignments/gossip/solution.rs"), skeleton("gossip"));
     let on_message = |code: &str| solution.replacen(ON_MESSAGE, &format!("{code}{ON_MESSAGE}"), 1);
     vec![
         (
@@ -77,10 +81,9 @@ const LARGE: &str = "ntp";
 
 /// Returns a large class: solutions, planted mistakes and untouched starter crates, each with a constant of its own.
 fn large_class(size: usize) -> Vec<(String, String)> {
-    let [solution, skeleton] = ["solution", "skeleton"].map(|file| read(&format!("assignments/{LARGE}/{file}.rs")));
-    let mut kinds = vec![solution];
+    let mut kinds = vec![read(&format!("assignments/{LARGE}/solution.rs"))];
     kinds.extend((0..MUTANTS).map(|index| mutant(LARGE, index)));
-    kinds.push(skeleton);
+    kinds.push(skeleton(LARGE));
     let student = |number: usize| {
         let constant = format!("\n/// A constant of this student.\npub const STUDENT: usize = {number};\n");
         (format!("student-{number:03}"), kinds[number % kinds.len()].clone() + &constant)
