@@ -1,35 +1,15 @@
 //! Conditions in claims, followed through a run.
 
-use super::claim::{Invariant, Measure};
-use super::history::{History, Moment};
-use super::judge::Judge;
-use super::replicas::holdings;
-use super::verdict::Finding;
+use crate::claim::Invariant;
+use crate::history::{History, Moment};
+use crate::judge::Judge;
+use crate::measures::table::COUNTED;
+use crate::replicas::holdings;
+use crate::verdict::Finding;
 use pessimist_condition::{Condition, Followed, Names, Problem, Source, Step, Steps};
 use pessimist_node::{Cluster, Event, EventId, Fact, Node, NodeId, SimTime, What};
 use pessimist_trace::Instants;
 use std::sync::Arc;
-
-/// The measures that are counted during a run, so that a condition can use them at each moment.
-pub const COUNTED: &[Measure] = &[
-    Measure::Elections,
-    Measure::Leaders,
-    Measure::Terms,
-    Measure::Primaries,
-    Measure::LeaderlessMs,
-    Measure::Sent,
-    Measure::Delivered,
-    Measure::Lost,
-    Measure::Duplicated,
-    Measure::Invoked,
-    Measure::Returned,
-    Measure::TimedOut,
-    Measure::Committed,
-    Measure::Faults,
-    Measure::Crashes,
-    Measure::Siblings,
-    Measure::Events,
-];
 
 /// Parses a condition of a claim. Names of keys and labels are not checked.
 pub fn condition(text: &str, cluster: &Cluster) -> Result<Condition, Box<Problem>> {

@@ -1,6 +1,6 @@
 //! The history of a run, built from facts: operations, leaders, faults, counts. Claims and stories use it.
 
-use super::claim::{Measure, Since};
+use super::claim::Since;
 use super::event_set::EventSet;
 use pessimist_node::{
     Cluster, Datum, EventId, Fault, Log, NodeId, Op, Operation, OperationId, Outcome, SimSpan, SimTime, SortedMap,
@@ -100,11 +100,11 @@ pub struct FaultHistory {
 /// The history of a run, as far as facts show it.
 #[derive(Clone, Debug)]
 pub struct History {
-    operations: Log<OperationHistory>,
+    pub(super) operations: Log<OperationHistory>,
     /// The index in `operations` of each operation number; [`NOWHERE`] for numbers that never reached a client.
     place_of: Log<u32>,
     labels: SortedMap<Arc<str>, Vec<OperationId>>,
-    leaderships: Log<Leadership>,
+    pub(super) leaderships: Log<Leadership>,
     faults: Vec<FaultHistory>,
     /// For each node, the moments at which it booted (`true`) and crashed (`false`).
     uptimes: Vec<Vec<(Moment, bool)>>,
@@ -247,41 +247,8 @@ impl History {
         moments
     }
 
-    /// Returns a measure that is counted during the run, and 0 for others: [`Judge::count`](super::Judge::count) knows them
-    /// all.
-    pub fn count(&self, measure: Measure) -> u64 {
-        let counts = &self.counts;
-        match measure {
-            Measure::Elections => self.candidacies.len() as u64,
-            Measure::Leaders => self.leaderships.len() as u64,
-            Measure::Terms => self.terms.len() as u64,
-            Measure::Primaries => counts.primaries,
-            Measure::LeaderlessMs => self.leaderless(self.now.time).map(|gap| gap.0).sum::<u64>() / 1_000_000,
-            Measure::Sent => counts.sent,
-            Measure::Delivered => counts.delivered,
-            Measure::Lost => counts.lost,
-            Measure::Duplicated => counts.duplicated,
-            Measure::Invoked => self.operations.len() as u64,
-            Measure::Returned => counts.returned,
-            Measure::TimedOut => counts.timed_out,
-            Measure::Committed => self.committed,
-            Measure::Faults => counts.faults,
-            Measure::Crashes => counts.crashes,
-            Measure::Siblings => counts.siblings,
-            Measure::Events => counts.events,
-            Measure::StaleReads | Measure::FreshReads | Measure::LostWrites | Measure::ResurrectedWrites => 0,
-            Measure::AvailablePercent => 0,
-            Measure::WriteP50Ms | Measure::WriteP99Ms | Measure::ReadP50Ms | Measure::ReadP99Ms => 0,
-            Measure::InDoubtMs | Measure::HonestEditsLost => 0,
-            Measure::LongestLeaderlessMs => self.longest_leaderless(self.now.time).0 / 1_000_000,
-            Measure::UnknownPercent | Measure::LongestSilenceMs | Measure::WriteMaxMs | Measure::ReadMaxMs => 0,
-            Measure::MessagesPerOperation | Measure::BytesPerOperation | Measure::RequestsPerOperation => 0,
-            Measure::WritesAcknowledged | Measure::StaleReadsPercent => 0,
-        }
-    }
-
     /// Returns the periods during which no node led, in a run that ended at `end`. Some may have no length.
-    fn leaderless(&self, end: SimTime) -> impl Iterator<Item = SimSpan> {
+    pub(super) fn leaderless(&self, end: SimTime) -> impl Iterator<Item = SimSpan> {
         let ends =
             self.leaderships.iter().map(move |span| (span.from.time, span.until.map_or(end, |until| until.time)));
         ends.chain([(end, end)]).scan(SimTime::ZERO, |led_until, (from, until)| {

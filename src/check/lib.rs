@@ -4,7 +4,6 @@ pub mod claim;
 pub mod client_history;
 pub mod measures;
 
-mod checkers;
 mod conditions;
 mod copies;
 mod coverage;
@@ -12,12 +11,13 @@ mod empty_reads;
 mod event_set;
 mod history;
 mod judge;
+mod macros;
 pub mod model;
+mod property;
 pub mod recorded;
 mod released;
 mod replicas;
 mod requests;
-mod shapes;
 mod texts;
 pub mod transactions;
 mod verdict;
@@ -28,10 +28,11 @@ pub mod watch;
 mod tests;
 
 pub use claim::{Answer, Claim, Invariant, Measure, Property, Question, Since, State};
-pub use conditions::{COUNTED, condition};
+pub use conditions::condition;
 pub use coverage::{Coverage, Feature};
 pub use history::{Ending, FaultHistory, History, Leadership, Moment, OperationHistory};
 pub use judge::Judge;
+pub use measures::table::COUNTED;
 pub use measures::{Measures, Meter, Traffic};
 pub use released::{Promise, calls};
 pub use verdict::{Ruling, Verdict};
@@ -42,7 +43,7 @@ pub use violation::Violation;
 pub mod internal {
     pub use crate::client_history::counter::Counter;
     pub use crate::judge::mark_quiet;
+    pub use crate::macros::shapes;
     pub use crate::recorded::counter::read_counter;
-    pub use crate::shapes::shapes;
     pub use crate::verdict::evidence::unseen;
 }

@@ -30,7 +30,7 @@ pub use shown::Breach;
 pub(super) use shown::{KnownWrites, Shown};
 
 use super::history::{Ending, History, Moment, OperationHistory};
-use pessimist_node::{Op, SimTime};
+use pessimist_node::{EventId, Op, SimTime};
 use std::sync::Arc;
 
 /// One operation, as its client saw it.
@@ -64,6 +64,13 @@ pub struct Point {
 impl From<Moment> for Point {
     fn from(moment: Moment) -> Self {
         Point { place: moment.event.0, time: Some(moment.time) }
+    }
+}
+
+impl Point {
+    /// Converts a point in the history of a run to its event.
+    pub(crate) fn moment(self) -> Moment {
+        Moment { event: EventId(self.place), time: self.time.unwrap_or_default() }
     }
 }
 

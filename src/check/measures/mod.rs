@@ -25,6 +25,7 @@
 mod figures;
 mod interval;
 mod parts;
+pub(crate) mod table;
 mod traffic;
 
 #[cfg(test)]

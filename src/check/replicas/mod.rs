@@ -20,11 +20,11 @@ mod divergence;
 mod durable;
 pub mod holdings;
 
-use super::checkers::siblings::Storing;
 use super::claim::Property;
 use super::client_history::{self, Call, KnownWrites, Shown};
 use super::history::{Moment, OperationHistory};
 use super::judge::Judge;
+use super::judge::siblings::Storing;
 use super::violation::Violation;
 use pessimist_node::{Datum, EventId, Key, NodeId, SortedMap, SortedSet};
 

@@ -3,18 +3,16 @@
 mod answer;
 mod due;
 pub mod evidence;
-mod measured;
 mod outages;
 mod states;
-mod stores;
 
-use super::checkers::results;
 use super::claim::{Claim, Measure, Property};
 use super::history::{Ending, OperationHistory};
 use super::judge::Judge;
+use super::judge::consistency::Ordered;
 use super::measures::short;
+use super::measures::table::Unmeasured;
 use evidence::undeclared;
-use measured::Unmeasured;
 use pessimist_node::{Datum, EventId, FactKind, SimTime};
 
 /// The judge's verdict on a claim.
@@ -92,9 +90,6 @@ impl Finding {
     }
 }
 
-/// Maximum number of leaders that a verdict names; of more it prints some, and the total.
-const NAMED_LEADERS: usize = 4;
-
 impl Judge {
     /// Judges whether a claim is true of the run, which ended at `end`.
     ///
@@ -122,8 +117,8 @@ impl Judge {
 
     fn find(&self, claim: &Claim, end: SimTime) -> Finding {
         match claim {
-            Claim::Holds(promise) => self.find_promise(*promise),
-            Claim::Violated(promise) => self.find_promise(*promise).negated(),
+            Claim::Holds(promise) => self.find_property(*promise),
+            Claim::Violated(promise) => self.find_property(*promise).negated(),
             Claim::Eventually { that, after, within } => self.find_state(that, after.as_ref(), *within, end),
             Claim::Always(invariant) => self.find_always(invariant, end),
             Claim::Durable(label) => self.find_durable(label, end),
@@ -171,11 +166,12 @@ impl Judge {
 
     // Properties.
 
-    fn find_promise(&self, promise: Property) -> Finding {
-        if let Err(reason) = self.broken_to_clients(promise) {
-            return Finding::undecided(reason);
-        }
-        if let Some(violation) = self.violation(promise) {
+    fn find_property(&self, promise: Property) -> Finding {
+        let violation = match self.check(promise) {
+            Ok(violation) => violation,
+            Err(reason) => return Finding::undecided(reason),
+        };
+        if let Some(violation) = violation {
             let part = if violation.promise == promise { String::new() } else { format!("{}: ", violation.promise) };
             let about = violation.about.as_ref().map(|about| format!("{about}: ")).unwrap_or_default();
             // Such a write was acknowledged in this event, and is gone at the end.
@@ -188,57 +184,9 @@ impl Judge {
             return Finding::nothing(self.lacking(promise));
         }
         match self.consistency(promise) {
-            Some(results::Finding::Unknown(text)) => Finding::undecided(text.clone()),
-            Some(results::Finding::Kept(text)) => Finding::new(true, text.clone(), None),
-            _ => Finding::new(true, self.tell_kept(promise), None),
-        }
-    }
-
-    /// Describes in a few words why a property holds.
-    fn tell_kept(&self, promise: Property) -> String {
-        match promise {
-            Property::ElectionSafety => self.tell_leaders(),
-            Property::LeaderAppendOnly => "no leader changed or removed entries of its log".to_owned(),
-            Property::LogMatching => "logs that share an entry agree up to it".to_owned(),
-            Property::LeaderCompleteness => "every leader held all entries committed before".to_owned(),
-            Property::StateMachineSafety => {
-                let applied = self.raft.models.iter().map(|model| model.executed.last()).max().unwrap_or_default();
-                format!("all applied the same, up to entry {applied}")
-            }
-            Property::SinglePrimary => "never two leaders at once".to_owned(),
-            Property::AcksDurable => match self.history.acknowledged_writes().count() {
-                1 => "1 acknowledged write, not missing".to_owned(),
-                count => format!("{count} acknowledged writes, none missing"),
-            },
-            Property::RaftSafety => "all five promises of Raft".to_owned(),
-            Property::Agreement => match self.agreement.value() {
-                Some(value) => format!("all decisions are {value}"),
-                None => "no two decisions differ".to_owned(),
-            },
-            Property::CausalDelivery => "no message came before one that it may depend on".to_owned(),
-            Property::FifoDelivery => "each sender's messages came in order".to_owned(),
-            Property::TotalOrder => "all delivered in one order".to_owned(),
-            Property::ReliableDelivery => "each message that one delivered, all delivered".to_owned(),
-            Property::BroadcastValidity => "all broadcasts were delivered".to_owned(),
-            Property::Integrity => "each message delivered once, none invented".to_owned(),
-            Property::ClockCondition => "each cause has a smaller timestamp than its effect".to_owned(),
-            Property::StrongClockCondition => "timestamps separate cause and effect from concurrency".to_owned(),
-            Property::ConsistentCut => "no effect without its cause".to_owned(),
-            Property::MoneyConserved => format!("all {} accounted for", self.snapshot.deposited),
-            _ => self.tell_kept_to_clients(promise),
-        }
-    }
-
-    /// Lists the leaders: `one leader per term (n3 in 1, n5 in 2)`.
-    fn tell_leaders(&self) -> String {
-        let leaders = self.raft.groups.iter().flat_map(|group| &group.leaders);
-        let leaders: Vec<String> =
-            leaders.map(|(term, leader)| format!("{} in {term}", self.name(leader.node))).collect();
-        match leaders.len() {
-            count if count > NAMED_LEADERS => {
-                format!("one leader per term ({}, ... {count} in all)", leaders[..NAMED_LEADERS - 1].join(", "))
-            }
-            _ => format!("one leader per term ({})", leaders.join(", ")),
+            Some(Ordered::Unknown(text)) => Finding::undecided(text.clone()),
+            Some(Ordered::Kept(text)) => Finding::new(true, text.clone(), None),
+            _ => Finding::new(true, (promise.definition().kept)(self), None),
         }
     }
 

@@ -1,5 +1,5 @@
 //! The monitor for the properties of logs: *Leader Append-Only*, *Log Matching* and *Leader Completeness* (Raft, Figure 3). It
-//! has the same rules as [`raft`](super::super::checkers::raft), but stores only the data that the checked property needs.
+//! has the same rules as [`raft`](super::super::judge::raft), but stores only the data that the checked property needs.
 
 use super::super::claim::Property;
 use super::super::model::Chain;

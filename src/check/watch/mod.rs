@@ -13,9 +13,9 @@ mod logs;
 #[cfg(test)]
 mod tests;
 
-use super::checkers::isolation::level;
 use super::claim::{Property, State};
 use super::copies::{Copies, as_set};
+use super::property::Check;
 use super::texts::Texts;
 use super::transactions::Isolation;
 use effects::Effects;
@@ -194,9 +194,9 @@ impl Watch {
             Property::EffectOnce => Monitor::EffectOnce(Effects::default()),
             Property::Intent => Monitor::Intent(Box::default()),
             Property::StrongConvergence => Monitor::StrongConvergence(Copies::default()),
-            other => match level(*other) {
-                Some(level) => Monitor::Isolation(level, Box::default()),
-                None => panic!("a search does not judge {other}"),
+            other => match other.definition().check {
+                Check::Isolation(level) => Monitor::Isolation(level, Box::default()),
+                _ => panic!("a search does not judge {other}"),
             },
         };
         Watch { monitors: wanted.always.iter().map(monitor).collect(), wanted: Arc::new(wanted), achieved: 0 }

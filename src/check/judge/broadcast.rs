@@ -4,9 +4,9 @@
 //! one sender. When a node boots, its list of deliveries starts empty again. Properties of *correct* nodes are judged at the
 //! end of a run, for the nodes that never crashed.
 
-use super::results::Context;
 use crate::claim::Property;
 use crate::history::Moment;
+use crate::violation::Context;
 use crate::violation::Violation;
 use pessimist_node::{Cluster, Datum, EventId, NodeId, SortedMap, SortedSet};
 

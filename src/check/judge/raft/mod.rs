@@ -4,10 +4,10 @@ mod elections;
 mod logs;
 mod machine;
 
-use super::results::Context;
 use crate::claim::Property;
 use crate::history::{History, Moment};
 use crate::model::{Chain, Firsts, Model};
+use crate::violation::Context;
 use pessimist_node::{Cluster, EventId, NodeId, SortedMap};
 
 /// The logs and state machines of all nodes, as their facts show them, and the state of Raft's properties.

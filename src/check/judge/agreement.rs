@@ -1,7 +1,7 @@
 //! Consensus decisions: *Agreement* (Fischer, Lynch and Paterson, 1985).
 
-use super::results::Context;
 use crate::claim::Property;
+use crate::violation::Context;
 use crate::violation::Violation;
 use pessimist_node::{Datum, EventId, NodeId, SortedMap};
 use pessimist_trace::internal::bare;
@@ -42,8 +42,11 @@ impl Agreement {
         });
     }
 
-    /// Returns the first decision of a protocol that decides only one thing.
-    pub fn value(&self) -> Option<&Datum> {
-        self.first.get(&None).map(|first| &first.value)
+    /// Describes the decisions of a run in which they agree.
+    pub fn describe(&self) -> String {
+        match self.first.get(&None) {
+            Some(first) => format!("all decisions are {}", first.value),
+            None => "no two decisions differ".to_owned(),
+        }
     }
 }

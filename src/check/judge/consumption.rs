@@ -1,8 +1,8 @@
 //! Properties of logs that are worked through: *OffsetsInOrder* and *EffectOnce*.
 
-use super::results::Context;
 use crate::claim::Property;
 use crate::history::{Ending, History, Moment};
+use crate::violation::Context;
 use crate::violation::Violation;
 use pessimist_node::{Cluster, EventId, Key, NodeId, Op, OperationId, SortedMap};
 

@@ -1,31 +1,48 @@
-//! The judge: it watches a run, builds a model of each node from facts, and checks each fact against the properties that
-//! it can violate.
+//! The judge: it watches a run, and passes each fact to the checkers of the properties that the fact can violate.
+//!
+//! A checker has the state that its properties need. It gets the event and the history of the run in a [`Context`], and reports
+//! violations there. [`verdict`](crate::verdict) then turns the first violation of a property into the verdict on a claim.
 
-use super::checkers::agreement::Agreement;
-use super::checkers::authority::Authority;
-use super::checkers::broadcast::Broadcasts;
-use super::checkers::clocks::Causality;
-use super::checkers::consistency::Consistency;
-use super::checkers::consumption::Consumption;
-use super::checkers::doubt::Doubts;
-use super::checkers::exclusion::Locks;
-use super::checkers::intent::Intent;
-use super::checkers::raft::Raft;
-use super::checkers::results::{Context, Evidence, Finding, Violations};
-use super::checkers::siblings::Writes;
-use super::checkers::snapshot::Snapshot;
-use super::checkers::strong_convergence::StrongConvergence;
-use super::checkers::time::{Stamps, judge_clock_error};
-use super::claim::Property;
-use super::conditions::Conditions;
-use super::history::{History, Moment};
-use super::model::Model;
-use super::requests::Requests;
-use super::violation::Violation;
+pub mod agreement;
+pub mod authority;
+pub mod broadcast;
+pub mod clocks;
+pub mod consistency;
+pub mod consumption;
+pub mod doubt;
+pub mod exclusion;
+pub mod intent;
+pub mod raft;
+pub mod siblings;
+pub mod snapshot;
+pub mod strong_convergence;
+pub mod time;
+
+use crate::claim::Property;
+use crate::conditions::Conditions;
+use crate::history::{History, Moment};
+use crate::model::Model;
+use crate::property::Check;
+use crate::requests::Requests;
+use crate::violation::{Context, Evidence, Violation, Violations};
+use agreement::Agreement;
+use authority::Authority;
+use broadcast::Broadcasts;
+use clocks::Causality;
+use consistency::{Consistency, Ordered};
+use consumption::Consumption;
+use doubt::Doubts;
+use exclusion::Locks;
+use intent::Intent;
 use pessimist_node::{
     Cluster, Event, Fact, FactKind, Fault, LocalTime, Node, NodeId, OperationId, Sink, What, wire_size,
 };
+use raft::Raft;
+use siblings::Writes;
+use snapshot::Snapshot;
 use std::sync::Arc;
+use strong_convergence::StrongConvergence;
+use time::{Stamps, judge_clock_error};
 
 /// Watches a run and checks its properties after every event.
 ///
@@ -110,37 +127,22 @@ impl Judge {
     /// Returns the first violation of a property, or of its parts, so far; `None` if it holds or cannot be judged. A
     /// property of a whole run, such as [`Property::AcksDurable`], is judged as if the run ended now.
     pub fn violation(&self, promise: Property) -> Option<Violation> {
-        match promise {
-            Property::AcksDurable => return self.lost_acknowledgement(),
-            Property::BroadcastValidity | Property::ReliableDelivery | Property::UniformAgreement => {
-                return self.broadcasts.undelivered(&self.cluster, promise);
+        self.check(promise).ok().flatten()
+    }
+
+    /// Looks for the first violation as the property's row in the table says. An error says why the run cannot be judged.
+    pub(super) fn check(&self, promise: Property) -> Result<Option<Violation>, String> {
+        match promise.definition().check {
+            Check::Reported => {
+                let first = promise.parts().iter().filter_map(|part| self.violations.get(*part));
+                Ok(first.min_by_key(|violation| violation.event).or_else(|| self.unsettled(promise)).cloned())
             }
-            Property::ConsistentCut => return self.snapshot.inconsistent_cut(&self.cluster),
-            Property::MoneyConserved => return self.snapshot.missing_money(),
-            Property::Authorised | Property::SameVerdict | Property::NoBackdating => {
-                return self.authority.violation(promise, &self.history, &self.cluster);
-            }
-            Property::EffectOnce if self.violations.get(promise).is_none() => {
-                return self.consumption.missing_effect(&self.history, &self.cluster);
-            }
-            Property::Linearizable
-            | Property::SequentiallyConsistent
-            | Property::ReadCommitted
-            | Property::SnapshotIsolated
-            | Property::Serializable
-            | Property::StrictlySerializable => {
-                return match self.consistency(promise) {
-                    Some(Finding::Broken(violation)) => Some((**violation).clone()),
-                    _ => None,
-                };
-            }
-            _ => {}
+            Check::AtEnd(check) => check(self, promise),
+            Check::Order | Check::Isolation(_) => Ok(match self.consistency(promise) {
+                Some(Ordered::Broken(violation)) => Some((**violation).clone()),
+                _ => None,
+            }),
         }
-        if let Ok(Some(violation)) = self.broken_to_clients(promise) {
-            return Some(violation);
-        }
-        let first = promise.parts().iter().filter_map(|part| self.violations.get(*part));
-        first.min_by_key(|violation| violation.event).or_else(|| self.unsettled(promise)).cloned()
     }
 
     /// Returns the number of violations of a property so far; 0 for properties that are judged at the end of a run.
@@ -183,7 +185,7 @@ impl Judge {
     }
 
     /// Judges a consistency model or an isolation level as if the run ended now; `None` for other properties.
-    pub(super) fn consistency(&self, promise: Property) -> Option<&Finding> {
+    pub(super) fn consistency(&self, promise: Property) -> Option<&Ordered> {
         self.consistency.finding(promise, &self.history, &self.cluster)
     }
 
@@ -274,10 +276,7 @@ impl Judge {
                 self.stamps.returned(operation);
             }
             Fact::TimedOut { operation } => self.history.timed_out(at, operation),
-            // Entries that a snapshot replaces stay in the model, because the snapshot stands for them.
-            Fact::Compacted { .. } => {}
             Fact::Note(ref text) => self.history.notes.push((at, text.clone())),
-            Fact::Asked { .. } | Fact::AskedForPreVotes { .. } | Fact::VoteRefused { .. } => {}
             Fact::Inserted { ref text, ref letters, after } => {
                 self.intent.inserted(&mut context, text, letters, after);
             }
@@ -317,6 +316,8 @@ impl Judge {
             Fact::Released { .. } => self.locks.released(node, None),
             Fact::Unlocked { ref key, .. } => self.locks.released(node, Some(key)),
             Fact::ClockEstimated { time, error } => judge_clock_error(&mut context, time, error),
+            // This includes `Compacted`: entries that a snapshot replaces stay in the model, because the snapshot stands for them.
+            _ => {}
         }
     }
 }

@@ -1,9 +1,9 @@
 //! *Intent*: in a text that several people edit, each letter stays where its author typed it. [`texts`](crate::texts) says what exactly is
 //! judged.
 
-use super::results::Context;
 use crate::claim::Property;
 use crate::texts::{Misplaced, Texts, Typed};
+use crate::violation::Context;
 use crate::violation::Violation;
 use pessimist_node::internal::quoted;
 use pessimist_node::{EventId, SortedMap};

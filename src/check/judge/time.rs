@@ -2,8 +2,8 @@
 //!
 //! The judge knows the true time and each node's clock reading. Nodes do not know how far the two are apart.
 
-use super::results::Context;
 use crate::claim::Property;
+use crate::violation::Context;
 use crate::violation::Violation;
 use pessimist_node::{EventId, LocalSpan, LocalTime, OperationId, SortedMap, Stamp};
 

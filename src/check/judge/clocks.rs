@@ -5,8 +5,8 @@
 //! event. It starts with the first timestamp or the first recorded state, because a causal path between two of these
 //! contains nothing earlier.
 
-use super::results::Context;
 use crate::claim::Property;
+use crate::violation::Context;
 use crate::violation::Violation;
 use pessimist_node::{Event, EventId, Node, NodeId, SortedMap, Stamp, What};
 

@@ -27,9 +27,9 @@
 //! "Still there" means on some node. Example: two writes overlap, and a third begins while the dropped one is still on a
 //! replica that has not received the other. Then the third has overwritten both.
 
-use super::results::Context;
 use crate::claim::Property;
 use crate::history::{Ending, History, Moment, OperationHistory};
+use crate::violation::Context;
 use crate::violation::Violation;
 use pessimist_node::{Cluster, Datum, Key, Log, NodeId, Op, OperationId, SortedMap, SortedSet};
 use std::sync::Arc;

@@ -3,11 +3,11 @@
 //! A node has the changes that it declares to show or to hide, and the content that it declares to store. One handler declares several of
 //! these facts, one after the other, so its node is compared with the others only when the handler has ended.
 
-use super::results::{Evidence, Violations};
 use crate::claim::Property;
 use crate::copies::{Copies, as_set};
 use crate::history::Moment;
 use crate::violation::Violation;
+use crate::violation::{Evidence, Violations};
 use pessimist_node::{Cluster, Datum, Event, EventId, Fact, Node, NodeId, What, digest};
 use pessimist_trace::internal::side_by_side;
 use std::sync::{Arc, OnceLock};

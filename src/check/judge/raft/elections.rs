@@ -1,9 +1,9 @@
 //! Properties of elections: *Election Safety* (Raft, Figure 3; §5.2) and *Single Primary*.
 
-use super::super::results::Context;
 use super::{Elected, Raft, Vote};
 use crate::claim::Property;
 use crate::history::{History, Moment};
+use crate::violation::Context;
 use crate::violation::Violation;
 use pessimist_node::{Cluster, EventId, NodeId};
 
@@ -130,4 +130,22 @@ fn double_votes(votes: &[Vote], one: NodeId, other: NodeId) -> Vec<(Vote, Vote)>
         Some(if vote.event < second.event { (*vote, second) } else { (second, *vote) })
     });
     pairs.collect()
+}
+
+/// Maximum number of leaders that a verdict names; of more it prints some, and the total.
+const NAMED_LEADERS: usize = 4;
+
+impl Raft {
+    /// Lists the leaders: `one leader per term (n3 in 1, n5 in 2)`.
+    pub fn describe_leaders(&self, cluster: &Cluster) -> String {
+        let leaders = self.groups.iter().flat_map(|group| &group.leaders);
+        let leaders: Vec<String> =
+            leaders.map(|(term, leader)| format!("{} in {term}", cluster.name(leader.node))).collect();
+        match leaders.len() {
+            count if count > NAMED_LEADERS => {
+                format!("one leader per term ({}, ... {count} in all)", leaders[..NAMED_LEADERS - 1].join(", "))
+            }
+            _ => format!("one leader per term ({})", leaders.join(", ")),
+        }
+    }
 }

@@ -1,9 +1,9 @@
 //! Properties of logs: *Leader Append-Only*, *Log Matching* and *Leader Completeness* (Raft, Figure 3).
 
-use super::super::results::Context;
 use super::{Commit, Elected, Raft};
 use crate::claim::Property;
 use crate::model::{Chain, Executed, First};
+use crate::violation::Context;
 use crate::violation::Violation;
 use pessimist_node::{Cluster, EventId, NodeId, OperationId};
 use pessimist_trace::internal::Room;

@@ -1,13 +1,18 @@
 //! The property of state machines: *State Machine Safety* (Raft, Figure 3; §5.4.3).
 
-use super::super::results::Context;
 use super::Raft;
 use crate::claim::Property;
 use crate::model::First;
+use crate::violation::Context;
 use crate::violation::Violation;
 use pessimist_node::{NodeId, OperationId};
 
 impl Raft {
+    /// Returns the highest index that any node has applied.
+    pub fn last_applied(&self) -> u64 {
+        self.models.iter().map(|model| model.executed.last()).max().unwrap_or_default()
+    }
+
     pub fn applied(&mut self, context: &mut Context, index: u64, entry: u64, operation: Option<OperationId>) {
         let Context { at, node, cluster, .. } = *context;
         self.judge_order(context, index);

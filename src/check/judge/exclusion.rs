@@ -7,9 +7,9 @@
 //! the write, it is the last one from before the write began. A resource has seen a token as soon as it applies a write with
 //! that token.
 
-use super::results::Context;
 use crate::claim::Property;
 use crate::history::{Ending, OperationHistory};
+use crate::violation::Context;
 use crate::violation::Violation;
 use pessimist_node::{EventId, Key, NodeId, OperationId, SortedMap};
 

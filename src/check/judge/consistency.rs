@@ -1,0 +1,228 @@
+//! Consistency models, isolation levels and session guarantees: judged at the end of a run, from the calls of clients.
+
+use crate::claim::Property;
+use crate::client_history::{
+    Breach, Budget, Call, Judgement, KnownWrites, Meaning, Places, Shown, Undecided, linearizable, of_run, pages,
+    sessions,
+};
+use crate::empty_reads::{normalize_calls, normalize_transactions};
+use crate::history::History;
+use crate::judge::Judge;
+use crate::property::Check;
+use crate::transactions;
+use crate::transactions::{Anomaly, Doubt, Isolation, Outcome, Transaction, Verdict, story};
+use crate::violation::Violation;
+use pessimist_node::{Cluster, EventId};
+use std::sync::OnceLock;
+
+/// Maximum number of states to try before the verdict is "undecided". Our choice: some seconds, far more than a scenario
+/// needs.
+const STATES: u64 = 1_000_000;
+
+/// The result of the search for an order that explains the calls or transactions.
+#[derive(Clone, Debug)]
+pub enum Ordered {
+    /// The property holds, with the reason.
+    Kept(String),
+    Broken(Box<Violation>),
+    /// The search could not decide, with the reason.
+    Unknown(String),
+}
+
+/// Cached results for the run up to its last event, because verdicts and pages ask more than once.
+#[derive(Clone, Debug, Default)]
+pub struct Consistency {
+    linearizable: OnceLock<Ordered>,
+    sequential: OnceLock<Ordered>,
+    /// One for each level.
+    isolation: [OnceLock<Ordered>; 4],
+}
+
+impl Consistency {
+    /// Clears the cache, because the run goes on.
+    #[inline]
+    pub fn forget(&mut self) {
+        let is_cached = |result: &OnceLock<Ordered>| result.get().is_some();
+        if is_cached(&self.linearizable) || is_cached(&self.sequential) || self.isolation.iter().any(is_cached) {
+            *self = Consistency::default();
+        }
+    }
+
+    /// Judges one of these properties as if the run ended now; `None` for other properties.
+    pub fn finding(&self, promise: Property, history: &History, cluster: &Cluster) -> Option<&Ordered> {
+        let linearizable = || self.linearizable.get_or_init(|| judge_linearizable(history, cluster));
+        match promise {
+            Property::Linearizable => Some(linearizable()),
+            // If each key has an order that respects real time, these orders combine to one for all keys.
+            Property::SequentiallyConsistent => Some(self.sequential.get_or_init(|| match linearizable() {
+                Ordered::Kept(text) => Ordered::Kept(text.clone()),
+                _ => judge_sequential(history, cluster),
+            })),
+            _ => {
+                let Check::Isolation(level) = promise.definition().check else { return None };
+                Some(self.isolation[level as usize].get_or_init(|| judge_isolation(promise, level, history, cluster)))
+            }
+        }
+    }
+}
+
+fn judge_linearizable(history: &History, cluster: &Cluster) -> Ordered {
+    let calls = normalize_calls(of_run(history, cluster));
+    let mut budget = Budget { states: STATES, go_on: &mut || true };
+    match linearizable(&calls, Meaning::RUN, &mut budget) {
+        Judgement::Explained { calls: 0, .. } => Ordered::Kept("no client learned anything".to_owned()),
+        Judgement::Explained { calls, keys: 1 } => Ordered::Kept(format!("one order explains all {calls} calls")),
+        Judgement::Explained { calls, keys } => {
+            Ordered::Kept(format!("one order per key explains all {calls} calls ({keys} keys)"))
+        }
+        Judgement::Undecided { states, .. } => Ordered::Unknown(format!("undecided after {states} states")),
+        Judgement::Unexplained(conflict) => {
+            let told = pages::of_conflict(&calls, &conflict, Meaning::RUN, Places::Events);
+            broken(cluster, Property::Linearizable, &calls, &conflict.shown, told)
+        }
+    }
+}
+
+fn judge_sequential(history: &History, cluster: &Cluster) -> Ordered {
+    let calls = normalize_calls(of_run(history, cluster));
+    let mut budget = Budget { states: STATES, go_on: &mut || true };
+    match crate::client_history::sequential(&calls, Meaning::RUN, &mut budget) {
+        Ok(None) => Ordered::Kept("one order explains all calls, but not in real time".to_owned()),
+        Err(Undecided) => Ordered::Unknown(format!("undecided after {STATES} states")),
+        Ok(Some(disorder)) => {
+            let told = pages::of_disorder(&calls, &disorder, Meaning::RUN, Places::Events);
+            broken(cluster, Property::SequentiallyConsistent, &calls, &disorder.shown, told)
+        }
+    }
+}
+
+/// Creates the violation that these calls prove.
+fn broken(
+    cluster: &Cluster,
+    promise: Property,
+    calls: &[Call],
+    shown: &[usize],
+    told: pages::Explanation,
+) -> Ordered {
+    let shown: Vec<&Call> = shown.iter().map(|place| &calls[*place]).collect();
+    let end = |call: &&&Call| call.certain_end().map(|end| end.place).unwrap_or(call.invoked.place);
+    let last = shown.iter().max_by_key(end).expect("a conflict has calls");
+    let at = last.certain_end().unwrap_or(last.invoked).moment();
+    let node = cluster.ids().find(|id| cluster.name(*id) == &*last.client).or(cluster.ids().next());
+    let node = node.expect("a cluster has nodes");
+    let events = shown.iter().flat_map(|call| [Some(call.invoked), call.certain_end()]).flatten();
+    let violation = Violation::new(promise, at, node, told.headline)
+        .saw(told.hence)
+        .blame(events.map(|point| EventId(point.place)).collect::<Vec<_>>())
+        .draw(told.about, told.lines);
+    Ordered::Broken(Box::new(violation))
+}
+
+fn judge_isolation(promise: Property, level: Isolation, history: &History, cluster: &Cluster) -> Ordered {
+    let transactions = normalize_transactions(transactions::of_run(history, cluster));
+    match transactions::Judge::new(&transactions).verdict(level, &mut || true) {
+        Verdict::Holds => {
+            let committed = transactions.iter().filter(|it| it.outcome == Outcome::Committed).count();
+            Ordered::Kept(format!("{committed} committed, and {}", describe_level(level)))
+        }
+        Verdict::Undecided(doubt) => Ordered::Unknown(describe_doubt(&doubt)),
+        Verdict::Broken(anomaly) => {
+            Ordered::Broken(Box::new(anomaly_violation(promise, &transactions, &anomaly, cluster)))
+        }
+    }
+}
+
+fn describe_doubt(doubt: &Doubt) -> String {
+    match doubt {
+        Doubt::Ambiguous { key, value, .. } => {
+            format!(
+                "undecided: two transactions wrote {key}={value}, so nobody knows which one was read; Fresh or Minus(Fresh) writes a new number each time"
+            )
+        }
+        Doubt::Mixed { key } => format!("undecided: {key} is both written and appended to"),
+        Doubt::Stopped => "undecided: the reads do not show the order of the writes".to_owned(),
+    }
+}
+
+const fn describe_level(level: Isolation) -> &'static str {
+    match level {
+        Isolation::ReadCommitted => "none read what was not committed",
+        Isolation::SnapshotIsolation => "each read from one snapshot",
+        Isolation::Serializable => "one order explains them",
+        Isolation::StrictSerializable => "one order explains them, also in real time",
+    }
+}
+
+/// Creates the violation that an anomaly proves.
+fn anomaly_violation(
+    promise: Property,
+    transactions: &[Transaction],
+    anomaly: &Anomaly,
+    cluster: &Cluster,
+) -> Violation {
+    let involved: Vec<&Transaction> = anomaly.transactions().into_iter().map(|index| &transactions[index]).collect();
+    let end = |it: &&&Transaction| it.certain_end().unwrap_or(it.invoked).place;
+    let last = involved.iter().max_by_key(end).expect("an anomaly has transactions");
+    let at = last.certain_end().unwrap_or(last.invoked).moment();
+    let node = cluster.find(&last.client).expect("a transaction has a client of the cluster");
+    let events = involved.iter().flat_map(|it| [Some(it.invoked), it.certain_end()]).flatten();
+    let story = story::of(transactions, anomaly, Places::Events);
+    Violation::new(promise, at, node, story.headline)
+        .blame(events.map(|point| EventId(point.place)).collect::<Vec<_>>())
+        .draw(None, story.lines)
+}
+
+/// Looks for a breach of a guarantee. An error says why the calls cannot be judged.
+type CallCheck = fn(&[Call]) -> Result<Option<Breach>, String>;
+
+impl Judge {
+    /// Checks a guarantee as if the run ended now, by the calls of clients alone.
+    pub(crate) fn check_calls(&self, promise: Property, check: CallCheck) -> Result<Option<Violation>, String> {
+        let calls = self.calls();
+        Ok(check(&calls)?.map(|breach| self.violation_of(promise, &calls, breach)))
+    }
+
+    /// Checks a guarantee about the order of writes by the calls of clients, and then by the values that replicas store.
+    pub(crate) fn check_order_of_writes(
+        &self,
+        promise: Property,
+        check: CallCheck,
+    ) -> Result<Option<Violation>, String> {
+        match self.check_calls(promise, check)? {
+            None => self.early_write(promise, &self.calls()),
+            violation => Ok(violation),
+        }
+    }
+
+    /// Counts the calls that a session guarantee applies to: those whose client had already written, or read, something.
+    pub(crate) fn count_session_calls(&self, promise: Property) -> u64 {
+        let calls = self.calls();
+        let is_of_reads = matches!(promise, Property::ReadYourWrites | Property::MonotonicReads);
+        if !is_of_reads && !self.knows_stores() && !sessions::show_lists(&calls) {
+            return 0;
+        }
+        let Ok(shown) = Shown::new(&calls) else { return 0 };
+        let known = KnownWrites::new(&shown, is_of_reads);
+        let is_about = |call: usize| match promise {
+            Property::ReadYourWrites => shown.reading(call).is_some() && !known.own(call).is_empty(),
+            Property::MonotonicReads => shown.reading(call).is_some() && !known.seen(call).is_empty(),
+            Property::MonotonicWrites => shown.is_write(call) && !known.own(call).is_empty(),
+            _ => shown.is_write(call) && !known.seen(call).is_empty(),
+        };
+        (0..calls.len()).filter(|call| is_about(*call)).count() as u64
+    }
+
+    /// Turns a breach that calls prove into a violation, at the event that reveals it.
+    fn violation_of(&self, promise: Property, calls: &[Call], breach: Breach) -> Violation {
+        let shows = &calls[breach.shows];
+        let node = self.cluster.find(&shows.client).expect("a client is a node of the run");
+        let mut violation =
+            Violation::new(promise, shows.ended.unwrap_or(shows.invoked).moment(), node, breach.headline);
+        for (line, at) in breach.seen {
+            let event = at.map(|at| format!(" ({})", at.moment().event)).unwrap_or_default();
+            violation = violation.saw(format!("{line}{event}")).blame(at.map(|at| at.moment().event));
+        }
+        let others = breach.others.iter().map(|call| calls[*call].ended.unwrap_or(calls[*call].invoked));
+        violation.blame(others.map(|at| at.moment().event))
+    }
+}
