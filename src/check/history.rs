@@ -36,6 +36,13 @@ pub enum Ending {
 }
 
 impl Ending {
+    pub(crate) fn from_outcome(outcome: &Outcome) -> Self {
+        match outcome {
+            Outcome::Ok(value) => Ending::Ok(value.clone()),
+            Outcome::Failed => Ending::Failed,
+        }
+    }
+
     /// Returns the outcome in one word. A client that still waits does not know the outcome either.
     pub const fn word(&self) -> &'static str {
         match self {
@@ -320,14 +327,7 @@ impl History {
 
     pub(super) fn returned(&mut self, at: Moment, id: OperationId, outcome: &Outcome) {
         self.counts.returned += 1;
-        self.end(
-            at,
-            id,
-            match outcome {
-                Outcome::Ok(value) => Ending::Ok(value.clone()),
-                Outcome::Failed => Ending::Failed,
-            },
-        );
+        self.end(at, id, Ending::from_outcome(outcome));
     }
 
     pub(super) fn timed_out(&mut self, at: Moment, id: OperationId) {

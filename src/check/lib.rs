@@ -5,7 +5,6 @@ pub mod client_history;
 pub mod measures;
 
 mod conditions;
-mod copies;
 mod coverage;
 mod empty_reads;
 mod event_set;
@@ -18,7 +17,6 @@ pub mod recorded;
 mod released;
 mod replicas;
 mod requests;
-mod texts;
 pub mod transactions;
 mod verdict;
 mod violation;

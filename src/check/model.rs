@@ -140,13 +140,34 @@ pub fn mix(number: u64) -> u64 {
     number ^ number >> 33
 }
 
+/// How far a state machine has executed its log.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+pub(crate) struct Progress {
+    /// The index of the last executed entry; 0 before the first.
+    pub last: u64,
+    /// The highest index ever executed, even if the log was truncated afterwards.
+    highest: u64,
+}
+
+impl Progress {
+    pub fn after(index: u64) -> Self {
+        Progress { last: index, highest: index }
+    }
+
+    /// Returns whether an entry at this index is the next in order.
+    pub fn is_next(self, index: u64) -> bool {
+        index == self.last + 1 || index == self.highest + 1
+    }
+
+    pub fn advance(&mut self, index: u64) {
+        *self = Progress { last: index, highest: self.highest.max(index) };
+    }
+}
+
 /// The entries that a state machine has executed since it started, or since the snapshot from which it started.
 #[derive(Clone, Debug, Default)]
 pub struct Executed {
-    /// The index of the last executed entry; 0 before the first.
-    last: u64,
-    /// The highest index ever executed, even if the log was truncated afterwards.
-    highest: u64,
+    progress: Progress,
     /// The operations in order; [`NO_OPERATION`] for an entry without one.
     operations: Log<u32>,
     /// The number of operations, and the sum of their digests: equal for two nodes that executed the same operations.
@@ -160,23 +181,22 @@ const NO_OPERATION: u32 = u32::MAX;
 impl Executed {
     /// Creates a record of which only the last index is known.
     pub fn after(index: u64) -> Self {
-        Executed { last: index, highest: index, ..Executed::default() }
+        Executed { progress: Progress::after(index), ..Executed::default() }
     }
 
     /// Returns the index of the last executed entry.
     pub fn last(&self) -> u64 {
-        self.last
+        self.progress.last
     }
 
     /// Returns whether an entry at this index is the next in order.
     pub fn is_next(&self, index: u64) -> bool {
-        index == self.last + 1 || index == self.highest + 1
+        self.progress.is_next(index)
     }
 
     /// Executes an entry.
     pub fn push(&mut self, index: u64, operation: Option<OperationId>) {
-        self.last = index;
-        self.highest = self.highest.max(index);
+        self.progress.advance(index);
         self.operations.push(operation.map_or(NO_OPERATION, |id| id.0));
         if let Some(id) = operation {
             self.sum = (self.sum.0 + 1, self.sum.1.wrapping_add(mix(u64::from(id.0) + 1)));
@@ -185,14 +205,14 @@ impl Executed {
 
     /// Undoes the execution of all entries from an index on; returns their operations.
     pub fn cut_back(&mut self, index: u64) -> Vec<OperationId> {
-        let dropped = (self.last + 1).saturating_sub(index).min(self.operations.len() as u64) as usize;
+        let dropped = (self.last() + 1).saturating_sub(index).min(self.operations.len() as u64) as usize;
         let kept = self.operations.len() - dropped;
         let gone: Vec<OperationId> = self.from(kept).collect();
         for id in &gone {
             self.sum = (self.sum.0 - 1, self.sum.1.wrapping_sub(mix(u64::from(id.0) + 1)));
         }
         self.operations.truncate(kept);
-        self.last = self.last.min(index.saturating_sub(1));
+        self.progress.last = self.last().min(index.saturating_sub(1));
         gone
     }
 
@@ -200,7 +220,7 @@ impl Executed {
     pub fn up_to(&self, index: u64) -> Executed {
         let mut snapshot = self.clone();
         snapshot.cut_back(index + 1);
-        snapshot.highest = snapshot.last;
+        snapshot.progress = Progress::after(snapshot.last());
         snapshot
     }
 
@@ -234,6 +254,7 @@ pub struct Model {
     /// The last index that it knows to be committed.
     pub committed: u64,
     /// The term that it leads, and the moment at which it became leader.
+    #[deprecated(note = "the judge leaves it empty; `History::leaderships` has the leaders")]
     pub leads: Option<(u64, Moment)>,
     /// Whether the node is running.
     pub runs: bool,

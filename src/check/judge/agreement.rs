@@ -1,51 +1,99 @@
-//! Consensus decisions: *Agreement* (Fischer, Lynch and Paterson, 1985).
+//! *Agreement* (Fischer, Lynch and Paterson, 1985): no two decisions differ, whether of two nodes or of one node that decides again.
+//!
+//! Three of Raft's properties have the same rule. Nodes must agree on the leader of a term, on the log up to an entry, and on the entry
+//! that they apply at an index.
 
 use crate::claim::Property;
-use crate::violation::Context;
-use crate::violation::Violation;
-use pessimist_node::{Datum, EventId, NodeId, SortedMap};
+use crate::model::{First, Firsts};
+use crate::violation::{Context, Violation};
+use pessimist_node::{Datum, EventId, Fact, NodeId, SortedMap};
 use pessimist_trace::internal::bare;
+use serde::Serialize;
 
-/// Checks *Agreement*: no two decisions differ, whether of two nodes or of one node that decides again.
-#[derive(Clone, Debug, Default)]
-pub struct Agreement {
-    /// The first decision on each subject. [`Fact::Decided`](pessimist_node::Fact::Decided) has none.
-    first: SortedMap<Option<Datum>, Decision>,
-}
+/// A store of the first value for each subject. Equality is transitive, so it is enough to compare each later value with the first.
+pub trait FirstValues<K, V: PartialEq, W> {
+    fn first(&self, subject: &K) -> Option<(V, W)>;
 
-/// The first decision on a subject.
-#[derive(Clone, Debug)]
-struct Decision {
-    node: NodeId,
-    event: EventId,
-    value: Datum,
-}
+    fn record(&mut self, subject: K, value: V, witness: W);
 
-impl Agreement {
-    /// Compares a decision with the first one on the same subject.
-    pub fn decided(&mut self, context: &mut Context, about: Option<&Datum>, value: &Datum) {
-        let Context { at, node, cluster, .. } = *context;
-        let Some(first) = self.first.get(&about.cloned()) else {
-            self.first.insert(about.cloned(), Decision { node, event: at.event, value: value.clone() });
-            return;
+    /// Records a value if it is the first for its subject. Returns the first one if this one differs from it.
+    fn conflict(&mut self, subject: K, value: V, witness: W) -> Option<(V, W)> {
+        let Some(first) = self.first(&subject) else {
+            self.record(subject, value, witness);
+            return None;
         };
-        if first.value == *value {
-            return;
-        }
+        (first.0 != value).then_some(first)
+    }
+}
+
+impl<K: Ord, V: Clone + PartialEq, W: Clone> FirstValues<K, V, W> for SortedMap<K, (V, W)> {
+    fn first(&self, subject: &K) -> Option<(V, W)> {
+        self.get(subject).cloned()
+    }
+
+    fn record(&mut self, subject: K, value: V, witness: W) {
+        self.insert(subject, (value, witness));
+    }
+}
+
+/// The store for the long logs of runs, which checkpoints share. A subject is an index and a term.
+impl FirstValues<(u64, u64), u64, First> for Firsts {
+    fn first(&self, &(index, term): &(u64, u64)) -> Option<(u64, First)> {
+        self.get(index, term).map(|first| (first.digest, first))
+    }
+
+    fn record(&mut self, (index, term): (u64, u64), digest: u64, first: First) {
+        self.insert(index, term, First { digest, ..first });
+    }
+}
+
+/// The first decision on each subject. [`Fact::Decided`] has no subject.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+pub struct Agreement<W>(SortedMap<Option<Datum>, (Datum, W)>);
+
+/// A decision that differs from the first one on its subject.
+pub struct Disagreement<'a, W> {
+    about: Option<&'a Datum>,
+    value: &'a Datum,
+    first: (Datum, W),
+}
+
+impl<W> Default for Agreement<W> {
+    fn default() -> Self {
+        Agreement(SortedMap::new())
+    }
+}
+
+impl<W: Clone> Agreement<W> {
+    pub fn observe<'a>(&mut self, fact: &'a Fact, witness: W) -> Option<Disagreement<'a, W>> {
+        let (about, value) = match fact {
+            Fact::Decided { value } => (None, value),
+            Fact::Settled { about, value } => (Some(about), value),
+            _ => return None,
+        };
+        let first = self.0.conflict(about.cloned(), value.clone(), witness)?;
+        Some(Disagreement { about, value, first })
+    }
+}
+
+impl Agreement<(NodeId, EventId)> {
+    pub fn check(&mut self, context: &mut Context, fact: &Fact) {
+        let Context { at, node, cluster, .. } = *context;
+        let Some(Disagreement { about, value, first }) = self.observe(fact, (node, at.event)) else { return };
         context.violations.report(Property::Agreement, || {
-            let (one, other) = (cluster.name(first.node), cluster.name(node));
+            let (decided, (decider, event)) = first;
             let on = about.map(|about| format!(" on {}", bare(about))).unwrap_or_default();
             Violation::new(Property::Agreement, at, node, format!("two decisions{on} that differ"))
-                .saw(format!("{one} decides {} in {}", first.value, first.event))
-                .saw(format!("{other} decides {value} in {}", at.event))
-                .blame([first.event])
+                .saw(format!("{} decides {decided} in {event}", cluster.name(decider)))
+                .saw(format!("{} decides {value} in {}", cluster.name(node), at.event))
+                .blame([event])
         });
     }
 
     /// Describes the decisions of a run in which they agree.
     pub fn describe(&self) -> String {
-        match self.first.get(&None) {
-            Some(first) => format!("all decisions are {}", first.value),
+        match self.0.get(&None) {
+            Some((value, _)) => format!("all decisions are {value}"),
             None => "no two decisions differ".to_owned(),
         }
     }

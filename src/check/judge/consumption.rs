@@ -1,24 +1,54 @@
 //! Properties of logs that are worked through: *OffsetsInOrder* and *EffectOnce*.
 
 use crate::claim::Property;
-use crate::history::{Ending, History, Moment};
-use crate::violation::Context;
-use crate::violation::Violation;
-use pessimist_node::{Cluster, EventId, Key, NodeId, Op, OperationId, SortedMap};
+use crate::history::{Ending, History};
+use crate::violation::{Context, Violation};
+use pessimist_node::{Cluster, EventId, Key, Op, OperationId, SortedMap};
+use serde::Serialize;
 
 /// How far each log was consumed, and the effects that operations have had.
-#[derive(Clone, Debug, Default)]
-pub struct Consumption {
-    /// The last consumed record of each log, with the event.
-    last: SortedMap<Key, (u64, EventId)>,
-    effects: SortedMap<OperationId, (Moment, NodeId)>,
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+pub struct Consumption<W> {
+    /// The offset of the last consumed record of each log.
+    last: SortedMap<Key, (u64, W)>,
+    /// The first effect of each operation.
+    effects: SortedMap<OperationId, W>,
 }
 
-impl Consumption {
+impl<W> Default for Consumption<W> {
+    fn default() -> Self {
+        Consumption { last: SortedMap::new(), effects: SortedMap::new() }
+    }
+}
+
+impl<W: Copy> Consumption<W> {
+    /// Records that a record is consumed; returns the previous one of its log.
+    pub fn record_offset(&mut self, log: &Key, offset: u64, witness: W) -> Option<(u64, W)> {
+        self.last.insert(log.clone(), (offset, witness))
+    }
+
+    /// Records an effect. Returns the first one if the operation has its effect again.
+    pub fn record_effect(&mut self, operation: OperationId, witness: W) -> Option<W> {
+        let first = self.effects.get(&operation).copied();
+        self.effects.entry(operation).or_insert(witness);
+        first
+    }
+
+    pub fn has_effect(&self, operation: OperationId) -> bool {
+        self.effects.contains_key(&operation)
+    }
+
+    /// Returns whether the consumers of a log have gone on to a later record than this one.
+    pub fn has_passed(&self, log: &Key, offset: u64) -> bool {
+        self.last.get(log).is_some_and(|(last, _)| *last > offset)
+    }
+}
+
+impl Consumption<EventId> {
     /// Checks *OffsetsInOrder*: all consumers of a log together take each record once and in order.
     pub fn consumed(&mut self, context: &mut Context, log: &Key, offset: u64) {
         let Context { at, node, cluster, .. } = *context;
-        let before = self.last.insert(log.clone(), (offset, at.event));
+        let before = self.record_offset(log, offset, at.event);
         if offset == before.map_or(0, |(last, _)| last + 1) {
             return;
         }
@@ -41,22 +71,14 @@ impl Consumption {
     /// Checks the first half of *EffectOnce*: no operation has its effect twice.
     pub fn effect(&mut self, context: &mut Context, operation: OperationId) {
         let Context { at, node, cluster, .. } = *context;
-        let Some((first, _)) = self.effects.get(&operation).copied() else {
-            self.effects.insert(operation, (at, node));
-            return;
-        };
+        let Some(first) = self.record_effect(operation, at.event) else { return };
         let history = &*context.history;
         context.violations.report(Property::EffectOnce, || {
             let headline = format!("{} has its effect twice", history.tell_operation(cluster, Some(operation)));
             Violation::new(Property::EffectOnce, at, node, headline)
-                .saw(format!("first in {}, again in {}", first.event, at.event))
-                .blame([first.event])
+                .saw(format!("first in {first}, again in {}", at.event))
+                .blame([first])
         });
-    }
-
-    /// Returns whether an operation has had its effect.
-    pub fn has_effect(&self, operation: OperationId) -> bool {
-        self.effects.contains_key(&operation)
     }
 
     /// Checks the second half of *EffectOnce*, as if the run ended now: every acknowledged write has had its effect.
@@ -67,7 +89,7 @@ impl Consumption {
         // If there is a log, the records in it ask for effects. Other requests, for example to rebuild a view, have none.
         let asks = |op: &Op| !op.is_read() && (self.last.is_empty() || !matches!(op, Op::Do(..)));
         let mut acknowledged = history.operations().filter(|it| asks(&it.op) && matches!(it.ending, Ending::Ok(_)));
-        let missing = acknowledged.find(|operation| !self.effects.contains_key(&operation.id))?;
+        let missing = acknowledged.find(|operation| !self.has_effect(operation.id))?;
         let ended = missing.ended.unwrap_or(missing.invoked);
         let what = history.tell_operation(cluster, Some(missing.id));
         let headline = format!("{what} was acknowledged and never has its effect");

@@ -9,14 +9,56 @@
 
 use crate::claim::Property;
 use crate::history::{Ending, OperationHistory};
-use crate::violation::Context;
-use crate::violation::Violation;
-use pessimist_node::{EventId, Key, NodeId, OperationId, SortedMap};
+use crate::violation::{Context, Violation};
+use pessimist_node::{EventId, Fact, Key, NodeId, OperationId, SortedMap};
+use serde::Serialize;
+
+/// The state machine of *MutualExclusion*: the nodes that hold each lock. The lock of [`Fact::Acquired`] has no name.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+pub struct Holders<W>(SortedMap<(Option<Key>, NodeId), W>);
+
+impl<W> Default for Holders<W> {
+    fn default() -> Self {
+        Holders(SortedMap::new())
+    }
+}
+
+impl<W> Holders<W> {
+    /// Records a fact. If the node acquires a lock that another node holds, returns the lock's name and that holder. `witness` gets the
+    /// token.
+    pub fn observe(
+        &mut self,
+        node: NodeId,
+        fact: &Fact,
+        witness: impl FnOnce(u64) -> W,
+    ) -> Option<(&Option<Key>, NodeId, &W)> {
+        let (key, token) = match fact {
+            Fact::Acquired { token } => (None, Some(*token)),
+            Fact::Locked { key, token } => (Some(key.clone()), Some(*token)),
+            Fact::Released { .. } => (None, None),
+            Fact::Unlocked { key, .. } => (Some(key.clone()), None),
+            _ => return None,
+        };
+        let Some(token) = token else {
+            self.0.remove(&(key, node));
+            return None;
+        };
+        self.0.insert((key.clone(), node), witness(token));
+        let rival = self.0.iter().find(|((held, holder), _)| *held == key && *holder != node);
+        rival.map(|((key, holder), witness)| (key, *holder, witness))
+    }
+
+    /// Releases the locks of a node that crashes or boots.
+    pub fn forget(&mut self, node: NodeId) {
+        self.0.retain(|(_, holder), _| *holder != node);
+    }
+}
 
 /// The nodes that hold the lock, the token of each write, and the tokens that resources have seen.
 #[derive(Clone, Debug, Default)]
 pub struct Locks {
-    holders: Vec<Holder>,
+    /// Each holder has its token, and the event in which it acquired the lock.
+    holders: Holders<(u64, EventId)>,
     /// The last token that each client acquired.
     last: SortedMap<NodeId, u64>,
     /// The first operation of each client since its last crash. It has forgotten earlier ones, so they get no new token.
@@ -27,16 +69,6 @@ pub struct Locks {
     heard: SortedMap<NodeId, (u64, OperationId, EventId)>,
 }
 
-/// A node that holds the lock.
-#[derive(Clone, Debug)]
-struct Holder {
-    node: NodeId,
-    /// The name of the lock. [`Fact::Acquired`](pessimist_node::Fact::Acquired) has none.
-    key: Option<Key>,
-    token: u64,
-    since: EventId,
-}
-
 impl Locks {
     /// Records that a client begins an operation, with the token that it has, if any.
     pub fn invoked(&mut self, client: NodeId, operation: OperationId) {
@@ -44,8 +76,8 @@ impl Locks {
         self.tokens.extend(self.last.get(&client).map(|token| (operation, *token)));
     }
 
-    /// Checks *MutualExclusion*: at most one node holds a lock.
-    pub fn acquired(&mut self, context: &mut Context, key: Option<&Key>, token: u64) {
+    /// Gives the token to the operations for which its client waits, and checks *MutualExclusion*: at most one node holds a lock.
+    pub fn acquired(&mut self, context: &mut Context, fact: &Fact, token: u64) {
         let Context { at, node, cluster, .. } = *context;
         let first = self.first.get(&node).copied();
         let is_waiting = |it: &&OperationHistory| {
@@ -54,28 +86,24 @@ impl Locks {
         let waiting = context.history.operations().filter(is_waiting).map(|it| (it.id, token));
         self.last.insert(node, token);
         self.tokens.extend(waiting);
-        self.released(node, key);
-        if let Some(first) = self.holders.iter().find(|holder| holder.key.as_ref() == key) {
-            context.violations.report(Property::MutualExclusion, || {
-                let (one, other) = (cluster.name(first.node), cluster.name(node));
-                let lock = key.map(|key| format!(" {key}")).unwrap_or_default();
-                Violation::new(Property::MutualExclusion, at, node, format!("two nodes hold the lock{lock}"))
-                    .saw(format!("{one} has held it since {}, token {}", first.since, first.token))
-                    .saw(format!("{other} has held it since {}, token {token}", at.event))
-                    .blame([first.since])
-            });
-        }
-        self.holders.push(Holder { node, key: key.cloned(), token, since: at.event });
+        let Some((key, holder, (held, since))) = self.holders.observe(node, fact, |token| (token, at.event)) else {
+            return;
+        };
+        context.violations.report(Property::MutualExclusion, || {
+            let lock = key.as_ref().map(|key| format!(" {key}")).unwrap_or_default();
+            Violation::new(Property::MutualExclusion, at, node, format!("two nodes hold the lock{lock}"))
+                .saw(format!("{} has held it since {since}, token {held}", cluster.name(holder)))
+                .saw(format!("{} has held it since {}, token {token}", cluster.name(node), at.event))
+                .blame([*since])
+        });
     }
 
-    /// Records that a node does not hold a lock any more, if it did.
-    pub fn released(&mut self, node: NodeId, key: Option<&Key>) {
-        self.holders.retain(|holder| holder.node != node || holder.key.as_ref() != key);
+    pub fn released(&mut self, context: &Context, fact: &Fact) {
+        self.holders.observe(context.node, fact, |token| (token, context.at.event));
     }
 
-    /// Records that a node holds no lock any more.
     pub fn crashed(&mut self, node: NodeId) {
-        self.holders.retain(|holder| holder.node != node);
+        self.holders.forget(node);
         self.first.remove(&node);
     }
 

@@ -1,12 +1,21 @@
-//! *Intent*: in a text that several people edit, each letter stays where its author typed it. [`texts`](crate::texts) says what exactly is
-//! judged.
+//! *Intent*: in a text that several people edit, each letter stays where its author typed it.
+//!
+//! Two things are judged, whenever a node shows a new letter:
+//!
+//! 1. A letter stands between the two letters that its author saw next to it, as long as the node shows them (Sun and others, *Achieving
+//!    convergence, causality preservation, and intention preservation in real-time cooperative editing systems*, 1998).
+//! 2. If a letter was typed directly next to another one, no third letter gets between them that was typed at the same time as both: its author
+//!    knew neither of the two, and the authors of the two did not know it. A letter that was typed directly *before* another one counts only
+//!    if both have the same letter on their left, because otherwise it may stay with that one instead. Maximally non-interleaving orders keep
+//!    this promise (Weidner and Kleppmann, *The Art of the Fugue*, 2023).
 
 use crate::claim::Property;
-use crate::texts::{Misplaced, Texts, Typed};
-use crate::violation::Context;
-use crate::violation::Violation;
+use crate::violation::{Context, Violation};
 use pessimist_node::internal::quoted;
-use pessimist_node::{EventId, SortedMap};
+use pessimist_node::{EventId, Fact, NodeId, SortedMap};
+use serde::Serialize;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 /// Checks *Intent* during a run.
 #[derive(Clone, Debug, Default)]
@@ -17,13 +26,15 @@ pub struct Intent {
 }
 
 impl Intent {
-    /// Records that a node shows new letters, and checks its text.
-    pub fn inserted(&mut self, context: &mut Context, text: &str, letters: &[u64], after: Option<u64>) {
+    /// Records a change of a node's text, and checks the text.
+    pub fn check(&mut self, context: &mut Context, fact: &Fact) {
         let Context { at, node, cluster, .. } = *context;
-        for letter in letters {
-            self.typed.entry(*letter).or_insert(at.event);
+        if let Fact::Inserted { letters, .. } = fact {
+            for letter in letters.iter() {
+                self.typed.entry(*letter).or_insert(at.event);
+            }
         }
-        let (is_from_elsewhere, misplaced) = self.texts.insert(node, text, letters, after);
+        let (is_from_elsewhere, misplaced) = self.texts.observe(node, fact);
         if is_from_elsewhere {
             context.evidence.judged(Property::Intent);
         }
@@ -56,5 +67,156 @@ impl Intent {
                 .saw(format!("{} shows {} in {}", cluster.name(node), quoted(&self.texts.read(node)), at.event))
                 .blame(letters.iter().filter_map(|letter| self.typed.get(letter).copied()))
         });
+    }
+}
+
+/// The state machine of *Intent*: the texts of all running nodes, and what the author of each letter saw.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+pub struct Texts {
+    /// The letters of each node in their order, each with whether it is shown.
+    shown: BTreeMap<NodeId, Vec<(u64, bool)>>,
+    typed: BTreeMap<u64, Typed>,
+}
+
+/// A letter at the moment when it was typed.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+pub struct Typed {
+    pub by: NodeId,
+    pub glyph: char,
+    /// All letters that were typed together with it, and its place among them.
+    run: (Arc<str>, usize),
+    /// The letter that its author saw before it.
+    left: Option<u64>,
+    /// The letter that its author saw after it.
+    right: Option<u64>,
+    /// Whether nothing may get between it and the letter after it.
+    joins_right: bool,
+    /// All letters that its author knew.
+    known: Arc<BTreeSet<u64>>,
+}
+
+/// The way in which a text differs from what an author meant.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Misplaced {
+    /// The first letter stands before the second, although its author typed it after that one.
+    Before(u64, u64),
+    /// The first letter stands after the second, although its author typed it before that one.
+    After(u64, u64),
+    /// The second letter stands between the first and the third, which were typed side by side.
+    Between(u64, u64, u64),
+}
+
+impl Typed {
+    /// Returns the letters that were typed together with it.
+    pub fn run(&self) -> &str {
+        &self.run.0
+    }
+
+    /// Returns whether it was typed together with the letter before it.
+    pub fn is_within(&self) -> bool {
+        self.run.1 > 0
+    }
+}
+
+impl Texts {
+    /// Forgets the text of a node that crashes or boots. A node that boots declares again what is on its disk.
+    pub fn forget(&mut self, node: NodeId) {
+        self.shown.remove(&node);
+    }
+
+    /// Returns a letter.
+    pub fn letter(&self, id: u64) -> Option<&Typed> {
+        self.typed.get(&id)
+    }
+
+    /// Returns the text that a node shows.
+    pub fn read(&self, node: NodeId) -> String {
+        let letters = self.shown.get(&node).into_iter().flatten().filter(|(_, is_shown)| *is_shown);
+        letters.map(|(id, _)| self.typed[id].glyph).collect()
+    }
+
+    /// Records a fact, with the result of [`insert`](Texts::insert) if it adds letters.
+    pub fn observe(&mut self, node: NodeId, fact: &Fact) -> (bool, Option<Misplaced>) {
+        match fact {
+            Fact::Inserted { text, letters, after } => return self.insert(node, text, letters, *after),
+            Fact::Erased { letters } => self.erase(node, letters),
+            _ => {}
+        }
+        (false, None)
+    }
+
+    pub fn erase(&mut self, node: NodeId, letters: &[u64]) {
+        let text = self.shown.entry(node).or_default();
+        text.iter_mut().filter(|(id, _)| letters.contains(id)).for_each(|(_, is_shown)| *is_shown = false);
+    }
+
+    /// Records that a node shows new letters. Returns whether somebody typed them elsewhere, and the first letter that is misplaced because of
+    /// them.
+    pub fn insert(
+        &mut self,
+        node: NodeId,
+        text: &str,
+        letters: &[u64],
+        after: Option<u64>,
+    ) -> (bool, Option<Misplaced>) {
+        let own = self.shown.entry(node).or_default();
+        let at = after.map_or(0, |after| own.iter().position(|(id, _)| *id == after).map_or(own.len(), |at| at + 1));
+        let is_new = letters.iter().any(|id| !self.typed.contains_key(id));
+        if is_new {
+            self.record(node, at, text, letters);
+        }
+        let own = self.shown.entry(node).or_default();
+        own.splice(at..at, letters.iter().map(|id| (*id, true)));
+        (!is_new, if is_new { None } else { self.misplaced(node) })
+    }
+
+    /// Records letters that a node's user types at a place of the node's list.
+    fn record(&mut self, by: NodeId, at: usize, text: &str, letters: &[u64]) {
+        let own = &self.shown[&by];
+        let known: Arc<BTreeSet<u64>> = Arc::new(own.iter().map(|(id, _)| *id).collect());
+        let is_shown = |letter: &&(u64, bool)| letter.1;
+        let first = own[..at].iter().rev().find(is_shown).map(|(id, _)| *id);
+        let right = own[at..].iter().find(is_shown).map(|(id, _)| *id);
+        // An erased letter between the two may have others next to it that this node does not know.
+        let is_next = own.get(at).map(|(id, _)| *id) == right;
+        let run: Arc<str> = text.into();
+        let joins_right = is_next && right.is_some_and(|right| self.typed[&right].left == first);
+        for (place, (id, glyph)) in letters.iter().zip(text.chars()).enumerate() {
+            let left = if place == 0 { first } else { Some(letters[place - 1]) };
+            let joins_right = joins_right && place + 1 == letters.len();
+            let run = (run.clone(), place);
+            self.typed.insert(*id, Typed { by, glyph, run, left, right, joins_right, known: known.clone() });
+        }
+    }
+
+    /// Returns the first letter on a node that is misplaced.
+    fn misplaced(&self, node: NodeId) -> Option<Misplaced> {
+        let shown: Vec<u64> = self.shown[&node].iter().filter(|(_, is_shown)| *is_shown).map(|(id, _)| *id).collect();
+        let places: BTreeMap<u64, usize> = shown.iter().enumerate().map(|(place, id)| (*id, place)).collect();
+        let misplaced = |place: usize, id: u64| {
+            let letter = &self.typed[&id];
+            let [left, right] = [letter.left, letter.right].map(|it| it.and_then(|it| Some((it, *places.get(&it)?))));
+            if let Some((left, _)) = left.filter(|(_, left)| *left > place) {
+                return Some(Misplaced::Before(id, left));
+            }
+            if let Some((right, _)) = right.filter(|(_, right)| *right < place) {
+                return Some(Misplaced::After(id, right));
+            }
+            let before = left.map(|(_, left)| (left, place));
+            let behind = right.filter(|_| letter.joins_right).map(|(_, right)| (place, right));
+            before.into_iter().chain(behind).find_map(|(from, to)| {
+                let ends = [shown[from], shown[to]];
+                let other =
+                    shown[from + 1..to].iter().find(|other| ends.iter().all(|end| self.unaware(**other, *end)));
+                other.map(|other| Misplaced::Between(ends[0], *other, ends[1]))
+            })
+        };
+        shown.iter().enumerate().find_map(|(place, id)| misplaced(place, *id))
+    }
+
+    /// Returns whether two letters have different authors, neither of whom knew the other's letter.
+    fn unaware(&self, one: u64, other: u64) -> bool {
+        let [first, second] = [one, other].map(|id| &self.typed[&id]);
+        first.by != second.by && !first.known.contains(&other) && !second.known.contains(&one)
     }
 }

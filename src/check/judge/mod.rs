@@ -2,6 +2,10 @@
 //!
 //! A checker has the state that its properties need. It gets the event and the history of the run in a [`Context`], and reports
 //! violations there. [`verdict`](crate::verdict) then turns the first violation of a property into the verdict on a claim.
+//!
+//! If a search can check a property too, the checker's rule is a state machine that the [`watch`](crate::watch) shares. Its parameter `W`
+//! is the *witness* that it stores with each value: in a run the event that explains a violation, and in a search `()`, because
+//! states that differ only in their past must be equal.
 
 pub mod agreement;
 pub mod authority;
@@ -35,7 +39,7 @@ use doubt::Doubts;
 use exclusion::Locks;
 use intent::Intent;
 use pessimist_node::{
-    Cluster, Event, Fact, FactKind, Fault, LocalTime, Node, NodeId, OperationId, Sink, What, wire_size,
+    Cluster, Event, EventId, Fact, FactKind, Fault, LocalTime, Node, NodeId, OperationId, Sink, What, wire_size,
 };
 use raft::Raft;
 use siblings::Writes;
@@ -53,7 +57,7 @@ pub struct Judge {
     pub(super) raft: Raft,
     pub(super) history: History,
     pub(super) violations: Violations,
-    pub(super) agreement: Agreement,
+    pub(super) agreement: Agreement<(NodeId, EventId)>,
     /// The timestamps of operations, for the properties of time.
     stamps: Stamps,
     locks: Locks,
@@ -63,7 +67,7 @@ pub struct Judge {
     pub(super) writes: Writes,
     consistency: Consistency,
     pub(super) doubts: Doubts,
-    pub(super) consumption: Consumption,
+    pub(super) consumption: Consumption<EventId>,
     intent: Intent,
     pub(super) strong_convergence: StrongConvergence,
     pub(super) authority: Authority,
@@ -250,9 +254,9 @@ impl Judge {
             evidence: &mut self.evidence,
         };
         match *fact {
-            Fact::BecameCandidate { term } => self.raft.became_candidate(&mut context, term),
-            Fact::BecameLeader { term } => self.raft.became_leader(&mut context, term),
-            Fact::BecameFollower { term } => self.raft.became_follower(&mut context, term),
+            Fact::BecameCandidate { term } | Fact::BecameLeader { term } | Fact::BecameFollower { term } => {
+                self.raft.changed_role(&mut context, fact, term);
+            }
             Fact::Voted { term, candidate } => self.raft.voted(&mut context, term, candidate),
             Fact::Appended { index, term, entry, operation } => {
                 self.raft.appended(&mut context, index, term, entry, operation);
@@ -277,10 +281,7 @@ impl Judge {
             }
             Fact::TimedOut { operation } => self.history.timed_out(at, operation),
             Fact::Note(ref text) => self.history.notes.push((at, text.clone())),
-            Fact::Inserted { ref text, ref letters, after } => {
-                self.intent.inserted(&mut context, text, letters, after);
-            }
-            Fact::Erased { ref letters } => self.intent.texts.erase(node, letters),
+            Fact::Inserted { .. } | Fact::Erased { .. } => self.intent.check(&mut context, fact),
             Fact::Changed { change, ref after, rights, operation, .. } => {
                 self.authority.changed((at, node), change, after, rights, operation);
             }
@@ -303,18 +304,16 @@ impl Judge {
             Fact::Deposited { amount } => self.snapshot.deposited += amount,
             Fact::Recorded { amount } => self.snapshot.recorded(at, node, amount, self.causality.cut(node)),
             Fact::ChannelRecorded { from, amount } => self.snapshot.channel_recorded(at, node, from, amount),
-            Fact::Decided { ref value } => self.agreement.decided(&mut context, None, value),
-            Fact::Settled { ref about, ref value } => {
-                self.agreement.decided(&mut context, Some(about), value);
+            Fact::Decided { .. } => self.agreement.check(&mut context, fact),
+            Fact::Settled { ref about, .. } => {
+                self.agreement.check(&mut context, fact);
                 self.doubts.settled(at, node, about);
             }
             Fact::Consumed { ref log, offset, .. } => self.consumption.consumed(&mut context, log, offset),
             Fact::Effect { operation } => self.consumption.effect(&mut context, operation),
             Fact::Prepared { ref about } => self.doubts.prepared(at, node, about),
-            Fact::Acquired { token } => self.locks.acquired(&mut context, None, token),
-            Fact::Locked { ref key, token } => self.locks.acquired(&mut context, Some(key), token),
-            Fact::Released { .. } => self.locks.released(node, None),
-            Fact::Unlocked { ref key, .. } => self.locks.released(node, Some(key)),
+            Fact::Acquired { token } | Fact::Locked { token, .. } => self.locks.acquired(&mut context, fact, token),
+            Fact::Released { .. } | Fact::Unlocked { .. } => self.locks.released(&context, fact),
             Fact::ClockEstimated { time, error } => judge_clock_error(&mut context, time, error),
             // This includes `Compacted`: entries that a snapshot replaces stay in the model, because the snapshot stands for them.
             _ => {}

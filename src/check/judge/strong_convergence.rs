@@ -4,12 +4,11 @@
 //! these facts, one after the other, so its node is compared with the others only when the handler has ended.
 
 use crate::claim::Property;
-use crate::copies::{Copies, as_set};
 use crate::history::Moment;
-use crate::violation::Violation;
-use crate::violation::{Evidence, Violations};
-use pessimist_node::{Cluster, Datum, Event, EventId, Fact, Node, NodeId, What, digest};
+use crate::violation::{Evidence, Violation, Violations};
+use pessimist_node::{Cluster, Datum, Event, EventId, Fact, Key, Node, NodeId, SortedMap, SortedSet, What, digest};
 use pessimist_trace::internal::side_by_side;
+use serde::Serialize;
 use std::sync::{Arc, OnceLock};
 
 /// Checks *StrongConvergence* during a run.
@@ -25,16 +24,8 @@ pub struct StrongConvergence {
 /// The values of a key on one node.
 #[derive(Clone, Debug)]
 struct Held {
-    /// The digest of the values as a set.
-    digest: u64,
     values: Arc<[Datum]>,
     since: EventId,
-}
-
-impl PartialEq for Held {
-    fn eq(&self, other: &Self) -> bool {
-        self.digest == other.digest
-    }
 }
 
 /// A handler that has declared something about its node's copy.
@@ -42,24 +33,18 @@ impl PartialEq for Held {
 struct Handler {
     node: NodeId,
     /// The event that it handles.
-    of: Option<EventId>,
+    cause: Option<EventId>,
     /// The moment of its last declaration.
     last: Moment,
 }
 
 impl StrongConvergence {
-    /// Records a fact. `of` is the event whose handler declares it.
-    pub fn declared(&mut self, at: Moment, node: NodeId, of: Option<EventId>, fact: &Fact) {
-        match fact {
-            Fact::Shown { change, .. } | Fact::Hidden { change, .. } => self.copies.add(node, *change),
-            Fact::Stored { key, values } => {
-                let held = |set| Held { digest: digest(&set), values: values.clone(), since: at.event };
-                self.copies.store(node, key, as_set(values).map(held));
-            }
-            _ => return,
+    /// Records a fact. `cause` is the event whose handler declares it.
+    pub fn declared(&mut self, at: Moment, node: NodeId, cause: Option<EventId>, fact: &Fact) {
+        if self.copies.observe(node, fact, |values| Held { values: values.clone(), since: at.event }) {
+            self.handler = Some(Handler { node, cause, last: at });
+            self.unsettled.take();
         }
-        self.handler = Some(Handler { node, of, last: at });
-        self.unsettled.take();
     }
 
     /// Forgets the copy of a node that crashes or boots.
@@ -71,7 +56,7 @@ impl StrongConvergence {
     #[inline]
     pub fn is_settled_by<N: Node>(&self, event: &Event<'_, N>) -> bool {
         self.handler.is_some_and(|handler| match event.what {
-            What::Fact(_) => (event.node, event.cause) != (Some(handler.node), handler.of),
+            What::Fact(_) => (event.node, event.cause) != (Some(handler.node), handler.cause),
             What::Send { .. } | What::Lost { .. } => false,
             _ => true,
         })
@@ -103,8 +88,7 @@ impl StrongConvergence {
     /// Returns the last handler, and a node with the same changes and other content.
     fn unequal(&self) -> Option<(Handler, NodeId)> {
         let handler = self.handler?;
-        let (other, _) = self.copies.same_changes(handler.node).find(|(_, is_equal)| !is_equal)?;
-        Some((handler, other))
+        Some((handler, self.copies.unequal_to(handler.node)?))
     }
 
     fn tell(&self, cluster: &Cluster, handler: Handler, other: NodeId) -> Violation {
@@ -125,4 +109,100 @@ impl StrongConvergence {
         let since = values.into_iter().flatten().map(|held| held.since);
         told.fold(violation, Violation::saw).blame(since)
     }
+}
+
+/// The state machine of *StrongConvergence*: the copies that all running nodes have of the shared data.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+pub struct Copies<W>(SortedMap<NodeId, Replica<W>>);
+
+/// The copy of one node.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+struct Replica<W> {
+    changes: SortedSet<u64>,
+    /// The keys that have values, each with the digest of its values as a set. `None` until the node declares what it stores.
+    content: Option<SortedMap<Key, (u64, W)>>,
+}
+
+impl<W> Default for Replica<W> {
+    fn default() -> Self {
+        Replica { changes: SortedSet::new(), content: None }
+    }
+}
+
+impl<W> Default for Copies<W> {
+    fn default() -> Self {
+        Copies(SortedMap::new())
+    }
+}
+
+impl<W> Copies<W> {
+    /// Forgets a copy, because its node crashes or boots. A node that boots declares again what is on its disk.
+    pub fn forget(&mut self, node: NodeId) {
+        self.0.remove(&node);
+    }
+
+    /// Records a fact; returns whether it is about the node's copy. A node has a change whether it shows it or not.
+    pub fn observe(&mut self, node: NodeId, fact: &Fact, witness: impl FnOnce(&Arc<[Datum]>) -> W) -> bool {
+        match fact {
+            Fact::Shown { change, .. } | Fact::Hidden { change, .. } => {
+                self.0.entry(node).or_default().changes.insert(*change);
+            }
+            Fact::Stored { key, values } => {
+                let content = self.0.entry(node).or_default().content.get_or_insert_default();
+                match as_set(values) {
+                    Some(set) => content.insert(key.clone(), (digest(&set), witness(values))),
+                    None => content.remove(key),
+                };
+            }
+            _ => return false,
+        }
+        true
+    }
+
+    /// Returns a node with the same changes as this one and other content. Call it between handlers.
+    pub fn unequal_to(&self, node: NodeId) -> Option<NodeId> {
+        self.same_changes(node).find(|other| !self.digests(node).eq(self.digests(*other)))
+    }
+
+    fn content(&self, node: NodeId) -> Option<&SortedMap<Key, (u64, W)>> {
+        self.0.get(&node)?.content.as_ref()
+    }
+
+    fn digests(&self, node: NodeId) -> impl Iterator<Item = (&Key, u64)> {
+        self.content(node).into_iter().flatten().map(|(key, (digest, _))| (key, *digest))
+    }
+
+    /// Iterates over the other nodes that have the same changes as this one. A copy without any change, or
+    /// whose node declares no content, is not compared.
+    fn same_changes(&self, node: NodeId) -> impl Iterator<Item = NodeId> {
+        let is_known = |copy: &&Replica<W>| copy.content.is_some() && !copy.changes.is_empty();
+        let own = self.0.get(&node).filter(is_known);
+        own.into_iter().flat_map(move |own| {
+            let others = self.0.iter().filter(move |(other, copy)| **other != node && is_known(copy));
+            others.filter(move |(_, copy)| copy.changes == own.changes).map(|(other, _)| *other)
+        })
+    }
+
+    /// Returns the number of changes that a node has.
+    fn count(&self, node: NodeId) -> usize {
+        self.0.get(&node).map_or(0, |copy| copy.changes.len())
+    }
+
+    /// Returns the first key for which two nodes store different values, with the witnesses of these values.
+    fn difference(&self, one: NodeId, other: NodeId) -> Option<(&Key, [Option<&W>; 2])> {
+        let contents = [one, other].map(|node| self.content(node));
+        let keys: SortedSet<&Key> = contents.into_iter().flatten().flat_map(SortedMap::keys).collect();
+        let stored = |key: &Key| contents.map(|content| content?.get(key));
+        let digests = |key: &Key| stored(key).map(|stored| stored.map(|(digest, _)| *digest));
+        let key = keys.into_iter().find(|key| matches!(digests(key), [one, other] if one != other))?;
+        Some((key, stored(key).map(|stored| stored.map(|(_, witness)| witness))))
+    }
+}
+
+/// Returns the values of a key as a set, or `None` if there is no value. An empty list is no value either.
+fn as_set(values: &[Datum]) -> Option<SortedSet<&Datum>> {
+    let is_value =
+        |value: &&Datum| !matches!(value, Datum::Absent) && !matches!(value, Datum::List(items) if items.is_empty());
+    let set: SortedSet<&Datum> = values.iter().filter(is_value).collect();
+    (!set.is_empty()).then_some(set)
 }

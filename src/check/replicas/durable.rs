@@ -67,16 +67,16 @@ impl Judge {
     /// Returns the survivor of each group that applies operations; none if no node declares what it applies.
     pub(crate) fn survivors(&self) -> Vec<Survivor<'_>> {
         let judge = self.at_rest();
-        let places = (0..judge.raft.groups.len()).filter(|place| judge.history.applies[*place]);
+        let places = (0..judge.cluster.groups().len()).filter(|place| judge.history.applies[*place]);
         places.filter_map(|place| judge.survivor(place)).collect()
     }
 
     fn survivor(&self, group: usize) -> Option<Survivor<'_>> {
         let members = &self.cluster.groups()[group].members;
         let models = || members.iter().map(|id| (*id, &self.raft.models[id.index()]));
-        let latest = self.raft.groups[group].leaders.keys().next_back().copied();
-        let leads = |(id, model): (NodeId, &Model)| Some((model.leads?.0, id));
-        let leader = models().filter_map(leads).max().filter(|(term, _)| Some(*term) >= latest);
+        let latest = self.raft.latest_led_term(group);
+        let leads = |id: &NodeId| Some((self.raft.leads(*id)?.0, *id));
+        let leader = members.iter().filter_map(leads).max().filter(|(term, _)| Some(*term) >= latest);
         let up_to_date = |(id, model): &(NodeId, &Model)| {
             let last = model.log.last();
             let executed = (model.executed.last(), model.executed.count());
@@ -126,7 +126,7 @@ impl Judge {
             violation = violation.saw(format!("a node first applied it in {}", applied.event)).blame([applied.event]);
         }
         for survivor in &survivors {
-            let leads = self.raft.models[survivor.node.index()].leads;
+            let leads = self.raft.leads(survivor.node);
             violation = violation.saw(self.tell_survivor(survivor)).blame(leads.map(|(_, since)| since.event));
         }
         Some(violation)
@@ -135,7 +135,7 @@ impl Judge {
     /// Explains why the survivor of a group decides, and that it lacks the write.
     fn tell_survivor(&self, survivor: &Survivor<'_>) -> String {
         let (name, model) = (self.name(survivor.node), &self.raft.models[survivor.node.index()]);
-        match model.leads {
+        match self.raft.leads(survivor.node) {
             Some((term, _)) => format!("{name}, which leads term {term}, does not have it at the end"),
             None if model.runs => {
                 format!("nobody leads, and {name}, whose log is the most up to date, does not have it")

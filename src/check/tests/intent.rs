@@ -1,6 +1,6 @@
 //! Checks *Intent* against the orders of shared texts: three people type and erase at random, and exchange their edits in any order.
 
-use crate::texts::{Misplaced, Texts};
+use crate::judge::intent::{Misplaced, Texts};
 use pessimist_node::{Cluster, NodeId};
 use pessimist_protocols::text::{Order, Run, Text};
 use pessimist_protocols::versions::{Dot, VersionVector};

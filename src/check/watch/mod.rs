@@ -1,32 +1,30 @@
 //! Monitors: properties checked during a state-space search.
 //!
 //! A [`Judge`](super::Judge) keeps a run's whole history to explain it to users. A search needs the opposite: a minimum of
-//! memory that is equal for all histories whose difference does not matter, because the memory is part of each state. So each
-//! property has a small state machine here. If a search finds a violation, its schedule is run again with a judge, which
-//! explains it.
+//! memory that is equal for all histories whose difference does not matter, because the memory is part of each state. So a
+//! monitor runs the state machine of the judge's checker without the events that explain a violation. If a search finds one, its
+//! schedule is run again with a judge, which explains it.
 
-mod effects;
-mod isolation;
-mod linear;
-mod logs;
+mod operations;
+mod raft;
 
 #[cfg(test)]
 mod tests;
 
-use super::claim::{Property, State};
-use super::copies::{Copies, as_set};
-use super::property::Check;
-use super::texts::Texts;
-use super::transactions::Isolation;
-use effects::Effects;
-use isolation::Transactions;
-use linear::Linear;
-use logs::Logs;
+use crate::claim::{Property, State};
+use crate::judge::agreement::{Agreement, FirstValues};
+use crate::judge::exclusion::Holders;
+use crate::judge::intent::Texts;
+use crate::judge::raft::{GroupTerm, Leading, group_indexes};
+use crate::judge::strong_convergence::Copies;
+use crate::property::Check;
+use crate::transactions::Isolation;
+use operations::{Effects, Linear, Transactions};
 use pessimist_condition::{Condition, Followed};
 use pessimist_node::{
-    Cluster, Datum, Fact, FactKind, Key, NodeId, Observation, OperationId, Outcome, SimTime, SortedMap, SortedSet,
-    Watcher, digest,
+    Cluster, Fact, FactKind, NodeId, Observation, OperationId, Outcome, SimTime, SortedMap, Watcher,
 };
+use raft::{Logs, Machines};
 use serde::Serialize;
 use std::sync::Arc;
 
@@ -148,22 +146,17 @@ pub struct Watch {
 /// The monitor of one property, with the part of the past that matters to it. Groups of nodes are judged separately.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 enum Monitor {
-    /// The leader of each term.
-    ElectionSafety(Groups, SortedMap<(u16, u64), NodeId>),
-    /// The current leaders.
-    SinglePrimary(Groups, SortedSet<(u16, NodeId)>),
-    /// The entry applied at each index, and the last index that each node applied.
-    StateMachineSafety(Groups, SortedMap<(u16, u64), u64>, SortedMap<NodeId, u64>),
-    /// The decision on each subject.
-    Agreement(SortedMap<Option<Datum>, Datum>),
-    /// The nodes that hold each lock.
-    MutualExclusion(SortedSet<(Option<Key>, NodeId)>),
+    /// The first leader of each term.
+    ElectionSafety(Groups, SortedMap<GroupTerm, (NodeId, ())>),
+    SinglePrimary(Groups, Leading<()>),
+    StateMachineSafety(Groups, Machines),
+    Agreement(Agreement<()>),
+    MutualExclusion(Holders<()>),
     Logs(Property, Groups, Box<Logs>),
     Linearizable(Linear),
     EffectOnce(Effects),
     Isolation(Isolation, Box<Transactions>),
-    /// The copies of the nodes, with a digest for the values of each key.
-    StrongConvergence(Copies<u64>),
+    StrongConvergence(Copies<()>),
     Intent(Box<Texts>),
     /// The conditions that must never be false. It comes after the monitors of properties, if there are conditions.
     Conditions(Box<Followed>),
@@ -175,18 +168,13 @@ type Groups = Arc<[u16]>;
 impl Watch {
     /// Creates a watch for a cluster. Panics if a property is not among [`JUDGED`].
     pub fn new(cluster: &Cluster, wanted: Wanted) -> Watch {
-        let group = |node: NodeId| {
-            cluster.groups().iter().position(|group| group.members.contains(&node)).unwrap_or_default() as u16
-        };
-        let groups: Groups = cluster.ids().map(group).collect();
+        let groups = group_indexes(cluster);
         let monitor = |promise: &Property| match promise {
             Property::ElectionSafety => Monitor::ElectionSafety(groups.clone(), SortedMap::new()),
-            Property::SinglePrimary => Monitor::SinglePrimary(groups.clone(), SortedSet::new()),
-            Property::StateMachineSafety => {
-                Monitor::StateMachineSafety(groups.clone(), SortedMap::new(), SortedMap::new())
-            }
-            Property::Agreement => Monitor::Agreement(SortedMap::new()),
-            Property::MutualExclusion => Monitor::MutualExclusion(SortedSet::new()),
+            Property::SinglePrimary => Monitor::SinglePrimary(groups.clone(), Leading::default()),
+            Property::StateMachineSafety => Monitor::StateMachineSafety(groups.clone(), Machines::default()),
+            Property::Agreement => Monitor::Agreement(Agreement::default()),
+            Property::MutualExclusion => Monitor::MutualExclusion(Holders::default()),
             Property::LeaderAppendOnly | Property::LogMatching | Property::LeaderCompleteness => {
                 Monitor::Logs(*promise, groups.clone(), Box::default())
             }
@@ -260,112 +248,62 @@ impl Monitor {
     /// Updates the monitor; returns whether the observation violates the property.
     fn breaks(&mut self, node: NodeId, seen: &Observation) -> bool {
         match (self, seen) {
-            (Monitor::ElectionSafety(groups, leaders), Observation::Fact(Fact::BecameLeader { term })) => {
-                *leaders.entry((groups[node.index()], *term)).or_insert(node) != node
+            (Monitor::Linearizable(linear), _) => return linear.breaks(node, seen),
+            (Monitor::EffectOnce(effects), _) => return effects.breaks(node, seen),
+            (Monitor::Isolation(level, transactions), _) => return transactions.breaks(*level, node, seen),
+            (Monitor::Conditions(followed), Observation::Boot) => followed.known.boot(node),
+            (Monitor::Conditions(followed), Observation::Crash) => followed.known.crash(node),
+            (Monitor::Conditions(followed), Observation::Operation(operation)) => followed.known.operation(operation),
+            (Monitor::Conditions(followed), Observation::Fact(fact)) => {
+                followed.known.fact(SimTime::ZERO, node, fact)
             }
-            (Monitor::SinglePrimary(groups, leading), seen) => {
-                let me = (groups[node.index()], node);
-                let is_leading = match seen {
-                    Observation::Fact(Fact::BecameLeader { .. }) => true,
-                    Observation::Fact(Fact::BecameCandidate { .. } | Fact::BecameFollower { .. }) => false,
-                    Observation::Boot | Observation::Crash => false,
-                    Observation::Operation(_) | Observation::Fact(_) => return false,
-                };
-                leading.remove(&me);
-                if !is_leading {
-                    return false;
-                }
-                leading.insert(me);
-                leading.iter().filter(|(group, _)| *group == me.0).count() > 1
+            (monitor, Observation::Fact(fact)) => return monitor.is_broken_by(node, fact),
+            (monitor, Observation::Boot | Observation::Crash) => monitor.forget(node),
+            (_, Observation::Operation(_)) => {}
+        }
+        false
+    }
+
+    /// Passes a fact to a monitor that needs no operations; returns whether the fact violates the property.
+    fn is_broken_by(&mut self, node: NodeId, fact: &Fact) -> bool {
+        match (self, fact) {
+            (Monitor::ElectionSafety(groups, leaders), Fact::BecameLeader { term }) => {
+                leaders.conflict((groups[node.index()], *term), node, ()).is_some()
             }
-            (
-                Monitor::StateMachineSafety(groups, applied, last),
-                Observation::Fact(Fact::Applied { index, entry, .. }),
-            ) => {
-                let last = last.entry(node).or_default();
-                let is_next = *index == *last + 1;
-                *last = (*last).max(*index);
-                *applied.entry((groups[node.index()], *index)).or_insert(*entry) != *entry || !is_next
+            (Monitor::SinglePrimary(groups, leading), _) => {
+                leading.observe(groups[node.index()], node, fact, drop);
+                matches!(fact, Fact::BecameLeader { .. }) && leading.several(groups[node.index()]).is_some()
             }
-            (Monitor::StateMachineSafety(.., last), Observation::Fact(Fact::Installed { index, .. })) => {
-                last.insert(node, *index);
-                false
-            }
-            (Monitor::StateMachineSafety(.., last), Observation::Boot | Observation::Crash) => {
-                last.remove(&node);
-                false
-            }
-            (Monitor::Agreement(decided), Observation::Fact(Fact::Decided { value })) => {
-                decided.entry(None).or_insert_with(|| value.clone()) != value
-            }
-            (Monitor::Agreement(decided), Observation::Fact(Fact::Settled { about, value })) => {
-                decided.entry(Some(about.clone())).or_insert_with(|| value.clone()) != value
-            }
-            (Monitor::MutualExclusion(holders), Observation::Fact(Fact::Acquired { .. })) => {
-                holders.insert((None, node));
-                holders.iter().filter(|(key, _)| key.is_none()).count() > 1
-            }
-            (Monitor::MutualExclusion(holders), Observation::Fact(Fact::Locked { key, .. })) => {
-                holders.insert((Some(key.clone()), node));
-                holders.iter().filter(|(held, _)| held.as_ref() == Some(key)).count() > 1
-            }
-            (Monitor::MutualExclusion(holders), Observation::Fact(Fact::Released { .. })) => {
-                holders.remove(&(None, node));
-                false
-            }
-            (Monitor::MutualExclusion(holders), Observation::Fact(Fact::Unlocked { key, .. })) => {
-                holders.remove(&(Some(key.clone()), node));
-                false
-            }
-            (Monitor::MutualExclusion(holders), Observation::Crash) => {
-                holders.retain(|(_, holder)| *holder != node);
-                false
-            }
-            (Monitor::Logs(promise, groups, logs), seen) => logs.breaks(*promise, groups[node.index()], node, seen),
-            (Monitor::Linearizable(linear), seen) => linear.breaks(node, seen),
-            (Monitor::EffectOnce(effects), seen) => effects.breaks(node, seen),
-            (Monitor::Intent(texts), Observation::Fact(Fact::Inserted { text, letters, after })) => {
-                texts.insert(node, text, letters, *after).1.is_some()
-            }
-            (Monitor::Intent(texts), Observation::Fact(Fact::Erased { letters })) => {
-                texts.erase(node, letters);
-                false
-            }
-            (Monitor::Intent(texts), Observation::Boot | Observation::Crash) => {
-                texts.forget(node);
-                false
-            }
-            (Monitor::Isolation(level, transactions), seen) => transactions.breaks(*level, node, seen),
-            (Monitor::Conditions(followed), seen) => {
-                match seen {
-                    Observation::Boot => followed.known.boot(node),
-                    Observation::Crash => followed.known.crash(node),
-                    Observation::Operation(operation) => followed.known.operation(operation),
-                    Observation::Fact(fact) => followed.known.fact(SimTime::ZERO, node, fact),
-                }
-                false
-            }
-            (Monitor::StrongConvergence(copies), seen) => {
-                match seen {
-                    Observation::Boot | Observation::Crash => copies.forget(node),
-                    Observation::Fact(Fact::Shown { change, .. } | Fact::Hidden { change, .. }) => {
-                        copies.add(node, *change);
-                    }
-                    Observation::Fact(Fact::Stored { key, values }) => {
-                        copies.store(node, key, as_set(values).map(|set| digest(&set)));
-                    }
-                    Observation::Operation(_) | Observation::Fact(_) => {}
-                }
+            (Monitor::StateMachineSafety(groups, machines), _) => machines.breaks(groups[node.index()], node, fact),
+            (Monitor::Logs(promise, groups, logs), _) => logs.breaks(*promise, groups[node.index()], node, fact),
+            (Monitor::Agreement(agreement), _) => agreement.observe(fact, ()).is_some(),
+            (Monitor::MutualExclusion(holders), _) => holders.observe(node, fact, drop).is_some(),
+            (Monitor::Intent(texts), _) => texts.observe(node, fact).1.is_some(),
+            (Monitor::StrongConvergence(copies), _) => {
+                copies.observe(node, fact, |_| ());
                 false
             }
             _ => false,
         }
     }
 
+    /// Forgets the memory of a node that crashes or boots.
+    fn forget(&mut self, node: NodeId) {
+        match self {
+            Monitor::SinglePrimary(_, leading) => drop(leading.forget(node)),
+            Monitor::StateMachineSafety(_, machines) => machines.forget(node),
+            Monitor::Logs(.., logs) => logs.forget(node),
+            Monitor::MutualExclusion(holders) => holders.forget(node),
+            Monitor::Intent(texts) => texts.forget(node),
+            Monitor::StrongConvergence(copies) => copies.forget(node),
+            _ => {}
+        }
+    }
+
     /// Returns whether the property is violated once the handler has ended that declared the last facts.
     fn is_broken_after(&self, node: NodeId) -> bool {
         match self {
-            Monitor::StrongConvergence(copies) => copies.same_changes(node).any(|(_, is_equal)| !is_equal),
+            Monitor::StrongConvergence(copies) => copies.unequal_to(node).is_some(),
             _ => false,
         }
     }

@@ -1,22 +1,75 @@
 //! Properties of elections: *Election Safety* (Raft, Figure 3; §5.2) and *Single Primary*.
 
-use super::{Elected, Raft, Vote};
+use super::{Raft, Vote};
 use crate::claim::Property;
 use crate::history::{History, Moment};
-use crate::violation::Context;
-use crate::violation::Violation;
-use pessimist_node::{Cluster, EventId, NodeId};
+use crate::judge::agreement::FirstValues;
+use crate::violation::{Context, Violation};
+use pessimist_node::{Cluster, EventId, Fact, NodeId, SortedMap};
+use serde::Serialize;
 
-impl Raft {
-    pub fn became_candidate(&mut self, context: &mut Context, term: u64) {
-        self.stop_leading(context.at, context.node, context.history);
-        context.history.candidacies.insert(term);
-        context.history.terms.insert(term);
+/// Maximum number of leaders that a verdict names; of more it prints some, and the total.
+const NAMED_LEADERS: usize = 4;
+
+/// The current leaders, each with the index of its group. A paused process counts as running, so it still leads.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+pub struct Leading<W>(SortedMap<NodeId, (u16, W)>);
+
+impl<W> Default for Leading<W> {
+    fn default() -> Self {
+        Leading(SortedMap::new())
+    }
+}
+
+impl<W> Leading<W> {
+    /// Records a fact; returns whether it ends a leadership of the node. `witness` gets the term of a new leader.
+    pub fn observe(&mut self, group: u16, node: NodeId, fact: &Fact, witness: impl FnOnce(u64) -> W) -> bool {
+        match *fact {
+            Fact::BecameLeader { term } => self.0.insert(node, (group, witness(term))).is_some(),
+            Fact::BecameCandidate { .. } | Fact::BecameFollower { .. } => self.forget(node),
+            _ => false,
+        }
     }
 
-    pub fn became_follower(&mut self, context: &mut Context, term: u64) {
-        self.stop_leading(context.at, context.node, context.history);
+    /// Ends the leadership of a node; returns whether it led.
+    pub fn forget(&mut self, node: NodeId) -> bool {
+        self.0.remove(&node).is_some()
+    }
+
+    pub fn get(&self, node: NodeId) -> Option<&W> {
+        self.0.get(&node).map(|(_, witness)| witness)
+    }
+
+    /// The rule of *Single Primary*: returns the number of leaders in a group, if it has several.
+    pub fn several(&self, group: u16) -> Option<u64> {
+        let count = self.0.values().filter(|(other, _)| *other == group).count() as u64;
+        (count > 1).then_some(count)
+    }
+
+    /// The rule of *Leader Append-Only*: returns the node's leadership, if it leads and changes its log at an index that has an entry.
+    pub fn overwriting(&self, node: NodeId, log_end: u64, index: u64) -> Option<&W> {
+        if index <= log_end { self.get(node) } else { None }
+    }
+}
+
+impl Raft {
+    /// Records that a node becomes a candidate, a leader or a follower in a term.
+    pub fn changed_role(&mut self, context: &mut Context, fact: &Fact, term: u64) {
+        let Context { at, node, .. } = *context;
+        if self.leading.observe(self.group_of[node.index()], node, fact, |term| (term, at)) {
+            context.history.ceased_to_lead(at, node);
+        }
         context.history.terms.insert(term);
+        match fact {
+            Fact::BecameCandidate { .. } => drop(context.history.candidacies.insert(term)),
+            Fact::BecameLeader { .. } => {
+                context.history.began_to_lead(at, node, term);
+                self.judge_election_safety(context, term);
+                self.judge_leader_completeness(context, term);
+                self.judge_single_primary(context);
+            }
+            _ => {}
+        }
     }
 
     pub fn voted(&mut self, context: &mut Context, term: u64, candidate: NodeId) {
@@ -28,37 +81,18 @@ impl Raft {
         }
     }
 
-    pub fn became_leader(&mut self, context: &mut Context, term: u64) {
-        let Context { at, node, .. } = *context;
-        self.stop_leading(at, node, context.history);
-        self.judge_election_safety(context, term);
-        self.judge_leader_completeness(context, term);
-        let log = self.models[node.index()].log.clone();
-        self.group(node).leaders.entry(term).or_insert(Elected { node, event: at.event, log });
-        self.model(node).leads = Some((term, at));
-        self.group(node).leading += 1;
-        context.history.terms.insert(term);
-        context.history.began_to_lead(at, node, term);
-        self.judge_single_primary(context);
-    }
-
-    /// Ends a node's leadership, if it led: it became a follower or candidate, crashed or booted.
+    /// Ends the leadership of a node that crashes or boots, if it led.
     pub fn stop_leading(&mut self, at: Moment, node: NodeId, history: &mut History) {
-        if self.model(node).leads.take().is_some() {
-            self.group(node).leading -= 1;
+        if self.leading.forget(node) {
             history.ceased_to_lead(at, node);
         }
     }
 
     /// Checks *Election Safety*: at most one leader can be elected in a given term (Raft, Figure 3; §5.2).
-    fn judge_election_safety(&self, context: &mut Context, term: u64) {
+    fn judge_election_safety(&mut self, context: &mut Context, term: u64) {
         let Context { at, node, cluster, .. } = *context;
+        let Some((rival, since)) = self.leaders.conflict(self.group_term(node, term), node, at.event) else { return };
         let group = &self.groups[self.group_place(node)];
-        let Some(first) = group.leaders.get(&term) else { return };
-        let (rival, since) = (first.node, first.event);
-        if rival == node {
-            return;
-        }
         let history = &*context.history;
         context.violations.report(Property::ElectionSafety, || {
             let votes = group.votes.get(&term).map_or(&[][..], Vec::as_slice);
@@ -74,17 +108,15 @@ impl Raft {
     }
 
     /// Checks *Single Primary*: two running nodes never lead at the same time. Raft does not guarantee this: an old leader
-    /// continues in its own term until it hears of the new one (§8). A paused process counts as running.
+    /// continues in its own term until it hears of the new one (§8).
     fn judge_single_primary(&self, context: &mut Context) {
         let Context { at, node, cluster, .. } = *context;
-        let leading = self.groups[self.group_place(node)].leading;
-        context.history.counts.primaries = context.history.counts.primaries.max(leading);
-        if leading < 2 {
-            return;
-        }
+        let several = self.leading.several(self.group_of[node.index()]);
+        context.history.counts.primaries = context.history.counts.primaries.max(several.unwrap_or(1));
+        let Some(leading) = several else { return };
         context.violations.report(Property::SinglePrimary, || {
             let members = cluster.group_of(node).members.iter();
-            let leaders = members.filter_map(|id| Some((*id, self.models[id.index()].leads?)));
+            let leaders = members.filter_map(|id| Some((*id, self.leads(*id)?)));
             let headline = format!("{leading} nodes lead at the same time");
             let mut violation = Violation::new(Property::SinglePrimary, at, node, headline);
             for (leader, (term, since)) in leaders {
@@ -93,6 +125,21 @@ impl Raft {
             }
             violation
         });
+    }
+
+    /// Lists the leaders: `one leader per term (n3 in 1, n5 in 2)`.
+    pub fn describe_leaders(&self, cluster: &Cluster) -> String {
+        let leaders: Vec<String> = self
+            .leaders
+            .iter()
+            .map(|((_, term), (leader, _))| format!("{} in {term}", cluster.name(*leader)))
+            .collect();
+        match leaders.len() {
+            count if count > NAMED_LEADERS => {
+                format!("one leader per term ({}, ... {count} in all)", leaders[..NAMED_LEADERS - 1].join(", "))
+            }
+            _ => format!("one leader per term ({})", leaders.join(", ")),
+        }
     }
 }
 
@@ -130,22 +177,4 @@ fn double_votes(votes: &[Vote], one: NodeId, other: NodeId) -> Vec<(Vote, Vote)>
         Some(if vote.event < second.event { (*vote, second) } else { (second, *vote) })
     });
     pairs.collect()
-}
-
-/// Maximum number of leaders that a verdict names; of more it prints some, and the total.
-const NAMED_LEADERS: usize = 4;
-
-impl Raft {
-    /// Lists the leaders: `one leader per term (n3 in 1, n5 in 2)`.
-    pub fn describe_leaders(&self, cluster: &Cluster) -> String {
-        let leaders = self.groups.iter().flat_map(|group| &group.leaders);
-        let leaders: Vec<String> =
-            leaders.map(|(term, leader)| format!("{} in {term}", cluster.name(leader.node))).collect();
-        match leaders.len() {
-            count if count > NAMED_LEADERS => {
-                format!("one leader per term ({}, ... {count} in all)", leaders[..NAMED_LEADERS - 1].join(", "))
-            }
-            _ => format!("one leader per term ({})", leaders.join(", ")),
-        }
-    }
 }

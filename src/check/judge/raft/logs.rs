@@ -1,12 +1,82 @@
 //! Properties of logs: *Leader Append-Only*, *Log Matching* and *Leader Completeness* (Raft, Figure 3).
 
-use super::{Commit, Elected, Raft};
+use super::{GroupTerm, Raft};
 use crate::claim::Property;
+use crate::judge::agreement::FirstValues;
 use crate::model::{Chain, Executed, First};
-use crate::violation::Context;
-use crate::violation::Violation;
-use pessimist_node::{Cluster, EventId, NodeId, OperationId};
+use crate::violation::{Context, Violation};
+use pessimist_node::{Cluster, EventId, NodeId, OperationId, SortedMap};
 use pessimist_trace::internal::Room;
+use serde::Serialize;
+
+/// The state machine of *Leader Completeness*: if a log entry is committed in a given term, then that entry will be present in the logs
+/// of the leaders for all higher-numbered terms (Raft, Figure 3; §5.4).
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+pub struct Completeness<W> {
+    /// The last entry that the leader of each term has committed. A leader commits all entries of its log up to an index, so one digest per
+    /// term is enough to compare.
+    commits: SortedMap<GroupTerm, Commit<W>>,
+    /// The log of each term's first leader when it was elected.
+    elected: SortedMap<GroupTerm, Chain>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+pub struct Commit<W> {
+    index: u64,
+    /// The digest of the log up to this entry.
+    digest: u64,
+    witness: W,
+}
+
+/// The witness of a commit in a run.
+#[derive(Clone, Copy, Debug)]
+pub struct Committer {
+    node: NodeId,
+    event: EventId,
+    /// The term of the last committed entry.
+    entry_term: u64,
+}
+
+impl<W> Commit<W> {
+    /// Returns the commit of a log up to an index; `None` if that part of the log is unknown.
+    pub fn new(log: &Chain, index: u64, witness: W) -> Option<Self> {
+        Some(Commit { index, digest: log.digest_at(index)?, witness })
+    }
+
+    /// Returns whether a log certainly lacks these entries. Unknown parts of the log are assumed to be correct.
+    fn is_missing_from(&self, log: &Chain) -> bool {
+        log.digest_at(self.index).map_or(log.last() < self.index, |digest| digest != self.digest)
+    }
+}
+
+impl<W> Default for Completeness<W> {
+    fn default() -> Self {
+        Completeness { commits: SortedMap::new(), elected: SortedMap::new() }
+    }
+}
+
+impl<W: Copy> Completeness<W> {
+    /// Records the log of a new leader. Returns the first commit of an earlier term that it lacks, with that term.
+    pub fn elected(&mut self, (group, term): GroupTerm, log: &Chain) -> Option<(u64, Commit<W>)> {
+        self.elected.entry((group, term)).or_insert_with(|| log.clone());
+        let mut earlier = self.commits.range((group, 0)..(group, term));
+        earlier.find(|(_, commit)| commit.is_missing_from(log)).map(|((_, term), commit)| (*term, *commit))
+    }
+
+    /// Records the commit of a leader. Returns the later terms whose leaders were elected without it: a leader may learn of a commit late.
+    pub fn committed(&mut self, (group, term): GroupTerm, commit: Commit<W>) -> Vec<GroupTerm> {
+        if self.commits.get(&(group, term)).is_none_or(|known| known.index < commit.index) {
+            self.commits.insert((group, term), commit);
+        }
+        let later = self.elected.range((group, term + 1)..(group + 1, 0));
+        later.filter(|(_, log)| commit.is_missing_from(log)).map(|(term, _)| *term).collect()
+    }
+
+    /// Iterates over the logs of all leaders when they were elected, each with the index of its group.
+    pub fn elected_logs(&self) -> impl Iterator<Item = (u16, &Chain)> {
+        self.elected.iter().map(|((group, _), log)| (*group, log))
+    }
+}
 
 impl Raft {
     pub fn appended(
@@ -18,9 +88,7 @@ impl Raft {
         operation: Option<OperationId>,
     ) {
         self.judged_if_leading(context, Property::LeaderAppendOnly);
-        if self.models[context.node.index()].log.room(index) == Room::Taken {
-            self.judge_append_only(context, index, "overwrites its log at");
-        }
+        self.judge_append_only(context, index, "overwrites its log at");
         self.restored(context, index, term, entry, operation);
     }
 
@@ -54,8 +122,8 @@ impl Raft {
     }
 
     pub fn truncated(&mut self, context: &mut Context, index: u64) {
+        self.judge_append_only(context, index, "truncates its log at");
         if index <= self.models[context.node.index()].log.last() {
-            self.judge_append_only(context, index, "truncates its log at");
             self.cut_back(context, index);
         }
     }
@@ -96,15 +164,9 @@ impl Raft {
         let digest = digest?;
         let former = self.models[node.index()].former.iter().map(|former| &former.0);
         let group = cluster.group_of(node).members.iter().map(|id| &self.models[id.index()].log);
-        let known = former.chain(group).find(|log| log.digest_at(index) == Some(digest)).map(|log| log.up_to(index));
-        let elected = || {
-            self.groups[self.group_place(node)]
-                .leaders
-                .values()
-                .map(|leader| &leader.log)
-                .find_map(|log| (log.digest_at(index) == Some(digest)).then(|| log.up_to(index)))
-        };
-        known.or_else(elected)
+        let elected = self.completeness.elected_logs().filter(|(group, _)| *group == self.group_of[node.index()]);
+        let mut known = former.chain(group).chain(elected.map(|(_, log)| log));
+        known.find(|log| log.digest_at(index) == Some(digest)).map(|log| log.up_to(index))
     }
 
     /// Returns the entries that another node, or this node before it booted, had executed up to an index, if its log has the
@@ -136,9 +198,10 @@ impl Raft {
     /// Figure 3; §5.3).
     fn judge_append_only(&self, context: &mut Context, index: u64, does: &str) {
         let Context { at, node, cluster, .. } = *context;
-        let Some((term, since)) = self.models[node.index()].leads else { return };
-        let (name, last) = (cluster.name(node), self.models[node.index()].log.last());
+        let last = self.models[node.index()].log.last();
+        let Some((term, since)) = self.leading.overwriting(node, last, index) else { return };
         context.violations.report(Property::LeaderAppendOnly, || {
+            let name = cluster.name(node);
             let headline = format!("{name}, leading term {term}, {does} index {index}");
             Violation::new(Property::LeaderAppendOnly, at, node, headline)
                 .saw(format!("{name} has led term {term} since {}", since.event))
@@ -150,7 +213,6 @@ impl Raft {
     /// Checks *Log Matching*: if two logs contain an entry with the same index and term, then the logs are identical in all
     /// entries up through the given index (Raft, Figure 3; §5.3). Returns the digest there, if it is known.
     ///
-    /// Each log is compared only with the first one that had such an entry. That is enough, because equality is transitive.
     /// If the beginning of a log is unknown, it is assumed to agree with the first log at the first entry that both have, and
     /// compared from there on.
     fn judge_log_matching(
@@ -162,20 +224,16 @@ impl Raft {
         operation: Option<OperationId>,
     ) -> Option<u64> {
         let Context { at, node, .. } = *context;
-        match (self.group(node).logs.get(index, term), digest) {
-            (None, None) => {}
-            (None, Some(digest)) => {
-                let first = First { digest, operation, event: at.event, node };
-                self.group(node).logs.insert(index, term, first);
-            }
-            (Some(first), None) => {
-                self.model(node).log.adopt(first.digest);
-                return Some(first.digest);
-            }
-            (Some(first), Some(digest)) if first.digest == digest => {}
-            (Some(first), Some(_)) => self.logs_differ(context, index, term, first, operation),
+        let Some(digest) = digest else {
+            let first = self.group(node).logs.get(index, term)?;
+            self.model(node).log.adopt(first.digest);
+            return Some(first.digest);
+        };
+        let witness = First { digest, operation, event: at.event, node };
+        if let Some((_, first)) = self.group(node).logs.conflict((index, term), digest, witness) {
+            self.logs_differ(context, index, term, first, operation);
         }
-        digest
+        Some(digest)
     }
 
     fn logs_differ(
@@ -216,32 +274,21 @@ impl Raft {
         context.history.committed = context.history.committed.max(index);
         let model = self.model(node);
         model.committed = model.committed.max(index);
-        let Some((term, _)) = model.leads else { return };
-        let (Some(digest), Some(entry_term)) = (model.log.digest_at(index), model.log.term_at(index)) else { return };
-        let commit = Commit { index, digest, entry_term, node, event: at.event };
-        // A leader may learn of a commit late, when another one has already been elected: that one must hold the entries too.
-        let later = self.groups[self.group_place(node)].leaders.range(term + 1..);
-        for (&later_term, Elected { node: leader, event, log }) in later {
-            if lacks(log, &commit) {
-                self.lacks_commit(context, (*leader, later_term, *event), log, term, commit);
-            }
-        }
-        let commits = &mut self.group(node).commits;
-        if commits.get(&term).is_none_or(|known| known.index < index) {
-            commits.insert(term, commit);
+        let Some((term, _)) = self.leads(node) else { return };
+        let log = &self.models[node.index()].log;
+        let committer = Committer { node, event: at.event, entry_term: log.term_at(index).unwrap_or_default() };
+        let Some(commit) = Commit::new(log, index, committer) else { return };
+        for later in self.completeness.committed(self.group_term(node, term), commit) {
+            let ((leader, event), log) = (self.leaders[&later], &self.completeness.elected[&later]);
+            self.lacks_commit(context, (leader, later.1, event), log, term, commit);
         }
     }
 
-    /// Checks *Leader Completeness*: if a log entry is committed in a given term, then that entry will be present in the logs
-    /// of the leaders for all higher-numbered terms (Raft, Figure 3; §5.4).
-    ///
-    /// A leader commits all entries of its log up to an index, so that one digest per term is enough to compare.
-    pub(super) fn judge_leader_completeness(&self, context: &mut Context, term: u64) {
+    /// Checks that a new leader has the entries that earlier ones committed.
+    pub(super) fn judge_leader_completeness(&mut self, context: &mut Context, term: u64) {
         let Context { at, node, .. } = *context;
         let log = &self.models[node.index()].log;
-        let group = &self.groups[self.group_place(node)];
-        let missed = group.commits.range(..term).find(|(_, commit)| lacks(log, commit));
-        if let Some((&committed_in, &commit)) = missed {
+        if let Some((committed_in, commit)) = self.completeness.elected(self.group_term(node, term), log) {
             self.lacks_commit(context, (node, term, at.event), log, committed_in, commit);
         }
     }
@@ -252,14 +299,14 @@ impl Raft {
         (leader, term, elected): (NodeId, u64, EventId),
         log: &Chain,
         committed_in: u64,
-        commit: Commit,
+        commit: Commit<Committer>,
     ) {
         let Context { at, cluster, .. } = *context;
         context.violations.report(Property::LeaderCompleteness, || {
-            let (one, other) = (cluster.name(commit.node), cluster.name(leader));
-            let committer = &self.models[commit.node.index()].log;
+            let (one, other) = (cluster.name(commit.witness.node), cluster.name(leader));
+            let committer = &self.models[commit.witness.node.index()].log;
             let place = committer.first_difference(log).unwrap_or(commit.index).min(commit.index);
-            let entry_term = committer.term_at(place).unwrap_or(commit.entry_term);
+            let entry_term = committer.term_at(place).unwrap_or(commit.witness.entry_term);
             let holds = match log.term_at(place) {
                 Some(held) => format!("at {place} it has an entry of term {held} instead"),
                 None => format!("its log ends at {}", log.last()),
@@ -269,11 +316,11 @@ impl Raft {
             Violation::new(Property::LeaderCompleteness, at, leader, headline)
                 .saw(format!(
                     "{one}, leading term {committed_in}, committed up to {} in {}",
-                    commit.index, commit.event
+                    commit.index, commit.witness.event
                 ))
                 .saw(format!("entry {place} is from term {entry_term}"))
                 .saw(format!("{other} has led term {term} since {elected}; {holds}"))
-                .blame([commit.event, elected])
+                .blame([commit.witness.event, elected])
                 .hence(self.why_incomplete(cluster, leader, term, committed_in, &commit))
         });
     }
@@ -286,16 +333,16 @@ impl Raft {
         leader: NodeId,
         term: u64,
         committed_in: u64,
-        commit: &Commit,
+        commit: &Commit<Committer>,
     ) -> Option<String> {
         // Raft's rules explain only leaders that were elected by votes.
         let votes = self.groups[self.group_place(leader)].votes.get(&term)?;
-        if commit.entry_term < committed_in {
+        if commit.witness.entry_term < committed_in {
             return Some(format!(
                 "{} committed an entry of term {} by counting copies; only an entry of its own term {committed_in} \
                  commits those before it (Raft, 5.4.2).",
-                cluster.name(commit.node),
-                commit.entry_term
+                cluster.name(commit.witness.node),
+                commit.witness.entry_term
             ));
         }
         let members = cluster.group_of(leader).members.len();
@@ -310,7 +357,7 @@ impl Raft {
             ),
             // The members of the cluster have changed, and the two leaders counted different ones.
             None if 2 * votes.iter().filter(|vote| vote.candidate == leader).count() <= members => {
-                let (one, other) = (cluster.name(commit.node), cluster.name(leader));
+                let (one, other) = (cluster.name(commit.witness.node), cluster.name(leader));
                 format!("The majorities of {one} and {other} have no node in common: they counted different members.")
             }
             None => {
@@ -321,9 +368,4 @@ impl Raft {
             }
         })
     }
-}
-
-/// Returns whether a log certainly lacks a committed entry. Unknown parts of the log are assumed to be correct.
-fn lacks(log: &Chain, commit: &Commit) -> bool {
-    log.digest_at(commit.index).map_or(log.last() < commit.index, |digest| digest != commit.digest)
 }

@@ -2,22 +2,35 @@
 
 mod elections;
 mod logs;
-mod machine;
 
+pub use elections::Leading;
+pub use logs::{Commit, Completeness};
+
+use super::agreement::FirstValues;
 use crate::claim::Property;
 use crate::history::{History, Moment};
-use crate::model::{Chain, Firsts, Model};
-use crate::violation::Context;
-use pessimist_node::{Cluster, EventId, NodeId, SortedMap};
+use crate::model::{First, Firsts, Model};
+use crate::violation::{Context, Violation};
+use logs::Committer;
+use pessimist_node::{Cluster, EventId, NodeId, OperationId, SortedMap};
+use std::sync::Arc;
+
+/// A term with the index of its group, because each group of nodes is judged separately.
+pub type GroupTerm = (u16, u64);
 
 /// The logs and state machines of all nodes, as their facts show them, and the state of Raft's properties.
 #[derive(Clone, Debug)]
 pub struct Raft {
     /// The model of each node.
     pub models: Vec<Model>,
-    pub groups: Vec<Group>,
+    groups: Vec<Group>,
+    /// The first leader of each term, with the event of its election.
+    leaders: SortedMap<GroupTerm, (NodeId, EventId)>,
+    /// The current leaders, each with its term and the moment of its election.
+    leading: Leading<(u64, Moment)>,
+    completeness: Completeness<Committer>,
     /// The index of each node's group.
-    group_of: Vec<usize>,
+    group_of: Arc<[u16]>,
     contradictions: Vec<String>,
 }
 
@@ -26,28 +39,13 @@ const MAX_CONTRADICTIONS: usize = 8;
 
 /// The state of these properties for one group of nodes.
 #[derive(Clone, Debug, Default)]
-pub struct Group {
-    /// The first leader of each term.
-    pub leaders: SortedMap<u64, Elected>,
+struct Group {
     /// The votes of each term, as the voters declared them.
     votes: SortedMap<u64, Vec<Vote>>,
-    /// The number of current leaders.
-    leading: u64,
     /// For each index and term, the first log that had such an entry.
     logs: Firsts,
-    /// For each term, the last entry that its leader has committed.
-    commits: SortedMap<u64, Commit>,
     /// For each index, the first entry that a node applied there.
     applied: Firsts,
-}
-
-/// The first leader of a term.
-#[derive(Clone, Debug)]
-pub struct Elected {
-    pub node: NodeId,
-    pub event: EventId,
-    /// Its log when it was elected.
-    log: Chain,
 }
 
 /// A vote in an election.
@@ -58,36 +56,46 @@ struct Vote {
     event: EventId,
 }
 
-/// The last entry that the leader of a term has committed.
-#[derive(Clone, Copy, Debug)]
-struct Commit {
-    index: u64,
-    /// The digest of the log up to this entry.
-    digest: u64,
-    /// The term of this entry.
-    entry_term: u64,
-    node: NodeId,
-    event: EventId,
+/// Returns the index of each node's group.
+pub fn group_indexes(cluster: &Cluster) -> Arc<[u16]> {
+    let index = |id: NodeId| cluster.groups().iter().position(|group| group.members.contains(&id));
+    cluster.ids().map(|id| index(id).expect("a node is in a group") as u16).collect()
 }
 
 impl Raft {
     pub fn new(cluster: &Cluster) -> Self {
-        let place = |id: NodeId| cluster.groups().iter().position(|group| group.members.contains(&id));
         Raft {
             models: vec![Model::default(); cluster.len()],
             groups: vec![Group::default(); cluster.groups().len()],
-            group_of: cluster.ids().map(|id| place(id).expect("a node is in a group")).collect(),
+            leaders: SortedMap::new(),
+            leading: Leading::default(),
+            completeness: Completeness::default(),
+            group_of: group_indexes(cluster),
             contradictions: Vec::new(),
         }
     }
 
     /// Returns the index of a node's group.
     pub fn group_place(&self, node: NodeId) -> usize {
-        self.group_of[node.index()]
+        self.group_of[node.index()].into()
+    }
+
+    fn group_term(&self, node: NodeId, term: u64) -> GroupTerm {
+        (self.group_of[node.index()], term)
+    }
+
+    /// Returns the term that a node leads, and the moment of its election.
+    pub fn leads(&self, node: NodeId) -> Option<(u64, Moment)> {
+        self.leading.get(node).copied()
+    }
+
+    /// Returns the latest term that any node of a group has led.
+    pub fn latest_led_term(&self, group: usize) -> Option<u64> {
+        self.leaders.keys().rfind(|(other, _)| usize::from(*other) == group).map(|(_, term)| *term)
     }
 
     fn group(&mut self, node: NodeId) -> &mut Group {
-        &mut self.groups[self.group_of[node.index()]]
+        &mut self.groups[usize::from(self.group_of[node.index()])]
     }
 
     pub fn model(&mut self, node: NodeId) -> &mut Model {
@@ -107,7 +115,7 @@ impl Raft {
 
     /// Counts an observation for a property of leaders, if the node that declared the fact leads.
     fn judged_if_leading(&self, context: &mut Context, promise: Property) {
-        if self.models[context.node.index()].leads.is_some() {
+        if self.leads(context.node).is_some() {
             context.evidence.judged(promise);
         }
     }
@@ -115,7 +123,7 @@ impl Raft {
     /// Records whether all running nodes of a node's group have applied the same operations. They must have applied at
     /// least one.
     pub fn look_for_convergence(&self, at: Moment, node: NodeId, cluster: &Cluster, history: &mut History) {
-        let group = self.group_of[node.index()];
+        let group = self.group_place(node);
         if !history.applies[group] {
             return;
         }
@@ -125,5 +133,70 @@ impl Raft {
             first.executed.count() > 0 && running.all(|model| model.executed.is_same_as(&first.executed))
         });
         history.converged(at, group, is_converged);
+    }
+}
+
+impl Raft {
+    /// Returns the highest index that any node has applied.
+    pub fn last_applied(&self) -> u64 {
+        self.models.iter().map(|model| model.executed.last()).max().unwrap_or_default()
+    }
+
+    pub fn applied(&mut self, context: &mut Context, index: u64, entry: u64, operation: Option<OperationId>) {
+        let Context { at, node, cluster, .. } = *context;
+        self.judge_order(context, index);
+        self.judge_state_machine_safety(context, index, entry, operation);
+        let group = self.group_place(node);
+        let executed = &mut self.model(node).executed;
+        if index > executed.last() {
+            executed.push(index, operation);
+            if let Some(id) = operation {
+                context.history.applies[group] = true;
+                context.history.applied(at, node, id, true);
+                self.look_for_convergence(at, node, cluster, context.history);
+            }
+        }
+    }
+
+    /// Checks *State Machine Safety*: if a server has applied a log entry at a given index to its state machine, no other server
+    /// will ever apply a different log entry for the same index (Raft, Figure 3; §5.4.3).
+    fn judge_state_machine_safety(
+        &mut self,
+        context: &mut Context,
+        index: u64,
+        entry: u64,
+        operation: Option<OperationId>,
+    ) {
+        let Context { at, node, cluster, .. } = *context;
+        let witness = First { digest: entry, operation, event: at.event, node };
+        let Some((_, first)) = self.group(node).applied.conflict((index, 0), entry, witness) else { return };
+        let history = &*context.history;
+        context.violations.report(Property::StateMachineSafety, || {
+            let tell = |who: NodeId, operation| {
+                format!("{} applied {}", cluster.name(who), history.tell_operation(cluster, operation))
+            };
+            let headline = format!("two different entries applied at index {index}");
+            Violation::new(Property::StateMachineSafety, at, node, headline)
+                .saw(format!("{} at {index} in {}", tell(first.node, first.operation), first.event))
+                .saw(format!("{} at {index} in {}", tell(node, operation), at.event))
+                .blame([first.event])
+        });
+    }
+
+    /// Checks that "all servers apply log entries in log order" (§5.4.3): one after the other, from the index at which the
+    /// node started.
+    fn judge_order(&self, context: &mut Context, index: u64) {
+        let Context { at, node, cluster, .. } = *context;
+        let executed = &self.models[node.index()].executed;
+        if executed.is_next(index) {
+            return;
+        }
+        let (name, last) = (cluster.name(node), executed.last());
+        context.violations.report(Property::StateMachineSafety, || {
+            let headline = format!("{name} applies entry {index} after entry {last}");
+            Violation::new(Property::StateMachineSafety, at, node, headline)
+                .saw(format!("{name} had applied its log up to {last}, without a snapshot since"))
+                .hence(Some("Entries must be applied in order, each exactly once.".to_owned()))
+        });
     }
 }
