@@ -67,7 +67,6 @@ impl Conditions {
         }
     }
 
-    /// Updates the known state.
     pub fn event<N: Node>(&mut self, event: &Event<'_, N>, history: &History) {
         let known = &mut self.followed.known;
         self.handler = match event.what {

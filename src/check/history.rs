@@ -1,7 +1,6 @@
 //! The history of a run, built from facts: operations, leaders, faults, counts. Claims and stories use it.
 
-use super::claim::Since;
-use super::event_set::EventSet;
+use crate::claim::Since;
 use pessimist_node::{
     Cluster, Datum, EventId, Fault, Log, NodeId, Op, Operation, OperationId, Outcome, SimSpan, SimTime, SortedMap,
     SortedSet,
@@ -11,9 +10,7 @@ use std::sync::Arc;
 /// An event and its time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Moment {
-    /// The event.
     pub event: EventId,
-    /// Its time.
     pub time: SimTime,
 }
 
@@ -56,19 +53,15 @@ impl Ending {
 /// One operation of a client.
 #[derive(Clone, Debug)]
 pub struct OperationHistory {
-    /// Its number.
     pub id: OperationId,
     /// Its label in the scenario.
     pub label: Option<Arc<str>>,
-    /// The requested operation.
     pub op: Op,
-    /// The client that performs it.
     pub client: NodeId,
     /// The moment at which the client started it.
     pub invoked: Moment,
     /// The moment at which it ended for the client.
     pub ended: Option<Moment>,
-    /// The outcome.
     pub ending: Ending,
     /// The moment at which some node applied it first.
     pub applied: Option<Moment>,
@@ -81,9 +74,7 @@ pub struct OperationHistory {
 /// A period during which a node led.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Leadership {
-    /// The leader.
     pub node: NodeId,
-    /// Its term.
     pub term: u64,
     /// The moment at which it became leader.
     pub from: Moment,
@@ -94,11 +85,9 @@ pub struct Leadership {
 /// A fault, which may last or happen at one moment.
 #[derive(Clone, Debug)]
 pub struct FaultHistory {
-    /// The fault.
     pub fault: Fault,
     /// Its label in the scenario.
     pub label: Option<Arc<str>>,
-    /// The moment at which it began.
     pub from: Moment,
     /// The moment at which it ended, if it lasted and has ended.
     pub until: Option<Moment>,
@@ -119,7 +108,6 @@ pub struct History {
     pub(super) converged_spans: Vec<Log<(Moment, Option<Moment>)>>,
     /// For each group, whether one of its nodes has applied anything.
     pub(super) applies: Vec<bool>,
-    /// The notes that nodes declared.
     pub(super) notes: Log<(Moment, Arc<str>)>,
     pub(super) committed: u64,
     pub(super) candidacies: SortedSet<u64>,
@@ -178,7 +166,6 @@ impl History {
         self.operations.iter()
     }
 
-    /// Returns the operation with this number.
     pub fn operation(&self, id: OperationId) -> Option<&OperationHistory> {
         self.operations.get(self.place(id)?)
     }
@@ -207,7 +194,6 @@ impl History {
         self.leaderships.iter()
     }
 
-    /// Returns the faults that have begun, in order.
     pub fn faults(&self) -> &[FaultHistory] {
         &self.faults
     }
@@ -217,7 +203,6 @@ impl History {
         self.committed
     }
 
-    /// Returns the moment of the last event.
     pub fn now(&self) -> Moment {
         self.now
     }
@@ -421,7 +406,6 @@ impl History {
     }
 }
 
-/// Returns whether one fault undoes another.
 pub(super) fn undoes(end: &Fault, begun: &Fault) -> bool {
     use Fault::*;
     let within =
@@ -437,4 +421,33 @@ pub(super) fn undoes(end: &Fault, begun: &Fault) -> bool {
         (Mark, Mark) => true,
         _ => false,
     }
+}
+
+/// A set of events, with one bit for each event of the run. Clones share their content.
+#[derive(Clone, Debug, Default)]
+pub struct EventSet(Log<u64>);
+
+impl EventSet {
+    /// Adds an event. Returns false if it was already in the set.
+    pub fn insert(&mut self, EventId(id): EventId) -> bool {
+        let (word, bit) = place(id);
+        while self.0.len() <= word {
+            self.0.push(0);
+        }
+        let bits = self.0.get(word).copied().unwrap_or_default();
+        let is_new = bits & bit == 0;
+        if is_new {
+            self.0.set(word, bits | bit);
+        }
+        is_new
+    }
+
+    pub fn contains(&self, EventId(id): EventId) -> bool {
+        let (word, bit) = place(id);
+        self.0.get(word).is_some_and(|bits| bits & bit != 0)
+    }
+}
+
+const fn place(id: u32) -> (usize, u64) {
+    (id as usize / 64, 1 << (id % 64))
 }

@@ -1,5 +1,7 @@
 #![doc = include_str!("README.md")]
+#![allow(missing_docs, reason = "only the names that scenarios and tests of protocols use need a comment each")]
 
+#[warn(missing_docs)]
 pub mod claim;
 pub mod client_history;
 pub mod measures;
@@ -7,18 +9,21 @@ pub mod measures;
 mod conditions;
 mod coverage;
 mod empty_reads;
-mod event_set;
 mod history;
+#[warn(missing_docs)]
 mod judge;
 mod macros;
 pub mod model;
+#[warn(missing_docs)]
 mod property;
 pub mod recorded;
 mod released;
 mod replicas;
 mod requests;
 pub mod transactions;
+#[warn(missing_docs)]
 mod verdict;
+#[warn(missing_docs)]
 mod violation;
 pub mod watch;
 
@@ -42,6 +47,6 @@ pub mod internal {
     pub use crate::client_history::counter::Counter;
     pub use crate::judge::mark_quiet;
     pub use crate::macros::shapes;
-    pub use crate::recorded::counter::read_counter;
-    pub use crate::verdict::evidence::unseen;
+    pub use crate::recorded::pairing::read_counter;
+    pub use crate::verdict::unseen;
 }

@@ -8,7 +8,6 @@ use serde::Serialize;
 /// The digest of a log whose content is unknown. No known digest is zero.
 const UNKNOWN: u64 = 0;
 
-/// The digest of the empty log.
 const EMPTY: u64 = 1;
 
 /// One log entry: its term, and the digest of the log up to and including it.
@@ -71,7 +70,6 @@ impl Chain {
         self.0.room(index)
     }
 
-    /// Makes an index the next free one.
     pub(crate) fn make_room(&mut self, index: u64) {
         self.0.make_room(index);
     }
@@ -95,12 +93,10 @@ impl Chain {
         self.0.set_end(Slot { term, digest });
     }
 
-    /// Removes the entries from an index on.
     pub fn truncate(&mut self, index: u64) {
         self.0.truncate(index);
     }
 
-    /// Returns the log up to an index.
     pub fn up_to(&self, index: u64) -> Chain {
         let mut chain = self.clone();
         chain.truncate(index + 1);
@@ -194,7 +190,6 @@ impl Executed {
         self.progress.is_next(index)
     }
 
-    /// Executes an entry.
     pub fn push(&mut self, index: u64, operation: Option<OperationId>) {
         self.progress.advance(index);
         self.operations.push(operation.map_or(NO_OPERATION, |id| id.0));
@@ -224,7 +219,6 @@ impl Executed {
         snapshot
     }
 
-    /// Iterates over the operations in order.
     pub fn operations(&self) -> impl Iterator<Item = OperationId> + '_ {
         self.from(0)
     }
@@ -233,7 +227,6 @@ impl Executed {
         self.operations.iter_from(start).filter(|id| **id != NO_OPERATION).map(|id| OperationId(*id))
     }
 
-    /// Returns the number of operations.
     pub fn count(&self) -> u64 {
         self.sum.0
     }
@@ -249,14 +242,12 @@ impl Executed {
 pub struct Model {
     /// Its log, as far as it is known, including the part that a snapshot has replaced.
     pub log: Chain,
-    /// The entries that it has executed.
     pub executed: Executed,
     /// The last index that it knows to be committed.
     pub committed: u64,
     /// The term that it leads, and the moment at which it became leader.
     #[deprecated(note = "the judge leaves it empty; `History::leaderships` has the leaders")]
     pub leads: Option<(u64, Moment)>,
-    /// Whether the node is running.
     pub runs: bool,
     /// Whether its disk has been wiped since it booted.
     pub is_wiped: bool,
@@ -275,13 +266,10 @@ impl Model {
 /// The first observation of a digest.
 #[derive(Clone, Copy, Debug)]
 pub struct First {
-    /// The digest.
     pub digest: u64,
-    /// The entry's operation, if it has one.
     pub operation: Option<OperationId>,
     /// The event at which it was first seen.
     pub event: EventId,
-    /// The node that declared it.
     pub node: NodeId,
 }
 
@@ -293,7 +281,6 @@ pub struct Firsts {
 }
 
 impl Firsts {
-    /// Returns the first observation at an index and term.
     pub fn get(&self, index: u64, term: u64) -> Option<First> {
         let place = usize::try_from(index.checked_sub(1)?).ok()?;
         match self.in_order.get(place) {
@@ -302,7 +289,6 @@ impl Firsts {
         }
     }
 
-    /// Records the first observation at an index and term.
     pub fn insert(&mut self, index: u64, term: u64, first: First) {
         if index == self.in_order.len() as u64 + 1 {
             self.in_order.push((term, first));

@@ -3,17 +3,15 @@
 //! A client declares [`Fact::Asked`](pessimist_node::Fact::Asked) when it sends an operation to a server. So the next message from this client
 //! to that server, by the same handler, is the request.
 
-use super::event_set::EventSet;
+use crate::history::EventSet;
 use pessimist_node::{EventId, NodeId};
 
-/// The requests of a run.
 #[derive(Clone, Debug, Default)]
 pub struct Requests {
     /// The last request that a client declared and has not sent yet: the client, the server, and the handler's event.
     declared: Option<(NodeId, NodeId, Option<EventId>)>,
     /// The events that sent a request.
     sent: EventSet,
-    /// The number of requests that arrived.
     arrived: u64,
 }
 
@@ -38,7 +36,6 @@ impl Requests {
         self.arrived += u64::from(send.is_some_and(|send| self.sent.contains(send)));
     }
 
-    /// Returns the number of requests that arrived.
     pub fn count(&self) -> u64 {
         self.arrived
     }

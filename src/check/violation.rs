@@ -47,13 +47,11 @@ impl Violation {
         }
     }
 
-    /// Adds an observation.
     pub(super) fn saw(mut self, line: String) -> Self {
         self.seen.push(line);
         self
     }
 
-    /// Adds events to explain.
     pub(super) fn blame(mut self, events: impl IntoIterator<Item = EventId>) -> Self {
         self.culprits.extend(events);
         self.culprits.sort();
@@ -75,7 +73,6 @@ impl Violation {
         }
     }
 
-    /// Adds a conclusion.
     pub(super) fn hence(mut self, insight: Option<String>) -> Self {
         self.insight = insight;
         self
@@ -105,17 +102,14 @@ impl Violations {
         self.first.entry(promise).and_modify(|(_, count)| *count += 1).or_insert_with(|| (tell(), 1));
     }
 
-    /// Returns the first violation of a property.
     pub fn get(&self, promise: Property) -> Option<&Violation> {
         self.first.get(&promise).map(|(violation, _)| violation)
     }
 
-    /// Returns the number of violations of a property.
     pub fn count(&self, promise: Property) -> u32 {
         self.first.get(&promise).map_or(0, |(_, count)| *count)
     }
 
-    /// Iterates over the first violation of each property.
     pub fn iter(&self) -> impl Iterator<Item = &Violation> {
         self.first.values().map(|(violation, _)| violation)
     }
@@ -135,13 +129,11 @@ impl Default for Evidence {
 }
 
 impl Evidence {
-    /// Counts a fact that a node declared.
     #[inline]
     pub fn declared(&mut self, kind: FactKind) {
         self.facts[kind as usize] += 1;
     }
 
-    /// Counts one observation for a property.
     #[inline]
     pub fn judged(&mut self, promise: Property) {
         self.observations[promise as usize] += 1;

@@ -1,11 +1,12 @@
 //! Evaluates conditions at one moment, and follows them through a run.
 
-use super::apart::Apart;
-use super::known::Known;
-use super::logic::decided;
-use super::{Attribute, Comparison, Condition, Over, Subject, Term, Value};
+use crate::known::Known;
+use crate::logic::decided;
+use crate::{Attribute, Comparison, Condition, Over, Subject, Term, Value};
 use pessimist_node::{Cluster, EventId, Log, NodeId, SimTime};
 use serde::Serialize;
+use std::hash::{Hash, Hasher};
+use std::ops::{Deref, DerefMut};
 use std::sync::Arc;
 
 /// Values that facts do not show.
@@ -34,7 +35,6 @@ impl Source for () {}
 pub struct Step {
     /// The last event of this moment.
     pub event: EventId,
-    /// Its time.
     pub time: SimTime,
     /// Whether the condition is true; `None` if it is unknown.
     pub holds: Option<bool>,
@@ -57,7 +57,6 @@ pub struct Followed {
 }
 
 impl Followed {
-    /// Follows conditions from the start of a run.
     pub fn new(cluster: &Cluster, conditions: &[Arc<Condition>]) -> Self {
         Followed {
             known: Known::new(cluster, conditions),
@@ -67,7 +66,6 @@ impl Followed {
         }
     }
 
-    /// Returns the conditions.
     pub fn conditions(&self) -> &[Arc<Condition>] {
         &self.conditions
     }
@@ -184,7 +182,6 @@ impl Followed {
 pub struct Steps(Vec<Log<Step>>);
 
 impl Steps {
-    /// Creates the empty record for a number of conditions.
     pub fn new(conditions: usize) -> Self {
         Steps(vec![Log::new(); conditions])
     }
@@ -233,4 +230,34 @@ fn next(
     let holds = followed.holds(place, source);
     let is_new = last.map_or(holds.is_some(), |last| last.holds != holds);
     is_new.then(|| Step { event, time, holds, values: followed.values_in_words(place, source).into() })
+}
+
+/// Part of a state that is the same in all states of a search. It makes no difference between two of them, so they are compared without it.
+#[derive(Clone, Debug)]
+pub struct Apart<T>(pub T);
+
+impl<T> PartialEq for Apart<T> {
+    fn eq(&self, _: &Self) -> bool {
+        true
+    }
+}
+
+impl<T> Eq for Apart<T> {}
+
+impl<T> Hash for Apart<T> {
+    fn hash<H: Hasher>(&self, _: &mut H) {}
+}
+
+impl<T> Deref for Apart<T> {
+    type Target = T;
+
+    fn deref(&self) -> &T {
+        &self.0
+    }
+}
+
+impl<T> DerefMut for Apart<T> {
+    fn deref_mut(&mut self) -> &mut T {
+        &mut self.0
+    }
 }

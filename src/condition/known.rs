@@ -1,7 +1,7 @@
 //! The part of a run's state that conditions need, as facts and operations show it.
 
-use super::apart::Apart;
 use super::{Attribute, Condition, Facts, Subject, Summary, Value};
+use crate::follow::Apart;
 use pessimist_node::internal::read_keys;
 use pessimist_node::{
     Cluster, Datum, Fact, Fault, Key, NodeId, Op, Operation, OperationId, Outcome, SimTime, SortedMap, SortedSet,
@@ -80,7 +80,6 @@ enum Sum {
 }
 
 impl Known {
-    /// Creates the state before a run begins.
     pub fn new(cluster: &Cluster, conditions: &[Arc<Condition>]) -> Self {
         let mut needed = Needed::default();
         let changes = |condition: &Arc<Condition>| -> Vec<Subject> {
@@ -131,7 +130,6 @@ impl Known {
         }
     }
 
-    /// Records that a node boots.
     pub fn boot(&mut self, node: NodeId) {
         self.applied.remove(&node);
         if self.needed.has_roles {
@@ -139,7 +137,6 @@ impl Known {
         }
     }
 
-    /// Records that a node crashes.
     pub fn crash(&mut self, node: NodeId) {
         self.applied.remove(&node);
         if self.needed.has_roles {
@@ -147,7 +144,6 @@ impl Known {
         }
     }
 
-    /// Records a fault.
     pub fn fault(&mut self, fault: &Fault) {
         match fault {
             Fault::Crash(node) => self.crash(*node),
@@ -158,7 +154,6 @@ impl Known {
         }
     }
 
-    /// Records that a client receives an operation.
     pub fn operation(&mut self, operation: &Operation) {
         let needed = &self.needed;
         let transaction = Transaction::of(&operation.op);
@@ -184,7 +179,6 @@ impl Known {
         }
     }
 
-    /// Records a fact.
     pub fn fact(&mut self, time: SimTime, node: NodeId, fact: &Fact) {
         let needed = Arc::clone(&self.needed);
         for (facts, sum) in needed.facts.iter().zip(&mut self.facts) {

@@ -7,22 +7,20 @@
 //! ```text
 #![doc = include_str!("help.txt")]
 //! ```
+#![allow(missing_docs, reason = "users write conditions as text")]
 
-mod apart;
 mod follow;
 mod known;
-mod lexer;
 mod logic;
 mod parser;
-mod value;
 
 #[cfg(test)]
 mod tests;
 
 pub use follow::{Followed, Source, Step, Steps};
+pub use logic::Value;
 pub use logic::{Combined, Logic, Relation};
 pub use parser::{Names, Problem};
-pub use value::Value;
 
 use pessimist_node::{Cluster, FactKind, Key, NodeId};
 use std::fmt;

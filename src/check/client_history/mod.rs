@@ -40,14 +40,11 @@ pub struct Call {
     pub client: Arc<str>,
     /// Its label in the scenario, if it has one.
     pub label: Option<Arc<str>>,
-    /// The requested operation.
     pub op: Op,
-    /// The moment at which it began.
     pub invoked: Point,
     /// The moment at which the client learned the outcome. A call that never ended may take effect at any later time, or
     /// never.
     pub ended: Option<Point>,
-    /// The outcome, as the client knows it.
     pub ending: Ending,
 }
 
@@ -57,7 +54,6 @@ pub struct Point {
     /// Its position in the order in which the history was recorded: the number of an event in a run, or of a line in a file.
     /// Only positions decide which of two moments is earlier.
     pub place: u32,
-    /// The time, if it is known.
     pub time: Option<SimTime>,
 }
 

@@ -161,7 +161,6 @@ impl<'a> Shown<'a> {
         self.is_write(place) && matches!(self.calls[place].ending, Ending::Ok(_))
     }
 
-    /// Returns the key of a call.
     pub fn key(&self, place: usize) -> Option<&'a Key> {
         self.calls[place].op.key()
     }
@@ -247,7 +246,6 @@ impl<'a> Shown<'a> {
         }
     }
 
-    /// Returns the client of a call.
     pub fn client(&self, place: usize) -> &Arc<str> {
         &self.calls[place].client
     }

@@ -12,7 +12,6 @@ use super::shown::Shown;
 use pessimist_node::SimSpan;
 use std::collections::BTreeSet;
 
-/// The staleness of one read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ReadStaleness {
     /// The index of the read among the calls.
@@ -50,7 +49,6 @@ pub fn staleness(calls: &[Call]) -> Result<Vec<ReadStaleness>, String> {
     Ok(reads)
 }
 
-/// The staleness of many reads.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Staleness {
     /// The number of reads for each staleness in versions; the first element counts the fresh ones.
@@ -60,7 +58,6 @@ pub struct Staleness {
 }
 
 impl Staleness {
-    /// Summarizes the staleness of these reads.
     pub fn of(reads: &[ReadStaleness]) -> Self {
         let most = reads.iter().map(|read| read.versions_behind + 1).max().unwrap_or(0);
         let mut by_versions = vec![0; most];
@@ -70,12 +67,10 @@ impl Staleness {
         Staleness { by_versions, spans }
     }
 
-    /// Returns the number of reads.
     pub fn reads(&self) -> u64 {
         self.by_versions.iter().sum()
     }
 
-    /// Returns the number of fresh reads.
     pub fn fresh(&self) -> u64 {
         self.by_versions.first().copied().unwrap_or(0)
     }

@@ -4,9 +4,10 @@
 //! that they apply at an index.
 
 use crate::claim::Property;
+use crate::history::Moment;
 use crate::model::{First, Firsts};
 use crate::violation::{Context, Violation};
-use pessimist_node::{Datum, EventId, Fact, NodeId, SortedMap};
+use pessimist_node::{Datum, EventId, Fact, NodeId, SimSpan, SortedMap};
 use pessimist_trace::internal::bare;
 use serde::Serialize;
 
@@ -96,5 +97,31 @@ impl Agreement<(NodeId, EventId)> {
             Some((value, _)) => format!("all decisions are {value}"),
             None => "no two decisions differ".to_owned(),
         }
+    }
+}
+
+/// Measures how long nodes are in doubt: they have promised to commit something, and do not know the decision.
+#[derive(Clone, Debug, Default)]
+pub struct Doubts {
+    /// The promises whose decision the node does not know yet, each with its moment. A promise survives a crash.
+    open: SortedMap<(NodeId, Datum), Moment>,
+    longest: SimSpan,
+}
+
+impl Doubts {
+    pub fn prepared(&mut self, at: Moment, node: NodeId, about: &Datum) {
+        self.open.entry((node, about.clone())).or_insert(at);
+    }
+
+    pub fn settled(&mut self, at: Moment, node: NodeId, about: &Datum) {
+        if let Some(since) = self.open.remove(&(node, about.clone())) {
+            self.longest = self.longest.max(at.time.since(since.time));
+        }
+    }
+
+    /// Returns the longest time for which a node was in doubt, up to now.
+    pub fn longest(&self, now: Moment) -> SimSpan {
+        let open = self.open.values().map(|since| now.time.since(since.time));
+        open.fold(self.longest, SimSpan::max)
     }
 }

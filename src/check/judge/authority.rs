@@ -57,7 +57,6 @@ impl Made {
 }
 
 impl Authority {
-    /// Records that a node has made a change.
     pub fn changed(
         &mut self,
         (at, by): (Moment, NodeId),

@@ -12,7 +12,6 @@ use pessimist_node::{Cluster, Datum, EventId, NodeId, SortedMap, SortedSet};
 
 type Message = (NodeId, Datum);
 
-/// All broadcasts of a run.
 #[derive(Clone, Debug)]
 pub struct Broadcasts {
     sent: SortedMap<Message, Sent>,
@@ -24,7 +23,6 @@ pub struct Broadcasts {
     common: SortedMap<(usize, usize), (usize, Message)>,
 }
 
-/// A message that was broadcast.
 #[derive(Clone, Debug)]
 struct Sent {
     at: Moment,
@@ -73,7 +71,6 @@ impl Broadcasts {
         self.nodes[node.index()].has_crashed = true;
     }
 
-    /// Records that a node broadcasts a value.
     pub fn broadcast(&mut self, at: Moment, node: NodeId, value: &Datum) {
         let message = (node, value.clone());
         let sender = &mut self.nodes[node.index()];

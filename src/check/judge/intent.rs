@@ -17,7 +17,6 @@ use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-/// Checks *Intent* during a run.
 #[derive(Clone, Debug, Default)]
 pub struct Intent {
     pub texts: Texts,
@@ -124,7 +123,6 @@ impl Texts {
         self.shown.remove(&node);
     }
 
-    /// Returns a letter.
     pub fn letter(&self, id: u64) -> Option<&Typed> {
         self.typed.get(&id)
     }

@@ -13,14 +13,12 @@ pub mod broadcast;
 pub mod clocks;
 pub mod consistency;
 pub mod consumption;
-pub mod doubt;
 pub mod exclusion;
 pub mod intent;
 pub mod raft;
 pub mod siblings;
 pub mod snapshot;
 pub mod strong_convergence;
-pub mod time;
 
 use crate::claim::Property;
 use crate::conditions::Conditions;
@@ -30,12 +28,13 @@ use crate::property::Check;
 use crate::requests::Requests;
 use crate::violation::{Context, Evidence, Violation, Violations};
 use agreement::Agreement;
+use agreement::Doubts;
 use authority::Authority;
 use broadcast::Broadcasts;
 use clocks::Causality;
+use clocks::{Stamps, judge_clock_error};
 use consistency::{Consistency, Ordered};
 use consumption::Consumption;
-use doubt::Doubts;
 use exclusion::Locks;
 use intent::Intent;
 use pessimist_node::{
@@ -46,7 +45,6 @@ use siblings::Writes;
 use snapshot::Snapshot;
 use std::sync::Arc;
 use strong_convergence::StrongConvergence;
-use time::{Stamps, judge_clock_error};
 
 /// Watches a run and checks its properties after every event.
 ///
@@ -58,7 +56,6 @@ pub struct Judge {
     pub(super) history: History,
     pub(super) violations: Violations,
     pub(super) agreement: Agreement<(NodeId, EventId)>,
-    /// The timestamps of operations, for the properties of time.
     stamps: Stamps,
     locks: Locks,
     pub(super) broadcasts: Broadcasts,

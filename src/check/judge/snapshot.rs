@@ -8,7 +8,6 @@ use pessimist_node::{Cluster, NodeId, SortedMap};
 /// The first snapshot of a run, as far as it has been recorded.
 #[derive(Clone, Debug, Default)]
 pub struct Snapshot {
-    /// The total amount of money that was deposited.
     pub deposited: i64,
     /// The recorded state of each node.
     states: SortedMap<NodeId, Recorded>,

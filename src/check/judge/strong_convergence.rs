@@ -11,7 +11,6 @@ use pessimist_trace::internal::side_by_side;
 use serde::Serialize;
 use std::sync::{Arc, OnceLock};
 
-/// Checks *StrongConvergence* during a run.
 #[derive(Clone, Debug, Default)]
 pub struct StrongConvergence {
     copies: Copies<Held>,
@@ -115,7 +114,6 @@ impl StrongConvergence {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Copies<W>(SortedMap<NodeId, Replica<W>>);
 
-/// The copy of one node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 struct Replica<W> {
     changes: SortedSet<u64>,
@@ -183,7 +181,6 @@ impl<W> Copies<W> {
         })
     }
 
-    /// Returns the number of changes that a node has.
     fn count(&self, node: NodeId) -> usize {
         self.0.get(&node).map_or(0, |copy| copy.changes.len())
     }

@@ -7,7 +7,6 @@ use crate::judge::Judge;
 use pessimist_node::SimSpan;
 use pessimist_trace::long_span;
 
-/// A figure of a run.
 pub struct Figure {
     /// Its name in machine-readable output.
     pub name: &'static str,
@@ -134,7 +133,6 @@ impl Figure {
 
 /// A figure over several runs of one scenario.
 pub struct Summary {
-    /// The figure.
     pub figure: &'static Figure,
     /// Its value for each run, in order.
     pub values: Vec<Option<f64>>,

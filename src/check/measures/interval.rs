@@ -19,20 +19,15 @@ const FEW: [f64; 3] = [12.706_204_736, 4.302_652_730, 3.182_446_305];
 /// A mean or a share over runs.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Interval {
-    /// The number of runs.
     pub count: u64,
-    /// The mean.
     pub mean: f64,
     /// The 95 % confidence interval of the true mean; `None` if there is only one run.
     pub bounds: Option<Bounds>,
 }
 
-/// The two ends of an interval.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Bounds {
-    /// The lower end.
     pub low: f64,
-    /// The upper end.
     pub high: f64,
 }
 

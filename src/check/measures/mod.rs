@@ -24,36 +24,30 @@
 
 mod figures;
 mod interval;
-mod parts;
 pub(crate) mod table;
-mod traffic;
 
 #[cfg(test)]
 mod tests;
 
 pub use figures::{FIGURES, Figure, Summary, short, summaries};
 pub use interval::{Bounds, Interval, mean, share};
-pub use traffic::Traffic;
 
-use super::claim::Measure;
-use super::client_history::{Call, staleness};
-use super::history::Ending;
-use super::judge::Judge;
-use pessimist_node::{Event, Node, Op, OperationId, SimSpan, SimTime, Sink, What, wire_size};
+use crate::claim::Measure;
+use crate::client_history::{Call, staleness};
+use crate::history::Ending;
+use crate::judge::Judge;
+use pessimist_node::{Event, Node, NodeId, Op, OperationId, SimSpan, SimTime, Sink, SortedMap, What, wire_size};
 use std::collections::BTreeSet;
 
 /// The outcomes and latencies of one kind of operation: reads or writes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Tally {
-    /// The number of operations that returned ok.
     pub ok: u64,
-    /// The number of operations that failed.
     pub failed: u64,
     /// The number of operations that their clients gave up.
     pub unknown: u64,
     /// The number of operations that had not ended at the end of the run, because the client still waited or had crashed.
     pub open: u64,
-    /// The latencies of the operations that returned ok.
     pub latencies: Latencies,
 }
 
@@ -100,13 +94,10 @@ pub struct Measures {
     pub reads: Tally,
     /// All other operations.
     pub writes: Tally,
-    /// The number of due operations.
     pub due: u64,
-    /// The number of answered operations.
     pub answered: u64,
     /// The longest silence; `None` if there was no request, or if times are unknown.
     pub silence: Option<SimSpan>,
-    /// The number of messages sent.
     pub messages: u64,
     /// Their total size; `None` if it was not measured.
     pub bytes: Option<u64>,
@@ -229,4 +220,63 @@ fn longest_silence(calls: &[Call], end: SimTime) -> Option<SimSpan> {
     let patience = in_vain.filter_map(|call| call.ended.map_or(Some(end), |ended| ended.time)).max();
     let wait = |asked: SimTime| next_answer(asked).or(patience).map(|until| until.since(asked));
     calls.iter().filter_map(asked).filter_map(wait).max()
+}
+
+impl Measures {
+    /// Divides the operations of a run that ended at `end` into parts, and computes the measures of each part from its own
+    /// operations. `part_of` returns the part of an operation, a number below `count`, or `None` to leave the operation out.
+    ///
+    /// Messages are not counted, because heartbeats belong to no operation.
+    pub fn of_parts(
+        judge: &Judge,
+        end: SimTime,
+        count: usize,
+        part_of: &dyn Fn(&Call) -> Option<usize>,
+    ) -> Vec<Measures> {
+        let calls = judge.calls();
+        let reads = staleness::staleness(&calls).unwrap_or_default();
+        let lost = judge.lost_operations();
+        // In the order of the calls.
+        let ids: Vec<OperationId> = judge.history().operations().map(|operation| operation.id).collect();
+        let parts: Vec<Option<usize>> = calls.iter().map(part_of).collect();
+        let measures = |part: usize| {
+            let places = || (0..calls.len()).filter(|place| parts[*place] == Some(part));
+            let own: Vec<Call> = places().map(|place| calls[place].clone()).collect();
+            let judged = || reads.iter().filter(|read| parts[read.call] == Some(part));
+            let stale = judged().filter(|read| read.versions_behind > 0).count() as u64;
+            Measures {
+                lost: lost.as_ref().map(|lost| places().filter(|place| lost.contains(&ids[*place])).count() as u64),
+                stale: judged().next().map(|_| (stale, judged().count() as u64)),
+                ..judge.measure_calls(&own, end)
+            }
+        };
+        (0..count).map(measures).collect()
+    }
+}
+
+/// Measures how many bytes each node sends to each other node. Like [`Meter`], it serializes every message.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Traffic {
+    links: SortedMap<(NodeId, NodeId), u64>,
+}
+
+impl Traffic {
+    /// Iterates over the pairs of sender and receiver, each with the size of all messages that were sent, in bytes.
+    pub fn links(&self) -> impl Iterator<Item = ((NodeId, NodeId), u64)> + '_ {
+        self.links.iter().map(|(link, bytes)| (*link, *bytes))
+    }
+}
+
+impl FromIterator<((NodeId, NodeId), u64)> for Traffic {
+    fn from_iter<I: IntoIterator<Item = ((NodeId, NodeId), u64)>>(links: I) -> Self {
+        Traffic { links: links.into_iter().collect() }
+    }
+}
+
+impl<N: Node> Sink<N> for Traffic {
+    fn event(&mut self, event: &Event<'_, N>) {
+        if let (What::Send { to, msg, .. }, Some(from)) = (&event.what, event.node) {
+            *self.links.entry((from, *to)).or_default() += wire_size(*msg);
+        }
+    }
 }

@@ -6,7 +6,7 @@ use crate::history::History;
 use crate::judge::Judge;
 use crate::macros::table;
 use crate::property::Property;
-use crate::verdict::evidence::undeclared;
+use crate::verdict::undeclared;
 use Value::{Computed, Counted, Figured};
 use pessimist_node::{FactKind, SimTime};
 
@@ -33,7 +33,6 @@ enum Needs {
     AnyJudged(&'static [Property]),
 }
 
-/// The source of a measure's value.
 enum Value {
     /// The history counts it during the run, so conditions can use it.
     Counted(fn(&History) -> u64),
@@ -240,7 +239,6 @@ impl History {
 
 /// Why a measure has no value.
 pub enum Unmeasured {
-    /// There was nothing to measure.
     Nothing(String),
     /// There was something to measure, but it cannot be judged.
     Undecided(String),

@@ -1,6 +1,7 @@
 //! Compares the verdicts on random small files with a trial of all orders. The trial has its own objects, and shares no code with the judge.
 
-use super::{Kind, counter::read_counter, read};
+use super::pairing::read_counter;
+use super::{Kind, read};
 use crate::client_history::counter::Counter;
 use crate::client_history::pages::of_conflict;
 use crate::client_history::{Budget, Judgement, Places, linearizable};

@@ -4,16 +4,13 @@ use super::Mistake;
 use std::fmt;
 use std::sync::Arc;
 
-/// A value.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Edn {
     /// `nil`
     Nil,
     /// Any other value, as written: `true`, a symbol, a fraction, a character.
     Other(Arc<str>),
-    /// A whole number.
     Int(i64),
-    /// A string.
     Text(Arc<str>),
     /// A keyword, without its colon.
     Keyword(Arc<str>),
@@ -26,13 +23,11 @@ pub enum Edn {
 }
 
 impl Edn {
-    /// Returns the value of a keyword in a map.
     pub fn get(&self, name: &str) -> Option<&Edn> {
         let Edn::Map(pairs) = self else { return None };
         pairs.iter().find(|(key, _)| matches!(key, Edn::Keyword(word) if **word == *name)).map(|(_, value)| value)
     }
 
-    /// Returns the two values of a pair.
     pub fn pair(&self) -> Option<(&Edn, &Edn)> {
         match self {
             Edn::Items(items) if items.len() == 2 => Some((&items[0], &items[1])),
@@ -40,7 +35,6 @@ impl Edn {
         }
     }
 
-    /// Returns the three values of a triple.
     pub fn triple(&self) -> Option<(&Edn, &Edn, &Edn)> {
         match self {
             Edn::Items(items) if items.len() == 3 => Some((&items[0], &items[1], &items[2])),
@@ -71,7 +65,6 @@ fn spaced(items: &[Edn]) -> String {
     items.iter().map(Edn::to_string).collect::<Vec<_>>().join(" ")
 }
 
-/// Maximum depth of nested brackets.
 const MAX_DEPTH: usize = 64;
 
 /// Reads the values of a text, each with the line on which it begins.
@@ -133,7 +126,6 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Returns the number of the current line.
     pub fn line(&self) -> u32 {
         self.line
     }

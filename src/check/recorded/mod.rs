@@ -7,12 +7,9 @@
 //! `:fail` says that an operation took no effect, and nothing about the reason. A read that returned `nil` found no value; Knossos
 //! instead takes it for a read with an unknown result. `:drain` stands for dequeues until the queue is empty.
 
-pub(crate) mod counter;
 mod edn;
 mod initial;
-mod jepsen;
-mod kind;
-mod pairing;
+pub(crate) mod pairing;
 mod transactions;
 mod write;
 
@@ -22,12 +19,12 @@ mod brute_force_tests;
 mod tests;
 
 pub use initial::Initial;
-pub use kind::Kind;
+pub use pairing::Kind;
 pub use transactions::{RecordedTransactions, read_transactions};
 pub use write::write_edn;
 
-use super::client_history::Call;
-use edn::Edn;
+use crate::client_history::Call;
+use edn::{Edn, Reader};
 use pairing::Pairing;
 use std::sync::Arc;
 
@@ -47,7 +44,6 @@ pub struct Recorded {
 pub struct Mistake {
     /// The line of the error, if it belongs to one.
     pub line: Option<u32>,
-    /// A description of the error.
     pub text: String,
     /// The input that would be accepted.
     pub accepted: String,
@@ -86,7 +82,6 @@ struct Said {
     time: Option<u64>,
 }
 
-/// Reads a history.
 pub fn read(text: &str, kind: Kind) -> Result<Recorded, Mistake> {
     let Entries { form, said, has_lines } = entries(text)?;
     let calls = Pairing::new(kind, &said, has_lines).pair(&said)?;
@@ -107,7 +102,7 @@ fn entries(text: &str) -> Result<Entries, Mistake> {
     let (form, said) = match first {
         None => return Err(Mistake { line: None, text: "the file is empty".to_owned(), accepted: accepted_forms() }),
         Some('{' | '[' | '(' | '#') => ("EDN", said_in_edn(text)?),
-        Some(_) => ("a Jepsen log", jepsen::read(text)?),
+        Some(_) => ("a Jepsen log", said_in_log(text)?),
     };
     if said.is_empty() {
         let text = "the file has no operation of a client".to_owned();
@@ -126,7 +121,7 @@ fn accepted_forms() -> String {
 
 /// Reads all maps of a text, whether they are in a vector or not.
 fn said_in_edn(text: &str) -> Result<Vec<Said>, Mistake> {
-    let mut reader = edn::Reader::new(text, 1);
+    let mut reader = Reader::new(text, 1);
     let is_list = reader.enter_list()?;
     let mut said = Vec::new();
     loop {
@@ -180,4 +175,69 @@ fn said_in_map(line: u32, value: &Edn) -> Result<Option<Said>, Mistake> {
         key: value.get("key").filter(|key| **key != Edn::Nil).cloned(),
         time,
     }))
+}
+
+/// Reads every line about a client, with any white space. Jepsen has written such lines in several forms:
+///
+/// - `INFO  jepsen.util - 0 :invoke :read nil`
+/// - `2026-01-05 10:00:00,001{GMT} INFO [jepsen worker 0] jepsen.util: 0 :invoke :read nil`
+/// - `INFO [2026-01-05 10:00:00,001] jepsen worker 0 - jepsen.util 0 :invoke :read nil`
+/// - in `history.txt`: `0 :invoke :read nil`
+fn said_in_log(text: &str) -> Result<Vec<Said>, Mistake> {
+    let mut said = Vec::new();
+    for (number, line) in text.lines().enumerate() {
+        let number = number as u32 + 1;
+        let words: Vec<&str> = line.split_whitespace().collect();
+        if words.get(1).and_then(|word| word.strip_prefix(':')).and_then(Type::of).is_some() {
+            said.extend(client_line(number, line)?);
+            continue;
+        }
+        // The lines of a stack trace begin with white space.
+        if words.is_empty() || line.starts_with(char::is_whitespace) {
+            continue;
+        }
+        let is_log = words.iter().skip(1).any(|word| *word == "-" || word.starts_with("jepsen."));
+        if !is_log {
+            let text = format!("{:?} is not a line of a log", line.chars().take(40).collect::<String>());
+            return Err(Mistake { line: Some(number), text, accepted: accepted_forms() });
+        }
+        if let Some(place) = words.iter().position(|word| word.trim_end_matches(':') == "jepsen.util") {
+            let has_dash = words.get(place + 1) == Some(&"-");
+            said.extend(client_line(number, after_words(line, place + 1 + usize::from(has_dash)))?);
+        }
+    }
+    Ok(said)
+}
+
+/// Reads the message of a line: `0 :invoke :read nil`. Returns `None` if it does not begin with a number, because then it is not
+/// about a client.
+fn client_line(line: u32, message: &str) -> Result<Option<Said>, Mistake> {
+    let words: Vec<&str> = message.split_whitespace().take(3).collect();
+    let Some(process) = words.first().and_then(|word| word.parse().ok()) else { return Ok(None) };
+    let wrong = |text: String| Mistake {
+        line: Some(line),
+        text,
+        accepted: "accepted: PROCESS :invoke|:ok|:fail|:info OPERATION VALUE".to_owned(),
+    };
+    let keyword = |place: usize| words.get(place).and_then(|word| word.strip_prefix(':'));
+    let kind = keyword(1).and_then(Type::of);
+    let kind = kind.ok_or_else(|| {
+        wrong(format!("expected :invoke, :ok, :fail or :info, found {}", words.get(1).unwrap_or(&"nothing")))
+    })?;
+    let operation = keyword(2).ok_or_else(|| wrong("the line has no operation".to_owned()))?;
+    let value = match kind {
+        // Often the reason, in any form.
+        Type::Fail | Type::Info => Edn::Nil,
+        Type::Invoke | Type::Ok => {
+            let first = Reader::new(after_words(message, 3), line).next_value()?;
+            first.ok_or_else(|| wrong("the line has no value".to_owned()))?.1
+        }
+    };
+    Ok(Some(Said { line, process, kind, operation: operation.into(), value, key: None, time: None }))
+}
+
+/// Returns the rest of a text after some words, with its white space, which may be part of a value.
+fn after_words(text: &str, count: usize) -> &str {
+    (0..count)
+        .fold(text.trim_start(), |rest, _| rest.find(char::is_whitespace).map_or("", |end| rest[end..].trim_start()))
 }

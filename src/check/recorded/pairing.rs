@@ -1,15 +1,15 @@
-//! Combines the entries of a history into calls.
+//! Combines the entries of a history into calls, according to the type of data that the history is about.
 
 use super::edn::Edn;
-use super::{Kind, Mistake, Said, Type};
-use crate::client_history::{Call, Point};
+use super::{Entries, Mistake, Recorded, Said, Type, entries};
+use crate::client_history::{Call, Meaning, Model, Point};
 use crate::history::Ending;
 use pessimist_node::{Datum, Key, Op, SimTime};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// The calls found so far.
-pub struct Pairing {
+pub(super) struct Pairing {
     kind: Kind,
     /// Whether the operations of a set stand for those of a counter.
     is_counter: bool,
@@ -238,4 +238,68 @@ pub fn datum(value: &Edn) -> Datum {
         Edn::Items(items) => list(items),
         Edn::Other(_) | Edn::Keyword(_) | Edn::Set(_) | Edn::Map(_) => Datum::Text(value.to_string().into()),
     }
+}
+
+/// The type of data that a history is about.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Kind {
+    /// A value that is read, written, compared and set.
+    Register,
+    /// Keys with values to which texts can be appended.
+    KeyValue,
+    Queue,
+    Set,
+    /// A lock that only its holder can release.
+    Lock,
+    /// A queue without order.
+    Bag,
+    /// A lock that any process can release.
+    Mutex,
+}
+
+impl Kind {
+    pub const fn meaning(self) -> Meaning {
+        let model = match self {
+            Kind::Register | Kind::Queue => Model::Store,
+            Kind::KeyValue => Model::Text,
+            Kind::Set => Model::Set,
+            Kind::Lock => Model::Lock,
+            Kind::Bag => Model::Bag,
+            Kind::Mutex => Model::Mutex,
+        };
+        // `:fail` says that an operation did not happen, and nothing about the reason.
+        Meaning { model, failed_cas_is_mismatch: false }
+    }
+
+    /// Returns its name, which is also the key of calls that name none.
+    pub(super) const fn name(self) -> &'static str {
+        match self {
+            Kind::Register => "register",
+            Kind::KeyValue => "key",
+            Kind::Queue => "queue",
+            Kind::Set => "set",
+            Kind::Lock => "lock",
+            Kind::Bag => "bag",
+            Kind::Mutex => "mutex",
+        }
+    }
+
+    pub(super) const fn operations(self) -> &'static [&'static str] {
+        match self {
+            Kind::Register => &["read", "write", "cas", "get", "put", "delete"],
+            Kind::KeyValue => {
+                &["get", "put", "append", "cas", "delete", "read", "write", "enqueue", "dequeue", "drain"]
+            }
+            Kind::Queue | Kind::Bag => &["enqueue", "dequeue", "drain"],
+            Kind::Set => &["add", "read"],
+            Kind::Lock | Kind::Mutex => &["acquire", "release"],
+        }
+    }
+}
+
+/// Reads a history of counters, whose operations have the names of a set's: `:add` and `:read`.
+pub fn read_counter(text: &str) -> Result<Recorded, Mistake> {
+    let Entries { form, said, has_lines } = entries(text)?;
+    let calls = Pairing::for_counter(&said, has_lines).pair(&said)?;
+    Ok(Recorded { calls, form, has_lines })
 }

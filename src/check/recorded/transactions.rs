@@ -25,7 +25,6 @@ fn mistake(line: u32, text: String, accepted: &str) -> Mistake {
     Mistake { line: Some(line), text, accepted: accepted.to_owned() }
 }
 
-/// Reads a history of transactions.
 pub fn read_transactions(text: &str) -> Result<RecordedTransactions, Mistake> {
     let Entries { form, said, has_lines } = entries(text)?;
     let mut transactions: Vec<Transaction> = Vec::new();

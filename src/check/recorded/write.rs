@@ -54,7 +54,6 @@ pub fn write_edn(calls: &[Call]) -> String {
 
 /// A call in Jepsen's words.
 struct Request {
-    /// The name of the operation.
     operation: &'static str,
     /// `, :key "x"`; empty for transactions.
     key: String,
@@ -102,7 +101,6 @@ fn step(step: &Step) -> String {
     format!("[:{name} {} {}]", quoted(key), written(value))
 }
 
-/// Formats a value in EDN.
 pub fn written(value: &Datum) -> String {
     match value {
         Datum::Absent => "nil".to_owned(),

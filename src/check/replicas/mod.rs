@@ -273,7 +273,6 @@ impl Judge {
         arrivals
     }
 
-    /// Returns the calls of the run.
     pub(crate) fn calls(&self) -> Vec<Call> {
         client_history::of_run(&self.history, &self.cluster)
     }

@@ -92,7 +92,7 @@ fn each_promise_needs_something_to_judge() {
 #[test]
 fn each_missing_fact_is_named_with_its_code() {
     for kind in Property::ALL.iter().flat_map(|promise| promise.judged_by()) {
-        let text = super::super::verdict::evidence::undeclared(&[*kind]);
+        let text = super::super::verdict::undeclared(&[*kind]);
         assert!(text.contains(&format!("ctx.observe(Fact::{kind} {{")), "{text}");
     }
 }

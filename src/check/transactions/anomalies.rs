@@ -1,7 +1,7 @@
 //! Anomalies: the ways in which results can contradict an isolation level.
 
 use super::levels::Isolation;
-use super::relation::Relation;
+use super::levels::Relation;
 use pessimist_node::{Datum, Key};
 
 /// A contradiction between results and an isolation level. Transactions are named by their index.
@@ -9,11 +9,9 @@ use pessimist_node::{Datum, Key};
 pub enum Anomaly {
     /// A list has an element more often than it was appended.
     DuplicateElement {
-        /// The transaction that read it.
         reader: usize,
         /// The list.
         key: Key,
-        /// The element.
         value: Datum,
     },
     /// Two reads of a list have different elements at the same position, or a read contradicts the order of one transaction's appends.
@@ -26,41 +24,15 @@ pub enum Anomaly {
         values: [Datum; 2],
     },
     /// A read returned a value that nobody wrote, and that was not there from the beginning.
-    UnwrittenRead {
-        /// The transaction that read it.
-        reader: usize,
-        /// The key.
-        key: Key,
-        /// The value.
-        value: Datum,
-    },
+    UnwrittenRead { reader: usize, key: Key, value: Datum },
     /// A read returned a write of a transaction that took no effect: G1a.
-    AbortedRead {
-        /// The transaction that read it.
-        reader: usize,
-        /// The transaction that wrote it.
-        writer: usize,
-        /// The key.
-        key: Key,
-        /// The value.
-        value: Datum,
-    },
+    AbortedRead { reader: usize, writer: usize, key: Key, value: Datum },
     /// A read returned a value that its transaction later replaced: G1b.
-    IntermediateRead {
-        /// The transaction that read it.
-        reader: usize,
-        /// The transaction that wrote it.
-        writer: usize,
-        /// The key.
-        key: Key,
-        /// The value.
-        value: Datum,
-    },
+    IntermediateRead { reader: usize, writer: usize, key: Key, value: Datum },
     /// A transaction read a value before it wrote or appended it.
     FutureRead {
         /// The transaction.
         reader: usize,
-        /// The key.
         key: Key,
         /// The value or element.
         value: Datum,
@@ -69,18 +41,15 @@ pub enum Anomaly {
     Internal {
         /// The transaction.
         reader: usize,
-        /// The key.
         key: Key,
         /// The result that its earlier steps require; of a list, perhaps only the end.
         expected: Datum,
-        /// The result.
         found: Datum,
     },
     /// Two transactions read the same version of a key, and both replaced it.
     LostUpdate {
         /// The transactions.
         writers: [usize; 2],
-        /// The key.
         key: Key,
         /// The value that both read; for a list, its last element.
         value: Datum,
@@ -105,7 +74,6 @@ impl Anomaly {
         }
     }
 
-    /// Returns the weakest level that forbids it.
     pub(super) fn weakest_level(&self) -> Isolation {
         match self {
             Anomaly::Internal { .. } | Anomaly::LostUpdate { .. } => Isolation::SnapshotIsolation,
@@ -147,7 +115,6 @@ impl Anomaly {
     }
 }
 
-/// A cycle of transactions.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Cycle {
     /// Its links. Each begins with the transaction with which the one before ends.
@@ -164,7 +131,6 @@ impl Cycle {
         format!("{}{}", self.class().0, if self.needs_real_time() { "-realtime" } else { "" })
     }
 
-    /// Returns the weakest level that forbids it.
     pub(super) fn weakest_level(&self) -> Isolation {
         if self.needs_real_time() { Isolation::StrictSerializable } else { self.class().1 }
     }
@@ -201,7 +167,6 @@ pub struct Link {
     pub from: usize,
     /// The index of the later one.
     pub to: usize,
-    /// The reason.
     pub relation: Relation,
     /// The key; empty for real time.
     pub key: Key,
@@ -231,16 +196,12 @@ pub enum Doubt {
     Ambiguous {
         /// The transactions that wrote the value. They are the same if one appended it twice, or if it may also be the initial value.
         writers: [usize; 2],
-        /// The key.
         key: Key,
-        /// The value.
         value: Datum,
     },
     /// One transaction wrote a key as a register, and another one appended to it.
     Mixed {
-        /// The key.
         key: Key,
     },
-    /// The search was stopped.
     Stopped,
 }

@@ -1,18 +1,18 @@
-//! Chooses the cycle that shows why a level is broken.
+//! Finds cycles of transactions, such as T1 before T2 before T1, and chooses the one that shows why a level is broken.
 //!
 //! A cycle that needs no assumption about the order of writes is best. Otherwise each order has a cycle, but of different kinds: a careless
 //! order has a dirty write (G0) where the database only gave a torn read. So the cycle is taken from an order that keeps all weaker levels
 //! which can be kept.
 
-use super::accesses::Facts;
 use super::anomalies::{Cycle, Evidence, Link};
-use super::cycles::smallest;
-use super::events::Events;
-use super::excerpt::breaking;
+use super::facts::Facts;
 use super::graph::{Graph, Step};
-use super::levels::{CycleKind, Isolation};
-use super::orders::{Searched, search};
-use super::relation::Relation;
+use super::grounds::breaking;
+use super::levels::{CycleKind, Isolation, RW, Relation};
+use super::orders::{Events, Searched, search};
+use petgraph::algo::kosaraju_scc;
+use petgraph::graph::DiGraph;
+use std::collections::VecDeque;
 
 /// Maximum number of arcs that a search for the smallest cycle follows. Our choice: they take less than a second.
 const MAX_WORK: usize = 30_000_000;
@@ -112,4 +112,134 @@ fn link(facts: &Facts, step: &Step) -> Link {
     };
     let value = |version: usize| of_key.versions[version].value.clone();
     Link { from, to, relation, key: of_key.key.clone(), before: value(before), after: value(after), order }
+}
+
+#[derive(Clone, Debug)]
+pub struct Found {
+    /// Its steps; each begins with the transaction with which the one before ends.
+    pub steps: Vec<Step>,
+    /// Whether the search has proven that no cycle of its kind is smaller.
+    pub is_smallest: bool,
+}
+
+/// An arc between two states: the target, and the index of its step.
+type Arc = (u32, u32);
+
+/// A graph in which each path is allowed by a kind of cycles. If two `rw` must not follow one another, each node has two states:
+/// reached by `rw` or not.
+struct States {
+    /// The arcs of all states, sorted by their first state. Only arcs on cycles remain.
+    arcs: Vec<Arc>,
+    /// The position of each state's first arc.
+    first: Vec<u32>,
+    /// The number of states of a node.
+    per_node: usize,
+}
+
+impl States {
+    fn new(graph: &Graph, kind: CycleKind) -> Self {
+        let per_node = if kind.are_rw_apart { 2 } else { 1 };
+        let mut all: Vec<(u32, u32, u32)> = Vec::with_capacity(graph.steps.len() * per_node);
+        for (index, step) in graph.steps.iter().enumerate() {
+            if step.relation.bit() & kind.relations == 0 {
+                continue;
+            }
+            let is_rw = kind.are_rw_apart && step.relation.bit() == RW;
+            let (from, to) = (step.from * per_node, step.to * per_node + usize::from(is_rw));
+            let from = from..from + if is_rw { 1 } else { per_node };
+            all.extend(from.map(|from| (from as u32, to as u32, index as u32)));
+        }
+        let count = graph.nodes * per_node;
+        let mut states = DiGraph::<(), ()>::with_capacity(count, all.len());
+        for _ in 0..count {
+            states.add_node(());
+        }
+        states.extend_with_edges(all.iter().map(|(from, to, _)| (*from, *to)));
+        let mut component = vec![0_u32; count];
+        for (number, members) in kosaraju_scc(&states).iter().enumerate() {
+            members.iter().for_each(|member| component[member.index()] = number as u32);
+        }
+        all.retain(|(from, to, _)| component[*from as usize] == component[*to as usize]);
+        all.sort_unstable();
+        let mut first = vec![0; count + 1];
+        all.iter().for_each(|(from, ..)| first[*from as usize + 1] += 1);
+        (0..count).for_each(|state| first[state + 1] += first[state]);
+        States { arcs: all.into_iter().map(|(_, to, step)| (to, step)).collect(), first, per_node }
+    }
+
+    fn arcs_of(&self, state: usize) -> &[Arc] {
+        &self.arcs[self.first[state] as usize..self.first[state + 1] as usize]
+    }
+}
+
+/// How a state was reached: from which start, after how many transactions, from which state, by which step.
+type Reached = (u32, u32, u32, u32);
+
+/// Returns the smallest cycle of a kind. The search follows at most `work` arcs, and then returns the smallest that it has found.
+pub fn smallest(graph: &Graph, kind: CycleKind, mut work: usize) -> Option<Found> {
+    let states = States::new(graph, kind);
+    let mut best: Option<Vec<Step>> = None;
+    let mut reached = vec![(u32::MAX, 0, 0, 0); states.first.len() - 1];
+    for start in 0..graph.transactions * states.per_node {
+        if best.as_ref().is_some_and(|best| best.len() == 2 || work == 0) {
+            break;
+        }
+        let limit = best.as_ref().map_or(u32::MAX, |best| best.len() as u32);
+        best = through(graph, &states, start, limit, &mut reached, &mut work).or(best);
+    }
+    best.map(|steps| Found { is_smallest: work > 0 || steps.len() == 2, steps })
+}
+
+/// Returns the smallest cycle through a state. Ignores cycles with `limit` transactions or more.
+fn through(
+    graph: &Graph,
+    states: &States,
+    start: usize,
+    limit: u32,
+    reached: &mut [Reached],
+    work: &mut usize,
+) -> Option<Vec<Step>> {
+    let mut queue = VecDeque::from([(start as u32, 0)]);
+    while let Some((state, length)) = queue.pop_front() {
+        if state as usize != start && reached[state as usize].1 != length {
+            continue;
+        }
+        for (to, step) in states.arcs_of(state as usize) {
+            *work = work.saturating_sub(1);
+            // Moments in time are no transactions, so they add nothing to the length.
+            let is_transaction = (*to as usize) < graph.transactions * states.per_node;
+            let length = length + u32::from(is_transaction);
+            let known = reached[*to as usize];
+            if length >= limit || known.0 == start as u32 && known.1 <= length {
+                continue;
+            }
+            reached[*to as usize] = (start as u32, length, state, *step);
+            if *to as usize == start {
+                return Some(path(graph, reached, start));
+            }
+            if is_transaction { queue.push_back((*to, length)) } else { queue.push_front((*to, length)) }
+        }
+    }
+    None
+}
+
+/// Collects the steps of a cycle, and joins those that lead through moments in time.
+fn path(graph: &Graph, reached: &[Reached], start: usize) -> Vec<Step> {
+    let mut steps: Vec<Step> = Vec::new();
+    let mut state = start;
+    loop {
+        let (_, _, before, step) = reached[state];
+        let step = graph.steps[step as usize];
+        match steps.last_mut() {
+            Some(later) if later.from >= graph.transactions => later.from = step.from,
+            _ => steps.push(step),
+        }
+        state = before as usize;
+        if state == start {
+            break;
+        }
+    }
+    steps.reverse();
+    debug_assert!(steps.iter().all(|step| step.from < graph.transactions || step.relation == Relation::RealTime));
+    steps
 }

@@ -1,7 +1,7 @@
 //! Compares verdicts with the definitions: small random histories are tried in every order, and larger ones come from stores that keep a
 //! level by construction.
 
-use super::internal::items;
+use super::facts::items;
 use super::*;
 use crate::client_history::Places;
 use rand::{RngExt, SeedableRng};
@@ -455,7 +455,7 @@ fn the_solver_finds_a_hidden_order() {
         let facts = Judge::new(&history).facts;
         for kind in [Isolation::SnapshotIsolation, Isolation::Serializable].map(Isolation::widest) {
             let Searched::Order(commits) = orders::search(&facts, kind, &mut || true) else { panic!("seed {seed}") };
-            assert!(cycles::smallest(&graph::Graph::ordered(&facts, &commits), kind, 0).is_none(), "seed {seed}");
+            assert!(diagnosis::smallest(&graph::Graph::ordered(&facts, &commits), kind, 0).is_none(), "seed {seed}");
         }
     }
 }

@@ -1,7 +1,7 @@
 //! The graph of transactions: who came before whom, and why.
 
-use super::accesses::{Facts, KeyFacts};
-use super::relation::Relation;
+use super::facts::{Facts, KeyFacts};
+use super::levels::Relation;
 use std::collections::BTreeMap;
 
 /// Maximum number of relations for which a graph relates all versions of a key, not only neighbours. Our choice: about 50 MB.
@@ -14,7 +14,6 @@ pub struct Step {
     pub from: usize,
     /// The index of the second one.
     pub to: usize,
-    /// The reason.
     pub relation: Relation,
     /// The index of the key; 0 for real time.
     pub(super) key: usize,
@@ -33,7 +32,6 @@ pub struct Graph {
     pub transactions: usize,
     /// The number of nodes.
     pub nodes: usize,
-    /// The relations.
     pub steps: Vec<Step>,
     /// Whether it also relates versions that do not follow one another directly. Otherwise its cycles may have detours.
     pub is_complete: bool,

@@ -1,7 +1,7 @@
 //! The versions of a list. Each read shows the order of all appends before it.
 
-use super::accesses::{Accesses, Facts, KeyFacts, Read, Version, Write};
 use super::anomalies::{Anomaly, Doubt};
+use super::facts::{Accesses, Facts, KeyFacts, Read, Version, Write};
 use pessimist_node::{Datum, Key};
 use std::collections::BTreeMap;
 

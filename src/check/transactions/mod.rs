@@ -18,26 +18,18 @@
 //! for an order can reach its limit.
 //!
 //! There are no predicates, such as "all rows with a price above 5". Values under one key should differ: if two transactions write the same
-//! one, a read does not show which of them it saw. For registers the judge tries a limited number of `interpretations`; for lists it reports
+//! one, a read does not show which of them it saw. For registers the judge tries a limited number of interpretations; for lists it reports
 //! only the anomalies that do not depend on the answer.
 
-mod accesses;
 mod anomalies;
-mod asked;
-mod cycles;
 mod diagnosis;
-mod events;
-mod excerpt;
 mod facts;
 mod graph;
 mod grounds;
-mod internal;
-mod interpretations;
 mod levels;
 mod lists;
 mod orders;
 mod registers;
-mod relation;
 mod solver;
 pub mod story;
 
@@ -47,15 +39,15 @@ mod exhaustive_tests;
 mod tests;
 
 pub use anomalies::{Anomaly, Cycle, Doubt, Evidence, Link};
-pub use asked::{asked, of_run};
 pub use levels::Isolation;
-pub use relation::Relation;
+pub use levels::Relation;
 
-use super::client_history::Point;
-use accesses::Facts;
-use interpretations::{Choices, Interpretations};
+use crate::client_history::Point;
+use crate::history::{Ending, History, OperationHistory};
+use facts::Facts;
 use orders::{Searched, order};
-use pessimist_node::{Datum, Key};
+use pessimist_node::{self as node, Cluster, Datum, Key, Op};
+use registers::{Choices, Interpretations};
 use std::sync::Arc;
 
 /// One transaction, as its client saw it.
@@ -82,7 +74,6 @@ impl Transaction {
     }
 }
 
-/// The outcome of a transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Outcome {
     /// It took effect.
@@ -98,7 +89,6 @@ pub enum Outcome {
 pub enum Step {
     /// A read and its result. A key that nobody has written has the value [`Datum::Absent`].
     Read(Key, Datum),
-    /// A write of a register.
     Write(Key, Datum),
     /// An addition to the end of a list.
     Append(Key, Datum),
@@ -109,7 +99,6 @@ pub enum Step {
 pub enum Verdict {
     /// There is an order of all writes with which the level holds.
     Holds,
-    /// The level does not hold.
     Broken(Anomaly),
     /// The results do not decide it, or the search was stopped.
     Undecided(Doubt),
@@ -213,4 +202,57 @@ fn verdict(facts: &Facts, level: Isolation, go_on: &mut dyn FnMut() -> bool) -> 
         Searched::Refuted(near) => Verdict::Broken(Anomaly::Cycle(diagnosis::cycle(facts, level, &near, go_on))),
         Searched::Stopped => Verdict::Undecided(Doubt::Stopped),
     }
+}
+
+/// Returns the transactions of a run, in the order in which they began. A single read or write is a transaction, too.
+pub fn of_run(history: &History, cluster: &Cluster) -> Vec<Transaction> {
+    history.operations().filter_map(|operation| transaction(operation, cluster)).collect()
+}
+
+fn transaction(operation: &OperationHistory, cluster: &Cluster) -> Option<Transaction> {
+    let (outcome, steps) = asked(&operation.op, &operation.ending)?;
+    Some(Transaction {
+        name: Some(format!("T{}", operation.id.0).into()),
+        client: cluster.name(operation.client).into(),
+        invoked: operation.invoked.into(),
+        ended: operation.ended.map(Into::into),
+        outcome,
+        steps,
+    })
+}
+
+/// Returns the outcome of an operation and its steps with their results; `None` if it is not a transaction. A single read or write is one.
+pub fn asked(op: &Op, ending: &Ending) -> Option<(Outcome, Vec<Step>)> {
+    let (outcome, result) = match ending {
+        Ending::Ok(value) => (Outcome::Committed, value.clone()),
+        Ending::Failed => (Outcome::Aborted, Datum::Absent),
+        Ending::Unknown | Ending::Pending => (Outcome::Unknown, Datum::Absent),
+    };
+    let steps = match (op, op.transaction()) {
+        (_, Some(transaction)) => steps(&transaction, &result),
+        (Op::Get(key), _) => vec![Step::Read(key.clone(), result)],
+        (Op::Put(key, value), _) => vec![Step::Write(key.clone(), value.clone())],
+        (Op::Append(key, value), _) => vec![Step::Append(key.clone(), value.clone())],
+        _ => return None,
+    };
+    Some((outcome, steps))
+}
+
+/// Returns the steps with the results of the reads. A transaction that did not commit has no results.
+fn steps(transaction: &node::Transaction, result: &Datum) -> Vec<Step> {
+    let mut values = match result {
+        Datum::List(values) => values.iter(),
+        _ => [].iter(),
+    };
+    let mut read = |key: &node::Key| Step::Read(key.clone(), values.next().cloned().unwrap_or_default());
+    let mut steps = Vec::new();
+    for step in transaction.steps.iter() {
+        match step {
+            node::Step::Put(key, value) => steps.push(Step::Write(key.clone(), value.clone())),
+            node::Step::Append(key, value) => steps.push(Step::Append(key.clone(), value.clone())),
+            node::Step::Get(_) | node::Step::Require { .. } => steps.extend(step.keys().iter().map(&mut read)),
+            _ => unreachable!("all variants are listed"),
+        }
+    }
+    steps
 }

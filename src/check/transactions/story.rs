@@ -1,7 +1,7 @@
 //! Explains an anomaly: a time diagram of its transactions, their steps, and who came before whom.
 
+use super::facts::items;
 use super::grounds::Grounds;
-use super::internal::items;
 use super::{Anomaly, Cycle, Evidence, Isolation, Link, Outcome, Relation, Step, Transaction};
 use crate::client_history::pages::{Bar, bars, positions, wrapped};
 use crate::client_history::{Places, spoken};
@@ -13,7 +13,6 @@ const MAX_STEPS: usize = 8;
 /// Maximum number of transactions whose steps are printed.
 const MAX_TRANSACTIONS: usize = 12;
 
-/// The explanation of an anomaly.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Story {
     /// `write skew, two transactions each came before the other (G2-item)`
@@ -30,7 +29,6 @@ struct Teller<'a> {
     places: Places,
 }
 
-/// Explains an anomaly.
 pub fn of(transactions: &[Transaction], anomaly: &Anomaly, places: Places) -> Story {
     let grounds = Grounds::of(transactions, anomaly);
     let mut named = anomaly.transactions();

@@ -1,19 +1,19 @@
-//! Verdicts: whether a claim is true of a run, and why.
+//! Verdicts: whether a claim is true of a run, and why; and the run's answers to questions.
+//!
+//! A property without evidence is neither kept nor violated. Its row in the table says what counts as one observation, and which facts a
+//! protocol must declare for there to be any.
 
-mod answer;
-mod due;
-pub mod evidence;
-mod outages;
+mod operations;
 mod states;
 
-use super::claim::{Claim, Measure, Property};
-use super::history::{Ending, OperationHistory};
-use super::judge::Judge;
-use super::judge::consistency::Ordered;
-use super::measures::short;
-use super::measures::table::Unmeasured;
-use evidence::undeclared;
-use pessimist_node::{Datum, EventId, FactKind, SimTime};
+use crate::claim::{Answer, Claim, Measure, Property};
+use crate::history::{Ending, OperationHistory};
+use crate::judge::Judge;
+use crate::judge::consistency::Ordered;
+use crate::measures::short;
+use crate::measures::table::Unmeasured;
+use crate::property::{Observations, declaration};
+use pessimist_node::{EventId, FactKind, SimTime};
 
 /// The judge's verdict on a claim.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -78,7 +78,6 @@ impl Finding {
         Finding { ruling: Ruling::Undecided, text, event: None, is_absent: false }
     }
 
-    /// Returns the result for the opposite claim.
     fn negated(self) -> Self {
         let ruling = match self.ruling {
             Ruling::Held => Ruling::Broken,
@@ -164,8 +163,6 @@ impl Judge {
         Finding::new(is_met(count), told(&format!("{}, {limit} expected", short(count))), None)
     }
 
-    // Properties.
-
     fn find_property(&self, promise: Property) -> Finding {
         let violation = match self.check(promise) {
             Ok(violation) => violation,
@@ -189,70 +186,105 @@ impl Judge {
             _ => Finding::new(true, (promise.definition().kept)(self), None),
         }
     }
+}
 
-    // Operations.
+/// The name of the group of clients, which never lead.
+const CLIENTS: &str = "client";
 
-    fn find_durable(&self, label: &str, end: SimTime) -> Finding {
-        let survivors = self.survivors();
-        let operations = self.due_operations(label, end);
-        let left_out = self.tell_left_out(label, &operations);
-        let Some(first) = operations.first() else { return Finding::never(label) };
-        let is_store = survivors.is_empty() && self.knows_stores();
-        if survivors.is_empty() && !is_store && !self.evidence.has(FactKind::Appended) {
-            return Finding::absent(undeclared(&[FactKind::Applied, FactKind::Stored]));
+impl Judge {
+    /// Returns the run's answer to a question that was asked at `asked_at`: a time, and the next event after it. Call it
+    /// when the run is over. `None` if the run does not determine the answer.
+    pub fn answer(&self, answer: &Answer, asked_at: (SimTime, EventId)) -> Option<String> {
+        let (_, next) = asked_at;
+        match answer {
+            Answer::NextLeader => {
+                let elected = self.history.leaderships().find(|span| span.from.event >= next)?;
+                Some(self.name(elected.node).to_owned())
+            }
+            Answer::Result(label) => match &self.meant(label, next)?.ending {
+                Ending::Ok(value) => Some(value.to_string()),
+                _ => None,
+            },
+            Answer::Outcome(label) => Some(self.meant(label, next)?.ending.word().to_owned()),
+            Answer::Count(measure) => Some(short(self.number(*measure))),
+            Answer::Whether(claim) => self.is_true(claim).map(|holds| if holds { "yes" } else { "no" }.to_owned()),
         }
-        let gone = if is_store { self.lost_writes() } else { Vec::new() };
-        let survives = |operation: &OperationHistory| match is_store {
-            true => self.is_stored(operation) && gone.iter().all(|write| write.id != operation.id),
-            false => self.survives(&survivors, operation),
+    }
+
+    /// Returns the possible answers to a question; empty if it takes any text.
+    pub fn options(&self, answer: &Answer, asked_at: (SimTime, EventId)) -> Vec<String> {
+        let (_, next) = asked_at;
+        match answer {
+            Answer::NextLeader => {
+                let groups = self.cluster.groups().iter().filter(|group| group.name != CLIENTS);
+                let servers = groups.flat_map(|group| &group.members);
+                let running = servers.filter(|node| self.history.ran_before(**node, next));
+                running.map(|node| self.name(*node).to_owned()).collect()
+            }
+            Answer::Whether(_) => ["yes", "no"].map(str::to_owned).to_vec(),
+            Answer::Outcome(_) => ["ok", "failed", "unknown"].map(str::to_owned).to_vec(),
+            Answer::Result(_) | Answer::Count(_) => Vec::new(),
+        }
+    }
+
+    /// Returns the operation that a question means by a label: the last one invoked before the question was asked, or
+    /// otherwise the first one after it.
+    fn meant(&self, label: &str, next: EventId) -> Option<&OperationHistory> {
+        let before = self.history.labelled(label).rfind(|operation| operation.invoked.event < next);
+        before.or_else(|| self.history.labelled(label).next())
+    }
+}
+
+impl Judge {
+    /// Returns the number of observations for a property so far. With none it is neither kept nor violated.
+    pub fn judged(&self, promise: Property) -> u64 {
+        match promise.definition().observations {
+            Observations::Reported => self.evidence.observations(promise),
+            Observations::Facts(kinds) => kinds.iter().map(|kind| self.evidence.count(*kind)).sum(),
+            Observations::Computed(count) => count(self, promise),
+        }
+    }
+
+    /// Explains why a property had nothing to judge: names the facts that no node declared, with the code that declares
+    /// them, or the event that the run lacks.
+    pub(crate) fn lacking(&self, promise: Property) -> String {
+        let missing: Vec<FactKind> =
+            promise.judged_by().iter().filter(|kind| !self.evidence.has(**kind)).copied().collect();
+        let mut text = "nothing to judge: ".to_owned();
+        if missing.contains(&FactKind::Returned) && self.history.operations().next().is_none() {
+            return text + "no client started an operation";
+        }
+        if missing.contains(&FactKind::Returned) && self.evidence.has(FactKind::TimedOut) {
+            return text + "no operation was answered";
+        }
+        text += &match missing.as_slice() {
+            [] => promise.definition().lacks.to_owned(),
+            missing => undeclared(missing),
         };
-        let took_effect = |it: &OperationHistory| it.applied.or_else(|| self.first_stored(it)).map(|at| at.event);
-        let lost: Vec<_> = operations.iter().filter(|operation| !survives(operation)).collect();
-        let event = took_effect(first);
-        match lost.as_slice() {
-            [] if operations.len() == 1 => Finding::new(true, format!("{} survived{left_out}", first.op), event),
-            [] => Finding::new(true, format!("{label}: all {} survived{left_out}", operations.len()), event),
-            [only] if took_effect(only).is_none() => {
-                Finding::new(false, format!("{} never took effect", only.op), None)
-            }
-            [only] => Finding::new(false, format!("{} was applied and lost", only.op), None),
-            lost => {
-                let text = format!("{label}: {} of {} did not survive{left_out}", lost.len(), operations.len());
-                Finding::new(false, text, None)
-            }
+        if let Some((_, claim)) =
+            promise.definition().instead.filter(|(kind, _)| !missing.is_empty() && self.evidence.has(*kind))
+        {
+            text += &format!("; {claim}");
         }
+        text
     }
+}
 
-    fn find_result(&self, label: &str, wanted: &Datum, end: SimTime) -> Finding {
-        let operations = self.due_operations(label, end);
-        let left_out = self.tell_left_out(label, &operations);
-        let mut last = None;
-        for operation in operations {
-            let event = operation.ended.map(|moment| moment.event);
-            match &operation.ending {
-                Ending::Ok(value) if value == wanted => {
-                    last = Some((format!("{label} got {value}{left_out}"), event))
-                }
-                Ending::Ok(value) => return Finding::new(false, format!("{label} got {value}, not {wanted}"), event),
-                other => return Finding::new(false, format!("{label} got no answer: {}", other.word()), event),
-            }
-        }
-        last.map_or_else(|| Finding::never(label), |(text, event)| Finding::new(true, text, event))
-    }
+/// Names missing facts: `no node declares that it holds a lock, by ctx.observe(Fact::Acquired { token })`.
+pub(crate) fn undeclared(missing: &[FactKind]) -> String {
+    format!("no node declares {}", describe_facts(missing))
+}
 
-    /// Checks that all due operations of a label ended with the wanted outcome: ok, failed or unknown.
-    fn find_endings(&self, label: &str, wanted: &str, end: SimTime) -> Finding {
-        let operations = self.due_operations(label, end);
-        let left_out = self.tell_left_out(label, &operations);
-        let Some(last) = operations.last() else { return Finding::never(label) };
-        let other = operations.iter().find(|operation| operation.ending.word() != wanted);
-        let settled = other.unwrap_or(last).ended.map(|moment| moment.event);
-        let counts = ["ok", "failed", "unknown"].map(|word| {
-            let count = operations.iter().filter(|operation| operation.ending.word() == word).count();
-            (count > 0).then(|| if operations.len() == 1 { word.to_owned() } else { format!("{count} {word}") })
-        });
-        let counts: Vec<String> = counts.into_iter().flatten().collect();
-        let expected = if other.is_some() { format!(", {wanted} expected") } else { String::new() };
-        Finding::new(other.is_none(), format!("{label}: {}{expected}{left_out}", counts.join(", ")), settled)
-    }
+fn describe_facts(kinds: &[FactKind]) -> String {
+    let declared = kinds.iter().map(|kind| {
+        let (what, fact) = declaration(*kind);
+        format!("{what}, by ctx.observe({fact})")
+    });
+    declared.collect::<Vec<_>>().join(", nor ")
+}
+
+/// Explains why a search found no evidence for this property.
+pub fn unseen(property: Property) -> String {
+    let last = property.judged_by().last().copied();
+    format!("nothing to judge: in no visited state does a node declare {}", describe_facts(last.as_slice()))
 }

@@ -1,12 +1,12 @@
 //! Claims about states that a run must reach in time: [`Claim::Eventually`](crate::Claim::Eventually).
 
 use super::Finding;
-use super::evidence::undeclared;
+use super::undeclared;
 use crate::claim::{Since, State};
-use crate::history::{Ending, Moment, OperationHistory};
+use crate::history::{Ending, FaultHistory, History, Moment, OperationHistory, undoes};
 use crate::judge::Judge;
 use crate::replicas::holdings::Steps;
-use pessimist_node::{EventId, FactKind, NodeId, SimSpan, SimTime, SortedSet};
+use pessimist_node::{ClockChange, EventId, FactKind, Fault, NodeId, SimSpan, SimTime, SortedSet};
 use pessimist_trace::long_span;
 
 impl Judge {
@@ -222,5 +222,71 @@ pub(crate) fn brief(span: SimSpan) -> String {
         ns if ns < 1_000_000_000 => format!("{} ms", ns / 1_000_000),
         ns if ns.is_multiple_of(1_000_000_000) => format!("{} s", ns / 1_000_000_000),
         ns => format!("{}.{:02} s", ns / 1_000_000_000, ns / 10_000_000 % 100),
+    }
+}
+
+/// The period during which a fault was in effect, for claims about convergence.
+///
+/// Nodes are usually still equal when a fault begins, and a crashed node is not compared. So convergence after a fault shows something
+/// only if it counts from the end of the fault.
+struct Outage {
+    pub from: Moment,
+    /// The moment at which it was over; `None` if it lasts until the end of the run.
+    pub until: Option<Moment>,
+}
+
+impl Outage {
+    /// Returns whether the fault was in effect at this time.
+    pub fn covers(&self, time: SimTime) -> bool {
+        self.from.time <= time && self.until.is_none_or(|until| time < until.time)
+    }
+}
+
+impl History {
+    /// Returns the periods of a label's faults, in order. Marks, repairs and faults of a single moment have none.
+    fn outages(&self, label: &str) -> Vec<Outage> {
+        let faults = self.faults().iter().filter(|it| it.label.as_deref() == Some(label) && lasts(it));
+        faults.map(|it| Outage { from: it.from, until: it.until.or_else(|| self.repair_of(it)) }).collect()
+    }
+
+    /// Returns the boot that follows if this moment is a restart, and otherwise the moment itself. A node is not compared until it boots.
+    pub(super) fn after_boot(&self, moment: Moment) -> Moment {
+        let restarted = self.faults().iter().find_map(|it| match it.fault {
+            Fault::Crash(node) if it.until == Some(moment) => Some(node),
+            Fault::Restart(node) if it.from == moment => Some(node),
+            _ => None,
+        });
+        let next = restarted.and_then(|node| self.uptimes(node).iter().find(|(at, _)| *at > moment));
+        next.filter(|(_, boots)| *boots).map_or(moment, |(at, _)| *at)
+    }
+
+    /// Returns the moment at which other entries of the scenario had undone a fault: for a fault of links, on the last of them.
+    fn repair_of(&self, begun: &FaultHistory) -> Option<Moment> {
+        use Fault::*;
+        let mut repaired = Vec::new();
+        let mut repairs = self.faults().iter().filter(|it| it.from > begun.from && it.fault.mends());
+        let last = repairs.find(|repair| match (&begun.fault, &repair.fault) {
+            (Cut(broken), Heal(links))
+            | (Hold(broken), Release(links))
+            | (Loss(broken, _), Loss(links, _))
+            | (Lag(broken, _), Lag(links, _)) => {
+                repaired.extend(links.iter().copied());
+                broken.iter().all(|link| repaired.contains(link))
+            }
+            (fault, repair) => undoes(repair, fault),
+        });
+        last.map(|repair| repair.from)
+    }
+}
+
+/// Returns whether a fault stays in effect until something undoes it.
+fn lasts(begun: &FaultHistory) -> bool {
+    use Fault::*;
+    match begun.fault {
+        Clock(_, ClockChange::Step(_)) => begun.until.is_some(),
+        Crash(_) | Pause(_) | Slow(..) | Cut(_) | Loss(..) | Lag(..) | Hold(_) | Disk(..) | Clock(..) => {
+            !begun.fault.mends()
+        }
+        _ => false,
     }
 }

@@ -126,7 +126,6 @@ impl Wanted {
         self.always.len() + self.eventually.len() + self.sometimes.len()
     }
 
-    /// Returns whether there is nothing to look for.
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }

@@ -26,11 +26,8 @@ impl Meaning {
 pub struct Entry {
     /// Its index among the calls.
     pub call: usize,
-    /// Its client.
     pub client: Arc<str>,
-    /// The requested operation.
     pub op: Op,
-    /// The known result.
     pub told: KnownResult,
     /// The position at which it began.
     pub invoked: u32,
@@ -42,9 +39,7 @@ pub struct Entry {
 /// The calls of one key.
 #[derive(Clone, Debug)]
 pub struct Keyed {
-    /// The key.
     pub key: Key,
-    /// Its type.
     pub model: Model,
     /// Its calls, in the order in which they began.
     pub entries: Vec<Entry>,
@@ -132,5 +127,39 @@ pub fn model_of(entries: &[Entry], model: Model) -> Model {
             Model::Lock
         }
         model => model,
+    }
+}
+
+/// The input of the search: the calls to order.
+#[derive(Clone, Debug)]
+pub struct Problem {
+    /// The sequential specification of the key.
+    pub model: Model,
+    /// The calls, in the order in which they began. One without an end may be left out of the order.
+    pub items: Vec<Entry>,
+    /// Changes that may happen at any time, any number of times.
+    pub free: Vec<Op>,
+    /// Changes that may happen any number of times, but only until a call that began at `late` or after is ordered.
+    pub past: Vec<Op>,
+    /// The position at which the changes in `past` end.
+    pub late: u32,
+    /// Whether any change at all may happen in the time of `past`.
+    pub past_is_open: bool,
+    /// Whether the changes in the time of `past` only append.
+    pub past_grows: bool,
+}
+
+impl Problem {
+    /// Creates the input for calls alone, without other changes.
+    pub fn of(model: Model, items: Vec<Entry>) -> Self {
+        Problem {
+            model,
+            items,
+            free: Vec::new(),
+            past: Vec::new(),
+            late: u32::MAX,
+            past_is_open: false,
+            past_grows: false,
+        }
     }
 }

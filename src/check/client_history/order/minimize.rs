@@ -5,9 +5,9 @@
 //! happen any number of times, but only before the calls that began after it had ended. If even that is not possible, the
 //! conflict consists of calls from the whole history.
 
+use super::entries::Problem;
 use super::entries::{Entry, Keyed, Meaning};
 use super::models::{KnownResult, Model};
-use super::problem::Problem;
 use super::search::{Budget, Found, overwrites, search};
 use crate::client_history::Call;
 use pessimist_node::{Datum, Key, Op};
@@ -15,7 +15,6 @@ use pessimist_node::{Datum, Key, Op};
 /// Calls of one key that no order explains.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Conflict {
-    /// The key.
     pub key: Key,
     /// The sequential specification by which the key was judged.
     pub model: Model,

@@ -1,13 +1,124 @@
 //! Looks for an order of the calls that explains all results: for linearizability and for sequential consistency.
+//!
+//! Linearizability: each call takes effect at one moment between its beginning and its end (Herlihy and Wing, 1990).
+
+use super::Call;
+use entries::{Keyed, Meaning, Problem, by_key};
+use minimize::{Conflict, of_pattern, smallest};
+use patterns::{PatternResult, impossible, known};
+use search::{Budget, Found, search};
 
 pub mod entries;
-mod linearizable;
 pub mod minimize;
 pub mod models;
 pub mod patterns;
-mod problem;
 pub mod search;
 pub mod sequential;
 mod values;
 
-pub use linearizable::{Judgement, linearizable};
+/// The verdict on a history.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Judgement {
+    /// For each key there is an order that explains all calls.
+    Explained {
+        /// The number of calls that constrain the orders.
+        calls: usize,
+        keys: usize,
+    },
+    /// Some key has no such order.
+    Unexplained(Box<Conflict>),
+    Undecided {
+        /// The number of keys for which there is a verdict.
+        decided: usize,
+        keys: usize,
+        /// The total number of states that were tried.
+        states: u64,
+    },
+}
+
+/// Maximum number of states for the first search of each key. Our choice: it decides almost all keys in an instant, so that one
+/// difficult key does not use up the budget before the conflict of another is found.
+const QUICK_STATES: u64 = 20_000;
+
+/// Judges a history, key by key. If several keys have a conflict, returns the one that ends first. If a known pattern or a quick
+/// search already proves a conflict, there is no long search for the other keys.
+pub fn linearizable(calls: &[Call], meaning: Meaning, budget: &mut Budget<'_>) -> Judgement {
+    let keyed = by_key(calls, meaning);
+    let given = budget.states;
+    let (mut patterns, mut open) = (Vec::new(), Vec::new());
+    for keyed in &keyed {
+        match known(keyed) {
+            PatternResult::Order => {}
+            PatternResult::Conflict { entries, stuck } => patterns.push((stuck, keyed, entries)),
+            PatternResult::Nothing => open.push(keyed),
+        }
+    }
+    let (mut hard, mut conflicts) = (Vec::new(), Vec::new());
+    if patterns.is_empty() {
+        for keyed in open {
+            match quick_search(&problem(keyed), budget) {
+                Found::Order => {}
+                Found::None(stuck) => conflicts.push((stuck, keyed)),
+                Found::Undecided => hard.push(keyed),
+            }
+        }
+    }
+    if conflicts.is_empty() {
+        for keyed in &hard {
+            if let PatternResult::Conflict { entries, stuck } = impossible(keyed) {
+                patterns.push((stuck, keyed, entries));
+            }
+        }
+    }
+    if let Some((stuck, keyed, entries)) = patterns.into_iter().min_by_key(|(stuck, ..)| *stuck) {
+        return Judgement::Unexplained(Box::new(of_pattern(calls, keyed, meaning, &entries, stuck, budget)));
+    }
+    let mut undecided = 0;
+    if conflicts.is_empty() {
+        for keyed in hard {
+            match search(&problem(keyed), budget) {
+                Found::Order => {}
+                Found::None(stuck) => conflicts.push((stuck, keyed)),
+                Found::Undecided => undecided += 1,
+            }
+        }
+    }
+    let count = keyed.iter().map(|keyed| keyed.entries.len()).sum();
+    match conflicts.into_iter().min_by_key(|(stuck, _)| *stuck) {
+        Some((stuck, keyed)) => Judgement::Unexplained(Box::new(explained(calls, keyed, meaning, stuck, budget))),
+        None if undecided == 0 => Judgement::Explained { calls: count, keys: keyed.len() },
+        None => Judgement::Undecided {
+            decided: keyed.len() - undecided,
+            keys: keyed.len(),
+            states: given - budget.states,
+        },
+    }
+}
+
+/// Returns a small conflict of a key that has no order; the search found orders up to the call that ended at `stuck`.
+fn explained(calls: &[Call], keyed: &Keyed, meaning: Meaning, stuck: u32, budget: &mut Budget<'_>) -> Conflict {
+    let PatternResult::Conflict { entries, stuck: end } = impossible(keyed) else {
+        return smallest(calls, keyed, meaning, stuck, budget);
+    };
+    if entries.len() > 1 || end != stuck {
+        let conflict = smallest(calls, keyed, meaning, stuck, budget);
+        if conflict.is_smallest {
+            return conflict;
+        }
+    }
+    of_pattern(calls, keyed, meaning, &entries, end, budget)
+}
+
+/// Searches for an order within [`QUICK_STATES`].
+fn quick_search(problem: &Problem, budget: &mut Budget<'_>) -> Found {
+    let allowed = budget.states.min(QUICK_STATES);
+    let mut part = Budget { states: allowed, go_on: &mut *budget.go_on };
+    let found = search(problem, &mut part);
+    budget.states -= allowed - part.states;
+    found
+}
+
+/// Creates the search input for the whole history of a key.
+fn problem(keyed: &Keyed) -> Problem {
+    Problem::of(keyed.model, keyed.entries.clone())
+}

@@ -25,7 +25,6 @@ pub enum Model {
     Mutex,
 }
 
-/// The known result of a call.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum KnownResult {
     /// It took effect and returned this value, in the form that the model stores.

@@ -11,18 +11,16 @@
 //! the history is. Among a hundred million states, the probability that any two share a fingerprint is below 2^-70.
 
 use super::entries::Entry;
+use super::entries::Problem;
 use super::models::{KnownResult, Model};
-use super::problem::Problem;
 use super::values::{Values, Wanted, count, finds, groups, predecessors, size, stores, taken};
 use pessimist_node::{Datum, Op, StableHasher};
 use std::collections::BTreeMap;
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
-/// The result of the search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Found {
-    /// There is an order.
     Order,
     /// There is no order. The search could order all calls that ended before this position, and perhaps more.
     None(u32),
@@ -30,7 +28,6 @@ pub enum Found {
     Undecided,
 }
 
-/// The limits of a search.
 pub struct Budget<'a> {
     /// Number of states that may still be visited.
     pub states: u64,
@@ -46,7 +43,6 @@ impl Budget<'_> {
     }
 }
 
-/// Searches for an order.
 pub fn search(problem: &Problem, budget: &mut Budget<'_>) -> Found {
     Search::new(problem).run(budget)
 }
@@ -295,7 +291,6 @@ impl<'a> Search<'a> {
         Found::Order
     }
 
-    /// Returns the possible next moves.
     fn moves(&mut self, state: &State) -> Vec<Move> {
         self.scan += 1;
         let items = &self.problem.items;

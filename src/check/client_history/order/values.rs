@@ -2,8 +2,8 @@
 //! store them.
 
 use super::entries::Entry;
+use super::entries::Problem;
 use super::models::{KnownResult, Model};
-use super::problem::Problem;
 use pessimist_node::{Datum, Op};
 use std::collections::{BTreeMap, BTreeSet};
 

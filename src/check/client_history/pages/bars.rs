@@ -22,14 +22,10 @@ pub const COLUMNS: usize = 80;
 /// Maximum number of bars to draw, because nobody would read more.
 pub const MOST_BARS: usize = 14;
 
-/// One bar of the diagram.
 #[derive(Clone, Debug)]
 pub struct Bar {
-    /// Its name.
     pub name: String,
-    /// The client.
     pub client: Arc<str>,
-    /// The beginning.
     pub from: Point,
     /// The end. `None` if it may take effect at any later time.
     pub to: Option<Point>,

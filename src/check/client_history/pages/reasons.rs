@@ -21,7 +21,6 @@ pub struct ProofStep {
 /// A proof that there is no valid order.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Reasons {
-    /// The steps, in order.
     pub steps: Vec<ProofStep>,
     /// The contradiction, in one or two sentences.
     pub hence: String,

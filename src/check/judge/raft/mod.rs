@@ -21,7 +21,6 @@ pub type GroupTerm = (u16, u64);
 /// The logs and state machines of all nodes, as their facts show them, and the state of Raft's properties.
 #[derive(Clone, Debug)]
 pub struct Raft {
-    /// The model of each node.
     pub models: Vec<Model>,
     groups: Vec<Group>,
     /// The first leader of each term, with the event of its election.
@@ -29,12 +28,10 @@ pub struct Raft {
     /// The current leaders, each with its term and the moment of its election.
     leading: Leading<(u64, Moment)>,
     completeness: Completeness<Committer>,
-    /// The index of each node's group.
     group_of: Arc<[u16]>,
     contradictions: Vec<String>,
 }
 
-/// Maximum number of contradictions to keep.
 const MAX_CONTRADICTIONS: usize = 8;
 
 /// The state of these properties for one group of nodes.
@@ -48,7 +45,6 @@ struct Group {
     applied: Firsts,
 }
 
-/// A vote in an election.
 #[derive(Clone, Copy, Debug)]
 struct Vote {
     voter: NodeId,
@@ -75,7 +71,6 @@ impl Raft {
         }
     }
 
-    /// Returns the index of a node's group.
     pub fn group_place(&self, node: NodeId) -> usize {
         self.group_of[node.index()].into()
     }

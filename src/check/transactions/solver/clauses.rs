@@ -7,7 +7,6 @@ use std::ops::Not;
 pub struct Literal(u32);
 
 impl Literal {
-    /// Returns the index of its variable.
     pub fn variable(self) -> usize {
         self.0 as usize / 2
     }
@@ -56,7 +55,6 @@ pub struct Clauses {
 }
 
 impl Clauses {
-    /// Adds a variable without a value.
     pub fn add_variable(&mut self) -> Literal {
         self.variables.push(Variable::default());
         self.watchers.extend([vec![], vec![]]);

@@ -5,28 +5,23 @@
 //!
 //! - [`queue`] knows the patterns of queues, with order or without.
 //! - [`set`] knows those of sets.
-//! - [`lock`] knows only the most common ones of locks, and leaves the rest to the search.
-//! - [`impossible`] looks for single values that a call cannot have found, in a key of any type: nobody wrote them, or they had been
+//! - [`known_of_lock`] knows only the most common ones of locks, and leaves the rest to the search.
+//! - [`impossible()`] looks for single values that a call cannot have found, in a key of any type: nobody wrote them, or they had been
 //!   overwritten.
 
-mod lock;
-mod overwritten;
 mod queue;
 mod set;
-mod unwritten;
 
-use overwritten::overwritten;
-use unwritten::unwritten;
+pub use impossible::impossible;
+mod impossible;
 
 use super::entries::{Entry, Keyed};
 use super::models::Model;
 use pessimist_node::{Datum, Op};
 use std::collections::BTreeMap;
 
-/// The result of looking for patterns.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum PatternResult {
-    /// There is an order.
     Order,
     /// There is no order for these entries, and so none for the whole history.
     Conflict {
@@ -52,21 +47,8 @@ pub fn known(keyed: &Keyed) -> PatternResult {
         Model::Set if entries.iter().all(is_set) => {
             added_once(entries).map_or(PatternResult::Nothing, |added| set::known(entries, &added))
         }
-        Model::Lock | Model::Mutex if entries.iter().all(is_lock) => lock::known(entries, keyed.model),
+        Model::Lock | Model::Mutex if entries.iter().all(is_lock) => known_of_lock(entries, keyed.model),
         _ => PatternResult::Nothing,
-    }
-}
-
-/// Looks for a value that a call cannot have found, however many other calls there are. Never returns [`PatternResult::Order`].
-pub fn impossible(keyed: &Keyed) -> PatternResult {
-    match (unwritten(keyed), overwritten(keyed)) {
-        (PatternResult::Conflict { stuck, .. }, PatternResult::Conflict { entries, stuck: earlier })
-            if earlier < stuck =>
-        {
-            PatternResult::Conflict { entries, stuck: earlier }
-        }
-        (PatternResult::Nothing, other) => other,
-        (found, _) => found,
     }
 }
 
@@ -105,4 +87,39 @@ impl First {
     fn told(self, otherwise: PatternResult) -> PatternResult {
         self.0.map_or(otherwise, |(stuck, entries)| PatternResult::Conflict { entries, stuck })
     }
+}
+
+/// Looks for two acquisitions without a release between them, and for a release without an acquisition of its own.
+fn known_of_lock(entries: &[Entry], model: Model) -> PatternResult {
+    // Any client can release a mutex, so all count as one.
+    let owner = |place: usize| if model == Model::Mutex { "" } else { &*entries[place].client };
+    let acquires = |place: usize| matches!(entries[place].op, Op::Acquire(_));
+    // For the acquisitions and for the releases of each owner: each one's beginning, and the latest end so far.
+    let mut spans: BTreeMap<(&str, bool), Vec<(u32, u32)>> = BTreeMap::new();
+    for (place, entry) in entries.iter().enumerate() {
+        let spans = spans.entry((owner(place), acquires(place))).or_default();
+        spans.push((entry.invoked, spans.last().map_or(0, |(_, end)| *end).max(end(entry))));
+    }
+    // Returns the beginning of the first opposite call of the same owner that had not ended before a position.
+    let opposite = |place: usize, since: u32| {
+        let spans = spans.get(&(owner(place), !acquires(place))).map_or(&[][..], Vec::as_slice);
+        spans.get(spans.partition_point(|(_, end)| *end < since)).map_or(u32::MAX, |(begin, _)| *begin)
+    };
+    let mut certain: Vec<usize> = (0..entries.len()).filter(|place| entries[*place].ended.is_some()).collect();
+    certain.sort_by_key(|place| entries[*place].ended);
+    // The last acquisition, and the last release of each owner, each with the position until which nothing can undo it.
+    let mut last: BTreeMap<Option<&str>, (usize, u32)> = BTreeMap::new();
+    let mut first = First::default();
+    for place in certain {
+        let (ended, until) = (end(&entries[place]), opposite(place, entries[place].invoked));
+        if !acquires(place) && opposite(place, 0) > ended {
+            first.add(entries, vec![place]);
+        } else if until > ended
+            && let Some((other, until)) = last.insert((!acquires(place)).then(|| owner(place)), (place, until))
+            && until > ended
+        {
+            first.add(entries, vec![other, place]);
+        }
+    }
+    first.told(PatternResult::Nothing)
 }
