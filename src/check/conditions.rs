@@ -116,10 +116,10 @@ impl Judge {
     /// Returns the moments at which a condition changed between true, false and unknown; `None` if the judge does not follow it.
     fn condition_steps(&self, text: &str, end: SimTime) -> Option<Vec<Step>> {
         let Conditions { followed, steps, .. } = &**self.conditions.as_ref()?;
-        let place = followed.conditions().iter().position(|known| known.text() == text.trim())?;
+        let index = followed.conditions().iter().position(|known| known.text() == text.trim())?;
         let (now, history) = (self.history.now(), &self.history);
         let time = end.max(now.time);
-        Some(steps.until(followed, place, now.event, time, &mut Counts { history, time }))
+        Some(steps.until(followed, index, now.event, time, &mut Counts { history, time }))
     }
 
     /// Returns the reason why a value in a condition is unknown since some event, if nodes disagree about it.

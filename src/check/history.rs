@@ -66,7 +66,7 @@ pub struct OperationHistory {
     /// The moment at which some node applied it first.
     pub applied: Option<Moment>,
     /// Its positions in logs: index, and digest of the log up to it.
-    pub(super) places: Vec<(u64, u64)>,
+    pub(super) positions: Vec<(u64, u64)>,
     /// For an operation with a label: the moments at which a node applied it (`true`) or undid it (`false`).
     pub(super) holders: Vec<(Moment, NodeId, bool)>,
 }
@@ -98,7 +98,7 @@ pub struct FaultHistory {
 pub struct History {
     pub(super) operations: Log<OperationHistory>,
     /// The index in `operations` of each operation number; [`NOWHERE`] for numbers that never reached a client.
-    place_of: Log<u32>,
+    indexes: Log<u32>,
     labels: SortedMap<Arc<str>, Vec<OperationId>>,
     pub(super) leaderships: Log<Leadership>,
     faults: Vec<FaultHistory>,
@@ -144,7 +144,7 @@ impl History {
     pub(super) fn new(cluster: &Cluster) -> Self {
         History {
             operations: Log::new(),
-            place_of: Log::new(),
+            indexes: Log::new(),
             labels: SortedMap::new(),
             leaderships: Log::new(),
             faults: Vec::new(),
@@ -167,7 +167,7 @@ impl History {
     }
 
     pub fn operation(&self, id: OperationId) -> Option<&OperationHistory> {
-        self.operations.get(self.place(id)?)
+        self.operations.get(self.index_of(id)?)
     }
 
     /// Iterates over the writes whose clients got the answer "ok".
@@ -257,16 +257,16 @@ impl History {
 
     // Updates by the judge.
 
-    fn place(&self, id: OperationId) -> Option<usize> {
-        self.place_of.get(id.0 as usize).filter(|place| **place != NOWHERE).map(|place| *place as usize)
+    fn index_of(&self, id: OperationId) -> Option<usize> {
+        self.indexes.get(id.0 as usize).filter(|index| **index != NOWHERE).map(|index| *index as usize)
     }
 
     fn change(&mut self, id: OperationId, change: impl FnOnce(&mut OperationHistory)) {
-        if let Some(place) = self.place(id)
-            && let Some(mut operation) = self.operations.get(place).cloned()
+        if let Some(index) = self.index_of(id)
+            && let Some(mut operation) = self.operations.get(index).cloned()
         {
             change(&mut operation);
-            self.operations.set(place, operation);
+            self.operations.set(index, operation);
         }
     }
 
@@ -281,17 +281,17 @@ impl History {
 
     pub(super) fn invoked(&mut self, at: Moment, client: NodeId, operation: &Operation, label: Option<&str>) {
         let id = operation.id;
-        if id.0 > MAX_OPERATIONS || self.place(id).is_some() {
+        if id.0 > MAX_OPERATIONS || self.index_of(id).is_some() {
             return;
         }
         let label = label.map(|label| self.label(label));
         if let Some(label) = &label {
             self.labels.entry(label.clone()).or_default().push(id);
         }
-        while self.place_of.len() <= id.0 as usize {
-            self.place_of.push(NOWHERE);
+        while self.indexes.len() <= id.0 as usize {
+            self.indexes.push(NOWHERE);
         }
-        self.place_of.set(id.0 as usize, self.operations.len() as u32);
+        self.indexes.set(id.0 as usize, self.operations.len() as u32);
         self.operations.push(OperationHistory {
             id,
             label,
@@ -301,7 +301,7 @@ impl History {
             ended: None,
             ending: Ending::Pending,
             applied: None,
-            places: Vec::new(),
+            positions: Vec::new(),
             holders: Vec::new(),
         });
     }
@@ -331,8 +331,8 @@ impl History {
 
     /// Records the position of an operation in a log.
     pub(super) fn placed(&mut self, id: OperationId, index: u64, digest: u64) {
-        if self.operation(id).is_some_and(|operation| !operation.places.contains(&(index, digest))) {
-            self.change(id, |operation| operation.places.push((index, digest)));
+        if self.operation(id).is_some_and(|operation| !operation.positions.contains(&(index, digest))) {
+            self.change(id, |operation| operation.positions.push((index, digest)));
         }
     }
 
@@ -368,11 +368,11 @@ impl History {
 
     pub(super) fn ceased_to_lead(&mut self, at: Moment, node: NodeId) {
         let open = |span: &Leadership| span.node == node && span.until.is_none();
-        if let Some(place) =
-            (0..self.leaderships.len()).rev().find(|place| self.leaderships.get(*place).is_some_and(open))
-            && let Some(span) = self.leaderships.get(place).cloned()
+        if let Some(index) =
+            (0..self.leaderships.len()).rev().find(|index| self.leaderships.get(*index).is_some_and(open))
+            && let Some(span) = self.leaderships.get(index).cloned()
         {
-            self.leaderships.set(place, Leadership { until: Some(at), ..span });
+            self.leaderships.set(index, Leadership { until: Some(at), ..span });
         }
     }
 
@@ -430,7 +430,7 @@ pub struct EventSet(Log<u64>);
 impl EventSet {
     /// Adds an event. Returns false if it was already in the set.
     pub fn insert(&mut self, EventId(id): EventId) -> bool {
-        let (word, bit) = place(id);
+        let (word, bit) = word_and_bit(id);
         while self.0.len() <= word {
             self.0.push(0);
         }
@@ -443,11 +443,11 @@ impl EventSet {
     }
 
     pub fn contains(&self, EventId(id): EventId) -> bool {
-        let (word, bit) = place(id);
+        let (word, bit) = word_and_bit(id);
         self.0.get(word).is_some_and(|bits| bits & bit != 0)
     }
 }
 
-const fn place(id: u32) -> (usize, u64) {
+const fn word_and_bit(id: u32) -> (usize, u64) {
     (id as usize / 64, 1 << (id % 64))
 }

@@ -282,8 +282,8 @@ pub struct Firsts {
 
 impl Firsts {
     pub fn get(&self, index: u64, term: u64) -> Option<First> {
-        let place = usize::try_from(index.checked_sub(1)?).ok()?;
-        match self.in_order.get(place) {
+        let position = usize::try_from(index.checked_sub(1)?).ok()?;
+        match self.in_order.get(position) {
             Some((first_term, first)) if *first_term == term => Some(*first),
             _ => self.others.get(&(index, term)).copied(),
         }

@@ -31,10 +31,10 @@ pub struct Violation {
 
 impl Violation {
     /// Creates a violation with a headline and no observations yet.
-    pub(super) fn new(promise: Property, at: Moment, node: NodeId, headline: String) -> Self {
+    pub(super) fn new(property: Property, at: Moment, node: NodeId, headline: String) -> Self {
         let Moment { event, time } = at;
         Violation {
-            promise,
+            promise: property,
             event,
             time,
             node,
@@ -98,16 +98,16 @@ pub struct Violations {
 
 impl Violations {
     /// Counts a violation. Calls `tell` to describe it only if it is the first of its property.
-    pub fn report(&mut self, promise: Property, tell: impl FnOnce() -> Violation) {
-        self.first.entry(promise).and_modify(|(_, count)| *count += 1).or_insert_with(|| (tell(), 1));
+    pub fn report(&mut self, property: Property, tell: impl FnOnce() -> Violation) {
+        self.first.entry(property).and_modify(|(_, count)| *count += 1).or_insert_with(|| (tell(), 1));
     }
 
-    pub fn get(&self, promise: Property) -> Option<&Violation> {
-        self.first.get(&promise).map(|(violation, _)| violation)
+    pub fn get(&self, property: Property) -> Option<&Violation> {
+        self.first.get(&property).map(|(violation, _)| violation)
     }
 
-    pub fn count(&self, promise: Property) -> u32 {
-        self.first.get(&promise).map_or(0, |(_, count)| *count)
+    pub fn count(&self, property: Property) -> u32 {
+        self.first.get(&property).map_or(0, |(_, count)| *count)
     }
 
     pub fn iter(&self) -> impl Iterator<Item = &Violation> {
@@ -135,8 +135,8 @@ impl Evidence {
     }
 
     #[inline]
-    pub fn judged(&mut self, promise: Property) {
-        self.observations[promise as usize] += 1;
+    pub fn judged(&mut self, property: Property) {
+        self.observations[property as usize] += 1;
     }
 
     /// Returns the number of facts of a kind that were declared.
@@ -145,8 +145,8 @@ impl Evidence {
     }
 
     /// Returns the number of observations that were counted for a property.
-    pub fn observations(&self, promise: Property) -> u64 {
-        self.observations[promise as usize].into()
+    pub fn observations(&self, property: Property) -> u64 {
+        self.observations[property as usize].into()
     }
 
     /// Returns whether any node declared a fact of this kind.

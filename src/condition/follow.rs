@@ -72,26 +72,26 @@ impl Followed {
 
     /// Records the values at a moment with a label, from which changes count.
     pub fn begin(&mut self, label: &str, source: &mut dyn Source) {
-        for (place, condition) in Arc::clone(&self.conditions).iter().enumerate() {
+        for (index, condition) in Arc::clone(&self.conditions).iter().enumerate() {
             for (number, (_, subject)) in condition.changes.iter().enumerate().filter(|(_, it)| *it.0 == *label) {
                 let value = self.value(subject, None, source).and_then(|value| value.number());
                 // A value that does not exist yet counts as 0.
-                self.starts[place][number] = Some(value.unwrap_or(0));
+                self.starts[index][number] = Some(value.unwrap_or(0));
             }
         }
     }
 
     /// Returns whether a condition, given by its index, is true now; `None` if it is unknown.
-    pub fn holds(&self, place: usize, source: &mut dyn Source) -> Option<bool> {
-        self.conditions[place].logic.holds(&mut |comparison| self.compares(place, comparison, source))
+    pub fn holds(&self, index: usize, source: &mut dyn Source) -> Option<bool> {
+        self.conditions[index].logic.holds(&mut |comparison| self.compares(index, comparison, source))
     }
 
     /// Returns the values of everything in a condition, each as it is written with its value.
-    pub fn values(&self, place: usize, source: &mut dyn Source) -> Vec<(String, Option<Value>)> {
+    pub fn values(&self, index: usize, source: &mut dyn Source) -> Vec<(String, Option<Value>)> {
         let cluster = &self.cluster;
         let name = |node: NodeId| cluster.name(node).to_owned();
         let mut all: Vec<(String, Option<Value>)> = Vec::new();
-        for subject in self.conditions[place].subjects() {
+        for subject in self.conditions[index].subjects() {
             let is_quantified = subject.is_of_each_node();
             let nodes = if is_quantified { cluster.ids().map(Some).collect() } else { vec![None] };
             for node in nodes {
@@ -107,9 +107,9 @@ impl Followed {
     }
 
     /// Returns the values in one line: `anna 30; no value: ben`.
-    pub fn values_in_words(&self, place: usize, source: &mut dyn Source) -> String {
+    pub fn values_in_words(&self, index: usize, source: &mut dyn Source) -> String {
         let (known, lacking): (Vec<_>, Vec<_>) =
-            self.values(place, source).into_iter().partition(|it| !matches!(it.1, None | Some(Value::Absent)));
+            self.values(index, source).into_iter().partition(|it| !matches!(it.1, None | Some(Value::Absent)));
         let known = known.into_iter().filter_map(|(subject, value)| Some(format!("{subject} {}", value?)));
         let lacking: Vec<String> = lacking.into_iter().map(|it| it.0).collect();
         let known = known.collect::<Vec<_>>().join(", ");
@@ -120,11 +120,11 @@ impl Followed {
         }
     }
 
-    fn compares(&self, place: usize, comparison: &Comparison, source: &mut dyn Source) -> Option<bool> {
+    fn compares(&self, index: usize, comparison: &Comparison, source: &mut dyn Source) -> Option<bool> {
         let mut of = |node: Option<NodeId>| {
-            let left = self.sum(place, &comparison.left, node, source)?;
+            let left = self.sum(index, &comparison.left, node, source)?;
             match &comparison.wanted {
-                Some((relation, right)) => left.is(*relation, &self.sum(place, right, node, source)?),
+                Some((relation, right)) => left.is(*relation, &self.sum(index, right, node, source)?),
                 None => Some(left == Value::flag(true)),
             }
         };
@@ -141,7 +141,7 @@ impl Followed {
     }
 
     /// Adds the terms. A key without a value counts as 0 if another term is known.
-    fn sum(&self, place: usize, terms: &[Term], node: Option<NodeId>, source: &mut dyn Source) -> Option<Value> {
+    fn sum(&self, index: usize, terms: &[Term], node: Option<NodeId>, source: &mut dyn Source) -> Option<Value> {
         if let [Term { is_negative: false, since: None, subject }] = terms {
             return self.value(subject, node, source);
         }
@@ -156,7 +156,7 @@ impl Followed {
                 None => return None,
             };
             let start = match since {
-                Some(number) => self.starts[place][*number]?,
+                Some(number) => self.starts[index][*number]?,
                 None => 0,
             };
             let change = value.saturating_sub(start);
@@ -188,18 +188,18 @@ impl Steps {
 
     /// Records the conditions that have changed.
     pub fn record(&mut self, followed: &Followed, event: EventId, time: SimTime, source: &mut dyn Source) {
-        for (place, steps) in self.0.iter_mut().enumerate() {
-            steps.extend(next(followed, place, steps.last(), event, time, source));
+        for (index, steps) in self.0.iter_mut().enumerate() {
+            steps.extend(next(followed, index, steps.last(), event, time, source));
         }
     }
 
     /// Records the present values of conditions that are false, because claims can count from this moment on.
     pub fn refresh(&mut self, followed: &Followed, event: EventId, time: SimTime, source: &mut dyn Source) {
-        for (place, steps) in self.0.iter_mut().enumerate() {
+        for (index, steps) in self.0.iter_mut().enumerate() {
             if steps.last().is_some_and(|last| last.holds == Some(false))
-                && followed.holds(place, source) == Some(false)
+                && followed.holds(index, source) == Some(false)
             {
-                let values = followed.values_in_words(place, source).into();
+                let values = followed.values_in_words(index, source).into();
                 steps.push(Step { event, time, holds: Some(false), values });
             }
         }
@@ -209,27 +209,27 @@ impl Steps {
     pub fn until(
         &self,
         followed: &Followed,
-        place: usize,
+        index: usize,
         event: EventId,
         time: SimTime,
         source: &mut dyn Source,
     ) -> Vec<Step> {
-        let steps = &self.0[place];
-        steps.iter().cloned().chain(next(followed, place, steps.last(), event, time, source)).collect()
+        let steps = &self.0[index];
+        steps.iter().cloned().chain(next(followed, index, steps.last(), event, time, source)).collect()
     }
 }
 
 fn next(
     followed: &Followed,
-    place: usize,
+    index: usize,
     last: Option<&Step>,
     event: EventId,
     time: SimTime,
     source: &mut dyn Source,
 ) -> Option<Step> {
-    let holds = followed.holds(place, source);
+    let holds = followed.holds(index, source);
     let is_new = last.map_or(holds.is_some(), |last| last.holds != holds);
-    is_new.then(|| Step { event, time, holds, values: followed.values_in_words(place, source).into() })
+    is_new.then(|| Step { event, time, holds, values: followed.values_in_words(index, source).into() })
 }
 
 /// Part of a state that is the same in all states of a search. It makes no difference between two of them, so they are compared without it.

@@ -102,7 +102,7 @@ impl Known {
         }
         let group = |node: NodeId| {
             let groups = cluster.groups().iter();
-            groups.enumerate().find(|(_, group)| group.members.contains(&node)).map_or(0, |(place, _)| place as u16)
+            groups.enumerate().find(|(_, group)| group.members.contains(&node)).map_or(0, |(index, _)| index as u16)
         };
         needed.groups = cluster.ids().map(group).collect();
         let sum = |facts: &Facts| match facts.summary {
@@ -335,19 +335,19 @@ impl Known {
             siblings => Datum::List(siblings.into()),
         };
         let known = self.values.entry(key.clone()).or_default();
-        let place = self.stored.entry((node, key.clone())).or_default();
+        let index = self.stored.entry((node, key.clone())).or_default();
         if value == Datum::Absent && !known.is_empty() && !self.removable.contains(key) {
-            *place = 0;
+            *index = 0;
             return;
         }
-        if *place > 0 && known.get(*place - 1) == Some(&value) {
+        if *index > 0 && known.get(*index - 1) == Some(&value) {
             return;
         }
-        match known.iter().skip(*place).position(|known| *known == value) {
-            Some(skipped) => *place += skipped + 1,
+        match known.iter().skip(*index).position(|known| *known == value) {
+            Some(skipped) => *index += skipped + 1,
             None => {
                 known.push(value);
-                *place = known.len();
+                *index = known.len();
             }
         }
     }
@@ -358,8 +358,8 @@ impl Known {
 
     /// Returns the value of a key at a node.
     fn copy(&self, node: NodeId, key: &Key) -> Option<&Datum> {
-        if let Some(place) = self.stored.get(&(node, key.clone())) {
-            return place.checked_sub(1).map_or(Some(&Datum::Absent), |place| self.values.get(key)?.get(place));
+        if let Some(index) = self.stored.get(&(node, key.clone())) {
+            return index.checked_sub(1).map_or(Some(&Datum::Absent), |index| self.values.get(key)?.get(index));
         }
         let group = self.needed.groups[node.index()];
         let applied = self.applied.get(&node)?;
@@ -390,8 +390,8 @@ impl Known {
                 }
             }
             Subject::Facts(facts) => {
-                let place = self.needed.facts.iter().position(|known| known == facts)?;
-                self.facts[place].value()
+                let index = self.needed.facts.iter().position(|known| known == facts)?;
+                self.facts[index].value()
             }
             Subject::Time | Subject::Measure(_) => None,
         }

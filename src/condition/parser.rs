@@ -278,7 +278,7 @@ impl<'a> Parser<'a> {
             let known = cluster.names().iter().map(String::as_str).chain(["any", "each"]);
             return Err(Problem::unknown("node", name, span, known));
         }
-        let place = self.here();
+        let index = self.here();
         let Some(&(TokenKind::Word(field) | TokenKind::Quoted(field))) = self.peek() else {
             return Err(self.missing("a key, or role, term, down or paused"));
         };
@@ -292,7 +292,7 @@ impl<'a> Parser<'a> {
             () => {
                 let keys = self.names.keys.iter().flatten().map(String::as_str);
                 let known = FIELDS.iter().copied().filter(|field| *field != "clock").chain(keys);
-                return Err(Problem::unknown("field or key", field, place, known));
+                return Err(Problem::unknown("field or key", field, index, known));
             }
         };
         Ok((Subject::Of(node.filter(|_| over.is_none()), attribute), over))
@@ -304,14 +304,14 @@ impl<'a> Parser<'a> {
         if name == "length" {
             return self.length();
         }
-        let place = self.here();
+        let index = self.here();
         let Some(&(TokenKind::Word(word) | TokenKind::Quoted(word))) = self.peek() else {
             return Err(self.missing("a name"));
         };
         let is_quoted = matches!(self.peek(), Some(TokenKind::Quoted(_)));
         self.next += 1;
         let subject = if name == "read" {
-            match self.named(word, place, None)? {
+            match self.named(word, index, None)? {
                 Subject::Key(key) => Subject::Read(key),
                 _ => return Err(self.missing("a key")),
             }
@@ -326,7 +326,7 @@ impl<'a> Parser<'a> {
                 Some(kind) => (kind, None),
                 None => {
                     let known = FactKind::ALL.iter().map(|kind| kind.name());
-                    return Err(Problem::unknown("fact", word, place, known)
+                    return Err(Problem::unknown("fact", word, index, known)
                         .label(format!("a note that contains this word needs quotes: '{word}'")));
                 }
             };
@@ -339,11 +339,11 @@ impl<'a> Parser<'a> {
 
     /// Parses `cart)`, `phone.cart)` or `read(cart))` after `length(`.
     fn length(&mut self) -> Result<(Subject, Option<Over>), Box<Problem>> {
-        let place = self.here();
+        let index = self.here();
         let (list, over) = self.subject(None)?;
         let is_list = matches!(list, Subject::Key(_) | Subject::Read(_) | Subject::Of(_, Attribute::Key(_)));
         if !is_list {
-            let span = place.start..self.tokens[self.next - 1].span.end;
+            let span = index.start..self.tokens[self.next - 1].span.end;
             return Err(Problem::new("expected a key, such as length(cart) or length(n1.cart)", span));
         }
         self.expect_sign(')')?;

@@ -93,9 +93,9 @@ impl<'a> Order<'a> {
         if settled < count {
             return Err(cycle(&causes, &waits));
         }
-        let bits = |(key, places): (&'a Key, Vec<usize>)| {
+        let bits = |(key, indexes): (&'a Key, Vec<usize>)| {
             let mut bits = Bits::new(count);
-            places.into_iter().for_each(|write| bits.add(write));
+            indexes.into_iter().for_each(|write| bits.add(write));
             (key, bits)
         };
         let writes = shown.keys().map(bits).collect();
@@ -213,9 +213,9 @@ fn tell_cycle(shown: &Shown<'_>, cycle: &[usize]) -> Breach {
 fn cycle(causes: &[Vec<usize>], waits: &[usize]) -> Vec<usize> {
     let mut at = waits.iter().position(|waits| *waits > 0).expect("some wait");
     let mut path: Vec<usize> = Vec::new();
-    let mut place: BTreeMap<usize, usize> = BTreeMap::new();
-    while !place.contains_key(&at) {
-        place.insert(at, path.len());
+    let mut index: BTreeMap<usize, usize> = BTreeMap::new();
+    while !index.contains_key(&at) {
+        index.insert(at, path.len());
         path.push(at);
         at = *causes[at]
             .iter()
@@ -223,7 +223,7 @@ fn cycle(causes: &[Vec<usize>], waits: &[usize]) -> Vec<usize> {
             .expect("a waiting call waits for another waiting call");
     }
     path.push(at);
-    let mut ring = path.split_off(place[&at]);
+    let mut ring = path.split_off(index[&at]);
     ring.reverse();
     ring
 }
@@ -275,10 +275,10 @@ impl Bits {
     /// Iterates over the calls that are in both sets, in order.
     fn common<'a>(&'a self, other: &'a Bits) -> impl Iterator<Item = usize> + 'a {
         let words = self.0.iter().zip(&other.0).map(|(one, two)| one & two).enumerate();
-        words.filter(|(_, word)| *word != 0).flat_map(|(place, word)| {
+        words.filter(|(_, word)| *word != 0).flat_map(|(index, word)| {
             let left = std::iter::successors(Some(word), |word| Some(word & word.checked_sub(1)?))
                 .take_while(|word| *word != 0);
-            left.map(move |word| place * 64 + word.trailing_zeros() as usize)
+            left.map(move |word| index * 64 + word.trailing_zeros() as usize)
         })
     }
 }

@@ -110,7 +110,7 @@ struct Tally<'a> {
 impl<'a> Tally<'a> {
     fn new(keyed: &'a Keyed, counter: Counter) -> Self {
         let access = |entry: &Entry| {
-            let number = match (&entry.op, &entry.told) {
+            let number = match (&entry.op, &entry.result) {
                 (Op::Append(_, Datum::Int(number)), _) | (_, KnownResult::Value(Datum::Int(number))) => *number,
                 _ => 0,
             };

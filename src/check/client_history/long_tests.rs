@@ -32,25 +32,25 @@ fn history(model: Model, op: fn(&mut Chance, Key, usize, &Datum) -> Op, keys: us
     let mut order: Vec<usize> = (0..CALLS).collect();
     order.sort_by_key(|call| (call + lasts[*call].1, *call));
     let mut calls: Vec<Option<Call>> = vec![None; CALLS];
-    for place in order {
+    for index in order {
         let key: Key = format!("k{}", chance.below(keys)).as_str().into();
-        let client: std::sync::Arc<str> = format!("c{}", place % CLIENTS).into();
+        let client: std::sync::Arc<str> = format!("c{}", index % CLIENTS).into();
         let held = keys_of.entry(key.clone()).or_default();
-        let op = match op(&mut chance, key, place, held) {
+        let op = match op(&mut chance, key, index, held) {
             Op::Acquire(key) if *held == Datum::Text(client.clone()) => Op::Release(key),
             op => op,
         };
-        let told = match (&op, &*held) {
+        let result = match (&op, &*held) {
             (Op::Get(_), held) => held.clone(),
             (Op::Take(_), Datum::List(items)) => items[0].clone(),
             _ => Datum::Absent,
         };
-        let after = model.step(held, &client, &op, &super::order::models::KnownResult::Value(told.clone()));
-        let ending = if after.is_some() { Ending::Ok(told) } else { Ending::Failed };
+        let after = model.step(held, &client, &op, &super::order::models::KnownResult::Value(result.clone()));
+        let ending = if after.is_some() { Ending::Ok(result) } else { Ending::Failed };
         *held = after.unwrap_or_else(|| held.clone());
-        let at = |place: usize| Point { place: place as u32, time: None };
-        let ended = Some(at(2 * CLIENTS * (place + lasts[place].0) + CLIENTS + place % CLIENTS));
-        calls[place] = Some(Call { client, label: None, op, invoked: at(2 * place * CLIENTS), ended, ending });
+        let at = |index: usize| Point { place: index as u32, time: None };
+        let ended = Some(at(2 * CLIENTS * (index + lasts[index].0) + CLIENTS + index % CLIENTS));
+        calls[index] = Some(Call { client, label: None, op, invoked: at(2 * index * CLIENTS), ended, ending });
     }
     calls.into_iter().flatten().collect()
 }
@@ -64,15 +64,15 @@ fn judges(model: Model, calls: &mut [Call], change: fn(&[Call], usize) -> Option
     };
     let good = judged(calls);
     assert!(matches!(good, Judgement::Explained { .. }), "{good:?}");
-    let (place, ending) = (CALLS * 3 / 5..CALLS)
-        .find_map(|place| change(calls, place).map(|ending| (place, ending)))
+    let (index, ending) = (CALLS * 3 / 5..CALLS)
+        .find_map(|index| change(calls, index).map(|ending| (index, ending)))
         .expect("there is something to change");
-    calls[place].ending = ending;
+    calls[index].ending = ending;
     match judged(calls) {
         Judgement::Unexplained(conflict) => {
             assert!(conflict.is_smallest && conflict.needed.len() <= 6, "{conflict:?}");
             // After the change of a take, its old value is never taken. The search may find that conflict first.
-            let is_shown = conflict.shown.contains(&place) || matches!(calls[place].op, Op::Take(_));
+            let is_shown = conflict.shown.contains(&index) || matches!(calls[index].op, Op::Take(_));
             assert!(is_shown, "{conflict:?}");
         }
         other => panic!("{other:?}"),
@@ -80,53 +80,53 @@ fn judges(model: Model, calls: &mut [Call], change: fn(&[Call], usize) -> Option
 }
 
 /// Returns the result of a much earlier read of the same key, if it is different.
-fn stale(calls: &[Call], place: usize) -> Option<Ending> {
-    let Ending::Ok(now) = &calls[place].ending else { return None };
-    let is_one = |call: &&Call| call.op == calls[place].op && call.op.is_read() && call.is_before(&calls[place]);
-    let mut told = calls.iter().rev().filter(is_one).map(|call| &call.ending);
-    told.nth(20).filter(|ending| **ending != Ending::Ok(now.clone())).cloned()
+fn stale(calls: &[Call], index: usize) -> Option<Ending> {
+    let Ending::Ok(now) = &calls[index].ending else { return None };
+    let is_one = |call: &&Call| call.op == calls[index].op && call.op.is_read() && call.is_before(&calls[index]);
+    let mut result = calls.iter().rev().filter(is_one).map(|call| &call.ending);
+    result.nth(20).filter(|ending| **ending != Ending::Ok(now.clone())).cloned()
 }
 
 #[test]
 fn registers() {
-    let op = |chance: &mut Chance, key: Key, place: usize, held: &Datum| match chance.below(10) {
+    let op = |chance: &mut Chance, key: Key, index: usize, held: &Datum| match chance.below(10) {
         0..5 => Op::Get(key),
-        5..8 => Op::Put(key, Datum::Int(place as i64)),
-        _ => Op::Cas { key, expected: held.clone(), new: Datum::Int(place as i64) },
+        5..8 => Op::Put(key, Datum::Int(index as i64)),
+        _ => Op::Cas { key, expected: held.clone(), new: Datum::Int(index as i64) },
     };
     judges(Model::Store, &mut history(Model::Store, op, 10), stale);
 }
 
 #[test]
 fn stores_with_appends() {
-    let op = |chance: &mut Chance, key: Key, place: usize, _: &Datum| match chance.below(10) {
+    let op = |chance: &mut Chance, key: Key, index: usize, _: &Datum| match chance.below(10) {
         0..5 => Op::Get(key),
-        5..7 => Op::Put(key, Datum::Text(format!("{place}.").into())),
-        _ => Op::Append(key, Datum::Text(format!("{place};").into())),
+        5..7 => Op::Put(key, Datum::Text(format!("{index}.").into())),
+        _ => Op::Append(key, Datum::Text(format!("{index};").into())),
     };
     judges(Model::Text, &mut history(Model::Text, op, 10), stale);
 }
 
 #[test]
 fn queues() {
-    let op = |chance: &mut Chance, key: Key, place: usize, _: &Datum| match chance.below(2) {
-        0 => Op::Append(key, Datum::Int(place as i64)),
+    let op = |chance: &mut Chance, key: Key, index: usize, _: &Datum| match chance.below(2) {
+        0 => Op::Append(key, Datum::Int(index as i64)),
         _ => Op::Take(key),
     };
     // A value that was taken much earlier is taken again.
-    let change = |calls: &[Call], place: usize| {
+    let change = |calls: &[Call], index: usize| {
         let is_taken = |call: &&Call| matches!((&call.op, &call.ending), (Op::Take(_), Ending::Ok(Datum::Int(_))));
-        let before = calls[..place - 100].iter().rev().find(is_taken)?;
-        is_taken(&&calls[place]).then(|| before.ending.clone())
+        let before = calls[..index - 100].iter().rev().find(is_taken)?;
+        is_taken(&&calls[index]).then(|| before.ending.clone())
     };
     judges(Model::Store, &mut history(Model::Store, op, 1), change);
 }
 
 #[test]
 fn sets() {
-    let op = |chance: &mut Chance, key: Key, place: usize, _: &Datum| match chance.below(20) {
+    let op = |chance: &mut Chance, key: Key, index: usize, _: &Datum| match chance.below(20) {
         0 => Op::Get(key),
-        _ => Op::Append(key, Datum::Int(place as i64)),
+        _ => Op::Append(key, Datum::Int(index as i64)),
     };
     judges(Model::Set, &mut history(Model::Set, op, 1), stale);
 }
@@ -136,6 +136,6 @@ fn locks() {
     let op = |_: &mut Chance, key: Key, _: usize, _: &Datum| Op::Acquire(key);
     // A client whose request was refused gets the lock.
     let change =
-        |calls: &[Call], place: usize| (calls[place].ending == Ending::Failed).then_some(Ending::Ok(Datum::Absent));
+        |calls: &[Call], index: usize| (calls[index].ending == Ending::Failed).then_some(Ending::Ok(Datum::Absent));
     judges(Model::Lock, &mut history(Model::Lock, op, 10), change);
 }

@@ -121,8 +121,8 @@ impl Shown<'_> {
         if reading.writes.is_empty() || reading.foreign.is_some() || self.is_list(self.key(reading.writes[0])?) {
             return None;
         }
-        let places = reading.writes.iter().map(|write| seen.iter().position(|(one, _)| one == write));
-        let last = places.collect::<Option<Vec<usize>>>()?.into_iter().max()?;
+        let indexes = reading.writes.iter().map(|write| seen.iter().position(|(one, _)| one == write));
+        let last = indexes.collect::<Option<Vec<usize>>>()?.into_iter().max()?;
         let is_later = |(_, read): &&(usize, usize)| self.calls[seen[last].1].is_before(&self.calls[*read]);
         seen[last + 1..].iter().find(is_later).map(|(write, _)| *write)
     }
@@ -160,7 +160,7 @@ impl Shown<'_> {
         list: &[usize],
         due: &impl Fn(usize, usize) -> Vec<usize>,
     ) -> Option<(usize, usize, &'static str)> {
-        let place: BTreeMap<usize, usize> = list.iter().enumerate().map(|(place, write)| (*write, place)).collect();
+        let index: BTreeMap<usize, usize> = list.iter().enumerate().map(|(index, write)| (*write, index)).collect();
         let mut by_client: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
         list.iter().for_each(|write| by_client.entry(self.client(*write)).or_default().push(*write));
         let found = by_client.into_values().filter_map(|mut writes| {
@@ -170,18 +170,18 @@ impl Shown<'_> {
                 let more = due(write, from);
                 from += more.len();
                 for one in more {
-                    let Some(at) = place.get(&one) else { return Some((write, one, "without")) };
+                    let Some(at) = index.get(&one) else { return Some((write, one, "without")) };
                     last = last.max(Some((*at, one)));
                 }
                 if let Some((at, one)) = last
-                    && at > place[&write]
+                    && at > index[&write]
                 {
                     return Some((write, one, "before"));
                 }
             }
             None
         });
-        found.min_by_key(|(early, ..)| place[early])
+        found.min_by_key(|(early, ..)| index[early])
     }
 }
 

@@ -70,19 +70,19 @@ impl<'a> Shown<'a> {
     /// Analyses calls, or returns the reason why that is impossible.
     pub fn new(calls: &'a [Call]) -> Result<Self, String> {
         let mut keys: BTreeMap<&Key, Writes<'a>> = BTreeMap::new();
-        for (place, call) in calls.iter().enumerate().filter(|(_, call)| call.ending != Ending::Failed) {
+        for (index, call) in calls.iter().enumerate().filter(|(_, call)| call.ending != Ending::Failed) {
             if let Op::Take(key) = &call.op {
                 return Err(format!("values are taken from {key}, so it is a queue and not a store"));
             }
             let Some((key, effect)) = effect(&call.op) else { continue };
             let writes = keys.entry(key).or_default();
             let (Effect::Put(value) | Effect::Append(value)) = effect else {
-                (writes.is_register, _) = (true, writes.deletions.push(place));
+                (writes.is_register, _) = (true, writes.deletions.push(index));
                 continue;
             };
             let is_append = matches!(effect, Effect::Append(_));
             (writes.is_list, writes.is_register) = (writes.is_list | is_append, writes.is_register | !is_append);
-            if writes.by_value.insert(value, place).is_some() {
+            if writes.by_value.insert(value, index).is_some() {
                 return Err(format!("two writes of {key} store {value}, so a read does not show which it saw"));
             }
         }
@@ -123,7 +123,7 @@ impl<'a> Shown<'a> {
             }
         }
         if items.is_empty() {
-            let begun = |place: &&usize| call.ended.is_none_or(|end| self.calls[**place].invoked < end);
+            let begun = |index: &&usize| call.ended.is_none_or(|end| self.calls[**index].invoked < end);
             reading.deletions = writes.deletions.iter().filter(begun).copied().collect();
         }
         Some(reading)
@@ -142,27 +142,27 @@ impl<'a> Shown<'a> {
     }
 
     /// Returns the writes that a call saw, if it read.
-    pub fn reading(&self, place: usize) -> Option<&Reading> {
-        self.readings[place].as_ref()
+    pub fn reading(&self, index: usize) -> Option<&Reading> {
+        self.readings[index].as_ref()
     }
 
     /// Iterates over the answered reads, in the order in which they began.
     pub fn reads(&self) -> impl Iterator<Item = (usize, &Reading)> {
-        self.readings.iter().enumerate().filter_map(|(place, reading)| Some((place, reading.as_ref()?)))
+        self.readings.iter().enumerate().filter_map(|(index, reading)| Some((index, reading.as_ref()?)))
     }
 
     /// Returns whether a call may have changed its key.
-    pub fn is_write(&self, place: usize) -> bool {
-        self.calls[place].ending != Ending::Failed && effect(&self.calls[place].op).is_some()
+    pub fn is_write(&self, index: usize) -> bool {
+        self.calls[index].ending != Ending::Failed && effect(&self.calls[index].op).is_some()
     }
 
     /// Returns whether a call changed its key and was acknowledged.
-    pub fn is_acknowledged(&self, place: usize) -> bool {
-        self.is_write(place) && matches!(self.calls[place].ending, Ending::Ok(_))
+    pub fn is_acknowledged(&self, index: usize) -> bool {
+        self.is_write(index) && matches!(self.calls[index].ending, Ending::Ok(_))
     }
 
-    pub fn key(&self, place: usize) -> Option<&'a Key> {
-        self.calls[place].op.key()
+    pub fn key(&self, index: usize) -> Option<&'a Key> {
+        self.calls[index].op.key()
     }
 
     /// Returns whether a key is a list that is appended to.
@@ -174,7 +174,7 @@ impl<'a> Shown<'a> {
     pub fn keys(&self) -> impl Iterator<Item = (&'a Key, Vec<usize>)> {
         self.keys.iter().map(|(key, writes)| {
             let mut all: Vec<usize> = writes.by_value.values().chain(&writes.deletions).copied().collect();
-            all.sort_by_key(|place| self.calls[*place].invoked);
+            all.sort_by_key(|index| self.calls[*index].invoked);
             (*key, all)
         })
     }
@@ -221,8 +221,8 @@ impl<'a> Shown<'a> {
 
     /// Returns the first read that already shows these writes, among those whose list is the beginning of this read's list.
     pub fn first_to_show(&self, read: usize, whole: &Reading, writes: [usize; 2]) -> usize {
-        let place = |write: &usize| whole.writes.iter().position(|one| one == write);
-        let needed = writes.iter().filter_map(place).max().unwrap_or(0);
+        let index = |write: &usize| whole.writes.iter().position(|one| one == write);
+        let needed = writes.iter().filter_map(index).max().unwrap_or(0);
         let shows = |(other, it): &(usize, &Reading)| {
             self.key(*other) == self.key(read) && it.writes.len() > needed && whole.writes.starts_with(&it.writes)
         };
@@ -233,21 +233,21 @@ impl<'a> Shown<'a> {
     // Descriptions of calls.
 
     /// Describes a call: `c1's x=1`.
-    pub fn tell(&self, place: usize) -> String {
-        let call = &self.calls[place];
+    pub fn tell(&self, index: usize) -> String {
+        let call = &self.calls[index];
         format!("{}'s {}", call.client, call.op)
     }
 
     /// Describes a read by its result: `x=1`.
-    pub fn tell_read(&self, place: usize) -> String {
-        match (&self.calls[place].op, &self.calls[place].ending) {
+    pub fn tell_read(&self, index: usize) -> String {
+        match (&self.calls[index].op, &self.calls[index].ending) {
             (Op::Get(key), Ending::Ok(value)) => format!("{key}={value}"),
             (op, _) => op.to_string(),
         }
     }
 
-    pub fn client(&self, place: usize) -> &Arc<str> {
-        &self.calls[place].client
+    pub fn client(&self, index: usize) -> &Arc<str> {
+        &self.calls[index].client
     }
 }
 
@@ -301,26 +301,26 @@ impl KnownWrites {
         let calls = shown.calls;
         let mut names = BTreeMap::new();
         let group: Vec<usize> = (0..calls.len())
-            .map(|place| {
-                let key = shown.key(place).filter(|_| by_key);
+            .map(|index| {
+                let key = shown.key(index).filter(|_| by_key);
                 let next = names.len();
-                *names.entry((&calls[place].client, key)).or_insert(next)
+                *names.entry((&calls[index].client, key)).or_insert(next)
             })
             .collect();
         let mut groups: Vec<Trail> = (0..names.len()).map(|_| Trail::default()).collect();
         let mut lengths = vec![(0, 0); calls.len()];
-        for (is_end, place) in moments(calls) {
-            let trail = &mut groups[group[place]];
+        for (is_end, index) in moments(calls) {
+            let trail = &mut groups[group[index]];
             if !is_end {
-                lengths[place] = (trail.own.len(), trail.seen.len());
+                lengths[index] = (trail.own.len(), trail.seen.len());
                 continue;
             }
-            if shown.is_acknowledged(place) {
-                trail.own.push(place);
+            if shown.is_acknowledged(index) {
+                trail.own.push(index);
             }
-            for write in shown.reading(place).into_iter().flat_map(|reading| &reading.writes) {
+            for write in shown.reading(index).into_iter().flat_map(|reading| &reading.writes) {
                 if trail.once.insert(*write) {
-                    trail.seen.push((*write, place));
+                    trail.seen.push((*write, index));
                 }
             }
         }
@@ -328,21 +328,21 @@ impl KnownWrites {
     }
 
     /// Returns the client's own writes that had been acknowledged before the call began.
-    pub fn own(&self, place: usize) -> &[usize] {
-        &self.groups[self.group[place]].own[..self.lengths[place].0]
+    pub fn own(&self, index: usize) -> &[usize] {
+        &self.groups[self.group[index]].own[..self.lengths[index].0]
     }
 
     /// Returns the writes that the client had seen before the call began, each with the read that showed it first.
-    pub fn seen(&self, place: usize) -> &[(usize, usize)] {
-        &self.groups[self.group[place]].seen[..self.lengths[place].1]
+    pub fn seen(&self, index: usize) -> &[(usize, usize)] {
+        &self.groups[self.group[index]].seen[..self.lengths[index].1]
     }
 }
 
 /// Returns the beginnings and certain ends (`true`) of calls, in the order in which they happened.
 pub(in super::super) fn moments(calls: &[Call]) -> Vec<(bool, usize)> {
-    let begins = calls.iter().enumerate().map(|(place, call)| (call.invoked.place, false, place));
-    let ends = calls.iter().enumerate().filter_map(|(place, call)| Some((call.certain_end()?.place, true, place)));
+    let begins = calls.iter().enumerate().map(|(index, call)| (call.invoked.place, false, index));
+    let ends = calls.iter().enumerate().filter_map(|(index, call)| Some((call.certain_end()?.place, true, index)));
     let mut moments: Vec<(u32, bool, usize)> = begins.chain(ends).collect();
     moments.sort_unstable();
-    moments.into_iter().map(|(_, is_end, place)| (is_end, place)).collect()
+    moments.into_iter().map(|(_, is_end, index)| (is_end, index)).collect()
 }

@@ -58,7 +58,7 @@ pub struct Staleness {
 }
 
 impl Staleness {
-    pub fn of(reads: &[ReadStaleness]) -> Self {
+    pub fn from_reads(reads: &[ReadStaleness]) -> Self {
         let most = reads.iter().map(|read| read.versions_behind + 1).max().unwrap_or(0);
         let mut by_versions = vec![0; most];
         reads.iter().for_each(|read| by_versions[read.versions_behind] += 1);

@@ -29,7 +29,7 @@ fn history(text: &str) -> Vec<Call> {
 
 fn call(line: &str) -> Call {
     let words: Vec<&str> = line.split_whitespace().collect();
-    let value = |place: usize| match words.get(place) {
+    let value = |index: usize| match words.get(index) {
         None | Some(&"nil") => Datum::Absent,
         Some(word) if word.starts_with('[') => Datum::List(
             word.trim_matches(['[', ']']).split(',').map(|item| Datum::Int(item.parse().unwrap())).collect(),
@@ -37,7 +37,7 @@ fn call(line: &str) -> Call {
         Some(word) => word.parse().map_or_else(|_| Datum::Text((*word).into()), Datum::Int),
     };
     let key: pessimist_node::Key = "x".into();
-    let (op, told) = match words[3] {
+    let (op, result) = match words[3] {
         "get" => (Op::Get(key), value(4)),
         "put" => (Op::Put(key, value(4)), Datum::Absent),
         "add" => (Op::Append(key, value(4)), Datum::Absent),
@@ -48,15 +48,15 @@ fn call(line: &str) -> Call {
         other => panic!("{other}"),
     };
     let point = |word: &str| {
-        let place: u32 = word.parse().unwrap();
-        Point { place, time: Some(SimTime(u64::from(place) * 1_000_000)) }
+        let index: u32 = word.parse().unwrap();
+        Point { place: index, time: Some(SimTime(u64::from(index) * 1_000_000)) }
     };
     let ended = (words[2] != "-").then(|| point(words[2]));
     let failed = words.last() == Some(&"failed");
     let ending = match ended {
         None => Ending::Pending,
         Some(_) if failed => Ending::Failed,
-        Some(_) => Ending::Ok(told),
+        Some(_) => Ending::Ok(result),
     };
     Call { client: words[0].into(), label: None, op, invoked: point(words[1]), ended, ending }
 }
@@ -75,7 +75,7 @@ fn is_linearizable(text: &str, meaning: Meaning) -> bool {
     }
 }
 
-fn told(text: &str, meaning: Meaning) -> String {
+fn page_text(text: &str, meaning: Meaning) -> String {
     let calls = history(text);
     match judged(&calls, meaning) {
         Judgement::Unexplained(conflict) => of_conflict(&calls, &conflict, meaning, Places::Lines).lines.join("\n"),
@@ -143,16 +143,16 @@ fn the_quorum_read_is_explained_in_three_calls() {
         "  Hence r2 must see 1. It saw nothing. Drop either read: the rest fit.",
         "  lines   w 0-41, r1 11-14, r2 17-20",
     ];
-    assert_eq!(told(text, FILE).lines().collect::<Vec<_>>(), expected);
+    assert_eq!(page_text(text, FILE).lines().collect::<Vec<_>>(), expected);
 }
 
 #[test]
 fn a_stale_read_is_explained_by_what_overwrote_it() {
     let mut text = String::from("a 0 1 put 3 \n a 2 3 put 4 \n a 4 5 put 3 \n b 6 7 get 3\n");
     text += "a 10 12 put 4 \n b 13 15 get 3 \n c 14 20 put 5 \n b 30 31 get 5";
-    let told = told(&text, FILE);
-    assert!(told.contains("Hence r must see 4. It saw 3."), "{told}");
-    assert!(told.contains("One more write of a value that was read had ended before w1 began."), "{told}");
+    let page = page_text(&text, FILE);
+    assert!(page.contains("Hence r must see 4. It saw 3."), "{page}");
+    assert!(page.contains("One more write of a value that was read had ended before w1 began."), "{page}");
 }
 
 #[test]
@@ -168,8 +168,8 @@ fn common_mistakes_are_explained_in_a_sentence() {
         (Model::Store, "a 0 1 cas 7 8", "Nobody had begun to write 7, which c found."),
     ];
     for (model, text, expected) in cases {
-        let told = told(text, of(model));
-        assert!(told.contains(expected), "{text}\n{told}");
+        let page = page_text(text, of(model));
+        assert!(page.contains(expected), "{text}\n{page}");
     }
 }
 
@@ -178,7 +178,7 @@ fn empty_and_unfinished_histories_are_judged() {
     assert!(is_linearizable("", FILE));
     assert!(is_linearizable("a 0 - put 1", FILE));
     assert!(!is_linearizable("a 0 1 get 7", FILE));
-    assert!(told("a 0 1 get 7", FILE).contains("Nobody had begun to write 7, which r found."));
+    assert!(page_text("a 0 1 get 7", FILE).contains("Nobody had begun to write 7, which r found."));
 }
 
 // Comparison with all orders.
@@ -194,24 +194,24 @@ fn brute(model: Model, entries: &[Entry], done: &mut Vec<bool>, state: &Datum, t
     if entries.iter().zip(done.iter()).all(|(entry, done)| *done || entry.ended.is_none()) {
         return true;
     }
-    for place in 0..entries.len() {
-        let entry = &entries[place];
+    for index in 0..entries.len() {
+        let entry = &entries[index];
         let waits = |(other, done): (&Entry, &bool)| !done && other.ended.is_some_and(|end| end < entry.invoked);
-        let is_early = place > 0 && !done[place - 1] && entry.follows(&entries[place - 1]);
-        if done[place] || is_early || entries.iter().zip(done.iter()).any(waits) {
+        let is_early = index > 0 && !done[index - 1] && entry.follows(&entries[index - 1]);
+        if done[index] || is_early || entries.iter().zip(done.iter()).any(waits) {
             continue;
         }
         // A take with an unknown result may have taken any value of a queue without order.
-        let told = match (&entry.op, state) {
-            (Op::Take(_), Datum::List(items)) if model == Model::Bag && entry.told == KnownResult::Nothing => {
+        let result = match (&entry.op, state) {
+            (Op::Take(_), Datum::List(items)) if model == Model::Bag && entry.result == KnownResult::Nothing => {
                 items.iter().cloned().map(KnownResult::Value).collect()
             }
-            _ => vec![entry.told.clone()],
+            _ => vec![entry.result.clone()],
         };
-        for next in told.iter().filter_map(|told| model.step(state, &entry.client, &entry.op, told)) {
-            done[place] = true;
+        for next in result.iter().filter_map(|result| model.step(state, &entry.client, &entry.op, result)) {
+            done[index] = true;
             let found = brute(model, entries, done, &next, tried);
-            done[place] = false;
+            done[index] = false;
             if found {
                 return true;
             }
@@ -287,9 +287,9 @@ fn lock_op() -> impl Strategy<Value = String> {
 fn histories(op: impl Strategy<Value = String>) -> impl Strategy<Value = String> {
     let one = (op, 0..24u32, 1..14u32, 0..6u32, 1..3u32);
     proptest::collection::vec(one, 1..=6).prop_map(|ops| {
-        let line = |(place, (op, from, length, unknown, client)): (usize, (String, u32, u32, u32, u32))| {
+        let line = |(index, (op, from, length, unknown, client)): (usize, (String, u32, u32, u32, u32))| {
             // Beginnings have even positions and ends have odd ones, so that all are different.
-            let (from, to) = (from * 16 + 2 * place as u32, (from + length) * 16 + 2 * place as u32 + 1);
+            let (from, to) = (from * 16 + 2 * index as u32, (from + length) * 16 + 2 * index as u32 + 1);
             let to = if unknown == 0 { "-".to_owned() } else { to.to_string() };
             format!("c{client} {from} {to} {op}")
         };
@@ -315,7 +315,7 @@ fn agrees(text: &str, meaning: Meaning) {
             assert!(conflict.is_smallest, "{text}");
             assert!(!fits(&calls, &conflict.shown, conflict.model, meaning, &mut || true), "{text}\n{conflict:?}");
             for dropped in &conflict.droppable {
-                let rest: Vec<usize> = conflict.shown.iter().copied().filter(|place| place != dropped).collect();
+                let rest: Vec<usize> = conflict.shown.iter().copied().filter(|index| index != dropped).collect();
                 assert!(fits(&calls, &rest, conflict.model, meaning, &mut || true), "{text}\n{conflict:?}");
             }
             let lines = of_conflict(&calls, &conflict, meaning, Places::Lines).lines;
@@ -396,7 +396,7 @@ fn sequential_consistency_ignores_time_but_not_the_order_of_a_client() {
 #[test]
 fn an_unknown_read_or_a_refusal_constrains_nothing() {
     let calls = history("a 0 - get 7 \n b 1 2 put 1 failed");
-    assert!(calls.iter().enumerate().all(|(place, call)| Entry::of(place, call, FILE).is_none()));
+    assert!(calls.iter().enumerate().all(|(index, call)| Entry::from_call(index, call, FILE).is_none()));
     let mismatch = history("b 1 2 cas 1 2 failed");
-    assert_eq!(Entry::of(0, &mismatch[0], FILE).map(|entry| entry.told), Some(KnownResult::Mismatch));
+    assert_eq!(Entry::from_call(0, &mismatch[0], FILE).map(|entry| entry.result), Some(KnownResult::Mismatch));
 }

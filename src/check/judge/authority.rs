@@ -87,9 +87,9 @@ impl Authority {
     }
 
     /// Returns the first violation of a property, as if the run ended now.
-    pub fn violation(&self, promise: Property, history: &History, cluster: &Cluster) -> Option<Violation> {
+    pub fn violation(&self, property: Property, history: &History, cluster: &Cluster) -> Option<Violation> {
         let tell = |made: &Made| history.tell_operation(cluster, made.operation);
-        let found = match promise {
+        let found = match property {
             Property::SameVerdict => return self.different_verdict(history, cluster),
             Property::Authorised => self.shown(history).find_map(|(device, at, change, made)| {
                 let past = self.past(change);
@@ -104,13 +104,13 @@ impl Authority {
                     }
                     None => format!("nobody had made {} a member", cluster.name(made.by)),
                 };
-                Some((Violation::new(promise, at, device, headline).saw(why), made, removal))
+                Some((Violation::new(property, at, device, headline).saw(why), made, removal))
             }),
             Property::NoBackdating => self.shown(history).find_map(|(device, at, _, made)| {
                 let removal = self.removal(device, made, &made.heard)?;
                 let author = cluster.name(made.by);
                 let headline = format!("{} shows {}, made after the removal", cluster.name(device), tell(made));
-                let violation = Violation::new(promise, at, device, headline)
+                let violation = Violation::new(property, at, device, headline)
                     .saw(format!("{} removed {author} in {}", cluster.name(removal.by), removal.at.event))
                     .saw(format!("{author} had heard of it, and then made the change in {}", made.at.event));
                 Some((violation, made, Some(removal)))
@@ -122,8 +122,8 @@ impl Authority {
     }
 
     /// Returns the number of observations for a property: verdicts of devices, or for *SameVerdict* those of pairs with the same changes.
-    pub fn observations(&self, promise: Property, history: &History) -> u64 {
-        match promise {
+    pub fn observations(&self, property: Property, history: &History) -> u64 {
+        match property {
             Property::SameVerdict => self.pairs(history).map(|(_, one, ..)| one.len() as u64).sum(),
             _ => self.shown(history).count() as u64,
         }
@@ -206,8 +206,8 @@ impl Authority {
         history: &'a History,
     ) -> impl Iterator<Item = (NodeId, &'a Verdicts, NodeId, &'a Verdicts)> {
         let devices = self.running(history);
-        let pairs = devices.clone().enumerate().flat_map(move |(place, (one, has))| {
-            devices.clone().skip(place + 1).map(move |(other, others)| (one, has, other, others))
+        let pairs = devices.clone().enumerate().flat_map(move |(index, (one, has))| {
+            devices.clone().skip(index + 1).map(move |(other, others)| (one, has, other, others))
         });
         pairs.filter(|(_, has, _, others)| !has.is_empty() && has.keys().eq(others.keys()))
     }

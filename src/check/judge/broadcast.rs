@@ -36,7 +36,7 @@ struct Sent {
 /// The deliveries of one node since it booted.
 #[derive(Clone, Debug, Default)]
 struct Deliveries {
-    place: SortedMap<Message, (usize, Moment)>,
+    positions: SortedMap<Message, (usize, Moment)>,
     /// Its latest broadcast; `since` has the messages delivered after it.
     last_sent: Option<Message>,
     since: Vec<Message>,
@@ -86,8 +86,8 @@ impl Broadcasts {
         self.judge_integrity(context, &message);
         self.judge_predecessors(context, &message);
         let deliveries = &mut self.nodes[node.index()];
-        let place = deliveries.place.len();
-        deliveries.place.entry(message.clone()).or_insert((place, at));
+        let position = deliveries.positions.len();
+        deliveries.positions.entry(message.clone()).or_insert((position, at));
         deliveries.since.push(message.clone());
         self.first.entry(message.clone()).or_insert((node, at.event));
         self.judge_total_order(context, &message);
@@ -96,18 +96,19 @@ impl Broadcasts {
     /// Checks *Integrity*: a message is delivered at most once, and only if it was broadcast.
     fn judge_integrity(&self, context: &mut Context, message: &Message) {
         let Context { at, node, cluster, .. } = *context;
-        let earlier = self.nodes[node.index()].place.get(message).map(|(_, at)| at.event);
+        let earlier = self.nodes[node.index()].positions.get(message).map(|(_, at)| at.event);
         if earlier.is_none() && self.sent.contains_key(message) {
             return;
         }
         context.violations.report(Property::Integrity, || {
-            let (me, told) = (cluster.name(node), tell(cluster, message));
+            let (me, description) = (cluster.name(node), tell(cluster, message));
             let what = if earlier.is_some() { "twice" } else { "which nobody broadcast" };
             let seen = match earlier {
                 Some(event) => format!("{me} delivered it in {event} and again in {}", at.event),
                 None => format!("{me} delivers it in {}", at.event),
             };
-            let violation = Violation::new(Property::Integrity, at, node, format!("{me} delivers {told} {what}"));
+            let violation =
+                Violation::new(Property::Integrity, at, node, format!("{me} delivers {description} {what}"));
             violation.saw(seen).blame(earlier)
         });
     }
@@ -116,18 +117,18 @@ impl Broadcasts {
     fn judge_predecessors(&self, context: &mut Context, message: &Message) {
         let Context { at, node, cluster, .. } = *context;
         let Some(sent) = self.sent.get(message) else { return };
-        let place = &self.nodes[node.index()].place;
-        let is_missing = |other: &&Message| !place.contains_key(*other);
+        let positions = &self.nodes[node.index()].positions;
+        let is_missing = |other: &&Message| !positions.contains_key(*other);
         let skipped = sent.predecessor.iter().find(is_missing).cloned();
         let missing = sent.predecessor.iter().chain(&sent.delivered).filter(|other| *other != message);
         let missing = missing.into_iter().find(is_missing).cloned();
         let found = [(Property::FifoDelivery, skipped), (Property::CausalDelivery, missing)];
-        found.iter().for_each(|(promise, _)| context.evidence.judged(*promise));
-        for (promise, earlier) in found.into_iter().filter_map(|(promise, earlier)| Some((promise, earlier?))) {
-            context.violations.report(promise, || {
-                let (me, told, before) = (cluster.name(node), tell(cluster, message), tell(cluster, &earlier));
-                let headline = format!("{me} delivers {told} before {before}");
-                let violation = Violation::new(promise, at, node, headline)
+        found.iter().for_each(|(property, _)| context.evidence.judged(*property));
+        for (property, earlier) in found.into_iter().filter_map(|(property, earlier)| Some((property, earlier?))) {
+            context.violations.report(property, || {
+                let (me, description, before) = (cluster.name(node), tell(cluster, message), tell(cluster, &earlier));
+                let headline = format!("{me} delivers {description} before {before}");
+                let violation = Violation::new(property, at, node, headline)
                     .saw(format!("{} in {}", tell_sent(cluster, &earlier), self.sent_event(&earlier)))
                     .saw(format!("{} later, in {}", tell_sent(cluster, message), self.sent_event(message)));
                 violation.blame([self.sent_event(&earlier), self.sent_event(message)])
@@ -141,13 +142,13 @@ impl Broadcasts {
     /// already delivered must precede it on the other node too.
     fn judge_total_order(&mut self, context: &mut Context, message: &Message) {
         let Context { at, node, cluster, .. } = *context;
-        let mine = self.nodes[node.index()].place[message].0;
+        let mine = self.nodes[node.index()].positions[message].0;
         for other in cluster.ids().filter(|other| *other != node) {
-            let Some(&(theirs, when)) = self.nodes[other.index()].place.get(message) else { continue };
+            let Some(&(theirs, when)) = self.nodes[other.index()].positions.get(message) else { continue };
             let (here, there) = (node.index(), other.index());
             context.evidence.judged(Property::TotalOrder);
             let last = self.common.get(&(here, there)).cloned();
-            if let Some((_, earlier)) = last.as_ref().filter(|(place, _)| *place > theirs) {
+            if let Some((_, earlier)) = last.as_ref().filter(|(position, _)| *position > theirs) {
                 context.violations.report(Property::TotalOrder, || {
                     let (me, them) = (cluster.name(node), cluster.name(other));
                     let (one, two) = (tell(cluster, earlier), tell(cluster, message));
@@ -163,7 +164,7 @@ impl Broadcasts {
                 });
             }
             let is_later =
-                |known: &Option<(usize, Message)>, place| known.as_ref().is_none_or(|(last, _)| *last < place);
+                |known: &Option<(usize, Message)>, position| known.as_ref().is_none_or(|(last, _)| *last < position);
             if is_later(&last, theirs) {
                 self.common.insert((here, there), (theirs, message.clone()));
             }
@@ -176,18 +177,18 @@ impl Broadcasts {
     /// Checks *validity*, *reliable delivery* or *uniform agreement* as if the run ended now. Returns a violation if a correct
     /// node has not delivered a message that a correct node broadcast, that a correct node delivered, or that any node
     /// delivered, respectively.
-    pub fn undelivered(&self, cluster: &Cluster, promise: Property) -> Option<Violation> {
-        self.due(cluster, promise).find_map(|Due { message, correct, event, why }| {
+    pub fn undelivered(&self, cluster: &Cluster, property: Property) -> Option<Violation> {
+        self.due(cluster, property).find_map(|Due { message, correct, event, why }| {
             let missing = correct.iter().find(|id| self.delivery(**id, message).is_none())?;
-            let (me, told) = (cluster.name(*missing), tell(cluster, message));
+            let (me, description) = (cluster.name(*missing), tell(cluster, message));
             let sent = self.sent[message].at;
-            let violation = Violation::new(promise, sent, message.0, format!("{me} never delivers {told}"));
+            let violation = Violation::new(property, sent, message.0, format!("{me} never delivers {description}"));
             Some(violation.saw(format!("{why} in {event}; {me} had not delivered it by the end")).blame([event]))
         })
     }
 
     /// Iterates over the messages that all correct nodes must deliver according to one of these three properties.
-    pub fn due<'a>(&'a self, cluster: &'a Cluster, promise: Property) -> impl Iterator<Item = Due<'a>> {
+    pub fn due<'a>(&'a self, cluster: &'a Cluster, property: Property) -> impl Iterator<Item = Due<'a>> {
         // The first member identifies a group.
         let group = |id: NodeId| cluster.group_of(id).members[0];
         let audience: SortedSet<NodeId> = cluster.ids().filter(|id| self.has_delivered(*id)).map(group).collect();
@@ -199,7 +200,7 @@ impl Broadcasts {
             let is_correct = |id: NodeId| !self.nodes[id.index()].has_crashed;
             let correct: Vec<NodeId> = cluster.ids().filter(is_audience).filter(|id| is_correct(*id)).collect();
             let delivered = |id: &NodeId| Some((*id, self.delivery(*id, message)?));
-            let (event, why) = match promise {
+            let (event, why) = match property {
                 Property::BroadcastValidity => {
                     is_correct(message.0).then(|| (sent.at.event, tell_sent(cluster, message)))
                 }
@@ -218,11 +219,11 @@ impl Broadcasts {
 
     /// Returns the event in which a node delivered a message, if it has done so since it booted.
     fn delivery(&self, node: NodeId, message: &Message) -> Option<EventId> {
-        self.nodes[node.index()].place.get(message).map(|(_, at)| at.event)
+        self.nodes[node.index()].positions.get(message).map(|(_, at)| at.event)
     }
 
     fn has_delivered(&self, node: NodeId) -> bool {
-        !self.nodes[node.index()].place.is_empty()
+        !self.nodes[node.index()].positions.is_empty()
     }
 
     fn sent_event(&self, message: &Message) -> EventId {

@@ -30,7 +30,7 @@ pub struct Causality {
 #[derive(Clone, Debug)]
 struct Stamped {
     /// The number of its event among the events of its node.
-    place: u32,
+    position: u32,
     event: EventId,
     node: NodeId,
     stamp: Stamp,
@@ -91,10 +91,10 @@ impl Causality {
         let Context { at, node, cluster, .. } = *context;
         self.begin(node);
         let past = &self.past[node.index()];
-        let new = Stamped { place: past[node.index()], event: at.event, node, stamp: stamp.clone() };
+        let new = Stamped { position: past[node.index()], event: at.event, node, stamp: stamp.clone() };
         let (mut broken, mut causes, mut others): (Vec<(Property, Stamped, &str)>, usize, usize) = Default::default();
         for (stamps, known) in self.stamps.iter().zip(past) {
-            let known = stamps.partition_point(|stamped| stamped.place <= *known);
+            let known = stamps.partition_point(|stamped| stamped.position <= *known);
             (causes, others) = (causes + known, others + stamps.len());
             let cause = known.checked_sub(1).map(|last| &stamps[last]);
             if let Some(cause) = cause.filter(|cause| !cause.stamp.is_before(stamp)) {
@@ -120,16 +120,16 @@ impl Causality {
             }
         }
         let judged = [(Property::ClockCondition, causes), (Property::StrongClockCondition, others)];
-        judged.iter().filter(|(_, count)| *count > 0).for_each(|(promise, _)| context.evidence.judged(*promise));
-        for (promise, other, how) in broken {
-            context.violations.report(promise, || {
+        judged.iter().filter(|(_, count)| *count > 0).for_each(|(property, _)| context.evidence.judged(*property));
+        for (property, other, how) in broken {
+            context.violations.report(property, || {
                 let (me, them) = (cluster.name(node), cluster.name(other.node));
-                let headline = if promise == Property::ClockCondition || how.starts_with("is a cause") {
+                let headline = if property == Property::ClockCondition || how.starts_with("is a cause") {
                     format!("{me}'s timestamp {stamp} is not larger than its cause's, {}", other.stamp)
                 } else {
                     format!("timestamps {} and {stamp} are ordered, their events are not", other.stamp)
                 };
-                Violation::new(promise, at, node, headline)
+                Violation::new(property, at, node, headline)
                     .saw(format!("{me} stamps {} with {stamp}", at.event))
                     .saw(format!("{} of {them}, stamped {}, {how}", other.event, other.stamp))
                     .blame([other.event])

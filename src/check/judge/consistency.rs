@@ -49,9 +49,9 @@ impl Consistency {
     }
 
     /// Judges one of these properties as if the run ended now; `None` for other properties.
-    pub fn finding(&self, promise: Property, history: &History, cluster: &Cluster) -> Option<&Ordered> {
+    pub fn finding(&self, property: Property, history: &History, cluster: &Cluster) -> Option<&Ordered> {
         let linearizable = || self.linearizable.get_or_init(|| judge_linearizable(history, cluster));
-        match promise {
+        match property {
             Property::Linearizable => Some(linearizable()),
             // If each key has an order that respects real time, these orders combine to one for all keys.
             Property::SequentiallyConsistent => Some(self.sequential.get_or_init(|| match linearizable() {
@@ -59,8 +59,10 @@ impl Consistency {
                 _ => judge_sequential(history, cluster),
             })),
             _ => {
-                let Check::Isolation(level) = promise.definition().check else { return None };
-                Some(self.isolation[level as usize].get_or_init(|| judge_isolation(promise, level, history, cluster)))
+                let Check::Isolation(level) = property.definition().check else { return None };
+                Some(
+                    self.isolation[level as usize].get_or_init(|| judge_isolation(property, level, history, cluster)),
+                )
             }
         }
     }
@@ -77,8 +79,8 @@ fn judge_linearizable(history: &History, cluster: &Cluster) -> Ordered {
         }
         Judgement::Undecided { states, .. } => Ordered::Unknown(format!("undecided after {states} states")),
         Judgement::Unexplained(conflict) => {
-            let told = pages::of_conflict(&calls, &conflict, Meaning::RUN, Places::Events);
-            broken(cluster, Property::Linearizable, &calls, &conflict.shown, told)
+            let explanation = pages::of_conflict(&calls, &conflict, Meaning::RUN, Places::Events);
+            broken(cluster, Property::Linearizable, &calls, &conflict.shown, explanation)
         }
     }
 }
@@ -90,8 +92,8 @@ fn judge_sequential(history: &History, cluster: &Cluster) -> Ordered {
         Ok(None) => Ordered::Kept("one order explains all calls, but not in real time".to_owned()),
         Err(Undecided) => Ordered::Unknown(format!("undecided after {STATES} states")),
         Ok(Some(disorder)) => {
-            let told = pages::of_disorder(&calls, &disorder, Meaning::RUN, Places::Events);
-            broken(cluster, Property::SequentiallyConsistent, &calls, &disorder.shown, told)
+            let explanation = pages::of_disorder(&calls, &disorder, Meaning::RUN, Places::Events);
+            broken(cluster, Property::SequentiallyConsistent, &calls, &disorder.shown, explanation)
         }
     }
 }
@@ -99,26 +101,26 @@ fn judge_sequential(history: &History, cluster: &Cluster) -> Ordered {
 /// Creates the violation that these calls prove.
 fn broken(
     cluster: &Cluster,
-    promise: Property,
+    property: Property,
     calls: &[Call],
     shown: &[usize],
-    told: pages::Explanation,
+    explanation: pages::Explanation,
 ) -> Ordered {
-    let shown: Vec<&Call> = shown.iter().map(|place| &calls[*place]).collect();
+    let shown: Vec<&Call> = shown.iter().map(|index| &calls[*index]).collect();
     let end = |call: &&&Call| call.certain_end().map(|end| end.place).unwrap_or(call.invoked.place);
     let last = shown.iter().max_by_key(end).expect("a conflict has calls");
     let at = last.certain_end().unwrap_or(last.invoked).moment();
     let node = cluster.ids().find(|id| cluster.name(*id) == &*last.client).or(cluster.ids().next());
     let node = node.expect("a cluster has nodes");
     let events = shown.iter().flat_map(|call| [Some(call.invoked), call.certain_end()]).flatten();
-    let violation = Violation::new(promise, at, node, told.headline)
-        .saw(told.hence)
+    let violation = Violation::new(property, at, node, explanation.headline)
+        .saw(explanation.hence)
         .blame(events.map(|point| EventId(point.place)).collect::<Vec<_>>())
-        .draw(told.about, told.lines);
+        .draw(explanation.about, explanation.lines);
     Ordered::Broken(Box::new(violation))
 }
 
-fn judge_isolation(promise: Property, level: Isolation, history: &History, cluster: &Cluster) -> Ordered {
+fn judge_isolation(property: Property, level: Isolation, history: &History, cluster: &Cluster) -> Ordered {
     let transactions = normalize_transactions(transactions::of_run(history, cluster));
     match transactions::Judge::new(&transactions).verdict(level, &mut || true) {
         Verdict::Holds => {
@@ -127,7 +129,7 @@ fn judge_isolation(promise: Property, level: Isolation, history: &History, clust
         }
         Verdict::Undecided(doubt) => Ordered::Unknown(describe_doubt(&doubt)),
         Verdict::Broken(anomaly) => {
-            Ordered::Broken(Box::new(anomaly_violation(promise, &transactions, &anomaly, cluster)))
+            Ordered::Broken(Box::new(anomaly_violation(property, &transactions, &anomaly, cluster)))
         }
     }
 }
@@ -155,7 +157,7 @@ const fn describe_level(level: Isolation) -> &'static str {
 
 /// Creates the violation that an anomaly proves.
 fn anomaly_violation(
-    promise: Property,
+    property: Property,
     transactions: &[Transaction],
     anomaly: &Anomaly,
     cluster: &Cluster,
@@ -166,8 +168,8 @@ fn anomaly_violation(
     let at = last.certain_end().unwrap_or(last.invoked).moment();
     let node = cluster.find(&last.client).expect("a transaction has a client of the cluster");
     let events = involved.iter().flat_map(|it| [Some(it.invoked), it.certain_end()]).flatten();
-    let story = story::of(transactions, anomaly, Places::Events);
-    Violation::new(promise, at, node, story.headline)
+    let story = story::explain(transactions, anomaly, Places::Events);
+    Violation::new(property, at, node, story.headline)
         .blame(events.map(|point| EventId(point.place)).collect::<Vec<_>>())
         .draw(None, story.lines)
 }
@@ -177,33 +179,33 @@ type CallCheck = fn(&[Call]) -> Result<Option<Breach>, String>;
 
 impl Judge {
     /// Checks a guarantee as if the run ended now, by the calls of clients alone.
-    pub(crate) fn check_calls(&self, promise: Property, check: CallCheck) -> Result<Option<Violation>, String> {
+    pub(crate) fn check_calls(&self, property: Property, check: CallCheck) -> Result<Option<Violation>, String> {
         let calls = self.calls();
-        Ok(check(&calls)?.map(|breach| self.violation_of(promise, &calls, breach)))
+        Ok(check(&calls)?.map(|breach| self.violation_of(property, &calls, breach)))
     }
 
     /// Checks a guarantee about the order of writes by the calls of clients, and then by the values that replicas store.
     pub(crate) fn check_order_of_writes(
         &self,
-        promise: Property,
+        property: Property,
         check: CallCheck,
     ) -> Result<Option<Violation>, String> {
-        match self.check_calls(promise, check)? {
-            None => self.early_write(promise, &self.calls()),
+        match self.check_calls(property, check)? {
+            None => self.early_write(property, &self.calls()),
             violation => Ok(violation),
         }
     }
 
     /// Counts the calls that a session guarantee applies to: those whose client had already written, or read, something.
-    pub(crate) fn count_session_calls(&self, promise: Property) -> u64 {
+    pub(crate) fn count_session_calls(&self, property: Property) -> u64 {
         let calls = self.calls();
-        let is_of_reads = matches!(promise, Property::ReadYourWrites | Property::MonotonicReads);
+        let is_of_reads = matches!(property, Property::ReadYourWrites | Property::MonotonicReads);
         if !is_of_reads && !self.knows_stores() && !sessions::show_lists(&calls) {
             return 0;
         }
         let Ok(shown) = Shown::new(&calls) else { return 0 };
         let known = KnownWrites::new(&shown, is_of_reads);
-        let is_about = |call: usize| match promise {
+        let is_about = |call: usize| match property {
             Property::ReadYourWrites => shown.reading(call).is_some() && !known.own(call).is_empty(),
             Property::MonotonicReads => shown.reading(call).is_some() && !known.seen(call).is_empty(),
             Property::MonotonicWrites => shown.is_write(call) && !known.own(call).is_empty(),
@@ -213,11 +215,11 @@ impl Judge {
     }
 
     /// Turns a breach that calls prove into a violation, at the event that reveals it.
-    fn violation_of(&self, promise: Property, calls: &[Call], breach: Breach) -> Violation {
+    fn violation_of(&self, property: Property, calls: &[Call], breach: Breach) -> Violation {
         let shows = &calls[breach.shows];
         let node = self.cluster.find(&shows.client).expect("a client is a node of the run");
         let mut violation =
-            Violation::new(promise, shows.ended.unwrap_or(shows.invoked).moment(), node, breach.headline);
+            Violation::new(property, shows.ended.unwrap_or(shows.invoked).moment(), node, breach.headline);
         for (line, at) in breach.seen {
             let event = at.map(|at| format!(" ({})", at.moment().event)).unwrap_or_default();
             violation = violation.saw(format!("{line}{event}")).blame(at.map(|at| at.moment().event));

@@ -60,9 +60,9 @@ impl Consumption<EventId> {
                 }
                 None => format!("{log} begins with record {offset} and skips {offset}"),
             };
-            let told = |(last, event): (u64, EventId)| format!("record {last} was taken in {event}");
+            let describe = |(last, event): (u64, EventId)| format!("record {last} was taken in {event}");
             let violation = Violation::new(Property::OffsetsInOrder, at, node, headline);
-            let violation = before.map(told).into_iter().fold(violation, Violation::saw);
+            let violation = before.map(describe).into_iter().fold(violation, Violation::saw);
             let violation = violation.saw(format!("{} takes record {offset} in {}", cluster.name(node), at.event));
             violation.blame(before.map(|(_, event)| event))
         });

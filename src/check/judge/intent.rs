@@ -179,10 +179,10 @@ impl Texts {
         let is_next = own.get(at).map(|(id, _)| *id) == right;
         let run: Arc<str> = text.into();
         let joins_right = is_next && right.is_some_and(|right| self.typed[&right].left == first);
-        for (place, (id, glyph)) in letters.iter().zip(text.chars()).enumerate() {
-            let left = if place == 0 { first } else { Some(letters[place - 1]) };
-            let joins_right = joins_right && place + 1 == letters.len();
-            let run = (run.clone(), place);
+        for (position, (id, glyph)) in letters.iter().zip(text.chars()).enumerate() {
+            let left = if position == 0 { first } else { Some(letters[position - 1]) };
+            let joins_right = joins_right && position + 1 == letters.len();
+            let run = (run.clone(), position);
             self.typed.insert(*id, Typed { by, glyph, run, left, right, joins_right, known: known.clone() });
         }
     }
@@ -190,18 +190,20 @@ impl Texts {
     /// Returns the first letter on a node that is misplaced.
     fn misplaced(&self, node: NodeId) -> Option<Misplaced> {
         let shown: Vec<u64> = self.shown[&node].iter().filter(|(_, is_shown)| *is_shown).map(|(id, _)| *id).collect();
-        let places: BTreeMap<u64, usize> = shown.iter().enumerate().map(|(place, id)| (*id, place)).collect();
-        let misplaced = |place: usize, id: u64| {
+        let positions: BTreeMap<u64, usize> =
+            shown.iter().enumerate().map(|(position, id)| (*id, position)).collect();
+        let misplaced = |position: usize, id: u64| {
             let letter = &self.typed[&id];
-            let [left, right] = [letter.left, letter.right].map(|it| it.and_then(|it| Some((it, *places.get(&it)?))));
-            if let Some((left, _)) = left.filter(|(_, left)| *left > place) {
+            let [left, right] =
+                [letter.left, letter.right].map(|it| it.and_then(|it| Some((it, *positions.get(&it)?))));
+            if let Some((left, _)) = left.filter(|(_, left)| *left > position) {
                 return Some(Misplaced::Before(id, left));
             }
-            if let Some((right, _)) = right.filter(|(_, right)| *right < place) {
+            if let Some((right, _)) = right.filter(|(_, right)| *right < position) {
                 return Some(Misplaced::After(id, right));
             }
-            let before = left.map(|(_, left)| (left, place));
-            let behind = right.filter(|_| letter.joins_right).map(|(_, right)| (place, right));
+            let before = left.map(|(_, left)| (left, position));
+            let behind = right.filter(|_| letter.joins_right).map(|(_, right)| (position, right));
             before.into_iter().chain(behind).find_map(|(from, to)| {
                 let ends = [shown[from], shown[to]];
                 let other =
@@ -209,7 +211,7 @@ impl Texts {
                 other.map(|other| Misplaced::Between(ends[0], *other, ends[1]))
             })
         };
-        shown.iter().enumerate().find_map(|(place, id)| misplaced(place, *id))
+        shown.iter().enumerate().find_map(|(position, id)| misplaced(position, *id))
     }
 
     /// Returns whether two letters have different authors, neither of whom knew the other's letter.

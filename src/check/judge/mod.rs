@@ -127,19 +127,19 @@ impl Judge {
 
     /// Returns the first violation of a property, or of its parts, so far; `None` if it holds or cannot be judged. A
     /// property of a whole run, such as [`Property::AcksDurable`], is judged as if the run ended now.
-    pub fn violation(&self, promise: Property) -> Option<Violation> {
-        self.check(promise).ok().flatten()
+    pub fn violation(&self, property: Property) -> Option<Violation> {
+        self.check(property).ok().flatten()
     }
 
     /// Looks for the first violation as the property's row in the table says. An error says why the run cannot be judged.
-    pub(super) fn check(&self, promise: Property) -> Result<Option<Violation>, String> {
-        match promise.definition().check {
+    pub(super) fn check(&self, property: Property) -> Result<Option<Violation>, String> {
+        match property.definition().check {
             Check::Reported => {
-                let first = promise.parts().iter().filter_map(|part| self.violations.get(*part));
-                Ok(first.min_by_key(|violation| violation.event).or_else(|| self.unsettled(promise)).cloned())
+                let first = property.parts().iter().filter_map(|part| self.violations.get(*part));
+                Ok(first.min_by_key(|violation| violation.event).or_else(|| self.unsettled(property)).cloned())
             }
-            Check::AtEnd(check) => check(self, promise),
-            Check::Order | Check::Isolation(_) => Ok(match self.consistency(promise) {
+            Check::AtEnd(check) => check(self, property),
+            Check::Order | Check::Isolation(_) => Ok(match self.consistency(property) {
                 Some(Ordered::Broken(violation)) => Some((**violation).clone()),
                 _ => None,
             }),
@@ -147,21 +147,21 @@ impl Judge {
     }
 
     /// Returns the number of violations of a property so far; 0 for properties that are judged at the end of a run.
-    pub fn violation_count(&self, promise: Property) -> u32 {
-        let settled: u32 = promise.parts().iter().map(|part| self.violations.count(*part)).sum();
-        settled + u32::from(self.unsettled(promise).is_some())
+    pub fn violation_count(&self, property: Property) -> u32 {
+        let settled: u32 = property.parts().iter().map(|part| self.violations.count(*part)).sum();
+        settled + u32::from(self.unsettled(property).is_some())
     }
 
     /// Iterates over the first violation of each property that is judged during the run, in the order of [`Property`].
     pub fn violations(&self) -> impl Iterator<Item = &Violation> {
-        let promise = Property::StrongConvergence;
-        let unsettled = self.unsettled(promise).filter(|_| self.violations.get(promise).is_none());
+        let property = Property::StrongConvergence;
+        let unsettled = self.unsettled(property).filter(|_| self.violations.get(property).is_none());
         self.violations.iter().chain(unsettled)
     }
 
     /// Returns the violation by the last handler, if its facts may be incomplete: see [`StrongConvergence`].
-    fn unsettled(&self, promise: Property) -> Option<&Violation> {
-        (promise == Property::StrongConvergence).then(|| self.strong_convergence.unsettled(&self.cluster)).flatten()
+    fn unsettled(&self, property: Property) -> Option<&Violation> {
+        (property == Property::StrongConvergence).then(|| self.strong_convergence.unsettled(&self.cluster)).flatten()
     }
 
     /// Returns the history of the run so far.
@@ -186,12 +186,12 @@ impl Judge {
     }
 
     /// Judges a consistency model or an isolation level as if the run ended now; `None` for other properties.
-    pub(super) fn consistency(&self, promise: Property) -> Option<&Ordered> {
-        self.consistency.finding(promise, &self.history, &self.cluster)
+    pub(super) fn consistency(&self, property: Property) -> Option<&Ordered> {
+        self.consistency.finding(property, &self.history, &self.cluster)
     }
 
-    pub(super) fn group_place(&self, node: NodeId) -> usize {
-        self.raft.group_place(node)
+    pub(super) fn group_index(&self, node: NodeId) -> usize {
+        self.raft.group_index(node)
     }
 
     pub(super) fn name(&self, node: NodeId) -> &str {

@@ -131,7 +131,7 @@ impl Writes {
     /// Checks *WritesKept*: no acknowledged write is [lost](Writes::lost).
     pub fn lost_write(&self, history: &History, cluster: &Cluster, lost: &[&OperationHistory]) -> Option<Violation> {
         let first = lost.first()?;
-        let (told, what) = (first.ended?, history.tell_operation(cluster, Some(first.id)));
+        let (acknowledged, what) = (first.ended?, history.tell_operation(cluster, Some(first.id)));
         let headline = match lost.len() {
             1 => format!("{what} was acknowledged and is gone"),
             count => format!("{count} acknowledged writes are gone, the first {what}"),
@@ -147,8 +147,8 @@ impl Writes {
             _ => "no node holds it at the end, nor any later write",
         };
         Some(
-            Violation::new(Property::WritesKept, told, first.client, headline)
-                .saw(format!("{} was told ok in {}", cluster.name(first.client), told.event))
+            Violation::new(Property::WritesKept, acknowledged, first.client, headline)
+                .saw(format!("{} was told ok in {}", cluster.name(first.client), acknowledged.event))
                 .saw(why.to_owned())
                 .blame([first.invoked.event]),
         )

@@ -101,12 +101,12 @@ impl StrongConvergence {
         let headline = format!("{one} and {two} have {count} and different content");
         let violation = Violation::new(Property::StrongConvergence, handler.last, handler.node, headline);
         let Some((key, values)) = self.copies.difference(nodes[0], nodes[1]) else { return violation };
-        let told = [one, two].into_iter().zip(values).map(|(name, held)| match held {
+        let lines = [one, two].into_iter().zip(values).map(|(name, held)| match held {
             Some(held) => format!("{name} holds {key}: {}, since {}", side_by_side(&held.values), held.since),
             None => format!("{name} holds nothing for {key}"),
         });
         let since = values.into_iter().flatten().map(|held| held.since);
-        told.fold(violation, Violation::saw).blame(since)
+        lines.fold(violation, Violation::saw).blame(since)
     }
 }
 

@@ -34,30 +34,32 @@ const PERCENTAGE: Kind = Kind::Mean(100.0);
 
 /// All figures, in the order in which users see them.
 pub const FIGURES: &[Figure] = &[
-    Figure::of("operations", Measure::Invoked, NUMBER, |run| Some(run.asked() as f64)),
-    Figure::of("available_percent", Measure::AvailablePercent, PERCENTAGE, |run| percent(run.answered, run.due)),
-    Figure::of("unknown_percent", Measure::UnknownPercent, PERCENTAGE, |run| {
+    Figure::measured("operations", Measure::Invoked, NUMBER, |run| Some(run.asked() as f64)),
+    Figure::measured("available_percent", Measure::AvailablePercent, PERCENTAGE, |run| {
+        percent(run.answered, run.due)
+    }),
+    Figure::measured("unknown_percent", Measure::UnknownPercent, PERCENTAGE, |run| {
         percent(run.reads.unknown + run.writes.unknown, run.asked())
     }),
-    Figure::of("longest_silence_ms", Measure::LongestSilenceMs, NUMBER, |run| run.silence.map(millis)),
-    Figure::of("write_p50_ms", Measure::WriteP50Ms, Kind::Latency, |run| latency(&run.writes, 500)),
-    Figure::of("write_p99_ms", Measure::WriteP99Ms, Kind::Latency, |run| latency(&run.writes, 990)),
-    Figure::of("write_max_ms", Measure::WriteMaxMs, Kind::Latency, |run| latency(&run.writes, 1000)),
-    Figure::of("read_p50_ms", Measure::ReadP50Ms, Kind::Latency, |run| latency(&run.reads, 500)),
-    Figure::of("read_p99_ms", Measure::ReadP99Ms, Kind::Latency, |run| latency(&run.reads, 990)),
-    Figure::of("read_max_ms", Measure::ReadMaxMs, Kind::Latency, |run| latency(&run.reads, 1000)),
+    Figure::measured("longest_silence_ms", Measure::LongestSilenceMs, NUMBER, |run| run.silence.map(millis)),
+    Figure::measured("write_p50_ms", Measure::WriteP50Ms, Kind::Latency, |run| latency(&run.writes, 500)),
+    Figure::measured("write_p99_ms", Measure::WriteP99Ms, Kind::Latency, |run| latency(&run.writes, 990)),
+    Figure::measured("write_max_ms", Measure::WriteMaxMs, Kind::Latency, |run| latency(&run.writes, 1000)),
+    Figure::measured("read_p50_ms", Measure::ReadP50Ms, Kind::Latency, |run| latency(&run.reads, 500)),
+    Figure::measured("read_p99_ms", Measure::ReadP99Ms, Kind::Latency, |run| latency(&run.reads, 990)),
+    Figure::measured("read_max_ms", Measure::ReadMaxMs, Kind::Latency, |run| latency(&run.reads, 1000)),
     // Only the judge of the run knows it: see `Judge::figures`.
-    Figure::of("requests_per_operation", Measure::RequestsPerOperation, NUMBER, |_| None),
-    Figure::of("messages_per_operation", Measure::MessagesPerOperation, NUMBER, |run| {
+    Figure::measured("requests_per_operation", Measure::RequestsPerOperation, NUMBER, |_| None),
+    Figure::measured("messages_per_operation", Measure::MessagesPerOperation, NUMBER, |run| {
         ratio(run.messages, run.asked())
     }),
-    Figure::of("bytes_per_operation", Measure::BytesPerOperation, NUMBER, |run| ratio(run.bytes?, run.asked())),
-    Figure::of("writes_acknowledged", Measure::WritesAcknowledged, NUMBER, |run| {
+    Figure::measured("bytes_per_operation", Measure::BytesPerOperation, NUMBER, |run| ratio(run.bytes?, run.asked())),
+    Figure::measured("writes_acknowledged", Measure::WritesAcknowledged, NUMBER, |run| {
         asked(&run.writes).map(|writes| writes.ok as f64)
     }),
-    Figure::of("writes_lost", Measure::LostWrites, NUMBER, |run| run.lost.map(|lost| lost as f64)),
+    Figure::measured("writes_lost", Measure::LostWrites, NUMBER, |run| run.lost.map(|lost| lost as f64)),
     Figure { value: |run| run.lost.map(happened), ..Figure::share("runs_that_lost_percent", "runs that lost one %") },
-    Figure::of("stale_reads_percent", Measure::StaleReadsPercent, PERCENTAGE, |run| {
+    Figure::measured("stale_reads_percent", Measure::StaleReadsPercent, PERCENTAGE, |run| {
         run.stale.and_then(|(stale, reads)| percent(stale, reads))
     }),
     Figure {
@@ -92,7 +94,7 @@ fn millis(span: SimSpan) -> f64 {
 
 impl Figure {
     /// Creates a figure with the label that verdicts on claims use for it, too.
-    const fn of(name: &'static str, measure: Measure, kind: Kind, value: fn(&Measures) -> Option<f64>) -> Self {
+    const fn measured(name: &'static str, measure: Measure, kind: Kind, value: fn(&Measures) -> Option<f64>) -> Self {
         Figure { name, words: measure.words(), kind, measure: Some(measure), value }
     }
 
@@ -150,7 +152,7 @@ impl Summary {
 
 /// Summarizes all figures over several runs. Each run is given by the values of [`FIGURES`] in order.
 pub fn summaries(runs: &[Vec<Option<f64>>]) -> Vec<Summary> {
-    let one = |(place, figure): (usize, &'static Figure)| figure.summary(runs.iter().map(|run| run[place]).collect());
+    let one = |(index, figure): (usize, &'static Figure)| figure.summary(runs.iter().map(|run| run[index]).collect());
     FIGURES.iter().enumerate().map(one).collect()
 }
 
@@ -194,8 +196,9 @@ impl Measures {
     /// requested.
     pub fn card(&self) -> String {
         let Some(available) = percent(self.answered, self.due) else { return String::new() };
-        let told = |span| long_span(span, 1_000_000_000).unwrap_or_else(|| format!("{} ms", short(millis(span))));
-        let silence = self.silence.map(|span| format!(", silent up to {}", told(span))).unwrap_or_default();
+        let format_span =
+            |span| long_span(span, 1_000_000_000).unwrap_or_else(|| format!("{} ms", short(millis(span))));
+        let silence = self.silence.map(|span| format!(", silent up to {}", format_span(span))).unwrap_or_default();
         let mut parts = vec![format!("available {} %{silence}", short(available))];
         for (what, tally) in [("writes", &self.writes), ("reads", &self.reads)] {
             let at = |thousandths| latency(tally, thousandths).map(short);

@@ -240,12 +240,12 @@ impl Measures {
         let ids: Vec<OperationId> = judge.history().operations().map(|operation| operation.id).collect();
         let parts: Vec<Option<usize>> = calls.iter().map(part_of).collect();
         let measures = |part: usize| {
-            let places = || (0..calls.len()).filter(|place| parts[*place] == Some(part));
-            let own: Vec<Call> = places().map(|place| calls[place].clone()).collect();
+            let indexes = || (0..calls.len()).filter(|index| parts[*index] == Some(part));
+            let own: Vec<Call> = indexes().map(|index| calls[index].clone()).collect();
             let judged = || reads.iter().filter(|read| parts[read.call] == Some(part));
             let stale = judged().filter(|read| read.versions_behind > 0).count() as u64;
             Measures {
-                lost: lost.as_ref().map(|lost| places().filter(|place| lost.contains(&ids[*place])).count() as u64),
+                lost: lost.as_ref().map(|lost| indexes().filter(|index| lost.contains(&ids[*index])).count() as u64),
                 stale: judged().next().map(|_| (stale, judged().count() as u64)),
                 ..judge.measure_calls(&own, end)
             }

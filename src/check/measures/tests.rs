@@ -25,7 +25,7 @@ fn get(asked: u64, ended: Option<u64>) -> Call {
     call(Op::Get("x".into()), asked, ended, ending)
 }
 
-fn of(calls: &[Call]) -> Measures {
+fn measures_of(calls: &[Call]) -> Measures {
     Measures::of_calls(calls, SimTime(1000 * MS))
 }
 
@@ -41,35 +41,35 @@ fn percentiles_use_the_nearest_rank() {
 #[test]
 fn a_request_that_had_no_time_to_be_answered_is_not_due() {
     // The slowest answer took 40 ms. One of the two open requests has waited for 50 ms, the other for 10.
-    let run = of(&[put(0, 40), unknown(100, 200), get(950, None), get(990, None)]);
+    let run = measures_of(&[put(0, 40), unknown(100, 200), get(950, None), get(990, None)]);
     assert_eq!((run.answered, run.due, run.asked()), (1, 3, 4));
     assert_eq!((run.writes.ok, run.writes.unknown, run.reads.open), (1, 1, 2));
     // If there was no answer at all, every request is due.
-    assert_eq!((of(&[get(999, None)]).answered, of(&[get(999, None)]).due), (0, 1));
+    assert_eq!((measures_of(&[get(999, None)]).answered, measures_of(&[get(999, None)]).due), (0, 1));
 }
 
 #[test]
 fn a_command_to_the_system_is_no_slow_write() {
     let shard = call(Op::Do("move".into(), Datum::Absent), 0, Some(900), Ending::Ok(Datum::Absent));
-    let run = of(&[put(0, 40), shard.clone(), unknown(100, 200), get(950, None)]);
+    let run = measures_of(&[put(0, 40), shard.clone(), unknown(100, 200), get(950, None)]);
     assert_eq!((run.writes.ok, run.due), (2, 4));
     assert_eq!(run.writes.latencies, Latencies::new([SimSpan(40 * MS)]));
     // Without other writes, the protocol's own operations are what its clients do.
-    assert_eq!(of(&[shard]).writes.latencies, Latencies::new([SimSpan(900 * MS)]));
+    assert_eq!(measures_of(&[shard]).writes.latencies, Latencies::new([SimSpan(900 * MS)]));
 }
 
 #[test]
 fn a_refusal_is_no_answer() {
     let cas = Op::Cas { key: "x".into(), expected: Datum::Int(1), new: Datum::Int(2) };
     let refused = |op| call(op, 0, Some(5), Ending::Failed);
-    let run = of(&[refused(cas), refused(Op::Put("x".into(), Datum::Int(1)))]);
+    let run = measures_of(&[refused(cas), refused(Op::Put("x".into(), Datum::Int(1)))]);
     assert_eq!((run.answered, run.due, run.writes.failed), (0, 2, 2));
     assert_eq!(run.writes.latencies, Latencies::default());
 }
 
 #[test]
 fn the_longest_silence_is_from_a_request_until_any_client_gets_an_answer() {
-    let silence = |calls: &[Call]| of(calls).silence.map(|span| span.0 / MS);
+    let silence = |calls: &[Call]| measures_of(calls).silence.map(|span| span.0 / MS);
     assert_eq!(silence(&[]), None);
     assert_eq!(silence(&[put(0, 5), put(500, 520)]), Some(20));
     // Two requests time out one after the other; the next one is answered.
@@ -83,7 +83,7 @@ fn the_longest_silence_is_from_a_request_until_any_client_gets_an_answer() {
 
 #[test]
 fn the_card_of_a_run_shows_its_measures() {
-    let mut run = of(&[put(0, 4), put(10, 16), get(20, Some(23)), unknown(30, 60)]);
+    let mut run = measures_of(&[put(0, 4), put(10, 16), get(20, Some(23)), unknown(30, 60)]);
     assert_eq!(
         run.card(),
         "available 75 %, silent up to 30 ms; writes p50 4 ms, p99 6; \
@@ -95,19 +95,19 @@ fn the_card_of_a_run_shows_its_measures() {
         "{}",
         run.card()
     );
-    assert_eq!(of(&[]).card(), "");
+    assert_eq!(measures_of(&[]).card(), "");
 }
 
 #[test]
 fn numbers_are_formatted_with_three_digits() {
-    let told = [0.0, 0.0123, 0.5, 3.0, 3.456, 12.34, 99.96, 100.0, 1234.5].map(short);
-    assert_eq!(told, ["0", "0.012", "0.50", "3", "3.46", "12.3", "100", "100", "1234"]);
+    let texts = [0.0, 0.0123, 0.5, 3.0, 3.456, 12.34, 99.96, 100.0, 1234.5].map(short);
+    assert_eq!(texts, ["0", "0.012", "0.50", "3", "3.46", "12.3", "100", "100", "1234"]);
 }
 
 #[test]
 fn figures_have_unique_names_and_short_labels() {
-    for (place, figure) in FIGURES.iter().enumerate() {
-        assert!(FIGURES[..place].iter().all(|other| other.name != figure.name && other.words != figure.words));
+    for (index, figure) in FIGURES.iter().enumerate() {
+        assert!(FIGURES[..index].iter().all(|other| other.name != figure.name && other.words != figure.words));
         assert!(figure.words.len() <= 20, "{}", figure.words);
     }
 }

@@ -169,7 +169,7 @@ fn contradictions_are_explained_by_their_cause() {
             let (ending, call) = call.strip_prefix('~').map_or(("ok", call), |call| ("info", call));
             format!("{process} :invoke :{call}\n{process} :{ending} :{call}\n")
         };
-        let told = contradiction(object, &calls.split(", ").enumerate().map(lines).collect::<String>()).unwrap();
-        assert!(told.contains(expected), "{calls}: {told}");
+        let text = contradiction(object, &calls.split(", ").enumerate().map(lines).collect::<String>()).unwrap();
+        assert!(text.contains(expected), "{calls}: {text}");
     }
 }

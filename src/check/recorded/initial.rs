@@ -59,7 +59,7 @@ impl Initial {
             };
             !writes.iter().any(|write| wrote(write) || write.is_before(call))
         };
-        let shown = conflict.shown.iter().map(|place| &calls[*place]);
+        let shown = conflict.shown.iter().map(|position| &calls[*position]);
         let mut values = shown.filter_map(|call| found(call).filter(|value| is_initial(call, value)));
         values
             .find(|value| has_value(kind) && *value != Datum::Absent)

@@ -59,7 +59,7 @@ enum Type {
 }
 
 impl Type {
-    fn of(word: &str) -> Option<Self> {
+    fn from_word(word: &str) -> Option<Self> {
         match word {
             "invoke" => Some(Type::Invoke),
             "ok" => Some(Type::Ok),
@@ -161,7 +161,8 @@ fn said_in_map(line: u32, value: &Edn) -> Result<Option<Said>, Mistake> {
         None => Err(wrong(format!("the operation has no :{name}"), &format!(":{name} with a keyword"))),
     };
     let kind = word("type")?;
-    let kind = Type::of(&kind).ok_or_else(|| wrong(format!(":{kind} is not a :type"), ":invoke :ok :fail :info"))?;
+    let kind =
+        Type::from_word(&kind).ok_or_else(|| wrong(format!(":{kind} is not a :type"), ":invoke :ok :fail :info"))?;
     let time = match value.get("time") {
         Some(Edn::Int(time)) => u64::try_from(*time).ok(),
         _ => None,
@@ -188,7 +189,7 @@ fn said_in_log(text: &str) -> Result<Vec<Said>, Mistake> {
     for (number, line) in text.lines().enumerate() {
         let number = number as u32 + 1;
         let words: Vec<&str> = line.split_whitespace().collect();
-        if words.get(1).and_then(|word| word.strip_prefix(':')).and_then(Type::of).is_some() {
+        if words.get(1).and_then(|word| word.strip_prefix(':')).and_then(Type::from_word).is_some() {
             said.extend(client_line(number, line)?);
             continue;
         }
@@ -201,9 +202,9 @@ fn said_in_log(text: &str) -> Result<Vec<Said>, Mistake> {
             let text = format!("{:?} is not a line of a log", line.chars().take(40).collect::<String>());
             return Err(Mistake { line: Some(number), text, accepted: accepted_forms() });
         }
-        if let Some(place) = words.iter().position(|word| word.trim_end_matches(':') == "jepsen.util") {
-            let has_dash = words.get(place + 1) == Some(&"-");
-            said.extend(client_line(number, after_words(line, place + 1 + usize::from(has_dash)))?);
+        if let Some(position) = words.iter().position(|word| word.trim_end_matches(':') == "jepsen.util") {
+            let has_dash = words.get(position + 1) == Some(&"-");
+            said.extend(client_line(number, after_words(line, position + 1 + usize::from(has_dash)))?);
         }
     }
     Ok(said)
@@ -219,8 +220,8 @@ fn client_line(line: u32, message: &str) -> Result<Option<Said>, Mistake> {
         text,
         accepted: "accepted: PROCESS :invoke|:ok|:fail|:info OPERATION VALUE".to_owned(),
     };
-    let keyword = |place: usize| words.get(place).and_then(|word| word.strip_prefix(':'));
-    let kind = keyword(1).and_then(Type::of);
+    let keyword = |position: usize| words.get(position).and_then(|word| word.strip_prefix(':'));
+    let kind = keyword(1).and_then(Type::from_word);
     let kind = kind.ok_or_else(|| {
         wrong(format!("expected :invoke, :ok, :fail or :info, found {}", words.get(1).unwrap_or(&"nothing")))
     })?;

@@ -52,9 +52,9 @@ impl Pairing {
 
     /// Combines the beginning and the end of each operation into a call.
     pub fn pair(mut self, said: &[Said]) -> Result<Vec<Call>, Mistake> {
-        for (place, said) in said.iter().enumerate() {
-            let place = if self.has_lines { said.line } else { place as u32 + 1 };
-            let point = Point { place, time: said.time.map(SimTime) };
+        for (position, said) in said.iter().enumerate() {
+            let position = if self.has_lines { said.line } else { position as u32 + 1 };
+            let point = Point { place: position, time: said.time.map(SimTime) };
             match said.kind {
                 Type::Invoke => self.invoke(point, said)?,
                 _ => self.complete(point, said)?,

@@ -118,13 +118,13 @@ fn written_transactions_can_be_read_again() {
         node::Step::Append("b".into(), Datum::Int(1)),
         node::Step::Require { sum: ["b".into(), "c".into()].into(), at_least: 1 },
     ]);
-    let point = |place: u32| Point { place, time: None };
-    let call = |place: u32, op: Op, ending: Ending| Call {
+    let point = |position: u32| Point { place: position, time: None };
+    let call = |position: u32, op: Op, ending: Ending| Call {
         client: "c1".into(),
         label: None,
         op,
-        invoked: point(2 * place),
-        ended: Some(point(2 * place + 1)),
+        invoked: point(2 * position),
+        ended: Some(point(2 * position + 1)),
         ending,
     };
     let one = Datum::List([Datum::Int(1)].into());

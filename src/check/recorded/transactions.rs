@@ -31,9 +31,9 @@ pub fn read_transactions(text: &str) -> Result<RecordedTransactions, Mistake> {
     // The open transaction of each process, with the line on which it began.
     let mut open: BTreeMap<i64, (usize, u32)> = BTreeMap::new();
     let mut kinds = Kinds::default();
-    for (place, said) in said.iter().enumerate() {
-        let place = if has_lines { said.line } else { place as u32 + 1 };
-        let point = Point { place, time: said.time.map(SimTime) };
+    for (position, said) in said.iter().enumerate() {
+        let position = if has_lines { said.line } else { position as u32 + 1 };
+        let point = Point { place: position, time: said.time.map(SimTime) };
         let process = said.process;
         if said.kind == Type::Invoke {
             if let Some((_, line)) = open.insert(process, (transactions.len(), said.line)) {

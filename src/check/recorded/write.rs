@@ -24,9 +24,9 @@ pub fn write_edn(calls: &[Call]) -> String {
     let mut lines: BTreeMap<(u32, bool, usize), String> = BTreeMap::new();
     // For each client and each of its processes: the position until which it is busy.
     let mut busy: Vec<Vec<u32>> = vec![Vec::new(); clients.len()];
-    for (place, call) in calls.iter().enumerate() {
+    for (position, call) in calls.iter().enumerate() {
         let request = if has_transactions { transaction(call) } else { single(call) };
-        let Some(Request { operation, key, asked, told }) = request else { continue };
+        let Some(Request { operation, key, asked, answered }) = request else { continue };
         let client = clients.iter().position(|name| *name == &*call.client).unwrap_or_default();
         let free = busy[client].iter().position(|until| *until < call.invoked.place).unwrap_or(busy[client].len());
         if free == busy[client].len() {
@@ -38,7 +38,7 @@ pub fn write_edn(calls: &[Call]) -> String {
             let time = at.time.map(|time| format!(", :time {}", time.0)).unwrap_or_default();
             format!("{{:process {process}, :type :{kind}, :f :{operation}{key}, :value {value}{error}{time}}}")
         };
-        lines.insert((call.invoked.place, false, place), line("invoke", call.invoked, &asked, ""));
+        lines.insert((call.invoked.place, false, position), line("invoke", call.invoked, &asked, ""));
         let Some(ended) = call.ended else { continue };
         let (kind, error) = match &call.ending {
             Ending::Ok(_) => ("ok", ""),
@@ -46,7 +46,7 @@ pub fn write_edn(calls: &[Call]) -> String {
             Ending::Failed => ("fail", ", :error :refused"),
             Ending::Unknown | Ending::Pending => ("info", ", :error :timed-out"),
         };
-        lines.insert((ended.place, true, place), line(kind, ended, &told, error));
+        lines.insert((ended.place, true, position), line(kind, ended, &answered, error));
     }
     let numbered = lines.into_values().enumerate().map(|(index, line)| format!("{{:index {index}, {}\n", &line[1..]));
     numbered.collect()
@@ -60,7 +60,7 @@ struct Request {
     /// The value when it begins.
     asked: String,
     /// The value when it ends.
-    told: String,
+    answered: String,
 }
 
 fn single(call: &Call) -> Option<Request> {
@@ -75,12 +75,12 @@ fn single(call: &Call) -> Option<Request> {
         Op::Release(_) => ("release", written(&Datum::Absent)),
         Op::Broadcast(_) | Op::Do(..) => return None,
     };
-    let told = match &call.ending {
-        Ending::Ok(told) if matches!(call.op, Op::Get(_) | Op::Take(_)) => written(told),
+    let answered = match &call.ending {
+        Ending::Ok(answered) if matches!(call.op, Op::Get(_) | Op::Take(_)) => written(answered),
         _ => asked.clone(),
     };
     let key = call.op.key().map(|key| format!(", :key {}", quoted(key))).unwrap_or_default();
-    Some(Request { operation, key, asked, told })
+    Some(Request { operation, key, asked, answered })
 }
 
 fn transaction(call: &Call) -> Option<Request> {
@@ -88,8 +88,8 @@ fn transaction(call: &Call) -> Option<Request> {
         let (_, steps) = asked(&call.op, ending)?;
         Some(format!("[{}]", steps.iter().map(step).collect::<Vec<_>>().join(" ")))
     };
-    let (asked, told) = (value(&Ending::Pending)?, value(&call.ending)?);
-    Some(Request { operation: "txn", key: String::new(), asked, told })
+    let (asked, answered) = (value(&Ending::Pending)?, value(&call.ending)?);
+    Some(Request { operation: "txn", key: String::new(), asked, answered })
 }
 
 fn step(step: &Step) -> String {

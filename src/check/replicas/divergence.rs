@@ -22,7 +22,7 @@ struct Write<'a> {
     /// The value; `Absent` for a deletion.
     value: &'a Datum,
     /// The write in words. Names no client if several may have stored the value.
-    told: String,
+    description: String,
     /// The last operation that may have stored the value.
     operation: Option<&'a OperationHistory>,
 }
@@ -115,7 +115,7 @@ impl Judge {
         let boots = self.history.uptimes(replica.node).iter().filter(|(at, runs)| *runs && at > since);
         let (boot, _) = boots.min()?;
         let write = self.write_of(key, value, *since);
-        Some(format!("{} had {} until it restarted in {}.", self.name(replica.node), write.told, boot.event))
+        Some(format!("{} had {} until it restarted in {}.", self.name(replica.node), write.description, boot.event))
     }
 
     /// Explains two replicas of which each holds a value that the other does not hold.
@@ -124,8 +124,8 @@ impl Judge {
         let (Some(mine_there), Some(theirs_here)) = (other.applied(mine), one.applied(theirs)) else {
             let missing = [(mine, one, other), (theirs, other, one)];
             let missing = missing.into_iter().filter(|(write, _, lacks)| lacks.applied(write).is_none());
-            let told = missing.map(|(write, has, lacks)| self.tell_one(write, has, lacks));
-            return Some(told.collect::<Vec<_>>().join(" "));
+            let description = missing.map(|(write, has, lacks)| self.tell_one(write, has, lacks));
+            return Some(description.collect::<Vec<_>>().join(" "));
         };
         if one.steps.iter().chain(&other.steps).any(|(_, values)| values.len() > 1) {
             return None;
@@ -144,7 +144,7 @@ impl Judge {
         let (first, second) = (theirs.value, mine.value);
         Some(format!(
             "{} and {} crossed: {here} stored {first}, then {second}, and {there} {second}, then {first}.",
-            theirs.told, mine.told
+            theirs.description, mine.description
         ))
     }
 
@@ -156,7 +156,7 @@ impl Judge {
         let gone = lacks.steps.iter().find(|(at, values)| *at > since && !values.contains(write.value));
         let when = gone.map(|(at, _)| format!(" in {}", at.event)).unwrap_or_default();
         let [has, lacks] = [has, lacks].map(|replica| self.name(replica.node));
-        format!("{lacks} dropped {}{when}, and {has} kept it.", write.told)
+        format!("{lacks} dropped {}{when}, and {has} kept it.", write.description)
     }
 
     /// Tells that a replica never applied a write. Adds the reason if the replica did not run when the other one applied the write, or if
@@ -168,7 +168,7 @@ impl Judge {
         lacks: &Replica<'_>,
     ) -> String {
         let [has, me] = [has, lacks].map(|replica| self.name(replica.node));
-        let what = write.operation.map_or(write.told.clone(), |write| self.tell_operation(Some(write.id)));
+        let what = write.operation.map_or(write.description.clone(), |write| self.tell_operation(Some(write.id)));
         let crashed = write
             .operation
             .filter(|write| write.ending == Ending::Pending)
@@ -207,13 +207,13 @@ impl Judge {
             let write = self.append_of(key, item);
             if count(fewer, item) > 0 {
                 let times = count(more, item);
-                return Some(format!("{} applied {} {times} times.", self.name(has.node), write.told));
+                return Some(format!("{} applied {} {times} times.", self.name(has.node), write.description));
             }
             let holds = |values: &[Datum]| matches!(values, [Datum::List(items)] if items.contains(item));
             return Some(self.tell_missed(&write, (has, has.first(holds)), lacks));
         }
         let (mine, theirs) = items.iter().zip(others).find(|(mine, theirs)| mine != theirs)?;
-        let [first, second] = [mine, theirs].map(|item| self.append_of(key, item).told);
+        let [first, second] = [mine, theirs].map(|item| self.append_of(key, item).description);
         let [here, there] = [one, other].map(|replica| self.name(replica.node));
         Some(format!("{first} and {second} crossed: {here} applied {mine} first, and {there} {theirs}."))
     }
@@ -246,10 +246,10 @@ impl Judge {
     ) -> Write<'a> {
         let writes = self.history.operations().filter(|it| it.ending != Ending::Failed && is_it(it));
         let writes: Vec<&OperationHistory> = writes.collect();
-        let told = match writes[..] {
+        let description = match writes[..] {
             [only] => self.tell_operation(Some(only.id)),
             _ => otherwise,
         };
-        Write { value, told, operation: writes.last().copied() }
+        Write { value, description, operation: writes.last().copied() }
     }
 }

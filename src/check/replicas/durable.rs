@@ -67,8 +67,8 @@ impl Judge {
     /// Returns the survivor of each group that applies operations; none if no node declares what it applies.
     pub(crate) fn survivors(&self) -> Vec<Survivor<'_>> {
         let judge = self.at_rest();
-        let places = (0..judge.cluster.groups().len()).filter(|place| judge.history.applies[*place]);
-        places.filter_map(|place| judge.survivor(place)).collect()
+        let indexes = (0..judge.cluster.groups().len()).filter(|index| judge.history.applies[*index]);
+        indexes.filter_map(|index| judge.survivor(index)).collect()
     }
 
     fn survivor(&self, group: usize) -> Option<Survivor<'_>> {
@@ -90,7 +90,7 @@ impl Judge {
     /// Returns whether an operation survives, as the module's documentation defines it.
     pub(crate) fn survives(&self, survivors: &[Survivor<'_>], operation: &OperationHistory) -> bool {
         survivors.iter().any(|survivor| {
-            let in_log = operation.places.iter().any(|&(index, digest)| {
+            let in_log = operation.positions.iter().any(|&(index, digest)| {
                 let is_committed = operation.applied.is_some() || index <= self.history.committed;
                 is_committed && survivor.model.log.digest_at(index) == Some(digest)
             });
@@ -111,16 +111,16 @@ impl Judge {
         }
         let mut lost = self.history.acknowledged_writes().filter(|operation| !self.survives(&survivors, operation));
         let first = lost.next()?;
-        let told = first.ended?;
+        let acknowledged = first.ended?;
         let what = self.tell_operation(Some(first.id));
         let headline = match lost.count() {
             0 => format!("{what} was acknowledged and is missing"),
             more => format!("{} acknowledged writes are missing, the first {what}", more + 1),
         };
-        let mut violation = Violation::new(Property::AcksDurable, told, first.client, headline).saw(format!(
+        let mut violation = Violation::new(Property::AcksDurable, acknowledged, first.client, headline).saw(format!(
             "{} was told ok in {}",
             self.name(first.client),
-            told.event
+            acknowledged.event
         ));
         if let Some(applied) = first.applied {
             violation = violation.saw(format!("a node first applied it in {}", applied.event)).blame([applied.event]);

@@ -32,7 +32,7 @@ struct Holdings<'a> {
 }
 
 impl<'a> Holdings<'a> {
-    fn of(&self, node: NodeId, key: &Key) -> &'a [Datum] {
+    fn values(&self, node: NodeId, key: &Key) -> &'a [Datum] {
         self.held.get(key).and_then(|holders| holders.get(&node)).copied().unwrap_or_default()
     }
 
@@ -54,7 +54,7 @@ impl<'a> Holdings<'a> {
 
     fn compare(&mut self, judge: &Judge, group: usize, key: &'a Key) {
         let owners = self.owners(judge, group, key);
-        let set = |node: &NodeId| self.of(*node, key).iter().collect::<SortedSet<&Datum>>();
+        let set = |node: &NodeId| self.values(*node, key).iter().collect::<SortedSet<&Datum>>();
         let is_equal = match owners.split_first() {
             Some((first, others)) if !others.is_empty() => {
                 let first = set(first);
@@ -114,13 +114,13 @@ impl Judge {
             let held = write.op.key().and_then(|key| self.writes.held(node, key));
             held.is_some_and(|(_, values)| shows(&write.op, values))
         };
-        let is_told = matches!(write.ending, Ending::Ok(_));
-        self.first_stored(write).is_some() && (is_told || self.cluster.ids().any(holds))
+        let is_acknowledged = matches!(write.ending, Ending::Ok(_));
+        self.first_stored(write).is_some() && (is_acknowledged || self.cluster.ids().any(holds))
     }
 
     /// Returns whether a node of a group declares what it stores.
     fn stores(&self, group: usize) -> bool {
-        self.writes.changes.iter().any(|storing| self.group_place(storing.node) == group)
+        self.writes.changes.iter().any(|storing| self.group_index(storing.node) == group)
     }
 
     /// Returns all events that change the contents of a group's nodes, in order.
@@ -162,7 +162,7 @@ impl Judge {
                         first.get_or_insert(at);
                     }
                 }
-                ReplicaEvent::Boots if has.remove(&node) => _ = former.insert(node, holdings.of(node, key)),
+                ReplicaEvent::Boots if has.remove(&node) => _ = former.insert(node, holdings.values(node, key)),
                 ReplicaEvent::Boots | ReplicaEvent::Crashes => {}
             }
             holdings.change(self, group, node, &change);
@@ -189,13 +189,13 @@ fn shows(op: &Op, values: &[Datum]) -> bool {
 /// Returns when all of these conditions were true at the same time.
 fn at_once(all: &[Steps]) -> Steps {
     let mut changes: Vec<(Moment, usize, bool)> = Vec::new();
-    for (place, steps) in all.iter().enumerate() {
-        changes.extend(steps.iter().map(|(at, is_true)| (*at, place, *is_true)));
+    for (index, steps) in all.iter().enumerate() {
+        changes.extend(steps.iter().map(|(at, is_true)| (*at, index, *is_true)));
     }
     changes.sort_by_key(|(at, ..)| *at);
     let mut now = vec![false; all.len()];
-    let step = |(at, place, is_true)| {
-        now[place] = is_true;
+    let step = |(at, index, is_true)| {
+        now[index] = is_true;
         (at, now.iter().all(|is_true| *is_true))
     };
     changes.into_iter().map(step).collect()

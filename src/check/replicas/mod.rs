@@ -87,7 +87,7 @@ impl Judge {
     pub(crate) fn compared_keys(&self) -> impl Iterator<Item = (&Key, Vec<NodeId>)> {
         let keys: SortedSet<&Key> = self.writes.changes.iter().map(|storing| &storing.key).collect();
         let storing: SortedSet<usize> =
-            self.writes.changes.iter().map(|storing| self.group_place(storing.node)).collect();
+            self.writes.changes.iter().map(|storing| self.group_index(storing.node)).collect();
         let pairs = storing.into_iter().flat_map(move |group| keys.clone().into_iter().map(move |key| (group, key)));
         let owners = |(group, key)| (key, self.owners(group, key).filter(|node| self.runs(node)).collect());
         pairs.map(owners).filter(|(_, owners): &(_, Vec<NodeId>)| owners.len() > 1)
@@ -108,7 +108,7 @@ impl Judge {
     /// their appends are known only from the applied operations.
     fn unequal_machines(&self) -> Option<Violation> {
         let stores =
-            |group: &usize| self.writes.changes.iter().any(|storing| self.group_place(storing.node) == *group);
+            |group: &usize| self.writes.changes.iter().any(|storing| self.group_index(storing.node) == *group);
         let applies = |group: &usize| self.history.applies[*group];
         let groups = (0..self.cluster.groups().len()).filter(applies).filter(stores);
         groups.into_iter().find_map(|group| {
@@ -140,8 +140,9 @@ impl Judge {
             .saw(format!("{} began after {} had taken effect", newer.op, write.op))
             .saw(format!("{me} dropped {} in {}", write.op, back.given_up.event))
             .blame([back.given_up.event]);
-        if let Some(told) = newer.ended {
-            violation = violation.saw(format!("{} was told ok for {} in e{}", newer.client, newer.op, told.place));
+        if let Some(acknowledged) = newer.ended {
+            violation =
+                violation.saw(format!("{} was told ok for {} in e{}", newer.client, newer.op, acknowledged.place));
         }
         Ok((Some(violation.saw(format!("{me} stored {} again in {}", write.op, back.at.event))), count))
     }
@@ -151,9 +152,9 @@ impl Judge {
         let mut given_up: SortedMap<(NodeId, &Key), SortedMap<&Datum, Moment>> = SortedMap::new();
         let mut returns = Vec::new();
         for Storing { at, node, key, values } in self.writes.changes.iter() {
-            let place = (*node, key);
-            let before = held.insert(place, (*at, values));
-            let gone = given_up.entry(place).or_default();
+            let index = (*node, key);
+            let before = held.insert(index, (*at, values));
+            let gone = given_up.entry(index).or_default();
             let has_booted = before.is_none_or(|(since, _)| self.has_booted(*node, since, *at));
             if has_booted {
                 gone.clear();
@@ -164,8 +165,8 @@ impl Judge {
                 let Some((given_up, write)) = gone.remove(value).zip(shown.writer(key, value)) else { continue };
                 let newer = shown.newer_acknowledged(write).find(|newer| {
                     let newer = &shown.calls[*newer];
-                    let is_told = newer.ended.is_some_and(|end| end.place < at.event.0);
-                    is_told && newer.invoked.place < given_up.event.0
+                    let is_acknowledged = newer.ended.is_some_and(|end| end.place < at.event.0);
+                    is_acknowledged && newer.invoked.place < given_up.event.0
                 });
                 returns.extend(newer.map(|newer| Return { at: *at, node: *node, given_up, write, newer }));
             }
@@ -183,11 +184,11 @@ impl Judge {
 
     /// Checks *MonotonicWrites* or *WritesFollowReads* on replicas: returns a violation for the first write that reached a
     /// replica before another one that should have preceded it.
-    pub(crate) fn early_write(&self, promise: Property, calls: &[Call]) -> Result<Option<Violation>, String> {
+    pub(crate) fn early_write(&self, property: Property, calls: &[Call]) -> Result<Option<Violation>, String> {
         let shown = Shown::new(calls)?;
         let known = KnownWrites::new(&shown, false);
         let due = |write: usize| -> Vec<usize> {
-            match promise {
+            match property {
                 Property::MonotonicWrites => known.own(write).to_vec(),
                 _ => known.seen(write).iter().map(|(seen, _)| *seen).collect(),
             }
@@ -206,7 +207,7 @@ impl Judge {
                 }
             }
         }
-        Ok(found.map(|early| self.tell_early(promise, &shown, &early)))
+        Ok(found.map(|early| self.tell_early(property, &shown, &early)))
     }
 
     /// Returns the early write if it has a visible effect: the replica goes back in time, or a client saw this write and
@@ -235,15 +236,15 @@ impl Judge {
         missed.next().map(|(first, read, _)| Early { missed: Some((first, read)), ..early })
     }
 
-    fn tell_early(&self, promise: Property, shown: &Shown<'_>, early: &Early) -> Violation {
+    fn tell_early(&self, property: Property, shown: &Shown<'_>, early: &Early) -> Violation {
         let (me, writer) = (self.name(early.node), shown.client(early.write));
         let [write, cause] = [early.write, early.cause].map(|call| shown.calls[call].op.to_string());
-        let why = match promise {
+        let why = match property {
             Property::MonotonicWrites => format!("{writer} had been told ok for {cause}"),
             _ => format!("{writer} had seen {}", shown.tell(early.cause)),
         };
         let headline = format!("{me} stored {writer}'s {write} before {}", shown.tell(early.cause));
-        let violation = Violation::new(promise, early.at, early.node, headline)
+        let violation = Violation::new(property, early.at, early.node, headline)
             .saw(format!("{why} when it started {write} in e{}", shown.calls[early.write].invoked.place))
             .saw(format!("{me} stored {write} in {}, and {cause} in {}", early.at.event, early.late.event))
             .blame([early.late.event]);

@@ -16,29 +16,29 @@ fn ask(answer: Answer, next: u32) -> (Option<String>, Vec<String>) {
     (judge.answer(&answer, asked_at), judge.options(&answer, asked_at))
 }
 
-fn told(answer: &str, options: &[&str]) -> (Option<String>, Vec<String>) {
+fn answered(answer: &str, options: &[&str]) -> (Option<String>, Vec<String>) {
     let answer = (!answer.is_empty()).then(|| answer.to_owned());
     (answer, options.iter().map(|option| (*option).to_owned()).collect())
 }
 
 #[test]
 fn the_next_leader_is_the_first_one_elected_after_the_question() {
-    assert_eq!(ask(Answer::NextLeader, 3), told("n1", &["n1", "n2", "n3"]));
-    assert_eq!(ask(Answer::NextLeader, 6), told("n3", &["n2", "n3"]));
-    assert_eq!(ask(Answer::NextLeader, 7), told("", &["n2", "n3"]));
+    assert_eq!(ask(Answer::NextLeader, 3), answered("n1", &["n1", "n2", "n3"]));
+    assert_eq!(ask(Answer::NextLeader, 6), answered("n3", &["n2", "n3"]));
+    assert_eq!(ask(Answer::NextLeader, 7), answered("", &["n2", "n3"]));
 }
 
 #[test]
 fn operations_answer_with_their_result_or_outcome() {
-    assert_eq!(ask(Answer::Result("w".into()), 5), told("7", &[]));
-    assert_eq!(ask(Answer::Outcome("w".into()), 5), told("ok", &["ok", "failed", "unknown"]));
-    assert_eq!(ask(Answer::Outcome("v".into()), 5), told("", &["ok", "failed", "unknown"]));
+    assert_eq!(ask(Answer::Result("w".into()), 5), answered("7", &[]));
+    assert_eq!(ask(Answer::Outcome("w".into()), 5), answered("ok", &["ok", "failed", "unknown"]));
+    assert_eq!(ask(Answer::Outcome("v".into()), 5), answered("", &["ok", "failed", "unknown"]));
 }
 
 #[test]
 fn measures_and_claims_can_be_asked_for() {
-    assert_eq!(ask(Answer::Count(Measure::Leaders), 5), told("2", &[]));
-    let whether = |promise| Answer::Whether(Claim::Violated(promise));
-    assert_eq!(ask(whether(Property::ElectionSafety), 5), told("no", &["yes", "no"]));
-    assert_eq!(ask(whether(Property::Convergence), 5), told("", &["yes", "no"]));
+    assert_eq!(ask(Answer::Count(Measure::Leaders), 5), answered("2", &[]));
+    let whether = |property| Answer::Whether(Claim::Violated(property));
+    assert_eq!(ask(whether(Property::ElectionSafety), 5), answered("no", &["yes", "no"]));
+    assert_eq!(ask(whether(Property::Convergence), 5), answered("", &["yes", "no"]));
 }

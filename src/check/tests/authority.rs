@@ -9,7 +9,7 @@ const REMOVED: &str = "n1 makes 7 \n n1 shows 7 \n n2 shows 7 \n n1 makes 8 remo
 fn broken(history: &str) -> Vec<Property> {
     let judge = judge(history);
     let all = [Property::Authorised, Property::SameVerdict, Property::NoBackdating];
-    all.into_iter().filter(|promise| judge.violation(*promise).is_some()).collect()
+    all.into_iter().filter(|property| judge.violation(*property).is_some()).collect()
 }
 
 fn lost(history: &str) -> u64 {

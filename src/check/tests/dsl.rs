@@ -81,12 +81,13 @@ fn tell(sink: &mut impl Sink<Toy>, number: u32, line: &str) {
     let cluster = cluster();
     let words: Vec<&str> = line.split_whitespace().collect();
     let node = |word: &str| cluster.find(word).unwrap_or_else(|| panic!("{line:?}: no node {word}"));
-    let count = |place: usize| -> u64 { words[place].parse().unwrap_or_else(|_| panic!("{line:?}: no number")) };
+    let count =
+        |position: usize| -> u64 { words[position].parse().unwrap_or_else(|_| panic!("{line:?}: no number")) };
     let operation = || -> Option<OperationId> {
         let word = words.iter().find_map(|word| word.strip_prefix('#'))?;
         Some(OperationId(word.parse().unwrap_or_else(|_| panic!("{line:?}: no operation"))))
     };
-    let entry = |place: usize| digest(words[place]);
+    let entry = |position: usize| digest(words[position]);
     let values = |from: usize| -> std::sync::Arc<[Datum]> {
         words[from..].iter().map(|word| Datum::Int(word.parse().unwrap())).collect()
     };
@@ -169,7 +170,7 @@ fn tell(sink: &mut impl Sink<Toy>, number: u32, line: &str) {
         "records" => Fact::Recorded { amount: words[2].parse().unwrap() },
         "found" => Fact::ChannelRecorded { from: node(words[3]), amount: words[2].parse().unwrap() },
         "settles" => {
-            let [about, value] = [2, 3].map(|place| Datum::Int(words[place].parse().unwrap()));
+            let [about, value] = [2, 3].map(|position| Datum::Int(words[position].parse().unwrap()));
             Fact::Settled { about, value }
         }
         "consumes" => Fact::Consumed { log: "x".into(), offset: count(2), operation: operation() },
@@ -192,10 +193,10 @@ fn tell(sink: &mut impl Sink<Toy>, number: u32, line: &str) {
             Fact::Changed { change: 0, after: [].into(), time: None, rights, operation: None }
         }
         "makes" => {
-            let place = |wanted: &str| words.iter().position(|word| *word == wanted);
-            let whom = |wanted: &str| place(wanted).map(|place| node(words[place + 1]));
+            let position = |wanted: &str| words.iter().position(|word| *word == wanted);
+            let whom = |wanted: &str| position(wanted).map(|position| node(words[position + 1]));
             let rights = whom("removes").map(Rights::Revoked).or(whom("adds").map(Rights::Granted));
-            let after = place("after").map_or(&[][..], |place| &words[place + 1..]);
+            let after = position("after").map_or(&[][..], |position| &words[position + 1..]);
             let after = after.iter().map_while(|word| word.parse().ok()).collect();
             Fact::Changed { change: count(2), after, time: None, rights, operation: operation() }
         }

@@ -70,28 +70,29 @@ fn ruling(judge: &Judge, claim: Claim) -> (Ruling, String) {
 
 #[test]
 fn each_promise_needs_something_to_judge() {
-    for promise in Property::ALL {
-        let (_, history) = JUDGED.iter().find(|judged| judged.0 == *promise).unwrap_or_else(|| panic!("{promise}"));
+    for property in Property::ALL {
+        let (_, history) = JUDGED.iter().find(|judged| judged.0 == *property).unwrap_or_else(|| panic!("{property}"));
         let judged = judge(history);
-        let (held, text) = ruling(&judged, Claim::Holds(*promise));
-        assert_eq!((held, judged.judged(*promise) > 0), (Ruling::Held, true), "{promise} of {history}: {text}");
-        assert_eq!(ruling(&judged, Claim::Violated(*promise)).0, Ruling::Broken, "{promise}");
+        let (held, text) = ruling(&judged, Claim::Holds(*property));
+        assert_eq!((held, judged.judged(*property) > 0), (Ruling::Held, true), "{property} of {history}: {text}");
+        assert_eq!(ruling(&judged, Claim::Violated(*property)).0, Ruling::Broken, "{property}");
 
         // Nodes that declare only that a client gave up an operation.
         let silent = judge("c1 puts #0 1 \n c1 gives-up #0");
-        for claim in [Claim::Holds(*promise), Claim::Violated(*promise), Claim::Not(Box::new(Claim::Holds(*promise)))]
+        for claim in
+            [Claim::Holds(*property), Claim::Violated(*property), Claim::Not(Box::new(Claim::Holds(*property)))]
         {
             let (nothing, text) = ruling(&silent, claim);
-            assert_eq!((nothing, silent.judged(*promise)), (Ruling::NothingToJudge, 0), "{promise}: {text}");
+            assert_eq!((nothing, silent.judged(*property)), (Ruling::NothingToJudge, 0), "{property}: {text}");
             let names_it = text.contains("ctx.observe(Fact::") || text.ends_with("no operation was answered");
-            assert!(text.starts_with("nothing to judge: ") && names_it, "{promise}: {text}");
+            assert!(text.starts_with("nothing to judge: ") && names_it, "{property}: {text}");
         }
     }
 }
 
 #[test]
 fn each_missing_fact_is_named_with_its_code() {
-    for kind in Property::ALL.iter().flat_map(|promise| promise.judged_by()) {
+    for kind in Property::ALL.iter().flat_map(|property| property.judged_by()) {
         let text = super::super::verdict::undeclared(&[*kind]);
         assert!(text.contains(&format!("ctx.observe(Fact::{kind} {{")), "{text}");
     }

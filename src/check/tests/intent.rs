@@ -23,8 +23,8 @@ struct People {
     misplaced: Option<Misplaced>,
 }
 
-fn person(place: usize) -> NodeId {
-    Cluster::new([("person", vec!["a", "b", "c"])]).unwrap().id(place)
+fn person(index: usize) -> NodeId {
+    Cluster::new([("person", vec!["a", "b", "c"])]).unwrap().id(index)
 }
 
 fn number(id: Dot) -> u64 {

@@ -49,8 +49,8 @@ proptest! {
         let common = left.iter().zip(&right).take_while(|(a, b)| a == b).count();
         let difference = (left != right).then_some(common as u64 + 1);
         prop_assert_eq!(one.first_difference(&other), difference);
-        for (place, (term, _)) in left.iter().enumerate() {
-            prop_assert_eq!(one.term_at(place as u64 + 1), Some(u64::from(*term)));
+        for (position, (term, _)) in left.iter().enumerate() {
+            prop_assert_eq!(one.term_at(position as u64 + 1), Some(u64::from(*term)));
         }
     }
 
@@ -58,8 +58,8 @@ proptest! {
     fn undoing_entries_restores_the_earlier_state(operations in proptest::collection::vec(0..9u32, 0..50), keep in 0..50u64) {
         let run = |ids: &[u32]| {
             let mut executed = Executed::default();
-            for (place, id) in ids.iter().enumerate() {
-                executed.push(place as u64 + 1, (*id > 0).then_some(OperationId(*id)));
+            for (index, id) in ids.iter().enumerate() {
+                executed.push(index as u64 + 1, (*id > 0).then_some(OperationId(*id)));
             }
             executed
         };
@@ -92,8 +92,8 @@ proptest! {
     #[test]
     fn the_judge_and_stories_reconstruct_the_same_log(facts in log_facts()) {
         let (mut judge, mut log) = (Judge::new(cluster()), NodeLog::default());
-        for (place, fact) in facts.iter().enumerate() {
-            let id = EventId(place as u32);
+        for (position, fact) in facts.iter().enumerate() {
+            let id = EventId(position as u32);
             let (time, local, node) = (SimTime::ZERO, LocalTime(0), cluster().find("n1"));
             judge.event(&Event::<Toy> { id, time, node, local, cause: None, what: What::Fact(fact) });
             log.take(id, fact);

@@ -6,17 +6,17 @@ use super::dsl::judge;
 use Property::*;
 
 #[track_caller]
-fn broken(promise: Property, history: &str) -> Violation {
-    let violation = judge(history).violation(promise).unwrap_or_else(|| panic!("{promise} is kept by {history}"));
+fn broken(property: Property, history: &str) -> Violation {
+    let violation = judge(history).violation(property).unwrap_or_else(|| panic!("{property} is kept by {history}"));
     assert!(violation.culprits.is_sorted() && !violation.seen.is_empty(), "{violation:?}");
     violation
 }
 
 #[track_caller]
-fn kept(promises: &[Property], history: &str) {
+fn kept(properties: &[Property], history: &str) {
     let judge = judge(history);
-    for promise in promises {
-        assert_eq!(judge.violation(*promise), None, "{history}");
+    for property in properties {
+        assert_eq!(judge.violation(*property), None, "{history}");
     }
 }
 

@@ -7,12 +7,12 @@ use pessimist_node::{EventId, SimTime};
 
 /// Returns the violation of a property by a history, and checks that the history violates none of Raft's other properties.
 #[track_caller]
-fn broken(promise: Property, history: &str) -> Violation {
+fn broken(property: Property, history: &str) -> Violation {
     let judge = judge(history);
-    for other in RaftSafety.parts().iter().filter(|other| **other != promise) {
+    for other in RaftSafety.parts().iter().filter(|other| **other != property) {
         assert_eq!(judge.violation(*other), None);
     }
-    let violation = judge.violation(promise).unwrap_or_else(|| panic!("{promise} is kept by {history}"));
+    let violation = judge.violation(property).unwrap_or_else(|| panic!("{property} is kept by {history}"));
     assert!(violation.culprits.contains(&violation.event), "{violation:?}");
     assert!(violation.culprits.is_sorted() && !violation.seen.is_empty(), "{violation:?}");
     violation
@@ -28,8 +28,8 @@ fn kept(history: &str) -> Judge {
 }
 
 #[track_caller]
-fn text(judge: &Judge, promise: Property) -> String {
-    let verdict = judge.verdict(&Claim::Holds(promise), SimTime(1_000_000_000));
+fn text(judge: &Judge, property: Property) -> String {
+    let verdict = judge.verdict(&Claim::Holds(property), SimTime(1_000_000_000));
     assert!(verdict.holds);
     verdict.text
 }

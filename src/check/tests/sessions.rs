@@ -28,8 +28,8 @@ fn datum(text: &str) -> Datum {
     }
 }
 
-fn point(place: u32) -> Point {
-    Point { place, time: Some(SimTime(u64::from(place) * 1_000_000)) }
+fn point(index: u32) -> Point {
+    Point { place: index, time: Some(SimTime(u64::from(index) * 1_000_000)) }
 }
 
 fn calls(history: &str) -> Vec<Call> {
@@ -217,11 +217,11 @@ fn staleness_in_versions_and_time() {
     // Sorted by their beginnings: c3, c4, c2, c2. When c3 began, x=2 was not acknowledged yet.
     let ms = |ms| Some(SimSpan::millis(ms));
     assert_eq!(found, [(0, None), (3, ms(5)), (2, ms(7)), (0, None)]);
-    let all = Staleness::of(&reads);
+    let all = Staleness::from_reads(&reads);
     assert_eq!((all.reads(), all.fresh(), all.by_versions.clone()), (4, 2, vec![2, 0, 1, 1]));
     assert_eq!((all.percentile(50), all.percentile(100)), (ms(5), ms(7)));
     assert_eq!((all.share_within(0), all.share_within(2)), (Some(0.5), Some(0.75)));
-    assert_eq!(Staleness::of(&[]).share_within(0), None);
+    assert_eq!(Staleness::from_reads(&[]).share_within(0), None);
     // Of two overlapping writes neither is newer.
     assert_eq!(staleness(&calls("c1 0-5 x=1 \n c2 1-3 x=2 \n c3 6-7 x?1")).unwrap()[0].versions_behind, 0);
     assert_eq!(staleness(&calls("c1 0-1 x+=1 \n c1 2-3 x+=2 \n c3 6-7 x?[1]")).unwrap()[0].versions_behind, 1);
@@ -256,12 +256,12 @@ fn linearizable(steps: &[Step]) -> Vec<Call> {
         pessimist_node::Outcome::Ok(value) => value,
         pessimist_node::Outcome::Failed => panic!("{op}"),
     };
-    for (place, &(client, kind, key)) in steps.iter().enumerate() {
-        let now = point(place as u32);
+    for (index, &(client, kind, key)) in steps.iter().enumerate() {
+        let now = point(index as u32);
         match pending.remove(&client) {
             None => {
                 pending.insert(client, (calls.len(), None));
-                let (op, name) = (op(kind, key, place as i64), format!("c{client}").into());
+                let (op, name) = (op(kind, key, index as i64), format!("c{client}").into());
                 calls.push(Call {
                     client: name,
                     label: None,
@@ -296,7 +296,7 @@ fn causal(steps: &[Step]) -> Vec<Call> {
     // For each replica, the writes that it has executed, in order. A new write depends on all of them.
     let mut done: Vec<Vec<usize>> = vec![Vec::new(); 4];
     let mut depends: SortedMap<usize, Vec<usize>> = SortedMap::new();
-    for (place, &(client, kind, key)) in steps.iter().enumerate() {
+    for (index, &(client, kind, key)) in steps.iter().enumerate() {
         if kind % 2 == 0 {
             let ready = |write: &&usize| {
                 !done[client].contains(write) && depends[write].iter().all(|cause| done[client].contains(cause))
@@ -308,13 +308,13 @@ fn causal(steps: &[Step]) -> Vec<Call> {
             }
             continue;
         }
-        let op = op(kind / 2, key, place as i64);
+        let op = op(kind / 2, key, index as i64);
         let pessimist_node::Outcome::Ok(value) = stores[client].execute(&op) else { panic!("{op}") };
         if !op.is_read() {
             depends.insert(calls.len(), done[client].clone());
             done[client].push(calls.len());
         }
-        let [invoked, ended] = [2 * place as u32, 2 * place as u32 + 1].map(point);
+        let [invoked, ended] = [2 * index as u32, 2 * index as u32 + 1].map(point);
         let client = format!("c{client}").into();
         calls.push(Call { client, label: None, op, invoked, ended: Some(ended), ending: Ending::Ok(value) });
     }

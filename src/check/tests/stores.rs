@@ -6,24 +6,24 @@ use Property::*;
 use pessimist_node::SimTime;
 
 #[track_caller]
-fn broken(promise: Property, history: &str) -> Violation {
-    let violation = judge(history).violation(promise).unwrap_or_else(|| panic!("{promise} is kept by {history}"));
+fn broken(property: Property, history: &str) -> Violation {
+    let violation = judge(history).violation(property).unwrap_or_else(|| panic!("{property} is kept by {history}"));
     assert!(violation.culprits.is_sorted() && !violation.seen.is_empty(), "{violation:?}");
     violation
 }
 
 #[track_caller]
-fn kept(promise: Property, history: &str) {
+fn kept(property: Property, history: &str) {
     let judge = judge(history);
-    assert_eq!(judge.violation(promise), None, "{history}");
-    assert!(judge.verdict(&Claim::Holds(promise), SimTime::ZERO).holds, "{history}");
+    assert_eq!(judge.violation(property), None, "{history}");
+    assert!(judge.verdict(&Claim::Holds(property), SimTime::ZERO).holds, "{history}");
 }
 
 /// Checks that a history gives a property nothing to judge.
 #[track_caller]
-fn idle(promise: Property, history: &str) {
-    let (ruling, verdict) = judge(history).ruling(&Claim::Holds(promise), SimTime::ZERO);
-    assert_eq!((ruling, verdict.holds), (Ruling::NothingToJudge, false), "{promise} of {history}: {}", verdict.text);
+fn idle(property: Property, history: &str) {
+    let (ruling, verdict) = judge(history).ruling(&Claim::Holds(property), SimTime::ZERO);
+    assert_eq!((ruling, verdict.holds), (Ruling::NothingToJudge, false), "{property} of {history}: {}", verdict.text);
 }
 
 /// c1 writes 1, then c2 writes 2; both are acknowledged.

@@ -70,9 +70,9 @@ fn devices_that_sort_by_arrival_break_it() {
         let mut judge = Judge::new(cluster.clone());
         World::<Chat>::new(Plan::new(cluster), sorts).run(&mut judge);
         assert!(judge.judged(StrongConvergence) > 0);
-        let told = judge.violation(StrongConvergence).map(|violation| violation.seen);
+        let observations = judge.violation(StrongConvergence).map(|violation| violation.seen);
         let [ann, bob] = ["ann holds chat: [\"ann\" \"bob\"]", "bob holds chat: [\"bob\" \"ann\"]"];
-        match told {
+        match observations {
             Some(seen) => assert!(!sorts && seen[0].starts_with(ann) && seen[1].starts_with(bob), "{seen:?}"),
             None => assert!(sorts),
         }

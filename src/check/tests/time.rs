@@ -5,8 +5,8 @@ use crate::Property;
 
 /// Returns the properties that a history violates, without *StrongClockCondition*, which such timestamps do not promise.
 fn broken(history: &str) -> Vec<Property> {
-    let promises = judge(history).violations().map(|violation| violation.promise).collect::<Vec<_>>();
-    promises.into_iter().filter(|promise| *promise != Property::StrongClockCondition).collect()
+    let properties = judge(history).violations().map(|violation| violation.promise).collect::<Vec<_>>();
+    properties.into_iter().filter(|property| *property != Property::StrongClockCondition).collect()
 }
 
 #[test]

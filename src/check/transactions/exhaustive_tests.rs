@@ -126,11 +126,11 @@ fn random(chance: &mut ChaCha8Rng, manner: Manner, count: usize, clients: usize,
     let (mut store, mut value) = (Store::new(), 0);
     let mut all: Vec<Transaction> = Vec::new();
     let mut open: Vec<Option<Open>> = vec![None; clients];
-    let mut place = 0;
+    let mut position = 0;
     while all.len() < count || open.iter().any(Option::is_some) {
         let client = chance.random_range(0..clients);
-        place += 1;
-        let point = Point { place, time: None };
+        position += 1;
+        let point = Point { place: position, time: None };
         let Some((index, done, mut snapshot, since)) = open[client].take() else {
             if all.len() < count {
                 let steps = (0..chance.random_range(1..4)).map(|_| {
@@ -423,7 +423,7 @@ fn verdicts_on_disturbed_histories_agree_with_all_orders() {
             let (kind, agrees) = match &verdict {
                 Verdict::Holds => (0, holds(level, true)),
                 Verdict::Broken(anomaly) => {
-                    let story = story::of(&history, anomaly, Places::Lines).lines.concat();
+                    let story = story::explain(&history, anomaly, Places::Lines).lines.concat();
                     // The name is right if the weakest level that forbids it is broken.
                     let named = if is_retried(&history, anomaly) {
                         Isolation::StrictSerializable

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 impl<'a> Facts<'a> {
     /// Collects the facts of some transactions. A read of a register whose source `choices` leaves open is left out.
-    pub fn of(transactions: &'a [Transaction], choices: &mut Choices) -> Self {
+    pub fn from_transactions(transactions: &'a [Transaction], choices: &mut Choices) -> Self {
         let mut keys = accesses(transactions);
         let mixed = keys.iter().find(|(_, accesses)| accesses.is_list && accesses.is_register);
         let doubt = mixed.map(|(key, _)| Doubt::Mixed { key: (*key).clone() });

@@ -31,7 +31,7 @@ pub struct Grounds {
 }
 
 impl Grounds {
-    pub fn of(transactions: &[Transaction], anomaly: &Anomaly) -> Self {
+    pub fn from_anomaly(transactions: &[Transaction], anomaly: &Anomaly) -> Self {
         let grounds = match anomaly {
             Anomaly::UnwrittenRead { key, value, .. } | Anomaly::FutureRead { key, value, .. } => {
                 against_initial(transactions, key, value)

@@ -117,7 +117,7 @@ impl<'a> Judge<'a> {
     /// Finds out who read whose writes.
     pub fn new(transactions: &'a [Transaction]) -> Self {
         let mut choices = Choices::default();
-        let facts = Facts::of(transactions, &mut choices);
+        let facts = Facts::from_transactions(transactions, &mut choices);
         Judge { transactions, facts, has_choices: choices.asked > 0 }
     }
 

@@ -224,9 +224,9 @@ impl Events {
         order.reverse();
         // Each moment follows its last predecessor directly.
         let mut rank = vec![0; order.len()];
-        for (place, event) in order.iter().enumerate() {
+        for (position, event) in order.iter().enumerate() {
             let earliest = || self.before[*event as usize].iter().map(|it| rank[*it as usize]).max().unwrap_or(0);
-            rank[*event as usize] = if self.transaction(*event).is_some() { place } else { earliest() };
+            rank[*event as usize] = if self.transaction(*event).is_some() { position } else { earliest() };
         }
         order.sort_by_key(|event| rank[*event as usize]);
         Ok(order)

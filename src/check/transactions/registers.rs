@@ -194,7 +194,7 @@ impl<'a> Iterator for Interpretations<'a> {
     fn next(&mut self) -> Option<Facts<'a>> {
         self.left = self.left.checked_sub(1)?;
         let mut choices = Choices { answers: Some(self.next.take()?), asked: 0 };
-        let facts = Facts::of(self.transactions, &mut choices);
+        let facts = Facts::from_transactions(self.transactions, &mut choices);
         self.next = choices.answers.and_then(|mut answers| {
             let last = answers.iter().rposition(|(answer, count)| answer + 1 < *count)?;
             answers.truncate(last + 1);

@@ -29,8 +29,8 @@ struct Teller<'a> {
     places: Places,
 }
 
-pub fn of(transactions: &[Transaction], anomaly: &Anomaly, places: Places) -> Story {
-    let grounds = Grounds::of(transactions, anomaly);
+pub fn explain(transactions: &[Transaction], anomaly: &Anomaly, places: Places) -> Story {
+    let grounds = Grounds::from_anomaly(transactions, anomaly);
     let mut named = anomaly.transactions();
     named.extend(&grounds.transactions);
     named.sort_by_key(|index| (transactions[*index].invoked, *index));
@@ -66,6 +66,11 @@ pub fn of(transactions: &[Transaction], anomaly: &Anomaly, places: Places) -> St
     lines.extend(teller.alternatives(anomaly).iter().flat_map(|text| wrapped("  ", text)));
     lines.extend(positions(&shown, places));
     Story { headline: format!("{what} ({})", anomaly.name()), lines }
+}
+
+#[deprecated(note = "renamed to `explain`")]
+pub fn of(transactions: &[Transaction], anomaly: &Anomaly, places: Places) -> Story {
+    explain(transactions, anomaly, places)
 }
 
 /// Returns the name that engineers use for the cycle, if it has one.
@@ -121,14 +126,14 @@ impl Teller<'_> {
         if let Some(name) = &self.transactions[transaction].name {
             return name.to_string();
         }
-        let place = self.named.iter().position(|other| *other == transaction);
-        place.map_or_else(|| self.transactions[transaction].client.to_string(), |place| format!("T{}", place + 1))
+        let index = self.named.iter().position(|other| *other == transaction);
+        index.map_or_else(|| self.transactions[transaction].client.to_string(), |index| format!("T{}", index + 1))
     }
 
     fn bars(&self) -> Vec<Bar> {
         let bar = |index: &usize| {
             let transaction = &self.transactions[*index];
-            let told = match transaction.outcome {
+            let outcome = match transaction.outcome {
                 Outcome::Committed => "committed",
                 Outcome::Aborted => "aborted",
                 Outcome::Unknown => "unknown",
@@ -139,7 +144,7 @@ impl Teller<'_> {
                 from: transaction.invoked,
                 to: transaction.certain_end(),
                 asked: String::new(),
-                told: told.to_owned(),
+                outcome: outcome.to_owned(),
             }
         };
         self.named.iter().map(bar).collect()
@@ -356,8 +361,8 @@ impl Teller<'_> {
         let is_late = |it: &&Transaction| end.is_some_and(|end| end < it.invoked) && it.outcome != Outcome::Aborted;
         let retry = self.transactions.iter().filter(is_late).find(|it| it.steps.iter().any(is_same));
         retry.map_or_else(String::new, |retry| {
-            let (word, place, reader) = (self.place_word(), retry.invoked.place, self.name(reader));
-            format!(" Another write of {} ({word} {place}) began only after {reader} had ended.", spoken(value))
+            let (word, index, reader) = (self.place_word(), retry.invoked.place, self.name(reader));
+            format!(" Another write of {} ({word} {index}) began only after {reader} had ended.", spoken(value))
         })
     }
 

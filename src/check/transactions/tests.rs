@@ -16,7 +16,7 @@ fn value(text: &str) -> Datum {
 }
 
 fn transaction(client: usize, (begin, end): (usize, usize), text: &str) -> Transaction {
-    let point = |place: usize| Point { place: place as u32 + 1, time: None };
+    let point = |index: usize| Point { place: index as u32 + 1, time: None };
     let outcome = match text.chars().next() {
         Some('!') => Outcome::Aborted,
         Some('~') => Outcome::Unknown,
@@ -44,13 +44,13 @@ fn transaction(client: usize, (begin, end): (usize, usize), text: &str) -> Trans
 
 /// Transactions that all overlap.
 fn overlapping(history: &[&str]) -> Vec<Transaction> {
-    let of = |(place, text): (usize, &&str)| transaction(place, (place, place + history.len()), text);
+    let of = |(index, text): (usize, &&str)| transaction(index, (index, index + history.len()), text);
     history.iter().enumerate().map(of).collect()
 }
 
 /// Transactions that follow one another in time.
 fn sequential(history: &[&str]) -> Vec<Transaction> {
-    history.iter().enumerate().map(|(place, text)| transaction(place, (2 * place, 2 * place + 1), text)).collect()
+    history.iter().enumerate().map(|(index, text)| transaction(index, (2 * index, 2 * index + 1), text)).collect()
 }
 
 /// Returns the result for each level: `holds`, the name of the anomaly, or `?`.
@@ -249,9 +249,9 @@ fn stories_say_what_the_history_proves() {
         let [.., Verdict::Broken(anomaly)] = Judge::new(&transactions).verdicts(&mut || true) else {
             panic!("{history:?} is accepted");
         };
-        let story = story::of(&transactions, &anomaly, Places::Lines);
-        let told = format!("{}\n{}", story.headline, story.lines.join("\n"));
-        assert!(told.split_whitespace().collect::<Vec<_>>().join(" ").contains(expected), "{history:?}: {told}");
+        let story = story::explain(&transactions, &anomaly, Places::Lines);
+        let text = format!("{}\n{}", story.headline, story.lines.join("\n"));
+        assert!(text.split_whitespace().collect::<Vec<_>>().join(" ").contains(expected), "{history:?}: {text}");
     }
 }
 
@@ -268,10 +268,10 @@ fn a_key_is_either_a_register_or_a_list() {
 
 /// A circle of transactions: each one reads what the one before it wrote, and the first one has missed the write of the last one.
 fn circle(count: usize) -> Vec<Transaction> {
-    let step = |place: usize| match place {
+    let step = |index: usize| match index {
         0 => "last?- k0+1".to_owned(),
-        place if place + 1 == count => format!("k{}?[1] last+1", place - 1),
-        place => format!("k{}?[1] k{place}+1", place - 1),
+        index if index + 1 == count => format!("k{}?[1] last+1", index - 1),
+        index => format!("k{}?[1] k{index}+1", index - 1),
     };
     let steps: Vec<String> = (0..count).map(step).collect();
     overlapping(&steps.iter().map(String::as_str).collect::<Vec<_>>())
@@ -286,7 +286,7 @@ fn a_long_circle_is_drawn_within_80_columns() {
         let Verdict::Broken(anomaly) = Judge::new(&history).verdict(Isolation::ReadCommitted, &mut || true) else {
             panic!("a circle of {count} is accepted");
         };
-        let story = story::of(&history, &anomaly, Places::Lines);
+        let story = story::explain(&history, &anomaly, Places::Lines);
         assert!(story.lines.iter().all(|line| line.chars().count() <= 80), "{:#?}", story.lines);
         let bars = story.lines.iter().filter(|line| line.contains("| committed")).count();
         assert_eq!(bars, count.min(14));

@@ -116,8 +116,8 @@ impl Judge {
 
     fn find(&self, claim: &Claim, end: SimTime) -> Finding {
         match claim {
-            Claim::Holds(promise) => self.find_property(*promise),
-            Claim::Violated(promise) => self.find_property(*promise).negated(),
+            Claim::Holds(property) => self.find_property(*property),
+            Claim::Violated(property) => self.find_property(*property).negated(),
             Claim::Eventually { that, after, within } => self.find_state(that, after.as_ref(), *within, end),
             Claim::Always(invariant) => self.find_always(invariant, end),
             Claim::Durable(label) => self.find_durable(label, end),
@@ -153,23 +153,23 @@ impl Judge {
     /// Compares a measure with its limit. A zero that meets the limit only because there was nothing to count proves
     /// nothing.
     fn find_count(&self, measure: Measure, end: SimTime, is_met: impl Fn(f64) -> bool, limit: &str) -> Finding {
-        let told = |what: &str| format!("{}: {what}", measure.words());
+        let labelled = |what: &str| format!("{}: {what}", measure.words());
         let count = match self.measured(measure, end) {
             Ok(count) => count,
-            Err(Unmeasured::Undecided(why)) => return Finding::undecided(told(&why)),
-            Err(Unmeasured::Nothing(why)) if is_met(0.0) => return Finding::nothing(told(&why)),
-            Err(Unmeasured::Nothing(why)) => return Finding::absent(told(&format!("{why}, {limit} expected"))),
+            Err(Unmeasured::Undecided(why)) => return Finding::undecided(labelled(&why)),
+            Err(Unmeasured::Nothing(why)) if is_met(0.0) => return Finding::nothing(labelled(&why)),
+            Err(Unmeasured::Nothing(why)) => return Finding::absent(labelled(&format!("{why}, {limit} expected"))),
         };
-        Finding::new(is_met(count), told(&format!("{}, {limit} expected", short(count))), None)
+        Finding::new(is_met(count), labelled(&format!("{}, {limit} expected", short(count))), None)
     }
 
-    fn find_property(&self, promise: Property) -> Finding {
-        let violation = match self.check(promise) {
+    fn find_property(&self, property: Property) -> Finding {
+        let violation = match self.check(property) {
             Ok(violation) => violation,
             Err(reason) => return Finding::undecided(reason),
         };
         if let Some(violation) = violation {
-            let part = if violation.promise == promise { String::new() } else { format!("{}: ", violation.promise) };
+            let part = if violation.promise == property { String::new() } else { format!("{}: ", violation.promise) };
             let about = violation.about.as_ref().map(|about| format!("{about}: ")).unwrap_or_default();
             // Such a write was acknowledged in this event, and is gone at the end.
             let is_judged_at_end = matches!(violation.promise, Property::AcksDurable | Property::WritesKept);
@@ -177,13 +177,13 @@ impl Judge {
             let text = format!("{part}{about}{}{at} {}", violation.headline, violation.event);
             return Finding::new(false, text, Some(violation.event));
         }
-        if self.judged(promise) == 0 {
-            return Finding::nothing(self.lacking(promise));
+        if self.judged(property) == 0 {
+            return Finding::nothing(self.lacking(property));
         }
-        match self.consistency(promise) {
+        match self.consistency(property) {
             Some(Ordered::Unknown(text)) => Finding::undecided(text.clone()),
             Some(Ordered::Kept(text)) => Finding::new(true, text.clone(), None),
-            _ => Finding::new(true, (promise.definition().kept)(self), None),
+            _ => Finding::new(true, (property.definition().kept)(self), None),
         }
     }
 }
@@ -237,19 +237,19 @@ impl Judge {
 
 impl Judge {
     /// Returns the number of observations for a property so far. With none it is neither kept nor violated.
-    pub fn judged(&self, promise: Property) -> u64 {
-        match promise.definition().observations {
-            Observations::Reported => self.evidence.observations(promise),
+    pub fn judged(&self, property: Property) -> u64 {
+        match property.definition().observations {
+            Observations::Reported => self.evidence.observations(property),
             Observations::Facts(kinds) => kinds.iter().map(|kind| self.evidence.count(*kind)).sum(),
-            Observations::Computed(count) => count(self, promise),
+            Observations::Computed(count) => count(self, property),
         }
     }
 
     /// Explains why a property had nothing to judge: names the facts that no node declared, with the code that declares
     /// them, or the event that the run lacks.
-    pub(crate) fn lacking(&self, promise: Property) -> String {
+    pub(crate) fn lacking(&self, property: Property) -> String {
         let missing: Vec<FactKind> =
-            promise.judged_by().iter().filter(|kind| !self.evidence.has(**kind)).copied().collect();
+            property.judged_by().iter().filter(|kind| !self.evidence.has(**kind)).copied().collect();
         let mut text = "nothing to judge: ".to_owned();
         if missing.contains(&FactKind::Returned) && self.history.operations().next().is_none() {
             return text + "no client started an operation";
@@ -258,11 +258,11 @@ impl Judge {
             return text + "no operation was answered";
         }
         text += &match missing.as_slice() {
-            [] => promise.definition().lacks.to_owned(),
+            [] => property.definition().lacks.to_owned(),
             missing => undeclared(missing),
         };
         if let Some((_, claim)) =
-            promise.definition().instead.filter(|(kind, _)| !missing.is_empty() && self.evidence.has(*kind))
+            property.definition().instead.filter(|(kind, _)| !missing.is_empty() && self.evidence.has(*kind))
         {
             text += &format!("; {claim}");
         }

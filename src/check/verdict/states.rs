@@ -212,8 +212,8 @@ fn tell_state(state: &State) -> String {
 pub(crate) fn brief(span: SimSpan) -> String {
     // After an hour, nobody counts hundredths of a second.
     let step = if span < SimSpan::seconds(3600) { 10_000_000 } else { 1_000_000_000 };
-    if let Some(told) = long_span(span, step) {
-        return told;
+    if let Some(text) = long_span(span, step) {
+        return text;
     }
     match span.0 {
         0 => "at once".to_owned(),

@@ -63,7 +63,7 @@ pub enum Goal {
 
 impl Goal {
     /// Converts a state to a goal; `None` if a search cannot detect it. `operations` returns the operations of a label.
-    pub fn of(state: &State, operations: impl FnOnce(&str) -> Vec<OperationId>) -> Option<Goal> {
+    pub fn from_state(state: &State, operations: impl FnOnce(&str) -> Vec<OperationId>) -> Option<Goal> {
         Some(match state {
             State::HasLeader => Goal::HasLeader,
             State::Ok(label) => Goal::Ok(operations(label)),
@@ -106,19 +106,19 @@ impl Wanted {
     }
 
     /// Returns the mark of a goal that every run must reach, by its index.
-    pub fn eventually(&self, place: usize) -> u32 {
-        (self.always.len() + place) as u32
+    pub fn eventually(&self, index: usize) -> u32 {
+        (self.always.len() + index) as u32
     }
 
     /// Returns the mark of a goal that some run must reach, by its index.
-    pub fn sometimes(&self, place: usize) -> u32 {
-        (self.always.len() + self.eventually.len() + place) as u32
+    pub fn sometimes(&self, index: usize) -> u32 {
+        (self.always.len() + self.eventually.len() + index) as u32
     }
 
     /// Returns the mark which records that a property, given by its index, had something to judge. `None` if there are too many
     /// marks.
-    pub fn judged(&self, place: usize) -> Option<u32> {
-        Some((self.len() + place) as u32).filter(|mark| *mark < u64::BITS)
+    pub fn judged(&self, index: usize) -> Option<u32> {
+        Some((self.len() + index) as u32).filter(|mark| *mark < u64::BITS)
     }
 
     /// Returns the number of marks without those of [`judged`](Wanted::judged); a search has 64.
@@ -168,14 +168,14 @@ impl Watch {
     /// Creates a watch for a cluster. Panics if a property is not among [`JUDGED`].
     pub fn new(cluster: &Cluster, wanted: Wanted) -> Watch {
         let groups = group_indexes(cluster);
-        let monitor = |promise: &Property| match promise {
+        let monitor = |property: &Property| match property {
             Property::ElectionSafety => Monitor::ElectionSafety(groups.clone(), SortedMap::new()),
             Property::SinglePrimary => Monitor::SinglePrimary(groups.clone(), Leading::default()),
             Property::StateMachineSafety => Monitor::StateMachineSafety(groups.clone(), Machines::default()),
             Property::Agreement => Monitor::Agreement(Agreement::default()),
             Property::MutualExclusion => Monitor::MutualExclusion(Holders::default()),
             Property::LeaderAppendOnly | Property::LogMatching | Property::LeaderCompleteness => {
-                Monitor::Logs(*promise, groups.clone(), Box::default())
+                Monitor::Logs(*property, groups.clone(), Box::default())
             }
             Property::Linearizable => Monitor::Linearizable(Linear::default()),
             Property::EffectOnce => Monitor::EffectOnce(Effects::default()),
@@ -201,17 +201,17 @@ impl Watch {
 impl Watcher for Watch {
     fn see(&mut self, node: NodeId, seen: &Observation) -> u64 {
         let mut marks = 0;
-        for (place, monitor) in self.monitors.iter_mut().enumerate() {
-            marks |= u64::from(monitor.breaks(node, seen)) << place;
-            if let (Some(promise), Some(mark)) = (self.wanted.always.get(place), self.wanted.judged(place)) {
-                marks |= u64::from(judges(*promise, seen)) << mark;
+        for (index, monitor) in self.monitors.iter_mut().enumerate() {
+            marks |= u64::from(monitor.breaks(node, seen)) << index;
+            if let (Some(property), Some(mark)) = (self.wanted.always.get(index), self.wanted.judged(index)) {
+                marks |= u64::from(judges(*property, seen)) << mark;
             }
         }
-        for (place, goal) in self.wanted.eventually.iter().enumerate() {
-            self.achieved |= u64::from(goal.is_reached(seen)) << self.wanted.eventually(place);
+        for (index, goal) in self.wanted.eventually.iter().enumerate() {
+            self.achieved |= u64::from(goal.is_reached(seen)) << self.wanted.eventually(index);
         }
-        for (place, goal) in self.wanted.sometimes.iter().enumerate() {
-            marks |= u64::from(goal.is_reached(seen)) << self.wanted.sometimes(place);
+        for (index, goal) in self.wanted.sometimes.iter().enumerate() {
+            marks |= u64::from(goal.is_reached(seen)) << self.wanted.sometimes(index);
         }
         marks | self.achieved
     }
@@ -219,12 +219,12 @@ impl Watcher for Watch {
     fn settle(&mut self, node: NodeId) -> u64 {
         let monitors = self.monitors.iter().enumerate();
         let marks =
-            monitors.fold(0, |marks, (place, monitor)| marks | u64::from(monitor.is_broken_after(node)) << place);
+            monitors.fold(0, |marks, (index, monitor)| marks | u64::from(monitor.is_broken_after(node)) << index);
         let Some(Monitor::Conditions(invariants)) = self.monitors.last() else { return marks };
-        let places = 0..invariants.conditions().len();
-        places
-            .filter(|place| invariants.holds(*place, &mut ()) == Some(false))
-            .fold(marks, |marks, place| marks | 1 << (u64::BITS - 1 - place as u32))
+        let indexes = 0..invariants.conditions().len();
+        indexes
+            .filter(|index| invariants.holds(*index, &mut ()) == Some(false))
+            .fold(marks, |marks, index| marks | 1 << (u64::BITS - 1 - index as u32))
     }
 
     fn achieved(&self) -> u64 {
@@ -233,12 +233,12 @@ impl Watcher for Watch {
 }
 
 /// Returns whether an observation gives a property something to judge: it is the last of the facts that the property needs.
-fn judges(promise: Property, seen: &Observation) -> bool {
+fn judges(property: Property, seen: &Observation) -> bool {
     let Observation::Fact(fact) = seen else { return false };
     let is_answer = !matches!(fact, Fact::Returned { outcome: Outcome::Failed, .. });
-    let is_evidence = match (promise, fact.kind()) {
+    let is_evidence = match (property, fact.kind()) {
         (Property::Agreement, FactKind::Settled) | (Property::MutualExclusion, FactKind::Locked) => true,
-        (_, kind) => promise.judged_by().last() == Some(&kind),
+        (_, kind) => property.judged_by().last() == Some(&kind),
     };
     is_evidence && is_answer
 }
@@ -274,7 +274,7 @@ impl Monitor {
                 matches!(fact, Fact::BecameLeader { .. }) && leading.several(groups[node.index()]).is_some()
             }
             (Monitor::StateMachineSafety(groups, machines), _) => machines.breaks(groups[node.index()], node, fact),
-            (Monitor::Logs(promise, groups, logs), _) => logs.breaks(*promise, groups[node.index()], node, fact),
+            (Monitor::Logs(property, groups, logs), _) => logs.breaks(*property, groups[node.index()], node, fact),
             (Monitor::Agreement(agreement), _) => agreement.observe(fact, ()).is_some(),
             (Monitor::MutualExclusion(holders), _) => holders.observe(node, fact, drop).is_some(),
             (Monitor::Intent(texts), _) => texts.observe(node, fact).1.is_some(),

@@ -73,7 +73,7 @@ impl Ways {
     /// Removes the states that contradict the outcome of an operation; returns whether none is left.
     fn end(&mut self, id: OperationId, outcome: &Outcome) -> bool {
         let Some((client, op)) = self.open.get(&id).cloned() else { return false };
-        let told = match outcome {
+        let result = match outcome {
             Outcome::Ok(value) => KnownResult::Value(value.clone()),
             Outcome::Failed => {
                 // It took no effect: remove the states in which it did.
@@ -90,7 +90,7 @@ impl Ways {
             .filter_map(|mut way| {
                 let before = way.taken.remove(&id)?;
                 let found_nothing = is_empty_read && before == Datum::Absent;
-                (found_nothing || Model::Store.step(&before, &name, &op, &told).is_some()).then_some(way)
+                (found_nothing || Model::Store.step(&before, &name, &op, &result).is_some()).then_some(way)
             })
             .collect();
         self.open.remove(&id);
@@ -106,9 +106,9 @@ impl Ways {
                 let name = name_of(*client);
                 let steps = [KnownResult::Nothing, KnownResult::Mismatch]
                     .into_iter()
-                    .filter(|told| *told == KnownResult::Nothing || matches!(op, Op::Cas { .. }));
-                for told in steps {
-                    let Some(holds) = Model::Store.step(&way.holds, &name, op, &told) else { continue };
+                    .filter(|result| *result == KnownResult::Nothing || matches!(op, Op::Cas { .. }));
+                for result in steps {
+                    let Some(holds) = Model::Store.step(&way.holds, &name, op, &result) else { continue };
                     let mut taken = way.taken.clone();
                     taken.insert(*id, way.holds.clone());
                     let next = Way { holds, taken };
@@ -158,16 +158,17 @@ impl Transactions {
     }
 
     fn transactions(&self) -> Vec<Transaction> {
-        let place = |id: OperationId, nth: usize| {
-            let mut places = self.order.iter().enumerate().filter(|(_, other)| **other == id).map(|(place, _)| place);
-            Point { place: places.nth(nth).unwrap_or(0) as u32, time: None }
+        let index = |id: OperationId, nth: usize| {
+            let mut indexes =
+                self.order.iter().enumerate().filter(|(_, other)| **other == id).map(|(index, _)| index);
+            Point { place: indexes.nth(nth).unwrap_or(0) as u32, time: None }
         };
         let transaction = |(id, (node, op)): (&OperationId, &(NodeId, Op))| {
             let ending = self.outcomes.get(id).map_or(Ending::Pending, Ending::from_outcome);
             let (outcome, steps) = asked(op, &ending)?;
-            let ended = self.outcomes.contains_key(id).then(|| place(*id, 1));
+            let ended = self.outcomes.contains_key(id).then(|| index(*id, 1));
             let client = format!("{node:?}").into();
-            Some(Transaction { name: None, client, invoked: place(*id, 0), ended, outcome, steps })
+            Some(Transaction { name: None, client, invoked: index(*id, 0), ended, outcome, steps })
         };
         normalize_transactions(self.asked.iter().filter_map(transaction).collect())
     }

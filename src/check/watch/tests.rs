@@ -40,12 +40,12 @@ fn wanted(always: &[Property]) -> Wanted {
 
 /// Returns whether a monitor finds a violation, and checks that the judge agrees.
 #[track_caller]
-fn is_broken(promise: Property, history: &str) -> bool {
-    let mut shown = Shown(Watch::new(&cluster(), wanted(&[promise])), 0, None);
+fn is_broken(property: Property, history: &str) -> bool {
+    let mut shown = Shown(Watch::new(&cluster(), wanted(&[property])), 0, None);
     tell_all(&mut shown, history);
     shown.settle();
     let is_broken = shown.1 & 1 == 1;
-    assert_eq!(judge(history).violation(promise).is_some(), is_broken, "{promise}, and the judge of {history}");
+    assert_eq!(judge(history).violation(property).is_some(), is_broken, "{property}, and the judge of {history}");
     is_broken
 }
 
@@ -123,15 +123,15 @@ fn every_monitor_accepts_and_rejects() {
         (StrongConvergence, "n1 shows 1 \n n1 hides 2 \n n1 holds-y 5 \n n2 hides 1 \n n2 shows 2 \n n2 holds 5"),
         (StrongConvergence, "n1 shows 1 \n n1 holds 5 \n n2 shows 1 \n n2 holds"),
     ];
-    for (promise, history) in kept {
-        assert!(!is_broken(promise, history), "{promise} is kept by {history}");
+    for (property, history) in kept {
+        assert!(!is_broken(property, history), "{property} is kept by {history}");
     }
-    for (promise, history) in broken {
-        assert!(is_broken(promise, history), "{promise} is broken by {history}");
+    for (property, history) in broken {
+        assert!(is_broken(property, history), "{property} is broken by {history}");
     }
-    for promise in JUDGED {
-        let is_it = |(other, _): &(Property, &str)| other == promise;
-        assert!(kept.iter().any(is_it) && broken.iter().any(is_it), "{promise} has no history");
+    for property in JUDGED {
+        let is_it = |(other, _): &(Property, &str)| other == property;
+        assert!(kept.iter().any(is_it) && broken.iter().any(is_it), "{property} has no history");
     }
 }
 
@@ -143,14 +143,14 @@ fn monitor_and_judge_agree_on_random_client_histories() {
         let mut chance = ChaCha8Rng::seed_from_u64(seed);
         let (mut lines, mut waiting, mut count) = (Vec::new(), [None; 4], 0);
         for _ in 0..chance.random_range(2..16) {
-            let place = chance.random_range(0..waiting.len());
-            let client = ["c1", "c2", "n1", "n2"][place];
-            let Some((operation, is_read)) = waiting[place].take() else {
+            let index = chance.random_range(0..waiting.len());
+            let client = ["c1", "c2", "n1", "n2"][index];
+            let Some((operation, is_read)) = waiting[index].take() else {
                 let what = ["puts", "puts", "gets", "gets", "gets-y", "puts-y", "deletes"][chance.random_range(0..7)];
                 let value =
                     if what.starts_with("puts") { format!(" {}", chance.random_range(1..3)) } else { String::new() };
                 lines.push(format!("{client} {what} #{count}{value}"));
-                waiting[place] = Some((count, what.starts_with("gets")));
+                waiting[index] = Some((count, what.starts_with("gets")));
                 count += 1;
                 continue;
             };
@@ -170,7 +170,7 @@ fn monitor_and_judge_agree_on_random_client_histories() {
 
 #[test]
 fn an_empty_list_is_a_key_without_a_value() {
-    for promise in [Linearizable, ReadCommitted, SnapshotIsolated, Serializable, StrictlySerializable] {
+    for property in [Linearizable, ReadCommitted, SnapshotIsolated, Serializable, StrictlySerializable] {
         for history in [
             "c1 gets #0 \n c1 ok #0 [] \n c2 gets #1 \n c2 ok #1",
             "c1 gets #0 \n c1 ok #0 [] \n c1 adds #1 7 \n c1 ok #1",
@@ -178,12 +178,12 @@ fn an_empty_list_is_a_key_without_a_value() {
             "c1 puts #0 [] \n c1 ok #0 \n c1 gets #1 \n c1 ok #1 []",
             "c1 puts #0 [] \n c1 failed #0 \n c1 gets #1 \n c1 ok #1 []",
         ] {
-            assert!(!is_broken(promise, history), "{promise}: {history}");
+            assert!(!is_broken(property, history), "{property}: {history}");
         }
     }
     assert!(!is_broken(Linearizable, "c1 gets #0 \n c1 ok #0 [] \n c1 puts #1 [] \n c1 ok #1"));
-    for promise in [Linearizable, StrictlySerializable] {
-        assert!(is_broken(promise, "c1 adds #0 7 \n c1 ok #0 \n c1 gets #1 \n c1 ok #1 []"), "{promise}");
+    for property in [Linearizable, StrictlySerializable] {
+        assert!(is_broken(property, "c1 adds #0 7 \n c1 ok #0 \n c1 gets #1 \n c1 ok #1 []"), "{property}");
     }
     assert!(is_broken(Linearizable, "c1 puts #0 [] \n c1 ok #0 \n c1 gets #1 \n c1 ok #1"));
 }

@@ -44,7 +44,7 @@ fn a_read_of_an_empty_list_breaks_nothing() {
     ] {
         let judge = run(system, workload, "", 1);
         held(judge(r#"Got("empty", [])"#));
-        for promise in [
+        for property in [
             "Linearizable",
             "SequentiallyConsistent",
             "CausallyConsistent",
@@ -52,7 +52,7 @@ fn a_read_of_an_empty_list_breaks_nothing() {
             "MonotonicReads",
             "StrictlySerializable",
         ] {
-            held(judge(&format!("Holds({promise})")));
+            held(judge(&format!("Holds({property})")));
         }
         held(judge("AtMost(StaleReads, 0)"));
         held(judge("AtLeast(FreshReads, 3)"));

@@ -39,9 +39,13 @@ fn broken_walks(name: &str, variant: Option<&str>, bounds: impl Fn(Bounds) -> Bo
         let schedule = Some(space.schedule(&path, &mut desk));
         let judged = runner.replanned(Plan { schedule, ..scenario.plan.clone() }).judge(scenario.plan.seed);
         let judge = judged.unwrap_or_else(|failure| panic!("{name} {variant:?}, walk {seed}: {failure}")).judge;
-        for (place, promise) in always.iter().enumerate() {
-            let is_broken = marks >> place & 1 == 1;
-            assert_eq!(judge.violation(*promise).is_some(), is_broken, "{name} {variant:?}, walk {seed}: {promise}");
+        for (index, property) in always.iter().enumerate() {
+            let is_broken = marks >> index & 1 == 1;
+            assert_eq!(
+                judge.violation(*property).is_some(),
+                is_broken,
+                "{name} {variant:?}, walk {seed}: {property}"
+            );
         }
         broken += u32::from(marks != 0);
     }

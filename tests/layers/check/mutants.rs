@@ -40,7 +40,7 @@ fn lonely_leaders(seed: u64) -> Plan {
 /// first, except in the gate. If `PESSIMIST_SEEDS` is set, runs all seeds and prints how many of them violate each property.
 fn find<const N: usize>(
     what: &str,
-    promises: [Property; N],
+    properties: [Property; N],
     known: &[u64],
     usual: u64,
     run: impl Fn(u64) -> Judge,
@@ -51,19 +51,20 @@ fn find<const N: usize>(
     let known = if tell_rate || pessimist_testing::all_cases() { &[] } else { known };
     for seed in known.iter().copied().chain(range.clone()) {
         let judge = run(seed);
-        for (promise, found) in promises.iter().zip(&mut found) {
-            found.extend(judge.violation(*promise).map(|violation| (seed, violation)));
+        for (property, found) in properties.iter().zip(&mut found) {
+            found.extend(judge.violation(*property).map(|violation| (seed, violation)));
         }
         if !tell_rate && found.iter().all(|found| !found.is_empty()) {
             break;
         }
     }
-    let mut promises = promises.into_iter();
+    let mut properties = properties.into_iter();
     found.map(|found| {
-        let (promise, count) = (promises.next().expect("each has its list"), found.len());
-        let first = found.into_iter().next().unwrap_or_else(|| panic!("{what}: {promise} holds in all of {range:?}"));
+        let (property, count) = (properties.next().expect("each has its list"), found.len());
+        let first =
+            found.into_iter().next().unwrap_or_else(|| panic!("{what}: {property} holds in all of {range:?}"));
         if tell_rate {
-            println!("{what}: {promise} broken in {count} of {range:?}, first in {}", first.0);
+            println!("{what}: {property} broken in {count} of {range:?}, first in {}", first.0);
         }
         first
     })
@@ -71,9 +72,14 @@ fn find<const N: usize>(
 
 /// Checks that a bug violates each of these properties with some seed, and that the correct code does not. The `known` seeds violate them.
 #[track_caller]
-fn caught<const N: usize>(bug: Bug, promises: [Property; N], known: &[u64], plan: fn(u64) -> Plan) -> [Violation; N] {
+fn caught<const N: usize>(
+    bug: Bug,
+    properties: [Property; N],
+    known: &[u64],
+    plan: fn(u64) -> Plan,
+) -> [Violation; N] {
     let spoiled = |seed| run::<Mutant>(plan(seed), MutantConfig { bug, raft: hasty() });
-    let found = find(&format!("{bug:?}"), promises, known, 100, spoiled);
+    let found = find(&format!("{bug:?}"), properties, known, 100, spoiled);
     let last = found.iter().map(|(seed, _)| *seed).max().unwrap_or_default();
     let least = if pessimist_testing::all_cases() { 0 } else { last.min(20) };
     for seed in least..=last.min(20) {
@@ -93,22 +99,22 @@ fn a_vote_that_is_not_persisted_elects_two_leaders() {
 
 #[test]
 fn a_reply_before_the_sync_breaks_elections_and_commits() {
-    let promises = [Property::ElectionSafety, Property::LeaderCompleteness];
-    let [violation, _] = caught(Bug::RepliesBeforeSync, promises, &[8, 14], short_crashes);
+    let properties = [Property::ElectionSafety, Property::LeaderCompleteness];
+    let [violation, _] = caught(Bug::RepliesBeforeSync, properties, &[8, 14], short_crashes);
     assert!(violation.headline.starts_with("two leaders in term"));
 }
 
 #[test]
 fn a_commit_of_an_old_term_by_counting_copies_loses_it() {
-    let promises = [Property::LeaderCompleteness, Property::StateMachineSafety];
-    let [violation, _] = caught(Bug::CommitsOldTerm, promises, &[13], lonely_leaders);
+    let properties = [Property::LeaderCompleteness, Property::StateMachineSafety];
+    let [violation, _] = caught(Bug::CommitsOldTerm, properties, &[13], lonely_leaders);
     assert!(violation.insight.unwrap().contains("(Raft, 5.4.2)"));
 }
 
 #[test]
 fn votes_without_a_comparison_of_logs_lose_entries() {
-    let promises = [Property::LeaderCompleteness, Property::AcksDurable];
-    let [violation, _] = caught(Bug::VotesWithoutUpToDateCheck, promises, &[], lonely_leaders);
+    let properties = [Property::LeaderCompleteness, Property::AcksDurable];
+    let [violation, _] = caught(Bug::VotesWithoutUpToDateCheck, properties, &[], lonely_leaders);
     assert!(violation.insight.unwrap().contains("though its own log had the entry (Raft, 5.4.1)"));
 }
 

@@ -111,12 +111,12 @@ fn correct_raft_keeps_its_promises() {
         for (number, config) in configs.iter().enumerate() {
             let servers = if seed % 2 == 0 { 5 } else { 3 };
             let judge = run::<Raft>(rough(plan(servers, seed, everything())), config.clone());
-            let told = |promise| {
-                let verdict = judge.verdict(&Claim::Holds(promise), SimTime(4_000_000_000));
-                assert!(verdict.holds, "config {number}, seed {seed}: {:?}", judge.violation(promise));
+            let text = |property| {
+                let verdict = judge.verdict(&Claim::Holds(property), SimTime(4_000_000_000));
+                assert!(verdict.holds, "config {number}, seed {seed}: {:?}", judge.violation(property));
             };
-            told(Property::RaftSafety);
-            told(Property::AcksDurable);
+            text(Property::RaftSafety);
+            text(Property::AcksDurable);
             assert_eq!(judge.contradictions(), [""; 0], "config {number}, seed {seed}");
             leaders += judge.history().leaderships().count();
             let writes = judge.history().operations().filter(|operation| !operation.op.is_read());

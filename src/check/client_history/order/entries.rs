@@ -28,7 +28,7 @@ pub struct Entry {
     pub call: usize,
     pub client: Arc<str>,
     pub op: Op,
-    pub told: KnownResult,
+    pub result: KnownResult,
     /// The position at which it began.
     pub invoked: u32,
     /// The position at which it ended, if it had certainly taken effect by then. Otherwise it may take effect at any later
@@ -48,8 +48,8 @@ pub struct Keyed {
 impl Entry {
     /// Returns the entry for a call; `None` if it does not constrain the order: a read without an answer, or an operation that
     /// certainly took no effect.
-    pub fn of(place: usize, call: &Call, meaning: Meaning) -> Option<Self> {
-        let told = match &call.ending {
+    pub fn from_call(index: usize, call: &Call, meaning: Meaning) -> Option<Self> {
+        let result = match &call.ending {
             Ending::Ok(value) => KnownResult::Value(value.clone()),
             Ending::Failed if meaning.failed_cas_is_mismatch && matches!(call.op, Op::Cas { .. }) => {
                 KnownResult::Mismatch
@@ -59,10 +59,10 @@ impl Entry {
             Ending::Unknown | Ending::Pending => KnownResult::Nothing,
         };
         Some(Entry {
-            call: place,
+            call: index,
             client: call.client.clone(),
             op: call.op.clone(),
-            told,
+            result,
             invoked: call.invoked.place,
             ended: call.certain_end().map(|end| end.place),
         })
@@ -70,14 +70,14 @@ impl Entry {
 
     /// Converts its result to the form that the model stores.
     pub fn plain(mut self, model: Model) -> Self {
-        if let KnownResult::Value(value) = &self.told {
-            self.told = KnownResult::Value(model.plain(value));
+        if let KnownResult::Value(value) = &self.result {
+            self.result = KnownResult::Value(model.plain(value));
         }
         self
     }
 
-    /// Returns whether it belongs to the same series of takes as the entry before it. A client that empties a queue makes such a series:
-    /// all its calls have the time of the whole, and each of them begins when the one before has returned.
+    /// Returns whether this entry and the one before it are takes of one drain, in which a client empties a queue. A history records only
+    /// when the drain began and ended, so all its takes have these two positions, although each began after the previous one had returned.
     pub fn follows(&self, before: &Entry) -> bool {
         let is_take = |entry: &Entry| matches!(entry.op, Op::Take(_)) && entry.ended.is_some();
         self.invoked == before.invoked && self.client == before.client && is_take(self) && is_take(before)
@@ -85,20 +85,20 @@ impl Entry {
 
     /// Returns whether it has a certain result and must be in the order.
     pub fn is_certain(&self) -> bool {
-        self.told != KnownResult::Nothing
+        self.result != KnownResult::Nothing
     }
 
     /// Returns whether it only observes the value of its key and changes nothing.
     pub fn is_reading(&self) -> bool {
-        self.op.is_read() || self.told == KnownResult::Mismatch
+        self.op.is_read() || self.result == KnownResult::Mismatch
     }
 }
 
 /// Groups calls by key. Leaves out calls without a key, because no model describes them.
 pub fn by_key(calls: &[Call], meaning: Meaning) -> Vec<Keyed> {
     let mut keys: BTreeMap<Key, Vec<Entry>> = BTreeMap::new();
-    for (place, call) in calls.iter().enumerate() {
-        if let (Some(key), Some(entry)) = (call.op.key(), Entry::of(place, call, meaning)) {
+    for (index, call) in calls.iter().enumerate() {
+        if let (Some(key), Some(entry)) = (call.op.key(), Entry::from_call(index, call, meaning)) {
             keys.entry(key.clone()).or_default().push(entry);
         }
     }
@@ -114,7 +114,7 @@ pub fn by_key(calls: &[Call], meaning: Meaning) -> Vec<Keyed> {
 /// show whether the key is a lock.
 pub fn model_of(entries: &[Entry], model: Model) -> Model {
     let is_list = |value: &Datum| matches!(value, Datum::List(_));
-    let of_lists = |entry: &Entry| match (&entry.op, &entry.told) {
+    let of_lists = |entry: &Entry| match (&entry.op, &entry.result) {
         (Op::Append(_, value), _) if !matches!(value, Datum::Text(_)) => true,
         (Op::Cas { expected, new, .. }, _) if is_list(expected) || is_list(new) => true,
         (Op::Take(_), _) => true,
@@ -151,7 +151,7 @@ pub struct Problem {
 
 impl Problem {
     /// Creates the input for calls alone, without other changes.
-    pub fn of(model: Model, items: Vec<Entry>) -> Self {
+    pub fn new(model: Model, items: Vec<Entry>) -> Self {
         Problem {
             model,
             items,

@@ -164,7 +164,7 @@ impl Shrinking<'_, '_> {
     /// "Simplifying and isolating failure-inducing input", 2002).
     fn free_what_can_be(&mut self, treatments: &mut Vec<Treatment>, late: u32) {
         let mut kept: Vec<usize> =
-            (0..treatments.len()).filter(|place| treatments[*place] == Treatment::Kept).collect();
+            (0..treatments.len()).filter(|index| treatments[*index] == Treatment::Kept).collect();
         let mut size = kept.len().div_ceil(2).max(1);
         loop {
             let before = kept.len();
@@ -173,12 +173,12 @@ impl Shrinking<'_, '_> {
                     return;
                 }
                 let mut freed = treatments.clone();
-                chunk.iter().for_each(|place| freed[*place] = Treatment::Free);
+                chunk.iter().for_each(|index| freed[*index] = Treatment::Free);
                 if self.conflicts(&freed, late) {
                     *treatments = freed;
                 }
             }
-            kept.retain(|place| treatments[*place] == Treatment::Kept);
+            kept.retain(|index| treatments[*index] == Treatment::Kept);
             if size == 1 && kept.len() == before {
                 return;
             }
@@ -223,7 +223,7 @@ impl Shrinking<'_, '_> {
                 Treatment::Free if changes && overwrites(&entry.op) => free.push(entry.op.clone()),
                 // These may happen only once: an append that is repeated changes the value each time.
                 Treatment::Free if changes => {
-                    items.push(Entry { told: KnownResult::Nothing, invoked: 0, ended: None, ..kept })
+                    items.push(Entry { result: KnownResult::Nothing, invoked: 0, ended: None, ..kept })
                 }
                 _ => {}
             }
@@ -301,11 +301,11 @@ pub fn of_pattern(
     calls: &[Call],
     keyed: &Keyed,
     meaning: Meaning,
-    places: &[usize],
+    indexes: &[usize],
     stuck: u32,
     budget: &mut Budget<'_>,
 ) -> Conflict {
-    let shown: Vec<usize> = places.iter().map(|place| keyed.entries[*place].call).collect();
+    let shown: Vec<usize> = indexes.iter().map(|index| keyed.entries[*index].call).collect();
     Conflict {
         key: keyed.key.clone(),
         model: keyed.model,
@@ -329,26 +329,26 @@ fn droppable(
     if shown.len() > MOST_DROPPED {
         return Vec::new();
     }
-    let without = |place: &usize| -> Vec<usize> { shown.iter().copied().filter(|other| other != place).collect() };
-    shown.iter().copied().filter(|place| go_on() && fits(calls, &without(place), model, meaning, go_on)).collect()
+    let without = |index: &usize| -> Vec<usize> { shown.iter().copied().filter(|other| other != index).collect() };
+    shown.iter().copied().filter(|index| go_on() && fits(calls, &without(index), model, meaning, go_on)).collect()
 }
 
 /// Returns whether some calls, taken alone, have an order.
 pub fn fits(
     calls: &[Call],
-    places: &[usize],
+    indexes: &[usize],
     model: Model,
     meaning: Meaning,
     go_on: &mut dyn FnMut() -> bool,
 ) -> bool {
-    let entries = places.iter().filter_map(|place| Entry::of(*place, &calls[*place], meaning));
-    let problem = Problem::of(model, entries.map(|entry| entry.plain(model)).collect());
+    let entries = indexes.iter().filter_map(|index| Entry::from_call(*index, &calls[*index], meaning));
+    let problem = Problem::new(model, entries.map(|entry| entry.plain(model)).collect());
     search(&problem, &mut Budget { states: STATES, go_on }) == Found::Order
 }
 
 /// Returns the value that a call must have found if it took effect; `None` if that is not known.
 pub fn found(model: Model, entry: &Entry) -> Option<Datum> {
-    match (&entry.op, &entry.told) {
+    match (&entry.op, &entry.result) {
         (Op::Get(_) | Op::Take(_), KnownResult::Value(value)) => Some(model.plain(value)),
         // If the outcome is unknown, it found the expected value if it took effect.
         (Op::Cas { expected, .. }, KnownResult::Value(_) | KnownResult::Nothing) => Some(model.plain(expected)),

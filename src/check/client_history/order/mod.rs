@@ -120,5 +120,5 @@ fn quick_search(problem: &Problem, budget: &mut Budget<'_>) -> Found {
 
 /// Creates the search input for the whole history of a key.
 fn problem(keyed: &Keyed) -> Problem {
-    Problem::of(keyed.model, keyed.entries.clone())
+    Problem::new(keyed.model, keyed.entries.clone())
 }

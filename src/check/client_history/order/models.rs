@@ -38,21 +38,21 @@ pub enum KnownResult {
 impl Model {
     /// Returns the value of a key after an operation if it was `state` before; `None` if the operation cannot have this result
     /// in that state.
-    pub fn step(self, state: &Datum, client: &Arc<str>, op: &Op, told: &KnownResult) -> Option<Datum> {
+    pub fn step(self, state: &Datum, client: &Arc<str>, op: &Op, result: &KnownResult) -> Option<Datum> {
         match op {
-            Op::Get(_) => self.shows(state, told).then(|| state.clone()),
+            Op::Get(_) => self.shows(state, result).then(|| state.clone()),
             Op::Put(_, value) => Some(self.plain(value)),
             Op::Delete(_) => Some(Datum::Absent),
             Op::Cas { expected, new, .. } => {
                 let matches = *state == self.plain(expected);
-                match told {
+                match result {
                     KnownResult::Mismatch => (!matches).then(|| state.clone()),
                     KnownResult::Value(_) | KnownResult::Nothing => matches.then(|| self.plain(new)),
                 }
             }
             Op::Append(_, value) => self.append(state, value),
-            Op::Take(_) if self == Model::Bag => take_any(state, told),
-            Op::Take(_) => take(state, told),
+            Op::Take(_) if self == Model::Bag => take_any(state, result),
+            Op::Take(_) => take(state, result),
             Op::Acquire(_) => (*state == Datum::Absent).then(|| self.held_by(client)),
             Op::Release(_) => (*state == self.held_by(client)).then_some(Datum::Absent),
             Op::Broadcast(_) | Op::Do(..) => None,
@@ -73,8 +73,8 @@ impl Model {
         Datum::Text(if self == Model::Mutex { "held".into() } else { client.clone() })
     }
 
-    fn shows(self, state: &Datum, told: &KnownResult) -> bool {
-        match told {
+    fn shows(self, state: &Datum, result: &KnownResult) -> bool {
+        match result {
             KnownResult::Value(value) => state == value,
             KnownResult::Mismatch => false,
             KnownResult::Nothing => true,
@@ -158,24 +158,24 @@ fn bare(value: &Datum) -> String {
 ///
 /// If the result of a call is unknown, this removes the smallest value. Any other value would do as well. This call matters only if a later
 /// call finds the queue empty, and an empty queue has lost all its values.
-fn take_any(state: &Datum, told: &KnownResult) -> Option<Datum> {
-    match (state, told) {
+fn take_any(state: &Datum, result: &KnownResult) -> Option<Datum> {
+    match (state, result) {
         (Datum::List(items), KnownResult::Value(value)) => {
-            let place = items.binary_search(value).ok()?;
-            let rest = [&items[..place], &items[place + 1..]].concat();
+            let index = items.binary_search(value).ok()?;
+            let rest = [&items[..index], &items[index + 1..]].concat();
             Some(if rest.is_empty() { Datum::Absent } else { Datum::List(rest.into()) })
         }
-        _ => take(state, told),
+        _ => take(state, result),
     }
 }
 
 /// Takes the first element of a list, or nothing if it is empty; returns the rest, or `None` if the result does not fit.
-fn take(state: &Datum, told: &KnownResult) -> Option<Datum> {
+fn take(state: &Datum, result: &KnownResult) -> Option<Datum> {
     let (first, rest) = match state {
         Datum::List(items) if items.len() > 1 => (items[0].clone(), Datum::List(items[1..].into())),
         Datum::List(items) => (items.first().cloned().unwrap_or_default(), Datum::Absent),
         Datum::Absent => (Datum::Absent, Datum::Absent),
         Datum::Int(_) | Datum::Text(_) => return None,
     };
-    (!matches!(told, KnownResult::Value(value) if *value != first)).then_some(rest)
+    (!matches!(result, KnownResult::Value(value) if *value != first)).then_some(rest)
 }

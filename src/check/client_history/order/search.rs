@@ -126,15 +126,15 @@ impl<'a> Search<'a> {
     fn new(problem: &'a Problem) -> Self {
         let items = &problem.items;
         // If a call ends where another begins, the beginning comes first: these calls are concurrent.
-        let mut places: Vec<(u32, bool, usize)> = Vec::with_capacity(2 * items.len());
+        let mut indexes: Vec<(u32, bool, usize)> = Vec::with_capacity(2 * items.len());
         for (item, of) in items.iter().enumerate() {
-            places.push((of.invoked, false, item));
-            places.extend(of.ended.map(|ended| (ended, true, item)));
+            indexes.push((of.invoked, false, item));
+            indexes.extend(of.ended.map(|ended| (ended, true, item)));
         }
-        places.sort();
+        indexes.sort();
         let mut links = vec![(usize::MAX, false)];
         let mut link_of = vec![(NIL, None); items.len()];
-        for (_, is_end, item) in places {
+        for (_, is_end, item) in indexes {
             let link = links.len() as u32;
             if is_end {
                 link_of[item].1 = Some(link)
@@ -159,7 +159,7 @@ impl<'a> Search<'a> {
             is_done: vec![false; items.len()],
             certain_left: items.iter().filter(|item| item.ended.is_some()).count(),
             late_done: 0,
-            mismatches_left: items.iter().filter(|item| item.told == KnownResult::Mismatch).count(),
+            mismatches_left: items.iter().filter(|item| item.result == KnownResult::Mismatch).count(),
             values: None,
             numbers: BTreeMap::new(),
             appends: items.iter().any(|item| matches!(item.op, Op::Append(..))),
@@ -191,36 +191,37 @@ impl<'a> Search<'a> {
         let nothing = KnownResult::Nothing;
         let all = || {
             let others = free.iter().chain(past).map(|op| (op, &nothing));
-            items.iter().map(|item| (&item.op, &item.told)).chain(others)
+            items.iter().map(|item| (&item.op, &item.result)).chain(others)
         };
         if *past_is_open || !all().all(|(op, _)| is_known(op)) {
             return;
         }
         let mut numbers = BTreeMap::from([(Datum::Absent, 0)]);
-        for value in all().flat_map(|(op, told)| [finds(*model, op, told), stores(*model, op, told)]).flatten() {
+        for value in all().flat_map(|(op, result)| [finds(*model, op, result), stores(*model, op, result)]).flatten()
+        {
             let next = numbers.len();
             numbers.entry(value).or_insert(next);
         }
-        let values_of = |op: &Op, told: &KnownResult, is_certain: bool| {
-            let finds = finds(*model, op, told).map(|value| numbers[&value]);
+        let values_of = |op: &Op, result: &KnownResult, is_certain: bool| {
+            let finds = finds(*model, op, result).map(|value| numbers[&value]);
             let stores = match op {
                 Op::Append(..) => {
-                    let added = model.step(&Datum::Absent, &"".into(), op, told).unwrap_or_default();
+                    let added = model.step(&Datum::Absent, &"".into(), op, result).unwrap_or_default();
                     numbers
                         .iter()
                         .filter(|(value, _)| model.ends_with(value, &added))
-                        .map(|(_, place)| *place)
+                        .map(|(_, index)| *index)
                         .collect()
                 }
-                _ => stores(*model, op, told).map(|value| numbers[&value]).into_iter().collect(),
+                _ => stores(*model, op, result).map(|value| numbers[&value]).into_iter().collect(),
             };
             Values {
                 finds,
-                must_find: is_certain && *told != KnownResult::Nothing && *told != KnownResult::Mismatch,
+                must_find: is_certain && *result != KnownResult::Nothing && *result != KnownResult::Mismatch,
                 stores,
             }
         };
-        self.of_item = items.iter().map(|item| values_of(&item.op, &item.told, item.ended.is_some())).collect();
+        self.of_item = items.iter().map(|item| values_of(&item.op, &item.result, item.ended.is_some())).collect();
         self.of_free = free.iter().map(|op| values_of(op, &nothing, false)).collect();
         self.of_past = past.iter().map(|op| values_of(op, &nothing, false)).collect();
         // The last element stands for all values without a number.
@@ -230,7 +231,7 @@ impl<'a> Search<'a> {
         }
         let parts_of = |item: &Entry| match &item.op {
             Op::Append(_, value) if item.ended.is_none() => {
-                numbers.iter().filter(|(all, _)| model.has_part(all, value)).map(|(_, place)| *place).collect()
+                numbers.iter().filter(|(all, _)| model.has_part(all, value)).map(|(_, index)| *index).collect()
             }
             _ => Vec::new(),
         };
@@ -239,8 +240,8 @@ impl<'a> Search<'a> {
         self.numbers = numbers;
         // A value that no call needs now will not be needed later.
         let is_useful = |op: &Op, values: &Values| !self.is_useless(op, values, &[]);
-        let free = (0..free.len()).filter(|place| is_useful(&free[*place], &self.of_free[*place])).collect();
-        let past = (0..past.len()).filter(|place| is_useful(&past[*place], &self.of_past[*place])).collect();
+        let free = (0..free.len()).filter(|index| is_useful(&free[*index], &self.of_free[*index])).collect();
+        let past = (0..past.len()).filter(|index| is_useful(&past[*index], &self.of_past[*index])).collect();
         (self.free, self.past) = (free, past);
     }
 
@@ -254,7 +255,7 @@ impl<'a> Search<'a> {
         }
         let is_read = |item: &&usize| items[**item].op.is_read() && items[**item].ended.is_some();
         self.reads = (0..items.len()).collect::<Vec<_>>().iter().filter(is_read).copied().collect();
-        self.reads.sort_by_key(|item| size(&items[*item].told));
+        self.reads.sort_by_key(|item| size(&items[*item].result));
         for (rank, read) in self.reads.iter().enumerate() {
             self.rank[*read] = rank;
         }
@@ -353,20 +354,20 @@ impl<'a> Search<'a> {
             return false;
         }
         let reads = of.op.is_read()
-            || of.told == KnownResult::Mismatch
-            || matches!((&of.op, &of.told), (Op::Take(_), KnownResult::Value(Datum::Absent)));
+            || of.result == KnownResult::Mismatch
+            || matches!((&of.op, &of.result), (Op::Take(_), KnownResult::Value(Datum::Absent)));
         if reads {
             return !state.is_open
                 && of.ended.is_some()
-                && self.problem.model.step(&state.datum, &of.client, &of.op, &of.told).is_some();
+                && self.problem.model.step(&state.datum, &of.client, &of.op, &of.result).is_some();
         }
         // The same holds for taking a known value: while it was first in the queue, no call could take another value or find
         // the queue empty.
         if self.taken.is_some()
             && of.ended.is_some()
-            && matches!((&of.op, &of.told), (Op::Take(_), KnownResult::Value(_)))
+            && matches!((&of.op, &of.result), (Op::Take(_), KnownResult::Value(_)))
         {
-            return self.problem.model.step(&state.datum, &of.client, &of.op, &of.told).is_some();
+            return self.problem.model.step(&state.datum, &of.client, &of.op, &of.result).is_some();
         }
         // Rule 3: nothing is lost either if a register holds a value that no call needs any more, and another such value
         // overwrites it. But a compare-and-set that must fail may need this overwriting later.
@@ -413,22 +414,22 @@ impl<'a> Search<'a> {
     /// Returns the state after a move; `None` if the move is impossible, or is an optional call that would change nothing.
     fn step(&self, state: &State, chosen: Move) -> Option<State> {
         let Problem { model, items, free, past, .. } = self.problem;
-        let (client, op, told, is_certain, values) = match chosen {
+        let (client, op, result, is_certain, values) = match chosen {
             Move::Item(item) => {
                 let of = &items[item];
-                (Some(&of.client), &of.op, &of.told, of.ended.is_some(), &self.of_item[item])
+                (Some(&of.client), &of.op, &of.result, of.ended.is_some(), &self.of_item[item])
             }
-            Move::Free(place) => (None, &free[place], &KnownResult::Nothing, false, &self.of_free[place]),
-            Move::Past(place) => (None, &past[place], &KnownResult::Nothing, false, &self.of_past[place]),
+            Move::Free(index) => (None, &free[index], &KnownResult::Nothing, false, &self.of_free[index]),
+            Move::Past(index) => (None, &past[index], &KnownResult::Nothing, false, &self.of_past[index]),
             Move::Open => {
                 let is_news = !state.is_open || state.datum != Datum::Absent;
                 return is_news.then_some(State { datum: Datum::Absent, is_open: true, ..state.clone() });
             }
         };
         if state.is_open {
-            return step_open(*model, state, op, told);
+            return step_open(*model, state, op, result);
         }
-        let datum = model.step(&state.datum, client.unwrap_or(&self.nobody), op, told)?;
+        let datum = model.step(&state.datum, client.unwrap_or(&self.nobody), op, result)?;
         if !is_certain && (datum == state.datum) {
             return None;
         }
@@ -460,7 +461,7 @@ impl<'a> Search<'a> {
         }
         // Rule 5: if a key only grows, its value must be a beginning of every result that is still to be read.
         !after.is_open
-            && self.reads.get(self.reads_done).is_some_and(|read| match &self.problem.items[*read].told {
+            && self.reads.get(self.reads_done).is_some_and(|read| match &self.problem.items[*read].result {
                 KnownResult::Value(shown) => {
                     let model = self.problem.model;
                     !model.leads_to(&after.datum, &model.plain(shown))
@@ -473,7 +474,7 @@ impl<'a> Search<'a> {
     /// an unknown result did not take a value that another call took.
     fn is_out_of_turn(&self, taken: &[Option<(u32, u32)>], item: usize, before: &State) -> bool {
         let of = &self.problem.items[item];
-        match (&of.op, &of.told, &before.datum) {
+        match (&of.op, &of.result, &before.datum) {
             (Op::Append(..), ..) => taken[item].is_some_and(|(_, to)| to < before.last_taken),
             (Op::Take(_), KnownResult::Nothing, Datum::List(items)) => {
                 let is_added = |item: &Entry| matches!(&item.op, Op::Append(_, value) if *value == items[0]);
@@ -522,7 +523,7 @@ impl<'a> Search<'a> {
             _ => {}
         };
         change(&mut self.certain_left, of.ended.is_some());
-        change(&mut self.mismatches_left, of.told == KnownResult::Mismatch);
+        change(&mut self.mismatches_left, of.result == KnownResult::Mismatch);
         if of.invoked >= self.problem.late {
             self.late_done = if is_done { self.late_done + 1 } else { self.late_done - 1 };
         }
@@ -550,9 +551,9 @@ pub fn overwrites(op: &Op) -> bool {
 }
 
 /// Returns the state after an operation if only the last appended part of the value is known.
-fn step_open(model: Model, state: &State, op: &Op, told: &KnownResult) -> Option<State> {
+fn step_open(model: Model, state: &State, op: &Op, result: &KnownResult) -> Option<State> {
     let closed = |datum: Datum| State { datum, is_open: false, ..state.clone() };
-    match (op, told) {
+    match (op, result) {
         (Op::Get(_), KnownResult::Value(shown)) => {
             model.ends_with(&model.plain(shown), &state.datum).then(|| closed(model.plain(shown)))
         }
@@ -563,7 +564,7 @@ fn step_open(model: Model, state: &State, op: &Op, told: &KnownResult) -> Option
         (Op::Put(_, value), _) => Some(closed(model.plain(value))),
         (Op::Delete(_), _) => Some(closed(Datum::Absent)),
         (Op::Append(..), _) => {
-            model.step(&state.datum, &"".into(), op, told).map(|datum| State { datum, ..state.clone() })
+            model.step(&state.datum, &"".into(), op, result).map(|datum| State { datum, ..state.clone() })
         }
         _ => None,
     }

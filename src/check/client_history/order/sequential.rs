@@ -87,25 +87,25 @@ fn in_turn(mut calls: Vec<(usize, Entry)>) -> Vec<Vec<(usize, Entry)>> {
 fn smallest(calls: &[Call], meaning: Meaning) -> Disorder {
     let mut kept: Vec<bool> = vec![true; calls.len()];
     let mut is_smallest = true;
-    let can_be_freed = |place: usize| overwrites(&calls[place].op);
+    let can_be_freed = |index: usize| overwrites(&calls[index].op);
     let mut size = calls.len().div_ceil(2).max(1);
     let mut left: u64 = 2_000_000;
     loop {
-        let places: Vec<usize> = (0..calls.len()).filter(|place| kept[*place] && can_be_freed(*place)).collect();
-        for chunk in places.chunks(size) {
+        let indexes: Vec<usize> = (0..calls.len()).filter(|index| kept[*index] && can_be_freed(*index)).collect();
+        for chunk in indexes.chunks(size) {
             let mut fewer = kept.clone();
-            chunk.iter().for_each(|place| fewer[*place] = false);
+            chunk.iter().for_each(|index| fewer[*index] = false);
             let allowed = left.min(50_000);
             let mut budget = Budget { states: allowed, go_on: &mut || true };
-            let found = search(&problem(calls, meaning, &|place| fewer[place]), &mut budget);
+            let found = search(&problem(calls, meaning, &|index| fewer[index]), &mut budget);
             left -= allowed - budget.states;
             is_smallest &= found != Found::Undecided;
             if matches!(found, Found::None(_)) {
                 kept = fewer;
             }
         }
-        let now = (0..calls.len()).filter(|place| kept[*place] && can_be_freed(*place)).count();
-        if size == 1 && now == places.len() {
+        let now = (0..calls.len()).filter(|index| kept[*index] && can_be_freed(*index)).count();
+        if size == 1 && now == indexes.len() {
             break;
         }
         size = size.div_ceil(2).min(now.max(1));
@@ -129,7 +129,7 @@ fn with_sources(calls: &[Call], meaning: Meaning, kept: &[bool]) -> Vec<usize> {
             }
         }
     }
-    shown.sort_by_key(|place| calls[*place].invoked);
+    shown.sort_by_key(|index| calls[*index].invoked);
     shown.dedup();
     shown
 }
@@ -152,104 +152,104 @@ fn search(problem: &Problem, budget: &mut Budget<'_>) -> Found {
         passed: vec![0; problem.clients.len()],
         open: Vec::new(),
     };
-    let mut places = vec![first];
-    while let Some(mut place) = places.pop() {
-        settle(problem, &mut place);
-        if place.passed.iter().zip(&problem.clients).all(|(passed, calls)| *passed == calls.len()) {
+    let mut indexes = vec![first];
+    while let Some(mut index) = indexes.pop() {
+        settle(problem, &mut index);
+        if index.passed.iter().zip(&problem.clients).all(|(passed, calls)| *passed == calls.len()) {
             return Found::Order;
         }
-        if is_hopeless(problem, &place) || !tried.insert(print(&(&place.states, &place.passed, &place.open))) {
+        if is_hopeless(problem, &index) || !tried.insert(print(&(&index.states, &index.passed, &index.open))) {
             continue;
         }
         if !budget.spend() {
             return Found::Undecided;
         }
-        places.extend(next(problem, &place));
+        indexes.extend(next(problem, &index));
     }
     Found::None(0)
 }
 
 /// Makes the moves that need no choice: skips calls with an unknown outcome, which may take effect later or never, and orders
 /// reads that fit the state.
-fn settle(problem: &Problem, place: &mut Place) {
+fn settle(problem: &Problem, index: &mut Place) {
     let mut goes_on = true;
     while goes_on {
         goes_on = false;
         for (client, calls) in problem.clients.iter().enumerate() {
-            while let Some((key, entry)) = calls.get(place.passed[client]) {
-                let fits = || step(problem, place, *key, entry).is_some();
+            while let Some((key, entry)) = calls.get(index.passed[client]) {
+                let fits = || step(problem, index, *key, entry).is_some();
                 if !entry.is_certain() {
-                    place.open.push((client, place.passed[client]));
+                    index.open.push((client, index.passed[client]));
                 } else if !(entry.is_reading() && fits()) {
                     break;
                 }
-                place.passed[client] += 1;
+                index.passed[client] += 1;
                 goes_on = true;
             }
         }
     }
-    place.open.sort_unstable();
+    index.open.sort_unstable();
 }
 
-fn step(problem: &Problem, place: &Place, key: usize, entry: &Entry) -> Option<Datum> {
-    problem.models[key].step(&place.states[key], &entry.client, &entry.op, &entry.told)
+fn step(problem: &Problem, index: &Place, key: usize, entry: &Entry) -> Option<Datum> {
+    problem.models[key].step(&index.states[key], &entry.client, &entry.op, &entry.result)
 }
 
 /// Returns the states after each possible next move that changes something.
-fn next(problem: &Problem, place: &Place) -> Vec<Place> {
+fn next(problem: &Problem, index: &Place) -> Vec<Place> {
     let after = |key: usize, state: Datum| {
-        let mut states = place.states.clone();
+        let mut states = index.states.clone();
         states[key] = state;
-        Place { states, passed: place.passed.clone(), open: place.open.clone() }
+        Place { states, passed: index.passed.clone(), open: index.open.clone() }
     };
-    let mut places = Vec::new();
+    let mut indexes = Vec::new();
     for (key, op) in &problem.free {
-        let state = problem.models[*key].step(&place.states[*key], &"".into(), op, &KnownResult::Nothing);
-        places.extend(state.filter(|state| *state != place.states[*key]).map(|state| after(*key, state)));
+        let state = problem.models[*key].step(&index.states[*key], &"".into(), op, &KnownResult::Nothing);
+        indexes.extend(state.filter(|state| *state != index.states[*key]).map(|state| after(*key, state)));
     }
-    for (rank, (client, number)) in place.open.iter().enumerate() {
+    for (rank, (client, number)) in index.open.iter().enumerate() {
         let (key, entry) = &problem.clients[*client][*number];
-        if let Some(state) = step(problem, place, *key, entry).filter(|state| *state != place.states[*key]) {
+        if let Some(state) = step(problem, index, *key, entry).filter(|state| *state != index.states[*key]) {
             let mut then = after(*key, state);
             then.open.remove(rank);
-            places.push(then);
+            indexes.push(then);
         }
     }
     for (client, calls) in problem.clients.iter().enumerate() {
-        if let Some((key, entry)) = calls.get(place.passed[client])
-            && let Some(state) = step(problem, place, *key, entry)
+        if let Some((key, entry)) = calls.get(index.passed[client])
+            && let Some(state) = step(problem, index, *key, entry)
         {
             let mut then = after(*key, state);
             then.passed[client] += 1;
-            places.push(then);
+            indexes.push(then);
         }
     }
-    places
+    indexes
 }
 
 /// Returns whether some client's next call must find a value that no remaining call can store.
-fn is_hopeless(problem: &Problem, place: &Place) -> bool {
+fn is_hopeless(problem: &Problem, index: &Place) -> bool {
     let wants = |(client, calls): (usize, &Vec<(usize, Entry)>)| {
-        let (key, entry) = calls.get(place.passed[client])?;
+        let (key, entry) = calls.get(index.passed[client])?;
         found(problem.models[*key], entry).map(|value| (*key, value))
     };
     problem.clients.iter().enumerate().filter_map(wants).any(|(key, value)| {
         let model = problem.models[key];
         let keyed_ops = || {
-            let coming = problem.clients.iter().zip(&place.passed).flat_map(|(calls, passed)| &calls[*passed..]);
-            let open = place.open.iter().map(|(client, number)| &problem.clients[*client][*number]);
+            let coming = problem.clients.iter().zip(&index.passed).flat_map(|(calls, passed)| &calls[*passed..]);
+            let open = index.open.iter().map(|(client, number)| &problem.clients[*client][*number]);
             let known = coming.chain(open).map(|(of, entry)| (*of, &entry.op));
             known.chain(problem.free.iter().map(|(of, op)| (*of, op))).filter(|(of, _)| *of == key)
         };
-        place.states[key] != value
+        index.states[key] != value
             && keyed_ops().all(|(_, op)| overwrites(op))
             && !keyed_ops().any(|(_, op)| stored(model, op).as_ref() == Some(&value))
     })
 }
 
 /// Returns the keys of some calls, sorted.
-pub fn keys_of(calls: &[Call], places: &[usize]) -> Vec<Key> {
-    let mut keys: Vec<Key> = places.iter().filter_map(|place| calls[*place].op.key().cloned()).collect();
+pub fn keys_of(calls: &[Call], indexes: &[usize]) -> Vec<Key> {
+    let mut keys: Vec<Key> = indexes.iter().filter_map(|index| calls[*index].op.key().cloned()).collect();
     keys.sort();
     keys.dedup();
     keys

@@ -30,8 +30,8 @@ pub struct Values {
 }
 
 /// Returns the value that a call finds if it takes effect, or that decides its result.
-pub fn finds(model: Model, op: &Op, told: &KnownResult) -> Option<Datum> {
-    match (op, told) {
+pub fn finds(model: Model, op: &Op, result: &KnownResult) -> Option<Datum> {
+    match (op, result) {
         (Op::Get(_), KnownResult::Value(value)) => Some(value.clone()),
         (Op::Cas { expected, .. }, _) => Some(model.plain(expected)),
         _ => None,
@@ -39,11 +39,11 @@ pub fn finds(model: Model, op: &Op, told: &KnownResult) -> Option<Datum> {
 }
 
 /// Returns the value that a call stores; `None` if that depends on the old value.
-pub fn stores(model: Model, op: &Op, told: &KnownResult) -> Option<Datum> {
+pub fn stores(model: Model, op: &Op, result: &KnownResult) -> Option<Datum> {
     match op {
         Op::Put(_, value) => Some(model.plain(value)),
         Op::Delete(_) => Some(Datum::Absent),
-        Op::Cas { new, .. } if *told != KnownResult::Mismatch => Some(model.plain(new)),
+        Op::Cas { new, .. } if *result != KnownResult::Mismatch => Some(model.plain(new)),
         _ => None,
     }
 }
@@ -54,7 +54,7 @@ pub fn taken(items: &[Entry]) -> Option<Vec<Option<(u32, u32)>>> {
     let mut takes = BTreeMap::new();
     let mut added = BTreeSet::new();
     for item in items {
-        match (&item.op, &item.told) {
+        match (&item.op, &item.result) {
             (Op::Append(_, value), _) if *value == Datum::Absent || !added.insert(value) => return None,
             (Op::Take(_), KnownResult::Value(value)) => {
                 takes.extend(item.ended.map(|ended| (value, (item.invoked, ended))));
@@ -71,19 +71,19 @@ pub fn taken(items: &[Entry]) -> Option<Vec<Option<(u32, u32)>>> {
 /// different also the item that added the value which the previous take returned.
 pub fn predecessors(items: &[Entry], is_queue: bool) -> Vec<Option<usize>> {
     let mut before = vec![None; items.len()];
-    for (place, pair) in items.windows(2).enumerate() {
+    for (index, pair) in items.windows(2).enumerate() {
         if pair[1].follows(&pair[0]) {
-            before[place + 1] = Some(place);
+            before[index + 1] = Some(index);
         }
     }
     if is_queue && before.iter().any(Option::is_some) {
         let added: BTreeMap<&Datum, usize> = items
             .iter()
             .enumerate()
-            .filter_map(|(place, item)| if let Op::Append(_, value) = &item.op { Some((value, place)) } else { None })
+            .filter_map(|(index, item)| if let Op::Append(_, value) = &item.op { Some((value, index)) } else { None })
             .collect();
         let adds = |take: usize| {
-            if let KnownResult::Value(value) = &items[take].told { added.get(value).copied() } else { None }
+            if let KnownResult::Value(value) = &items[take].result { added.get(value).copied() } else { None }
         };
         for take in 0..items.len() {
             if let (Some(earlier), Some(add)) = (before[take].and_then(adds), adds(take)) {
@@ -107,8 +107,8 @@ pub fn count(wanted: &mut [Wanted], values: &Values, by: i32) {
 }
 
 /// Returns the length of a read's result.
-pub fn size(told: &KnownResult) -> usize {
-    match told {
+pub fn size(result: &KnownResult) -> usize {
+    match result {
         KnownResult::Value(Datum::Text(text)) => text.len(),
         KnownResult::Value(Datum::List(items)) => items.len(),
         _ => 0,
@@ -121,8 +121,8 @@ pub fn groups(problem: &Problem, after: &[Option<usize>]) -> Vec<u32> {
     let mut known = BTreeMap::new();
     let mut is_linked: Vec<bool> = after.iter().map(Option::is_some).collect();
     after.iter().flatten().for_each(|before| is_linked[*before] = true);
-    let number = |(place, item): (usize, &Entry)| {
-        let told = match (&item.op, &item.told) {
+    let number = |(index, item): (usize, &Entry)| {
+        let result = match (&item.op, &item.result) {
             // The results of these carry no information.
             (
                 Op::Put(..) | Op::Delete(_) | Op::Append(..) | Op::Cas { .. },
@@ -135,9 +135,9 @@ pub fn groups(problem: &Problem, after: &[Option<usize>]) -> Vec<u32> {
         };
         let has_owner = matches!(item.op, Op::Acquire(_) | Op::Release(_)) && problem.model != Model::Mutex;
         let whose = has_owner.then(|| item.client.clone());
-        let alone = is_linked[place].then_some(place);
+        let alone = is_linked[index].then_some(index);
         let next = known.len() as u32;
-        *known.entry((item.op.clone(), told, whose, item.invoked >= problem.late, alone)).or_insert(next)
+        *known.entry((item.op.clone(), result, whose, item.invoked >= problem.late, alone)).or_insert(next)
     };
     problem.items.iter().enumerate().map(number).collect()
 }

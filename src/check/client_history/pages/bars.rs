@@ -32,7 +32,7 @@ pub struct Bar {
     /// The request, which is printed inside the bar if it fits.
     pub asked: String,
     /// The outcome, which is printed after the bar.
-    pub told: String,
+    pub outcome: String,
 }
 
 impl Bar {
@@ -55,7 +55,7 @@ pub fn bars(all: &[Bar], places: Places) -> Vec<String> {
     let name = shown.iter().map(|bar| bar.name.len()).max().unwrap_or_default();
     let client = shown.iter().map(|bar| bar.client.chars().count()).max().unwrap_or_default().min(12);
     let head = 2 + name + 1 + client + 1;
-    let tail = shown.iter().map(|bar| bar.told.len() + 2).max().unwrap_or_default();
+    let tail = shown.iter().map(|bar| bar.outcome.len() + 2).max().unwrap_or_default();
     let scaled = |tail: usize| scale(shown, places, COLUMNS.saturating_sub(head + tail).clamp(24, 50));
     let mut scale = scaled(tail);
     // If the operation does not fit inside a bar, it is printed after the bar.
@@ -105,7 +105,7 @@ fn drawn(bar: &Bar, scale: &Scale) -> String {
     let body = if fits { format!("{:-^inside$}", format!(" {asked} ")) } else { "-".repeat(inside) };
     let line = if to > from { format!("|{body}{end}") } else { "|".to_owned() };
     let asked = if fits || asked.is_empty() { String::new() } else { format!("{asked} ") };
-    format!("{}{line} {asked}{}", " ".repeat(from), bar.told)
+    format!("{}{line} {asked}{}", " ".repeat(from), bar.outcome)
 }
 
 fn points(bars: &[Bar]) -> Vec<Point> {

@@ -40,10 +40,10 @@ pub type Told = Explanation;
 
 /// Explains a conflict between calls of one key.
 pub fn of_conflict(calls: &[Call], conflict: &Conflict, meaning: Meaning, places: Places) -> Explanation {
-    let shown: Vec<&Call> = conflict.shown.iter().map(|place| &calls[*place]).collect();
+    let shown: Vec<&Call> = conflict.shown.iter().map(|index| &calls[*index]).collect();
     let names = names(&shown);
     let entries: Vec<Entry> =
-        conflict.shown.iter().filter_map(|place| Entry::of(*place, &calls[*place], meaning)).collect();
+        conflict.shown.iter().filter_map(|index| Entry::from_call(*index, &calls[*index], meaning)).collect();
     let reasons = match direct(calls, conflict.model, &entries, &names) {
         Some(hence) => Reasons { steps: Vec::new(), hence },
         None => reasons(&vec![conflict.model; entries.len()], &entries, &names, Order::Time),
@@ -67,9 +67,9 @@ pub(super) fn of_calls(
     let mut order = conflict.shown.clone();
     if order.len() > MOST_BARS {
         // The calls that the text names must be among those that are drawn.
-        order.sort_by_cached_key(|place| !conflict.needed.contains(place));
+        order.sort_by_cached_key(|index| !conflict.needed.contains(index));
     }
-    let shown: Vec<&Call> = order.iter().map(|place| &calls[*place]).collect();
+    let shown: Vec<&Call> = order.iter().map(|index| &calls[*index]).collect();
     let names = names(&shown);
     let name = |call| names[order.iter().position(|other| *other == call).expect("the call is shown")].clone();
     let reasons = Reasons { steps: Vec::new(), hence: hence(&name) };
@@ -82,10 +82,10 @@ pub(super) fn of_calls(
 
 /// Explains calls of any keys that have no sequentially consistent order.
 pub fn of_disorder(calls: &[Call], disorder: &Disorder, meaning: Meaning, places: Places) -> Explanation {
-    let shown: Vec<&Call> = disorder.shown.iter().map(|place| &calls[*place]).collect();
+    let shown: Vec<&Call> = disorder.shown.iter().map(|index| &calls[*index]).collect();
     let names = names(&shown);
     let entries: Vec<Entry> =
-        disorder.shown.iter().filter_map(|place| Entry::of(*place, &calls[*place], meaning)).collect();
+        disorder.shown.iter().filter_map(|index| Entry::from_call(*index, &calls[*index], meaning)).collect();
     let keyed = by_key(calls, meaning);
     let model = |entry: &Entry| {
         keyed.iter().find(|keyed| Some(&keyed.key) == entry.op.key()).map_or(Model::Store, |keyed| keyed.model)
@@ -107,7 +107,7 @@ fn bars_of(shown: &[&Call], names: &[String]) -> Vec<Bar> {
         from: call.invoked,
         to: call.certain_end(),
         asked: asked(&call.op),
-        told: told(call),
+        outcome: describe_outcome(call),
     };
     shown.iter().zip(names).map(bar).collect()
 }
@@ -128,7 +128,7 @@ fn asked(op: &Op) -> String {
 }
 
 /// Describes the answer: `ok`, `got 1`.
-fn told(call: &Call) -> String {
+fn describe_outcome(call: &Call) -> String {
     match (&call.op, &call.ending) {
         (Op::Get(_) | Op::Take(_), Ending::Ok(value)) => format!("got {}", spoken(value)),
         (Op::Cas { .. }, Ending::Failed) => "failed".to_owned(),
@@ -173,11 +173,11 @@ fn names(shown: &[&Call]) -> Vec<String> {
     let is_only = |label: &str| shown.iter().filter(|call| call.label.as_deref() == Some(label)).count() == 1;
     let letters: Vec<&str> = shown.iter().map(|call| letter(&call.op)).collect();
     let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
-    let name = |(place, call): (usize, &&Call)| {
+    let name = |(index, call): (usize, &&Call)| {
         if let Some(label) = call.label.as_deref().filter(|label| is_only(label) && label.len() <= 10) {
             return label.to_owned();
         }
-        let letter = letters[place];
+        let letter = letters[index];
         let count = counts.entry(letter).or_default();
         *count += 1;
         if *count == 1 && letters.iter().filter(|other| **other == letter).count() == 1 {
@@ -205,9 +205,9 @@ fn letter(op: &Op) -> &'static str {
 
 /// Names the calls without which the others have an order: ` Drop either read: the rest fit.`
 fn tell_droppable(conflict: &Conflict, shown: &[&Call], names: &[String]) -> String {
-    let can_be = |place: &usize| conflict.droppable.contains(place);
-    let dropped: Vec<usize> = (0..shown.len()).filter(|place| can_be(&conflict.shown[*place])).collect();
-    let reads: Vec<usize> = (0..shown.len()).filter(|place| shown[*place].op.is_read()).collect();
+    let can_be = |index: &usize| conflict.droppable.contains(index);
+    let dropped: Vec<usize> = (0..shown.len()).filter(|index| can_be(&conflict.shown[*index])).collect();
+    let reads: Vec<usize> = (0..shown.len()).filter(|index| shown[*index].op.is_read()).collect();
     let is_all_reads = dropped == reads;
     let rest = if shown.len() == 2 { "the other fits" } else { "the rest fit" };
     match dropped.len() {
@@ -220,7 +220,7 @@ fn tell_droppable(conflict: &Conflict, shown: &[&Call], names: &[String]) -> Str
         count if count == shown.len() => format!(" Drop any one: {rest}."),
         2 => format!(" Drop {} or {}: {rest}.", names[dropped[0]], names[dropped[1]]),
         count if count <= 4 => {
-            let named: Vec<&str> = dropped.iter().map(|place| names[*place].as_str()).collect();
+            let named: Vec<&str> = dropped.iter().map(|index| names[*index].as_str()).collect();
             format!(" Drop one of {}: {rest}.", named.join(" "))
         }
         _ => String::new(),
@@ -232,16 +232,16 @@ fn tell_past(calls: &[Call], conflict: &Conflict, meaning: Meaning, names: &[Str
     let values: Vec<_> = conflict
         .shown
         .iter()
-        .filter_map(|place| found(conflict.model, &Entry::of(*place, &calls[*place], meaning)?))
+        .filter_map(|index| found(conflict.model, &Entry::from_call(*index, &calls[*index], meaning)?))
         .collect();
-    let stores = |place: &&usize| {
-        let stored = stored(conflict.model, &calls[**place].op);
-        !conflict.shown.contains(place) && stored.is_some_and(|stored| values.contains(&stored))
+    let stores = |index: &&usize| {
+        let stored = stored(conflict.model, &calls[**index].op);
+        !conflict.shown.contains(index) && stored.is_some_and(|stored| values.contains(&stored))
     };
     let others = conflict.past.iter().filter(stores).count();
     // The first call that began after all of them had ended.
-    let end = conflict.past.iter().filter(stores).filter_map(|place| calls[*place].certain_end()).max();
-    let first = conflict.shown.iter().position(|place| end.is_some_and(|end| end < calls[*place].invoked));
+    let end = conflict.past.iter().filter(stores).filter_map(|index| calls[*index].certain_end()).max();
+    let first = conflict.shown.iter().position(|index| end.is_some_and(|end| end < calls[*index].invoked));
     match (others, first) {
         (0, _) | (_, None) => Vec::new(),
         (1, Some(first)) => wrapped(
@@ -340,13 +340,13 @@ fn lock(model: Model, [one, other]: [&Entry; 2], names: &[String]) -> Option<Str
 /// Explains that a value was taken twice, that a take found nothing in a queue that was not empty, or that two values were taken in the
 /// wrong order.
 fn queue(model: Model, entries: &[Entry], names: &[String]) -> Option<String> {
-    let taken = |place: &usize| match (&entries[*place].op, &entries[*place].told) {
+    let taken = |index: &usize| match (&entries[*index].op, &entries[*index].result) {
         (Op::Take(_), KnownResult::Value(value)) => Some(value),
         _ => None,
     };
-    let added = |place: &usize| if let Op::Append(_, value) = &entries[*place].op { Some(value) } else { None };
-    let takes: Vec<usize> = (0..entries.len()).filter(|place| taken(place).is_some()).collect();
-    let adds: Vec<usize> = (0..entries.len()).filter(|place| added(place).is_some()).collect();
+    let added = |index: &usize| if let Op::Append(_, value) = &entries[*index].op { Some(value) } else { None };
+    let takes: Vec<usize> = (0..entries.len()).filter(|index| taken(index).is_some()).collect();
+    let adds: Vec<usize> = (0..entries.len()).filter(|index| added(index).is_some()).collect();
     match (adds.as_slice(), takes.as_slice()) {
         ([add], [one, two]) if taken(one) == added(add) && taken(two) == added(add) => {
             let value = spoken(taken(one)?);

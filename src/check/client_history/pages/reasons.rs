@@ -79,13 +79,13 @@ pub fn reasons(models: &[Model], entries: &[Entry], names: &[String], order: Ord
     let mut deduction =
         Deduction { models, order, entries, names, befores: Vec::new(), known: Vec::new(), end: None };
     if entries.len() > MOST_ENTRIES {
-        return deduction.told();
+        return deduction.into_reasons();
     }
     deduction.known = vec![vec![None; entries.len()]; entries.len()];
     deduction.compare_times();
     // Lists probably come from appends, which are not among the calls if their order does not matter.
     let shows_list =
-        |entry: &Entry| matches!((&entry.op, &entry.told), (Op::Get(_), KnownResult::Value(Datum::List(_))));
+        |entry: &Entry| matches!((&entry.op, &entry.result), (Op::Get(_), KnownResult::Value(Datum::List(_))));
     if entries.iter().all(|entry| crate::client_history::order::search::overwrites(&entry.op))
         && !entries.iter().all(shows_list)
     {
@@ -93,7 +93,7 @@ pub fn reasons(models: &[Model], entries: &[Entry], names: &[String], order: Ord
     } else {
         deduction.compare_reads();
     }
-    deduction.told()
+    deduction.into_reasons()
 }
 
 impl Deduction<'_> {
@@ -119,12 +119,12 @@ impl Deduction<'_> {
         if self.known[from][to].is_some() || self.end.is_some() {
             return false;
         }
-        let place = self.befores.len();
+        let index = self.befores.len();
         self.befores.push(Before { from, to, why, premises });
-        self.known[from][to] = Some(place);
+        self.known[from][to] = Some(index);
         if let Some(back) = self.known[to][from] {
             let (one, other) = (&self.names[from], &self.names[to]);
-            self.end = Some((format!("Hence {one} before {other} and {other} before {one}."), vec![back, place]));
+            self.end = Some((format!("Hence {one} before {other} and {other} before {one}."), vec![back, index]));
         }
         true
     }
@@ -225,7 +225,7 @@ impl Deduction<'_> {
     fn look_at_misses(&mut self, source: Option<usize>, read: usize, value: &Datum) -> bool {
         let Some(source) = source else { return false };
         let mut is_new = false;
-        for miss in (0..self.entries.len()).filter(|miss| self.entries[*miss].told == KnownResult::Mismatch) {
+        for miss in (0..self.entries.len()).filter(|miss| self.entries[*miss].result == KnownResult::Mismatch) {
             let Op::Cas { expected, .. } = &self.entries[miss].op else { continue };
             if !self.is_one_key(miss, read) || self.models[miss].plain(expected) != *value {
                 continue;
@@ -260,7 +260,7 @@ impl Deduction<'_> {
     /// Returns whether a read found a value that only this call wrote.
     fn is_found(&self, write: usize) -> bool {
         (0..self.entries.len())
-            .any(|read| matches!(self.known[write][read].map(|place| &self.befores[place].why), Some(Why::Found)))
+            .any(|read| matches!(self.known[write][read].map(|index| &self.befores[index].why), Some(Why::Found)))
     }
 
     fn tell_hidden(&self, write: usize, read: usize, value: &Datum) -> String {
@@ -280,16 +280,16 @@ impl Deduction<'_> {
         format!("Hence {name} must {verb} {}{newer}. It {past} {}.", spoken(&seen), spoken(value))
     }
 
-    fn stored(&self, place: usize) -> Option<Datum> {
-        let entry = &self.entries[place];
-        if entry.told == KnownResult::Mismatch { None } else { stored(self.models[place], &entry.op) }
+    fn stored(&self, index: usize) -> Option<Datum> {
+        let entry = &self.entries[index];
+        if entry.result == KnownResult::Mismatch { None } else { stored(self.models[index], &entry.op) }
     }
 
     /// Looks for contradictions if the values only grow: a read that lacks an earlier append, or two reads of which neither
     /// extends the other.
     fn compare_reads(&mut self) {
-        let shows = |place: usize| match (&self.entries[place].op, &self.entries[place].told) {
-            (Op::Get(_), KnownResult::Value(value)) => Some(self.models[place].plain(value)),
+        let shows = |index: usize| match (&self.entries[index].op, &self.entries[index].result) {
+            (Op::Get(_), KnownResult::Value(value)) => Some(self.models[index].plain(value)),
             _ => None,
         };
         let only_grows = self.entries.iter().all(|entry| matches!(entry.op, Op::Get(_) | Op::Append(..)));
@@ -326,16 +326,16 @@ impl Deduction<'_> {
         }
     }
 
-    fn told(self) -> Reasons {
+    fn into_reasons(self) -> Reasons {
         let Some((hence, premises)) = &self.end else {
             let hence = "All orders of these calls were tried: none explains every answer.".to_owned();
             return Reasons { steps: Vec::new(), hence };
         };
         let mut used = vec![false; self.befores.len()];
         let mut open = premises.clone();
-        while let Some(place) = open.pop() {
-            if !std::mem::replace(&mut used[place], true) {
-                open.extend(&self.befores[place].premises);
+        while let Some(index) = open.pop() {
+            if !std::mem::replace(&mut used[index], true) {
+                open.extend(&self.befores[index].premises);
             }
         }
         let steps = self.befores.iter().zip(used).filter(|(_, used)| *used);
@@ -345,7 +345,7 @@ impl Deduction<'_> {
 
     fn step(&self, before: &Before) -> Option<ProofStep> {
         let (from, to) = (&self.names[before.from], &self.names[before.to]);
-        let value = |place: usize| found(self.models[place], &self.entries[place]).unwrap_or_default();
+        let value = |index: usize| found(self.models[index], &self.entries[index]).unwrap_or_default();
         let known = match before.why {
             Why::Outside if self.order == Order::Time => format!("{from} ended before {to} began"),
             Why::Outside => format!("{} asked {from} before {to}", self.entries[before.from].client),
@@ -361,8 +361,8 @@ impl Deduction<'_> {
         Some(ProofStep { known, follows: format!("so {from} before {to}") })
     }
 
-    fn verb(&self, place: usize) -> &'static str {
-        if self.entries[place].op.is_read() { "got" } else { "found" }
+    fn verb(&self, index: usize) -> &'static str {
+        if self.entries[index].op.is_read() { "got" } else { "found" }
     }
 }
 

@@ -92,7 +92,7 @@ impl Raft {
     fn judge_election_safety(&mut self, context: &mut Context, term: u64) {
         let Context { at, node, cluster, .. } = *context;
         let Some((rival, since)) = self.leaders.conflict(self.group_term(node, term), node, at.event) else { return };
-        let group = &self.groups[self.group_place(node)];
+        let group = &self.groups[self.group_index(node)];
         let history = &*context.history;
         context.violations.report(Property::ElectionSafety, || {
             let votes = group.votes.get(&term).map_or(&[][..], Vec::as_slice);

@@ -254,10 +254,10 @@ impl Raft {
                 .saw(format!("{one} has held it since {}: {}", first.event, tell(first.operation)))
                 .saw(format!("{other} has held it since {}: {}", at.event, tell(operation)))
                 .blame([first.event]);
-            if let Some(place) = logs.0.first_difference(logs.1).filter(|place| *place < index) {
-                let terms = [logs.0, logs.1].map(|log| log.term_at(place).unwrap_or_default());
+            if let Some(position) = logs.0.first_difference(logs.1).filter(|position| *position < index) {
+                let terms = [logs.0, logs.1].map(|log| log.term_at(position).unwrap_or_default());
                 let line = format!(
-                    "the first difference is at index {place}: {one} term {}, {other} term {}",
+                    "the first difference is at index {position}: {one} term {}, {other} term {}",
                     terms[0], terms[1]
                 );
                 violation = violation.saw(line);
@@ -305,20 +305,20 @@ impl Raft {
         context.violations.report(Property::LeaderCompleteness, || {
             let (one, other) = (cluster.name(commit.witness.node), cluster.name(leader));
             let committer = &self.models[commit.witness.node.index()].log;
-            let place = committer.first_difference(log).unwrap_or(commit.index).min(commit.index);
-            let entry_term = committer.term_at(place).unwrap_or(commit.witness.entry_term);
-            let holds = match log.term_at(place) {
-                Some(held) => format!("at {place} it has an entry of term {held} instead"),
+            let index = committer.first_difference(log).unwrap_or(commit.index).min(commit.index);
+            let entry_term = committer.term_at(index).unwrap_or(commit.witness.entry_term);
+            let holds = match log.term_at(index) {
+                Some(held) => format!("at {index} it has an entry of term {held} instead"),
                 None => format!("its log ends at {}", log.last()),
             };
             let headline =
-                format!("{other} leads term {term} without entry {place}, committed in term {committed_in}");
+                format!("{other} leads term {term} without entry {index}, committed in term {committed_in}");
             Violation::new(Property::LeaderCompleteness, at, leader, headline)
                 .saw(format!(
                     "{one}, leading term {committed_in}, committed up to {} in {}",
                     commit.index, commit.witness.event
                 ))
-                .saw(format!("entry {place} is from term {entry_term}"))
+                .saw(format!("entry {index} is from term {entry_term}"))
                 .saw(format!("{other} has led term {term} since {elected}; {holds}"))
                 .blame([commit.witness.event, elected])
                 .hence(self.why_incomplete(cluster, leader, term, committed_in, &commit))
@@ -336,7 +336,7 @@ impl Raft {
         commit: &Commit<Committer>,
     ) -> Option<String> {
         // Raft's rules explain only leaders that were elected by votes.
-        let votes = self.groups[self.group_place(leader)].votes.get(&term)?;
+        let votes = self.groups[self.group_index(leader)].votes.get(&term)?;
         if commit.witness.entry_term < committed_in {
             return Some(format!(
                 "{} committed an entry of term {} by counting copies; only an entry of its own term {committed_in} \

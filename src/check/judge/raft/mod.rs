@@ -71,7 +71,7 @@ impl Raft {
         }
     }
 
-    pub fn group_place(&self, node: NodeId) -> usize {
+    pub fn group_index(&self, node: NodeId) -> usize {
         self.group_of[node.index()].into()
     }
 
@@ -109,16 +109,16 @@ impl Raft {
     }
 
     /// Counts an observation for a property of leaders, if the node that declared the fact leads.
-    fn judged_if_leading(&self, context: &mut Context, promise: Property) {
+    fn judged_if_leading(&self, context: &mut Context, property: Property) {
         if self.leads(context.node).is_some() {
-            context.evidence.judged(promise);
+            context.evidence.judged(property);
         }
     }
 
     /// Records whether all running nodes of a node's group have applied the same operations. They must have applied at
     /// least one.
     pub fn look_for_convergence(&self, at: Moment, node: NodeId, cluster: &Cluster, history: &mut History) {
-        let group = self.group_place(node);
+        let group = self.group_index(node);
         if !history.applies[group] {
             return;
         }
@@ -141,7 +141,7 @@ impl Raft {
         let Context { at, node, cluster, .. } = *context;
         self.judge_order(context, index);
         self.judge_state_machine_safety(context, index, entry, operation);
-        let group = self.group_place(node);
+        let group = self.group_index(node);
         let executed = &mut self.model(node).executed;
         if index > executed.last() {
             executed.push(index, operation);

@@ -102,7 +102,7 @@ impl Clauses {
             let first = clause[0];
             if is_true(first) {
                 next += 1;
-            } else if let Some(open) = (2..clause.len()).find(|place| !is_true(!clause[*place])) {
+            } else if let Some(open) = (2..clause.len()).find(|position| !is_true(!clause[*position])) {
                 clause.swap(1, open);
                 self.watchers[clause[1].0 as usize].push(index);
                 self.watchers[refuted.0 as usize].swap_remove(next);

@@ -24,14 +24,14 @@ pub fn impossible(keyed: &Keyed) -> PatternResult {
 
 /// Looks for a call that found a value which nobody had begun to write when it ended.
 fn unwritten(keyed: &Keyed) -> PatternResult {
-    let written = Written::of(keyed);
+    let written = Written::from_entries(keyed);
     let mut first = First::default();
-    for (place, entry) in keyed.entries.iter().enumerate().filter(|(_, entry)| entry.is_certain()) {
+    for (index, entry) in keyed.entries.iter().enumerate().filter(|(_, entry)| entry.is_certain()) {
         if found(keyed.model, entry).is_some_and(|value| !written.can_be(&value, end(entry))) {
-            first.add(&keyed.entries, vec![place]);
+            first.add(&keyed.entries, vec![index]);
         }
     }
-    first.told(PatternResult::Nothing)
+    first.into_result(PatternResult::Nothing)
 }
 
 /// The values that calls of a key wrote, each with the position at which the first of these calls began.
@@ -48,7 +48,7 @@ struct Written {
 }
 
 impl Written {
-    fn of(keyed: &Keyed) -> Self {
+    fn from_entries(keyed: &Keyed) -> Self {
         let has_parts = keyed.entries.iter().any(|entry| matches!(entry.op, Op::Append(..) | Op::Take(_)));
         let mut written = Written { has_parts, is_set: keyed.model == Model::Set, ..Written::default() };
         // The entries are sorted by their beginnings, so the first position of a value is the smallest.
@@ -110,15 +110,15 @@ fn overwritten(keyed: &Keyed) -> PatternResult {
     let stores = |entry: &Entry| if entry.is_reading() { None } else { stored(keyed.model, &entry.op) };
     let values: Vec<Option<Datum>> = entries.iter().map(stores).collect();
     let mut writes: BTreeMap<&Datum, Vec<Writes>> = BTreeMap::new();
-    for (place, value) in values.iter().enumerate() {
+    for (index, value) in values.iter().enumerate() {
         let Some(value) = value else { continue };
         let known = writes.entry(value).or_default();
-        let before = known.last().map_or(place, |before| before.latest);
-        let latest = if end(&entries[place]) > end(&entries[before]) { place } else { before };
-        known.push(Writes { begin: entries[place].invoked, latest });
+        let before = known.last().map_or(index, |before| before.latest);
+        let latest = if end(&entries[index]) > end(&entries[before]) { index } else { before };
+        known.push(Writes { begin: entries[index].invoked, latest });
     }
     let newest = newest(entries, &values);
-    for (place, entry) in entries.iter().enumerate().filter(|(_, entry)| entry.is_certain()) {
+    for (index, entry) in entries.iter().enumerate().filter(|(_, entry)| entry.is_certain()) {
         let Some(value) = found(keyed.model, entry) else { continue };
         let known = writes.get(&value).map_or(&[][..], Vec::as_slice);
         let begun = known.partition_point(|write| write.begin < end(entry));
@@ -130,30 +130,30 @@ fn overwritten(keyed: &Keyed) -> PatternResult {
         // Without a source, the value is the initial one.
         let is_over = source.map_or(value == Datum::Absent, |source| end(&entries[source]) < entries[other].invoked);
         if is_over {
-            first.add(entries, source.into_iter().chain([other, place]).collect());
+            first.add(entries, source.into_iter().chain([other, index]).collect());
         }
     }
-    first.told(PatternResult::Nothing)
+    first.into_result(PatternResult::Nothing)
 }
 
 /// Returns for the end of each certain write the two writes of different values that began last among those that had ended by then.
 fn newest(entries: &[Entry], values: &[Option<Datum>]) -> Vec<(u32, [Option<usize>; 2])> {
-    let is_certain = |place: &usize| values[*place].is_some() && entries[*place].ended.is_some();
+    let is_certain = |index: &usize| values[*index].is_some() && entries[*index].ended.is_some();
     let mut certain: Vec<usize> = (0..entries.len()).filter(is_certain).collect();
-    certain.sort_by_key(|place| entries[*place].ended);
+    certain.sort_by_key(|index| entries[*index].ended);
     let mut newest: [Option<usize>; 2] = [None, None];
     let mut all = Vec::with_capacity(certain.len());
-    for place in certain {
+    for index in certain {
         let begins_later =
-            |other: Option<usize>| other.is_none_or(|other| entries[place].invoked > entries[other].invoked);
-        let is_same = |other: Option<usize>| other.is_some_and(|other| values[place] == values[other]);
+            |other: Option<usize>| other.is_none_or(|other| entries[index].invoked > entries[other].invoked);
+        let is_same = |other: Option<usize>| other.is_some_and(|other| values[index] == values[other]);
         newest = match newest {
-            [one, two] if is_same(one) => [if begins_later(one) { Some(place) } else { one }, two],
-            [one, _] if begins_later(one) => [Some(place), one],
-            [one, two] if begins_later(two) => [one, Some(place)],
+            [one, two] if is_same(one) => [if begins_later(one) { Some(index) } else { one }, two],
+            [one, _] if begins_later(one) => [Some(index), one],
+            [one, two] if begins_later(two) => [one, Some(index)],
             unchanged => unchanged,
         };
-        all.push((end(&entries[place]), newest));
+        all.push((end(&entries[index]), newest));
     }
     all
 }

@@ -55,9 +55,9 @@ pub fn known(keyed: &Keyed) -> PatternResult {
 /// Returns the entry that added each value; `None` if a value was added twice.
 fn added_once(entries: &[Entry]) -> Option<BTreeMap<&Datum, usize>> {
     let mut added = BTreeMap::new();
-    for (place, entry) in entries.iter().enumerate() {
+    for (index, entry) in entries.iter().enumerate() {
         if let Op::Append(_, value) = &entry.op
-            && (*value == Datum::Absent || added.insert(value, place).is_some())
+            && (*value == Datum::Absent || added.insert(value, index).is_some())
         {
             return None;
         }
@@ -75,16 +75,16 @@ fn end(entry: &Entry) -> u32 {
 struct First(Option<(u32, Vec<usize>)>);
 
 impl First {
-    fn add(&mut self, entries: &[Entry], mut places: Vec<usize>) {
-        places.sort_unstable();
-        places.dedup();
-        let stuck = places.iter().filter_map(|place| entries[*place].ended).max().unwrap_or_default();
-        if self.0.as_ref().is_none_or(|(first, fewest)| (stuck, places.len()) < (*first, fewest.len())) {
-            self.0 = Some((stuck, places));
+    fn add(&mut self, entries: &[Entry], mut indexes: Vec<usize>) {
+        indexes.sort_unstable();
+        indexes.dedup();
+        let stuck = indexes.iter().filter_map(|index| entries[*index].ended).max().unwrap_or_default();
+        if self.0.as_ref().is_none_or(|(first, fewest)| (stuck, indexes.len()) < (*first, fewest.len())) {
+            self.0 = Some((stuck, indexes));
         }
     }
 
-    fn told(self, otherwise: PatternResult) -> PatternResult {
+    fn into_result(self, otherwise: PatternResult) -> PatternResult {
         self.0.map_or(otherwise, |(stuck, entries)| PatternResult::Conflict { entries, stuck })
     }
 }
@@ -92,34 +92,34 @@ impl First {
 /// Looks for two acquisitions without a release between them, and for a release without an acquisition of its own.
 fn known_of_lock(entries: &[Entry], model: Model) -> PatternResult {
     // Any client can release a mutex, so all count as one.
-    let owner = |place: usize| if model == Model::Mutex { "" } else { &*entries[place].client };
-    let acquires = |place: usize| matches!(entries[place].op, Op::Acquire(_));
+    let owner = |index: usize| if model == Model::Mutex { "" } else { &*entries[index].client };
+    let acquires = |index: usize| matches!(entries[index].op, Op::Acquire(_));
     // For the acquisitions and for the releases of each owner: each one's beginning, and the latest end so far.
     let mut spans: BTreeMap<(&str, bool), Vec<(u32, u32)>> = BTreeMap::new();
-    for (place, entry) in entries.iter().enumerate() {
-        let spans = spans.entry((owner(place), acquires(place))).or_default();
+    for (index, entry) in entries.iter().enumerate() {
+        let spans = spans.entry((owner(index), acquires(index))).or_default();
         spans.push((entry.invoked, spans.last().map_or(0, |(_, end)| *end).max(end(entry))));
     }
     // Returns the beginning of the first opposite call of the same owner that had not ended before a position.
-    let opposite = |place: usize, since: u32| {
-        let spans = spans.get(&(owner(place), !acquires(place))).map_or(&[][..], Vec::as_slice);
+    let opposite = |index: usize, since: u32| {
+        let spans = spans.get(&(owner(index), !acquires(index))).map_or(&[][..], Vec::as_slice);
         spans.get(spans.partition_point(|(_, end)| *end < since)).map_or(u32::MAX, |(begin, _)| *begin)
     };
-    let mut certain: Vec<usize> = (0..entries.len()).filter(|place| entries[*place].ended.is_some()).collect();
-    certain.sort_by_key(|place| entries[*place].ended);
+    let mut certain: Vec<usize> = (0..entries.len()).filter(|index| entries[*index].ended.is_some()).collect();
+    certain.sort_by_key(|index| entries[*index].ended);
     // The last acquisition, and the last release of each owner, each with the position until which nothing can undo it.
     let mut last: BTreeMap<Option<&str>, (usize, u32)> = BTreeMap::new();
     let mut first = First::default();
-    for place in certain {
-        let (ended, until) = (end(&entries[place]), opposite(place, entries[place].invoked));
-        if !acquires(place) && opposite(place, 0) > ended {
-            first.add(entries, vec![place]);
+    for index in certain {
+        let (ended, until) = (end(&entries[index]), opposite(index, entries[index].invoked));
+        if !acquires(index) && opposite(index, 0) > ended {
+            first.add(entries, vec![index]);
         } else if until > ended
-            && let Some((other, until)) = last.insert((!acquires(place)).then(|| owner(place)), (place, until))
+            && let Some((other, until)) = last.insert((!acquires(index)).then(|| owner(index)), (index, until))
             && until > ended
         {
-            first.add(entries, vec![other, place]);
+            first.add(entries, vec![other, index]);
         }
     }
-    first.told(PatternResult::Nothing)
+    first.into_result(PatternResult::Nothing)
 }

@@ -28,7 +28,7 @@ pub fn known(entries: &[Entry], added: &BTreeMap<&Datum, usize>, model: Model) -
     let mut first = First::default();
     let mut taken: BTreeMap<usize, usize> = BTreeMap::new();
     for (take, entry) in entries.iter().enumerate() {
-        let (Op::Take(_), KnownResult::Value(value)) = (&entry.op, &entry.told) else { continue };
+        let (Op::Take(_), KnownResult::Value(value)) = (&entry.op, &entry.result) else { continue };
         match added.get(value) {
             _ if *value == Datum::Absent => {}
             None => first.add(entries, vec![take]),
@@ -40,8 +40,8 @@ pub fn known(entries: &[Entry], added: &BTreeMap<&Datum, usize>, model: Model) -
             }
         }
     }
-    let is_lost = |entry: &Entry| entry.told == KnownResult::Nothing && matches!(entry.op, Op::Take(_));
-    let lost: Vec<usize> = (0..entries.len()).filter(|place| is_lost(&entries[*place])).collect();
+    let is_lost = |entry: &Entry| entry.result == KnownResult::Nothing && matches!(entry.op, Op::Take(_));
+    let lost: Vec<usize> = (0..entries.len()).filter(|index| is_lost(&entries[*index])).collect();
     let first_lost = lost.first().map_or(u32::MAX, |take| entries[*take].invoked);
     let stay = |add: &usize| {
         let taken = taken.get(add).copied();
@@ -60,21 +60,21 @@ pub fn known(entries: &[Entry], added: &BTreeMap<&Datum, usize>, model: Model) -
         lost.is_empty() && !(0..entries.len()).any(|take| is_in_series(entries, take))
     };
     find_false_emptiness(entries, stays, &lost, &mut first);
-    first.told(if is_decided { PatternResult::Order } else { PatternResult::Nothing })
+    first.into_result(if is_decided { PatternResult::Order } else { PatternResult::Nothing })
 }
 
 /// Returns whether an entry is part of a series of takes by a client that empties the queue.
-fn is_in_series(entries: &[Entry], place: usize) -> bool {
-    let pairs = &entries[place.saturating_sub(1)..entries.len().min(place + 2)];
+fn is_in_series(entries: &[Entry], index: usize) -> bool {
+    let pairs = &entries[index.saturating_sub(1)..entries.len().min(index + 2)];
     pairs.windows(2).any(|pair| pair[1].follows(&pair[0]))
 }
 
 /// Returns for each stay the one that ends last among it and all before it.
 fn longest(stays: &[Stay]) -> Vec<usize> {
     let mut longest = Vec::with_capacity(stays.len());
-    for (place, stay) in stays.iter().enumerate() {
-        let before = longest.last().copied().unwrap_or(place);
-        longest.push(if stay.until > stays[before].until { place } else { before });
+    for (index, stay) in stays.iter().enumerate() {
+        let before = longest.last().copied().unwrap_or(index);
+        longest.push(if stay.until > stays[before].until { index } else { before });
     }
     longest
 }
@@ -105,7 +105,7 @@ fn find_overtaking_in_series(entries: &[Entry], added: &BTreeMap<&Datum, usize>,
         if take == 0 || !entry.follows(&entries[take - 1]) {
             newest = None;
         }
-        let (Op::Take(_), KnownResult::Value(value)) = (&entry.op, &entry.told) else { continue };
+        let (Op::Take(_), KnownResult::Value(value)) = (&entry.op, &entry.result) else { continue };
         let Some(add) = added.get(value).copied() else { continue };
         if let Some((other, by)) = newest.filter(|(other, _)| end(&entries[add]) < entries[*other].invoked) {
             first.add(entries, vec![add, other, by, take]);
@@ -122,7 +122,7 @@ fn find_false_emptiness(entries: &[Entry], stays: Vec<Stay>, lost: &[usize], fir
     let (taken, left): (Vec<Stay>, Vec<Stay>) = stays.into_iter().partition(|stay| stay.taken.is_some());
     let longest = longest(&taken);
     for (take, entry) in entries.iter().enumerate() {
-        if !matches!((&entry.op, &entry.told), (Op::Take(_), KnownResult::Value(Datum::Absent))) {
+        if !matches!((&entry.op, &entry.result), (Op::Take(_), KnownResult::Value(Datum::Absent))) {
             continue;
         }
         let (mut reached, mut shown) = (entry.invoked, vec![take]);

@@ -27,21 +27,21 @@ struct Member {
 
 /// Looks for the patterns in a set's history; `added` has the entry that added each value.
 pub fn known(entries: &[Entry], added: &BTreeMap<&Datum, usize>) -> PatternResult {
-    let place_of: BTreeMap<&Datum, usize> = added.keys().enumerate().map(|(place, value)| (*value, place)).collect();
+    let index_of: BTreeMap<&Datum, usize> = added.keys().enumerate().map(|(index, value)| (*value, index)).collect();
     let member = |add: &usize| Member { added: *add, witness: *add, since: end(&entries[*add]) };
     let mut members: Vec<Member> = added.values().map(member).collect();
-    let mut reads: Vec<usize> = (0..entries.len()).filter(|place| entries[*place].op.is_read()).collect();
+    let mut reads: Vec<usize> = (0..entries.len()).filter(|index| entries[*index].op.is_read()).collect();
     reads.sort_by_key(|read| entries[*read].ended);
     // The reads judged so far, by the number of values that they show. Of any two of them, one shows all values of the other.
     let mut judged: BTreeMap<usize, (usize, Vec<bool>)> = BTreeMap::new();
     for read in reads {
-        let KnownResult::Value(value) = &entries[read].told else { continue };
+        let KnownResult::Value(value) = &entries[read].result else { continue };
         let values: &[Datum] = if let Datum::List(items) = value { items } else { &[] };
         let mut shows = vec![false; members.len()];
         for value in values {
-            match place_of.get(value) {
-                Some(place) if !shows[*place] && entries[members[*place].added].invoked < end(&entries[read]) => {
-                    shows[*place] = true;
+            match index_of.get(value) {
+                Some(index) if !shows[*index] && entries[members[*index].added].invoked < end(&entries[read]) => {
+                    shows[*index] = true;
                 }
                 _ => return conflict(entries, vec![read]),
             }
@@ -83,8 +83,8 @@ fn missing(entries: &[Entry], members: &[Member], shows: &[bool], read: usize) -
     Some(found)
 }
 
-fn conflict(entries: &[Entry], places: Vec<usize>) -> PatternResult {
+fn conflict(entries: &[Entry], indexes: Vec<usize>) -> PatternResult {
     let mut first = First::default();
-    first.add(entries, places);
-    first.told(PatternResult::Nothing)
+    first.add(entries, indexes);
+    first.into_result(PatternResult::Nothing)
 }
