@@ -137,10 +137,10 @@ pub fn mix(number: u64) -> u64 {
 }
 
 /// How far a state machine has executed its log.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Progress {
     /// The index of the last executed entry; 0 before the first.
-    pub last: u64,
+    last: u64,
     /// The highest index ever executed, even if the log was truncated afterwards.
     highest: u64,
 }
@@ -153,10 +153,6 @@ impl Progress {
     /// Returns whether an entry at this index is the next in order.
     pub fn is_next(self, index: u64) -> bool {
         index == self.last + 1 || index == self.highest + 1
-    }
-
-    pub fn advance(&mut self, index: u64) {
-        *self = Progress { last: index, highest: self.highest.max(index) };
     }
 }
 
@@ -191,7 +187,7 @@ impl Executed {
     }
 
     pub fn push(&mut self, index: u64, operation: Option<OperationId>) {
-        self.progress.advance(index);
+        self.progress = Progress { last: index, highest: self.progress.highest.max(index) };
         self.operations.push(operation.map_or(NO_OPERATION, |id| id.0));
         if let Some(id) = operation {
             self.sum = (self.sum.0 + 1, self.sum.1.wrapping_add(mix(u64::from(id.0) + 1)));

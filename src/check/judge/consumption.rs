@@ -6,49 +6,42 @@ use crate::violation::{Context, Violation};
 use pessimist_node::{Cluster, EventId, Key, Op, OperationId, SortedMap};
 use serde::Serialize;
 
-/// How far each log was consumed, and the effects that operations have had.
+/// The state machine of *EffectOnce*: the first effect of each operation.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-pub struct Consumption<W> {
-    /// The offset of the last consumed record of each log.
-    last: SortedMap<Key, (u64, W)>,
-    /// The first effect of each operation.
-    effects: SortedMap<OperationId, W>,
-}
+pub struct FirstEffects<W>(SortedMap<OperationId, W>);
 
-impl<W> Default for Consumption<W> {
+impl<W> Default for FirstEffects<W> {
     fn default() -> Self {
-        Consumption { last: SortedMap::new(), effects: SortedMap::new() }
+        FirstEffects(SortedMap::new())
     }
 }
 
-impl<W: Copy> Consumption<W> {
-    /// Records that a record is consumed; returns the previous one of its log.
-    pub fn record_offset(&mut self, log: &Key, offset: u64, witness: W) -> Option<(u64, W)> {
-        self.last.insert(log.clone(), (offset, witness))
-    }
-
+impl<W: Copy> FirstEffects<W> {
     /// Records an effect. Returns the first one if the operation has its effect again.
-    pub fn record_effect(&mut self, operation: OperationId, witness: W) -> Option<W> {
-        let first = self.effects.get(&operation).copied();
-        self.effects.entry(operation).or_insert(witness);
+    pub fn record(&mut self, operation: OperationId, witness: W) -> Option<W> {
+        let first = self.0.get(&operation).copied();
+        self.0.entry(operation).or_insert(witness);
         first
     }
 
-    pub fn has_effect(&self, operation: OperationId) -> bool {
-        self.effects.contains_key(&operation)
-    }
-
-    /// Returns whether the consumers of a log have gone on to a later record than this one.
-    pub fn has_passed(&self, log: &Key, offset: u64) -> bool {
-        self.last.get(log).is_some_and(|(last, _)| *last > offset)
+    pub fn contains(&self, operation: OperationId) -> bool {
+        self.0.contains_key(&operation)
     }
 }
 
-impl Consumption<EventId> {
+/// How far each log was consumed, and the effects that operations have had.
+#[derive(Clone, Debug, Default)]
+pub struct Consumption {
+    /// The last consumed record of each log, with the event.
+    last: SortedMap<Key, (u64, EventId)>,
+    pub effects: FirstEffects<EventId>,
+}
+
+impl Consumption {
     /// Checks *OffsetsInOrder*: all consumers of a log together take each record once and in order.
     pub fn consumed(&mut self, context: &mut Context, log: &Key, offset: u64) {
         let Context { at, node, cluster, .. } = *context;
-        let before = self.record_offset(log, offset, at.event);
+        let before = self.last.insert(log.clone(), (offset, at.event));
         if offset == before.map_or(0, |(last, _)| last + 1) {
             return;
         }
@@ -71,7 +64,7 @@ impl Consumption<EventId> {
     /// Checks the first half of *EffectOnce*: no operation has its effect twice.
     pub fn effect(&mut self, context: &mut Context, operation: OperationId) {
         let Context { at, node, cluster, .. } = *context;
-        let Some(first) = self.record_effect(operation, at.event) else { return };
+        let Some(first) = self.effects.record(operation, at.event) else { return };
         let history = &*context.history;
         context.violations.report(Property::EffectOnce, || {
             let headline = format!("{} has its effect twice", history.tell_operation(cluster, Some(operation)));
@@ -83,13 +76,13 @@ impl Consumption<EventId> {
 
     /// Checks the second half of *EffectOnce*, as if the run ended now: every acknowledged write has had its effect.
     pub fn missing_effect(&self, history: &History, cluster: &Cluster) -> Option<Violation> {
-        if self.effects.is_empty() && self.last.is_empty() {
+        if self.effects.0.is_empty() && self.last.is_empty() {
             return None;
         }
         // If there is a log, the records in it ask for effects. Other requests, for example to rebuild a view, have none.
         let asks = |op: &Op| !op.is_read() && (self.last.is_empty() || !matches!(op, Op::Do(..)));
         let mut acknowledged = history.operations().filter(|it| asks(&it.op) && matches!(it.ending, Ending::Ok(_)));
-        let missing = acknowledged.find(|operation| !self.has_effect(operation.id))?;
+        let missing = acknowledged.find(|operation| !self.effects.contains(operation.id))?;
         let ended = missing.ended.unwrap_or(missing.invoked);
         let what = history.tell_operation(cluster, Some(missing.id));
         let headline = format!("{what} was acknowledged and never has its effect");

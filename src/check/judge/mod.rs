@@ -64,7 +64,7 @@ pub struct Judge {
     pub(super) writes: Writes,
     consistency: Consistency,
     pub(super) doubts: Doubts,
-    pub(super) consumption: Consumption<EventId>,
+    pub(super) consumption: Consumption,
     intent: Intent,
     pub(super) strong_convergence: StrongConvergence,
     pub(super) authority: Authority,

@@ -98,7 +98,7 @@ impl Judge {
             in_log
                 || may_be_undeclared
                 || survivor.applied.contains(&operation.id)
-                || self.consumption.has_effect(operation.id)
+                || self.consumption.effects.contains(operation.id)
         })
     }
 

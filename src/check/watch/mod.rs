@@ -143,11 +143,13 @@ pub struct Watch {
 }
 
 /// The monitor of one property, with the part of the past that matters to it. Groups of nodes are judged separately.
+///
+/// The order of variants and fields goes into the fingerprint of a state, which decides between equally short paths to a violation.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 enum Monitor {
     /// The first leader of each term.
     ElectionSafety(Groups, SortedMap<GroupTerm, (NodeId, ())>),
-    SinglePrimary(Groups, Leading<()>),
+    SinglePrimary(Groups, Leading<u16, ()>),
     StateMachineSafety(Groups, Machines),
     Agreement(Agreement<()>),
     MutualExclusion(Holders<()>),
@@ -289,7 +291,7 @@ impl Monitor {
     /// Forgets the memory of a node that crashes or boots.
     fn forget(&mut self, node: NodeId) {
         match self {
-            Monitor::SinglePrimary(_, leading) => drop(leading.forget(node)),
+            Monitor::SinglePrimary(groups, leading) => drop(leading.forget(groups[node.index()], node)),
             Monitor::StateMachineSafety(_, machines) => machines.forget(node),
             Monitor::Logs(.., logs) => logs.forget(node),
             Monitor::MutualExclusion(holders) => holders.forget(node),

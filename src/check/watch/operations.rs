@@ -3,7 +3,7 @@
 use crate::client_history::{KnownResult, Model, Point};
 use crate::empty_reads::{is_empty_list, normalize_transactions};
 use crate::history::Ending;
-use crate::judge::consumption::Consumption;
+use crate::judge::consumption::FirstEffects;
 use crate::transactions::{Isolation, Judge, Transaction, Verdict, asked};
 use pessimist_node::{Datum, Fact, Key, NodeId, Observation, Op, OperationId, Outcome, SortedMap, SortedSet};
 use serde::Serialize;
@@ -180,11 +180,13 @@ impl Transactions {
 /// record counts as lost if its consumer has crashed and the group has gone on to a later record of the same log.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Effects {
-    consumption: Consumption<()>,
+    done: FirstEffects<()>,
     /// The operations that have succeeded, but have had no effect.
     acknowledged: SortedSet<OperationId>,
     /// The records that consumers have taken, but that have had no effect.
     taken: SortedMap<OperationId, Taken>,
+    /// The offset of the last record that was taken from each log.
+    last: SortedMap<Key, u64>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -202,17 +204,17 @@ impl Effects {
             Observation::Fact(Fact::Effect { operation }) => {
                 self.acknowledged.remove(operation);
                 self.taken.remove(operation);
-                return self.consumption.record_effect(*operation, ()).is_some();
+                return self.done.record(*operation, ()).is_some();
             }
             Observation::Fact(Fact::Consumed { log, offset, operation }) => {
-                self.consumption.record_offset(log, *offset, ());
-                if let Some(operation) = operation.filter(|operation| !self.consumption.has_effect(*operation)) {
+                self.last.insert(log.clone(), *offset);
+                if let Some(operation) = operation.filter(|operation| !self.done.contains(*operation)) {
                     let taken = Taken { log: log.clone(), offset: *offset, consumer: Some(node) };
                     self.taken.insert(operation, taken);
                 }
             }
             Observation::Fact(Fact::Returned { operation, outcome: Outcome::Ok(_) })
-                if !self.consumption.has_effect(*operation) =>
+                if !self.done.contains(*operation) =>
             {
                 self.acknowledged.insert(*operation);
             }
@@ -222,8 +224,7 @@ impl Effects {
             }
             _ => return false,
         }
-        let is_lost =
-            |taken: &Taken| taken.consumer.is_none() && self.consumption.has_passed(&taken.log, taken.offset);
+        let is_lost = |taken: &Taken| taken.consumer.is_none() && self.last[&taken.log] > taken.offset;
         self.taken.iter().any(|(operation, taken)| is_lost(taken) && self.acknowledged.contains(operation))
     }
 }

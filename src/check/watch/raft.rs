@@ -12,7 +12,8 @@ use serde::Serialize;
 pub struct Machines {
     /// The first entry that a node applied, for each group and index.
     applied: SortedMap<(u16, u64), (u64, ())>,
-    progress: SortedMap<NodeId, Progress>,
+    /// The last index that each node has applied. Unlike the judge, a search does not undo entries when a log is truncated.
+    last: SortedMap<NodeId, u64>,
 }
 
 impl Machines {
@@ -20,13 +21,13 @@ impl Machines {
     pub fn breaks(&mut self, group: u16, node: NodeId, fact: &Fact) -> bool {
         match *fact {
             Fact::Applied { index, entry, .. } => {
-                let progress = self.progress.entry(node).or_default();
-                let is_next = progress.is_next(index);
-                progress.advance(index.max(progress.last));
+                let last = self.last.entry(node).or_default();
+                let is_next = Progress::after(*last).is_next(index);
+                *last = index.max(*last);
                 self.applied.conflict((group, index), entry, ()).is_some() || !is_next
             }
             Fact::Installed { index, .. } => {
-                self.progress.insert(node, Progress::after(index));
+                self.last.insert(node, index);
                 false
             }
             _ => false,
@@ -34,7 +35,7 @@ impl Machines {
     }
 
     pub fn forget(&mut self, node: NodeId) {
-        self.progress.remove(&node);
+        self.last.remove(&node);
     }
 }
 
@@ -43,7 +44,7 @@ impl Machines {
 pub struct Logs {
     logs: SortedMap<NodeId, Chain>,
     /// The current leaders, each with its term.
-    leading: Leading<u64>,
+    leading: Leading<(), u64>,
     /// For each group, index and term, the digest of the first log with such an entry.
     firsts: SortedMap<(u16, u64, u64), (u64, ())>,
     completeness: Completeness<()>,
@@ -52,7 +53,7 @@ pub struct Logs {
 impl Logs {
     /// Records a fact; returns whether it violates the property.
     pub fn breaks(&mut self, property: Property, group: u16, node: NodeId, fact: &Fact) -> bool {
-        self.leading.observe(group, node, fact, |term| term);
+        self.leading.observe((), node, fact, |term| term);
         match *fact {
             Fact::Appended { index, term, entry, .. } => {
                 let overwrites = self.overwrites(property, node, index);
@@ -73,7 +74,7 @@ impl Logs {
                 self.completeness.elected((group, term), &log).is_some()
             }
             Fact::Committed { index, .. } if property == Property::LeaderCompleteness => {
-                let Some((term, log)) = self.leading.get(node).zip(self.logs.get(&node)) else { return false };
+                let Some((term, log)) = self.leading.get((), node).zip(self.logs.get(&node)) else { return false };
                 let commit = Commit::new(log, index, ());
                 commit.is_some_and(|commit| !self.completeness.committed((group, *term), commit).is_empty())
             }
@@ -83,7 +84,7 @@ impl Logs {
 
     pub fn forget(&mut self, node: NodeId) {
         self.logs.remove(&node);
-        self.leading.forget(node);
+        self.leading.forget((), node);
     }
 
     fn log(&mut self, node: NodeId) -> &mut Chain {
@@ -93,7 +94,7 @@ impl Logs {
     /// Returns whether a change at this index violates *Leader Append-Only*, if this is the checked property.
     fn overwrites(&self, property: Property, node: NodeId, index: u64) -> bool {
         let last = self.logs.get(&node).map_or(0, Chain::last);
-        property == Property::LeaderAppendOnly && self.leading.overwriting(node, last, index).is_some()
+        property == Property::LeaderAppendOnly && self.leading.overwriting((), node, last, index).is_some()
     }
 
     /// Appends an entry; returns whether that violates *Log Matching*, if this is the checked property.

@@ -11,44 +11,45 @@ use serde::Serialize;
 /// Maximum number of leaders that a verdict names; of more it prints some, and the total.
 const NAMED_LEADERS: usize = 4;
 
-/// The current leaders, each with the index of its group. A paused process counts as running, so it still leads.
+/// The current leaders by group, of type `G`: its index, or `()` if groups do not matter. A paused process counts as running, so it
+/// still leads.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-pub struct Leading<W>(SortedMap<NodeId, (u16, W)>);
+pub struct Leading<G, W>(SortedMap<(G, NodeId), W>);
 
-impl<W> Default for Leading<W> {
+impl<G, W> Default for Leading<G, W> {
     fn default() -> Self {
         Leading(SortedMap::new())
     }
 }
 
-impl<W> Leading<W> {
+impl<G: Copy + Ord, W> Leading<G, W> {
     /// Records a fact; returns whether it ends a leadership of the node. `witness` gets the term of a new leader.
-    pub fn observe(&mut self, group: u16, node: NodeId, fact: &Fact, witness: impl FnOnce(u64) -> W) -> bool {
+    pub fn observe(&mut self, group: G, node: NodeId, fact: &Fact, witness: impl FnOnce(u64) -> W) -> bool {
         match *fact {
-            Fact::BecameLeader { term } => self.0.insert(node, (group, witness(term))).is_some(),
-            Fact::BecameCandidate { .. } | Fact::BecameFollower { .. } => self.forget(node),
+            Fact::BecameLeader { term } => self.0.insert((group, node), witness(term)).is_some(),
+            Fact::BecameCandidate { .. } | Fact::BecameFollower { .. } => self.forget(group, node),
             _ => false,
         }
     }
 
     /// Ends the leadership of a node; returns whether it led.
-    pub fn forget(&mut self, node: NodeId) -> bool {
-        self.0.remove(&node).is_some()
+    pub fn forget(&mut self, group: G, node: NodeId) -> bool {
+        self.0.remove(&(group, node)).is_some()
     }
 
-    pub fn get(&self, node: NodeId) -> Option<&W> {
-        self.0.get(&node).map(|(_, witness)| witness)
+    pub fn get(&self, group: G, node: NodeId) -> Option<&W> {
+        self.0.get(&(group, node))
     }
 
     /// The rule of *Single Primary*: returns the number of leaders in a group, if it has several.
-    pub fn several(&self, group: u16) -> Option<u64> {
-        let count = self.0.values().filter(|(other, _)| *other == group).count() as u64;
+    pub fn several(&self, group: G) -> Option<u64> {
+        let count = self.0.keys().filter(|(other, _)| *other == group).count() as u64;
         (count > 1).then_some(count)
     }
 
     /// The rule of *Leader Append-Only*: returns the node's leadership, if it leads and changes its log at an index that has an entry.
-    pub fn overwriting(&self, node: NodeId, log_end: u64, index: u64) -> Option<&W> {
-        if index <= log_end { self.get(node) } else { None }
+    pub fn overwriting(&self, group: G, node: NodeId, log_end: u64, index: u64) -> Option<&W> {
+        if index <= log_end { self.get(group, node) } else { None }
     }
 }
 
@@ -83,7 +84,7 @@ impl Raft {
 
     /// Ends the leadership of a node that crashes or boots, if it led.
     pub fn stop_leading(&mut self, at: Moment, node: NodeId, history: &mut History) {
-        if self.leading.forget(node) {
+        if self.leading.forget(self.group_of[node.index()], node) {
             history.ceased_to_lead(at, node);
         }
     }

@@ -199,7 +199,9 @@ impl Raft {
     fn judge_append_only(&self, context: &mut Context, index: u64, does: &str) {
         let Context { at, node, cluster, .. } = *context;
         let last = self.models[node.index()].log.last();
-        let Some((term, since)) = self.leading.overwriting(node, last, index) else { return };
+        let Some((term, since)) = self.leading.overwriting(self.group_of[node.index()], node, last, index) else {
+            return;
+        };
         context.violations.report(Property::LeaderAppendOnly, || {
             let name = cluster.name(node);
             let headline = format!("{name}, leading term {term}, {does} index {index}");

@@ -26,7 +26,7 @@ pub struct Raft {
     /// The first leader of each term, with the event of its election.
     leaders: SortedMap<GroupTerm, (NodeId, EventId)>,
     /// The current leaders, each with its term and the moment of its election.
-    leading: Leading<(u64, Moment)>,
+    leading: Leading<u16, (u64, Moment)>,
     completeness: Completeness<Committer>,
     group_of: Arc<[u16]>,
     contradictions: Vec<String>,
@@ -81,7 +81,7 @@ impl Raft {
 
     /// Returns the term that a node leads, and the moment of its election.
     pub fn leads(&self, node: NodeId) -> Option<(u64, Moment)> {
-        self.leading.get(node).copied()
+        self.leading.get(self.group_of[node.index()], node).copied()
     }
 
     /// Returns the latest term that any node of a group has led.
