@@ -7,7 +7,6 @@ use pessimist_node::{
 };
 use std::sync::Arc;
 
-/// An event and its time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Moment {
     pub event: EventId,
@@ -24,9 +23,7 @@ impl Moment {
 pub enum Ending {
     /// It has not ended: its client still waits, or has crashed.
     Pending,
-    /// It took effect and returned this value.
     Ok(Datum),
-    /// It certainly took no effect.
     Failed,
     /// Its client gave up waiting.
     Unknown,
@@ -50,17 +47,14 @@ impl Ending {
     }
 }
 
-/// One operation of a client.
 #[derive(Clone, Debug)]
 pub struct OperationHistory {
     pub id: OperationId,
-    /// Its label in the scenario.
     pub label: Option<Arc<str>>,
     pub op: Op,
     pub client: NodeId,
     /// The moment at which the client started it.
     pub invoked: Moment,
-    /// The moment at which it ended for the client.
     pub ended: Option<Moment>,
     pub ending: Ending,
     /// The moment at which some node applied it first.
@@ -76,7 +70,6 @@ pub struct OperationHistory {
 pub struct Leadership {
     pub node: NodeId,
     pub term: u64,
-    /// The moment at which it became leader.
     pub from: Moment,
     /// The moment at which it became a follower or candidate, or crashed; `None` if it still leads at the end.
     pub until: Option<Moment>,
@@ -86,7 +79,6 @@ pub struct Leadership {
 #[derive(Clone, Debug)]
 pub struct FaultHistory {
     pub fault: Fault,
-    /// Its label in the scenario.
     pub label: Option<Arc<str>>,
     pub from: Moment,
     /// The moment at which it ended, if it lasted and has ended.
@@ -119,7 +111,6 @@ pub struct History {
     pub(super) now: Moment,
 }
 
-/// Counters that are updated with every event.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Counts {
     pub events: u64,
@@ -184,7 +175,6 @@ impl History {
         }
     }
 
-    /// Iterates over the operations with a label, in order.
     pub fn labelled(&self, label: &str) -> impl DoubleEndedIterator<Item = &OperationHistory> + Clone {
         self.labels.get(label).into_iter().flatten().filter_map(|id| self.operation(*id))
     }
@@ -207,7 +197,6 @@ impl History {
         self.now
     }
 
-    /// Returns whether a node was running just before an event.
     pub fn ran_before(&self, node: NodeId, event: EventId) -> bool {
         let changes = &self.uptimes[node.index()];
         let before = changes.partition_point(|(moment, _)| moment.event < event);
@@ -329,14 +318,12 @@ impl History {
         });
     }
 
-    /// Records the position of an operation in a log.
     pub(super) fn placed(&mut self, id: OperationId, index: u64, digest: u64) {
         if self.operation(id).is_some_and(|operation| !operation.positions.contains(&(index, digest))) {
             self.change(id, |operation| operation.positions.push((index, digest)));
         }
     }
 
-    /// Records that a node has applied an operation, or undone it.
     pub(super) fn applied(&mut self, at: Moment, node: NodeId, id: OperationId, holds: bool) {
         let Some(operation) = self.operation(id) else { return };
         if operation.label.is_some() || (holds && operation.applied.is_none()) {

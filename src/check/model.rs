@@ -136,7 +136,6 @@ pub fn mix(number: u64) -> u64 {
     number ^ number >> 33
 }
 
-/// How far a state machine has executed its log.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Progress {
     /// The index of the last executed entry; 0 before the first.
@@ -150,7 +149,6 @@ impl Progress {
         Progress { last: index, highest: index }
     }
 
-    /// Returns whether an entry at this index is the next in order.
     pub fn is_next(self, index: u64) -> bool {
         index == self.last + 1 || index == self.highest + 1
     }
@@ -176,12 +174,10 @@ impl Executed {
         Executed { progress: Progress::after(index), ..Executed::default() }
     }
 
-    /// Returns the index of the last executed entry.
     pub fn last(&self) -> u64 {
         self.progress.last
     }
 
-    /// Returns whether an entry at this index is the next in order.
     pub fn is_next(&self, index: u64) -> bool {
         self.progress.is_next(index)
     }
@@ -227,25 +223,21 @@ impl Executed {
         self.sum.0
     }
 
-    /// Returns whether two nodes have executed the same operations, in any order.
     pub fn is_same_as(&self, other: &Executed) -> bool {
         self.sum == other.sum
     }
 }
 
-/// The known state of one node.
 #[derive(Clone, Debug, Default)]
 pub struct Model {
     /// Its log, as far as it is known, including the part that a snapshot has replaced.
     pub log: Chain,
     pub executed: Executed,
-    /// The last index that it knows to be committed.
     pub committed: u64,
     /// The term that it leads, and the moment at which it became leader.
     #[deprecated(note = "the judge leaves it empty; `History::leaderships` has the leaders")]
     pub leads: Option<(u64, Moment)>,
     pub runs: bool,
-    /// Whether its disk has been wiped since it booted.
     pub is_wiped: bool,
     /// Its log and executed entries from before the last boot, kept until the node has declared the content of its disk.
     pub former: Option<Box<(Chain, Executed)>>,
@@ -259,12 +251,10 @@ impl Model {
     }
 }
 
-/// The first observation of a digest.
 #[derive(Clone, Copy, Debug)]
 pub struct First {
     pub digest: u64,
     pub operation: Option<OperationId>,
-    /// The event at which it was first seen.
     pub event: EventId,
     pub node: NodeId,
 }

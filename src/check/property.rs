@@ -39,7 +39,7 @@ pub(crate) enum Check {
     AtEnd(fn(&Judge, Property) -> Result<Option<Violation>, String>),
     /// [`Judge::consistency`] searches for an order of the clients' calls. Its result replaces `kept`.
     Order,
-    /// Likewise for an order of transactions.
+    /// The same function searches for an order of transactions that keeps this level.
     Isolation(Isolation),
 }
 

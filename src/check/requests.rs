@@ -10,13 +10,11 @@ use pessimist_node::{EventId, NodeId};
 pub struct Requests {
     /// The last request that a client declared and has not sent yet: the client, the server, and the handler's event.
     declared: Option<(NodeId, NodeId, Option<EventId>)>,
-    /// The events that sent a request.
     sent: EventSet,
     arrived: u64,
 }
 
 impl Requests {
-    /// Records that a client is about to ask a server.
     pub fn declared(&mut self, client: NodeId, server: NodeId, cause: Option<EventId>) {
         self.declared = Some((client, server, cause));
     }

@@ -1,7 +1,7 @@
 //! Violations: how a property was broken and which events explain it. Checkers report them, and their evidence, to a [`Context`].
 
-use crate::claim::Property;
 use crate::history::{History, Moment};
+use crate::property::Property;
 use pessimist_node::{Cluster, EventId, FactKind, NodeId, SimTime, SortedMap};
 
 /// A violation of a property.
@@ -30,7 +30,6 @@ pub struct Violation {
 }
 
 impl Violation {
-    /// Creates a violation with a headline and no observations yet.
     pub(super) fn new(property: Property, at: Moment, node: NodeId, headline: String) -> Self {
         let Moment { event, time } = at;
         Violation {
@@ -139,17 +138,14 @@ impl Evidence {
         self.observations[property as usize] += 1;
     }
 
-    /// Returns the number of facts of a kind that were declared.
     pub fn count(&self, kind: FactKind) -> u64 {
         self.facts[kind as usize].into()
     }
 
-    /// Returns the number of observations that were counted for a property.
     pub fn observations(&self, property: Property) -> u64 {
         self.observations[property as usize].into()
     }
 
-    /// Returns whether any node declared a fact of this kind.
     pub fn has(&self, kind: FactKind) -> bool {
         self.count(kind) > 0
     }

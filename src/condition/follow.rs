@@ -9,14 +9,11 @@ use std::hash::{Hash, Hasher};
 use std::ops::{Deref, DerefMut};
 use std::sync::Arc;
 
-/// Values that facts do not show.
 pub trait Source {
-    /// Returns the true time.
     fn time(&self) -> Option<SimTime> {
         None
     }
 
-    /// Returns a measure that is counted during the run.
     fn measure(&self, _name: &str) -> Option<u64> {
         None
     }
@@ -42,7 +39,6 @@ pub struct Step {
     pub values: Arc<str>,
 }
 
-/// Conditions that are followed through a run.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Followed {
     #[serde(skip)]
@@ -186,7 +182,6 @@ impl Steps {
         Steps(vec![Log::new(); conditions])
     }
 
-    /// Records the conditions that have changed.
     pub fn record(&mut self, followed: &Followed, event: EventId, time: SimTime, source: &mut dyn Source) {
         for (index, steps) in self.0.iter_mut().enumerate() {
             steps.extend(next(followed, index, steps.last(), event, time, source));

@@ -10,7 +10,6 @@ use pessimist_node::{
 use serde::Serialize;
 use std::sync::Arc;
 
-/// The names for which values are kept.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 struct Needed {
     keys: SortedSet<Key>,
@@ -243,7 +242,6 @@ impl Known {
         (role.name, role.term) = (Some(name), fact.term());
     }
 
-    /// Records that a node commits or aborts a transaction.
     fn settle(&mut self, id: Option<OperationId>, commits: bool) {
         let Some(id) = id.filter(|id| self.operations.contains_key(id)) else { return };
         let contradicts = if commits { self.aborted.contains(&id) } else { self.done.contains(&(id, None)) };
@@ -356,7 +354,6 @@ impl Known {
         self.values.get(key)?.last()
     }
 
-    /// Returns the value of a key at a node.
     fn copy(&self, node: NodeId, key: &Key) -> Option<&Datum> {
         if let Some(index) = self.stored.get(&(node, key.clone())) {
             return index.checked_sub(1).map_or(Some(&Datum::Absent), |index| self.values.get(key)?.get(index));

@@ -32,7 +32,6 @@ pub const HELP: &str = include_str!("help.txt");
 /// The accepted forms, shown with a syntax error.
 pub const FORMS: &str = "anna + ben = 100   n2.role = leader   any.term >= 3   count(Decided) = 2   Elections since cut <= 1   and or not";
 
-/// A condition whose names are resolved.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Condition {
     text: Arc<str>,
@@ -56,7 +55,6 @@ enum Over {
     Each,
 }
 
-/// One term of a sum.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Term {
     is_negative: bool,
@@ -164,7 +162,7 @@ impl Subject {
         }
     }
 
-    /// Returns the same for one node.
+    /// Returns this subject as it applies to one node.
     fn at(&self, node: NodeId) -> Subject {
         match self {
             Subject::Of(None, attribute) => Subject::Of(Some(node), attribute.clone()),

@@ -4,14 +4,12 @@ use pessimist_node::{Datum, SimTime, sum_of};
 use std::fmt;
 use std::sync::Arc;
 
-/// Statements that are combined.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Logic<T> {
     Is(T),
     Not(Box<Logic<T>>),
     /// All are true. An empty list is true.
     All(Vec<Logic<T>>),
-    /// At least one is true.
     Any(Vec<Logic<T>>),
 }
 
@@ -40,10 +38,8 @@ impl<T> Logic<T> {
 /// A reader of statements that are combined with `and`, `or`, `not` and parentheses. Conditions and searches for events share this grammar.
 pub trait Combined {
     type Statement;
-    /// The error for a text that cannot be read.
     type Mistake;
 
-    /// Skips the next word or sign if it is this one.
     fn skip(&mut self, word: &str) -> bool;
 
     /// Returns whether another statement follows without `and` before it.
@@ -56,7 +52,6 @@ pub trait Combined {
     /// Reads the end of a parenthesis.
     fn close(&mut self) -> Result<(), Self::Mistake>;
 
-    /// Reads statements of which one must be true.
     fn any(&mut self) -> Result<Logic<Self::Statement>, Self::Mistake> {
         let mut parts = vec![self.all()?];
         while self.skip("or") {
@@ -65,7 +60,6 @@ pub trait Combined {
         Ok(if parts.len() == 1 { parts.remove(0) } else { Logic::Any(parts) })
     }
 
-    /// Reads statements that must all be true.
     fn all(&mut self) -> Result<Logic<Self::Statement>, Self::Mistake> {
         let mut parts = vec![self.one()?];
         while self.skip("and") || self.has_next() {
@@ -124,7 +118,6 @@ impl Relation {
         ("=", Relation::Equal),
     ];
 
-    /// Returns whether two values are in this relation.
     pub fn holds<T: PartialOrd>(self, a: T, b: T) -> bool {
         match self {
             Relation::Less => a < b,
@@ -137,7 +130,6 @@ impl Relation {
     }
 }
 
-/// A value at one moment.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Value {
     /// A number, in billionths: so whole numbers and times are exact.
@@ -161,7 +153,6 @@ impl Value {
         Value::Number(number.into().saturating_mul(ONE))
     }
 
-    /// Returns a time in seconds.
     pub fn time(time: SimTime) -> Value {
         Value::Time(i128::from(time.0))
     }

@@ -10,7 +10,6 @@ use pessimist_node::{Cluster, FactKind, NodeId, SimSpan};
 use std::ops::Range;
 use std::sync::Arc;
 
-/// The names that a condition can use.
 #[derive(Clone, Debug)]
 pub struct Names<'a> {
     pub cluster: &'a Cluster,
@@ -18,7 +17,6 @@ pub struct Names<'a> {
     pub keys: Option<Vec<String>>,
     /// The labels of faults and operations; `None` accepts any name.
     pub labels: Option<Vec<String>>,
-    /// The measures that are counted during a run.
     pub measures: Vec<&'static str>,
     /// Whether `n1.FIELD` can name any field of a node's state.
     pub has_states: bool,
@@ -128,7 +126,6 @@ impl<'a> Parser<'a> {
         self.tokens.get(self.next).map(|token| &token.kind)
     }
 
-    /// Skips the next token if it is this one.
     fn skip_token(&mut self, kind: &TokenKind<'_>) -> bool {
         let is_it = self.peek() == Some(kind);
         self.next += usize::from(is_it);
@@ -373,7 +370,6 @@ pub struct Token<'a> {
 #[derive(Clone, Debug, PartialEq)]
 pub enum TokenKind<'a> {
     Word(&'a str),
-    /// A text in quotes.
     Quoted(&'a str),
     /// A number or duration, in billionths or seconds.
     Number(i128),

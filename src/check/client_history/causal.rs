@@ -251,7 +251,6 @@ fn session_order(calls: &[Call]) -> Vec<Vec<usize>> {
     causes
 }
 
-/// A set of calls.
 #[derive(Clone, Debug, Default)]
 struct Bits(Vec<u64>);
 

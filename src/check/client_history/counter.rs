@@ -1,9 +1,8 @@
 //! Counters: calls add numbers, which may be negative, and reads return the sum.
 //!
 //! While adds are open, a read may return a range of numbers. One pass finds the reads outside their range, and reads that go backwards. That
-//! is not enough for linearizability: 3 is in the range of an open add of 5. So a [search](search) for an order follows.
-//!
-//! The search for an order of the calls of a counter. Adds commute, so the set of ordered calls is the whole state, and no set is tried twice.
+//! is not enough for linearizability: 3 is in the range of an open add of 5. So a [`search()`] for an order follows.
+//! Adds commute, so the set of ordered calls is the whole state, and no set is tried twice.
 
 use super::order::entries::{Entry, Keyed, Meaning, by_key};
 use super::order::models::KnownResult;
@@ -223,7 +222,6 @@ impl<'a> Tally<'a> {
 /// without need, the mistake shows only much later.
 const UNKNOWN_COST: i64 = 16;
 
-/// An add or a read.
 #[derive(Clone, Copy)]
 pub struct Access {
     /// Its index among the calls.
@@ -331,7 +329,7 @@ impl<'a> State<'a> {
             adds.extend((!access.is_read && self.sum + access.number <= lowest).then_some(index));
         }
         self.furthest = self.furthest.max(deadline);
-        // Of adds of the same number, the one that ends first comes first, because the two can be exchanged.
+        // Adds of the same number can be exchanged, so try only the one that ends first.
         adds.sort_by_key(|index| (self.accesses[*index].number, self.accesses[*index].ended));
         adds.dedup_by_key(|index| self.accesses[*index].number);
         adds.sort_by_key(|index| (self.accesses[*index].ended, *index));

@@ -38,7 +38,6 @@ use std::sync::Arc;
 pub struct Call {
     /// The caller: a client of a run, or a process of a recorded history. Its calls follow one another.
     pub client: Arc<str>,
-    /// Its label in the scenario, if it has one.
     pub label: Option<Arc<str>>,
     pub op: Op,
     pub invoked: Point,
@@ -71,7 +70,6 @@ impl Point {
 }
 
 impl Call {
-    /// Returns whether this call had certainly ended before the other began.
     pub fn is_before(&self, other: &Call) -> bool {
         self.certain_end().is_some_and(|end| end < other.invoked)
     }

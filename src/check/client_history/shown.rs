@@ -37,7 +37,6 @@ struct Writes<'a> {
     is_register: bool,
 }
 
-/// The writes that a read shows.
 #[derive(Clone, Debug, Default)]
 pub(in super::super) struct Reading {
     /// The writes: one, several siblings, or the elements of a list in their order. Empty if the read shows no value.
@@ -156,7 +155,6 @@ impl<'a> Shown<'a> {
         self.calls[index].ending != Ending::Failed && effect(&self.calls[index].op).is_some()
     }
 
-    /// Returns whether a call changed its key and was acknowledged.
     pub fn is_acknowledged(&self, index: usize) -> bool {
         self.is_write(index) && matches!(self.calls[index].ending, Ending::Ok(_))
     }
@@ -254,13 +252,10 @@ impl<'a> Shown<'a> {
 /// A breach: calls that violate a property.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Breach {
-    /// A summary in a few words.
     pub headline: String,
     /// The observations that prove it, one per line, each with its moment.
     pub seen: Vec<(String, Option<Point>)>,
-    /// The index of the call whose answer reveals it.
     pub shows: usize,
-    /// The indexes of the other calls that are involved.
     pub others: Vec<usize>,
 }
 

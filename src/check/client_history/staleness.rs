@@ -14,7 +14,6 @@ use std::collections::BTreeSet;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ReadStaleness {
-    /// The index of the read among the calls.
     pub call: usize,
     /// The number of newer writes that had been acknowledged when it began; 0 if it was fresh.
     pub versions_behind: usize,

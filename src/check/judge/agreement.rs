@@ -3,9 +3,9 @@
 //! Three of Raft's properties have the same rule. Nodes must agree on the leader of a term, on the log up to an entry, and on the entry
 //! that they apply at an index.
 
-use crate::claim::Property;
 use crate::history::Moment;
 use crate::model::{First, Firsts};
+use crate::property::Property;
 use crate::violation::{Context, Violation};
 use pessimist_node::{Datum, EventId, Fact, NodeId, SimSpan, SortedMap};
 use pessimist_trace::internal::bare;

@@ -6,8 +6,8 @@
 //! A device itself decides which removals count: a rule may cancel one. So whether an author had a right is judged separately for each
 //! device, by those acts that this device shows.
 
-use crate::claim::Property;
 use crate::history::{History, Moment};
+use crate::property::Property;
 use crate::violation::Violation;
 use pessimist_node::{Cluster, NodeId, OperationId, Rights, SortedMap, SortedSet};
 use std::sync::Arc;
@@ -76,7 +76,6 @@ impl Authority {
         self.changes.entry(change).or_insert(made);
     }
 
-    /// Records that a device has a change, and whether it shows it.
     pub fn judged(&mut self, at: Moment, device: NodeId, change: u64, is_shown: bool) {
         self.devices.entry(device).or_default().insert(change, (is_shown, at));
     }
@@ -152,7 +151,6 @@ impl Authority {
         })
     }
 
-    /// Iterates over the changes that running devices show.
     fn shown<'a>(&'a self, history: &'a History) -> impl Iterator<Item = (NodeId, Moment, u64, &'a Made)> {
         let shown = self.verdicts(history).filter(|(_, _, is_shown, ..)| *is_shown);
         shown.map(|(device, at, _, change, made)| (device, at, change, made))

@@ -4,10 +4,9 @@
 //! one sender. When a node boots, its list of deliveries starts empty again. Properties of *correct* nodes are judged at the
 //! end of a run, for the nodes that never crashed.
 
-use crate::claim::Property;
 use crate::history::Moment;
-use crate::violation::Context;
-use crate::violation::Violation;
+use crate::property::Property;
+use crate::violation::{Context, Violation};
 use pessimist_node::{Cluster, Datum, EventId, NodeId, SortedMap, SortedSet};
 
 type Message = (NodeId, Datum);
@@ -79,7 +78,6 @@ impl Broadcasts {
         self.sent.entry(message).or_insert(Sent { at, predecessor, delivered });
     }
 
-    /// Checks a delivery, and records it.
     pub fn delivered(&mut self, context: &mut Context, from: NodeId, value: &Datum) {
         let Context { at, node, .. } = *context;
         let message = (from, value.clone());

@@ -1,19 +1,16 @@
-//! Properties of timestamps, from logical and other clocks, compared with true causality.
+//! Properties of clocks: timestamps compared with true causality, bounds on timestamps and clock errors, and external consistency.
 //!
 //! The judge tracks true causality: for each node a vector that counts the events of every node in its past. It stores the
 //! vector with each sent message and merges it into the receiver's when the message arrives, which costs O(nodes) per
 //! event. It starts with the first timestamp or the first recorded state, because a causal path between two of these
 //! contains nothing earlier.
 //!
-//! Properties of time: bounds on timestamps and clock errors, external consistency.
-//!
-//! The judge knows the true time and each node's clock reading. Nodes do not know how far the two are apart.
+//! The judge also knows the true time and each node's clock reading. Nodes do not know how far the two are apart.
 
-use crate::claim::Property;
+use crate::property::Property;
 use crate::violation::{Context, Violation};
 use pessimist_node::{Event, EventId, LocalSpan, LocalTime, Node, NodeId, OperationId, SortedMap, Stamp, What};
 
-/// The true causal order of the events so far.
 #[derive(Clone, Debug)]
 pub struct Causality {
     has_begun: bool,
@@ -55,7 +52,6 @@ impl Causality {
         }
     }
 
-    /// Updates causality with an event of any node.
     pub fn event<N: Node>(&mut self, event: &Event<'_, N>) {
         let Some(node) = event.node.map(NodeId::index).filter(|_| self.has_begun) else { return };
         let is_effect = matches!(event.what, What::Send { .. } | What::Fact(_) | What::Fault { .. });
@@ -139,12 +135,10 @@ impl Causality {
     }
 }
 
-/// A timestamp, and the event that it belongs to.
 type Given = (Stamp, EventId);
 
 #[derive(Clone, Debug, Default)]
 pub struct Stamps {
-    /// The timestamp of each operation that has one.
     operations: SortedMap<OperationId, Given>,
     /// The largest timestamp of an operation that has returned.
     returned: Option<Given>,

@@ -1,14 +1,13 @@
 //! Consistency models, isolation levels and session guarantees: judged at the end of a run, from the calls of clients.
 
-use crate::claim::Property;
+use super::Judge;
 use crate::client_history::{
     Breach, Budget, Call, Judgement, KnownWrites, Meaning, Places, Shown, Undecided, linearizable, of_run, pages,
     sessions,
 };
 use crate::empty_reads::{normalize_calls, normalize_transactions};
 use crate::history::History;
-use crate::judge::Judge;
-use crate::property::Check;
+use crate::property::{Check, Property};
 use crate::transactions;
 use crate::transactions::{Anomaly, Doubt, Isolation, Outcome, Transaction, Verdict, story};
 use crate::violation::Violation;
@@ -98,7 +97,6 @@ fn judge_sequential(history: &History, cluster: &Cluster) -> Ordered {
     }
 }
 
-/// Creates the violation that these calls prove.
 fn broken(
     cluster: &Cluster,
     property: Property,
@@ -155,7 +153,6 @@ const fn describe_level(level: Isolation) -> &'static str {
     }
 }
 
-/// Creates the violation that an anomaly proves.
 fn anomaly_violation(
     property: Property,
     transactions: &[Transaction],

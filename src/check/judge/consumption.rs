@@ -1,7 +1,7 @@
 //! Properties of logs that are worked through: *OffsetsInOrder* and *EffectOnce*.
 
-use crate::claim::Property;
 use crate::history::{Ending, History};
+use crate::property::Property;
 use crate::violation::{Context, Violation};
 use pessimist_node::{Cluster, EventId, Key, Op, OperationId, SortedMap};
 use serde::Serialize;

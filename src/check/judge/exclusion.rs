@@ -7,8 +7,8 @@
 //! the write, it is the last one from before the write began. A resource has seen a token as soon as it applies a write with
 //! that token.
 
-use crate::claim::Property;
 use crate::history::{Ending, OperationHistory};
+use crate::property::Property;
 use crate::violation::{Context, Violation};
 use pessimist_node::{EventId, Fact, Key, NodeId, OperationId, SortedMap};
 use serde::Serialize;
@@ -63,7 +63,6 @@ pub struct Locks {
     last: SortedMap<NodeId, u64>,
     /// The first operation of each client since its last crash. It has forgotten earlier ones, so they get no new token.
     first: SortedMap<NodeId, OperationId>,
-    /// The token of each write.
     tokens: SortedMap<OperationId, u64>,
     /// The largest token that each resource has seen, with the write that carried it.
     heard: SortedMap<NodeId, (u64, OperationId, EventId)>,

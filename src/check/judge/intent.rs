@@ -9,7 +9,7 @@
 //!    if both have the same letter on their left, because otherwise it may stay with that one instead. Maximally non-interleaving orders keep
 //!    this promise (Weidner and Kleppmann, *The Art of the Fugue*, 2023).
 
-use crate::claim::Property;
+use crate::property::Property;
 use crate::violation::{Context, Violation};
 use pessimist_node::internal::quoted;
 use pessimist_node::{EventId, Fact, NodeId, SortedMap};
@@ -82,7 +82,7 @@ pub struct Texts {
 pub struct Typed {
     pub by: NodeId,
     pub glyph: char,
-    /// All letters that were typed together with it, and its place among them.
+    /// All letters that were typed together with it, and its index among them.
     run: (Arc<str>, usize),
     /// The letter that its author saw before it.
     left: Option<u64>,
@@ -106,7 +106,6 @@ pub enum Misplaced {
 }
 
 impl Typed {
-    /// Returns the letters that were typed together with it.
     pub fn run(&self) -> &str {
         &self.run.0
     }
@@ -127,7 +126,6 @@ impl Texts {
         self.typed.get(&id)
     }
 
-    /// Returns the text that a node shows.
     pub fn read(&self, node: NodeId) -> String {
         let letters = self.shown.get(&node).into_iter().flatten().filter(|(_, is_shown)| *is_shown);
         letters.map(|(id, _)| self.typed[id].glyph).collect()
@@ -148,7 +146,7 @@ impl Texts {
         text.iter_mut().filter(|(id, _)| letters.contains(id)).for_each(|(_, is_shown)| *is_shown = false);
     }
 
-    /// Records that a node shows new letters. Returns whether somebody typed them elsewhere, and the first letter that is misplaced because of
+    /// Records that a node shows new letters. Returns whether they were typed on another node, and the first letter that is misplaced because of
     /// them.
     pub fn insert(
         &mut self,
@@ -168,7 +166,7 @@ impl Texts {
         (!is_new, if is_new { None } else { self.misplaced(node) })
     }
 
-    /// Records letters that a node's user types at a place of the node's list.
+    /// Records letters that a node's user types at an index of the node's list.
     fn record(&mut self, by: NodeId, at: usize, text: &str, letters: &[u64]) {
         let own = &self.shown[&by];
         let known: Arc<BTreeSet<u64>> = Arc::new(own.iter().map(|(id, _)| *id).collect());

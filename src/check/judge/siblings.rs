@@ -27,10 +27,9 @@
 //! "Still there" means on some node. Example: two writes overlap, and a third begins while the dropped one is still on a
 //! replica that has not received the other. Then the third has overwritten both.
 
-use crate::claim::Property;
 use crate::history::{Ending, History, Moment, OperationHistory};
-use crate::violation::Context;
-use crate::violation::Violation;
+use crate::property::Property;
+use crate::violation::{Context, Violation};
 use pessimist_node::{Cluster, Datum, Key, Log, NodeId, Op, OperationId, SortedMap, SortedSet};
 use std::sync::Arc;
 
@@ -228,7 +227,6 @@ impl Writes {
     }
 }
 
-/// Returns whether a call had certainly ended before another began.
 fn has_ended_before(one: &OperationHistory, other: &OperationHistory) -> bool {
     matches!(one.ending, Ending::Ok(_)) && one.ended.is_some_and(|ended| ended < other.invoked)
 }

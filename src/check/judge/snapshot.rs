@@ -1,7 +1,7 @@
 //! Properties of recorded snapshots: *ConsistentCut* and *MoneyConserved* (Chandy and Lamport, 1985).
 
-use crate::claim::Property;
 use crate::history::Moment;
+use crate::property::Property;
 use crate::violation::Violation;
 use pessimist_node::{Cluster, NodeId, SortedMap};
 
@@ -9,7 +9,6 @@ use pessimist_node::{Cluster, NodeId, SortedMap};
 #[derive(Clone, Debug, Default)]
 pub struct Snapshot {
     pub deposited: i64,
-    /// The recorded state of each node.
     states: SortedMap<NodeId, Recorded>,
     /// The recorded state of each channel, by sender and receiver.
     channels: SortedMap<(NodeId, NodeId), (Moment, i64)>,
@@ -25,7 +24,6 @@ struct Recorded {
 }
 
 impl Snapshot {
-    /// Returns the number of nodes that have recorded their state.
     pub fn parts(&self) -> u64 {
         self.states.len() as u64
     }

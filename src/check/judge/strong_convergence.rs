@@ -3,8 +3,8 @@
 //! A node has the changes that it declares to show or to hide, and the content that it declares to store. One handler declares several of
 //! these facts, one after the other, so its node is compared with the others only when the handler has ended.
 
-use crate::claim::Property;
 use crate::history::Moment;
+use crate::property::Property;
 use crate::violation::{Evidence, Violation, Violations};
 use pessimist_node::{Cluster, Datum, Event, EventId, Fact, Key, Node, NodeId, SortedMap, SortedSet, What, digest};
 use pessimist_trace::internal::side_by_side;
@@ -20,7 +20,6 @@ pub struct StrongConvergence {
     unsettled: OnceLock<Option<Violation>>,
 }
 
-/// The values of a key on one node.
 #[derive(Clone, Debug)]
 struct Held {
     values: Arc<[Datum]>,
@@ -33,7 +32,6 @@ struct Handler {
     node: NodeId,
     /// The event that it handles.
     cause: Option<EventId>,
-    /// The moment of its last declaration.
     last: Moment,
 }
 
@@ -46,7 +44,6 @@ impl StrongConvergence {
         }
     }
 
-    /// Forgets the copy of a node that crashes or boots.
     pub fn forget(&mut self, node: NodeId) {
         self.copies.forget(node);
     }

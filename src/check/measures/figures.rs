@@ -113,7 +113,6 @@ impl Figure {
         FIGURES.iter().find(|figure| figure.measure == Some(measure))
     }
 
-    /// Summarizes the values of several runs, given in order.
     pub fn summary(&'static self, values: Vec<Option<f64>>) -> Summary {
         let interval = self.over(&values);
         Summary { figure: self, values, interval }
@@ -133,7 +132,6 @@ impl Figure {
     }
 }
 
-/// A figure over several runs of one scenario.
 pub struct Summary {
     pub figure: &'static Figure,
     /// Its value for each run, in order.

@@ -16,7 +16,6 @@ const Z: f64 = 1.959_963_984_540_054;
 /// Student's quantiles for one, two and three degrees of freedom, because the series is not accurate enough there.
 const FEW: [f64; 3] = [12.706_204_736, 4.302_652_730, 3.182_446_305];
 
-/// A mean or a share over runs.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Interval {
     pub count: u64,

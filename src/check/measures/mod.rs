@@ -44,7 +44,6 @@ use std::collections::BTreeSet;
 pub struct Tally {
     pub ok: u64,
     pub failed: u64,
-    /// The number of operations that their clients gave up.
     pub unknown: u64,
     /// The number of operations that had not ended at the end of the run, because the client still waited or had crashed.
     pub open: u64,
@@ -52,7 +51,6 @@ pub struct Tally {
 }
 
 impl Tally {
-    /// Returns the number of requested operations.
     pub fn asked(&self) -> u64 {
         self.ok + self.failed + self.unknown + self.open
     }
@@ -67,7 +65,6 @@ impl Tally {
     }
 }
 
-/// Latencies, sorted from the shortest.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Latencies(Vec<SimSpan>);
 
@@ -145,7 +142,6 @@ impl Measures {
         }
     }
 
-    /// Returns the number of requested operations.
     pub fn asked(&self) -> u64 {
         self.reads.asked() + self.writes.asked()
     }
@@ -201,7 +197,6 @@ fn is_command(call: &Call) -> bool {
     matches!(call.op, Op::Do(..)) && call.op.transaction().is_none()
 }
 
-/// Returns the time that a call took.
 fn span(call: &Call) -> Option<SimSpan> {
     Some(call.ended?.time?.since(call.invoked.time?))
 }

@@ -28,7 +28,6 @@ use edn::{Edn, Reader};
 use pairing::Pairing;
 use std::sync::Arc;
 
-/// A history that was read, with its format.
 #[derive(Clone, Debug)]
 pub struct Recorded {
     /// Its calls, in the order in which they began.
@@ -39,13 +38,10 @@ pub struct Recorded {
     pub has_lines: bool,
 }
 
-/// An error in a history.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Mistake {
-    /// The line of the error, if it belongs to one.
     pub line: Option<u32>,
     pub text: String,
-    /// The input that would be accepted.
     pub accepted: String,
 }
 
@@ -70,7 +66,6 @@ impl Type {
     }
 }
 
-/// One entry of a history.
 #[derive(Clone, Debug)]
 struct Said {
     line: u32,

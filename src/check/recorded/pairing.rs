@@ -11,7 +11,6 @@ use std::sync::Arc;
 /// The calls found so far.
 pub(super) struct Pairing {
     kind: Kind,
-    /// Whether the operations of a set stand for those of a counter.
     is_counter: bool,
     /// Whether every value is a pair of a key and a value, as in Jepsen's independent tests.
     is_independent: bool,
@@ -45,7 +44,6 @@ impl Pairing {
         }
     }
 
-    /// Prepares for the entries of a counter.
     pub fn for_counter(said: &[Said], has_lines: bool) -> Self {
         Pairing { is_counter: true, ..Pairing::new(Kind::Set, said, has_lines) }
     }
@@ -240,7 +238,6 @@ pub fn datum(value: &Edn) -> Datum {
     }
 }
 
-/// The type of data that a history is about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
     /// A value that is read, written, compared and set.

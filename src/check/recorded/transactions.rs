@@ -8,7 +8,6 @@ use crate::transactions::{Outcome, Step, Transaction};
 use pessimist_node::{Datum, Key, SimTime};
 use std::collections::BTreeMap;
 
-/// Transactions that were read, with their format.
 #[derive(Clone, Debug)]
 pub struct RecordedTransactions {
     /// The transactions, in the order in which they began.

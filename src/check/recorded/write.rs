@@ -52,7 +52,6 @@ pub fn write_edn(calls: &[Call]) -> String {
     numbered.collect()
 }
 
-/// A call in Jepsen's words.
 struct Request {
     operation: &'static str,
     /// `, :key "x"`; empty for transactions.

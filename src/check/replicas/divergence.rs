@@ -13,7 +13,6 @@ struct Replica<'a> {
     node: NodeId,
     /// Each change, with the values from then on.
     steps: Vec<(Moment, &'a [Datum])>,
-    /// The values at the end.
     now: &'a [Datum],
 }
 
@@ -232,7 +231,6 @@ impl Judge {
         self.write(value, otherwise, |it| it.invoked < before && stores(&it.op))
     }
 
-    /// Returns the write that appended an element.
     fn append_of<'a>(&'a self, key: &Key, item: &'a Datum) -> Write<'a> {
         let appends = |op: &Op| matches!(op, Op::Append(of, value) if of == key && value == item);
         self.write(item, format!("{key}+={item}"), |it| appends(&it.op))

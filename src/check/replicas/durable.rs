@@ -25,10 +25,10 @@
 //! A node without a log declares only how many operations its disk holds. If these are more than it had declared before, the judge does
 //! not know which, and reports no write as missing that could be among them.
 
-use crate::claim::Property;
 use crate::history::OperationHistory;
 use crate::judge::Judge;
 use crate::model::{Chain, Executed, Model};
+use crate::property::Property;
 use crate::violation::Violation;
 use pessimist_node::{NodeId, OperationId, SortedSet};
 use std::cmp::Reverse;

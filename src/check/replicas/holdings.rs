@@ -22,7 +22,6 @@ enum ReplicaEvent<'a> {
     Stores(&'a Key, &'a [Datum]),
 }
 
-/// The contents of a group's nodes.
 #[derive(Default)]
 struct Holdings<'a> {
     running: SortedSet<NodeId>,

@@ -20,12 +20,13 @@ mod divergence;
 mod durable;
 pub mod holdings;
 
-use super::claim::Property;
-use super::client_history::{self, Call, KnownWrites, Shown};
-use super::history::{Moment, OperationHistory};
-use super::judge::Judge;
-use super::judge::siblings::Storing;
-use super::violation::Violation;
+use crate::client_history;
+use crate::client_history::{Call, KnownWrites, Shown};
+use crate::history::{Moment, OperationHistory};
+use crate::judge::Judge;
+use crate::judge::siblings::Storing;
+use crate::property::Property;
+use crate::violation::Violation;
 use pessimist_node::{Datum, EventId, Key, NodeId, SortedMap, SortedSet};
 
 /// A value that came back on a replica.
@@ -49,7 +50,6 @@ struct Early {
 }
 
 impl Judge {
-    /// Returns whether any node declares what it stores.
     pub(crate) fn knows_stores(&self) -> bool {
         !self.writes.changes.is_empty()
     }

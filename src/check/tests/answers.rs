@@ -1,7 +1,7 @@
 //! Tests of the answers that a run gives to questions.
 
-use super::super::{Answer, Claim, Measure, Property};
 use super::dsl::judge;
+use crate::{Answer, Claim, Measure, Property};
 use pessimist_node::{EventId, SimTime};
 
 const HISTORY: &str = "

@@ -28,7 +28,7 @@
 //! mark silence           ends silence           n1 sends               n1 hears e4            # a remark
 //! ```
 
-use super::super::Judge;
+use crate::{Judge, Property, Violation};
 use pessimist_node::{
     Cluster, Ctx, Datum, Event, EventId, Fact, Fault, LocalSpan, LocalTime, Node, NodeId, Op, Operation, OperationId,
     Outcome, Retry, Rights, SimTime, Sink, Stamp, Step, Transaction, What, digest, node_value,
@@ -60,6 +60,14 @@ pub fn judge(history: &str) -> Judge {
     let mut judge = Judge::new(cluster());
     tell_all(&mut judge, history);
     judge
+}
+
+/// Returns the violation of a property that this history must have.
+#[track_caller]
+pub fn broken(property: Property, history: &str) -> Violation {
+    let violation = judge(history).violation(property).unwrap_or_else(|| panic!("{property} is kept by {history}"));
+    assert!(violation.culprits.is_sorted() && !violation.seen.is_empty(), "{violation:?}");
+    violation
 }
 
 /// Sends a sink the boots of the servers, and then this history.

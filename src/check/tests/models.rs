@@ -1,8 +1,8 @@
 //! Tests of the judge's log model: it behaves like a vector, and its digests distinguish different logs.
 
-use super::super::Judge;
-use super::super::model::{Chain, Executed};
 use super::dsl::{Toy, cluster};
+use crate::Judge;
+use crate::model::{Chain, Executed};
 use pessimist_node::{Event, EventId, Fact, LocalTime, OperationId, SimTime, Sink, What};
 use pessimist_trace::internal::NodeLog;
 use proptest::prelude::*;

@@ -1,16 +1,9 @@
 //! Tests of the properties of broadcasts, logical clocks and snapshots: for each a history that satisfies it and one that
 //! violates it.
 
-use super::super::{Property, Violation};
-use super::dsl::judge;
+use super::dsl::{broken, judge};
+use crate::Property;
 use Property::*;
-
-#[track_caller]
-fn broken(property: Property, history: &str) -> Violation {
-    let violation = judge(history).violation(property).unwrap_or_else(|| panic!("{property} is kept by {history}"));
-    assert!(violation.culprits.is_sorted() && !violation.seen.is_empty(), "{violation:?}");
-    violation
-}
 
 #[track_caller]
 fn kept(properties: &[Property], history: &str) {

@@ -1,7 +1,7 @@
 //! Tests of the properties of consensus: for each a history that satisfies it and one that violates it.
 
-use super::super::{Claim, Judge, Property, Violation};
 use super::dsl::judge;
+use crate::{Claim, Judge, Property, Violation};
 use Property::*;
 use pessimist_node::{EventId, SimTime};
 

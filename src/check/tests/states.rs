@@ -1,7 +1,7 @@
 //! Tests of claims that are not about properties, each with a history for which it is true and one for which it is false.
 
-use super::super::{Claim, Measure, Since, State};
 use super::dsl::judge;
+use crate::{Claim, Measure, Since, State};
 use pessimist_node::{Datum, SimSpan, SimTime};
 
 const END: SimTime = SimTime(100_000_000);

@@ -1,16 +1,9 @@
 //! Tests of the properties of stores and of fencing: for each a history that satisfies it and one that violates it.
 
-use super::dsl::judge;
-use crate::{Claim, Measure, Property, Ruling, Violation};
+use super::dsl::{broken, judge};
+use crate::{Claim, Measure, Property, Ruling};
 use Property::*;
 use pessimist_node::SimTime;
-
-#[track_caller]
-fn broken(property: Property, history: &str) -> Violation {
-    let violation = judge(history).violation(property).unwrap_or_else(|| panic!("{property} is kept by {history}"));
-    assert!(violation.culprits.is_sorted() && !violation.seen.is_empty(), "{violation:?}");
-    violation
-}
 
 #[track_caller]
 fn kept(property: Property, history: &str) {

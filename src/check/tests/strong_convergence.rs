@@ -1,7 +1,8 @@
 //! Tests of *StrongConvergence*: with histories, and with devices that sort a chat by arrival.
 
-use super::super::{Judge, Property::StrongConvergence};
 use super::dsl::judge;
+use crate::Judge;
+use crate::Property::StrongConvergence;
 use pessimist_kernel::{Plan, World};
 use pessimist_node::{Cluster, Ctx, Datum, EventId, Fact, Node, NodeId, node_value};
 

@@ -59,7 +59,6 @@ pub enum Anomaly {
 }
 
 impl Anomaly {
-    /// Returns its name in the literature.
     pub fn name(&self) -> String {
         match self {
             Anomaly::DuplicateElement { .. } => "duplicate element".to_owned(),
@@ -97,7 +96,6 @@ impl Anomaly {
         }
     }
 
-    /// Returns the indices of its transactions.
     pub fn transactions(&self) -> Vec<usize> {
         match self {
             Anomaly::DuplicateElement { reader, .. }
@@ -160,12 +158,9 @@ impl Cycle {
     }
 }
 
-/// One transaction before another, with the reason.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Link {
-    /// The index of the earlier transaction.
     pub from: usize,
-    /// The index of the later one.
     pub to: usize,
     pub relation: Relation,
     /// The key; empty for real time.
@@ -178,7 +173,6 @@ pub struct Link {
     pub order: Evidence,
 }
 
-/// The evidence for the order of two versions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Evidence {
     /// No order of versions is needed, or it is evident: one of them is the initial version.
@@ -189,7 +183,6 @@ pub enum Evidence {
     ByContradiction,
 }
 
-/// The reason why a level is undecided.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Doubt {
     /// Two writes can have led to a result.

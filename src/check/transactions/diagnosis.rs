@@ -103,7 +103,7 @@ fn link(facts: &Facts, step: &Step) -> Link {
     let order = match (relation, of_key.witness) {
         (Relation::WriteRead, _) => Evidence::Evident,
         _ if before == 0 => Evidence::Evident,
-        // Who reads a version and replaces it writes the later one.
+        // A transaction that reads a version and replaces it writes the later one.
         _ if of_key.versions[after].writer.is_some_and(|writer| of_key.readers(before).any(|one| one == writer)) => {
             Evidence::Evident
         }

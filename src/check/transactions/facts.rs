@@ -23,7 +23,7 @@ impl<'a> Facts<'a> {
         };
         let mut sources = Vec::new();
         for (key, accesses) in &mut keys {
-            // Nobody writes a key that is only read: then its values decide.
+            // If no transaction writes a key, the values that were read show whether it is a list.
             accesses.is_list |=
                 accesses.writes.is_empty() && accesses.reads.iter().any(|read| !read.items().is_empty());
             accesses.index_values();
@@ -47,7 +47,6 @@ impl<'a> Facts<'a> {
     }
 }
 
-/// Groups the steps of all transactions by key.
 fn accesses(transactions: &[Transaction]) -> BTreeMap<&Key, Accesses<'_>> {
     let mut keys: BTreeMap<&Key, Accesses> = BTreeMap::new();
     for (by, transaction) in transactions.iter().enumerate() {
@@ -89,7 +88,6 @@ fn lost_updates(of_key: &KeyFacts) -> Option<Anomaly> {
     })
 }
 
-/// A value that a key had.
 #[derive(Clone, Debug)]
 pub struct Version {
     /// The value; of a list, the last element.
@@ -98,7 +96,6 @@ pub struct Version {
     pub writer: Option<usize>,
 }
 
-/// The versions of one key.
 #[derive(Debug)]
 pub struct KeyFacts {
     pub key: Key,
@@ -133,10 +130,9 @@ impl KeyFacts {
 /// Everything that the results of transactions say, before any search.
 pub struct Facts<'a> {
     pub transactions: Vec<&'a Transaction>,
-    /// Whether each of them took effect. One with an unknown outcome did if somebody read its writes; otherwise it need not have.
+    /// Whether each transaction certainly took effect: it committed, or its outcome is unknown and another one read its writes.
     pub took_effect: Vec<bool>,
     pub keys: Vec<KeyFacts>,
-    /// The anomalies that need no graph.
     pub anomalies: Vec<Anomaly>,
     /// The reason why an absence of anomalies proves nothing.
     pub doubt: Option<Doubt>,
@@ -154,7 +150,6 @@ pub struct Write<'a> {
     pub began: u32,
 }
 
-/// A read of a key in a committed transaction.
 pub struct Read<'a> {
     pub by: usize,
     /// Its position in the transaction.
@@ -179,7 +174,7 @@ impl<'a> Read<'a> {
 #[derive(Default)]
 pub struct Accesses<'a> {
     pub is_list: bool,
-    /// Whether somebody wrote the key as a register.
+    /// Whether a transaction wrote the key as a register.
     pub is_register: bool,
     pub writes: Vec<Write<'a>>,
     pub reads: Vec<Read<'a>>,
@@ -189,9 +184,9 @@ pub struct Accesses<'a> {
 /// The writes of one value, as indices in [`Accesses::writes`], in the order in which their transactions began.
 #[derive(Default)]
 pub struct Writes {
-    /// Those that other transactions may see.
+    /// The writes that other transactions may see.
     pub clean: Vec<usize>,
-    /// Those of aborted transactions, and those to a register that their own transaction replaced.
+    /// The writes of aborted transactions, and writes to a register that their own transaction replaced.
     pub dirty: Vec<usize>,
 }
 
@@ -217,7 +212,6 @@ impl<'a> Accesses<'a> {
         &self.writes[first..end]
     }
 
-    /// Returns whether anybody tried to write a value.
     pub fn is_written(&self, value: &Datum) -> bool {
         self.of_value.contains_key(value)
     }

@@ -10,9 +10,7 @@ const MAX_COMPLETE: usize = 1_000_000;
 /// One transaction before another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Step {
-    /// The index of the first transaction.
     pub from: usize,
-    /// The index of the second one.
     pub to: usize,
     pub relation: Relation,
     /// The index of the key; 0 for real time.
@@ -28,9 +26,7 @@ type Pair = (usize, usize, usize);
 
 /// Transactions and their relations. Nodes from `transactions` on are moments in time.
 pub struct Graph {
-    /// The number of transactions.
     pub transactions: usize,
-    /// The number of nodes.
     pub nodes: usize,
     pub steps: Vec<Step>,
     /// Whether it also relates versions that do not follow one another directly. Otherwise its cycles may have detours.

@@ -1,7 +1,6 @@
 //! The reads on which an anomaly rests, besides those that it names.
 //!
-//! Excerpts: a few transactions that break a level without the others, however their writes are ordered.
-//!
+//! They come from an *excerpt*: a few transactions that break a level without the others, however their writes are ordered.
 //! An excerpt lacks the writes of the other transactions, and the reads of these writes. So it has fewer relations than the history, and
 //! whatever it breaks, the history breaks too.
 
@@ -12,21 +11,17 @@ use super::{Anomaly, Isolation, Judge, Step, Transaction};
 use pessimist_node::{Datum, Key};
 use std::collections::BTreeSet;
 
-/// Maximum number of reads of which each is tried without. Our choice: nobody would read more.
+/// Maximum number of reads that are left out one by one, to see which the proof needs. Our choice: nobody would read a longer proof.
 const MAX_READS: usize = 64;
 
-/// The rest of the proof of an anomaly.
 #[derive(Default)]
 pub struct Grounds {
-    /// The transactions that the proof needs.
     pub transactions: Vec<usize>,
     /// The reads that it needs, each as a transaction and a key. Empty if the search for them reached its limit.
     pub reads: BTreeSet<(usize, Key)>,
-    /// The keys that it needs.
     pub keys: BTreeSet<Key>,
     /// A transaction that read the initial value of the anomaly's key, and that value.
     pub initial: Option<(usize, Datum)>,
-    /// Whether the anomaly assumes one of several sources for a read.
     pub assumes_sources: bool,
 }
 

@@ -103,7 +103,6 @@ impl CycleKind {
     }
 }
 
-/// The reason why one transaction came before another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Relation {
     /// The second one replaced what the first one wrote.
@@ -126,7 +125,6 @@ pub const RW: u8 = 4;
 pub const REAL_TIME: u8 = 8;
 
 impl Relation {
-    /// Returns its bit in a set of relations.
     pub const fn bit(self) -> u8 {
         match self {
             Relation::WriteWrite => WW,

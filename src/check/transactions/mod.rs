@@ -39,8 +39,7 @@ mod exhaustive_tests;
 mod tests;
 
 pub use anomalies::{Anomaly, Cycle, Doubt, Evidence, Link};
-pub use levels::Isolation;
-pub use levels::Relation;
+pub use levels::{Isolation, Relation};
 
 use crate::client_history::Point;
 use crate::history::{Ending, History, OperationHistory};
@@ -50,14 +49,12 @@ use pessimist_node::{self as node, Cluster, Datum, Key, Op};
 use registers::{Choices, Interpretations};
 use std::sync::Arc;
 
-/// One transaction, as its client saw it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Transaction {
-    /// Its name in stories. Those without one are numbered.
+    /// Its name in stories. Transactions without a name are numbered.
     pub name: Option<Arc<str>>,
     /// The client. Its transactions follow one another.
     pub client: Arc<str>,
-    /// The moment at which it began.
     pub invoked: Point,
     /// The moment at which the client learned the outcome.
     pub ended: Option<Point>,
@@ -76,15 +73,12 @@ impl Transaction {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Outcome {
-    /// It took effect.
     Committed,
-    /// It took no effect.
     Aborted,
     /// It may have taken effect. The results of its reads are not known.
     Unknown,
 }
 
-/// One operation of a transaction.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Step {
     /// A read and its result. A key that nobody has written has the value [`Datum::Absent`].
@@ -94,7 +88,6 @@ pub enum Step {
     Append(Key, Datum),
 }
 
-/// Whether transactions kept an isolation level.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Verdict {
     /// There is an order of all writes with which the level holds.
@@ -109,7 +102,6 @@ pub struct Judge<'a> {
     transactions: &'a [Transaction],
     /// The facts that hold in every interpretation.
     facts: Facts<'a>,
-    /// Whether there are several interpretations.
     has_choices: bool,
 }
 
@@ -188,7 +180,6 @@ fn is_proof(anomaly: &Anomaly, level: Isolation) -> bool {
         && !matches!(anomaly, Anomaly::Cycle(cycle) if cycle.assumes_order() && !cycle.is_smallest)
 }
 
-/// Judges one level by some facts.
 fn verdict(facts: &Facts, level: Isolation, go_on: &mut dyn FnMut() -> bool) -> Verdict {
     let direct = facts.anomalies.iter().filter(|anomaly| anomaly.weakest_level() <= level);
     if let Some(worst) = direct.min_by_key(|anomaly| anomaly.rank()) {

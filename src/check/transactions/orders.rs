@@ -4,8 +4,6 @@
 //! occupies its key from its first write to its last read, and the level holds if the events have an order in which no two chains of a key
 //! overlap. The [solver](super::solver) looks for such an order.
 //!
-//! The events of transactions, and which of them must come before which.
-//!
 //! For snapshot isolation, a transaction consists of two events: it reads when it begins, and writes when it commits. Then a path of events
 //! never has two `rw` in a row, which is the rule for the cycles that this level forbids. For other levels, it is one event.
 
@@ -146,9 +144,7 @@ fn add_chains(events: &mut Events, key: usize, of_key: &KeyFacts) -> Vec<Chain> 
 
 /// Events and their relations. The events of transactions have the lowest numbers; the others are moments in time.
 pub struct Events {
-    /// Whether a transaction has two events.
     pub are_split: bool,
-    /// The number of transactions.
     transactions: usize,
     /// For each event, the events that must come before it.
     pub before: Vec<Vec<u32>>,

@@ -3,7 +3,7 @@
 //! A history does not say with which value a register began. If any value were possible, a dirty read would pass as a read of the initial
 //! value. So a register begins without a value, unless a read shows one that no write can have brought about.
 //!
-//! Interpretations of a history in which a register had the same value several times: each names one source for every read.
+//! If a register had the same value several times, the history has several *interpretations*: each names one source for every read.
 
 use super::Transaction;
 use super::anomalies::{Anomaly, Doubt};
@@ -146,7 +146,6 @@ const MAX_TRANSACTIONS: usize = 4096;
 pub struct Choices {
     /// For each question: the chosen answer, and the number of answers. `None` if questions stay open.
     answers: Option<Vec<(usize, usize)>>,
-    /// The number of questions so far.
     pub asked: usize,
 }
 

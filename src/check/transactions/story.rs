@@ -10,7 +10,6 @@ use pessimist_node::{Datum, Key};
 /// Maximum number of steps to print for each transaction, because nobody would read more.
 const MAX_STEPS: usize = 8;
 
-/// Maximum number of transactions whose steps are printed.
 const MAX_TRANSACTIONS: usize = 12;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -86,7 +85,6 @@ fn usual_name(cycle: &Cycle) -> Option<&'static str> {
     }
 }
 
-/// Returns the keys that matter in a transaction.
 fn keys(anomaly: &Anomaly, transaction: usize) -> Vec<&Key> {
     match anomaly {
         Anomaly::DuplicateElement { key, .. }

@@ -6,13 +6,13 @@
 mod operations;
 mod states;
 
-use crate::claim::{Answer, Claim, Measure, Property};
+use crate::claim::{Answer, Claim, Measure};
 use crate::history::{Ending, OperationHistory};
 use crate::judge::Judge;
 use crate::judge::consistency::Ordered;
 use crate::measures::short;
 use crate::measures::table::Unmeasured;
-use crate::property::{Observations, declaration};
+use crate::property::{Observations, Property, declaration};
 use pessimist_node::{EventId, FactKind, SimTime};
 
 /// The judge's verdict on a claim.
@@ -43,7 +43,6 @@ pub enum Ruling {
     Undecided,
 }
 
-/// The result for a claim, with its reason.
 pub(super) struct Finding {
     ruling: Ruling,
     text: String,
@@ -93,7 +92,7 @@ impl Judge {
     /// Judges whether a claim is true of the run, which ended at `end`.
     ///
     /// If a label names several operations, the claim must be true of all that had time to be answered; a
-    /// [`State`](super::State) says itself how many it needs. If a label names several moments, the expected state must follow each
+    /// [`State`](crate::State) says itself how many it needs. If a label names several moments, the expected state must follow each
     /// of them.
     pub fn verdict(&self, claim: &Claim, end: SimTime) -> Verdict {
         self.ruling(claim, end).1
@@ -171,7 +170,7 @@ impl Judge {
         if let Some(violation) = violation {
             let part = if violation.promise == property { String::new() } else { format!("{}: ", violation.promise) };
             let about = violation.about.as_ref().map(|about| format!("{about}: ")).unwrap_or_default();
-            // Such a write was acknowledged in this event, and is gone at the end.
+            // The event of a lost write is its acknowledgement; the loss shows only at the end of the run.
             let is_judged_at_end = matches!(violation.promise, Property::AcksDurable | Property::WritesKept);
             let at = if is_judged_at_end { "; see" } else { " at" };
             let text = format!("{part}{about}{}{at} {}", violation.headline, violation.event);

@@ -72,7 +72,7 @@ impl Judge {
         }
     }
 
-    /// Describes the moment from which a claim counts. Of an operation, that is its request, not its answer.
+    /// Describes the moment from which a claim counts. For an operation this is its request, not its answer.
     fn beginning(&self, since: &Since) -> String {
         match since {
             Since::Beginning(label) if self.history.labelled(label).next().is_some() => {
@@ -127,8 +127,8 @@ impl Judge {
 
     /// Returns the first moment from `after` on at which something happens to an operation of a label.
     ///
-    /// A single operation cannot succeed again, so it also counts if it was earlier. Of several, an earlier one does not count, because it
-    /// does not show that the system still works.
+    /// A single operation cannot succeed again, so it also counts if it was earlier. If the label has several, an earlier one does not
+    /// count, because it does not show that the system still works.
     fn first_of_label(
         &self,
         label: &str,
@@ -236,7 +236,6 @@ struct Outage {
 }
 
 impl Outage {
-    /// Returns whether the fault was in effect at this time.
     pub fn covers(&self, time: SimTime) -> bool {
         self.from.time <= time && self.until.is_none_or(|until| time < until.time)
     }

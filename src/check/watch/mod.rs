@@ -11,13 +11,13 @@ mod raft;
 #[cfg(test)]
 mod tests;
 
-use crate::claim::{Property, State};
+use crate::claim::State;
 use crate::judge::agreement::{Agreement, FirstValues};
 use crate::judge::exclusion::Holders;
 use crate::judge::intent::Texts;
 use crate::judge::raft::{GroupTerm, Leading, group_indexes};
 use crate::judge::strong_convergence::Copies;
-use crate::property::Check;
+use crate::property::{Check, Property};
 use crate::transactions::Isolation;
 use operations::{Effects, Linear, Transactions};
 use pessimist_condition::{Condition, Followed};
@@ -51,7 +51,6 @@ pub const JUDGED: &[Property] = &[
 /// A goal that a search can detect: a [`State`] whose label is resolved to operations.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Goal {
-    /// A node becomes leader.
     HasLeader,
     /// One of these operations succeeds.
     Ok(Vec<OperationId>),
@@ -134,7 +133,7 @@ impl Wanted {
 /// Watches a search for the wanted properties and goals.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Watch {
-    /// The same in every state.
+    /// The same in every state of a search.
     #[serde(skip)]
     wanted: Arc<Wanted>,
     monitors: Vec<Monitor>,
@@ -147,7 +146,6 @@ pub struct Watch {
 /// The order of variants and fields goes into the fingerprint of a state, which decides between equally short paths to a violation.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 enum Monitor {
-    /// The first leader of each term.
     ElectionSafety(Groups, SortedMap<GroupTerm, (NodeId, ())>),
     SinglePrimary(Groups, Leading<u16, ()>),
     StateMachineSafety(Groups, Machines),
@@ -288,7 +286,6 @@ impl Monitor {
         }
     }
 
-    /// Forgets the memory of a node that crashes or boots.
     fn forget(&mut self, node: NodeId) {
         match self {
             Monitor::SinglePrimary(groups, leading) => drop(leading.forget(groups[node.index()], node)),

@@ -1,13 +1,12 @@
 //! The monitors of Raft's properties that need more than one state machine.
 
-use crate::claim::Property;
 use crate::judge::agreement::FirstValues;
 use crate::judge::raft::{Commit, Completeness, Leading};
 use crate::model::{Chain, Progress};
+use crate::property::Property;
 use pessimist_node::{Fact, NodeId, SortedMap};
 use serde::Serialize;
 
-/// The monitor of *State Machine Safety*.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Machines {
     /// The first entry that a node applied, for each group and index.

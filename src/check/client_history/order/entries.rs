@@ -133,7 +133,6 @@ pub fn model_of(entries: &[Entry], model: Model) -> Model {
 /// The input of the search: the calls to order.
 #[derive(Clone, Debug)]
 pub struct Problem {
-    /// The sequential specification of the key.
     pub model: Model,
     /// The calls, in the order in which they began. One without an end may be left out of the order.
     pub items: Vec<Entry>,

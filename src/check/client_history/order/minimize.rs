@@ -12,11 +12,9 @@ use super::search::{Budget, Found, overwrites, search};
 use crate::client_history::Call;
 use pessimist_node::{Datum, Key, Op};
 
-/// Calls of one key that no order explains.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Conflict {
     pub key: Key,
-    /// The sequential specification by which the key was judged.
     pub model: Model,
     /// The calls to show, as indexes in the history, in the order in which they began. Includes the writes whose values they
     /// read.
@@ -42,7 +40,6 @@ const MOST_DROPPED: usize = 16;
 /// Cost of preparing an attempt, in states per call.
 const STATES_PER_CALL: u64 = 4;
 
-/// The treatment of an entry in an attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Treatment {
     Kept,
@@ -121,7 +118,7 @@ impl Shrinking<'_, '_> {
         let (mut low, mut high) = (ends.partition_point(|end| *end < stuck), ends.len().saturating_sub(1));
         let mut stride = 0;
         while low < high {
-            // The place where the search got stuck is usually close: try there first, then with growing steps.
+            // The position at which the search got stuck is usually close: try there first, then with growing steps.
             let middle = (low + stride).min(low.midpoint(high));
             self.until = ends[middle];
             if self.conflicts(&vec![Treatment::Kept; self.entries.len()], u32::MAX) {

@@ -1,12 +1,6 @@
 //! Looks for an order of the calls that explains all results: for linearizability and for sequential consistency.
 //!
-//! Linearizability: each call takes effect at one moment between its beginning and its end (Herlihy and Wing, 1990).
-
-use super::Call;
-use entries::{Keyed, Meaning, Problem, by_key};
-use minimize::{Conflict, of_pattern, smallest};
-use patterns::{PatternResult, impossible, known};
-use search::{Budget, Found, search};
+//! This file judges linearizability: each call takes effect at one moment between its beginning and its end (Herlihy and Wing, 1990).
 
 pub mod entries;
 pub mod minimize;
@@ -16,7 +10,12 @@ pub mod search;
 pub mod sequential;
 mod values;
 
-/// The verdict on a history.
+use super::Call;
+use entries::{Keyed, Meaning, Problem, by_key};
+use minimize::{Conflict, of_pattern, smallest};
+use patterns::{PatternResult, impossible, known};
+use search::{Budget, Found, search};
+
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Judgement {
     /// For each key there is an order that explains all calls.
@@ -118,7 +117,6 @@ fn quick_search(problem: &Problem, budget: &mut Budget<'_>) -> Found {
     found
 }
 
-/// Creates the search input for the whole history of a key.
 fn problem(keyed: &Keyed) -> Problem {
     Problem::new(keyed.model, keyed.entries.clone())
 }

@@ -47,7 +47,6 @@ pub fn search(problem: &Problem, budget: &mut Budget<'_>) -> Found {
     Search::new(problem).run(budget)
 }
 
-/// The next step of an order.
 #[derive(Clone, Copy, Debug)]
 enum Move {
     Item(usize),

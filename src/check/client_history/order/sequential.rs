@@ -134,7 +134,6 @@ fn with_sources(calls: &[Call], meaning: Meaning, kept: &[bool]) -> Vec<usize> {
     shown
 }
 
-/// A state of the search.
 struct Place {
     /// The value of each key.
     states: Vec<Datum>,

@@ -18,7 +18,6 @@ pub struct Wanted {
     pub producers: u32,
 }
 
-/// The values that an item finds and stores.
 #[derive(Clone, Debug, Default)]
 pub struct Values {
     /// The value that it finds, or that decides its result.

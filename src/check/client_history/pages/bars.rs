@@ -12,7 +12,6 @@ pub enum Places {
     Events,
     /// Lines of a file.
     Lines,
-    /// Entries of a file, numbered in order.
     Entries,
 }
 
@@ -49,7 +48,6 @@ struct Scale {
     width: usize,
 }
 
-/// Draws the bars under a time axis.
 pub fn bars(all: &[Bar], places: Places) -> Vec<String> {
     let shown = &all[..all.len().min(MOST_BARS)];
     let name = shown.iter().map(|bar| bar.name.len()).max().unwrap_or_default();

@@ -1,6 +1,6 @@
 //! The explanation page for calls that no order explains: a time diagram, the proof below it, and the positions of the calls.
 //!
-//! Explanations of conflicts that need one sentence and no proof: a call that no other call could have helped, and the usual mistakes of
+//! Some conflicts need one sentence and no proof: a call that no other call could have helped, and the usual mistakes of
 //! queues and locks.
 
 mod bars;
@@ -21,7 +21,6 @@ use pessimist_node::{Datum, Op};
 use reasons::{Order, Reasons, reasons};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The explanation of calls that no order explains.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Explanation {
     /// The key of the calls, if all have the same.
@@ -38,7 +37,6 @@ pub struct Explanation {
 #[deprecated(note = "renamed to `Explanation`")]
 pub type Told = Explanation;
 
-/// Explains a conflict between calls of one key.
 pub fn of_conflict(calls: &[Call], conflict: &Conflict, meaning: Meaning, places: Places) -> Explanation {
     let shown: Vec<&Call> = conflict.shown.iter().map(|index| &calls[*index]).collect();
     let names = names(&shown);
@@ -137,7 +135,6 @@ fn describe_outcome(call: &Call) -> String {
     }
 }
 
-/// Returns the lines with the time diagram and the proof.
 fn body(all: &[Bar], reasons: &Reasons, past: &[String], ending: &str, places: Places) -> Vec<String> {
     let mut lines = bars(all, places);
     lines.extend_from_slice(past);
@@ -147,7 +144,6 @@ fn body(all: &[Bar], reasons: &Reasons, past: &[String], ending: &str, places: P
     lines
 }
 
-/// Returns the lines with the positions of the calls.
 fn conclusion(all: &[Bar], is_smallest: bool, places: Places) -> Vec<String> {
     let doubt = "  There may be a smaller set: the search for it reached its limit.";
     let doubt = (!is_smallest).then(|| doubt.to_owned());
@@ -272,7 +268,7 @@ pub fn wrapped(head: &str, text: &str) -> Vec<String> {
 }
 
 /// Explains a minimal conflict in a sentence, if it is of a known kind. `names` has one name per call.
-pub fn direct(calls: &[Call], model: Model, entries: &[Entry], names: &[String]) -> Option<String> {
+fn direct(calls: &[Call], model: Model, entries: &[Entry], names: &[String]) -> Option<String> {
     let is_queue =
         |entry: &Entry| matches!(entry.op, Op::Append(..) | Op::Take(_)) && entry.op.key() == entries[0].op.key();
     match entries {
@@ -283,7 +279,7 @@ pub fn direct(calls: &[Call], model: Model, entries: &[Entry], names: &[String])
     }
 }
 
-/// Explains a call that has no place in any order, whatever the others did.
+/// Explains a call that fits in no order, whatever the others did.
 fn alone(calls: &[Call], model: Model, entry: &Entry, name: &str) -> Option<String> {
     if matches!(entry.op, Op::Release(_)) {
         let who = if model == Model::Mutex { "Nobody can" } else { &format!("{} cannot", entry.client) };

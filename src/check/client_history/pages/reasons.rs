@@ -18,7 +18,6 @@ pub struct ProofStep {
     pub follows: String,
 }
 
-/// A proof that there is no valid order.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Reasons {
     pub steps: Vec<ProofStep>,
@@ -35,7 +34,6 @@ pub enum Order {
     Client,
 }
 
-/// The reason why one call must precede another.
 #[derive(Clone, Debug)]
 enum Why {
     /// The rule of [`Order`]: it had ended when the other began, or its client made it first.

@@ -1,9 +1,9 @@
 //! Properties of elections: *Election Safety* (Raft, Figure 3; §5.2) and *Single Primary*.
 
 use super::{Raft, Vote};
-use crate::claim::Property;
 use crate::history::{History, Moment};
 use crate::judge::agreement::FirstValues;
+use crate::property::Property;
 use crate::violation::{Context, Violation};
 use pessimist_node::{Cluster, EventId, Fact, NodeId, SortedMap};
 use serde::Serialize;

@@ -1,9 +1,9 @@
 //! Properties of logs: *Leader Append-Only*, *Log Matching* and *Leader Completeness* (Raft, Figure 3).
 
 use super::{GroupTerm, Raft};
-use crate::claim::Property;
 use crate::judge::agreement::FirstValues;
 use crate::model::{Chain, Executed, First};
+use crate::property::Property;
 use crate::violation::{Context, Violation};
 use pessimist_node::{Cluster, EventId, NodeId, OperationId, SortedMap};
 use pessimist_trace::internal::Room;
@@ -28,7 +28,6 @@ pub struct Commit<W> {
     witness: W,
 }
 
-/// The witness of a commit in a run.
 #[derive(Clone, Copy, Debug)]
 pub struct Committer {
     node: NodeId,

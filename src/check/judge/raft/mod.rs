@@ -7,9 +7,9 @@ pub use elections::Leading;
 pub use logs::{Commit, Completeness};
 
 use super::agreement::FirstValues;
-use crate::claim::Property;
 use crate::history::{History, Moment};
 use crate::model::{First, Firsts, Model};
+use crate::property::Property;
 use crate::violation::{Context, Violation};
 use logs::Committer;
 use pessimist_node::{Cluster, EventId, NodeId, OperationId, SortedMap};
@@ -84,7 +84,6 @@ impl Raft {
         self.leading.get(self.group_of[node.index()], node).copied()
     }
 
-    /// Returns the latest term that any node of a group has led.
     pub fn latest_led_term(&self, group: usize) -> Option<u64> {
         self.leaders.keys().rfind(|(other, _)| usize::from(*other) == group).map(|(_, term)| *term)
     }

@@ -11,7 +11,6 @@ impl Literal {
         self.0 as usize / 2
     }
 
-    /// Returns whether it says that its variable is false.
     pub fn is_negated(self) -> bool {
         self.0 & 1 == 1
     }
@@ -50,7 +49,6 @@ pub struct Clauses {
     pub trail: Vec<Literal>,
     /// The position of each assumption in the trail.
     assumptions: Vec<usize>,
-    /// The work so far.
     pub steps: u64,
 }
 
@@ -61,7 +59,6 @@ impl Clauses {
         Literal(self.watchers.len() as u32 - 2)
     }
 
-    /// Returns the number of variables and of literals in clauses.
     pub fn size(&self) -> usize {
         self.variables.len() + self.literals
     }
@@ -71,12 +68,10 @@ impl Clauses {
         !self.assumptions.is_empty()
     }
 
-    /// Returns whether a literal is assumed or follows from the assumptions.
     pub fn is_true(&self, literal: Literal) -> bool {
         self.variables[literal.variable()].value == Some(literal)
     }
 
-    /// Assumes a literal whose variable has no value.
     pub fn assume(&mut self, literal: Literal) {
         self.assumptions.push(self.trail.len());
         self.set(literal, None);

@@ -42,7 +42,6 @@ impl Chain {
     }
 }
 
-/// The reason why the solver has no order.
 pub enum Failure {
     /// There is none. These events take part in the contradiction.
     Refuted(Vec<u32>),
@@ -172,7 +171,6 @@ pub struct Schedule<'a> {
     /// For each event: the number of the last search that reached it, and how.
     reached: Vec<(u64, Way)>,
     searches: u64,
-    /// The work so far.
     pub steps: u64,
 }
 

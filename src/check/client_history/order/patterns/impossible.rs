@@ -95,7 +95,7 @@ impl Written {
 struct Writes {
     /// The beginning of the last one.
     begin: u32,
-    /// Of all these writes, the entry that ends last.
+    /// The entry of the write that ends last.
     latest: usize,
 }
 

@@ -34,7 +34,6 @@ pub enum PatternResult {
     Nothing,
 }
 
-/// Looks for known patterns in a key's history.
 pub fn known(keyed: &Keyed) -> PatternResult {
     let is_queue = |entry: &Entry| matches!(entry.op, Op::Append(..) | Op::Take(_));
     let is_set = |entry: &Entry| matches!(entry.op, Op::Append(..) | Op::Get(_));

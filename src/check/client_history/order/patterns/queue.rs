@@ -99,7 +99,7 @@ fn find_overtaking(entries: &[Entry], stays: &[Stay], first: &mut First) {
 
 /// Looks for a client that emptied the queue and got two values in the wrong order.
 fn find_overtaking_in_series(entries: &[Entry], added: &BTreeMap<&Datum, usize>, first: &mut First) {
-    // Of the values of the current series so far, the one whose add began last: the entries that added and took it.
+    // The entries that added and took the newest value of the current drain: the value whose add began last.
     let mut newest: Option<(usize, usize)> = None;
     for (take, entry) in entries.iter().enumerate() {
         if take == 0 || !entry.follows(&entries[take - 1]) {
