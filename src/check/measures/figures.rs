@@ -66,9 +66,6 @@ pub const FIGURES: &[Figure] = &[
         value: |run| run.stale.map(|(stale, _)| happened(stale)),
         ..Figure::share("runs_with_stale_reads_percent", "runs with a stale %")
     },
-    Figure::measured("reads_answered", Measure::ReadsAnswered, NUMBER, |run| {
-        asked(&run.reads).map(|reads| reads.ok as f64)
-    }),
 ];
 
 fn percent(part: u64, whole: u64) -> Option<f64> {

@@ -200,8 +200,6 @@ table! {
         needs: Needs::JudgedReads,
         value: Figured { if_none: "no answered read", rounds_up: false },
     },
-    ReadsAnswered = "reads that returned ok"
-        => Definition { label: "reads answered", needs: Needs::Nothing, value: OF_OPERATIONS },
 }
 
 impl Measure {

@@ -173,10 +173,3 @@ fn a_second_vote_in_a_term_is_a_violation() {
     let verdict = ruling(&judge("n1 votes 1 n2 \n n1 votes 1 n3"), Claim::Holds(SingleVote));
     assert_eq!(verdict, (Ruling::Broken, "n1 votes twice in term 1 at e4".to_owned()));
 }
-
-#[test]
-fn answered_reads_are_counted() {
-    let judge = judge("c1 gets #0 \n c1 ok #0 \n c1 gets #1 \n c1 gives-up #1");
-    let verdict = ruling(&judge, Claim::AtLeast(Measure::ReadsAnswered, 1));
-    assert_eq!(verdict, (Ruling::Held, "reads answered: 1, at least 1 expected".to_owned()));
-}

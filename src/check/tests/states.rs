@@ -187,7 +187,7 @@ fn counts() {
          StaleReads 0, FreshReads 0, LostWrites 0, ResurrectedWrites 0, \
          AvailablePercent 100, WriteP50Ms 1, WriteP99Ms 1, ReadP50Ms 0, ReadP99Ms 0, InDoubtMs 0, HonestEditsLost 0, \
          LongestLeaderlessMs 4, UnknownPercent 0, LongestSilenceMs 1, WriteMaxMs 1, ReadMaxMs 0, MessagesPerOperation 1, \
-         BytesPerOperation 0, RequestsPerOperation 0, WritesAcknowledged 1, StaleReadsPercent 0, ReadsAnswered 0"
+         BytesPerOperation 0, RequestsPerOperation 0, WritesAcknowledged 1, StaleReadsPercent 0"
     );
     assert_eq!(says(history, Claim::AtLeast(Measure::Leaders, 2)), yes("leaders: 2, at least 2 expected"));
     // Before the first leader, and between the first and the second.
