@@ -402,13 +402,6 @@ table! {
         kept: |_| "nothing shown was made after its author's removal".into(),
         ..AUTHORITY
     },
-    SingleVote = "a node votes for at most one candidate in a term (Raft, 5.2)" => Definition {
-        needs: &[Voted],
-        lacks: "no node voted",
-        observations: Facts(&[Voted]),
-        kept: |_| "no node voted twice in a term".into(),
-        ..PLAIN
-    },
 }
 
 impl Property {
@@ -443,7 +436,6 @@ impl From<Property> for Evidence {
 pub(crate) const fn declaration(kind: FactKind) -> (&'static str, &'static str) {
     match kind {
         BecameLeader => ("that it leads", "Fact::BecameLeader { term }"),
-        Voted => ("whom it votes for", "Fact::Voted { term, candidate }"),
         Appended => ("what it adds to its log", "Fact::Appended { index, term, entry, operation }"),
         Committed => ("how far its log is committed", "Fact::Committed { index, term }"),
         Applied => ("what it applies", "Fact::Applied { index, entry, operation }"),

@@ -19,7 +19,6 @@ pub mod raft;
 pub mod siblings;
 pub mod snapshot;
 pub mod strong_convergence;
-pub mod votes;
 
 use crate::conditions::Conditions;
 use crate::history::{History, Moment};
@@ -64,7 +63,6 @@ pub struct Judge {
     pub(super) doubts: Doubts,
     pub(super) consumption: Consumption,
     intent: Intent,
-    votes: votes::Votes,
     pub(super) strong_convergence: StrongConvergence,
     pub(super) authority: Authority,
     /// A copy of this judge for which every crashed node has restarted: see `durable`.
@@ -102,7 +100,6 @@ impl Judge {
             doubts: Doubts::default(),
             consumption: Consumption::default(),
             intent: Intent::default(),
-            votes: votes::Votes::default(),
             strong_convergence: StrongConvergence::default(),
             authority: Authority::default(),
             restarted: None,
@@ -254,10 +251,7 @@ impl Judge {
             Fact::BecameCandidate { term } | Fact::BecameLeader { term } | Fact::BecameFollower { term } => {
                 self.raft.changed_role(&mut context, fact, term);
             }
-            Fact::Voted { term, candidate } => {
-                self.raft.voted(&mut context, term, candidate);
-                self.votes.check(&mut context, term, candidate);
-            }
+            Fact::Voted { term, candidate } => self.raft.voted(&mut context, term, candidate),
             Fact::Appended { index, term, entry, operation } => {
                 self.raft.appended(&mut context, index, term, entry, operation);
             }

@@ -60,7 +60,6 @@ const JUDGED: &[(Property, &str)] = &[
     (Authorised, "n1 makes 7 \n n1 shows 7"),
     (SameVerdict, "n1 makes 7 \n n1 shows 7 \n n2 shows 7"),
     (NoBackdating, "n1 makes 7 \n n1 shows 7"),
-    (SingleVote, "n1 votes 1 n2 \n n1 votes 2 n3"),
 ];
 
 fn ruling(judge: &Judge, claim: Claim) -> (Ruling, String) {
@@ -166,10 +165,4 @@ fn a_write_to_a_store_is_durable_if_a_node_still_holds_it() {
     assert!(durable("c1 puts #0 w \n n1 holds 1 \n c1 gives-up #0"));
     assert!(!durable("c1 puts #0 w \n n1 holds 1 \n c1 ok #0 \n n1 boots"));
     assert!(!durable("c1 puts #0 w \n n1 holds 2 \n c1 gives-up #0"));
-}
-
-#[test]
-fn a_second_vote_in_a_term_is_a_violation() {
-    let verdict = ruling(&judge("n1 votes 1 n2 \n n1 votes 1 n3"), Claim::Holds(SingleVote));
-    assert_eq!(verdict, (Ruling::Broken, "n1 votes twice in term 1 at e4".to_owned()));
 }
