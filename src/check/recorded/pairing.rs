@@ -139,8 +139,8 @@ impl Pairing {
         Ok(())
     }
 
-    /// Adds the calls that a drain with an unknown outcome can stand for: it may have taken every value that no other call took. Those
-    /// of the first such drain also stand for what later ones took, because they may take effect at any later time.
+    /// Adds the calls that a drain with an unknown outcome can stand for: it may have taken every value that no other call took. The calls
+    /// of the first such drain also stand for the takes of later drains, because they may take effect at any later time.
     fn expand_unknown_drains(&mut self) {
         let is_open = |call: &Call| matches!(call.ending, Ending::Unknown | Ending::Pending);
         let mut keys: BTreeMap<Key, usize> = BTreeMap::new();
