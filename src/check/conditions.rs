@@ -1,35 +1,15 @@
 //! Conditions in claims, followed through a run.
 
-use super::claim::{Invariant, Measure};
-use super::history::{History, Moment};
-use super::judge::Judge;
-use super::replicas::holdings;
-use super::verdict::Finding;
+use crate::claim::Invariant;
+use crate::history::{History, Moment};
+use crate::judge::Judge;
+use crate::measures::table::COUNTED;
+use crate::replicas::holdings;
+use crate::verdict::Finding;
 use pessimist_condition::{Condition, Followed, Names, Problem, Source, Step, Steps};
 use pessimist_node::{Cluster, Event, EventId, Fact, Node, NodeId, SimTime, What};
 use pessimist_trace::Instants;
 use std::sync::Arc;
-
-/// The measures that are counted during a run, so that a condition can use them at each moment.
-pub const COUNTED: &[Measure] = &[
-    Measure::Elections,
-    Measure::Leaders,
-    Measure::Terms,
-    Measure::Primaries,
-    Measure::LeaderlessMs,
-    Measure::Sent,
-    Measure::Delivered,
-    Measure::Lost,
-    Measure::Duplicated,
-    Measure::Invoked,
-    Measure::Returned,
-    Measure::TimedOut,
-    Measure::Committed,
-    Measure::Faults,
-    Measure::Crashes,
-    Measure::Siblings,
-    Measure::Events,
-];
 
 /// Parses a condition of a claim. Names of keys and labels are not checked.
 pub fn condition(text: &str, cluster: &Cluster) -> Result<Condition, Box<Problem>> {
@@ -87,7 +67,6 @@ impl Conditions {
         }
     }
 
-    /// Updates the known state.
     pub fn event<N: Node>(&mut self, event: &Event<'_, N>, history: &History) {
         let known = &mut self.followed.known;
         self.handler = match event.what {
@@ -137,10 +116,10 @@ impl Judge {
     /// Returns the moments at which a condition changed between true, false and unknown; `None` if the judge does not follow it.
     fn condition_steps(&self, text: &str, end: SimTime) -> Option<Vec<Step>> {
         let Conditions { followed, steps, .. } = &**self.conditions.as_ref()?;
-        let place = followed.conditions().iter().position(|known| known.text() == text.trim())?;
+        let index = followed.conditions().iter().position(|known| known.text() == text.trim())?;
         let (now, history) = (self.history.now(), &self.history);
         let time = end.max(now.time);
-        Some(steps.until(followed, place, now.event, time, &mut Counts { history, time }))
+        Some(steps.until(followed, index, now.event, time, &mut Counts { history, time }))
     }
 
     /// Returns the reason why a value in a condition is unknown since some event, if nodes disagree about it.

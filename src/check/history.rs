@@ -1,19 +1,15 @@
 //! The history of a run, built from facts: operations, leaders, faults, counts. Claims and stories use it.
 
-use super::claim::{Measure, Since};
-use super::event_set::EventSet;
+use crate::claim::Since;
 use pessimist_node::{
     Cluster, Datum, EventId, Fault, Log, NodeId, Op, Operation, OperationId, Outcome, SimSpan, SimTime, SortedMap,
     SortedSet,
 };
 use std::sync::Arc;
 
-/// An event and its time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Moment {
-    /// The event.
     pub event: EventId,
-    /// Its time.
     pub time: SimTime,
 }
 
@@ -27,15 +23,20 @@ impl Moment {
 pub enum Ending {
     /// It has not ended: its client still waits, or has crashed.
     Pending,
-    /// It took effect and returned this value.
     Ok(Datum),
-    /// It certainly took no effect.
     Failed,
     /// Its client gave up waiting.
     Unknown,
 }
 
 impl Ending {
+    pub(crate) fn from_outcome(outcome: &Outcome) -> Self {
+        match outcome {
+            Outcome::Ok(value) => Ending::Ok(value.clone()),
+            Outcome::Failed => Ending::Failed,
+        }
+    }
+
     /// Returns the outcome in one word. A client that still waits does not know the outcome either.
     pub const fn word(&self) -> &'static str {
         match self {
@@ -46,27 +47,20 @@ impl Ending {
     }
 }
 
-/// One operation of a client.
 #[derive(Clone, Debug)]
 pub struct OperationHistory {
-    /// Its number.
     pub id: OperationId,
-    /// Its label in the scenario.
     pub label: Option<Arc<str>>,
-    /// The requested operation.
     pub op: Op,
-    /// The client that performs it.
     pub client: NodeId,
     /// The moment at which the client started it.
     pub invoked: Moment,
-    /// The moment at which it ended for the client.
     pub ended: Option<Moment>,
-    /// The outcome.
     pub ending: Ending,
     /// The moment at which some node applied it first.
     pub applied: Option<Moment>,
     /// Its positions in logs: index, and digest of the log up to it.
-    pub(super) places: Vec<(u64, u64)>,
+    pub(super) positions: Vec<(u64, u64)>,
     /// For an operation with a label: the moments at which a node applied it (`true`) or undid it (`false`).
     pub(super) holders: Vec<(Moment, NodeId, bool)>,
 }
@@ -74,11 +68,8 @@ pub struct OperationHistory {
 /// A period during which a node led.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Leadership {
-    /// The leader.
     pub node: NodeId,
-    /// Its term.
     pub term: u64,
-    /// The moment at which it became leader.
     pub from: Moment,
     /// The moment at which it became a follower or candidate, or crashed; `None` if it still leads at the end.
     pub until: Option<Moment>,
@@ -87,11 +78,8 @@ pub struct Leadership {
 /// A fault, which may last or happen at one moment.
 #[derive(Clone, Debug)]
 pub struct FaultHistory {
-    /// The fault.
     pub fault: Fault,
-    /// Its label in the scenario.
     pub label: Option<Arc<str>>,
-    /// The moment at which it began.
     pub from: Moment,
     /// The moment at which it ended, if it lasted and has ended.
     pub until: Option<Moment>,
@@ -100,11 +88,11 @@ pub struct FaultHistory {
 /// The history of a run, as far as facts show it.
 #[derive(Clone, Debug)]
 pub struct History {
-    operations: Log<OperationHistory>,
+    pub(super) operations: Log<OperationHistory>,
     /// The index in `operations` of each operation number; [`NOWHERE`] for numbers that never reached a client.
-    place_of: Log<u32>,
+    indexes: Log<u32>,
     labels: SortedMap<Arc<str>, Vec<OperationId>>,
-    leaderships: Log<Leadership>,
+    pub(super) leaderships: Log<Leadership>,
     faults: Vec<FaultHistory>,
     /// For each node, the moments at which it booted (`true`) and crashed (`false`).
     uptimes: Vec<Vec<(Moment, bool)>>,
@@ -112,7 +100,6 @@ pub struct History {
     pub(super) converged_spans: Vec<Log<(Moment, Option<Moment>)>>,
     /// For each group, whether one of its nodes has applied anything.
     pub(super) applies: Vec<bool>,
-    /// The notes that nodes declared.
     pub(super) notes: Log<(Moment, Arc<str>)>,
     pub(super) committed: u64,
     pub(super) candidacies: SortedSet<u64>,
@@ -124,7 +111,6 @@ pub struct History {
     pub(super) now: Moment,
 }
 
-/// Counters that are updated with every event.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Counts {
     pub events: u64,
@@ -149,7 +135,7 @@ impl History {
     pub(super) fn new(cluster: &Cluster) -> Self {
         History {
             operations: Log::new(),
-            place_of: Log::new(),
+            indexes: Log::new(),
             labels: SortedMap::new(),
             leaderships: Log::new(),
             faults: Vec::new(),
@@ -171,9 +157,8 @@ impl History {
         self.operations.iter()
     }
 
-    /// Returns the operation with this number.
     pub fn operation(&self, id: OperationId) -> Option<&OperationHistory> {
-        self.operations.get(self.place(id)?)
+        self.operations.get(self.index_of(id)?)
     }
 
     /// Iterates over the writes whose clients got the answer "ok".
@@ -190,7 +175,6 @@ impl History {
         }
     }
 
-    /// Iterates over the operations with a label, in order.
     pub fn labelled(&self, label: &str) -> impl DoubleEndedIterator<Item = &OperationHistory> + Clone {
         self.labels.get(label).into_iter().flatten().filter_map(|id| self.operation(*id))
     }
@@ -200,7 +184,6 @@ impl History {
         self.leaderships.iter()
     }
 
-    /// Returns the faults that have begun, in order.
     pub fn faults(&self) -> &[FaultHistory] {
         &self.faults
     }
@@ -210,12 +193,10 @@ impl History {
         self.committed
     }
 
-    /// Returns the moment of the last event.
     pub fn now(&self) -> Moment {
         self.now
     }
 
-    /// Returns whether a node was running just before an event.
     pub fn ran_before(&self, node: NodeId, event: EventId) -> bool {
         let changes = &self.uptimes[node.index()];
         let before = changes.partition_point(|(moment, _)| moment.event < event);
@@ -247,41 +228,8 @@ impl History {
         moments
     }
 
-    /// Returns a measure that is counted during the run, and 0 for others: [`Judge::count`](super::Judge::count) knows them
-    /// all.
-    pub fn count(&self, measure: Measure) -> u64 {
-        let counts = &self.counts;
-        match measure {
-            Measure::Elections => self.candidacies.len() as u64,
-            Measure::Leaders => self.leaderships.len() as u64,
-            Measure::Terms => self.terms.len() as u64,
-            Measure::Primaries => counts.primaries,
-            Measure::LeaderlessMs => self.leaderless(self.now.time).map(|gap| gap.0).sum::<u64>() / 1_000_000,
-            Measure::Sent => counts.sent,
-            Measure::Delivered => counts.delivered,
-            Measure::Lost => counts.lost,
-            Measure::Duplicated => counts.duplicated,
-            Measure::Invoked => self.operations.len() as u64,
-            Measure::Returned => counts.returned,
-            Measure::TimedOut => counts.timed_out,
-            Measure::Committed => self.committed,
-            Measure::Faults => counts.faults,
-            Measure::Crashes => counts.crashes,
-            Measure::Siblings => counts.siblings,
-            Measure::Events => counts.events,
-            Measure::StaleReads | Measure::FreshReads | Measure::LostWrites | Measure::ResurrectedWrites => 0,
-            Measure::AvailablePercent => 0,
-            Measure::WriteP50Ms | Measure::WriteP99Ms | Measure::ReadP50Ms | Measure::ReadP99Ms => 0,
-            Measure::InDoubtMs | Measure::HonestEditsLost => 0,
-            Measure::LongestLeaderlessMs => self.longest_leaderless(self.now.time).0 / 1_000_000,
-            Measure::UnknownPercent | Measure::LongestSilenceMs | Measure::WriteMaxMs | Measure::ReadMaxMs => 0,
-            Measure::MessagesPerOperation | Measure::BytesPerOperation | Measure::RequestsPerOperation => 0,
-            Measure::WritesAcknowledged | Measure::StaleReadsPercent => 0,
-        }
-    }
-
     /// Returns the periods during which no node led, in a run that ended at `end`. Some may have no length.
-    fn leaderless(&self, end: SimTime) -> impl Iterator<Item = SimSpan> {
+    pub(super) fn leaderless(&self, end: SimTime) -> impl Iterator<Item = SimSpan> {
         let ends =
             self.leaderships.iter().map(move |span| (span.from.time, span.until.map_or(end, |until| until.time)));
         ends.chain([(end, end)]).scan(SimTime::ZERO, |led_until, (from, until)| {
@@ -298,16 +246,16 @@ impl History {
 
     // Updates by the judge.
 
-    fn place(&self, id: OperationId) -> Option<usize> {
-        self.place_of.get(id.0 as usize).filter(|place| **place != NOWHERE).map(|place| *place as usize)
+    fn index_of(&self, id: OperationId) -> Option<usize> {
+        self.indexes.get(id.0 as usize).filter(|index| **index != NOWHERE).map(|index| *index as usize)
     }
 
     fn change(&mut self, id: OperationId, change: impl FnOnce(&mut OperationHistory)) {
-        if let Some(place) = self.place(id)
-            && let Some(mut operation) = self.operations.get(place).cloned()
+        if let Some(index) = self.index_of(id)
+            && let Some(mut operation) = self.operations.get(index).cloned()
         {
             change(&mut operation);
-            self.operations.set(place, operation);
+            self.operations.set(index, operation);
         }
     }
 
@@ -322,17 +270,17 @@ impl History {
 
     pub(super) fn invoked(&mut self, at: Moment, client: NodeId, operation: &Operation, label: Option<&str>) {
         let id = operation.id;
-        if id.0 > MAX_OPERATIONS || self.place(id).is_some() {
+        if id.0 > MAX_OPERATIONS || self.index_of(id).is_some() {
             return;
         }
         let label = label.map(|label| self.label(label));
         if let Some(label) = &label {
             self.labels.entry(label.clone()).or_default().push(id);
         }
-        while self.place_of.len() <= id.0 as usize {
-            self.place_of.push(NOWHERE);
+        while self.indexes.len() <= id.0 as usize {
+            self.indexes.push(NOWHERE);
         }
-        self.place_of.set(id.0 as usize, self.operations.len() as u32);
+        self.indexes.set(id.0 as usize, self.operations.len() as u32);
         self.operations.push(OperationHistory {
             id,
             label,
@@ -342,7 +290,7 @@ impl History {
             ended: None,
             ending: Ending::Pending,
             applied: None,
-            places: Vec::new(),
+            positions: Vec::new(),
             holders: Vec::new(),
         });
     }
@@ -353,14 +301,7 @@ impl History {
 
     pub(super) fn returned(&mut self, at: Moment, id: OperationId, outcome: &Outcome) {
         self.counts.returned += 1;
-        self.end(
-            at,
-            id,
-            match outcome {
-                Outcome::Ok(value) => Ending::Ok(value.clone()),
-                Outcome::Failed => Ending::Failed,
-            },
-        );
+        self.end(at, id, Ending::from_outcome(outcome));
     }
 
     pub(super) fn timed_out(&mut self, at: Moment, id: OperationId) {
@@ -377,14 +318,12 @@ impl History {
         });
     }
 
-    /// Records the position of an operation in a log.
     pub(super) fn placed(&mut self, id: OperationId, index: u64, digest: u64) {
-        if self.operation(id).is_some_and(|operation| !operation.places.contains(&(index, digest))) {
-            self.change(id, |operation| operation.places.push((index, digest)));
+        if self.operation(id).is_some_and(|operation| !operation.positions.contains(&(index, digest))) {
+            self.change(id, |operation| operation.positions.push((index, digest)));
         }
     }
 
-    /// Records that a node has applied an operation, or undone it.
     pub(super) fn applied(&mut self, at: Moment, node: NodeId, id: OperationId, holds: bool) {
         let Some(operation) = self.operation(id) else { return };
         if operation.label.is_some() || (holds && operation.applied.is_none()) {
@@ -416,11 +355,11 @@ impl History {
 
     pub(super) fn ceased_to_lead(&mut self, at: Moment, node: NodeId) {
         let open = |span: &Leadership| span.node == node && span.until.is_none();
-        if let Some(place) =
-            (0..self.leaderships.len()).rev().find(|place| self.leaderships.get(*place).is_some_and(open))
-            && let Some(span) = self.leaderships.get(place).cloned()
+        if let Some(index) =
+            (0..self.leaderships.len()).rev().find(|index| self.leaderships.get(*index).is_some_and(open))
+            && let Some(span) = self.leaderships.get(index).cloned()
         {
-            self.leaderships.set(place, Leadership { until: Some(at), ..span });
+            self.leaderships.set(index, Leadership { until: Some(at), ..span });
         }
     }
 
@@ -454,7 +393,6 @@ impl History {
     }
 }
 
-/// Returns whether one fault undoes another.
 pub(super) fn undoes(end: &Fault, begun: &Fault) -> bool {
     use Fault::*;
     let within =
@@ -470,4 +408,33 @@ pub(super) fn undoes(end: &Fault, begun: &Fault) -> bool {
         (Mark, Mark) => true,
         _ => false,
     }
+}
+
+/// A set of events, with one bit for each event of the run. Clones share their content.
+#[derive(Clone, Debug, Default)]
+pub struct EventSet(Log<u64>);
+
+impl EventSet {
+    /// Adds an event. Returns false if it was already in the set.
+    pub fn insert(&mut self, EventId(id): EventId) -> bool {
+        let (word, bit) = word_and_bit(id);
+        while self.0.len() <= word {
+            self.0.push(0);
+        }
+        let bits = self.0.get(word).copied().unwrap_or_default();
+        let is_new = bits & bit == 0;
+        if is_new {
+            self.0.set(word, bits | bit);
+        }
+        is_new
+    }
+
+    pub fn contains(&self, EventId(id): EventId) -> bool {
+        let (word, bit) = word_and_bit(id);
+        self.0.get(word).is_some_and(|bits| bits & bit != 0)
+    }
+}
+
+const fn word_and_bit(id: u32) -> (usize, u64) {
+    (id as usize / 64, 1 << (id % 64))
 }

@@ -1,26 +1,29 @@
 #![doc = include_str!("README.md")]
+#![allow(missing_docs, reason = "only the names that scenarios and tests of protocols use need a comment each")]
 
+#[warn(missing_docs)]
 pub mod claim;
 pub mod client_history;
 pub mod measures;
 
-mod checkers;
 mod conditions;
-mod copies;
 mod coverage;
 mod empty_reads;
-mod event_set;
 mod history;
+#[warn(missing_docs)]
 mod judge;
+mod macros;
 pub mod model;
+#[warn(missing_docs)]
+mod property;
 pub mod recorded;
 mod released;
 mod replicas;
 mod requests;
-mod shapes;
-mod texts;
 pub mod transactions;
+#[warn(missing_docs)]
 mod verdict;
+#[warn(missing_docs)]
 mod violation;
 pub mod watch;
 
@@ -28,10 +31,11 @@ pub mod watch;
 mod tests;
 
 pub use claim::{Answer, Claim, Invariant, Measure, Property, Question, Since, State};
-pub use conditions::{COUNTED, condition};
+pub use conditions::condition;
 pub use coverage::{Coverage, Feature};
 pub use history::{Ending, FaultHistory, History, Leadership, Moment, OperationHistory};
 pub use judge::Judge;
+pub use measures::table::COUNTED;
 pub use measures::{Measures, Meter, Traffic};
 pub use released::{Promise, calls};
 pub use verdict::{Ruling, Verdict};
@@ -42,7 +46,7 @@ pub use violation::Violation;
 pub mod internal {
     pub use crate::client_history::counter::Counter;
     pub use crate::judge::mark_quiet;
-    pub use crate::recorded::counter::read_counter;
-    pub use crate::shapes::shapes;
-    pub use crate::verdict::evidence::unseen;
+    pub use crate::macros::shapes;
+    pub use crate::recorded::pairing::read_counter;
+    pub use crate::verdict::unseen;
 }

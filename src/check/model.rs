@@ -8,7 +8,6 @@ use serde::Serialize;
 /// The digest of a log whose content is unknown. No known digest is zero.
 const UNKNOWN: u64 = 0;
 
-/// The digest of the empty log.
 const EMPTY: u64 = 1;
 
 /// One log entry: its term, and the digest of the log up to and including it.
@@ -71,7 +70,6 @@ impl Chain {
         self.0.room(index)
     }
 
-    /// Makes an index the next free one.
     pub(crate) fn make_room(&mut self, index: u64) {
         self.0.make_room(index);
     }
@@ -95,12 +93,10 @@ impl Chain {
         self.0.set_end(Slot { term, digest });
     }
 
-    /// Removes the entries from an index on.
     pub fn truncate(&mut self, index: u64) {
         self.0.truncate(index);
     }
 
-    /// Returns the log up to an index.
     pub fn up_to(&self, index: u64) -> Chain {
         let mut chain = self.clone();
         chain.truncate(index + 1);
@@ -140,13 +136,28 @@ pub fn mix(number: u64) -> u64 {
     number ^ number >> 33
 }
 
-/// The entries that a state machine has executed since it started, or since the snapshot from which it started.
-#[derive(Clone, Debug, Default)]
-pub struct Executed {
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Progress {
     /// The index of the last executed entry; 0 before the first.
     last: u64,
     /// The highest index ever executed, even if the log was truncated afterwards.
     highest: u64,
+}
+
+impl Progress {
+    pub fn after(index: u64) -> Self {
+        Progress { last: index, highest: index }
+    }
+
+    pub fn is_next(self, index: u64) -> bool {
+        index == self.last + 1 || index == self.highest + 1
+    }
+}
+
+/// The entries that a state machine has executed since it started, or since the snapshot from which it started.
+#[derive(Clone, Debug, Default)]
+pub struct Executed {
+    progress: Progress,
     /// The operations in order; [`NO_OPERATION`] for an entry without one.
     operations: Log<u32>,
     /// The number of operations, and the sum of their digests: equal for two nodes that executed the same operations.
@@ -160,23 +171,19 @@ const NO_OPERATION: u32 = u32::MAX;
 impl Executed {
     /// Creates a record of which only the last index is known.
     pub fn after(index: u64) -> Self {
-        Executed { last: index, highest: index, ..Executed::default() }
+        Executed { progress: Progress::after(index), ..Executed::default() }
     }
 
-    /// Returns the index of the last executed entry.
     pub fn last(&self) -> u64 {
-        self.last
+        self.progress.last
     }
 
-    /// Returns whether an entry at this index is the next in order.
     pub fn is_next(&self, index: u64) -> bool {
-        index == self.last + 1 || index == self.highest + 1
+        self.progress.is_next(index)
     }
 
-    /// Executes an entry.
     pub fn push(&mut self, index: u64, operation: Option<OperationId>) {
-        self.last = index;
-        self.highest = self.highest.max(index);
+        self.progress = Progress { last: index, highest: self.progress.highest.max(index) };
         self.operations.push(operation.map_or(NO_OPERATION, |id| id.0));
         if let Some(id) = operation {
             self.sum = (self.sum.0 + 1, self.sum.1.wrapping_add(mix(u64::from(id.0) + 1)));
@@ -185,14 +192,14 @@ impl Executed {
 
     /// Undoes the execution of all entries from an index on; returns their operations.
     pub fn cut_back(&mut self, index: u64) -> Vec<OperationId> {
-        let dropped = (self.last + 1).saturating_sub(index).min(self.operations.len() as u64) as usize;
+        let dropped = (self.last() + 1).saturating_sub(index).min(self.operations.len() as u64) as usize;
         let kept = self.operations.len() - dropped;
         let gone: Vec<OperationId> = self.from(kept).collect();
         for id in &gone {
             self.sum = (self.sum.0 - 1, self.sum.1.wrapping_sub(mix(u64::from(id.0) + 1)));
         }
         self.operations.truncate(kept);
-        self.last = self.last.min(index.saturating_sub(1));
+        self.progress.last = self.last().min(index.saturating_sub(1));
         gone
     }
 
@@ -200,11 +207,10 @@ impl Executed {
     pub fn up_to(&self, index: u64) -> Executed {
         let mut snapshot = self.clone();
         snapshot.cut_back(index + 1);
-        snapshot.highest = snapshot.last;
+        snapshot.progress = Progress::after(snapshot.last());
         snapshot
     }
 
-    /// Iterates over the operations in order.
     pub fn operations(&self) -> impl Iterator<Item = OperationId> + '_ {
         self.from(0)
     }
@@ -213,31 +219,25 @@ impl Executed {
         self.operations.iter_from(start).filter(|id| **id != NO_OPERATION).map(|id| OperationId(*id))
     }
 
-    /// Returns the number of operations.
     pub fn count(&self) -> u64 {
         self.sum.0
     }
 
-    /// Returns whether two nodes have executed the same operations, in any order.
     pub fn is_same_as(&self, other: &Executed) -> bool {
         self.sum == other.sum
     }
 }
 
-/// The known state of one node.
 #[derive(Clone, Debug, Default)]
 pub struct Model {
     /// Its log, as far as it is known, including the part that a snapshot has replaced.
     pub log: Chain,
-    /// The entries that it has executed.
     pub executed: Executed,
-    /// The last index that it knows to be committed.
     pub committed: u64,
     /// The term that it leads, and the moment at which it became leader.
+    #[deprecated(note = "the judge leaves it empty; `History::leaderships` has the leaders")]
     pub leads: Option<(u64, Moment)>,
-    /// Whether the node is running.
     pub runs: bool,
-    /// Whether its disk has been wiped since it booted.
     pub is_wiped: bool,
     /// Its log and executed entries from before the last boot, kept until the node has declared the content of its disk.
     pub former: Option<Box<(Chain, Executed)>>,
@@ -251,16 +251,11 @@ impl Model {
     }
 }
 
-/// The first observation of a digest.
 #[derive(Clone, Copy, Debug)]
 pub struct First {
-    /// The digest.
     pub digest: u64,
-    /// The entry's operation, if it has one.
     pub operation: Option<OperationId>,
-    /// The event at which it was first seen.
     pub event: EventId,
-    /// The node that declared it.
     pub node: NodeId,
 }
 
@@ -272,16 +267,14 @@ pub struct Firsts {
 }
 
 impl Firsts {
-    /// Returns the first observation at an index and term.
     pub fn get(&self, index: u64, term: u64) -> Option<First> {
-        let place = usize::try_from(index.checked_sub(1)?).ok()?;
-        match self.in_order.get(place) {
+        let position = usize::try_from(index.checked_sub(1)?).ok()?;
+        match self.in_order.get(position) {
             Some((first_term, first)) if *first_term == term => Some(*first),
             _ => self.others.get(&(index, term)).copied(),
         }
     }
 
-    /// Records the first observation at an index and term.
     pub fn insert(&mut self, index: u64, term: u64, first: First) {
         if index == self.in_order.len() as u64 + 1 {
             self.in_order.push((term, first));

@@ -3,22 +3,18 @@
 //! A client declares [`Fact::Asked`](pessimist_node::Fact::Asked) when it sends an operation to a server. So the next message from this client
 //! to that server, by the same handler, is the request.
 
-use super::event_set::EventSet;
+use crate::history::EventSet;
 use pessimist_node::{EventId, NodeId};
 
-/// The requests of a run.
 #[derive(Clone, Debug, Default)]
 pub struct Requests {
     /// The last request that a client declared and has not sent yet: the client, the server, and the handler's event.
     declared: Option<(NodeId, NodeId, Option<EventId>)>,
-    /// The events that sent a request.
     sent: EventSet,
-    /// The number of requests that arrived.
     arrived: u64,
 }
 
 impl Requests {
-    /// Records that a client is about to ask a server.
     pub fn declared(&mut self, client: NodeId, server: NodeId, cause: Option<EventId>) {
         self.declared = Some((client, server, cause));
     }
@@ -38,7 +34,6 @@ impl Requests {
         self.arrived += u64::from(send.is_some_and(|send| self.sent.contains(send)));
     }
 
-    /// Returns the number of requests that arrived.
     pub fn count(&self) -> u64 {
         self.arrived
     }

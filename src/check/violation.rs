@@ -1,8 +1,8 @@
-//! Violations: how a property was broken, and the events that explain it.
+//! Violations: how a property was broken and which events explain it. Checkers report them, and their evidence, to a [`Context`].
 
-use super::claim::Property;
-use super::history::Moment;
-use pessimist_node::{EventId, NodeId, SimTime};
+use crate::history::{History, Moment};
+use crate::property::Property;
+use pessimist_node::{Cluster, EventId, FactKind, NodeId, SimTime, SortedMap};
 
 /// A violation of a property.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -30,11 +30,10 @@ pub struct Violation {
 }
 
 impl Violation {
-    /// Creates a violation with a headline and no observations yet.
-    pub(super) fn new(promise: Property, at: Moment, node: NodeId, headline: String) -> Self {
+    pub(super) fn new(property: Property, at: Moment, node: NodeId, headline: String) -> Self {
         let Moment { event, time } = at;
         Violation {
-            promise,
+            promise: property,
             event,
             time,
             node,
@@ -47,13 +46,11 @@ impl Violation {
         }
     }
 
-    /// Adds an observation.
     pub(super) fn saw(mut self, line: String) -> Self {
         self.seen.push(line);
         self
     }
 
-    /// Adds events to explain.
     pub(super) fn blame(mut self, events: impl IntoIterator<Item = EventId>) -> Self {
         self.culprits.extend(events);
         self.culprits.sort();
@@ -75,9 +72,81 @@ impl Violation {
         }
     }
 
-    /// Adds a conclusion.
     pub(super) fn hence(mut self, insight: Option<String>) -> Self {
         self.insight = insight;
         self
+    }
+}
+
+/// The event that a checker judges, with the results that it adds to.
+pub struct Context<'a> {
+    pub at: Moment,
+    /// The node that declared the fact.
+    pub node: NodeId,
+    pub cluster: &'a Cluster,
+    pub history: &'a mut History,
+    pub violations: &'a mut Violations,
+    pub evidence: &'a mut Evidence,
+}
+
+/// The first violation of each property, and the number of its violations.
+#[derive(Clone, Debug, Default)]
+pub struct Violations {
+    first: SortedMap<Property, (Violation, u32)>,
+}
+
+impl Violations {
+    /// Counts a violation. Calls `tell` to describe it only if it is the first of its property.
+    pub fn report(&mut self, property: Property, tell: impl FnOnce() -> Violation) {
+        self.first.entry(property).and_modify(|(_, count)| *count += 1).or_insert_with(|| (tell(), 1));
+    }
+
+    pub fn get(&self, property: Property) -> Option<&Violation> {
+        self.first.get(&property).map(|(violation, _)| violation)
+    }
+
+    pub fn count(&self, property: Property) -> u32 {
+        self.first.get(&property).map_or(0, |(_, count)| *count)
+    }
+
+    pub fn iter(&self) -> impl Iterator<Item = &Violation> {
+        self.first.values().map(|(violation, _)| violation)
+    }
+}
+
+/// Counts of the evidence, kept while the run goes on.
+#[derive(Clone, Debug)]
+pub struct Evidence {
+    facts: [u32; FactKind::ALL.len()],
+    observations: [u32; Property::ALL.len()],
+}
+
+impl Default for Evidence {
+    fn default() -> Self {
+        Evidence { facts: [0; FactKind::ALL.len()], observations: [0; Property::ALL.len()] }
+    }
+}
+
+impl Evidence {
+    #[inline]
+    pub fn declared(&mut self, kind: FactKind) {
+        self.facts[kind as usize] += 1;
+    }
+
+    #[inline]
+    pub fn judged(&mut self, property: Property) {
+        self.observations[property as usize] += 1;
+    }
+
+    pub fn count(&self, kind: FactKind) -> u64 {
+        self.facts[kind as usize].into()
+    }
+
+    pub fn observations(&self, property: Property) -> u64 {
+        self.observations[property as usize].into()
+    }
+
+    pub fn has(&self, kind: FactKind) -> bool {
+        self.count(kind) > 0
     }
 }

@@ -1,21 +1,19 @@
 //! Evaluates conditions at one moment, and follows them through a run.
 
-use super::apart::Apart;
-use super::known::Known;
-use super::logic::decided;
-use super::{Attribute, Comparison, Condition, Over, Subject, Term, Value};
+use crate::known::Known;
+use crate::logic::decided;
+use crate::{Attribute, Comparison, Condition, Over, Subject, Term, Value};
 use pessimist_node::{Cluster, EventId, Log, NodeId, SimTime};
 use serde::Serialize;
+use std::hash::{Hash, Hasher};
+use std::ops::{Deref, DerefMut};
 use std::sync::Arc;
 
-/// Values that facts do not show.
 pub trait Source {
-    /// Returns the true time.
     fn time(&self) -> Option<SimTime> {
         None
     }
 
-    /// Returns a measure that is counted during the run.
     fn measure(&self, _name: &str) -> Option<u64> {
         None
     }
@@ -34,7 +32,6 @@ impl Source for () {}
 pub struct Step {
     /// The last event of this moment.
     pub event: EventId,
-    /// Its time.
     pub time: SimTime,
     /// Whether the condition is true; `None` if it is unknown.
     pub holds: Option<bool>,
@@ -42,7 +39,6 @@ pub struct Step {
     pub values: Arc<str>,
 }
 
-/// Conditions that are followed through a run.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Followed {
     #[serde(skip)]
@@ -57,7 +53,6 @@ pub struct Followed {
 }
 
 impl Followed {
-    /// Follows conditions from the start of a run.
     pub fn new(cluster: &Cluster, conditions: &[Arc<Condition>]) -> Self {
         Followed {
             known: Known::new(cluster, conditions),
@@ -67,33 +62,32 @@ impl Followed {
         }
     }
 
-    /// Returns the conditions.
     pub fn conditions(&self) -> &[Arc<Condition>] {
         &self.conditions
     }
 
     /// Records the values at a moment with a label, from which changes count.
     pub fn begin(&mut self, label: &str, source: &mut dyn Source) {
-        for (place, condition) in Arc::clone(&self.conditions).iter().enumerate() {
+        for (index, condition) in Arc::clone(&self.conditions).iter().enumerate() {
             for (number, (_, subject)) in condition.changes.iter().enumerate().filter(|(_, it)| *it.0 == *label) {
                 let value = self.value(subject, None, source).and_then(|value| value.number());
                 // A value that does not exist yet counts as 0.
-                self.starts[place][number] = Some(value.unwrap_or(0));
+                self.starts[index][number] = Some(value.unwrap_or(0));
             }
         }
     }
 
     /// Returns whether a condition, given by its index, is true now; `None` if it is unknown.
-    pub fn holds(&self, place: usize, source: &mut dyn Source) -> Option<bool> {
-        self.conditions[place].logic.holds(&mut |comparison| self.compares(place, comparison, source))
+    pub fn holds(&self, index: usize, source: &mut dyn Source) -> Option<bool> {
+        self.conditions[index].logic.holds(&mut |comparison| self.compares(index, comparison, source))
     }
 
     /// Returns the values of everything in a condition, each as it is written with its value.
-    pub fn values(&self, place: usize, source: &mut dyn Source) -> Vec<(String, Option<Value>)> {
+    pub fn values(&self, index: usize, source: &mut dyn Source) -> Vec<(String, Option<Value>)> {
         let cluster = &self.cluster;
         let name = |node: NodeId| cluster.name(node).to_owned();
         let mut all: Vec<(String, Option<Value>)> = Vec::new();
-        for subject in self.conditions[place].subjects() {
+        for subject in self.conditions[index].subjects() {
             let is_quantified = subject.is_of_each_node();
             let nodes = if is_quantified { cluster.ids().map(Some).collect() } else { vec![None] };
             for node in nodes {
@@ -109,9 +103,9 @@ impl Followed {
     }
 
     /// Returns the values in one line: `anna 30; no value: ben`.
-    pub fn values_in_words(&self, place: usize, source: &mut dyn Source) -> String {
+    pub fn values_in_words(&self, index: usize, source: &mut dyn Source) -> String {
         let (known, lacking): (Vec<_>, Vec<_>) =
-            self.values(place, source).into_iter().partition(|it| !matches!(it.1, None | Some(Value::Absent)));
+            self.values(index, source).into_iter().partition(|it| !matches!(it.1, None | Some(Value::Absent)));
         let known = known.into_iter().filter_map(|(subject, value)| Some(format!("{subject} {}", value?)));
         let lacking: Vec<String> = lacking.into_iter().map(|it| it.0).collect();
         let known = known.collect::<Vec<_>>().join(", ");
@@ -122,11 +116,11 @@ impl Followed {
         }
     }
 
-    fn compares(&self, place: usize, comparison: &Comparison, source: &mut dyn Source) -> Option<bool> {
+    fn compares(&self, index: usize, comparison: &Comparison, source: &mut dyn Source) -> Option<bool> {
         let mut of = |node: Option<NodeId>| {
-            let left = self.sum(place, &comparison.left, node, source)?;
+            let left = self.sum(index, &comparison.left, node, source)?;
             match &comparison.wanted {
-                Some((relation, right)) => left.is(*relation, &self.sum(place, right, node, source)?),
+                Some((relation, right)) => left.is(*relation, &self.sum(index, right, node, source)?),
                 None => Some(left == Value::flag(true)),
             }
         };
@@ -143,7 +137,7 @@ impl Followed {
     }
 
     /// Adds the terms. A key without a value counts as 0 if another term is known.
-    fn sum(&self, place: usize, terms: &[Term], node: Option<NodeId>, source: &mut dyn Source) -> Option<Value> {
+    fn sum(&self, index: usize, terms: &[Term], node: Option<NodeId>, source: &mut dyn Source) -> Option<Value> {
         if let [Term { is_negative: false, since: None, subject }] = terms {
             return self.value(subject, node, source);
         }
@@ -158,7 +152,7 @@ impl Followed {
                 None => return None,
             };
             let start = match since {
-                Some(number) => self.starts[place][*number]?,
+                Some(number) => self.starts[index][*number]?,
                 None => 0,
             };
             let change = value.saturating_sub(start);
@@ -184,25 +178,23 @@ impl Followed {
 pub struct Steps(Vec<Log<Step>>);
 
 impl Steps {
-    /// Creates the empty record for a number of conditions.
     pub fn new(conditions: usize) -> Self {
         Steps(vec![Log::new(); conditions])
     }
 
-    /// Records the conditions that have changed.
     pub fn record(&mut self, followed: &Followed, event: EventId, time: SimTime, source: &mut dyn Source) {
-        for (place, steps) in self.0.iter_mut().enumerate() {
-            steps.extend(next(followed, place, steps.last(), event, time, source));
+        for (index, steps) in self.0.iter_mut().enumerate() {
+            steps.extend(next(followed, index, steps.last(), event, time, source));
         }
     }
 
     /// Records the present values of conditions that are false, because claims can count from this moment on.
     pub fn refresh(&mut self, followed: &Followed, event: EventId, time: SimTime, source: &mut dyn Source) {
-        for (place, steps) in self.0.iter_mut().enumerate() {
+        for (index, steps) in self.0.iter_mut().enumerate() {
             if steps.last().is_some_and(|last| last.holds == Some(false))
-                && followed.holds(place, source) == Some(false)
+                && followed.holds(index, source) == Some(false)
             {
-                let values = followed.values_in_words(place, source).into();
+                let values = followed.values_in_words(index, source).into();
                 steps.push(Step { event, time, holds: Some(false), values });
             }
         }
@@ -212,25 +204,55 @@ impl Steps {
     pub fn until(
         &self,
         followed: &Followed,
-        place: usize,
+        index: usize,
         event: EventId,
         time: SimTime,
         source: &mut dyn Source,
     ) -> Vec<Step> {
-        let steps = &self.0[place];
-        steps.iter().cloned().chain(next(followed, place, steps.last(), event, time, source)).collect()
+        let steps = &self.0[index];
+        steps.iter().cloned().chain(next(followed, index, steps.last(), event, time, source)).collect()
     }
 }
 
 fn next(
     followed: &Followed,
-    place: usize,
+    index: usize,
     last: Option<&Step>,
     event: EventId,
     time: SimTime,
     source: &mut dyn Source,
 ) -> Option<Step> {
-    let holds = followed.holds(place, source);
+    let holds = followed.holds(index, source);
     let is_new = last.map_or(holds.is_some(), |last| last.holds != holds);
-    is_new.then(|| Step { event, time, holds, values: followed.values_in_words(place, source).into() })
+    is_new.then(|| Step { event, time, holds, values: followed.values_in_words(index, source).into() })
+}
+
+/// Part of a state that is the same in all states of a search. It makes no difference between two of them, so they are compared without it.
+#[derive(Clone, Debug)]
+pub struct Apart<T>(pub T);
+
+impl<T> PartialEq for Apart<T> {
+    fn eq(&self, _: &Self) -> bool {
+        true
+    }
+}
+
+impl<T> Eq for Apart<T> {}
+
+impl<T> Hash for Apart<T> {
+    fn hash<H: Hasher>(&self, _: &mut H) {}
+}
+
+impl<T> Deref for Apart<T> {
+    type Target = T;
+
+    fn deref(&self) -> &T {
+        &self.0
+    }
+}
+
+impl<T> DerefMut for Apart<T> {
+    fn deref_mut(&mut self) -> &mut T {
+        &mut self.0
+    }
 }

@@ -1,7 +1,7 @@
 //! The part of a run's state that conditions need, as facts and operations show it.
 
-use super::apart::Apart;
 use super::{Attribute, Condition, Facts, Subject, Summary, Value};
+use crate::follow::Apart;
 use pessimist_node::internal::read_keys;
 use pessimist_node::{
     Cluster, Datum, Fact, Fault, Key, NodeId, Op, Operation, OperationId, Outcome, SimTime, SortedMap, SortedSet,
@@ -10,7 +10,6 @@ use pessimist_node::{
 use serde::Serialize;
 use std::sync::Arc;
 
-/// The names for which values are kept.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 struct Needed {
     keys: SortedSet<Key>,
@@ -80,7 +79,6 @@ enum Sum {
 }
 
 impl Known {
-    /// Creates the state before a run begins.
     pub fn new(cluster: &Cluster, conditions: &[Arc<Condition>]) -> Self {
         let mut needed = Needed::default();
         let changes = |condition: &Arc<Condition>| -> Vec<Subject> {
@@ -103,7 +101,7 @@ impl Known {
         }
         let group = |node: NodeId| {
             let groups = cluster.groups().iter();
-            groups.enumerate().find(|(_, group)| group.members.contains(&node)).map_or(0, |(place, _)| place as u16)
+            groups.enumerate().find(|(_, group)| group.members.contains(&node)).map_or(0, |(index, _)| index as u16)
         };
         needed.groups = cluster.ids().map(group).collect();
         let sum = |facts: &Facts| match facts.summary {
@@ -131,7 +129,6 @@ impl Known {
         }
     }
 
-    /// Records that a node boots.
     pub fn boot(&mut self, node: NodeId) {
         self.applied.remove(&node);
         if self.needed.has_roles {
@@ -139,7 +136,6 @@ impl Known {
         }
     }
 
-    /// Records that a node crashes.
     pub fn crash(&mut self, node: NodeId) {
         self.applied.remove(&node);
         if self.needed.has_roles {
@@ -147,7 +143,6 @@ impl Known {
         }
     }
 
-    /// Records a fault.
     pub fn fault(&mut self, fault: &Fault) {
         match fault {
             Fault::Crash(node) => self.crash(*node),
@@ -158,7 +153,6 @@ impl Known {
         }
     }
 
-    /// Records that a client receives an operation.
     pub fn operation(&mut self, operation: &Operation) {
         let needed = &self.needed;
         let transaction = Transaction::of(&operation.op);
@@ -184,7 +178,6 @@ impl Known {
         }
     }
 
-    /// Records a fact.
     pub fn fact(&mut self, time: SimTime, node: NodeId, fact: &Fact) {
         let needed = Arc::clone(&self.needed);
         for (facts, sum) in needed.facts.iter().zip(&mut self.facts) {
@@ -249,7 +242,6 @@ impl Known {
         (role.name, role.term) = (Some(name), fact.term());
     }
 
-    /// Records that a node commits or aborts a transaction.
     fn settle(&mut self, id: Option<OperationId>, commits: bool) {
         let Some(id) = id.filter(|id| self.operations.contains_key(id)) else { return };
         let contradicts = if commits { self.aborted.contains(&id) } else { self.done.contains(&(id, None)) };
@@ -341,19 +333,19 @@ impl Known {
             siblings => Datum::List(siblings.into()),
         };
         let known = self.values.entry(key.clone()).or_default();
-        let place = self.stored.entry((node, key.clone())).or_default();
+        let index = self.stored.entry((node, key.clone())).or_default();
         if value == Datum::Absent && !known.is_empty() && !self.removable.contains(key) {
-            *place = 0;
+            *index = 0;
             return;
         }
-        if *place > 0 && known.get(*place - 1) == Some(&value) {
+        if *index > 0 && known.get(*index - 1) == Some(&value) {
             return;
         }
-        match known.iter().skip(*place).position(|known| *known == value) {
-            Some(skipped) => *place += skipped + 1,
+        match known.iter().skip(*index).position(|known| *known == value) {
+            Some(skipped) => *index += skipped + 1,
             None => {
                 known.push(value);
-                *place = known.len();
+                *index = known.len();
             }
         }
     }
@@ -362,10 +354,9 @@ impl Known {
         self.values.get(key)?.last()
     }
 
-    /// Returns the value of a key at a node.
     fn copy(&self, node: NodeId, key: &Key) -> Option<&Datum> {
-        if let Some(place) = self.stored.get(&(node, key.clone())) {
-            return place.checked_sub(1).map_or(Some(&Datum::Absent), |place| self.values.get(key)?.get(place));
+        if let Some(index) = self.stored.get(&(node, key.clone())) {
+            return index.checked_sub(1).map_or(Some(&Datum::Absent), |index| self.values.get(key)?.get(index));
         }
         let group = self.needed.groups[node.index()];
         let applied = self.applied.get(&node)?;
@@ -396,8 +387,8 @@ impl Known {
                 }
             }
             Subject::Facts(facts) => {
-                let place = self.needed.facts.iter().position(|known| known == facts)?;
-                self.facts[place].value()
+                let index = self.needed.facts.iter().position(|known| known == facts)?;
+                self.facts[index].value()
             }
             Subject::Time | Subject::Measure(_) => None,
         }

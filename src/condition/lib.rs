@@ -7,22 +7,20 @@
 //! ```text
 #![doc = include_str!("help.txt")]
 //! ```
+#![allow(missing_docs, reason = "users write conditions as text")]
 
-mod apart;
 mod follow;
 mod known;
-mod lexer;
 mod logic;
 mod parser;
-mod value;
 
 #[cfg(test)]
 mod tests;
 
 pub use follow::{Followed, Source, Step, Steps};
+pub use logic::Value;
 pub use logic::{Combined, Logic, Relation};
 pub use parser::{Names, Problem};
-pub use value::Value;
 
 use pessimist_node::{Cluster, FactKind, Key, NodeId};
 use std::fmt;
@@ -34,7 +32,6 @@ pub const HELP: &str = include_str!("help.txt");
 /// The accepted forms, shown with a syntax error.
 pub const FORMS: &str = "anna + ben = 100   n2.role = leader   any.term >= 3   count(Decided) = 2   Elections since cut <= 1   and or not";
 
-/// A condition whose names are resolved.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Condition {
     text: Arc<str>,
@@ -58,7 +55,6 @@ enum Over {
     Each,
 }
 
-/// One term of a sum.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Term {
     is_negative: bool,
@@ -166,7 +162,7 @@ impl Subject {
         }
     }
 
-    /// Returns the same for one node.
+    /// Returns this subject as it applies to one node.
     fn at(&self, node: NodeId) -> Subject {
         match self {
             Subject::Of(None, attribute) => Subject::Of(Some(node), attribute.clone()),

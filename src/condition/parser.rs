@@ -1,35 +1,31 @@
 //! Parses conditions and resolves their names.
 
-use super::lexer::{Token, TokenKind, tokens};
-use super::{
+use crate::logic::Relation;
+use crate::logic::decimal;
+use crate::{
     Attribute, Combined, Comparison, Condition, FIELDS, FORMS, Facts, Logic, Over, Subject, Summary, Term, Value,
     nodes_called,
 };
-use pessimist_node::{Cluster, FactKind, NodeId};
+use pessimist_node::{Cluster, FactKind, NodeId, SimSpan};
 use std::ops::Range;
 use std::sync::Arc;
 
-/// The names that a condition can use.
 #[derive(Clone, Debug)]
 pub struct Names<'a> {
-    /// The nodes and groups.
     pub cluster: &'a Cluster,
     /// The keys that have a value at some time; `None` accepts any name.
     pub keys: Option<Vec<String>>,
     /// The labels of faults and operations; `None` accepts any name.
     pub labels: Option<Vec<String>>,
-    /// The measures that are counted during a run.
     pub measures: Vec<&'static str>,
     /// Whether `n1.FIELD` can name any field of a node's state.
     pub has_states: bool,
 }
 
-/// A mistake in a condition.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Problem {
     /// The description: one clause, without a full stop.
     pub message: String,
-    /// The position in the text.
     pub span: Range<usize>,
     /// A suggestion, such as `write two, with and`; may be empty.
     pub label: String,
@@ -130,7 +126,6 @@ impl<'a> Parser<'a> {
         self.tokens.get(self.next).map(|token| &token.kind)
     }
 
-    /// Skips the next token if it is this one.
     fn skip_token(&mut self, kind: &TokenKind<'_>) -> bool {
         let is_it = self.peek() == Some(kind);
         self.next += usize::from(is_it);
@@ -280,7 +275,7 @@ impl<'a> Parser<'a> {
             let known = cluster.names().iter().map(String::as_str).chain(["any", "each"]);
             return Err(Problem::unknown("node", name, span, known));
         }
-        let place = self.here();
+        let index = self.here();
         let Some(&(TokenKind::Word(field) | TokenKind::Quoted(field))) = self.peek() else {
             return Err(self.missing("a key, or role, term, down or paused"));
         };
@@ -294,7 +289,7 @@ impl<'a> Parser<'a> {
             () => {
                 let keys = self.names.keys.iter().flatten().map(String::as_str);
                 let known = FIELDS.iter().copied().filter(|field| *field != "clock").chain(keys);
-                return Err(Problem::unknown("field or key", field, place, known));
+                return Err(Problem::unknown("field or key", field, index, known));
             }
         };
         Ok((Subject::Of(node.filter(|_| over.is_none()), attribute), over))
@@ -306,14 +301,14 @@ impl<'a> Parser<'a> {
         if name == "length" {
             return self.length();
         }
-        let place = self.here();
+        let index = self.here();
         let Some(&(TokenKind::Word(word) | TokenKind::Quoted(word))) = self.peek() else {
             return Err(self.missing("a name"));
         };
         let is_quoted = matches!(self.peek(), Some(TokenKind::Quoted(_)));
         self.next += 1;
         let subject = if name == "read" {
-            match self.named(word, place, None)? {
+            match self.named(word, index, None)? {
                 Subject::Key(key) => Subject::Read(key),
                 _ => return Err(self.missing("a key")),
             }
@@ -328,7 +323,7 @@ impl<'a> Parser<'a> {
                 Some(kind) => (kind, None),
                 None => {
                     let known = FactKind::ALL.iter().map(|kind| kind.name());
-                    return Err(Problem::unknown("fact", word, place, known)
+                    return Err(Problem::unknown("fact", word, index, known)
                         .label(format!("a note that contains this word needs quotes: '{word}'")));
                 }
             };
@@ -341,11 +336,11 @@ impl<'a> Parser<'a> {
 
     /// Parses `cart)`, `phone.cart)` or `read(cart))` after `length(`.
     fn length(&mut self) -> Result<(Subject, Option<Over>), Box<Problem>> {
-        let place = self.here();
+        let index = self.here();
         let (list, over) = self.subject(None)?;
         let is_list = matches!(list, Subject::Key(_) | Subject::Read(_) | Subject::Of(_, Attribute::Key(_)));
         if !is_list {
-            let span = place.start..self.tokens[self.next - 1].span.end;
+            let span = index.start..self.tokens[self.next - 1].span.end;
             return Err(Problem::new("expected a key, such as length(cart) or length(n1.cart)", span));
         }
         self.expect_sign(')')?;
@@ -363,4 +358,84 @@ impl<'a> Parser<'a> {
             Problem::unknown("node or group", name, span, groups.chain(cluster.names().iter().map(String::as_str)))
         })
     }
+}
+
+/// One word, number or sign, with its position in the text.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Token<'a> {
+    pub kind: TokenKind<'a>,
+    pub span: Range<usize>,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub enum TokenKind<'a> {
+    Word(&'a str),
+    Quoted(&'a str),
+    /// A number or duration, in billionths or seconds.
+    Number(i128),
+    Relation(Relation),
+    /// One of `( ) , . + - !`.
+    Sign(char),
+}
+
+/// Characters that a word can contain after its first letter. A minus between spaces is a sign.
+fn continues(letter: char) -> bool {
+    letter.is_alphanumeric() || "_-:/@#".contains(letter)
+}
+
+pub fn tokens(text: &str) -> Result<Vec<Token<'_>>, Box<Problem>> {
+    let mut tokens: Vec<Token<'_>> = Vec::new();
+    let mut at = 0;
+    while let Some(letter) = text[at..].chars().next() {
+        let rest = &text[at..];
+        let word =
+            |more: &str| rest.find(|letter: char| !continues(letter) && !more.contains(letter)).unwrap_or(rest.len());
+        let (kind, length) = match letter {
+            letter if letter.is_whitespace() => {
+                at += letter.len_utf8();
+                continue;
+            }
+            '\'' | '"' => {
+                let end = rest[1..].find(letter).ok_or_else(|| {
+                    Problem::new("this text has no end", at..text.len()).label(format!("add {letter}"))
+                })?;
+                (TokenKind::Quoted(&rest[1..=end]), end + 2)
+            }
+            // After a point, digits are a name: `n1.7`.
+            letter if letter.is_ascii_digit() && !follows_point(&tokens, at) => {
+                let length = word(".");
+                let number = number(&rest[..length]);
+                let number = number.ok_or_else(|| {
+                    let problem = Problem::new(format!("{:?} is not a number", &rest[..length]), at..at + length);
+                    problem.label("a name that begins with a digit needs quotes: '2nd'")
+                })?;
+                (TokenKind::Number(number), length)
+            }
+            letter if letter.is_alphanumeric() || letter == '_' => {
+                let length = word("");
+                (TokenKind::Word(&rest[..length]), length)
+            }
+            _ => match Relation::ALL.iter().find(|(sign, _)| rest.starts_with(sign)) {
+                Some((sign, relation)) => (TokenKind::Relation(*relation), sign.len()),
+                None if "(),.+-!".contains(letter) => (TokenKind::Sign(letter), 1),
+                None => {
+                    let problem = Problem::new(format!("{letter:?} has no meaning here"), at..at + letter.len_utf8());
+                    return Err(problem.accepted(super::FORMS));
+                }
+            },
+        };
+        tokens.push(Token { kind, span: at..at + length });
+        at += length;
+    }
+    Ok(tokens)
+}
+
+/// Parses `5`, `1.5`, `1.5s` or a duration such as `250ms`, in billionths or seconds.
+fn number(text: &str) -> Option<i128> {
+    let plain = decimal(text).or_else(|| decimal(text.strip_suffix('s')?));
+    plain.or_else(|| text.parse::<SimSpan>().ok().map(|span| i128::from(span.0)))
+}
+
+fn follows_point(tokens: &[Token<'_>], at: usize) -> bool {
+    tokens.last().is_some_and(|last| last.kind == TokenKind::Sign('.') && last.span.end == at)
 }

@@ -30,7 +30,7 @@ pub use shown::Breach;
 pub(super) use shown::{KnownWrites, Shown};
 
 use super::history::{Ending, History, Moment, OperationHistory};
-use pessimist_node::{Op, SimTime};
+use pessimist_node::{EventId, Op, SimTime};
 use std::sync::Arc;
 
 /// One operation, as its client saw it.
@@ -38,16 +38,12 @@ use std::sync::Arc;
 pub struct Call {
     /// The caller: a client of a run, or a process of a recorded history. Its calls follow one another.
     pub client: Arc<str>,
-    /// Its label in the scenario, if it has one.
     pub label: Option<Arc<str>>,
-    /// The requested operation.
     pub op: Op,
-    /// The moment at which it began.
     pub invoked: Point,
     /// The moment at which the client learned the outcome. A call that never ended may take effect at any later time, or
     /// never.
     pub ended: Option<Point>,
-    /// The outcome, as the client knows it.
     pub ending: Ending,
 }
 
@@ -57,7 +53,6 @@ pub struct Point {
     /// Its position in the order in which the history was recorded: the number of an event in a run, or of a line in a file.
     /// Only positions decide which of two moments is earlier.
     pub place: u32,
-    /// The time, if it is known.
     pub time: Option<SimTime>,
 }
 
@@ -67,8 +62,14 @@ impl From<Moment> for Point {
     }
 }
 
+impl Point {
+    /// Converts a point in the history of a run to its event.
+    pub(crate) fn moment(self) -> Moment {
+        Moment { event: EventId(self.place), time: self.time.unwrap_or_default() }
+    }
+}
+
 impl Call {
-    /// Returns whether this call had certainly ended before the other began.
     pub fn is_before(&self, other: &Call) -> bool {
         self.certain_end().is_some_and(|end| end < other.invoked)
     }

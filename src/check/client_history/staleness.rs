@@ -12,10 +12,8 @@ use super::shown::Shown;
 use pessimist_node::SimSpan;
 use std::collections::BTreeSet;
 
-/// The staleness of one read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ReadStaleness {
-    /// The index of the read among the calls.
     pub call: usize,
     /// The number of newer writes that had been acknowledged when it began; 0 if it was fresh.
     pub versions_behind: usize,
@@ -50,7 +48,6 @@ pub fn staleness(calls: &[Call]) -> Result<Vec<ReadStaleness>, String> {
     Ok(reads)
 }
 
-/// The staleness of many reads.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Staleness {
     /// The number of reads for each staleness in versions; the first element counts the fresh ones.
@@ -60,8 +57,7 @@ pub struct Staleness {
 }
 
 impl Staleness {
-    /// Summarizes the staleness of these reads.
-    pub fn of(reads: &[ReadStaleness]) -> Self {
+    pub fn from_reads(reads: &[ReadStaleness]) -> Self {
         let most = reads.iter().map(|read| read.versions_behind + 1).max().unwrap_or(0);
         let mut by_versions = vec![0; most];
         reads.iter().for_each(|read| by_versions[read.versions_behind] += 1);
@@ -70,12 +66,10 @@ impl Staleness {
         Staleness { by_versions, spans }
     }
 
-    /// Returns the number of reads.
     pub fn reads(&self) -> u64 {
         self.by_versions.iter().sum()
     }
 
-    /// Returns the number of fresh reads.
     pub fn fresh(&self) -> u64 {
         self.by_versions.first().copied().unwrap_or(0)
     }

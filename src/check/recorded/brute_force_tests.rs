@@ -1,6 +1,7 @@
 //! Compares the verdicts on random small files with a trial of all orders. The trial has its own objects, and shares no code with the judge.
 
-use super::{Kind, counter::read_counter, read};
+use super::pairing::read_counter;
+use super::{Kind, read};
 use crate::client_history::counter::Counter;
 use crate::client_history::pages::of_conflict;
 use crate::client_history::{Budget, Judgement, Places, linearizable};
@@ -168,7 +169,7 @@ fn contradictions_are_explained_by_their_cause() {
             let (ending, call) = call.strip_prefix('~').map_or(("ok", call), |call| ("info", call));
             format!("{process} :invoke :{call}\n{process} :{ending} :{call}\n")
         };
-        let told = contradiction(object, &calls.split(", ").enumerate().map(lines).collect::<String>()).unwrap();
-        assert!(told.contains(expected), "{calls}: {told}");
+        let text = contradiction(object, &calls.split(", ").enumerate().map(lines).collect::<String>()).unwrap();
+        assert!(text.contains(expected), "{calls}: {text}");
     }
 }

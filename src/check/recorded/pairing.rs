@@ -1,17 +1,16 @@
-//! Combines the entries of a history into calls.
+//! Combines the entries of a history into calls, according to the type of data that the history is about.
 
 use super::edn::Edn;
-use super::{Kind, Mistake, Said, Type};
-use crate::client_history::{Call, Point};
+use super::{Entries, Mistake, Recorded, Said, Type, entries};
+use crate::client_history::{Call, Meaning, Model, Point};
 use crate::history::Ending;
 use pessimist_node::{Datum, Key, Op, SimTime};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// The calls found so far.
-pub struct Pairing {
+pub(super) struct Pairing {
     kind: Kind,
-    /// Whether the operations of a set stand for those of a counter.
     is_counter: bool,
     /// Whether every value is a pair of a key and a value, as in Jepsen's independent tests.
     is_independent: bool,
@@ -45,16 +44,15 @@ impl Pairing {
         }
     }
 
-    /// Prepares for the entries of a counter.
     pub fn for_counter(said: &[Said], has_lines: bool) -> Self {
         Pairing { is_counter: true, ..Pairing::new(Kind::Set, said, has_lines) }
     }
 
     /// Combines the beginning and the end of each operation into a call.
     pub fn pair(mut self, said: &[Said]) -> Result<Vec<Call>, Mistake> {
-        for (place, said) in said.iter().enumerate() {
-            let place = if self.has_lines { said.line } else { place as u32 + 1 };
-            let point = Point { place, time: said.time.map(SimTime) };
+        for (position, said) in said.iter().enumerate() {
+            let position = if self.has_lines { said.line } else { position as u32 + 1 };
+            let point = Point { place: position, time: said.time.map(SimTime) };
             match said.kind {
                 Type::Invoke => self.invoke(point, said)?,
                 _ => self.complete(point, said)?,
@@ -141,8 +139,8 @@ impl Pairing {
         Ok(())
     }
 
-    /// Adds the calls that a drain with an unknown outcome can stand for: it may have taken every value that no other call took. Those
-    /// of the first such drain also stand for what later ones took, because they may take effect at any later time.
+    /// Adds the calls that a drain with an unknown outcome can stand for: it may have taken every value that no other call took. The calls
+    /// of the first such drain also stand for the takes of later drains, because they may take effect at any later time.
     fn expand_unknown_drains(&mut self) {
         let is_open = |call: &Call| matches!(call.ending, Ending::Unknown | Ending::Pending);
         let mut keys: BTreeMap<Key, usize> = BTreeMap::new();
@@ -238,4 +236,67 @@ pub fn datum(value: &Edn) -> Datum {
         Edn::Items(items) => list(items),
         Edn::Other(_) | Edn::Keyword(_) | Edn::Set(_) | Edn::Map(_) => Datum::Text(value.to_string().into()),
     }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Kind {
+    /// A value that is read, written, compared and set.
+    Register,
+    /// Keys with values to which texts can be appended.
+    KeyValue,
+    Queue,
+    Set,
+    /// A lock that only its holder can release.
+    Lock,
+    /// A queue without order.
+    Bag,
+    /// A lock that any process can release.
+    Mutex,
+}
+
+impl Kind {
+    pub const fn meaning(self) -> Meaning {
+        let model = match self {
+            Kind::Register | Kind::Queue => Model::Store,
+            Kind::KeyValue => Model::Text,
+            Kind::Set => Model::Set,
+            Kind::Lock => Model::Lock,
+            Kind::Bag => Model::Bag,
+            Kind::Mutex => Model::Mutex,
+        };
+        // `:fail` says that an operation did not happen, and nothing about the reason.
+        Meaning { model, failed_cas_is_mismatch: false }
+    }
+
+    /// Returns its name, which is also the key of calls that name none.
+    pub(super) const fn name(self) -> &'static str {
+        match self {
+            Kind::Register => "register",
+            Kind::KeyValue => "key",
+            Kind::Queue => "queue",
+            Kind::Set => "set",
+            Kind::Lock => "lock",
+            Kind::Bag => "bag",
+            Kind::Mutex => "mutex",
+        }
+    }
+
+    pub(super) const fn operations(self) -> &'static [&'static str] {
+        match self {
+            Kind::Register => &["read", "write", "cas", "get", "put", "delete"],
+            Kind::KeyValue => {
+                &["get", "put", "append", "cas", "delete", "read", "write", "enqueue", "dequeue", "drain"]
+            }
+            Kind::Queue | Kind::Bag => &["enqueue", "dequeue", "drain"],
+            Kind::Set => &["add", "read"],
+            Kind::Lock | Kind::Mutex => &["acquire", "release"],
+        }
+    }
+}
+
+/// Reads a history of counters, whose operations have the names of a set's: `:add` and `:read`.
+pub fn read_counter(text: &str) -> Result<Recorded, Mistake> {
+    let Entries { form, said, has_lines } = entries(text)?;
+    let calls = Pairing::for_counter(&said, has_lines).pair(&said)?;
+    Ok(Recorded { calls, form, has_lines })
 }

@@ -8,7 +8,6 @@ use crate::transactions::{Outcome, Step, Transaction};
 use pessimist_node::{Datum, Key, SimTime};
 use std::collections::BTreeMap;
 
-/// Transactions that were read, with their format.
 #[derive(Clone, Debug)]
 pub struct RecordedTransactions {
     /// The transactions, in the order in which they began.
@@ -25,16 +24,15 @@ fn mistake(line: u32, text: String, accepted: &str) -> Mistake {
     Mistake { line: Some(line), text, accepted: accepted.to_owned() }
 }
 
-/// Reads a history of transactions.
 pub fn read_transactions(text: &str) -> Result<RecordedTransactions, Mistake> {
     let Entries { form, said, has_lines } = entries(text)?;
     let mut transactions: Vec<Transaction> = Vec::new();
     // The open transaction of each process, with the line on which it began.
     let mut open: BTreeMap<i64, (usize, u32)> = BTreeMap::new();
     let mut kinds = Kinds::default();
-    for (place, said) in said.iter().enumerate() {
-        let place = if has_lines { said.line } else { place as u32 + 1 };
-        let point = Point { place, time: said.time.map(SimTime) };
+    for (position, said) in said.iter().enumerate() {
+        let position = if has_lines { said.line } else { position as u32 + 1 };
+        let point = Point { place: position, time: said.time.map(SimTime) };
         let process = said.process;
         if said.kind == Type::Invoke {
             if let Some((_, line)) = open.insert(process, (transactions.len(), said.line)) {

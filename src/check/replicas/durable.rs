@@ -25,10 +25,10 @@
 //! A node without a log declares only how many operations its disk holds. If these are more than it had declared before, the judge does
 //! not know which, and reports no write as missing that could be among them.
 
-use crate::claim::Property;
 use crate::history::OperationHistory;
 use crate::judge::Judge;
 use crate::model::{Chain, Executed, Model};
+use crate::property::Property;
 use crate::violation::Violation;
 use pessimist_node::{NodeId, OperationId, SortedSet};
 use std::cmp::Reverse;
@@ -67,16 +67,16 @@ impl Judge {
     /// Returns the survivor of each group that applies operations; none if no node declares what it applies.
     pub(crate) fn survivors(&self) -> Vec<Survivor<'_>> {
         let judge = self.at_rest();
-        let places = (0..judge.raft.groups.len()).filter(|place| judge.history.applies[*place]);
-        places.filter_map(|place| judge.survivor(place)).collect()
+        let indexes = (0..judge.cluster.groups().len()).filter(|index| judge.history.applies[*index]);
+        indexes.filter_map(|index| judge.survivor(index)).collect()
     }
 
     fn survivor(&self, group: usize) -> Option<Survivor<'_>> {
         let members = &self.cluster.groups()[group].members;
         let models = || members.iter().map(|id| (*id, &self.raft.models[id.index()]));
-        let latest = self.raft.groups[group].leaders.keys().next_back().copied();
-        let leads = |(id, model): (NodeId, &Model)| Some((model.leads?.0, id));
-        let leader = models().filter_map(leads).max().filter(|(term, _)| Some(*term) >= latest);
+        let latest = self.raft.latest_led_term(group);
+        let leads = |id: &NodeId| Some((self.raft.leads(*id)?.0, *id));
+        let leader = members.iter().filter_map(leads).max().filter(|(term, _)| Some(*term) >= latest);
         let up_to_date = |(id, model): &(NodeId, &Model)| {
             let last = model.log.last();
             let executed = (model.executed.last(), model.executed.count());
@@ -90,7 +90,7 @@ impl Judge {
     /// Returns whether an operation survives, as the module's documentation defines it.
     pub(crate) fn survives(&self, survivors: &[Survivor<'_>], operation: &OperationHistory) -> bool {
         survivors.iter().any(|survivor| {
-            let in_log = operation.places.iter().any(|&(index, digest)| {
+            let in_log = operation.positions.iter().any(|&(index, digest)| {
                 let is_committed = operation.applied.is_some() || index <= self.history.committed;
                 is_committed && survivor.model.log.digest_at(index) == Some(digest)
             });
@@ -98,7 +98,7 @@ impl Judge {
             in_log
                 || may_be_undeclared
                 || survivor.applied.contains(&operation.id)
-                || self.consumption.has_effect(operation.id)
+                || self.consumption.effects.contains(operation.id)
         })
     }
 
@@ -111,22 +111,22 @@ impl Judge {
         }
         let mut lost = self.history.acknowledged_writes().filter(|operation| !self.survives(&survivors, operation));
         let first = lost.next()?;
-        let told = first.ended?;
+        let acknowledged = first.ended?;
         let what = self.tell_operation(Some(first.id));
         let headline = match lost.count() {
             0 => format!("{what} was acknowledged and is missing"),
             more => format!("{} acknowledged writes are missing, the first {what}", more + 1),
         };
-        let mut violation = Violation::new(Property::AcksDurable, told, first.client, headline).saw(format!(
+        let mut violation = Violation::new(Property::AcksDurable, acknowledged, first.client, headline).saw(format!(
             "{} was told ok in {}",
             self.name(first.client),
-            told.event
+            acknowledged.event
         ));
         if let Some(applied) = first.applied {
             violation = violation.saw(format!("a node first applied it in {}", applied.event)).blame([applied.event]);
         }
         for survivor in &survivors {
-            let leads = self.raft.models[survivor.node.index()].leads;
+            let leads = self.raft.leads(survivor.node);
             violation = violation.saw(self.tell_survivor(survivor)).blame(leads.map(|(_, since)| since.event));
         }
         Some(violation)
@@ -135,7 +135,7 @@ impl Judge {
     /// Explains why the survivor of a group decides, and that it lacks the write.
     fn tell_survivor(&self, survivor: &Survivor<'_>) -> String {
         let (name, model) = (self.name(survivor.node), &self.raft.models[survivor.node.index()]);
-        match model.leads {
+        match self.raft.leads(survivor.node) {
             Some((term, _)) => format!("{name}, which leads term {term}, does not have it at the end"),
             None if model.runs => {
                 format!("nobody leads, and {name}, whose log is the most up to date, does not have it")

@@ -1,6 +1,6 @@
 //! Checks *Intent* against the orders of shared texts: three people type and erase at random, and exchange their edits in any order.
 
-use crate::texts::{Misplaced, Texts};
+use crate::judge::intent::{Misplaced, Texts};
 use pessimist_node::{Cluster, NodeId};
 use pessimist_protocols::text::{Order, Run, Text};
 use pessimist_protocols::versions::{Dot, VersionVector};
@@ -23,8 +23,8 @@ struct People {
     misplaced: Option<Misplaced>,
 }
 
-fn person(place: usize) -> NodeId {
-    Cluster::new([("person", vec!["a", "b", "c"])]).unwrap().id(place)
+fn person(index: usize) -> NodeId {
+    Cluster::new([("person", vec!["a", "b", "c"])]).unwrap().id(index)
 }
 
 fn number(id: Dot) -> u64 {

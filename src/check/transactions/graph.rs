@@ -1,7 +1,7 @@
 //! The graph of transactions: who came before whom, and why.
 
-use super::accesses::{Facts, KeyFacts};
-use super::relation::Relation;
+use super::facts::{Facts, KeyFacts};
+use super::levels::Relation;
 use std::collections::BTreeMap;
 
 /// Maximum number of relations for which a graph relates all versions of a key, not only neighbours. Our choice: about 50 MB.
@@ -10,11 +10,8 @@ const MAX_COMPLETE: usize = 1_000_000;
 /// One transaction before another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Step {
-    /// The index of the first transaction.
     pub from: usize,
-    /// The index of the second one.
     pub to: usize,
-    /// The reason.
     pub relation: Relation,
     /// The index of the key; 0 for real time.
     pub(super) key: usize,
@@ -29,11 +26,8 @@ type Pair = (usize, usize, usize);
 
 /// Transactions and their relations. Nodes from `transactions` on are moments in time.
 pub struct Graph {
-    /// The number of transactions.
     pub transactions: usize,
-    /// The number of nodes.
     pub nodes: usize,
-    /// The relations.
     pub steps: Vec<Step>,
     /// Whether it also relates versions that do not follow one another directly. Otherwise its cycles may have detours.
     pub is_complete: bool,

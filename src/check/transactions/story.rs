@@ -1,7 +1,7 @@
 //! Explains an anomaly: a time diagram of its transactions, their steps, and who came before whom.
 
+use super::facts::items;
 use super::grounds::Grounds;
-use super::internal::items;
 use super::{Anomaly, Cycle, Evidence, Isolation, Link, Outcome, Relation, Step, Transaction};
 use crate::client_history::pages::{Bar, bars, positions, wrapped};
 use crate::client_history::{Places, spoken};
@@ -10,10 +10,8 @@ use pessimist_node::{Datum, Key};
 /// Maximum number of steps to print for each transaction, because nobody would read more.
 const MAX_STEPS: usize = 8;
 
-/// Maximum number of transactions whose steps are printed.
 const MAX_TRANSACTIONS: usize = 12;
 
-/// The explanation of an anomaly.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Story {
     /// `write skew, two transactions each came before the other (G2-item)`
@@ -30,9 +28,8 @@ struct Teller<'a> {
     places: Places,
 }
 
-/// Explains an anomaly.
-pub fn of(transactions: &[Transaction], anomaly: &Anomaly, places: Places) -> Story {
-    let grounds = Grounds::of(transactions, anomaly);
+pub fn explain(transactions: &[Transaction], anomaly: &Anomaly, places: Places) -> Story {
+    let grounds = Grounds::from_anomaly(transactions, anomaly);
     let mut named = anomaly.transactions();
     named.extend(&grounds.transactions);
     named.sort_by_key(|index| (transactions[*index].invoked, *index));
@@ -70,6 +67,11 @@ pub fn of(transactions: &[Transaction], anomaly: &Anomaly, places: Places) -> St
     Story { headline: format!("{what} ({})", anomaly.name()), lines }
 }
 
+#[deprecated(note = "renamed to `explain`")]
+pub fn of(transactions: &[Transaction], anomaly: &Anomaly, places: Places) -> Story {
+    explain(transactions, anomaly, places)
+}
+
 /// Returns the name that engineers use for the cycle, if it has one.
 fn usual_name(cycle: &Cycle) -> Option<&'static str> {
     let [one, other] = &cycle.links[..] else { return None };
@@ -83,7 +85,6 @@ fn usual_name(cycle: &Cycle) -> Option<&'static str> {
     }
 }
 
-/// Returns the keys that matter in a transaction.
 fn keys(anomaly: &Anomaly, transaction: usize) -> Vec<&Key> {
     match anomaly {
         Anomaly::DuplicateElement { key, .. }
@@ -123,14 +124,14 @@ impl Teller<'_> {
         if let Some(name) = &self.transactions[transaction].name {
             return name.to_string();
         }
-        let place = self.named.iter().position(|other| *other == transaction);
-        place.map_or_else(|| self.transactions[transaction].client.to_string(), |place| format!("T{}", place + 1))
+        let index = self.named.iter().position(|other| *other == transaction);
+        index.map_or_else(|| self.transactions[transaction].client.to_string(), |index| format!("T{}", index + 1))
     }
 
     fn bars(&self) -> Vec<Bar> {
         let bar = |index: &usize| {
             let transaction = &self.transactions[*index];
-            let told = match transaction.outcome {
+            let outcome = match transaction.outcome {
                 Outcome::Committed => "committed",
                 Outcome::Aborted => "aborted",
                 Outcome::Unknown => "unknown",
@@ -141,7 +142,7 @@ impl Teller<'_> {
                 from: transaction.invoked,
                 to: transaction.certain_end(),
                 asked: String::new(),
-                told: told.to_owned(),
+                outcome: outcome.to_owned(),
             }
         };
         self.named.iter().map(bar).collect()
@@ -358,8 +359,8 @@ impl Teller<'_> {
         let is_late = |it: &&Transaction| end.is_some_and(|end| end < it.invoked) && it.outcome != Outcome::Aborted;
         let retry = self.transactions.iter().filter(is_late).find(|it| it.steps.iter().any(is_same));
         retry.map_or_else(String::new, |retry| {
-            let (word, place, reader) = (self.place_word(), retry.invoked.place, self.name(reader));
-            format!(" Another write of {} ({word} {place}) began only after {reader} had ended.", spoken(value))
+            let (word, index, reader) = (self.place_word(), retry.invoked.place, self.name(reader));
+            format!(" Another write of {} ({word} {index}) began only after {reader} had ended.", spoken(value))
         })
     }
 

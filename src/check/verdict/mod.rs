@@ -1,21 +1,19 @@
-//! Verdicts: whether a claim is true of a run, and why.
+//! Verdicts: whether a claim is true of a run, and why; and the run's answers to questions.
+//!
+//! A property without evidence is neither kept nor violated. Its row in the table says what counts as one observation, and which facts a
+//! protocol must declare for there to be any.
 
-mod answer;
-mod due;
-pub mod evidence;
-mod measured;
-mod outages;
+mod operations;
 mod states;
-mod stores;
 
-use super::checkers::results;
-use super::claim::{Claim, Measure, Property};
-use super::history::{Ending, OperationHistory};
-use super::judge::Judge;
-use super::measures::short;
-use evidence::undeclared;
-use measured::Unmeasured;
-use pessimist_node::{Datum, EventId, FactKind, SimTime};
+use crate::claim::{Answer, Claim, Measure};
+use crate::history::{Ending, OperationHistory};
+use crate::judge::Judge;
+use crate::judge::consistency::Ordered;
+use crate::measures::short;
+use crate::measures::table::Unmeasured;
+use crate::property::{Observations, Property, declaration};
+use pessimist_node::{EventId, FactKind, SimTime};
 
 /// The judge's verdict on a claim.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -45,7 +43,6 @@ pub enum Ruling {
     Undecided,
 }
 
-/// The result for a claim, with its reason.
 pub(super) struct Finding {
     ruling: Ruling,
     text: String,
@@ -80,7 +77,6 @@ impl Finding {
         Finding { ruling: Ruling::Undecided, text, event: None, is_absent: false }
     }
 
-    /// Returns the result for the opposite claim.
     fn negated(self) -> Self {
         let ruling = match self.ruling {
             Ruling::Held => Ruling::Broken,
@@ -92,14 +88,11 @@ impl Finding {
     }
 }
 
-/// Maximum number of leaders that a verdict names; of more it prints some, and the total.
-const NAMED_LEADERS: usize = 4;
-
 impl Judge {
     /// Judges whether a claim is true of the run, which ended at `end`.
     ///
     /// If a label names several operations, the claim must be true of all that had time to be answered; a
-    /// [`State`](super::State) says itself how many it needs. If a label names several moments, the expected state must follow each
+    /// [`State`](crate::State) says itself how many it needs. If a label names several moments, the expected state must follow each
     /// of them.
     pub fn verdict(&self, claim: &Claim, end: SimTime) -> Verdict {
         self.ruling(claim, end).1
@@ -122,8 +115,8 @@ impl Judge {
 
     fn find(&self, claim: &Claim, end: SimTime) -> Finding {
         match claim {
-            Claim::Holds(promise) => self.find_promise(*promise),
-            Claim::Violated(promise) => self.find_promise(*promise).negated(),
+            Claim::Holds(property) => self.find_property(*property),
+            Claim::Violated(property) => self.find_property(*property).negated(),
             Claim::Eventually { that, after, within } => self.find_state(that, after.as_ref(), *within, end),
             Claim::Always(invariant) => self.find_always(invariant, end),
             Claim::Durable(label) => self.find_durable(label, end),
@@ -159,152 +152,138 @@ impl Judge {
     /// Compares a measure with its limit. A zero that meets the limit only because there was nothing to count proves
     /// nothing.
     fn find_count(&self, measure: Measure, end: SimTime, is_met: impl Fn(f64) -> bool, limit: &str) -> Finding {
-        let told = |what: &str| format!("{}: {what}", measure.words());
+        let labelled = |what: &str| format!("{}: {what}", measure.words());
         let count = match self.measured(measure, end) {
             Ok(count) => count,
-            Err(Unmeasured::Undecided(why)) => return Finding::undecided(told(&why)),
-            Err(Unmeasured::Nothing(why)) if is_met(0.0) => return Finding::nothing(told(&why)),
-            Err(Unmeasured::Nothing(why)) => return Finding::absent(told(&format!("{why}, {limit} expected"))),
+            Err(Unmeasured::Undecided(why)) => return Finding::undecided(labelled(&why)),
+            Err(Unmeasured::Nothing(why)) if is_met(0.0) => return Finding::nothing(labelled(&why)),
+            Err(Unmeasured::Nothing(why)) => return Finding::absent(labelled(&format!("{why}, {limit} expected"))),
         };
-        Finding::new(is_met(count), told(&format!("{}, {limit} expected", short(count))), None)
+        Finding::new(is_met(count), labelled(&format!("{}, {limit} expected", short(count))), None)
     }
 
-    // Properties.
-
-    fn find_promise(&self, promise: Property) -> Finding {
-        if let Err(reason) = self.broken_to_clients(promise) {
-            return Finding::undecided(reason);
-        }
-        if let Some(violation) = self.violation(promise) {
-            let part = if violation.promise == promise { String::new() } else { format!("{}: ", violation.promise) };
+    fn find_property(&self, property: Property) -> Finding {
+        let violation = match self.check(property) {
+            Ok(violation) => violation,
+            Err(reason) => return Finding::undecided(reason),
+        };
+        if let Some(violation) = violation {
+            let part = if violation.promise == property { String::new() } else { format!("{}: ", violation.promise) };
             let about = violation.about.as_ref().map(|about| format!("{about}: ")).unwrap_or_default();
-            // Such a write was acknowledged in this event, and is gone at the end.
+            // The event of a lost write is its acknowledgement; the loss shows only at the end of the run.
             let is_judged_at_end = matches!(violation.promise, Property::AcksDurable | Property::WritesKept);
             let at = if is_judged_at_end { "; see" } else { " at" };
             let text = format!("{part}{about}{}{at} {}", violation.headline, violation.event);
             return Finding::new(false, text, Some(violation.event));
         }
-        if self.judged(promise) == 0 {
-            return Finding::nothing(self.lacking(promise));
+        if self.judged(property) == 0 {
+            return Finding::nothing(self.lacking(property));
         }
-        match self.consistency(promise) {
-            Some(results::Finding::Unknown(text)) => Finding::undecided(text.clone()),
-            Some(results::Finding::Kept(text)) => Finding::new(true, text.clone(), None),
-            _ => Finding::new(true, self.tell_kept(promise), None),
+        match self.consistency(property) {
+            Some(Ordered::Unknown(text)) => Finding::undecided(text.clone()),
+            Some(Ordered::Kept(text)) => Finding::new(true, text.clone(), None),
+            _ => Finding::new(true, (property.definition().kept)(self), None),
         }
     }
+}
 
-    /// Describes in a few words why a property holds.
-    fn tell_kept(&self, promise: Property) -> String {
-        match promise {
-            Property::ElectionSafety => self.tell_leaders(),
-            Property::LeaderAppendOnly => "no leader changed or removed entries of its log".to_owned(),
-            Property::LogMatching => "logs that share an entry agree up to it".to_owned(),
-            Property::LeaderCompleteness => "every leader held all entries committed before".to_owned(),
-            Property::StateMachineSafety => {
-                let applied = self.raft.models.iter().map(|model| model.executed.last()).max().unwrap_or_default();
-                format!("all applied the same, up to entry {applied}")
+/// The name of the group of clients, which never lead.
+const CLIENTS: &str = "client";
+
+impl Judge {
+    /// Returns the run's answer to a question that was asked at `asked_at`: a time, and the next event after it. Call it
+    /// when the run is over. `None` if the run does not determine the answer.
+    pub fn answer(&self, answer: &Answer, asked_at: (SimTime, EventId)) -> Option<String> {
+        let (_, next) = asked_at;
+        match answer {
+            Answer::NextLeader => {
+                let elected = self.history.leaderships().find(|span| span.from.event >= next)?;
+                Some(self.name(elected.node).to_owned())
             }
-            Property::SinglePrimary => "never two leaders at once".to_owned(),
-            Property::AcksDurable => match self.history.acknowledged_writes().count() {
-                1 => "1 acknowledged write, not missing".to_owned(),
-                count => format!("{count} acknowledged writes, none missing"),
+            Answer::Result(label) => match &self.meant(label, next)?.ending {
+                Ending::Ok(value) => Some(value.to_string()),
+                _ => None,
             },
-            Property::RaftSafety => "all five promises of Raft".to_owned(),
-            Property::Agreement => match self.agreement.value() {
-                Some(value) => format!("all decisions are {value}"),
-                None => "no two decisions differ".to_owned(),
-            },
-            Property::CausalDelivery => "no message came before one that it may depend on".to_owned(),
-            Property::FifoDelivery => "each sender's messages came in order".to_owned(),
-            Property::TotalOrder => "all delivered in one order".to_owned(),
-            Property::ReliableDelivery => "each message that one delivered, all delivered".to_owned(),
-            Property::BroadcastValidity => "all broadcasts were delivered".to_owned(),
-            Property::Integrity => "each message delivered once, none invented".to_owned(),
-            Property::ClockCondition => "each cause has a smaller timestamp than its effect".to_owned(),
-            Property::StrongClockCondition => "timestamps separate cause and effect from concurrency".to_owned(),
-            Property::ConsistentCut => "no effect without its cause".to_owned(),
-            Property::MoneyConserved => format!("all {} accounted for", self.snapshot.deposited),
-            _ => self.tell_kept_to_clients(promise),
+            Answer::Outcome(label) => Some(self.meant(label, next)?.ending.word().to_owned()),
+            Answer::Count(measure) => Some(short(self.number(*measure))),
+            Answer::Whether(claim) => self.is_true(claim).map(|holds| if holds { "yes" } else { "no" }.to_owned()),
         }
     }
 
-    /// Lists the leaders: `one leader per term (n3 in 1, n5 in 2)`.
-    fn tell_leaders(&self) -> String {
-        let leaders = self.raft.groups.iter().flat_map(|group| &group.leaders);
-        let leaders: Vec<String> =
-            leaders.map(|(term, leader)| format!("{} in {term}", self.name(leader.node))).collect();
-        match leaders.len() {
-            count if count > NAMED_LEADERS => {
-                format!("one leader per term ({}, ... {count} in all)", leaders[..NAMED_LEADERS - 1].join(", "))
+    /// Returns the possible answers to a question; empty if it takes any text.
+    pub fn options(&self, answer: &Answer, asked_at: (SimTime, EventId)) -> Vec<String> {
+        let (_, next) = asked_at;
+        match answer {
+            Answer::NextLeader => {
+                let groups = self.cluster.groups().iter().filter(|group| group.name != CLIENTS);
+                let servers = groups.flat_map(|group| &group.members);
+                let running = servers.filter(|node| self.history.ran_before(**node, next));
+                running.map(|node| self.name(*node).to_owned()).collect()
             }
-            _ => format!("one leader per term ({})", leaders.join(", ")),
+            Answer::Whether(_) => ["yes", "no"].map(str::to_owned).to_vec(),
+            Answer::Outcome(_) => ["ok", "failed", "unknown"].map(str::to_owned).to_vec(),
+            Answer::Result(_) | Answer::Count(_) => Vec::new(),
         }
     }
 
-    // Operations.
+    /// Returns the operation that a question means by a label: the last one invoked before the question was asked, or
+    /// otherwise the first one after it.
+    fn meant(&self, label: &str, next: EventId) -> Option<&OperationHistory> {
+        let before = self.history.labelled(label).rfind(|operation| operation.invoked.event < next);
+        before.or_else(|| self.history.labelled(label).next())
+    }
+}
 
-    fn find_durable(&self, label: &str, end: SimTime) -> Finding {
-        let survivors = self.survivors();
-        let operations = self.due_operations(label, end);
-        let left_out = self.tell_left_out(label, &operations);
-        let Some(first) = operations.first() else { return Finding::never(label) };
-        let is_store = survivors.is_empty() && self.knows_stores();
-        if survivors.is_empty() && !is_store && !self.evidence.has(FactKind::Appended) {
-            return Finding::absent(undeclared(&[FactKind::Applied, FactKind::Stored]));
+impl Judge {
+    /// Returns the number of observations for a property so far. With none it is neither kept nor violated.
+    pub fn judged(&self, property: Property) -> u64 {
+        match property.definition().observations {
+            Observations::Reported => self.evidence.observations(property),
+            Observations::Facts(kinds) => kinds.iter().map(|kind| self.evidence.count(*kind)).sum(),
+            Observations::Computed(count) => count(self, property),
         }
-        let gone = if is_store { self.lost_writes() } else { Vec::new() };
-        let survives = |operation: &OperationHistory| match is_store {
-            true => self.is_stored(operation) && gone.iter().all(|write| write.id != operation.id),
-            false => self.survives(&survivors, operation),
+    }
+
+    /// Explains why a property had nothing to judge: names the facts that no node declared, with the code that declares
+    /// them, or the event that the run lacks.
+    pub(crate) fn lacking(&self, property: Property) -> String {
+        let missing: Vec<FactKind> =
+            property.judged_by().iter().filter(|kind| !self.evidence.has(**kind)).copied().collect();
+        let mut text = "nothing to judge: ".to_owned();
+        if missing.contains(&FactKind::Returned) && self.history.operations().next().is_none() {
+            return text + "no client started an operation";
+        }
+        if missing.contains(&FactKind::Returned) && self.evidence.has(FactKind::TimedOut) {
+            return text + "no operation was answered";
+        }
+        text += &match missing.as_slice() {
+            [] => property.definition().lacks.to_owned(),
+            missing => undeclared(missing),
         };
-        let took_effect = |it: &OperationHistory| it.applied.or_else(|| self.first_stored(it)).map(|at| at.event);
-        let lost: Vec<_> = operations.iter().filter(|operation| !survives(operation)).collect();
-        let event = took_effect(first);
-        match lost.as_slice() {
-            [] if operations.len() == 1 => Finding::new(true, format!("{} survived{left_out}", first.op), event),
-            [] => Finding::new(true, format!("{label}: all {} survived{left_out}", operations.len()), event),
-            [only] if took_effect(only).is_none() => {
-                Finding::new(false, format!("{} never took effect", only.op), None)
-            }
-            [only] => Finding::new(false, format!("{} was applied and lost", only.op), None),
-            lost => {
-                let text = format!("{label}: {} of {} did not survive{left_out}", lost.len(), operations.len());
-                Finding::new(false, text, None)
-            }
+        if let Some((_, claim)) =
+            property.definition().instead.filter(|(kind, _)| !missing.is_empty() && self.evidence.has(*kind))
+        {
+            text += &format!("; {claim}");
         }
+        text
     }
+}
 
-    fn find_result(&self, label: &str, wanted: &Datum, end: SimTime) -> Finding {
-        let operations = self.due_operations(label, end);
-        let left_out = self.tell_left_out(label, &operations);
-        let mut last = None;
-        for operation in operations {
-            let event = operation.ended.map(|moment| moment.event);
-            match &operation.ending {
-                Ending::Ok(value) if value == wanted => {
-                    last = Some((format!("{label} got {value}{left_out}"), event))
-                }
-                Ending::Ok(value) => return Finding::new(false, format!("{label} got {value}, not {wanted}"), event),
-                other => return Finding::new(false, format!("{label} got no answer: {}", other.word()), event),
-            }
-        }
-        last.map_or_else(|| Finding::never(label), |(text, event)| Finding::new(true, text, event))
-    }
+/// Names missing facts: `no node declares that it holds a lock, by ctx.observe(Fact::Acquired { token })`.
+pub(crate) fn undeclared(missing: &[FactKind]) -> String {
+    format!("no node declares {}", describe_facts(missing))
+}
 
-    /// Checks that all due operations of a label ended with the wanted outcome: ok, failed or unknown.
-    fn find_endings(&self, label: &str, wanted: &str, end: SimTime) -> Finding {
-        let operations = self.due_operations(label, end);
-        let left_out = self.tell_left_out(label, &operations);
-        let Some(last) = operations.last() else { return Finding::never(label) };
-        let other = operations.iter().find(|operation| operation.ending.word() != wanted);
-        let settled = other.unwrap_or(last).ended.map(|moment| moment.event);
-        let counts = ["ok", "failed", "unknown"].map(|word| {
-            let count = operations.iter().filter(|operation| operation.ending.word() == word).count();
-            (count > 0).then(|| if operations.len() == 1 { word.to_owned() } else { format!("{count} {word}") })
-        });
-        let counts: Vec<String> = counts.into_iter().flatten().collect();
-        let expected = if other.is_some() { format!(", {wanted} expected") } else { String::new() };
-        Finding::new(other.is_none(), format!("{label}: {}{expected}{left_out}", counts.join(", ")), settled)
-    }
+fn describe_facts(kinds: &[FactKind]) -> String {
+    let declared = kinds.iter().map(|kind| {
+        let (what, fact) = declaration(*kind);
+        format!("{what}, by ctx.observe({fact})")
+    });
+    declared.collect::<Vec<_>>().join(", nor ")
+}
+
+/// Explains why a search found no evidence for this property.
+pub fn unseen(property: Property) -> String {
+    let last = property.judged_by().last().copied();
+    format!("nothing to judge: in no visited state does a node declare {}", describe_facts(last.as_slice()))
 }

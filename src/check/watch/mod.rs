@@ -1,32 +1,30 @@
 //! Monitors: properties checked during a state-space search.
 //!
 //! A [`Judge`](super::Judge) keeps a run's whole history to explain it to users. A search needs the opposite: a minimum of
-//! memory that is equal for all histories whose difference does not matter, because the memory is part of each state. So each
-//! property has a small state machine here. If a search finds a violation, its schedule is run again with a judge, which
-//! explains it.
+//! memory that is equal for all histories whose difference does not matter, because the memory is part of each state. So a
+//! monitor runs the state machine of the judge's checker without the events that explain a violation. If a search finds one, its
+//! schedule is run again with a judge, which explains it.
 
-mod effects;
-mod isolation;
-mod linear;
-mod logs;
+mod operations;
+mod raft;
 
 #[cfg(test)]
 mod tests;
 
-use super::checkers::isolation::level;
-use super::claim::{Property, State};
-use super::copies::{Copies, as_set};
-use super::texts::Texts;
-use super::transactions::Isolation;
-use effects::Effects;
-use isolation::Transactions;
-use linear::Linear;
-use logs::Logs;
+use crate::claim::State;
+use crate::judge::agreement::{Agreement, FirstValues};
+use crate::judge::exclusion::Holders;
+use crate::judge::intent::Texts;
+use crate::judge::raft::{GroupTerm, Leading, group_indexes};
+use crate::judge::strong_convergence::Copies;
+use crate::property::{Check, Property};
+use crate::transactions::Isolation;
+use operations::{Effects, Linear, Transactions};
 use pessimist_condition::{Condition, Followed};
 use pessimist_node::{
-    Cluster, Datum, Fact, FactKind, Key, NodeId, Observation, OperationId, Outcome, SimTime, SortedMap, SortedSet,
-    Watcher, digest,
+    Cluster, Fact, FactKind, NodeId, Observation, OperationId, Outcome, SimTime, SortedMap, Watcher,
 };
+use raft::{Logs, Machines};
 use serde::Serialize;
 use std::sync::Arc;
 
@@ -53,7 +51,6 @@ pub const JUDGED: &[Property] = &[
 /// A goal that a search can detect: a [`State`] whose label is resolved to operations.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Goal {
-    /// A node becomes leader.
     HasLeader,
     /// One of these operations succeeds.
     Ok(Vec<OperationId>),
@@ -65,7 +62,7 @@ pub enum Goal {
 
 impl Goal {
     /// Converts a state to a goal; `None` if a search cannot detect it. `operations` returns the operations of a label.
-    pub fn of(state: &State, operations: impl FnOnce(&str) -> Vec<OperationId>) -> Option<Goal> {
+    pub fn from_state(state: &State, operations: impl FnOnce(&str) -> Vec<OperationId>) -> Option<Goal> {
         Some(match state {
             State::HasLeader => Goal::HasLeader,
             State::Ok(label) => Goal::Ok(operations(label)),
@@ -108,19 +105,19 @@ impl Wanted {
     }
 
     /// Returns the mark of a goal that every run must reach, by its index.
-    pub fn eventually(&self, place: usize) -> u32 {
-        (self.always.len() + place) as u32
+    pub fn eventually(&self, index: usize) -> u32 {
+        (self.always.len() + index) as u32
     }
 
     /// Returns the mark of a goal that some run must reach, by its index.
-    pub fn sometimes(&self, place: usize) -> u32 {
-        (self.always.len() + self.eventually.len() + place) as u32
+    pub fn sometimes(&self, index: usize) -> u32 {
+        (self.always.len() + self.eventually.len() + index) as u32
     }
 
     /// Returns the mark which records that a property, given by its index, had something to judge. `None` if there are too many
     /// marks.
-    pub fn judged(&self, place: usize) -> Option<u32> {
-        Some((self.len() + place) as u32).filter(|mark| *mark < u64::BITS)
+    pub fn judged(&self, index: usize) -> Option<u32> {
+        Some((self.len() + index) as u32).filter(|mark| *mark < u64::BITS)
     }
 
     /// Returns the number of marks without those of [`judged`](Wanted::judged); a search has 64.
@@ -128,7 +125,6 @@ impl Wanted {
         self.always.len() + self.eventually.len() + self.sometimes.len()
     }
 
-    /// Returns whether there is nothing to look for.
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }
@@ -137,7 +133,7 @@ impl Wanted {
 /// Watches a search for the wanted properties and goals.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Watch {
-    /// The same in every state.
+    /// The same in every state of a search.
     #[serde(skip)]
     wanted: Arc<Wanted>,
     monitors: Vec<Monitor>,
@@ -146,24 +142,20 @@ pub struct Watch {
 }
 
 /// The monitor of one property, with the part of the past that matters to it. Groups of nodes are judged separately.
+///
+/// The order of variants and fields goes into the fingerprint of a state, which decides between equally short paths to a violation.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 enum Monitor {
-    /// The leader of each term.
-    ElectionSafety(Groups, SortedMap<(u16, u64), NodeId>),
-    /// The current leaders.
-    SinglePrimary(Groups, SortedSet<(u16, NodeId)>),
-    /// The entry applied at each index, and the last index that each node applied.
-    StateMachineSafety(Groups, SortedMap<(u16, u64), u64>, SortedMap<NodeId, u64>),
-    /// The decision on each subject.
-    Agreement(SortedMap<Option<Datum>, Datum>),
-    /// The nodes that hold each lock.
-    MutualExclusion(SortedSet<(Option<Key>, NodeId)>),
+    ElectionSafety(Groups, SortedMap<GroupTerm, (NodeId, ())>),
+    SinglePrimary(Groups, Leading<u16, ()>),
+    StateMachineSafety(Groups, Machines),
+    Agreement(Agreement<()>),
+    MutualExclusion(Holders<()>),
     Logs(Property, Groups, Box<Logs>),
     Linearizable(Linear),
     EffectOnce(Effects),
     Isolation(Isolation, Box<Transactions>),
-    /// The copies of the nodes, with a digest for the values of each key.
-    StrongConvergence(Copies<u64>),
+    StrongConvergence(Copies<()>),
     Intent(Box<Texts>),
     /// The conditions that must never be false. It comes after the monitors of properties, if there are conditions.
     Conditions(Box<Followed>),
@@ -175,28 +167,23 @@ type Groups = Arc<[u16]>;
 impl Watch {
     /// Creates a watch for a cluster. Panics if a property is not among [`JUDGED`].
     pub fn new(cluster: &Cluster, wanted: Wanted) -> Watch {
-        let group = |node: NodeId| {
-            cluster.groups().iter().position(|group| group.members.contains(&node)).unwrap_or_default() as u16
-        };
-        let groups: Groups = cluster.ids().map(group).collect();
-        let monitor = |promise: &Property| match promise {
+        let groups = group_indexes(cluster);
+        let monitor = |property: &Property| match property {
             Property::ElectionSafety => Monitor::ElectionSafety(groups.clone(), SortedMap::new()),
-            Property::SinglePrimary => Monitor::SinglePrimary(groups.clone(), SortedSet::new()),
-            Property::StateMachineSafety => {
-                Monitor::StateMachineSafety(groups.clone(), SortedMap::new(), SortedMap::new())
-            }
-            Property::Agreement => Monitor::Agreement(SortedMap::new()),
-            Property::MutualExclusion => Monitor::MutualExclusion(SortedSet::new()),
+            Property::SinglePrimary => Monitor::SinglePrimary(groups.clone(), Leading::default()),
+            Property::StateMachineSafety => Monitor::StateMachineSafety(groups.clone(), Machines::default()),
+            Property::Agreement => Monitor::Agreement(Agreement::default()),
+            Property::MutualExclusion => Monitor::MutualExclusion(Holders::default()),
             Property::LeaderAppendOnly | Property::LogMatching | Property::LeaderCompleteness => {
-                Monitor::Logs(*promise, groups.clone(), Box::default())
+                Monitor::Logs(*property, groups.clone(), Box::default())
             }
             Property::Linearizable => Monitor::Linearizable(Linear::default()),
             Property::EffectOnce => Monitor::EffectOnce(Effects::default()),
             Property::Intent => Monitor::Intent(Box::default()),
             Property::StrongConvergence => Monitor::StrongConvergence(Copies::default()),
-            other => match level(*other) {
-                Some(level) => Monitor::Isolation(level, Box::default()),
-                None => panic!("a search does not judge {other}"),
+            other => match other.definition().check {
+                Check::Isolation(level) => Monitor::Isolation(level, Box::default()),
+                _ => panic!("a search does not judge {other}"),
             },
         };
         Watch { monitors: wanted.always.iter().map(monitor).collect(), wanted: Arc::new(wanted), achieved: 0 }
@@ -214,17 +201,17 @@ impl Watch {
 impl Watcher for Watch {
     fn see(&mut self, node: NodeId, seen: &Observation) -> u64 {
         let mut marks = 0;
-        for (place, monitor) in self.monitors.iter_mut().enumerate() {
-            marks |= u64::from(monitor.breaks(node, seen)) << place;
-            if let (Some(promise), Some(mark)) = (self.wanted.always.get(place), self.wanted.judged(place)) {
-                marks |= u64::from(judges(*promise, seen)) << mark;
+        for (index, monitor) in self.monitors.iter_mut().enumerate() {
+            marks |= u64::from(monitor.breaks(node, seen)) << index;
+            if let (Some(property), Some(mark)) = (self.wanted.always.get(index), self.wanted.judged(index)) {
+                marks |= u64::from(judges(*property, seen)) << mark;
             }
         }
-        for (place, goal) in self.wanted.eventually.iter().enumerate() {
-            self.achieved |= u64::from(goal.is_reached(seen)) << self.wanted.eventually(place);
+        for (index, goal) in self.wanted.eventually.iter().enumerate() {
+            self.achieved |= u64::from(goal.is_reached(seen)) << self.wanted.eventually(index);
         }
-        for (place, goal) in self.wanted.sometimes.iter().enumerate() {
-            marks |= u64::from(goal.is_reached(seen)) << self.wanted.sometimes(place);
+        for (index, goal) in self.wanted.sometimes.iter().enumerate() {
+            marks |= u64::from(goal.is_reached(seen)) << self.wanted.sometimes(index);
         }
         marks | self.achieved
     }
@@ -232,12 +219,12 @@ impl Watcher for Watch {
     fn settle(&mut self, node: NodeId) -> u64 {
         let monitors = self.monitors.iter().enumerate();
         let marks =
-            monitors.fold(0, |marks, (place, monitor)| marks | u64::from(monitor.is_broken_after(node)) << place);
+            monitors.fold(0, |marks, (index, monitor)| marks | u64::from(monitor.is_broken_after(node)) << index);
         let Some(Monitor::Conditions(invariants)) = self.monitors.last() else { return marks };
-        let places = 0..invariants.conditions().len();
-        places
-            .filter(|place| invariants.holds(*place, &mut ()) == Some(false))
-            .fold(marks, |marks, place| marks | 1 << (u64::BITS - 1 - place as u32))
+        let indexes = 0..invariants.conditions().len();
+        indexes
+            .filter(|index| invariants.holds(*index, &mut ()) == Some(false))
+            .fold(marks, |marks, index| marks | 1 << (u64::BITS - 1 - index as u32))
     }
 
     fn achieved(&self) -> u64 {
@@ -246,12 +233,12 @@ impl Watcher for Watch {
 }
 
 /// Returns whether an observation gives a property something to judge: it is the last of the facts that the property needs.
-fn judges(promise: Property, seen: &Observation) -> bool {
+fn judges(property: Property, seen: &Observation) -> bool {
     let Observation::Fact(fact) = seen else { return false };
     let is_answer = !matches!(fact, Fact::Returned { outcome: Outcome::Failed, .. });
-    let is_evidence = match (promise, fact.kind()) {
+    let is_evidence = match (property, fact.kind()) {
         (Property::Agreement, FactKind::Settled) | (Property::MutualExclusion, FactKind::Locked) => true,
-        (_, kind) => promise.judged_by().last() == Some(&kind),
+        (_, kind) => property.judged_by().last() == Some(&kind),
     };
     is_evidence && is_answer
 }
@@ -260,112 +247,61 @@ impl Monitor {
     /// Updates the monitor; returns whether the observation violates the property.
     fn breaks(&mut self, node: NodeId, seen: &Observation) -> bool {
         match (self, seen) {
-            (Monitor::ElectionSafety(groups, leaders), Observation::Fact(Fact::BecameLeader { term })) => {
-                *leaders.entry((groups[node.index()], *term)).or_insert(node) != node
+            (Monitor::Linearizable(linear), _) => return linear.breaks(node, seen),
+            (Monitor::EffectOnce(effects), _) => return effects.breaks(node, seen),
+            (Monitor::Isolation(level, transactions), _) => return transactions.breaks(*level, node, seen),
+            (Monitor::Conditions(followed), Observation::Boot) => followed.known.boot(node),
+            (Monitor::Conditions(followed), Observation::Crash) => followed.known.crash(node),
+            (Monitor::Conditions(followed), Observation::Operation(operation)) => followed.known.operation(operation),
+            (Monitor::Conditions(followed), Observation::Fact(fact)) => {
+                followed.known.fact(SimTime::ZERO, node, fact)
             }
-            (Monitor::SinglePrimary(groups, leading), seen) => {
-                let me = (groups[node.index()], node);
-                let is_leading = match seen {
-                    Observation::Fact(Fact::BecameLeader { .. }) => true,
-                    Observation::Fact(Fact::BecameCandidate { .. } | Fact::BecameFollower { .. }) => false,
-                    Observation::Boot | Observation::Crash => false,
-                    Observation::Operation(_) | Observation::Fact(_) => return false,
-                };
-                leading.remove(&me);
-                if !is_leading {
-                    return false;
-                }
-                leading.insert(me);
-                leading.iter().filter(|(group, _)| *group == me.0).count() > 1
+            (monitor, Observation::Fact(fact)) => return monitor.is_broken_by(node, fact),
+            (monitor, Observation::Boot | Observation::Crash) => monitor.forget(node),
+            (_, Observation::Operation(_)) => {}
+        }
+        false
+    }
+
+    /// Passes a fact to a monitor that needs no operations; returns whether the fact violates the property.
+    fn is_broken_by(&mut self, node: NodeId, fact: &Fact) -> bool {
+        match (self, fact) {
+            (Monitor::ElectionSafety(groups, leaders), Fact::BecameLeader { term }) => {
+                leaders.conflict((groups[node.index()], *term), node, ()).is_some()
             }
-            (
-                Monitor::StateMachineSafety(groups, applied, last),
-                Observation::Fact(Fact::Applied { index, entry, .. }),
-            ) => {
-                let last = last.entry(node).or_default();
-                let is_next = *index == *last + 1;
-                *last = (*last).max(*index);
-                *applied.entry((groups[node.index()], *index)).or_insert(*entry) != *entry || !is_next
+            (Monitor::SinglePrimary(groups, leading), _) => {
+                leading.observe(groups[node.index()], node, fact, drop);
+                matches!(fact, Fact::BecameLeader { .. }) && leading.several(groups[node.index()]).is_some()
             }
-            (Monitor::StateMachineSafety(.., last), Observation::Fact(Fact::Installed { index, .. })) => {
-                last.insert(node, *index);
-                false
-            }
-            (Monitor::StateMachineSafety(.., last), Observation::Boot | Observation::Crash) => {
-                last.remove(&node);
-                false
-            }
-            (Monitor::Agreement(decided), Observation::Fact(Fact::Decided { value })) => {
-                decided.entry(None).or_insert_with(|| value.clone()) != value
-            }
-            (Monitor::Agreement(decided), Observation::Fact(Fact::Settled { about, value })) => {
-                decided.entry(Some(about.clone())).or_insert_with(|| value.clone()) != value
-            }
-            (Monitor::MutualExclusion(holders), Observation::Fact(Fact::Acquired { .. })) => {
-                holders.insert((None, node));
-                holders.iter().filter(|(key, _)| key.is_none()).count() > 1
-            }
-            (Monitor::MutualExclusion(holders), Observation::Fact(Fact::Locked { key, .. })) => {
-                holders.insert((Some(key.clone()), node));
-                holders.iter().filter(|(held, _)| held.as_ref() == Some(key)).count() > 1
-            }
-            (Monitor::MutualExclusion(holders), Observation::Fact(Fact::Released { .. })) => {
-                holders.remove(&(None, node));
-                false
-            }
-            (Monitor::MutualExclusion(holders), Observation::Fact(Fact::Unlocked { key, .. })) => {
-                holders.remove(&(Some(key.clone()), node));
-                false
-            }
-            (Monitor::MutualExclusion(holders), Observation::Crash) => {
-                holders.retain(|(_, holder)| *holder != node);
-                false
-            }
-            (Monitor::Logs(promise, groups, logs), seen) => logs.breaks(*promise, groups[node.index()], node, seen),
-            (Monitor::Linearizable(linear), seen) => linear.breaks(node, seen),
-            (Monitor::EffectOnce(effects), seen) => effects.breaks(node, seen),
-            (Monitor::Intent(texts), Observation::Fact(Fact::Inserted { text, letters, after })) => {
-                texts.insert(node, text, letters, *after).1.is_some()
-            }
-            (Monitor::Intent(texts), Observation::Fact(Fact::Erased { letters })) => {
-                texts.erase(node, letters);
-                false
-            }
-            (Monitor::Intent(texts), Observation::Boot | Observation::Crash) => {
-                texts.forget(node);
-                false
-            }
-            (Monitor::Isolation(level, transactions), seen) => transactions.breaks(*level, node, seen),
-            (Monitor::Conditions(followed), seen) => {
-                match seen {
-                    Observation::Boot => followed.known.boot(node),
-                    Observation::Crash => followed.known.crash(node),
-                    Observation::Operation(operation) => followed.known.operation(operation),
-                    Observation::Fact(fact) => followed.known.fact(SimTime::ZERO, node, fact),
-                }
-                false
-            }
-            (Monitor::StrongConvergence(copies), seen) => {
-                match seen {
-                    Observation::Boot | Observation::Crash => copies.forget(node),
-                    Observation::Fact(Fact::Shown { change, .. } | Fact::Hidden { change, .. }) => {
-                        copies.add(node, *change);
-                    }
-                    Observation::Fact(Fact::Stored { key, values }) => {
-                        copies.store(node, key, as_set(values).map(|set| digest(&set)));
-                    }
-                    Observation::Operation(_) | Observation::Fact(_) => {}
-                }
+            (Monitor::StateMachineSafety(groups, machines), _) => machines.breaks(groups[node.index()], node, fact),
+            (Monitor::Logs(property, groups, logs), _) => logs.breaks(*property, groups[node.index()], node, fact),
+            (Monitor::Agreement(agreement), _) => agreement.observe(fact, ()).is_some(),
+            (Monitor::MutualExclusion(holders), _) => holders.observe(node, fact, drop).is_some(),
+            (Monitor::Intent(texts), _) => texts.observe(node, fact).1.is_some(),
+            (Monitor::StrongConvergence(copies), _) => {
+                copies.observe(node, fact, |_| ());
                 false
             }
             _ => false,
         }
     }
 
+    fn forget(&mut self, node: NodeId) {
+        match self {
+            Monitor::SinglePrimary(groups, leading) => drop(leading.forget(groups[node.index()], node)),
+            Monitor::StateMachineSafety(_, machines) => machines.forget(node),
+            Monitor::Logs(.., logs) => logs.forget(node),
+            Monitor::MutualExclusion(holders) => holders.forget(node),
+            Monitor::Intent(texts) => texts.forget(node),
+            Monitor::StrongConvergence(copies) => copies.forget(node),
+            _ => {}
+        }
+    }
+
     /// Returns whether the property is violated once the handler has ended that declared the last facts.
     fn is_broken_after(&self, node: NodeId) -> bool {
         match self {
-            Monitor::StrongConvergence(copies) => copies.same_changes(node).any(|(_, is_equal)| !is_equal),
+            Monitor::StrongConvergence(copies) => copies.unequal_to(node).is_some(),
             _ => false,
         }
     }

@@ -12,7 +12,6 @@ pub enum Places {
     Events,
     /// Lines of a file.
     Lines,
-    /// Entries of a file, numbered in order.
     Entries,
 }
 
@@ -22,21 +21,17 @@ pub const COLUMNS: usize = 80;
 /// Maximum number of bars to draw, because nobody would read more.
 pub const MOST_BARS: usize = 14;
 
-/// One bar of the diagram.
 #[derive(Clone, Debug)]
 pub struct Bar {
-    /// Its name.
     pub name: String,
-    /// The client.
     pub client: Arc<str>,
-    /// The beginning.
     pub from: Point,
     /// The end. `None` if it may take effect at any later time.
     pub to: Option<Point>,
     /// The request, which is printed inside the bar if it fits.
     pub asked: String,
     /// The outcome, which is printed after the bar.
-    pub told: String,
+    pub outcome: String,
 }
 
 impl Bar {
@@ -53,13 +48,12 @@ struct Scale {
     width: usize,
 }
 
-/// Draws the bars under a time axis.
 pub fn bars(all: &[Bar], places: Places) -> Vec<String> {
     let shown = &all[..all.len().min(MOST_BARS)];
     let name = shown.iter().map(|bar| bar.name.len()).max().unwrap_or_default();
     let client = shown.iter().map(|bar| bar.client.chars().count()).max().unwrap_or_default().min(12);
     let head = 2 + name + 1 + client + 1;
-    let tail = shown.iter().map(|bar| bar.told.len() + 2).max().unwrap_or_default();
+    let tail = shown.iter().map(|bar| bar.outcome.len() + 2).max().unwrap_or_default();
     let scaled = |tail: usize| scale(shown, places, COLUMNS.saturating_sub(head + tail).clamp(24, 50));
     let mut scale = scaled(tail);
     // If the operation does not fit inside a bar, it is printed after the bar.
@@ -109,7 +103,7 @@ fn drawn(bar: &Bar, scale: &Scale) -> String {
     let body = if fits { format!("{:-^inside$}", format!(" {asked} ")) } else { "-".repeat(inside) };
     let line = if to > from { format!("|{body}{end}") } else { "|".to_owned() };
     let asked = if fits || asked.is_empty() { String::new() } else { format!("{asked} ") };
-    format!("{}{line} {asked}{}", " ".repeat(from), bar.told)
+    format!("{}{line} {asked}{}", " ".repeat(from), bar.outcome)
 }
 
 fn points(bars: &[Bar]) -> Vec<Point> {

@@ -1,26 +1,26 @@
 //! The explanation page for calls that no order explains: a time diagram, the proof below it, and the positions of the calls.
+//!
+//! Some conflicts need one sentence and no proof: a call that no other call could have helped, and the usual mistakes of
+//! queues and locks.
 
 mod bars;
-mod direct;
 mod reasons;
 
 pub use bars::Places;
 pub(crate) use bars::{Bar, bars, positions};
 pub use reasons::spoken;
 
-use crate::client_history::Call;
-use crate::client_history::order::entries::{Entry, Meaning, by_key};
-use crate::client_history::order::minimize::{Conflict, found, stored};
-use crate::client_history::order::models::Model;
-use crate::client_history::order::sequential::{Disorder, keys_of};
+use super::Call;
+use super::order::entries::{Entry, Meaning, by_key};
+use super::order::minimize::{Conflict, found, stored};
+use super::order::models::{KnownResult, Model};
+use super::order::sequential::{Disorder, keys_of};
 use crate::history::Ending;
 use bars::{COLUMNS, MOST_BARS};
-use direct::direct;
-use pessimist_node::Op;
+use pessimist_node::{Datum, Op};
 use reasons::{Order, Reasons, reasons};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-/// The explanation of calls that no order explains.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Explanation {
     /// The key of the calls, if all have the same.
@@ -37,12 +37,11 @@ pub struct Explanation {
 #[deprecated(note = "renamed to `Explanation`")]
 pub type Told = Explanation;
 
-/// Explains a conflict between calls of one key.
 pub fn of_conflict(calls: &[Call], conflict: &Conflict, meaning: Meaning, places: Places) -> Explanation {
-    let shown: Vec<&Call> = conflict.shown.iter().map(|place| &calls[*place]).collect();
+    let shown: Vec<&Call> = conflict.shown.iter().map(|index| &calls[*index]).collect();
     let names = names(&shown);
     let entries: Vec<Entry> =
-        conflict.shown.iter().filter_map(|place| Entry::of(*place, &calls[*place], meaning)).collect();
+        conflict.shown.iter().filter_map(|index| Entry::from_call(*index, &calls[*index], meaning)).collect();
     let reasons = match direct(calls, conflict.model, &entries, &names) {
         Some(hence) => Reasons { steps: Vec::new(), hence },
         None => reasons(&vec![conflict.model; entries.len()], &entries, &names, Order::Time),
@@ -66,9 +65,9 @@ pub(super) fn of_calls(
     let mut order = conflict.shown.clone();
     if order.len() > MOST_BARS {
         // The calls that the text names must be among those that are drawn.
-        order.sort_by_cached_key(|place| !conflict.needed.contains(place));
+        order.sort_by_cached_key(|index| !conflict.needed.contains(index));
     }
-    let shown: Vec<&Call> = order.iter().map(|place| &calls[*place]).collect();
+    let shown: Vec<&Call> = order.iter().map(|index| &calls[*index]).collect();
     let names = names(&shown);
     let name = |call| names[order.iter().position(|other| *other == call).expect("the call is shown")].clone();
     let reasons = Reasons { steps: Vec::new(), hence: hence(&name) };
@@ -81,10 +80,10 @@ pub(super) fn of_calls(
 
 /// Explains calls of any keys that have no sequentially consistent order.
 pub fn of_disorder(calls: &[Call], disorder: &Disorder, meaning: Meaning, places: Places) -> Explanation {
-    let shown: Vec<&Call> = disorder.shown.iter().map(|place| &calls[*place]).collect();
+    let shown: Vec<&Call> = disorder.shown.iter().map(|index| &calls[*index]).collect();
     let names = names(&shown);
     let entries: Vec<Entry> =
-        disorder.shown.iter().filter_map(|place| Entry::of(*place, &calls[*place], meaning)).collect();
+        disorder.shown.iter().filter_map(|index| Entry::from_call(*index, &calls[*index], meaning)).collect();
     let keyed = by_key(calls, meaning);
     let model = |entry: &Entry| {
         keyed.iter().find(|keyed| Some(&keyed.key) == entry.op.key()).map_or(Model::Store, |keyed| keyed.model)
@@ -106,7 +105,7 @@ fn bars_of(shown: &[&Call], names: &[String]) -> Vec<Bar> {
         from: call.invoked,
         to: call.certain_end(),
         asked: asked(&call.op),
-        told: told(call),
+        outcome: describe_outcome(call),
     };
     shown.iter().zip(names).map(bar).collect()
 }
@@ -127,7 +126,7 @@ fn asked(op: &Op) -> String {
 }
 
 /// Describes the answer: `ok`, `got 1`.
-fn told(call: &Call) -> String {
+fn describe_outcome(call: &Call) -> String {
     match (&call.op, &call.ending) {
         (Op::Get(_) | Op::Take(_), Ending::Ok(value)) => format!("got {}", spoken(value)),
         (Op::Cas { .. }, Ending::Failed) => "failed".to_owned(),
@@ -136,7 +135,6 @@ fn told(call: &Call) -> String {
     }
 }
 
-/// Returns the lines with the time diagram and the proof.
 fn body(all: &[Bar], reasons: &Reasons, past: &[String], ending: &str, places: Places) -> Vec<String> {
     let mut lines = bars(all, places);
     lines.extend_from_slice(past);
@@ -146,7 +144,6 @@ fn body(all: &[Bar], reasons: &Reasons, past: &[String], ending: &str, places: P
     lines
 }
 
-/// Returns the lines with the positions of the calls.
 fn conclusion(all: &[Bar], is_smallest: bool, places: Places) -> Vec<String> {
     let doubt = "  There may be a smaller set: the search for it reached its limit.";
     let doubt = (!is_smallest).then(|| doubt.to_owned());
@@ -172,11 +169,11 @@ fn names(shown: &[&Call]) -> Vec<String> {
     let is_only = |label: &str| shown.iter().filter(|call| call.label.as_deref() == Some(label)).count() == 1;
     let letters: Vec<&str> = shown.iter().map(|call| letter(&call.op)).collect();
     let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
-    let name = |(place, call): (usize, &&Call)| {
+    let name = |(index, call): (usize, &&Call)| {
         if let Some(label) = call.label.as_deref().filter(|label| is_only(label) && label.len() <= 10) {
             return label.to_owned();
         }
-        let letter = letters[place];
+        let letter = letters[index];
         let count = counts.entry(letter).or_default();
         *count += 1;
         if *count == 1 && letters.iter().filter(|other| **other == letter).count() == 1 {
@@ -204,9 +201,9 @@ fn letter(op: &Op) -> &'static str {
 
 /// Names the calls without which the others have an order: ` Drop either read: the rest fit.`
 fn tell_droppable(conflict: &Conflict, shown: &[&Call], names: &[String]) -> String {
-    let can_be = |place: &usize| conflict.droppable.contains(place);
-    let dropped: Vec<usize> = (0..shown.len()).filter(|place| can_be(&conflict.shown[*place])).collect();
-    let reads: Vec<usize> = (0..shown.len()).filter(|place| shown[*place].op.is_read()).collect();
+    let can_be = |index: &usize| conflict.droppable.contains(index);
+    let dropped: Vec<usize> = (0..shown.len()).filter(|index| can_be(&conflict.shown[*index])).collect();
+    let reads: Vec<usize> = (0..shown.len()).filter(|index| shown[*index].op.is_read()).collect();
     let is_all_reads = dropped == reads;
     let rest = if shown.len() == 2 { "the other fits" } else { "the rest fit" };
     match dropped.len() {
@@ -219,7 +216,7 @@ fn tell_droppable(conflict: &Conflict, shown: &[&Call], names: &[String]) -> Str
         count if count == shown.len() => format!(" Drop any one: {rest}."),
         2 => format!(" Drop {} or {}: {rest}.", names[dropped[0]], names[dropped[1]]),
         count if count <= 4 => {
-            let named: Vec<&str> = dropped.iter().map(|place| names[*place].as_str()).collect();
+            let named: Vec<&str> = dropped.iter().map(|index| names[*index].as_str()).collect();
             format!(" Drop one of {}: {rest}.", named.join(" "))
         }
         _ => String::new(),
@@ -231,16 +228,16 @@ fn tell_past(calls: &[Call], conflict: &Conflict, meaning: Meaning, names: &[Str
     let values: Vec<_> = conflict
         .shown
         .iter()
-        .filter_map(|place| found(conflict.model, &Entry::of(*place, &calls[*place], meaning)?))
+        .filter_map(|index| found(conflict.model, &Entry::from_call(*index, &calls[*index], meaning)?))
         .collect();
-    let stores = |place: &&usize| {
-        let stored = stored(conflict.model, &calls[**place].op);
-        !conflict.shown.contains(place) && stored.is_some_and(|stored| values.contains(&stored))
+    let stores = |index: &&usize| {
+        let stored = stored(conflict.model, &calls[**index].op);
+        !conflict.shown.contains(index) && stored.is_some_and(|stored| values.contains(&stored))
     };
     let others = conflict.past.iter().filter(stores).count();
     // The first call that began after all of them had ended.
-    let end = conflict.past.iter().filter(stores).filter_map(|place| calls[*place].certain_end()).max();
-    let first = conflict.shown.iter().position(|place| end.is_some_and(|end| end < calls[*place].invoked));
+    let end = conflict.past.iter().filter(stores).filter_map(|index| calls[*index].certain_end()).max();
+    let first = conflict.shown.iter().position(|index| end.is_some_and(|end| end < calls[*index].invoked));
     match (others, first) {
         (0, _) | (_, None) => Vec::new(),
         (1, Some(first)) => wrapped(
@@ -268,4 +265,101 @@ pub fn wrapped(head: &str, text: &str) -> Vec<String> {
         }
     }
     lines
+}
+
+/// Explains a minimal conflict in a sentence, if it is of a known kind. `names` has one name per call.
+fn direct(calls: &[Call], model: Model, entries: &[Entry], names: &[String]) -> Option<String> {
+    let is_queue =
+        |entry: &Entry| matches!(entry.op, Op::Append(..) | Op::Take(_)) && entry.op.key() == entries[0].op.key();
+    match entries {
+        [entry] => alone(calls, model, entry, &names[0]),
+        [_, _, ..] if entries.iter().all(is_queue) => queue(model, entries, names),
+        [one, other] if one.op == other.op => lock(model, [one, other], names),
+        _ => None,
+    }
+}
+
+/// Explains a call that fits in no order, whatever the others did.
+fn alone(calls: &[Call], model: Model, entry: &Entry, name: &str) -> Option<String> {
+    if matches!(entry.op, Op::Release(_)) {
+        let who = if model == Model::Mutex { "Nobody can" } else { &format!("{} cannot", entry.client) };
+        return Some(format!("{who} have acquired it before {name}."));
+    }
+    let value = found(model, entry).filter(|value| *value != Datum::Absent)?;
+    let shown = spoken(&value);
+    Some(match &value {
+        Datum::List(items) => match items.windows(2).find(|pair| model == Model::Set && pair[0] == pair[1]) {
+            Some(pair) => format!("{name} shows {} twice. A set has each value once.", spoken(&pair[0])),
+            None => list(calls, entry, items, &shown, name),
+        },
+        _ => format!("Nobody had begun to write {shown}, which {name} found."),
+    })
+}
+
+/// Explains a list or a set that a call cannot have found.
+fn list(calls: &[Call], entry: &Entry, items: &[Datum], shown: &str, name: &str) -> String {
+    let writes = calls.iter().filter(|call| call.op.key() == entry.op.key() && call.ending != Ending::Failed);
+    let (mut begun, mut later) = (BTreeSet::new(), BTreeSet::new());
+    for write in writes {
+        let values = if calls[entry.call].is_before(write) { &mut later } else { &mut begun };
+        match &write.op {
+            Op::Append(_, value) => _ = values.insert(value),
+            Op::Put(_, Datum::List(all)) | Op::Cas { new: Datum::List(all), .. } => values.extend(all.iter()),
+            _ => {}
+        }
+    }
+    match items.iter().find(|item| !begun.contains(item)).filter(|_| entry.op.is_read()) {
+        Some(item) => format!("{name} found {}, but nobody had begun to add it when {name} ended.", spoken(item)),
+        None if items.iter().any(|item| later.contains(item)) => {
+            format!("The writes that had begun when {name} ended cannot give {shown}, which it found.")
+        }
+        None => format!("No order of the writes gives {shown}, which {name} found."),
+    }
+}
+
+/// Explains that a lock was acquired or released twice in a row.
+fn lock(model: Model, [one, other]: [&Entry; 2], names: &[String]) -> Option<String> {
+    let missing = match (&one.op, model) {
+        (Op::Acquire(_), Model::Mutex) => "release",
+        (Op::Acquire(_), _) => "release by its holder",
+        (Op::Release(_), _) if model == Model::Mutex || one.client == other.client => {
+            return Some(format!(
+                "{} and {} both released the lock, but it cannot have been acquired for both.",
+                names[0], names[1]
+            ));
+        }
+        _ => return None,
+    };
+    Some(format!("{} and {} both got the lock, and no {missing} can have come between them.", names[0], names[1]))
+}
+
+/// Explains that a value was taken twice, that a take found nothing in a queue that was not empty, or that two values were taken in the
+/// wrong order.
+fn queue(model: Model, entries: &[Entry], names: &[String]) -> Option<String> {
+    let taken = |index: &usize| match (&entries[*index].op, &entries[*index].result) {
+        (Op::Take(_), KnownResult::Value(value)) => Some(value),
+        _ => None,
+    };
+    let added = |index: &usize| if let Op::Append(_, value) = &entries[*index].op { Some(value) } else { None };
+    let takes: Vec<usize> = (0..entries.len()).filter(|index| taken(index).is_some()).collect();
+    let adds: Vec<usize> = (0..entries.len()).filter(|index| added(index).is_some()).collect();
+    match (adds.as_slice(), takes.as_slice()) {
+        ([add], [one, two]) if taken(one) == added(add) && taken(two) == added(add) => {
+            let value = spoken(taken(one)?);
+            Some(format!("{} and {} both got {value}, which was added once.", names[*one], names[*two]))
+        }
+        (_, takes) if takes.iter().filter(|take| taken(take) == Some(&Datum::Absent)).count() == 1 => {
+            let take = takes.iter().find(|take| taken(take) == Some(&Datum::Absent))?;
+            Some(format!("The queue cannot have been empty during {}, which found nothing.", names[*take]))
+        }
+        ([one, two], [_] | [_, _]) if model != Model::Bag => {
+            let is_before =
+                |one: &usize, two: &usize| entries[*one].ended.is_some_and(|end| end < entries[*two].invoked);
+            let (first, second) = if is_before(one, two) { (one, two) } else { (two, one) };
+            let (earlier, later) = (spoken(added(first)?), spoken(added(second)?));
+            is_before(first, second)
+                .then(|| format!("{earlier} was added before {later}, so it must be taken before {later}."))
+        }
+        _ => None,
+    }
 }

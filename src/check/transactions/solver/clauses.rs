@@ -7,12 +7,10 @@ use std::ops::Not;
 pub struct Literal(u32);
 
 impl Literal {
-    /// Returns the index of its variable.
     pub fn variable(self) -> usize {
         self.0 as usize / 2
     }
 
-    /// Returns whether it says that its variable is false.
     pub fn is_negated(self) -> bool {
         self.0 & 1 == 1
     }
@@ -51,19 +49,16 @@ pub struct Clauses {
     pub trail: Vec<Literal>,
     /// The position of each assumption in the trail.
     assumptions: Vec<usize>,
-    /// The work so far.
     pub steps: u64,
 }
 
 impl Clauses {
-    /// Adds a variable without a value.
     pub fn add_variable(&mut self) -> Literal {
         self.variables.push(Variable::default());
         self.watchers.extend([vec![], vec![]]);
         Literal(self.watchers.len() as u32 - 2)
     }
 
-    /// Returns the number of variables and of literals in clauses.
     pub fn size(&self) -> usize {
         self.variables.len() + self.literals
     }
@@ -73,12 +68,10 @@ impl Clauses {
         !self.assumptions.is_empty()
     }
 
-    /// Returns whether a literal is assumed or follows from the assumptions.
     pub fn is_true(&self, literal: Literal) -> bool {
         self.variables[literal.variable()].value == Some(literal)
     }
 
-    /// Assumes a literal whose variable has no value.
     pub fn assume(&mut self, literal: Literal) {
         self.assumptions.push(self.trail.len());
         self.set(literal, None);
@@ -104,7 +97,7 @@ impl Clauses {
             let first = clause[0];
             if is_true(first) {
                 next += 1;
-            } else if let Some(open) = (2..clause.len()).find(|place| !is_true(!clause[*place])) {
+            } else if let Some(open) = (2..clause.len()).find(|position| !is_true(!clause[*position])) {
                 clause.swap(1, open);
                 self.watchers[clause[1].0 as usize].push(index);
                 self.watchers[refuted.0 as usize].swap_remove(next);

@@ -5,28 +5,23 @@
 //!
 //! - [`queue`] knows the patterns of queues, with order or without.
 //! - [`set`] knows those of sets.
-//! - [`lock`] knows only the most common ones of locks, and leaves the rest to the search.
-//! - [`impossible`] looks for single values that a call cannot have found, in a key of any type: nobody wrote them, or they had been
+//! - [`known_of_lock`] knows only the most common ones of locks, and leaves the rest to the search.
+//! - [`impossible()`] looks for single values that a call cannot have found, in a key of any type: nobody wrote them, or they had been
 //!   overwritten.
 
-mod lock;
-mod overwritten;
 mod queue;
 mod set;
-mod unwritten;
 
-use overwritten::overwritten;
-use unwritten::unwritten;
+pub use impossible::impossible;
+mod impossible;
 
 use super::entries::{Entry, Keyed};
 use super::models::Model;
 use pessimist_node::{Datum, Op};
 use std::collections::BTreeMap;
 
-/// The result of looking for patterns.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum PatternResult {
-    /// There is an order.
     Order,
     /// There is no order for these entries, and so none for the whole history.
     Conflict {
@@ -39,7 +34,6 @@ pub enum PatternResult {
     Nothing,
 }
 
-/// Looks for known patterns in a key's history.
 pub fn known(keyed: &Keyed) -> PatternResult {
     let is_queue = |entry: &Entry| matches!(entry.op, Op::Append(..) | Op::Take(_));
     let is_set = |entry: &Entry| matches!(entry.op, Op::Append(..) | Op::Get(_));
@@ -52,30 +46,17 @@ pub fn known(keyed: &Keyed) -> PatternResult {
         Model::Set if entries.iter().all(is_set) => {
             added_once(entries).map_or(PatternResult::Nothing, |added| set::known(entries, &added))
         }
-        Model::Lock | Model::Mutex if entries.iter().all(is_lock) => lock::known(entries, keyed.model),
+        Model::Lock | Model::Mutex if entries.iter().all(is_lock) => known_of_lock(entries, keyed.model),
         _ => PatternResult::Nothing,
-    }
-}
-
-/// Looks for a value that a call cannot have found, however many other calls there are. Never returns [`PatternResult::Order`].
-pub fn impossible(keyed: &Keyed) -> PatternResult {
-    match (unwritten(keyed), overwritten(keyed)) {
-        (PatternResult::Conflict { stuck, .. }, PatternResult::Conflict { entries, stuck: earlier })
-            if earlier < stuck =>
-        {
-            PatternResult::Conflict { entries, stuck: earlier }
-        }
-        (PatternResult::Nothing, other) => other,
-        (found, _) => found,
     }
 }
 
 /// Returns the entry that added each value; `None` if a value was added twice.
 fn added_once(entries: &[Entry]) -> Option<BTreeMap<&Datum, usize>> {
     let mut added = BTreeMap::new();
-    for (place, entry) in entries.iter().enumerate() {
+    for (index, entry) in entries.iter().enumerate() {
         if let Op::Append(_, value) = &entry.op
-            && (*value == Datum::Absent || added.insert(value, place).is_some())
+            && (*value == Datum::Absent || added.insert(value, index).is_some())
         {
             return None;
         }
@@ -93,16 +74,51 @@ fn end(entry: &Entry) -> u32 {
 struct First(Option<(u32, Vec<usize>)>);
 
 impl First {
-    fn add(&mut self, entries: &[Entry], mut places: Vec<usize>) {
-        places.sort_unstable();
-        places.dedup();
-        let stuck = places.iter().filter_map(|place| entries[*place].ended).max().unwrap_or_default();
-        if self.0.as_ref().is_none_or(|(first, fewest)| (stuck, places.len()) < (*first, fewest.len())) {
-            self.0 = Some((stuck, places));
+    fn add(&mut self, entries: &[Entry], mut indexes: Vec<usize>) {
+        indexes.sort_unstable();
+        indexes.dedup();
+        let stuck = indexes.iter().filter_map(|index| entries[*index].ended).max().unwrap_or_default();
+        if self.0.as_ref().is_none_or(|(first, fewest)| (stuck, indexes.len()) < (*first, fewest.len())) {
+            self.0 = Some((stuck, indexes));
         }
     }
 
-    fn told(self, otherwise: PatternResult) -> PatternResult {
+    fn into_result(self, otherwise: PatternResult) -> PatternResult {
         self.0.map_or(otherwise, |(stuck, entries)| PatternResult::Conflict { entries, stuck })
     }
+}
+
+/// Looks for two acquisitions without a release between them, and for a release without an acquisition of its own.
+fn known_of_lock(entries: &[Entry], model: Model) -> PatternResult {
+    // Any client can release a mutex, so all count as one.
+    let owner = |index: usize| if model == Model::Mutex { "" } else { &*entries[index].client };
+    let acquires = |index: usize| matches!(entries[index].op, Op::Acquire(_));
+    // For the acquisitions and for the releases of each owner: each one's beginning, and the latest end so far.
+    let mut spans: BTreeMap<(&str, bool), Vec<(u32, u32)>> = BTreeMap::new();
+    for (index, entry) in entries.iter().enumerate() {
+        let spans = spans.entry((owner(index), acquires(index))).or_default();
+        spans.push((entry.invoked, spans.last().map_or(0, |(_, end)| *end).max(end(entry))));
+    }
+    // Returns the beginning of the first opposite call of the same owner that had not ended before a position.
+    let opposite = |index: usize, since: u32| {
+        let spans = spans.get(&(owner(index), !acquires(index))).map_or(&[][..], Vec::as_slice);
+        spans.get(spans.partition_point(|(_, end)| *end < since)).map_or(u32::MAX, |(begin, _)| *begin)
+    };
+    let mut certain: Vec<usize> = (0..entries.len()).filter(|index| entries[*index].ended.is_some()).collect();
+    certain.sort_by_key(|index| entries[*index].ended);
+    // The last acquisition, and the last release of each owner, each with the position until which nothing can undo it.
+    let mut last: BTreeMap<Option<&str>, (usize, u32)> = BTreeMap::new();
+    let mut first = First::default();
+    for index in certain {
+        let (ended, until) = (end(&entries[index]), opposite(index, entries[index].invoked));
+        if !acquires(index) && opposite(index, 0) > ended {
+            first.add(entries, vec![index]);
+        } else if until > ended
+            && let Some((other, until)) = last.insert((!acquires(index)).then(|| owner(index)), (index, until))
+            && until > ended
+        {
+            first.add(entries, vec![other, index]);
+        }
+    }
+    first.into_result(PatternResult::Nothing)
 }

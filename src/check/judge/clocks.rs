@@ -1,0 +1,237 @@
+//! Properties of clocks: timestamps compared with true causality, bounds on timestamps and clock errors, and external consistency.
+//!
+//! The judge tracks true causality: for each node a vector that counts the events of every node in its past. It stores the
+//! vector with each sent message and merges it into the receiver's when the message arrives, which costs O(nodes) per
+//! event. It starts with the first timestamp or the first recorded state, because a causal path between two of these
+//! contains nothing earlier.
+//!
+//! The judge also knows the true time and each node's clock reading. Nodes do not know how far the two are apart.
+
+use crate::property::Property;
+use crate::violation::{Context, Violation};
+use pessimist_node::{Event, EventId, LocalSpan, LocalTime, Node, NodeId, OperationId, SortedMap, Stamp, What};
+
+#[derive(Clone, Debug)]
+pub struct Causality {
+    has_begun: bool,
+    /// For each node: the number of events of each node in its past, including its own.
+    past: Vec<Vec<u32>>,
+    /// For each node: `past` as it was before the node's current handler began.
+    before_handler: Vec<Vec<u32>>,
+    /// The sender's past at each send event.
+    sent: SortedMap<EventId, Vec<u32>>,
+    /// The timestamps of each node, in order.
+    stamps: Vec<Vec<Stamped>>,
+}
+
+#[derive(Clone, Debug)]
+struct Stamped {
+    /// The number of its event among the events of its node.
+    position: u32,
+    event: EventId,
+    node: NodeId,
+    stamp: Stamp,
+}
+
+impl Causality {
+    pub fn new(nodes: usize) -> Self {
+        let none = vec![vec![0; nodes]; nodes];
+        Causality {
+            has_begun: false,
+            past: none.clone(),
+            before_handler: none,
+            sent: SortedMap::new(),
+            stamps: vec![vec![]; nodes],
+        }
+    }
+
+    /// Starts tracking, if it has not started yet. The current fact of this node is the first that matters.
+    fn begin(&mut self, node: NodeId) {
+        if !std::mem::replace(&mut self.has_begun, true) {
+            self.past[node.index()][node.index()] = 1;
+        }
+    }
+
+    pub fn event<N: Node>(&mut self, event: &Event<'_, N>) {
+        let Some(node) = event.node.map(NodeId::index).filter(|_| self.has_begun) else { return };
+        let is_effect = matches!(event.what, What::Send { .. } | What::Fact(_) | What::Fault { .. });
+        if !is_effect {
+            self.before_handler[node] = self.past[node].clone();
+        }
+        if let (What::Deliver { .. }, Some(sent)) = (&event.what, event.cause.and_then(|cause| self.sent.get(&cause)))
+        {
+            for (mine, theirs) in self.past[node].iter_mut().zip(sent) {
+                *mine = (*mine).max(*theirs);
+            }
+        }
+        self.past[node][node] += 1;
+        if matches!(event.what, What::Send { .. }) {
+            self.sent.insert(event.id, self.past[node].clone());
+        }
+    }
+
+    /// Returns the cut that belongs to a state which this node records now: everything that the node knew before its current
+    /// handler, and all of its own events so far.
+    pub fn cut(&mut self, node: NodeId) -> Vec<u32> {
+        self.begin(node);
+        let mut cut = self.before_handler[node.index()].clone();
+        cut[node.index()] = self.past[node.index()][node.index()];
+        cut
+    }
+
+    /// Checks the *clock condition* and the *strong clock condition* for a new timestamp and all earlier ones.
+    ///
+    /// The timestamps of one node grow, because each was checked against the one before. So it is enough to compare with
+    /// three timestamps of each node: the last one in the past, the first concurrent one, and the last of all.
+    pub fn stamped(&mut self, context: &mut Context, stamp: &Stamp) {
+        let Context { at, node, cluster, .. } = *context;
+        self.begin(node);
+        let past = &self.past[node.index()];
+        let new = Stamped { position: past[node.index()], event: at.event, node, stamp: stamp.clone() };
+        let (mut broken, mut causes, mut others): (Vec<(Property, Stamped, &str)>, usize, usize) = Default::default();
+        for (stamps, known) in self.stamps.iter().zip(past) {
+            let known = stamps.partition_point(|stamped| stamped.position <= *known);
+            (causes, others) = (causes + known, others + stamps.len());
+            let cause = known.checked_sub(1).map(|last| &stamps[last]);
+            if let Some(cause) = cause.filter(|cause| !cause.stamp.is_before(stamp)) {
+                broken.push((
+                    Property::ClockCondition,
+                    cause.clone(),
+                    "is a cause, but its timestamp is not smaller",
+                ));
+                broken.push((
+                    Property::StrongClockCondition,
+                    cause.clone(),
+                    "is a cause, but its timestamp is not smaller",
+                ));
+            }
+            let smaller = stamps.get(known).filter(|other| other.stamp.is_before(stamp));
+            let larger = stamps[known..].last().filter(|other| stamp.is_before(&other.stamp));
+            if let Some(other) = smaller.or(larger) {
+                broken.push((
+                    Property::StrongClockCondition,
+                    other.clone(),
+                    "is concurrent, but the timestamps are ordered",
+                ));
+            }
+        }
+        let judged = [(Property::ClockCondition, causes), (Property::StrongClockCondition, others)];
+        judged.iter().filter(|(_, count)| *count > 0).for_each(|(property, _)| context.evidence.judged(*property));
+        for (property, other, how) in broken {
+            context.violations.report(property, || {
+                let (me, them) = (cluster.name(node), cluster.name(other.node));
+                let headline = if property == Property::ClockCondition || how.starts_with("is a cause") {
+                    format!("{me}'s timestamp {stamp} is not larger than its cause's, {}", other.stamp)
+                } else {
+                    format!("timestamps {} and {stamp} are ordered, their events are not", other.stamp)
+                };
+                Violation::new(property, at, node, headline)
+                    .saw(format!("{me} stamps {} with {stamp}", at.event))
+                    .saw(format!("{} of {them}, stamped {}, {how}", other.event, other.stamp))
+                    .blame([other.event])
+            });
+        }
+        self.stamps[node.index()].push(new);
+    }
+}
+
+type Given = (Stamp, EventId);
+
+#[derive(Clone, Debug, Default)]
+pub struct Stamps {
+    operations: SortedMap<OperationId, Given>,
+    /// The largest timestamp of an operation that has returned.
+    returned: Option<Given>,
+    /// For each operation, the value of `returned` when it began.
+    floors: SortedMap<OperationId, Given>,
+}
+
+impl Stamps {
+    pub fn invoked(&mut self, operation: OperationId) {
+        self.floors.extend(self.returned.clone().map(|given| (operation, given)));
+    }
+
+    pub fn returned(&mut self, operation: OperationId) {
+        let Some(given) = self.operations.get(&operation) else { return };
+        if self.returned.as_ref().is_none_or(|largest| largest.0.is_before(&given.0)) {
+            self.returned = Some(given.clone());
+        }
+    }
+
+    /// Checks a timestamp that contains a time or belongs to an operation.
+    pub fn stamped(
+        &mut self,
+        context: &mut Context,
+        local: LocalTime,
+        stamp: &Stamp,
+        bound: Option<LocalSpan>,
+        operation: Option<OperationId>,
+    ) {
+        if let (Stamp::Time { time, .. }, Some(bound)) = (stamp, bound) {
+            judge_bound(context, local, LocalTime(*time), bound);
+        }
+        if let Some(operation) = operation {
+            self.judge_external_consistency(context, stamp, operation);
+            self.operations.insert(operation, (stamp.clone(), context.at.event));
+        }
+    }
+
+    /// Checks *ExternalConsistency*: an operation that begins after another has returned has a larger timestamp.
+    fn judge_external_consistency(&self, context: &mut Context, stamp: &Stamp, operation: OperationId) {
+        let Context { at, node, .. } = *context;
+        if !self.operations.is_empty() {
+            context.evidence.judged(Property::ExternalConsistency);
+        }
+        let floor = self.floors.get(&operation);
+        if let Some((before, event)) = floor.filter(|(before, _)| !before.is_before(stamp)) {
+            context.violations.report(Property::ExternalConsistency, || {
+                let headline = "the later of two operations has the smaller timestamp".to_owned();
+                Violation::new(Property::ExternalConsistency, at, node, headline)
+                    .saw(format!("{event} has the timestamp {before}"))
+                    .saw(format!("{} has the timestamp {stamp}", at.event))
+                    .blame([*event])
+            });
+        }
+    }
+}
+
+/// Checks *TimestampBound*: the time in a timestamp is near the node's own clock.
+fn judge_bound(context: &mut Context, local: LocalTime, time: LocalTime, bound: LocalSpan) {
+    let Context { at, node, cluster, .. } = *context;
+    context.evidence.judged(Property::TimestampBound);
+    let off = time.0.abs_diff(local.0);
+    if off > bound.0 {
+        context.violations.report(Property::TimestampBound, || {
+            let headline = format!("a timestamp is {} away from {}'s clock", millis(off), cluster.name(node));
+            Violation::new(Property::TimestampBound, at, node, headline)
+                .saw(format!("{} is stamped {}; the clock shows {}", at.event, seconds(time.0), seconds(local.0)))
+                .saw(format!("the promised limit is {}", millis(bound.0)))
+        });
+    }
+}
+
+/// Checks *ClockError*: the true time lies within the error that a node states.
+pub fn judge_clock_error(context: &mut Context, time: i64, error: LocalSpan) {
+    let Context { at, node, cluster, .. } = *context;
+    let off = time.abs_diff(at.time.0 as i64);
+    if off > error.0 {
+        context.violations.report(Property::ClockError, || {
+            let headline =
+                format!("{} is {} off but states at most {}", cluster.name(node), millis(off), millis(error.0));
+            let line = format!("it estimates the time as {}; it is {}", seconds(time), at.time);
+            Violation::new(Property::ClockError, at, node, headline).saw(line)
+        });
+    }
+}
+
+/// Formats nanoseconds as `12.500 ms`.
+fn millis(nanos: u64) -> String {
+    format!("{}.{:03} ms", nanos / 1_000_000, nanos / 1000 % 1000)
+}
+
+/// Formats nanoseconds as `1.250000 s`.
+fn seconds(nanos: i64) -> String {
+    let sign = if nanos < 0 { "-" } else { "" };
+    let micros = nanos.unsigned_abs() / 1000;
+    format!("{sign}{}.{:06} s", micros / 1_000_000, micros % 1_000_000)
+}

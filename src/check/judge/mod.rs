@@ -1,0 +1,363 @@
+//! The judge: it watches a run, and passes each fact to the checkers of the properties that the fact can violate.
+//!
+//! A checker has the state that its properties need. It gets the event and the history of the run in a [`Context`], and reports
+//! violations there. [`verdict`](crate::verdict) then turns the first violation of a property into the verdict on a claim.
+//!
+//! If a search can check a property too, the checker's rule is a state machine that the [`watch`](crate::watch) shares. Its parameter `W`
+//! is the *witness* that it stores with each value: in a run the event that explains a violation, and in a search `()`, because
+//! states that differ only in their past must be equal.
+
+pub mod agreement;
+pub mod authority;
+pub mod broadcast;
+pub mod clocks;
+pub mod consistency;
+pub mod consumption;
+pub mod exclusion;
+pub mod intent;
+pub mod raft;
+pub mod siblings;
+pub mod snapshot;
+pub mod strong_convergence;
+
+use crate::conditions::Conditions;
+use crate::history::{History, Moment};
+use crate::model::Model;
+use crate::property::{Check, Property};
+use crate::requests::Requests;
+use crate::violation::{Context, Evidence, Violation, Violations};
+use agreement::{Agreement, Doubts};
+use authority::Authority;
+use broadcast::Broadcasts;
+use clocks::{Causality, Stamps, judge_clock_error};
+use consistency::{Consistency, Ordered};
+use consumption::Consumption;
+use exclusion::Locks;
+use intent::Intent;
+use pessimist_node::{
+    Cluster, Event, EventId, Fact, FactKind, Fault, LocalTime, Node, NodeId, OperationId, Sink, What, wire_size,
+};
+use raft::Raft;
+use siblings::Writes;
+use snapshot::Snapshot;
+use std::sync::Arc;
+use strong_convergence::StrongConvergence;
+
+/// Watches a run and checks its properties after every event.
+///
+/// A clone is independent, so that a checkpoint can store a judge.
+#[derive(Clone, Debug)]
+pub struct Judge {
+    pub(super) cluster: Cluster,
+    pub(super) raft: Raft,
+    pub(super) history: History,
+    pub(super) violations: Violations,
+    pub(super) agreement: Agreement<(NodeId, EventId)>,
+    stamps: Stamps,
+    locks: Locks,
+    pub(super) broadcasts: Broadcasts,
+    causality: Causality,
+    pub(super) snapshot: Snapshot,
+    pub(super) writes: Writes,
+    consistency: Consistency,
+    pub(super) doubts: Doubts,
+    pub(super) consumption: Consumption,
+    intent: Intent,
+    pub(super) strong_convergence: StrongConvergence,
+    pub(super) authority: Authority,
+    /// A copy of this judge for which every crashed node has restarted: see `durable`.
+    pub(super) restarted: Option<Arc<Judge>>,
+    pub(super) evidence: Evidence,
+    /// The conditions in claims; `None` if there are none.
+    pub(super) conditions: Option<Box<Conditions>>,
+    requests: Requests,
+    /// The total size of all messages; `None` if it is not measured.
+    pub(super) message_bytes: Option<u64>,
+    /// Whether the run has ended because nothing more could happen.
+    pub(super) is_quiet: bool,
+}
+
+/// Tells a judge that its run has ended because nothing more could happen. Then more time would not have helped an open request.
+pub fn mark_quiet(judge: &mut Judge) {
+    judge.is_quiet = true;
+}
+
+impl Judge {
+    /// Creates a judge for a run that has not begun.
+    pub fn new(cluster: Cluster) -> Self {
+        Judge {
+            raft: Raft::new(&cluster),
+            history: History::new(&cluster),
+            violations: Violations::default(),
+            agreement: Agreement::default(),
+            stamps: Stamps::default(),
+            locks: Locks::default(),
+            broadcasts: Broadcasts::new(cluster.len()),
+            causality: Causality::new(cluster.len()),
+            snapshot: Snapshot::default(),
+            writes: Writes::default(),
+            consistency: Consistency::default(),
+            doubts: Doubts::default(),
+            consumption: Consumption::default(),
+            intent: Intent::default(),
+            strong_convergence: StrongConvergence::default(),
+            authority: Authority::default(),
+            restarted: None,
+            evidence: Evidence::default(),
+            conditions: None,
+            requests: Requests::default(),
+            message_bytes: None,
+            is_quiet: false,
+            cluster,
+        }
+    }
+
+    /// Measures the size of messages as well, for claims about it. This serializes every message.
+    pub fn measuring_bytes(self) -> Self {
+        Judge { message_bytes: Some(0), ..self }
+    }
+
+    /// Returns the number of requests that reached a server, including repeated ones; `None` if no client declares them.
+    pub(super) fn requests(&self) -> Option<u64> {
+        self.evidence.has(FactKind::Asked).then(|| self.requests.count())
+    }
+
+    /// Returns the first violation of a property, or of its parts, so far; `None` if it holds or cannot be judged. A
+    /// property of a whole run, such as [`Property::AcksDurable`], is judged as if the run ended now.
+    pub fn violation(&self, property: Property) -> Option<Violation> {
+        self.check(property).ok().flatten()
+    }
+
+    /// Looks for the first violation as the property's row in the table says. An error says why the run cannot be judged.
+    pub(super) fn check(&self, property: Property) -> Result<Option<Violation>, String> {
+        match property.definition().check {
+            Check::Reported => {
+                let first = property.parts().iter().filter_map(|part| self.violations.get(*part));
+                Ok(first.min_by_key(|violation| violation.event).or_else(|| self.unsettled(property)).cloned())
+            }
+            Check::AtEnd(check) => check(self, property),
+            Check::Order | Check::Isolation(_) => Ok(match self.consistency(property) {
+                Some(Ordered::Broken(violation)) => Some((**violation).clone()),
+                _ => None,
+            }),
+        }
+    }
+
+    /// Returns the number of violations of a property so far; 0 for properties that are judged at the end of a run.
+    pub fn violation_count(&self, property: Property) -> u32 {
+        let settled: u32 = property.parts().iter().map(|part| self.violations.count(*part)).sum();
+        settled + u32::from(self.unsettled(property).is_some())
+    }
+
+    /// Iterates over the first violation of each property that is judged during the run, in the order of [`Property`].
+    pub fn violations(&self) -> impl Iterator<Item = &Violation> {
+        let property = Property::StrongConvergence;
+        let unsettled = self.unsettled(property).filter(|_| self.violations.get(property).is_none());
+        self.violations.iter().chain(unsettled)
+    }
+
+    /// Returns the violation by the last handler, if its facts may be incomplete: see [`StrongConvergence`].
+    fn unsettled(&self, property: Property) -> Option<&Violation> {
+        (property == Property::StrongConvergence).then(|| self.strong_convergence.unsettled(&self.cluster)).flatten()
+    }
+
+    /// Returns the history of the run so far.
+    pub fn history(&self) -> &History {
+        &self.history
+    }
+
+    /// Returns the cluster.
+    pub fn cluster(&self) -> &Cluster {
+        &self.cluster
+    }
+
+    /// Iterates over the operations that a node has applied since it booted, including those in its snapshot, in order.
+    pub fn applied(&self, node: NodeId) -> impl Iterator<Item = OperationId> + '_ {
+        self.raft.models[node.index()].executed.operations()
+    }
+
+    /// Returns descriptions of the first facts that are impossible for any log. A student's protocol may declare something
+    /// that it did not do.
+    pub fn contradictions(&self) -> &[String] {
+        self.raft.contradictions()
+    }
+
+    /// Judges a consistency model or an isolation level as if the run ended now; `None` for other properties.
+    pub(super) fn consistency(&self, property: Property) -> Option<&Ordered> {
+        self.consistency.finding(property, &self.history, &self.cluster)
+    }
+
+    pub(super) fn group_index(&self, node: NodeId) -> usize {
+        self.raft.group_index(node)
+    }
+
+    pub(super) fn name(&self, node: NodeId) -> &str {
+        self.cluster.name(node)
+    }
+
+    /// Describes the operation of an entry: `c1's x=1`, or that there is none.
+    pub(super) fn tell_operation(&self, operation: Option<OperationId>) -> String {
+        self.history.tell_operation(&self.cluster, operation)
+    }
+
+    fn boot(&mut self, at: Moment, node: NodeId) {
+        self.locks.crashed(node);
+        self.raft.stop_leading(at, node, &mut self.history);
+        self.raft.model(node).boot();
+        self.broadcasts.boot(node);
+        self.intent.texts.forget(node);
+        self.writes.boot(at, node);
+        self.strong_convergence.forget(node);
+        self.authority.boot(node);
+        self.history.runs(at, node, true);
+        self.raft.look_for_convergence(at, node, &self.cluster, &mut self.history);
+    }
+
+    fn fault(&mut self, at: Moment, fault: &Fault, label: Option<&str>, ends: bool) {
+        match *fault {
+            Fault::Crash(node) if self.raft.models[node.index()].runs => {
+                self.broadcasts.crash(node);
+                self.intent.texts.forget(node);
+                self.raft.stop_leading(at, node, &mut self.history);
+                self.locks.crashed(node);
+                self.strong_convergence.forget(node);
+                self.history.counts.crashes += 1;
+                self.history.runs(at, node, false);
+                let model = self.raft.model(node);
+                model.runs = false;
+                if model.is_wiped {
+                    *model = Model::default();
+                }
+                self.raft.look_for_convergence(at, node, &self.cluster, &mut self.history);
+            }
+            Fault::Wipe(node) if self.raft.models[node.index()].runs => self.raft.model(node).is_wiped = true,
+            Fault::Wipe(node) => *self.raft.model(node) = Model::default(),
+            _ => {}
+        }
+        self.history.fault(at, fault, label, ends);
+    }
+
+    fn fact(&mut self, at: Moment, node: NodeId, local: LocalTime, fact: &Fact) {
+        self.evidence.declared(fact.kind());
+        let mut context = Context {
+            at,
+            node,
+            cluster: &self.cluster,
+            history: &mut self.history,
+            violations: &mut self.violations,
+            evidence: &mut self.evidence,
+        };
+        match *fact {
+            Fact::BecameCandidate { term } | Fact::BecameLeader { term } | Fact::BecameFollower { term } => {
+                self.raft.changed_role(&mut context, fact, term);
+            }
+            Fact::Voted { term, candidate } => self.raft.voted(&mut context, term, candidate),
+            Fact::Appended { index, term, entry, operation } => {
+                self.raft.appended(&mut context, index, term, entry, operation);
+            }
+            Fact::Restored { index, term, entry, operation } => {
+                self.raft.restored(&mut context, index, term, entry, operation);
+            }
+            Fact::Truncated { index } => self.raft.truncated(&mut context, index),
+            Fact::Installed { index, term } => self.raft.installed(&mut context, index, term),
+            Fact::Recovered { term, .. } => {
+                self.raft.model(node).former = None;
+                self.history.terms.insert(term);
+            }
+            Fact::Committed { index, .. } => self.raft.committed(&mut context, index),
+            Fact::Applied { index, entry, operation } => {
+                self.locks.applied(&mut context, operation);
+                self.raft.applied(&mut context, index, entry, operation);
+            }
+            Fact::Returned { operation, ref outcome } => {
+                self.history.returned(at, operation, outcome);
+                self.stamps.returned(operation);
+            }
+            Fact::TimedOut { operation } => self.history.timed_out(at, operation),
+            Fact::Note(ref text) => self.history.notes.push((at, text.clone())),
+            Fact::Inserted { .. } | Fact::Erased { .. } => self.intent.check(&mut context, fact),
+            Fact::Changed { change, ref after, rights, operation, .. } => {
+                self.authority.changed((at, node), change, after, rights, operation);
+            }
+            Fact::Shown { change, .. } => self.authority.judged(at, node, change, true),
+            Fact::Hidden { change, .. } => self.authority.judged(at, node, change, false),
+            Fact::Broadcast { ref value } => self.broadcasts.broadcast(at, node, value),
+            Fact::Delivered { from, ref value } => self.broadcasts.delivered(&mut context, from, value),
+            Fact::Stamped { ref stamp, bound, operation } => {
+                self.causality.stamped(&mut context, stamp);
+                self.stamps.stamped(&mut context, local, stamp, bound, operation);
+            }
+            Fact::Replaces { operation, ref values, overwrites } => {
+                self.writes.replaces(&self.history, operation, values, overwrites)
+            }
+            Fact::Stored { ref key, ref values } => {
+                context.history.counts.siblings = context.history.counts.siblings.max(values.len() as u64);
+                self.writes.stored(&mut context, key, values);
+            }
+            Fact::Owners { ref key, ref nodes } => drop(self.writes.owners.insert(key.clone(), nodes.clone())),
+            Fact::Deposited { amount } => self.snapshot.deposited += amount,
+            Fact::Recorded { amount } => self.snapshot.recorded(at, node, amount, self.causality.cut(node)),
+            Fact::ChannelRecorded { from, amount } => self.snapshot.channel_recorded(at, node, from, amount),
+            Fact::Decided { .. } => self.agreement.check(&mut context, fact),
+            Fact::Settled { ref about, .. } => {
+                self.agreement.check(&mut context, fact);
+                self.doubts.settled(at, node, about);
+            }
+            Fact::Consumed { ref log, offset, .. } => self.consumption.consumed(&mut context, log, offset),
+            Fact::Effect { operation } => self.consumption.effect(&mut context, operation),
+            Fact::Prepared { ref about } => self.doubts.prepared(at, node, about),
+            Fact::Acquired { token } | Fact::Locked { token, .. } => self.locks.acquired(&mut context, fact, token),
+            Fact::Released { .. } | Fact::Unlocked { .. } => self.locks.released(&context, fact),
+            Fact::ClockEstimated { time, error } => judge_clock_error(&mut context, time, error),
+            // This includes `Compacted`: entries that a snapshot replaces stay in the model, because the snapshot stands for them.
+            _ => {}
+        }
+    }
+}
+
+impl<N: Node> Sink<N> for Judge {
+    fn event(&mut self, event: &Event<'_, N>) {
+        let at = Moment { event: event.id, time: event.time };
+        if self.strong_convergence.is_settled_by(event) {
+            self.strong_convergence.settle(&self.cluster, &mut self.violations, &mut self.evidence);
+        }
+        if let Some(conditions) = &mut self.conditions {
+            conditions.settle(event, &self.history);
+        }
+        self.history.now = at;
+        self.consistency.forget();
+        self.restarted = None;
+        self.history.counts.events += 1;
+        self.causality.event(event);
+        match (&event.what, event.node) {
+            (What::Send { to, msg, .. }, from) => {
+                self.history.counts.sent += 1;
+                from.into_iter().for_each(|from| self.requests.sent(event.id, from, *to, event.cause));
+                self.message_bytes.iter_mut().for_each(|bytes| *bytes += wire_size(*msg));
+            }
+            (What::Deliver { .. }, _) => {
+                self.history.arrived(event.cause);
+                self.requests.arrived(event.cause);
+            }
+            (What::Lost { .. }, _) => self.history.counts.lost += 1,
+            (What::Fact(fact), Some(node)) => {
+                if let Fact::Asked { server, .. } = fact {
+                    self.requests.declared(node, *server, event.cause);
+                }
+                self.strong_convergence.declared(at, node, event.cause, fact);
+                self.fact(at, node, event.local, fact);
+            }
+            (What::Operation { operation, label }, Some(node)) => {
+                self.history.invoked(at, node, operation, *label);
+                self.stamps.invoked(operation.id);
+                self.locks.invoked(node, operation.id);
+            }
+            (What::Boot { .. }, Some(node)) => self.boot(at, node),
+            (What::Fault { fault, label, ends }, _) => self.fault(at, fault, *label, *ends),
+            _ => {}
+        }
+        if let Some(conditions) = &mut self.conditions {
+            conditions.event(event, &self.history);
+        }
+    }
+}

@@ -1,0 +1,232 @@
+//! Siblings: several values of one key, kept because their writers did not know of each other (Preguica and others, 2010).
+//! And lost writes: acknowledged writes that are gone.
+//!
+//! Clients declare which values a writer had seen; from that the judge knows which write replaced which. A value identifies
+//! the write that stored it. The judge forgets a node's values when the node boots, not when it crashes, because a crashed
+//! node may return with its disk.
+//!
+//! # Which write is lost
+//!
+//! An acknowledged write that no node holds at the end of the run was either replaced or lost. Which writes may replace it
+//! depends on the kind of store, which clients declare with each write ([`Fact::Replaces`](pessimist_node::Fact)):
+//!
+//! - *Siblings*: only a write that some node has held and whose writer had seen the replaced one, directly or through others.
+//!   No other write may replace it, however much later: a write with an old context becomes a sibling.
+//! - *Last write wins* (`overwrites`): such a write, or a later one that some node has held, if it began after the replaced
+//!   write had returned and while that was still there. "Later" means in true time, whatever the clocks show. So a client
+//!   that writes without reading overwrites finished writes, as in a register. But if two writes overlap, the store drops one
+//!   that no client has seen: that is a loss, although no read could prove it (Kingsbury on Riak, 2013). A third, later write
+//!   does not repair this, because the dropped write was not there any more to be overwritten. A write that lost to an
+//!   earlier one, because a clock was wrong, is lost too.
+//! - *One order* (nothing declared): a later write may overwrite an earlier one that its writer had not seen, and so may one
+//!   of two overlapping writes, because all replicas execute both. A write is lost if all values that nodes hold of its key
+//!   were written by calls that had ended before it began. An appended value must be in some node's list, unless the key is
+//!   put, deleted or taken from, or its part with this value is: `guests/Bob`. If no node has ever declared what it holds of the
+//!   key, appends are not judged.
+//!
+//! "Still there" means on some node. Example: two writes overlap, and a third begins while the dropped one is still on a
+//! replica that has not received the other. Then the third has overwritten both.
+
+use crate::history::{Ending, History, Moment, OperationHistory};
+use crate::property::Property;
+use crate::violation::{Context, Violation};
+use pessimist_node::{Cluster, Datum, Key, Log, NodeId, Op, OperationId, SortedMap, SortedSet};
+use std::sync::Arc;
+
+type Value = (Key, Datum);
+
+/// The writes of a run with the values that their writers had seen, and the values that nodes hold.
+#[derive(Clone, Debug, Default)]
+pub struct Writes {
+    /// For each written value: all values that its writer had seen, directly or through other writers.
+    seen: SortedMap<Value, SortedSet<Datum>>,
+    /// All values that any node has ever held.
+    held_once: SortedSet<Value>,
+    /// For each node and key: the values that it holds, and the moment of their last change.
+    held: SortedMap<(NodeId, Key), (Moment, Vec<Datum>)>,
+    /// For each value: the last moment at which a node dropped it.
+    gone: SortedMap<Value, Moment>,
+    /// The nodes that are supposed to hold a key, if that was declared.
+    pub owners: SortedMap<Key, Arc<[NodeId]>>,
+    /// For each key, the writes that may replace every finished write ("last write wins").
+    overwriting: SortedMap<Key, Vec<OperationId>>,
+    /// All changes of the nodes' stores, in order.
+    pub changes: Log<Storing>,
+}
+
+/// A change of a node's store: from now on it holds these values of a key.
+#[derive(Clone, Debug)]
+pub struct Storing {
+    pub at: Moment,
+    pub node: NodeId,
+    pub key: Key,
+    pub values: Arc<[Datum]>,
+}
+
+impl Writes {
+    pub fn boot(&mut self, at: Moment, node: NodeId) {
+        let forgotten: Vec<Key> =
+            self.held.keys().filter(|(holder, _)| *holder == node).map(|(_, key)| key.clone()).collect();
+        forgotten.into_iter().for_each(|key| self.hold(at, node, key, Vec::new()));
+        self.held.retain(|(holder, _), _| *holder != node);
+    }
+
+    /// Sets the values of a key that a node holds from now on.
+    fn hold(&mut self, at: Moment, node: NodeId, key: Key, values: Vec<Datum>) {
+        self.held_once.extend(values.iter().map(|value| (key.clone(), value.clone())));
+        let (_, before) = self.held.insert((node, key.clone()), (at, values.clone())).unwrap_or((at, Vec::new()));
+        let gone = before.into_iter().filter(|value| !values.contains(value));
+        self.gone.extend(gone.map(|value| ((key.clone(), value), at)));
+    }
+
+    /// Returns the values of a key that a node holds, with the moment of their last change.
+    pub fn held(&self, node: NodeId, key: &Key) -> Option<(Moment, &[Datum])> {
+        self.held.get(&(node, key.clone())).map(|(at, values)| (*at, values.as_slice()))
+    }
+
+    fn has_seen(&self, key: &Key, later: &Datum, earlier: &Datum) -> bool {
+        self.seen.get(&(key.clone(), later.clone())).is_some_and(|seen| seen.contains(earlier))
+    }
+
+    /// Records that a client writes or deletes a key after it has seen these values.
+    pub fn replaces(&mut self, history: &History, operation: OperationId, values: &[Datum], overwrites: bool) {
+        let (key, value) = match history.operation(operation).map(|operation| operation.op.clone()) {
+            Some(Op::Put(key, value)) => (key, value),
+            Some(Op::Delete(key)) => (key, Datum::Absent),
+            _ => return,
+        };
+        if overwrites {
+            self.overwriting.entry(key.clone()).or_default().push(operation);
+        }
+        let before = values.iter().filter_map(|known| self.seen.get(&(key.clone(), known.clone())));
+        let all: SortedSet<Datum> = before.flatten().chain(values).cloned().collect();
+        self.seen.entry((key, value)).or_default().extend(all);
+    }
+
+    /// Checks *SiblingsConcurrent*: of two values that a node holds, neither writer had seen the other's.
+    pub fn stored(&mut self, context: &mut Context, key: &Key, values: &Arc<[Datum]>) {
+        let Context { at, node, cluster, .. } = *context;
+        let pairs = values.iter().flat_map(|later| values.iter().map(move |earlier| (later, earlier)));
+        let mut stale = pairs.filter(|(later, earlier)| self.has_seen(key, later, earlier));
+        if let Some((later, earlier)) = stale.next() {
+            context.violations.report(Property::SiblingsConcurrent, || {
+                let me = cluster.name(node);
+                let headline = format!("{me} holds {key}={earlier} next to {later}, which replaced it");
+                Violation::new(Property::SiblingsConcurrent, at, node, headline)
+                    .saw(format!("the writer of {later} had seen {earlier}"))
+                    .saw(format!("{me} holds {} values of {key} in {}", values.len(), at.event))
+            });
+        }
+        if values.iter().any(|value| self.seen.contains_key(&(key.clone(), value.clone()))) {
+            context.evidence.judged(Property::SiblingsConcurrent);
+        }
+        if self.held(node, key).is_some_and(|(_, before)| before.iter().any(|value| !values.contains(value))) {
+            context.evidence.judged(Property::NoResurrection);
+        }
+        self.hold(at, node, key.clone(), values.to_vec());
+        self.changes.push(Storing { at, node, key: key.clone(), values: values.clone() });
+    }
+
+    /// Checks *WritesKept*: no acknowledged write is [lost](Writes::lost).
+    pub fn lost_write(&self, history: &History, cluster: &Cluster, lost: &[&OperationHistory]) -> Option<Violation> {
+        let first = lost.first()?;
+        let (acknowledged, what) = (first.ended?, history.tell_operation(cluster, Some(first.id)));
+        let headline = match lost.len() {
+            1 => format!("{what} was acknowledged and is gone"),
+            count => format!("{count} acknowledged writes are gone, the first {what}"),
+        };
+        let why = match &first.op {
+            Op::Append(..) => "no node has it in its list at the end",
+            Op::Put(key, _) if self.overwriting.get(key).is_some_and(|writes| writes.contains(&first.id)) => {
+                "no node holds it at the end, and no write that began after it replaced it"
+            }
+            Op::Put(key, value) if self.seen.contains_key(&(key.clone(), value.clone())) => {
+                "no node holds it at the end, and it was not shown to any later writer"
+            }
+            _ => "no node holds it at the end, nor any later write",
+        };
+        Some(
+            Violation::new(Property::WritesKept, acknowledged, first.client, headline)
+                .saw(format!("{} was told ok in {}", cluster.name(first.client), acknowledged.event))
+                .saw(why.to_owned())
+                .blame([first.invoked.event]),
+        )
+    }
+
+    /// Returns the acknowledged writes that are lost, as if the run ended now. None if no node declares what it holds.
+    pub fn lost<'a>(&self, history: &'a History) -> Vec<&'a OperationHistory> {
+        if self.changes.is_empty() {
+            return Vec::new();
+        }
+        let mut held: SortedMap<&Key, SortedSet<&Datum>> = SortedMap::new();
+        for ((_, key), (_, values)) in &self.held {
+            held.entry(key).or_default().extend(values);
+        }
+        // For each key: the operations that may have written a present value, or removed an absent one.
+        let mut later: SortedMap<&Key, Vec<&OperationHistory>> = SortedMap::new();
+        for operation in history.operations().filter(|operation| operation.ending != Ending::Failed) {
+            let Some(key) = operation.op.key() else { continue };
+            let is_there = |value| held.get(key).is_some_and(|values| values.contains(value));
+            let counts = match &operation.op {
+                Op::Put(_, Datum::Absent) | Op::Delete(_) | Op::Take(_) => true,
+                Op::Put(_, value) | Op::Cas { new: value, .. } => is_there(value),
+                _ => false,
+            };
+            if counts {
+                later.entry(key).or_default().push(operation);
+            }
+        }
+        let declared: SortedSet<&Key> = self.changes.iter().map(|storing| &storing.key).collect();
+        let nothing = SortedSet::new();
+        let is_kept = |write: &&OperationHistory| {
+            let (Op::Put(key, value) | Op::Append(key, value) | Op::Cas { key, new: value, .. }) = &write.op else {
+                return true;
+            };
+            let here = held.get(key).unwrap_or(&nothing);
+            let declares = self.seen.contains_key(&(key.clone(), value.clone()));
+            let may_follow_in =
+                |key: &Key| later.get(key).into_iter().flatten().any(|other| !has_ended_before(other, write));
+            let may_follow = || may_follow_in(key);
+            let may_be_deleted =
+                || matches!(value, Datum::Text(text) if may_follow_in(&format!("{key}/{text}").into()));
+            match &write.op {
+                _ if *value == Datum::Absent => true,
+                Op::Append(..) if !declared.contains(key) => true,
+                Op::Append(..) => {
+                    let has_it = |held: &Datum| matches!(held, Datum::List(items) if items.contains(value));
+                    here.iter().any(|held| *held == value || has_it(held)) || may_follow() || may_be_deleted()
+                }
+                _ if here.contains(value) => true,
+                _ if declares => self.is_replaced(history, write, key, value),
+                _ => may_follow(),
+            }
+        };
+        history.acknowledged_writes().filter(|write| !is_kept(write)).collect()
+    }
+
+    /// Returns whether a missing write was replaced: by a write whose writer had seen it, or by an overwriting one that began
+    /// when this one was finished and still there. A deletion counts without proof that a node has held it, because it leaves
+    /// no value.
+    fn is_replaced(&self, history: &History, write: &OperationHistory, key: &Key, value: &Datum) -> bool {
+        let has_seen = |later: &Datum| self.has_seen(key, later, value);
+        let held = self.held_once.range((key.clone(), Datum::Absent)..).take_while(|(of, _)| of == key);
+        if has_seen(&Datum::Absent) || held.map(|(_, later)| later).any(has_seen) {
+            return true;
+        }
+        let Some(gone) = self.gone.get(&(key.clone(), value.clone())) else { return false };
+        let later = self.overwriting.get(key).into_iter().flatten();
+        later.filter_map(|later| history.operation(*later)).any(|later| {
+            let took_effect = match &later.op {
+                Op::Put(_, value) if *value != Datum::Absent => {
+                    self.held_once.contains(&(key.clone(), value.clone()))
+                }
+                _ => later.ending != Ending::Failed,
+            };
+            took_effect && has_ended_before(write, later) && later.invoked < *gone
+        })
+    }
+}
+
+fn has_ended_before(one: &OperationHistory, other: &OperationHistory) -> bool {
+    matches!(one.ending, Ending::Ok(_)) && one.ended.is_some_and(|ended| ended < other.invoked)
+}
