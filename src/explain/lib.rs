@@ -1,4 +1,5 @@
 #![doc = include_str!("README.md")]
+#![allow(missing_docs, reason = "protocols and scenarios are not written against this crate")]
 
 mod conditions;
 mod run_index;
@@ -19,5 +20,9 @@ pub use why::{
 /// Names for the other layers. The crate `pessimist` hides them, so they can change.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::run_index::{
+        Commit, CutLinks, End, History, Leadership, Role, RunIndex, Status, StatusChange, Transition,
+    };
     pub use crate::why::{bearing_faults, missed_write};
+    pub use crate::words::listed;
 }

@@ -13,8 +13,9 @@ mod tests;
 use super::pace::Pace;
 use super::{judged, questions, setting, shown_violations, standings};
 use pessimist_check::{self as check, Ruling, Verdict};
+use pessimist_explain::internal::{CutLinks, History};
 use pessimist_explain::{Asked, CausalStep, Scene, Standing, StoryInput, scenes};
-use pessimist_node::{Badge, EventId, Fault, LossReason, SimTime, SortedMap, SortedSet};
+use pessimist_node::{Badge, EventId, LossReason, NodeId, SimTime, SortedMap, SortedSet};
 use pessimist_scenario::{CheckedRun, RecordedRun, Scenario};
 use pessimist_trace::{EventKind, Trace};
 use serde::Serialize;
@@ -171,7 +172,7 @@ impl Film {
             shown: asked.shown.map(|event| micros(trace.record(event).time())),
             because: asked.because.clone(),
         };
-        let cluster = trace.cluster();
+        let (cluster, history) = (trace.cluster(), History::from_trace(trace));
         Film {
             name: scenario.name.clone(),
             variant: scenario.variant.clone(),
@@ -193,9 +194,9 @@ impl Film {
             messages,
             texts,
             statuses,
-            pauses: pauses(trace, end),
+            pauses: pauses(trace, &history, end),
             clocks: clocks(trace),
-            cuts: cuts(trace),
+            cuts: cuts(trace, &history),
             scenes: told.into_iter().zip(whys).map(|(scene, why)| told_of(trace, scene, why)).collect(),
             questions: asked.iter().enumerate().map(question).collect(),
             verdicts: standings(rulings, opened, false).into_iter().map(|(how, text)| (word(how), text)).collect(),
@@ -379,21 +380,13 @@ impl Texts {
     }
 }
 
-fn pauses(trace: &Trace, end: SimTime) -> Vec<(usize, u64, u64)> {
-    let mut pauses = Vec::new();
-    let mut open: SortedMap<usize, u64> = SortedMap::new();
-    for record in trace.faults() {
-        let time = micros(trace.record(record.event).time());
-        match &record.fault {
-            Fault::Pause(node) => drop(open.entry(node.index()).or_insert(time)),
-            Fault::Resume(node) | Fault::Crash(node) => {
-                pauses.extend(open.remove(&node.index()).map(|from| (node.index(), from, time)));
-            }
-            _ => {}
-        }
-    }
-    pauses.extend(open.into_iter().map(|(node, from)| (node, from, micros(end))));
-    pauses
+/// Returns all pauses in the order of their ends. A pause that is never lifted lasts until `end`.
+fn pauses(trace: &Trace, history: &History, end: SimTime) -> Vec<(usize, u64, u64)> {
+    let time = |event: EventId| micros(trace.record(event).time());
+    let of_node = |node: NodeId| history.pauses(node).map(move |(from, until)| (node.index(), from, until));
+    let mut pauses: Vec<_> = trace.cluster().ids().flat_map(of_node).collect();
+    pauses.sort_by_key(|(.., until)| (until.is_none(), *until));
+    pauses.into_iter().map(|(node, from, until)| (node, time(from), until.map_or(micros(end), time))).collect()
 }
 
 /// Returns the error of each node's wall clock, whenever its description changes.
@@ -422,20 +415,10 @@ fn off(nanos: i64) -> String {
 }
 
 /// Returns the pairs of nodes between which a link is cut, after each fault that changes them.
-fn cuts(trace: &Trace) -> Vec<(u64, Vec<(usize, usize)>)> {
-    let mut cut = SortedSet::new();
-    let mut cuts = Vec::new();
-    for record in trace.faults() {
-        match &record.fault {
-            Fault::Cut(links) => cut.extend(links.iter().copied()),
-            Fault::Heal(links) => cut.retain(|pair| !links.contains(pair)),
-            _ => continue,
-        }
-        let mut pairs: Vec<(usize, usize)> =
-            cut.iter().map(|(from, to)| (from.index().min(to.index()), from.index().max(to.index()))).collect();
-        pairs.sort_unstable();
-        pairs.dedup();
-        cuts.push((micros(trace.record(record.event).time()), pairs));
-    }
-    cuts
+fn cuts(trace: &Trace, history: &History) -> Vec<(u64, Vec<(usize, usize)>)> {
+    let pairs = |(event, cut): &(EventId, CutLinks)| {
+        let pairs: SortedSet<_> = cut.iter().map(|&(from, to)| (from.min(to), from.max(to))).collect();
+        (micros(trace.record(*event).time()), pairs.into_iter().collect())
+    };
+    history.cuts().iter().map(pairs).collect()
 }

@@ -20,7 +20,7 @@ enum Counted {
 }
 
 impl Often {
-    pub fn of(run: &RunIndex<'_>) -> Self {
+    pub fn from_run(run: &RunIndex<'_>) -> Self {
         let trace = run.trace;
         let counted = |id| match trace.record(id).kind() {
             EventKind::TimerFired if is_quiet_round(trace, id) => Some((id, Counted::Round(trace.name(id)))),
@@ -120,12 +120,12 @@ fn operations(run: &RunIndex<'_>, ends: &[(EventId, usize)], told: &SortedSet<Op
     for &(_, place) in ends {
         let record = &run.trace.operations()[place];
         let Some((_, end)) = &run.lives[place].end else { continue };
-        ended.all_ok &= matches!(end, End::Ok(_));
+        ended.all_ok &= matches!(end, End::Ok);
         if told.contains(&record.operation.id) {
             continue;
         }
         match end {
-            End::Ok(_) => *ended.ok.entry(op_kind(&record.operation.op)).or_default() += 1,
+            End::Ok => *ended.ok.entry(op_kind(&record.operation.op)).or_default() += 1,
             End::Failed => ended.failed += 1,
             End::GaveUp => ended.unknown += 1,
         }

@@ -112,28 +112,36 @@ pub enum Standing {
 ///
 /// If not all turning points fit, the story has fewer sections, because headings take lines as well.
 pub fn tell(trace: &Trace, input: &StoryInput) -> Vec<String> {
-    let (teller, page) = chosen(trace, input);
+    let run = RunIndex::from_trace(trace);
+    let (teller, page) = chosen(&run, input);
     teller.story(&page)
 }
 
 /// Like [`tell`], and also returns the line range of each question. An answer changes no line before its question.
 pub fn tell_asking(trace: &Trace, input: &StoryInput) -> (Vec<String>, Vec<Range<usize>>) {
-    let (teller, page) = chosen(trace, input);
-    (teller.story(&page), teller.places_of_questions(&page))
+    RunIndex::from_trace(trace).tell_asking(input)
+}
+
+impl RunIndex<'_> {
+    /// Like [`tell_asking`], for a caller that needs the index for more than the story.
+    pub fn tell_asking(&self, input: &StoryInput) -> (Vec<String>, Vec<Range<usize>>) {
+        let (teller, page) = chosen(self, input);
+        (teller.story(&page), teller.question_ranges(&page))
+    }
 }
 
 /// Collects the moments of a run and chooses those for which there is room.
-fn chosen<'a>(trace: &'a Trace, input: &'a StoryInput) -> (Teller<'a>, Page) {
+fn chosen<'a>(run: &'a RunIndex<'a>, input: &'a StoryInput) -> (Teller<'a>, Page) {
     // The choice ignores answers, so that lines printed before an answer remain valid after it.
     if input.questions.iter().any(|asked| asked.answered.is_some()) {
         let questions = input.questions.iter().map(|asked| Asked { answered: None, ..asked.clone() }).collect();
-        let (_, page) = chosen(trace, &StoryInput { questions, ..input.clone() });
-        return (Teller::new(trace, input), page);
+        let (_, page) = chosen(run, &StoryInput { questions, ..input.clone() });
+        return (Teller::new(run, input), page);
     }
-    let teller = Teller::new(trace, input);
+    let teller = Teller::new(run, input);
     let limit = if input.verbose { LINES_VERBOSE } else { LINES.saturating_sub(input.taken) };
     let mut best = None;
-    for sections in sections::choices(&teller.run) {
+    for sections in sections::choices(teller.run) {
         let page = page::fill(&teller, sections, limit);
         // If only one section is left, use the undivided run instead, which is the last choice.
         let complete = page.sections.len() > 1 && page.tells_every_turning_point(&teller);
@@ -233,7 +241,7 @@ fn reveal(said: Option<&str>, answer: &str, asked: &Asked, question: &str) -> St
 }
 
 struct Teller<'a> {
-    run: RunIndex<'a>,
+    run: &'a RunIndex<'a>,
     often: fold::Often,
     input: &'a StoryInput,
     moments: Vec<Moment>,
@@ -244,14 +252,18 @@ struct Teller<'a> {
 }
 
 impl<'a> Teller<'a> {
-    fn new(trace: &'a Trace, input: &'a StoryInput) -> Self {
-        let run = RunIndex::of(trace);
-        let moments = moments(&run, input);
-        Teller { input, causes: causes(&moments), moments, often: fold::Often::of(&run), run, end: OnceCell::new() }
+    fn new(run: &'a RunIndex<'a>, input: &'a StoryInput) -> Self {
+        let moments = moments(run, input);
+        Teller {
+            input,
+            causes: causes(&moments),
+            moments,
+            often: fold::Often::from_run(run),
+            run,
+            end: OnceCell::new(),
+        }
     }
-}
 
-impl Teller<'_> {
     /// Returns the lines of the story with the moments of a page.
     fn story(&self, page: &Page) -> Vec<String> {
         let mut lines = self.head();
@@ -259,7 +271,7 @@ impl Teller<'_> {
             self.section(section, page, &mut lines);
         }
         self.answers(&mut lines);
-        lines.extend_from_slice(self.end.get_or_init(|| verdicts::tell(&self.run, self.input)));
+        lines.extend_from_slice(self.end.get_or_init(|| verdicts::tell(self.run, self.input)));
         lines
     }
 
@@ -302,7 +314,7 @@ impl Teller<'_> {
             lines.extend(own);
         }
         let elections = self.untold_elections(section, page);
-        let mut parts = fold::fold(&self.run, &self.often, section.from, section.to, &told);
+        let mut parts = fold::fold(self.run, &self.often, section.from, section.to, &told);
         if elections > 0 {
             parts.push(count_of(elections, "more election"));
         }
@@ -337,7 +349,7 @@ impl Teller<'_> {
 
     /// Returns the moment of a fault together with its end, if no line of the page shows that.
     fn with_end(&self, moment: &Moment, page: &Page) -> Option<Moment> {
-        let end = moments::end_of_fault(&self.run, moment.at)?;
+        let end = moments::end_of_fault(self.run, moment.at)?;
         let shows = |place: &usize| self.moments[*place].at == end || self.moments[*place].covers.contains(&end);
         if page.told.iter().any(shows) {
             return None;
@@ -354,7 +366,7 @@ impl Teller<'_> {
     }
 
     /// Returns the line range of each question, in the order of the questions.
-    fn places_of_questions(&self, page: &Page) -> Vec<Range<usize>> {
+    fn question_ranges(&self, page: &Page) -> Vec<Range<usize>> {
         let mut places = vec![0..0; self.input.questions.len()];
         let mut lines = self.head();
         for section in &page.sections {

@@ -5,8 +5,9 @@ use super::page::Page;
 use super::sections::Section;
 use super::verdicts::tallies;
 use super::{Asked, Standing, StoryInput, Teller, chosen, fold, reveal};
+use crate::run_index::RunIndex;
 use crate::speech::{aloud, capital, event_aloud, sentence};
-use crate::why::{Violation, narrate_violation};
+use crate::why::Violation;
 use crate::words::listed;
 use pessimist_node::SortedSet;
 use pessimist_trace::Trace;
@@ -16,14 +17,15 @@ use pessimist_trace::internal::{count_of, plain};
 /// Narrates a run for a screen reader: the moments that [`super::tell`] chooses, each on one line in whole sentences, and the
 /// violations. No line is wrapped or empty. Each command has its own line.
 pub fn narrate(trace: &Trace, input: &StoryInput, broken: &[Violation]) -> Vec<String> {
-    let (teller, page) = chosen(trace, input);
+    let run = RunIndex::from_trace(trace);
+    let (teller, page) = chosen(&run, input);
     let mut lines = teller.head_aloud();
     for section in &page.sections {
         teller.section_aloud(section, &page, &mut lines);
     }
     teller.answers_aloud(&mut lines);
     teller.verdicts_aloud(&mut lines);
-    lines.extend(broken.iter().flat_map(|violation| narrate_violation(trace, violation)));
+    lines.extend(broken.iter().flat_map(|violation| run.narrate_violation(violation)));
     teller.end_aloud(&mut lines);
     lines
 }
@@ -49,7 +51,7 @@ impl Teller<'_> {
             let closed = self.with_end(moment, page);
             lines.push(self.moment_aloud(closed.as_ref().unwrap_or(moment), page.asides.contains(&place)));
         }
-        let mut parts = fold::fold(&self.run, &self.often, section.from, section.to, &told);
+        let mut parts = fold::fold(self.run, &self.often, section.from, section.to, &told);
         let elections = self.untold_elections(section, page);
         if elections > 0 {
             parts.push(count_of(elections, "more election"));
@@ -122,7 +124,7 @@ impl Teller<'_> {
             let claims = self.input.verdicts.iter().filter(|(standing, _)| *standing == wanted);
             lines.extend(claims.map(|(standing, text)| claim(*standing, text)));
         }
-        for (kind, tally) in tallies(&self.run, self.input.lost.as_ref()) {
+        for (kind, tally) in tallies(self.run, self.input.lost.as_ref()) {
             let counts = tally.counts(self.run.applies, self.input.lost.is_some());
             lines.push(sentence(&format!(
                 "Of {}: {}",

@@ -1,6 +1,7 @@
 //! The story as records, for displays that show it step by step.
 
 use super::{StoryInput, chosen};
+use crate::run_index::RunIndex;
 use pessimist_node::EventId;
 use pessimist_trace::Trace;
 use pessimist_trace::internal::plain;
@@ -24,7 +25,8 @@ pub struct Scene {
 
 /// Returns the moments that [`super::tell`] chooses, in order, without questions and their answers: see [`StoryInput::questions`].
 pub fn scenes(trace: &Trace, input: &StoryInput) -> Vec<Scene> {
-    let (teller, page) = chosen(trace, input);
+    let run = RunIndex::from_trace(trace);
+    let (teller, page) = chosen(&run, input);
     let mut scenes = Vec::new();
     for section in &page.sections {
         for place in teller.within(section).filter(|place| page.told.contains(place)) {

@@ -141,7 +141,7 @@ pub(super) fn tallies(run: &RunIndex<'_>, lost: Option<&BTreeSet<OperationId>>) 
         count(tally, &record.operation.op, life);
         // Without a check, an operation counts as lost if no node ever applied it for good.
         let is_lost = lost.map_or(!life.happened(), |lost| lost.contains(&record.operation.id));
-        let was_told = matches!(life.end, Some((_, End::Ok(_)))) && !record.operation.op.is_read();
+        let was_told = matches!(life.end, Some((_, End::Ok))) && !record.operation.op.is_read();
         tally.lost += usize::from(was_told && is_lost);
     }
     tallies
@@ -151,7 +151,7 @@ fn count(tally: &mut Tally, op: &Op, life: &Life) {
     tally.writes |= !op.is_read();
     match &life.end {
         None => tally.pending += 1,
-        Some((_, End::Ok(_))) => tally.ok += 1,
+        Some((_, End::Ok)) => tally.ok += 1,
         Some((_, End::Failed)) => tally.failed += 1,
         Some((_, End::GaveUp)) => {
             tally.unknown += 1;

@@ -12,7 +12,7 @@ impl Explainer<'_> {
         match trace.fact(event) {
             Some(Fact::BecameLeader { term }) => {
                 let Some(node) = trace.node(event) else { return Vec::new() };
-                let term = self.run.terms.get(&(self.run.group(node), *term));
+                let term = self.run.term(node, *term);
                 let votes = term.map(|term| term.votes_before(trace, node, event)).unwrap_or_default();
                 self.end_of_former_leader(event, node)
                     .into_iter()
@@ -67,9 +67,7 @@ impl Explainer<'_> {
     /// Returns how the last leader before an election lost its term, if a third node's candidacy ended it: the candidacy, and the moment at
     /// which the leader heard of it.
     fn end_of_former_leader(&self, event: EventId, winner: NodeId) -> Vec<EventId> {
-        let group = self.run.group(winner);
-        let earlier = self.run.leaderships.iter().filter(|it| it.from < event && self.run.group(it.node) == group);
-        let Some(former) = earlier.max_by_key(|leadership| leadership.from) else { return Vec::new() };
+        let Some(former) = self.run.leaderships_before(winner, event).next_back() else { return Vec::new() };
         let Some(until) = former.until.filter(|until| *until < event) else { return Vec::new() };
         match self.trace.fact(until) {
             Some(Fact::BecameFollower { term }) if *term > former.term => {
@@ -84,9 +82,8 @@ impl Explainer<'_> {
         let Some(node) = self.trace.node(event).filter(|node| self.taught(event, *node).is_none()) else {
             return Vec::new();
         };
-        let is_copy = |fact: &Fact| matches!(fact, Fact::Appended { index: at, .. } if *at == index);
         let others = self.trace.cluster().group_of(node).members.iter().filter(|other| **other != node);
-        others.filter_map(|other| self.last_fact(event, *other, is_copy)).collect()
+        others.filter_map(|other| self.appended(event, *other, index)).collect()
     }
 
     /// Returns the events that explain why an operation got no reply in time.

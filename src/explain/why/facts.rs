@@ -1,8 +1,8 @@
 //! The one earlier event that explains a fact best.
 
 use super::Explainer;
+use crate::run_index::arrival_behind;
 use crate::run_index::silence;
-use crate::run_index::{Leadership, arrival_behind};
 use pessimist_node::{EventId, Fact, NodeId, OperationId, Rights};
 use pessimist_trace::EventKind;
 
@@ -15,24 +15,15 @@ impl Explainer<'_> {
             Fact::Voted { term, candidate } => self.candidacy(event, candidate, term),
             Fact::Appended { index, entry, operation, .. } => self.origin(event, node, index, entry, operation),
             Fact::Committed { index, .. } => match self.taught(event, node) {
-                Some(teacher) => self.last_fact(
-                    event,
-                    teacher,
-                    |fact| matches!(fact, Fact::Committed { index: known, .. } if *known >= index),
-                ),
-                None => self.last_fact(
-                    event,
-                    node,
-                    |fact| matches!(fact, Fact::Appended { index: at, .. } if *at == index),
-                ),
+                Some(teacher) => self.committed(event, teacher, index),
+                None => self.appended(event, node, index),
             },
             Fact::Applied { index, .. } => {
                 // Several entries can be committed at once. The one that was applied explains more than the last of them.
-                let own = |fact: &Fact| matches!(fact, Fact::Appended { index: at, .. } if *at == index);
                 let committed = self.committed(event, node, index)?;
                 let is_own =
                     matches!(trace.fact(committed), Some(Fact::Committed { index: known, .. }) if *known == index);
-                Some(committed).filter(|_| is_own).or_else(|| self.last_fact(event, node, own)).or(Some(committed))
+                Some(committed).filter(|_| is_own).or_else(|| self.appended(event, node, index)).or(Some(committed))
             }
             Fact::Returned { operation, .. } => {
                 let life = self.run.life_of(operation)?;
@@ -57,6 +48,11 @@ impl Explainer<'_> {
         self.last_fact(event, node, |fact| matches!(fact, Fact::Committed { index: known, .. } if *known >= index))
     }
 
+    /// Returns the last event in which a node logged an entry at an index, if another event can have heard of it.
+    pub(super) fn appended(&self, event: EventId, node: NodeId, index: u64) -> Option<EventId> {
+        self.last_fact(event, node, |fact| matches!(fact, Fact::Appended { index: at, .. } if *at == index))
+    }
+
     /// Returns the event in which a node made a change, if another event can have heard of it.
     fn making(&self, event: EventId, wanted: u64) -> Option<EventId> {
         self.last_fact_of_any(event, |fact| matches!(fact, Fact::Changed { change, .. } if *change == wanted))
@@ -77,30 +73,21 @@ impl Explainer<'_> {
     }
 
     pub(super) fn candidacy(&self, event: EventId, candidate: NodeId, number: u64) -> Option<EventId> {
-        let term = self.run.terms.get(&(self.run.group(candidate), number))?;
+        let term = self.run.term(candidate, number)?;
         let stood = term.candidates.iter().filter(|stood| stood.1 == candidate && stood.0 < event);
         stood.map(|stood| stood.0).next_back()
     }
 
     /// Returns the latest leadership of another node that an event can have heard of.
     fn newest_leader(&self, event: EventId, node: NodeId) -> Option<EventId> {
-        let group = self.run.group(node);
-        let heard = |leadership: &&Leadership| {
-            leadership.node != node
-                && self.run.group(leadership.node) == group
-                && self.trace.before(leadership.from, event)
-        };
-        self.run
-            .leaderships
-            .iter()
-            .filter(heard)
-            .max_by_key(|leadership| leadership.term)
-            .map(|leadership| leadership.from)
+        let others = self.run.leaderships_before(node, event).filter(|leadership| leadership.node != node);
+        let heard = others.filter(|leadership| self.trace.before(leadership.from, event));
+        heard.max_by_key(|leadership| leadership.term).map(|leadership| leadership.from)
     }
 
     /// Returns the event in which another node became leader, or else candidate, in a term, if this event can have heard of it.
     pub(super) fn who_raised(&self, event: EventId, node: NodeId, number: u64) -> Option<EventId> {
-        let term = self.run.terms.get(&(self.run.group(node), number))?;
+        let term = self.run.term(node, number)?;
         let heard = |said: &&(EventId, NodeId)| self.trace.before(said.0, event) && said.1 != node;
         let led = term.leaders.iter().find(heard);
         led.or_else(|| term.candidates.iter().find(heard)).map(|said| said.0)
@@ -110,17 +97,12 @@ impl Explainer<'_> {
     pub(super) fn behind_message(&self, send: EventId) -> EventId {
         let handler = self.trace.handler_of(send);
         let Some(sender) = self.trace.node(send) else { return handler };
-        let leadership =
-            self.run.leads_at(send).filter(|leadership| leadership.node == sender && leadership.from != handler);
+        let leadership = self.run.leadership(sender, send).map(|it| it.from).filter(|from| *from != handler);
         let asked = || {
             let effects = (handler.0 + 1..send.0).map(EventId).filter_map(|id| self.trace.fact(id));
             effects.filter(|fact| matches!(fact, Fact::Asked { .. })).find_map(Fact::operation)
         };
-        leadership
-            .map(|leadership| leadership.from)
-            .last()
-            .or_else(|| asked().and_then(|it| self.asking(it)))
-            .unwrap_or(handler)
+        leadership.or_else(|| asked().and_then(|it| self.asking(it))).unwrap_or(handler)
     }
 
     /// Returns the newest matching fact at a node that can have influenced an event.
@@ -137,7 +119,7 @@ impl Explainer<'_> {
 
     /// Returns the node whose message caused a fact; `None` if this node leads, because it then decides by itself.
     pub(super) fn taught(&self, event: EventId, node: NodeId) -> Option<NodeId> {
-        if self.run.leads_at(event).any(|leadership| leadership.node == node) {
+        if self.run.leadership(node, event).is_some() {
             return None;
         }
         self.run.sender_behind(event)
@@ -155,13 +137,7 @@ impl Explainer<'_> {
         let same = |fact: &Fact| matches!(fact, Fact::Appended { index: at, entry: what, .. } | Fact::Restored { index: at, entry: what, .. } if (*at, *what) == (index, entry));
         let sender = self.taught(event, node);
         let copied = sender.and_then(|sender| self.last_fact(event, sender, same));
-        let led = || {
-            self.run
-                .leads_at(event)
-                .filter(|leadership| leadership.node == node)
-                .map(|leadership| leadership.from)
-                .last()
-        };
+        let led = || self.run.leadership(node, event).map(|leadership| leadership.from);
         copied.or_else(|| operation.and_then(|operation| self.asking(operation))).or_else(led)
     }
 

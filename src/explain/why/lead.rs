@@ -186,7 +186,7 @@ const LOOKED_AT: usize = 50;
 /// Returns the faults that affected an event according to the trace. It is not known whether the event would have happened without
 /// them.
 pub fn bearing_faults(trace: &Trace, event: EventId) -> Vec<NeededFault> {
-    let run = RunIndex::of(trace);
+    let run = RunIndex::from_trace(trace);
     Explainer::new(&run).bearing(event)
 }
 

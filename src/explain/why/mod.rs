@@ -88,7 +88,7 @@ pub fn why(trace: &Trace, event: EventId, most: usize, replayer: &mut dyn Replay
     if trace.get(event).is_none() {
         return Vec::new();
     }
-    let (run, most) = (RunIndex::of(trace), most.max(3));
+    let (run, most) = (RunIndex::from_trace(trace), most.max(3));
     let mut explainer = Explainer::new(&run);
     if explainer.is_election(event) {
         if explainer.leads_to_fault(event) {

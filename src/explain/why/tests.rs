@@ -19,7 +19,7 @@ fn the_explanation_of_every_event_begins_at_a_root() {
     for (name, plan) in all() {
         let run = run(plan);
         let trace = run.trace();
-        let index = RunIndex::of(trace);
+        let index = RunIndex::from_trace(trace);
         let explainer = Explainer::new(&index);
         let stride = if pessimist_testing::all_cases() { 1 } else { 7 };
         for event in trace.ids().step_by(stride) {
@@ -135,7 +135,7 @@ fn the_explanation_names_a_disk_that_lies_about_a_vote() {
         let plan = Plan { seed, ..plan.clone() };
         let run = Run::<raft::Mutant>::new(Arc::new(plan), config.clone(), Lines::None, &mut (), &mut |_, _| true)
             .unwrap()?;
-        let index = RunIndex::of(run.trace());
+        let index = RunIndex::from_trace(run.trace());
         let explainer = Explainer::new(&index);
         let leaders: Vec<EventId> = index.leaderships.iter().map(|leadership| leadership.from).collect();
         let first = explainer.double_votes(&leaders).into_iter().find(|double| double.voter == voter)?.first;
@@ -143,7 +143,7 @@ fn the_explanation_names_a_disk_that_lies_about_a_vote() {
     });
     let (run, culprits, first) = found.expect("n1 votes twice in some seed");
     let from_start = vec![Fault::Disk(voter, DiskMode::Lies)];
-    let index = RunIndex::of(run.trace());
+    let index = RunIndex::from_trace(run.trace());
     let explainer = Explainer { from_start: &from_start, ..Explainer::new(&index) };
     let doubles = explainer.double_votes(&culprits);
     let steps = explainer.steps_of_all(&culprits, &doubles);

@@ -1,6 +1,6 @@
 //! The report of a violation: the promise, the observation, the explanation, and the commands to examine it.
 
-use super::{COLUMNS, Explainer, NeededFault, why_lines};
+use super::{COLUMNS, CausalStep, Explainer, NeededFault, why_lines};
 use crate::run_index::RunIndex;
 use crate::speech::sentence;
 use pessimist_node::{EventId, Fault, NodeId};
@@ -66,75 +66,97 @@ fn concerns(fault: &Fault, node: Option<NodeId>) -> bool {
 
 /// Returns the report of a violation: the promise, the observation, the explanation, and the commands to examine it.
 pub fn explain_violation(trace: &Trace, violation: &Violation) -> Vec<String> {
-    let needed = violation.needed_faults(trace);
-    if !violation.picture.is_empty() {
-        let mut lines = headed("BROKEN  ", &format!("{}: {}", violation.name, violation.headline));
-        lines.extend(headed("  promised  ", &violation.promised));
-        lines.extend(violation.picture.iter().cloned());
-        if let Some(at) = violation.at.filter(|_| !needed.is_empty()) {
-            let run = RunIndex::of(trace);
-            let explainer = Explainer::new(&run);
-            lines.extend(why_lines(at, &explainer.lead(vec![explainer.step(at)], &needed)));
-        }
-        lines.extend(commands(violation));
-        return lines;
+    match violation.picture.is_empty() || !violation.needed_faults(trace).is_empty() {
+        true => RunIndex::from_trace(trace).explain_violation(violation),
+        false => pictured(violation, Vec::new()),
     }
-    let at = violation.at.map(|at| format!(" at {at}")).unwrap_or_default();
-    let mut lines = headed("BROKEN  ", &format!("{}{at}: {}", violation.name, violation.headline));
-    lines.extend(headed("  promised  ", &violation.promised));
-    for (place, seen) in violation.seen.iter().enumerate() {
-        lines.extend(headed(if place == 0 { "  seen      " } else { "            " }, seen));
-    }
-    let run = RunIndex::of(trace);
-    let explainer = Explainer { from_start: &violation.from_start, ..Explainer::new(&run) };
-    let doubles = explainer.double_votes(&violation.culprits);
-    for double in &doubles {
-        let voter = trace.cluster().name(double.voter);
-        lines.push(format!("  {voter} is in both majorities: it voted twice."));
-    }
-    let steps = explainer.lead(explainer.steps_of_all(&violation.events(trace), &doubles), &needed);
-    if let Some(last) = violation.at.or_else(|| violation.culprits.iter().max().copied()) {
-        lines.extend(why_lines(last, &steps));
-    }
-    if !doubles.is_empty() && !violation.insight.iter().any(|text| text == MAJORITIES) {
-        lines.push(MAJORITIES.to_owned());
-    }
-    violation.insight.iter().for_each(|text| lines.extend(headed("", text)));
-    lines.extend(commands(violation));
-    lines
 }
 
 /// Returns the report for a screen reader: one sentence per line, and each command on its own line. The observations replace the
 /// picture.
 pub fn narrate_violation(trace: &Trace, violation: &Violation) -> Vec<String> {
-    let at = violation.at.map(|at| format!(" at {at}")).unwrap_or_default();
-    let mut lines = vec![sentence(&format!("The promise {} was broken{at}: {}", violation.name, violation.headline))];
-    lines.push(sentence(&format!("The promise: {}", violation.promised)));
-    lines.extend(violation.seen.iter().map(|seen| sentence(&format!("Seen instead: {seen}"))));
-    let needed = violation.needed_faults(trace);
-    let run = RunIndex::of(trace);
-    let explainer = Explainer { from_start: &violation.from_start, ..Explainer::new(&run) };
-    let doubles = explainer.double_votes(&violation.culprits);
-    for double in &doubles {
-        let voter = trace.cluster().name(double.voter);
-        lines.push(format!("{voter} is in both majorities: it voted twice."));
+    RunIndex::from_trace(trace).narrate_violation(violation)
+}
+
+/// The explanation of a violation, for both forms of its report.
+struct Explanation {
+    /// A sentence for each node that voted twice.
+    double_voters: Vec<String>,
+    steps: Vec<CausalStep>,
+    /// The lesson of a double vote, unless the checker's lessons contain it.
+    lesson: Option<String>,
+}
+
+impl RunIndex<'_> {
+    /// Like [`explain_violation`], for a caller that needs the index for more than this report.
+    pub fn explain_violation(&self, violation: &Violation) -> Vec<String> {
+        if !violation.picture.is_empty() {
+            let (explainer, needed) = (Explainer::new(self), violation.needed_faults(self.trace));
+            let at = violation.at.filter(|_| !needed.is_empty());
+            let faults = at.map(|at| why_lines(at, &explainer.lead(vec![explainer.step(at)], &needed)));
+            return pictured(violation, faults.unwrap_or_default());
+        }
+        let at = violation.at.map(|at| format!(" at {at}")).unwrap_or_default();
+        let mut lines = headed("BROKEN  ", &format!("{}{at}: {}", violation.name, violation.headline));
+        lines.extend(headed("  promised  ", &violation.promised));
+        for (index, seen) in violation.seen.iter().enumerate() {
+            lines.extend(headed(if index == 0 { "  seen      " } else { "            " }, seen));
+        }
+        let Explanation { double_voters, steps, lesson } = self.explanation(violation);
+        lines.extend(double_voters.iter().map(|text| format!("  {text}")));
+        if let Some(last) = violation.at.or_else(|| violation.culprits.iter().max().copied()) {
+            lines.extend(why_lines(last, &steps));
+        }
+        lines.extend(lesson);
+        violation.insight.iter().for_each(|text| lines.extend(headed("", text)));
+        lines.extend(commands(violation));
+        lines
     }
-    let steps = explainer.lead(explainer.steps_of_all(&violation.events(trace), &doubles), &needed);
-    if !steps.is_empty() {
-        lines.push("How it happened, step by step.".to_owned());
+
+    pub(crate) fn narrate_violation(&self, violation: &Violation) -> Vec<String> {
+        let at = violation.at.map(|at| format!(" at {at}")).unwrap_or_default();
+        let mut lines =
+            vec![sentence(&format!("The promise {} was broken{at}: {}", violation.name, violation.headline))];
+        lines.push(sentence(&format!("The promise: {}", violation.promised)));
+        lines.extend(violation.seen.iter().map(|seen| sentence(&format!("Seen instead: {seen}"))));
+        let Explanation { double_voters, steps, lesson } = self.explanation(violation);
+        lines.extend(double_voters);
+        if !steps.is_empty() {
+            lines.push("How it happened, step by step.".to_owned());
+        }
+        for step in &steps {
+            let note = step.note.as_ref().map_or(String::new(), |note| format!(", {note}"));
+            lines.push(sentence(&format!("{}: {}{note}", step.event, step.words.trim_end_matches('.'))));
+        }
+        lines.extend(lesson);
+        lines.extend(violation.insight.iter().map(|text| sentence(text)));
+        if !violation.next.is_empty() {
+            lines.push("To examine it, run:".to_owned());
+            lines.extend(violation.next.iter().map(|command| plain(command)));
+        }
+        lines
     }
-    for step in &steps {
-        let note = step.note.as_ref().map_or(String::new(), |note| format!(", {note}"));
-        lines.push(sentence(&format!("{}: {}{note}", step.event, step.words.trim_end_matches('.'))));
+
+    fn explanation(&self, violation: &Violation) -> Explanation {
+        let trace = self.trace;
+        let explainer = Explainer { from_start: &violation.from_start, ..Explainer::new(self) };
+        let doubles = explainer.double_votes(&violation.culprits);
+        let voters = doubles.iter().map(|double| trace.cluster().name(double.voter));
+        let steps = explainer.steps_of_all(&violation.events(trace), &doubles);
+        let is_new = !doubles.is_empty() && !violation.insight.iter().any(|text| text == MAJORITIES);
+        Explanation {
+            double_voters: voters.map(|voter| format!("{voter} is in both majorities: it voted twice.")).collect(),
+            steps: explainer.lead(steps, &violation.needed_faults(trace)),
+            lesson: is_new.then(|| MAJORITIES.to_owned()),
+        }
     }
-    if !doubles.is_empty() && !violation.insight.iter().any(|text| text == MAJORITIES) {
-        lines.push(MAJORITIES.to_owned());
-    }
-    lines.extend(violation.insight.iter().map(|text| sentence(text)));
-    if !violation.next.is_empty() {
-        lines.push("To examine it, run:".to_owned());
-        lines.extend(violation.next.iter().map(|command| plain(command)));
-    }
+}
+
+/// Returns the report of a violation that has a picture. The lines about its faults follow the picture.
+fn pictured(violation: &Violation, faults: Vec<String>) -> Vec<String> {
+    let mut lines = headed("BROKEN  ", &format!("{}: {}", violation.name, violation.headline));
+    lines.extend(headed("  promised  ", &violation.promised));
+    lines.extend(violation.picture.iter().cloned().chain(faults).chain(commands(violation)));
     lines
 }
 

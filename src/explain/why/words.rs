@@ -1,7 +1,6 @@
 //! Descriptions of steps.
 
 use super::{CausalStep, Explainer};
-use crate::run_index::Leadership;
 use crate::run_index::is_minority;
 use crate::run_index::silence;
 use crate::words::millis;
@@ -19,7 +18,7 @@ impl Explainer<'_> {
         let plain = || fact_words(trace, event);
         let words = match (trace.fact(event), trace.node(event)) {
             (Some(Fact::BecameLeader { term }), Some(node)) => {
-                let said = self.run.terms.get(&(self.run.group(node), *term));
+                let said = self.run.term(node, *term);
                 let votes = said.map_or(0, |said| said.votes_before(trace, node, event).len());
                 let all = self.run.voters(node, event);
                 if votes == 0 {
@@ -65,12 +64,7 @@ impl Explainer<'_> {
         }
         match self.trace.fault(event).map(|record| &record.fault) {
             Some(Fault::Crash(node) | Fault::Pause(node)) => {
-                let led = |leadership: &&Leadership| {
-                    leadership.node == *node
-                        && leadership.from < event
-                        && leadership.until.is_none_or(|until| until >= event)
-                };
-                self.run.leaderships.iter().find(led).map(|leadership| format!("it led term {}", leadership.term))
+                self.run.history.led_before(*node, event).map(|term| format!("it led term {term}"))
             }
             _ => None,
         }

@@ -11,9 +11,10 @@ use super::session::{self, Flight, Follower, Moment, NodePicture, Picture, Sessi
 use crate::Scenario;
 use pessimist_check::Judge;
 use pessimist_check::internal::mark_quiet;
+use pessimist_explain::internal::{History, Role, Status, StatusChange, Transition};
 use pessimist_explain::{CausalStep, Replayer, STEPS, why};
 use pessimist_kernel::{RuleId, StopReason};
-use pessimist_node::{Badge, EventId, Fact, Fault, LocalTime, NodeId, SimTime};
+use pessimist_node::{Badge, EventId, LocalTime, NodeId, SimTime};
 use pessimist_trace::{
     Change, Comparison, Content, Departure, Digest, EventKind, Lines, Recorder, Trace, TraceFile, TraceMistake, Tree,
 };
@@ -32,7 +33,7 @@ pub enum Rerun {
 
 /// A trace that was opened.
 pub struct Reopened {
-    /// The recorded run.
+    /// The run as the file has it.
     pub opened: RecordedRun,
     /// The comparison with a run of this release.
     pub rerun: Rerun,
@@ -86,7 +87,7 @@ pub fn reopen(
         Ok(Some((opened, departure))) => (Some(opened), departure.map_or(Rerun::Same, Rerun::Departs)),
         Err(why) => (None, Rerun::Impossible(why)),
     };
-    file.check_digest().map_err(|mistake| Unopened::Damaged(placed(mistake, file, scenario, &rerun)))?;
+    file.check_digest().map_err(|mistake| Unopened::Damaged(with_line(mistake, file, scenario, &rerun)))?;
     let opened = match again {
         Some(opened) if rerun == Rerun::Same && opened.session.trace().len() == file.events() => opened,
         again => recorded(file, scenario, again, &rerun).map_err(Unopened::Damaged)?,
@@ -96,7 +97,7 @@ pub fn reopen(
 
 /// Adds the line number of the change to the error about a changed trace: the first line that cannot be read, or that
 /// differs when the scenario is run again.
-fn placed(mistake: TraceMistake, file: &TraceFile, scenario: &Scenario, rerun: &Rerun) -> TraceMistake {
+fn with_line(mistake: TraceMistake, file: &TraceFile, scenario: &Scenario, rerun: &Rerun) -> TraceMistake {
     if let Err(unread) = file.play(&scenario.plan.cluster, &mut |_, _| None, &mut ()) {
         return unread;
     }
@@ -157,7 +158,7 @@ fn recorded(
         },
         over: file.footer().map_or(StopReason::Until, |footer| over(&footer.over)),
         digest: file.run_digest(),
-        index: Index::new(&trace),
+        history: History::from_trace(&trace),
         file: file.clone(),
         again,
         trace: Arc::new(trace),
@@ -208,7 +209,7 @@ fn states_until(recorded: &Trace, now: &Trace, same: u32) -> u32 {
 struct RecordedSession {
     file: Arc<TraceFile>,
     trace: Arc<Trace>,
-    index: Index,
+    history: History,
     over: StopReason,
     end: SimTime,
     digest: String,
@@ -230,14 +231,13 @@ impl RecordedSession {
     /// Returns the time on a node's wall clock, if the node's events before and after `at` have the same clock
     /// offset.
     fn local(&self, node: NodeId, at: EventId) -> Option<LocalTime> {
-        let events = self.index.events[node.index()].as_slice();
-        let next = events.partition_point(|event| *event <= at.0);
-        let offset = |event: &u32| {
-            let record = self.trace.record(EventId(*event));
+        let offset = |event: EventId| {
+            let record = self.trace.record(event);
             i128::from(record.local().0) - i128::from(record.time().0)
         };
-        let before = events.get(next.checked_sub(1)?).map(offset)?;
-        let agrees = events.get(next).map(offset).is_none_or(|after| after == before);
+        let (before, after) = self.history.events_around(&self.trace, node, at);
+        let before = offset(before?);
+        let agrees = after.is_none_or(|after| offset(after) == before);
         let local = i128::from(self.trace.record(at).time().0) + before;
         i64::try_from(local).ok().filter(|_| agrees).map(LocalTime)
     }
@@ -273,9 +273,9 @@ impl Session for RecordedSession {
             return again.picture(at);
         }
         let node = |id: NodeId| {
-            let status = self.index.status(id, at);
+            let status = self.history.status(id, at);
             NodePicture {
-                badge: status.is_up.then_some(status.badge),
+                badge: status.is_up.then(|| session::Status::badge(&status)),
                 paused: status.is_paused,
                 local: self.local(id, at),
                 unsynced: 0,
@@ -289,7 +289,7 @@ impl Session for RecordedSession {
         Picture {
             time: self.trace.record(at).time(),
             nodes: self.trace.cluster().ids().map(node).collect(),
-            messages: self.index.in_flight(&self.trace, at).into_iter().filter_map(flight).collect(),
+            messages: self.history.in_flight(&self.trace, at).into_iter().filter_map(flight).collect(),
         }
     }
 
@@ -297,7 +297,7 @@ impl Session for RecordedSession {
         if let Some(again) = self.again(at) {
             return again.state(at, node);
         }
-        self.index.status(node, at).is_up.then(|| Tree::Word(self.no_state.clone()))
+        self.history.status(node, at).is_up.then(|| Tree::Word(self.no_state.clone()))
     }
 
     fn knowledge(&mut self, at: EventId) -> Vec<Vec<String>> {
@@ -323,25 +323,22 @@ impl Session for RecordedSession {
         why(&trace, event, STEPS, self)
     }
 
-    fn follow(&mut self, tell: &mut Follower<'_>) {
+    fn follow(&mut self, follower: &mut Follower<'_>) {
         let known = self.again.as_ref().map_or(0, |_| self.states_until);
         if let Some(again) = &mut self.again {
             again.follow(&mut |id, node, status| {
                 if id.0 < known {
-                    tell(id, node, status);
+                    follower(id, node, status);
                 }
             });
         }
         // After these events, facts show which nodes are up and which one leads.
-        let told = |(node, statuses): (usize, &Vec<(u32, Status)>)| {
-            let later = statuses.iter().filter(|(event, _)| *event >= known).cloned();
-            later.map(|(event, status)| (event, node, status)).collect::<Vec<_>>()
-        };
-        let mut later: Vec<_> = self.index.statuses.iter().enumerate().flat_map(told).collect();
-        later.sort_by_key(|(event, ..)| *event);
-        for (event, node, status) in later {
-            let status = status.is_up.then_some(&status as &dyn session::Status);
-            tell(EventId(event), self.trace.cluster().id(node), status);
+        let changes = |node| self.history.status_changes(node).iter().map(move |change| (node, change));
+        let mut later: Vec<_> = self.trace.cluster().ids().flat_map(changes).collect();
+        later.retain(|(_, change)| change.event.0 >= known && change.transition != Transition::Restart);
+        later.sort_by_key(|(_, change)| change.event);
+        for (node, StatusChange { event, status, .. }) in later {
+            follower(*event, node, status.is_up.then_some(status as &dyn session::Status));
         }
     }
 
@@ -360,101 +357,18 @@ impl Replayer for RecordedSession {
     }
 }
 
-/// Number of events between two lists of messages in flight: our choice.
-const FLIGHTS_EVERY: usize = 4096;
-
-/// An index of the states of nodes and messages, so that a moment is found without reading the trace from the start.
-struct Index {
-    /// The events of each node.
-    events: Vec<Vec<u32>>,
-    /// Each change of a node's status, with its event.
-    statuses: Vec<Vec<(u32, Status)>>,
-    /// The messages in flight, once every [`FLIGHTS_EVERY`] events.
-    flights: Vec<Vec<u32>>,
-}
-
-/// The state of a node according to facts and faults.
-#[derive(Clone, Default)]
-struct Status {
-    is_up: bool,
-    is_paused: bool,
-    badge: Badge,
-}
-
 impl session::Status for Status {
     fn badge(&self) -> Badge {
-        self.badge.clone()
+        let Some((role, term, _)) = self.role else { return Badge::default() };
+        let name = match role {
+            Role::Follower => "follower",
+            Role::Candidate => "candidate",
+            Role::Leader => "leader",
+        };
+        Badge { role: name, term: Some(term), leads: role == Role::Leader }
     }
 
     fn knows(&self) -> Vec<String> {
         Vec::new()
     }
-}
-
-impl Index {
-    fn new(trace: &Trace) -> Self {
-        let nodes = trace.cluster().len();
-        let events = trace.cluster().ids().map(|node| trace.events_of(node).map(|id| id.0).collect()).collect();
-        let mut index = Index { events, statuses: vec![Vec::new(); nodes], flights: Vec::new() };
-        let mut flights: Vec<u32> = Vec::new();
-        for id in trace.ids() {
-            if (id.0 as usize).is_multiple_of(FLIGHTS_EVERY) {
-                flights.retain(|send| is_under_way(trace, *send, id));
-                index.flights.push(flights.clone());
-            }
-            if trace.record(id).kind() == EventKind::Send {
-                flights.push(id.0);
-            }
-            if let Some((node, change)) = change(trace, id) {
-                let statuses = &mut index.statuses[node.index()];
-                let before = statuses.last().map(|(_, status)| status.clone()).unwrap_or_default();
-                statuses.push((id.0, change(before)));
-            }
-        }
-        index
-    }
-
-    fn status(&self, node: NodeId, at: EventId) -> Status {
-        let statuses = &self.statuses[node.index()];
-        let after = statuses.partition_point(|(event, _)| *event <= at.0);
-        after.checked_sub(1).map(|place| statuses[place].1.clone()).unwrap_or_default()
-    }
-
-    /// Returns the sendings of all messages that are in flight after an event.
-    fn in_flight(&self, trace: &Trace, at: EventId) -> Vec<EventId> {
-        let place = at.0 as usize / FLIGHTS_EVERY;
-        let later = (place * FLIGHTS_EVERY) as u32..=at.0;
-        let sent = later.filter(|id| trace.record(EventId(*id)).kind() == EventKind::Send);
-        let after = EventId(at.0 + 1);
-        let all = self.flights[place].iter().copied().chain(sent);
-        all.filter(|send| is_under_way(trace, *send, after)).map(EventId).collect()
-    }
-}
-
-/// Returns whether a message had neither arrived nor been lost before an event.
-fn is_under_way(trace: &Trace, send: u32, before: EventId) -> bool {
-    trace.end_of(EventId(send)).is_none_or(|end| end >= before)
-}
-
-/// Returns the change of a node's status that an event causes, if there is one.
-fn change(trace: &Trace, id: EventId) -> Option<(NodeId, impl FnOnce(Status) -> Status)> {
-    let node = trace.node(id)?;
-    let role = |role, term, leads| Some(Badge { role, term: Some(term), leads });
-    let badge = match trace.fact(id) {
-        Some(Fact::BecameCandidate { term }) => role("candidate", *term, false),
-        Some(Fact::BecameLeader { term }) => role("leader", *term, true),
-        Some(Fact::BecameFollower { term }) => role("follower", *term, false),
-        _ => None,
-    };
-    let fault = trace.fault(id).map(|record| record.fault.clone());
-    let boots = trace.record(id).kind() == EventKind::Boot;
-    let is_change =
-        boots || badge.is_some() || matches!(fault, Some(Fault::Crash(_) | Fault::Pause(_) | Fault::Resume(_)));
-    is_change.then_some((node, move |before: Status| match fault {
-        _ if boots => Status { is_up: true, ..Status::default() },
-        Some(Fault::Crash(_)) => Status::default(),
-        Some(Fault::Pause(_)) => Status { is_paused: true, ..before },
-        Some(Fault::Resume(_)) => Status { is_paused: false, ..before },
-        _ => Status { badge: badge.unwrap_or_default(), ..before },
-    }))
 }

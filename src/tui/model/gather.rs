@@ -104,7 +104,7 @@ fn window(rows: &Rows<'_>, cursor: EventId, height: usize) -> (Vec<Row>, usize) 
 /// they are grouped by side, the largest side first.
 fn places(model: &Model) -> Vec<usize> {
     let nodes = model.trace().cluster().len();
-    let cut = model.overview.cut_at(model.cursor).filter(|_| model.by_sides);
+    let cut = model.history.cut_at(model.cursor).filter(|_| model.by_sides);
     let sides = cut.map_or(vec![None; nodes], |cut| overview::sides(nodes, cut));
     let mut grouped: Vec<usize> = sides.iter().flatten().copied().collect();
     grouped.dedup();
@@ -152,7 +152,8 @@ fn strips(model: &mut Model, width: usize, limit: u32) -> Strips {
     {
         return strips.clone();
     }
-    let limit_time = model.trace().get(EventId(limit)).map(|_| model.overview.place(model.trace(), EventId(limit)));
+    let limit_time =
+        model.trace().get(EventId(limit)).map(|_| model.overview.position(model.trace(), EventId(limit)));
     let strips = model.overview.strips(width, limit, limit_time);
     model.kept.strips = Some(((width, limit), strips.clone()));
     strips
@@ -163,7 +164,7 @@ fn backdrops(model: &Model, rows: &[Row]) -> Vec<Backdrop> {
     let (mut last_cut, mut sides) = (None, None);
     let seen = model.overview.along(rows).into_iter();
     let mut backdrop = |(row, seen): (&Row, Vec<RowState>)| {
-        let cut = model.overview.cut_at(row.last);
+        let cut = model.history.cut_at(row.last);
         if cut.map(std::ptr::from_ref) != last_cut {
             last_cut = cut.map(std::ptr::from_ref);
             sides = cut.map(|cut| overview::sides(nodes, cut));

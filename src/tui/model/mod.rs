@@ -15,13 +15,13 @@ use crate::questions::asking::Asking;
 use crate::questions::quiz::Quiz;
 use crate::search::query::Query;
 use crate::show::Show;
-use crate::timeline::log_history::LogHistory;
 use crate::timeline::overview::Overview;
 use crate::timeline::rows::Rows;
 use crate::timeline::times::clock;
 use crate::timeline::zoom::{Grain, Zoom};
 use crate::violation::Mark;
 use mode::Mode;
+use pessimist_explain::internal::History;
 use pessimist_node::{EventId, NodeId, SimTime, SortedSet};
 use pessimist_trace::{EventKind, Trace};
 use scene::{Kept, Scene};
@@ -88,7 +88,7 @@ pub struct Model<'a> {
     pub asking: Asking<'a>,
     pub violations: Vec<Mark>,
     pub overview: Overview,
-    pub log_history: LogHistory,
+    pub history: History,
     pub kept: Kept,
     /// `None` if the screen is too small.
     pub scene: Option<Scene>,

@@ -9,9 +9,9 @@ use crate::pane::{Inspector, Pane};
 use crate::questions::quiz::Quiz;
 use crate::search::query::Query;
 use crate::show::Show;
-use crate::timeline::log_history::LogHistory;
 use crate::timeline::overview::Overview;
 use crate::timeline::zoom::Zoom;
+use pessimist_explain::internal::History;
 use pessimist_node::{EventId, SortedSet};
 
 impl<'a> Model<'a> {
@@ -21,6 +21,7 @@ impl<'a> Model<'a> {
         let mut violations = std::mem::take(&mut show.violations);
         violations.retain(|mark| mark.event <= last);
         violations.sort_by_key(|mark| mark.event);
+        let history = History::from_trace(show.session.trace());
         let mut model = Model {
             size: (80, 24),
             cursor: show.start.unwrap_or(EventId(0)).min(last),
@@ -36,7 +37,6 @@ impl<'a> Model<'a> {
             branches: Branches::default(),
             comparison: None,
             why: None,
-            log_history: LogHistory::new(show.session.trace()),
             mistake: None,
             scroll: 0,
             zoom: Zoom::new(show.session.trace(), &violations),
@@ -52,7 +52,8 @@ impl<'a> Model<'a> {
             outbox: Vec::new(),
             quiz: Quiz::new(std::mem::take(&mut show.questions), show.start.unwrap_or(EventId(0))),
             asking: std::mem::take(&mut show.asking),
-            overview: Overview::new(show.session.as_ref(), &violations),
+            overview: Overview::new(show.session.as_ref(), &history, &violations),
+            history,
             violations,
             kept: Kept::default(),
             scene: None,
@@ -77,8 +78,8 @@ impl<'a> Model<'a> {
         // The user has already seen everything before the cursor, so only later questions are asked.
         self.quiz = Quiz::new(questions, self.cursor);
         self.asking.forget();
-        self.overview = Overview::new(self.show.session.as_ref(), &violations);
-        self.log_history = LogHistory::new(self.show.session.trace());
+        self.history = History::from_trace(self.trace());
+        self.overview = Overview::new(self.show.session.as_ref(), &self.history, &violations);
         (self.why, self.comparison) = (None, None);
         // `keep` rejects a grain that would hide every event of this run.
         let grain = self.zoom.grain;

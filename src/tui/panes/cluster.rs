@@ -34,7 +34,7 @@ pub fn table(model: &Model, scene: &Scene) -> Vec<Said> {
         Tone::Bold,
     )];
     for (node, name, picture) in nodes(model, scene) {
-        let log = model.log_history.log(model.show.session.trace(), node, model.cursor);
+        let log = model.history.log(model.trace(), node, model.cursor);
         let number = |number: Option<u64>| number.map_or("-".to_owned(), |number| number.to_string());
         let term = number(picture.badge.as_ref().and_then(|badge| badge.term));
         let is_up = picture.badge.is_some();
@@ -86,7 +86,7 @@ const CELL: usize = 3;
 pub fn logs(model: &Model, scene: &Scene, width: usize) -> Vec<Said> {
     let logs: Vec<_> = nodes(model, scene)
         .filter_map(|(node, name, picture)| {
-            Some((node, name, picture, model.log_history.log(model.show.session.trace(), node, model.cursor)?))
+            Some((node, name, picture, model.history.log(model.trace(), node, model.cursor)?))
         })
         .collect();
     let Some(last) = logs.iter().map(|(.., log)| log.last()).max() else {

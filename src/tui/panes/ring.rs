@@ -139,7 +139,7 @@ fn line(model: &Model, id: EventId) -> Said {
     let (trace, mut words) = (model.trace(), fact_words(model.trace(), id));
     let fault = trace.fault(id);
     if let Some(Fault::Crash(node) | Fault::Pause(node)) = fault.map(|record| &record.fault)
-        && model.overview.led(node.index(), id)
+        && model.history.led_before(*node, id).is_some()
     {
         let name = trace.cluster().name(*node);
         words = words.replacen(name, &format!("{name}, the leader,"), 1);

@@ -3,8 +3,8 @@
 use crate::model::Model;
 use crate::model::scene::Scene;
 use crate::pane::{Said, Tone};
-use crate::timeline::log_history::End;
-use pessimist_node::{EventId, Outcome};
+use pessimist_explain::internal::End;
+use pessimist_node::EventId;
 use pessimist_trace::{Cells, operation_words, outcome_words};
 
 /// Returns the messages in flight at the cursor, the next to arrive first.
@@ -59,8 +59,8 @@ pub fn operations(model: &Model, width: usize) -> Vec<Said> {
     }
     let here = all.partition_point(|record| record.event <= model.cursor).min(seen);
     let window = &all[here.saturating_sub(AROUND)..(here + LATER).min(seen)];
-    let time = |id: EventId| model.overview.place(trace, id).0;
-    let end_of = |id| model.log_history.end(id).filter(|(event, _)| event.0 < limit);
+    let time = |id: EventId| model.overview.position(trace, id).0;
+    let end_of = |id| model.history.end(trace, id).filter(|(event, _)| event.0 < limit);
     let begin = window.first().map_or(0, |record| time(record.event));
     let now = time(model.cursor);
     let latest = window.iter().map(|record| end_of(record.operation.id).map_or(now, |(event, _)| time(event))).max();
@@ -88,10 +88,12 @@ pub fn operations(model: &Model, width: usize) -> Vec<Said> {
             .collect();
         let (told, tone) = match ended {
             None => ("no answer yet".to_owned(), Tone::Bold),
-            Some((_, End::TimedOut)) => ("UNKNOWN: gave up".to_owned(), Tone::Bad),
-            Some((_, End::Returned(Outcome::Failed))) => ("failed".to_owned(), Tone::Bad),
-            Some((_, End::Returned(outcome))) => {
-                let told = outcome_words(trace, record.operation.id, outcome);
+            Some((_, End::GaveUp)) => ("UNKNOWN: gave up".to_owned(), Tone::Bad),
+            Some((_, End::Failed)) => ("failed".to_owned(), Tone::Bad),
+            Some((_, End::Ok)) => {
+                let returned = model.history.returned(trace, record.operation.id);
+                let told =
+                    returned.map_or(String::new(), |(_, outcome)| outcome_words(trace, record.operation.id, outcome));
                 (told.strip_prefix(&words).unwrap_or(&told).trim_start_matches([':', ' ']).to_owned(), Tone::Plain)
             }
         };

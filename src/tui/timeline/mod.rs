@@ -1,7 +1,6 @@
 //! The run as rows from top to bottom and as a time line from left to right. All parts read a trace; none knows the model.
 
 pub mod columns;
-pub mod log_history;
 pub mod overview;
 pub mod rails;
 pub mod row;

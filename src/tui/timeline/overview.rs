@@ -1,8 +1,9 @@
-//! An overview of the whole run: the state of each node in each bucket of time, and the cut links.
+//! An overview of the whole run: the state of each node in each bucket of time, and the sides of a partition.
 
 use super::row::Row;
 use crate::violation::Mark;
-use pessimist_node::{EventId, Fact, Fault, SimTime, SortedSet};
+use pessimist_explain::internal::{CutLinks, History, Role, Status, StatusChange, Transition};
+use pessimist_node::{EventId, SimTime};
 use pessimist_scenario::Session;
 use pessimist_trace::{EventKind, Trace};
 
@@ -33,89 +34,59 @@ pub struct RowState {
 }
 
 /// The changes from which the overview is drawn.
-#[derive(Debug, Default)]
 pub struct Overview {
-    /// For each node, its changes and their times.
-    changes: Vec<Vec<(EventId, SimTime, NodeChange)>>,
-    /// The set of cut links after each event that changes it.
-    cuts: Vec<(EventId, SortedSet<(usize, usize)>)>,
+    /// The changes of each node, in order.
+    changes: Vec<Vec<Change>>,
     end: SimTime,
     /// Whether the horizontal axis is true time; otherwise it is the events' numbers.
     timed: bool,
     clocks_differ: bool,
 }
 
-#[derive(Clone, Copy, Debug)]
-enum NodeChange {
-    Boot,
-    Crash,
-    Restart,
-    Pause,
-    Resume,
-    Leads,
-    Stands,
-    Follows,
-    Violation,
+/// A change of a node's status, or a violation at the node.
+#[derive(Clone, Copy)]
+struct Change {
+    event: EventId,
+    time: SimTime,
+    /// The status after the event.
+    status: Status,
+    /// The cell that must be shown even if more changes follow in the same bucket.
+    cell: Cell,
 }
 
 impl Overview {
-    /// Collects the changes in one pass over the trace.
-    pub fn new(session: &dyn Session, violations: &[Mark]) -> Self {
+    pub fn new(session: &dyn Session, history: &History, violations: &[Mark]) -> Self {
         let (trace, timed) = (session.trace(), session.knows_time());
+        let change = |&StatusChange { event, transition, status }: &StatusChange| {
+            let cell = match transition {
+                Transition::Crash => Cell::Crash,
+                Transition::Restart => Cell::Restart,
+                Transition::Pause => Cell::Paused,
+                Transition::Becomes(Role::Candidate, _) => Cell::Stands,
+                _ => Cell::Hidden,
+            };
+            Change { event, time: trace.record(event).time(), status, cell }
+        };
+        let clock_differs = |id: EventId| {
+            let record = trace.record(id);
+            // The network has no clock.
+            let reads = record.own() > 0 && record.kind() != EventKind::Fault;
+            reads && i128::from(record.local().0) != i128::from(record.time().0)
+        };
+        let changes = |node| history.status_changes(node).iter().map(change).collect();
         let mut overview = Overview {
-            changes: vec![Vec::new(); trace.cluster().len()],
-            cuts: Vec::new(),
+            changes: trace.cluster().ids().map(changes).collect(),
             end: if timed { session.end() } else { SimTime(trace.len() as u64) },
             timed,
-            clocks_differ: false,
+            clocks_differ: timed && trace.ids().any(clock_differs),
         };
-        let mut cut = SortedSet::new();
-        for id in trace.ids() {
-            overview.note(trace, id, &mut cut);
+        for event in violations.iter().map(|mark| mark.event).filter(|event| trace.get(*event).is_some()) {
+            let node = trace.node(event).unwrap_or_else(|| trace.cluster().id(0));
+            let (time, status) = (overview.position(trace, event), history.status(node, event));
+            overview.changes[node.index()].push(Change { event, time, status, cell: Cell::Violation });
         }
-        for mark in violations.iter().filter(|mark| (mark.event.0 as usize) < trace.len()) {
-            let node = trace.node(mark.event).map_or(0, |node| node.index());
-            let place = overview.place(trace, mark.event);
-            overview.changes[node].push((mark.event, place, NodeChange::Violation));
-        }
-        overview.changes.iter_mut().for_each(|changes| changes.sort_by_key(|change| change.0));
+        overview.changes.iter_mut().for_each(|changes| changes.sort_by_key(|change| change.event));
         overview
-    }
-
-    fn note(&mut self, trace: &Trace, id: EventId, cut: &mut SortedSet<(usize, usize)>) {
-        let record = trace.record(id);
-        // The network has no clock.
-        let reads = record.own() > 0 && record.kind() != EventKind::Fault;
-        self.clocks_differ |= reads && i128::from(record.local().0) != i128::from(record.time().0);
-        let change = match record.kind() {
-            EventKind::Boot => NodeChange::Boot,
-            EventKind::Fact => match trace.fact(id) {
-                Some(Fact::BecameLeader { .. }) => NodeChange::Leads,
-                Some(Fact::BecameCandidate { .. }) => NodeChange::Stands,
-                Some(Fact::BecameFollower { .. }) => NodeChange::Follows,
-                _ => return,
-            },
-            EventKind::Fault => match trace.fault(id).map(|record| &record.fault) {
-                Some(Fault::Crash(_)) => NodeChange::Crash,
-                Some(Fault::Restart(_)) => NodeChange::Restart,
-                Some(Fault::Pause(_)) => NodeChange::Pause,
-                Some(Fault::Resume(_)) => NodeChange::Resume,
-                Some(Fault::Cut(links)) => {
-                    cut.extend(links.iter().map(|(from, to)| (from.index(), to.index())));
-                    return self.cuts.push((id, cut.clone()));
-                }
-                Some(Fault::Heal(links)) => {
-                    cut.retain(|link| !links.iter().any(|(from, to)| *link == (from.index(), to.index())));
-                    return self.cuts.push((id, cut.clone()));
-                }
-                _ => return,
-            },
-            _ => return,
-        };
-        let node = trace.node(id).or_else(|| trace.fault(id).and_then(|record| record.fault.node()));
-        if let Some(node) = node {
-            self.changes[node.index()].push((id, record.time(), change));
-        }
     }
 
     /// Returns the instant at which the run ends.
@@ -125,11 +96,11 @@ impl Overview {
 
     /// Returns whether any clock in the run ever differed from true time.
     pub fn clocks_differ(&self) -> bool {
-        self.clocks_differ && self.timed
+        self.clocks_differ
     }
 
     /// Returns the position of an event on the axis: its instant, or its number if times are not known.
-    pub fn place(&self, trace: &Trace, id: EventId) -> SimTime {
+    pub fn position(&self, trace: &Trace, id: EventId) -> SimTime {
         if self.timed { trace.record(id).time() } else { SimTime(u64::from(id.0)) }
     }
 
@@ -146,19 +117,16 @@ impl Overview {
         self.changes.iter().map(|changes| self.strip(changes, width, limit, seen)).collect()
     }
 
-    fn strip(&self, changes: &[(EventId, SimTime, NodeChange)], width: usize, limit: u32, seen: usize) -> Vec<Cell> {
+    fn strip(&self, changes: &[Change], width: usize, limit: u32, seen: usize) -> Vec<Cell> {
         let mut strip = vec![Cell::Hidden; width];
-        let (mut role, mut paused, mut next) = (self.begin(), false, 0);
+        let (mut status, mut changes) = (Status::default(), changes.iter().peekable());
         for (bucket, cell) in strip.iter_mut().enumerate().take(seen) {
             let mut gravest = Cell::Hidden;
-            while let Some(&(id, time, change)) = changes.get(next)
-                && id.0 < limit
-                && self.bucket(time, width) <= bucket
+            while let Some(change) = changes.next_if(|it| it.event.0 < limit && self.bucket(it.time, width) <= bucket)
             {
-                next += 1;
-                gravest = gravest.max(apply(change, &mut role, &mut paused));
+                (status, gravest) = (change.status, gravest.max(change.cell));
             }
-            *cell = gravest.max(if paused { Cell::Paused } else { role });
+            *cell = gravest.max(if status.is_paused { Cell::Paused } else { self.role(status) });
         }
         strip
     }
@@ -167,70 +135,36 @@ impl Overview {
     pub fn along(&self, rows: &[Row]) -> Vec<Vec<RowState>> {
         let mut along = vec![Vec::with_capacity(self.changes.len()); rows.len()];
         for changes in &self.changes {
-            let (mut role, mut paused, mut next) = (self.begin(), false, 0);
+            let (mut status, mut changes) = (Status::default(), changes.iter().peekable());
             for (row, seen) in rows.iter().zip(&mut along) {
                 let mut gravest = Cell::Hidden;
-                while let Some(&(id, _, change)) = changes.get(next).filter(|change| change.0 <= row.last) {
-                    next += 1;
-                    let change = apply(change, &mut role, &mut paused);
-                    gravest = gravest.max(if id >= row.first { change } else { Cell::Hidden });
+                while let Some(change) = changes.next_if(|change| change.event <= row.last) {
+                    status = change.status;
+                    gravest = gravest.max(if change.event >= row.first { change.cell } else { Cell::Hidden });
                 }
-                let state = if paused && role != Cell::Down { Cell::Paused } else { role };
+                let role = self.role(status);
+                let state = if status.is_paused && role != Cell::Down { Cell::Paused } else { role };
                 seen.push(RowState { state, gravest: gravest.max(state) });
             }
         }
         along
     }
 
-    /// Returns the initial state of a node. The log of another system does not record whether its hosts were down.
-    fn begin(&self) -> Cell {
-        if self.timed { Cell::Down } else { Cell::Up }
-    }
-
-    /// Returns whether a node was the leader just before an event.
-    pub fn led(&self, node: usize, before: EventId) -> bool {
-        let changes = &self.changes[node];
-        let before = &changes[..changes.partition_point(|(id, ..)| *id < before)];
-        let role = |(_, _, change): &(EventId, SimTime, NodeChange)| match change {
-            NodeChange::Leads => Some(true),
-            NodeChange::Boot | NodeChange::Crash | NodeChange::Stands | NodeChange::Follows => Some(false),
-            _ => None,
-        };
-        before.iter().rev().find_map(role).unwrap_or(false)
-    }
-
-    /// Returns the links that are cut after an event, as indices of sender and receiver.
-    pub fn cut_at(&self, id: EventId) -> Option<&SortedSet<(usize, usize)>> {
-        let after = self.cuts.partition_point(|(from, _)| *from <= id);
-        self.cuts.get(after.checked_sub(1)?).map(|(_, cut)| cut).filter(|cut| !cut.is_empty())
-    }
-}
-
-/// Applies a change to a node's state; returns the cell that must be shown even if more changes follow in the same bucket.
-fn apply(change: NodeChange, role: &mut Cell, paused: &mut bool) -> Cell {
-    match change {
-        NodeChange::Boot | NodeChange::Follows => *role = Cell::Up,
-        NodeChange::Leads => *role = Cell::Leads,
-        NodeChange::Stands => *role = Cell::Stands,
-        NodeChange::Crash => {
-            (*role, *paused) = (Cell::Down, false);
-            return Cell::Crash;
+    /// Returns the cell of a node that is not paused.
+    fn role(&self, status: Status) -> Cell {
+        match status.role {
+            Some((Role::Leader, ..)) => Cell::Leads,
+            Some((Role::Candidate, ..)) => Cell::Stands,
+            // The log of another system does not record whether its hosts were down.
+            None if !status.is_up && self.timed => Cell::Down,
+            _ => Cell::Up,
         }
-        NodeChange::Restart => return Cell::Restart,
-        NodeChange::Pause => *paused = true,
-        NodeChange::Resume => *paused = false,
-        NodeChange::Violation => return Cell::Violation,
-    }
-    match change {
-        NodeChange::Stands => Cell::Stands,
-        NodeChange::Pause => Cell::Paused,
-        _ => Cell::Hidden,
     }
 }
 
 /// Finds the sides of a partition: for each node the number of its side, or `None` if none of its links is cut. Two nodes are on the
 /// same side if messages pass between them in both directions. Side 0 is the largest.
-pub fn sides(nodes: usize, cut: &SortedSet<(usize, usize)>) -> Vec<Option<usize>> {
+pub fn sides(nodes: usize, cut: &CutLinks) -> Vec<Option<usize>> {
     let mut side: Vec<Option<usize>> = vec![None; nodes];
     let mut concerned: Vec<usize> = cut.iter().flat_map(|&(from, to)| [from, to]).collect();
     concerned.sort_unstable();

@@ -13,7 +13,7 @@ pub fn draw(canvas: &mut Canvas<'_>, model: &Model, scene: &Scene) {
     let area = scene.layout.overview;
     let (lines, nodes) = (usize::from(area.height), scene.strips.len());
     let width = scene.strips[0].len();
-    let here = model.overview.bucket(model.overview.place(model.trace(), model.cursor), width);
+    let here = model.overview.bucket(model.overview.position(model.trace(), model.cursor), width);
     let focus = model.focus();
     let first = (focus.index() / lines.max(1) * lines).min(nodes - lines.min(nodes));
     let shown = lines.min(nodes - first);
@@ -49,7 +49,7 @@ pub fn draw(canvas: &mut Canvas<'_>, model: &Model, scene: &Scene) {
 /// Returns the buckets of a node's last event in the causal past and of its first event in the causal future.
 fn edges(model: &Model, scene: &Scene, node: NodeId, width: usize) -> (Option<usize>, Option<usize>) {
     let trace = model.trace();
-    let bucket = |id: EventId| model.overview.bucket(model.overview.place(trace, id), width);
+    let bucket = |id: EventId| model.overview.bucket(model.overview.position(trace, id), width);
     let first = scene.cones.future.edge(trace, node).filter(|first| first.0 < scene.limit);
     (scene.cones.past.edge(trace, node).map(bucket), first.map(bucket))
 }
@@ -133,11 +133,11 @@ fn axis(canvas: &mut Canvas<'_>, model: &Model, scene: &Scene, here: usize) {
     let (area, end) = (scene.layout.axis, model.overview.end());
     let width = scene.strips[0].len();
     let (trace, limit) = (model.trace(), EventId(scene.limit));
-    let hidden = trace.get(limit).map(|_| model.overview.bucket(model.overview.place(trace, limit), width));
+    let hidden = trace.get(limit).map(|_| model.overview.bucket(model.overview.position(trace, limit), width));
     let right = LABEL_WIDTH + width as u16;
     for bucket in 0..width {
         let until = SimTime((u128::from(end.0) * (bucket as u128 + 1) / width as u128) as u64);
-        let is_cut = trace.at_time(until).and_then(|id| model.overview.cut_at(id)).is_some();
+        let is_cut = trace.at_time(until).and_then(|id| model.history.cut_at(id)).is_some();
         let glyph = match hidden {
             Some(hidden) if bucket > hidden => ' ',
             Some(hidden) if bucket == hidden => '?',

@@ -75,7 +75,7 @@ fn in_vain(run: &RunIndex<'_>, group: usize, series: &RangeInclusive<u64>) -> Op
     nodes.dedup();
     let most = terms.iter().flat_map(|term| term.candidates.iter().map(|stood| votes_for(term, stood.1, None)));
     let first = stood.iter().map(|stood| stood.0).min()?;
-    let needed = run.voters(nodes[0], first) / 2 + 1;
+    let needed = run.majority(nodes[0], first);
     let says = Leaders::StandInVain {
         nodes,
         first: *series.start(),
@@ -135,7 +135,7 @@ fn candidacies(
                 votes.push((candidate, votes_for(before, candidate, Some(first))));
             }
         }
-        let says = Leaders::ElectsNobody { term: number, votes, needed: run.voters(node, first) / 2 + 1 };
+        let says = Leaders::ElectsNobody { term: number, votes, needed: run.majority(node, first) };
         let weight = if moments.iter().any(|moment| moment.class == "split vote") { 45 } else { 62 };
         moments.push(Moment::new(first, weight, "split vote", says).unnamed());
     }
@@ -185,10 +185,7 @@ fn is_forced(run: &RunIndex<'_>, event: EventId, node: NodeId) -> bool {
 
 /// Returns the last node that became leader of a node's group before an event.
 fn former_leader<'a>(run: &'a RunIndex<'_>, at: EventId, node: NodeId) -> Option<&'a Leadership> {
-    let earlier = run.leaderships.iter().filter(|leadership| leadership.from < at && leadership.node != node);
-    earlier
-        .filter(|leadership| run.group(leadership.node) == run.group(node))
-        .max_by_key(|leadership| leadership.from)
+    run.leaderships_before(node, at).rfind(|leadership| leadership.node != node)
 }
 
 /// Returns the fault that kept a node from hearing its leader until its timer fired.
@@ -250,36 +247,26 @@ fn accession(run: &RunIndex<'_>, number: u64, term: &Term, event: EventId, node:
         moment.mark = '!';
         moment.weight += 100;
     }
-    let Some(former) = run
-        .leaderships
-        .iter()
-        .filter(|leadership| leadership.from < event && run.group(leadership.node) == group)
-        .max_by_key(|leadership| leadership.from)
-    else {
-        return moment;
-    };
+    let Some(former) = run.leaderships_before(node, event).next_back() else { return moment };
     match former.until.filter(|until| *until < event) {
         Some(until) => moment.causes.push(until),
         None => moment.causes.extend(silencer(run, &[former.node], node, former.from, event)),
     }
-    moment.aside.extend(leaderless(run, event, group).map(Into::into));
+    moment.aside.extend(leaderless(run, event, node).map(Into::into));
     moment
 }
 
-/// Returns how long a group had no leader before an election; `None` if it never had one before.
-fn leaderless(run: &RunIndex<'_>, event: EventId, group: usize) -> Option<Leaders> {
-    let earlier =
-        run.leaderships.iter().filter(|leadership| leadership.from < event && run.group(leadership.node) == group);
+/// Returns how long a node's group had no leader before an election; `None` if it never had one before.
+fn leaderless(run: &RunIndex<'_>, event: EventId, node: NodeId) -> Option<Leaders> {
+    let (group, earlier) = (run.group(node), || run.leaderships_before(node, event));
     // A node that still believes it leads has no end.
-    let since = earlier
+    let since = earlier()
         .map(|leadership| leadership.until.filter(|until| *until < event))
         .reduce(|a, b| Some(a?.max(b?)))??;
     let stood = run.terms.iter().filter(|((of, _), _)| *of == group).flat_map(|(_, term)| &term.candidates);
     let stood = stood.map(|candidate| candidate.0).filter(|at| *at > since && *at < event).min();
     // A node that became a candidate earlier may have caused the end of the leadership.
-    let newest =
-        run.leaderships.iter().filter(|leadership| leadership.from < event && run.group(leadership.node) == group);
-    let newest = newest.map(|leadership| leadership.term).max().unwrap_or(0);
+    let newest = earlier().map(|leadership| leadership.term).max().unwrap_or(0);
     let mut later = run.terms.range((group, newest + 1)..=(group, u64::MAX)).flat_map(|(_, term)| &term.candidates);
     let stood = stood.filter(|_| !later.any(|candidate| candidate.0 <= since));
     Some(Leaders::Leaderless { since, stood })
@@ -295,7 +282,7 @@ fn abdications(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
         let from = arrival_behind(trace, until).and_then(|at| trace.peer(at));
         let from = from.filter(|from| newer.is_some() && run.group(*from) == run.group(leadership.node));
         let says = Leaders::StepsDown { node: leadership.node, term: leadership.term, newer, from };
-        let raised = newer.and_then(|newer| run.terms.get(&(run.group(leadership.node), newer)));
+        let raised = newer.and_then(|newer| run.term(leadership.node, newer));
         let raised = raised.and_then(|term| {
             let won = term.leaders.first().filter(|leader| leader.0 < until);
             won.or_else(|| term.candidates.first().filter(|stood| stood.0 < until))

@@ -95,7 +95,7 @@ fn stored(run: &RunIndex<'_>, record: &OperationRecord, life: &Life, moments: &m
     let operation = record.operation.id;
     let to = receivers(run, first, node);
     let all = to.len() + 1 == run.voters(node, first);
-    let heard = matches!(life.end, Some((_, End::Ok(_))));
+    let heard = matches!(life.end, Some((_, End::Ok)));
     let says = Requests::Logs { node, operation, index, to, all };
     moments.push(Moment::new(first, if heard { 56 } else { 67 }, "entry stored", says));
     match survivors(run, operation, life, first, node, index) {
@@ -173,8 +173,8 @@ fn ended(run: &RunIndex<'_>, record: &OperationRecord, life: &Life, rank: Rank) 
     let moment = match end {
         End::GaveUp => return None,
         End::Failed => Moment::new(*event, if rank == Rank::Named { 64 } else { 42 }, "refusal", told),
-        End::Ok(_) if rank == Rank::Usual => return None,
-        End::Ok(_) => {
+        End::Ok if rank == Rank::Usual => return None,
+        End::Ok => {
             let holders = holders(run, life).filter(|_| !record.operation.op.is_read());
             let says = holders.map_or(told, |holders| Requests::ToldCommitted { operation, holders });
             Moment::new(*event, if rank == Rank::Named { 64 } else { 53 }, count_name(record), says)

@@ -1,6 +1,6 @@
 //! The stage that an operation had reached when its client gave up on it.
 
-use crate::run_index::{Leadership, RunIndex};
+use crate::run_index::RunIndex;
 use crate::story::says::RequestStage;
 use crate::story::says::steps::effects;
 use pessimist_node::{EventId, LossReason, NodeId};
@@ -39,7 +39,9 @@ pub(super) fn stage(run: &RunIndex<'_>, place: usize) -> Option<RequestStage> {
                 Some(at) if trace.record(at).kind() == EventKind::Deliver => {
                     return Some(match () {
                         () if is_leaderless(run, server, first, end) => RequestStage::NobodyLed,
-                        () if (run.applies || run.has_effects) && !run.logs => RequestStage::NotDone,
+                        () if (run.applies || run.has_effects) && !run.logging_groups.contains(&true) => {
+                            RequestStage::NotDone
+                        }
                         () => RequestStage::Arrived,
                     });
                 }
@@ -69,13 +71,7 @@ pub(super) fn is_under_way(run: &RunIndex<'_>, place: usize) -> bool {
 fn is_leaderless(run: &RunIndex<'_>, server: NodeId, since: EventId, until: EventId) -> bool {
     let group = run.group(server);
     let elects = run.terms.keys().any(|(of, _)| *of == group);
-    let led = |leadership: &&Leadership| leadership.from < until && leadership.until.is_none_or(|end| end > since);
-    elects
-        && !run
-            .leaderships
-            .iter()
-            .filter(|leadership| run.group(leadership.node) == group)
-            .any(|leadership| led(&leadership))
+    elects && run.leaderships_before(server, until).all(|leadership| leadership.until.is_some_and(|end| end <= since))
 }
 
 /// Counts equal stages, the most frequent first. All minorities count as one stage, and so do all losses.

@@ -26,7 +26,8 @@ struct Case<'a> {
 
 /// Returns the false statements in the story of a run, each with its line.
 fn false_statements(trace: &Trace, input: &StoryInput) -> Vec<String> {
-    let (teller, page) = chosen(trace, input);
+    let run = RunIndex::from_trace(trace);
+    let (teller, page) = chosen(&run, input);
     let mut end = Reading::of(trace);
     end.go_on(EventId(trace.len() as u32));
     let mut now = Reading::of(trace);

@@ -19,20 +19,15 @@ impl Asker<'_> {
             return Absence::has(since);
         }
         let mut absence = Absence::default();
-        if let Some(last) = self.run.leaderships.iter().rfind(|leadership| leadership.from <= self.at) {
+        let so_far = || self.run.leaderships.iter().filter(|leadership| leadership.from <= self.at);
+        if let Some(last) = so_far().next_back() {
             let end = last.until.filter(|until| *until <= self.at);
             let how = end.map(|end| format!(" until {end}: {}", fact_words(self.trace, end))).unwrap_or_default();
             absence.say(self.name(last.node), Some(last.from), format!("led term {}{how}", last.term));
         }
         let stood = |node: NodeId| self.last_candidacy(node).map(|(term, since)| (term, since, node));
         // Candidacies in terms that had a leader are over.
-        let led = self
-            .run
-            .leaderships
-            .iter()
-            .filter(|leadership| leadership.from <= self.at)
-            .map(|leadership| leadership.term)
-            .max();
+        let led = so_far().map(|leadership| leadership.term).max();
         let stood = self.trace.cluster().ids().filter_map(stood);
         let mut stood: Vec<_> = stood.filter(|stood| led.is_none_or(|led| stood.0 > led)).collect();
         stood.sort();
@@ -42,7 +37,7 @@ impl Asker<'_> {
                     self.votes(rival.2, term, rival.1, &standings, &mut absence);
                 }
                 let rivals: Vec<NodeId> = stood.iter().filter(|other| other.0 == term).map(|other| other.2).collect();
-                let needed = self.run.voters(node, self.at) / 2 + 1;
+                let needed = self.run.majority(node, self.at);
                 let who = names(self.trace, rivals.iter().copied()).replace(' ', " or ");
                 absence.takes =
                     format!("{needed} votes for {who} in term {term}, or a later term in which one gets as many.");
@@ -108,7 +103,7 @@ impl Asker<'_> {
             absence.takes = self.pre_votes(&asked, &standings, &mut absence);
             return absence;
         }
-        let needed = self.run.voters(node, self.at) / 2 + 1;
+        let needed = self.run.majority(node, self.at);
         absence.takes = match (mine.down, leader) {
             (Some(_), _) => format!("that {name} comes back, becomes a candidate, and gets {needed} votes."),
             (None, Some((_, leader))) => {
@@ -137,7 +132,7 @@ impl Asker<'_> {
     /// Adds a candidate's votes, and what happened to each request and reply.
     fn votes(&self, node: NodeId, term: u64, since: EventId, standings: &[Standing], absence: &mut Absence) {
         let (name, members) = (self.name(node), &self.trace.cluster().group_of(node).members);
-        let said = self.run.terms.get(&(self.run.group(node), term));
+        let said = self.run.term(node, term);
         let votes = || said.iter().flat_map(|said| &said.votes).filter(|vote| vote.0 <= self.at);
         let counted = |vote: EventId, voter: NodeId| voter == node || self.knows(node, vote);
         let known: Vec<NodeId> =

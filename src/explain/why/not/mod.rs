@@ -129,7 +129,7 @@ impl Absence {
 
 /// Explains why something had not happened up to and including the event `at`.
 pub fn why_not(trace: &Trace, wanted: &Wanted, at: EventId) -> Absence {
-    let asker = Asker { trace, at, run: RunIndex::of(trace) };
+    let asker = Asker { trace, at, run: RunIndex::from_trace(trace) };
     match wanted {
         Wanted::Committed(index) => asker.committed(*index),
         Wanted::Leader(None) => asker.leader(),

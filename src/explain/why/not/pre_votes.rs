@@ -107,7 +107,7 @@ impl Asker<'_> {
         let (mine, theirs) = (&standings[voter.index()], &standings[candidate.index()]);
         match reason {
             Refusal::HearsLeader => {
-                let leads = |node: NodeId| self.run.leads_at(at).find(|leadership| leadership.node == node);
+                let leads = |node: NodeId| self.run.leadership(node, at);
                 if let Some(leadership) = leads(voter) {
                     return format!("it leads term {} itself", leadership.term);
                 }

@@ -1,22 +1,19 @@
 //! The state of each node at one event, derived from its facts and faults.
 
 use super::Asker;
-use pessimist_node::{EventId, Fact, Fault, NodeId};
+use pessimist_node::{EventId, Fault, NodeId};
 use pessimist_trace::EventKind;
 use pessimist_trace::internal::NodeLog;
 
 /// The state of one node at one event.
-#[derive(Default)]
 pub(super) struct Standing {
     pub log: NodeLog,
     /// The crash or pause that is still in effect.
     pub down: Option<EventId>,
-    /// The highest term in its facts.
+    /// The highest term in its facts since its boot.
     pub term: u64,
     /// The term that it leads, and the event in which it became leader.
     pub leads: Option<(u64, EventId)>,
-    /// The term in which it is a candidate, and the event in which it became one.
-    pub stands: Option<(u64, EventId)>,
 }
 
 impl Standing {
@@ -33,17 +30,6 @@ impl Standing {
     pub fn last(&self) -> (u64, u64) {
         (self.log.last_term(), self.log.last())
     }
-
-    fn fact(&mut self, id: EventId, fact: &Fact) {
-        self.term = self.term.max(fact.term().unwrap_or(0));
-        self.log.take(id, fact);
-        match *fact {
-            Fact::BecameLeader { term } => (self.leads, self.stands) = (Some((term, id)), None),
-            Fact::BecameCandidate { term } => (self.leads, self.stands) = (None, Some((term, id))),
-            Fact::BecameFollower { .. } => (self.leads, self.stands) = (None, None),
-            _ => {}
-        }
-    }
 }
 
 impl Asker<'_> {
@@ -53,44 +39,26 @@ impl Asker<'_> {
     }
 
     fn standing(&self, node: NodeId) -> Standing {
-        let mut standing = Standing::default();
-        for id in self.trace.events_of(node).take_while(|id| *id <= self.at) {
-            match self.trace.record(id).kind() {
-                EventKind::Boot => {
-                    standing = Standing::default();
-                }
-                EventKind::Fact => standing.fact(id, self.trace.fact(id).expect("a fact's event has a fact")),
-                _ => {}
-            }
+        let (trace, status) = (self.trace, self.run.history.status(node, self.at));
+        let since_boot = self.back_from_now(node).take_while(|id| trace.record(*id).kind() != EventKind::Boot);
+        Standing {
+            log: self.run.history.log(trace, node, self.at).unwrap_or_default(),
+            down: status.silent_since,
+            term: since_boot.filter_map(|id| trace.fact(id)?.term()).max().unwrap_or(0),
+            leads: status.leads(),
         }
-        standing.down = self.silent_since(node);
-        if self.is_down(node) {
-            (standing.leads, standing.stands) = (None, None);
-        }
-        standing
     }
 
     /// Returns the crash or pause of a node that is still in effect.
     pub(super) fn silent_since(&self, node: NodeId) -> Option<EventId> {
-        let so_far = self.trace.faults().iter().rev().filter(|record| record.event <= self.at);
-        let of_it = |fault: &Fault| match fault {
-            Fault::Crash(who) | Fault::Pause(who) => (*who == node).then_some(true),
-            Fault::Restart(who) | Fault::Resume(who) => (*who == node).then_some(false),
-            _ => None,
-        };
-        let (event, silent) = so_far.filter_map(|record| Some((record.event, of_it(&record.fault)?))).next()?;
-        silent.then_some(event)
-    }
-
-    fn is_down(&self, node: NodeId) -> bool {
-        let fault = self.silent_since(node).and_then(|event| self.trace.fault(event));
-        matches!(fault.map(|record| &record.fault), Some(Fault::Crash(_)))
+        self.run.history.status(node, self.at).silent_since
     }
 
     /// Describes why a node is silent: `n4 crashed in e690`, `n4 has been paused since e690`.
     pub(super) fn silence_words(&self, node: NodeId) -> Option<String> {
         let event = self.silent_since(node)?;
-        let how = if self.is_down(node) { "crashed in" } else { "has been paused since" };
+        let is_down = matches!(self.trace.fault(event)?.fault, Fault::Crash(_));
+        let how = if is_down { "crashed in" } else { "has been paused since" };
         Some(format!("{} {how} {event}", self.name(node)))
     }
 }

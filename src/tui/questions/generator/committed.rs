@@ -1,16 +1,26 @@
 //! The question: will this entry be committed?
 
 use super::own::{Own, spread};
-use super::run_data::{Entry, RunData};
+use super::run_data::RunData;
 use crate::questions::question::{Question, Topic};
-use pessimist_node::{EventId, NodeId, OperationId, SortedMap};
+use pessimist_explain::internal::Commit;
+use pessimist_node::{EventId, Fact, NodeId, OperationId, SortedMap};
 use pessimist_trace::fault_words;
 
 const YES: &str = "yes";
 const REPLACED: &str = "no: another entry replaces it";
 const NEVER: &str = "no: by the end of the run no entry is known to be committed there";
 
-/// The outcome for an entry.
+/// A log entry for a client, at the moment when its leader appended it.
+#[derive(Clone, Copy)]
+struct Entry {
+    event: EventId,
+    leader: NodeId,
+    index: u64,
+    term: u64,
+    operation: OperationId,
+}
+
 enum EntryOutcome {
     /// The entry is committed and applied; this node is the first to know.
     Committed(EventId, NodeId),
@@ -29,12 +39,15 @@ struct Spot {
 }
 
 pub fn questions(run: &RunData<'_>) -> Vec<Own> {
-    if !run.has_one_log() || run.committed.is_empty() {
+    if !run.has_one_log() || run.index.commits.is_empty() {
         return Vec::new();
     }
+    // Several groups can declare commits of the one log: keep those that raise the highest index.
+    let mut commits: Vec<&Commit> = run.index.commits.iter().collect();
+    commits.dedup_by(|later, earlier| later.index <= earlier.index);
     // If several entries are possible at the same event, ask about the last one.
     let mut spots: SortedMap<EventId, (u32, Spot)> = SortedMap::new();
-    for spot in run.entries.iter().filter_map(|entry| spot(run, *entry)) {
+    for spot in entries(run).filter_map(|entry| spot(run, &commits, entry)) {
         let weight =
             u32::from(spot.fault.is_some()) + u32::from(!matches!(spot.outcome, EntryOutcome::Committed(..)));
         spots.insert(spot.before, (weight, spot));
@@ -43,9 +56,18 @@ pub fn questions(run: &RunData<'_>) -> Vec<Own> {
     spread(spots).into_iter().map(|spot| own(run, &spot)).collect()
 }
 
+/// Returns the entries that leaders appended for clients, in order.
+fn entries(run: &RunData<'_>) -> impl Iterator<Item = Entry> {
+    run.trace.facts().filter_map(|(event, leader, fact)| {
+        let Fact::Appended { index, term, operation: Some(operation), .. } = *fact else { return None };
+        let (led, _) = run.index.history.status(leader, event).leads()?;
+        (led == term).then_some(Entry { event, leader, index, term, operation })
+    })
+}
+
 /// Returns `None` if the run does not determine the outcome for the entry, or shows it at once.
-fn spot(run: &RunData<'_>, entry: Entry) -> Option<Spot> {
-    let outcome = outcome(run, &entry)?;
+fn spot(run: &RunData<'_>, commits: &[&Commit], entry: Entry) -> Option<Spot> {
+    let outcome = outcome(run, commits, &entry)?;
     let shown = match outcome {
         EntryOutcome::Committed(event, _) | EntryOutcome::Replaced(event, _, _) => event,
         EntryOutcome::Never => run.end,
@@ -58,18 +80,18 @@ fn spot(run: &RunData<'_>, entry: Entry) -> Option<Spot> {
     is_later.then_some(Spot { entry, outcome, before, fault })
 }
 
-fn outcome(run: &RunData<'_>, entry: &Entry) -> Option<EntryOutcome> {
+fn outcome(run: &RunData<'_>, commits: &[&Commit], entry: &Entry) -> Option<EntryOutcome> {
     // The same operation at the same index in two terms is two entries, and the trace does not show which of them was applied.
-    if run.terms.get(&(entry.index, entry.operation)).is_some_and(|terms| terms.len() > 1) {
+    let mut copies = run.appended(entry.operation).iter().filter(|copy| copy.2 == entry.index);
+    if copies.any(|copy| run.trace.fact(copy.0).and_then(Fact::term) != Some(entry.term)) {
         return None;
     }
-    let known = run.committed.partition_point(|(index, _, _)| *index < entry.index);
-    let known = run.committed.get(known).copied();
+    let known = commits.get(commits.partition_point(|commit| commit.index < entry.index));
     match (run.applied.get(&entry.index).map(Vec::as_slice), known) {
         (None, None) => Some(EntryOutcome::Never),
         (Some([(first, who, applied)]), _) if *applied == Some(entry.operation) => {
             let (event, who) = match known {
-                Some((_, event, node)) if event < *first => (event, node),
+                Some(commit) if commit.event < *first => (commit.event, commit.node),
                 _ => (*first, *who),
             };
             (event > entry.event).then_some(EntryOutcome::Committed(event, who))
@@ -99,7 +121,7 @@ fn own(run: &RunData<'_>, spot: &Spot) -> Own {
                 "{} is the first to know, {}. By then {} had logged it: these copies count, not \
                  whether its leader is still up.",
                 run.name(node),
-                run.place(event),
+                run.when(event),
                 holders(event)
             );
             (YES, because, event, event)
@@ -110,7 +132,7 @@ fn own(run: &RunData<'_>, spot: &Spot) -> Own {
                 "{} applies another entry {index}, {}: {other}. The entry in question had \
                  reached only {}.",
                 run.name(node),
-                run.place(event),
+                run.when(event),
                 holders(event)
             );
             (REPLACED, because, event, event)

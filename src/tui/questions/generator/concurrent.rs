@@ -3,8 +3,8 @@
 use super::own::{Own, spread};
 use super::run_data::RunData;
 use crate::questions::question::{Question, Topic};
-use pessimist_node::EventId;
-use pessimist_trace::{EventKind, fact_words};
+use pessimist_node::{EventId, FactKind};
+use pessimist_trace::{EventKind, Trace, fact_words};
 
 const CONCURRENT: &str = "neither: they are concurrent";
 
@@ -22,10 +22,11 @@ struct Spot {
 }
 
 pub fn questions(run: &RunData<'_>) -> Vec<Own> {
+    let notable: Vec<EventId> = run.trace.ids().filter(|id| is_notable(run.trace, *id)).collect();
     let (mut ordered, mut concurrent) = (Vec::new(), Vec::new());
-    for place in 0..run.notable.len() {
+    for place in 0..notable.len() {
         for back in 1..=BACK.min(place) {
-            let Some(spot) = spot(run, run.notable[place - back], run.notable[place]) else { continue };
+            let Some(spot) = spot(run, notable[place - back], notable[place]) else { continue };
             let is_concurrent = run.trace.concurrent(spot.first, spot.second);
             // Both kinds are instructive: neighbours in the run without a causal order, and events of different nodes with one.
             let list = if is_concurrent { &mut concurrent } else { &mut ordered };
@@ -40,6 +41,32 @@ pub fn questions(run: &RunData<'_>) -> Vec<Own> {
     }
     own_ones.extend(concurrent.chain(ordered).map(|spot| own(run, &spot)));
     own_ones
+}
+
+/// Returns whether an event is interesting enough to ask about.
+fn is_notable(trace: &Trace, id: EventId) -> bool {
+    use FactKind::*;
+    const NOTABLE: &[FactKind] = &[
+        BecameCandidate,
+        BecameLeader,
+        Returned,
+        TimedOut,
+        Delivered,
+        Broadcast,
+        Acquired,
+        Released,
+        Decided,
+        Prepared,
+        Settled,
+        Locked,
+        Unlocked,
+        Effect,
+        Changed,
+        Hidden,
+        Stored,
+        Note,
+    ];
+    trace.operation(id).is_some() || trace.fact(id).is_some_and(|fact| NOTABLE.contains(&fact.kind()))
 }
 
 fn spot(run: &RunData<'_>, first: EventId, second: EventId) -> Option<Spot> {

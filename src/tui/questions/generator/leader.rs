@@ -1,9 +1,10 @@
 //! The question: which node becomes leader next?
 
 use super::own::{Own, spread};
-use super::run_data::{NewLeader, RunData};
+use super::run_data::RunData;
 use crate::questions::question::{Question, Topic};
 use crate::questions::quiz::OPTIONS_AT_MOST;
+use pessimist_explain::internal::Leadership;
 use pessimist_node::{EventId, NodeId};
 use pessimist_trace::fault_words;
 
@@ -12,8 +13,8 @@ const NOBODY: &str = "nobody, in this run";
 /// An election, from its first sign.
 struct Vacancy {
     before: EventId,
-    last: Option<NewLeader>,
-    next: Option<NewLeader>,
+    last: Option<Leadership>,
+    next: Option<Leadership>,
     /// The fault that affected the last leader, in words.
     fault: Option<String>,
     /// The candidates in order.
@@ -21,7 +22,9 @@ struct Vacancy {
 }
 
 pub fn questions(run: &RunData<'_>) -> Vec<Own> {
-    let vacancies = (0..=run.leaders.len()).filter_map(|place| vacancy(run, place));
+    let mut candidates: Vec<_> = run.index.terms.values().flat_map(|term| &term.candidates).copied().collect();
+    candidates.sort_unstable();
+    let vacancies = (0..=run.index.leaderships.len()).filter_map(|place| vacancy(run, &candidates, place));
     let weighed = vacancies.map(|vacancy| (weight(&vacancy), vacancy.before, vacancy));
     spread(weighed.collect()).into_iter().filter_map(|vacancy| own(run, &vacancy)).collect()
 }
@@ -31,14 +34,15 @@ fn weight(vacancy: &Vacancy) -> u32 {
     u32::from(vacancy.fault.is_some()) * 2 + u32::from(vacancy.next.is_some())
 }
 
-fn vacancy(run: &RunData<'_>, place: usize) -> Option<Vacancy> {
+/// Returns the election before the leadership at an index or, for the index after the last one, at the end of the run.
+fn vacancy(run: &RunData<'_>, candidates: &[(EventId, NodeId)], place: usize) -> Option<Vacancy> {
     let trace = run.trace;
-    let last = place.checked_sub(1).map(|place| run.leaders[place]);
-    let next = run.leaders.get(place).copied();
-    let from = last.map_or(EventId(0), |last| last.event);
-    let to = next.map_or(run.end, |next| next.event);
-    let first = run.candidates.partition_point(|(event, _)| *event <= from);
-    let candidates = || run.candidates[first..].iter().take_while(|(event, _)| *event < to);
+    let last = place.checked_sub(1).map(|place| run.index.leaderships[place]);
+    let next = run.index.leaderships.get(place).copied();
+    let from = last.map_or(EventId(0), |last| last.from);
+    let to = next.map_or(run.end, |next| next.from);
+    let first = candidates.partition_point(|(event, _)| *event <= from);
+    let candidates = || candidates[first..].iter().take_while(|(event, _)| *event < to);
     let mut faults = last.into_iter().flat_map(|last| run.hits(last.node));
     let fault = faults.find(|(event, _)| (from..to).contains(event));
     // Ask before the first candidate's first event. If a fault came earlier, mention it.
@@ -78,7 +82,7 @@ fn own(run: &RunData<'_>, vacancy: &Vacancy) -> Option<Own> {
         }
     };
     let answer = vacancy.next.map_or(NOBODY, |next| run.name(next.node));
-    let shown = vacancy.next.map_or(run.end, |next| next.event);
+    let shown = vacancy.next.map_or(run.end, |next| next.from);
     let question = Question {
         topic: Topic::Leader,
         text,
@@ -88,7 +92,7 @@ fn own(run: &RunData<'_>, vacancy: &Vacancy) -> Option<Own> {
         before: vacancy.before,
         shown: Some(shown),
     };
-    let from = vacancy.last.map_or(EventId(0), |last| last.event);
+    let from = vacancy.last.map_or(EventId(0), |last| last.from);
     Some(Own { question, from, tells: shown })
 }
 
@@ -100,9 +104,11 @@ fn because(run: &RunData<'_>, vacancy: &Vacancy) -> String {
         };
     };
     let name = run.name(next.node);
-    let votes = run.votes.get(&(next.term, next.node)).into_iter().flatten();
-    let voters: Vec<NodeId> = votes.filter(|(event, _)| *event <= next.event).map(|(_, voter)| *voter).collect();
-    let place = run.place(next.event);
+    // The voters can belong to another group.
+    let terms = run.index.terms.iter().filter(|((_, number), _)| *number == next.term);
+    let votes = terms.flat_map(|(_, term)| &term.votes).filter(|vote| vote.0 <= next.from && vote.2 == next.node);
+    let voters: Vec<NodeId> = votes.map(|vote| vote.1).collect();
+    let place = run.when(next.from);
     let told = format!("{name} became leader of term {} {place}.", next.term);
     let voted = match voters.is_empty() {
         true => String::new(),

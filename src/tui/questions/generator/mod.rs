@@ -5,7 +5,7 @@
 //! is shown right after the user's answer, no other question is asked between a question and the event that shows its answer. A
 //! lesson has priority: if it asks about the same part of the run, the tool does not.
 //!
-//! The trace is read in one pass, when questions are first needed. Texts are generated only for the few chosen questions.
+//! The run is indexed when questions are first needed. Texts are generated only for the few chosen questions.
 
 mod committed;
 mod concurrent;
@@ -27,7 +27,7 @@ const OF_A_TOPIC: usize = 3;
 
 /// Returns the tool's own questions about a run, in the order in which they are asked. `lesson` contains the lesson's questions.
 pub fn questions(trace: &Trace, knows_time: bool, lesson: &[Question]) -> Vec<Question> {
-    let Some(run) = RunData::of(trace, knows_time) else { return Vec::new() };
+    let Some(run) = RunData::from_trace(trace, knows_time) else { return Vec::new() };
     let mut waiting = [
         survives::questions(&run),
         leader::questions(&run),

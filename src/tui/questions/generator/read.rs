@@ -45,8 +45,8 @@ pub fn questions(run: &RunData<'_>) -> Vec<Own> {
     }
     for writes in keys.values_mut() {
         writes.puts.sort_by_key(|(event, _, _)| *event);
-        let told = writes.puts.iter().filter_map(|(_, id, _)| match run.returned.get(id)? {
-            (event, Outcome::Ok(_)) => Some((*event, *id)),
+        let told = writes.puts.iter().filter_map(|(_, id, _)| match run.returned(*id)? {
+            (event, Outcome::Ok(_)) => Some((event, *id)),
             _ => None,
         });
         writes.acknowledged = told.collect();
@@ -66,14 +66,14 @@ pub fn questions(run: &RunData<'_>) -> Vec<Own> {
 fn weight(run: &RunData<'_>, spot: &Spot<'_>) -> u32 {
     let is_beside = spot
         .write
-        .is_some_and(|(_, id)| run.returned.get(&id).is_none_or(|(acknowledged, _)| *acknowledged > spot.read.event));
+        .is_some_and(|(_, id)| run.returned(id).is_none_or(|(acknowledged, _)| acknowledged > spot.read.event));
     if spot.missed.is_some() { 2 } else { u32::from(is_beside) }
 }
 
 fn spot<'a>(run: &RunData<'a>, read: &'a OperationRecord, key: &'a Key, writes: &Writes<'a>) -> Option<Spot<'a>> {
-    let (returned, outcome) = run.returned.get(&read.operation.id)?;
+    let (returned, outcome) = run.returned(read.operation.id)?;
     let Outcome::Ok(value) = outcome else { return None };
-    let begun = writes.puts.partition_point(|(event, _, _)| event < returned);
+    let begun = writes.puts.partition_point(|(event, _, _)| *event < returned);
     if writes.is_mixed || begun == 0 {
         return None;
     }
@@ -81,20 +81,20 @@ fn spot<'a>(run: &RunData<'a>, read: &'a OperationRecord, key: &'a Key, writes: 
     let write = match (value, same.next(), same.next()) {
         (Datum::Absent, None, _) => None,
         // If two writes stored the same value, the trace does not show which one the read returned.
-        (_, Some((event, id, _)), None) if event < returned => Some((*event, *id)),
+        (_, Some((event, id, _)), None) if *event < returned => Some((*event, *id)),
         _ => return None,
     };
     // The returned write missed a later one if that one began after the returned write was acknowledged, or, if it was never
     // acknowledged, after it began.
-    let done = write.map(|(event, id)| run.returned.get(&id).map_or(event, |(done, _)| *done));
+    let done = write.map(|(event, id)| run.returned(id).map_or(event, |(done, _)| done));
     let known = writes.acknowledged.partition_point(|(event, _)| *event < read.event);
     let later = writes.acknowledged[..known].iter().rev().find(|(_, id)| {
         let began = run.trace.operation_by_id(*id).map(|record| record.event);
         write.is_none_or(|(_, own)| own != *id) && done.is_none_or(|done| began.is_some_and(|began| began > done))
     });
-    let is_told = write.is_none_or(|(_, id)| run.returned.contains_key(&id));
+    let is_told = write.is_none_or(|(_, id)| run.returned(id).is_some());
     let missed = later.copied().filter(|_| is_told);
-    Some(Spot { read, key, value, returned: *returned, write, missed, begun })
+    Some(Spot { read, key, value, returned, write, missed, begun })
 }
 
 fn own(run: &RunData<'_>, writes: &Writes<'_>, spot: &Spot<'_>) -> Own {
@@ -124,7 +124,7 @@ fn own(run: &RunData<'_>, writes: &Writes<'_>, spot: &Spot<'_>) -> Own {
 }
 
 fn because(run: &RunData<'_>, client: &str, spot: &Spot<'_>) -> String {
-    let place = run.place(spot.returned);
+    let place = run.when(spot.returned);
     let told = match spot.write {
         Some((event, id)) => {
             let writer = run.trace.node(event).map_or("a client", |node| run.name(node));
@@ -137,7 +137,7 @@ fn because(run: &RunData<'_>, client: &str, spot: &Spot<'_>) -> String {
             format!(" That is stale: {} had been acknowledged in {done}, before the read began.", run.operation(id))
         }
         // It is not known when an unacknowledged write took effect.
-        None if spot.write.is_some_and(|(_, id)| !run.returned.contains_key(&id)) => String::new(),
+        None if spot.write.is_some_and(|(_, id)| run.returned(id).is_none()) => String::new(),
         None => " No write that was acknowledged before the read began is newer.".to_owned(),
     };
     told + &judged

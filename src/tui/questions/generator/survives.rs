@@ -6,7 +6,7 @@
 use super::own::{Own, spread};
 use super::run_data::RunData;
 use crate::questions::question::{Question, Topic};
-use pessimist_node::{EventId, Fault, NodeId, OperationId, Outcome, SortedMap};
+use pessimist_node::{EventId, Fault, NodeId, OperationId, Outcome};
 
 struct Spot {
     write: OperationId,
@@ -20,20 +20,10 @@ struct Spot {
 
 pub fn questions(run: &RunData<'_>) -> Vec<Own> {
     let Some(leader) = survivor(run).filter(|_| run.has_one_log()) else { return Vec::new() };
-    let mut places: SortedMap<OperationId, Vec<u64>> = SortedMap::new();
-    for (index, held) in &run.held {
-        for operation in held.iter().filter_map(|(_, _, operation)| *operation) {
-            let places = places.entry(operation).or_default();
-            if places.last() != Some(index) {
-                places.push(*index);
-            }
-        }
-    }
     let mut acknowledged: Vec<(EventId, OperationId)> = Vec::new();
-    for (id, (event, outcome)) in &run.returned {
-        let is_read = run.trace.operation_by_id(*id).is_none_or(|record| record.operation.op.is_read());
-        if !is_read && matches!(outcome, Outcome::Ok(_)) && places.contains_key(id) {
-            acknowledged.push((*event, *id));
+    for write in run.trace.operations().iter().map(|record| &record.operation).filter(|it| !it.op.is_read()) {
+        if let Some((event, Outcome::Ok(_))) = run.returned(write.id).filter(|_| !run.appended(write.id).is_empty()) {
+            acknowledged.push((event, write.id));
         }
     }
     acknowledged.sort();
@@ -47,7 +37,8 @@ pub fn questions(run: &RunData<'_>) -> Vec<Own> {
         since = record.event;
         let Some((event, write)) = last.filter(|_| group.members.contains(&node)) else { continue };
         // Skip a write that was appended at two indices, because it has no single outcome.
-        let [index] = places[&write][..] else { continue };
+        let mut indexes = run.appended(write).iter().map(|copy| copy.2);
+        let Some(index) = indexes.next().filter(|first| indexes.all(|other| other == *first)) else { continue };
         if let Some(survives) = survives(run, leader, write, index) {
             let spot = Spot { write, acknowledged: event, crash: record.event, node, survives, index };
             spots.push((u32::from(!survives), record.event, spot));
@@ -58,14 +49,14 @@ pub fn questions(run: &RunData<'_>) -> Vec<Own> {
 
 /// Returns the running leader with the highest term at the end of the run.
 fn survivor(run: &RunData<'_>) -> Option<NodeId> {
-    let leads = run.leads.iter().enumerate().filter_map(|(place, term)| Some(((*term)?, place)));
-    leads.max().map(|(_, place)| run.trace.cluster().id(place))
+    let leads = |node: NodeId| Some((run.index.history.status(node, run.end).leads()?.0, node));
+    run.trace.cluster().ids().filter_map(leads).max().map(|(_, node)| node)
 }
 
 fn survives(run: &RunData<'_>, leader: NodeId, write: OperationId, index: u64) -> Option<bool> {
     let applied = run.applied.get(&index).map_or(&[][..], Vec::as_slice);
     let is_applied = applied.iter().any(|(_, _, operation)| *operation == Some(write));
-    match run.logs[leader.index()].holds(index, write)? {
+    match run.index.history.log(run.trace, leader, run.end).unwrap_or_default().holds(index, write)? {
         true => is_applied.then_some(true),
         false => Some(false),
     }

@@ -251,7 +251,7 @@ impl Ring<'_> {
 
     /// Draws a wall between the sides of a partition, and a mark halfway on any other link that is cut.
     fn walls(&self, canvas: &mut Canvas<'_>) {
-        let Some(cut) = self.model.overview.cut_at(self.model.cursor) else { return };
+        let Some(cut) = self.model.history.cut_at(self.model.cursor) else { return };
         let sides = sides(self.places.nodes.len(), cut);
         let all = || sides.iter().enumerate().filter_map(|(node, side)| Some((node, (*side)?)));
         let is_parted = all().all(|(from, one)| all().all(|(to, other)| one == other || cut.contains(&(from, to))));

@@ -1,14 +1,21 @@
-//! An index of a run, built in one pass: leaderships, the life of each operation, and the state after each restart.
+//! The index of a run, on which stories, explanations, the debugger, the film and reopened traces all build.
+//!
+//! It has two parts. A [`History`] gives the state after any event, and is all that a view of one moment needs. A [`RunIndex`] adds
+//! what only the whole run shows: the elections, the life of each operation, commits, dropped entries and restarts.
 
-use pessimist_node::{
-    Datum, EventId, Fact, Fault, NodeId, OperationId, Outcome, SimSpan, SortedMap, SortedSet, THE_LOG,
-};
+mod history;
+
+pub use history::{CutLinks, End, History, Leadership, Role, Status, StatusChange, Transition};
+
+use pessimist_node::{EventId, Fact, NodeId, OperationId, SimSpan, SortedMap, SortedSet, THE_LOG};
 use pessimist_trace::internal::{Logged, NodeLog};
 use pessimist_trace::{EventKind, FaultRecord, Trace};
+use std::cell::OnceCell;
 
-/// Facts about a run that stories need beyond single events.
-pub(crate) struct RunIndex<'a> {
+/// A trace with everything that is derived from its facts and faults.
+pub struct RunIndex<'a> {
     pub trace: &'a Trace,
+    pub history: History,
     /// The candidates, votes and leaders of each term, by group and term.
     pub terms: SortedMap<(usize, u64), Term>,
     pub leaderships: Vec<Leadership>,
@@ -19,23 +26,23 @@ pub(crate) struct RunIndex<'a> {
     pub truncations: Vec<Truncation>,
     /// For each crash, the operations in the node's log that no node knew to be committed.
     pub unsettled: SortedMap<EventId, Vec<OperationId>>,
-    /// The index of each operation in [`Trace::operations`].
-    places: SortedMap<OperationId, usize>,
+    /// The position of each operation in [`Trace::operations`]. Only needed if the operations are not in the order of their ids.
+    positions: OnceCell<SortedMap<OperationId, usize>>,
     /// The index of each node's group.
     groups: Vec<usize>,
     /// How many servers a node counted as members of its cluster, from an event on. Empty if members never change.
     members: Vec<(EventId, NodeId, usize)>,
     /// Whether this protocol declares which entries it applies.
     pub applies: bool,
-    /// Whether this protocol declares which entries it logs.
-    pub logs: bool,
+    /// For each group, whether its nodes declare which entries they log.
+    pub logging_groups: Vec<bool>,
     /// Whether this protocol declares effects outside of the system.
     pub has_effects: bool,
 }
 
 /// One term of one group.
 #[derive(Default)]
-pub(crate) struct Term {
+pub struct Term {
     pub candidates: Vec<(EventId, NodeId)>,
     /// Event, voter, candidate.
     pub votes: Vec<(EventId, NodeId, NodeId)>,
@@ -44,18 +51,23 @@ pub(crate) struct Term {
     pub followers: Vec<(EventId, NodeId)>,
 }
 
-/// A time in which a node believed that it was leader.
-pub(crate) struct Leadership {
-    pub node: NodeId,
-    pub term: u64,
-    pub from: EventId,
-    /// The event that ended it: a crash, or the fact that it follows.
-    pub until: Option<EventId>,
+impl Term {
+    /// Returns the votes for a candidate that happened before an event, in the order in which they were given.
+    pub fn votes_before(&self, trace: &Trace, candidate: NodeId, at: EventId) -> Vec<(EventId, NodeId)> {
+        let counted = |&&(vote, _, whom): &&(EventId, NodeId, NodeId)| whom == candidate && trace.before(vote, at);
+        let mut votes: Vec<(EventId, NodeId)> = Vec::new();
+        for &(event, voter, _) in self.votes.iter().filter(counted) {
+            if votes.iter().all(|vote| vote.1 != voter) {
+                votes.push((event, voter));
+            }
+        }
+        votes
+    }
 }
 
 /// The life of one operation.
 #[derive(Default)]
-pub(crate) struct Life {
+pub struct Life {
     pub asked: Vec<(EventId, NodeId)>,
     /// Event, node, log index.
     pub appended: Vec<(EventId, NodeId, u64)>,
@@ -84,24 +96,18 @@ impl Life {
     }
 }
 
-/// How an operation ended for its client.
-#[derive(Clone, PartialEq, Eq)]
-pub(crate) enum End {
-    Ok(Datum),
-    Failed,
-    GaveUp,
-}
-
 /// The first time that any node knows that these entries are committed.
-pub(crate) struct Commit {
+pub struct Commit {
     pub event: EventId,
     pub node: NodeId,
+    /// The highest committed index from this event on.
+    pub index: u64,
     /// The entries as the node's log holds them: index, term, operation.
     pub entries: Vec<(u64, u64, Option<OperationId>)>,
 }
 
 /// A restart of a node, with the state that its disk had kept.
-pub(crate) struct Comeback {
+pub struct Comeback {
     /// The fault that restarted it, or the boot itself.
     pub event: EventId,
     pub node: NodeId,
@@ -114,7 +120,7 @@ pub(crate) struct Comeback {
 }
 
 /// A node dropped entries.
-pub(crate) struct Truncation {
+pub struct Truncation {
     pub event: EventId,
     pub node: NodeId,
     pub first: u64,
@@ -133,22 +139,24 @@ struct Shadow {
 }
 
 impl<'a> RunIndex<'a> {
-    pub fn of(trace: &'a Trace) -> Self {
-        let places = trace.operations().iter().enumerate().map(|(place, record)| (record.operation.id, place));
+    pub fn from_trace(trace: &'a Trace) -> Self {
+        let history = History::from_trace(trace);
+        let life = |operation| Life { end: history.end(trace, operation), ..Life::default() };
         let mut run = RunIndex {
             trace,
             terms: SortedMap::new(),
-            leaderships: Vec::new(),
-            lives: trace.operations().iter().map(|_| Life::default()).collect(),
+            leaderships: history.leaderships(trace),
+            lives: trace.operations().iter().map(|record| life(record.operation.id)).collect(),
+            history,
             commits: Vec::new(),
             returns: Vec::new(),
             truncations: Vec::new(),
             unsettled: SortedMap::new(),
-            places: places.collect(),
+            positions: OnceCell::new(),
             groups: trace.cluster().ids().map(|node| group_of(trace, node)).collect(),
             members: Vec::new(),
             applies: false,
-            logs: false,
+            logging_groups: vec![false; trace.cluster().groups().len()],
             has_effects: false,
         };
         let mut shadows: Vec<Shadow> = trace.cluster().ids().map(|_| Shadow::default()).collect();
@@ -160,56 +168,26 @@ impl<'a> RunIndex<'a> {
                 continue;
             }
             let Some(node) = trace.node(id) else { continue };
-            match kind {
-                EventKind::Fault => {
-                    let high = high[run.group(node)];
-                    run.fault(id, node, &shadows[node.index()], high);
+            let (shadow, high) = (&mut shadows[node.index()], &mut high[run.group(node)]);
+            match Transition::from_event(trace, id) {
+                Some(Transition::Boot) => run.boot(id, node, shadow),
+                Some(Transition::Crash) => run.crash(id, shadow, *high),
+                Some(Transition::Becomes(Role::Candidate, term)) => {
+                    run.term_mut(node, term).candidates.push((id, node))
                 }
-                EventKind::Boot => run.boot(id, node, &mut shadows[node.index()]),
-                _ => {
-                    let fact = trace.fact(id).expect("a fact's event has a fact");
-                    run.role(id, node, fact);
-                    if let Fact::Owners { key, nodes } = fact
-                        && **key == *THE_LOG
-                    {
-                        run.members.push((id, node, nodes.len()));
-                    }
-                    run.life(id, node, fact);
-                    let group = run.group(node);
-                    run.log(id, node, fact, &mut shadows[node.index()], &mut high[group]);
+                Some(Transition::Becomes(Role::Leader, term)) => run.term_mut(node, term).leaders.push((id, node)),
+                Some(Transition::Becomes(Role::Follower, term)) => {
+                    run.term_mut(node, term).followers.push((id, node))
                 }
+                _ => {}
+            }
+            if let Some(fact) = trace.fact(id) {
+                run.fact(id, node, fact);
+                run.log(id, node, fact, shadow, high);
             }
         }
         run.settle(&shadows);
         run
-    }
-
-    /// Determines which operations the logs hold at the end, and which were overwritten for good.
-    fn settle(&mut self, shadows: &[Shadow]) {
-        let mut settled = SortedMap::new();
-        for commit in &self.commits {
-            let group = self.group(commit.node);
-            settled.extend(commit.entries.iter().map(|entry| ((group, entry.0), (commit.event, entry.2))));
-        }
-        for (node, shadow) in self.trace.cluster().ids().zip(shadows) {
-            let group = self.group(node);
-            for (index, Logged { operation, .. }) in shadow.log.from(0) {
-                let Some(place) = operation.and_then(|operation| self.place(operation)) else { continue };
-                match settled.get(&(group, index)) {
-                    Some((event, other)) if *other != operation => self.lives[place].overwritten = Some(*event),
-                    _ => self.lives[place].held = true,
-                }
-            }
-        }
-        let mut droppers: SortedMap<usize, Vec<NodeId>> = SortedMap::new();
-        for cut in &self.truncations {
-            let places = cut.operations.iter().filter_map(|operation| self.place(*operation));
-            places.for_each(|place| droppers.entry(place).or_default().push(cut.node));
-        }
-        for (place, nodes) in droppers {
-            let life = &mut self.lives[place];
-            life.undone = !life.held && life.applied.iter().all(|applied| nodes.contains(&applied.1));
-        }
     }
 
     /// Returns the index of a node's group.
@@ -217,14 +195,15 @@ impl<'a> RunIndex<'a> {
         self.groups[node.index()]
     }
 
-    /// Returns the index of an operation in [`Trace::operations`].
-    fn place(&self, id: OperationId) -> Option<usize> {
+    /// Returns the position of an operation in [`Trace::operations`].
+    fn position_of(&self, id: OperationId) -> Option<usize> {
         let all = self.trace.operations();
         // Clients usually receive operations in the order of their ids, without gaps.
         let guess = id.0.wrapping_sub(all.first()?.operation.id.0) as usize;
+        let positions = || all.iter().map(|record| record.operation.id).zip(0..).collect();
         match all.get(guess) {
             Some(record) if record.operation.id == id => Some(guess),
-            _ => self.places.get(&id).copied(),
+            _ => self.positions.get_or_init(positions).get(&id).copied(),
         }
     }
 
@@ -234,8 +213,18 @@ impl<'a> RunIndex<'a> {
         known.map_or_else(|| self.trace.cluster().group_of(node).members.len(), |(.., members)| *members)
     }
 
+    /// Returns the number of votes that a node needs at an event.
+    pub fn majority(&self, node: NodeId, at: EventId) -> usize {
+        self.voters(node, at) / 2 + 1
+    }
+
+    /// Returns a term of a node's group.
+    pub fn term(&self, node: NodeId, number: u64) -> Option<&Term> {
+        self.terms.get(&(self.group(node), number))
+    }
+
     pub fn life_of(&self, id: OperationId) -> Option<&Life> {
-        self.place(id).map(|place| &self.lives[place])
+        self.position_of(id).map(|place| &self.lives[place])
     }
 
     /// Returns whether a fault begins between two events.
@@ -251,37 +240,36 @@ impl<'a> RunIndex<'a> {
             .filter(move |leadership| leadership.from < at && leadership.until.is_none_or(|until| until > at))
     }
 
+    /// Returns a node's leadership if it is active at an event.
+    pub fn leadership(&self, node: NodeId, at: EventId) -> Option<&Leadership> {
+        self.leads_at(at).find(|leadership| leadership.node == node)
+    }
+
+    /// Returns the leaderships in a node's group that began before an event, in that order.
+    pub fn leaderships_before(&self, node: NodeId, at: EventId) -> impl DoubleEndedIterator<Item = &Leadership> {
+        let earlier = &self.leaderships[..self.leaderships.partition_point(|leadership| leadership.from < at)];
+        earlier.iter().filter(move |leadership| self.group(leadership.node) == self.group(node))
+    }
+
     /// Returns the node whose message changed a log. If several messages may have done so, it is the only leader among the senders.
     pub fn sender_behind(&self, id: EventId) -> Option<NodeId> {
         let all = handled_behind(self.trace, id);
         let peers: SortedSet<NodeId> = all.iter().filter_map(|event| self.trace.peer(*event)).collect();
-        let leads =
-            |peer: &&NodeId| peers.len() == 1 || self.leads_at(id).any(|leadership| leadership.node == **peer);
+        let leads = |peer: &&NodeId| peers.len() == 1 || self.leadership(**peer, id).is_some();
         let mut senders = peers.iter().filter(leads);
         senders.next().filter(|_| senders.next().is_none()).copied()
     }
 
-    fn end_leadership(&mut self, id: EventId, node: NodeId) {
-        for leadership in
-            self.leaderships.iter_mut().filter(|leadership| leadership.node == node && leadership.until.is_none())
-        {
-            leadership.until = Some(id);
-        }
-    }
-
-    fn fault(&mut self, id: EventId, node: NodeId, shadow: &Shadow, high: u64) {
-        if matches!(self.trace.fault(id), Some(record) if matches!(record.fault, Fault::Crash(_))) {
-            self.end_leadership(id, node);
-            let operations: Vec<OperationId> =
-                shadow.log.from(high + 1).filter_map(|(_, entry)| entry.operation).collect();
-            if !operations.is_empty() {
-                self.unsettled.insert(id, operations);
-            }
+    /// Records the operations in the log of a crashing node beyond `high`, the highest index that is known to be committed.
+    fn crash(&mut self, id: EventId, shadow: &Shadow, high: u64) {
+        let operations: Vec<OperationId> =
+            shadow.log.from(high + 1).filter_map(|(_, entry)| entry.operation).collect();
+        if !operations.is_empty() {
+            self.unsettled.insert(id, operations);
         }
     }
 
     fn boot(&mut self, id: EventId, node: NodeId, shadow: &mut Shadow) {
-        self.end_leadership(id, node);
         let held = Some(shadow.log.last()).filter(|last| *last > 0);
         *shadow = Shadow::default();
         if self.trace.incarnation(id).is_some_and(|times| times > 0) {
@@ -291,51 +279,27 @@ impl<'a> RunIndex<'a> {
         }
     }
 
-    fn role(&mut self, id: EventId, node: NodeId, fact: &Fact) {
-        let group = self.group(node);
-        let Some(number) = fact.term() else { return };
-        match *fact {
-            Fact::BecameCandidate { .. } => {
-                self.end_leadership(id, node);
-                self.term(group, number).candidates.push((id, node));
-            }
-            Fact::BecameLeader { term } => {
-                self.end_leadership(id, node);
-                self.term(group, term).leaders.push((id, node));
-                self.leaderships.push(Leadership { node, term, from: id, until: None });
-            }
-            Fact::BecameFollower { .. } => {
-                self.end_leadership(id, node);
-                self.term(group, number).followers.push((id, node));
-            }
-            Fact::Voted { candidate, .. } => self.term(group, number).votes.push((id, node, candidate)),
+    fn term_mut(&mut self, node: NodeId, number: u64) -> &mut Term {
+        self.terms.entry((self.group(node), number)).or_default()
+    }
+
+    /// Adds a fact to the votes, the members or the life of its operation.
+    fn fact(&mut self, id: EventId, node: NodeId, fact: &Fact) {
+        match fact {
+            Fact::Voted { term, candidate } => self.term_mut(node, *term).votes.push((id, node, *candidate)),
+            Fact::Owners { key, nodes } if **key == *THE_LOG => self.members.push((id, node, nodes.len())),
+            Fact::Appended { .. } => self.logging_groups[self.groups[node.index()]] = true,
+            Fact::Applied { .. } => self.applies = true,
+            Fact::Effect { .. } => self.has_effects = true,
             _ => {}
         }
-    }
-
-    fn term(&mut self, group: usize, term: u64) -> &mut Term {
-        self.terms.entry((group, term)).or_default()
-    }
-
-    fn life(&mut self, id: EventId, node: NodeId, fact: &Fact) {
-        self.applies |= matches!(fact, Fact::Applied { .. });
-        self.logs |= matches!(fact, Fact::Appended { .. });
-        self.has_effects |= matches!(fact, Fact::Effect { .. });
-        let Some(place) = fact.operation().and_then(|operation| self.place(operation)) else { return };
-        let life = &mut self.lives[place];
+        let Some(position) = fact.operation().and_then(|operation| self.position_of(operation)) else { return };
+        let life = &mut self.lives[position];
         match fact {
             Fact::Asked { server, .. } => life.asked.push((id, *server)),
             Fact::Appended { index, .. } => life.appended.push((id, node, *index)),
             Fact::Applied { .. } => life.applied.push((id, node)),
             Fact::Effect { .. } if life.effect.is_none() => life.effect = Some(id),
-            Fact::Returned { outcome, .. } if life.end.is_none() => {
-                let end = match outcome {
-                    Outcome::Ok(value) => End::Ok(value.clone()),
-                    Outcome::Failed => End::Failed,
-                };
-                life.end = Some((id, end));
-            }
-            Fact::TimedOut { .. } if life.end.is_none() => life.end = Some((id, End::GaveUp)),
             _ => {}
         }
     }
@@ -369,11 +333,11 @@ impl<'a> RunIndex<'a> {
         let entries = log.from(*high + 1).take_while(|entry| entry.0 <= index);
         let entries: Vec<_> = entries.map(|(index, entry)| (index, entry.term, entry.operation)).collect();
         for operation in entries.iter().filter_map(|entry| entry.2) {
-            if let Some(place) = self.place(operation) {
+            if let Some(place) = self.position_of(operation) {
                 self.lives[place].committed.get_or_insert(id);
             }
         }
-        self.commits.push(Commit { event: id, node, entries });
+        self.commits.push(Commit { event: id, node, index, entries });
         *high = index;
     }
 
@@ -397,6 +361,34 @@ impl<'a> RunIndex<'a> {
         });
     }
 
+    /// Determines which operations the logs hold at the end, and which were overwritten for good.
+    fn settle(&mut self, shadows: &[Shadow]) {
+        let mut settled = SortedMap::new();
+        for commit in &self.commits {
+            let group = self.group(commit.node);
+            settled.extend(commit.entries.iter().map(|entry| ((group, entry.0), (commit.event, entry.2))));
+        }
+        for (node, shadow) in self.trace.cluster().ids().zip(shadows) {
+            let group = self.group(node);
+            for (index, Logged { operation, .. }) in shadow.log.from(0) {
+                let Some(place) = operation.and_then(|operation| self.position_of(operation)) else { continue };
+                match settled.get(&(group, index)) {
+                    Some((event, other)) if *other != operation => self.lives[place].overwritten = Some(*event),
+                    _ => self.lives[place].held = true,
+                }
+            }
+        }
+        let mut droppers: SortedMap<usize, Vec<NodeId>> = SortedMap::new();
+        for cut in &self.truncations {
+            let places = cut.operations.iter().filter_map(|operation| self.position_of(*operation));
+            places.for_each(|place| droppers.entry(place).or_default().push(cut.node));
+        }
+        for (place, nodes) in droppers {
+            let life = &mut self.lives[place];
+            life.undone = !life.held && life.applied.iter().all(|applied| nodes.contains(&applied.1));
+        }
+    }
+
     fn caught_up(&mut self, id: EventId, shadow: &mut Shadow, high: u64) {
         let Some(place) = shadow.comeback else { return };
         if shadow.log.last() >= high {
@@ -411,20 +403,6 @@ impl<'a> RunIndex<'a> {
 fn group_of(trace: &Trace, node: NodeId) -> usize {
     let group = trace.cluster().group_of(node);
     trace.cluster().groups().iter().position(|other| std::ptr::eq(other, group)).unwrap_or(0)
-}
-
-impl Term {
-    /// Returns the votes for a candidate that happened before an event, in the order in which they were given.
-    pub fn votes_before(&self, trace: &Trace, candidate: NodeId, at: EventId) -> Vec<(EventId, NodeId)> {
-        let counted = |&&(vote, _, whom): &&(EventId, NodeId, NodeId)| whom == candidate && trace.before(vote, at);
-        let mut votes: Vec<(EventId, NodeId)> = Vec::new();
-        for &(event, voter, _) in self.votes.iter().filter(counted) {
-            if votes.iter().all(|vote| vote.1 != voter) {
-                votes.push((event, voter));
-            }
-        }
-        votes
-    }
 }
 
 /// Returns the messages and timers that may have caused an event. If the event had to wait for the disk, these are all that the
@@ -475,7 +453,7 @@ pub fn silence(run: &RunIndex<'_>, timer: EventId, node: NodeId) -> Option<SimSp
     Some(trace.record(timer).time().since(trace.record(set).time()))
 }
 
-/// Returns whether this number of votes is no majority. If a leader has no more, some of its voters have not declared their votes.
+/// Returns whether this number of votes is no majority. If a leader has so few, some of its voters have not declared their votes.
 pub fn is_minority(votes: usize, voters: usize) -> bool {
     2 * votes <= voters
 }
