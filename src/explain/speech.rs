@@ -99,13 +99,13 @@ fn spoken(word: &str, number_before: Option<&str>) -> String {
     } else if let Some((from, to)) = core.split_once('-').filter(|range| digits(range.0) && digits(range.1)) {
         format!("{from} to {to}")
     } else if let (Some(number), Some(unit)) = (number_before, unit(core)) {
-        of(number, unit).to_owned()
+        inflected(number, unit).to_owned()
     } else if core.len() > 2 && core.chars().all(|c| c.is_ascii_uppercase()) {
         core.to_ascii_lowercase()
     } else {
         let number = core.find(|c: char| !c.is_ascii_digit() && !".-".contains(c)).unwrap_or(0);
         match unit(&core[number..]).filter(|_| number > 0) {
-            Some(unit) => format!("{} {}", core[..number].replace('-', " to "), of(&core[..number], unit)),
+            Some(unit) => format!("{} {}", core[..number].replace('-', " to "), inflected(&core[..number], unit)),
             None => core.to_owned(),
         }
     };
@@ -113,7 +113,7 @@ fn spoken(word: &str, number_before: Option<&str>) -> String {
 }
 
 /// Returns the singular or plural of a unit: one second, two seconds.
-fn of<'a>(number: &str, unit: &'a str) -> &'a str {
+fn inflected<'a>(number: &str, unit: &'a str) -> &'a str {
     if number == "1" { unit.trim_end_matches('s') } else { unit }
 }
 

@@ -47,8 +47,8 @@ pub fn shortened(mut items: Vec<String>) -> Vec<String> {
 /// Formats a span in whole milliseconds. Shorter spans keep their unit, those above ten seconds are in tenths of a second, and those above
 /// a minute have larger units as well.
 pub fn millis(span: SimSpan) -> String {
-    if let Some(told) = long_span(span, 1_000_000_000) {
-        return told;
+    if let Some(text) = long_span(span, 1_000_000_000) {
+        return text;
     }
     match span.0 {
         0..1_000_000 => span.to_string(),

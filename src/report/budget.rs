@@ -18,14 +18,14 @@ pub fn unfinished(scenario: &Scenario, over: StopReason, end: SimTime) -> Option
 pub fn unfinished_run(scenario: &Scenario, runner: Option<&dyn Runner>, opened: &RecordedRun) -> Option<String> {
     let (over, end) = (opened.session.over(), opened.session.end());
     let why = stopped(scenario, over, end)?;
-    let spending = Spending::of(opened.session.trace(), &scenario.plan);
+    let spending = Spending::from_trace(opened.session.trace(), &scenario.plan);
     let settings = runner.map_or_else(Vec::new, |runner| runner.durations());
-    let told = spending.told(scenario, &settings);
+    let source = spending.describe_source(scenario, &settings);
     let advice = match over {
         StopReason::Events => spending.advice(&scenario.plan, end, &settings),
         _ => "look for a period or delay of zero".to_owned(),
     };
-    Some([Some(why), told, Some(advice)].into_iter().flatten().collect::<Vec<_>>().join("\n"))
+    Some([Some(why), source, Some(advice)].into_iter().flatten().collect::<Vec<_>>().join("\n"))
 }
 
 fn stopped(scenario: &Scenario, over: StopReason, end: SimTime) -> Option<String> {
@@ -67,7 +67,7 @@ struct Spending {
 }
 
 impl Spending {
-    fn of(trace: &Trace, plan: &Plan) -> Self {
+    fn from_trace(trace: &Trace, plan: &Plan) -> Self {
         let clients: SortedSet<NodeId> = trace.operations().iter().filter_map(|it| trace.node(it.event)).collect();
         let mut sources: Vec<Source> = Vec::with_capacity(trace.len());
         let mut counts: SortedMap<Source, u64> = SortedMap::new();
@@ -100,7 +100,7 @@ impl Spending {
     }
 
     /// Names the source of most events, with the setting that determines how often it acts.
-    fn told(&self, scenario: &Scenario, settings: &[(String, SimSpan)]) -> Option<String> {
+    fn describe_source(&self, scenario: &Scenario, settings: &[(String, SimSpan)]) -> Option<String> {
         let (source, count) = self.most;
         let share = format!("{} % of the events come from", count * 100 / self.total.max(1));
         match source {

@@ -29,9 +29,7 @@ const SAMPLES: u64 = 16;
 
 /// The input for a film.
 pub struct Filmed<'a> {
-    /// The scenario that was run.
     pub scenario: &'a Scenario,
-    /// Its run.
     pub opened: &'a mut RecordedRun,
     /// The result of each expectation.
     pub rulings: &'a [(Ruling, Verdict)],
@@ -62,7 +60,6 @@ pub struct Film {
     /// of messages sent in it.
     pace: Vec<(u64, u64, bool, usize)>,
     samples: u64,
-    /// The kinds of messages.
     kinds: Vec<&'static str>,
     /// Maximum time in flight of nearly all messages.
     flight: u64,
@@ -132,7 +129,6 @@ struct Broken {
 }
 
 impl Film {
-    /// Creates the film of a run.
     pub fn new(run: Filmed<'_>) -> Self {
         let Filmed { scenario, opened, rulings, judge, explained, from } = run;
         let asked = questions(scenario, opened);
@@ -144,15 +140,15 @@ impl Film {
             lost: opened.judge.lost_operations(),
             ..StoryInput::default()
         };
-        let told: Vec<Scene> = scenes(trace, &telling);
-        let mut turns: Vec<SimTime> = told.iter().map(|scene| trace.record(scene.event).time()).collect();
+        let story: Vec<Scene> = scenes(trace, &telling);
+        let mut turns: Vec<SimTime> = story.iter().map(|scene| trace.record(scene.event).time()).collect();
         turns.extend(asked.iter().map(|asked| asked.time));
         let broken = broken(scenario, opened);
         turns.extend(broken.iter().map(|broken| trace.record(EventId(broken.event)).time()));
         turns.sort_unstable();
         let pace = Pace::new(trace, &turns, (from, end));
         let mut why = |scene: &Scene| if explained { opened.session.why(scene.event) } else { Vec::new() };
-        let whys: Vec<Vec<CausalStep>> = told.iter().map(&mut why).collect();
+        let whys: Vec<Vec<CausalStep>> = story.iter().map(&mut why).collect();
         let (texts, statuses) = statuses(opened, &pace);
         let trace = opened.session.trace();
         let (messages, counts) = messages(trace, &pace);
@@ -197,19 +193,17 @@ impl Film {
             pauses: pauses(trace, &history, end),
             clocks: clocks(trace),
             cuts: cuts(trace, &history),
-            scenes: told.into_iter().zip(whys).map(|(scene, why)| told_of(trace, scene, why)).collect(),
+            scenes: story.into_iter().zip(whys).map(|(scene, why)| narrated(trace, scene, why)).collect(),
             questions: asked.iter().enumerate().map(question).collect(),
             verdicts: standings(rulings, opened, false).into_iter().map(|(how, text)| (word(how), text)).collect(),
             broken,
         }
     }
 
-    /// Returns the run's title.
     pub fn title(&self) -> &str {
         if self.title.is_empty() { &self.name } else { &self.title }
     }
 
-    /// Returns the film as JSON.
     pub fn to_json(&self) -> String {
         serde_json::to_string(self).expect("a film is plain data")
     }
@@ -227,7 +221,7 @@ fn word(standing: Standing) -> &'static str {
     }
 }
 
-fn told_of(trace: &Trace, scene: Scene, why: Vec<CausalStep>) -> NarratedScene {
+fn narrated(trace: &Trace, scene: Scene, why: Vec<CausalStep>) -> NarratedScene {
     let step = |step: CausalStep| (step.event.0, micros(trace.record(step.event).time()), step.words, step.note);
     NarratedScene {
         event: scene.event.0,
@@ -244,7 +238,7 @@ fn told_of(trace: &Trace, scene: Scene, why: Vec<CausalStep>) -> NarratedScene {
 fn broken(scenario: &Scenario, opened: &RecordedRun) -> Vec<Broken> {
     let trace = opened.session.trace();
     let violations = shown_violations(scenario, &opened.judge).into_iter();
-    let told = violations.map(|violation| Broken {
+    let reports = violations.map(|violation| Broken {
         event: violation.event.0,
         time: micros(trace.record(violation.event).time()),
         name: violation.name(),
@@ -254,7 +248,7 @@ fn broken(scenario: &Scenario, opened: &RecordedRun) -> Vec<Broken> {
         picture: violation.picture,
         insight: violation.insight,
     });
-    told.collect()
+    reports.collect()
 }
 
 /// Returns the messages to show, and for each corner of the pace the number of messages sent in the piece that ends
@@ -325,11 +319,11 @@ fn statuses(opened: &mut RecordedRun, pace: &Pace) -> (Vec<String>, Vec<StatusCh
         if shown[node].as_ref() == Some(&now) {
             return;
         }
-        let told = now.0.as_ref().map(|badge| {
-            let knows = now.1.iter().map(|text| texts.place(text)).collect();
-            (texts.place(badge.role), badge.term, badge.leads, knows)
+        let shown_status = now.0.as_ref().map(|badge| {
+            let knows = now.1.iter().map(|text| texts.index_of(text)).collect();
+            (texts.index_of(badge.role), badge.term, badge.leads, knows)
         });
-        changes.push((micros(time), node, told));
+        changes.push((micros(time), node, shown_status));
         shown[node] = Some(now);
     });
     (texts.all, changes)
@@ -366,16 +360,16 @@ fn sampled(trace: &Trace, pace: &Pace) -> SortedSet<EventId> {
 #[derive(Default)]
 struct Texts {
     all: Vec<String>,
-    places: SortedMap<String, usize>,
+    indexes: SortedMap<String, usize>,
 }
 
 impl Texts {
-    fn place(&mut self, text: &str) -> usize {
-        if let Some(place) = self.places.get(text) {
-            return *place;
+    fn index_of(&mut self, text: &str) -> usize {
+        if let Some(index) = self.indexes.get(text) {
+            return *index;
         }
         self.all.push(text.to_owned());
-        self.places.insert(text.to_owned(), self.all.len() - 1);
+        self.indexes.insert(text.to_owned(), self.all.len() - 1);
         self.all.len() - 1
     }
 }

@@ -1,4 +1,5 @@
 #![doc = include_str!("README.md")]
+#![allow(missing_docs, reason = "protocols and scenarios are not written against this crate")]
 
 mod budget;
 mod film;

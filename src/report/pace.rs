@@ -100,8 +100,8 @@ fn flight(trace: &Trace) -> Option<u64> {
         (trace.node(id) != trace.peer(id) && span > 0).then_some(span)
     };
     let mut flights: Vec<u64> = trace.ids().filter_map(flight).collect();
-    let place = (flights.len() * 9 / 10).min(flights.len().checked_sub(1)?);
-    Some(*flights.select_nth_unstable(place).1)
+    let index = (flights.len() * 9 / 10).min(flights.len().checked_sub(1)?);
+    Some(*flights.select_nth_unstable(index).1)
 }
 
 /// Returns the slow periods: a flight before each turning point, and one and a half after it. Periods with at most a flight between

@@ -111,7 +111,7 @@ fn cable_words(plan: &Plan) -> Option<String> {
 
 /// Describes the links that differ from the others, each pair of nodes once.
 fn odd_links(plan: &Plan) -> Option<String> {
-    let mut told: Vec<String> = Vec::new();
+    let mut descriptions: Vec<String> = Vec::new();
     let usual = |from, to| match plan.topology.delay(from, to) {
         Some(delay) => Link { delay, ..plan.link.clone() },
         None => plan.link.clone(),
@@ -124,11 +124,11 @@ fn odd_links(plan: &Plan) -> Option<String> {
         let arrow = if back == Some(link) { "-" } else { ">" };
         let loss = if link.loss_ppm == plan.link.loss_ppm { String::new() } else { loss_words(link) };
         let (from, to) = (plan.cluster.name(from), plan.cluster.name(to));
-        told.push(format!("{from}{arrow}{to} {}{loss}", law_words(&link.delay)));
+        descriptions.push(format!("{from}{arrow}{to} {}{loss}", law_words(&link.delay)));
     }
-    match told.len() {
+    match descriptions.len() {
         0 => None,
-        1..=LONG_LIST => Some(told.join(", ")),
+        1..=LONG_LIST => Some(descriptions.join(", ")),
         count => Some(format!("{count} links differ from the others")),
     }
 }

@@ -4,18 +4,15 @@ use super::theme::Theme;
 use crate::input::action::Action;
 use crate::input::context::Context;
 
-/// A scenario in the list.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Entry {
     /// Its name, `chapter/name`.
     pub name: String,
-    /// Its title.
     pub title: String,
     /// A hint about the part of the run to watch.
     pub look: String,
 }
 
-/// The list's whole state.
 pub struct Browser {
     pub entries: Vec<Entry>,
     pub ascii: bool,
@@ -24,7 +21,7 @@ pub struct Browser {
     /// The typed text; only entries that contain it are listed.
     pub filter: String,
     /// The index of the selected entry among the listed ones.
-    pub place: usize,
+    pub selected: usize,
     /// Whether letters are added to the filter: from `/` until the filter is cleared.
     pub typing: bool,
     /// The result once the user has left the list: the chosen scenario's name, or `None`.
@@ -47,7 +44,16 @@ pub enum Item<'a> {
 
 impl Browser {
     pub fn new(entries: Vec<Entry>, ascii: bool, theme: Theme) -> Self {
-        Browser { entries, ascii, theme, size: (80, 24), filter: String::new(), place: 0, typing: false, done: None }
+        Browser {
+            entries,
+            ascii,
+            theme,
+            size: (80, 24),
+            filter: String::new(),
+            selected: 0,
+            typing: false,
+            done: None,
+        }
     }
 
     /// Restores a saved position.
@@ -61,7 +67,7 @@ impl Browser {
     /// Selects the scenario of a position if it is listed, otherwise the first one.
     fn stand_at(&mut self, place: &Place) {
         let is_it = |&entry: &usize| Some(&self.entries[entry].name) == place.chosen.as_ref();
-        self.place = self.listed().iter().position(is_it).unwrap_or(0);
+        self.selected = self.listed().iter().position(is_it).unwrap_or(0);
     }
 
     /// Returns the position to restore next time.
@@ -75,44 +81,41 @@ impl Browser {
         let holds = |entry: &Entry| {
             [&entry.name, &entry.title, &entry.look].iter().any(|text| text.to_lowercase().contains(&sought))
         };
-        (0..self.entries.len()).filter(|&place| holds(&self.entries[place])).collect()
+        (0..self.entries.len()).filter(|&index| holds(&self.entries[index])).collect()
     }
 
     /// Returns the lines of the list, with each chapter's heading before its first entry.
     pub fn items(&self) -> Vec<Item<'_>> {
         let (mut items, mut chapter) = (Vec::new(), None);
-        for place in self.listed() {
-            let own = self.entries[place].chapter();
+        for index in self.listed() {
+            let own = self.entries[index].chapter();
             if chapter != Some(own) {
                 items.push(Item::Chapter(own));
                 chapter = Some(own);
             }
-            items.push(Item::Entry(place));
+            items.push(Item::Entry(index));
         }
         items
     }
 
-    /// Returns the selected entry.
     pub fn chosen(&self) -> Option<&Entry> {
-        self.listed().get(self.place).map(|&place| &self.entries[place])
+        self.listed().get(self.selected).map(|&index| &self.entries[index])
     }
 
-    /// Returns the context whose keys are active.
     pub fn context(&self) -> Context {
         if self.typing { Context::Filter } else { Context::Browser }
     }
 
-    /// Applies one action.
     pub fn update(&mut self, action: Action) {
         let (count, page) = (self.listed().len(), usize::from(self.size.1 / 2).max(1));
         match action {
             Action::Resize(width, height) => self.size = (width, height),
-            Action::Next => self.place += 1,
-            Action::Previous => self.place = self.place.saturating_sub(1),
-            Action::PageForward => self.place += page,
-            Action::PageBack => self.place = self.place.saturating_sub(page),
-            Action::First => self.place = 0,
-            Action::Last => self.place = count,
+            Action::Next => self.selected += 1,
+            Action::Previous => self.selected = self.selected.saturating_sub(1),
+            Action::PageForward => self.selected += page,
+            Action::PageBack => self.selected = self.selected.saturating_sub(page),
+            Action::First => self.selected = 0,
+            Action::Last => self.selected = count,
             Action::Type(letter) if self.filter.len() < 60 => self.refilter(|filter| filter.push(letter)),
             Action::Erase => self.refilter(|filter| {
                 filter.pop();
@@ -128,13 +131,13 @@ impl Browser {
             Action::Enter => self.done = self.chosen().map(|entry| Some(entry.name.clone())),
             _ => {}
         }
-        self.place = self.place.min(self.listed().len().saturating_sub(1));
+        self.selected = self.selected.min(self.listed().len().saturating_sub(1));
     }
 
     fn refilter(&mut self, change: impl FnOnce(&mut String)) {
         change(&mut self.filter);
         self.typing = true;
-        self.place = 0;
+        self.selected = 0;
     }
 }
 

@@ -20,6 +20,8 @@
 //! | `update` | changes of the model, one file for each group of actions |
 //! | `terminal`, `termination`, `rehearse` | the event loop, signals that end the process, and a replacement of the loop for tests |
 
+#![allow(missing_docs, reason = "protocols and scenarios are not written against this crate")]
+
 mod branches;
 mod browser;
 mod input;

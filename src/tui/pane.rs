@@ -61,7 +61,6 @@ impl Pane {
         matches!(self, Clocks | Cluster | Compare | Log | Messages | Operations)
     }
 
-    /// Returns the heading.
     pub fn title(self) -> &'static str {
         match self {
             Pane::Event => "EVENT",

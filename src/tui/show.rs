@@ -10,11 +10,9 @@ use pessimist_scenario::Session;
 
 /// A run, and everything that the debugger shows with it.
 pub struct Show<'a> {
-    /// The run.
     pub session: Box<dyn Session>,
     /// The scenario's name, such as `raft/leader-crash`.
     pub name: String,
-    /// The scenario's title.
     pub title: String,
     /// A hint about the part of the run to watch.
     pub look: String,
@@ -24,13 +22,11 @@ pub struct Show<'a> {
     pub questions: Vec<Question>,
     /// The questions that the tool generates by itself, and the store that keeps the answers.
     pub asking: Asking<'a>,
-    /// The violations.
     pub violations: Vec<Mark>,
     /// The event at which the debugger opens; the first event if `None`. Questions before it are not asked.
     pub start: Option<EventId>,
     /// Whether to draw with ASCII characters only.
     pub ascii: bool,
-    /// The colours.
     pub theme: Theme,
     /// The scenario's source text; empty for the log of another system.
     pub source: String,
@@ -48,7 +44,7 @@ pub struct Show<'a> {
 
 impl<'a> Show<'a> {
     /// Returns a run with nothing else to show.
-    pub fn of(session: Box<dyn Session>, name: &str) -> Show<'a> {
+    pub fn from_session(session: Box<dyn Session>, name: &str) -> Show<'a> {
         Show {
             session,
             name: name.to_owned(),

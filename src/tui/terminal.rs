@@ -32,7 +32,6 @@ pub fn require(hint: &str) -> io::Result<()> {
     }
 }
 
-/// Whether the debugger uses the terminal now.
 static IS_IN_USE: AtomicBool = AtomicBool::new(false);
 
 /// Restores the terminal if the debugger uses it. Call this before the process ends in another way than by returning from `main`.
@@ -88,7 +87,7 @@ trait Program {
     /// Returns the requests to the terminal and clears them.
     fn take_outbox(&mut self) -> Vec<Out>;
     /// Receives the result of a request.
-    fn told(&mut self, result: io::Result<()>);
+    fn on_result(&mut self, result: io::Result<()>);
 }
 
 /// Shows a run until the user quits.
@@ -115,8 +114,8 @@ fn show(program: &mut dyn Program) -> io::Result<()> {
             program.act(Action::Tick);
         }
         for out in program.take_outbox() {
-            let told = carry_out(&mut guard, &out);
-            program.told(told);
+            let result = carry_out(&mut guard, &out);
+            program.on_result(result);
         }
         // Handle all other pending input before the next frame is drawn.
         while !program.is_done() && event::poll(Duration::ZERO)? {
@@ -215,7 +214,7 @@ impl Program for Model<'_> {
         std::mem::take(&mut self.outbox)
     }
 
-    fn told(&mut self, result: io::Result<()>) {
+    fn on_result(&mut self, result: io::Result<()>) {
         if let Err(why) = result {
             self.notice = Some(format!("failed: {why}"));
         }
@@ -251,7 +250,7 @@ impl Program for Browser {
         Vec::new()
     }
 
-    fn told(&mut self, _: io::Result<()>) {}
+    fn on_result(&mut self, _: io::Result<()>) {}
 
     fn act(&mut self, action: Action) {
         self.update(action);

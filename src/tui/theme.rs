@@ -34,7 +34,7 @@ pub enum Role {
     Moving,
     /// Events that may have influenced the event at the cursor.
     Past,
-    /// Events that it may influence.
+    /// Events that the event at the cursor may influence.
     Future,
 }
 
@@ -42,7 +42,6 @@ impl Theme {
     /// All themes, in the order in which a key switches through them.
     pub const ALL: [Theme; 5] = [Theme::Dark, Theme::Light, Theme::Contrast, Theme::Safe, Theme::None];
 
-    /// Returns the theme's name.
     pub fn name(self) -> &'static str {
         match self {
             Theme::Dark => "dark",
@@ -55,11 +54,10 @@ impl Theme {
 
     /// Returns the next theme; the first follows the last.
     pub fn next(self) -> Theme {
-        let place = Theme::ALL.iter().position(|theme| *theme == self).unwrap_or(0);
-        Theme::ALL[(place + 1) % Theme::ALL.len()]
+        let index = Theme::ALL.iter().position(|theme| *theme == self).unwrap_or(0);
+        Theme::ALL[(index + 1) % Theme::ALL.len()]
     }
 
-    /// Returns the style for a role.
     pub fn style(self, role: Role) -> Style {
         let style = match self.colour(role) {
             Some(colour) => Style::new().fg(colour),

@@ -40,7 +40,6 @@ pub struct RunIndex<'a> {
     pub has_effects: bool,
 }
 
-/// One term of one group.
 #[derive(Default)]
 pub struct Term {
     pub candidates: Vec<(EventId, NodeId)>,
@@ -65,7 +64,6 @@ impl Term {
     }
 }
 
-/// The life of one operation.
 #[derive(Default)]
 pub struct Life {
     pub asked: Vec<(EventId, NodeId)>,
@@ -119,7 +117,6 @@ pub struct Comeback {
     pub caught_up: Option<(EventId, u64, u64)>,
 }
 
-/// A node dropped entries.
 pub struct Truncation {
     pub event: EventId,
     pub node: NodeId,
@@ -224,7 +221,7 @@ impl<'a> RunIndex<'a> {
     }
 
     pub fn life_of(&self, id: OperationId) -> Option<&Life> {
-        self.position_of(id).map(|place| &self.lives[place])
+        self.position_of(id).map(|position| &self.lives[position])
     }
 
     /// Returns whether a fault begins between two events.
@@ -312,8 +309,8 @@ impl<'a> RunIndex<'a> {
                 self.caught_up(id, shadow, *high);
             }
             Fact::Recovered { index, term } => {
-                if let Some(place) = shadow.comeback {
-                    self.returns[place].recovered = Some((term, index));
+                if let Some(position) = shadow.comeback {
+                    self.returns[position].recovered = Some((term, index));
                 }
             }
             Fact::Installed { .. } => {
@@ -333,8 +330,8 @@ impl<'a> RunIndex<'a> {
         let entries = log.from(*high + 1).take_while(|entry| entry.0 <= index);
         let entries: Vec<_> = entries.map(|(index, entry)| (index, entry.term, entry.operation)).collect();
         for operation in entries.iter().filter_map(|entry| entry.2) {
-            if let Some(place) = self.position_of(operation) {
-                self.lives[place].committed.get_or_insert(id);
+            if let Some(position) = self.position_of(operation) {
+                self.lives[position].committed.get_or_insert(id);
             }
         }
         self.commits.push(Commit { event: id, node, index, entries });
@@ -371,30 +368,30 @@ impl<'a> RunIndex<'a> {
         for (node, shadow) in self.trace.cluster().ids().zip(shadows) {
             let group = self.group(node);
             for (index, Logged { operation, .. }) in shadow.log.from(0) {
-                let Some(place) = operation.and_then(|operation| self.position_of(operation)) else { continue };
+                let Some(position) = operation.and_then(|operation| self.position_of(operation)) else { continue };
                 match settled.get(&(group, index)) {
-                    Some((event, other)) if *other != operation => self.lives[place].overwritten = Some(*event),
-                    _ => self.lives[place].held = true,
+                    Some((event, other)) if *other != operation => self.lives[position].overwritten = Some(*event),
+                    _ => self.lives[position].held = true,
                 }
             }
         }
         let mut droppers: SortedMap<usize, Vec<NodeId>> = SortedMap::new();
         for cut in &self.truncations {
-            let places = cut.operations.iter().filter_map(|operation| self.position_of(*operation));
-            places.for_each(|place| droppers.entry(place).or_default().push(cut.node));
+            let positions = cut.operations.iter().filter_map(|operation| self.position_of(*operation));
+            positions.for_each(|position| droppers.entry(position).or_default().push(cut.node));
         }
-        for (place, nodes) in droppers {
-            let life = &mut self.lives[place];
+        for (position, nodes) in droppers {
+            let life = &mut self.lives[position];
             life.undone = !life.held && life.applied.iter().all(|applied| nodes.contains(&applied.1));
         }
     }
 
     fn caught_up(&mut self, id: EventId, shadow: &mut Shadow, high: u64) {
-        let Some(place) = shadow.comeback else { return };
+        let Some(position) = shadow.comeback else { return };
         if shadow.log.last() >= high {
             let covered = shadow.log.snapshot();
             let (first, last) = shadow.copied.unwrap_or((covered, covered));
-            self.returns[place].caught_up = Some((id, first, last));
+            self.returns[position].caught_up = Some((id, first, last));
             shadow.comeback = None;
         }
     }

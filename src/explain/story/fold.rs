@@ -9,7 +9,7 @@ use pessimist_trace::{EventKind, Trace};
 /// The events that a story only counts, in order. They are collected once, because a story tries several layouts.
 pub(super) struct Often {
     events: Vec<(EventId, Counted)>,
-    /// The last event of each operation that ended, and the operation's place in the trace.
+    /// The last event of each operation that ended, and the operation's position in the trace.
     ends: Vec<(EventId, usize)>,
 }
 
@@ -27,7 +27,7 @@ impl Often {
             EventKind::Lost => trace.loss(id).map(|reason| (id, Counted::Lost(reason))),
             _ => None,
         };
-        let ends = run.lives.iter().enumerate().filter_map(|(place, life)| Some((life.end.as_ref()?.0, place)));
+        let ends = run.lives.iter().enumerate().filter_map(|(position, life)| Some((life.end.as_ref()?.0, position)));
         let mut ends: Vec<(EventId, usize)> = ends.collect();
         ends.sort_unstable();
         Often { events: trace.ids().filter_map(counted).collect(), ends }
@@ -36,8 +36,8 @@ impl Often {
 
 /// Returns the part of a list that happened from one event on, and before another.
 fn between<T>(all: &[(EventId, T)], from: EventId, to: EventId) -> &[(EventId, T)] {
-    let place = |event: EventId| all.partition_point(|(id, _)| *id < event);
-    &all[place(from)..place(to)]
+    let position = |event: EventId| all.partition_point(|(id, _)| *id < event);
+    &all[position(from)..position(to)]
 }
 
 /// Summarizes the events of a section that have no line of their own.
@@ -46,7 +46,7 @@ pub(super) fn fold(
     often: &Often,
     from: EventId,
     to: EventId,
-    told: &SortedSet<OperationId>,
+    shown: &SortedSet<OperationId>,
 ) -> Vec<String> {
     let (mut rounds, mut losses) = (SortedMap::new(), SortedMap::new());
     for (_, counted) in between(&often.events, from, to) {
@@ -55,7 +55,7 @@ pub(super) fn fold(
             Counted::Lost(reason) => *losses.entry(*reason).or_default() += 1,
         }
     }
-    let ended = operations(run, between(&often.ends, from, to), told);
+    let ended = operations(run, between(&often.ends, from, to), shown);
     let mut parts: Vec<String> = rounds.iter().map(|(name, count)| round(name, *count)).collect();
     let mut operations: Vec<String> = ended.ok.iter().map(|(kind, count)| count_of(*count, kind)).collect();
     if let Some(last) = operations.last_mut() {
@@ -115,13 +115,13 @@ struct Ended {
     all_ok: bool,
 }
 
-fn operations(run: &RunIndex<'_>, ends: &[(EventId, usize)], told: &SortedSet<OperationId>) -> Ended {
+fn operations(run: &RunIndex<'_>, ends: &[(EventId, usize)], shown: &SortedSet<OperationId>) -> Ended {
     let mut ended = Ended { ok: SortedMap::new(), failed: 0, unknown: 0, all_ok: true };
-    for &(_, place) in ends {
-        let record = &run.trace.operations()[place];
-        let Some((_, end)) = &run.lives[place].end else { continue };
+    for &(_, position) in ends {
+        let record = &run.trace.operations()[position];
+        let Some((_, end)) = &run.lives[position].end else { continue };
         ended.all_ok &= matches!(end, End::Ok);
-        if told.contains(&record.operation.id) {
+        if shown.contains(&record.operation.id) {
             continue;
         }
         match end {

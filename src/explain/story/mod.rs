@@ -46,13 +46,10 @@ const LINES_VERBOSE: usize = 400;
 pub struct StoryInput {
     /// The scenario's name: `raft/leader-crash`.
     pub name: String,
-    /// Its title.
     pub title: String,
-    /// The run's seed.
     pub seed: u64,
     /// Nodes and network on one line.
     pub setting: String,
-    /// When the run ended.
     pub end: SimTime,
     /// The scenario's questions, as they came up in the run.
     pub questions: Vec<Asked>,
@@ -66,7 +63,6 @@ pub struct StoryInput {
     pub lost: Option<BTreeSet<OperationId>>,
     /// Measurements of the run, such as latencies; empty if they are not to be shown.
     pub measures: String,
-    /// The run's digest.
     pub digest: Option<String>,
     /// Commands to run next, ready to be pasted.
     pub next: Vec<String>,
@@ -81,9 +77,7 @@ pub struct StoryInput {
 pub struct Asked {
     /// The event before which it is asked.
     pub before: EventId,
-    /// The instant.
     pub time: SimTime,
-    /// The question.
     pub text: String,
     /// The possible answers; empty if any text is allowed.
     pub options: Vec<String>,
@@ -97,14 +91,13 @@ pub struct Asked {
     pub because: String,
 }
 
-/// The result of a claim.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Standing {
-    /// It is false.
+    /// The claim is false.
     Broken,
-    /// It is true and says that a promise is broken, which is the purpose of the scenario.
+    /// The claim is true and says that a promise is broken, which is the purpose of the scenario.
     Shown,
-    /// It is true.
+    /// The claim is true.
     Held,
 }
 
@@ -156,7 +149,7 @@ fn chosen<'a>(run: &'a RunIndex<'a>, input: &'a StoryInput) -> (Teller<'a>, Page
 
 /// Returns every event that deserves a line, in order.
 fn moments(run: &RunIndex<'_>, input: &StoryInput) -> Vec<Moment> {
-    let mut moments = moments::of_run(run);
+    let mut moments = moments::collect(run);
     moments::from_start(run, &input.from_start, &mut moments);
     for event in input.verdicts.iter().filter_map(|verdict| named_event(&verdict.1)) {
         decisive(run.trace, event, &mut moments);
@@ -196,17 +189,17 @@ fn decisive(trace: &Trace, event: EventId, moments: &mut Vec<Moment>) {
 
 /// Returns for each moment the indexes of the moments that describe its causes.
 fn causes(moments: &[Moment]) -> Vec<Vec<usize>> {
-    let mut places: SortedMap<EventId, Vec<usize>> = SortedMap::new();
-    for (place, moment) in moments.iter().enumerate().filter(|(_, moment)| moment.is_cause()) {
+    let mut by_event: SortedMap<EventId, Vec<usize>> = SortedMap::new();
+    for (index, moment) in moments.iter().enumerate().filter(|(_, moment)| moment.is_cause()) {
         for event in moment.covers.iter().chain([&moment.at]) {
-            places.entry(*event).or_default().push(place);
+            by_event.entry(*event).or_default().push(index);
         }
     }
-    let of = |(place, moment): (usize, &Moment)| {
-        let causes = moment.causes.iter().filter_map(|event| places.get(event)).flatten();
-        causes.copied().filter(|cause| *cause != place).collect()
+    let causes_of = |(index, moment): (usize, &Moment)| {
+        let causes = moment.causes.iter().filter_map(|event| by_event.get(event)).flatten();
+        causes.copied().filter(|cause| *cause != index).collect()
     };
-    moments.iter().enumerate().map(of).collect()
+    moments.iter().enumerate().map(causes_of).collect()
 }
 
 fn questions(run: &RunIndex<'_>, (number, asked): (usize, &Asked), moments: &mut Vec<Moment>) {
@@ -308,13 +301,13 @@ impl<'a> Teller<'a> {
 
     fn section(&self, section: &Section, page: &Page, lines: &mut Vec<String>) {
         lines.extend(heading(section));
-        let mut told = SortedSet::new();
-        for (moment, own) in self.told(section, page) {
-            told.extend(moment.ends.iter().copied());
+        let mut shown = SortedSet::new();
+        for (moment, own) in self.chosen_lines(section, page) {
+            shown.extend(moment.ends.iter().copied());
             lines.extend(own);
         }
-        let elections = self.untold_elections(section, page);
-        let mut parts = fold::fold(self.run, &self.often, section.from, section.to, &told);
+        let elections = self.omitted_elections(section, page);
+        let mut parts = fold::fold(self.run, &self.often, section.from, section.to, &shown);
         if elections > 0 {
             parts.push(count_of(elections, "more election"));
         }
@@ -325,22 +318,26 @@ impl<'a> Teller<'a> {
 
     /// Returns the number of omitted lines of a section, with the way to see them; `None` if there are none.
     fn left_out(&self, section: &Section, page: &Page) -> Option<String> {
-        let untold = self.within(section).filter(|place| !page.told.contains(place));
-        let lines = untold.map(|place| self.lines_of(&self.moments[place]).len()).sum::<usize>();
+        let omitted = self.within(section).filter(|index| !page.chosen.contains(index));
+        let lines = omitted.map(|index| self.lines_of(&self.moments[index]).len()).sum::<usize>();
         let how = if self.input.verbose { "`view` shows them" } else { "--verbose" };
         (lines > 0).then(|| format!("{} ({how})", count_of(lines, "more line")))
     }
 
     /// Returns the chosen moments of a section, each with its lines.
-    fn told<'s>(&'s self, section: &Section, page: &'s Page) -> impl Iterator<Item = (&'s Moment, Vec<String>)> {
-        self.within(section).filter(|place| page.told.contains(place)).map(|place| {
-            let moment = &self.moments[place];
+    fn chosen_lines<'s>(
+        &'s self,
+        section: &Section,
+        page: &'s Page,
+    ) -> impl Iterator<Item = (&'s Moment, Vec<String>)> {
+        self.within(section).filter(|index| page.chosen.contains(index)).map(|index| {
+            let moment = &self.moments[index];
             let mut lines = self.lines_of(moment).to_vec();
             if let Some(closed) = self.with_end(moment, page) {
                 let with_end = self.laid_out(&closed);
                 lines = if with_end.len() == lines.len() { with_end } else { lines };
             }
-            if page.asides.contains(&place) {
+            if page.asides.contains(&index) {
                 lines.extend(self.below(moment, &moment.aside));
             }
             (moment, lines)
@@ -350,8 +347,8 @@ impl<'a> Teller<'a> {
     /// Returns the moment of a fault together with its end, if no line of the page shows that.
     fn with_end(&self, moment: &Moment, page: &Page) -> Option<Moment> {
         let end = moments::end_of_fault(self.run, moment.at)?;
-        let shows = |place: &usize| self.moments[*place].at == end || self.moments[*place].covers.contains(&end);
-        if page.told.iter().any(shows) {
+        let shows = |index: &usize| self.moments[*index].at == end || self.moments[*index].covers.contains(&end);
+        if page.chosen.iter().any(shows) {
             return None;
         }
         let mut closed = Moment { lines: OnceCell::new(), ..moment.clone() };
@@ -367,25 +364,25 @@ impl<'a> Teller<'a> {
 
     /// Returns the line range of each question, in the order of the questions.
     fn question_ranges(&self, page: &Page) -> Vec<Range<usize>> {
-        let mut places = vec![0..0; self.input.questions.len()];
+        let mut ranges = vec![0..0; self.input.questions.len()];
         let mut lines = self.head();
         for section in &page.sections {
             let mut next = lines.len() + heading(section).len();
-            for (moment, own) in self.told(section, page) {
+            for (moment, own) in self.chosen_lines(section, page) {
                 if let Some(number) = moment.asks {
-                    places[number] = next..next + own.len();
+                    ranges[number] = next..next + own.len();
                 }
                 next += own.len();
             }
             self.section(section, page, &mut lines);
         }
-        places
+        ranges
     }
 
     /// Counts the elections of a section that have no line.
-    fn untold_elections(&self, section: &Section, page: &Page) -> usize {
-        let untold = self.within(section).filter(|place| !page.told.contains(place));
-        untold.filter(|&place| self.moments[place].class == "election won").count()
+    fn omitted_elections(&self, section: &Section, page: &Page) -> usize {
+        let omitted = self.within(section).filter(|index| !page.chosen.contains(index));
+        omitted.filter(|&index| self.moments[index].class == "election won").count()
     }
 
     /// Returns the questions whose answers have no line in the sections: those about the whole run, and about many runs.
@@ -416,11 +413,11 @@ impl<'a> Teller<'a> {
     }
 
     /// Returns a moment together with its direct and indirect causes that are not chosen yet.
-    fn with_causes(&self, place: usize, told: &SortedSet<usize>) -> SortedSet<usize> {
-        let mut all = SortedSet::from([place]);
-        let mut open = vec![place];
-        while let Some(place) = open.pop() {
-            let causes = self.causes[place].iter().filter(|cause| !told.contains(cause));
+    fn with_causes(&self, index: usize, chosen: &SortedSet<usize>) -> SortedSet<usize> {
+        let mut all = SortedSet::from([index]);
+        let mut open = vec![index];
+        while let Some(index) = open.pop() {
+            let causes = self.causes[index].iter().filter(|cause| !chosen.contains(cause));
             open.extend(causes.filter(|cause| all.insert(**cause)));
         }
         all
@@ -440,8 +437,8 @@ impl<'a> Teller<'a> {
                 None => plain(format!("{question} {}", asked.because).trim()),
             };
             let wrapped = wrap(&text, COLUMNS - 5, COLUMNS - 5);
-            for (place, part) in wrapped.iter().enumerate() {
-                lines.push(format!("  {}  {part}", if place == 0 { '?' } else { ' ' }));
+            for (index, part) in wrapped.iter().enumerate() {
+                lines.push(format!("  {}  {part}", if index == 0 { '?' } else { ' ' }));
             }
         }
     }

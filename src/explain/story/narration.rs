@@ -44,15 +44,15 @@ impl Teller<'_> {
 
     fn section_aloud(&self, section: &Section, page: &Page, lines: &mut Vec<String>) {
         lines.push(format!("Next part: {}", sentence(&section.title.to_lowercase())));
-        let mut told = SortedSet::new();
-        for place in self.within(section).filter(|place| page.told.contains(place)) {
-            let moment = &self.moments[place];
-            told.extend(moment.ends.iter().copied());
+        let mut shown = SortedSet::new();
+        for index in self.within(section).filter(|index| page.chosen.contains(index)) {
+            let moment = &self.moments[index];
+            shown.extend(moment.ends.iter().copied());
             let closed = self.with_end(moment, page);
-            lines.push(self.moment_aloud(closed.as_ref().unwrap_or(moment), page.asides.contains(&place)));
+            lines.push(self.moment_aloud(closed.as_ref().unwrap_or(moment), page.asides.contains(&index)));
         }
-        let mut parts = fold::fold(self.run, &self.often, section.from, section.to, &told);
-        let elections = self.untold_elections(section, page);
+        let mut parts = fold::fold(self.run, &self.often, section.from, section.to, &shown);
+        let elections = self.omitted_elections(section, page);
         if elections > 0 {
             parts.push(count_of(elections, "more election"));
         }
@@ -77,8 +77,8 @@ impl Teller<'_> {
         if moment.named {
             let number = format!(" ({})", event_aloud(moment.at));
             // The number belongs to the first sentence, which says what happened.
-            let place = text.find(". ").unwrap_or(text.trim_end_matches('.').len());
-            text.insert_str(place, &number);
+            let end = text.find(". ").unwrap_or(text.trim_end_matches('.').len());
+            text.insert_str(end, &number);
         }
         let mut line = match moment.timed {
             true => format!("At {} {text}", self.run.trace.aloud(moment.at)),
@@ -106,7 +106,7 @@ impl Teller<'_> {
             let text = if text.is_empty() { String::new() } else { format!(" {}", sentence(&text)) };
             // The sentences before the question itself were spoken when it was asked.
             let asked = asked.text.rsplit(". ").next().unwrap_or_default();
-            // So was the number of runs.
+            // The number of runs was spoken then as well.
             let runs = asked.strip_suffix(" runs)").and_then(|text| text.rsplit_once(" ("));
             let asked = runs.map_or(asked, |(asked, _)| asked);
             lines.push(format!("Answer to the question, {}{text}", aloud(asked)));

@@ -29,12 +29,12 @@ pub fn scenes(trace: &Trace, input: &StoryInput) -> Vec<Scene> {
     let (teller, page) = chosen(&run, input);
     let mut scenes = Vec::new();
     for section in &page.sections {
-        for place in teller.within(section).filter(|place| page.told.contains(place)) {
-            let moment = &teller.moments[place];
+        for index in teller.within(section).filter(|index| page.chosen.contains(index)) {
+            let moment = &teller.moments[index];
             if moment.mark == '?' {
                 continue;
             }
-            let with_aside = page.asides.contains(&place);
+            let with_aside = page.asides.contains(&index);
             let more = moment.below.iter().chain(moment.aside.iter().filter(|_| with_aside));
             scenes.push(Scene {
                 part: plain(&section.title),

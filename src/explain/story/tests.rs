@@ -28,7 +28,7 @@ pub(crate) fn at(ms: u64) -> Trigger {
 }
 
 fn cluster(replicas: usize) -> Cluster {
-    let names: Vec<String> = (1..=replicas).map(|place| format!("n{place}")).collect();
+    let names: Vec<String> = (1..=replicas).map(|index| format!("n{index}")).collect();
     Cluster::new([("replica", names), ("client", vec!["c1".to_owned()])]).unwrap()
 }
 
@@ -160,9 +160,9 @@ fn a_story_shows_the_event_at_which_a_condition_is_false() {
     let run = run(nemesis(9));
     let calm = input("nemesis", &run);
     let shows = |lines: &[String], event: EventId| lines.iter().any(|line| line.ends_with(&format!(" {event}")));
-    let told = tell(run.trace(), &calm);
+    let lines = tell(run.trace(), &calm);
     let answers = run.trace().facts().filter(|(.., fact)| fact.kind() == FactKind::Returned);
-    let hidden = answers.map(|(event, ..)| event).filter(|event| !shows(&told, *event)).nth(20).unwrap();
+    let hidden = answers.map(|(event, ..)| event).filter(|event| !shows(&lines, *event)).nth(20).unwrap();
     let verdict = (Standing::Broken, format!("x < 20 is false at 1.234 ({hidden}): x 20"));
     let lines = tell(run.trace(), &StoryInput { verdicts: vec![verdict], ..calm });
     assert!(shows(&lines, hidden), "{hidden} is missing:\n{}", lines.join("\n"));
@@ -186,19 +186,19 @@ fn the_reported_line_ranges_of_questions_are_correct() {
     let asked = question(&run, None).remove(0);
     let questions = texts.iter().map(|text| Asked { text: (*text).to_owned(), ..asked.clone() }).collect();
     let mut input = StoryInput { questions, ..input("any", &run) };
-    let (open, places) = tell_asking(run.trace(), &input);
+    let (open, ranges) = tell_asking(run.trace(), &input);
     let letters = |text: &str| text.replace([' ', '?'], "");
-    for (text, place) in texts.iter().zip(&places) {
-        assert!(open[place.start].starts_with("         ?  "), "{text}: {open:?}");
-        assert!(letters(&open[place.clone()].concat()).starts_with(&letters(text)), "{text}: {open:?}");
+    for (text, range) in texts.iter().zip(&ranges) {
+        assert!(open[range.start].starts_with("         ?  "), "{text}: {open:?}");
+        assert!(letters(&open[range.clone()].concat()).starts_with(&letters(text)), "{text}: {open:?}");
     }
     assert!(open.iter().all(|line| width(line) <= COLUMNS));
     for number in 0..texts.len() {
         input.questions[number].answered = Some("n5, 40% sure".to_owned());
-        let (told, now) = tell_asking(run.trace(), &input);
-        assert_eq!(told[..now[0].start], open[..places[0].start]);
+        let (lines, now) = tell_asking(run.trace(), &input);
+        assert_eq!(lines[..now[0].start], open[..ranges[0].start]);
         let later = number + 1..texts.len();
-        assert!(later.clone().all(|other| told[now[other].clone()] == open[places[other].clone()]));
+        assert!(later.clone().all(|other| lines[now[other].clone()] == open[ranges[other].clone()]));
     }
 }
 
@@ -300,9 +300,9 @@ fn a_story_with_many_long_verdicts_fits() {
     let run = run(nemesis(3));
     let mut input = input("long", &run);
     input.verdicts = (0..30)
-        .map(|place| {
+        .map(|index| {
             (
-                if place % 2 == 0 { Standing::Held } else { Standing::Broken },
+                if index % 2 == 0 { Standing::Held } else { Standing::Broken },
                 "a promise that is told at some length ".repeat(2),
             )
         })
@@ -322,9 +322,9 @@ fn story_of(plan: Plan, from_start: Vec<Fault>) -> String {
 
 #[track_caller]
 fn says(story: &str, words: &[&str]) {
-    let told = story.split_whitespace().collect::<Vec<_>>().join(" ");
+    let text = story.split_whitespace().collect::<Vec<_>>().join(" ");
     for word in words {
-        assert!(told.contains(word), "missing from the story: {word}\n{story}");
+        assert!(text.contains(word), "missing from the story: {word}\n{story}");
     }
 }
 
@@ -364,8 +364,8 @@ fn marks_and_faults_of_disks_clocks_and_nodes_have_lines() {
         ("", Action::Node(NodeAction::Clock(ClockChange::Rate(-500_000_000)), n1)),
         ("here", Action::Mark),
     ];
-    for (place, (label, action)) in faults.into_iter().enumerate() {
-        plan.rules.push(rule(label, at(1500 + 10 * place as u64), Some(slow.clone()), action));
+    for (index, (label, action)) in faults.into_iter().enumerate() {
+        plan.rules.push(rule(label, at(1500 + 10 * index as u64), Some(slow.clone()), action));
     }
     let node = |name: &str| plan.cluster.find(name).unwrap();
     let amiss = ["n1", "n2", "n3"].map(|name| Fault::Disk(node(name), DiskMode::Tears));
@@ -390,10 +390,10 @@ fn an_operation_that_is_open_at_the_end_has_a_line() {
 
 #[test]
 fn a_leaders_crash_lists_operations_that_only_its_own_log_holds() {
-    let told = (0..40).map(|seed| story_of(leader_crash(seed), Vec::new()));
-    let told: Vec<String> = told.filter(|story| story.contains("y=7, so far only on")).collect();
-    assert!(!told.is_empty(), "some seed crashes the leader between its log and its followers'");
-    says(&told[0], &["logged, not committed: y=7, so far only on n"]);
+    let stories = (0..40).map(|seed| story_of(leader_crash(seed), Vec::new()));
+    let stories: Vec<String> = stories.filter(|story| story.contains("y=7, so far only on")).collect();
+    assert!(!stories.is_empty(), "some seed crashes the leader between its log and its followers'");
+    says(&stories[0], &["logged, not committed: y=7, so far only on n"]);
 }
 
 #[test]

@@ -32,8 +32,8 @@ pub(super) fn tell(run: &RunIndex<'_>, input: &StoryInput) -> Vec<String> {
     }
     if !input.next.is_empty() {
         lines.push(String::new());
-        for (place, command) in input.next.iter().enumerate() {
-            lines.push(format!("{}{}", if place == 0 { "NEXT  " } else { "      " }, plain(command)));
+        for (index, command) in input.next.iter().enumerate() {
+            lines.push(format!("{}{}", if index == 0 { "NEXT  " } else { "      " }, plain(command)));
         }
     }
     lines
@@ -102,7 +102,6 @@ pub(super) struct Tally {
 }
 
 impl Tally {
-    /// Returns the number of operations.
     pub fn all(&self) -> usize {
         self.ok + self.failed + self.unknown + self.pending
     }
@@ -141,8 +140,8 @@ pub(super) fn tallies(run: &RunIndex<'_>, lost: Option<&BTreeSet<OperationId>>) 
         count(tally, &record.operation.op, life);
         // Without a check, an operation counts as lost if no node ever applied it for good.
         let is_lost = lost.map_or(!life.happened(), |lost| lost.contains(&record.operation.id));
-        let was_told = matches!(life.end, Some((_, End::Ok))) && !record.operation.op.is_read();
-        tally.lost += usize::from(was_told && is_lost);
+        let is_acknowledged = matches!(life.end, Some((_, End::Ok))) && !record.operation.op.is_read();
+        tally.lost += usize::from(is_acknowledged && is_lost);
     }
     tallies
 }

@@ -12,7 +12,6 @@ pub const TOLD: usize = 40;
 /// The events that happened before an event.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Past {
-    /// The event.
     pub tip: EventId,
     /// The events of its past in order, without the event itself.
     pub events: Vec<EventId>,
@@ -105,7 +104,7 @@ fn fold_lines(folded: &SortedMap<Kind, usize>) -> Vec<String> {
     let start = "         :  ";
     let room = COLUMNS - start.len();
     let lines = wrap(&parts.join(", "), room, room);
-    let line = |(place, part): (usize, &String)| format!("{}{part}", if place == 0 { start } else { "            " });
+    let line = |(index, part): (usize, &String)| format!("{}{part}", if index == 0 { start } else { "            " });
     lines.iter().enumerate().map(line).collect()
 }
 

@@ -32,7 +32,7 @@ impl Explainer<'_> {
                 self.reason_to_abort(event, name).into_iter().collect()
             }
             Some(Fact::Returned { .. }) => {
-                let missed = missed_write(trace, event).map(|missed| [missed.asked, missed.told]);
+                let missed = missed_write(trace, event).map(|missed| [missed.asked, missed.acknowledged]);
                 missed.into_iter().flatten().chain(half_seen(trace, event)).collect()
             }
             Some(Fact::Delivered { .. }) => vec![trace.handler_of(event)],

@@ -16,7 +16,7 @@ impl Explainer<'_> {
     pub(super) fn steps(&self, event: EventId, most: usize, replayer: &mut dyn Replayer) -> Vec<CausalStep> {
         let mut chain = self.chain(event);
         if let Some(since) = self.since {
-            // Nodes elect again because of a fault. Of the steps before it, only the last one matters. Often it is the last message from the
+            // A fault caused this election. Of the steps before the fault, only the last one matters: often the last message from the
             // old leader.
             let after = chain.iter().take_while(|link| **link >= since).count();
             chain.truncate(after + 1);
@@ -29,12 +29,12 @@ impl Explainer<'_> {
             chain.extend(root);
         }
         let mut events = chain.clone();
-        let mut told = self.earlier_changes(event, replayer);
+        let mut needed = self.earlier_changes(event, replayer);
         if chain.len() == 1 && self.trace.record(event).kind() == EventKind::Fault {
-            told.extend(self.what_it_mends(event));
+            needed.extend(self.what_it_mends(event));
         }
-        told.extend(chain.iter().flat_map(|link| self.beside(*link)));
-        for beside in told {
+        needed.extend(chain.iter().flat_map(|link| self.beside(*link)));
+        for beside in needed {
             if events.len() < most && !events.contains(&beside) {
                 events.push(beside);
             }
@@ -42,7 +42,7 @@ impl Explainer<'_> {
         let root = chain.last().copied();
         let all = !self.speaks_of_terms();
         let missed = missed_write(self.trace, event);
-        let is_missed = |event: EventId| missed.as_ref().is_some_and(|missed| missed.told == event);
+        let is_missed = |event: EventId| missed.as_ref().is_some_and(|missed| missed.acknowledged == event);
         // In protocols with elections, no additional event may be older than the root, because a chain begins with an event that
         // nothing caused. In others, an older change of the same field is part of the explanation.
         events.retain(|event| {
@@ -105,7 +105,7 @@ impl Explainer<'_> {
         beside.retain(|event| !self.goes_without_saying(*event, &all));
         extras.extend(beside.into_iter().take(room).map(|event| (event, Extra::default())));
         let mut faults = 0;
-        let told = extras.into_iter().map(|(event, extra)| {
+        let steps = extras.into_iter().map(|(event, extra)| {
             let mut step = self.step(event);
             if extra.fault || self.trace.fault(event).is_some_and(|record| !record.fault.mends()) {
                 faults += 1;
@@ -113,19 +113,19 @@ impl Explainer<'_> {
             }
             CausalStep { words: extra.words.unwrap_or(step.words), note: extra.note.or(step.note), event }
         });
-        told.collect()
+        steps.collect()
     }
 
     /// Returns whether a step needs no mention: the first boot of a process, a restart whose boot is mentioned, or a timer whose candidacy
     /// is.
-    pub(super) fn goes_without_saying(&self, event: EventId, told: &[EventId]) -> bool {
+    pub(super) fn goes_without_saying(&self, event: EventId, shown: &[EventId]) -> bool {
         match self.trace.record(event).kind() {
             EventKind::Boot => self.trace.incarnation(event) == Some(0),
             EventKind::Fault if matches!(self.trace.fault(event), Some(record) if record.fault.mends()) => {
                 let boots = |other: &&EventId| self.trace.record(**other).kind() == EventKind::Boot;
-                told.iter().filter(boots).any(|boot| self.trace.record(*boot).cause() == Some(event))
+                shown.iter().filter(boots).any(|boot| self.trace.record(*boot).cause() == Some(event))
             }
-            EventKind::TimerFired => told.iter().any(|other| {
+            EventKind::TimerFired => shown.iter().any(|other| {
                 let stood = matches!(self.trace.fact(*other), Some(Fact::BecameCandidate { .. }));
                 stood && self.trace.handler_of(*other) == event
             }),
@@ -150,7 +150,7 @@ impl Explainer<'_> {
             if earlier >= at {
                 break;
             }
-            // Every write waits for the disk, so this explains nothing.
+            // Every write waits for the disk, so a completed sync explains nothing.
             if self.trace.record(earlier).kind() != EventKind::SyncDone {
                 chain.push(earlier);
             }

@@ -22,28 +22,28 @@ impl Explainer<'_> {
         };
         let faults = trace.faults().iter().filter(|record| record.fault.node() == Some(voter));
         let faults = faults.filter(|record| record.event < double.second);
-        let told = faults.filter(|record| {
+        let events = faults.filter(|record| {
             bad_disk(&record.fault) || (record.event > double.first && matches!(record.fault, Fault::Crash(_)))
         });
-        let mut told: Vec<(EventId, Extra)> = told.map(|record| (record.event, Extra::default())).collect();
-        told.push((double.first, self.first_vote(double)));
+        let mut events: Vec<(EventId, Extra)> = events.map(|record| (record.event, Extra::default())).collect();
+        events.push((double.first, self.first_vote(double)));
         let mut between = trace.events_of(voter).filter(|id| *id > double.first && *id < double.second);
         let boot = between.rfind(|id| trace.record(*id).kind() == EventKind::Boot);
         let note = |text: &str| Some(text.to_owned());
         match boot {
             Some(boot) => {
                 let words = format!("{}: its vote is forgotten", fact_words(trace, boot));
-                told.push((boot, Extra { words: Some(words), note: note("promise breaks here"), fault: false }));
+                events.push((boot, Extra { words: Some(words), note: note("promise breaks here"), fault: false }));
                 let second = format!("its second vote in term {}", double.term);
-                told.push((double.second, Extra { note: Some(second), ..Extra::default() }));
+                events.push((double.second, Extra { note: Some(second), ..Extra::default() }));
             }
             None => {
                 let twice = note("promise breaks here: it votes twice");
-                told.push((double.second, Extra { note: twice, ..Extra::default() }));
+                events.push((double.second, Extra { note: twice, ..Extra::default() }));
             }
         }
-        told.extend(self.rival(double));
-        told
+        events.extend(self.rival(double));
+        events
     }
 
     /// Describes the vote that will be forgotten. If the disk lies about its sync, this counts as a fault.
@@ -90,8 +90,8 @@ impl Explainer<'_> {
             culprits.iter().filter_map(|id| self.trace.get(*id).and(self.trace.fact(*id))?.term()).collect();
         let mut doubles = Vec::new();
         for (&(_, term), said) in self.run.terms.iter().filter(|((_, term), _)| terms.contains(term)) {
-            for (place, &(second, voter, whom)) in said.votes.iter().enumerate() {
-                let earlier = said.votes[..place].iter().find(|vote| vote.1 == voter && vote.2 != whom);
+            for (index, &(second, voter, whom)) in said.votes.iter().enumerate() {
+                let earlier = said.votes[..index].iter().find(|vote| vote.1 == voter && vote.2 != whom);
                 doubles.extend(earlier.map(|&(first, ..)| DoubleVote { voter, term, first, second }));
             }
         }

@@ -37,7 +37,7 @@ impl Explainer<'_> {
         matches!(fact, Some(Fact::BecameCandidate { .. } | Fact::BecameLeader { .. } | Fact::BecameFollower { .. }))
     }
 
-    /// Returns whether the chain of an event leads to a fault, without what was before the last leader was elected.
+    /// Returns whether the chain of an event reaches a fault that happened after the last leader was elected.
     pub(super) fn leads_to_fault(&self, event: EventId) -> bool {
         let last = self.run.leaderships.iter().map(|leadership| leadership.from).filter(|from| *from < event).max();
         let chain = self.chain(event);
@@ -53,10 +53,10 @@ impl Explainer<'_> {
         let Some(last) = steps.last().map(|step| step.event).filter(|_| !needed.is_empty()) else { return steps };
         let since = self.work_began(&steps);
         let mut leading: Vec<CausalStep> = Vec::new();
-        for (place, fault) in needed.iter().take(LEADING).enumerate() {
+        for (index, fault) in needed.iter().take(LEADING).enumerate() {
             steps.retain(|step| step.event != fault.event || step.event == last);
             let means = self.note(fault.event).map(|note| format!(": {note}")).unwrap_or_default();
-            let note = Some(format!("{FAULT}{}{means}", place + 1));
+            let note = Some(format!("{FAULT}{}{means}", index + 1));
             leading.push(CausalStep { event: fault.event, words: self.needed_words(fault), note });
             for effect in self.effects(fault, since, last) {
                 if needed.iter().any(|fault| fault.event == effect.event) {
@@ -65,8 +65,8 @@ impl Explainer<'_> {
                 match steps.iter_mut().find(|step| step.event == effect.event) {
                     Some(step) => step.note = effect.note.or(step.note.take()),
                     None => {
-                        let place = steps.partition_point(|step| step.event < effect.event);
-                        steps.insert(place, effect);
+                        let index = steps.partition_point(|step| step.event < effect.event);
+                        steps.insert(index, effect);
                     }
                 }
             }
@@ -224,13 +224,13 @@ impl Explainer<'_> {
         let rival = trace.facts().take_while(|(id, ..)| *id < last).find(|(id, who, fact)| {
             *who != node && stamps(id) && operation.is_some() && fact.operation() == operation
         });
-        let told = |event: EventId| {
+        let step = |event: EventId| {
             let record = trace.record(event);
             let note = Some(format!("clock {}, true {}", clock_words(record.local().0), record.time()));
             CausalStep { event, words: fact_words(trace, event), note }
         };
         let rival = rival.map(|(id, ..)| id).filter(|_| stamped.is_some());
-        stamped.or_else(|| back().next()).into_iter().chain(rival).map(told).collect()
+        stamped.or_else(|| back().next()).into_iter().chain(rival).map(step).collect()
     }
 }
 

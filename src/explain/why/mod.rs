@@ -67,12 +67,9 @@ impl Replayer for () {
     }
 }
 
-/// One step of an explanation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CausalStep {
-    /// The event.
     pub event: EventId,
-    /// The description of the event.
     pub words: String,
     /// Its role in the explanation, if this is not obvious.
     pub note: Option<String>,

@@ -6,7 +6,7 @@ use pessimist_trace::{Change, EventKind, Tree, width};
 
 /// Maximum number of handlers of a node to search for an earlier change of the same field. Our choice.
 const LOOK_BACK: usize = 60;
-/// Maximum number of these changes in an explanation.
+/// Maximum number of earlier changes of a field in an explanation.
 const EARLIER: usize = 3;
 
 impl Explainer<'_> {
@@ -85,8 +85,8 @@ impl Explainer<'_> {
         !self.run.terms.is_empty()
     }
 
-    /// Returns the earlier events of the same node that last changed a field which this event's handler changed as well. The fields
-    /// that a handler read are not known, but a handler that changed nothing explains nothing.
+    /// Returns the earlier events of the same node that last changed a field which this event's handler changed as well. The trace
+    /// does not show which fields a handler read, so the fields that it changed stand in for them.
     pub(super) fn earlier_changes(&self, event: EventId, replayer: &mut dyn Replayer) -> Vec<EventId> {
         let (trace, handler) = (self.trace, self.trace.handler_of(event));
         let Some(node) = trace.node(handler).filter(|_| !self.speaks_of_terms()) else { return Vec::new() };

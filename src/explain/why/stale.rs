@@ -11,7 +11,7 @@ pub struct MissedWrite {
     /// When the client was asked for it.
     pub asked: EventId,
     /// When the write was acknowledged.
-    pub told: EventId,
+    pub acknowledged: EventId,
 }
 
 /// Returns the last write of a key that was acknowledged before a read of it began, if the read returned an older value.
@@ -28,17 +28,17 @@ pub fn missed_write(trace: &Trace, read: EventId) -> Option<MissedWrite> {
         })
     };
     let shown = match writes().rfind(|(_, written)| written == value) {
-        Some((write, _)) => told_of(trace, write)?,
+        Some((write, _)) => acknowledgement(trace, write)?,
         // Before the first write the key is absent.
         None if *value == Datum::Absent => EventId(0),
         None => return None,
     };
     let newer = writes().filter(|(write, written)| write.event > shown && written != value);
     let missed = newer.filter_map(|(write, _)| {
-        let told = told_of(trace, write).filter(|told| *told < record.event)?;
-        Some(MissedWrite { operation: write.operation.id, asked: write.event, told })
+        let acknowledged = acknowledgement(trace, write).filter(|acknowledged| *acknowledged < record.event)?;
+        Some(MissedWrite { operation: write.operation.id, asked: write.event, acknowledged })
     });
-    missed.max_by_key(|write| write.told)
+    missed.max_by_key(|write| write.acknowledged)
 }
 
 /// Returns the request of a transaction of which a reader saw one write and missed another (read skew), if there is one.
@@ -82,7 +82,7 @@ fn appended(op: &Op) -> Vec<(Key, Datum)> {
 }
 
 /// Returns the event in which an operation was acknowledged to its client.
-fn told_of(trace: &Trace, record: &OperationRecord) -> Option<EventId> {
+fn acknowledgement(trace: &Trace, record: &OperationRecord) -> Option<EventId> {
     let id = record.operation.id;
     let client = trace.node(record.event)?;
     let is_it =

@@ -43,7 +43,7 @@ fn explanations_of_raft_runs_are_unchanged() {
     for (name, plan) in all().into_iter().filter(|(name, _)| *name != "tiny") {
         let run = run(plan);
         let trace = run.trace();
-        let mut told = String::new();
+        let mut answers = String::new();
         let kinds = [
             FactKind::BecameLeader,
             FactKind::Committed,
@@ -56,10 +56,10 @@ fn explanations_of_raft_runs_are_unchanged() {
         for kind in kinds {
             let last = trace.facts().filter(|(_, _, fact)| fact.kind() == kind).last();
             if let Some((event, ..)) = last {
-                told += &(text(trace, event) + "\n");
+                answers += &(text(trace, event) + "\n");
             }
         }
-        insta::assert_snapshot!(name, told);
+        insta::assert_snapshot!(name, answers);
     }
 }
 

@@ -160,21 +160,19 @@ fn pictured(violation: &Violation, faults: Vec<String>) -> Vec<String> {
     lines
 }
 
-/// Returns the commands to examine the violation.
 fn commands(violation: &Violation) -> impl Iterator<Item = String> {
-    let line = |(place, command): (usize, &String)| {
-        format!("{}{}", if place == 0 { "AT  " } else { "    " }, plain(command))
+    let line = |(index, command): (usize, &String)| {
+        format!("{}{}", if index == 0 { "AT  " } else { "    " }, plain(command))
     };
     violation.next.iter().enumerate().map(line)
 }
 
-/// The lesson of a double vote.
 const MAJORITIES: &str = "Majorities share a node; safety rests on its memory.";
 
 fn headed(head: &str, text: &str) -> Vec<String> {
     let indent = width(head);
     let room = COLUMNS.saturating_sub(indent);
     let parts = wrap(&plain(text), room, room);
-    let start = |place| if place == 0 { head.to_owned() } else { " ".repeat(indent) };
-    parts.iter().enumerate().map(|(place, part)| format!("{}{part}", start(place)).trim_end().to_owned()).collect()
+    let start = |index| if index == 0 { head.to_owned() } else { " ".repeat(indent) };
+    parts.iter().enumerate().map(|(index, part)| format!("{}{part}", start(index)).trim_end().to_owned()).collect()
 }

@@ -48,17 +48,17 @@ fn shown(film: &Film, instant: u64) -> Vec<Option<Shown>> {
 }
 
 /// Returns the times at which a paused player can stop: all in a slow piece, and some in a quiet one.
-fn places(film: &Film, events: &SortedSet<u64>) -> Vec<u64> {
-    let mut places = Vec::new();
+fn instants(film: &Film, events: &SortedSet<u64>) -> Vec<u64> {
+    let mut instants = Vec::new();
     for pair in film.pace.windows(2) {
         let ((from, ..), (until, _, slow, _)) = (pair[0], pair[1]);
         if slow {
-            places.extend(events.range(from..=until));
+            instants.extend(events.range(from..=until));
         } else {
-            places.extend((0..=SAMPLES).map(|part| from + (until - from) * part / SAMPLES));
+            instants.extend((0..=SAMPLES).map(|part| from + (until - from) * part / SAMPLES));
         }
     }
-    places
+    instants
 }
 
 #[test]
@@ -75,9 +75,9 @@ fn a_paused_player_shows_the_correct_state_of_each_node() {
             });
             histories[node.index()].push((times[id.0 as usize], status));
         });
-        let places = places(&film, &times.iter().copied().collect());
-        assert!(places.len() > 10, "{name}");
-        for instant in places {
+        let instants = instants(&film, &times.iter().copied().collect());
+        assert!(instants.len() > 10, "{name}");
+        for instant in instants {
             for (node, shown) in shown(&film, instant).into_iter().enumerate() {
                 let truth = histories[node].iter().rev().find(|(time, _)| *time <= instant);
                 assert_eq!(shown, truth.map(|(_, status)| status.clone()), "{name}: node {node} at {instant}");
@@ -131,6 +131,6 @@ fn turning_points_are_played_slowly_and_every_film_is_short() {
 #[test]
 fn a_text_is_stored_once() {
     let mut texts = Texts::default();
-    assert_eq!([texts.place("x=1"), texts.place("x=2"), texts.place("x=1")], [0, 1, 0]);
+    assert_eq!([texts.index_of("x=1"), texts.index_of("x=2"), texts.index_of("x=1")], [0, 1, 0]);
     assert_eq!(texts.all, ["x=1", "x=2"]);
 }

@@ -65,10 +65,10 @@ impl Comparison {
             side.iter().map(&mut key).collect::<Vec<_>>()
         };
         let keys = [counted(&sides[0], there), counted(&sides[1], here)];
-        for place in 0..2 {
-            let times = sides[1 - place].iter().map(|event| event.time);
-            let others: SortedMap<_, u64> = keys[1 - place].iter().zip(times).collect();
-            for (event, key) in sides[place].iter_mut().zip(&keys[place]) {
+        for index in 0..2 {
+            let times = sides[1 - index].iter().map(|event| event.time);
+            let others: SortedMap<_, u64> = keys[1 - index].iter().zip(times).collect();
+            for (event, key) in sides[index].iter_mut().zip(&keys[index]) {
                 event.shared = others.get(key).map(|time| *time == event.time);
             }
         }

@@ -10,7 +10,6 @@ use pessimist_scenario::Session;
 pub struct Entry {
     /// The scenario's list that contains the entry: `faults` or `workload`.
     pub list: &'static str,
-    /// The entry's source text.
     pub text: String,
 }
 
@@ -19,7 +18,6 @@ pub struct Entry {
 pub struct Edit {
     /// The event after which the change applies. Up to this event, the runs are the same.
     pub after: EventId,
-    /// A description in a few words.
     pub words: String,
     /// The entries that it adds to the scenario.
     pub entries: Vec<Entry>,
@@ -27,11 +25,9 @@ pub struct Edit {
 
 /// A run with the user's edits applied.
 pub struct Future {
-    /// The run.
     pub session: Box<dyn Session>,
     /// The lesson's questions, with the answers for this run.
     pub questions: Vec<Question>,
-    /// The violations.
     pub violations: Vec<Mark>,
     /// The run's scenario.
     pub source: String,

@@ -6,7 +6,6 @@ use pessimist_node::{EventId, NodeId, SimSpan};
 use pessimist_scenario::Session;
 use pessimist_trace::{EventKind, Trace, describe};
 
-/// One change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ManualAction {
     Crash,
@@ -57,14 +56,14 @@ const RATE: i64 = 300_000;
 const SLOW: &str = "30ms";
 
 /// Returns the scenario entries for a change at the cursor; the error explains why the change is not possible there.
-pub fn edit(target: &mut Target<'_>, hand: ManualAction) -> Result<Edit, String> {
+pub fn edit(target: &mut Target<'_>, action: ManualAction) -> Result<Edit, String> {
     let (node, after) = (target.focus, target.cursor);
     let name = target.trace().cluster().name(node).to_owned();
     let of_node = |fault: &str, words: &str| Ok((format!("{fault}({name:?})"), format!("{name} {words}")));
     let clock =
         |change: String, words: String| Ok((format!("Clock({name:?}, {change})"), format!("{name}'s clock {words}")));
     let disk = |mode: String, words: &str| Ok((format!("Disk({name:?}, {mode})"), format!("{name}'s disk {words}")));
-    let (does, words) = match hand {
+    let (does, words) = match action {
         ManualAction::Crash => of_node("Crash", "crashes"),
         ManualAction::Restart => of_node("Restart", "restarts"),
         ManualAction::Pause => of_node("Pause", "pauses"),
@@ -104,18 +103,19 @@ fn cut(target: &Target<'_>, node: NodeId) -> Result<(String, String), String> {
 }
 
 /// Changes the message that the cursor's event sends, receives or loses.
-fn message(target: &Target<'_>, word: MessageWord, told: &str) -> Result<Edit, String> {
+fn message(target: &Target<'_>, word: MessageWord, outcome: &str) -> Result<Edit, String> {
     let send = sending(target.trace(), target.cursor)
         .map_err(|_| "this event has no message: go to one that sends or receives a message")?;
-    to_message(target, send, word, told)
+    to_message(target, send, word, outcome)
 }
 
 /// Changes a message. The branch starts right after the message is sent.
-fn to_message(target: &Target<'_>, send: EventId, word: MessageWord, told: &str) -> Result<Edit, String> {
+fn to_message(target: &Target<'_>, send: EventId, word: MessageWord, outcome: &str) -> Result<Edit, String> {
     let trace = target.trace();
     let text = Counterfactual::Message(word, send).entry(trace)?;
     let name = |node: Option<NodeId>| node.map_or("?", |node| trace.cluster().name(node));
-    let words = format!("{} from {} to {} {told}", trace.name(send), name(trace.node(send)), name(trace.peer(send)));
+    let words =
+        format!("{} from {} to {} {outcome}", trace.name(send), name(trace.node(send)), name(trace.peer(send)));
     Ok(Edit { after: send, words, entries: vec![Entry { list: "faults", text }] })
 }
 

@@ -23,7 +23,7 @@ pub fn offered(session: &mut dyn Session, at: EventId, node: NodeId) -> Vec<Move
     if own.is_empty() { of_run(session.trace(), node) } else { own }
 }
 
-/// Returns each kind of operation that nodes of the same group request in the run. Who writes a key can also read it.
+/// Returns each kind of operation that nodes of the same group request in the run. For each key that they write, a read is added.
 fn of_run(trace: &Trace, node: NodeId) -> Vec<Move> {
     let group = trace.cluster().group_of(node);
     let is_own = |record: &&OperationRecord| trace.node(record.event).is_some_and(|by| group.members.contains(&by));

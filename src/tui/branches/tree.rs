@@ -7,18 +7,15 @@
 use super::futures::Edit;
 use pessimist_node::EventId;
 
-/// One of the runs of a tree.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Branch {
     /// The index of the parent branch; `None` for the original run.
     pub parent: Option<usize>,
-    /// The name.
     pub name: String,
     /// All edits from the original run to this branch. The last one separates it from its parent.
     pub edits: Vec<Edit>,
     /// The file that keeps a copy in case the terminal crashes.
     pub file: Option<String>,
-    /// Whether the user has deleted it.
     pub is_gone: bool,
 }
 
@@ -29,7 +26,6 @@ impl Branch {
     }
 }
 
-/// All branches of a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Branches {
     all: Vec<Branch>,
@@ -104,12 +100,12 @@ impl Branches {
     /// Makes the branch returned by [`Branches::beside`] the current one.
     pub fn step(&mut self, forwards: bool) {
         let Some(target) = self.beside(forwards) else { return };
-        let is_it = |place: &usize| self.way[*place] == target;
-        let place = match forwards {
+        let is_it = |index: &usize| self.way[*index] == target;
+        let index = match forwards {
             true => (self.at + 1..self.way.len()).find(is_it),
             false => (0..self.at).rev().find(is_it),
         };
-        self.at = place.unwrap_or(self.at);
+        self.at = index.unwrap_or(self.at);
     }
 
     /// Deletes the current branch with all its descendants, and returns its parent, which becomes the current branch.

@@ -54,7 +54,6 @@ pub enum Action {
     Cone,
     /// Shows or hides each node's clock.
     Clocks,
-    /// Opens a panel.
     Show(Pane),
     NextPane,
     // Branches.

@@ -5,15 +5,12 @@
 pub enum Context {
     /// The run itself.
     Run,
-    /// The help.
     Help,
-    /// A prompt for text.
     Prompt,
     /// A search that is still running.
     Search,
     /// A question that waits for an answer.
     Question,
-    /// The list of scenarios.
     Browser,
     /// The list of scenarios while a filter is typed.
     Filter,
@@ -27,7 +24,6 @@ pub enum Context {
     Panes,
     /// The list of all actions.
     Palette,
-    /// Everywhere.
     Anywhere,
 }
 

@@ -15,7 +15,6 @@ pub enum Key {
     Text,
 }
 
-/// The action that a key triggers.
 #[derive(Clone, Copy)]
 pub enum Does {
     Act(Action),
@@ -23,7 +22,6 @@ pub enum Does {
     WithText(fn(char) -> Action),
 }
 
-/// One entry of the table.
 pub struct Binding {
     pub context: Context,
     pub keys: &'static [Key],
@@ -57,7 +55,6 @@ use Action as A;
 use Context::{Acting, Anywhere, Browser, Edits, Filter, Help, Palette, Panes, Prompt, Question, Run, Search, Value};
 use KeyCode::{BackTab, Backspace, Down, End, Enter, Esc, Home, Left, PageDown, PageUp, Right, Tab, Up};
 
-/// All key bindings.
 pub const TABLE: &[Binding] = &[
     line(Run, &[c('?')], A::Help, "help", "this help"),
     line(Run, &[c('q')], A::Quit, "quit", "quit"),
@@ -258,7 +255,7 @@ pub fn action(context: Context, event: KeyEvent) -> Option<Action> {
     }
     let here = |binding: &&Binding| binding.context == context || binding.context == Anywhere;
     TABLE.iter().filter(here).find_map(|binding| {
-        binding.keys.iter().any(|key| key.matches(&event)).then(|| binding.does.of(event.code)).flatten()
+        binding.keys.iter().any(|key| key.matches(&event)).then(|| binding.does.action(event.code)).flatten()
     })
 }
 
@@ -277,7 +274,6 @@ impl Key {
         }
     }
 
-    /// Returns the key's name.
     pub fn name(self) -> String {
         match self {
             Key::Code(Right) => "→".to_owned(),
@@ -298,7 +294,7 @@ impl Key {
 }
 
 impl Does {
-    fn of(self, code: KeyCode) -> Option<Action> {
+    fn action(self, code: KeyCode) -> Option<Action> {
         match (self, code) {
             (Does::Act(action), _) => Some(action),
             (Does::WithDigit(action), KeyCode::Char(digit)) => digit.to_digit(10).map(|digit| action(digit as usize)),

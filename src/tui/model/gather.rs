@@ -31,7 +31,7 @@ fn gather(model: &mut Model) -> Option<Scene> {
     let here = model.node_here();
     let trace = model.trace();
     let end = Some(model.overview.end()).filter(|_| model.knows_time());
-    let columns = Columns::new(model.size.0, places(model), here.index(), trace.len(), end);
+    let columns = Columns::new(model.size.0, lane_positions(model), here.index(), trace.len(), end);
     let limit = model.limit();
     let (rows, at) = window(&model.rows(), model.cursor, usize::from(layout.space.height).max(1));
     let (first, last) = (rows[0].first, rows[rows.len() - 1].last);
@@ -77,7 +77,7 @@ fn leader(model: &mut Model, picture: &Picture, cursor: EventId) -> Option<Tree>
 /// Returns the rows on the screen and the index of the cursor's row, which is two thirds down, or higher near the beginning. The
 /// result depends only on the cursor, so that a step back restores the same screen.
 fn window(rows: &Rows<'_>, cursor: EventId, height: usize) -> (Vec<Row>, usize) {
-    let here = rows.of(cursor);
+    let here = rows.row_of(cursor);
     let mut above = Vec::new();
     let mut row = here;
     while above.len() < height * 2 / 3
@@ -102,7 +102,7 @@ fn window(rows: &Rows<'_>, cursor: EventId, height: usize) -> (Vec<Row>, usize) 
 
 /// Returns the position of each node's lane. Lanes are in the cluster's order, unless that would mix the sides of a partition: then
 /// they are grouped by side, the largest side first.
-fn places(model: &Model) -> Vec<usize> {
+fn lane_positions(model: &Model) -> Vec<usize> {
     let nodes = model.trace().cluster().len();
     let cut = model.history.cut_at(model.cursor).filter(|_| model.by_sides);
     let sides = cut.map_or(vec![None; nodes], |cut| overview::sides(nodes, cut));
@@ -115,9 +115,9 @@ fn places(model: &Model) -> Vec<usize> {
     if parts > grouped.len() {
         order.sort_by_key(|&node| sides[node].unwrap_or(nodes));
     }
-    let mut places = vec![0; nodes];
-    order.into_iter().enumerate().for_each(|(place, node)| places[node] = place);
-    places
+    let mut lane_positions = vec![0; nodes];
+    order.into_iter().enumerate().for_each(|(position, node)| lane_positions[node] = position);
+    lane_positions
 }
 
 /// Returns the rails of the messages in flight; none if rows are slices.

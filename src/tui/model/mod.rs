@@ -32,7 +32,6 @@ pub const SPEEDS: [u32; 8] = [1, 2, 5, 10, 20, 50, 100, 200];
 /// Index of the default speed in [`SPEEDS`].
 pub const USUAL: usize = 2;
 
-/// The debugger's whole state.
 pub struct Model<'a> {
     pub show: Show<'a>,
     /// Columns and lines of the screen.
@@ -82,7 +81,6 @@ pub struct Model<'a> {
     /// The parsed form of `sought`.
     pub query: Query,
     pub bookmarks: SortedSet<EventId>,
-    /// Requests to the terminal.
     pub outbox: Vec<Out>,
     pub quiz: Quiz,
     pub asking: Asking<'a>,
@@ -132,7 +130,6 @@ impl Model<'_> {
         self.show.session.trace()
     }
 
-    /// Returns the number of events.
     pub fn events(&self) -> u32 {
         self.trace().len() as u32
     }
@@ -163,13 +160,11 @@ impl Model<'_> {
         self.pinned.unwrap_or_else(|| self.node_here())
     }
 
-    /// Returns the violations at an event.
     pub fn violations_at(&self, id: EventId) -> impl Iterator<Item = &Mark> {
         let first = self.violations.partition_point(|mark| mark.event < id);
         self.violations[first..].iter().take_while(move |mark| mark.event == id)
     }
 
-    /// Counts the violations that are not hidden.
     pub fn violations_seen(&self) -> usize {
         let limit = self.limit();
         self.violations.partition_point(|mark| mark.event.0 < limit)

@@ -58,7 +58,6 @@ pub struct Acting {
     pub typed: Option<String>,
 }
 
-/// A prompt with the text typed so far.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Prompt {
     pub asks: Asks,
@@ -101,13 +100,13 @@ impl Asks {
 
 /// The target of a prompt for an event or a time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Place {
+pub enum Destination {
     Event(u32),
     Time(SimTime),
 }
 
 /// Parses `e131`, `1.25s` or `250ms`. A number without a unit is an event, or a number of seconds if the prompt asks for a time.
-pub fn place(text: &str, asks: Asks) -> Result<Place, String> {
+pub fn destination(text: &str, asks: Asks) -> Result<Destination, String> {
     let text = text.trim();
     let refusal = || match asks {
         Asks::Time => format!("expected a time such as 1.25 (seconds), 1.25s or 250ms, found {text:?}"),
@@ -115,11 +114,11 @@ pub fn place(text: &str, asks: Asks) -> Result<Place, String> {
     };
     let number = text.strip_prefix('e').or((asks == Asks::Event).then_some(text));
     if let Some(number) = number.filter(|number| !number.is_empty() && number.bytes().all(|b| b.is_ascii_digit())) {
-        return number.parse().map(Place::Event).map_err(|_| refusal());
+        return number.parse().map(Destination::Event).map_err(|_| refusal());
     }
     let plain = text.bytes().all(|b| b.is_ascii_digit() || b == b'.');
     let span = if plain { format!("{text}s") } else { text.to_owned() }.parse::<SimSpan>();
-    span.map(|span| Place::Time(SimTime(span.0))).map_err(|_| refusal())
+    span.map(|span| Destination::Time(SimTime(span.0))).map_err(|_| refusal())
 }
 
 /// A question that is shown over the run.
@@ -130,7 +129,7 @@ pub struct Panel {
     /// The index of the chosen option.
     pub choice: Option<usize>,
     /// Whether the answer has been shown.
-    pub told: bool,
+    pub is_revealed: bool,
     /// The event to which the user was moving when the question came up.
     pub target: u32,
 }

@@ -17,7 +17,6 @@ pub struct Backdrop {
     pub folded: u32,
 }
 
-/// The details of the event at the cursor.
 #[derive(Clone, Debug, Default)]
 pub struct Details {
     /// The selected node's state after the event; `None` if the node is down.

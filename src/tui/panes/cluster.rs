@@ -95,23 +95,23 @@ pub fn logs(model: &Model, scene: &Scene, width: usize) -> Vec<Said> {
     let label = 10;
     let room = (width.saturating_sub(label) / CELL).max(1) as u64;
     let first = (last + 2).saturating_sub(room).max(1);
-    let places: Vec<u64> = (first..=last + 1).collect();
-    let heading: String = places.iter().map(|place| format!("{:>CELL$}", place % 100)).collect();
+    let indexes: Vec<u64> = (first..=last + 1).collect();
+    let heading: String = indexes.iter().map(|index| format!("{:>CELL$}", index % 100)).collect();
     let mut lines = vec![(format!("{:<label$}{heading}", "index"), Tone::Bold)];
     let progress = progress(scene);
     for (node, name, picture, log) in &logs {
         let mark = if *node == model.focus() { '›' } else { ' ' };
         let is_up = picture.badge.is_some();
-        let cell = |place: &u64| match log.get(*place) {
+        let cell = |index: &u64| match log.get(*index) {
             _ if !is_up => "  ·".to_owned(),
-            _ if *place <= log.snapshot() => "  #".to_owned(),
+            _ if *index <= log.snapshot() => "  #".to_owned(),
             Some(entry) => {
-                format!("{}{:>2}", if *place == log.committed() + 1 { '|' } else { ' ' }, letters(entry.term))
+                format!("{}{:>2}", if *index == log.committed() + 1 { '|' } else { ' ' }, letters(entry.term))
             }
-            None if *place == log.committed() + 1 => "|  ".to_owned(),
+            None if *index == log.committed() + 1 => "|  ".to_owned(),
             None => "   ".to_owned(),
         };
-        let cells: String = places.iter().map(cell).collect();
+        let cells: String = indexes.iter().map(cell).collect();
         let tone = match &picture.badge {
             Some(badge) if badge.leads => Tone::Bold,
             _ => Tone::Plain,
@@ -120,9 +120,9 @@ pub fn logs(model: &Model, scene: &Scene, width: usize) -> Vec<Said> {
         if let Some((next, matched)) =
             progress.iter().find(|(other, ..)| other == name).map(|(_, next, matched)| (*next, *matched))
         {
-            let marks: String = places
+            let marks: String = indexes
                 .iter()
-                .map(|place| match (*place == matched, *place == next) {
+                .map(|index| match (*index == matched, *index == next) {
                     (true, _) => "  m",
                     (_, true) => "  n",
                     _ => "   ",
@@ -190,12 +190,12 @@ pub fn clocks(model: &Model, scene: &Scene, width: usize) -> Vec<Said> {
     let off = |local: i64| local.saturating_sub(truth);
     let most = known.iter().map(|(_, local)| off(*local).unsigned_abs()).max().unwrap_or(0).max(1);
     let instants = model.trace().instants();
-    let told = |text: String| instants.with_unit(text);
-    let time = told(clock(instants, scene.picture.time));
+    let with_unit = |text: String| instants.with_unit(text);
+    let time = with_unit(clock(instants, scene.picture.time));
     let time_width = time.len().max(12);
     let label = 22 + time_width;
     let room = (width.saturating_sub(label + 1).clamp(10, 60) / 2) * 2 + 1;
-    let place = |off: i64| {
+    let column_of = |off: i64| {
         let half = (room / 2) as i128;
         (half + i128::from(off) * half / i128::from(most)) as usize
     };
@@ -217,9 +217,9 @@ pub fn clocks(model: &Model, scene: &Scene, width: usize) -> Vec<Said> {
     for (name, local) in known {
         let off = off(local);
         let tone = if off == 0 { Tone::Plain } else { Tone::Bold };
-        let reading = told(reading(instants, pessimist_node::LocalTime(local)));
+        let reading = with_unit(reading(instants, pessimist_node::LocalTime(local)));
         lines.push((
-            format!(" {:<9}{reading:>time_width$}  {:<10} {}", Cells(name), offset(off), scale(place(off), '●')),
+            format!(" {:<9}{reading:>time_width$}  {:<10} {}", Cells(name), offset(off), scale(column_of(off), '●')),
             tone,
         ));
     }

@@ -29,7 +29,7 @@ pub fn lines(model: &Model, width: usize) -> Vec<Said> {
         let first = side.partition_point(|event| event.time < from);
         side[first..].iter().take(SHOWN).collect::<Vec<_>>()
     });
-    let told = |event: &Event, own: char| {
+    let describe = |event: &Event, own: char| {
         let mark = match event.shared {
             Some(true) => '=',
             Some(false) => '~',
@@ -41,7 +41,7 @@ pub fn lines(model: &Model, width: usize) -> Vec<Said> {
         for ((name, side), own) in names.iter().zip(&shown).zip(['-', '+']) {
             lines.push((format!("IN {}", name.to_uppercase()), Tone::Bold));
             let tone = |event: &Event| if event.shared == Some(true) { Tone::Plain } else { Tone::Bold };
-            lines.extend(side.iter().map(|event| (told(event, own), tone(event))));
+            lines.extend(side.iter().map(|event| (describe(event, own), tone(event))));
         }
         return lines;
     }
@@ -63,7 +63,7 @@ pub fn lines(model: &Model, width: usize) -> Vec<Said> {
             (Some(_), None) => (left.next(), None),
             _ => (None, right.next()),
         };
-        let text = |event: Option<&&&Event>, own: char| event.map_or(String::new(), |event| told(event, own));
+        let text = |event: Option<&&&Event>, own: char| event.map_or(String::new(), |event| describe(event, own));
         let is_shared = [a, b].into_iter().flatten().all(|event| event.shared == Some(true));
         let line = format!("{} │ {}", cell(&text(a.as_ref(), '-')), text(b.as_ref(), '+'));
         lines.push((cut(&line, width, "…"), if is_shared { Tone::Plain } else { Tone::Bold }));

@@ -7,7 +7,7 @@ mod ring;
 mod texts;
 mod traffic;
 
-pub use ring::{Signal, signals, told};
+pub use ring::{Signal, caption, signals};
 pub use texts::{next_line, story};
 
 use super::model::Model;

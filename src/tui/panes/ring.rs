@@ -63,7 +63,6 @@ fn done(model: &Model, scene: &Scene, flight: &Flight) -> f64 {
     }
 }
 
-/// Returns the instant of the next question.
 fn question_at(model: &Model) -> Option<SimTime> {
     let (_, before) = model.quiz.waiting()?;
     model.trace().get(before).map(|record| record.time())
@@ -92,13 +91,13 @@ fn ended<'a>(model: &'a Model<'_>, id: EventId) -> Option<Signal<'a>> {
 const LOOKED_AT: usize = 200;
 
 /// Returns the lines below the ring: on a first visit the greeting, later the last turning point and the news since, newest last.
-pub fn told(model: &Model, lines: usize) -> Vec<Said> {
+pub fn caption(model: &Model, lines: usize) -> Vec<Said> {
     if let Some((start, greeting)) = &model.greeting
         && *start == model.cursor
         && !model.playing
     {
-        let tone = |place: usize| if place == 0 { Tone::Bold } else { Tone::Plain };
-        return greeting.iter().take(lines).enumerate().map(|(place, line)| (line.clone(), tone(place))).collect();
+        let tone = |index: usize| if index == 0 { Tone::Bold } else { Tone::Plain };
+        return greeting.iter().take(lines).enumerate().map(|(index, line)| (line.clone(), tone(index))).collect();
     }
     let waits = !model.playing && model.quiz.waiting().is_some_and(|(_, before)| before.0 == model.cursor.0 + 1);
     let question = waits.then(|| ("? A question waits here: press Space to see it.".to_owned(), Tone::Bold));

@@ -10,7 +10,7 @@ use pessimist_scenario::syntax;
 /// Returns the state of each checked property at the cursor, with later violations that are not hidden.
 pub fn promises(model: &Model) -> Vec<Said> {
     let mut lines = Vec::new();
-    for (name, promise) in &model.show.promises {
+    for (name, description) in &model.show.promises {
         let broken = model
             .violations
             .iter()
@@ -20,7 +20,7 @@ pub fn promises(model: &Model) -> Vec<Said> {
             Some(mark) => (format!("  holds so far; broken later, at {}", mark.event), Tone::Bold),
             None => ("  holds so far".to_owned(), Tone::Good),
         };
-        lines.push((format!("{standing:<18} {name}: {promise}"), tone));
+        lines.push((format!("{standing:<18} {name}: {description}"), tone));
     }
     for mark in model.violations.iter().filter(|mark| mark.event <= model.cursor) {
         lines.push((format!("! {} {}", mark.event, mark.headline), Tone::Bad));
@@ -38,7 +38,7 @@ pub fn source(model: &Model) -> Vec<Said> {
         return vec![("This run has no scenario.".to_owned(), Tone::Plain)];
     }
     let marked = next_line(model);
-    let line = |(place, text): (usize, &str)| match Some(place) == marked {
+    let line = |(index, text): (usize, &str)| match Some(index) == marked {
         true => (format!("> {text}"), Tone::Bold),
         false => (format!("  {text}"), Tone::Plain),
     };
@@ -53,8 +53,8 @@ pub fn next_line(model: &Model) -> Option<usize> {
         return None;
     }
     let fault = trace.faults().iter().find(|record| record.event > model.cursor && !record.ends);
-    let place = trace.operations().partition_point(|record| record.event <= model.cursor);
-    let operation = trace.operations().get(place);
+    let index = trace.operations().partition_point(|record| record.event <= model.cursor);
+    let operation = trace.operations().get(index);
     let is_fault = match (fault, operation) {
         (Some(fault), Some(operation)) => fault.event < operation.event,
         (fault, _) => fault.is_some(),
@@ -78,8 +78,8 @@ pub fn next_line(model: &Model) -> Option<usize> {
 /// Returns the lesson's text, and the questions so far with the user's answers.
 pub fn lesson(model: &Model) -> Vec<Said> {
     let mut lines: Vec<Said> = Vec::new();
-    for (place, text) in model.show.lesson.iter().enumerate() {
-        lines.push((text.clone(), if place == 0 { Tone::Bold } else { Tone::Plain }));
+    for (index, text) in model.show.lesson.iter().enumerate() {
+        lines.push((text.clone(), if index == 0 { Tone::Bold } else { Tone::Plain }));
     }
     for (question, standing) in model.quiz.put() {
         if let Some(verdict) = verdict(question, standing) {
@@ -97,11 +97,11 @@ pub fn lesson(model: &Model) -> Vec<Said> {
 
 /// Returns the answer to the last "why" or "why not" question.
 pub fn why(model: &Model) -> Vec<Said> {
-    let Some((event, told)) = &model.why else {
-        let told = "w explains why the event at the cursor happened, W why something has not.";
-        return vec![(told.to_owned(), Tone::Plain)];
+    let Some((event, answer)) = &model.why else {
+        let answer = "w explains why the event at the cursor happened, W why something has not.";
+        return vec![(answer.to_owned(), Tone::Plain)];
     };
-    let mut lines = told.clone();
+    let mut lines = answer.clone();
     if *event != model.cursor {
         lines.push((format!("the cursor is now on {}: w explains that event", model.cursor), Tone::Faint));
     }
@@ -119,7 +119,6 @@ pub fn story(event: EventId, steps: &[CausalStep]) -> Vec<Said> {
     lines
 }
 
-/// Returns the tree of branches.
 pub fn branches(model: &Model) -> Vec<Said> {
     let branches = &model.branches;
     let row = |(number, depth): (usize, usize)| {

@@ -86,15 +86,18 @@ pub fn operations(model: &Model, width: usize) -> Vec<Said> {
                 _ => '─',
             })
             .collect();
-        let (told, tone) = match ended {
+        let (result, tone) = match ended {
             None => ("no answer yet".to_owned(), Tone::Bold),
             Some((_, End::GaveUp)) => ("UNKNOWN: gave up".to_owned(), Tone::Bad),
             Some((_, End::Failed)) => ("failed".to_owned(), Tone::Bad),
             Some((_, End::Ok)) => {
                 let returned = model.history.returned(trace, record.operation.id);
-                let told =
+                let result =
                     returned.map_or(String::new(), |(_, outcome)| outcome_words(trace, record.operation.id, outcome));
-                (told.strip_prefix(&words).unwrap_or(&told).trim_start_matches([':', ' ']).to_owned(), Tone::Plain)
+                (
+                    result.strip_prefix(&words).unwrap_or(&result).trim_start_matches([':', ' ']).to_owned(),
+                    Tone::Plain,
+                )
             }
         };
         let event = record.event.to_string();
@@ -105,7 +108,7 @@ pub fn operations(model: &Model, width: usize) -> Vec<Said> {
             label - 1,
             "…",
         );
-        lines.push((format!("{:<label$}{bar}  {told}", Cells(&head)), if is_named { Tone::Bad } else { tone }));
+        lines.push((format!("{:<label$}{bar}  {result}", Cells(&head)), if is_named { Tone::Bad } else { tone }));
     }
     let scale = format!(
         "{} to {}; ┊: the cursor; !: part of a violation",

@@ -10,7 +10,6 @@ use pessimist_scenario::Session;
 /// The tool's own questions, and the settings for questions and scores.
 #[derive(Default)]
 pub struct Asking<'a> {
-    /// Whether all questions are turned off.
     pub is_off: bool,
     /// Whether the tool asks its own questions without a request, like a lesson's.
     pub is_quiz: bool,

@@ -7,9 +7,7 @@ use pessimist_node::EventId;
 pub struct Question {
     /// The topic, by which predictions are scored.
     pub topic: Topic,
-    /// The question itself.
     pub text: String,
-    /// The possible answers.
     pub options: Vec<String>,
     /// The correct answer in this run.
     pub answer: Option<String>,
@@ -35,7 +33,6 @@ impl Question {
     }
 }
 
-/// The topic of a question.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Topic {
     /// Any question of a lesson.
@@ -57,7 +54,6 @@ impl Topic {
     pub const ALL: [Topic; 6] =
         [Topic::Lesson, Topic::Leader, Topic::Committed, Topic::Read, Topic::Concurrent, Topic::Survives];
 
-    /// Returns the topic's name in files and tables.
     pub const fn name(self) -> &'static str {
         match self {
             Topic::Lesson => "lesson",

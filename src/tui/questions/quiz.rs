@@ -3,12 +3,10 @@
 use super::question::Question;
 use pessimist_node::EventId;
 
-/// The state of a question.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Standing {
     /// Not asked yet, or to be asked again.
     Waiting,
-    /// Skipped.
     Skipped,
     /// Answered: the index of the chosen option, and the user's confidence in percent.
     Answered(Option<usize>, Option<u8>),
@@ -48,15 +46,15 @@ impl Quiz {
 
     /// Returns the next waiting question, and the event before which it is asked.
     pub fn waiting(&self) -> Option<(usize, EventId)> {
-        let place = self.0.iter().position(|(_, standing)| *standing == Standing::Waiting)?;
-        Some((place, self.0[place].0.before))
+        let index = self.0.iter().position(|(_, standing)| *standing == Standing::Waiting)?;
+        Some((index, self.0[index].0.before))
     }
 
-    /// Inserts a question at its place in the order. At the same event, the lesson's questions come first.
+    /// Inserts a question in the order of events. At the same event, the lesson's questions come first.
     pub fn add(&mut self, question: Question) {
         let question = question.stands();
-        let place = self.0.partition_point(|(other, _)| other.before <= question.before);
-        self.0.insert(place, (question, Standing::Waiting));
+        let index = self.0.partition_point(|(other, _)| other.before <= question.before);
+        self.0.insert(index, (question, Standing::Waiting));
     }
 
     /// Returns whether the quiz contains a question, in any state.
@@ -64,7 +62,6 @@ impl Quiz {
         self.0.iter().any(|(other, _)| other == question)
     }
 
-    /// Returns every question.
     pub fn all(&self) -> impl Iterator<Item = &Question> {
         self.0.iter().map(|(question, _)| question)
     }

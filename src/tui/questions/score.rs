@@ -6,9 +6,7 @@ use pessimist_node::EventId;
 /// A prediction of the user, and whether it was right.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Score {
-    /// The topic of the question.
     pub topic: Topic,
-    /// The text of the question.
     pub question: String,
     /// The event before which it was asked.
     pub before: EventId,
@@ -16,7 +14,6 @@ pub struct Score {
     pub said: String,
     /// The correct answer in the run.
     pub answer: String,
-    /// Whether the prediction was right.
     pub right: bool,
     /// The user's confidence in percent.
     pub sure: Option<u8>,
@@ -29,7 +26,7 @@ pub type Keeps<'a> = Box<dyn FnMut(Score) -> Result<(), String> + 'a>;
 
 impl Score {
     /// Scores an answer; returns `None` if no option was chosen.
-    pub fn of(question: &Question, choice: Option<usize>, sure: Option<u8>) -> Option<Score> {
+    pub fn from_answer(question: &Question, choice: Option<usize>, sure: Option<u8>) -> Option<Score> {
         Some(Score {
             topic: question.topic,
             question: question.text.clone(),

@@ -18,7 +18,6 @@ const NUMBERS: [&str; 3] = ["term", "time", "event"];
 /// The accepted forms, shown with a syntax error.
 pub const FORMS: &str = "accepted: kind:deliver node:n2 msg:Vote from:n1 to:n3 fact:Voted fault:crash term>3 .field=5 time<1.25s event>=40 text~word word; and or not ( )";
 
-/// A search query.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Query(Logic<Test>);
 
@@ -110,9 +109,9 @@ fn words_of(text: &str) -> Vec<String> {
     words.push(word);
     words.retain(|word| !word.is_empty());
     let is_relation = |word: &str| Relation::ALL.iter().any(|(sign, _)| *sign == word);
-    while let Some(place) = (1..words.len().saturating_sub(1)).find(|place| is_relation(&words[*place])) {
-        let joined = words[place - 1..=place + 1].concat();
-        words.splice(place - 1..=place + 1, [joined]);
+    while let Some(index) = (1..words.len().saturating_sub(1)).find(|index| is_relation(&words[*index])) {
+        let joined = words[index - 1..=index + 1].concat();
+        words.splice(index - 1..=index + 1, [joined]);
     }
     words
 }
@@ -174,16 +173,16 @@ impl Test {
                 Ok(Test::Field(field[1..].to_owned(), relation, value.to_owned()))
             }
             Some((field, relation, value)) if !field.is_empty() => {
-                let place = NUMBERS.iter().position(|known| *known == field);
-                let place = place.ok_or_else(|| unknown("field", field, NUMBERS.iter().copied()))?;
-                let number = match place {
+                let index = NUMBERS.iter().position(|known| *known == field);
+                let index = index.ok_or_else(|| unknown("field", field, NUMBERS.iter().copied()))?;
+                let number = match index {
                     1 => seconds(value),
                     2 => value.trim_start_matches('e').parse().ok(),
                     _ => value.parse().ok(),
                 };
                 let number =
                     number.ok_or_else(|| format!("expected a number for {field}, found {value:?}; {FORMS}"))?;
-                Ok(Test::Number(place, relation, number))
+                Ok(Test::Number(index, relation, number))
             }
             _ => Ok(Test::Text(word.to_lowercase())),
         }

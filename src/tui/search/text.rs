@@ -23,7 +23,7 @@ impl Search {
     }
 
     /// Describes the progress of a search for `sought` that began at `cursor`. Events from `limit` on are hidden.
-    pub fn told(self, sought: &str, cursor: EventId, limit: u32) -> String {
+    pub fn describe_progress(self, sought: &str, cursor: EventId, limit: u32) -> String {
         let all = if self.forwards { limit - cursor.0 } else { cursor.0 };
         let percent = u64::from(self.next.abs_diff(cursor.0)) * 100 / u64::from(all.max(1));
         format!("searching {sought:?}: at e{}, {percent} % of the way; Esc stops", self.next)

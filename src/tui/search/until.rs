@@ -49,8 +49,7 @@ impl Until {
         self.followed.holds(0, &mut States { session, at, picture: None }) == Some(true)
     }
 
-    /// Describes the progress.
-    pub fn told(&self) -> String {
+    pub fn describe_progress(&self) -> String {
         format!("running until {}: at e{}; Esc stops", self.text, self.next)
     }
 }

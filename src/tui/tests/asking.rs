@@ -124,8 +124,8 @@ fn the_answer_about_a_read_is_the_returned_value() {
         for question in of(questions, Topic::Read) {
             let read =
                 trace.operation(EventId(question.before.0 - 1)).expect("the question comes right after the request");
-            let told = trace.fact(question.shown.unwrap());
-            let Some(Fact::Returned { operation, outcome: Outcome::Ok(value) }) = told else { panic!("{told:?}") };
+            let text = trace.fact(question.shown.unwrap());
+            let Some(Fact::Returned { operation, outcome: Outcome::Ok(value) }) = text else { panic!("{text:?}") };
             assert_eq!((*operation, Some(value.to_string())), (read.operation.id, question.answer), "{name}");
         }
     }

@@ -57,18 +57,18 @@ fn every_change_in_the_menu_takes_effect() {
         let before = story(&model);
         keys(&mut model, "b");
         press(&mut model, key_of(binding));
-        let told = model.notice.clone().unwrap_or_default();
+        let notice = model.notice.clone().unwrap_or_default();
         if hand == ManualAction::Restart {
-            assert!(told.starts_with("n4 is up"), "{told}");
+            assert!(notice.starts_with("n4 is up"), "{notice}");
             assert_eq!((model.branches.here(), story(&model)), (0, before));
             continue;
         }
-        assert!(told.starts_with("branch 1: "), "{hand:?}: {told}");
+        assert!(notice.starts_with("branch 1: "), "{hand:?}: {notice}");
         assert_eq!(model.branches.here(), 1);
         assert_ne!(story(&model), before, "{hand:?} changes nothing");
         // A repair has no other effect if nothing is broken.
         let mends = matches!(hand, ManualAction::Resume | ManualAction::Heal | ManualAction::DiskLoses);
-        assert!(!mends || told.contains("nothing else changes"), "{hand:?}: {told}");
+        assert!(!mends || notice.contains("nothing else changes"), "{hand:?}: {notice}");
     }
 }
 
@@ -80,8 +80,8 @@ fn two_changes_at_the_same_event_both_take_effect() {
         model.show.session.picture(last).nodes[node].badge.is_none()
     };
     let pairs = [("4bc", "4br", false), ("4bp", "4bP", false), ("5bc", "4bc", true), ("4bi", "4bc", true)];
-    for (place, (first, second, down)) in pairs.into_iter().enumerate() {
-        let cursors = if pessimist_testing::all_cases() { vec![false, true] } else { vec![place % 2 == 1] };
+    for (index, (first, second, down)) in pairs.into_iter().enumerate() {
+        let cursors = if pessimist_testing::all_cases() { vec![false, true] } else { vec![index % 2 == 1] };
         for on_the_first in cursors {
             let mut model = model();
             half(&mut model);
@@ -91,8 +91,8 @@ fn two_changes_at_the_same_event_both_take_effect() {
                 assert!(model.trace().fault(model.cursor).is_some());
             }
             keys(&mut model, second);
-            let told = model.notice.clone().unwrap_or_default();
-            assert!(told.starts_with("branch 2: "), "{first} {second}: {told}");
+            let notice = model.notice.clone().unwrap_or_default();
+            assert!(notice.starts_with("branch 2: "), "{first} {second}: {notice}");
             assert_eq!(model.branches.get(2).edits.len(), 2, "{first} {second}");
             let after = story(&model);
             assert_eq!(is_down(&mut model, 3), down, "{first} {second}, on the first: {on_the_first}");
@@ -169,14 +169,14 @@ fn an_impossible_change_shows_an_error() {
     let mut model = sized(Model::new(runs::log()), 80, 24);
     keys(&mut model, "bc");
     assert!(
-        model.notice.as_deref().is_some_and(|told| told.starts_with("this run cannot be changed")),
+        model.notice.as_deref().is_some_and(|notice| notice.starts_with("this run cannot be changed")),
         "{:?}",
         model.notice
     );
     let mut model = self::model();
     go_to(&mut model, "e0");
     keys(&mut model, "bd");
-    assert!(model.notice.as_deref().is_some_and(|told| told.contains("no message")), "{:?}", model.notice);
+    assert!(model.notice.as_deref().is_some_and(|notice| notice.contains("no message")), "{:?}", model.notice);
     assert_eq!((model.branches.here(), model.cursor), (0, EventId(0)));
 }
 
@@ -196,7 +196,7 @@ fn every_action_can_be_found_by_name() {
     keys(&mut model, "crash node");
     press(&mut model, KeyCode::Enter);
     assert!(
-        model.notice.as_deref().is_some_and(|told| told.starts_with("branch 1: n4 crashes after e")),
+        model.notice.as_deref().is_some_and(|notice| notice.starts_with("branch 1: n4 crashes after e")),
         "{:?}",
         model.notice
     );
@@ -238,7 +238,7 @@ fn a_message_in_flight_can_be_delivered_now() {
     let arrived = model.trace().end_of(send).map(|end| model.trace().record(end).time());
     assert!(arrived.is_none_or(|arrived| arrived.0 > now.0 + 1));
     keys(&mut model, "1bL");
-    assert!(model.notice.as_deref().is_some_and(|told| told.starts_with("branch 1: ")), "{:?}", model.notice);
+    assert!(model.notice.as_deref().is_some_and(|notice| notice.starts_with("branch 1: ")), "{:?}", model.notice);
     let end = model.trace().end_of(send).unwrap();
     assert_eq!(model.trace().record(end).kind(), EventKind::Deliver);
     assert_eq!(model.trace().record(end).time().0, now.0 + 1);

@@ -7,9 +7,9 @@ use insta::assert_snapshot;
 use pessimist_node::EventId;
 
 /// Draws a frame at an event.
-fn at(show: Show, size: (u16, u16), place: &str) -> String {
+fn at(show: Show, size: (u16, u16), target: &str) -> String {
     let mut model = sized(Model::new(show), size.0, size.1);
-    go_to(&mut model, place);
+    go_to(&mut model, target);
     frame(&model)
 }
 
@@ -17,11 +17,11 @@ const SMALL: (u16, u16) = (80, 24);
 const LARGE: (u16, u16) = (120, 40);
 
 /// Draws a frame of the run in which the leader crashes, at one of its notable events.
-fn near(size: (u16, u16), ascii: bool, place: impl Fn(runs::Places) -> EventId) -> String {
+fn near(size: (u16, u16), ascii: bool, target: impl Fn(runs::Landmarks) -> EventId) -> String {
     let mut show = runs::leader_crash();
     show.ascii = ascii;
-    let place = place(runs::places(show.session.trace())).to_string();
-    at(show, size, &place)
+    let target = target(runs::landmarks(show.session.trace())).to_string();
+    at(show, size, &target)
 }
 
 #[test]
@@ -31,21 +31,21 @@ fn the_first_event() {
 
 #[test]
 fn an_election() {
-    assert_snapshot!("election_80", near(SMALL, false, |places| places.asks));
-    assert_snapshot!("election_120", near(LARGE, false, |places| places.asks));
-    assert_snapshot!("election_60", near((60, 20), false, |places| places.asks));
+    assert_snapshot!("election_80", near(SMALL, false, |landmarks| landmarks.asks));
+    assert_snapshot!("election_120", near(LARGE, false, |landmarks| landmarks.asks));
+    assert_snapshot!("election_60", near((60, 20), false, |landmarks| landmarks.asks));
 }
 
 #[test]
 fn a_leader_is_elected() {
-    assert_snapshot!("leader_80", near(SMALL, false, |places| places.leads));
+    assert_snapshot!("leader_80", near(SMALL, false, |landmarks| landmarks.leads));
 }
 
 #[test]
 fn a_crash_and_a_message_lost_by_it() {
-    assert_snapshot!("crash_80", near(SMALL, false, |places| places.crash));
-    assert_snapshot!("crash_120", near(LARGE, false, |places| places.crash));
-    assert_snapshot!("lost_80", near(SMALL, false, |places| EventId(places.crash.0 + 1)));
+    assert_snapshot!("crash_80", near(SMALL, false, |landmarks| landmarks.crash));
+    assert_snapshot!("crash_120", near(LARGE, false, |landmarks| landmarks.crash));
+    assert_snapshot!("lost_80", near(SMALL, false, |landmarks| EventId(landmarks.crash.0 + 1)));
 }
 
 #[test]
@@ -112,10 +112,12 @@ fn the_log_of_another_system_has_no_times_and_no_clocks() {
     assert_snapshot!("log_80", frame(&model));
     for key in ["t", "C"] {
         keys(&mut model, key);
-        assert!(model.notice.as_deref().is_some_and(|told| told.contains("no clocks") || told.contains("no times")));
+        assert!(
+            model.notice.as_deref().is_some_and(|notice| notice.contains("no clocks") || notice.contains("no times"))
+        );
     }
     go_to(&mut model, "1.5s");
-    assert!(model.notice.as_deref().is_some_and(|told| told.contains("no times")));
+    assert!(model.notice.as_deref().is_some_and(|notice| notice.contains("no times")));
 }
 
 #[test]
@@ -189,7 +191,7 @@ fn ascii_frames_contain_only_ascii() {
         let frame = frame(&model);
         assert!(frame.is_ascii(), "{frame}");
     }
-    assert_snapshot!("election_ascii_80", near(SMALL, true, |places| places.asks));
+    assert_snapshot!("election_ascii_80", near(SMALL, true, |landmarks| landmarks.asks));
     let mut show = runs::troubles();
     show.ascii = true;
     assert_snapshot!("partition_ascii_120", at(show, LARGE, "500ms"));
@@ -309,7 +311,7 @@ fn the_list_of_scenarios() {
     // The list reopens with the same filter and selection. After the filter is cleared, the same scenario is selected.
     let again = Browser::new(browser.entries.clone(), false, crate::Theme::None);
     let mut again = again.at(&browser.left());
-    assert_eq!((again.filter.as_str(), again.place), ("crash", 0));
+    assert_eq!((again.filter.as_str(), again.selected), ("crash", 0));
     act(&mut again, KeyCode::Esc);
-    assert_eq!((again.chosen(), again.place), (browser.chosen(), 3));
+    assert_eq!((again.chosen(), again.selected), (browser.chosen(), 3));
 }

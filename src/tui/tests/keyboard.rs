@@ -150,18 +150,18 @@ fn a_rail_keeps_its_place_while_the_user_steps() {
 #[test]
 fn jumps_lead_to_the_expected_events() {
     let mut model = Model::new(runs::leader_crash());
-    let places = runs::places(model.trace());
+    let landmarks = runs::landmarks(model.trace());
     keys(&mut model, "f");
-    assert_eq!(model.cursor, places.crash);
+    assert_eq!(model.cursor, landmarks.crash);
     keys(&mut model, "f");
     let restart = model.cursor;
     assert!(model.trace().fault(restart).unwrap().fault.mends());
     keys(&mut model, "F");
-    assert_eq!(model.cursor, places.crash);
-    let arrival = model.trace().end_of(places.asks).unwrap();
+    assert_eq!(model.cursor, landmarks.crash);
+    let arrival = model.trace().end_of(landmarks.asks).unwrap();
     go_to(&mut model, &arrival.to_string());
     keys(&mut model, "c");
-    assert_eq!(model.cursor, places.asks, "the cause of an arrival is the sending");
+    assert_eq!(model.cursor, landmarks.asks, "the cause of an arrival is the sending");
     keys(&mut model, "e");
     assert_eq!(model.cursor, arrival, "the effect of the sending is the arrival");
     keys(&mut model, "2");
@@ -184,7 +184,7 @@ fn a_count_repeats_a_movement() {
     keys(&mut model, "12l");
     assert_eq!((model.cursor, model.count), (EventId(12), None));
     keys(&mut model, "10");
-    assert!(model.notice.as_deref().is_some_and(|told| told.starts_with("10: ")));
+    assert!(model.notice.as_deref().is_some_and(|notice| notice.starts_with("10: ")));
     keys(&mut model, "h");
     assert_eq!(model.cursor, EventId(2));
     keys(&mut model, "131G");
@@ -200,7 +200,7 @@ fn a_count_repeats_a_movement() {
     assert_eq!((model.count, model.pinned), (None, None));
     keys(&mut model, "77");
     press(&mut model, KeyCode::Enter);
-    assert!(model.notice.as_deref().is_some_and(|told| told.contains("there are 6 nodes")));
+    assert!(model.notice.as_deref().is_some_and(|notice| notice.contains("there are 6 nodes")));
     // A question stops a repeated movement.
     let mut model = Model::new(runs::with_question());
     keys(&mut model, "9000l");
@@ -209,7 +209,7 @@ fn a_count_repeats_a_movement() {
 
 #[test]
 fn lanes_are_grouped_by_the_sides_of_a_partition() {
-    let order = |model: &Model| model.scene.as_ref().unwrap().columns.places.clone();
+    let order = |model: &Model| model.scene.as_ref().unwrap().columns.positions.clone();
     let named: Vec<usize> = (0..6).collect();
     // n1 and n2 are neighbours in the cluster's order already.
     let mut model = sized(Model::new(runs::troubles()), 80, 24);
@@ -235,7 +235,7 @@ fn lanes_are_grouped_by_the_sides_of_a_partition() {
 #[test]
 fn keys_move_by_rows_and_pages() {
     let mut model = Model::new(runs::leader_crash());
-    let asks = runs::places(model.trace()).asks;
+    let asks = runs::landmarks(model.trace()).asks;
     go_to(&mut model, &asks.to_string());
     keys(&mut model, "j");
     assert_eq!(model.cursor.0, asks.0 + 4, "four messages sent by one handler are one row");
@@ -280,23 +280,23 @@ fn a_target_is_typed_as_an_event_or_a_time() {
 #[test]
 fn a_search_finds_text_in_rows() {
     let mut model = Model::new(runs::leader_crash());
-    let places = runs::places(model.trace());
+    let landmarks = runs::landmarks(model.trace());
     keys(&mut model, "/leads");
     press(&mut model, KeyCode::Enter);
-    assert_eq!(model.cursor, places.leads);
+    assert_eq!(model.cursor, landmarks.leads);
     keys(&mut model, "s");
-    assert!(model.cursor > places.crash);
+    assert!(model.cursor > landmarks.crash);
     keys(&mut model, "S");
-    assert_eq!(model.cursor, places.leads);
+    assert_eq!(model.cursor, landmarks.leads);
     keys(&mut model, "/no such thing");
     press(&mut model, KeyCode::Enter);
-    assert_eq!(model.cursor, places.leads);
+    assert_eq!(model.cursor, landmarks.leads);
     assert!(model.notice.is_some());
     // An empty search finds nothing.
     keys(&mut model, "/");
     press(&mut model, KeyCode::Enter);
     keys(&mut model, "s");
-    assert_eq!(model.cursor, places.leads);
+    assert_eq!(model.cursor, landmarks.leads);
     assert!(model.notice.is_some());
 }
 
@@ -340,7 +340,7 @@ fn a_long_search_runs_in_slices_and_can_be_stopped() {
 #[test]
 fn playing_stops_at_a_question() {
     let mut model = Model::new(runs::with_question());
-    let crash = runs::places(model.trace()).crash;
+    let crash = runs::landmarks(model.trace()).crash;
     go_to(&mut model, &format!("e{}", crash.0 - 5));
     keys(&mut model, " ");
     assert!(model.playing);
@@ -355,7 +355,7 @@ fn playing_stops_at_a_question() {
 #[test]
 fn a_question_hides_all_later_events() {
     let mut model = sized(Model::new(runs::with_question()), 120, 40);
-    let crash = runs::places(model.trace()).crash;
+    let crash = runs::landmarks(model.trace()).crash;
     for way in [KeyCode::End, KeyCode::Char('G')] {
         press(&mut model, way);
         assert!(matches!(model.mode, Mode::Question(_)));

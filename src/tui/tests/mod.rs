@@ -57,8 +57,8 @@ fn keys(model: &mut Model, letters: &str) {
 }
 
 /// Goes to an event with the same keys as a user.
-fn go_to(model: &mut Model, place: &str) {
+fn go_to(model: &mut Model, target: &str) {
     keys(model, ":");
-    keys(model, place);
+    keys(model, target);
     press(model, KeyCode::Enter);
 }

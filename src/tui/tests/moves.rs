@@ -57,8 +57,8 @@ fn a_removed_member_can_still_write() {
 #[test]
 fn the_moves_of_a_device_depend_on_its_state() {
     let mut model = party();
-    let mut offered = |place: &str, node: usize| {
-        go_to(&mut model, place);
+    let mut offered = |target: &str, node: usize| {
+        go_to(&mut model, target);
         let node = model.trace().cluster().id(node);
         let moves = moves::offered(model.show.session.as_mut(), model.cursor, node);
         moves.iter().map(|offer| offer.words().to_owned()).collect::<Vec<_>>().join(", ")
@@ -96,7 +96,7 @@ fn a_client_repeats_operations_of_the_run_with_new_values() {
     press(&mut model, KeyCode::Enter);
     let (client, op) = asked(&model);
     assert!(client == "c1" && !used.contains(&op), "{client} {op}");
-    assert!(model.notice.as_deref().is_some_and(|told| told.starts_with("branch 1: c1: write x ")));
+    assert!(model.notice.as_deref().is_some_and(|notice| notice.starts_with("branch 1: c1: write x ")));
     keys(&mut model, "ba2");
     assert_eq!(asked(&model).1, Op::Get("x".into()));
 }
@@ -139,16 +139,16 @@ fn a_node_that_is_down_takes_no_operation() {
 
 #[test]
 fn some_runs_take_no_operations() {
-    let told = |show| {
+    let refusal = |show| {
         let mut model = sized(Model::new(show), 80, 24);
         keys(&mut model, "ba");
         assert_eq!(model.mode, Mode::Run);
         model.notice.unwrap_or_default()
     };
     let generals = library::find("start/two-generals").unwrap();
-    let refused = told(runs::with_hands("start/two-generals", generals));
+    let refused = refusal(runs::with_hands("start/two-generals", generals));
     assert_eq!(refused, "the nodes of this scenario take no operations: they act on their own");
-    assert!(told(runs::log()).starts_with("this run cannot be changed"));
+    assert!(refusal(runs::log()).starts_with("this run cannot be changed"));
 }
 
 /// Tries one scenario of each built-in protocol.

@@ -8,10 +8,10 @@ use insta::assert_snapshot;
 const SIZES: [(u16, u16); 4] = [(60, 20), (80, 24), (120, 40), (200, 60)];
 
 /// Draws a frame of each size, one below the other, after typing `letters` at an event.
-fn frames(show: fn() -> Show<'static>, place: &str, letters: &str) -> String {
+fn frames(show: fn() -> Show<'static>, target: &str, letters: &str) -> String {
     let framed = |size: (u16, u16)| {
         let mut model = sized(Model::new(show()), size.0, size.1);
-        go_to(&mut model, place);
+        go_to(&mut model, target);
         keys(&mut model, letters);
         format!("{} x {}\n{}", size.0, size.1, frame(&model))
     };
@@ -72,11 +72,11 @@ fn the_scenario_and_what_fires_next() {
     assert_snapshot!(frames(lesson, "0.9s", "osi"));
     // The entry that takes effect next is found by its label.
     let mut model = sized(Model::new(lesson()), 120, 40);
-    for (place, fragment) in [("0.992s", "label: \"silence\""), ("1.0s", "every: \"100ms\"")] {
-        go_to(&mut model, place);
+    for (target, fragment) in [("0.992s", "label: \"silence\""), ("1.0s", "every: \"100ms\"")] {
+        go_to(&mut model, target);
         keys(&mut model, "os");
         let marked = crate::panes::next_line(&model).and_then(|line| model.show.source.lines().nth(line));
-        assert!(marked.is_none_or(|line| line.contains(fragment)), "{place}: {marked:?}");
+        assert!(marked.is_none_or(|line| line.contains(fragment)), "{target}: {marked:?}");
     }
     go_to(&mut model, "0.992s");
     assert!(crate::panes::next_line(&model).is_some());
@@ -103,7 +103,7 @@ fn two_branches_side_by_side() {
     assert_snapshot!(frames(lesson, "0.5s", "4bcb="));
     let mut model = sized(Model::new(lesson()), 80, 24);
     keys(&mut model, "b=");
-    assert!(model.notice.as_deref().is_some_and(|told| told.contains("has no parent")), "{:?}", model.notice);
+    assert!(model.notice.as_deref().is_some_and(|notice| notice.contains("has no parent")), "{:?}", model.notice);
     go_to(&mut model, "0.5s");
     keys(&mut model, "4bcb=");
     let comparison = model.comparison.as_ref().expect("the runs are compared");

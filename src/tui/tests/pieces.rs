@@ -31,10 +31,10 @@ fn each_event_is_on_exactly_one_row() {
         loop {
             let rows = Rows { zoom: &zoom, ..model.rows() };
             let first = rows.trace.ids().find(|&id| rows.shows(id)).unwrap();
-            let (mut row, mut seen) = (rows.of(first), 0);
+            let (mut row, mut seen) = (rows.row_of(first), 0);
             loop {
                 seen += row.count();
-                assert!(row.events().all(|id| rows.of(id) == row));
+                assert!(row.events().all(|id| rows.row_of(id) == row));
                 let alike = || row.events().all(|id| rows.trace.record(id).cause().is_some());
                 assert!(zoom.grain.is_slices() || row.count() == 1 || alike());
                 let Some(next) = rows.below(row) else { break };
@@ -51,8 +51,8 @@ fn each_event_is_on_exactly_one_row() {
 #[test]
 fn every_message_on_the_screen_has_a_rail_from_its_sending_to_its_end() {
     let mut model = sized(Model::new(runs::troubles()), 120, 40);
-    for place in ["e40", "e500", "e1300", "e2000", "e3100"] {
-        go_to(&mut model, place);
+    for target in ["e40", "e500", "e1300", "e2000", "e3100"] {
+        go_to(&mut model, target);
         let scene = model.scene.as_ref().unwrap();
         let trace = model.trace();
         let (first, last) = (scene.rows[0].first, scene.rows[scene.rows.len() - 1].last);
@@ -71,15 +71,15 @@ fn every_message_on_the_screen_has_a_rail_from_its_sending_to_its_end() {
         let cursor = model.cursor;
         let passing =
             scene.rails.iter().filter(|rail| rail.send <= cursor && rail.end.is_none_or(|end| end > cursor));
-        assert!(passing.count() <= flying + 1, "at {place}");
+        assert!(passing.count() <= flying + 1, "at {target}");
     }
 }
 
 #[test]
 fn nameless_messages_and_timers_are_called_message_and_timer() {
     let mut model = Model::new(runs::nameless());
-    let told: Vec<_> = model.trace().ids().map(|id| words(model.trace(), Row { first: id, last: id })).collect();
-    let [.., fires, sends, fires_too, sends_too, gets, gets_too] = &told[..] else { panic!("{told:?}") };
+    let texts: Vec<_> = model.trace().ids().map(|id| words(model.trace(), Row { first: id, last: id })).collect();
+    let [.., fires, sends, fires_too, sends_too, gets, gets_too] = &texts[..] else { panic!("{texts:?}") };
     assert_eq!([fires, sends], ["a's timer fires", "a sends b message"]);
     assert_eq!([fires_too, sends_too], ["b's timer fires", "b sends a message"]);
     assert!(gets.ends_with("message") && gets_too.ends_with("message"));
@@ -127,9 +127,9 @@ fn offsets_have_a_sign_and_a_unit_that_fits() {
         (-2_000_000_000, "-2.00 s"),
         (3_600_000_000_000, "+3600 s"),
     ];
-    for (nanos, told) in table {
-        assert_eq!(offset(nanos), told);
-        assert!(told.len() <= 8);
+    for (nanos, texts) in table {
+        assert_eq!(offset(nanos), texts);
+        assert!(texts.len() <= 8);
     }
     assert!(!offset(i64::MIN).is_empty());
     let local = pessimist_node::LocalTime(-2_250_000_000);

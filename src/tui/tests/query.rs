@@ -38,7 +38,7 @@ fn an_event_must_match_all_terms() {
 #[test]
 fn contents_of_messages_are_searched_in_both_directions() {
     let mut model = Model::new(runs::leader_crash());
-    let crash = runs::places(model.trace()).crash;
+    let crash = runs::landmarks(model.trace()).crash;
     keys(&mut model, "/kind:deliver msg:RequestVote term>1");
     press(&mut model, KeyCode::Enter);
     let find = |model: &mut Model| {
@@ -79,8 +79,8 @@ fn contents_of_messages_are_searched_in_both_directions() {
 fn what_is_wrong_with_a_search_is_said() {
     let model = Model::new(runs::leader_crash());
     let wrong = ["kind:delivr", "nod:n1", "node:n9", "msg:Votes", "fact:Vote", "term>x", "time<soon", "terms=3"];
-    let told = wrong.map(|text| format!("{text}: {}", Query::parse(text, model.trace()).unwrap_err()));
-    assert_snapshot!(told.join("\n"));
+    let errors = wrong.map(|text| format!("{text}: {}", Query::parse(text, model.trace()).unwrap_err()));
+    assert_snapshot!(errors.join("\n"));
 }
 
 #[test]
@@ -119,8 +119,8 @@ fn a_run_continues_until_a_condition_holds() {
         }
         model.notice.clone().unwrap_or_default()
     };
-    let told = until(&mut model, "any.role = leader");
-    assert!(told.starts_with("any.role = leader holds from e"), "{told}");
+    let text = until(&mut model, "any.role = leader");
+    assert!(text.starts_with("any.role = leader holds from e"), "{text}");
     let first = model.cursor;
     assert!(words_here(&model).contains("n4"), "{}", words_here(&model));
     until(&mut model, "n4.down");
@@ -162,8 +162,8 @@ fn bookmarks_and_events_of_one_kind() {
     let mut model = sized(Model::new(runs::leader_crash()), 80, 24);
     keys(&mut model, "'");
     assert_eq!(model.notice.as_deref(), Some("there is no bookmark: m sets one"));
-    for place in ["e10", "e300"] {
-        go_to(&mut model, place);
+    for target in ["e10", "e300"] {
+        go_to(&mut model, target);
         keys(&mut model, "m");
     }
     keys(&mut model, "'");

@@ -53,7 +53,7 @@ fn check(model: &Model) {
         assert_eq!(scene.layout.footer.bottom(), model.size.1);
     }
     if let Mode::Question(panel) = &model.mode {
-        assert_eq!(panel.told, model.quiz.standing(panel.number) != Standing::Waiting);
+        assert_eq!(panel.is_revealed, model.quiz.standing(panel.number) != Standing::Waiting);
         assert!(!model.playing);
     }
 }
@@ -142,12 +142,12 @@ fn random_keys_on_every_scenario() {
     let keys = if cfg!(debug_assertions) { pessimist_testing::cases(60) } else { 100_000 };
     let stride = if cfg!(debug_assertions) && !pessimist_testing::all_cases() { 6 } else { 1 };
     let names: Vec<&str> = pessimist_scenario::library::names().step_by(stride).collect();
-    names.par_iter().enumerate().for_each(|(place, name)| {
+    names.par_iter().enumerate().for_each(|(index, name)| {
         let text = pessimist_scenario::library::find(name).unwrap();
         let scenario = pessimist_scenario::Scenario::parse(name, text, None).unwrap();
         let is_long = scenario.plan.until.0 > 20_000_000_000;
         if !(is_long && cfg!(debug_assertions)) && scenario.plan.schedule.is_none() {
-            storm(runs::with_hands(name, text), place as u64, keys);
+            storm(runs::with_hands(name, text), index as u64, keys);
             if !cfg!(debug_assertions) {
                 println!("{name}: {keys} keys");
             }

@@ -4,7 +4,7 @@ use super::*;
 use crate::model::first_visit::first_visit;
 use crate::model::mode::Mode;
 use crate::pane::{Inspector, Pane};
-use crate::panes::{signals, told};
+use crate::panes::{caption, signals};
 use crate::questions::quiz::Standing;
 use crate::{Show, pace};
 use insta::assert_snapshot;
@@ -22,9 +22,9 @@ fn played(show: Show, size: (u16, u16), ticks: u32) -> String {
 }
 
 /// Draws a frame of the ring at an event or time.
-fn ring_at(show: Show, size: (u16, u16), place: &str) -> String {
+fn ring_at(show: Show, size: (u16, u16), target: &str) -> String {
     let mut model = sized(first_visit(show), size.0, size.1);
-    go_to(&mut model, place);
+    go_to(&mut model, target);
     frame(&model)
 }
 
@@ -45,11 +45,11 @@ fn a_first_visit_from_greeting_to_crash() {
 
 #[test]
 fn an_election_in_the_ring() {
-    let place = |show: &Show| runs::places(show.session.trace()).asks.to_string();
-    let (show, place) = (runs::leader_crash(), place(&runs::leader_crash()));
-    assert_snapshot!("asks_120", ring_at(show, (120, 40), &place));
+    let target = |show: &Show| runs::landmarks(show.session.trace()).asks.to_string();
+    let (show, target) = (runs::leader_crash(), target(&runs::leader_crash()));
+    assert_snapshot!("asks_120", ring_at(show, (120, 40), &target));
     let ascii = Show { ascii: true, ..runs::leader_crash() };
-    assert_snapshot!("asks_ascii_80", ring_at(ascii, (80, 24), &place));
+    assert_snapshot!("asks_ascii_80", ring_at(ascii, (80, 24), &target));
 }
 
 #[test]
@@ -81,7 +81,7 @@ fn one_key_shows_the_ring_and_another_closes_it() {
     keys(&mut model, "ii");
     assert_snapshot!("small_80", frame(&model));
     press(&mut model, KeyCode::Esc);
-    assert!(model.notice.take().is_some_and(|told| told.contains("R shows the ring")));
+    assert!(model.notice.take().is_some_and(|notice| notice.contains("R shows the ring")));
     assert_eq!(frame(&model), before);
     // The same happens after a first visit.
     let mut model = sized(first_visit(runs::leader_crash()), 80, 24);
@@ -94,7 +94,7 @@ fn one_key_shows_the_ring_and_another_closes_it() {
 #[test]
 fn a_first_visit_begins_just_before_the_first_fault() {
     let mut model = first_visit(runs::leader_crash());
-    let crash = runs::places(model.trace()).crash;
+    let crash = runs::landmarks(model.trace()).crash;
     assert_eq!((model.pane, model.inspector), (Pane::Ring, Inspector::Large));
     assert!((8..16).contains(&(crash.0 - model.cursor.0)), "{} before {crash}", model.cursor);
     let first = frame(&model);
@@ -178,7 +178,7 @@ fn messages_are_drawn_between_their_nodes() {
             seen[2] |= signal.done > 0.2 && signal.done < 0.8;
         }
         for lines in 1..=3 {
-            assert!(told(&model, lines).len() <= lines);
+            assert!(caption(&model, lines).len() <= lines);
         }
         keys(&mut model, step);
     }

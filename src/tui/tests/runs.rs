@@ -136,7 +136,7 @@ pub fn question(text: &str, before: EventId) -> Question {
 }
 
 /// Events of a run that tests use. They are found by their content, because their numbers change whenever Raft changes.
-pub struct Places {
+pub struct Landmarks {
     /// The first request for a vote. The next events are the requests to the other servers.
     pub asks: EventId,
     /// The first leader is elected.
@@ -145,9 +145,9 @@ pub struct Places {
     pub crash: EventId,
 }
 
-pub fn places(trace: &Trace) -> Places {
+pub fn landmarks(trace: &Trace) -> Landmarks {
     let find = |is: &dyn Fn(EventId) -> bool| trace.ids().find(|&id| is(id)).unwrap();
-    Places {
+    Landmarks {
         asks: find(&|id| trace.record(id).kind() == EventKind::Send && trace.name(id) == "RequestVote"),
         leads: find(&|id| matches!(trace.fact(id), Some(Fact::BecameLeader { .. }))),
         crash: find(&|id| trace.fault(id).is_some_and(|record| record.fault.node().is_some())),

@@ -8,9 +8,9 @@ use pessimist_node::{EventId, Fact};
 use pessimist_trace::EventKind;
 
 /// Draws a frame at an event, zoomed out `times` times.
-fn zoomed(show: Show, size: (u16, u16), place: &str, times: usize) -> String {
+fn zoomed(show: Show, size: (u16, u16), target: &str, times: usize) -> String {
     let mut model = sized(Model::new(show), size.0, size.1);
-    go_to(&mut model, place);
+    go_to(&mut model, target);
     keys(&mut model, &"z".repeat(times));
     model.notice = None;
     frame(&model)
@@ -38,7 +38,7 @@ fn keys_zoom_out_and_in_through_every_level() {
     }
     let slices = [Grain::Time(10_000_000), Grain::Time(100_000_000)];
     assert_eq!(grains, [&[Grain::Every, Grain::Disks, Grain::Chatter, Grain::Turns], &slices[..]].concat());
-    assert!(model.notice.as_deref().is_some_and(|told| told.contains("whole run")));
+    assert!(model.notice.as_deref().is_some_and(|notice| notice.contains("whole run")));
     for grain in grains.iter().rev().skip(1) {
         keys(&mut model, "Z");
         assert_eq!(model.zoom.grain, *grain);
@@ -64,7 +64,7 @@ fn steps_skip_hidden_events() {
     assert_eq!(model.cursor, before, "when a row disappears, the cursor moves to the previous one");
     go_to(&mut model, &synced.to_string());
     assert_eq!(model.cursor, before);
-    assert!(model.notice.as_deref().is_some_and(|told| told.contains("is hidden at this zoom")));
+    assert!(model.notice.as_deref().is_some_and(|notice| notice.contains("is hidden at this zoom")));
 }
 
 #[test]
@@ -100,13 +100,13 @@ fn one_step_moves_by_a_whole_slice() {
     press(&mut model, KeyCode::Home);
     let mut slices = 1;
     loop {
-        let row = model.rows().of(model.cursor);
+        let row = model.rows().row_of(model.cursor);
         let slice = |id: EventId| model.trace().record(id).time().0 / 100_000_000;
         assert!(row.events().all(|id| slice(id) == slice(row.first)));
         assert_eq!(model.cursor, row.first);
         let before = model.cursor;
         press(&mut model, KeyCode::Right);
-        if model.rows().of(model.cursor) == row {
+        if model.rows().row_of(model.cursor) == row {
             break;
         }
         slices += 1;
@@ -122,7 +122,7 @@ fn one_step_moves_by_a_whole_slice() {
 #[test]
 fn a_question_hides_later_events_at_every_zoom_level() {
     let mut model = sized(Model::new(runs::with_question()), 120, 40);
-    let crash = runs::places(model.trace()).crash;
+    let crash = runs::landmarks(model.trace()).crash;
     for _ in 0..6 {
         keys(&mut model, "z");
         press(&mut model, KeyCode::End);
@@ -146,12 +146,12 @@ fn the_cursor_is_on_a_row_after_a_change_of_branch() {
     for times in 1..=4 {
         let mut model = sized(Model::new(runs::at_hand()), 80, 24);
         keys(&mut model, &"z".repeat(times));
-        for place in ["1.3s", "0.9s", "2s"] {
-            go_to(&mut model, place);
+        for target in ["1.3s", "0.9s", "2s"] {
+            go_to(&mut model, target);
             keys(&mut model, "4bc");
-            assert!(model.rows().shows(model.cursor), "{place} {times}");
+            assert!(model.rows().shows(model.cursor), "{target} {times}");
             keys(&mut model, "u");
-            assert!(model.rows().shows(model.cursor), "{place} {times}, undone");
+            assert!(model.rows().shows(model.cursor), "{target} {times}, undone");
         }
     }
 }

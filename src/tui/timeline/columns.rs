@@ -4,7 +4,6 @@ use super::times::{clock, digits};
 use pessimist_node::SimTime;
 use pessimist_trace::Instants;
 
-/// The columns of the space-time view.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Columns {
     /// Whether the events' numbers are shown before their times.
@@ -14,7 +13,7 @@ pub struct Columns {
     /// Number of columns on either side of a lifeline.
     pub half: u16,
     /// The position of each node's lane, counted from the left.
-    pub places: Vec<usize>,
+    pub positions: Vec<usize>,
     /// The first position on the screen.
     pub first: usize,
     /// Number of lanes on the screen.
@@ -33,8 +32,8 @@ const HALF_AT_MOST: u16 = 6;
 impl Columns {
     /// Divides `width` columns. The lane of the node `focus` is always on the screen. If times are not known (`end` is `None`), only
     /// the events' numbers are shown.
-    pub fn new(width: u16, places: Vec<usize>, focus: usize, events: usize, end: Option<SimTime>) -> Self {
-        let nodes = places.len();
+    pub fn new(width: u16, positions: Vec<usize>, focus: usize, events: usize, end: Option<SimTime>) -> Self {
+        let nodes = positions.len();
         let ids = width >= 100 || end.is_none();
         let id_width = if ids { digits(events as u64) + 2 } else { 0 };
         let time_width = end.map_or(0, |end| clock(Instants::until(end), end).len() as u16 + 1);
@@ -46,15 +45,15 @@ impl Columns {
             Some(half) => (half, nodes),
             None => (2, (room / lane(2)).clamp(1, nodes)),
         };
-        let first = (places[focus] / count * count).min(nodes - count);
+        let first = (positions[focus] / count * count).min(nodes - count);
         let words = margin + (count * lane(half)) as u16 + 3;
-        Columns { ids, margin, half, places, first, count, words, words_width: width.saturating_sub(words) }
+        Columns { ids, margin, half, positions, first, count, words, words_width: width.saturating_sub(words) }
     }
 
     /// Returns the column of a node's lifeline, if its lane is on the screen.
     pub fn lifeline(&self, node: usize) -> Option<u16> {
-        let place = self.places[node].checked_sub(self.first).filter(|&place| place < self.count)?;
-        Some(self.margin + (place * lane(self.half)) as u16 + self.half)
+        let position = self.positions[node].checked_sub(self.first).filter(|&position| position < self.count)?;
+        Some(self.margin + (position * lane(self.half)) as u16 + self.half)
     }
 
     /// Returns the number of rails on either side of a lifeline.
@@ -71,7 +70,7 @@ impl Columns {
 
     /// Returns whether a node's lane is to the left of another's.
     pub fn is_left(&self, node: usize, of: usize) -> bool {
-        self.places[node] < self.places[of]
+        self.positions[node] < self.positions[of]
     }
 
     /// Returns the first column of all lanes, and the one after the last.

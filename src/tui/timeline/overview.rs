@@ -89,7 +89,6 @@ impl Overview {
         overview
     }
 
-    /// Returns the instant at which the run ends.
     pub fn end(&self) -> SimTime {
         self.end
     }
@@ -106,8 +105,8 @@ impl Overview {
 
     /// Returns the bucket of an instant if the axis has `width` buckets.
     pub fn bucket(&self, time: SimTime, width: usize) -> usize {
-        let place = u128::from(time.0) * width as u128 / (u128::from(self.end.0) + 1);
-        (place as usize).min(width.saturating_sub(1))
+        let bucket = u128::from(time.0) * width as u128 / (u128::from(self.end.0) + 1);
+        (bucket as usize).min(width.saturating_sub(1))
     }
 
     /// Returns the cells of each node in `width` buckets. The event `limit` and all later events stay hidden; `limit_time` is that

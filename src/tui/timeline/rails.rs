@@ -11,7 +11,6 @@ use super::rows::Rows;
 use pessimist_node::EventId;
 use pessimist_trace::EventKind;
 
-/// A message and its rail.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Rail {
     pub send: EventId,
@@ -46,9 +45,9 @@ pub fn rails(
     let trace = rows.trace;
     let taken = vec![0; trace.cluster().len() * 2 * columns.slots()];
     let mut yard = Yard { rails: Vec::new(), open: Vec::new(), taken, columns };
-    let place = |id: EventId| Some((trace.node(id)?.index(), trace.peer(id)?.index()));
+    let ends = |id: EventId| Some((trace.node(id)?.index(), trace.peer(id)?.index()));
     for &send in flying {
-        if let Some((from, to)) = place(send) {
+        if let Some((from, to)) = ends(send) {
             yard.depart(send, from, to);
         }
     }
@@ -63,13 +62,13 @@ pub fn rails(
     for id in shown {
         match trace.record(id).kind() {
             EventKind::Send => {
-                if let Some((from, to)) = place(id) {
+                if let Some((from, to)) = ends(id) {
                     yard.depart(id, from, to);
                 }
             }
             EventKind::Deliver | EventKind::Lost => {
                 if let Some(send) = trace.record(id).cause()
-                    && let Some((from, to)) = place(send)
+                    && let Some((from, to)) = ends(send)
                 {
                     yard.arrive(id, send, from, to);
                 }
@@ -111,12 +110,12 @@ impl Yard<'_> {
     /// Ends a rail. A duplicate can arrive after the first copy; it then gets a rail that starts when the message was sent.
     fn arrive(&mut self, id: EventId, send: EventId, from: usize, to: usize) {
         let is_same = |rail: &Rail| rail.send == send && rail.to == to;
-        let Some(place) = self.open.iter().position(|&rail| is_same(&self.rails[rail])) else {
+        let Some(index) = self.open.iter().position(|&rail| is_same(&self.rails[rail])) else {
             let (is_left, slot) = (self.columns.is_left(from, to), self.columns.slots() - 1);
             self.rails.push(Rail { send, from, to, end: Some(id), is_left, slot });
             return;
         };
-        let rail = &mut self.rails[self.open.remove(place)];
+        let rail = &mut self.rails[self.open.remove(index)];
         rail.end = Some(id);
         let slot = rail.slot;
         let side = self.side(from, to);

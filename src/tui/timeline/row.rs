@@ -10,12 +10,10 @@ pub struct Row {
 }
 
 impl Row {
-    /// Returns whether an event is on this row.
     pub fn holds(self, id: EventId) -> bool {
         (self.first..=self.last).contains(&id)
     }
 
-    /// Counts the events on this row.
     pub fn count(self) -> u32 {
         self.last.0 - self.first.0 + 1
     }

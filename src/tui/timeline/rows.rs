@@ -23,8 +23,7 @@ impl Rows<'_> {
         id.0 < self.limit && self.zoom.shows(id)
     }
 
-    /// Returns an event's row.
-    pub fn of(&self, id: EventId) -> Row {
+    pub fn row_of(&self, id: EventId) -> Row {
         if let Some(slice) = self.zoom.slice(self.trace, id) {
             return Row { last: EventId(slice.last.0.min(self.limit.max(1) - 1)), ..slice };
         }
@@ -44,7 +43,7 @@ impl Rows<'_> {
 
     /// Returns the next event that has a row; if rows are slices, the first event of the next slice.
     pub fn after(&self, id: EventId) -> Option<EventId> {
-        let last = if self.zoom.grain.is_slices() { self.of(id).last } else { id };
+        let last = if self.zoom.grain.is_slices() { self.row_of(id).last } else { id };
         Some(self.zoom.at_or_after(EventId(last.0 + 1))).filter(|next| next.0 < self.limit)
     }
 
@@ -53,17 +52,15 @@ impl Rows<'_> {
         if !self.zoom.grain.is_slices() {
             return self.zoom.before(id);
         }
-        self.zoom.before(self.of(id).first).map(|last| self.of(last).first)
+        self.zoom.before(self.row_of(id).first).map(|last| self.row_of(last).first)
     }
 
-    /// Returns the row below.
     pub fn below(&self, row: Row) -> Option<Row> {
-        self.after(row.last).map(|id| self.of(id))
+        self.after(row.last).map(|id| self.row_of(id))
     }
 
-    /// Returns the row above.
     pub fn above(&self, row: Row) -> Option<Row> {
-        self.before(row.first).map(|id| self.of(id))
+        self.before(row.first).map(|id| self.row_of(id))
     }
 
     /// Counts the events that are folded between a row and the one above.

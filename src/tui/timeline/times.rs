@@ -3,7 +3,6 @@
 use pessimist_node::{LocalTime, SimTime};
 use pessimist_trace::Instants;
 
-/// Counts the digits of a number.
 pub fn digits(number: u64) -> u16 {
     number.checked_ilog10().unwrap_or(0) as u16 + 1
 }

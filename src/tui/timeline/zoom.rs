@@ -11,7 +11,6 @@ use pessimist_trace::{EventKind, Trace};
 /// The zoom level, which decides the events that have a row.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Grain {
-    /// Every event.
     Every,
     /// All events except completed disk writes and growing logs, which happen constantly in a healthy run.
     Disks,
@@ -50,7 +49,7 @@ impl Grain {
     }
 
     /// Describes the level in a sentence.
-    pub fn told(self) -> String {
+    pub fn describe(self) -> String {
         match self {
             Grain::Every => "every event has a row".to_owned(),
             Grain::Disks => "disk and log events are hidden; +3 before a row counts hidden events".to_owned(),
@@ -192,21 +191,21 @@ impl Bits {
     fn at_or_after(&self, id: EventId) -> EventId {
         let start = id.0 as usize / 64;
         let words = self.0.iter().enumerate().skip(start);
-        let mut masked = words.map(|(place, word)| match place == start {
-            true => (place, word & (u64::MAX << (id.0 % 64))),
-            false => (place, *word),
+        let mut masked = words.map(|(index, word)| match index == start {
+            true => (index, word & (u64::MAX << (id.0 % 64))),
+            false => (index, *word),
         });
         let found = masked.find(|(_, word)| *word != 0);
-        found.map_or(EventId(u32::MAX), |(place, word)| EventId(place as u32 * 64 + word.trailing_zeros()))
+        found.map_or(EventId(u32::MAX), |(index, word)| EventId(index as u32 * 64 + word.trailing_zeros()))
     }
 
     /// Returns the last set bit before an event.
     fn before(&self, id: EventId) -> Option<EventId> {
         let end = id.0 as usize / 64;
         let part = self.0.get(end).map_or(0, |word| word & ((1 << (id.0 % 64)) - 1));
-        let whole = self.0[..end.min(self.0.len())].iter().enumerate().rev().map(|(place, word)| (place, *word));
-        let (place, word) = std::iter::once((end, part)).chain(whole).find(|(_, word)| *word != 0)?;
-        Some(EventId(place as u32 * 64 + 63 - word.leading_zeros()))
+        let whole = self.0[..end.min(self.0.len())].iter().enumerate().rev().map(|(index, word)| (index, *word));
+        let (index, word) = std::iter::once((end, part)).chain(whole).find(|(_, word)| *word != 0)?;
+        Some(EventId(index as u32 * 64 + 63 - word.leading_zeros()))
     }
 }
 

@@ -12,21 +12,21 @@ use crate::pane::Pane;
 pub const FIXED: &str = "this run cannot be changed: it is a log, or its schedule is fixed";
 
 /// Applies a change at the cursor's event, which creates a branch.
-pub fn act(model: &mut Model, hand: ManualAction) -> Result<String, String> {
+pub fn act(model: &mut Model, action: ManualAction) -> Result<String, String> {
     if model.show.futures.is_none() {
         return Err(FIXED.to_owned());
     }
     let (cursor, node) = (model.cursor, model.focus());
     let name = model.trace().cluster().name(node).to_owned();
-    if hand == ManualAction::Crash && model.show.session.picture(cursor).nodes[node.index()].badge.is_none() {
-        return Err(effects::refusal(hand, &name));
+    if action == ManualAction::Crash && model.show.session.picture(cursor).nodes[node.index()].badge.is_none() {
+        return Err(effects::refusal(action, &name));
     }
     let here = model.node_here();
     let mut target = Target { session: model.show.session.as_mut(), cursor, focus: node, here };
-    let edit = manual_actions::edit(&mut target, hand)?;
-    let told = format!("{} after {}", edit.words, edit.after);
-    let Branched { name: branch, alone, failed } = branch(model, edit, &effects::refusal(hand, &name))?;
-    Ok(format!("{branch}: {told}{alone}; u undoes, b s saves{failed}"))
+    let edit = manual_actions::edit(&mut target, action)?;
+    let text = format!("{} after {}", edit.words, edit.after);
+    let Branched { name: branch, alone, failed } = branch(model, edit, &effects::refusal(action, &name))?;
+    Ok(format!("{branch}: {text}{alone}; u undoes, b s saves{failed}"))
 }
 
 /// A new branch, in words for the user.
@@ -46,8 +46,8 @@ pub fn branch(model: &mut Model, edit: Edit, refusal: &str) -> Result<Branched, 
     let futures = model.show.futures.as_ref().ok_or(FIXED)?;
     let future = futures.future(&edits)?;
     let effect = match parent == model.branches.here() {
-        true => effects::of(&edit, model.trace(), future.session.trace()),
-        false => effects::of(&edit, futures.future(done)?.session.trace(), future.session.trace()),
+        true => Effect::from_runs(&edit, model.trace(), future.session.trace()),
+        false => Effect::from_runs(&edit, futures.future(done)?.session.trace(), future.session.trace()),
     };
     let alone = match effect {
         Effect::None => return Err(refusal.to_owned()),
@@ -72,7 +72,6 @@ pub fn step(model: &mut Model, forwards: bool) -> Result<String, String> {
     Ok(format!("now showing {}", model.branches.get(target).name))
 }
 
-/// Switches to a branch.
 pub fn visit(model: &mut Model, number: usize) -> Result<String, String> {
     let known: Vec<usize> = model.branches.tree().into_iter().map(|(number, _)| number).collect();
     if !known.contains(&number) {

@@ -35,7 +35,6 @@ pub fn export(model: &mut Model, name: &str) -> Result<String, String> {
     Ok(format!("written: {stem}.txt and {stem}.svg"))
 }
 
-/// Returns a frame as text without colours.
 pub fn as_text(buffer: &Buffer) -> String {
     let line = |y| (0..buffer.area.width).map(|x| buffer[(x, y)].symbol()).collect::<String>();
     (0..buffer.area.height).map(|y| line(y).trim_end().to_owned() + "\n").collect()
@@ -44,7 +43,6 @@ pub fn as_text(buffer: &Buffer) -> String {
 /// The width and height of a cell in the picture, in pixels: a common size for monospaced letters.
 const CELL: (u32, u32) = (9, 18);
 
-/// Returns a frame as a complete SVG picture.
 pub fn as_svg(buffer: &Buffer, theme: Theme) -> String {
     let (paper, ink) = if theme == Theme::Light { ("#ffffff", "#202020") } else { ("#161616", "#e0e0e0") };
     let (width, height) = (u32::from(buffer.area.width) * CELL.0, u32::from(buffer.area.height) * CELL.1);
@@ -89,10 +87,10 @@ fn hex(colour: Color, ink: &str) -> String {
         Color::Magenta | Color::LightMagenta => "#d28bff",
         Color::Rgb(red, green, blue) => return format!("#{red:02x}{green:02x}{blue:02x}"),
         // The terminal's colour cube, which has six shades for each of red, green and blue.
-        Color::Indexed(place @ 16..=231) => {
+        Color::Indexed(code @ 16..=231) => {
             let shade = |step: u8| if step == 0 { 0 } else { 55 + step * 40 };
-            let place = place - 16;
-            return hex(Color::Rgb(shade(place / 36), shade(place / 6 % 6), shade(place % 6)), ink);
+            let code = code - 16;
+            return hex(Color::Rgb(shade(code / 36), shade(code / 6 % 6), shade(code % 6)), ink);
         }
         _ => ink,
     };

@@ -21,7 +21,7 @@ use crate::search::text::Search;
 use crate::search::until::Until;
 use crate::{pace, panes};
 use movement::{bookmark, go, target, travel, zoom};
-use notice::told;
+use notice::with_notice;
 use prompt::{NO_TIMES, TYPED_AT_MOST, ask, in_prompt};
 
 /// Applies one action. Every action is valid in every state of the model.
@@ -75,9 +75,9 @@ fn in_run(model: &mut Model, action: Action) {
         Action::Clocks => toggle_clocks(model),
         Action::Lanes => {
             model.by_sides = !model.by_sides;
-            let told =
+            let notice =
                 if model.by_sides { "lanes are grouped by partition" } else { "lanes are in the cluster's order" };
-            model.notice = Some(told.to_owned());
+            model.notice = Some(notice.to_owned());
         }
         Action::AskTime if !model.knows_time() => model.notice = Some(NO_TIMES.to_owned()),
         Action::AskTime => ask(model, Asks::Time),
@@ -119,13 +119,13 @@ fn in_run(model: &mut Model, action: Action) {
             }
             model.mode = Mode::Palette { text: String::new(), chosen: 0 };
         }
-        Action::Do(hand) => told(model, |model| branches::act(model, hand)),
-        Action::Act => told(model, moves::open),
-        Action::Undo => told(model, |model| branches::step(model, false)),
-        Action::Redo => told(model, |model| branches::step(model, true)),
-        Action::Branch(number) => told(model, |model| branches::visit(model, number)),
-        Action::Delete => told(model, branches::delete),
-        Action::Quiz => told(model, questions::put_next),
+        Action::Do(hand) => with_notice(model, |model| branches::act(model, hand)),
+        Action::Act => with_notice(model, moves::open),
+        Action::Undo => with_notice(model, |model| branches::step(model, false)),
+        Action::Redo => with_notice(model, |model| branches::step(model, true)),
+        Action::Branch(number) => with_notice(model, |model| branches::visit(model, number)),
+        Action::Delete => with_notice(model, branches::delete),
+        Action::Quiz => with_notice(model, questions::put_next),
         Action::AskName => ask(model, Asks::Name),
         Action::AskFile => ask(model, Asks::File),
         Action::Help => {
@@ -147,7 +147,7 @@ fn close(model: &mut Model) {
     match model.pane {
         Pane::Event => model.pinned = None,
         Pane::Ring => {
-            // Show the events that it hid.
+            // Show the events that the ring hid.
             (model.pane, model.scroll, model.inspector) = (Pane::Event, 0, Inspector::Small);
             model.notice = Some("every event has a row here; R shows the ring again".to_owned());
         }
@@ -170,11 +170,11 @@ fn digit_typed(model: &mut Model, count: Option<u32>, digit: u32) {
 
 fn toggle_cone(model: &mut Model) {
     model.cone = !model.cone;
-    let told = match model.cone {
+    let notice = match model.cone {
         true => "past, future and concurrent events are marked, also in the time line above",
         false => "past and future are marked next to the rows only",
     };
-    model.notice = Some(told.to_owned());
+    model.notice = Some(notice.to_owned());
 }
 
 fn toggle_clocks(model: &mut Model) {
@@ -182,8 +182,8 @@ fn toggle_clocks(model: &mut Model) {
         return model.notice = Some("the log of another system has no clocks".to_owned());
     }
     model.clocks = !model.clocks;
-    let told = if model.clocks { "each node's clock and its offset from true time" } else { "clocks are hidden" };
-    model.notice = Some(told.to_owned());
+    let notice = if model.clocks { "each node's clock and its offset from true time" } else { "clocks are hidden" };
+    model.notice = Some(notice.to_owned());
 }
 
 fn cycle(model: &mut Model, by: usize) {
@@ -193,9 +193,9 @@ fn cycle(model: &mut Model, by: usize) {
     model.scroll = 0;
 }
 
-fn select(model: &mut Model, place: Option<u32>) {
+fn select(model: &mut Model, number: Option<u32>) {
     let cluster = model.trace().cluster();
-    let node = place.and_then(|place| (place as usize).checked_sub(1)).filter(|&index| index < cluster.len());
+    let node = number.and_then(|number| (number as usize).checked_sub(1)).filter(|&index| index < cluster.len());
     match node {
         Some(index) => {
             model.pinned = Some(cluster.id(index));
@@ -300,7 +300,7 @@ fn show(model: &mut Model, pane: Pane) {
     }
     (model.pane, model.scroll) = (pane, 0);
     match pane {
-        Pane::Compare => told(model, branches::compare),
+        Pane::Compare => with_notice(model, branches::compare),
         Pane::Why => {
             let steps = model.show.session.why(model.cursor);
             model.why = Some((model.cursor, panes::story(model.cursor, &steps)));
@@ -310,8 +310,8 @@ fn show(model: &mut Model, pane: Pane) {
 }
 
 fn next_pane(model: &mut Model) {
-    let place = Pane::ALL.iter().position(|pane| *pane == model.pane).unwrap_or(0);
-    show(model, Pane::ALL[(place + 1) % Pane::ALL.len()]);
+    let index = Pane::ALL.iter().position(|pane| *pane == model.pane).unwrap_or(0);
+    show(model, Pane::ALL[(index + 1) % Pane::ALL.len()]);
 }
 
 fn in_until(model: &mut Model, action: Action, ongoing: Until) {

@@ -38,9 +38,9 @@ pub fn target(model: &Model, action: Action) -> Result<u32, String> {
     let first = "this is the first event";
     match action {
         Action::Next => all.after(cursor).map_or_else(end, |id| Ok(id.0)),
-        Action::NextRow => all.below(all.of(cursor)).map_or_else(end, |row| Ok(row.first.0)),
+        Action::NextRow => all.below(all.row_of(cursor)).map_or_else(end, |row| Ok(row.first.0)),
         Action::Previous => found(all.before(cursor), first),
-        Action::PreviousRow => found(all.above(all.of(cursor)).map(|row| row.first), first),
+        Action::PreviousRow => found(all.above(all.row_of(cursor)).map(|row| row.first), first),
         Action::PageForward => Ok(page(model, |row| all.below(row))),
         Action::PageBack => Ok(page(model, |row| all.above(row))),
         Action::First => Ok(0),
@@ -119,7 +119,7 @@ fn page(model: &Model, next: impl Fn(Row) -> Option<Row>) -> u32 {
     let height = model.scene.as_ref().map_or(1, |scene| usize::from(scene.layout.space.height));
     let height = if height == 0 { PAGE } else { height };
     let all = Rows { limit: model.events(), ..model.rows() };
-    let mut row = all.of(model.cursor);
+    let mut row = all.row_of(model.cursor);
     for _ in 1..height.max(2) {
         match next(row) {
             Some(further) => row = further,
@@ -139,7 +139,7 @@ pub fn go(model: &mut Model, target: u32) {
         // Playing in the ring resumes by itself after a question.
         model.resumes = model.playing && pace::is_film(model);
         model.playing = false;
-        model.mode = Mode::Question(Panel { number, choice: None, told: false, target });
+        model.mode = Mode::Question(Panel { number, choice: None, is_revealed: false, target });
         return;
     }
     if target >= model.events() {
@@ -174,11 +174,11 @@ pub fn zoom(model: &mut Model, coarser: bool) {
         Some(grain) => {
             model.zoom.grain = grain;
             model.stand_on_a_row(model.cursor);
-            model.notice = Some(model.zoom.grain.told());
+            model.notice = Some(model.zoom.grain.describe());
         }
         None if coarser => {
             model.notice = Some("cannot zoom out further: the time line above shows the whole run".to_owned())
         }
-        None => model.notice = Some(Grain::Every.told()),
+        None => model.notice = Some(Grain::Every.describe()),
     }
 }

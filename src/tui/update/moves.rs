@@ -2,7 +2,7 @@
 
 use super::branches::{self, FIXED};
 use super::movement::go;
-use super::notice::told;
+use super::notice::with_notice;
 use super::prompt::TYPED_AT_MOST;
 use super::show;
 use crate::branches::moves;
@@ -84,7 +84,7 @@ fn type_value(model: &mut Model, action: Action, mut acting: Acting) {
 /// Runs the branch in which the node gets the operation, goes to that event, and shows what each node knows.
 fn request(model: &mut Model, acting: &Acting) {
     model.mode = Mode::Run;
-    told(model, |model| {
+    with_notice(model, |model| {
         let typed = acting.typed.as_deref().unwrap_or_default();
         let edit = moves::edit(model.trace(), model.cursor, acting.node, &acting.moves[acting.chosen], typed);
         let (after, words) = (edit.after, edit.words.clone());

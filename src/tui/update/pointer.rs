@@ -31,10 +31,10 @@ pub fn press(model: &mut Model, (x, y): (u16, u16)) {
         }
         let bucket = usize::from(x - LABEL_WIDTH).min(width.saturating_sub(1));
         // The first instant of the bucket; all buckets together cover the whole run.
-        let place = (u128::from(model.overview.end().0) + 1) * bucket as u128 / width.max(1) as u128;
+        let position = (u128::from(model.overview.end().0) + 1) * bucket as u128 / width.max(1) as u128;
         let target = match model.knows_time() {
-            true => model.trace().at_time(SimTime(place as u64)).map_or(0, |id| id.0),
-            false => place as u32,
+            true => model.trace().at_time(SimTime(position as u64)).map_or(0, |id| id.0),
+            false => position as u32,
         };
         return go(model, target);
     }

@@ -1,11 +1,11 @@
 //! Prompts: the user types a text, such as an event, a search or a file name.
 
 use super::movement::go;
-use super::notice::told;
+use super::notice::with_notice;
 use super::{branches, export, search, until};
 use crate::input::action::Action;
 use crate::model::Model;
-use crate::model::mode::{Asks, Mode, Place, Prompt, place};
+use crate::model::mode::{Asks, Destination, Mode, Prompt, destination};
 use crate::pane::{Inspector, Pane, Tone};
 use crate::search::query::{self, Query};
 use pessimist_explain::{Wanted, why_not_lines};
@@ -73,9 +73,9 @@ fn complete(model: &mut Model, prompt: &mut Prompt) {
 
 fn answer_prompt(model: &mut Model, prompt: &Prompt) {
     match prompt.asks {
-        Asks::Frame => return told(model, |model| export::export(model, prompt.text.trim())),
-        Asks::Name => return told(model, |model| branches::rename(model, prompt.text.trim())),
-        Asks::File => return told(model, |model| branches::save(model, prompt.text.trim())),
+        Asks::Frame => return with_notice(model, |model| export::export(model, prompt.text.trim())),
+        Asks::Name => return with_notice(model, |model| branches::rename(model, prompt.text.trim())),
+        Asks::File => return with_notice(model, |model| branches::save(model, prompt.text.trim())),
         Asks::Text => {
             return match Query::parse(&prompt.text, model.trace()) {
                 Ok(query) => {
@@ -95,14 +95,14 @@ fn answer_prompt(model: &mut Model, prompt: &Prompt) {
         }
         Asks::Event | Asks::Time => {}
     }
-    match place(&prompt.text, prompt.asks) {
+    match destination(&prompt.text, prompt.asks) {
         _ if prompt.text.trim().is_empty() => {}
-        Ok(Place::Event(id)) if id >= model.events() => {
+        Ok(Destination::Event(id)) if id >= model.events() => {
             model.notice = Some(format!("there is no e{id}: the last event is e{}", model.events() - 1));
         }
-        Ok(Place::Event(id)) => go(model, id),
-        Ok(Place::Time(_)) if !model.knows_time() => model.notice = Some(NO_TIMES.to_owned()),
-        Ok(Place::Time(time)) => {
+        Ok(Destination::Event(id)) => go(model, id),
+        Ok(Destination::Time(_)) if !model.knows_time() => model.notice = Some(NO_TIMES.to_owned()),
+        Ok(Destination::Time(time)) => {
             let id = model.trace().at_time(time).map_or(0, |id| id.0);
             go(model, id);
         }

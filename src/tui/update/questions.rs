@@ -35,11 +35,12 @@ pub fn put_next(model: &mut Model) -> Result<String, String> {
 }
 
 /// Shows the answer and stores the user's score.
-pub fn tell(model: &mut Model, panel: &mut Panel, choice: Option<usize>, sure: Option<u8>) {
-    panel.told = true;
+pub fn reveal(model: &mut Model, panel: &mut Panel, choice: Option<usize>, sure: Option<u8>) {
+    panel.is_revealed = true;
     model.quiz.settle(panel.number, Standing::Answered(choice, sure));
     let by_hand = !model.branches.get(model.branches.here()).edits.is_empty();
-    let score = Score::of(model.quiz.get(panel.number), choice, sure).map(|score| Score { by_hand, ..score });
+    let score =
+        Score::from_answer(model.quiz.get(panel.number), choice, sure).map(|score| Score { by_hand, ..score });
     if let (Some(score), Some(keeps)) = (score, &mut model.asking.keeps)
         && let Err(why) = keeps(score)
     {
@@ -51,15 +52,15 @@ pub fn tell(model: &mut Model, panel: &mut Panel, choice: Option<usize>, sure: O
 pub fn at_question(model: &mut Model, action: Action, mut panel: Panel) {
     let options = model.quiz.get(panel.number).options.len().min(OPTIONS_AT_MOST);
     match (action, panel.choice) {
-        (Action::Choose(_), _) if panel.told => {}
+        (Action::Choose(_), _) if panel.is_revealed => {}
         (Action::Choose(n), None) if (1..=options).contains(&n) => panel.choice = Some(n - 1),
         (Action::Choose(n), Some(choice)) if (1..=5).contains(&n) => {
-            tell(model, &mut panel, Some(choice), Some(n as u8 * 20));
+            reveal(model, &mut panel, Some(choice), Some(n as u8 * 20));
         }
-        (Action::Enter, Some(choice)) if !panel.told => tell(model, &mut panel, Some(choice), None),
-        (Action::Enter, None) if !panel.told && options == 0 => tell(model, &mut panel, None, None),
+        (Action::Enter, Some(choice)) if !panel.is_revealed => reveal(model, &mut panel, Some(choice), None),
+        (Action::Enter, None) if !panel.is_revealed && options == 0 => reveal(model, &mut panel, None, None),
         (Action::Enter, _) => {
-            if !panel.told {
+            if !panel.is_revealed {
                 model.quiz.settle(panel.number, Standing::Skipped);
             }
             model.mode = Mode::Run;
@@ -69,7 +70,7 @@ pub fn at_question(model: &mut Model, action: Action, mut panel: Panel) {
         (Action::Later, _) => {
             model.mode = Mode::Run;
             model.resumes = false;
-            if panel.told {
+            if panel.is_revealed {
                 go(model, panel.target);
             }
             return;

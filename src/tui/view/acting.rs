@@ -11,9 +11,9 @@ pub fn draw(canvas: &mut Canvas<'_>, model: &Model, acting: &Acting) {
     let rows = (acting.moves.len() as u16 + 2).min(height - 2);
     let area = canvas.panel((width.min(78), rows), &format!("ACT AS {name} after {}", model.cursor));
     let first = (acting.chosen + 1).saturating_sub(usize::from(area.height));
-    for (y, (place, offer)) in (area.y..area.bottom()).zip(acting.moves.iter().enumerate().skip(first)) {
-        let is_chosen = place == acting.chosen;
-        let key = if place < 9 { (place + 1).to_string() } else { " ".to_owned() };
+    for (y, (index, offer)) in (area.y..area.bottom()).zip(acting.moves.iter().enumerate().skip(first)) {
+        let is_chosen = index == acting.chosen;
+        let key = if index < 9 { (index + 1).to_string() } else { " ".to_owned() };
         let (mark, style) = if is_chosen { ('›', canvas.bold()) } else { (' ', canvas.plain()) };
         let x = canvas.text(area.x, y, area.width, &format!("{mark} {key}  {}", offer.words()), style);
         let room = area.right().saturating_sub(x);

@@ -43,7 +43,7 @@ fn list(canvas: &mut Canvas<'_>, browser: &Browser, area: Rect) {
     if items.is_empty() {
         canvas.text(2, area.y + 1, area.width, "No scenario matches this filter. Esc clears it.", canvas.plain());
     }
-    let chosen = browser.listed().get(browser.place).copied();
+    let chosen = browser.listed().get(browser.selected).copied();
     let at = items.iter().position(|item| chosen.is_some_and(|chosen| *item == Item::Entry(chosen))).unwrap_or(0);
     let height = usize::from(area.height);
     let first = at.saturating_sub(height / 2).min(items.len().saturating_sub(height));
@@ -52,10 +52,10 @@ fn list(canvas: &mut Canvas<'_>, browser: &Browser, area: Rect) {
             Item::Chapter(chapter) => {
                 canvas.text(1, y, area.width, &chapter.to_uppercase(), canvas.bold());
             }
-            Item::Entry(place) => {
-                let entry = &browser.entries[*place];
+            Item::Entry(index) => {
+                let entry = &browser.entries[*index];
                 let (mark, style) =
-                    if Some(*place) == chosen { ('›', canvas.reversed()) } else { (' ', canvas.plain()) };
+                    if Some(*index) == chosen { ('›', canvas.reversed()) } else { (' ', canvas.plain()) };
                 let room = (area.width / 2).min(32);
                 canvas.text(2, y, room, &format!("{mark} {} ", entry.name), style);
                 canvas.text(room + 3, y, area.width, &entry.title, canvas.plain());

@@ -26,11 +26,11 @@ pub fn draw(canvas: &mut Canvas<'_>, model: &Model, scene: &Scene) {
         1 => "! 1 VIOLATION".to_owned(),
         count => format!("! {count} VIOLATIONS"),
     };
-    let place = format!("{} of {}", model.cursor, model.events() - 1);
+    let position = format!("{} of {}", model.cursor, model.events() - 1);
     let right = match model.knows_time() {
-        true => format!("{}  {place}  {playing}{zoom}  {broken} ", model.instant(record.time())),
+        true => format!("{}  {position}  {playing}{zoom}  {broken} ", model.instant(record.time())),
         // The log of another system has neither times nor properties to check.
-        false => format!("{place}  {playing}{zoom} "),
+        false => format!("{position}  {playing}{zoom} "),
     };
     let room = area.width.saturating_sub(width(&right) as u16 + 1);
     let x = canvas.text(0, area.y, room, &format!(" {}", model.show.name), canvas.bold());
@@ -54,20 +54,20 @@ pub fn draw_footer(canvas: &mut Canvas<'_>, model: &Model, scene: &Scene) {
         let x = canvas.text(x, area.y, area.width.saturating_sub(x + 1), &prompt.text, canvas.plain());
         canvas.put(x, area.y, '█', canvas.plain());
         // Errors and completions are shown above the prompt.
-        if let Some(told) = &model.notice {
+        if let Some(notice) = &model.notice {
             let above = Rect { y: area.y - 1, ..area };
             canvas.fill(above, ' ', canvas.plain());
-            canvas.text(1, above.y, area.width, told, canvas.bold());
+            canvas.text(1, above.y, area.width, notice, canvas.bold());
         }
         return;
     }
-    let told = match &model.mode {
-        Mode::Search(search) => Some(search.told(&model.sought, model.cursor, model.limit())),
-        Mode::Until(until) => Some(until.told()),
+    let notice = match &model.mode {
+        Mode::Search(search) => Some(search.describe_progress(&model.sought, model.cursor, model.limit())),
+        Mode::Until(until) => Some(until.describe_progress()),
         _ => model.notice.clone(),
     };
-    match told {
-        Some(told) => drop(canvas.text(1, area.y, area.width, &told, canvas.bold())),
+    match notice {
+        Some(notice) => drop(canvas.text(1, area.y, area.width, &notice, canvas.bold())),
         None => offers(canvas, area, model.mode.context()),
     }
 }

@@ -3,7 +3,6 @@
 use super::paint::Canvas;
 use crate::input::keys;
 
-/// The symbols and their meanings.
 pub const LEGEND: &[(&str, &str)] = &[
     ("● ○", "something happens to a node; the node reacts"),
     ("─╮ │ ╰▶", "a message is sent, is in flight next to its receiver, arrives"),
@@ -21,12 +20,10 @@ pub const LEGEND: &[(&str, &str)] = &[
     ("?", "a question waits here; the events after it are hidden"),
 ];
 
-/// Width of the column of keys.
 const KEYS: u16 = 11;
 
 type Line = [(String, String); 2];
 
-/// Draws the help, scrolled.
 pub fn draw(canvas: &mut Canvas<'_>, scroll: usize) {
     let (columns, height) = canvas.size();
     let area = canvas.panel((columns.min(96), height - 1), "HELP   Esc closes, ↓ scrolls");
@@ -45,16 +42,16 @@ pub fn draw(canvas: &mut Canvas<'_>, scroll: usize) {
 /// Returns the lines of the help: the keys of the run in two columns, the legend, and the other keys.
 fn lines() -> Vec<Line> {
     let mut lines = Vec::new();
-    for (place, (heading, bindings)) in keys::help().into_iter().enumerate() {
-        if place == 1 {
+    for (index, (heading, bindings)) in keys::help().into_iter().enumerate() {
+        if index == 1 {
             lines.push(one("SYMBOLS", ""));
             lines.extend(LEGEND.iter().map(|(glyphs, meaning)| one(glyphs, meaning)));
             lines.push(one("", ""));
         }
         lines.push(one(heading, ""));
-        if place == 0 {
+        if index == 0 {
             let half = bindings.len().div_ceil(2);
-            let cell = |place: usize| bindings.get(place).map_or_else(Default::default, |(k, h)| pair(k, h));
+            let cell = |index: usize| bindings.get(index).map_or_else(Default::default, |(k, h)| pair(k, h));
             lines.extend((0..half).map(|line| [cell(line), cell(line + half)]));
         } else {
             lines.extend(bindings.iter().map(|(keys, help)| one(keys, help)));

@@ -129,7 +129,7 @@ fn about_event(canvas: &Canvas<'_>, model: &Model, scene: &Scene, roomy: bool) -
         lines.push((influence(scene), canvas.bold()));
     }
     let room = if roomy { 200 } else { BRIEF };
-    lines.extend(details.changes.iter().map(|change| (told(change, room), canvas.bold())));
+    lines.extend(details.changes.iter().map(|change| (describe_change(change, room), canvas.bold())));
     if let Some(fact) = trace.fact(id) {
         lines.push((format!("fact {}", tree_of(fact, trace.cluster())), canvas.plain()));
     }
@@ -145,7 +145,7 @@ fn about_event(canvas: &Canvas<'_>, model: &Model, scene: &Scene, roomy: bool) -
 }
 
 /// Describes a change of the node's state: the path, the old and the new value.
-fn told(change: &Change, room: usize) -> String {
+fn describe_change(change: &Change, room: usize) -> String {
     let short = |text: &str| cut(text, room);
     match (&change.before, &change.after) {
         (Some(before), Some(after)) => format!("{}: {} → {}", change.path, short(before), short(after)),
@@ -243,12 +243,12 @@ fn about_node(canvas: &Canvas<'_>, model: &Model, scene: &Scene, roomy: bool) ->
         Some((_, 0)) => ("its clock shows true time".to_owned(), canvas.faint()),
         Some((local, off)) => {
             let instants = model.trace().instants();
-            let told = format!(
+            let text = format!(
                 "its clock shows {}: {} off true time",
                 instants.with_unit(reading(instants, local)),
                 offset(off)
             );
-            (told, canvas.plain())
+            (text, canvas.plain())
         }
     });
     if picture.unsynced > 0 {
@@ -259,8 +259,8 @@ fn about_node(canvas: &Canvas<'_>, model: &Model, scene: &Scene, roomy: bool) ->
 
 /// Formats a span in milliseconds, or in larger units if it is long.
 fn span(nanos: u64) -> String {
-    if let Some(told) = long_span(SimSpan(nanos), 1_000_000_000) {
-        return told;
+    if let Some(text) = long_span(SimSpan(nanos), 1_000_000_000) {
+        return text;
     }
     match nanos {
         0..=9_999_999_999 => format!("{}.{} ms", nanos / 1_000_000, nanos / 100_000 % 10),

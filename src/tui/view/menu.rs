@@ -5,7 +5,6 @@ use crate::input::context::Context;
 use crate::input::keys::{self, TABLE};
 use crate::model::Model;
 
-/// Width of the column of keys.
 const KEY: u16 = 5;
 
 /// Draws the menu of a context, in two columns if necessary.
@@ -25,8 +24,8 @@ pub fn draw(canvas: &mut Canvas<'_>, model: &Model, context: Context) {
     };
     let area = canvas.panel((width.min(78), rows as u16 + 2), &title);
     let room = area.width / columns as u16;
-    for (place, (key, help)) in lines.iter().enumerate() {
-        let (x, y) = (area.x + (place / rows) as u16 * room, area.y + (place % rows) as u16);
+    for (index, (key, help)) in lines.iter().enumerate() {
+        let (x, y) = (area.x + (index / rows) as u16 * room, area.y + (index % rows) as u16);
         if y < area.bottom() {
             let after = canvas.text(x, y, room, key, canvas.bold()).max(x + KEY);
             canvas.text(after + 1, y, (x + room).saturating_sub(after + 1), help, canvas.plain());
@@ -48,9 +47,9 @@ pub fn draw_palette(canvas: &mut Canvas<'_>, text: &str, chosen: usize) {
     canvas.put(x, area.y, '█', canvas.plain());
     let room = usize::from(area.height.saturating_sub(1));
     let first = chosen.saturating_sub(room.saturating_sub(1));
-    for (y, (place, binding)) in (area.y + 1..area.bottom()).zip(offered.iter().enumerate().skip(first)) {
-        let style = if place == chosen { canvas.bold() } else { canvas.plain() };
-        let mark = if place == chosen { '›' } else { ' ' };
+    for (y, (index, binding)) in (area.y + 1..area.bottom()).zip(offered.iter().enumerate().skip(first)) {
+        let style = if index == chosen { canvas.bold() } else { canvas.plain() };
+        let mark = if index == chosen { '›' } else { ' ' };
         canvas.text(area.x, y, area.width, &format!("{mark} {}", binding.help), style);
         let before = match binding.context {
             Context::Edits => "b ",

@@ -25,7 +25,6 @@ use crate::model::mode::Mode;
 use paint::Canvas;
 use ratatui::buffer::Buffer;
 
-/// Draws the whole screen.
 pub fn draw(model: &Model, buffer: &mut Buffer) {
     let mut canvas = Canvas::new(buffer, model.show.theme);
     match &model.scene {
@@ -57,8 +56,8 @@ pub fn draw(model: &Model, buffer: &mut Buffer) {
 fn too_small(canvas: &mut Canvas<'_>) {
     let (width, height) = canvas.size();
     let (columns, lines) = LEAST;
-    let told = format!("Too small: {width}x{height}. Expected at least {columns}x{lines}. Enlarge it, or press q.");
-    for (y, line) in (0..height).zip(wrap(&told, usize::from(width), 0)) {
+    let text = format!("Too small: {width}x{height}. Expected at least {columns}x{lines}. Enlarge it, or press q.");
+    for (y, line) in (0..height).zip(wrap(&text, usize::from(width), 0)) {
         canvas.text(0, y, width, &line, canvas.plain());
     }
 }

@@ -64,12 +64,12 @@ impl<'a> Canvas<'a> {
         self.theme.style(Role::Past)
     }
 
-    /// Returns the style for events that it may influence.
+    /// Returns the style for events that the event at the cursor may influence.
     pub fn future(&self) -> Style {
         self.theme.style(Role::Future)
     }
 
-    /// Returns the style for events concurrent with it.
+    /// Returns the style for events concurrent with the event at the cursor.
     pub fn concurrent(&self) -> Style {
         if self.theme == Theme::None { Style::new().add_modifier(Modifier::DIM) } else { self.faint() }
     }
@@ -132,7 +132,6 @@ impl<'a> Canvas<'a> {
         self.buffer.set_style(area, style);
     }
 
-    /// Draws the edges of a box.
     pub fn frame(&mut self, area: Rect, edges: border::Set, style: Style) {
         Block::bordered().border_set(edges).border_style(style).render(area, self.buffer);
     }
@@ -167,8 +166,8 @@ pub fn wrap(text: &str, room: usize, indent: usize) -> Vec<String> {
     let own = text.len() - text.trim_start_matches(' ').len();
     let (own, indent) = (own.min(room / 2), (indent + own).min(room / 2));
     let lines = trace::wrap(text, room - own, room - indent);
-    let start = |place| " ".repeat(if place == 0 { own } else { indent });
-    lines.iter().enumerate().map(|(place, line)| start(place) + line).collect()
+    let start = |index| " ".repeat(if index == 0 { own } else { indent });
+    lines.iter().enumerate().map(|(index, line)| start(index) + line).collect()
 }
 
 /// Replaces every glyph that is not ASCII.
@@ -181,7 +180,6 @@ pub fn to_ascii(buffer: &mut Buffer) {
     }
 }
 
-/// Returns the ASCII replacement of a glyph.
 fn ascii(glyph: char) -> char {
     match glyph {
         '─' | '╌' | '−' => '-',

@@ -25,15 +25,15 @@ fn lines(canvas: &Canvas<'_>, model: &Model, panel: &Panel, room: usize) -> Vec<
     let mut say = |text: &str, style: Style| lines.extend(wrap(text, room, 3).into_iter().map(|line| (line, style)));
     say(&question.text, canvas.bold());
     say("", canvas.plain());
-    for (place, option) in question.options.iter().take(OPTIONS_AT_MOST).enumerate() {
-        let chosen = panel.choice == Some(place);
+    for (index, option) in question.options.iter().take(OPTIONS_AT_MOST).enumerate() {
+        let chosen = panel.choice == Some(index);
         let mark = if chosen { '›' } else { ' ' };
-        say(&format!("{mark}{} {option}", place + 1), if chosen { canvas.bold() } else { canvas.plain() });
+        say(&format!("{mark}{} {option}", index + 1), if chosen { canvas.bold() } else { canvas.plain() });
     }
     if !question.options.is_empty() {
         say("", canvas.plain());
     }
-    if panel.told {
+    if panel.is_revealed {
         say(&verdict(question, model.quiz.standing(panel.number)).unwrap_or_default(), canvas.bold());
         say(&question.because, canvas.plain());
         say("", canvas.plain());

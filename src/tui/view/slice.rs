@@ -21,10 +21,10 @@ pub fn of_slice(model: &Model, row: Row, room: usize) -> (String, Weight) {
     turns.sort_by_key(|(weight, _)| Reverse(*weight));
     let weight = turns.first().map_or(Weight::Plain, |(weight, _)| *weight);
     let mut text = String::new();
-    for (place, (_, turn)) in turns.iter().enumerate() {
-        let more = format!("{}{turn}", if place > 0 { "; " } else { "" });
-        let rest = turns.len() - place;
-        if place > 0 && text.chars().count() + more.chars().count() + 5 > room {
+    for (index, (_, turn)) in turns.iter().enumerate() {
+        let more = format!("{}{turn}", if index > 0 { "; " } else { "" });
+        let rest = turns.len() - index;
+        if index > 0 && text.chars().count() + more.chars().count() + 5 > room {
             return (format!("{text} +{rest}"), weight);
         }
         text += &more;

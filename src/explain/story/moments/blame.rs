@@ -21,7 +21,7 @@ pub(super) fn silencer(
     before.iter().rev().find(disturbs).map(|record| record.event)
 }
 
-/// Returns the fault that this one ends.
+/// Returns the fault that a repair ends.
 pub(super) fn beginning(run: &RunIndex<'_>, end: &FaultRecord) -> Option<EventId> {
     let faults = run.trace.faults();
     let before = &faults[..faults.partition_point(|record| record.event < end.event)];
@@ -35,7 +35,7 @@ pub fn end(run: &RunIndex<'_>, event: EventId) -> Option<EventId> {
     later.into_iter().find(|later| ends(&later.fault, &begun.fault)).map(|later| later.event)
 }
 
-/// Returns the fault that a node's disk had before it was repaired, if a fault of the run caused it.
+/// Returns the mode that the last fault before an event gave to a node's disk.
 pub(super) fn disk_before(run: &RunIndex<'_>, node: NodeId, at: EventId) -> Option<DiskMode> {
     let earlier = run.trace.faults().iter().rev().skip_while(|record| record.event >= at);
     let mut modes = earlier.filter_map(|record| match record.fault {

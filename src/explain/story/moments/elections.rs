@@ -8,7 +8,7 @@ use pessimist_node::{EventId, Fact, Fault, NodeId, SimSpan};
 use pessimist_trace::EventKind;
 use std::ops::RangeInclusive;
 
-/// Maximum number of elections without an additional summary.
+/// Maximum number of won elections for which a story has no summary line.
 const MANY: usize = 5;
 /// Maximum number of consecutive terms without a winner that have separate lines. A longer series has one line.
 const FRUITLESS: usize = 3;
@@ -37,7 +37,7 @@ pub(super) fn tell(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
         let first = led.next();
         (first, led.next_back())
     };
-    // The first and the last election have priority over those between them. If there are many, each of these weighs less.
+    // The first and the last election have priority over those between them. If there are many, each one between weighs less.
     let mut nth = 0;
     for moment in moments.iter_mut().filter(|moment| moment.class == "election won") {
         nth += 1;
@@ -208,7 +208,7 @@ fn prompt(run: &RunIndex<'_>, event: EventId, node: NodeId, is_first: bool) -> P
     }
     let Some(set) = trace.record(handler).cause() else { return Prompt::Timeout };
     let stood = trace.fact(set).or_else(|| trace.next(set).and_then(|next| trace.fact(next)));
-    // It may have followed another node in between, without setting the timer again.
+    // The node may have followed another node in between, without setting the timer again.
     let mut since =
         std::iter::successors(trace.previous(handler), |at| trace.previous(*at)).take_while(|at| *at > set);
     let gave_way = since.any(|at| matches!(trace.fact(at), Some(Fact::BecameFollower { .. })));

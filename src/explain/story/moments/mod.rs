@@ -19,7 +19,7 @@ use std::cell::OnceCell;
 
 /// Maximum number of faults for which each fault is essential to the story.
 pub const FEW: usize = 6;
-/// The class of such a candidacy.
+/// The class of a candidacy that a fault forced by expiring a timer.
 pub const FORCED_CANDIDACY: &str = "forced candidacy";
 /// A run with fewer events than this has a line for each handler.
 const SMALL: usize = 30;
@@ -27,7 +27,7 @@ const SMALL: usize = 30;
 /// A possible line of a story, with the lines that belong to it.
 #[derive(Clone, Debug)]
 pub(super) struct Moment {
-    /// The event that determines its place in the story and its time.
+    /// The event that determines its position in the story and its time.
     pub at: EventId,
     /// Further events that it describes.
     pub covers: Vec<EventId>,
@@ -39,7 +39,6 @@ pub(super) struct Moment {
     pub timed: bool,
     /// `*` progress, `!` a fault, `?` a question.
     pub mark: char,
-    /// The statements on the line.
     pub says: Vec<Says>,
     pub weight: u32,
     /// The kind of moment.
@@ -79,7 +78,6 @@ impl Moment {
         }
     }
 
-    /// Adds a statement to the line.
     pub fn and(mut self, says: impl Into<Says>) -> Self {
         self.says.push(says.into());
         self
@@ -107,7 +105,6 @@ impl Moment {
         self
     }
 
-    /// Returns the text of the line.
     pub fn words(&self, trace: &Trace) -> String {
         joined(self.says.iter().map(|says| says.words(trace, self.at)))
     }
@@ -123,11 +120,10 @@ impl Moment {
     }
 }
 
-/// Joins statements on one line.
 fn joined(parts: impl Iterator<Item = String>) -> String {
     let parts: Vec<String> = parts.collect();
     let last = parts.len().saturating_sub(1);
-    let part = |(place, part): (usize, &String)| match place == last {
+    let part = |(index, part): (usize, &String)| match index == last {
         true => part.clone(),
         false => part.trim_end_matches('.').to_owned(),
     };
@@ -135,7 +131,7 @@ fn joined(parts: impl Iterator<Item = String>) -> String {
 }
 
 /// Returns every event that deserves a line.
-pub(super) fn of_run(run: &RunIndex<'_>) -> Vec<Moment> {
+pub(super) fn collect(run: &RunIndex<'_>) -> Vec<Moment> {
     let mut moments = Vec::new();
     if run.trace.len() < SMALL {
         small::tell(run, &mut moments);

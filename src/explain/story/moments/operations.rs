@@ -12,11 +12,13 @@ use pessimist_trace::{EventKind, OperationRecord};
 
 /// Maximum number of operations with the same label that have separate lines.
 const FEW: usize = 3;
-/// The weight of the end of an operation with such a label. It equals that of a fault, because expectations may refer to it.
+/// The weight of the end of a named operation: one whose label at most [`FEW`] operations have. It equals the weight of a fault,
+/// because expectations may refer to the operation.
 const NAMED: u32 = 100;
-/// Maximum number of such operations for which every end has this weight. If there are more, only unsuccessful ends have it.
+/// Maximum number of named operations for which every end has this weight. If there are more, only unsuccessful ends have it.
 const MANY: usize = 12;
-/// The weight of a series of unknown outcomes that contains a tenth of all operations: more than any election.
+/// The weight of an outage: a series of unknown outcomes that contains at least a tenth of all operations. It is higher than the
+/// weight of an ordinary won election, so the outage gets a line first.
 const OUTAGE: u32 = 95;
 
 pub(super) fn tell(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
@@ -26,14 +28,14 @@ pub(super) fn tell(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
         *labels.entry(label).or_default() += 1;
     }
     let start = moments.len();
-    for (place, record) in records.iter().enumerate() {
+    for (position, record) in records.iter().enumerate() {
         let few = record.label.as_deref().is_some_and(|label| labels[label] <= FEW);
         let rank = match () {
             () if few || records.len() <= FEW => Rank::Named,
-            () if place == 0 => Rank::First,
+            () if position == 0 => Rank::First,
             () => Rank::Usual,
         };
-        one(run, record, &run.lives[place], rank, moments);
+        one(run, record, &run.lives[position], rank, moments);
     }
     unknowns(run, moments);
     let has_name = |id: &OperationId| {
@@ -53,7 +55,7 @@ pub(super) fn tell(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
     fates(run, moments);
 }
 
-/// The amount of detail for an operation.
+/// The amount of detail that a story gives about an operation.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Rank {
     /// Everything: the operation has a label, or is one of few.
@@ -169,14 +171,14 @@ fn ended(run: &RunIndex<'_>, record: &OperationRecord, life: &Life, rank: Rank) 
         let moment = Moment::new(last, 64, "unknown outcome", Requests::StillWaits { operation }).untimed();
         return (rank == Rank::Named).then(|| moment.ending([operation]));
     };
-    let told = Requests::Told { operation };
+    let reply = Requests::Told { operation };
     let moment = match end {
         End::GaveUp => return None,
-        End::Failed => Moment::new(*event, if rank == Rank::Named { 64 } else { 42 }, "refusal", told),
+        End::Failed => Moment::new(*event, if rank == Rank::Named { 64 } else { 42 }, "refusal", reply),
         End::Ok if rank == Rank::Usual => return None,
         End::Ok => {
             let holders = holders(run, life).filter(|_| !record.operation.op.is_read());
-            let says = holders.map_or(told, |holders| Requests::ToldCommitted { operation, holders });
+            let says = holders.map_or(reply, |holders| Requests::ToldCommitted { operation, holders });
             Moment::new(*event, if rank == Rank::Named { 64 } else { 53 }, count_name(record), says)
         }
     };
@@ -206,11 +208,11 @@ fn holders(run: &RunIndex<'_>, life: &Life) -> Option<Vec<NodeId>> {
 /// Adds the operations whose clients gave up. A series of them shares one line, at the time of the first.
 fn unknowns(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
     let records = run.trace.operations();
-    let ends = run.lives.iter().enumerate().filter_map(|(place, life)| Some((life.end.as_ref()?, place)));
+    let ends = run.lives.iter().enumerate().filter_map(|(position, life)| Some((life.end.as_ref()?, position)));
     let (mut gave_up, mut ok) = (Vec::new(), Vec::new());
-    for ((event, end), place) in ends {
+    for ((event, end), position) in ends {
         match end {
-            End::GaveUp => gave_up.push((*event, place)),
+            End::GaveUp => gave_up.push((*event, position)),
             _ => ok.push(*event),
         }
     }
@@ -231,14 +233,14 @@ fn unknowns(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
     let rows: Vec<_> = together.chunk_by(|a, b| faults(a.0) == faults(b.0) || answers(a.0) == answers(b.0)).collect();
     let many = rows.len() > FEW;
     for row in rows {
-        let told = if row.len() <= 2 { row.chunks(1).collect::<Vec<_>>() } else { vec![row] };
-        let told = told.into_iter().map(|ends| unknown(run, ends));
+        let lines = if row.len() <= 2 { row.chunks(1).collect::<Vec<_>>() } else { vec![row] };
+        let lines = lines.into_iter().map(|ends| unknown(run, ends));
         let weigh = |usual: u32| match () {
             () if row.len() * 10 >= records.len() && row.len() > 2 => OUTAGE,
             () if many => 47,
             () => usual,
         };
-        moments.extend(told.map(|moment| Moment { weight: weigh(moment.weight), ..moment }));
+        moments.extend(lines.map(|moment| Moment { weight: weigh(moment.weight), ..moment }));
     }
 }
 
@@ -259,9 +261,9 @@ fn unknown(run: &RunIndex<'_>, ends: &[(EventId, usize)]) -> Moment {
 }
 
 /// Returns the fault that disturbed the client, the servers that it asked, or their group while it waited.
-fn culprit(run: &RunIndex<'_>, place: usize) -> Option<EventId> {
-    let life = &run.lives[place];
-    let record = &run.trace.operations()[place];
+fn culprit(run: &RunIndex<'_>, position: usize) -> Option<EventId> {
+    let life = &run.lives[position];
+    let record = &run.trace.operations()[position];
     let (client, end) = (run.trace.node(record.event)?, life.end.as_ref()?.0);
     let asked: Vec<NodeId> = life.asked.iter().map(|asked| asked.1).collect();
     let near = blame::silencer(run, &asked, client, record.event, end);
@@ -299,39 +301,39 @@ fn commits(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
 /// Adds one moment for the fate of all writes with an unknown outcome, at the time when the last of them is decided.
 fn fates(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
     let records = run.trace.operations();
-    let unknown = |place: &usize| {
-        matches!(run.lives[*place].end, Some((_, End::GaveUp))) && !records[*place].operation.op.is_read()
+    let unknown = |position: &usize| {
+        matches!(run.lives[*position].end, Some((_, End::GaveUp))) && !records[*position].operation.op.is_read()
     };
-    let places: Vec<usize> = (0..records.len()).filter(unknown).collect();
-    let of = |fate: &dyn Fn(&Life) -> bool| -> Vec<usize> {
-        places.iter().filter(|place| fate(&run.lives[**place])).copied().collect()
+    let positions: Vec<usize> = (0..records.len()).filter(unknown).collect();
+    let with_fate = |fate: &dyn Fn(&Life) -> bool| -> Vec<usize> {
+        positions.iter().filter(|position| fate(&run.lives[**position])).copied().collect()
     };
-    let (kept, mut never) = (of(&Life::happened), of(&Life::never));
-    never.retain(|place| !stages::is_under_way(run, *place));
+    let (kept, mut never) = (with_fate(&Life::happened), with_fate(&Life::never));
+    never.retain(|position| !stages::is_under_way(run, *position));
     if kept.is_empty() || !run.applies {
         return lost_for_good(run, &never, moments);
     }
-    let when = |place: &usize| {
-        let life = &run.lives[*place];
+    let when = |position: &usize| {
+        let life = &run.lives[*position];
         let applied = life.applied.iter().map(|it| it.0).min();
         applied.max(life.end.as_ref().map(|end| end.0))
     };
     let Some(at) = kept.iter().filter_map(when).max() else { return };
-    let ids = |places: &[usize]| places.iter().map(|place| records[*place].operation.id).collect();
-    let says = Requests::Fates { kept: ids(&kept), never: ids(&never), of: places.len() };
+    let ids = |positions: &[usize]| positions.iter().map(|position| records[*position].operation.id).collect();
+    let says = Requests::Fates { kept: ids(&kept), never: ids(&never), of: positions.len() };
     moments.push(Moment::new(at, 74, "fate", says).untimed());
 }
 
-/// Adds labelled operations that never took effect, for runs in which none with an unknown outcome did.
+/// Adds labelled operations that never took effect, for runs in which no write with an unknown outcome took effect.
 fn lost_for_good(run: &RunIndex<'_>, gone: &[usize], moments: &mut Vec<Moment>) {
     let records = run.trace.operations();
     if !run.applies {
         return;
     }
-    for &place in gone.iter().filter(|place| records[**place].label.is_some()).take(FEW) {
-        let life = &run.lives[place];
+    for &position in gone.iter().filter(|position| records[**position].label.is_some()).take(FEW) {
+        let life = &run.lives[position];
         let Some((ended, _)) = life.end else { continue };
-        let operation = records[place].operation.id;
+        let operation = records[position].operation.id;
         let dropped = run.truncations.iter().filter(|cut| cut.operations.contains(&operation));
         let dropped: Vec<EventId> = dropped.map(|cut| cut.event).collect();
         let last = dropped.iter().copied().chain(life.overwritten).max();

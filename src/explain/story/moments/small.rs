@@ -3,7 +3,7 @@
 use super::Moment;
 use crate::run_index::RunIndex;
 use crate::story::says::Says;
-use crate::story::says::steps::{effects, told_effects};
+use crate::story::says::steps::{describe_effects, effects};
 use pessimist_node::{Fault, NodeId};
 use pessimist_trace::EventKind;
 
@@ -27,7 +27,7 @@ pub(super) fn tell(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
             EventKind::TimerFired if effects(trace, id).next().is_none() => 35,
             _ => 60,
         };
-        let says_more = told_effects(trace, id).iter().any(|text| !text.starts_with("sends "));
+        let says_more = describe_effects(trace, id).iter().any(|text| !text.starts_with("sends "));
         let mark = match trace.record(id).kind() {
             EventKind::Fault | EventKind::Lost => '!',
             _ => ' ',

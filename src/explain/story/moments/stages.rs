@@ -8,9 +8,9 @@ use pessimist_trace::EventKind;
 
 /// Returns the stage of the operation at an index of [`Trace::operations`]; `None` if its client did not declare which server it
 /// asked.
-pub(super) fn stage(run: &RunIndex<'_>, place: usize) -> Option<RequestStage> {
+pub(super) fn stage(run: &RunIndex<'_>, position: usize) -> Option<RequestStage> {
     let trace = run.trace;
-    let life = &run.lives[place];
+    let life = &run.lives[position];
     let end = life.end.as_ref()?.0;
     let first = life.asked.first()?.0;
     let applied = life.applied.iter().map(|it| it.0);
@@ -59,9 +59,9 @@ pub(super) fn stage(run: &RunIndex<'_>, place: usize) -> Option<RequestStage> {
 }
 
 /// Returns whether a request for the operation is still in transit when the run ends, so that it can take effect later.
-pub(super) fn is_under_way(run: &RunIndex<'_>, place: usize) -> bool {
+pub(super) fn is_under_way(run: &RunIndex<'_>, position: usize) -> bool {
     let trace = run.trace;
-    run.lives[place].asked.iter().any(|&(asked, server)| {
+    run.lives[position].asked.iter().any(|&(asked, server)| {
         let sends = effects(trace, trace.handler_of(asked)).filter(|id| *id > asked);
         sends.filter(|send| trace.peer(*send) == Some(server)).any(|send| trace.end_of(send).is_none())
     })

@@ -26,8 +26,8 @@ pub(super) fn uncrowded(trace: &Trace, text: &str) -> String {
     let is_name = |word: &str| trace.cluster().find(word).is_some();
     let words: Vec<&str> = text.split(' ').collect();
     let rows = words.chunk_by(|a, b| is_name(a) && is_name(b));
-    let told = rows.map(|row| shortened(row).unwrap_or_else(|| row.join(" ")));
-    told.collect::<Vec<_>>().join(" ")
+    let parts = rows.map(|row| shortened(row).unwrap_or_else(|| row.join(" ")));
+    parts.collect::<Vec<_>>().join(" ")
 }
 
 /// Shortens more than [`NAMED`] names to ranges or their number; `None` if there are fewer.

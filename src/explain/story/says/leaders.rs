@@ -28,8 +28,8 @@ pub(in crate::story) enum Leaders {
     SecondLeader { node: NodeId, term: u64, since: EventId },
     /// The group has had no leader since the event `since`, and no candidate either until the event `stood`.
     Leaderless { since: EventId, stood: Option<EventId> },
-    /// Totals of the whole run: the elections won, each with its winner and its term, and, from the first of them on, the total time
-    /// without a leader, the time that this is a part of, and the longest gap.
+    /// Totals of the whole run. `won` has the winner and the term of each election. `of` is the time from the first win to the end;
+    /// for `leaderless` of that time no node led, and `longest` is the longest such gap.
     InAll { won: Vec<(NodeId, u64)>, leaderless: SimSpan, of: SimSpan, longest: SimSpan },
     /// A leader becomes a follower, because it hears of a newer term or for another reason.
     StepsDown { node: NodeId, term: u64, newer: Option<u64>, from: Option<NodeId> },
@@ -71,7 +71,6 @@ pub(in crate::story) enum Prompt {
     Forced,
     /// A message of this name arrived from this node.
     Message(&'static str, NodeId),
-    /// None of these is known.
     Unknown,
 }
 

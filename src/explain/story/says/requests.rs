@@ -113,13 +113,13 @@ impl Requests {
             Requests::StillWaits { operation } => {
                 format!("{} still waits for {} when the run ends: UNKNOWN", client(trace, *operation), op(operation))
             }
-            Requests::Told { operation } => told(trace, *operation, at),
+            Requests::Told { operation } => describe_reply(trace, *operation, at),
             Requests::ToldCommitted { operation, holders } => {
                 format!(
                     "{} is on {}: committed, {}",
                     op(operation),
                     roster(trace, holders),
-                    told_short(trace, *operation, at)
+                    describe_reply_briefly(trace, *operation, at)
                 )
             }
             Requests::GiveUp { operations, until } => give_up(trace, operations, *until, false),
@@ -168,13 +168,13 @@ fn outcome(trace: &Trace, at: EventId) -> Option<&Outcome> {
     }
 }
 
-fn told(trace: &Trace, operation: OperationId, at: EventId) -> String {
+fn describe_reply(trace: &Trace, operation: OperationId, at: EventId) -> String {
     let words = outcome(trace, at).map_or_else(String::new, |outcome| outcome_words(trace, operation, outcome));
     format!("{} is told: {words}", client(trace, operation))
 }
 
 /// Describes the reply briefly: `c1 told ok`, or the value that the client was told.
-fn told_short(trace: &Trace, operation: OperationId, at: EventId) -> String {
+fn describe_reply_briefly(trace: &Trace, operation: OperationId, at: EventId) -> String {
     let client = client(trace, operation);
     match outcome(trace, at) {
         Some(Outcome::Ok(Datum::Absent)) | None => format!("{client} told ok"),

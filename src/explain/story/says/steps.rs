@@ -7,7 +7,7 @@ use pessimist_trace::{EventKind, Trace};
 
 /// Describes an event and everything that its handler did.
 pub fn step_words(trace: &Trace, id: EventId) -> String {
-    let does = told_effects(trace, id);
+    let does = describe_effects(trace, id);
     let effect = effects(trace, id).next().and_then(|first| trace.fact(first));
     let says_all = matches!(effect, Some(Fact::TimedOut { .. } | Fact::Note(_)));
     if trace.record(id).kind() == EventKind::TimerFired && says_all {
@@ -19,19 +19,19 @@ pub fn step_words(trace: &Trace, id: EventId) -> String {
 }
 
 /// Describes the effects of a handler without the name of its node: `sends Vote to n1 and n2`, `votes for n1 in term 2`.
-pub fn told_effects(trace: &Trace, handler: EventId) -> Vec<String> {
+pub fn describe_effects(trace: &Trace, handler: EventId) -> Vec<String> {
     let who = trace.node(handler).map_or("", |node| trace.cluster().name(node)).to_owned() + " ";
-    let mut told = Vec::new();
+    let mut texts = Vec::new();
     let mut sends: Vec<(&'static str, Vec<String>)> = Vec::new();
     for id in
         effects(trace, handler).filter(|id| matches!(trace.record(*id).kind(), EventKind::Send | EventKind::Fact))
     {
         match trace.fact(id) {
             Some(Fact::Asked { .. }) => {}
-            Some(Fact::Note(text)) => told.push(text.to_string()),
+            Some(Fact::Note(text)) => texts.push(text.to_string()),
             Some(_) => {
                 let words = fact_words(trace, id);
-                told.push(words.strip_prefix(&who).map_or(words.clone(), str::to_owned));
+                texts.push(words.strip_prefix(&who).map_or(words.clone(), str::to_owned));
             }
             None => {
                 let to = trace.peer(id).map_or("?", |peer| trace.cluster().name(peer)).to_owned();
@@ -42,8 +42,8 @@ pub fn told_effects(trace: &Trace, handler: EventId) -> Vec<String> {
             }
         }
     }
-    told.extend(sends.into_iter().map(|(name, to)| format!("sends {name} to {}", listed(&to))));
-    told
+    texts.extend(sends.into_iter().map(|(name, to)| format!("sends {name} to {}", listed(&to))));
+    texts
 }
 
 /// Returns the events that a handler caused. They follow it directly; only losses of its messages can stand between them.

@@ -88,7 +88,8 @@ impl Trouble {
             }
             Trouble::Drop { nodes, first, last, operations, leader, committed, again } => {
                 let (drop, whose) = if nodes.len() == 1 { ("drops", "its") } else { ("drop", "their") };
-                let places = if first == last { format!("entry {first}") } else { format!("entries {first}-{last}") };
+                let entries =
+                    if first == last { format!("entry {first}") } else { format!("entries {first}-{last}") };
                 let leader = leader.map_or_else(String::new, |leader| format!(" to match {}", name(&leader)));
                 let (which, tail) = match (committed, again) {
                     (true, _) if first == last => ("COMMITTED ", ""),
@@ -97,7 +98,7 @@ impl Trouble {
                     (false, false) => ("uncommitted ", ""),
                 };
                 format!(
-                    "{} {drop} {whose} {which}{places}{}{leader}{tail}",
+                    "{} {drop} {whose} {which}{entries}{}{leader}{tail}",
                     company(trace, nodes),
                     contents(trace, operations)
                 )

@@ -50,7 +50,7 @@ pub struct Reading<'a> {
 }
 
 impl<'a> Reading<'a> {
-    pub fn of(trace: &'a Trace) -> Self {
+    pub fn from_trace(trace: &'a Trace) -> Self {
         Reading {
             trace,
             next: 0,
@@ -73,22 +73,22 @@ impl<'a> Reading<'a> {
             let id = EventId(self.next);
             self.next += 1;
             let Some(node) = self.trace.node(id) else { continue };
-            let place = &mut self.nodes[node.index()];
+            let state = &mut self.nodes[node.index()];
             match self.trace.record(id).kind() {
                 EventKind::Boot => {
-                    let last = place.log.last().map_or(place.base, |entry| entry.0);
-                    place.boots.push((id, last, None));
-                    (place.is_up, place.base) = (true, 0);
-                    place.log.clear();
-                    place.roles.push((id, Some(Role::Other)));
+                    let last = state.log.last().map_or(state.base, |entry| entry.0);
+                    state.boots.push((id, last, None));
+                    (state.is_up, state.base) = (true, 0);
+                    state.log.clear();
+                    state.roles.push((id, Some(Role::Other)));
                 }
                 EventKind::Fault => {
                     if matches!(self.trace.fault(id), Some(record) if matches!(record.fault, Fault::Crash(_))) {
-                        place.is_up = false;
-                        place.roles.push((id, Some(Role::Other)));
+                        state.is_up = false;
+                        state.roles.push((id, Some(Role::Other)));
                     }
                 }
-                EventKind::Deliver => place.heard.extend(self.trace.peer(id).map(|peer| (id, peer))),
+                EventKind::Deliver => state.heard.extend(self.trace.peer(id).map(|peer| (id, peer))),
                 EventKind::Fact => self.fact(id, node),
                 _ => {}
             }
@@ -97,56 +97,56 @@ impl<'a> Reading<'a> {
 
     fn fact(&mut self, id: EventId, node: NodeId) {
         let group = self.group(node);
-        let place = &mut self.nodes[node.index()];
+        let state = &mut self.nodes[node.index()];
         match *self.trace.fact(id).expect("a fact") {
             Fact::BecameCandidate { term } => {
-                place.roles.push((id, Some(Role::Candidate(term))));
+                state.roles.push((id, Some(Role::Candidate(term))));
                 self.candidates.push((id, node, term));
             }
             Fact::BecameLeader { term } => {
-                place.roles.push((id, Some(Role::Leader(term))));
+                state.roles.push((id, Some(Role::Leader(term))));
                 self.leaders.push((id, node, term));
             }
-            Fact::BecameFollower { .. } => place.roles.push((id, Some(Role::Other))),
+            Fact::BecameFollower { .. } => state.roles.push((id, Some(Role::Other))),
             Fact::Voted { term, candidate } => self.votes.push((node, term, candidate)),
             Fact::Appended { index, term, operation, .. } => {
-                place.log.push((index, term, operation));
+                state.log.push((index, term, operation));
                 if let Some(operation) = operation {
-                    place.logged.entry(operation).or_insert(id);
+                    state.logged.entry(operation).or_insert(id);
                 }
             }
-            Fact::Restored { index, term, operation, .. } => place.log.push((index, term, operation)),
+            Fact::Restored { index, term, operation, .. } => state.log.push((index, term, operation)),
             Fact::Recovered { index, term } => {
-                if place.log.is_empty() {
-                    place.base = place.base.max(index);
+                if state.log.is_empty() {
+                    state.base = state.base.max(index);
                 }
-                if let Some(boot) = place.boots.last_mut() {
+                if let Some(boot) = state.boots.last_mut() {
                     boot.2 = Some((term, index));
                 }
             }
             Fact::Truncated { index } => {
-                let kept = place.log.partition_point(|entry| entry.0 < index);
-                let dropped = place.log.split_off(kept);
-                place.drops.push((id, dropped));
+                let kept = state.log.partition_point(|entry| entry.0 < index);
+                let dropped = state.log.split_off(kept);
+                state.drops.push((id, dropped));
             }
             Fact::Installed { index, term } => {
                 // "If existing log entry has same index and term as snapshot's last included entry, retain log entries following
                 // it" (Raft, Fig. 13); otherwise the whole log goes. Entries that the snapshot contains are not dropped.
-                let goes_on = place.log.iter().any(|entry| (entry.0, entry.1) == (index, term));
+                let goes_on = state.log.iter().any(|entry| (entry.0, entry.1) == (index, term));
                 let committed = |entry: &Entry| self.committed.get(&(group, entry.0));
                 let is_contained = |entry: &Entry| {
                     entry.0 <= index && committed(entry).is_some_and(|it| (it.0, it.1) == (entry.1, entry.2))
                 };
                 let (kept, mut dropped): (Vec<Entry>, Vec<Entry>) =
-                    std::mem::take(&mut place.log).into_iter().partition(|entry| goes_on && entry.0 > index);
+                    std::mem::take(&mut state.log).into_iter().partition(|entry| goes_on && entry.0 > index);
                 dropped.retain(|entry| !is_contained(entry));
-                place.log = kept;
-                place.drops.push((id, dropped));
-                place.base = index;
+                state.log = kept;
+                state.drops.push((id, dropped));
+                state.base = index;
             }
             Fact::Committed { index, .. } => {
                 for entry in
-                    place.log.iter().rev().take_while(|entry| entry.0 > self.high.get(&group).copied().unwrap_or(0))
+                    state.log.iter().rev().take_while(|entry| entry.0 > self.high.get(&group).copied().unwrap_or(0))
                 {
                     if entry.0 <= index {
                         self.committed.entry((group, entry.0)).or_insert((entry.1, entry.2, id));
@@ -250,8 +250,8 @@ impl<'a> Reading<'a> {
     /// Returns the number of elections won, the spans without a leader after the first of them, and the total time since then.
     pub fn gaps(&self) -> (usize, Vec<u64>, u64) {
         let mut changes: Vec<(EventId, usize, bool)> = Vec::new();
-        for (place, node) in self.nodes.iter().enumerate() {
-            changes.extend(node.roles.iter().map(|role| (role.0, place, matches!(role.1, Some(Role::Leader(_))))));
+        for (index, node) in self.nodes.iter().enumerate() {
+            changes.extend(node.roles.iter().map(|role| (role.0, index, matches!(role.1, Some(Role::Leader(_))))));
         }
         changes.sort();
         let time = |id: EventId| self.trace.record(id).time().0;
@@ -294,7 +294,7 @@ impl<'a> Reading<'a> {
         (applied || committed || effect, logged)
     }
 
-    pub fn place(&self, node: NodeId, operation: OperationId) -> Option<u64> {
+    pub fn index_of(&self, node: NodeId, operation: OperationId) -> Option<u64> {
         self.nodes[node.index()].log.iter().find(|entry| entry.2 == Some(operation)).map(|entry| entry.0)
     }
 
@@ -327,8 +327,8 @@ impl<'a> Reading<'a> {
     }
 
     pub fn last(&self, node: NodeId) -> u64 {
-        let place = &self.nodes[node.index()];
-        place.log.last().map_or(place.base, |entry| entry.0)
+        let state = &self.nodes[node.index()];
+        state.log.last().map_or(state.base, |entry| entry.0)
     }
 
     /// Returns the highest index that any member of a node's group knows to be committed.

@@ -28,20 +28,20 @@ struct Case<'a> {
 fn false_statements(trace: &Trace, input: &StoryInput) -> Vec<String> {
     let run = RunIndex::from_trace(trace);
     let (teller, page) = chosen(&run, input);
-    let mut end = Reading::of(trace);
+    let mut end = Reading::from_trace(trace);
     end.go_on(EventId(trace.len() as u32));
-    let mut now = Reading::of(trace);
+    let mut now = Reading::from_trace(trace);
     let mut wrong = Vec::new();
-    for &place in &page.told {
-        let moment = &teller.moments[place];
+    for &index in &page.chosen {
+        let moment = &teller.moments[index];
         now.go_on(EventId(moment.at.0 + 1));
         let case = Case { trace, input, moment, now: &now, end: &end };
         let said = moment.says.iter().chain(&moment.below);
-        let aside = moment.aside.iter().filter(|_| page.asides.contains(&place));
+        let aside = moment.aside.iter().filter(|_| page.asides.contains(&index));
         for says in said.chain(aside).filter(|says| !case.holds(says)) {
             wrong.push(format!("{}: {} ({says:?})", moment.at, says.words(trace, moment.at)));
         }
-        if !case.has_cause(&page.told.iter().map(|place| &teller.moments[*place]).collect::<Vec<_>>()) {
+        if !case.has_cause(&page.chosen.iter().map(|index| &teller.moments[*index]).collect::<Vec<_>>()) {
             wrong.push(format!("{}: told without its cause: {}", moment.at, moment.words(trace)));
         }
     }
@@ -61,12 +61,12 @@ impl Case<'_> {
                     && self.trace.node(at).is_some_and(|node| self.now.is_up(node))
             }
             Says::InDoubt(promised) => {
-                let Some(Fact::Settled { about: told, .. }) = self.trace.fact(at) else { return false };
+                let Some(Fact::Settled { about: settled, .. }) = self.trace.fact(at) else { return false };
                 let own = self.trace.events_of(self.trace.node(at).unwrap());
                 let own: Vec<&Fact> =
                     own.filter(|id| *promised <= *id && *id < at).filter_map(|id| self.trace.fact(id)).collect();
-                let settles = |fact: &&&Fact| matches!(fact, Fact::Settled { about, .. } if about == told);
-                own.first() == Some(&&Fact::Prepared { about: told.clone() })
+                let settles = |fact: &&&Fact| matches!(fact, Fact::Settled { about, .. } if about == settled);
+                own.first() == Some(&&Fact::Prepared { about: settled.clone() })
                     && !own.iter().any(|fact| settles(&fact))
             }
             Says::Step(event) => *event == at,
@@ -80,7 +80,7 @@ impl Case<'_> {
 
     /// Returns whether an election that replaces a leader is shown together with the end of the former leadership, or with the former
     /// leader that does not know.
-    fn has_cause(&self, told: &[&Moment]) -> bool {
+    fn has_cause(&self, chosen: &[&Moment]) -> bool {
         let Some(Says::Leaders(Leaders::Leads { node, .. })) = self.moment.says.first() else { return true };
         let Some((former, ended)) = self.now.former_leader(*node, self.moment.at) else { return true };
         if former == *node && self.now.role_before(*node, self.moment.at) != Role::Other {
@@ -95,7 +95,7 @@ impl Case<'_> {
         };
         let tells =
             |moment: &&Moment| Some(moment.at) == ended || ended.is_some_and(|ended| moment.covers.contains(&ended));
-        self.moment.below.iter().any(knows_not) || told.iter().any(tells)
+        self.moment.below.iter().any(knows_not) || chosen.iter().any(tells)
     }
 
     fn leaders(&self, says: &Leaders) -> bool {
@@ -196,7 +196,7 @@ impl Case<'_> {
         let (at, now, end) = (self.moment.at, self.now, self.end);
         let fact = self.trace.fact(at);
         let returned = |id: &OperationId| matches!(fact, Some(Fact::Returned { operation, .. }) if operation == id);
-        let appends = |id: &OperationId, place: u64| matches!(fact, Some(Fact::Appended { operation: Some(operation), index, .. }) if operation == id && *index == place);
+        let appends = |id: &OperationId, position: u64| matches!(fact, Some(Fact::Appended { operation: Some(operation), index, .. }) if operation == id && *index == position);
         match says {
             Requests::Asks { operation } => {
                 self.trace.operation(at).is_some_and(|record| record.operation.id == *operation)
@@ -239,8 +239,8 @@ impl Case<'_> {
             Requests::CameTo { stages } => self.came_to(stages),
             Requests::Commits { node, index, operation, beneath } => {
                 let knows = matches!(fact, Some(Fact::Committed { index: known, .. }) if known >= index);
-                let below = |id: &OperationId| now.place(*node, *id).is_some_and(|place| place < *index);
-                let own = operation.is_none_or(|id| now.place(*node, id) == Some(*index));
+                let below = |id: &OperationId| now.index_of(*node, *id).is_some_and(|position| position < *index);
+                let own = operation.is_none_or(|id| now.index_of(*node, id) == Some(*index));
                 knows && own && beneath.iter().all(below) && matches!(now.role(*node), Role::Leader(_))
             }
             Requests::Fates { kept, never, of } => {
@@ -422,10 +422,10 @@ fn a_false_statement_is_found() {
     let run = super::run(leader_crash(42));
     let trace = run.trace();
     let input = input("any", &run);
-    let mut end = Reading::of(trace);
+    let mut end = Reading::from_trace(trace);
     end.go_on(EventId(trace.len() as u32));
     let asked = trace.operations().iter().rfind(|record| record.label.as_deref() == Some("last")).unwrap();
-    let mut now = Reading::of(trace);
+    let mut now = Reading::from_trace(trace);
     now.go_on(EventId(asked.event.0 + 1));
     let operation = asked.operation.id;
     let node = trace.cluster().find("n1").unwrap();

@@ -8,7 +8,7 @@ use pessimist_node::{EventId, Fact, NodeId};
 use pessimist_trace::internal::Logged;
 use pessimist_trace::internal::count_of;
 
-/// The copy that counts: the leader's entry at the index.
+/// The entry whose copies are counted: the one that the leader has at the index.
 struct Copy {
     index: u64,
     term: u64,
@@ -95,10 +95,10 @@ impl Asker<'_> {
             (None, Some(silence)) => absence.say("leader", None, format!("{silence}; it sent the entry")),
             (None, None) => absence.say("leader", None, format!("{leader} sent the entry, but no longer leads")),
         }
-        let mut told = 0;
+        let mut known_copies = 0;
         for node in &held {
             let since = holds(node).expect("it holds the entry");
-            told += usize::from(*node == copy.leader || self.knows(copy.leader, since));
+            known_copies += usize::from(*node == copy.leader || self.knows(copy.leader, since));
             if *node != copy.leader && !self.knows(copy.leader, since) {
                 let text =
                     format!("has it, but {leader} does not know; {}", self.answer_words(*node, copy.leader, since));
@@ -123,14 +123,15 @@ impl Asker<'_> {
                 absence.takes = format!("{copies}, acknowledged to {leader}. {rule}");
             }
             Some((term, _)) if copy.term < term => absence.takes = figure_8(copy, term),
-            Some(_) if told < needed => {
+            Some(_) if known_copies < needed => {
                 absence.takes = format!(
                     "that {leader} hears of {}.",
-                    count_of(needed - told, "more copy").replace("copys", "copies")
+                    count_of(needed - known_copies, "more copy").replace("copys", "copies")
                 );
             }
             Some(_) => {
-                absence.takes = format!("that {leader} counts the copies: it knows of {told}, which is enough.");
+                absence.takes =
+                    format!("that {leader} counts the copies: it knows of {known_copies}, which is enough.");
             }
         }
         absence

@@ -11,7 +11,6 @@ use pessimist_trace::EventKind;
 use pessimist_trace::fact_words;
 
 impl Asker<'_> {
-    /// Explains why there is no leader.
     pub(super) fn leader(&self) -> Absence {
         let standings = self.standings();
         let leads = |node: NodeId| standings[node.index()].leads.map(|(term, since)| (term, since, node));
@@ -60,7 +59,6 @@ impl Asker<'_> {
         absence
     }
 
-    /// Explains why this node is not leader.
     pub(super) fn leader_node(&self, node: NodeId) -> Absence {
         let standings = self.standings();
         let mine = &standings[node.index()];

@@ -6,11 +6,8 @@ use pessimist_node::{EventId, LossReason, NodeId};
 use pessimist_trace::EventKind;
 use pessimist_trace::fact_words;
 
-/// The fate of a message.
 pub(super) enum MessageStatus {
-    /// It arrived.
     Arrived(EventId),
-    /// It was lost.
     Lost(EventId),
     /// It is in transit. If the run continues until it arrives or is lost, this is the event.
     Flies(Option<EventId>),

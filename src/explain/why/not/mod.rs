@@ -22,7 +22,7 @@ use pessimist_trace::{Cells, Trace, width, wrap};
 use pessimist_trace::{fact_words, operation_words};
 use std::sync::Arc;
 
-/// A condition that may not have occurred.
+/// The subject of a `why-not` question: something that the user expected to happen.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Wanted {
     /// An entry at this log index is known to be committed.
@@ -113,7 +113,6 @@ pub struct Row {
     pub head: String,
     /// The event that shows it.
     pub event: Option<EventId>,
-    /// The text.
     pub text: String,
 }
 
@@ -158,20 +157,20 @@ pub fn why_not_lines(trace: &Trace, wanted: &Wanted, at: EventId, absence: &Abse
         let gap = if number > 0 { "  " } else { "" };
         let start = format!("  {:<head$}  {event:<number$}{gap}", Cells(&row.head));
         let room = COLUMNS.saturating_sub(width(&start));
-        for (place, part) in wrap(&plain(&row.text), room, room).iter().enumerate() {
-            let start = if place == 0 { start.clone() } else { " ".repeat(width(&start)) };
+        for (index, part) in wrap(&plain(&row.text), room, room).iter().enumerate() {
+            let start = if index == 0 { start.clone() } else { " ".repeat(width(&start)) };
             lines.push(format!("{start}{part}").trim_end().to_owned());
         }
     }
     let room = COLUMNS - 10;
-    for (place, part) in wrap(&plain(&absence.takes), room, room).iter().enumerate().filter(|part| !part.1.is_empty())
+    for (index, part) in wrap(&plain(&absence.takes), room, room).iter().enumerate().filter(|part| !part.1.is_empty())
     {
-        lines.push(format!("{}{part}", if place == 0 { "IT TAKES  " } else { "          " }));
+        lines.push(format!("{}{part}", if index == 0 { "IT TAKES  " } else { "          " }));
     }
     lines
 }
 
-/// A run up to an event, which answers the questions.
+/// Answers `why-not` questions about a run up to the event `at`.
 struct Asker<'a> {
     trace: &'a Trace,
     at: EventId,

@@ -13,7 +13,7 @@ const BACK: usize = 6;
 /// Maximum number of events after the second event of a pair among which to place the question.
 const ON: u32 = 12;
 /// Maximum number of messages between the two events that the explanation lists one by one.
-const TOLD: usize = 3;
+const LISTED: usize = 3;
 
 struct Spot {
     first: EventId,
@@ -24,9 +24,9 @@ struct Spot {
 pub fn questions(run: &RunData<'_>) -> Vec<Own> {
     let notable: Vec<EventId> = run.trace.ids().filter(|id| is_notable(run.trace, *id)).collect();
     let (mut ordered, mut concurrent) = (Vec::new(), Vec::new());
-    for place in 0..notable.len() {
-        for back in 1..=BACK.min(place) {
-            let Some(spot) = spot(run, notable[place - back], notable[place]) else { continue };
+    for index in 0..notable.len() {
+        for back in 1..=BACK.min(index) {
+            let Some(spot) = spot(run, notable[index - back], notable[index]) else { continue };
             let is_concurrent = run.trace.concurrent(spot.first, spot.second);
             // Both kinds are instructive: neighbours in the run without a causal order, and events of different nodes with one.
             let list = if is_concurrent { &mut concurrent } else { &mut ordered };
@@ -135,10 +135,10 @@ fn way(run: &RunData<'_>, first: EventId, second: EventId) -> String {
         let next = by_message.filter(is_after).inspect(|_| messages.push(here));
         let Some(next) = next.or_else(|| trace.previous(here).filter(is_after)) else { break };
         here = next;
-        if messages.len() > TOLD {
+        if messages.len() > LISTED {
             return "A chain of several messages leads from one to the other.".to_owned();
         }
     }
-    let told: Vec<String> = messages.iter().rev().map(|id| format!("{} ({id})", fact_words(trace, *id))).collect();
-    format!("The second could know of the first: {}.", told.join(", then "))
+    let texts: Vec<String> = messages.iter().rev().map(|id| format!("{} ({id})", fact_words(trace, *id))).collect();
+    format!("The second could know of the first: {}.", texts.join(", then "))
 }

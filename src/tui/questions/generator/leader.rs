@@ -24,7 +24,7 @@ struct Vacancy {
 pub fn questions(run: &RunData<'_>) -> Vec<Own> {
     let mut candidates: Vec<_> = run.index.terms.values().flat_map(|term| &term.candidates).copied().collect();
     candidates.sort_unstable();
-    let vacancies = (0..=run.index.leaderships.len()).filter_map(|place| vacancy(run, &candidates, place));
+    let vacancies = (0..=run.index.leaderships.len()).filter_map(|index| vacancy(run, &candidates, index));
     let weighed = vacancies.map(|vacancy| (weight(&vacancy), vacancy.before, vacancy));
     spread(weighed.collect()).into_iter().filter_map(|vacancy| own(run, &vacancy)).collect()
 }
@@ -35,10 +35,10 @@ fn weight(vacancy: &Vacancy) -> u32 {
 }
 
 /// Returns the election before the leadership at an index or, for the index after the last one, at the end of the run.
-fn vacancy(run: &RunData<'_>, candidates: &[(EventId, NodeId)], place: usize) -> Option<Vacancy> {
+fn vacancy(run: &RunData<'_>, candidates: &[(EventId, NodeId)], index: usize) -> Option<Vacancy> {
     let trace = run.trace;
-    let last = place.checked_sub(1).map(|place| run.index.leaderships[place]);
-    let next = run.index.leaderships.get(place).copied();
+    let last = index.checked_sub(1).map(|index| run.index.leaderships[index]);
+    let next = run.index.leaderships.get(index).copied();
     let from = last.map_or(EventId(0), |last| last.from);
     let to = next.map_or(run.end, |next| next.from);
     let first = candidates.partition_point(|(event, _)| *event <= from);
@@ -108,8 +108,8 @@ fn because(run: &RunData<'_>, vacancy: &Vacancy) -> String {
     let terms = run.index.terms.iter().filter(|((_, number), _)| *number == next.term);
     let votes = terms.flat_map(|(_, term)| &term.votes).filter(|vote| vote.0 <= next.from && vote.2 == next.node);
     let voters: Vec<NodeId> = votes.map(|vote| vote.1).collect();
-    let place = run.when(next.from);
-    let told = format!("{name} became leader of term {} {place}.", next.term);
+    let when = run.when(next.from);
+    let became = format!("{name} became leader of term {} {when}.", next.term);
     let voted = match voters.is_empty() {
         true => String::new(),
         false => format!(" {} voted for it.", run.names(voters)),
@@ -121,5 +121,5 @@ fn because(run: &RunData<'_>, vacancy: &Vacancy) -> String {
         }
         None => String::new(),
     };
-    told + &voted + &stood
+    became + &voted + &stood
 }

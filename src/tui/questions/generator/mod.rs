@@ -42,9 +42,9 @@ pub fn questions(trace: &Trace, knows_time: bool, lesson: &[Question]) -> Vec<Qu
     // Take one question of each topic in turn, so that every topic is represented.
     for _ in 0..OF_A_TOPIC {
         for own in &mut waiting {
-            let place = own.iter().position(|own| chosen.iter().all(|other| own.goes_with(other)));
-            if let Some(place) = place.filter(|_| chosen.len() < QUESTIONS) {
-                chosen.push(own.remove(place));
+            let index = own.iter().position(|own| chosen.iter().all(|other| own.goes_with(other)));
+            if let Some(index) = index.filter(|_| chosen.len() < QUESTIONS) {
+                chosen.push(own.remove(index));
             }
         }
     }

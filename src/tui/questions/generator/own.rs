@@ -4,7 +4,6 @@ use super::run_data::RunData;
 use crate::questions::question::{Question, Topic};
 use pessimist_node::EventId;
 
-/// A question that could be asked.
 pub struct Own {
     pub question: Question,
     /// The first event that the question is about.

@@ -45,11 +45,11 @@ pub fn questions(run: &RunData<'_>) -> Vec<Own> {
     }
     for writes in keys.values_mut() {
         writes.puts.sort_by_key(|(event, _, _)| *event);
-        let told = writes.puts.iter().filter_map(|(_, id, _)| match run.returned(*id)? {
+        let acknowledged = writes.puts.iter().filter_map(|(_, id, _)| match run.returned(*id)? {
             (event, Outcome::Ok(_)) => Some((event, *id)),
             _ => None,
         });
-        writes.acknowledged = told.collect();
+        writes.acknowledged = acknowledged.collect();
         writes.acknowledged.sort();
     }
     let reads = run.trace.operations().iter().filter(|record| record.operation.op.is_read());
@@ -92,8 +92,8 @@ fn spot<'a>(run: &RunData<'a>, read: &'a OperationRecord, key: &'a Key, writes: 
         let began = run.trace.operation_by_id(*id).map(|record| record.event);
         write.is_none_or(|(_, own)| own != *id) && done.is_none_or(|done| began.is_some_and(|began| began > done))
     });
-    let is_told = write.is_none_or(|(_, id)| run.returned(id).is_some());
-    let missed = later.copied().filter(|_| is_told);
+    let has_returned = write.is_none_or(|(_, id)| run.returned(id).is_some());
+    let missed = later.copied().filter(|_| has_returned);
     Some(Spot { read, key, value, returned, write, missed, begun })
 }
 
@@ -124,13 +124,13 @@ fn own(run: &RunData<'_>, writes: &Writes<'_>, spot: &Spot<'_>) -> Own {
 }
 
 fn because(run: &RunData<'_>, client: &str, spot: &Spot<'_>) -> String {
-    let place = run.when(spot.returned);
-    let told = match spot.write {
+    let when = run.when(spot.returned);
+    let result = match spot.write {
         Some((event, id)) => {
             let writer = run.trace.node(event).map_or("a client", |node| run.name(node));
-            format!("{client} gets {} {place}: {writer} requested {} in {event}.", spot.value, run.operation(id))
+            format!("{client} gets {} {when}: {writer} requested {} in {event}.", spot.value, run.operation(id))
         }
-        None => format!("{client} learns {place} that the key has no value."),
+        None => format!("{client} learns {when} that the key has no value."),
     };
     let judged = match spot.missed {
         Some((done, id)) => {
@@ -140,5 +140,5 @@ fn because(run: &RunData<'_>, client: &str, spot: &Spot<'_>) -> String {
         None if spot.write.is_some_and(|(_, id)| run.returned(id).is_none()) => String::new(),
         None => " No write that was acknowledged before the read began is newer.".to_owned(),
     };
-    told + &judged
+    result + &judged
 }

@@ -9,7 +9,6 @@ pub struct RunData<'a> {
     pub trace: &'a Trace,
     pub index: RunIndex<'a>,
     pub knows_time: bool,
-    /// The last event.
     pub end: EventId,
     /// By log index: the different operations that were applied, each with the first event at which that happened.
     pub applied: SortedMap<u64, Vec<(EventId, NodeId, Option<OperationId>)>>,

@@ -33,7 +33,7 @@ pub fn questions(run: &RunData<'_>) -> Vec<Own> {
     for record in run.trace.faults() {
         let Fault::Crash(node) = record.fault else { continue };
         let until = acknowledged.partition_point(|(event, _)| *event < record.event);
-        let last = until.checked_sub(1).map(|place| acknowledged[place]).filter(|(event, _)| *event >= since);
+        let last = until.checked_sub(1).map(|position| acknowledged[position]).filter(|(event, _)| *event >= since);
         since = record.event;
         let Some((event, write)) = last.filter(|_| group.members.contains(&node)) else { continue };
         // Skip a write that was appended at two indices, because it has no single outcome.

@@ -6,7 +6,7 @@ use super::paint::{Canvas, within};
 use crate::model::Model;
 use crate::model::scene::Scene;
 use crate::pane::Pane;
-use crate::panes::{Signal, signals, told};
+use crate::panes::{Signal, caption, signals};
 use crate::timeline::overview::sides;
 use pessimist_node::{Cluster, NodeId, SortedMap};
 use pessimist_scenario::NodePicture;
@@ -17,20 +17,20 @@ use ratatui::style::Style;
 use ratatui::symbols::border;
 
 /// Minimum heights of a panel for two and for three lines below the ring.
-const TOLD: (u16, u16) = (12, 24);
+const CAPTION_HEIGHTS: (u16, u16) = (12, 24);
 
 /// Draws the ring into a panel, below its title.
 pub fn draw(canvas: &mut Canvas<'_>, model: &Model, scene: &Scene, area: Rect) {
     let (ring, below) = parts(area);
-    let lines = told(model, usize::from(below.height));
+    let lines = caption(model, usize::from(below.height));
     for (y, (line, tone)) in (below.y..below.bottom()).zip(&lines) {
         canvas.text(below.x, y, below.width, line, canvas.toned(*tone));
     }
     let cluster = model.trace().cluster();
     let Some(places) = places(ring, cluster) else {
-        let told =
+        let text =
             format!("{} nodes are too many for a ring on this panel; o c shows them as a table.", cluster.len());
-        canvas.text(ring.x, ring.y, ring.width, &told, canvas.plain());
+        canvas.text(ring.x, ring.y, ring.width, &text, canvas.plain());
         return;
     };
     if places.area != ring {
@@ -49,7 +49,7 @@ pub fn node_at(model: &Model, scene: &Scene, (x, y): (u16, u16)) -> Option<NodeI
 
 /// Splits a panel into the ring and the lines below it.
 fn parts(area: Rect) -> (Rect, Rect) {
-    let lines = 1 + u16::from(area.height >= TOLD.0) + u16::from(area.height >= TOLD.1);
+    let lines = 1 + u16::from(area.height >= CAPTION_HEIGHTS.0) + u16::from(area.height >= CAPTION_HEIGHTS.1);
     let ring = Rect { height: area.height - lines, ..area };
     (ring, Rect { y: ring.bottom(), height: lines, ..area })
 }
@@ -66,13 +66,14 @@ fn places(ring: Rect, cluster: &Cluster) -> Option<Places> {
 /// Lists the names of the nodes that lead, are down or are paused.
 fn standing(model: &Model, scene: &Scene) -> String {
     let cluster = model.trace().cluster();
-    let of = |state: State, word: &str| {
-        let nodes = cluster.ids().zip(&scene.picture.nodes).filter(|(_, picture)| State::of(picture) == state);
+    let listed = |state: State, word: &str| {
+        let nodes =
+            cluster.ids().zip(&scene.picture.nodes).filter(|(_, picture)| State::from_picture(picture) == state);
         let names: Vec<&str> = nodes.map(|(node, _)| cluster.name(node)).collect();
         (!names.is_empty()).then(|| format!("{} {word}: {}", state.sign(), names.join(" ")))
     };
-    let told = [of(State::Leads, "leads"), of(State::Down, "DOWN"), of(State::Paused, "PAUSED")];
-    told.into_iter().flatten().collect::<Vec<_>>().join("   ")
+    let lists = [listed(State::Leads, "leads"), listed(State::Down, "DOWN"), listed(State::Paused, "PAUSED")];
+    lists.into_iter().flatten().collect::<Vec<_>>().join("   ")
 }
 
 /// The states of a node that are drawn differently.
@@ -85,7 +86,7 @@ enum State {
 }
 
 impl State {
-    fn of(picture: &NodePicture) -> State {
+    fn from_picture(picture: &NodePicture) -> State {
         match &picture.badge {
             None => State::Down,
             Some(_) if picture.paused => State::Paused,
@@ -162,8 +163,8 @@ fn short_name(cluster: &Cluster, name: &str, room: usize) -> String {
     if width(name) <= room {
         return name.to_owned();
     }
-    let alike = |place: &usize| cluster.names().iter().all(|other| other.get(..*place) == name.get(..*place));
-    let common = (1..name.len()).rev().filter(|place| name.is_char_boundary(*place)).find(alike).unwrap_or(0);
+    let alike = |length: &usize| cluster.names().iter().all(|other| other.get(..*length) == name.get(..*length));
+    let common = (1..name.len()).rev().filter(|length| name.is_char_boundary(*length)).find(alike).unwrap_or(0);
     match width(&name[common..]) <= room {
         true => name[common..].to_owned(),
         false => super::space::short_name(cluster, name, room),
@@ -211,10 +212,10 @@ impl Ring<'_> {
     /// Draws the message itself: an arrow in its direction, or a cross if it is lost.
     fn sign(&self, canvas: &mut Canvas<'_>, signal: &Signal<'_>, way: &[(u16, u16)]) -> Option<((u16, u16), char)> {
         let last = way.len().checked_sub(1)?;
-        let place = at(signal, way);
-        let (x, y) = way[place];
+        let index = at(signal, way);
+        let (x, y) = way[index];
         // On an arc the arrow follows the cells around it.
-        let ((from_x, from_y), (to_x, to_y)) = (way[place.saturating_sub(2)], way[(place + 2).min(last)]);
+        let ((from_x, from_y), (to_x, to_y)) = (way[index.saturating_sub(2)], way[(index + 2).min(last)]);
         let arrow = match to_x.abs_diff(from_x) >= to_y.abs_diff(from_y) * 2 {
             true if to_x > from_x => '▶',
             true => '◀',
@@ -271,7 +272,7 @@ impl Ring<'_> {
 
     fn node(&self, canvas: &mut Canvas<'_>, node: NodeId) {
         let (area, picture) = (self.places.nodes[node.index()], &self.scene.picture.nodes[node.index()]);
-        let state = State::of(picture);
+        let state = State::from_picture(picture);
         let style = state.style(canvas);
         let is_marked = self.model.pinned == Some(node);
         let name = self.model.trace().cluster().name(node);
@@ -299,7 +300,7 @@ impl Ring<'_> {
 
     /// Returns a node's role and term, in capitals if it leads, is down or is paused.
     fn role(&self, picture: &NodePicture) -> String {
-        match (State::of(picture), &picture.badge) {
+        match (State::from_picture(picture), &picture.badge) {
             _ if !self.model.knows_time() => String::new(),
             (State::Down, _) | (_, None) => "DOWN".to_owned(),
             (State::Paused, _) => "PAUSED".to_owned(),

@@ -69,8 +69,8 @@ impl Places {
     pub fn wall(&self, sides: &[Option<usize>]) -> Vec<(u16, u16)> {
         let Rect { x: left, y: top, width, height } = self.area;
         let nearest = |x: u16, y: u16| {
-            let beyond = |place: u16, from: u16, size: u16| {
-                u32::from(from.saturating_sub(place).max(place.saturating_sub(from + size - 1)))
+            let beyond = |index: u16, from: u16, size: u16| {
+                u32::from(from.saturating_sub(index).max(index.saturating_sub(from + size - 1)))
             };
             // A cell is about twice as high as it is wide.
             let distance =
@@ -83,8 +83,8 @@ impl Places {
         let parts = |one: usize, other: usize| matches!((owners[one], owners.get(other)), (Some(one), Some(Some(other))) if one != *other);
         let wide = usize::from(width);
         let is_wall =
-            |place: usize| !(place + 1).is_multiple_of(wide) && parts(place, place + 1) || parts(place, place + wide);
-        cells().enumerate().filter(|(place, _)| is_wall(*place)).map(|(_, cell)| cell).collect()
+            |index: usize| !(index + 1).is_multiple_of(wide) && parts(index, index + 1) || parts(index, index + wide);
+        cells().enumerate().filter(|(index, _)| is_wall(*index)).map(|(_, cell)| cell).collect()
     }
 
     /// Returns whether a cell belongs to a node.
@@ -114,8 +114,8 @@ fn placed(area: Rect, cluster: &Cluster, (wide, high): (u16, u16)) -> Option<Vec
     let mut nodes = vec![Rect::default(); cluster.len()];
     let ring: Vec<usize> = (0..cluster.len()).filter(|node| !clients.contains(node)).collect();
     let measured = measured((left_right, up_down), (wide, high));
-    for (place, node) in ring.iter().enumerate() {
-        let share = share(place, ring.len(), !clients.is_empty());
+    for (index, node) in ring.iter().enumerate() {
+        let share = share(index, ring.len(), !clients.is_empty());
         let passed = |length: &f64| *length < share * measured[POINTS - 1];
         let share = if high > 1 { share } else { measured.partition_point(passed) as f64 / POINTS as f64 };
         let angle = std::f64::consts::TAU * share;
@@ -127,13 +127,13 @@ fn placed(area: Rect, cluster: &Cluster, (wide, high): (u16, u16)) -> Option<Vec
     }
     let right = cell(centre.0 + left_right) + wide + BESIDE;
     let step = f64::from(height) / clients.len().max(1) as f64;
-    for (place, node) in clients.iter().enumerate() {
-        let middle = f64::from(area.y) + step * (place as f64 + 0.5);
+    for (index, node) in clients.iter().enumerate() {
+        let middle = f64::from(area.y) + step * (index as f64 + 0.5);
         nodes[*node] = Rect::new(right, cell(middle - f64::from(high) / 2.0), wide, high);
     }
-    let is_free = |(place, node): (usize, &Rect)| {
+    let is_free = |(index, node): (usize, &Rect)| {
         let with_gap = Rect { width: node.width + 1, ..*node };
-        nodes[place + 1..].iter().all(|other| !with_gap.intersects(Rect { width: other.width + 1, ..*other }))
+        nodes[index + 1..].iter().all(|other| !with_gap.intersects(Rect { width: other.width + 1, ..*other }))
     };
     let fits = nodes.iter().all(|node| area.union(*node) == area) && nodes.iter().enumerate().all(is_free);
     fits.then_some(nodes)
@@ -141,7 +141,7 @@ fn placed(area: Rect, cluster: &Cluster, (wide, high): (u16, u16)) -> Option<Vec
 
 /// Returns a server's position on the ring, clockwise from the right, from 0 to 1. If there are clients, there is a gap on the right for
 /// their messages.
-fn share(place: usize, count: usize, has_clients: bool) -> f64 {
+fn share(index: usize, count: usize, has_clients: bool) -> f64 {
     let first = match (count, has_clients) {
         // Two nodes are side by side.
         (2, false) => 0.5,
@@ -149,7 +149,7 @@ fn share(place: usize, count: usize, has_clients: bool) -> f64 {
         // The servers on the right are half a step from the middle of the gap; the first one is at the top, or left of it.
         (_, true) => (((count * 7).saturating_sub(5) / 10).max(1) as f64 + 0.5) / count as f64,
     };
-    (first + place as f64 / count as f64).fract()
+    (first + index as f64 / count as f64).fract()
 }
 
 /// Number of points at which the length of an ellipse is measured.
@@ -158,13 +158,13 @@ const POINTS: usize = 720;
 /// Measures the length of an ellipse up to each point, in widths and heights of a node. Equal distances on this scale keep the names of
 /// many nodes apart.
 fn measured((left_right, up_down): (f64, f64), (wide, high): (u16, u16)) -> Vec<f64> {
-    let point = |place: usize| {
-        let angle = std::f64::consts::TAU * place as f64 / POINTS as f64;
+    let point = |index: usize| {
+        let angle = std::f64::consts::TAU * index as f64 / POINTS as f64;
         (left_right * angle.cos() / f64::from(wide + 1), up_down * angle.sin() / f64::from(high))
     };
     let mut length = 0.0;
-    let mut up_to = |place: usize| {
-        let (one, other) = (point(place), point(place + 1));
+    let mut up_to = |index: usize| {
+        let (one, other) = (point(index), point(index + 1));
         length += (one.0 - other.0).abs().max((one.1 - other.1).abs());
         length
     };
@@ -172,8 +172,8 @@ fn measured((left_right, up_down): (f64, f64), (wide, high): (u16, u16)) -> Vec<
 }
 
 /// Rounds to a cell. Adds a small number first, so that halves are rounded in the same way on every machine.
-fn cell(place: f64) -> u16 {
-    (place + 1e-6).round().max(0.0) as u16
+fn cell(coordinate: f64) -> u16 {
+    (coordinate + 1e-6).round().max(0.0) as u16
 }
 
 /// Distances in rows by which a way can bend to either side.
@@ -205,7 +205,7 @@ mod tests {
     use super::*;
 
     fn cluster(servers: usize, clients: usize) -> Cluster {
-        let names = |letter: char, count: usize| (1..=count).map(|place| format!("{letter}{place}")).collect();
+        let names = |letter: char, count: usize| (1..=count).map(|index| format!("{letter}{index}")).collect();
         let groups: Vec<(&str, Vec<String>)> =
             vec![("replica", names('n', servers)), ("client", names('c', clients))];
         Cluster::new(groups.into_iter().filter(|(_, names)| !names.is_empty())).unwrap()
@@ -220,9 +220,9 @@ mod tests {
                     let cluster = cluster(servers, clients);
                     let places = Places::new(area, &cluster);
                     let places = places.unwrap_or_else(|| panic!("{servers} and {clients} on {area:?}"));
-                    for (place, node) in places.nodes.iter().enumerate() {
+                    for (index, node) in places.nodes.iter().enumerate() {
                         assert_eq!(area.union(*node), area);
-                        assert!(places.nodes[place + 1..].iter().all(|other| !node.intersects(*other)));
+                        assert!(places.nodes[index + 1..].iter().all(|other| !node.intersects(*other)));
                     }
                 }
             }

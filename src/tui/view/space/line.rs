@@ -22,14 +22,14 @@ pub struct Line<'a> {
     columns: &'a Columns,
     row: Row,
     backdrop: &'a Backdrop,
-    place: usize,
+    index: usize,
     y: u16,
 }
 
 impl<'a> Line<'a> {
-    pub fn new(model: &'a Model, scene: &'a Scene, place: usize, y: u16) -> Self {
-        let (row, backdrop) = (scene.rows[place], &scene.backdrops[place]);
-        Line { model, scene, columns: &scene.columns, row, backdrop, place, y }
+    pub fn new(model: &'a Model, scene: &'a Scene, index: usize, y: u16) -> Self {
+        let (row, backdrop) = (scene.rows[index], &scene.backdrops[index]);
+        Line { model, scene, columns: &scene.columns, row, backdrop, index, y }
     }
 
     pub fn draw(&self, canvas: &mut Canvas<'_>) {
@@ -61,10 +61,9 @@ impl<'a> Line<'a> {
     }
 
     fn is_here(&self) -> bool {
-        self.place == self.scene.at
+        self.index == self.scene.at
     }
 
-    /// Returns the row's node.
     fn node(&self) -> Option<NodeId> {
         let (trace, id) = (self.model.trace(), self.row.first);
         trace.node(id).or_else(|| trace.fault(id).and_then(|record| record.fault.node()))
@@ -117,9 +116,10 @@ impl<'a> Line<'a> {
     fn walls(&self, canvas: &mut Canvas<'_>) {
         let Some(sides) = &self.backdrop.sides else { return };
         for (node, side) in sides.iter().enumerate() {
-            let right = self.columns.places.iter().position(|place| *place == self.columns.places[node] + 1);
+            let right =
+                self.columns.positions.iter().position(|position| *position == self.columns.positions[node] + 1);
             let apart = right.is_some_and(|right| matches!((side, sides[right]), (Some(a), Some(b)) if *a != b));
-            let is_last = self.columns.places[node] + 1 == self.columns.first + self.columns.count;
+            let is_last = self.columns.positions[node] + 1 == self.columns.first + self.columns.count;
             if let (true, Some(line)) = (apart && !is_last, self.columns.lifeline(node)) {
                 canvas.put_under(line + self.columns.half, self.y, '░', canvas.doubtful());
             }
@@ -176,7 +176,7 @@ impl<'a> Line<'a> {
     /// Returns the column of a node's lifeline, or the edge of the lanes if the node is not on the screen.
     fn edge(&self, node: usize) -> u16 {
         let (start, end) = self.columns.lanes();
-        self.columns.lifeline(node).unwrap_or(if self.columns.places[node] < self.columns.first {
+        self.columns.lifeline(node).unwrap_or(if self.columns.positions[node] < self.columns.first {
             start
         } else {
             end - 1
@@ -265,7 +265,7 @@ impl<'a> Line<'a> {
     fn margin(&self, canvas: &mut Canvas<'_>) {
         let time = |row: Row| self.model.clock(self.model.trace().record(row.first).time());
         let style = if self.is_here() { canvas.bold() } else { canvas.faint() };
-        let above = self.place.checked_sub(1).map(|place| time(self.scene.rows[place]));
+        let above = self.index.checked_sub(1).map(|index| time(self.scene.rows[index]));
         if !self.model.knows_time() {
             // Only the event's number is known.
         } else if above.as_ref() != Some(&time(self.row)) || self.is_here() {
@@ -301,7 +301,7 @@ impl<'a> Line<'a> {
         let style = match weight {
             Weight::Alarm => canvas.bad(),
             Weight::Turn => canvas.bold(),
-            Weight::Plain if self.place > self.scene.at => canvas.faint(),
+            Weight::Plain if self.index > self.scene.at => canvas.faint(),
             Weight::Plain => canvas.plain(),
         };
         let style = self.shade(canvas).unwrap_or(style);

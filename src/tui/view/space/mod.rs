@@ -16,8 +16,8 @@ pub fn draw(canvas: &mut Canvas<'_>, model: &Model, scene: &Scene) {
         return;
     }
     names(canvas, model, scene);
-    for (place, y) in (0..scene.rows.len()).zip(area.y..area.bottom()) {
-        Line::new(model, scene, place, y).draw(canvas);
+    for (index, y) in (0..scene.rows.len()).zip(area.y..area.bottom()) {
+        Line::new(model, scene, index, y).draw(canvas);
     }
     if scene.rows.len() < usize::from(area.height) {
         ending(canvas, model, scene);
@@ -55,7 +55,7 @@ pub fn short_name(cluster: &Cluster, name: &str, room: usize) -> String {
     if alike < 2 || begin == name {
         return begin.to_owned();
     }
-    let mut ends = name.char_indices().map(|(place, _)| &name[place..]);
+    let mut ends = name.char_indices().map(|(index, _)| &name[index..]);
     ends.find(|end| width(end) <= room).unwrap_or_default().to_owned()
 }
 
