@@ -1,8 +1,7 @@
 //! The list of scenarios, from which the user chooses with the arrow keys or by typing part of a name.
 
 use super::theme::Theme;
-use crate::input::action::Action;
-use crate::input::context::Context;
+use crate::input::{Action, Context};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Entry {

@@ -1,6 +1,6 @@
 //! The terminal debugger, which steps through a run forwards and backwards.
 //!
-//! It follows the Elm architecture. The `Model` holds the whole state. One table (`keys`) maps each key to an `Action`, and also
+//! It follows the Elm architecture. The `Model` holds the whole state. One table (in `input`) maps each key to an `Action`, and also
 //! provides the footer and the help. `update` applies the action to the model; `view` draws the model and changes nothing. All data
 //! about the run comes from a [`Session`](pessimist_scenario::Session): nothing here simulates anything.
 //!
@@ -18,7 +18,7 @@
 //! | `panes` | the lines of each panel below the events |
 //! | `view` | drawing |
 //! | `update` | changes of the model, one file for each group of actions |
-//! | `terminal`, `termination`, `rehearse` | the event loop, signals that end the process, and a replacement of the loop for tests |
+//! | `terminal` | the event loop, and signals that end the process |
 
 #![allow(missing_docs, reason = "protocols and scenarios are not written against this crate")]
 
@@ -26,38 +26,37 @@ mod branches;
 mod browser;
 mod input;
 mod model;
-mod outbox;
 mod pace;
 mod pane;
 mod panes;
 mod questions;
-mod rehearse;
 mod released;
 mod search;
 mod show;
 mod terminal;
-mod termination;
 mod theme;
 mod timeline;
 mod update;
 mod view;
-mod violation;
 
 #[cfg(test)]
 mod tests;
 
-pub use branches::futures::{Edit, Entry as Added, Future, Futures};
+pub use branches::{Edit, Entry as Added, Future, Futures};
 pub use browser::{Entry, Place};
-pub use questions::asking::Asking;
-pub use questions::question::{Question, Topic};
-pub use questions::score::{Keeps, Score};
-pub use rehearse::rehearse;
+pub use questions::{Asking, Keeps, Question, Score, Topic};
 pub use released::*;
-pub use show::Show;
+pub use show::{Mark, Show};
 pub use terminal::restore;
 pub use theme::Theme;
-pub use violation::Mark;
 
+use crate::input::Action;
+use crate::model::Model;
+use crate::model::mode::Mode;
+use crate::update::update;
+use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
+use ratatui::buffer::Buffer;
+use ratatui::layout::Rect;
 use std::io;
 
 /// Opens the debugger on a run and returns when the user quits.
@@ -65,14 +64,14 @@ use std::io;
 /// Fails if there is no terminal; the error names the command that prints the run without one.
 pub fn view(show: Show<'_>) -> io::Result<()> {
     require(&show)?;
-    terminal::run(model::Model::new(show))
+    terminal::run(Model::new(show))
 }
 
 /// Like [`view`], for a user who opens the scenario for the first time: shows the cluster as a large ring and opens just before
 /// the first fault, unless [`Show::start`] names another event.
 pub fn view_first(show: Show<'_>) -> io::Result<()> {
     require(&show)?;
-    terminal::run(model::first_visit::first_visit(show))
+    terminal::run(model::first_visit(show))
 }
 
 /// Fails if there is no terminal, or if the run has no events.
@@ -95,4 +94,48 @@ pub fn browse(entries: Vec<Entry>, ascii: bool, theme: Theme) -> io::Result<Opti
 pub fn browse_from(entries: Vec<Entry>, ascii: bool, theme: Theme, place: &mut Place) -> io::Result<Option<String>> {
     terminal::require("to see the scenarios without one: pessimist list")?;
     terminal::browse(browser::Browser::new(entries, ascii, theme).at(place), place)
+}
+
+/// Sends keys to the debugger without a terminal, on a screen of `size` (columns, lines). A search runs to its end before the next
+/// key is sent. Calls `look` with the frame after each key.
+///
+/// In `keys`, a line feed is Enter, an escape character is Esc and a tab is Tab; `→ ← ↑ ↓` are the arrow keys, `⇞ ⇟` are page up and
+/// page down, and every other character is typed as it is.
+pub fn rehearse(show: Show<'_>, size: (u16, u16), keys: &str, look: &mut dyn FnMut(&Buffer)) {
+    let mut model = Model::new(show);
+    update(&mut model, Action::Resize(size.0, size.1));
+    let mut buffer = Buffer::empty(Rect::new(0, 0, size.0, size.1));
+    for key in keys.chars() {
+        let event = KeyEvent::new(rehearsed(key), KeyModifiers::NONE);
+        if let Some(action) = input::action(model.mode.context(), event) {
+            update(&mut model, action);
+        }
+        draw(&model, &mut buffer, look);
+        while matches!(model.mode, Mode::Search(_) | Mode::Until(_)) {
+            update(&mut model, Action::Tick);
+            draw(&model, &mut buffer, look);
+        }
+    }
+}
+
+fn draw(model: &Model<'_>, buffer: &mut Buffer, look: &mut dyn FnMut(&Buffer)) {
+    buffer.reset();
+    view::draw(model, buffer);
+    look(buffer);
+}
+
+/// Returns the key that a character passed to [`rehearse`] stands for.
+fn rehearsed(letter: char) -> KeyCode {
+    match letter {
+        '\n' => KeyCode::Enter,
+        '\u{1b}' => KeyCode::Esc,
+        '\t' => KeyCode::Tab,
+        '→' => KeyCode::Right,
+        '←' => KeyCode::Left,
+        '↑' => KeyCode::Up,
+        '↓' => KeyCode::Down,
+        '⇞' => KeyCode::PageUp,
+        '⇟' => KeyCode::PageDown,
+        letter => KeyCode::Char(letter),
+    }
 }

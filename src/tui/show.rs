@@ -1,10 +1,8 @@
 //! The input of the debugger: a run and everything that is shown with it.
 
-use crate::branches::futures::Futures;
-use crate::questions::asking::Asking;
-use crate::questions::question::Question;
+use crate::branches::Futures;
+use crate::questions::{Asking, Question};
 use crate::theme::Theme;
-use crate::violation::Mark;
 use pessimist_node::EventId;
 use pessimist_scenario::Session;
 
@@ -65,4 +63,13 @@ impl<'a> Show<'a> {
             command_view: String::new(),
         }
     }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Mark {
+    pub event: EventId,
+    /// A summary in a few words.
+    pub headline: String,
+    /// The expected and the observed behaviour.
+    pub lines: Vec<String>,
 }

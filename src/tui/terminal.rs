@@ -3,21 +3,18 @@
 #![expect(clippy::disallowed_types, reason = "while a run is played, real time decides when the next event is shown")]
 
 use super::browser::{Browser, Place};
-use super::model::Model;
-use super::outbox::Out;
+use super::model::{Model, Out};
 use super::update::update;
-use super::{pace, termination, view};
-use crate::input::action::Action;
-use crate::input::context::Context;
-use crate::input::keys;
+use super::{input, pace, view};
+use crate::input::{Action, Context};
 use crate::model::mode::Mode;
 use crossterm::clipboard::CopyToClipboard;
 use crossterm::cursor::Show;
-use crossterm::event::{self, DisableMouseCapture, EnableMouseCapture, Event};
-use crossterm::event::{MouseButton, MouseEvent, MouseEventKind};
-use crossterm::execute;
+use crossterm::event::{DisableMouseCapture, EnableMouseCapture, Event, MouseButton, MouseEvent, MouseEventKind};
+use crossterm::{event, execute};
 use ratatui::DefaultTerminal;
-use std::io::{self, IsTerminal, Write};
+use std::io;
+use std::io::{IsTerminal, Write};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
@@ -49,7 +46,7 @@ struct Guard(DefaultTerminal);
 
 impl Guard {
     fn new() -> io::Result<Self> {
-        termination::watch(restore);
+        watch_signals();
         IS_IN_USE.store(true, Ordering::Relaxed);
         // If the setup fails halfway, undo the first half.
         let guard = ratatui::try_init().map(Guard).inspect_err(|_| restore())?;
@@ -177,7 +174,7 @@ fn suspend(_: &mut Guard) -> io::Result<()> {
 fn take(program: &mut dyn Program, event: &Event) {
     match event {
         Event::Key(key) => {
-            if let Some(action) = keys::action(program.context(), *key) {
+            if let Some(action) = input::action(program.context(), *key) {
                 program.act(action);
             }
         }
@@ -272,3 +269,34 @@ impl Program for Browser {
         self.done.is_some()
     }
 }
+
+/// Restores the terminal when another program ends this one: `kill` sends SIGTERM, and a window that closes sends SIGHUP. After that,
+/// each signal has its usual effect.
+///
+/// Only the debugger calls this, so that `nohup` keeps its effect on long sweeps.
+#[cfg(unix)]
+#[expect(
+    clippy::disallowed_methods,
+    reason = "the main thread waits for input, so another one has to wait for signals"
+)]
+fn watch_signals() {
+    use signal_hook::consts::{SIGHUP, SIGTERM};
+    use signal_hook::iterator::Signals;
+    use signal_hook::low_level::emulate_default_handler;
+    use std::sync::Once;
+
+    static WATCH: Once = Once::new();
+    WATCH.call_once(|| {
+        let Ok(mut signals) = Signals::new([SIGHUP, SIGTERM]) else { return };
+        std::thread::spawn(move || {
+            for signal in signals.forever() {
+                restore();
+                let _ = emulate_default_handler(signal);
+            }
+        });
+    });
+}
+
+/// Windows has neither signal: it ends a program without a warning.
+#[cfg(not(unix))]
+fn watch_signals() {}

@@ -454,3 +454,7 @@ pub fn silence(run: &RunIndex<'_>, timer: EventId, node: NodeId) -> Option<SimSp
 pub fn is_minority(votes: usize, voters: usize) -> bool {
     2 * votes <= voters
 }
+
+pub(crate) fn is_sent_to(trace: &Trace, id: EventId, receiver: NodeId) -> bool {
+    trace.record(id).kind() == EventKind::Send && trace.peer(id) == Some(receiver)
+}

@@ -5,36 +5,28 @@
 //! are chosen first ([`page`]). The last line of each section counts routine events, and all events of the section. The story
 //! uses true time and the end of the run, which no node knows, but says nothing that the trace does not show.
 
-mod answers;
-mod fold;
 mod moments;
 mod narration;
 mod page;
 mod says;
-mod scenes;
-mod sections;
-mod verdicts;
+mod summaries;
 
 #[cfg(test)]
 pub(crate) mod tests;
 
-pub use answers::is_same_answer;
-pub use narration::narrate;
-pub use scenes::{Scene, scenes};
+pub use narration::{Scene, narrate, scenes};
 
 use crate::run_index::RunIndex;
-use answers::without_confidence;
 use moments::Moment;
-use page::Page;
+use page::{Page, Section, choices, fill};
 use pessimist_node::{EventId, Fault, OperationId, SimTime, SortedMap, SortedSet};
-use pessimist_trace::internal::layout;
-use pessimist_trace::internal::{count_of, plain};
+use pessimist_trace::internal::{count_of, layout, plain};
 use pessimist_trace::{COLUMNS, Cells, Trace, width, wrap};
 use says::{Says, Trouble};
-use sections::Section;
 use std::cell::OnceCell;
 use std::collections::BTreeSet;
 use std::ops::Range;
+use summaries::{Often, closing_lines, fold};
 
 /// Maximum number of lines of a story, unless it is verbose.
 pub const LINES: usize = 45;
@@ -134,8 +126,8 @@ fn chosen<'a>(run: &'a RunIndex<'a>, input: &'a StoryInput) -> (Teller<'a>, Page
     let teller = Teller::new(run, input);
     let limit = if input.verbose { LINES_VERBOSE } else { LINES.saturating_sub(input.taken) };
     let mut best = None;
-    for sections in sections::choices(teller.run) {
-        let page = page::fill(&teller, sections, limit);
+    for sections in choices(teller.run) {
+        let page = fill(&teller, sections, limit);
         // If only one section is left, use the undivided run instead, which is the last choice.
         let complete = page.sections.len() > 1 && page.tells_every_turning_point(&teller);
         best = Some(page);
@@ -235,7 +227,7 @@ fn reveal(said: Option<&str>, answer: &str, asked: &Asked, question: &str) -> St
 
 struct Teller<'a> {
     run: &'a RunIndex<'a>,
-    often: fold::Often,
+    often: Often,
     input: &'a StoryInput,
     moments: Vec<Moment>,
     /// For each moment the indexes of the moments that must be shown with it.
@@ -247,14 +239,7 @@ struct Teller<'a> {
 impl<'a> Teller<'a> {
     fn new(run: &'a RunIndex<'a>, input: &'a StoryInput) -> Self {
         let moments = moments(run, input);
-        Teller {
-            input,
-            causes: causes(&moments),
-            moments,
-            often: fold::Often::from_run(run),
-            run,
-            end: OnceCell::new(),
-        }
+        Teller { input, causes: causes(&moments), moments, often: Often::from_run(run), run, end: OnceCell::new() }
     }
 
     /// Returns the lines of the story with the moments of a page.
@@ -264,7 +249,7 @@ impl<'a> Teller<'a> {
             self.section(section, page, &mut lines);
         }
         self.answers(&mut lines);
-        lines.extend_from_slice(self.end.get_or_init(|| verdicts::tell(self.run, self.input)));
+        lines.extend_from_slice(self.end.get_or_init(|| closing_lines(self.run, self.input)));
         lines
     }
 
@@ -307,7 +292,7 @@ impl<'a> Teller<'a> {
             lines.extend(own);
         }
         let elections = self.omitted_elections(section, page);
-        let mut parts = fold::fold(self.run, &self.often, section.from, section.to, &shown);
+        let mut parts = fold(self.run, &self.often, section.from, section.to, &shown);
         if elections > 0 {
             parts.push(count_of(elections, "more election"));
         }
@@ -460,4 +445,24 @@ impl<'a> Teller<'a> {
 fn heading(section: &Section) -> Vec<String> {
     let title = wrap(&plain(&section.title), COLUMNS, COLUMNS);
     std::iter::once(String::new()).chain(title).collect()
+}
+
+/// Returns whether a free-text answer matches the run; `None` if comparing words cannot decide, for example a sum and a list.
+pub fn is_same_answer(said: &str, answer: &str) -> Option<bool> {
+    let words = |text: &str| -> Vec<String> {
+        let parts = text.split(|letter: char| letter.is_whitespace() || "\"'[],".contains(letter));
+        parts.filter(|part| !part.is_empty()).map(str::to_lowercase).collect()
+    };
+    let (said, answer) = (words(said), words(answer));
+    match said == answer {
+        true => Some(true),
+        false => (said.len() == 1 && answer.len() == 1).then_some(false),
+    }
+}
+
+/// Splits a prediction such as `n2, 40% sure` into the answer and the rest.
+fn without_confidence(said: &str) -> &str {
+    let is_confidence =
+        |end: &str| end.trim().strip_suffix("% sure").is_some_and(|number| number.parse::<u8>().is_ok());
+    said.rsplit_once(',').filter(|(_, end)| is_confidence(end)).map_or(said, |(answer, _)| answer).trim()
 }

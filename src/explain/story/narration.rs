@@ -1,18 +1,16 @@
-//! The story for screen readers: one moment per line, in whole sentences, without columns and signs.
+//! The story in other forms than a page: in whole sentences for screen readers, and as records for displays that show it step by step.
 
 use super::moments::Moment;
-use super::page::Page;
-use super::sections::Section;
-use super::verdicts::tallies;
-use super::{Asked, Standing, StoryInput, Teller, chosen, fold, reveal};
+use super::page::{Page, Section};
+use super::summaries::{fold, tallies};
+use super::{Asked, Standing, StoryInput, Teller, chosen, reveal};
 use crate::run_index::RunIndex;
 use crate::speech::{aloud, capital, event_aloud, sentence};
 use crate::why::Violation;
 use crate::words::listed;
-use pessimist_node::SortedSet;
-use pessimist_trace::Trace;
-use pessimist_trace::grouped;
+use pessimist_node::{EventId, SortedSet};
 use pessimist_trace::internal::{count_of, plain};
+use pessimist_trace::{Trace, grouped};
 
 /// Narrates a run for a screen reader: the moments that [`super::tell`] chooses, each on one line in whole sentences, and the
 /// violations. No line is wrapped or empty. Each command has its own line.
@@ -51,7 +49,7 @@ impl Teller<'_> {
             let closed = self.with_end(moment, page);
             lines.push(self.moment_aloud(closed.as_ref().unwrap_or(moment), page.asides.contains(&index)));
         }
-        let mut parts = fold::fold(self.run, &self.often, section.from, section.to, &shown);
+        let mut parts = fold(self.run, &self.often, section.from, section.to, &shown);
         let elections = self.omitted_elections(section, page);
         if elections > 0 {
             parts.push(count_of(elections, "more election"));
@@ -65,7 +63,7 @@ impl Teller<'_> {
     }
 
     /// Returns a moment with its time, its event number and its further lines.
-    pub(super) fn moment_aloud(&self, moment: &Moment, with_aside: bool) -> String {
+    fn moment_aloud(&self, moment: &Moment, with_aside: bool) -> String {
         let mut text = aloud(&moment.spoken(self.run.trace));
         if moment.class == "question" {
             let said = moment.tag.as_ref().map_or(String::new(), |said| format!(" {}", sentence(said)));
@@ -179,4 +177,47 @@ fn question(asked: &Asked) -> String {
         Some((last, [])) => format!("{text} Choose {last}."),
         Some((last, others)) => format!("{text} Choose {} or {last}.", others.join(", ")),
     }
+}
+
+/// One line of a story.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Scene {
+    /// The heading of its section: `BEFORE THE FIRST FAULT`.
+    pub part: String,
+    /// The event that it describes.
+    pub event: EventId,
+    /// `*` progress, `!` a fault, otherwise a space.
+    pub mark: char,
+    /// The text: `n4, leader of term 1, CRASHES. Nobody is told.`
+    pub text: String,
+    /// Further lines about it.
+    pub more: Vec<String>,
+    /// All of it in whole sentences, for a screen reader.
+    pub spoken: String,
+}
+
+/// Returns the moments that [`super::tell`] chooses, in order, without questions and their answers: see [`StoryInput::questions`].
+pub fn scenes(trace: &Trace, input: &StoryInput) -> Vec<Scene> {
+    let run = RunIndex::from_trace(trace);
+    let (teller, page) = chosen(&run, input);
+    let mut scenes = Vec::new();
+    for section in &page.sections {
+        for index in teller.within(section).filter(|index| page.chosen.contains(index)) {
+            let moment = &teller.moments[index];
+            if moment.mark == '?' {
+                continue;
+            }
+            let with_aside = page.asides.contains(&index);
+            let more = moment.below.iter().chain(moment.aside.iter().filter(|_| with_aside));
+            scenes.push(Scene {
+                part: plain(&section.title),
+                event: moment.at,
+                mark: moment.mark,
+                text: plain(&moment.words(trace)),
+                more: more.map(|says| plain(&says.words(trace, moment.at))).collect(),
+                spoken: teller.moment_aloud(moment, with_aside),
+            });
+        }
+    }
+    scenes
 }

@@ -455,3 +455,19 @@ fn a_disk_with_only_a_snapshot_is_not_called_empty() {
     let story = tell(run.trace(), &input("snapshot", &run)).join("\n");
     assert!(story.contains("n1 restarts; disk: term 1, log to "), "{story}");
 }
+
+#[test]
+fn free_answers_are_judged_only_if_comparing_words_can_decide() {
+    for (said, answer, right) in [
+        ("1", "1", Some(true)),
+        ("Blue", "\"blue\"", Some(true)),
+        ("10, 20, 30", "[10 20 30]", Some(true)),
+        ("2", "1", Some(false)),
+        ("60", "[10 20 30]", None),
+        ("I do not know", "1", None),
+    ] {
+        assert_eq!(is_same_answer(said, answer), right, "{said}");
+    }
+    let said = ["n2, 40% sure", "bread, eggs", "bread, eggs, 80% sure"].map(without_confidence);
+    assert_eq!(said, ["n2", "bread, eggs", "bread, eggs"]);
+}

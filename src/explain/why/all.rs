@@ -2,9 +2,8 @@
 
 use super::{COLUMNS, CausalStep, step_lines};
 use pessimist_node::{EventId, SortedMap, SortedSet};
-use pessimist_trace::fact_words;
 use pessimist_trace::internal::{count_of, plain, spaced};
-use pessimist_trace::{EventKind, Trace, cut, wrap};
+use pessimist_trace::{EventKind, Trace, cut, fact_words, wrap};
 
 /// Maximum number of events of a past that have their own lines. The most frequent kinds are only counted.
 pub const TOLD: usize = 40;

@@ -6,34 +6,29 @@
 //! contains other events that were needed: the votes that were counted, the copies that were acknowledged.
 
 mod all;
-mod beside;
-mod chain;
-mod disturbed;
-mod double;
-mod doubt;
-mod facts;
-mod lead;
+mod causes;
+mod faults;
 mod not;
 mod others;
 mod stale;
 mod violation;
-mod words;
 
 #[cfg(test)]
 mod tests;
 
 pub use all::{Past, TOLD, past_lines, past_lines_after, whole_past};
-pub use lead::{NeededFault, leading_faults};
+pub use faults::bearing_faults;
 pub use not::{Absence, Row, Wanted, why_not, why_not_lines};
+pub use stale::missed_write;
 pub use violation::{Violation, explain_violation, narrate_violation};
 
-pub use lead::bearing_faults;
-pub use stale::missed_write;
-
-use crate::run_index::RunIndex;
-use pessimist_node::{EventId, Fault};
-use pessimist_trace::internal::plain;
-use pessimist_trace::{Cells, Change, Trace, Tree, cut, width};
+use crate::run_index::{RunIndex, is_minority, silence};
+use crate::words::{millis, names};
+use others::{change_note, message_note};
+use pessimist_node::{EventId, Fact, Fault};
+use pessimist_trace::internal::{count_of, plain};
+use pessimist_trace::{Cells, Change, EventKind, Trace, Tree, cut, fact_words, width, wrap};
+use stale::half_seen;
 
 /// Default for the maximum number of steps in an explanation.
 pub const STEPS: usize = 12;
@@ -74,6 +69,27 @@ pub struct CausalStep {
     /// Its role in the explanation, if this is not obvious.
     pub note: Option<String>,
 }
+
+/// A fault without which the outcome would have been different.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct NeededFault {
+    /// The event of the fault. For a fault that exists from the start, the first boot of its node.
+    pub event: EventId,
+    /// The fault itself, if it exists from the start: a clock that is ahead.
+    pub from_start: Option<Fault>,
+}
+
+/// Returns the steps at the beginning of an explanation that are faults.
+pub fn leading_faults(steps: &[CausalStep]) -> &[CausalStep] {
+    let is_fault = |step: &&CausalStep| step.note.as_ref().is_some_and(|note| note.starts_with(FAULT));
+    &steps[..steps.iter().take_while(is_fault).count()]
+}
+
+/// The beginning of a fault's note.
+const FAULT: &str = "fault ";
+
+/// Maximum number of faults at the beginning of an explanation.
+const LEADING: usize = 4;
 
 /// Returns the steps that led to an event, the oldest first and the event itself last. `most` is the maximum number of steps; values
 /// below three count as three.
@@ -133,6 +149,16 @@ fn step_line(step: &CausalStep, number: usize) -> String {
     line.trim_end().to_owned()
 }
 
+/// Wraps a text after a heading. The further lines are indented by the width of the heading.
+fn headed(head: &str, text: &str) -> Vec<String> {
+    let indent = width(head);
+    let room = COLUMNS.saturating_sub(indent);
+    let parts = wrap(&plain(text), room, room);
+    let start = |index| if index == 0 { head.to_owned() } else { " ".repeat(indent) };
+    parts.iter().enumerate().map(|(index, part)| format!("{}{part}", start(index)).trim_end().to_owned()).collect()
+}
+
+/// Finds the causes of events in one run. Its methods for single kinds of causes are in the submodules.
 struct Explainer<'a> {
     run: &'a RunIndex<'a>,
     trace: &'a Trace,
@@ -142,17 +168,274 @@ struct Explainer<'a> {
     since: Option<EventId>,
 }
 
-/// Replacements for the description and the note of a step.
-#[derive(Default)]
-struct Extra {
-    words: Option<String>,
-    note: Option<String>,
-    /// Whether a fault that has no event itself took effect here.
-    fault: bool,
-}
-
 impl<'a> Explainer<'a> {
     fn new(run: &'a RunIndex<'a>) -> Self {
         Explainer { run, trace: run.trace, from_start: &[], since: None }
     }
+
+    /// Returns the chain back to a root and, if there is room, other events that were needed.
+    fn steps(&self, event: EventId, most: usize, replayer: &mut dyn Replayer) -> Vec<CausalStep> {
+        let mut chain = self.chain(event);
+        if let Some(since) = self.since {
+            // A fault caused this election. Of the steps before the fault, only the last one matters: often the last message from the
+            // old leader.
+            let after = chain.iter().take_while(|link| **link >= since).count();
+            chain.truncate(after + 1);
+        }
+        let skipped = chain.len().saturating_sub(most);
+        if skipped > 0 {
+            // The most recent events explain most, and the root shows the beginning.
+            let root = chain.pop();
+            chain.truncate(most - 1);
+            chain.extend(root);
+        }
+        let mut events = chain.clone();
+        let mut needed = self.earlier_changes(event, replayer);
+        if chain.len() == 1 && self.trace.record(event).kind() == EventKind::Fault {
+            needed.extend(self.what_it_mends(event));
+        }
+        needed.extend(chain.iter().flat_map(|link| self.beside(*link)));
+        for beside in needed {
+            if events.len() < most && !events.contains(&beside) {
+                events.push(beside);
+            }
+        }
+        let root = chain.last().copied();
+        let all = !self.speaks_of_terms();
+        let missed = missed_write(self.trace, event);
+        let is_missed = |event: EventId| missed.as_ref().is_some_and(|missed| missed.acknowledged == event);
+        // In protocols with elections, no additional event may be older than the root, because a chain begins with an event that
+        // nothing caused. In others, an older change of the same field is part of the explanation.
+        events.retain(|event| {
+            all || is_missed(*event) || root.is_none_or(|root| *event >= root) || self.first(*event).is_none()
+        });
+        events.sort();
+        while skipped == 0 && events.len() > 1 && self.goes_without_saying(events[0], &events) {
+            events.remove(0);
+        }
+        let mut steps: Vec<CausalStep> = events.into_iter().map(|event| self.step(event)).collect();
+        if skipped > 0
+            && let Some(root) = steps.iter_mut().find(|step| Some(step.event) == root)
+        {
+            root.note = Some(format!("{} later:", count_of(skipped, "step")));
+        }
+        for step in steps.iter_mut().filter(|step| is_missed(step.event)) {
+            step.note = Some("the read misses this".to_owned());
+        }
+        let half_seen = half_seen(self.trace, event);
+        if let Some(step) = steps.iter_mut().find(|step| Some(step.event) == half_seen) {
+            step.note = Some("read only in part".to_owned());
+        }
+        self.add_notes(&mut steps, replayer);
+        steps
+    }
+
+    /// Returns whether a node becomes a candidate, a leader or a follower here.
+    fn is_election(&self, event: EventId) -> bool {
+        let fact = self.trace.fact(event);
+        matches!(fact, Some(Fact::BecameCandidate { .. } | Fact::BecameLeader { .. } | Fact::BecameFollower { .. }))
+    }
+
+    /// Returns whether the chain of an event reaches a fault that happened after the last leader was elected.
+    fn leads_to_fault(&self, event: EventId) -> bool {
+        let last = self.run.leaderships.iter().map(|leadership| leadership.from).filter(|from| *from < event).max();
+        let chain = self.chain(event);
+        chain
+            .iter()
+            .take(STEPS)
+            .take_while(|link| Some(**link) > last)
+            .any(|link| self.trace.fault(*link).is_some_and(|record| !record.fault.mends()))
+    }
+
+    /// Puts the needed faults before the steps that led to an event, and the effects of these faults among the steps.
+    fn lead(&self, mut steps: Vec<CausalStep>, needed: &[NeededFault]) -> Vec<CausalStep> {
+        let Some(last) = steps.last().map(|step| step.event).filter(|_| !needed.is_empty()) else { return steps };
+        let since = self.work_began(&steps);
+        let mut leading: Vec<CausalStep> = Vec::new();
+        for (index, fault) in needed.iter().take(LEADING).enumerate() {
+            steps.retain(|step| step.event != fault.event || step.event == last);
+            let means = self.note(fault.event).map(|note| format!(": {note}")).unwrap_or_default();
+            let note = Some(format!("{FAULT}{}{means}", index + 1));
+            leading.push(CausalStep { event: fault.event, words: self.needed_words(fault), note });
+            for effect in self.effects(fault, since, last) {
+                if needed.iter().any(|fault| fault.event == effect.event) {
+                    continue;
+                }
+                match steps.iter_mut().find(|step| step.event == effect.event) {
+                    Some(step) => step.note = effect.note.or(step.note.take()),
+                    None => {
+                        let index = steps.partition_point(|step| step.event < effect.event);
+                        steps.insert(index, effect);
+                    }
+                }
+            }
+        }
+        leading.extend(steps);
+        leading
+    }
+
+    /// Adds notes to steps that have none: for protocols without terms a change in the node's state, otherwise, or if there is none,
+    /// the content of the message.
+    fn add_notes(&self, steps: &mut [CausalStep], replayer: &mut dyn Replayer) {
+        for step in steps.iter_mut().filter(|step| step.note.is_none()) {
+            let kind = self.trace.record(step.event).kind();
+            if matches!(kind, EventKind::Deliver | EventKind::TimerFired) && !self.speaks_of_terms() {
+                step.note = change_note(&replayer.changes(step.event), COLUMNS - NOTES);
+            }
+            if step.note.is_none() && matches!(kind, EventKind::Deliver | EventKind::Send | EventKind::Lost) {
+                let room = COLUMNS.saturating_sub(width(&step.words) + LEAD);
+                step.note = replayer.message(step.event).and_then(|message| message_note(&message, room));
+            }
+        }
+    }
+
+    /// Returns whether a step needs no mention: the first boot of a process, a restart whose boot is mentioned, or a timer whose candidacy
+    /// is.
+    fn goes_without_saying(&self, event: EventId, shown: &[EventId]) -> bool {
+        match self.trace.record(event).kind() {
+            EventKind::Boot => self.trace.incarnation(event) == Some(0),
+            EventKind::Fault if matches!(self.trace.fault(event), Some(record) if record.fault.mends()) => {
+                let boots = |other: &&EventId| self.trace.record(**other).kind() == EventKind::Boot;
+                shown.iter().filter(boots).any(|boot| self.trace.record(*boot).cause() == Some(event))
+            }
+            EventKind::TimerFired => shown.iter().any(|other| {
+                let stood = matches!(self.trace.fact(*other), Some(Fact::BecameCandidate { .. }));
+                stood && self.trace.handler_of(*other) == event
+            }),
+            _ => false,
+        }
+    }
+
+    /// Returns the chain from an event back to its root, following the best explanation each time.
+    fn chain(&self, event: EventId) -> Vec<EventId> {
+        let mut chain = vec![event];
+        let mut at = event;
+        while let Some(earlier) = self.first(at) {
+            debug_assert!(earlier < at, "{earlier} cannot explain {at}");
+            if earlier >= at {
+                break;
+            }
+            // Every write waits for the disk, so a completed sync explains nothing.
+            if self.trace.record(earlier).kind() != EventKind::SyncDone {
+                chain.push(earlier);
+            }
+            at = earlier;
+        }
+        chain
+    }
+
+    /// Returns the earlier event that explains this one best; `None` if it is a root.
+    fn first(&self, event: EventId) -> Option<EventId> {
+        let trace = self.trace;
+        let reason = match trace.record(event).kind() {
+            EventKind::Operation | EventKind::Fault => return None,
+            EventKind::Fact => self.behind_fact(event, trace.fact(event)?, trace.node(event)?),
+            EventKind::TimerFired => Some(self.setting(event)),
+            EventKind::Deliver | EventKind::Lost => trace.record(event).cause().map(|send| self.behind_message(send)),
+            EventKind::Boot | EventKind::Send | EventKind::SyncDone => None,
+        };
+        reason.filter(|reason| *reason < event).or_else(|| trace.record(event).cause())
+    }
+
+    /// Returns the event that set a timer. If the timer is set again each time that it fires, returns the first setting.
+    fn setting(&self, timer: EventId) -> EventId {
+        let trace = self.trace;
+        let mut at = timer;
+        while let Some(set) = trace.record(at).cause() {
+            at = set;
+            if trace.record(set).kind() != EventKind::TimerFired || trace.name(set) != trace.name(timer) {
+                break;
+            }
+        }
+        at
+    }
+
+    /// Returns the event in which a node promised to commit the transaction whose end it learns in `event`, if a fault happened in the
+    /// meantime.
+    fn promise_before(&self, event: EventId) -> Option<EventId> {
+        let trace = self.trace;
+        let Fact::Settled { about: settled, .. } = trace.fact(event)? else { return None };
+        let own = std::iter::successors(trace.previous(event), |event| trace.previous(*event));
+        let mut facts = own.filter_map(|event| Some((event, trace.fact(event)?)));
+        let is_about_it =
+            |fact: &Fact| matches!(fact, Fact::Prepared { about } | Fact::Settled { about, .. } if about == settled);
+        let (promised, last) = facts.find(|(_, fact)| is_about_it(fact))?;
+        (matches!(last, Fact::Prepared { .. }) && self.run.is_struck(promised, event)).then_some(promised)
+    }
+
+    /// Returns the steps from the promise to the end of the doubt, after the faults that made it long.
+    fn steps_since_promise(
+        &self,
+        promised: EventId,
+        event: EventId,
+        most: usize,
+        replayer: &mut dyn Replayer,
+    ) -> Vec<CausalStep> {
+        let mut steps = self.steps(event, most, replayer);
+        steps.retain(|step| step.event > promised);
+        steps.insert(0, self.step(promised));
+        self.lead(steps, &self.bearing(event))
+    }
+
+    /// Describes a step, with more context than the fact itself has.
+    fn step(&self, event: EventId) -> CausalStep {
+        let trace = self.trace;
+        let name = trace.node(event).map_or("", |node| trace.cluster().name(node));
+        let plain = || fact_words(trace, event);
+        let words = match (trace.fact(event), trace.node(event)) {
+            (Some(Fact::BecameLeader { term }), Some(node)) => {
+                let said = self.run.term(node, *term);
+                let votes = said.map_or(0, |said| said.votes_before(trace, node, event).len());
+                let all = self.run.voters(node, event);
+                if votes == 0 {
+                    // Its voters declare no votes, or belong to another group.
+                    return CausalStep { event, words: format!("{name} leads term {term}"), note: self.note(event) };
+                }
+                let vote = if is_minority(votes, all) { "declared vote" } else { "vote" };
+                match said.is_some_and(|said| said.candidates.is_empty()) {
+                    // There was no election in this term.
+                    true => format!("{name} leads term {term}"),
+                    false => format!("{name} leads term {term}: {} of {all}", count_of(votes, vote)),
+                }
+            }
+            (Some(Fact::BecameCandidate { term }), Some(node)) => {
+                match silence(self.run, trace.handler_of(event), node) {
+                    Some(span) if self.last_heard(event).is_some() => {
+                        format!("{name} hears nothing for {}: candidate, term {term}", millis(span))
+                    }
+                    _ => plain(),
+                }
+            }
+            (Some(Fact::Committed { index, .. }), Some(node)) if self.taught(event, node).is_none() => {
+                let copies = self.copies(event, *index).len() + 1;
+                format!("{name} commits up to entry {index}: {copies} of {} hold it", self.run.voters(node, event))
+            }
+            (Some(Fact::Committed { index, .. }), Some(node)) => {
+                let teacher = names(trace, self.taught(event, node));
+                format!("{name} learns from {teacher}: committed to {index}")
+            }
+            _ => plain(),
+        };
+        CausalStep { event, words, note: self.note(event) }
+    }
+
+    fn note(&self, event: EventId) -> Option<String> {
+        let back = self.run.returns.iter().find(|back| Some(back.event) == self.trace.record(event).cause());
+        if let Some(back) = back.filter(|_| self.trace.record(event).kind() == EventKind::Boot) {
+            let (held, kept) = (back.held.unwrap_or(0), back.recovered.map_or(0, |recovered| recovered.1));
+            return (held > kept).then(|| format!("its log had reached {held}, now {kept}"));
+        }
+        if let Some(cut) = self.run.truncations.iter().find(|cut| cut.event == event && cut.committed) {
+            return Some(format!("promise breaks here: {} was committed", cut.first));
+        }
+        match self.trace.fault(event).map(|record| &record.fault) {
+            Some(Fault::Crash(node) | Fault::Pause(node)) => {
+                self.run.history.led_before(*node, event).map(|term| format!("it led term {term}"))
+            }
+            _ => None,
+        }
+    }
 }
+
+/// The width before a step's words plus the gap before its note, for an event number of six digits.
+const LEAD: usize = 13;

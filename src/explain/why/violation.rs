@@ -1,11 +1,14 @@
 //! The report of a violation: the promise, the observation, the explanation, and the commands to examine it.
+//!
+//! The explanation joins the chains of all events that the checker blames. It also shows double votes: two votes of one node in one
+//! term, which make a second leader possible.
 
-use super::{COLUMNS, CausalStep, Explainer, NeededFault, why_lines};
+use super::{CausalStep, Explainer, NeededFault, STEPS, headed, why_lines};
 use crate::run_index::RunIndex;
 use crate::speech::sentence;
-use pessimist_node::{EventId, Fault, NodeId};
+use pessimist_node::{DiskMode, EventId, Fact, Fault, NodeId, SortedMap};
 use pessimist_trace::internal::plain;
-use pessimist_trace::{Trace, width, wrap};
+use pessimist_trace::{EventKind, Trace, fact_words};
 
 /// A violation with the texts of its report, which the checker supplies.
 #[derive(Clone, Debug, Default)]
@@ -169,10 +172,145 @@ fn commands(violation: &Violation) -> impl Iterator<Item = String> {
 
 const MAJORITIES: &str = "Majorities share a node; safety rests on its memory.";
 
-fn headed(head: &str, text: &str) -> Vec<String> {
-    let indent = width(head);
-    let room = COLUMNS.saturating_sub(indent);
-    let parts = wrap(&plain(text), room, room);
-    let start = |index| if index == 0 { head.to_owned() } else { " ".repeat(indent) };
-    parts.iter().enumerate().map(|(index, part)| format!("{}{part}", start(index)).trim_end().to_owned()).collect()
+/// A node voted for two candidates in one term.
+pub(super) struct DoubleVote {
+    pub voter: NodeId,
+    pub term: u64,
+    pub first: EventId,
+    pub second: EventId,
+}
+
+/// Replacements for the description and the note of a step.
+#[derive(Default)]
+struct Extra {
+    words: Option<String>,
+    note: Option<String>,
+    /// Whether a fault that has no event itself took effect here.
+    fault: bool,
+}
+
+impl Explainer<'_> {
+    /// Returns one explanation for several events, with the double votes among them.
+    pub(super) fn steps_of_all(&self, culprits: &[EventId], doubles: &[DoubleVote]) -> Vec<CausalStep> {
+        let mut extras: SortedMap<EventId, Extra> = SortedMap::new();
+        for double in doubles {
+            extras.extend(self.story_of(double));
+        }
+        for &culprit in culprits.iter().filter(|culprit| self.trace.get(**culprit).is_some()) {
+            extras.entry(culprit).or_default();
+        }
+        // The more events are known to be at fault, the less room is left for the events that led to them.
+        let room = (STEPS + 2).saturating_sub(extras.len()).min(STEPS);
+        let mut beside: Vec<EventId> = Vec::new();
+        for event in culprits.iter().flat_map(|culprit| self.near(*culprit)) {
+            if self.trace.get(event).is_some() && !beside.contains(&event) && !extras.contains_key(&event) {
+                beside.push(event);
+            }
+        }
+        let all: Vec<EventId> = beside.iter().chain(extras.keys()).copied().collect();
+        beside.retain(|event| !self.goes_without_saying(*event, &all));
+        extras.extend(beside.into_iter().take(room).map(|event| (event, Extra::default())));
+        let mut faults = 0;
+        let steps = extras.into_iter().map(|(event, extra)| {
+            let mut step = self.step(event);
+            if extra.fault || self.trace.fault(event).is_some_and(|record| !record.fault.mends()) {
+                faults += 1;
+                step.note = Some(format!("fault {faults}"));
+            }
+            CausalStep { words: extra.words.unwrap_or(step.words), note: extra.note.or(step.note), event }
+        });
+        steps.collect()
+    }
+
+    /// Returns the latest events in the chain of a culprit, and the events that dropped committed entries before it.
+    fn near(&self, culprit: EventId) -> Vec<EventId> {
+        let mut near: Vec<EventId> = self.chain(culprit).into_iter().take(5).collect();
+        let drops = self.run.truncations.iter().filter(|cut| cut.committed && cut.event <= culprit);
+        near.extend(drops.map(|cut| cut.event));
+        near
+    }
+
+    /// Returns both votes, the disk's faults in between, and the boot at which the first vote was lost.
+    fn story_of(&self, double: &DoubleVote) -> Vec<(EventId, Extra)> {
+        let (trace, voter) = (self.trace, double.voter);
+        let bad_disk = |fault: &Fault| {
+            matches!(fault, Fault::Disk(_, DiskMode::Lies | DiskMode::Tears | DiskMode::Full) | Fault::Wipe(_))
+        };
+        let faults = trace.faults().iter().filter(|record| record.fault.node() == Some(voter));
+        let faults = faults.filter(|record| record.event < double.second);
+        let events = faults.filter(|record| {
+            bad_disk(&record.fault) || (record.event > double.first && matches!(record.fault, Fault::Crash(_)))
+        });
+        let mut events: Vec<(EventId, Extra)> = events.map(|record| (record.event, Extra::default())).collect();
+        events.push((double.first, self.first_vote(double)));
+        let mut between = trace.events_of(voter).filter(|id| *id > double.first && *id < double.second);
+        let boot = between.rfind(|id| trace.record(*id).kind() == EventKind::Boot);
+        let note = |text: &str| Some(text.to_owned());
+        match boot {
+            Some(boot) => {
+                let words = format!("{}: its vote is forgotten", fact_words(trace, boot));
+                events.push((boot, Extra { words: Some(words), note: note("promise breaks here"), fault: false }));
+                let second = format!("its second vote in term {}", double.term);
+                events.push((double.second, Extra { note: Some(second), ..Extra::default() }));
+            }
+            None => {
+                let twice = note("promise breaks here: it votes twice");
+                events.push((double.second, Extra { note: twice, ..Extra::default() }));
+            }
+        }
+        events.extend(self.rival(double));
+        events
+    }
+
+    /// Describes the vote that will be forgotten. If the disk lies about its sync, this counts as a fault.
+    fn first_vote(&self, double: &DoubleVote) -> Extra {
+        let trace = self.trace;
+        let synced = trace.record(trace.handler_of(double.first)).kind() == EventKind::SyncDone;
+        let mode = |fault: &Fault| match fault {
+            Fault::Disk(node, mode) if *node == double.voter => Some(*mode),
+            _ => None,
+        };
+        let later = trace.faults().iter().filter(|record| record.event < double.first);
+        let later = later.filter_map(|record| mode(&record.fault)).next_back();
+        let mode = later.or_else(|| self.from_start.iter().find_map(mode));
+        if mode != Some(DiskMode::Lies) || !synced {
+            return Extra::default();
+        }
+        let voter = trace.cluster().name(double.voter);
+        let whom = self.candidate_of(double.first).map_or("?", |node| trace.cluster().name(node));
+        let words = format!("{voter} votes for {whom}, syncs; its disk LIES \"done\"");
+        Extra { words: Some(words), note: None, fault: later.is_none() }
+    }
+
+    fn candidate_of(&self, vote: EventId) -> Option<NodeId> {
+        match self.trace.fact(vote) {
+            Some(Fact::Voted { candidate, .. }) => Some(*candidate),
+            _ => None,
+        }
+    }
+
+    /// Returns the candidacy that got the second vote, and mentions it if this candidate did not know of the first one.
+    fn rival(&self, double: &DoubleVote) -> Option<(EventId, Extra)> {
+        let (first, second) = (self.candidate_of(double.first)?, self.candidate_of(double.second)?);
+        let stood = self.candidacy(double.second, second, double.term)?;
+        let earlier = self.candidacy(double.first, first, double.term)?;
+        let name = |node| self.trace.cluster().name(node);
+        let unheard = stood > earlier && !self.trace.before(earlier, stood);
+        let words = format!("{} has not heard {}: candidate, term {}", name(second), name(first), double.term);
+        Some((stood, Extra { words: unheard.then_some(words), ..Extra::default() }))
+    }
+
+    /// Returns the double votes in the terms of these events.
+    pub(super) fn double_votes(&self, culprits: &[EventId]) -> Vec<DoubleVote> {
+        let terms: Vec<u64> =
+            culprits.iter().filter_map(|id| self.trace.get(*id).and(self.trace.fact(*id))?.term()).collect();
+        let mut doubles = Vec::new();
+        for (&(_, term), said) in self.run.terms.iter().filter(|((_, term), _)| terms.contains(term)) {
+            for (index, &(second, voter, whom)) in said.votes.iter().enumerate() {
+                let earlier = said.votes[..index].iter().find(|vote| vote.1 == voter && vote.2 != whom);
+                doubles.extend(earlier.map(|&(first, ..)| DoubleVote { voter, term, first, second }));
+            }
+        }
+        doubles
+    }
 }

@@ -1,29 +1,21 @@
-//! The debugger's state.
+//! The debugger's state, and how a run is opened in it.
 
-pub mod first_visit;
-pub mod gather;
-pub mod layout;
 pub mod mode;
-mod open;
 pub mod scene;
 
-use super::outbox::Out;
-use crate::branches::comparison::Comparison;
-use crate::branches::tree::Branches;
+use crate::branches::{Branches, Comparison, Future};
 use crate::pane::{Inspector, Pane, Said};
-use crate::questions::asking::Asking;
-use crate::questions::quiz::Quiz;
+use crate::questions::{Asking, Quiz, Standing};
 use crate::search::query::Query;
-use crate::show::Show;
+use crate::show::{Mark, Show};
+use crate::timeline::clock;
 use crate::timeline::overview::Overview;
-use crate::timeline::rows::Rows;
-use crate::timeline::times::clock;
+use crate::timeline::row::Rows;
 use crate::timeline::zoom::{Grain, Zoom};
-use crate::violation::Mark;
 use mode::Mode;
 use pessimist_explain::internal::History;
-use pessimist_node::{EventId, NodeId, SimTime, SortedSet};
-use pessimist_trace::{EventKind, Trace};
+use pessimist_node::{EventId, Fault, NodeId, SimTime, SortedSet};
+use pessimist_trace::{EventKind, FaultRecord, Trace};
 use scene::{Kept, Scene};
 
 /// Playing speeds, in events per second.
@@ -93,7 +85,7 @@ pub struct Model<'a> {
     pub done: bool,
 }
 
-impl Model<'_> {
+impl<'a> Model<'a> {
     /// Moves the cursor to an event that has a row: this one, or else the nearest before it, or else the nearest after it.
     pub fn stand_on_a_row(&mut self, id: EventId) {
         let rows = self.rows();
@@ -169,4 +161,138 @@ impl Model<'_> {
         let limit = self.limit();
         self.violations.partition_point(|mark| mark.event.0 < limit)
     }
+
+    /// Creates the model of a run, which must have events, for a screen of 80 by 24.
+    pub fn new(mut show: Show<'a>) -> Self {
+        let last = EventId(show.session.trace().len() as u32 - 1);
+        let mut violations = std::mem::take(&mut show.violations);
+        violations.retain(|mark| mark.event <= last);
+        violations.sort_by_key(|mark| mark.event);
+        let history = History::from_trace(show.session.trace());
+        let mut model = Model {
+            size: (80, 24),
+            cursor: show.start.unwrap_or(EventId(0)).min(last),
+            pinned: None,
+            mode: Mode::Run,
+            playing: false,
+            rest: 0,
+            resumes: false,
+            since: (EventId(0), 0),
+            speed: USUAL,
+            inspector: Inspector::Small,
+            pane: Pane::Event,
+            branches: Branches::default(),
+            comparison: None,
+            why: None,
+            mistake: None,
+            scroll: 0,
+            zoom: Zoom::new(show.session.trace(), &violations),
+            by_sides: true,
+            count: None,
+            cone: false,
+            clocks: false,
+            greeting: None,
+            notice: None,
+            sought: String::new(),
+            query: Query::default(),
+            bookmarks: SortedSet::new(),
+            outbox: Vec::new(),
+            quiz: Quiz::new(std::mem::take(&mut show.questions), show.start.unwrap_or(EventId(0))),
+            asking: std::mem::take(&mut show.asking),
+            overview: Overview::new(show.session.as_ref(), &history, &violations),
+            history,
+            violations,
+            kept: Kept::default(),
+            scene: None,
+            done: false,
+            show,
+        };
+        model.clocks = model.overview.clocks_differ();
+        model.asking.begin(&mut model.quiz, model.show.session.as_ref(), model.cursor);
+        model.refresh();
+        model
+    }
+
+    /// Switches to another run and keeps the cursor's event, or moves to the last event if the other run is shorter.
+    pub fn show_run(&mut self, future: Future) {
+        let Future { session, questions, mut violations, source } = future;
+        let last = EventId((session.trace().len() as u32).max(1) - 1);
+        violations.retain(|mark| mark.event <= last);
+        violations.sort_by_key(|mark| mark.event);
+        (self.show.session, self.show.source) = (session, source);
+        self.cursor = self.cursor.min(last);
+        (self.since, self.greeting) = ((EventId(0), 0), None);
+        // The user has already seen everything before the cursor, so only later questions are asked.
+        self.quiz = Quiz::new(questions, self.cursor);
+        self.asking.forget();
+        self.history = History::from_trace(self.trace());
+        self.overview = Overview::new(self.show.session.as_ref(), &self.history, &violations);
+        (self.why, self.comparison) = (None, None);
+        // `keep` rejects a grain that would hide every event of this run.
+        let grain = self.zoom.grain;
+        self.zoom = Zoom::new(self.trace(), &violations);
+        self.zoom.keep(grain);
+        (self.violations, self.kept, self.scroll) = (violations, Kept::default(), 0);
+        self.stand_on_a_row(self.cursor);
+        self.asking.begin(&mut self.quiz, self.show.session.as_ref(), self.cursor);
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Out {
+    Copy(String),
+    Write {
+        path: String,
+        text: String,
+    },
+    /// Suspend the program to the background, on Ctrl-Z.
+    Suspend,
+}
+
+/// Number of events between the start and the first fault, so that a user who steps by hand first sees the cluster work, and is not
+/// asked a question at once.
+const BEFORE: u32 = 8;
+
+/// Creates the model for a user who opens the scenario for the first time.
+pub fn first_visit(mut show: Show<'_>) -> Model<'_> {
+    let trouble = first_trouble(show.session.trace());
+    let start = trouble.map_or(EventId(0), |trouble| just_before(show.session.trace(), trouble));
+    // Questions before the start are skipped, as with any other start.
+    let start = *show.start.get_or_insert(start);
+    let mut model = Model::new(show);
+    let seen = match trouble {
+        Some(_) => "The first fault is about to happen: press Space to watch.",
+        None => "This is the cluster at the beginning: press Space to watch.",
+    };
+    let passed = model.quiz.put().filter(|(_, standing)| *standing == Standing::Skipped).count();
+    let passed = match passed {
+        0 => None,
+        1 => Some("A question about the beginning was skipped: o x shows it.".to_owned()),
+        _ => Some(format!("{passed} questions about the beginning were skipped: o x shows them.")),
+    };
+    let look = Some(model.show.look.clone()).filter(|look| !look.is_empty());
+    let greeting = std::iter::once(seen.to_owned()).chain(passed).chain(look).collect();
+    (model.pane, model.inspector, model.greeting) = (Pane::Ring, Inspector::Large, Some((start, greeting)));
+    model.refresh();
+    model
+}
+
+/// Returns the first fault, or the first lost message if there is no fault. A violation does not count, because the events before
+/// it show how it happens.
+fn first_trouble(trace: &Trace) -> Option<EventId> {
+    let breaks = |record: &&FaultRecord| {
+        // Named moments, and timers that the scenario expires, only prepare the situation.
+        let is_scene = matches!(record.fault, Fault::Mark | Fault::Expire(..));
+        !is_scene && !record.fault.mends() && !record.ends
+    };
+    let fault = trace.faults().iter().find(breaks).map(|record| record.event);
+    fault.or_else(|| trace.ids().find(|id| trace.record(*id).kind() == EventKind::Lost))
+}
+
+/// Returns the start for a fault: the last event of an instant, because a fault can happen between the effects of one handler.
+fn just_before(trace: &Trace, fault: EventId) -> EventId {
+    let event = EventId(fault.0.saturating_sub(BEFORE));
+    let instant = trace.record(event).time();
+    let earlier = (0..event.0).rev().map(EventId).find(|id| trace.record(*id).time() < instant);
+    earlier.unwrap_or(EventId(0))
 }

@@ -1,8 +1,7 @@
 //! The debugger's modes: the run itself, and the panels over it such as the help, a prompt, a search or a question.
 
-use crate::input::context::Context;
-use crate::search::text::Search;
-use crate::search::until::Until;
+use crate::input::Context;
+use crate::search::{Search, Until};
 use pessimist_node::{Move, NodeId, SimSpan, SimTime};
 
 /// The mode, which decides the meaning of a key.

@@ -1,35 +1,315 @@
 //! The contents of the panel below the events. Each is a pure function from the model to lines.
 
-mod cluster;
-mod compare;
-mod narration;
 mod ring;
-mod texts;
-mod traffic;
+mod tables;
 
 pub use ring::{Signal, caption, signals};
-pub use texts::{next_line, story};
 
 use super::model::Model;
-use super::pane::{Pane, Said};
+use super::pane::{Pane, Said, Tone};
+use crate::branches::Event;
 use crate::model::scene::Scene;
+use crate::questions::{Standing, verdict};
+use crate::timeline::row::Row;
+use crate::timeline::words::words;
+use pessimist_explain::{CausalStep, sentence};
+use pessimist_node::{EventId, Fact, Outcome};
+use pessimist_scenario::syntax;
+use pessimist_trace::{cut, fact_words, width as cells};
 
 /// Returns the lines of the current pane for a width in columns. The event pane and the ring are drawn elsewhere.
 pub fn lines(model: &Model, scene: &Scene, width: usize) -> Vec<Said> {
     match model.pane {
         Pane::Event | Pane::Ring => Vec::new(),
-        Pane::Cluster => cluster::table(model, scene),
-        Pane::Knowledge => cluster::knowledge(model, scene),
-        Pane::Log => cluster::logs(model, scene, width),
-        Pane::Clocks => cluster::clocks(model, scene, width),
-        Pane::Messages => traffic::messages(model, scene),
-        Pane::Operations => traffic::operations(model, width),
-        Pane::Promises => texts::promises(model),
-        Pane::Source => texts::source(model),
-        Pane::Lesson => texts::lesson(model),
-        Pane::Branches => texts::branches(model),
-        Pane::Compare => compare::lines(model, width),
-        Pane::Why => texts::why(model),
-        Pane::Narration => narration::lines(model, scene),
+        Pane::Cluster => tables::table(model, scene),
+        Pane::Knowledge => tables::knowledge(model, scene),
+        Pane::Log => tables::logs(model, scene, width),
+        Pane::Clocks => tables::clocks(model, scene, width),
+        Pane::Messages => tables::messages(model, scene),
+        Pane::Operations => tables::operations(model, width),
+        Pane::Promises => promises(model),
+        Pane::Source => source(model),
+        Pane::Lesson => lesson(model),
+        Pane::Branches => branches(model),
+        Pane::Compare => comparison(model, width),
+        Pane::Why => why(model),
+        Pane::Narration => narration(model, scene),
+    }
+}
+
+/// Returns the state of each checked property at the cursor, with later violations that are not hidden.
+pub fn promises(model: &Model) -> Vec<Said> {
+    let mut lines = Vec::new();
+    for (name, description) in &model.show.promises {
+        let broken = model
+            .violations
+            .iter()
+            .find(|mark| mark.headline.split(':').next() == Some(name) && mark.event.0 < model.limit());
+        let (standing, tone) = match broken {
+            Some(mark) if mark.event <= model.cursor => (format!("! BROKEN at {}", mark.event), Tone::Bad),
+            Some(mark) => (format!("  holds so far; broken later, at {}", mark.event), Tone::Bold),
+            None => ("  holds so far".to_owned(), Tone::Good),
+        };
+        lines.push((format!("{standing:<18} {name}: {description}"), tone));
+    }
+    for mark in model.violations.iter().filter(|mark| mark.event <= model.cursor) {
+        lines.push((format!("! {} {}", mark.event, mark.headline), Tone::Bad));
+        lines.extend(mark.lines.iter().map(|line| (format!("    {line}"), Tone::Plain)));
+    }
+    if lines.is_empty() {
+        lines.push(("No promises are checked here: the scenario does not list any.".to_owned(), Tone::Plain));
+    }
+    lines
+}
+
+/// Returns the scenario's text, with a mark on the entry that takes effect next.
+pub fn source(model: &Model) -> Vec<Said> {
+    if model.show.source.is_empty() {
+        return vec![("This run has no scenario.".to_owned(), Tone::Plain)];
+    }
+    let marked = next_line(model);
+    let line = |(index, text): (usize, &str)| match Some(index) == marked {
+        true => (format!("> {text}"), Tone::Bold),
+        false => (format!("  {text}"), Tone::Plain),
+    };
+    model.show.source.lines().enumerate().map(line).collect()
+}
+
+/// Returns the line of the entry in `faults` or `workload` that takes effect next after the cursor. The entry is found by its label,
+/// or by its instant if it has no label. Returns `None` if it is not certain.
+pub fn next_line(model: &Model) -> Option<usize> {
+    let trace = model.trace();
+    if model.quiz.waiting().is_some() {
+        return None;
+    }
+    let fault = trace.faults().iter().find(|record| record.event > model.cursor && !record.ends);
+    let index = trace.operations().partition_point(|record| record.event <= model.cursor);
+    let operation = trace.operations().get(index);
+    let is_fault = match (fault, operation) {
+        (Some(fault), Some(operation)) => fault.event < operation.event,
+        (fault, _) => fault.is_some(),
+    };
+    let (list, label, event) = match is_fault {
+        true => ("faults", fault?.label.as_deref(), fault?.event),
+        false => ("workload", operation?.label.as_deref(), operation?.event),
+    };
+    let tree = syntax::parse(&model.show.source).ok()?;
+    let syntax::Kind::List(entries) = &tree.field(list)?.value.kind else { return None };
+    let text = |node: &syntax::Node| model.show.source.get(node.span.clone()).unwrap_or_default();
+    let labelled =
+        label.and_then(|label| entries.iter().find(|entry| text(entry).contains(&format!("label: {label:?}"))));
+    let at = pessimist_node::SimSpan(trace.record(event).time().0);
+    let timed = entries.iter().find(|entry| text(entry).contains(&format!("at: \"{at}\"")));
+    let only = (entries.len() == 1).then(|| &entries[0]);
+    let entry = labelled.or(timed).or(only)?;
+    Some(model.show.source[..entry.span.start].matches('\n').count())
+}
+
+/// Returns the lesson's text, and the questions so far with the user's answers.
+pub fn lesson(model: &Model) -> Vec<Said> {
+    let mut lines: Vec<Said> = Vec::new();
+    for (index, text) in model.show.lesson.iter().enumerate() {
+        lines.push((text.clone(), if index == 0 { Tone::Bold } else { Tone::Plain }));
+    }
+    for (question, standing) in model.quiz.put() {
+        if let Some(verdict) = verdict(question, standing) {
+            lines.push((format!("? {} {verdict}", question.text), Tone::Bold));
+            lines.push((format!("  {}", question.because), Tone::Plain));
+        } else if standing == Standing::Skipped {
+            lines.push((format!("? {} (skipped)", question.text), Tone::Faint));
+        }
+    }
+    if lines.is_empty() {
+        lines.push(("This run has no lesson.".to_owned(), Tone::Plain));
+    }
+    lines
+}
+
+/// Returns the answer to the last "why" or "why not" question.
+pub fn why(model: &Model) -> Vec<Said> {
+    let Some((event, answer)) = &model.why else {
+        let answer = "w explains why the event at the cursor happened, W why something has not.";
+        return vec![(answer.to_owned(), Tone::Plain)];
+    };
+    let mut lines = answer.clone();
+    if *event != model.cursor {
+        lines.push((format!("the cursor is now on {}: w explains that event", model.cursor), Tone::Faint));
+    }
+    lines
+}
+
+/// Formats the causal story of an event.
+pub fn story(event: EventId, steps: &[CausalStep]) -> Vec<Said> {
+    let mut lines = vec![(format!("WHY {event}"), Tone::Bold)];
+    for step in steps {
+        let note = step.note.as_ref().map_or(String::new(), |note| format!("   ({note})"));
+        let tone = if step.event == event { Tone::Bold } else { Tone::Plain };
+        lines.push((format!("  {:<7} {}{note}", step.event.to_string(), step.words), tone));
+    }
+    lines
+}
+
+pub fn branches(model: &Model) -> Vec<Said> {
+    let branches = &model.branches;
+    let row = |(number, depth): (usize, usize)| {
+        let branch = branches.get(number);
+        let mark = if number == branches.here() { '›' } else { ' ' };
+        let own = branch.edits.last().map_or(String::new(), |edit| format!("  {}: {}", edit.after, edit.words));
+        let tone = if number == branches.here() { Tone::Bold } else { Tone::Plain };
+        (format!("{mark}{}{} {}{own}", "  ".repeat(depth), number, branch.name), tone)
+    };
+    let mut lines: Vec<Said> = branches.tree().into_iter().map(row).collect();
+    let help = match lines.len() {
+        1 => "b changes this run by hand, which creates a branch",
+        _ => "b then: 0-9 goes to a branch, = compares, s saves, n names, D deletes; u undoes, U redoes",
+    };
+    lines.push((help.to_owned(), Tone::Faint));
+    if let Some(file) = &branches.get(branches.here()).file {
+        lines.push((format!("saved in {file}"), Tone::Faint));
+    }
+    lines
+}
+
+/// Minimum width for two runs side by side. On a narrower screen, one is below the other.
+const SIDE_BY_SIDE: usize = 76;
+
+/// Maximum number of events to show from each run, starting at the cursor's instant or at the point where the runs diverge.
+const SHOWN: usize = 60;
+
+/// Returns two branches side by side.
+fn comparison(model: &Model, width: usize) -> Vec<Said> {
+    let Some(comparison) = &model.comparison else {
+        return vec![("Press b to change this run; then this panel compares both runs.".to_owned(), Tone::Plain)];
+    };
+    let names = [comparison.other, model.branches.here()].map(|number| model.branches.get(number).name.clone());
+    let trace = model.trace();
+    let parted = words(trace, Row { first: comparison.parted, last: comparison.parted });
+    let mut lines = vec![(format!("Both runs are the same up to {} ({parted}).", comparison.parted), Tone::Bold)];
+    let from = match model.cursor > comparison.parted {
+        true => trace.record(model.cursor).time().0,
+        false => 0,
+    };
+    let shown = comparison.sides.each_ref().map(|side| {
+        let first = side.partition_point(|event| event.time < from);
+        side[first..].iter().take(SHOWN).collect::<Vec<_>>()
+    });
+    let describe = |event: &Event, own: char| {
+        let mark = match event.shared {
+            Some(true) => '=',
+            Some(false) => '~',
+            None => own,
+        };
+        format!("{mark} {} {} {}", model.clock(pessimist_node::SimTime(event.time)), event.id, event.words)
+    };
+    if width < SIDE_BY_SIDE {
+        for ((name, side), own) in names.iter().zip(&shown).zip(['-', '+']) {
+            lines.push((format!("IN {}", name.to_uppercase()), Tone::Bold));
+            let tone = |event: &Event| if event.shared == Some(true) { Tone::Plain } else { Tone::Bold };
+            lines.extend(side.iter().map(|event| (describe(event, own), tone(event))));
+        }
+        return lines;
+    }
+    let half = (width - 3) / 2;
+    let cell = |text: &str| {
+        let text = cut(text, half, "…");
+        let blank = half.saturating_sub(cells(&text));
+        format!("{text}{}", " ".repeat(blank))
+    };
+    lines.push((format!("{} │ {}", cell(&names[0]), names[1]), Tone::Bold));
+    // Merge both runs by time, so that events at the same instant are on the same line.
+    let (mut left, mut right) = (shown[0].iter().peekable(), shown[1].iter().peekable());
+    loop {
+        let times = (left.peek().map(|event| event.time), right.peek().map(|event| event.time));
+        let (a, b) = match times {
+            (None, None) => break,
+            (Some(a), Some(b)) if a == b => (left.next(), right.next()),
+            (Some(a), Some(b)) if a < b => (left.next(), None),
+            (Some(_), None) => (left.next(), None),
+            _ => (None, right.next()),
+        };
+        let text = |event: Option<&&&Event>, own: char| event.map_or(String::new(), |event| describe(event, own));
+        let is_shared = [a, b].into_iter().flatten().all(|event| event.shared == Some(true));
+        let line = format!("{} │ {}", cell(&text(a.as_ref(), '-')), text(b.as_ref(), '+'));
+        lines.push((cut(&line, width, "…"), if is_shared { Tone::Plain } else { Tone::Bold }));
+    }
+    lines.push(("= in both   ~ in both, at another time   - only left   + only right".to_owned(), Tone::Faint));
+    lines
+}
+
+/// Maximum number of earlier turning points to repeat.
+const TURNS: usize = 12;
+
+/// Maximum number of earlier turning points to search for those that are not routine.
+const LOOKED_AT: usize = 2000;
+
+/// Returns the state at the cursor in full sentences, for a screen reader: the newest event first, and nothing after the cursor.
+fn narration(model: &Model, scene: &Scene) -> Vec<Said> {
+    let (trace, cursor) = (model.trace(), model.cursor);
+    let at = match model.knows_time() {
+        true => format!(", at {}", trace.aloud(cursor)),
+        false => String::new(),
+    };
+    let mut lines = vec![(format!("Now, event {}{at}: {}", cursor.0, sentence(&said(model, cursor))), Tone::Bold)];
+    for mark in model.violations_at(cursor) {
+        lines.push((sentence(&format!("Here a promise is broken: {}", mark.headline)), Tone::Bad));
+    }
+    let plain = |text: String| (sentence(&text), Tone::Plain);
+    for change in &scene.details.changes {
+        let field = change.path.replace(['.', '_'], " ");
+        lines.push(plain(match (&change.before, &change.after) {
+            (Some(before), Some(after)) => format!("{field} changes from {before} to {after}"),
+            (None, Some(after)) => format!("{field} is new: {after}"),
+            (_, None) => format!("{field} is removed"),
+        }));
+    }
+    for cause in scene.details.causes.iter().rev() {
+        lines.push(plain(format!("Because of event {}: {}", cause.0, said(model, *cause))));
+    }
+    lines.push(plain(format!("The selected node is {}", standing(model, scene))));
+    let turns = model.zoom.turns_before(cursor).take(LOOKED_AT);
+    let mut turns = turns.filter(|turn| !is_routine(model, *turn)).take(TURNS).peekable();
+    if turns.peek().is_some() {
+        lines.push(("Before that, the newest event first.".to_owned(), Tone::Bold));
+    }
+    lines.extend(turns.map(|turn| plain(before(model, turn))));
+    lines
+}
+
+/// Describes the selected node and its role.
+fn standing(model: &Model, scene: &Scene) -> String {
+    let node = model.focus();
+    let name = model.trace().cluster().name(node);
+    match scene.picture.nodes.get(node.index()) {
+        Some(picture) if picture.paused => format!("{name}, which is paused"),
+        Some(picture) => match &picture.badge {
+            None if model.knows_time() => format!("{name}, which is down"),
+            Some(badge) if !badge.role.is_empty() => {
+                let term = badge.term.map_or(String::new(), |term| format!(" in term {term}"));
+                format!("{name}, {}{term}", badge.role)
+            }
+            _ => name.to_owned(),
+        },
+        None => name.to_owned(),
+    }
+}
+
+fn before(model: &Model, turn: EventId) -> String {
+    let trace = model.trace();
+    match model.knows_time() {
+        true => format!("At {}, event {}: {}", trace.aloud(turn), turn.0, said(model, turn)),
+        false => format!("Event {}: {}", turn.0, said(model, turn)),
+    }
+}
+
+/// Returns whether a turning point is a successful answer to a client, of which there are many.
+fn is_routine(model: &Model, turn: EventId) -> bool {
+    matches!(model.trace().fact(turn), Some(Fact::Returned { outcome: Outcome::Ok(_), .. }))
+}
+
+/// Describes an event: a fact in the words of the story, any other event in the words of its row.
+fn said(model: &Model, id: EventId) -> String {
+    match model.trace().fact(id) {
+        Some(_) => fact_words(model.trace(), id),
+        None => words(model.trace(), Row { first: id, last: id }),
     }
 }

@@ -2,8 +2,7 @@
 
 use super::*;
 use crate::model::mode::Mode;
-use crate::questions::generator;
-use crate::questions::quiz::Standing;
+use crate::questions::{Standing, generator};
 use crate::{Asking, Question, Score, Topic};
 use pessimist_check::Property;
 use pessimist_node::{EventId, Fact, Outcome};
@@ -28,7 +27,7 @@ fn asked(name: &str) -> (RecordedRun, Vec<Question>) {
     (opened, questions)
 }
 
-fn of(questions: Vec<Question>, topic: Topic) -> Vec<Question> {
+fn with_topic(questions: Vec<Question>, topic: Topic) -> Vec<Question> {
     let questions: Vec<Question> = questions.into_iter().filter(|question| question.topic == topic).collect();
     assert!(!questions.is_empty(), "there is no question about {}", topic.name());
     questions
@@ -67,7 +66,7 @@ fn every_answer_is_an_option_and_is_shown_later() {
             assert!(question.options.contains(question.answer.as_ref().unwrap()), "{name}: {question:?}");
             let distinct: std::collections::BTreeSet<_> = question.options.iter().collect();
             assert_eq!(distinct.len(), question.options.len(), "{name}: {question:?}");
-            assert!(question.options.len() <= crate::questions::quiz::OPTIONS_AT_MOST);
+            assert!(question.options.len() <= crate::questions::OPTIONS_AT_MOST);
             assert!(question.before.0 > 0 && question.before.0 < trace.len() as u32, "{name}: {question:?}");
             assert!(question.shown.is_none_or(|shown| shown >= question.before), "{name}: {question:?}");
         }
@@ -98,7 +97,7 @@ fn an_entry_is_committed_if_it_is_applied() {
     {
         let (opened, questions) = asked(name);
         let trace = opened.session.trace();
-        for question in of(questions, Topic::Committed) {
+        for question in with_topic(questions, Topic::Committed) {
             let words: Vec<&str> = question.text.split([' ', ':']).collect();
             let after = |word: &str| words[words.iter().position(|other| *other == word).unwrap() + 1];
             let (index, term): (u64, u64) = (after("entry").parse().unwrap(), after("term").parse().unwrap());
@@ -121,7 +120,7 @@ fn the_answer_about_a_read_is_the_returned_value() {
     for name in ["raft/stale-read", "replication/abd", "replication/async-failover", "time/skewed-writes"] {
         let (opened, questions) = asked(name);
         let trace = opened.session.trace();
-        for question in of(questions, Topic::Read) {
+        for question in with_topic(questions, Topic::Read) {
             let read =
                 trace.operation(EventId(question.before.0 - 1)).expect("the question comes right after the request");
             let text = trace.fact(question.shown.unwrap());
@@ -130,7 +129,7 @@ fn the_answer_about_a_read_is_the_returned_value() {
         }
     }
     let (_, questions) = asked("time/skewed-writes");
-    assert!(of(questions, Topic::Read)[0].because.contains("That is stale: x=2"));
+    assert!(with_topic(questions, Topic::Read)[0].because.contains("That is stale: x=2"));
 }
 
 /// Returns whether one event leads to another. Follows the causes and does not use the logical timestamps.
@@ -153,7 +152,7 @@ fn events_are_concurrent_if_no_causes_lead_from_one_to_the_other() {
     for name in ["broadcast/fifo", "raft/happy-path", "raft/majority-partition", "time/skewed-writes"] {
         let (opened, questions) = asked(name);
         let trace = opened.session.trace();
-        for question in of(questions, Topic::Concurrent) {
+        for question in with_topic(questions, Topic::Concurrent) {
             let mut events = question.options[0].split(' ').filter_map(|word| word.strip_prefix('e')?.parse().ok());
             let (one, other) = (EventId(events.next().unwrap()), EventId(events.next().unwrap()));
             let expected = if leads_to(trace, one, other) { 0 } else { 2 };
@@ -173,7 +172,7 @@ fn a_write_survives_if_the_durability_check_passes() {
     for (name, expected) in [("raft/nemesis", "yes"), ("replication/async-failover", "no")] {
         let (opened, questions) = asked(name);
         assert_eq!(opened.judge.violation(Property::AcksDurable).is_some(), expected == "no", "{name}");
-        for question in of(questions, Topic::Survives) {
+        for question in with_topic(questions, Topic::Survives) {
             assert_eq!(question.answer.as_deref(), Some(expected), "{name}: {question:?}");
         }
     }

@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::branches::manual_actions::ManualAction;
-use crate::input::context::Context;
+use crate::input::Context;
 use crate::pane::Pane;
 use insta::assert_snapshot;
 use pessimist_node::{EventId, Fault};
@@ -45,8 +45,8 @@ fn a_branch_differs_from_the_run_only_after_its_event() {
 fn every_change_in_the_menu_takes_effect() {
     let crashed = |model: &Model| model.trace().faults().iter().any(|record| matches!(record.fault, Fault::Crash(_)));
     assert!(crashed(&model()), "the scenario itself crashes a node");
-    for binding in keys::TABLE.iter().filter(|binding| binding.context == Context::Edits) {
-        let keys::Does::Act(Action::Do(hand)) = binding.does else { continue };
+    for binding in input::TABLE.iter().filter(|binding| binding.context == Context::Edits) {
+        let input::Does::Act(Action::Do(hand)) = binding.does else { continue };
         let mut model = model();
         half(&mut model);
         // Find a message from a node that is not selected.
@@ -113,9 +113,9 @@ fn a_change_without_effect_is_refused() {
     assert_eq!(model.branches.here(), 1);
 }
 
-fn key_of(binding: &keys::Binding) -> KeyCode {
+fn key_of(binding: &input::Binding) -> KeyCode {
     match binding.keys[0] {
-        keys::Key::Code(code) => code,
+        input::Key::Code(code) => code,
         other => panic!("{other:?}"),
     }
 }
@@ -182,9 +182,9 @@ fn an_impossible_change_shows_an_error() {
 
 #[test]
 fn every_action_can_be_found_by_name() {
-    let offered = keys::palette("");
-    for binding in keys::TABLE {
-        let keys::Does::Act(action) = binding.does else { continue };
+    let offered = input::palette("");
+    for binding in input::TABLE {
+        let input::Does::Act(action) = binding.does else { continue };
         let is_in_run = matches!(binding.context, Context::Run | Context::Edits | Context::Panes);
         if is_in_run && !matches!(action, Action::Close | Action::Palette) {
             assert!(offered.iter().any(|other| other.help == binding.help), "{}", binding.help);

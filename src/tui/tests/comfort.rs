@@ -2,8 +2,8 @@
 
 use super::*;
 use crate::Theme;
-use crate::input::context::Context;
-use crate::outbox::Out;
+use crate::input::Context;
+use crate::model::Out;
 use crate::update::export::as_svg;
 use insta::assert_snapshot;
 use pessimist_node::{EventId, SortedSet};
@@ -99,7 +99,7 @@ fn a_frame_is_exported_as_text_and_as_svg() {
 fn control_z_suspends_the_debugger() {
     let mut model = sized(Model::new(runs::tiny()), 80, 24);
     let event = KeyEvent::new(KeyCode::Char('z'), KeyModifiers::CONTROL);
-    let action = keys::action(model.mode.context(), event).expect("it is bound everywhere");
+    let action = input::action(model.mode.context(), event).expect("it is bound everywhere");
     update(&mut model, action);
     assert_eq!((model.outbox.clone(), model.done), (vec![Out::Suspend], false));
 }
@@ -117,7 +117,7 @@ fn menus_fit_on_small_screens() {
         // Every line of a menu is on the screen.
         for (key, context) in [("b", Context::Edits), ("o", Context::Panes)] {
             let text = framed(key, size);
-            for binding in keys::TABLE.iter().filter(|binding| binding.context == context) {
+            for binding in input::TABLE.iter().filter(|binding| binding.context == context) {
                 let begin: String = binding.help.chars().take(16).collect();
                 assert!(text.contains(&begin), "{begin:?} is not on {size:?}\n{text}");
             }

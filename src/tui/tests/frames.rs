@@ -287,7 +287,7 @@ fn the_list_of_scenarios() {
     };
     let act = |browser: &mut Browser, code| {
         let event = KeyEvent::new(code, KeyModifiers::NONE);
-        browser.update(keys::action(browser.context(), event).unwrap());
+        browser.update(input::action(browser.context(), event).unwrap());
     };
     act(&mut browser, KeyCode::Down);
     assert_snapshot!("browser", frame(&browser));

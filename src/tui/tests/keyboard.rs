@@ -1,11 +1,10 @@
 //! Tests of the keys.
 
 use super::*;
-use crate::input::context::Context;
-use crate::input::keys::{Does, Key, TABLE};
+use crate::input::{Context, Does, Key, TABLE};
 use crate::model::mode::Mode;
-use crate::questions::quiz::Standing;
-use crate::search::text::{SLICE, Search};
+use crate::questions::Standing;
+use crate::search::{SLICE, Search};
 use crossterm::event::KeyEventKind;
 use pessimist_node::{EventId, SimTime};
 
@@ -33,9 +32,9 @@ fn event(key: Key) -> KeyEvent {
 
 #[test]
 fn the_help_lists_exactly_the_keys_that_have_an_action() {
-    let help = view::help::text();
+    let help = view::help_text();
     for binding in TABLE {
-        let line = format!("{}  {}\n", keys::names(binding), binding.help);
+        let line = format!("{}  {}\n", input::names(binding), binding.help);
         assert!(help.contains(&line), "{line}");
     }
     // Every key that has an action in a context has exactly one line in the table.
@@ -62,14 +61,14 @@ fn the_help_lists_exactly_the_keys_that_have_an_action() {
         for context in CONTEXTS {
             let press = KeyEvent::new(code, KeyModifiers::NONE);
             let exact =
-                |binding: &&keys::Binding| binding.context == context && binding.keys.contains(&Key::Code(code));
+                |binding: &&input::Binding| binding.context == context && binding.keys.contains(&Key::Code(code));
             assert!(TABLE.iter().filter(exact).count() <= 1, "{code:?} is bound twice {context:?}");
             let family = matches!(code, KeyCode::Char(_))
                 && matches!(context, Context::Prompt | Context::Browser | Context::Filter | Context::Value);
             let digit = matches!(code, KeyCode::Char('1'..='9'))
                 && matches!(context, Context::Run | Context::Question | Context::Acting);
             let listed = TABLE.iter().any(|binding| exact(&binding)) || family || digit;
-            assert_eq!(keys::action(context, press).is_some(), listed, "{code:?} {context:?}");
+            assert_eq!(input::action(context, press).is_some(), listed, "{code:?} {context:?}");
         }
     }
 }
@@ -87,7 +86,7 @@ fn every_key_triggers_the_action_in_the_table() {
                     Does::WithDigit(action) => action(if key == Key::Code(KeyCode::Char('0')) { 0 } else { 3 }),
                     Does::WithText(action) => action('ß'),
                 };
-                assert_eq!(keys::action(context, event(key)), Some(expected), "{key:?} {context:?}");
+                assert_eq!(input::action(context, event(key)), Some(expected), "{key:?} {context:?}");
             }
         }
     }
@@ -95,7 +94,7 @@ fn every_key_triggers_the_action_in_the_table() {
 
 #[test]
 fn the_footer_starts_with_help_and_quit() {
-    let offers: Vec<_> = keys::footer(Context::Run).map(|(key, _)| key).collect();
+    let offers: Vec<_> = input::footer(Context::Run).map(|(key, _)| key).collect();
     assert_eq!(offers[..2], ["?", "q"]);
 }
 
@@ -103,7 +102,7 @@ fn the_footer_starts_with_help_and_quit() {
 fn key_repeats_and_releases_are_ignored() {
     for kind in [KeyEventKind::Repeat, KeyEventKind::Release] {
         let event = KeyEvent::new_with_kind(KeyCode::Right, KeyModifiers::NONE, kind);
-        assert_eq!(keys::action(Context::Run, event), None);
+        assert_eq!(input::action(Context::Run, event), None);
     }
 }
 
@@ -423,7 +422,7 @@ fn control_c_quits_in_every_mode() {
         let mut model = Model::new(runs::tiny());
         keys(&mut model, letters);
         let event = KeyEvent::new(KeyCode::Char('c'), KeyModifiers::CONTROL);
-        let action = keys::action(model.mode.context(), event).unwrap();
+        let action = input::action(model.mode.context(), event).unwrap();
         update(&mut model, action);
         assert!(model.done);
     }

@@ -16,9 +16,9 @@ mod zoom;
 
 use super::model::Model;
 use super::update::update;
-use crate::input::action::Action;
-use crate::input::keys;
-use crate::view;
+use crate::input::Action;
+use crate::update::export::as_text;
+use crate::{input, view};
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 use ratatui::Terminal;
 use ratatui::backend::TestBackend;
@@ -33,9 +33,7 @@ fn buffer(model: &Model) -> Buffer {
 
 /// Draws the frame of a model as text, without colours.
 fn frame(model: &Model) -> String {
-    let buffer = buffer(model);
-    let line = |y| (0..buffer.area.width).map(|x| buffer[(x, y)].symbol()).collect::<String>();
-    (0..buffer.area.height).map(|y| line(y).trim_end().to_owned() + "\n").collect()
+    as_text(&buffer(model))
 }
 
 fn sized(mut model: Model, width: u16, height: u16) -> Model {
@@ -46,7 +44,7 @@ fn sized(mut model: Model, width: u16, height: u16) -> Model {
 /// Presses a key.
 fn press(model: &mut Model, code: KeyCode) {
     let event = KeyEvent::new(code, KeyModifiers::NONE);
-    if let Some(action) = keys::action(model.mode.context(), event) {
+    if let Some(action) = input::action(model.mode.context(), event) {
         update(model, action);
     }
 }

@@ -1,7 +1,7 @@
 //! Tests of acting as a node: its operations, their values, and the branches that they create.
 
 use super::*;
-use crate::branches::moves;
+use crate::branches::manual_actions;
 use crate::model::mode::Mode;
 use crate::pane::Pane;
 use insta::assert_snapshot;
@@ -60,7 +60,7 @@ fn the_moves_of_a_device_depend_on_its_state() {
     let mut offered = |target: &str, node: usize| {
         go_to(&mut model, target);
         let node = model.trace().cluster().id(node);
-        let moves = moves::offered(model.show.session.as_mut(), model.cursor, node);
+        let moves = manual_actions::offered(model.show.session.as_mut(), model.cursor, node);
         moves.iter().map(|offer| offer.words().to_owned()).collect::<Vec<_>>().join(", ")
     };
     let before = "add a line to plan, remove ben, let cleo write, sync with the others, lie: add a line, back-dated";
@@ -165,8 +165,8 @@ fn every_protocol_understands_the_operations_that_are_offered() {
         let mut session = runs::show(name, text).session;
         let last = session.trace().ids().next_back().unwrap();
         for node in session.trace().cluster().clone().ids() {
-            for offer in moves::offered(session.as_mut(), last, node) {
-                let edit = moves::edit(session.trace(), last, node, &offer, "");
+            for offer in manual_actions::offered(session.as_mut(), last, node) {
+                let edit = manual_actions::move_edit(session.trace(), last, node, &offer, "");
                 let with = scenario.with_entries("workload", &[edit.entries[0].text.clone()]);
                 let with = with.unwrap_or_else(|mistake| panic!("{name}: {mistake}"));
                 assert!(registry.prepare(&with).is_ok(), "{name}: {}", edit.words);

@@ -2,8 +2,7 @@
 
 use super::*;
 use crate::timeline::overview::sides;
-use crate::timeline::row::Row;
-use crate::timeline::rows::Rows;
+use crate::timeline::row::{Row, Rows};
 use crate::timeline::words::words;
 use crate::timeline::zoom::Zoom;
 use pessimist_node::{EventId, SortedSet};
@@ -116,7 +115,7 @@ fn texts_are_cut_and_wrapped_to_a_width() {
 
 #[test]
 fn offsets_have_a_sign_and_a_unit_that_fits() {
-    use crate::timeline::times::{offset, reading};
+    use crate::timeline::{offset, reading};
     let table = [
         (0, "exact"),
         (-7, "-7 ns"),

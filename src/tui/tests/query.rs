@@ -2,8 +2,8 @@
 
 use super::*;
 use crate::model::mode::Mode;
+use crate::search::Until;
 use crate::search::query::{Query, completed, completions};
-use crate::search::until::Until;
 use insta::assert_snapshot;
 use pessimist_node::EventId;
 use pessimist_trace::EventKind;

@@ -3,7 +3,7 @@
 use super::*;
 use crate::Show;
 use crate::model::mode::Mode;
-use crate::questions::quiz::Standing;
+use crate::questions::Standing;
 use rayon::prelude::*;
 
 /// A small random number generator. Its quality does not matter for choosing keys.
@@ -90,7 +90,7 @@ fn random_keys_on_a_lesson() {
 
 #[test]
 fn random_keys_on_a_first_visit() {
-    let mut model = crate::model::first_visit::first_visit(runs::with_question());
+    let mut model = crate::model::first_visit(runs::with_question());
     let mut dice = Dice(6);
     for _ in 0..many() / 3 {
         act(&mut dice, &mut model);

@@ -1,11 +1,11 @@
 //! Tests of the ring, of playing in the ring, and of the first visit.
 
 use super::*;
-use crate::model::first_visit::first_visit;
+use crate::model::first_visit;
 use crate::model::mode::Mode;
 use crate::pane::{Inspector, Pane};
 use crate::panes::{caption, signals};
-use crate::questions::quiz::Standing;
+use crate::questions::Standing;
 use crate::{Show, pace};
 use insta::assert_snapshot;
 use pessimist_node::EventId;

@@ -20,23 +20,13 @@ fn run(text: &str) -> (Scenario, Box<dyn Session>) {
 pub fn show(name: &str, text: &str) -> Show<'static> {
     let (scenario, session) = run(text);
     Show {
-        session,
-        name: name.to_owned(),
         title: scenario.title,
         look: scenario.look.unwrap_or_default(),
         seed: Some(scenario.plan.seed),
-        questions: Vec::new(),
-        asking: crate::Asking::default(),
-        violations: Vec::new(),
-        start: None,
-        ascii: false,
-        theme: crate::Theme::None,
         source: text.to_owned(),
-        lesson: Vec::new(),
-        promises: Vec::new(),
-        futures: None,
         command_run: format!("pessimist run {name}"),
         command_view: format!("pessimist view {name} --seed {}", scenario.plan.seed),
+        ..Show::from_session(session, name)
     }
 }
 

@@ -1,7 +1,7 @@
 //! An overview of the whole run: the state of each node in each bucket of time, and the sides of a partition.
 
 use super::row::Row;
-use crate::violation::Mark;
+use crate::show::Mark;
 use pessimist_explain::internal::{CutLinks, History, Role, Status, StatusChange, Transition};
 use pessimist_node::{EventId, SimTime};
 use pessimist_scenario::Session;

@@ -4,7 +4,7 @@
 //! number of hidden events quickly.
 
 use super::row::Row;
-use crate::violation::Mark;
+use crate::show::Mark;
 use pessimist_node::{EventId, Fact, FactKind, SimSpan, SimTime};
 use pessimist_trace::{EventKind, Trace};
 

@@ -1,7 +1,6 @@
 //! Copies the command for an event, and exports a frame as text and as a picture.
 
-use crate::model::Model;
-use crate::outbox::Out;
+use crate::model::{Model, Out};
 use crate::theme::Theme;
 use crate::view;
 use pessimist_trace::escape_xml;

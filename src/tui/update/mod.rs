@@ -3,25 +3,17 @@
 mod branches;
 pub mod export;
 mod movement;
-mod moves;
-mod notice;
-mod pointer;
 mod prompt;
 mod questions;
 mod search;
-mod until;
 
-use crate::input::action::Action;
-use crate::input::keys::{self, Does};
+use crate::input::{Action, Does};
 use crate::model::mode::{Asks, Mode};
-use crate::model::{Model, SPEEDS};
-use crate::outbox::Out;
+use crate::model::{Model, Out, SPEEDS};
 use crate::pane::{Inspector, Pane};
-use crate::search::text::Search;
-use crate::search::until::Until;
-use crate::{pace, panes};
+use crate::search::{Search, Until};
+use crate::{input, pace, panes};
 use movement::{bookmark, go, target, travel, zoom};
-use notice::with_notice;
 use prompt::{NO_TIMES, TYPED_AT_MOST, ask, in_prompt};
 
 /// Applies one action. Every action is valid in every state of the model.
@@ -41,7 +33,7 @@ pub fn update(model: &mut Model, action: Action) {
             Mode::Palette { text, chosen } => in_palette(model, action, text.clone(), *chosen),
             Mode::Search(ongoing) => in_search(model, action, *ongoing),
             Mode::Until(until) => in_until(model, action, until.clone()),
-            Mode::Acting(acting) => moves::in_list(model, action, acting.clone()),
+            Mode::Acting(acting) => branches::in_moves(model, action, acting.clone()),
             Mode::Question(panel) => questions::at_question(model, action, panel.clone()),
         },
     }
@@ -85,7 +77,7 @@ fn in_run(model: &mut Model, action: Action) {
         Action::AskText => ask(model, Asks::Text),
         Action::Press(x, y) => {
             model.playing = false;
-            pointer::press(model, (x, y));
+            movement::press(model, (x, y));
         }
         Action::Copy => export::copy(model),
         Action::AskFrame => {
@@ -101,26 +93,14 @@ fn in_run(model: &mut Model, action: Action) {
         Action::AskUntil => ask(model, Asks::Until),
         Action::AskWhyNot => ask(model, Asks::WhyNot),
         Action::Bookmark => bookmark(model),
-        Action::NextFound => search::begin(model, true),
-        Action::PreviousFound => search::begin(model, false),
+        Action::NextFound => search::begin_search(model, true),
+        Action::PreviousFound => search::begin_search(model, false),
         Action::Show(pane) => show(model, pane),
         Action::NextPane => next_pane(model),
-        Action::Menu(context) => {
-            model.playing = false;
-            if count.is_some() {
-                select(model, count);
-            }
-            model.mode = Mode::Menu(context);
-        }
-        Action::Palette => {
-            model.playing = false;
-            if count.is_some() {
-                select(model, count);
-            }
-            model.mode = Mode::Palette { text: String::new(), chosen: 0 };
-        }
+        Action::Menu(context) => open(model, count, Mode::Menu(context)),
+        Action::Palette => open(model, count, Mode::Palette { text: String::new(), chosen: 0 }),
         Action::Do(hand) => with_notice(model, |model| branches::act(model, hand)),
-        Action::Act => with_notice(model, moves::open),
+        Action::Act => with_notice(model, branches::open_moves),
         Action::Undo => with_notice(model, |model| branches::step(model, false)),
         Action::Redo => with_notice(model, |model| branches::step(model, true)),
         Action::Branch(number) => with_notice(model, |model| branches::visit(model, number)),
@@ -128,15 +108,20 @@ fn in_run(model: &mut Model, action: Action) {
         Action::Quiz => with_notice(model, questions::put_next),
         Action::AskName => ask(model, Asks::Name),
         Action::AskFile => ask(model, Asks::File),
-        Action::Help => {
-            model.playing = false;
-            model.mode = Mode::Help { scroll: 0 };
-        }
+        Action::Help => open(model, None, Mode::Help { scroll: 0 }),
         _ => {
             model.playing = false;
             travel(model, action, count);
         }
     }
+}
+
+/// Stops playing and opens a box over the run. A number that was typed before selects its node.
+fn open(model: &mut Model, number: Option<u32>, mode: Mode) {
+    if number.is_some() {
+        select(model, number);
+    }
+    (model.playing, model.mode) = (false, mode);
 }
 
 /// Closes the error message or the open panel; if there is none, unpins the selected node.
@@ -246,8 +231,8 @@ fn tick(model: &mut Model) {
 
 fn in_search(model: &mut Model, action: Action, ongoing: Search) {
     match action {
-        Action::Tick => search::go_on(model, ongoing),
-        Action::Close => search::stop(model, ongoing),
+        Action::Tick => search::continue_search(model, ongoing),
+        Action::Close => search::stop_search(model, ongoing),
         _ => {}
     }
 }
@@ -261,7 +246,7 @@ fn in_menu(model: &mut Model, action: Action) {
 }
 
 fn in_palette(model: &mut Model, action: Action, mut text: String, mut chosen: usize) {
-    let offered = keys::palette(&text);
+    let offered = input::palette(&text);
     match action {
         Action::Type(letter) if text.chars().count() < TYPED_AT_MOST => {
             text.push(letter);
@@ -316,8 +301,8 @@ fn next_pane(model: &mut Model) {
 
 fn in_until(model: &mut Model, action: Action, ongoing: Until) {
     match action {
-        Action::Tick => until::go_on(model, ongoing),
-        Action::Close => until::stop(model, &ongoing),
+        Action::Tick => search::continue_until(model, ongoing),
+        Action::Close => search::stop_until(model, &ongoing),
         _ => {}
     }
 }
@@ -329,4 +314,11 @@ fn in_help(model: &mut Model, action: Action, scroll: usize) {
         Action::Close => Mode::Run,
         _ => Mode::Help { scroll },
     };
+}
+
+/// Stops playing, calls `act` and shows its message or its error as the notice.
+pub fn with_notice(model: &mut Model, act: impl FnOnce(&mut Model) -> Result<String, String>) {
+    model.playing = false;
+    let (Ok(notice) | Err(notice)) = act(model);
+    model.notice = Some(notice).filter(|notice| !notice.is_empty());
 }

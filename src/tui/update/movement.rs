@@ -1,14 +1,14 @@
-//! Moves the cursor through the run.
+//! Moves the cursor through the run, by keys and by the mouse.
 
-use crate::input::action::Action;
+use crate::input::Action;
 use crate::model::Model;
-use crate::model::gather::effects;
 use crate::model::mode::{Mode, Panel};
+use crate::model::scene::{LABEL_WIDTH, effects};
 use crate::pace;
-use crate::timeline::row::Row;
-use crate::timeline::rows::Rows;
+use crate::timeline::row::{Row, Rows};
 use crate::timeline::zoom::Grain;
-use pessimist_node::{EventId, Fact, Fault};
+use crate::view::node_at;
+use pessimist_node::{EventId, Fact, Fault, SimTime};
 use pessimist_trace::Trace;
 
 /// Repeats a movement `count` times, or until the cursor cannot move further.
@@ -35,6 +35,11 @@ pub fn target(model: &Model, action: Action) -> Result<u32, String> {
     let all = Rows { limit: model.events(), ..model.rows() };
     let end = || Ok(model.events());
     let found = |id: Option<EventId>, otherwise: &str| id.map(|id| id.0).ok_or_else(|| otherwise.to_owned());
+    // Before an unanswered question, do not reveal that there is no further fault or violation.
+    let unless_hidden = |id: Option<EventId>, otherwise: &str| match id {
+        None if model.quiz.waiting().is_some() => end(),
+        _ => found(id, otherwise),
+    };
     let first = "this is the first event";
     match action {
         Action::Next => all.after(cursor).map_or_else(end, |id| Ok(id.0)),
@@ -58,19 +63,12 @@ pub fn target(model: &Model, action: Action) -> Result<u32, String> {
         }
         Action::NextFault => {
             let next = faults(model).find(|&id| id > cursor);
-            // Before an unanswered question, do not reveal whether there is another fault.
-            next.map_or_else(
-                || if model.quiz.waiting().is_some() { end() } else { Err("no fault after this".into()) },
-                |id| Ok(id.0),
-            )
+            unless_hidden(next, "no fault after this")
         }
         Action::PreviousFault => found(faults(model).rev().find(|&id| id < cursor), "no fault before this"),
         Action::NextViolation => {
             let next = model.violations.iter().map(|mark| mark.event).find(|&id| id > cursor);
-            next.map_or_else(
-                || if model.quiz.waiting().is_some() { end() } else { Err("no broken promise after this".into()) },
-                |id| Ok(id.0),
-            )
+            unless_hidden(next, "no broken promise after this")
         }
         Action::PreviousViolation => {
             let before = model.violations.iter().rev().map(|mark| mark.event).find(|&id| id < cursor);
@@ -180,5 +178,55 @@ pub fn zoom(model: &mut Model, coarser: bool) {
             model.notice = Some("cannot zoom out further: the time line above shows the whole run".to_owned())
         }
         None => model.notice = Some(Grain::Every.describe()),
+    }
+}
+
+/// Handles a press or a drag of the mouse button. On the time line it moves the cursor to that time, on a row to the row's event; on
+/// a node's name or its place in the ring it selects the node.
+pub fn press(model: &mut Model, (x, y): (u16, u16)) {
+    let Some(scene) = &model.scene else { return };
+    let layout = scene.layout;
+    let cluster = model.trace().cluster();
+    let nodes = scene.strips.len();
+    if let Some(node) = node_at(model, scene, (x, y)) {
+        (model.pinned, model.scroll) = (Some(node), 0);
+        return;
+    }
+    if layout.overview.contains((x, y).into()) || layout.axis.contains((x, y).into()) {
+        let width = scene.strips.first().map_or(0, Vec::len);
+        if x < LABEL_WIDTH {
+            let (lines, focus) = (usize::from(layout.overview.height).max(1), model.focus().index());
+            let first = (focus / lines * lines).min(nodes - lines.min(nodes));
+            let node = first + usize::from(y.saturating_sub(layout.overview.y));
+            if layout.overview.contains((x, y).into()) && node < nodes {
+                model.pinned = Some(cluster.id(node));
+                model.scroll = 0;
+            }
+            return;
+        }
+        let bucket = usize::from(x - LABEL_WIDTH).min(width.saturating_sub(1));
+        // The first instant of the bucket; all buckets together cover the whole run.
+        let position = (u128::from(model.overview.end().0) + 1) * bucket as u128 / width.max(1) as u128;
+        let target = match model.knows_time() {
+            true => model.trace().at_time(SimTime(position as u64)).map_or(0, |id| id.0),
+            false => position as u32,
+        };
+        return go(model, target);
+    }
+    if layout.names.contains((x, y).into()) {
+        let columns = &scene.columns;
+        let near = cluster
+            .ids()
+            .find(|node| columns.lifeline(node.index()).is_some_and(|line| line.abs_diff(x) <= columns.half));
+        if let Some(node) = near {
+            (model.pinned, model.scroll) = (Some(node), 0);
+        }
+        return;
+    }
+    if layout.space.contains((x, y).into())
+        && let Some(row) = scene.rows.get(usize::from(y - layout.space.y))
+    {
+        let target = row.first.0;
+        go(model, target);
     }
 }

@@ -1,13 +1,13 @@
 //! Prompts: the user types a text, such as an event, a search or a file name.
 
 use super::movement::go;
-use super::notice::with_notice;
-use super::{branches, export, search, until};
-use crate::input::action::Action;
+use super::{branches, export, search, with_notice};
+use crate::input::Action;
 use crate::model::Model;
 use crate::model::mode::{Asks, Destination, Mode, Prompt, destination};
 use crate::pane::{Inspector, Pane, Tone};
-use crate::search::query::{self, Query};
+use crate::search::query;
+use crate::search::query::Query;
 use pessimist_explain::{Wanted, why_not_lines};
 
 /// The notice for a log of another system, of which only the order of events is known.
@@ -80,14 +80,14 @@ fn answer_prompt(model: &mut Model, prompt: &Prompt) {
             return match Query::parse(&prompt.text, model.trace()) {
                 Ok(query) => {
                     (model.sought, model.query) = (prompt.text.trim().to_owned(), query);
-                    search::begin(model, true);
+                    search::begin_search(model, true);
                 }
                 Err(refusal) => refuse(model, prompt, refusal),
             };
         }
         Asks::Until if prompt.text.trim().is_empty() => return,
         Asks::Until => {
-            return until::begin(model, &prompt.text).unwrap_or_else(|refusal| refuse(model, prompt, refusal));
+            return search::begin_until(model, &prompt.text).unwrap_or_else(|refusal| refuse(model, prompt, refusal));
         }
         Asks::WhyNot if prompt.text.trim().is_empty() => return,
         Asks::WhyNot => {

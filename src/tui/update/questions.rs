@@ -1,11 +1,10 @@
 //! Asks questions, and handles the user's answers.
 
 use super::movement::go;
-use crate::input::action::Action;
+use crate::input::Action;
 use crate::model::Model;
 use crate::model::mode::{Mode, Panel};
-use crate::questions::quiz::{OPTIONS_AT_MOST, Standing};
-use crate::questions::score::Score;
+use crate::questions::{OPTIONS_AT_MOST, Score, Standing};
 
 /// Asks the next of the tool's own questions, here or at a later event.
 pub fn put_next(model: &mut Model) -> Result<String, String> {

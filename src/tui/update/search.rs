@@ -1,17 +1,18 @@
-//! Searches the text of the rows, a few thousand events at a time, so that the screen never freezes.
+//! Searches for an event or a state, a slice of the run at a time, so that the screen never freezes.
 
 use super::movement::go;
 use crate::model::Model;
 use crate::model::mode::Mode;
-use crate::search::text::Search;
+use crate::search::{Search, Until};
 use pessimist_node::EventId;
+use pessimist_trace::EventKind;
 
 /// Starts to search forwards or backwards for an event that matches the query. Hidden events are not searched.
-pub fn begin(model: &mut Model, forwards: bool) {
+pub fn begin_search(model: &mut Model, forwards: bool) {
     model.playing = false;
     match model.query.is_empty() {
         true => model.notice = Some("no search text: type / and a text".to_owned()),
-        false => go_on(model, Search { forwards, next: model.cursor.0 + u32::from(forwards) }),
+        false => continue_search(model, Search { forwards, next: model.cursor.0 + u32::from(forwards) }),
     }
 }
 
@@ -20,7 +21,7 @@ pub fn begin(model: &mut Model, forwards: bool) {
 const ASKED_AT_MOST: (usize, usize) = (200, 6);
 
 /// Searches the next slice of events, and moves the cursor to the first match.
-pub fn go_on(model: &mut Model, search: Search) {
+pub fn continue_search(model: &mut Model, search: Search) {
     let slice = search.slice(model.limit());
     let at_most = if search.forwards { ASKED_AT_MOST.0 } else { ASKED_AT_MOST.1 };
     let mut rest = Search { next: if search.forwards { slice.end } else { slice.start }, ..search };
@@ -53,7 +54,7 @@ pub fn go_on(model: &mut Model, search: Search) {
 }
 
 /// Stops the search; the cursor has not moved.
-pub fn stop(model: &mut Model, search: Search) {
+pub fn stop_search(model: &mut Model, search: Search) {
     model.mode = Mode::Run;
     model.notice = Some(format!("the search was stopped at e{}: no match up to there", search.next));
 }
@@ -65,4 +66,46 @@ fn unfound(model: &Model, forwards: bool) -> String {
         true => format!("no {sought:?} after this; S searches backwards"),
         false => format!("no {sought:?} before this; s searches forwards"),
     }
+}
+
+/// Number of events to check between two frames: our choice, a few milliseconds.
+const UNTIL_SLICE: u32 = 200;
+
+/// Starts to look for the next event after which the condition holds.
+pub fn begin_until(model: &mut Model, text: &str) -> Result<(), String> {
+    let until = Until::parse(text, model.trace(), model.cursor)?;
+    continue_until(model, until);
+    Ok(())
+}
+
+/// Checks the next [`UNTIL_SLICE`] events.
+pub fn continue_until(model: &mut Model, mut until: Until) {
+    let limit = model.limit();
+    let end = until.next.saturating_add(UNTIL_SLICE).min(limit);
+    model.mode = Mode::Run;
+    while until.next < end {
+        let id = EventId(until.next);
+        until.next += 1;
+        // A node's state changes at one of its own events or at a fault, and not at the messages that a handler sends.
+        let kind = model.trace().record(id).kind();
+        let matters = !matches!(kind, EventKind::Send | EventKind::Lost) && model.rows().shows(id);
+        if matters && until.holds(model.show.session.as_mut(), id) {
+            go(model, id.0);
+            model.notice = Some(format!("{} holds from {id} on", until.text));
+            return;
+        }
+    }
+    if until.next < limit {
+        model.mode = Mode::Until(until);
+    } else if model.quiz.waiting().is_some() {
+        go(model, limit);
+    } else {
+        model.notice = Some(format!("{} does not hold at any later event", until.text));
+    }
+}
+
+/// Stops; the cursor has not moved.
+pub fn stop_until(model: &mut Model, until: &Until) {
+    model.mode = Mode::Run;
+    model.notice = Some(format!("stopped at e{}: {} did not hold before", until.next, until.text));
 }

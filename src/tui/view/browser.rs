@@ -1,7 +1,7 @@
 //! The list of scenarios.
 
-use super::header::offers;
-use super::paint::{self, Canvas, wrap};
+use super::paint::{Canvas, wrap};
+use super::{offers, paint};
 use crate::browser::{Browser, Item};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;

@@ -1,49 +1,50 @@
 //! Drawing: one function per panel, each of which reads the model and changes nothing.
 
-mod acting;
 mod browser;
-mod header;
-pub mod help;
 mod inspector;
-mod menu;
+mod overlays;
 mod overview;
 mod paint;
-mod question;
 mod ring;
-mod slice;
 mod space;
 
 pub use browser::draw as draw_browser;
+#[cfg(test)]
+pub use overlays::help_text;
 #[cfg(test)]
 pub use paint::cut;
 pub use paint::wrap;
 pub use ring::node_at;
 
-use super::model::Model;
-use crate::model::layout::LEAST;
+use super::model::{Model, SPEEDS};
+use crate::input::Context;
 use crate::model::mode::Mode;
+use crate::model::scene::{LEAST, Scene};
+use crate::{input, pace};
 use paint::Canvas;
+use pessimist_trace::width;
 use ratatui::buffer::Buffer;
+use ratatui::layout::Rect;
 
 pub fn draw(model: &Model, buffer: &mut Buffer) {
     let mut canvas = Canvas::new(buffer, model.show.theme);
     match &model.scene {
         None => too_small(&mut canvas),
         Some(scene) => {
-            header::draw(&mut canvas, model, scene);
+            draw_header(&mut canvas, model, scene);
             overview::draw(&mut canvas, model, scene);
             space::draw(&mut canvas, model, scene);
             inspector::draw(&mut canvas, model, scene);
-            header::draw_footer(&mut canvas, model, scene);
+            draw_footer(&mut canvas, model, scene);
             if let Some(mistake) = &model.mistake {
-                menu::draw_mistake(&mut canvas, mistake);
+                overlays::draw_mistake(&mut canvas, mistake);
             }
             match &model.mode {
-                Mode::Help { scroll } => help::draw(&mut canvas, *scroll),
-                Mode::Question(panel) => question::draw(&mut canvas, model, panel),
-                Mode::Menu(context) => menu::draw(&mut canvas, model, *context),
-                Mode::Acting(acting) => acting::draw(&mut canvas, model, acting),
-                Mode::Palette { text, chosen } => menu::draw_palette(&mut canvas, text, *chosen),
+                Mode::Help { scroll } => overlays::draw_help(&mut canvas, *scroll),
+                Mode::Question(panel) => overlays::draw_question(&mut canvas, model, panel),
+                Mode::Menu(context) => overlays::draw_menu(&mut canvas, model, *context),
+                Mode::Acting(acting) => overlays::draw_acting(&mut canvas, model, acting),
+                Mode::Palette { text, chosen } => overlays::draw_palette(&mut canvas, text, *chosen),
                 Mode::Run | Mode::Prompt(_) | Mode::Search(_) | Mode::Until(_) => {}
             }
         }
@@ -59,5 +60,80 @@ fn too_small(canvas: &mut Canvas<'_>) {
     let text = format!("Too small: {width}x{height}. Expected at least {columns}x{lines}. Enlarge it, or press q.");
     for (y, line) in (0..height).zip(wrap(&text, usize::from(width), 0)) {
         canvas.text(0, y, width, &line, canvas.plain());
+    }
+}
+
+/// Draws the header: the run, the position in it, and the number of violations.
+fn draw_header(canvas: &mut Canvas<'_>, model: &Model, scene: &Scene) {
+    let area = scene.layout.header;
+    let record = model.trace().record(model.cursor);
+    let playing = match (model.playing, pace::is_film(model)) {
+        (true, true) => format!("playing {}", pace::times(model)).trim_end_matches(" ×1").to_owned(),
+        (true, false) => format!("playing {}/s", SPEEDS[model.speed]),
+        (false, _) => "paused".to_owned(),
+    };
+    let zoom = Some(model.zoom.grain.short()).filter(|zoom| !zoom.is_empty());
+    let zoom = zoom.map_or(String::new(), |zoom| format!("  {zoom}"));
+    let broken = match model.violations_seen() {
+        0 => "no violation".to_owned(),
+        1 => "! 1 VIOLATION".to_owned(),
+        count => format!("! {count} VIOLATIONS"),
+    };
+    let position = format!("{} of {}", model.cursor, model.events() - 1);
+    let right = match model.knows_time() {
+        true => format!("{}  {position}  {playing}{zoom}  {broken} ", model.instant(record.time())),
+        // The log of another system has neither times nor properties to check.
+        false => format!("{position}  {playing}{zoom} "),
+    };
+    let room = area.width.saturating_sub(width(&right) as u16 + 1);
+    let x = canvas.text(0, area.y, room, &format!(" {}", model.show.name), canvas.bold());
+    let which = match model.show.seed {
+        Some(seed) => format!("  seed {seed}"),
+        None => format!("  {} hosts  order only, no times", model.trace().cluster().len()),
+    };
+    let x = canvas.text(x, area.y, room.saturating_sub(x), &which, canvas.plain());
+    if usize::from(room.saturating_sub(x)) > width(&model.show.title) + 2 {
+        canvas.text(x + 2, area.y, room - x, &model.show.title, canvas.plain());
+    }
+    canvas.text_right(area.right(), area.y, &right, canvas.plain());
+    canvas.restyle(area, canvas.reversed());
+}
+
+/// Draws the footer: the prompt, the message from the last action, or the available keys.
+fn draw_footer(canvas: &mut Canvas<'_>, model: &Model, scene: &Scene) {
+    let area = scene.layout.footer;
+    if let Mode::Prompt(prompt) = &model.mode {
+        let x = canvas.text(1, area.y, area.width, prompt.asks.label(), canvas.bold());
+        let x = canvas.text(x, area.y, area.width.saturating_sub(x + 1), &prompt.text, canvas.plain());
+        canvas.put(x, area.y, '█', canvas.plain());
+        // Errors and completions are shown above the prompt.
+        if let Some(notice) = &model.notice {
+            let above = Rect { y: area.y - 1, ..area };
+            canvas.fill(above, ' ', canvas.plain());
+            canvas.text(1, above.y, area.width, notice, canvas.bold());
+        }
+        return;
+    }
+    let notice = match &model.mode {
+        Mode::Search(search) => Some(search.describe_progress(&model.sought, model.cursor, model.limit())),
+        Mode::Until(until) => Some(until.describe_progress()),
+        _ => model.notice.clone(),
+    };
+    match notice {
+        Some(notice) => drop(canvas.text(1, area.y, area.width, &notice, canvas.bold())),
+        None => offers(canvas, area, model.mode.context()),
+    }
+}
+
+/// Draws as many keys of a context as fit into the footer.
+pub fn offers(canvas: &mut Canvas<'_>, area: Rect, context: Context) {
+    let mut x = area.x + 1;
+    for (key, short) in input::footer(context) {
+        let wide = (width(&key) + width(short) + 1) as u16;
+        if x + wide > area.right() {
+            continue;
+        }
+        let after = canvas.text(x, area.y, wide, &key, canvas.bold());
+        x = canvas.text(after + 1, area.y, wide, short, canvas.faint()) + 2;
     }
 }

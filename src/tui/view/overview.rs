@@ -4,8 +4,8 @@ use super::paint::Canvas;
 use crate::model::Model;
 use crate::model::scene::{LABEL_WIDTH, Scene};
 use crate::timeline::overview::Cell;
-use crate::timeline::times::{offset, reading};
-use pessimist_node::{EventId, NodeId, SimTime};
+use crate::timeline::{offset, reading};
+use pessimist_node::{Badge, EventId, NodeId, SimTime};
 use pessimist_trace::Cells;
 use ratatui::style::Style;
 
@@ -98,13 +98,16 @@ fn label(model: &Model, scene: &Scene, node: NodeId) -> String {
     let role = match &picture.badge {
         None => "down".to_owned(),
         Some(_) if picture.paused => "paused".to_owned(),
-        Some(badge) => {
-            let term = badge.term.map_or(String::new(), |term| format!(" {term}"));
-            let role = if badge.leads { badge.role.to_uppercase() } else { badge.role.to_owned() };
-            format!("{role}{term}")
-        }
+        Some(badge) => role_and_term(badge),
     };
     format!("{:<4} {role}", Cells(name))
+}
+
+/// Describes a role with its term, in capitals if the node leads: `LEADER 3`.
+pub fn role_and_term(badge: &Badge) -> String {
+    let term = badge.term.map_or(String::new(), |term| format!(" {term}"));
+    let role = if badge.leads { badge.role.to_uppercase() } else { badge.role.to_owned() };
+    format!("{role}{term}")
 }
 
 /// Returns the glyph and the style of a cell.

@@ -2,7 +2,8 @@
 
 use crate::pane::Tone;
 use crate::theme::{Role, Theme};
-use pessimist_trace::{self as trace, width};
+use pessimist_trace as trace;
+use pessimist_trace::width;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::style::{Modifier, Style};

@@ -4,17 +4,16 @@ mod blame;
 mod elections;
 mod faults;
 mod operations;
-mod others;
-mod small;
-mod stages;
 
 pub(super) use blame::end as end_of_fault;
 pub(super) use faults::{class, from_start};
 
-use super::says::Says;
+use super::says::{Says, describe_effects, effects};
 use crate::run_index::RunIndex;
-use pessimist_node::{EventId, OperationId};
-use pessimist_trace::Trace;
+use pessimist_node::{
+    Datum, EventId, Fact, FactKind, Fault, NodeId, OperationId, Rights, SimSpan, SortedMap, SortedSet,
+};
+use pessimist_trace::{EventKind, Trace};
 use std::cell::OnceCell;
 
 /// Maximum number of faults for which each fault is essential to the story.
@@ -134,12 +133,140 @@ fn joined(parts: impl Iterator<Item = String>) -> String {
 pub(super) fn collect(run: &RunIndex<'_>) -> Vec<Moment> {
     let mut moments = Vec::new();
     if run.trace.len() < SMALL {
-        small::tell(run, &mut moments);
+        add_handlers(run, &mut moments);
     } else {
         elections::tell(run, &mut moments);
         operations::tell(run, &mut moments);
         faults::tell(run, &mut moments);
-        others::tell(run, &mut moments);
+        add_other_facts(run, &mut moments);
     }
     moments
+}
+
+/// Adds the moments of protocols without leaders: deliveries, decisions, locks, notes. Also snapshots.
+fn add_other_facts(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
+    let trace = run.trace;
+    let mut seen: SortedMap<FactKind, u32> = SortedMap::new();
+    let mut settled = SortedMap::new();
+    let mut made = SortedSet::new();
+    let doubts = longest_doubts(run);
+    for (event, node, fact) in trace.facts() {
+        // A story does not repeat that a device shows a change which it has just made.
+        match fact {
+            Fact::Changed { change, .. } => drop(made.insert((node, change))),
+            Fact::Shown { change, .. } if made.contains(&(node, change)) => continue,
+            _ => {}
+        }
+        let Some((mut weight, class)) = weight(fact) else { continue };
+        // A decision that contradicts the last one is no repetition.
+        if let Fact::Settled { about, value } = fact
+            && settled.insert(about, value) == Some(value)
+        {
+            weight = SETTLED_BEFORE;
+        }
+        let nth = seen.entry(fact.kind()).or_default();
+        *nth += 1;
+        // Repetitions of the same kind weigh less each time.
+        let weight = weight - (*nth / 4).min(weight / 2);
+        let mut moment = Moment::new(event, weight, class, Says::Declares(event));
+        if matches!(fact, Fact::Decided { .. } | Fact::Acquired { .. }) {
+            moment = moment.mark('*');
+        }
+        if let Some(promised) = doubts.get(&event) {
+            moment.weight = STUCK;
+            moment.below.push(Says::InDoubt(*promised));
+            moment = moment.because([*promised]);
+        }
+        moments.push(moment);
+    }
+}
+
+/// Returns for each node the end of its longest time in doubt, with the promise at its beginning, if a fault happened in the meantime.
+fn longest_doubts(run: &RunIndex<'_>) -> SortedMap<EventId, EventId> {
+    let trace = run.trace;
+    let mut open: SortedMap<(NodeId, &Datum), EventId> = SortedMap::new();
+    let mut longest: SortedMap<NodeId, (SimSpan, EventId, EventId)> = SortedMap::new();
+    for (event, node, fact) in trace.facts() {
+        match fact {
+            Fact::Prepared { about } => drop(open.insert((node, about), event)),
+            Fact::Settled { about, .. } => {
+                let Some(promised) = open.remove(&(node, about)) else { continue };
+                let span = trace.record(event).time().since(trace.record(promised).time());
+                if longest.get(&node).is_none_or(|longest| longest.0 < span) {
+                    longest.insert(node, (span, event, promised));
+                }
+            }
+            _ => {}
+        }
+    }
+    let stuck = longest.into_values().filter(|(_, end, promised)| run.is_struck(*promised, *end));
+    stuck.map(|(_, end, promised)| (end, promised)).collect()
+}
+
+/// The weight of the end of a long doubt.
+const STUCK: u32 = 80;
+/// The weight of a decision that another node has declared before.
+const SETTLED_BEFORE: u32 = 50;
+
+fn weight(fact: &Fact) -> Option<(u32, &'static str)> {
+    match fact {
+        Fact::Decided { .. } => Some((70, "decision")),
+        Fact::Settled { .. } => Some((60, "decision")),
+        Fact::Effect { .. } => Some((60, "effect")),
+        Fact::Changed { rights: Some(Rights::Founder(_)), .. } => None,
+        Fact::Changed { rights: Some(_), .. } => Some((62, "change of rights")),
+        Fact::Hidden { .. } => Some((58, "change hidden")),
+        Fact::Changed { .. } => Some((50, "change")),
+        Fact::Shown { .. } => Some((42, "change shown")),
+        Fact::Consumed { .. } => Some((48, "record taken")),
+        Fact::Prepared { .. } => Some((60, "promise to commit")),
+        Fact::Acquired { .. } | Fact::Locked { .. } => Some((56, "lock taken")),
+        Fact::Released { .. } | Fact::Unlocked { .. } => Some((45, "lock given back")),
+        Fact::Note(_) => Some((55, "remark")),
+        Fact::Delivered { .. } => Some((43, "delivery")),
+        Fact::Stamped { operation: Some(_), .. } => Some((50, "stamp")),
+        Fact::Stamped { .. } => Some((44, "stamp")),
+        Fact::Stored { .. } => Some((46, "change of what is held")),
+        Fact::Recorded { .. } => Some((56, "state recorded")),
+        Fact::ChannelRecorded { .. } => Some((50, "channel recorded")),
+        Fact::Installed { .. } => Some((56, "snapshot taken over")),
+        Fact::Compacted { .. } => Some((20, "snapshot made")),
+        Fact::ClockEstimated { .. } => Some((42, "reading of a clock")),
+        _ => None,
+    }
+}
+
+/// Adds a moment for each handler, for a very short run.
+fn add_handlers(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
+    let trace = run.trace;
+    let mut boots = Vec::new();
+    for id in trace.ids() {
+        let weight = match trace.record(id).kind() {
+            EventKind::Boot if effects(trace, id).next().is_none() && trace.incarnation(id) == Some(0) => {
+                boots.push(id);
+                continue;
+            }
+            // An effect is part of its handler's line.
+            EventKind::Send | EventKind::Fact => continue,
+            // The line of the loss says more.
+            EventKind::Fault if matches!(trace.fault(id), Some(record) if matches!(record.fault, Fault::Drop(..))) => {
+                continue;
+            }
+            EventKind::Fault => 100,
+            EventKind::SyncDone => 30,
+            EventKind::TimerFired if effects(trace, id).next().is_none() => 35,
+            _ => 60,
+        };
+        let says_more = describe_effects(trace, id).iter().any(|text| !text.starts_with("sends "));
+        let mark = match trace.record(id).kind() {
+            EventKind::Fault | EventKind::Lost => '!',
+            _ => ' ',
+        };
+        let weight = weight + if says_more { 20 } else { 0 };
+        moments.push(Moment::new(id, weight, "other step", Says::Step(id)).mark(mark));
+    }
+    if let Some(first) = boots.first() {
+        let nodes: Vec<NodeId> = boots.iter().filter_map(|id| trace.node(*id)).collect();
+        moments.push(Moment::new(*first, 40, "boot", Says::Boot(nodes)).unnamed());
+    }
 }

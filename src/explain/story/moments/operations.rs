@@ -1,11 +1,8 @@
-//! Moments of clients' operations: requests, replies, and the effect of those without a reply.
+//! Moments of clients' operations: requests, replies, and the stage and the effect of those without a reply.
 
-use super::Moment;
-use super::stages::stage;
-use super::{blame, stages};
+use super::{Moment, blame};
 use crate::run_index::{Commit, End, Life, RunIndex};
-use crate::story::says::steps::effects;
-use crate::story::says::{Loss, Requests};
+use crate::story::says::{Loss, RequestStage, Requests, effects};
 use crate::words::op_kind;
 use pessimist_node::{EventId, LossReason, NodeId, OperationId, SortedMap};
 use pessimist_trace::{EventKind, OperationRecord};
@@ -27,21 +24,18 @@ pub(super) fn tell(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
     for label in records.iter().filter_map(|record| record.label.as_deref()) {
         *labels.entry(label).or_default() += 1;
     }
+    let is_named = |record: &OperationRecord| record.label.as_deref().is_some_and(|label| labels[label] <= FEW);
     let start = moments.len();
     for (position, record) in records.iter().enumerate() {
-        let few = record.label.as_deref().is_some_and(|label| labels[label] <= FEW);
         let rank = match () {
-            () if few || records.len() <= FEW => Rank::Named,
+            () if is_named(record) || records.len() <= FEW => Rank::Named,
             () if position == 0 => Rank::First,
             () => Rank::Usual,
         };
         one(run, record, &run.lives[position], rank, moments);
     }
-    unknowns(run, moments);
-    let has_name = |id: &OperationId| {
-        let label = run.trace.operation_by_id(*id).and_then(|record| record.label.as_deref());
-        label.is_some_and(|label| labels[label] <= FEW)
-    };
+    unknowns(run, is_named, moments);
+    let has_name = |id: &OperationId| run.trace.operation_by_id(*id).is_some_and(is_named);
     let are_few = records.iter().filter(|record| has_name(&record.operation.id)).count() <= MANY;
     for moment in moments[start..].iter_mut().filter(|moment| moment.ends.iter().any(has_name)) {
         let went_well = !matches!(moment.class, "refusal" | "unknown outcome");
@@ -206,7 +200,7 @@ fn holders(run: &RunIndex<'_>, life: &Life) -> Option<Vec<NodeId>> {
 }
 
 /// Adds the operations whose clients gave up. A series of them shares one line, at the time of the first.
-fn unknowns(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
+fn unknowns(run: &RunIndex<'_>, is_named: impl Fn(&OperationRecord) -> bool, moments: &mut Vec<Moment>) {
     let records = run.trace.operations();
     let ends = run.lives.iter().enumerate().filter_map(|(position, life)| Some((life.end.as_ref()?, position)));
     let (mut gave_up, mut ok) = (Vec::new(), Vec::new());
@@ -218,14 +212,8 @@ fn unknowns(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
     }
     gave_up.sort();
     ok.sort();
-    // Operations with a rare label have their own lines.
-    let mut labels: SortedMap<&str, usize> = SortedMap::new();
-    records
-        .iter()
-        .filter_map(|record| record.label.as_deref())
-        .for_each(|label| *labels.entry(label).or_default() += 1);
-    let lone = |end: &(EventId, usize)| records[end.1].label.as_deref().is_some_and(|label| labels[label] <= FEW);
-    let (alone, together): (Vec<_>, Vec<_>) = gave_up.into_iter().partition(|end| lone(end));
+    // Named operations have their own lines.
+    let (alone, together): (Vec<_>, Vec<_>) = gave_up.into_iter().partition(|end| is_named(&records[end.1]));
     moments.extend(alone.into_iter().map(|end| unknown(run, &[end])));
     // A fault ends a series only if some client got a reply around it. Otherwise the outage went on regardless of the fault.
     let faults = |id: EventId| run.trace.faults().partition_point(|fault| fault.event < id);
@@ -254,7 +242,7 @@ fn unknown(run: &RunIndex<'_>, ends: &[(EventId, usize)]) -> Moment {
     moment.named = ends.len() == 1;
     let stages: Vec<_> = ends.iter().filter_map(|end| stage(run, end.1)).collect();
     if stages.len() == ends.len() {
-        moment.below.push(Requests::CameTo { stages: stages::counted(&stages) }.into());
+        moment.below.push(Requests::CameTo { stages: count_stages(&stages) }.into());
     }
     moment.causes.extend(culprit(run, ends[0].1));
     moment
@@ -309,7 +297,7 @@ fn fates(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
         positions.iter().filter(|position| fate(&run.lives[**position])).copied().collect()
     };
     let (kept, mut never) = (with_fate(&Life::happened), with_fate(&Life::never));
-    never.retain(|position| !stages::is_under_way(run, *position));
+    never.retain(|position| !is_under_way(run, *position));
     if kept.is_empty() || !run.applies {
         return lost_for_good(run, &never, moments);
     }
@@ -349,4 +337,93 @@ fn lost_for_good(run: &RunIndex<'_>, gone: &[usize], moments: &mut Vec<Moment>) 
         let moment = Moment::new(at, NAMED - 10, "fate", says).unnamed();
         moments.push(moment.because(dropped.into_iter().max().into_iter().chain([ended])));
     }
+}
+
+/// Returns the stage of the operation at an index of [`Trace::operations`]; `None` if its client did not declare which server it
+/// asked.
+fn stage(run: &RunIndex<'_>, position: usize) -> Option<RequestStage> {
+    let trace = run.trace;
+    let life = &run.lives[position];
+    let end = life.end.as_ref()?.0;
+    let first = life.asked.first()?.0;
+    let applied = life.applied.iter().map(|it| it.0);
+    if life.committed.into_iter().chain(life.effect).chain(applied).any(|at| at < end) {
+        return Some(RequestStage::Done);
+    }
+    let mut holders: Vec<NodeId> = life.appended.iter().filter(|it| it.0 < end).map(|it| it.1).collect();
+    holders.sort();
+    holders.dedup();
+    if let Some(&holder) = holders.first() {
+        let (group, of) = (run.group(holder), run.voters(holder, end));
+        let elects = run.terms.iter().any(|((of, _), term)| *of == group && !term.votes.is_empty());
+        let is_minority = elects && 2 * holders.len() <= of;
+        return Some(if is_minority {
+            RequestStage::Minority { holders: holders.len(), of }
+        } else {
+            RequestStage::Logged
+        });
+    }
+    let (mut lost, mut under_way) = (Vec::new(), false);
+    for &(asked, server) in life.asked.iter().filter(|asked| asked.0 < end) {
+        for send in
+            effects(trace, trace.handler_of(asked)).filter(|id| *id > asked && trace.peer(*id) == Some(server))
+        {
+            match trace.end_of(send).filter(|at| *at < end) {
+                Some(at) if trace.record(at).kind() == EventKind::Deliver => {
+                    return Some(match () {
+                        () if is_leaderless(run, server, first, end) => RequestStage::NobodyLed,
+                        () if (run.applies || run.has_effects) && !run.logging_groups.contains(&true) => {
+                            RequestStage::NotDone
+                        }
+                        () => RequestStage::Arrived,
+                    });
+                }
+                Some(at) => lost.extend(trace.loss(at).map(|reason| (reason, server))),
+                None => under_way = true,
+            }
+        }
+    }
+    if under_way {
+        return Some(RequestStage::UnderWay);
+    }
+    let &(reason, server) = lost.last()?;
+    let is_down = lost.iter().all(|it| *it == (LossReason::Down, server));
+    Some(if is_down { RequestStage::Down(server) } else { RequestStage::Lost(reason) })
+}
+
+/// Returns whether a request for the operation is still in transit when the run ends, so that it can take effect later.
+fn is_under_way(run: &RunIndex<'_>, position: usize) -> bool {
+    let trace = run.trace;
+    run.lives[position].asked.iter().any(|&(asked, server)| {
+        let sends = effects(trace, trace.handler_of(asked)).filter(|id| *id > asked);
+        sends.filter(|send| trace.peer(*send) == Some(server)).any(|send| trace.end_of(send).is_none())
+    })
+}
+
+/// Returns whether a server's group elects leaders but had none between two events.
+fn is_leaderless(run: &RunIndex<'_>, server: NodeId, since: EventId, until: EventId) -> bool {
+    let group = run.group(server);
+    let elects = run.terms.keys().any(|(of, _)| *of == group);
+    elects && run.leaderships_before(server, until).all(|leadership| leadership.until.is_some_and(|end| end <= since))
+}
+
+/// Counts equal stages, the most frequent first. All minorities count as one stage, and so do all losses.
+fn count_stages(stages: &[RequestStage]) -> Vec<(RequestStage, usize)> {
+    let lost = stages.iter().find(|stage| matches!(stage, RequestStage::Lost(_)));
+    let size = |stage: &RequestStage| {
+        if let RequestStage::Minority { holders, of } = stage { Some((*holders, *of)) } else { None }
+    };
+    let largest = stages.iter().filter_map(size).max();
+    let mut merged: Vec<RequestStage> = stages
+        .iter()
+        .map(|stage| match (size(stage), largest) {
+            (Some(_), Some((holders, of))) => RequestStage::Minority { holders, of },
+            _ => lost.filter(|_| matches!(stage, RequestStage::Lost(_))).copied().unwrap_or(*stage),
+        })
+        .collect();
+    merged.sort();
+    let mut counts: Vec<(RequestStage, usize)> =
+        merged.chunk_by(|a, b| a == b).map(|same| (same[0], same.len())).collect();
+    counts.sort_by_key(|it| std::cmp::Reverse(it.1));
+    counts
 }

@@ -1,6 +1,6 @@
 //! Statements about candidates, votes and leaders.
 
-use super::crowd::{NAMED, company};
+use super::{NAMED, company};
 use crate::run_index::is_minority;
 use crate::words::{listed, millis, names};
 use pessimist_node::{EventId, NodeId, SimSpan};

@@ -6,22 +6,17 @@
 //!
 //! Unless its comment differs, a variant is about the event of its moment and the state right after that event.
 
-mod crowd;
 mod leaders;
 mod requests;
-pub(super) mod steps;
 mod trouble;
 
 pub(super) use leaders::{Leaders, Prompt};
 pub(super) use requests::{Loss, RequestStage, Requests};
 pub(super) use trouble::Trouble;
 
-use crate::words::millis;
-use crowd::company;
-use pessimist_node::{EventId, NodeId};
-use pessimist_trace::Trace;
-use pessimist_trace::fact_words;
-use steps::step_words;
+use crate::words::{listed, millis};
+use pessimist_node::{EventId, Fact, NodeId};
+use pessimist_trace::{EventKind, Trace, fact_words};
 
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum Says {
@@ -90,4 +85,109 @@ impl From<Trouble> for Says {
     fn from(says: Trouble) -> Self {
         Says::Trouble(says)
     }
+}
+
+/// Describes an event and everything that its handler did.
+fn step_words(trace: &Trace, id: EventId) -> String {
+    let does = describe_effects(trace, id);
+    let effect = effects(trace, id).next().and_then(|first| trace.fact(first));
+    let says_all = matches!(effect, Some(Fact::TimedOut { .. } | Fact::Note(_)));
+    if trace.record(id).kind() == EventKind::TimerFired && says_all {
+        // The node's own fact describes the action, so the timer need not be mentioned.
+        return format!("{} {}", trace.node(id).map_or("", |node| trace.cluster().name(node)), does.join("; "));
+    }
+    let text = fact_words(trace, id);
+    if does.is_empty() { text } else { format!("{text}; {}", does.join("; ")) }
+}
+
+/// Describes the effects of a handler without the name of its node: `sends Vote to n1 and n2`, `votes for n1 in term 2`.
+pub fn describe_effects(trace: &Trace, handler: EventId) -> Vec<String> {
+    let who = trace.node(handler).map_or("", |node| trace.cluster().name(node)).to_owned() + " ";
+    let mut texts = Vec::new();
+    let mut sends: Vec<(&'static str, Vec<String>)> = Vec::new();
+    for id in
+        effects(trace, handler).filter(|id| matches!(trace.record(*id).kind(), EventKind::Send | EventKind::Fact))
+    {
+        match trace.fact(id) {
+            Some(Fact::Asked { .. }) => {}
+            Some(Fact::Note(text)) => texts.push(text.to_string()),
+            Some(_) => {
+                let words = fact_words(trace, id);
+                texts.push(words.strip_prefix(&who).map_or(words.clone(), str::to_owned));
+            }
+            None => {
+                let to = trace.peer(id).map_or("?", |peer| trace.cluster().name(peer)).to_owned();
+                match sends.last_mut().filter(|last| last.0 == trace.name(id)) {
+                    Some(last) => last.1.push(to),
+                    None => sends.push((trace.name(id), vec![to])),
+                }
+            }
+        }
+    }
+    texts.extend(sends.into_iter().map(|(name, to)| format!("sends {name} to {}", listed(&to))));
+    texts
+}
+
+/// Returns the events that a handler caused. They follow it directly; only losses of its messages can stand between them.
+pub fn effects(trace: &Trace, handler: EventId) -> impl Iterator<Item = EventId> + '_ {
+    let cause = move |id: &EventId| trace.record(*id).cause();
+    let is_lost_at_once = move |id: &EventId| {
+        trace.record(*id).kind() == EventKind::Lost && cause(id).is_some_and(|sent| sent > handler)
+    };
+    let step = (handler.0 + 1..trace.len() as u32).map(EventId);
+    let step = step.take_while(move |id| cause(id) == Some(handler) || is_lost_at_once(id));
+    step.filter(move |id| cause(id) == Some(handler))
+}
+
+/// Maximum number of names to write out.
+const NAMED: usize = 5;
+/// Maximum number of ranges to write; if more are needed, only the number of nodes is given.
+const RANGES: usize = 2;
+
+/// Joins names with spaces: `n1 n2 n4`, `n1..n50`, `51 nodes`.
+fn roster(trace: &Trace, nodes: &[NodeId]) -> String {
+    let names: Vec<&str> = nodes.iter().map(|node| trace.cluster().name(*node)).collect();
+    abbreviated(&names).unwrap_or_else(|| names.join(" "))
+}
+
+/// Joins names for use in a sentence: `n1, n2 and n4`, `n1..n50`, `51 nodes`.
+fn company(trace: &Trace, nodes: &[NodeId]) -> String {
+    let names: Vec<&str> = nodes.iter().map(|node| trace.cluster().name(*node)).collect();
+    abbreviated(&names).unwrap_or_else(|| listed(&names.iter().map(|name| (*name).to_owned()).collect::<Vec<_>>()))
+}
+
+/// Shortens long rows of names within a text: `CUT n1..n50 | n51..n101`.
+fn uncrowded(trace: &Trace, text: &str) -> String {
+    let is_name = |word: &str| trace.cluster().find(word).is_some();
+    let words: Vec<&str> = text.split(' ').collect();
+    let rows = words.chunk_by(|a, b| is_name(a) && is_name(b));
+    let parts = rows.map(|row| abbreviated(row).unwrap_or_else(|| row.join(" ")));
+    parts.collect::<Vec<_>>().join(" ")
+}
+
+/// Shortens more than [`NAMED`] names to ranges or their number; `None` if there are fewer.
+fn abbreviated(names: &[&str]) -> Option<String> {
+    if names.len() <= NAMED {
+        return None;
+    }
+    let mut split: Vec<(&str, u64)> = names.iter().filter_map(|name| numbered(name)).collect();
+    split.sort_unstable();
+    let ranges: Vec<&[(&str, u64)]> = split.chunk_by(|a, b| a.0 == b.0 && a.1 + 1 == b.1).collect();
+    if split.len() < names.len() || ranges.len() > RANGES {
+        return Some(format!("{} nodes", names.len()));
+    }
+    let range = |range: &&[(&str, u64)]| match range {
+        [(stem, only)] => format!("{stem}{only}"),
+        [(stem, first), .., (_, last)] => format!("{stem}{first}..{stem}{last}"),
+        [] => String::new(),
+    };
+    Some(ranges.iter().map(range).collect::<Vec<_>>().join(" "))
+}
+
+/// Splits a name that ends with a number into its two parts.
+fn numbered(name: &str) -> Option<(&str, u64)> {
+    let stem = name.trim_end_matches(|c: char| c.is_ascii_digit());
+    let digits = &name[stem.len()..];
+    (!digits.starts_with('0')).then_some(())?;
+    Some((stem, digits.parse().ok()?))
 }

@@ -1,11 +1,10 @@
 //! Statements about clients' operations: who asks for them, which logs store them and whether they take effect.
 
-use super::crowd::roster;
+use super::roster;
 use crate::words::{listed, op_kind, shortened};
 use pessimist_node::{Datum, EventId, Fact, LossReason, NodeId, OperationId, Outcome};
-use pessimist_trace::Trace;
 use pessimist_trace::internal::{count_of, wish_words};
-use pessimist_trace::{grouped, operation_words, outcome_words};
+use pessimist_trace::{Trace, grouped, operation_words, outcome_words};
 
 #[derive(Clone, Debug, PartialEq)]
 pub(in crate::story) enum Requests {

@@ -1,11 +1,10 @@
 //! Statements about faults, repairs, and the state of nodes after a restart.
 
-use super::crowd::{company, roster, uncrowded};
 use super::requests::row;
+use super::{company, roster, uncrowded};
 use crate::words::listed;
 use pessimist_node::{ClockChange, DiskMode, EventId, Fault, NodeId, OperationId, SimSpan};
-use pessimist_trace::{Trace, long_span};
-use pessimist_trace::{fault_words, operation_words, spaced_units};
+use pessimist_trace::{Trace, fault_words, long_span, operation_words, spaced_units};
 
 #[derive(Clone, Debug, PartialEq)]
 pub(in crate::story) enum Trouble {

@@ -1,12 +1,9 @@
 //! Explains why an entry is not known to be committed: which nodes hold it, and what happened to each copy and acknowledgement.
 
-use super::message_status::MessageStatus;
-use super::standing::Standing;
-use super::{Absence, Asker, Wanted};
+use super::{Absence, Asker, MessageStatus, Standing, Wanted};
 use crate::words::names;
 use pessimist_node::{EventId, Fact, NodeId};
-use pessimist_trace::internal::Logged;
-use pessimist_trace::internal::count_of;
+use pessimist_trace::internal::{Logged, count_of};
 
 /// The entry whose copies are counted: the one that the leader has at the index.
 struct Copy {

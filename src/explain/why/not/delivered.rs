@@ -1,7 +1,6 @@
 //! Explains why a broadcast message is not delivered: what happened to its copies, and what a node that received it waits for.
 
-use super::message_status::MessageStatus;
-use super::{Absence, Asker};
+use super::{Absence, Asker, MessageStatus};
 use crate::words::{names, shortened};
 use pessimist_node::{EventId, Fact, NodeId};
 use pessimist_trace::{EventKind, Trace};

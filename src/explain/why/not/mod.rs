@@ -4,22 +4,17 @@
 //! later events, except that it says whether a message in transit will arrive.
 
 mod committed;
-mod condition;
 mod delivered;
 mod leader;
-mod message_status;
-mod pre_votes;
 mod returned;
-mod standing;
 
-use super::COLUMNS;
-use crate::conditions::condition_in;
-use crate::run_index::RunIndex;
-use pessimist_condition::Condition;
-use pessimist_node::{EventId, NodeId, OperationId};
-use pessimist_trace::internal::plain;
-use pessimist_trace::{Cells, Trace, width, wrap};
-use pessimist_trace::{fact_words, operation_words};
+use super::{Explainer, headed};
+use crate::conditions::{condition_in, follow, goes_on};
+use crate::run_index::{RunIndex, is_sent_to};
+use pessimist_condition::{Condition, Followed, Source, Value};
+use pessimist_node::{EventId, Fault, LossReason, NodeId, OperationId, SimTime};
+use pessimist_trace::internal::{NodeLog, plain};
+use pessimist_trace::{Cells, EventKind, Trace, fact_words, operation_words, width};
 use std::sync::Arc;
 
 /// The subject of a `why-not` question: something that the user expected to happen.
@@ -156,16 +151,10 @@ pub fn why_not_lines(trace: &Trace, wanted: &Wanted, at: EventId, absence: &Abse
         let event = row.event.map(|event| event.to_string()).unwrap_or_default();
         let gap = if number > 0 { "  " } else { "" };
         let start = format!("  {:<head$}  {event:<number$}{gap}", Cells(&row.head));
-        let room = COLUMNS.saturating_sub(width(&start));
-        for (index, part) in wrap(&plain(&row.text), room, room).iter().enumerate() {
-            let start = if index == 0 { start.clone() } else { " ".repeat(width(&start)) };
-            lines.push(format!("{start}{part}").trim_end().to_owned());
-        }
+        lines.extend(headed(&start, &row.text));
     }
-    let room = COLUMNS - 10;
-    for (index, part) in wrap(&plain(&absence.takes), room, room).iter().enumerate().filter(|part| !part.1.is_empty())
-    {
-        lines.push(format!("{}{part}", if index == 0 { "IT TAKES  " } else { "          " }));
+    if !absence.takes.is_empty() {
+        lines.extend(headed("IT TAKES  ", &absence.takes));
     }
     lines
 }
@@ -190,5 +179,187 @@ impl Asker<'_> {
     /// Returns whether a node can know of an event by now.
     fn knows(&self, node: NodeId, event: EventId) -> bool {
         self.back_from_now(node).next().is_some_and(|last| last == event || self.trace.before(event, last))
+    }
+
+    /// Returns the state of every node at the event in question.
+    fn standings(&self) -> Vec<Standing> {
+        self.trace.cluster().ids().map(|node| self.standing(node)).collect()
+    }
+
+    fn standing(&self, node: NodeId) -> Standing {
+        let (trace, status) = (self.trace, self.run.history.status(node, self.at));
+        let since_boot = self.back_from_now(node).take_while(|id| trace.record(*id).kind() != EventKind::Boot);
+        Standing {
+            log: self.run.history.log(trace, node, self.at).unwrap_or_default(),
+            down: status.silent_since,
+            term: since_boot.filter_map(|id| trace.fact(id)?.term()).max().unwrap_or(0),
+            leads: status.leads(),
+        }
+    }
+
+    /// Returns the crash or pause of a node that is still in effect.
+    fn silent_since(&self, node: NodeId) -> Option<EventId> {
+        self.run.history.status(node, self.at).silent_since
+    }
+
+    /// Describes why a node is silent: `n4 crashed in e690`, `n4 has been paused since e690`.
+    fn silence_words(&self, node: NodeId) -> Option<String> {
+        let event = self.silent_since(node)?;
+        let is_down = matches!(self.trace.fault(event)?.fault, Fault::Crash(_));
+        let how = if is_down { "crashed in" } else { "has been paused since" };
+        Some(format!("{} {how} {event}", self.name(node)))
+    }
+
+    fn status_of(&self, send: EventId) -> MessageStatus {
+        match self.trace.end_of(send) {
+            Some(end) if end > self.at => MessageStatus::Flies(Some(end)),
+            Some(end) if self.trace.record(end).kind() == EventKind::Lost => MessageStatus::Lost(end),
+            Some(end) => MessageStatus::Arrived(end),
+            None => MessageStatus::Flies(None),
+        }
+    }
+
+    /// Returns the last message from one node to another so far, at or after an event.
+    fn last_sent(&self, from: NodeId, to: NodeId, since: EventId) -> Option<EventId> {
+        self.back_from_now(from).take_while(|id| *id >= since).find(|id| is_sent_to(self.trace, *id, to))
+    }
+
+    /// Returns the first message from one node to another so far, after an event.
+    fn first_sent(&self, from: NodeId, to: NodeId, since: EventId) -> Option<EventId> {
+        let later = self.trace.events_of(from).skip_while(|id| *id < since);
+        later.take_while(|id| *id <= self.at).find(|id| is_sent_to(self.trace, *id, to))
+    }
+
+    /// Describes a message and its fate: `AppendEntries left n4 at 0.991; LOST: cut n4 | n2, e720`.
+    fn fate_words(&self, send: EventId) -> String {
+        let (trace, name) = (self.trace, self.trace.name(send));
+        let from = trace.node(send).map_or("?", |from| self.name(from));
+        let left = format!("{name} left {from} at {}", trace.clock(send));
+        format!("{left}; {}", self.end_words(send))
+    }
+
+    /// Describes a message's fate: `arrived in e744`, `LOST: cut n4 | n2, e720`, `still in transit, arrives at 1.234 (e751)`.
+    fn end_words(&self, send: EventId) -> String {
+        let trace = self.trace;
+        match self.status_of(send) {
+            MessageStatus::Arrived(end) => format!("arrived in {end}"),
+            MessageStatus::Lost(end) => format!("LOST: {}", self.loss_words(end)),
+            MessageStatus::Flies(Some(end)) if trace.record(end).kind() == EventKind::Deliver => {
+                let held_up = self.held_up_words(send);
+                format!("still in transit{held_up}, arrives at {} ({end})", trace.clock(end))
+            }
+            MessageStatus::Flies(Some(end)) => {
+                format!("still in transit{}, lost later in {end}", self.held_up_words(send))
+            }
+            MessageStatus::Flies(None) => format!("still in transit{}", self.held_up_words(send)),
+        }
+    }
+
+    /// Returns the fault that delays a message: ` (s PAUSES, e147)`.
+    fn held_up_words(&self, send: EventId) -> String {
+        let fault = Explainer::new(&self.run).fault_behind_delay(send, self.at);
+        fault.map_or_else(String::new, |fault| format!(" ({})", self.fault_named(fault)))
+    }
+
+    /// Describes a fault with its event: `n3's disk is FULL, e485`.
+    fn fault_named(&self, fault: EventId) -> String {
+        format!("{}, {fault}", fact_words(self.trace, fault).trim_end_matches(". Nobody is told."))
+    }
+
+    /// Describes the fault that delays a running node, such as a slow or full disk.
+    fn slowness_words(&self, node: NodeId) -> Option<String> {
+        Explainer::new(&self.run).slowed(node, self.at).map(|fault| self.fault_named(fault))
+    }
+
+    fn loss_words(&self, lost: EventId) -> String {
+        let trace = self.trace;
+        let explainer = Explainer::new(&self.run);
+        let fault = explainer.fault_behind_loss(lost).and_then(|event| trace.fault(event));
+        match (fault, trace.loss(lost)) {
+            (Some(record), Some(LossReason::Dropped)) => format!("dropped by a fault, {}", record.event),
+            (Some(record), _) => format!("{}, {}", record.fault.describe(trace.cluster()), record.event),
+            (None, reason) => reason.map_or("?", LossReason::describe).trim_start_matches("lost ").to_owned(),
+        }
+    }
+
+    fn condition(&self, condition: &Arc<Condition>) -> Absence {
+        let mut followed = Followed::new(self.trace.cluster(), std::slice::from_ref(condition));
+        let mut values: Vec<(String, Option<Value>, Option<EventId>)> = Vec::new();
+        // The last event that could change a value, and the one from which on the condition has been true.
+        let (mut changed, mut true_since) = (EventId(0), None);
+        for id in self.trace.ids().take_while(|id| *id <= self.at) {
+            let mut now = At(self.trace.record(id).time());
+            if follow(self.trace, id, &mut followed) || id == self.at {
+                changed = id;
+                for (subject, value) in followed.values(0, &mut now) {
+                    match values.iter_mut().find(|known| known.0 == subject) {
+                        Some(known) if known.1 != value => (known.1, known.2) = (value, Some(id)),
+                        Some(_) => {}
+                        None => {
+                            let event = value.is_some().then_some(id);
+                            values.push((subject, value, event));
+                        }
+                    }
+                }
+            }
+            if id == self.at || changed >= self.trace.handler_of(id) && !goes_on(self.trace, id) {
+                match followed.holds(0, &mut now) {
+                    Some(true) => drop(true_since.get_or_insert(changed)),
+                    _ => true_since = None,
+                }
+            }
+        }
+        if let Some(event) = true_since {
+            return Absence::has(event);
+        }
+        let mut absence = Absence { takes: condition.text().to_owned(), ..Absence::default() };
+        for (subject, value, event) in values {
+            let text = value.map_or_else(|| "has no value yet".to_owned(), |value| value.to_string());
+            absence.say(&subject, event.filter(|_| subject != "time"), text);
+        }
+        absence
+    }
+}
+
+/// The state of one node at one event.
+struct Standing {
+    pub log: NodeLog,
+    /// The crash or pause that is still in effect.
+    pub down: Option<EventId>,
+    /// The highest term in its facts since its boot.
+    pub term: u64,
+    /// The term that it leads, and the event in which it became leader.
+    pub leads: Option<(u64, EventId)>,
+}
+
+impl Standing {
+    /// Returns the event since which its log holds an entry at this index. `same` restricts this to the entry with this term and digest.
+    pub fn holds(&self, index: u64, same: Option<(u64, u64)>) -> Option<EventId> {
+        match self.log.get(index) {
+            Some(entry) if same.is_some_and(|same| same != (entry.term, entry.digest)) => None,
+            // A snapshot covers committed entries, which are the same on every node.
+            _ => self.log.since(index),
+        }
+    }
+
+    /// Returns the term and index of its last entry, which decide whether it can become leader.
+    pub fn last(&self) -> (u64, u64) {
+        (self.log.last_term(), self.log.last())
+    }
+}
+
+enum MessageStatus {
+    Arrived(EventId),
+    Lost(EventId),
+    /// It is in transit. If the run continues until it arrives or is lost, this is the event.
+    Flies(Option<EventId>),
+}
+
+/// The time of an event.
+struct At(SimTime);
+
+impl Source for At {
+    fn time(&self) -> Option<SimTime> {
+        Some(self.0)
     }
 }

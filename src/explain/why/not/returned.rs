@@ -1,11 +1,10 @@
 //! Explains why a client does not know the outcome of its operation: what happened to its requests and their replies.
 
-use super::message_status::MessageStatus;
-use super::{Absence, Asker, Wanted};
+use super::{Absence, Asker, MessageStatus, Wanted};
+use crate::run_index::is_sent_to;
 use crate::words::shortened;
 use pessimist_node::{EventId, Fact, NodeId, OperationId};
-use pessimist_trace::{EventKind, Trace};
-use pessimist_trace::{fact_words, operation_words};
+use pessimist_trace::{EventKind, Trace, fact_words, operation_words};
 
 /// Finds an operation by its label or description. If several match, returns the last one without a reply.
 pub(super) fn find(trace: &Trace, text: &str) -> Result<OperationId, String> {
@@ -126,7 +125,7 @@ impl Asker<'_> {
     fn answer(&self, arrival: EventId, server: NodeId, client: NodeId, done: &[EventId]) -> Option<EventId> {
         let trace = self.trace;
         let applied = done.iter().rfind(|id| matches!(trace.fact(**id), Some(Fact::Applied { .. })));
-        let to_client = |id: &EventId| trace.record(*id).kind() == EventKind::Send && trace.peer(*id) == Some(client);
+        let to_client = |id: &EventId| is_sent_to(trace, *id, client);
         let so_far = || trace.events_of(server).skip_while(|id| *id < arrival).take_while(|id| *id <= self.at);
         if let Some(applied) = applied {
             let same = trace.record(*applied).cause();

@@ -1,8 +1,7 @@
 //! The question: will this entry be committed?
 
-use super::own::{Own, spread};
-use super::run_data::RunData;
-use crate::questions::question::{Question, Topic};
+use super::{Own, RunData, spread};
+use crate::questions::{Question, Topic};
 use pessimist_explain::internal::Commit;
 use pessimist_node::{EventId, Fact, NodeId, OperationId, SortedMap};
 use pessimist_trace::fault_words;

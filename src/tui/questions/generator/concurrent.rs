@@ -1,8 +1,7 @@
 //! The question: did one of these events happen before the other, or are they concurrent?
 
-use super::own::{Own, spread};
-use super::run_data::RunData;
-use crate::questions::question::{Question, Topic};
+use super::{Own, RunData, spread};
+use crate::questions::{Question, Topic};
 use pessimist_node::{EventId, FactKind};
 use pessimist_trace::{EventKind, Trace, fact_words};
 

@@ -1,9 +1,7 @@
 //! The question: which node becomes leader next?
 
-use super::own::{Own, spread};
-use super::run_data::RunData;
-use crate::questions::question::{Question, Topic};
-use crate::questions::quiz::OPTIONS_AT_MOST;
+use super::{Own, RunData, spread};
+use crate::questions::{OPTIONS_AT_MOST, Question, Topic};
 use pessimist_explain::internal::Leadership;
 use pessimist_node::{EventId, NodeId};
 use pessimist_trace::fault_words;

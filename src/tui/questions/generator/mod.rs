@@ -10,15 +10,13 @@
 mod committed;
 mod concurrent;
 mod leader;
-mod own;
 mod read;
-mod run_data;
 mod survives;
 
-use super::question::Question;
-use own::Own;
+use super::{Question, Topic};
+use pessimist_explain::internal::{RunIndex, listed};
+use pessimist_node::{EventId, Fact, Fault, NodeId, OperationId, Outcome, SortedMap};
 use pessimist_trace::Trace;
-use run_data::RunData;
 
 /// Maximum number of questions per run: our choice, because more would be tiring.
 const QUESTIONS: usize = 12;
@@ -50,4 +48,150 @@ pub fn questions(trace: &Trace, knows_time: bool, lesson: &[Question]) -> Vec<Qu
     }
     chosen.sort_by_key(|own| own.question.before);
     chosen.into_iter().map(|own| own.question).collect()
+}
+
+pub struct Own {
+    pub question: Question,
+    /// The first event that the question is about.
+    pub from: EventId,
+    /// The last event that its explanation reveals.
+    pub tells: EventId,
+}
+
+impl Own {
+    /// Returns whether the question can be asked: there is an event before it, the answer is among the options, and the run shows the
+    /// answer later.
+    pub fn is_sound(&self, run: &RunData<'_>) -> bool {
+        let Question { before, shown, options, answer, .. } = &self.question;
+        let is_option = answer.as_ref().is_some_and(|answer| options.contains(answer));
+        is_option && before.0 > 0 && *before <= run.end && shown.is_none_or(|shown| shown >= *before)
+    }
+
+    /// Returns whether a lesson's question reveals the answer, or the other way round.
+    pub fn is_spoilt(&self, lesson: &[Question]) -> bool {
+        let Some(shown) = self.question.shown else { return false };
+        let names_it = matches!(self.question.topic, Topic::Leader | Topic::Read);
+        lesson.iter().any(|other| {
+            let within = (self.from..=shown).contains(&other.before);
+            within || (names_it && other.before <= shown && other.answer == self.question.answer)
+        })
+    }
+
+    /// Returns whether neither question reveals the answer to the other.
+    pub fn goes_with(&self, other: &Own) -> bool {
+        let (first, second) =
+            if self.question.before < other.question.before { (self, other) } else { (other, self) };
+        let is_apart = first.question.before < second.question.before && first.tells <= second.question.before;
+        let topics = [self.question.topic, other.question.topic];
+        let is_of_writes =
+            topics.iter().all(|topic| matches!(topic, Topic::Survives | Topic::Committed | Topic::Read));
+        // A later question about a write would reveal what happened to it before.
+        let is_one = is_of_writes && topics[0] != topics[1] && second.from <= first.question.before;
+        is_apart && !is_one
+    }
+}
+
+/// Maximum number of candidates per topic from which the questions are chosen.
+const CONSIDERED: usize = 12;
+
+/// Chooses up to [`CONSIDERED`] items with the highest weights. Items of equal weight are chosen evenly over the run.
+pub fn spread<T>(mut things: Vec<(u32, EventId, T)>) -> Vec<T> {
+    things.sort_by_key(|(weight, event, _)| (std::cmp::Reverse(*weight), *event));
+    let mut chosen = Vec::new();
+    let mut things = things.into_iter().peekable();
+    while let Some(&(weight, _, _)) = things.peek() {
+        let mut equals = Vec::new();
+        while let Some(thing) = things.next_if(|(other, _, _)| *other == weight) {
+            equals.push(thing.2);
+        }
+        let room = CONSIDERED - chosen.len();
+        let every = equals.len().div_ceil(room.max(1)).max(1);
+        chosen.extend(equals.into_iter().step_by(every).take(room));
+    }
+    chosen
+}
+
+/// A run and its index, with the phrases that the questions share.
+pub struct RunData<'a> {
+    pub trace: &'a Trace,
+    pub index: RunIndex<'a>,
+    pub knows_time: bool,
+    pub end: EventId,
+    /// By log index: the different operations that were applied, each with the first event at which that happened.
+    pub applied: SortedMap<u64, Vec<(EventId, NodeId, Option<OperationId>)>>,
+}
+
+impl<'a> RunData<'a> {
+    /// Returns `None` if the run has no events.
+    pub fn from_trace(trace: &'a Trace, knows_time: bool) -> Option<Self> {
+        let end = trace.ids().next_back()?;
+        let mut applied: SortedMap<u64, Vec<(EventId, NodeId, Option<OperationId>)>> = SortedMap::new();
+        for (id, node, fact) in trace.facts() {
+            let Fact::Applied { index, operation, .. } = fact else { continue };
+            let here = applied.entry(*index).or_default();
+            if here.iter().all(|(_, _, other)| other != operation) {
+                here.push((id, node, *operation));
+            }
+        }
+        Some(RunData { trace, index: RunIndex::from_trace(trace), knows_time, end, applied })
+    }
+
+    /// Returns whether all logs are copies of one log. Otherwise an index means different entries in different logs.
+    pub fn has_one_log(&self) -> bool {
+        self.index.logging_groups.iter().filter(|logs| **logs).count() == 1
+    }
+
+    pub fn returned(&self, operation: OperationId) -> Option<(EventId, &'a Outcome)> {
+        self.index.history.returned(self.trace, operation)
+    }
+
+    /// Returns the events in which nodes logged an operation, each with the node and the log index.
+    pub fn appended(&self, operation: OperationId) -> &[(EventId, NodeId, u64)] {
+        self.index.life_of(operation).map_or(&[], |life| &life.appended)
+    }
+
+    /// Describes an operation: `x=1`.
+    pub fn operation(&self, id: OperationId) -> String {
+        pessimist_trace::operation_words(self.trace, id)
+    }
+
+    pub fn name(&self, node: NodeId) -> &'a str {
+        self.trace.cluster().name(node)
+    }
+
+    /// Lists the names of nodes in a sentence: `n1`, `n1 and n2`, `n1, n2 and n4`.
+    pub fn names(&self, nodes: impl IntoIterator<Item = NodeId>) -> String {
+        let mut nodes: Vec<NodeId> = nodes.into_iter().collect();
+        nodes.sort();
+        nodes.dedup();
+        let names: Vec<String> = nodes.into_iter().map(|node| self.name(node).to_owned()).collect();
+        if names.is_empty() { "nobody".to_owned() } else { listed(&names) }
+    }
+
+    /// Describes the time and the number of an event: `at 1.237 s (e211)`.
+    pub fn when(&self, id: EventId) -> String {
+        match self.knows_time {
+            true => format!("at {} ({id})", self.trace.instant(id)),
+            false => format!("in {id}"),
+        }
+    }
+
+    /// Lists the nodes that appended an operation at an index up to an event.
+    pub fn holders(&self, index: u64, operation: OperationId, before: EventId) -> String {
+        let held = self.appended(operation).iter().filter(|(event, _, at)| *event <= before && *at == index);
+        self.names(held.map(|(_, node, _)| *node))
+    }
+
+    /// Returns the faults that affect a node or its links, without the repairs.
+    pub fn hits(&self, node: NodeId) -> impl Iterator<Item = (EventId, &'a Fault)> {
+        let faults = self.trace.faults().iter().filter(move |record| {
+            let is_hit = match &record.fault {
+                Fault::Crash(hit) | Fault::Pause(hit) => *hit == node,
+                Fault::Cut(links) => links.iter().any(|(from, to)| *from == node || *to == node),
+                _ => false,
+            };
+            is_hit && !record.ends
+        });
+        faults.map(|record| (record.event, &record.fault))
+    }
 }

@@ -1,8 +1,7 @@
 //! The question: which value does this read return?
 
-use super::own::{Own, spread};
-use super::run_data::RunData;
-use crate::questions::question::{Question, Topic};
+use super::{Own, RunData, spread};
+use crate::questions::{Question, Topic};
 use pessimist_node::{Datum, EventId, Key, Op, OperationId, Outcome, SortedMap};
 use pessimist_trace::OperationRecord;
 

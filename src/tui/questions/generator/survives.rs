@@ -3,9 +3,8 @@
 //! It survives if the leader at the end of the run has its entry and some node has applied it. It does not survive if that leader's
 //! log does not contain it. If there is no leader at the end, or a snapshot hides the index, the question is not asked.
 
-use super::own::{Own, spread};
-use super::run_data::RunData;
-use crate::questions::question::{Question, Topic};
+use super::{Own, RunData, spread};
+use crate::questions::{Question, Topic};
 use pessimist_node::{EventId, Fault, NodeId, OperationId, Outcome};
 
 struct Spot {

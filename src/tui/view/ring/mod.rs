@@ -2,6 +2,7 @@
 
 mod places;
 
+use super::overview::role_and_term;
 use super::paint::{Canvas, within};
 use crate::model::Model;
 use crate::model::scene::Scene;
@@ -304,11 +305,7 @@ impl Ring<'_> {
             _ if !self.model.knows_time() => String::new(),
             (State::Down, _) | (_, None) => "DOWN".to_owned(),
             (State::Paused, _) => "PAUSED".to_owned(),
-            (state, Some(badge)) => {
-                let role = if state == State::Leads { badge.role.to_uppercase() } else { badge.role.to_owned() };
-                let term = badge.term.map_or(String::new(), |term| format!(" {term}"));
-                format!("{role}{term}")
-            }
+            (_, Some(badge)) => role_and_term(badge),
         }
     }
 }

@@ -1,82 +1,121 @@
-//! The faults behind an outcome: the first lines of its explanation, each with an event that shows its effect.
+//! The faults behind an outcome: those that lost or delayed a message or silenced a node, and the events that show their effects.
 
-use super::disturbed::is_end;
-use super::{CausalStep, Explainer, STEPS};
-use crate::run_index::RunIndex;
+use super::{CausalStep, Explainer, NeededFault, STEPS};
+use crate::run_index::{RunIndex, is_sent_to};
 use crate::words::millis;
-use pessimist_node::{ClockChange, EventId, Fact, Fault, LossReason, NodeId, SimSpan};
+use pessimist_node::{ClockChange, DiskMode, EventId, Fact, Fault, LossReason, NodeId, SimSpan};
 use pessimist_trace::internal::clock_words;
-use pessimist_trace::{EventKind, FaultRecord, Trace};
-use pessimist_trace::{fact_words, fault_words, spaced_units};
-
-/// A fault without which the outcome would have been different.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct NeededFault {
-    /// The event of the fault. For a fault that exists from the start, the first boot of its node.
-    pub event: EventId,
-    /// The fault itself, if it exists from the start: a clock that is ahead.
-    pub from_start: Option<Fault>,
-}
-
-/// Returns the steps at the beginning of an explanation that are faults.
-pub fn leading_faults(steps: &[CausalStep]) -> &[CausalStep] {
-    let is_fault = |step: &&CausalStep| step.note.as_ref().is_some_and(|note| note.starts_with(FAULT));
-    &steps[..steps.iter().take_while(is_fault).count()]
-}
-
-/// The beginning of a fault's note.
-const FAULT: &str = "fault ";
-
-/// Maximum number of faults at the beginning of an explanation.
-const LEADING: usize = 4;
+use pessimist_trace::{EventKind, FaultRecord, Trace, fact_words, fault_words, spaced_units};
+use std::mem::discriminant;
 
 impl Explainer<'_> {
-    /// Returns whether a node becomes a candidate, a leader or a follower here.
-    pub(super) fn is_election(&self, event: EventId) -> bool {
-        let fact = self.trace.fact(event);
-        matches!(fact, Some(Fact::BecameCandidate { .. } | Fact::BecameLeader { .. } | Fact::BecameFollower { .. }))
+    /// Returns the last matching fault that was active at an event.
+    fn active(&self, at: EventId, wanted: impl Fn(&Fault) -> bool) -> Option<EventId> {
+        let earlier = self.trace.faults().iter().rev().filter(|record| record.event < at);
+        let earlier = earlier.filter(|record| !is_end(record) && wanted(&record.fault));
+        let mut earlier = earlier.map(|record| record.event);
+        earlier.find(|event| self.end_of_fault(*event).is_none_or(|end| end > at))
     }
 
-    /// Returns whether the chain of an event reaches a fault that happened after the last leader was elected.
-    pub(super) fn leads_to_fault(&self, event: EventId) -> bool {
-        let last = self.run.leaderships.iter().map(|leadership| leadership.from).filter(|from| *from < event).max();
-        let chain = self.chain(event);
-        chain
-            .iter()
-            .take(STEPS)
-            .take_while(|link| Some(**link) > last)
-            .any(|link| self.trace.fault(*link).is_some_and(|record| !record.fault.mends()))
+    /// Returns the event that ended a fault.
+    pub(super) fn end_of_fault(&self, event: EventId) -> Option<EventId> {
+        let later = self.trace.faults().iter().filter(|record| record.event > event);
+        later.map(|record| record.event).find(|later| self.what_it_mends(*later) == Some(event))
     }
 
-    /// Puts the needed faults before the steps that led to an event, and the effects of these faults among the steps.
-    pub(super) fn lead(&self, mut steps: Vec<CausalStep>, needed: &[NeededFault]) -> Vec<CausalStep> {
-        let Some(last) = steps.last().map(|step| step.event).filter(|_| !needed.is_empty()) else { return steps };
-        let since = self.work_began(&steps);
-        let mut leading: Vec<CausalStep> = Vec::new();
-        for (index, fault) in needed.iter().take(LEADING).enumerate() {
-            steps.retain(|step| step.event != fault.event || step.event == last);
-            let means = self.note(fault.event).map(|note| format!(": {note}")).unwrap_or_default();
-            let note = Some(format!("{FAULT}{}{means}", index + 1));
-            leading.push(CausalStep { event: fault.event, words: self.needed_words(fault), note });
-            for effect in self.effects(fault, since, last) {
-                if needed.iter().any(|fault| fault.event == effect.event) {
-                    continue;
-                }
-                match steps.iter_mut().find(|step| step.event == effect.event) {
-                    Some(step) => step.note = effect.note.or(step.note.take()),
-                    None => {
-                        let index = steps.partition_point(|step| step.event < effect.event);
-                        steps.insert(index, effect);
-                    }
-                }
+    /// Returns the fault that a repair ends; `None` if the event is no repair.
+    pub(super) fn what_it_mends(&self, event: EventId) -> Option<EventId> {
+        let record = self.trace.fault(event)?;
+        let mended = &record.fault;
+        let is_it = |fault: &Fault| match (mended, fault) {
+            (Fault::Restart(a), Fault::Crash(b)) | (Fault::Resume(a), Fault::Pause(b)) => a == b,
+            (Fault::Heal(a), Fault::Cut(b)) | (Fault::Release(a), Fault::Hold(b)) => {
+                b.iter().any(|link| a.contains(link)) || (a.carrier.is_some() && a.carrier == b.carrier)
             }
+            (Fault::Lag(a, _), Fault::Lag(b, _)) | (Fault::Loss(a, _), Fault::Loss(b, _)) => {
+                b.iter().any(|link| a.contains(link))
+            }
+            (Fault::Clock(a, ClockChange::Thaw), Fault::Clock(b, ClockChange::Freeze)) => a == b,
+            (Fault::Clock(a, one), Fault::Clock(b, other)) => a == b && discriminant(one) == discriminant(other),
+            (Fault::Slow(a, _), Fault::Slow(b, _)) | (Fault::Disk(a, _), Fault::Disk(b, _)) => a == b,
+            _ => false,
+        };
+        if !is_end(record) {
+            return None;
         }
-        leading.extend(steps);
-        leading
+        let earlier = self.trace.faults().iter().rev().filter(|record| record.event < event && !is_end(record));
+        earlier.filter(|record| is_it(&record.fault)).map(|record| record.event).next()
+    }
+
+    /// Returns the fault that lost a message: its receiver's crash, a cut, a lossy link, or a full inbox.
+    pub(super) fn fault_behind_loss(&self, lost: EventId) -> Option<EventId> {
+        let trace = self.trace;
+        let send = trace.record(lost).cause()?;
+        let (from, to) = (trace.node(send)?, trace.peer(send)?);
+        let did = |fault: &Fault| match trace.loss(lost) {
+            Some(LossReason::Down) => matches!(fault, Fault::Crash(node) if *node == to),
+            Some(LossReason::Cut) => matches!(fault, Fault::Cut(links) if links.contains(&(from, to))),
+            Some(LossReason::Dropped) => matches!(fault, Fault::Drop(a, b) if (*a, *b) == (from, to)),
+            Some(LossReason::Full) => matches!(fault, Fault::Slow(node, _) | Fault::Pause(node) if *node == to),
+            _ => false,
+        };
+        if trace.loss(lost) == Some(LossReason::Chance) {
+            return self.active(send, |fault| matches!(fault, Fault::Loss(links, _) if links.contains(&(from, to))));
+        }
+        let faults = trace.faults().iter().rev().filter(|record| record.event < lost && !is_end(record));
+        faults.filter(|record| did(&record.fault)).map(|record| record.event).next()
+    }
+
+    /// Returns the fault that kept a message from arriving before an event: a fault of the message, its link or its receiver.
+    pub(super) fn fault_behind_delay(&self, send: EventId, at: EventId) -> Option<EventId> {
+        let trace = self.trace;
+        let ends = (trace.node(send)?, trace.peer(send)?);
+        let of_it = |record: &&FaultRecord| trace.record(record.event).cause() == Some(send);
+        let own = trace.faults().iter().find(of_it).map(|record| record.event);
+        let on_link = |fault: &Fault| match fault {
+            Fault::Lag(links, _) | Fault::Hold(links) | Fault::Cut(links) => links.contains(&ends),
+            _ => false,
+        };
+        let at_receiver =
+            |fault: &Fault| matches!(fault, Fault::Pause(node) | Fault::Slow(node, _) if *node == ends.1);
+        own.or_else(|| self.active(send, on_link))
+            .or_else(|| self.active(at, |fault| on_link(fault) || at_receiver(fault)))
+    }
+
+    /// Returns the fault that delays a running node at an event: a slow or full disk, or slow processing.
+    pub(super) fn slowed(&self, node: NodeId, at: EventId) -> Option<EventId> {
+        self.active(at, |fault| match fault {
+            Fault::Slow(who, _) | Fault::Disk(who, DiskMode::Slow(_) | DiskMode::Full) => *who == node,
+            _ => false,
+        })
+    }
+
+    /// Returns the fault that kept a node from hearing another between two events. `from` is the last message that it did hear.
+    pub(super) fn silencing(&self, speaker: NodeId, hearer: NodeId, from: EventId, to: EventId) -> Option<EventId> {
+        let trace = self.trace;
+        let silences = |fault: &Fault| match fault {
+            Fault::Crash(node) | Fault::Pause(node) => *node == speaker,
+            Fault::Cut(links) | Fault::Hold(links) => links.contains(&(speaker, hearer)),
+            _ => false,
+        };
+        // A message in transit can arrive after its sender's crash.
+        let sent = trace.record(from).cause().unwrap_or(from);
+        let faults = trace.faults().iter().filter(|record| sent < record.event && record.event < to);
+        let silenced = faults.filter(|record| silences(&record.fault)).map(|record| record.event).next();
+        silenced.or_else(|| {
+            let later = trace.events_of(speaker).rev().skip_while(|id| *id >= to).take_while(|id| *id > sent);
+            let to_it = |id: &EventId| is_sent_to(trace, *id, hearer);
+            let unheard = later.filter(to_it).filter_map(|send| match trace.end_of(send) {
+                Some(end) if end < to && trace.record(end).kind() == EventKind::Lost => self.fault_behind_loss(end),
+                Some(end) if end < to => None,
+                _ => self.fault_behind_delay(send, to),
+            });
+            unheard.last().or_else(|| self.slowed(speaker, to))
+        })
     }
 
     /// Describes a needed fault: `primary>replica LAGS by 3 m, until 330.000`.
-    fn needed_words(&self, needed: &NeededFault) -> String {
+    pub(super) fn needed_words(&self, needed: &NeededFault) -> String {
         let trace = self.trace;
         if let Some(fault) = &needed.from_start {
             return format!("{}, from the start", setting_words(trace, fault));
@@ -90,7 +129,7 @@ impl Explainer<'_> {
     }
 
     /// Returns the event in which the first write in these steps was logged or applied or, if no fact shows this, was asked for.
-    fn work_began(&self, steps: &[CausalStep]) -> Option<EventId> {
+    pub(super) fn work_began(&self, steps: &[CausalStep]) -> Option<EventId> {
         let asked = || steps.iter().filter_map(|step| self.trace.operation(step.event));
         let first = asked().find(|record| !record.operation.op.is_read()).or_else(|| asked().next())?;
         let life = self.run.life_of(first.operation.id)?;
@@ -100,7 +139,7 @@ impl Explainer<'_> {
 
     /// Returns events that show the effect of a fault before `last`: for a fault of a link, the first message after `since` that was
     /// lost or late; for a clock, the times that it produced.
-    fn effects(&self, needed: &NeededFault, since: Option<EventId>, last: EventId) -> Vec<CausalStep> {
+    pub(super) fn effects(&self, needed: &NeededFault, since: Option<EventId>, last: EventId) -> Vec<CausalStep> {
         let fault = match (&needed.from_start, self.trace.fault(needed.event)) {
             (Some(fault), _) => fault,
             (None, Some(record)) => &record.fault,
@@ -178,19 +217,7 @@ impl Explainer<'_> {
         let bearing = begun.take(LOOKED_AT).filter(lasts).filter(bears).take(2);
         bearing.map(|record| NeededFault { event: record.event, from_start: None }).collect()
     }
-}
 
-/// Maximum number of faults to examine for an effect on an event.
-const LOOKED_AT: usize = 50;
-
-/// Returns the faults that affected an event according to the trace. It is not known whether the event would have happened without
-/// them.
-pub fn bearing_faults(trace: &Trace, event: EventId) -> Vec<NeededFault> {
-    let run = RunIndex::from_trace(trace);
-    Explainer::new(&run).bearing(event)
-}
-
-impl Explainer<'_> {
     /// Returns the loss of a message, or its send if it had not arrived by `last`; `None` if it arrived in time.
     fn disturbance(&self, send: EventId, last: EventId) -> Option<CausalStep> {
         let trace = self.trace;
@@ -232,6 +259,21 @@ impl Explainer<'_> {
         let rival = rival.map(|(id, ..)| id).filter(|_| stamped.is_some());
         stamped.or_else(|| back().next()).into_iter().chain(rival).map(step).collect()
     }
+}
+
+/// Returns whether this event ends a fault and does not begin one.
+fn is_end(record: &FaultRecord) -> bool {
+    record.ends || record.fault.mends()
+}
+
+/// Maximum number of faults to examine for an effect on an event.
+const LOOKED_AT: usize = 50;
+
+/// Returns the faults that affected an event according to the trace. It is not known whether the event would have happened without
+/// them.
+pub fn bearing_faults(trace: &Trace, event: EventId) -> Vec<NeededFault> {
+    let run = RunIndex::from_trace(trace);
+    Explainer::new(&run).bearing(event)
 }
 
 /// Describes a fault that exists from the start: `n1's clock is 2 s ahead`.

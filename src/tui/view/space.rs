@@ -1,22 +1,87 @@
-//! One line of the space-time view: lifelines, rails, the events and their description.
+//! The space-time view: time runs downwards, and each node has a lane.
 
+use super::paint::Canvas;
 use crate::model::Model;
-use crate::model::scene::Scene;
-use crate::model::scene::{Backdrop, Relation};
-use crate::timeline::columns::Columns;
+use crate::model::scene::{Backdrop, Relation, Scene};
+use crate::timeline::lanes::{Columns, Rail};
 use crate::timeline::overview::Cell;
-use crate::timeline::rails::Rail;
 use crate::timeline::row::Row;
-use crate::timeline::times::digits;
-use crate::timeline::words::{self, Weight};
-use crate::view::paint::Canvas;
-use crate::view::{overview, slice};
-use pessimist_node::{EventId, Fact, Fault, NodeId};
-use pessimist_trace::{EventKind, width};
+use crate::timeline::words::Weight;
+use crate::timeline::{digits, words};
+use crate::view::overview;
+use pessimist_kernel::StopReason;
+use pessimist_node::{Cluster, EventId, Fact, Fault, NodeId};
+use pessimist_trace::{EventKind, fitting, width};
 use ratatui::layout::Rect;
 use ratatui::style::Style;
+use std::cmp::Reverse;
 
-pub struct Line<'a> {
+pub fn draw(canvas: &mut Canvas<'_>, model: &Model, scene: &Scene) {
+    let area = scene.layout.space;
+    if area.height == 0 {
+        return;
+    }
+    names(canvas, model, scene);
+    for (index, y) in (0..scene.rows.len()).zip(area.y..area.bottom()) {
+        Line::new(model, scene, index, y).draw(canvas);
+    }
+    if scene.rows.len() < usize::from(area.height) {
+        ending(canvas, model, scene);
+    }
+}
+
+fn names(canvas: &mut Canvas<'_>, model: &Model, scene: &Scene) {
+    let (columns, y) = (&scene.columns, scene.layout.names.y);
+    let cluster = model.trace().cluster();
+    let what = if model.knows_time() { "time" } else { "event" };
+    canvas.text_right(columns.margin - 1, y, what, canvas.faint());
+    for node in cluster.ids() {
+        let Some(line) = columns.lifeline(node.index()) else { continue };
+        let room = usize::from(columns.half * 2);
+        let (name, focus) = (cluster.name(node), node == model.focus());
+        let name = match focus && room > width(name) + 1 {
+            true => format!("[{name}]"),
+            false => short_name(cluster, name, room),
+        };
+        let x = line - (width(&name) as u16 / 2).min(columns.half);
+        canvas.text(x, y, room as u16, &name, if focus { canvas.bold() } else { canvas.plain() });
+    }
+    let legend = match columns.count < cluster.len() {
+        true => format!("lanes {}-{} of {}", columns.first + 1, columns.first + columns.count, cluster.len()),
+        false if model.cone => "< past ∥ concurrent > future".to_owned(),
+        false => "< past  @ here  > future".to_owned(),
+    };
+    canvas.text(columns.words - 3, y, columns.words_width + 3, &legend, canvas.faint());
+}
+
+/// Shortens a name to a width in cells: to its first letters, or to its last ones if several names start with the same letters.
+pub fn short_name(cluster: &Cluster, name: &str, room: usize) -> String {
+    let begin = &name[..fitting(name, room)];
+    let alike = cluster.names().iter().filter(|other| other.starts_with(begin)).count();
+    if alike < 2 || begin == name {
+        return begin.to_owned();
+    }
+    let mut ends = name.char_indices().map(|(index, _)| &name[index..]);
+    ends.find(|end| width(end) <= room).unwrap_or_default().to_owned()
+}
+
+/// Draws the line below the last row: a waiting question, or the reason why the run ends.
+fn ending(canvas: &mut Canvas<'_>, model: &Model, scene: &Scene) {
+    let y = scene.layout.space.y + scene.rows.len() as u16;
+    let text = match (model.quiz.waiting(), model.show.session.over()) {
+        _ if !model.knows_time() => "The log ends here.",
+        (Some(_), _) => "? A question waits here: press → to see it.",
+        (None, StopReason::Until) => "The run ends here: its time is up.",
+        (None, StopReason::Quiet) => "The run ends here: nothing more can happen.",
+        (None, StopReason::Events) => "The run was stopped here: too many events.",
+        (None, StopReason::Standstill) => "The run was stopped here: time does not advance.",
+        (None, StopReason::Scheduled) => "The run ends here: its schedule is complete.",
+        (None, StopReason::Stuck) => "The run was stopped here: the next scheduled event cannot happen.",
+    };
+    ruled(canvas, &scene.columns, y, text, canvas.bold());
+}
+
+struct Line<'a> {
     model: &'a Model<'a>,
     scene: &'a Scene,
     columns: &'a Columns,
@@ -27,12 +92,12 @@ pub struct Line<'a> {
 }
 
 impl<'a> Line<'a> {
-    pub fn new(model: &'a Model, scene: &'a Scene, index: usize, y: u16) -> Self {
+    fn new(model: &'a Model, scene: &'a Scene, index: usize, y: u16) -> Self {
         let (row, backdrop) = (scene.rows[index], &scene.backdrops[index]);
         Line { model, scene, columns: &scene.columns, row, backdrop, index, y }
     }
 
-    pub fn draw(&self, canvas: &mut Canvas<'_>) {
+    fn draw(&self, canvas: &mut Canvas<'_>) {
         self.margin(canvas);
         if self.model.zoom.grain.is_slices() {
             return self.slice(canvas);
@@ -108,7 +173,7 @@ impl<'a> Line<'a> {
         }
         self.walls(canvas);
         let room = usize::from(self.columns.words_width).saturating_sub(digits(u64::from(self.row.count())).into());
-        let (text, weight) = slice::of_slice(self.model, self.row, room.saturating_sub(3));
+        let (text, weight) = describe_slice(self.model, self.row, room.saturating_sub(3));
         self.text(canvas, &text, weight);
     }
 
@@ -368,11 +433,37 @@ fn sign(weight: Weight) -> char {
 }
 
 /// Draws a line with a text across all lanes.
-pub fn ruled(canvas: &mut Canvas<'_>, columns: &Columns, y: u16, text: &str, style: Style) {
+fn ruled(canvas: &mut Canvas<'_>, columns: &Columns, y: u16, text: &str, style: Style) {
     let (start, _) = columns.lanes();
     let (end, _) = canvas.size();
     for x in start..end {
         canvas.put(x, y, '╌', style);
     }
     canvas.text(start + 1, y, end.saturating_sub(start + 2), &format!(" {text} "), style);
+}
+
+/// Maximum number of turning points to describe in a slice. Zooming in shows the others.
+const TURNS_WITHIN: usize = 512;
+
+/// Describes a slice of the run in at most about `room` characters, the most important turning points first, and returns the
+/// highest weight among them.
+fn describe_slice(model: &Model, row: Row, room: usize) -> (String, Weight) {
+    let trace = model.trace();
+    let weighed = |id: EventId| match model.violations_at(id).next() {
+        Some(mark) => (Weight::Alarm, format!("BROKEN {}", mark.headline)),
+        None => (words::weight(trace, id), words::words(trace, Row { first: id, last: id })),
+    };
+    let mut turns: Vec<(Weight, String)> = model.zoom.turns(row).take(TURNS_WITHIN).map(weighed).collect();
+    turns.sort_by_key(|(weight, _)| Reverse(*weight));
+    let weight = turns.first().map_or(Weight::Plain, |(weight, _)| *weight);
+    let mut text = String::new();
+    for (index, (_, turn)) in turns.iter().enumerate() {
+        let more = format!("{}{turn}", if index > 0 { "; " } else { "" });
+        let rest = turns.len() - index;
+        if index > 0 && text.chars().count() + more.chars().count() + 5 > room {
+            return (format!("{text} +{rest}"), weight);
+        }
+        text += &more;
+    }
+    (text, weight)
 }

@@ -1,8 +1,157 @@
-//! The table of keys, which defines the key bindings, the footer and the help.
+//! From key presses to the user's actions. One table defines the key bindings, the footer and the help.
 
-use super::action::Action;
-use super::context::Context;
+use crate::branches::manual_actions::{ManualAction, ManualAction as H};
+use crate::pane::{Pane, Pane as P};
+use Action as A;
+use Context::{Acting, Anywhere, Browser, Edits, Filter, Help, Palette, Panes, Prompt, Question, Run, Search, Value};
+use KeyCode::{BackTab, Backspace, Down, End, Enter, Esc, Home, Left, PageDown, PageUp, Right, Tab, Up};
 use crossterm::event::{KeyCode, KeyEvent, KeyEventKind, KeyModifiers};
+
+/// One action, triggered by a key, the mouse or the clock.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Action {
+    // Movement through time.
+    Next,
+    Previous,
+    NextRow,
+    PreviousRow,
+    PageForward,
+    PageBack,
+    First,
+    Last,
+    NextOfNode,
+    PreviousOfNode,
+    NextFault,
+    PreviousFault,
+    NextViolation,
+    PreviousViolation,
+    NextAlike,
+    PreviousAlike,
+    Bookmark,
+    NextBookmark,
+    Cause,
+    Effect,
+    NextFound,
+    PreviousFound,
+    PlayOrPause,
+    Faster,
+    Slower,
+    /// A short time has passed. Advances playing, searches and the watching of a file.
+    Tick,
+    /// A digit of a count.
+    Digit(usize),
+    // The view.
+    NextNode,
+    PreviousNode,
+    Follow,
+    Inspector,
+    ScrollDown,
+    ScrollUp,
+    /// Zooms out, so that each row shows more of the run.
+    Coarser,
+    /// Zooms in.
+    Finer,
+    /// Switches between lanes grouped by side of a partition and lanes in the cluster's order.
+    Lanes,
+    /// Marks the causal past and future of the event, and the concurrent events.
+    Cone,
+    /// Shows or hides each node's clock.
+    Clocks,
+    Show(Pane),
+    NextPane,
+    // Branches.
+    /// Changes the run at the current event.
+    Do(ManualAction),
+    /// Opens the list of operations of the selected node.
+    Act,
+    Undo,
+    Redo,
+    /// Goes to the branch with this number.
+    Branch(usize),
+    AskName,
+    AskFile,
+    Delete,
+    // Panels.
+    /// Opens a menu in which each letter triggers an action.
+    Menu(Context),
+    /// Opens the list of all actions.
+    Palette,
+    AskTime,
+    AskEvent,
+    AskText,
+    AskUntil,
+    AskWhyNot,
+    /// Completes the typed text.
+    Complete,
+    Help,
+    Type(char),
+    Erase,
+    Enter,
+    Close,
+    /// Asks the next of the tool's own questions.
+    Quiz,
+    /// Chooses the n-th option of a question or a list, counted from 1.
+    Choose(usize),
+    /// Returns from a question to the run and keeps the question for later.
+    Later,
+    /// The mouse button is pressed or dragged at this column and line.
+    Press(u16, u16),
+    /// Copies the command that opens the debugger at this event.
+    Copy,
+    AskFrame,
+    Theme,
+    Suspend,
+    Resize(u16, u16),
+    Quit,
+}
+
+/// The part of the debugger in which a key is active.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Context {
+    /// The run itself.
+    Run,
+    Help,
+    Prompt,
+    /// A search that is still running.
+    Search,
+    /// A question that waits for an answer.
+    Question,
+    Browser,
+    /// The list of scenarios while a filter is typed.
+    Filter,
+    /// The menu of changes to the run.
+    Edits,
+    /// The list of operations of a node.
+    Acting,
+    /// A value that is typed for one of them.
+    Value,
+    /// The menu of panels.
+    Panes,
+    /// The list of all actions.
+    Palette,
+    Anywhere,
+}
+
+impl Context {
+    /// Returns the heading of this context in the help.
+    pub fn heading(self) -> &'static str {
+        match self {
+            Context::Run => "IN THE RUN",
+            Context::Help => "IN THIS HELP",
+            Context::Prompt => "WHILE TYPING",
+            Context::Search => "WHILE SEARCHING",
+            Context::Question => "AT A QUESTION",
+            Context::Browser => "IN THE LIST OF SCENARIOS",
+            Context::Filter => "WHILE FILTERING THE LIST",
+            Context::Edits => "BREAK IT BY HAND, after b",
+            Context::Acting => "ACT AS A NODE, after b a",
+            Context::Value => "WHILE TYPING A VALUE",
+            Context::Panes => "PANELS, after o",
+            Context::Palette => "IN THE LIST OF ACTIONS",
+            Context::Anywhere => "EVERYWHERE",
+        }
+    }
+}
 
 /// One key, or a family of keys.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -48,12 +197,6 @@ const fn line(
 ) -> Binding {
     Binding { context, keys, does: Does::Act(action), short, help }
 }
-
-use crate::branches::manual_actions::ManualAction as H;
-use crate::pane::Pane as P;
-use Action as A;
-use Context::{Acting, Anywhere, Browser, Edits, Filter, Help, Palette, Panes, Prompt, Question, Run, Search, Value};
-use KeyCode::{BackTab, Backspace, Down, End, Enter, Esc, Home, Left, PageDown, PageUp, Right, Tab, Up};
 
 pub const TABLE: &[Binding] = &[
     line(Run, &[c('?')], A::Help, "help", "this help"),

@@ -1,21 +1,148 @@
-//! The end of a story: verdicts, the outcomes of all operations, and the commands to run next.
+//! The lines of a story that summarize: the counts of routine events that end each section, and the verdicts that end the story.
 
 use super::{COLUMNS, Standing, StoryInput};
 use crate::run_index::{End, Life, RunIndex};
 use crate::words::op_kind;
-use pessimist_node::{Op, OperationId, SortedMap};
-use pessimist_trace::grouped;
+use pessimist_node::{EventId, Fact, LossReason, Op, OperationId, SortedMap, SortedSet};
 use pessimist_trace::internal::layout::glued;
-use pessimist_trace::internal::plain;
-use pessimist_trace::{hung, width};
+use pessimist_trace::internal::{count_of, plain, spaced};
+use pessimist_trace::{EventKind, Trace, grouped, hung, width};
 use std::collections::BTreeSet;
+
+/// The events that a story only counts, in order. They are collected once, because a story tries several layouts.
+pub(super) struct Often {
+    events: Vec<(EventId, Counted)>,
+    /// The last event of each operation that ended, and the operation's position in the trace.
+    ends: Vec<(EventId, usize)>,
+}
+
+#[derive(Clone, Copy)]
+enum Counted {
+    Round(&'static str),
+    Lost(LossReason),
+}
+
+impl Often {
+    pub fn from_run(run: &RunIndex<'_>) -> Self {
+        let trace = run.trace;
+        let counted = |id| match trace.record(id).kind() {
+            EventKind::TimerFired if is_quiet_round(trace, id) => Some((id, Counted::Round(trace.name(id)))),
+            EventKind::Lost => trace.loss(id).map(|reason| (id, Counted::Lost(reason))),
+            _ => None,
+        };
+        let ends = run.lives.iter().enumerate().filter_map(|(position, life)| Some((life.end.as_ref()?.0, position)));
+        let mut ends: Vec<(EventId, usize)> = ends.collect();
+        ends.sort_unstable();
+        Often { events: trace.ids().filter_map(counted).collect(), ends }
+    }
+}
+
+/// Returns the part of a list that happened from one event on, and before another.
+fn between<T>(all: &[(EventId, T)], from: EventId, to: EventId) -> &[(EventId, T)] {
+    let position = |event: EventId| all.partition_point(|(id, _)| *id < event);
+    &all[position(from)..position(to)]
+}
+
+/// Summarizes the events of a section that have no line of their own.
+pub(super) fn fold(
+    run: &RunIndex<'_>,
+    often: &Often,
+    from: EventId,
+    to: EventId,
+    shown: &SortedSet<OperationId>,
+) -> Vec<String> {
+    let (mut rounds, mut losses) = (SortedMap::new(), SortedMap::new());
+    for (_, counted) in between(&often.events, from, to) {
+        match counted {
+            Counted::Round(name) => *rounds.entry(*name).or_default() += 1,
+            Counted::Lost(reason) => *losses.entry(*reason).or_default() += 1,
+        }
+    }
+    let ended = operations(run, between(&often.ends, from, to), shown);
+    let mut parts: Vec<String> = rounds.iter().map(|(name, count)| round(name, *count)).collect();
+    let mut operations: Vec<String> = ended.ok.iter().map(|(kind, count)| count_of(*count, kind)).collect();
+    if let Some(last) = operations.last_mut() {
+        *last += if ended.all_ok { ", all ok" } else { " ok" };
+    }
+    parts.extend(operations);
+    let others = [(ended.failed, "refused"), (ended.unknown, "unknown")];
+    parts.extend(others.iter().filter(|it| it.0 > 0).map(|(count, how)| format!("{count} {how}")));
+    parts.extend(losses.iter().map(|(reason, count)| lost(*reason, *count)));
+    if parts.is_empty() {
+        let is_sent = |id: &u32| run.trace.record(EventId(*id)).kind() == EventKind::Send;
+        let messages = (from.0..to.0).filter(is_sent).count();
+        parts.extend((messages > 0).then(|| count_of(messages, "message")));
+    }
+    parts
+}
+
+fn round(name: &str, count: usize) -> String {
+    match spaced(name).as_str() {
+        "round" => count_of(count, "round"),
+        name => count_of(count, &format!("{name} round")),
+    }
+}
+
+fn lost(reason: LossReason, count: usize) -> String {
+    let what = count_of(count, "message");
+    match reason {
+        LossReason::Chance => format!("{what} lost by chance"),
+        LossReason::Dropped => format!("{what} dropped"),
+        LossReason::Cut => format!("{what} lost to the cut"),
+        LossReason::Down => format!("{what} sent to crashed nodes"),
+        LossReason::Full => format!("{what} lost at full inboxes"),
+    }
+}
+
+/// Returns whether a timer fired and its handler only sent messages, without a fact: a heartbeat, a round of gossip.
+fn is_quiet_round(trace: &Trace, id: EventId) -> bool {
+    let effects = (id.0 + 1..trace.len() as u32).map(EventId).take_while(|e| trace.record(*e).cause() == Some(id));
+    let mut sends = 0;
+    for effect in effects {
+        match trace.fact(effect) {
+            None => sends += 1,
+            Some(Fact::Note(_)) => {}
+            Some(_) => return false,
+        }
+    }
+    sends > 0
+}
+
+/// Operations that ended in a part of the run and have no line in the story.
+struct Ended {
+    /// The number of successful operations, by kind.
+    ok: SortedMap<&'static str, usize>,
+    failed: usize,
+    unknown: usize,
+    /// Whether every operation that ended in this part succeeded, including those that have a line.
+    all_ok: bool,
+}
+
+fn operations(run: &RunIndex<'_>, ends: &[(EventId, usize)], shown: &SortedSet<OperationId>) -> Ended {
+    let mut ended = Ended { ok: SortedMap::new(), failed: 0, unknown: 0, all_ok: true };
+    for &(_, position) in ends {
+        let record = &run.trace.operations()[position];
+        let Some((_, end)) = &run.lives[position].end else { continue };
+        ended.all_ok &= matches!(end, End::Ok);
+        if shown.contains(&record.operation.id) {
+            continue;
+        }
+        match end {
+            End::Ok => *ended.ok.entry(op_kind(&record.operation.op)).or_default() += 1,
+            End::Failed => ended.failed += 1,
+            End::GaveUp => ended.unknown += 1,
+        }
+    }
+    ended
+}
 
 /// Maximum number of lines for the claims with the same result.
 const SHOWN: usize = 5;
 /// Maximum number of claims that have one line each. If there are more, claims share lines.
 const ROOMY: usize = 3;
 
-pub(super) fn tell(run: &RunIndex<'_>, input: &StoryInput) -> Vec<String> {
+/// Returns the end of a story: verdicts, the outcomes of all operations, and the commands to run next.
+pub(super) fn closing_lines(run: &RunIndex<'_>, input: &StoryInput) -> Vec<String> {
     let mut lines = vec![String::new(), "VERDICTS, this run only".to_owned()];
     promises(input, &mut lines);
     for (kind, tally) in tallies(run, input.lost.as_ref()) {
