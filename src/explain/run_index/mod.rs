@@ -24,6 +24,8 @@ pub struct RunIndex<'a> {
     pub commits: Vec<Commit>,
     pub returns: Vec<Comeback>,
     pub truncations: Vec<Truncation>,
+    /// The log of each node at the end of the run.
+    pub final_logs: Vec<NodeLog>,
     /// For each crash, the operations in the node's log that no node knew to be committed.
     pub unsettled: SortedMap<EventId, Vec<OperationId>>,
     /// The position of each operation in [`Trace::operations`]. Only needed if the operations are not in the order of their ids.
@@ -148,6 +150,7 @@ impl<'a> RunIndex<'a> {
             commits: Vec::new(),
             returns: Vec::new(),
             truncations: Vec::new(),
+            final_logs: Vec::new(),
             unsettled: SortedMap::new(),
             positions: OnceCell::new(),
             groups: trace.cluster().ids().map(|node| group_of(trace, node)).collect(),
@@ -184,6 +187,7 @@ impl<'a> RunIndex<'a> {
             }
         }
         run.settle(&shadows);
+        run.final_logs = shadows.into_iter().map(|shadow| shadow.log).collect();
         run
     }
 

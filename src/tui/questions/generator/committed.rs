@@ -1,6 +1,6 @@
 //! The question: will this entry be committed?
 
-use super::{Own, RunData, spread};
+use super::{Entry, Own, RunData, spread};
 use crate::questions::{Question, Topic};
 use pessimist_explain::internal::Commit;
 use pessimist_node::{EventId, Fact, NodeId, OperationId, SortedMap};
@@ -9,16 +9,6 @@ use pessimist_trace::fault_words;
 const YES: &str = "yes";
 const REPLACED: &str = "no: another entry replaces it";
 const NEVER: &str = "no: by the end of the run no entry is known to be committed there";
-
-/// A log entry for a client, at the moment when its leader appended it.
-#[derive(Clone, Copy)]
-struct Entry {
-    event: EventId,
-    leader: NodeId,
-    index: u64,
-    term: u64,
-    operation: OperationId,
-}
 
 enum EntryOutcome {
     /// The entry is committed and applied; this node is the first to know.
@@ -46,22 +36,13 @@ pub fn questions(run: &RunData<'_>) -> Vec<Own> {
     commits.dedup_by(|later, earlier| later.index <= earlier.index);
     // If several entries are possible at the same event, ask about the last one.
     let mut spots: SortedMap<EventId, (u32, Spot)> = SortedMap::new();
-    for spot in entries(run).filter_map(|entry| spot(run, &commits, entry)) {
+    for spot in run.entries.iter().filter_map(|entry| spot(run, &commits, *entry)) {
         let weight =
             u32::from(spot.fault.is_some()) + u32::from(!matches!(spot.outcome, EntryOutcome::Committed(..)));
         spots.insert(spot.before, (weight, spot));
     }
     let spots = spots.into_iter().map(|(before, (weight, spot))| (weight, before, spot)).collect();
     spread(spots).into_iter().map(|spot| own(run, &spot)).collect()
-}
-
-/// Returns the entries that leaders appended for clients, in order.
-fn entries(run: &RunData<'_>) -> impl Iterator<Item = Entry> {
-    run.trace.facts().filter_map(|(event, leader, fact)| {
-        let Fact::Appended { index, term, operation: Some(operation), .. } = *fact else { return None };
-        let (led, _) = run.index.history.status(leader, event).leads()?;
-        (led == term).then_some(Entry { event, leader, index, term, operation })
-    })
 }
 
 /// Returns `None` if the run does not determine the outcome for the entry, or shows it at once.

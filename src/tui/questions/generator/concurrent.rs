@@ -2,8 +2,8 @@
 
 use super::{Own, RunData, spread};
 use crate::questions::{Question, Topic};
-use pessimist_node::{EventId, FactKind};
-use pessimist_trace::{EventKind, Trace, fact_words};
+use pessimist_node::EventId;
+use pessimist_trace::{EventKind, fact_words};
 
 const CONCURRENT: &str = "neither: they are concurrent";
 
@@ -21,7 +21,7 @@ struct Spot {
 }
 
 pub fn questions(run: &RunData<'_>) -> Vec<Own> {
-    let notable: Vec<EventId> = run.trace.ids().filter(|id| is_notable(run.trace, *id)).collect();
+    let notable = &run.notable;
     let (mut ordered, mut concurrent) = (Vec::new(), Vec::new());
     for index in 0..notable.len() {
         for back in 1..=BACK.min(index) {
@@ -40,32 +40,6 @@ pub fn questions(run: &RunData<'_>) -> Vec<Own> {
     }
     own_ones.extend(concurrent.chain(ordered).map(|spot| own(run, &spot)));
     own_ones
-}
-
-/// Returns whether an event is interesting enough to ask about.
-fn is_notable(trace: &Trace, id: EventId) -> bool {
-    use FactKind::*;
-    const NOTABLE: &[FactKind] = &[
-        BecameCandidate,
-        BecameLeader,
-        Returned,
-        TimedOut,
-        Delivered,
-        Broadcast,
-        Acquired,
-        Released,
-        Decided,
-        Prepared,
-        Settled,
-        Locked,
-        Unlocked,
-        Effect,
-        Changed,
-        Hidden,
-        Stored,
-        Note,
-    ];
-    trace.operation(id).is_some() || trace.fact(id).is_some_and(|fact| NOTABLE.contains(&fact.kind()))
 }
 
 fn spot(run: &RunData<'_>, first: EventId, second: EventId) -> Option<Spot> {

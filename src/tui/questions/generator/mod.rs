@@ -15,8 +15,8 @@ mod survives;
 
 use super::{Question, Topic};
 use pessimist_explain::internal::{RunIndex, listed};
-use pessimist_node::{EventId, Fact, Fault, NodeId, OperationId, Outcome, SortedMap};
-use pessimist_trace::Trace;
+use pessimist_node::{EventId, Fact, FactKind, Fault, NodeId, OperationId, Outcome, SortedMap};
+use pessimist_trace::{EventKind, Trace};
 
 /// Maximum number of questions per run: our choice, because more would be tiring.
 const QUESTIONS: usize = 12;
@@ -111,6 +111,16 @@ pub fn spread<T>(mut things: Vec<(u32, EventId, T)>) -> Vec<T> {
     chosen
 }
 
+/// A log entry for a client, at the moment when its leader appended it.
+#[derive(Clone, Copy)]
+pub struct Entry {
+    pub event: EventId,
+    pub leader: NodeId,
+    pub index: u64,
+    pub term: u64,
+    pub operation: OperationId,
+}
+
 /// A run and its index, with the phrases that the questions share.
 pub struct RunData<'a> {
     pub trace: &'a Trace,
@@ -119,21 +129,45 @@ pub struct RunData<'a> {
     pub end: EventId,
     /// By log index: the different operations that were applied, each with the first event at which that happened.
     pub applied: SortedMap<u64, Vec<(EventId, NodeId, Option<OperationId>)>>,
+    /// The entries that leaders appended for clients, in order.
+    pub entries: Vec<Entry>,
+    /// Events that are interesting enough to ask about their order.
+    pub notable: Vec<EventId>,
 }
 
 impl<'a> RunData<'a> {
     /// Returns `None` if the run has no events.
     pub fn from_trace(trace: &'a Trace, knows_time: bool) -> Option<Self> {
         let end = trace.ids().next_back()?;
-        let mut applied: SortedMap<u64, Vec<(EventId, NodeId, Option<OperationId>)>> = SortedMap::new();
-        for (id, node, fact) in trace.facts() {
-            let Fact::Applied { index, operation, .. } = fact else { continue };
-            let here = applied.entry(*index).or_default();
-            if here.iter().all(|(_, _, other)| other != operation) {
-                here.push((id, node, *operation));
+        let (applied, entries, notable) = Default::default();
+        let mut run =
+            RunData { trace, index: RunIndex::from_trace(trace), knows_time, end, applied, entries, notable };
+        for id in trace.ids() {
+            match trace.record(id).kind() {
+                EventKind::Operation => run.notable.push(id),
+                EventKind::Fact => run.add_fact(id),
+                _ => {}
             }
         }
-        Some(RunData { trace, index: RunIndex::from_trace(trace), knows_time, end, applied })
+        Some(run)
+    }
+
+    fn add_fact(&mut self, event: EventId) {
+        let (Some(node), Some(fact)) = (self.trace.node(event), self.trace.fact(event)) else { return };
+        match *fact {
+            Fact::Applied { index, operation, .. } => {
+                let here = self.applied.entry(index).or_default();
+                if here.iter().all(|(_, _, other)| *other != operation) {
+                    here.push((event, node, operation));
+                }
+            }
+            Fact::Appended { index, term, operation: Some(operation), .. } => {
+                if self.index.history.status(node, event).leads().is_some_and(|(led, _)| led == term) {
+                    self.entries.push(Entry { event, leader: node, index, term, operation });
+                }
+            }
+            _ => self.notable.extend(is_notable(fact.kind()).then_some(event)),
+        }
     }
 
     /// Returns whether all logs are copies of one log. Otherwise an index means different entries in different logs.
@@ -194,4 +228,11 @@ impl<'a> RunData<'a> {
         });
         faults.map(|record| (record.event, &record.fault))
     }
+}
+
+fn is_notable(kind: FactKind) -> bool {
+    use FactKind::*;
+    matches!(kind, BecameCandidate | BecameLeader | Returned | TimedOut | Delivered | Broadcast | Decided | Note)
+        || matches!(kind, Acquired | Released | Locked | Unlocked | Prepared | Settled)
+        || matches!(kind, Effect | Changed | Hidden | Stored)
 }

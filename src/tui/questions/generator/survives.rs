@@ -55,7 +55,7 @@ fn survivor(run: &RunData<'_>) -> Option<NodeId> {
 fn survives(run: &RunData<'_>, leader: NodeId, write: OperationId, index: u64) -> Option<bool> {
     let applied = run.applied.get(&index).map_or(&[][..], Vec::as_slice);
     let is_applied = applied.iter().any(|(_, _, operation)| *operation == Some(write));
-    match run.index.history.log(run.trace, leader, run.end).unwrap_or_default().holds(index, write)? {
+    match run.index.final_logs[leader.index()].holds(index, write)? {
         true => is_applied.then_some(true),
         false => Some(false),
     }
