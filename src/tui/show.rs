@@ -1,20 +1,16 @@
 //! The input of the debugger: a run and everything that is shown with it.
 
-use crate::branches::futures::Futures;
-use crate::questions::asking::Asking;
-use crate::questions::question::Question;
+use crate::branches::Futures;
+use crate::questions::{Asking, Question};
 use crate::theme::Theme;
-use crate::violation::Mark;
 use pessimist_node::EventId;
 use pessimist_scenario::Session;
 
 /// A run, and everything that the debugger shows with it.
 pub struct Show<'a> {
-    /// The run.
     pub session: Box<dyn Session>,
     /// The scenario's name, such as `raft/leader-crash`.
     pub name: String,
-    /// The scenario's title.
     pub title: String,
     /// A hint about the part of the run to watch.
     pub look: String,
@@ -24,13 +20,11 @@ pub struct Show<'a> {
     pub questions: Vec<Question>,
     /// The questions that the tool generates by itself, and the store that keeps the answers.
     pub asking: Asking<'a>,
-    /// The violations.
     pub violations: Vec<Mark>,
     /// The event at which the debugger opens; the first event if `None`. Questions before it are not asked.
     pub start: Option<EventId>,
     /// Whether to draw with ASCII characters only.
     pub ascii: bool,
-    /// The colours.
     pub theme: Theme,
     /// The scenario's source text; empty for the log of another system.
     pub source: String,
@@ -48,7 +42,7 @@ pub struct Show<'a> {
 
 impl<'a> Show<'a> {
     /// Returns a run with nothing else to show.
-    pub fn of(session: Box<dyn Session>, name: &str) -> Show<'a> {
+    pub fn from_session(session: Box<dyn Session>, name: &str) -> Show<'a> {
         Show {
             session,
             name: name.to_owned(),
@@ -69,4 +63,13 @@ impl<'a> Show<'a> {
             command_view: String::new(),
         }
     }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Mark {
+    pub event: EventId,
+    /// A summary in a few words.
+    pub headline: String,
+    /// The expected and the observed behaviour.
+    pub lines: Vec<String>,
 }

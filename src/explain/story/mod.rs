@@ -5,36 +5,28 @@
 //! are chosen first ([`page`]). The last line of each section counts routine events, and all events of the section. The story
 //! uses true time and the end of the run, which no node knows, but says nothing that the trace does not show.
 
-mod answers;
-mod fold;
 mod moments;
 mod narration;
 mod page;
 mod says;
-mod scenes;
-mod sections;
-mod verdicts;
+mod summaries;
 
 #[cfg(test)]
 pub(crate) mod tests;
 
-pub use answers::is_same_answer;
-pub use narration::narrate;
-pub use scenes::{Scene, scenes};
+pub use narration::{Scene, narrate, scenes};
 
 use crate::run_index::RunIndex;
-use answers::without_confidence;
 use moments::Moment;
-use page::Page;
+use page::{Page, Section, choices, fill};
 use pessimist_node::{EventId, Fault, OperationId, SimTime, SortedMap, SortedSet};
-use pessimist_trace::internal::layout;
-use pessimist_trace::internal::{count_of, plain};
+use pessimist_trace::internal::{count_of, layout, plain};
 use pessimist_trace::{COLUMNS, Cells, Trace, width, wrap};
 use says::{Says, Trouble};
-use sections::Section;
 use std::cell::OnceCell;
 use std::collections::BTreeSet;
 use std::ops::Range;
+use summaries::{Often, closing_lines, fold};
 
 /// Maximum number of lines of a story, unless it is verbose.
 pub const LINES: usize = 45;
@@ -46,13 +38,10 @@ const LINES_VERBOSE: usize = 400;
 pub struct StoryInput {
     /// The scenario's name: `raft/leader-crash`.
     pub name: String,
-    /// Its title.
     pub title: String,
-    /// The run's seed.
     pub seed: u64,
     /// Nodes and network on one line.
     pub setting: String,
-    /// When the run ended.
     pub end: SimTime,
     /// The scenario's questions, as they came up in the run.
     pub questions: Vec<Asked>,
@@ -66,7 +55,6 @@ pub struct StoryInput {
     pub lost: Option<BTreeSet<OperationId>>,
     /// Measurements of the run, such as latencies; empty if they are not to be shown.
     pub measures: String,
-    /// The run's digest.
     pub digest: Option<String>,
     /// Commands to run next, ready to be pasted.
     pub next: Vec<String>,
@@ -81,9 +69,7 @@ pub struct StoryInput {
 pub struct Asked {
     /// The event before which it is asked.
     pub before: EventId,
-    /// The instant.
     pub time: SimTime,
-    /// The question.
     pub text: String,
     /// The possible answers; empty if any text is allowed.
     pub options: Vec<String>,
@@ -97,14 +83,13 @@ pub struct Asked {
     pub because: String,
 }
 
-/// The result of a claim.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Standing {
-    /// It is false.
+    /// The claim is false.
     Broken,
-    /// It is true and says that a promise is broken, which is the purpose of the scenario.
+    /// The claim is true and says that a promise is broken, which is the purpose of the scenario.
     Shown,
-    /// It is true.
+    /// The claim is true.
     Held,
 }
 
@@ -112,29 +97,37 @@ pub enum Standing {
 ///
 /// If not all turning points fit, the story has fewer sections, because headings take lines as well.
 pub fn tell(trace: &Trace, input: &StoryInput) -> Vec<String> {
-    let (teller, page) = chosen(trace, input);
+    let run = RunIndex::from_trace(trace);
+    let (teller, page) = chosen(&run, input);
     teller.story(&page)
 }
 
 /// Like [`tell`], and also returns the line range of each question. An answer changes no line before its question.
 pub fn tell_asking(trace: &Trace, input: &StoryInput) -> (Vec<String>, Vec<Range<usize>>) {
-    let (teller, page) = chosen(trace, input);
-    (teller.story(&page), teller.places_of_questions(&page))
+    RunIndex::from_trace(trace).tell_asking(input)
+}
+
+impl RunIndex<'_> {
+    /// Like [`tell_asking`], for a caller that needs the index for more than the story.
+    pub fn tell_asking(&self, input: &StoryInput) -> (Vec<String>, Vec<Range<usize>>) {
+        let (teller, page) = chosen(self, input);
+        (teller.story(&page), teller.question_ranges(&page))
+    }
 }
 
 /// Collects the moments of a run and chooses those for which there is room.
-fn chosen<'a>(trace: &'a Trace, input: &'a StoryInput) -> (Teller<'a>, Page) {
+fn chosen<'a>(run: &'a RunIndex<'a>, input: &'a StoryInput) -> (Teller<'a>, Page) {
     // The choice ignores answers, so that lines printed before an answer remain valid after it.
     if input.questions.iter().any(|asked| asked.answered.is_some()) {
         let questions = input.questions.iter().map(|asked| Asked { answered: None, ..asked.clone() }).collect();
-        let (_, page) = chosen(trace, &StoryInput { questions, ..input.clone() });
-        return (Teller::new(trace, input), page);
+        let (_, page) = chosen(run, &StoryInput { questions, ..input.clone() });
+        return (Teller::new(run, input), page);
     }
-    let teller = Teller::new(trace, input);
+    let teller = Teller::new(run, input);
     let limit = if input.verbose { LINES_VERBOSE } else { LINES.saturating_sub(input.taken) };
     let mut best = None;
-    for sections in sections::choices(&teller.run) {
-        let page = page::fill(&teller, sections, limit);
+    for sections in choices(teller.run) {
+        let page = fill(&teller, sections, limit);
         // If only one section is left, use the undivided run instead, which is the last choice.
         let complete = page.sections.len() > 1 && page.tells_every_turning_point(&teller);
         best = Some(page);
@@ -148,7 +141,7 @@ fn chosen<'a>(trace: &'a Trace, input: &'a StoryInput) -> (Teller<'a>, Page) {
 
 /// Returns every event that deserves a line, in order.
 fn moments(run: &RunIndex<'_>, input: &StoryInput) -> Vec<Moment> {
-    let mut moments = moments::of_run(run);
+    let mut moments = moments::collect(run);
     moments::from_start(run, &input.from_start, &mut moments);
     for event in input.verdicts.iter().filter_map(|verdict| named_event(&verdict.1)) {
         decisive(run.trace, event, &mut moments);
@@ -188,17 +181,17 @@ fn decisive(trace: &Trace, event: EventId, moments: &mut Vec<Moment>) {
 
 /// Returns for each moment the indexes of the moments that describe its causes.
 fn causes(moments: &[Moment]) -> Vec<Vec<usize>> {
-    let mut places: SortedMap<EventId, Vec<usize>> = SortedMap::new();
-    for (place, moment) in moments.iter().enumerate().filter(|(_, moment)| moment.is_cause()) {
+    let mut by_event: SortedMap<EventId, Vec<usize>> = SortedMap::new();
+    for (index, moment) in moments.iter().enumerate().filter(|(_, moment)| moment.is_cause()) {
         for event in moment.covers.iter().chain([&moment.at]) {
-            places.entry(*event).or_default().push(place);
+            by_event.entry(*event).or_default().push(index);
         }
     }
-    let of = |(place, moment): (usize, &Moment)| {
-        let causes = moment.causes.iter().filter_map(|event| places.get(event)).flatten();
-        causes.copied().filter(|cause| *cause != place).collect()
+    let causes_of = |(index, moment): (usize, &Moment)| {
+        let causes = moment.causes.iter().filter_map(|event| by_event.get(event)).flatten();
+        causes.copied().filter(|cause| *cause != index).collect()
     };
-    moments.iter().enumerate().map(of).collect()
+    moments.iter().enumerate().map(causes_of).collect()
 }
 
 fn questions(run: &RunIndex<'_>, (number, asked): (usize, &Asked), moments: &mut Vec<Moment>) {
@@ -233,8 +226,8 @@ fn reveal(said: Option<&str>, answer: &str, asked: &Asked, question: &str) -> St
 }
 
 struct Teller<'a> {
-    run: RunIndex<'a>,
-    often: fold::Often,
+    run: &'a RunIndex<'a>,
+    often: Often,
     input: &'a StoryInput,
     moments: Vec<Moment>,
     /// For each moment the indexes of the moments that must be shown with it.
@@ -244,14 +237,11 @@ struct Teller<'a> {
 }
 
 impl<'a> Teller<'a> {
-    fn new(trace: &'a Trace, input: &'a StoryInput) -> Self {
-        let run = RunIndex::of(trace);
-        let moments = moments(&run, input);
-        Teller { input, causes: causes(&moments), moments, often: fold::Often::of(&run), run, end: OnceCell::new() }
+    fn new(run: &'a RunIndex<'a>, input: &'a StoryInput) -> Self {
+        let moments = moments(run, input);
+        Teller { input, causes: causes(&moments), moments, often: Often::from_run(run), run, end: OnceCell::new() }
     }
-}
 
-impl Teller<'_> {
     /// Returns the lines of the story with the moments of a page.
     fn story(&self, page: &Page) -> Vec<String> {
         let mut lines = self.head();
@@ -259,7 +249,7 @@ impl Teller<'_> {
             self.section(section, page, &mut lines);
         }
         self.answers(&mut lines);
-        lines.extend_from_slice(self.end.get_or_init(|| verdicts::tell(&self.run, self.input)));
+        lines.extend_from_slice(self.end.get_or_init(|| closing_lines(self.run, self.input)));
         lines
     }
 
@@ -296,13 +286,13 @@ impl Teller<'_> {
 
     fn section(&self, section: &Section, page: &Page, lines: &mut Vec<String>) {
         lines.extend(heading(section));
-        let mut told = SortedSet::new();
-        for (moment, own) in self.told(section, page) {
-            told.extend(moment.ends.iter().copied());
+        let mut shown = SortedSet::new();
+        for (moment, own) in self.chosen_lines(section, page) {
+            shown.extend(moment.ends.iter().copied());
             lines.extend(own);
         }
-        let elections = self.untold_elections(section, page);
-        let mut parts = fold::fold(&self.run, &self.often, section.from, section.to, &told);
+        let elections = self.omitted_elections(section, page);
+        let mut parts = fold(self.run, &self.often, section.from, section.to, &shown);
         if elections > 0 {
             parts.push(count_of(elections, "more election"));
         }
@@ -313,22 +303,26 @@ impl Teller<'_> {
 
     /// Returns the number of omitted lines of a section, with the way to see them; `None` if there are none.
     fn left_out(&self, section: &Section, page: &Page) -> Option<String> {
-        let untold = self.within(section).filter(|place| !page.told.contains(place));
-        let lines = untold.map(|place| self.lines_of(&self.moments[place]).len()).sum::<usize>();
+        let omitted = self.within(section).filter(|index| !page.chosen.contains(index));
+        let lines = omitted.map(|index| self.lines_of(&self.moments[index]).len()).sum::<usize>();
         let how = if self.input.verbose { "`view` shows them" } else { "--verbose" };
         (lines > 0).then(|| format!("{} ({how})", count_of(lines, "more line")))
     }
 
     /// Returns the chosen moments of a section, each with its lines.
-    fn told<'s>(&'s self, section: &Section, page: &'s Page) -> impl Iterator<Item = (&'s Moment, Vec<String>)> {
-        self.within(section).filter(|place| page.told.contains(place)).map(|place| {
-            let moment = &self.moments[place];
+    fn chosen_lines<'s>(
+        &'s self,
+        section: &Section,
+        page: &'s Page,
+    ) -> impl Iterator<Item = (&'s Moment, Vec<String>)> {
+        self.within(section).filter(|index| page.chosen.contains(index)).map(|index| {
+            let moment = &self.moments[index];
             let mut lines = self.lines_of(moment).to_vec();
             if let Some(closed) = self.with_end(moment, page) {
                 let with_end = self.laid_out(&closed);
                 lines = if with_end.len() == lines.len() { with_end } else { lines };
             }
-            if page.asides.contains(&place) {
+            if page.asides.contains(&index) {
                 lines.extend(self.below(moment, &moment.aside));
             }
             (moment, lines)
@@ -337,9 +331,9 @@ impl Teller<'_> {
 
     /// Returns the moment of a fault together with its end, if no line of the page shows that.
     fn with_end(&self, moment: &Moment, page: &Page) -> Option<Moment> {
-        let end = moments::end_of_fault(&self.run, moment.at)?;
-        let shows = |place: &usize| self.moments[*place].at == end || self.moments[*place].covers.contains(&end);
-        if page.told.iter().any(shows) {
+        let end = moments::end_of_fault(self.run, moment.at)?;
+        let shows = |index: &usize| self.moments[*index].at == end || self.moments[*index].covers.contains(&end);
+        if page.chosen.iter().any(shows) {
             return None;
         }
         let mut closed = Moment { lines: OnceCell::new(), ..moment.clone() };
@@ -354,26 +348,26 @@ impl Teller<'_> {
     }
 
     /// Returns the line range of each question, in the order of the questions.
-    fn places_of_questions(&self, page: &Page) -> Vec<Range<usize>> {
-        let mut places = vec![0..0; self.input.questions.len()];
+    fn question_ranges(&self, page: &Page) -> Vec<Range<usize>> {
+        let mut ranges = vec![0..0; self.input.questions.len()];
         let mut lines = self.head();
         for section in &page.sections {
             let mut next = lines.len() + heading(section).len();
-            for (moment, own) in self.told(section, page) {
+            for (moment, own) in self.chosen_lines(section, page) {
                 if let Some(number) = moment.asks {
-                    places[number] = next..next + own.len();
+                    ranges[number] = next..next + own.len();
                 }
                 next += own.len();
             }
             self.section(section, page, &mut lines);
         }
-        places
+        ranges
     }
 
     /// Counts the elections of a section that have no line.
-    fn untold_elections(&self, section: &Section, page: &Page) -> usize {
-        let untold = self.within(section).filter(|place| !page.told.contains(place));
-        untold.filter(|&place| self.moments[place].class == "election won").count()
+    fn omitted_elections(&self, section: &Section, page: &Page) -> usize {
+        let omitted = self.within(section).filter(|index| !page.chosen.contains(index));
+        omitted.filter(|&index| self.moments[index].class == "election won").count()
     }
 
     /// Returns the questions whose answers have no line in the sections: those about the whole run, and about many runs.
@@ -404,11 +398,11 @@ impl Teller<'_> {
     }
 
     /// Returns a moment together with its direct and indirect causes that are not chosen yet.
-    fn with_causes(&self, place: usize, told: &SortedSet<usize>) -> SortedSet<usize> {
-        let mut all = SortedSet::from([place]);
-        let mut open = vec![place];
-        while let Some(place) = open.pop() {
-            let causes = self.causes[place].iter().filter(|cause| !told.contains(cause));
+    fn with_causes(&self, index: usize, chosen: &SortedSet<usize>) -> SortedSet<usize> {
+        let mut all = SortedSet::from([index]);
+        let mut open = vec![index];
+        while let Some(index) = open.pop() {
+            let causes = self.causes[index].iter().filter(|cause| !chosen.contains(cause));
             open.extend(causes.filter(|cause| all.insert(**cause)));
         }
         all
@@ -428,8 +422,8 @@ impl Teller<'_> {
                 None => plain(format!("{question} {}", asked.because).trim()),
             };
             let wrapped = wrap(&text, COLUMNS - 5, COLUMNS - 5);
-            for (place, part) in wrapped.iter().enumerate() {
-                lines.push(format!("  {}  {part}", if place == 0 { '?' } else { ' ' }));
+            for (index, part) in wrapped.iter().enumerate() {
+                lines.push(format!("  {}  {part}", if index == 0 { '?' } else { ' ' }));
             }
         }
     }
@@ -451,4 +445,24 @@ impl Teller<'_> {
 fn heading(section: &Section) -> Vec<String> {
     let title = wrap(&plain(&section.title), COLUMNS, COLUMNS);
     std::iter::once(String::new()).chain(title).collect()
+}
+
+/// Returns whether a free-text answer matches the run; `None` if comparing words cannot decide, for example a sum and a list.
+pub fn is_same_answer(said: &str, answer: &str) -> Option<bool> {
+    let words = |text: &str| -> Vec<String> {
+        let parts = text.split(|letter: char| letter.is_whitespace() || "\"'[],".contains(letter));
+        parts.filter(|part| !part.is_empty()).map(str::to_lowercase).collect()
+    };
+    let (said, answer) = (words(said), words(answer));
+    match said == answer {
+        true => Some(true),
+        false => (said.len() == 1 && answer.len() == 1).then_some(false),
+    }
+}
+
+/// Splits a prediction such as `n2, 40% sure` into the answer and the rest.
+fn without_confidence(said: &str) -> &str {
+    let is_confidence =
+        |end: &str| end.trim().strip_suffix("% sure").is_some_and(|number| number.parse::<u8>().is_ok());
+    said.rsplit_once(',').filter(|(_, end)| is_confidence(end)).map_or(said, |(answer, _)| answer).trim()
 }

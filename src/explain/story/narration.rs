@@ -1,29 +1,29 @@
-//! The story for screen readers: one moment per line, in whole sentences, without columns and signs.
+//! The story in other forms than a page: in whole sentences for screen readers, and as records for displays that show it step by step.
 
 use super::moments::Moment;
-use super::page::Page;
-use super::sections::Section;
-use super::verdicts::tallies;
-use super::{Asked, Standing, StoryInput, Teller, chosen, fold, reveal};
+use super::page::{Page, Section};
+use super::summaries::{fold, tallies};
+use super::{Asked, Standing, StoryInput, Teller, chosen, reveal};
+use crate::run_index::RunIndex;
 use crate::speech::{aloud, capital, event_aloud, sentence};
-use crate::why::{Violation, narrate_violation};
+use crate::why::Violation;
 use crate::words::listed;
-use pessimist_node::SortedSet;
-use pessimist_trace::Trace;
-use pessimist_trace::grouped;
+use pessimist_node::{EventId, SortedSet};
 use pessimist_trace::internal::{count_of, plain};
+use pessimist_trace::{Trace, grouped};
 
 /// Narrates a run for a screen reader: the moments that [`super::tell`] chooses, each on one line in whole sentences, and the
 /// violations. No line is wrapped or empty. Each command has its own line.
 pub fn narrate(trace: &Trace, input: &StoryInput, broken: &[Violation]) -> Vec<String> {
-    let (teller, page) = chosen(trace, input);
+    let run = RunIndex::from_trace(trace);
+    let (teller, page) = chosen(&run, input);
     let mut lines = teller.head_aloud();
     for section in &page.sections {
         teller.section_aloud(section, &page, &mut lines);
     }
     teller.answers_aloud(&mut lines);
     teller.verdicts_aloud(&mut lines);
-    lines.extend(broken.iter().flat_map(|violation| narrate_violation(trace, violation)));
+    lines.extend(broken.iter().flat_map(|violation| run.narrate_violation(violation)));
     teller.end_aloud(&mut lines);
     lines
 }
@@ -42,15 +42,15 @@ impl Teller<'_> {
 
     fn section_aloud(&self, section: &Section, page: &Page, lines: &mut Vec<String>) {
         lines.push(format!("Next part: {}", sentence(&section.title.to_lowercase())));
-        let mut told = SortedSet::new();
-        for place in self.within(section).filter(|place| page.told.contains(place)) {
-            let moment = &self.moments[place];
-            told.extend(moment.ends.iter().copied());
+        let mut shown = SortedSet::new();
+        for index in self.within(section).filter(|index| page.chosen.contains(index)) {
+            let moment = &self.moments[index];
+            shown.extend(moment.ends.iter().copied());
             let closed = self.with_end(moment, page);
-            lines.push(self.moment_aloud(closed.as_ref().unwrap_or(moment), page.asides.contains(&place)));
+            lines.push(self.moment_aloud(closed.as_ref().unwrap_or(moment), page.asides.contains(&index)));
         }
-        let mut parts = fold::fold(&self.run, &self.often, section.from, section.to, &told);
-        let elections = self.untold_elections(section, page);
+        let mut parts = fold(self.run, &self.often, section.from, section.to, &shown);
+        let elections = self.omitted_elections(section, page);
         if elections > 0 {
             parts.push(count_of(elections, "more election"));
         }
@@ -63,7 +63,7 @@ impl Teller<'_> {
     }
 
     /// Returns a moment with its time, its event number and its further lines.
-    pub(super) fn moment_aloud(&self, moment: &Moment, with_aside: bool) -> String {
+    fn moment_aloud(&self, moment: &Moment, with_aside: bool) -> String {
         let mut text = aloud(&moment.spoken(self.run.trace));
         if moment.class == "question" {
             let said = moment.tag.as_ref().map_or(String::new(), |said| format!(" {}", sentence(said)));
@@ -75,8 +75,8 @@ impl Teller<'_> {
         if moment.named {
             let number = format!(" ({})", event_aloud(moment.at));
             // The number belongs to the first sentence, which says what happened.
-            let place = text.find(". ").unwrap_or(text.trim_end_matches('.').len());
-            text.insert_str(place, &number);
+            let end = text.find(". ").unwrap_or(text.trim_end_matches('.').len());
+            text.insert_str(end, &number);
         }
         let mut line = match moment.timed {
             true => format!("At {} {text}", self.run.trace.aloud(moment.at)),
@@ -104,7 +104,7 @@ impl Teller<'_> {
             let text = if text.is_empty() { String::new() } else { format!(" {}", sentence(&text)) };
             // The sentences before the question itself were spoken when it was asked.
             let asked = asked.text.rsplit(". ").next().unwrap_or_default();
-            // So was the number of runs.
+            // The number of runs was spoken then as well.
             let runs = asked.strip_suffix(" runs)").and_then(|text| text.rsplit_once(" ("));
             let asked = runs.map_or(asked, |(asked, _)| asked);
             lines.push(format!("Answer to the question, {}{text}", aloud(asked)));
@@ -122,7 +122,7 @@ impl Teller<'_> {
             let claims = self.input.verdicts.iter().filter(|(standing, _)| *standing == wanted);
             lines.extend(claims.map(|(standing, text)| claim(*standing, text)));
         }
-        for (kind, tally) in tallies(&self.run, self.input.lost.as_ref()) {
+        for (kind, tally) in tallies(self.run, self.input.lost.as_ref()) {
             let counts = tally.counts(self.run.applies, self.input.lost.is_some());
             lines.push(sentence(&format!(
                 "Of {}: {}",
@@ -177,4 +177,47 @@ fn question(asked: &Asked) -> String {
         Some((last, [])) => format!("{text} Choose {last}."),
         Some((last, others)) => format!("{text} Choose {} or {last}.", others.join(", ")),
     }
+}
+
+/// One line of a story.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Scene {
+    /// The heading of its section: `BEFORE THE FIRST FAULT`.
+    pub part: String,
+    /// The event that it describes.
+    pub event: EventId,
+    /// `*` progress, `!` a fault, otherwise a space.
+    pub mark: char,
+    /// The text: `n4, leader of term 1, CRASHES. Nobody is told.`
+    pub text: String,
+    /// Further lines about it.
+    pub more: Vec<String>,
+    /// All of it in whole sentences, for a screen reader.
+    pub spoken: String,
+}
+
+/// Returns the moments that [`super::tell`] chooses, in order, without questions and their answers: see [`StoryInput::questions`].
+pub fn scenes(trace: &Trace, input: &StoryInput) -> Vec<Scene> {
+    let run = RunIndex::from_trace(trace);
+    let (teller, page) = chosen(&run, input);
+    let mut scenes = Vec::new();
+    for section in &page.sections {
+        for index in teller.within(section).filter(|index| page.chosen.contains(index)) {
+            let moment = &teller.moments[index];
+            if moment.mark == '?' {
+                continue;
+            }
+            let with_aside = page.asides.contains(&index);
+            let more = moment.below.iter().chain(moment.aside.iter().filter(|_| with_aside));
+            scenes.push(Scene {
+                part: plain(&section.title),
+                event: moment.at,
+                mark: moment.mark,
+                text: plain(&moment.words(trace)),
+                more: more.map(|says| plain(&says.words(trace, moment.at))).collect(),
+                spoken: teller.moment_aloud(moment, with_aside),
+            });
+        }
+    }
+    scenes
 }

@@ -1,14 +1,17 @@
-//! The choice of moments if not all of them fit on a page.
+//! The layout of a story: its sections, before the first fault and from each fault on, and the choice of moments if not all of them fit.
 
 use super::Teller;
-use super::sections::{Section, merge};
-use pessimist_node::{SortedMap, SortedSet};
+use super::moments::{FEW, class};
+use crate::run_index::RunIndex;
+use pessimist_node::{EventId, Fault, SortedMap, SortedSet};
+use pessimist_trace::internal::count_of;
+use pessimist_trace::{FaultRecord, Trace, grouped};
 use std::cmp::Reverse;
 
 /// Minimum weight of moments that a story needs to make sense: a fault if there are few, a question, a violation.
 const HINGE: u32 = 100;
 /// Minimum weight of a turning point.
-pub(super) const TURN: u32 = 60;
+const TURN: u32 = 60;
 /// Maximum number of moments in a section that is treated as one piece. Longer sections are divided into [`SLICES`], so that the
 /// story of a long run does not show only its beginning.
 const LONG: usize = 80;
@@ -19,7 +22,7 @@ const THIN: usize = 14;
 /// The sections of a story and the indexes of the chosen moments.
 pub(super) struct Page {
     pub sections: Vec<Section>,
-    pub told: SortedSet<usize>,
+    pub chosen: SortedSet<usize>,
     /// The chosen moments whose optional lines are shown as well.
     pub asides: SortedSet<usize>,
 }
@@ -27,25 +30,25 @@ pub(super) struct Page {
 impl Page {
     pub fn tells_every_turning_point(&self, teller: &Teller<'_>) -> bool {
         let mut turning = teller.moments.iter().enumerate().filter(|(_, moment)| moment.weight >= TURN);
-        turning.all(|(place, _)| self.told.contains(&place))
+        turning.all(|(index, _)| self.chosen.contains(&index))
     }
 
     /// Returns the first section that is too small for its own heading, if there is one.
     fn thin(&self, teller: &Teller<'_>) -> Option<usize> {
-        let told = |section: &Section| self.told.range(teller.within(section)).count();
+        let chosen = |section: &Section| self.chosen.range(teller.within(section)).count();
         let events = |section: &Section| (section.to.0 - section.from.0) as usize;
         let least = teller.run.trace.len() / THIN;
-        self.sections.iter().position(|section| told(section) < 2 || events(section) < least)
+        self.sections.iter().position(|section| chosen(section) < 2 || events(section) < least)
     }
 }
 
 /// Chooses the moments for a story of at most `limit` lines. Merges sections that are too small.
 pub(super) fn fill(teller: &Teller<'_>, sections: Vec<Section>, limit: usize) -> Page {
-    let mut page = Page { sections, told: SortedSet::new(), asides: SortedSet::new() };
+    let mut page = Page { sections, chosen: SortedSet::new(), asides: SortedSet::new() };
     loop {
         choose(teller, &mut page, limit);
         match page.thin(teller).filter(|_| page.sections.len() > 1) {
-            Some(place) => merge(&mut page.sections, place),
+            Some(index) => merge(&mut page.sections, index),
             None => return page,
         }
     }
@@ -54,31 +57,31 @@ pub(super) fn fill(teller: &Teller<'_>, sections: Vec<Section>, limit: usize) ->
 fn choose(teller: &Teller<'_>, page: &mut Page, limit: usize) {
     // Questions are always chosen, because otherwise nobody would be asked.
     let questions = teller.moments.iter().enumerate().filter(|(_, moment)| moment.asks.is_some());
-    (page.told, page.asides) = (questions.map(|(place, _)| place).collect(), SortedSet::new());
+    (page.chosen, page.asides) = (questions.map(|(index, _)| index).collect(), SortedSet::new());
     let ranking = ranking(teller, &page.sections);
     let room = |page: &Page| limit.saturating_sub(teller.story(page).len());
     // An event with its own line leaves the section's counts, which can free a line: so try again.
     loop {
-        let (before, mut room) = (page.told.len(), room(page));
-        for &place in ranking.iter().filter(|place| !page.told.contains(place)).collect::<Vec<_>>() {
+        let (before, mut room) = (page.chosen.len(), room(page));
+        for &index in ranking.iter().filter(|index| !page.chosen.contains(index)).collect::<Vec<_>>() {
             // An effect is shown only together with its causes.
-            let with = teller.with_causes(place, &page.told);
-            let cost: usize = with.iter().map(|place| teller.lines_of(&teller.moments[*place]).len()).sum();
+            let with = teller.with_causes(index, &page.chosen);
+            let cost: usize = with.iter().map(|index| teller.lines_of(&teller.moments[*index]).len()).sum();
             if cost <= room {
                 room -= cost;
-                page.told.extend(with);
+                page.chosen.extend(with);
             }
         }
-        if page.told.len() == before {
+        if page.chosen.len() == before {
             break;
         }
     }
     let mut room = room(page);
-    for &place in ranking.iter().filter(|place| page.told.contains(place)) {
-        let cost = teller.below(&teller.moments[place], &teller.moments[place].aside).len();
+    for &index in ranking.iter().filter(|index| page.chosen.contains(index)) {
+        let cost = teller.below(&teller.moments[index], &teller.moments[index].aside).len();
         if cost > 0 && cost <= room {
             room -= cost;
-            page.asides.insert(place);
+            page.asides.insert(index);
         }
     }
 }
@@ -89,18 +92,124 @@ fn ranking(teller: &Teller<'_>, sections: &[Section]) -> Vec<usize> {
     for (nth, section) in sections.iter().enumerate() {
         let here = teller.within(section);
         let slices = if here.len() > LONG { SLICES } else { 1 };
-        let slice = |place: usize| (nth, (place - here.start) * slices / here.len());
+        let slice = |index: usize| (nth, (index - here.start) * slices / here.len());
         let mut by_weight: Vec<usize> = here.clone().collect();
-        by_weight.sort_by_key(|&place| (Reverse(teller.moments[place].weight), place));
+        by_weight.sort_by_key(|&index| (Reverse(teller.moments[index].weight), index));
         let mut turns: SortedMap<_, usize> = SortedMap::new();
-        for place in by_weight {
-            let weight = teller.moments[place].weight;
+        for index in by_weight {
+            let weight = teller.moments[index].weight;
             let class = if weight >= HINGE { 0 } else { 1 + usize::from(weight < TURN) };
-            let turn = turns.entry((class, slice(place))).or_default();
+            let turn = turns.entry((class, slice(index))).or_default();
             *turn += 1;
-            ranked.push((class, *turn, Reverse(weight), place));
+            ranked.push((class, *turn, Reverse(weight), index));
         }
     }
     ranked.sort();
     ranked.into_iter().map(|ranked| ranked.3).collect()
+}
+
+/// A part of a run with its own heading.
+pub(super) struct Section {
+    pub title: String,
+    pub from: EventId,
+    /// The first event after it.
+    pub to: EventId,
+}
+
+/// Maximum number of sections, unless the run is undivided.
+const MOST_SECTIONS: usize = 6;
+
+/// Returns the ways to divide the run, the finest first: a section for each fault, one for all faults, or one for everything.
+pub(super) fn choices(run: &RunIndex<'_>) -> Vec<Vec<Section>> {
+    let trace = run.trace;
+    let all = trace.len() as u32;
+    let faults = trace.faults();
+    let whole = vec![Section { title: whole(faults), from: EventId(0), to: EventId(all) }];
+    if faults.iter().all(|record| matches!(record.fault, Fault::Mark)) {
+        return vec![whole];
+    }
+    let ways = [one_each(trace, faults), one_storm(trace, faults)];
+    let ways = ways.into_iter().filter(|starts| starts.len() < MOST_SECTIONS).map(|mut starts| {
+        if starts[0].0.0 > 0 {
+            starts.insert(0, (EventId(0), "BEFORE THE FIRST FAULT".to_owned()));
+        }
+        let ends = starts.iter().skip(1).map(|start| start.0).chain([EventId(all)]).collect::<Vec<_>>();
+        starts.into_iter().zip(ends).map(|((from, title), to)| Section { title, from, to }).collect()
+    });
+    ways.chain([whole]).collect()
+}
+
+/// Merges a section that is too small into the next one. The next one keeps its title, unless it is only the end of the same
+/// fault. The last section merges into the one before it.
+fn merge(sections: &mut Vec<Section>, thin: usize) {
+    let section = sections.remove(thin);
+    match sections.get_mut(thin) {
+        Some(next) => {
+            next.from = section.from;
+            if next.title.starts_with(&section.title) {
+                next.title = section.title;
+            }
+        }
+        None => sections[thin - 1].to = section.to,
+    }
+}
+
+/// Returns the heading of an undivided run. If there are too many faults for a line each, it counts them.
+fn whole(faults: &[FaultRecord]) -> String {
+    let counts = counts(faults);
+    if counts.len() <= 1 || faults.len() <= FEW {
+        "THE RUN".to_owned()
+    } else {
+        format!("THE RUN: {}", counts.join(", "))
+    }
+}
+
+/// Returns a heading for each fault. Faults with the same label or the same time share one.
+fn one_each(trace: &Trace, faults: &[FaultRecord]) -> Vec<(EventId, String)> {
+    let mut starts: Vec<(EventId, String)> = Vec::new();
+    for record in faults.iter().filter(|record| !matches!(record.fault, Fault::Mark)) {
+        let title = title(record);
+        let same = |last: &(EventId, String)| {
+            last.1 == title || trace.record(last.0).time() == trace.record(record.event).time()
+        };
+        if !starts.last().is_some_and(same) {
+            starts.push((record.event, title));
+        }
+    }
+    starts
+}
+
+fn title(record: &FaultRecord) -> String {
+    let name = record.label.clone().unwrap_or_else(|| class(&record.fault).to_owned());
+    let name = name.replace(['_', '-'], " ").to_uppercase();
+    if record.ends { format!("{name} ENDS") } else { name }
+}
+
+/// Returns one heading for all faults, which counts them, and one for the time after the last fault.
+fn one_storm(trace: &Trace, faults: &[FaultRecord]) -> Vec<(EventId, String)> {
+    let mut starts = vec![(faults[0].event, format!("THE FAULTS: {}", counts(faults).join(", ")))];
+    let last = faults[faults.len() - 1].event;
+    let after = Some(EventId(last.0 + 1)).filter(|after| (after.0 as usize) < trace.len());
+    if let Some(after) = after.filter(|after| trace.len() as u32 - after.0 > 20) {
+        starts.push((after, "AFTER THE LAST FAULT".to_owned()));
+    }
+    starts
+}
+
+/// Counts the faults of each kind, the most frequent first.
+fn counts(faults: &[FaultRecord]) -> Vec<String> {
+    let mut counts: SortedMap<&'static str, usize> = SortedMap::new();
+    for record in faults.iter().filter(|record| !matches!(record.fault, Fault::Mark)) {
+        *counts.entry(class(&record.fault)).or_default() += 1;
+    }
+    let mut counts: Vec<_> = counts.into_iter().collect();
+    counts.sort_by_key(|count| std::cmp::Reverse(count.1));
+    counts.into_iter().map(|(class, count)| plural(count, class)).collect()
+}
+
+fn plural(count: usize, class: &str) -> String {
+    match class.split_once(" of ") {
+        Some((noun, rest)) if count > 1 => format!("{} {noun}s of {rest}", grouped(count as u64)),
+        _ => count_of(count, class),
+    }
 }

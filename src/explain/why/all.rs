@@ -2,9 +2,8 @@
 
 use super::{COLUMNS, CausalStep, step_lines};
 use pessimist_node::{EventId, SortedMap, SortedSet};
-use pessimist_trace::fact_words;
 use pessimist_trace::internal::{count_of, plain, spaced};
-use pessimist_trace::{EventKind, Trace, cut, wrap};
+use pessimist_trace::{EventKind, Trace, cut, fact_words, wrap};
 
 /// Maximum number of events of a past that have their own lines. The most frequent kinds are only counted.
 pub const TOLD: usize = 40;
@@ -12,7 +11,6 @@ pub const TOLD: usize = 40;
 /// The events that happened before an event.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Past {
-    /// The event.
     pub tip: EventId,
     /// The events of its past in order, without the event itself.
     pub events: Vec<EventId>,
@@ -105,7 +103,7 @@ fn fold_lines(folded: &SortedMap<Kind, usize>) -> Vec<String> {
     let start = "         :  ";
     let room = COLUMNS - start.len();
     let lines = wrap(&parts.join(", "), room, room);
-    let line = |(place, part): (usize, &String)| format!("{}{part}", if place == 0 { start } else { "            " });
+    let line = |(index, part): (usize, &String)| format!("{}{part}", if index == 0 { start } else { "            " });
     lines.iter().enumerate().map(line).collect()
 }
 

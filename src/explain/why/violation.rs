@@ -1,11 +1,14 @@
 //! The report of a violation: the promise, the observation, the explanation, and the commands to examine it.
+//!
+//! The explanation joins the chains of all events that the checker blames. It also shows double votes: two votes of one node in one
+//! term, which make a second leader possible.
 
-use super::{COLUMNS, Explainer, NeededFault, why_lines};
+use super::{CausalStep, Explainer, NeededFault, STEPS, headed, why_lines};
 use crate::run_index::RunIndex;
 use crate::speech::sentence;
-use pessimist_node::{EventId, Fault, NodeId};
+use pessimist_node::{DiskMode, EventId, Fact, Fault, NodeId, SortedMap};
 use pessimist_trace::internal::plain;
-use pessimist_trace::{Trace, width, wrap};
+use pessimist_trace::{EventKind, Trace, fact_words};
 
 /// A violation with the texts of its report, which the checker supplies.
 #[derive(Clone, Debug, Default)]
@@ -66,93 +69,248 @@ fn concerns(fault: &Fault, node: Option<NodeId>) -> bool {
 
 /// Returns the report of a violation: the promise, the observation, the explanation, and the commands to examine it.
 pub fn explain_violation(trace: &Trace, violation: &Violation) -> Vec<String> {
-    let needed = violation.needed_faults(trace);
-    if !violation.picture.is_empty() {
-        let mut lines = headed("BROKEN  ", &format!("{}: {}", violation.name, violation.headline));
-        lines.extend(headed("  promised  ", &violation.promised));
-        lines.extend(violation.picture.iter().cloned());
-        if let Some(at) = violation.at.filter(|_| !needed.is_empty()) {
-            let run = RunIndex::of(trace);
-            let explainer = Explainer::new(&run);
-            lines.extend(why_lines(at, &explainer.lead(vec![explainer.step(at)], &needed)));
-        }
-        lines.extend(commands(violation));
-        return lines;
+    match violation.picture.is_empty() || !violation.needed_faults(trace).is_empty() {
+        true => RunIndex::from_trace(trace).explain_violation(violation),
+        false => pictured(violation, Vec::new()),
     }
-    let at = violation.at.map(|at| format!(" at {at}")).unwrap_or_default();
-    let mut lines = headed("BROKEN  ", &format!("{}{at}: {}", violation.name, violation.headline));
-    lines.extend(headed("  promised  ", &violation.promised));
-    for (place, seen) in violation.seen.iter().enumerate() {
-        lines.extend(headed(if place == 0 { "  seen      " } else { "            " }, seen));
-    }
-    let run = RunIndex::of(trace);
-    let explainer = Explainer { from_start: &violation.from_start, ..Explainer::new(&run) };
-    let doubles = explainer.double_votes(&violation.culprits);
-    for double in &doubles {
-        let voter = trace.cluster().name(double.voter);
-        lines.push(format!("  {voter} is in both majorities: it voted twice."));
-    }
-    let steps = explainer.lead(explainer.steps_of_all(&violation.events(trace), &doubles), &needed);
-    if let Some(last) = violation.at.or_else(|| violation.culprits.iter().max().copied()) {
-        lines.extend(why_lines(last, &steps));
-    }
-    if !doubles.is_empty() && !violation.insight.iter().any(|text| text == MAJORITIES) {
-        lines.push(MAJORITIES.to_owned());
-    }
-    violation.insight.iter().for_each(|text| lines.extend(headed("", text)));
-    lines.extend(commands(violation));
-    lines
 }
 
 /// Returns the report for a screen reader: one sentence per line, and each command on its own line. The observations replace the
 /// picture.
 pub fn narrate_violation(trace: &Trace, violation: &Violation) -> Vec<String> {
-    let at = violation.at.map(|at| format!(" at {at}")).unwrap_or_default();
-    let mut lines = vec![sentence(&format!("The promise {} was broken{at}: {}", violation.name, violation.headline))];
-    lines.push(sentence(&format!("The promise: {}", violation.promised)));
-    lines.extend(violation.seen.iter().map(|seen| sentence(&format!("Seen instead: {seen}"))));
-    let needed = violation.needed_faults(trace);
-    let run = RunIndex::of(trace);
-    let explainer = Explainer { from_start: &violation.from_start, ..Explainer::new(&run) };
-    let doubles = explainer.double_votes(&violation.culprits);
-    for double in &doubles {
-        let voter = trace.cluster().name(double.voter);
-        lines.push(format!("{voter} is in both majorities: it voted twice."));
+    RunIndex::from_trace(trace).narrate_violation(violation)
+}
+
+/// The explanation of a violation, for both forms of its report.
+struct Explanation {
+    /// A sentence for each node that voted twice.
+    double_voters: Vec<String>,
+    steps: Vec<CausalStep>,
+    /// The lesson of a double vote, unless the checker's lessons contain it.
+    lesson: Option<String>,
+}
+
+impl RunIndex<'_> {
+    /// Like [`explain_violation`], for a caller that needs the index for more than this report.
+    pub fn explain_violation(&self, violation: &Violation) -> Vec<String> {
+        if !violation.picture.is_empty() {
+            let (explainer, needed) = (Explainer::new(self), violation.needed_faults(self.trace));
+            let at = violation.at.filter(|_| !needed.is_empty());
+            let faults = at.map(|at| why_lines(at, &explainer.lead(vec![explainer.step(at)], &needed)));
+            return pictured(violation, faults.unwrap_or_default());
+        }
+        let at = violation.at.map(|at| format!(" at {at}")).unwrap_or_default();
+        let mut lines = headed("BROKEN  ", &format!("{}{at}: {}", violation.name, violation.headline));
+        lines.extend(headed("  promised  ", &violation.promised));
+        for (index, seen) in violation.seen.iter().enumerate() {
+            lines.extend(headed(if index == 0 { "  seen      " } else { "            " }, seen));
+        }
+        let Explanation { double_voters, steps, lesson } = self.explanation(violation);
+        lines.extend(double_voters.iter().map(|text| format!("  {text}")));
+        if let Some(last) = violation.at.or_else(|| violation.culprits.iter().max().copied()) {
+            lines.extend(why_lines(last, &steps));
+        }
+        lines.extend(lesson);
+        violation.insight.iter().for_each(|text| lines.extend(headed("", text)));
+        lines.extend(commands(violation));
+        lines
     }
-    let steps = explainer.lead(explainer.steps_of_all(&violation.events(trace), &doubles), &needed);
-    if !steps.is_empty() {
-        lines.push("How it happened, step by step.".to_owned());
+
+    pub(crate) fn narrate_violation(&self, violation: &Violation) -> Vec<String> {
+        let at = violation.at.map(|at| format!(" at {at}")).unwrap_or_default();
+        let mut lines =
+            vec![sentence(&format!("The promise {} was broken{at}: {}", violation.name, violation.headline))];
+        lines.push(sentence(&format!("The promise: {}", violation.promised)));
+        lines.extend(violation.seen.iter().map(|seen| sentence(&format!("Seen instead: {seen}"))));
+        let Explanation { double_voters, steps, lesson } = self.explanation(violation);
+        lines.extend(double_voters);
+        if !steps.is_empty() {
+            lines.push("How it happened, step by step.".to_owned());
+        }
+        for step in &steps {
+            let note = step.note.as_ref().map_or(String::new(), |note| format!(", {note}"));
+            lines.push(sentence(&format!("{}: {}{note}", step.event, step.words.trim_end_matches('.'))));
+        }
+        lines.extend(lesson);
+        lines.extend(violation.insight.iter().map(|text| sentence(text)));
+        if !violation.next.is_empty() {
+            lines.push("To examine it, run:".to_owned());
+            lines.extend(violation.next.iter().map(|command| plain(command)));
+        }
+        lines
     }
-    for step in &steps {
-        let note = step.note.as_ref().map_or(String::new(), |note| format!(", {note}"));
-        lines.push(sentence(&format!("{}: {}{note}", step.event, step.words.trim_end_matches('.'))));
+
+    fn explanation(&self, violation: &Violation) -> Explanation {
+        let trace = self.trace;
+        let explainer = Explainer { from_start: &violation.from_start, ..Explainer::new(self) };
+        let doubles = explainer.double_votes(&violation.culprits);
+        let voters = doubles.iter().map(|double| trace.cluster().name(double.voter));
+        let steps = explainer.steps_of_all(&violation.events(trace), &doubles);
+        let is_new = !doubles.is_empty() && !violation.insight.iter().any(|text| text == MAJORITIES);
+        Explanation {
+            double_voters: voters.map(|voter| format!("{voter} is in both majorities: it voted twice.")).collect(),
+            steps: explainer.lead(steps, &violation.needed_faults(trace)),
+            lesson: is_new.then(|| MAJORITIES.to_owned()),
+        }
     }
-    if !doubles.is_empty() && !violation.insight.iter().any(|text| text == MAJORITIES) {
-        lines.push(MAJORITIES.to_owned());
-    }
-    lines.extend(violation.insight.iter().map(|text| sentence(text)));
-    if !violation.next.is_empty() {
-        lines.push("To examine it, run:".to_owned());
-        lines.extend(violation.next.iter().map(|command| plain(command)));
-    }
+}
+
+/// Returns the report of a violation that has a picture. The lines about its faults follow the picture.
+fn pictured(violation: &Violation, faults: Vec<String>) -> Vec<String> {
+    let mut lines = headed("BROKEN  ", &format!("{}: {}", violation.name, violation.headline));
+    lines.extend(headed("  promised  ", &violation.promised));
+    lines.extend(violation.picture.iter().cloned().chain(faults).chain(commands(violation)));
     lines
 }
 
-/// Returns the commands to examine the violation.
 fn commands(violation: &Violation) -> impl Iterator<Item = String> {
-    let line = |(place, command): (usize, &String)| {
-        format!("{}{}", if place == 0 { "AT  " } else { "    " }, plain(command))
+    let line = |(index, command): (usize, &String)| {
+        format!("{}{}", if index == 0 { "AT  " } else { "    " }, plain(command))
     };
     violation.next.iter().enumerate().map(line)
 }
 
-/// The lesson of a double vote.
 const MAJORITIES: &str = "Majorities share a node; safety rests on its memory.";
 
-fn headed(head: &str, text: &str) -> Vec<String> {
-    let indent = width(head);
-    let room = COLUMNS.saturating_sub(indent);
-    let parts = wrap(&plain(text), room, room);
-    let start = |place| if place == 0 { head.to_owned() } else { " ".repeat(indent) };
-    parts.iter().enumerate().map(|(place, part)| format!("{}{part}", start(place)).trim_end().to_owned()).collect()
+/// A node voted for two candidates in one term.
+pub(super) struct DoubleVote {
+    pub voter: NodeId,
+    pub term: u64,
+    pub first: EventId,
+    pub second: EventId,
+}
+
+/// Replacements for the description and the note of a step.
+#[derive(Default)]
+struct Extra {
+    words: Option<String>,
+    note: Option<String>,
+    /// Whether a fault that has no event itself took effect here.
+    fault: bool,
+}
+
+impl Explainer<'_> {
+    /// Returns one explanation for several events, with the double votes among them.
+    pub(super) fn steps_of_all(&self, culprits: &[EventId], doubles: &[DoubleVote]) -> Vec<CausalStep> {
+        let mut extras: SortedMap<EventId, Extra> = SortedMap::new();
+        for double in doubles {
+            extras.extend(self.story_of(double));
+        }
+        for &culprit in culprits.iter().filter(|culprit| self.trace.get(**culprit).is_some()) {
+            extras.entry(culprit).or_default();
+        }
+        // The more events are known to be at fault, the less room is left for the events that led to them.
+        let room = (STEPS + 2).saturating_sub(extras.len()).min(STEPS);
+        let mut beside: Vec<EventId> = Vec::new();
+        for event in culprits.iter().flat_map(|culprit| self.near(*culprit)) {
+            if self.trace.get(event).is_some() && !beside.contains(&event) && !extras.contains_key(&event) {
+                beside.push(event);
+            }
+        }
+        let all: Vec<EventId> = beside.iter().chain(extras.keys()).copied().collect();
+        beside.retain(|event| !self.goes_without_saying(*event, &all));
+        extras.extend(beside.into_iter().take(room).map(|event| (event, Extra::default())));
+        let mut faults = 0;
+        let steps = extras.into_iter().map(|(event, extra)| {
+            let mut step = self.step(event);
+            if extra.fault || self.trace.fault(event).is_some_and(|record| !record.fault.mends()) {
+                faults += 1;
+                step.note = Some(format!("fault {faults}"));
+            }
+            CausalStep { words: extra.words.unwrap_or(step.words), note: extra.note.or(step.note), event }
+        });
+        steps.collect()
+    }
+
+    /// Returns the latest events in the chain of a culprit, and the events that dropped committed entries before it.
+    fn near(&self, culprit: EventId) -> Vec<EventId> {
+        let mut near: Vec<EventId> = self.chain(culprit).into_iter().take(5).collect();
+        let drops = self.run.truncations.iter().filter(|cut| cut.committed && cut.event <= culprit);
+        near.extend(drops.map(|cut| cut.event));
+        near
+    }
+
+    /// Returns both votes, the disk's faults in between, and the boot at which the first vote was lost.
+    fn story_of(&self, double: &DoubleVote) -> Vec<(EventId, Extra)> {
+        let (trace, voter) = (self.trace, double.voter);
+        let bad_disk = |fault: &Fault| {
+            matches!(fault, Fault::Disk(_, DiskMode::Lies | DiskMode::Tears | DiskMode::Full) | Fault::Wipe(_))
+        };
+        let faults = trace.faults().iter().filter(|record| record.fault.node() == Some(voter));
+        let faults = faults.filter(|record| record.event < double.second);
+        let events = faults.filter(|record| {
+            bad_disk(&record.fault) || (record.event > double.first && matches!(record.fault, Fault::Crash(_)))
+        });
+        let mut events: Vec<(EventId, Extra)> = events.map(|record| (record.event, Extra::default())).collect();
+        events.push((double.first, self.first_vote(double)));
+        let mut between = trace.events_of(voter).filter(|id| *id > double.first && *id < double.second);
+        let boot = between.rfind(|id| trace.record(*id).kind() == EventKind::Boot);
+        let note = |text: &str| Some(text.to_owned());
+        match boot {
+            Some(boot) => {
+                let words = format!("{}: its vote is forgotten", fact_words(trace, boot));
+                events.push((boot, Extra { words: Some(words), note: note("promise breaks here"), fault: false }));
+                let second = format!("its second vote in term {}", double.term);
+                events.push((double.second, Extra { note: Some(second), ..Extra::default() }));
+            }
+            None => {
+                let twice = note("promise breaks here: it votes twice");
+                events.push((double.second, Extra { note: twice, ..Extra::default() }));
+            }
+        }
+        events.extend(self.rival(double));
+        events
+    }
+
+    /// Describes the vote that will be forgotten. If the disk lies about its sync, this counts as a fault.
+    fn first_vote(&self, double: &DoubleVote) -> Extra {
+        let trace = self.trace;
+        let synced = trace.record(trace.handler_of(double.first)).kind() == EventKind::SyncDone;
+        let mode = |fault: &Fault| match fault {
+            Fault::Disk(node, mode) if *node == double.voter => Some(*mode),
+            _ => None,
+        };
+        let later = trace.faults().iter().filter(|record| record.event < double.first);
+        let later = later.filter_map(|record| mode(&record.fault)).next_back();
+        let mode = later.or_else(|| self.from_start.iter().find_map(mode));
+        if mode != Some(DiskMode::Lies) || !synced {
+            return Extra::default();
+        }
+        let voter = trace.cluster().name(double.voter);
+        let whom = self.candidate_of(double.first).map_or("?", |node| trace.cluster().name(node));
+        let words = format!("{voter} votes for {whom}, syncs; its disk LIES \"done\"");
+        Extra { words: Some(words), note: None, fault: later.is_none() }
+    }
+
+    fn candidate_of(&self, vote: EventId) -> Option<NodeId> {
+        match self.trace.fact(vote) {
+            Some(Fact::Voted { candidate, .. }) => Some(*candidate),
+            _ => None,
+        }
+    }
+
+    /// Returns the candidacy that got the second vote, and mentions it if this candidate did not know of the first one.
+    fn rival(&self, double: &DoubleVote) -> Option<(EventId, Extra)> {
+        let (first, second) = (self.candidate_of(double.first)?, self.candidate_of(double.second)?);
+        let stood = self.candidacy(double.second, second, double.term)?;
+        let earlier = self.candidacy(double.first, first, double.term)?;
+        let name = |node| self.trace.cluster().name(node);
+        let unheard = stood > earlier && !self.trace.before(earlier, stood);
+        let words = format!("{} has not heard {}: candidate, term {}", name(second), name(first), double.term);
+        Some((stood, Extra { words: unheard.then_some(words), ..Extra::default() }))
+    }
+
+    /// Returns the double votes in the terms of these events.
+    pub(super) fn double_votes(&self, culprits: &[EventId]) -> Vec<DoubleVote> {
+        let terms: Vec<u64> =
+            culprits.iter().filter_map(|id| self.trace.get(*id).and(self.trace.fact(*id))?.term()).collect();
+        let mut doubles = Vec::new();
+        for (&(_, term), said) in self.run.terms.iter().filter(|((_, term), _)| terms.contains(term)) {
+            for (index, &(second, voter, whom)) in said.votes.iter().enumerate() {
+                let earlier = said.votes[..index].iter().find(|vote| vote.1 == voter && vote.2 != whom);
+                doubles.extend(earlier.map(|&(first, ..)| DoubleVote { voter, term, first, second }));
+            }
+        }
+        doubles
+    }
 }

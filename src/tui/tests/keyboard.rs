@@ -1,11 +1,10 @@
 //! Tests of the keys.
 
 use super::*;
-use crate::input::context::Context;
-use crate::input::keys::{Does, Key, TABLE};
+use crate::input::{Context, Does, Key, TABLE};
 use crate::model::mode::Mode;
-use crate::questions::quiz::Standing;
-use crate::search::text::{SLICE, Search};
+use crate::questions::Standing;
+use crate::search::{SLICE, Search};
 use crossterm::event::KeyEventKind;
 use pessimist_node::{EventId, SimTime};
 
@@ -33,9 +32,9 @@ fn event(key: Key) -> KeyEvent {
 
 #[test]
 fn the_help_lists_exactly_the_keys_that_have_an_action() {
-    let help = view::help::text();
+    let help = view::help_text();
     for binding in TABLE {
-        let line = format!("{}  {}\n", keys::names(binding), binding.help);
+        let line = format!("{}  {}\n", input::names(binding), binding.help);
         assert!(help.contains(&line), "{line}");
     }
     // Every key that has an action in a context has exactly one line in the table.
@@ -62,14 +61,14 @@ fn the_help_lists_exactly_the_keys_that_have_an_action() {
         for context in CONTEXTS {
             let press = KeyEvent::new(code, KeyModifiers::NONE);
             let exact =
-                |binding: &&keys::Binding| binding.context == context && binding.keys.contains(&Key::Code(code));
+                |binding: &&input::Binding| binding.context == context && binding.keys.contains(&Key::Code(code));
             assert!(TABLE.iter().filter(exact).count() <= 1, "{code:?} is bound twice {context:?}");
             let family = matches!(code, KeyCode::Char(_))
                 && matches!(context, Context::Prompt | Context::Browser | Context::Filter | Context::Value);
             let digit = matches!(code, KeyCode::Char('1'..='9'))
                 && matches!(context, Context::Run | Context::Question | Context::Acting);
             let listed = TABLE.iter().any(|binding| exact(&binding)) || family || digit;
-            assert_eq!(keys::action(context, press).is_some(), listed, "{code:?} {context:?}");
+            assert_eq!(input::action(context, press).is_some(), listed, "{code:?} {context:?}");
         }
     }
 }
@@ -87,7 +86,7 @@ fn every_key_triggers_the_action_in_the_table() {
                     Does::WithDigit(action) => action(if key == Key::Code(KeyCode::Char('0')) { 0 } else { 3 }),
                     Does::WithText(action) => action('ß'),
                 };
-                assert_eq!(keys::action(context, event(key)), Some(expected), "{key:?} {context:?}");
+                assert_eq!(input::action(context, event(key)), Some(expected), "{key:?} {context:?}");
             }
         }
     }
@@ -95,7 +94,7 @@ fn every_key_triggers_the_action_in_the_table() {
 
 #[test]
 fn the_footer_starts_with_help_and_quit() {
-    let offers: Vec<_> = keys::footer(Context::Run).map(|(key, _)| key).collect();
+    let offers: Vec<_> = input::footer(Context::Run).map(|(key, _)| key).collect();
     assert_eq!(offers[..2], ["?", "q"]);
 }
 
@@ -103,7 +102,7 @@ fn the_footer_starts_with_help_and_quit() {
 fn key_repeats_and_releases_are_ignored() {
     for kind in [KeyEventKind::Repeat, KeyEventKind::Release] {
         let event = KeyEvent::new_with_kind(KeyCode::Right, KeyModifiers::NONE, kind);
-        assert_eq!(keys::action(Context::Run, event), None);
+        assert_eq!(input::action(Context::Run, event), None);
     }
 }
 
@@ -150,18 +149,18 @@ fn a_rail_keeps_its_place_while_the_user_steps() {
 #[test]
 fn jumps_lead_to_the_expected_events() {
     let mut model = Model::new(runs::leader_crash());
-    let places = runs::places(model.trace());
+    let landmarks = runs::landmarks(model.trace());
     keys(&mut model, "f");
-    assert_eq!(model.cursor, places.crash);
+    assert_eq!(model.cursor, landmarks.crash);
     keys(&mut model, "f");
     let restart = model.cursor;
     assert!(model.trace().fault(restart).unwrap().fault.mends());
     keys(&mut model, "F");
-    assert_eq!(model.cursor, places.crash);
-    let arrival = model.trace().end_of(places.asks).unwrap();
+    assert_eq!(model.cursor, landmarks.crash);
+    let arrival = model.trace().end_of(landmarks.asks).unwrap();
     go_to(&mut model, &arrival.to_string());
     keys(&mut model, "c");
-    assert_eq!(model.cursor, places.asks, "the cause of an arrival is the sending");
+    assert_eq!(model.cursor, landmarks.asks, "the cause of an arrival is the sending");
     keys(&mut model, "e");
     assert_eq!(model.cursor, arrival, "the effect of the sending is the arrival");
     keys(&mut model, "2");
@@ -184,7 +183,7 @@ fn a_count_repeats_a_movement() {
     keys(&mut model, "12l");
     assert_eq!((model.cursor, model.count), (EventId(12), None));
     keys(&mut model, "10");
-    assert!(model.notice.as_deref().is_some_and(|told| told.starts_with("10: ")));
+    assert!(model.notice.as_deref().is_some_and(|notice| notice.starts_with("10: ")));
     keys(&mut model, "h");
     assert_eq!(model.cursor, EventId(2));
     keys(&mut model, "131G");
@@ -200,7 +199,7 @@ fn a_count_repeats_a_movement() {
     assert_eq!((model.count, model.pinned), (None, None));
     keys(&mut model, "77");
     press(&mut model, KeyCode::Enter);
-    assert!(model.notice.as_deref().is_some_and(|told| told.contains("there are 6 nodes")));
+    assert!(model.notice.as_deref().is_some_and(|notice| notice.contains("there are 6 nodes")));
     // A question stops a repeated movement.
     let mut model = Model::new(runs::with_question());
     keys(&mut model, "9000l");
@@ -209,7 +208,7 @@ fn a_count_repeats_a_movement() {
 
 #[test]
 fn lanes_are_grouped_by_the_sides_of_a_partition() {
-    let order = |model: &Model| model.scene.as_ref().unwrap().columns.places.clone();
+    let order = |model: &Model| model.scene.as_ref().unwrap().columns.positions.clone();
     let named: Vec<usize> = (0..6).collect();
     // n1 and n2 are neighbours in the cluster's order already.
     let mut model = sized(Model::new(runs::troubles()), 80, 24);
@@ -235,7 +234,7 @@ fn lanes_are_grouped_by_the_sides_of_a_partition() {
 #[test]
 fn keys_move_by_rows_and_pages() {
     let mut model = Model::new(runs::leader_crash());
-    let asks = runs::places(model.trace()).asks;
+    let asks = runs::landmarks(model.trace()).asks;
     go_to(&mut model, &asks.to_string());
     keys(&mut model, "j");
     assert_eq!(model.cursor.0, asks.0 + 4, "four messages sent by one handler are one row");
@@ -280,23 +279,23 @@ fn a_target_is_typed_as_an_event_or_a_time() {
 #[test]
 fn a_search_finds_text_in_rows() {
     let mut model = Model::new(runs::leader_crash());
-    let places = runs::places(model.trace());
+    let landmarks = runs::landmarks(model.trace());
     keys(&mut model, "/leads");
     press(&mut model, KeyCode::Enter);
-    assert_eq!(model.cursor, places.leads);
+    assert_eq!(model.cursor, landmarks.leads);
     keys(&mut model, "s");
-    assert!(model.cursor > places.crash);
+    assert!(model.cursor > landmarks.crash);
     keys(&mut model, "S");
-    assert_eq!(model.cursor, places.leads);
+    assert_eq!(model.cursor, landmarks.leads);
     keys(&mut model, "/no such thing");
     press(&mut model, KeyCode::Enter);
-    assert_eq!(model.cursor, places.leads);
+    assert_eq!(model.cursor, landmarks.leads);
     assert!(model.notice.is_some());
     // An empty search finds nothing.
     keys(&mut model, "/");
     press(&mut model, KeyCode::Enter);
     keys(&mut model, "s");
-    assert_eq!(model.cursor, places.leads);
+    assert_eq!(model.cursor, landmarks.leads);
     assert!(model.notice.is_some());
 }
 
@@ -340,7 +339,7 @@ fn a_long_search_runs_in_slices_and_can_be_stopped() {
 #[test]
 fn playing_stops_at_a_question() {
     let mut model = Model::new(runs::with_question());
-    let crash = runs::places(model.trace()).crash;
+    let crash = runs::landmarks(model.trace()).crash;
     go_to(&mut model, &format!("e{}", crash.0 - 5));
     keys(&mut model, " ");
     assert!(model.playing);
@@ -355,7 +354,7 @@ fn playing_stops_at_a_question() {
 #[test]
 fn a_question_hides_all_later_events() {
     let mut model = sized(Model::new(runs::with_question()), 120, 40);
-    let crash = runs::places(model.trace()).crash;
+    let crash = runs::landmarks(model.trace()).crash;
     for way in [KeyCode::End, KeyCode::Char('G')] {
         press(&mut model, way);
         assert!(matches!(model.mode, Mode::Question(_)));
@@ -423,7 +422,7 @@ fn control_c_quits_in_every_mode() {
         let mut model = Model::new(runs::tiny());
         keys(&mut model, letters);
         let event = KeyEvent::new(KeyCode::Char('c'), KeyModifiers::CONTROL);
-        let action = keys::action(model.mode.context(), event).unwrap();
+        let action = input::action(model.mode.context(), event).unwrap();
         update(&mut model, action);
         assert!(model.done);
     }

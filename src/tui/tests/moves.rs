@@ -1,7 +1,7 @@
 //! Tests of acting as a node: its operations, their values, and the branches that they create.
 
 use super::*;
-use crate::branches::moves;
+use crate::branches::manual_actions;
 use crate::model::mode::Mode;
 use crate::pane::Pane;
 use insta::assert_snapshot;
@@ -57,10 +57,10 @@ fn a_removed_member_can_still_write() {
 #[test]
 fn the_moves_of_a_device_depend_on_its_state() {
     let mut model = party();
-    let mut offered = |place: &str, node: usize| {
-        go_to(&mut model, place);
+    let mut offered = |target: &str, node: usize| {
+        go_to(&mut model, target);
         let node = model.trace().cluster().id(node);
-        let moves = moves::offered(model.show.session.as_mut(), model.cursor, node);
+        let moves = manual_actions::offered(model.show.session.as_mut(), model.cursor, node);
         moves.iter().map(|offer| offer.words().to_owned()).collect::<Vec<_>>().join(", ")
     };
     let before = "add a line to plan, remove ben, let cleo write, sync with the others, lie: add a line, back-dated";
@@ -96,7 +96,7 @@ fn a_client_repeats_operations_of_the_run_with_new_values() {
     press(&mut model, KeyCode::Enter);
     let (client, op) = asked(&model);
     assert!(client == "c1" && !used.contains(&op), "{client} {op}");
-    assert!(model.notice.as_deref().is_some_and(|told| told.starts_with("branch 1: c1: write x ")));
+    assert!(model.notice.as_deref().is_some_and(|notice| notice.starts_with("branch 1: c1: write x ")));
     keys(&mut model, "ba2");
     assert_eq!(asked(&model).1, Op::Get("x".into()));
 }
@@ -139,16 +139,16 @@ fn a_node_that_is_down_takes_no_operation() {
 
 #[test]
 fn some_runs_take_no_operations() {
-    let told = |show| {
+    let refusal = |show| {
         let mut model = sized(Model::new(show), 80, 24);
         keys(&mut model, "ba");
         assert_eq!(model.mode, Mode::Run);
         model.notice.unwrap_or_default()
     };
     let generals = library::find("start/two-generals").unwrap();
-    let refused = told(runs::with_hands("start/two-generals", generals));
+    let refused = refusal(runs::with_hands("start/two-generals", generals));
     assert_eq!(refused, "the nodes of this scenario take no operations: they act on their own");
-    assert!(told(runs::log()).starts_with("this run cannot be changed"));
+    assert!(refusal(runs::log()).starts_with("this run cannot be changed"));
 }
 
 /// Tries one scenario of each built-in protocol.
@@ -165,8 +165,8 @@ fn every_protocol_understands_the_operations_that_are_offered() {
         let mut session = runs::show(name, text).session;
         let last = session.trace().ids().next_back().unwrap();
         for node in session.trace().cluster().clone().ids() {
-            for offer in moves::offered(session.as_mut(), last, node) {
-                let edit = moves::edit(session.trace(), last, node, &offer, "");
+            for offer in manual_actions::offered(session.as_mut(), last, node) {
+                let edit = manual_actions::move_edit(session.trace(), last, node, &offer, "");
                 let with = scenario.with_entries("workload", &[edit.entries[0].text.clone()]);
                 let with = with.unwrap_or_else(|mistake| panic!("{name}: {mistake}"));
                 assert!(registry.prepare(&with).is_ok(), "{name}: {}", edit.words);

@@ -1,22 +1,21 @@
-//! Moments of clients' operations: requests, replies, and the effect of those without a reply.
+//! Moments of clients' operations: requests, replies, and the stage and the effect of those without a reply.
 
-use super::Moment;
-use super::stages::stage;
-use super::{blame, stages};
+use super::{Moment, blame};
 use crate::run_index::{Commit, End, Life, RunIndex};
-use crate::story::says::steps::effects;
-use crate::story::says::{Loss, Requests};
+use crate::story::says::{Loss, RequestStage, Requests, effects};
 use crate::words::op_kind;
 use pessimist_node::{EventId, LossReason, NodeId, OperationId, SortedMap};
 use pessimist_trace::{EventKind, OperationRecord};
 
 /// Maximum number of operations with the same label that have separate lines.
 const FEW: usize = 3;
-/// The weight of the end of an operation with such a label. It equals that of a fault, because expectations may refer to it.
+/// The weight of the end of a named operation: one whose label at most [`FEW`] operations have. It equals the weight of a fault,
+/// because expectations may refer to the operation.
 const NAMED: u32 = 100;
-/// Maximum number of such operations for which every end has this weight. If there are more, only unsuccessful ends have it.
+/// Maximum number of named operations for which every end has this weight. If there are more, only unsuccessful ends have it.
 const MANY: usize = 12;
-/// The weight of a series of unknown outcomes that contains a tenth of all operations: more than any election.
+/// The weight of an outage: a series of unknown outcomes that contains at least a tenth of all operations. It is higher than the
+/// weight of an ordinary won election, so the outage gets a line first.
 const OUTAGE: u32 = 95;
 
 pub(super) fn tell(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
@@ -25,21 +24,18 @@ pub(super) fn tell(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
     for label in records.iter().filter_map(|record| record.label.as_deref()) {
         *labels.entry(label).or_default() += 1;
     }
+    let is_named = |record: &OperationRecord| record.label.as_deref().is_some_and(|label| labels[label] <= FEW);
     let start = moments.len();
-    for (place, record) in records.iter().enumerate() {
-        let few = record.label.as_deref().is_some_and(|label| labels[label] <= FEW);
+    for (position, record) in records.iter().enumerate() {
         let rank = match () {
-            () if few || records.len() <= FEW => Rank::Named,
-            () if place == 0 => Rank::First,
+            () if is_named(record) || records.len() <= FEW => Rank::Named,
+            () if position == 0 => Rank::First,
             () => Rank::Usual,
         };
-        one(run, record, &run.lives[place], rank, moments);
+        one(run, record, &run.lives[position], rank, moments);
     }
-    unknowns(run, moments);
-    let has_name = |id: &OperationId| {
-        let label = run.trace.operation_by_id(*id).and_then(|record| record.label.as_deref());
-        label.is_some_and(|label| labels[label] <= FEW)
-    };
+    unknowns(run, is_named, moments);
+    let has_name = |id: &OperationId| run.trace.operation_by_id(*id).is_some_and(is_named);
     let are_few = records.iter().filter(|record| has_name(&record.operation.id)).count() <= MANY;
     for moment in moments[start..].iter_mut().filter(|moment| moment.ends.iter().any(has_name)) {
         let went_well = !matches!(moment.class, "refusal" | "unknown outcome");
@@ -53,7 +49,7 @@ pub(super) fn tell(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
     fates(run, moments);
 }
 
-/// The amount of detail for an operation.
+/// The amount of detail that a story gives about an operation.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Rank {
     /// Everything: the operation has a label, or is one of few.
@@ -95,7 +91,7 @@ fn stored(run: &RunIndex<'_>, record: &OperationRecord, life: &Life, moments: &m
     let operation = record.operation.id;
     let to = receivers(run, first, node);
     let all = to.len() + 1 == run.voters(node, first);
-    let heard = matches!(life.end, Some((_, End::Ok(_))));
+    let heard = matches!(life.end, Some((_, End::Ok)));
     let says = Requests::Logs { node, operation, index, to, all };
     moments.push(Moment::new(first, if heard { 56 } else { 67 }, "entry stored", says));
     match survivors(run, operation, life, first, node, index) {
@@ -169,14 +165,14 @@ fn ended(run: &RunIndex<'_>, record: &OperationRecord, life: &Life, rank: Rank) 
         let moment = Moment::new(last, 64, "unknown outcome", Requests::StillWaits { operation }).untimed();
         return (rank == Rank::Named).then(|| moment.ending([operation]));
     };
-    let told = Requests::Told { operation };
+    let reply = Requests::Told { operation };
     let moment = match end {
         End::GaveUp => return None,
-        End::Failed => Moment::new(*event, if rank == Rank::Named { 64 } else { 42 }, "refusal", told),
-        End::Ok(_) if rank == Rank::Usual => return None,
-        End::Ok(_) => {
+        End::Failed => Moment::new(*event, if rank == Rank::Named { 64 } else { 42 }, "refusal", reply),
+        End::Ok if rank == Rank::Usual => return None,
+        End::Ok => {
             let holders = holders(run, life).filter(|_| !record.operation.op.is_read());
-            let says = holders.map_or(told, |holders| Requests::ToldCommitted { operation, holders });
+            let says = holders.map_or(reply, |holders| Requests::ToldCommitted { operation, holders });
             Moment::new(*event, if rank == Rank::Named { 64 } else { 53 }, count_name(record), says)
         }
     };
@@ -204,26 +200,20 @@ fn holders(run: &RunIndex<'_>, life: &Life) -> Option<Vec<NodeId>> {
 }
 
 /// Adds the operations whose clients gave up. A series of them shares one line, at the time of the first.
-fn unknowns(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
+fn unknowns(run: &RunIndex<'_>, is_named: impl Fn(&OperationRecord) -> bool, moments: &mut Vec<Moment>) {
     let records = run.trace.operations();
-    let ends = run.lives.iter().enumerate().filter_map(|(place, life)| Some((life.end.as_ref()?, place)));
+    let ends = run.lives.iter().enumerate().filter_map(|(position, life)| Some((life.end.as_ref()?, position)));
     let (mut gave_up, mut ok) = (Vec::new(), Vec::new());
-    for ((event, end), place) in ends {
+    for ((event, end), position) in ends {
         match end {
-            End::GaveUp => gave_up.push((*event, place)),
+            End::GaveUp => gave_up.push((*event, position)),
             _ => ok.push(*event),
         }
     }
     gave_up.sort();
     ok.sort();
-    // Operations with a rare label have their own lines.
-    let mut labels: SortedMap<&str, usize> = SortedMap::new();
-    records
-        .iter()
-        .filter_map(|record| record.label.as_deref())
-        .for_each(|label| *labels.entry(label).or_default() += 1);
-    let lone = |end: &(EventId, usize)| records[end.1].label.as_deref().is_some_and(|label| labels[label] <= FEW);
-    let (alone, together): (Vec<_>, Vec<_>) = gave_up.into_iter().partition(|end| lone(end));
+    // Named operations have their own lines.
+    let (alone, together): (Vec<_>, Vec<_>) = gave_up.into_iter().partition(|end| is_named(&records[end.1]));
     moments.extend(alone.into_iter().map(|end| unknown(run, &[end])));
     // A fault ends a series only if some client got a reply around it. Otherwise the outage went on regardless of the fault.
     let faults = |id: EventId| run.trace.faults().partition_point(|fault| fault.event < id);
@@ -231,14 +221,14 @@ fn unknowns(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
     let rows: Vec<_> = together.chunk_by(|a, b| faults(a.0) == faults(b.0) || answers(a.0) == answers(b.0)).collect();
     let many = rows.len() > FEW;
     for row in rows {
-        let told = if row.len() <= 2 { row.chunks(1).collect::<Vec<_>>() } else { vec![row] };
-        let told = told.into_iter().map(|ends| unknown(run, ends));
+        let lines = if row.len() <= 2 { row.chunks(1).collect::<Vec<_>>() } else { vec![row] };
+        let lines = lines.into_iter().map(|ends| unknown(run, ends));
         let weigh = |usual: u32| match () {
             () if row.len() * 10 >= records.len() && row.len() > 2 => OUTAGE,
             () if many => 47,
             () => usual,
         };
-        moments.extend(told.map(|moment| Moment { weight: weigh(moment.weight), ..moment }));
+        moments.extend(lines.map(|moment| Moment { weight: weigh(moment.weight), ..moment }));
     }
 }
 
@@ -252,16 +242,16 @@ fn unknown(run: &RunIndex<'_>, ends: &[(EventId, usize)]) -> Moment {
     moment.named = ends.len() == 1;
     let stages: Vec<_> = ends.iter().filter_map(|end| stage(run, end.1)).collect();
     if stages.len() == ends.len() {
-        moment.below.push(Requests::CameTo { stages: stages::counted(&stages) }.into());
+        moment.below.push(Requests::CameTo { stages: count_stages(&stages) }.into());
     }
     moment.causes.extend(culprit(run, ends[0].1));
     moment
 }
 
 /// Returns the fault that disturbed the client, the servers that it asked, or their group while it waited.
-fn culprit(run: &RunIndex<'_>, place: usize) -> Option<EventId> {
-    let life = &run.lives[place];
-    let record = &run.trace.operations()[place];
+fn culprit(run: &RunIndex<'_>, position: usize) -> Option<EventId> {
+    let life = &run.lives[position];
+    let record = &run.trace.operations()[position];
     let (client, end) = (run.trace.node(record.event)?, life.end.as_ref()?.0);
     let asked: Vec<NodeId> = life.asked.iter().map(|asked| asked.1).collect();
     let near = blame::silencer(run, &asked, client, record.event, end);
@@ -299,39 +289,39 @@ fn commits(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
 /// Adds one moment for the fate of all writes with an unknown outcome, at the time when the last of them is decided.
 fn fates(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
     let records = run.trace.operations();
-    let unknown = |place: &usize| {
-        matches!(run.lives[*place].end, Some((_, End::GaveUp))) && !records[*place].operation.op.is_read()
+    let unknown = |position: &usize| {
+        matches!(run.lives[*position].end, Some((_, End::GaveUp))) && !records[*position].operation.op.is_read()
     };
-    let places: Vec<usize> = (0..records.len()).filter(unknown).collect();
-    let of = |fate: &dyn Fn(&Life) -> bool| -> Vec<usize> {
-        places.iter().filter(|place| fate(&run.lives[**place])).copied().collect()
+    let positions: Vec<usize> = (0..records.len()).filter(unknown).collect();
+    let with_fate = |fate: &dyn Fn(&Life) -> bool| -> Vec<usize> {
+        positions.iter().filter(|position| fate(&run.lives[**position])).copied().collect()
     };
-    let (kept, mut never) = (of(&Life::happened), of(&Life::never));
-    never.retain(|place| !stages::is_under_way(run, *place));
+    let (kept, mut never) = (with_fate(&Life::happened), with_fate(&Life::never));
+    never.retain(|position| !is_under_way(run, *position));
     if kept.is_empty() || !run.applies {
         return lost_for_good(run, &never, moments);
     }
-    let when = |place: &usize| {
-        let life = &run.lives[*place];
+    let when = |position: &usize| {
+        let life = &run.lives[*position];
         let applied = life.applied.iter().map(|it| it.0).min();
         applied.max(life.end.as_ref().map(|end| end.0))
     };
     let Some(at) = kept.iter().filter_map(when).max() else { return };
-    let ids = |places: &[usize]| places.iter().map(|place| records[*place].operation.id).collect();
-    let says = Requests::Fates { kept: ids(&kept), never: ids(&never), of: places.len() };
+    let ids = |positions: &[usize]| positions.iter().map(|position| records[*position].operation.id).collect();
+    let says = Requests::Fates { kept: ids(&kept), never: ids(&never), of: positions.len() };
     moments.push(Moment::new(at, 74, "fate", says).untimed());
 }
 
-/// Adds labelled operations that never took effect, for runs in which none with an unknown outcome did.
+/// Adds labelled operations that never took effect, for runs in which no write with an unknown outcome took effect.
 fn lost_for_good(run: &RunIndex<'_>, gone: &[usize], moments: &mut Vec<Moment>) {
     let records = run.trace.operations();
     if !run.applies {
         return;
     }
-    for &place in gone.iter().filter(|place| records[**place].label.is_some()).take(FEW) {
-        let life = &run.lives[place];
+    for &position in gone.iter().filter(|position| records[**position].label.is_some()).take(FEW) {
+        let life = &run.lives[position];
         let Some((ended, _)) = life.end else { continue };
-        let operation = records[place].operation.id;
+        let operation = records[position].operation.id;
         let dropped = run.truncations.iter().filter(|cut| cut.operations.contains(&operation));
         let dropped: Vec<EventId> = dropped.map(|cut| cut.event).collect();
         let last = dropped.iter().copied().chain(life.overwritten).max();
@@ -347,4 +337,93 @@ fn lost_for_good(run: &RunIndex<'_>, gone: &[usize], moments: &mut Vec<Moment>) 
         let moment = Moment::new(at, NAMED - 10, "fate", says).unnamed();
         moments.push(moment.because(dropped.into_iter().max().into_iter().chain([ended])));
     }
+}
+
+/// Returns the stage of the operation at an index of [`Trace::operations`]; `None` if its client did not declare which server it
+/// asked.
+fn stage(run: &RunIndex<'_>, position: usize) -> Option<RequestStage> {
+    let trace = run.trace;
+    let life = &run.lives[position];
+    let end = life.end.as_ref()?.0;
+    let first = life.asked.first()?.0;
+    let applied = life.applied.iter().map(|it| it.0);
+    if life.committed.into_iter().chain(life.effect).chain(applied).any(|at| at < end) {
+        return Some(RequestStage::Done);
+    }
+    let mut holders: Vec<NodeId> = life.appended.iter().filter(|it| it.0 < end).map(|it| it.1).collect();
+    holders.sort();
+    holders.dedup();
+    if let Some(&holder) = holders.first() {
+        let (group, of) = (run.group(holder), run.voters(holder, end));
+        let elects = run.terms.iter().any(|((of, _), term)| *of == group && !term.votes.is_empty());
+        let is_minority = elects && 2 * holders.len() <= of;
+        return Some(if is_minority {
+            RequestStage::Minority { holders: holders.len(), of }
+        } else {
+            RequestStage::Logged
+        });
+    }
+    let (mut lost, mut under_way) = (Vec::new(), false);
+    for &(asked, server) in life.asked.iter().filter(|asked| asked.0 < end) {
+        for send in
+            effects(trace, trace.handler_of(asked)).filter(|id| *id > asked && trace.peer(*id) == Some(server))
+        {
+            match trace.end_of(send).filter(|at| *at < end) {
+                Some(at) if trace.record(at).kind() == EventKind::Deliver => {
+                    return Some(match () {
+                        () if is_leaderless(run, server, first, end) => RequestStage::NobodyLed,
+                        () if (run.applies || run.has_effects) && !run.logging_groups.contains(&true) => {
+                            RequestStage::NotDone
+                        }
+                        () => RequestStage::Arrived,
+                    });
+                }
+                Some(at) => lost.extend(trace.loss(at).map(|reason| (reason, server))),
+                None => under_way = true,
+            }
+        }
+    }
+    if under_way {
+        return Some(RequestStage::UnderWay);
+    }
+    let &(reason, server) = lost.last()?;
+    let is_down = lost.iter().all(|it| *it == (LossReason::Down, server));
+    Some(if is_down { RequestStage::Down(server) } else { RequestStage::Lost(reason) })
+}
+
+/// Returns whether a request for the operation is still in transit when the run ends, so that it can take effect later.
+fn is_under_way(run: &RunIndex<'_>, position: usize) -> bool {
+    let trace = run.trace;
+    run.lives[position].asked.iter().any(|&(asked, server)| {
+        let sends = effects(trace, trace.handler_of(asked)).filter(|id| *id > asked);
+        sends.filter(|send| trace.peer(*send) == Some(server)).any(|send| trace.end_of(send).is_none())
+    })
+}
+
+/// Returns whether a server's group elects leaders but had none between two events.
+fn is_leaderless(run: &RunIndex<'_>, server: NodeId, since: EventId, until: EventId) -> bool {
+    let group = run.group(server);
+    let elects = run.terms.keys().any(|(of, _)| *of == group);
+    elects && run.leaderships_before(server, until).all(|leadership| leadership.until.is_some_and(|end| end <= since))
+}
+
+/// Counts equal stages, the most frequent first. All minorities count as one stage, and so do all losses.
+fn count_stages(stages: &[RequestStage]) -> Vec<(RequestStage, usize)> {
+    let lost = stages.iter().find(|stage| matches!(stage, RequestStage::Lost(_)));
+    let size = |stage: &RequestStage| {
+        if let RequestStage::Minority { holders, of } = stage { Some((*holders, *of)) } else { None }
+    };
+    let largest = stages.iter().filter_map(size).max();
+    let mut merged: Vec<RequestStage> = stages
+        .iter()
+        .map(|stage| match (size(stage), largest) {
+            (Some(_), Some((holders, of))) => RequestStage::Minority { holders, of },
+            _ => lost.filter(|_| matches!(stage, RequestStage::Lost(_))).copied().unwrap_or(*stage),
+        })
+        .collect();
+    merged.sort();
+    let mut counts: Vec<(RequestStage, usize)> =
+        merged.chunk_by(|a, b| a == b).map(|same| (same[0], same.len())).collect();
+    counts.sort_by_key(|it| std::cmp::Reverse(it.1));
+    counts
 }

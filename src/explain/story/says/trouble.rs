@@ -1,11 +1,10 @@
 //! Statements about faults, repairs, and the state of nodes after a restart.
 
-use super::crowd::{company, roster, uncrowded};
 use super::requests::row;
+use super::{company, roster, uncrowded};
 use crate::words::listed;
 use pessimist_node::{ClockChange, DiskMode, EventId, Fault, NodeId, OperationId, SimSpan};
-use pessimist_trace::{Trace, long_span};
-use pessimist_trace::{fault_words, operation_words, spaced_units};
+use pessimist_trace::{Trace, fault_words, long_span, operation_words, spaced_units};
 
 #[derive(Clone, Debug, PartialEq)]
 pub(in crate::story) enum Trouble {
@@ -88,7 +87,8 @@ impl Trouble {
             }
             Trouble::Drop { nodes, first, last, operations, leader, committed, again } => {
                 let (drop, whose) = if nodes.len() == 1 { ("drops", "its") } else { ("drop", "their") };
-                let places = if first == last { format!("entry {first}") } else { format!("entries {first}-{last}") };
+                let entries =
+                    if first == last { format!("entry {first}") } else { format!("entries {first}-{last}") };
                 let leader = leader.map_or_else(String::new, |leader| format!(" to match {}", name(&leader)));
                 let (which, tail) = match (committed, again) {
                     (true, _) if first == last => ("COMMITTED ", ""),
@@ -97,7 +97,7 @@ impl Trouble {
                     (false, false) => ("uncommitted ", ""),
                 };
                 format!(
-                    "{} {drop} {whose} {which}{places}{}{leader}{tail}",
+                    "{} {drop} {whose} {which}{entries}{}{leader}{tail}",
                     company(trace, nodes),
                     contents(trace, operations)
                 )

@@ -1,13 +1,14 @@
-//! The cluster at the cursor: as a table, its logs as a grid, its clocks on a scale.
+//! Panes with a table at the cursor: the nodes, their logs and clocks, the messages in flight, and the clients' operations.
 
 use crate::model::Model;
 use crate::model::scene::Scene;
 use crate::pane::{Said, Tone};
-use crate::timeline::times::{clock, offset, reading};
-use pessimist_node::NodeId;
+use crate::timeline::{clock, offset, reading};
+use pessimist_explain::internal::End;
+use pessimist_node::{EventId, NodeId};
 use pessimist_scenario::NodePicture;
 use pessimist_trace::internal::NodeLog;
-use pessimist_trace::{Cells, Tree};
+use pessimist_trace::{Cells, Tree, operation_words, outcome_words};
 
 fn nodes<'a>(model: &'a Model<'a>, scene: &'a Scene) -> impl Iterator<Item = (NodeId, &'a str, &'a NodePicture)> {
     let cluster = model.trace().cluster();
@@ -34,7 +35,7 @@ pub fn table(model: &Model, scene: &Scene) -> Vec<Said> {
         Tone::Bold,
     )];
     for (node, name, picture) in nodes(model, scene) {
-        let log = model.log_history.log(model.show.session.trace(), node, model.cursor);
+        let log = model.history.log(model.trace(), node, model.cursor);
         let number = |number: Option<u64>| number.map_or("-".to_owned(), |number| number.to_string());
         let term = number(picture.badge.as_ref().and_then(|badge| badge.term));
         let is_up = picture.badge.is_some();
@@ -86,7 +87,7 @@ const CELL: usize = 3;
 pub fn logs(model: &Model, scene: &Scene, width: usize) -> Vec<Said> {
     let logs: Vec<_> = nodes(model, scene)
         .filter_map(|(node, name, picture)| {
-            Some((node, name, picture, model.log_history.log(model.show.session.trace(), node, model.cursor)?))
+            Some((node, name, picture, model.history.log(model.trace(), node, model.cursor)?))
         })
         .collect();
     let Some(last) = logs.iter().map(|(.., log)| log.last()).max() else {
@@ -95,23 +96,23 @@ pub fn logs(model: &Model, scene: &Scene, width: usize) -> Vec<Said> {
     let label = 10;
     let room = (width.saturating_sub(label) / CELL).max(1) as u64;
     let first = (last + 2).saturating_sub(room).max(1);
-    let places: Vec<u64> = (first..=last + 1).collect();
-    let heading: String = places.iter().map(|place| format!("{:>CELL$}", place % 100)).collect();
+    let indexes: Vec<u64> = (first..=last + 1).collect();
+    let heading: String = indexes.iter().map(|index| format!("{:>CELL$}", index % 100)).collect();
     let mut lines = vec![(format!("{:<label$}{heading}", "index"), Tone::Bold)];
     let progress = progress(scene);
     for (node, name, picture, log) in &logs {
         let mark = if *node == model.focus() { '›' } else { ' ' };
         let is_up = picture.badge.is_some();
-        let cell = |place: &u64| match log.get(*place) {
+        let cell = |index: &u64| match log.get(*index) {
             _ if !is_up => "  ·".to_owned(),
-            _ if *place <= log.snapshot() => "  #".to_owned(),
+            _ if *index <= log.snapshot() => "  #".to_owned(),
             Some(entry) => {
-                format!("{}{:>2}", if *place == log.committed() + 1 { '|' } else { ' ' }, letters(entry.term))
+                format!("{}{:>2}", if *index == log.committed() + 1 { '|' } else { ' ' }, letters(entry.term))
             }
-            None if *place == log.committed() + 1 => "|  ".to_owned(),
+            None if *index == log.committed() + 1 => "|  ".to_owned(),
             None => "   ".to_owned(),
         };
-        let cells: String = places.iter().map(cell).collect();
+        let cells: String = indexes.iter().map(cell).collect();
         let tone = match &picture.badge {
             Some(badge) if badge.leads => Tone::Bold,
             _ => Tone::Plain,
@@ -120,9 +121,9 @@ pub fn logs(model: &Model, scene: &Scene, width: usize) -> Vec<Said> {
         if let Some((next, matched)) =
             progress.iter().find(|(other, ..)| other == name).map(|(_, next, matched)| (*next, *matched))
         {
-            let marks: String = places
+            let marks: String = indexes
                 .iter()
-                .map(|place| match (*place == matched, *place == next) {
+                .map(|index| match (*index == matched, *index == next) {
                     (true, _) => "  m",
                     (_, true) => "  n",
                     _ => "   ",
@@ -190,12 +191,12 @@ pub fn clocks(model: &Model, scene: &Scene, width: usize) -> Vec<Said> {
     let off = |local: i64| local.saturating_sub(truth);
     let most = known.iter().map(|(_, local)| off(*local).unsigned_abs()).max().unwrap_or(0).max(1);
     let instants = model.trace().instants();
-    let told = |text: String| instants.with_unit(text);
-    let time = told(clock(instants, scene.picture.time));
+    let with_unit = |text: String| instants.with_unit(text);
+    let time = with_unit(clock(instants, scene.picture.time));
     let time_width = time.len().max(12);
     let label = 22 + time_width;
     let room = (width.saturating_sub(label + 1).clamp(10, 60) / 2) * 2 + 1;
-    let place = |off: i64| {
+    let column_of = |off: i64| {
         let half = (room / 2) as i128;
         (half + i128::from(off) * half / i128::from(most)) as usize
     };
@@ -217,12 +218,125 @@ pub fn clocks(model: &Model, scene: &Scene, width: usize) -> Vec<Said> {
     for (name, local) in known {
         let off = off(local);
         let tone = if off == 0 { Tone::Plain } else { Tone::Bold };
-        let reading = told(reading(instants, pessimist_node::LocalTime(local)));
+        let reading = with_unit(reading(instants, pessimist_node::LocalTime(local)));
         lines.push((
-            format!(" {:<9}{reading:>time_width$}  {:<10} {}", Cells(name), offset(off), scale(place(off), '●')),
+            format!(" {:<9}{reading:>time_width$}  {:<10} {}", Cells(name), offset(off), scale(column_of(off), '●')),
             tone,
         ));
     }
     lines.push((format!("the scale ends at {}; no node can see the top line", offset(most as i64)), Tone::Faint));
+    lines
+}
+
+/// Returns the messages in flight at the cursor, the next to arrive first.
+pub fn messages(model: &Model, scene: &Scene) -> Vec<Said> {
+    let trace = model.trace();
+    let name = |node| trace.cluster().name(node);
+    let mut flights: Vec<_> = scene.picture.messages.iter().filter(|flight| flight.send.0 < model.limit()).collect();
+    if flights.is_empty() {
+        return vec![("No messages are in flight.".to_owned(), Tone::Plain)];
+    }
+    // The arrival times of messages would reveal the answers to some questions.
+    let tells = model.quiz.waiting().is_none();
+    if tells {
+        flights.sort_by_key(|flight| (flight.due.is_none(), flight.due, flight.send));
+    }
+    let now = scene.picture.time;
+    let mut lines = vec![(format!(" {:<8}{:<20}{:<14}{:<12}due", "sent", "message", "from > to", "age"), Tone::Bold)];
+    for flight in flights {
+        let due = match flight.due {
+            Some(due) if tells => format!("in {:.1} ms", due.since(now).0 as f64 / 1e6),
+            Some(_) => "hidden until the question".to_owned(),
+            None => "when it is released".to_owned(),
+        };
+        let way = format!("{} > {}", name(flight.from), name(flight.to));
+        let sent = now.since(trace.record(flight.send).time()).0 as f64 / 1e6;
+        let line = format!(
+            " {:<8}{:<20}{:<14}{:<12}{due}",
+            flight.send.to_string(),
+            trace.name(flight.send),
+            Cells(&way),
+            format!("{sent:.1} ms")
+        );
+        let concerns = [flight.from, flight.to].contains(&model.focus());
+        lines.push((line, if concerns { Tone::Bold } else { Tone::Plain }));
+    }
+    lines.push(("bold: to or from the selected node; b d drops the message at the cursor".to_owned(), Tone::Faint));
+    lines
+}
+
+/// Maximum number of operations to list before the cursor.
+const AROUND: usize = 40;
+/// Maximum number of operations to list after the cursor.
+const LATER: usize = 2;
+
+/// Returns a bar for each operation around the cursor, from its invocation to its end.
+pub fn operations(model: &Model, width: usize) -> Vec<Said> {
+    let (trace, limit) = (model.trace(), model.limit());
+    let all = trace.operations();
+    let seen = all.partition_point(|record| record.event.0 < limit);
+    if seen == 0 {
+        return vec![("No client has sent a request yet.".to_owned(), Tone::Plain)];
+    }
+    let here = all.partition_point(|record| record.event <= model.cursor).min(seen);
+    let window = &all[here.saturating_sub(AROUND)..(here + LATER).min(seen)];
+    let time = |id: EventId| model.overview.position(trace, id).0;
+    let end_of = |id| model.history.end(trace, id).filter(|(event, _)| event.0 < limit);
+    let begin = window.first().map_or(0, |record| time(record.event));
+    let now = time(model.cursor);
+    let latest = window.iter().map(|record| end_of(record.operation.id).map_or(now, |(event, _)| time(event))).max();
+    let end = latest.unwrap_or(now).max(now).max(begin + 1);
+    let label = 30;
+    let room = width.saturating_sub(label + 26).max(8);
+    let column =
+        |time: u64| (u128::from(time.saturating_sub(begin)) * (room as u128 - 1) / u128::from(end - begin)) as usize;
+    let broken: Vec<&String> =
+        model.violations.iter().filter(|mark| mark.event.0 < limit).flat_map(|mark| &mark.lines).collect();
+    let mut lines = Vec::new();
+    for record in window.iter().rev() {
+        let client = trace.node(record.event).map_or("?", |node| trace.cluster().name(node));
+        let words = operation_words(trace, record.operation.id);
+        let ended = end_of(record.operation.id);
+        let (from, to) = (column(time(record.event)), ended.map_or(room - 1, |(event, _)| column(time(event))));
+        let bar: String = (0..room)
+            .map(|at| match at {
+                _ if at == column(now) && (at < from || at > to) => '┊',
+                _ if at < from || at > to => ' ',
+                _ if at == from => '├',
+                _ if at == to && ended.is_some() => '┤',
+                _ => '─',
+            })
+            .collect();
+        let (result, tone) = match ended {
+            None => ("no answer yet".to_owned(), Tone::Bold),
+            Some((_, End::GaveUp)) => ("UNKNOWN: gave up".to_owned(), Tone::Bad),
+            Some((_, End::Failed)) => ("failed".to_owned(), Tone::Bad),
+            Some((_, End::Ok)) => {
+                let returned = model.history.returned(trace, record.operation.id);
+                let result =
+                    returned.map_or(String::new(), |(_, outcome)| outcome_words(trace, record.operation.id, outcome));
+                (
+                    result.strip_prefix(&words).unwrap_or(&result).trim_start_matches([':', ' ']).to_owned(),
+                    Tone::Plain,
+                )
+            }
+        };
+        let event = record.event.to_string();
+        let is_named = broken.iter().any(|line| line.split(|c: char| !c.is_alphanumeric()).any(|word| word == event));
+        let mark = if is_named { '!' } else { ' ' };
+        let head = pessimist_trace::cut(
+            &format!("{mark}{:<6} {:<6} {words}", record.event.to_string(), Cells(client)),
+            label - 1,
+            "…",
+        );
+        lines.push((format!("{:<label$}{bar}  {result}", Cells(&head)), if is_named { Tone::Bad } else { tone }));
+    }
+    let scale = format!(
+        "{} to {}; ┊: the cursor; !: part of a violation",
+        model.clock(pessimist_node::SimTime(begin)),
+        model.instant(pessimist_node::SimTime(end))
+    );
+    lines.push((if model.knows_time() { scale } else { "in the order of the log".to_owned() }, Tone::Faint));
+    lines.extend(broken.iter().map(|line| ((*line).clone(), Tone::Bad)));
     lines
 }
