@@ -21,31 +21,41 @@ use std::ops::Range;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Feature(u16);
 
-/// The names of the kinds of fault: first those that last, then those that happen at one moment.
-const FAULTS: [&str; 22] = [
-    "crash",
-    "pause",
-    "slow node",
-    "cut",
-    "lossy links",
-    "slow links",
-    "held messages",
-    "disk that keeps unsynced data",
-    "disk that tears",
-    "disk that lies",
-    "slow disk",
-    "full disk",
-    "fast clock",
-    "slow clock",
-    "stopped clock",
-    "clock step",
-    "wiped disk",
-    "timer that fires early",
-    "dropped message",
-    "delayed message",
-    "duplicated message",
-    "message that arrives early",
-];
+macro_rules! fault_classes {
+    ($($class:ident: $name:literal,)*) => {
+        /// A class of faults that coverage distinguishes. Its number is its index in [`FAULTS`].
+        #[derive(Clone, Copy, Debug)]
+        enum Class { $($class),* }
+
+        const FAULTS: [&str; [$($name),*].len()] = [$($name),*];
+    };
+}
+
+// The order determines the numbers of features, which the files of sweeps store.
+fault_classes! {
+    Crash: "crash",
+    Pause: "pause",
+    SlowNode: "slow node",
+    Cut: "cut",
+    LossyLinks: "lossy links",
+    SlowLinks: "slow links",
+    Hold: "held messages",
+    DiskKeeps: "disk that keeps unsynced data",
+    DiskTears: "disk that tears",
+    DiskLies: "disk that lies",
+    SlowDisk: "slow disk",
+    FullDisk: "full disk",
+    FastClock: "fast clock",
+    SlowClock: "slow clock",
+    StoppedClock: "stopped clock",
+    ClockStep: "clock step",
+    Wipe: "wiped disk",
+    Expire: "timer that fires early",
+    Drop: "dropped message",
+    Delay: "delayed message",
+    Duplicate: "duplicated message",
+    Arrive: "message that arrives early",
+}
 
 /// Situations that are close to a violation.
 pub const NEAR: [&str; 8] = [
@@ -147,9 +157,9 @@ struct NodeState {
     /// Its last vote: term, candidate, and whether the node has crashed since.
     vote: Option<(u64, NodeId, bool)>,
     declared: Option<FactKind>,
-    /// The current faults of its disk and clock, as indexes in [`FAULTS`].
-    disk: Option<usize>,
-    clock: Option<usize>,
+    /// The current faults of its disk and clock.
+    disk: Option<Class>,
+    clock: Option<Class>,
 }
 
 /// Watches a run and collects the features that it reaches.
@@ -274,10 +284,10 @@ impl Coverage {
         match self.turn(fault, ends) {
             Turn::Begins(kind) => {
                 self.strike(kind, fault);
-                self.lasting[kind] = self.lasting[kind].saturating_add(1);
+                self.lasting[kind as usize] = self.lasting[kind as usize].saturating_add(1);
             }
             Turn::Passes(kind) => self.strike(kind, fault),
-            Turn::Ends(kind) => self.lasting[kind] = self.lasting[kind].saturating_sub(1),
+            Turn::Ends(kind) => self.lasting[kind as usize] = self.lasting[kind as usize].saturating_sub(1),
             Turn::Nothing => {}
         }
         match *fault {
@@ -300,7 +310,8 @@ impl Coverage {
     }
 
     /// Counts a fault, and records the node's role, its last fact and the other active faults.
-    fn strike(&mut self, kind: usize, fault: &Fault) {
+    fn strike(&mut self, kind: Class, fault: &Fault) {
+        let kind = kind as usize;
         self.faults[kind] += 1;
         self.reach(FAULT + kind * SIZES + size(self.faults[kind]));
         if let Some(node) = fault.node() {
@@ -320,58 +331,58 @@ impl Coverage {
     /// Classifies a fault: whether it begins, ends or happens at one moment.
     fn turn(&mut self, fault: &Fault, ends: bool) -> Turn {
         match *fault {
-            Fault::Crash(_) => Turn::Begins(0),
-            Fault::Restart(_) => Turn::Ends(0),
-            Fault::Pause(_) => Turn::Begins(1),
-            Fault::Resume(_) => Turn::Ends(1),
-            Fault::Slow(_, span) => lasts(2, span != SimSpan::ZERO && !ends),
-            Fault::Cut(_) => Turn::Begins(3),
-            Fault::Heal(_) => Turn::Ends(3),
-            Fault::Loss(_, ppm) => lasts(4, ppm.is_some()),
-            Fault::Lag(_, span) => lasts(5, span != SimSpan::ZERO),
-            Fault::Hold(_) => Turn::Begins(6),
-            Fault::Release(_) => Turn::Ends(6),
+            Fault::Crash(_) => Turn::Begins(Class::Crash),
+            Fault::Restart(_) => Turn::Ends(Class::Crash),
+            Fault::Pause(_) => Turn::Begins(Class::Pause),
+            Fault::Resume(_) => Turn::Ends(Class::Pause),
+            Fault::Slow(_, span) => lasts(Class::SlowNode, span != SimSpan::ZERO && !ends),
+            Fault::Cut(_) => Turn::Begins(Class::Cut),
+            Fault::Heal(_) => Turn::Ends(Class::Cut),
+            Fault::Loss(_, ppm) => lasts(Class::LossyLinks, ppm.is_some()),
+            Fault::Lag(_, span) => lasts(Class::SlowLinks, span != SimSpan::ZERO),
+            Fault::Hold(_) => Turn::Begins(Class::Hold),
+            Fault::Release(_) => Turn::Ends(Class::Hold),
             Fault::Disk(node, mode) => {
                 let now = match mode {
                     DiskMode::Loses => None,
-                    DiskMode::Keeps => Some(7),
-                    DiskMode::Tears => Some(8),
-                    DiskMode::Lies => Some(9),
-                    DiskMode::Slow(_) => Some(10),
-                    DiskMode::Full => Some(11),
+                    DiskMode::Keeps => Some(Class::DiskKeeps),
+                    DiskMode::Tears => Some(Class::DiskTears),
+                    DiskMode::Lies => Some(Class::DiskLies),
+                    DiskMode::Slow(_) => Some(Class::SlowDisk),
+                    DiskMode::Full => Some(Class::FullDisk),
                 };
                 let before = std::mem::replace(&mut self.nodes[node.index()].disk, now);
                 self.instead(before, now)
             }
             Fault::Clock(_, ClockChange::Step(_)) if ends => Turn::Nothing,
-            Fault::Clock(_, ClockChange::Step(_)) => Turn::Passes(15),
+            Fault::Clock(_, ClockChange::Step(_)) => Turn::Passes(Class::ClockStep),
             Fault::Clock(node, change) => {
                 let now = match change {
-                    ClockChange::Rate(ppb) if ppb > 0 => Some(12),
-                    ClockChange::Rate(ppb) if ppb < 0 => Some(13),
-                    ClockChange::Freeze => Some(14),
+                    ClockChange::Rate(ppb) if ppb > 0 => Some(Class::FastClock),
+                    ClockChange::Rate(ppb) if ppb < 0 => Some(Class::SlowClock),
+                    ClockChange::Freeze => Some(Class::StoppedClock),
                     _ => None,
                 };
                 let before = std::mem::replace(&mut self.nodes[node.index()].clock, now);
                 self.instead(before, now)
             }
-            Fault::Wipe(_) => Turn::Passes(16),
-            Fault::Expire(..) => Turn::Passes(17),
-            Fault::Drop(..) => Turn::Passes(18),
-            Fault::Delay(..) => Turn::Passes(19),
-            Fault::Duplicate(..) => Turn::Passes(20),
-            Fault::Arrive(..) => Turn::Passes(21),
+            Fault::Wipe(_) => Turn::Passes(Class::Wipe),
+            Fault::Expire(..) => Turn::Passes(Class::Expire),
+            Fault::Drop(..) => Turn::Passes(Class::Drop),
+            Fault::Delay(..) => Turn::Passes(Class::Delay),
+            Fault::Duplicate(..) => Turn::Passes(Class::Duplicate),
+            Fault::Arrive(..) => Turn::Passes(Class::Arrive),
             Fault::Mark => Turn::Nothing,
         }
     }
 
     /// Replaces one kind of fault with another on the same disk or clock.
-    fn instead(&mut self, before: Option<usize>, now: Option<usize>) -> Turn {
+    fn instead(&mut self, before: Option<Class>, now: Option<Class>) -> Turn {
         match (before, now) {
             (Some(before), None) => Turn::Ends(before),
             (before, Some(now)) => {
                 if let Some(before) = before {
-                    self.lasting[before] = self.lasting[before].saturating_sub(1);
+                    self.lasting[before as usize] = self.lasting[before as usize].saturating_sub(1);
                 }
                 Turn::Begins(now)
             }
@@ -380,15 +391,15 @@ impl Coverage {
     }
 }
 
-/// The effect of a fault event: a fault begins, ends or happens at one moment. The numbers are indexes in [`FAULTS`].
+/// The effect of a fault event: a fault begins, ends or happens at one moment.
 enum Turn {
-    Begins(usize),
-    Ends(usize),
-    Passes(usize),
+    Begins(Class),
+    Ends(Class),
+    Passes(Class),
     Nothing,
 }
 
-fn lasts(kind: usize, begins: bool) -> Turn {
+fn lasts(kind: Class, begins: bool) -> Turn {
     if begins { Turn::Begins(kind) } else { Turn::Ends(kind) }
 }
 

@@ -31,5 +31,6 @@ pub use world::{MAX_EVENTS_AT_ONCE, StopReason, World};
 /// Names for the other layers. The crate `pessimist` hides them, so they can change.
 #[doc(hidden)]
 pub mod internal {
-    pub use crate::plan::rules::{FRESH, MINUS_FRESH, has_drawn_key};
+    pub use crate::plan::rules::{FRESH, MINUS_FRESH, has_drawn_key, may_mean};
+    pub use crate::rules::faults::{breaks, can_end, causes, undoes};
 }

@@ -1,8 +1,12 @@
 //! The facts that a protocol declares about itself, for checks and for people. All protocols share one vocabulary.
+//!
+//! A kind of fact is a variant of [`Fact`], a row of the table after it, and a sentence in [`describe_fact`]. The comment of the variant is
+//! its help text.
 
+use super::operation::quoted;
+use super::wording::{Wording, bare, clock_words, fine_millis, side_by_side};
 use super::{Datum, Key, LocalSpan, LocalTime, NodeId, OperationId, Outcome, Stamp};
 use serde::{Deserialize, Serialize};
-use std::fmt;
 use std::sync::Arc;
 
 /// An event that a protocol declares, such as "this node leads term 3". It happened at the node that declares it.
@@ -310,6 +314,155 @@ pub enum Fact {
     },
 }
 
+/// Passes the kinds of [`Fact`] with their fields to a macro, in the order of the enum.
+///
+/// This table yields [`FactKind`](crate::FactKind), the reader of recorded facts and the triggers of scenarios. [`Fact::term`],
+/// [`Fact::index`] and [`Fact::operation`] return the fields of these names.
+#[doc(hidden)]
+#[macro_export]
+macro_rules! __fact_table {
+    ($derive:ident) => {
+        $derive! {
+            BecameCandidate { term },
+            BecameLeader { term },
+            BecameFollower { term },
+            Voted { term, candidate },
+            Appended { index, term, entry, operation },
+            Truncated { index },
+            Compacted { index, term },
+            Installed { index, term },
+            Restored { index, term, entry, operation },
+            Recovered { index, term },
+            Committed { index, term },
+            Applied { index, entry, operation },
+            Asked { operation, server },
+            Returned { operation, outcome },
+            TimedOut { operation },
+            Delivered { from, value },
+            Acquired { token },
+            Released { token },
+            Decided { value },
+            Note(text),
+            ClockEstimated { time, error },
+            Broadcast { value },
+            Stamped { stamp, bound, operation },
+            Deposited { amount },
+            Recorded { amount },
+            ChannelRecorded { from, amount },
+            Replaces { operation, values, overwrites },
+            Stored { key, values },
+            Owners { key, nodes },
+            AskedForPreVotes { next_term },
+            VoteRefused { next_term, candidate, reason },
+            Prepared { about },
+            Settled { about, value },
+            Locked { key, token },
+            Unlocked { key, token },
+            Consumed { log, offset, operation },
+            Effect { operation },
+            Changed { change, after, time, rights, operation },
+            Shown { change, operation },
+            Hidden { change, operation },
+            Inserted { text, letters, after },
+            Erased { letters },
+        }
+    };
+}
+pub use __fact_table as fact_table;
+
+/// Describes a fact for a story: `n3 votes for n1 in term 2`. `who` is the name of the node that declares it.
+pub fn describe_fact(fact: &Fact, who: &str, run: &Wording<'_>) -> String {
+    let name = |node: NodeId| run.cluster.name(node);
+    let whom = |node: NodeId| if name(node) == who { "itself" } else { name(node) };
+    let op = |id: &OperationId| (run.operation)(*id);
+    let what = |id: &Option<OperationId>| id.map(|id| format!(" ({})", op(&id))).unwrap_or_default();
+    match fact {
+        Fact::BecameCandidate { term } => format!("{who} is a candidate for term {term}"),
+        Fact::BecameLeader { term } => format!("{who} LEADS term {term}"),
+        Fact::BecameFollower { term } => format!("{who} follows, term {term}"),
+        Fact::Voted { term, candidate } => {
+            format!("{who} votes for {} in term {term}", whom(*candidate))
+        }
+        Fact::Appended { index, operation, .. } => format!("{who} logs entry {index}{}", what(operation)),
+        Fact::Truncated { index } => format!("{who} drops its entries from {index} on"),
+        Fact::Compacted { index, .. } => format!("{who} keeps a snapshot in place of its log to {index}"),
+        Fact::Installed { index, .. } => format!("{who} takes over a snapshot up to {index}"),
+        Fact::Restored { index, operation, .. } => {
+            format!("{who}'s disk still holds entry {index}{}", what(operation))
+        }
+        Fact::Recovered { index, term } => format!("{who} is back; its disk: term {term}, log to {index}"),
+        Fact::Committed { index, .. } => format!("{who} knows: committed to {index}"),
+        Fact::Applied { index, operation, .. } => format!("{who} applies entry {index}{}", what(operation)),
+        Fact::Asked { operation, server } => {
+            format!("{who} asks {} for {}", name(*server), op(operation))
+        }
+        Fact::Returned { operation, outcome } => {
+            format!("{who} is told: {}", (run.outcome)(*operation, outcome))
+        }
+        Fact::TimedOut { operation } => format!("{who} gives up on {}: UNKNOWN", op(operation)),
+        Fact::Delivered { from, value } => format!("{who} delivers {value} of {}", name(*from)),
+        Fact::Acquired { token } => format!("{who} holds the lock, token {token}"),
+        Fact::Released { token } => format!("{who} gives the lock back, token {token}"),
+        Fact::Decided { value } => format!("{who} DECIDES {value}"),
+        Fact::Note(text) => format!("{who}: {text}"),
+        Fact::ClockEstimated { time, error } => {
+            format!("{who} takes it to be {}, {} ms off at the most", clock_words(*time), fine_millis(error.0))
+        }
+        Fact::Broadcast { value } => format!("{who} broadcasts {value}"),
+        Fact::Stamped { stamp, operation: Some(id), .. } => {
+            format!("{who} stamps {} {stamp}", op(id))
+        }
+        Fact::Stamped { stamp, .. } => format!("{who} stamps {stamp}"),
+        Fact::Deposited { amount } => format!("{who} starts with {amount}"),
+        Fact::Recorded { amount } => format!("{who} records its state: {amount}"),
+        Fact::ChannelRecorded { from, amount } => {
+            format!("{who} records on its way from {}: {amount}", name(*from))
+        }
+        Fact::Replaces { operation, values, .. } if values.is_empty() => {
+            format!("{who} writes {}, having seen nothing", op(operation))
+        }
+        Fact::Replaces { operation, values, .. } => {
+            format!("{who} writes {} in place of {}", op(operation), side_by_side(values))
+        }
+        Fact::Stored { key, values } => format!("{who} holds {key}: {}", side_by_side(values)),
+        Fact::Owners { key, nodes } => {
+            let nodes: Vec<&str> = nodes.iter().map(|node| name(*node)).collect();
+            format!("{key} belongs to {}", nodes.join(" "))
+        }
+        Fact::AskedForPreVotes { next_term } => format!("{who} asks whether it would win term {next_term}"),
+        Fact::VoteRefused { candidate, reason, .. } => {
+            format!("{who} refuses {} its vote: {}", name(*candidate), reason.describe())
+        }
+        Fact::Prepared { about } => format!("{who} promises to commit {}, if told to", bare(about)),
+        Fact::Settled { about, value } => match &*bare(value) {
+            "commit" => format!("{who} commits {}", bare(about)),
+            "abort" => format!("{who} aborts {}", bare(about)),
+            other => format!("{who} settles {}: {other}", bare(about)),
+        },
+        Fact::Consumed { log, offset, operation } => {
+            format!("{who} takes record {offset} of {log}{}", what(operation))
+        }
+        Fact::Effect { operation } => format!("{who} HAS AN EFFECT for {}", op(operation)),
+        Fact::Changed { rights: Some(rights), .. } => match *rights {
+            Rights::Founder(_) => format!("{who} is a member from the beginning"),
+            Rights::Granted(member) => format!("{who} lets {} make changes", whom(member)),
+            Rights::Promoted(member) => format!("{who} lets {} manage the members", whom(member)),
+            Rights::Demoted(member) => format!("{who} no longer lets {} manage the members", whom(member)),
+            Rights::Revoked(member) => format!("{who} removes {}", whom(member)),
+        },
+        Fact::Changed { operation, .. } => format!("{who} makes a change{}", what(operation)),
+        Fact::Shown { operation, .. } => format!("{who} shows a change{}", what(operation)),
+        Fact::Hidden { operation, .. } => format!("{who} HIDES a change{}", what(operation)),
+        Fact::Inserted { text, .. } => format!("the text of {who} gains {}", quoted(text)),
+        Fact::Erased { letters } => match letters.len() {
+            1 => format!("the text of {who} loses a letter"),
+            count => format!("the text of {who} loses {count} letters"),
+        },
+        Fact::Locked { key, token } => format!("{who} holds the lock {key}, token {token}"),
+        Fact::Unlocked { key, token } => format!("{who} gives the lock {key} back, token {token}"),
+    }
+}
+
 /// The key of [`Fact::Owners`] for the members of a replicated log. Stories count votes by it.
 pub const THE_LOG: &str = "the log";
 
@@ -362,156 +515,5 @@ impl Fact {
     /// Returns the fact that an operation was refused and has certainly had no effect.
     pub fn refused(operation: OperationId) -> Self {
         Fact::Returned { operation, outcome: Outcome::Failed }
-    }
-
-    /// Returns the kind of this fact.
-    pub fn kind(&self) -> FactKind {
-        FactKind::of(self)
-    }
-
-    /// Returns the client's operation that this fact is about, if there is one.
-    pub fn operation(&self) -> Option<OperationId> {
-        match self {
-            Fact::Appended { operation, .. } | Fact::Restored { operation, .. } | Fact::Applied { operation, .. } => {
-                *operation
-            }
-            Fact::Stamped { operation, .. } | Fact::Consumed { operation, .. } => *operation,
-            Fact::Changed { operation, .. } | Fact::Shown { operation, .. } | Fact::Hidden { operation, .. } => {
-                *operation
-            }
-            Fact::Effect { operation } => Some(*operation),
-            Fact::Replaces { operation, .. }
-            | Fact::Asked { operation, .. }
-            | Fact::Returned { operation, .. }
-            | Fact::TimedOut { operation } => Some(*operation),
-            _ => None,
-        }
-    }
-
-    /// Returns the term in this fact, if it has one. A term that a node only proposes (`next_term`) does not count.
-    pub fn term(&self) -> Option<u64> {
-        match self {
-            Fact::BecameCandidate { term } | Fact::BecameLeader { term } | Fact::BecameFollower { term } => {
-                Some(*term)
-            }
-            Fact::Voted { term, .. } | Fact::Appended { term, .. } | Fact::Restored { term, .. } => Some(*term),
-            Fact::Recovered { term, .. } => Some(*term),
-            Fact::Compacted { term, .. } | Fact::Installed { term, .. } | Fact::Committed { term, .. } => Some(*term),
-            _ => None,
-        }
-    }
-
-    /// Returns the position in the log that this fact is about, if there is one.
-    pub fn index(&self) -> Option<u64> {
-        match self {
-            Fact::Appended { index, .. } | Fact::Truncated { index } | Fact::Applied { index, .. } => Some(*index),
-            Fact::Compacted { index, .. } | Fact::Installed { index, .. } => Some(*index),
-            Fact::Restored { index, .. } | Fact::Recovered { index, .. } | Fact::Committed { index, .. } => {
-                Some(*index)
-            }
-            _ => None,
-        }
-    }
-}
-
-/// Declares the kinds of [`Fact`] once, with their names.
-macro_rules! kinds {
-    ($($kind:ident),* $(,)?) => {
-        /// The kind of a [`Fact`], for triggers and filters.
-        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-        #[allow(missing_docs, reason = "the fact of the same name documents each kind")]
-        pub enum FactKind { $($kind),* }
-
-        impl FactKind {
-            /// Every kind, in the order of [`Fact`].
-            pub const ALL: &[FactKind] = &[$(FactKind::$kind),*];
-
-            /// Returns the name that scenarios use.
-            pub const fn name(self) -> &'static str {
-                match self { $(FactKind::$kind => stringify!($kind)),* }
-            }
-
-            fn of(fact: &Fact) -> Self {
-                match fact { $(Fact::$kind { .. } => FactKind::$kind),* }
-            }
-        }
-    };
-}
-
-kinds!(
-    BecameCandidate,
-    BecameLeader,
-    BecameFollower,
-    Voted,
-    Appended,
-    Truncated,
-    Compacted,
-    Installed,
-    Restored,
-    Recovered,
-    Committed,
-    Applied,
-    Asked,
-    Returned,
-    TimedOut,
-    Delivered,
-    Acquired,
-    Released,
-    Decided,
-    Note,
-    ClockEstimated,
-    Broadcast,
-    Stamped,
-    Deposited,
-    Recorded,
-    ChannelRecorded,
-    Replaces,
-    Stored,
-    Owners,
-    AskedForPreVotes,
-    VoteRefused,
-    Prepared,
-    Settled,
-    Locked,
-    Unlocked,
-    Consumed,
-    Effect,
-    Changed,
-    Shown,
-    Hidden,
-    Inserted,
-    Erased,
-);
-
-impl FactKind {
-    /// Returns whether facts of this kind have a term: see [`Fact::term`].
-    pub const fn has_term(self) -> bool {
-        use FactKind::*;
-        match self {
-            BecameCandidate | BecameLeader | BecameFollower | Voted | Appended | Compacted | Installed | Restored
-            | Recovered | Committed => true,
-            Truncated | Applied | Asked | Returned | TimedOut | Delivered | Acquired | Released | Decided | Note
-            | ClockEstimated | Broadcast | Stamped | Deposited | Recorded | ChannelRecorded | Replaces | Stored
-            | Owners | AskedForPreVotes | VoteRefused | Prepared | Settled | Locked | Unlocked | Consumed
-            | Effect | Changed | Shown | Hidden | Inserted | Erased => false,
-        }
-    }
-
-    /// Returns whether facts of this kind have a position in the log: see [`Fact::index`].
-    pub const fn has_index(self) -> bool {
-        use FactKind::*;
-        match self {
-            Appended | Truncated | Compacted | Installed | Restored | Recovered | Committed | Applied => true,
-            BecameCandidate | BecameLeader | BecameFollower | Voted | Asked | Returned | TimedOut | Delivered
-            | Acquired | Released | Decided | Note | ClockEstimated | Broadcast | Stamped | Deposited | Recorded
-            | ChannelRecorded | Replaces | Stored | Owners | AskedForPreVotes | VoteRefused | Prepared | Settled
-            | Locked | Unlocked | Consumed | Effect | Changed | Shown | Hidden | Inserted | Erased => false,
-        }
-    }
-}
-
-impl fmt::Display for FactKind {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.name())
     }
 }

@@ -1,4 +1,6 @@
 //! Faults of concrete nodes and links.
+//!
+//! A kind of fault is a variant of [`Fault`], a row of the table after it, and a sentence in [`Fault::describe`].
 
 use super::{Cluster, NodeId, SimSpan};
 use serde::{Deserialize, Serialize, Serializer};
@@ -50,6 +52,40 @@ pub enum Fault {
     /// Nothing goes wrong. The scenario gives this moment a name.
     Mark,
 }
+
+/// Passes the kinds of [`Fault`] to a macro, each with its fields and its heading in stories.
+///
+/// This table yields the reader of recorded faults. The names of the fields say what a fault affects: a `node`, `links`, or the message
+/// between `from` and `to`.
+#[doc(hidden)]
+#[macro_export]
+macro_rules! __fault_table {
+    ($derive:ident) => {
+        $derive! {
+            Crash(node) => "crash",
+            Restart(node) => "restart",
+            Pause(node) => "pause",
+            Resume(node) => "resumption",
+            Slow(node, span) => "change of pace",
+            Expire(node, timer) => "forced timeout",
+            Cut(links) => "cut",
+            Heal(links) => "heal",
+            Loss(links, ppm) => "change of loss",
+            Lag(links, span) => "change of delay",
+            Hold(links) => "hold",
+            Release(links) => "release",
+            Drop(from, to) => "dropped message",
+            Delay(from, to, span) => "delayed message",
+            Arrive(from, to, span) => "hurried message",
+            Duplicate(from, to) => "doubled message",
+            Disk(node, mode) => "change of disk",
+            Wipe(node) => "wiped disk",
+            Clock(node, change) => "change of clock",
+            Mark => "mark",
+        }
+    };
+}
+pub use __fault_table as fault_table;
 
 /// The directed links that a fault affects.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -116,16 +152,6 @@ pub enum ClockChange {
 }
 
 impl Fault {
-    /// Returns the node that this fault affects, if it affects a node and not links.
-    pub fn node(&self) -> Option<NodeId> {
-        match self {
-            Fault::Crash(node) | Fault::Restart(node) | Fault::Pause(node) | Fault::Resume(node) => Some(*node),
-            Fault::Slow(node, _) | Fault::Expire(node, _) | Fault::Disk(node, _) | Fault::Wipe(node) => Some(*node),
-            Fault::Clock(node, _) => Some(*node),
-            _ => None,
-        }
-    }
-
     /// Returns whether this is a repair.
     pub fn mends(&self) -> bool {
         matches!(

@@ -4,6 +4,7 @@
 mod catalog;
 mod cluster;
 mod ctx;
+mod derived;
 mod disk;
 mod erased;
 mod fact;
@@ -22,11 +23,13 @@ mod time;
 mod transaction;
 mod watcher;
 mod wire;
+mod wording;
 
 pub use cluster::{Cluster, ClusterError, Group, NodeId};
 pub use ctx::{ClockReading, Ctx, Effect};
+pub use derived::FactKind;
 pub use disk::Disk;
-pub use fact::{Fact, FactKind, Refusal, Rights, THE_LOG};
+pub use fact::{Fact, Refusal, Rights, THE_LOG};
 pub use fault::{ClockChange, DiskMode, Fault, Links};
 
 /// Names for the other layers. The crate `pessimist` hides them, so they can change.
@@ -35,10 +38,14 @@ pub mod internal {
     pub use crate::catalog::{Catalog, ConfigCheck, Evidence, Others, Role, Vocabulary};
     pub use crate::cluster::{is_contact, with_contacts};
     pub use crate::ctx::in_run;
+    pub use crate::derived::{fault_heading, fault_links, fault_message};
     pub use crate::erased::{Erased, ErasedConfig};
+    pub use crate::fact::{describe_fact, fact_table};
+    pub use crate::fault::fault_table;
     pub use crate::operation::{quoted, value_in, value_in_mut};
     pub use crate::transaction::{read_keys, rename_keys, steps_in_short, with_changed_steps};
     pub use crate::wire::Wire;
+    pub use crate::wording::{Wording, bare, clock_words, side_by_side};
 }
 #[doc(hidden)]
 pub use kind::{__Plain, __Wrapped};

@@ -7,6 +7,7 @@ mod language;
 mod resolve;
 
 mod edit;
+mod faults;
 mod refusals;
 
 mod run;
@@ -21,13 +22,13 @@ mod tests;
 
 pub use language::operations::operation_written;
 pub use language::{contacts, help, prices, schema, words};
+pub use pessimist_kernel::internal::can_end;
 pub use registry::{Documentation, Others, Registry, Role, Vocabulary};
 pub use released::*;
 pub use resolve::claims::Expectation;
 pub use resolve::explore::Exploration;
 pub use resolve::places::{Place, places};
 pub use resolve::prices::{Prices, Provider};
-pub use resolve::rules::can_end;
 pub use resolve::schedule::{step_told, step_written};
 pub use run::branches::moved_branches;
 pub use run::log_session::LogSession;
@@ -58,7 +59,7 @@ use pessimist_kernel::{Action, Plan};
 use pessimist_trace::internal::with_line_feeds;
 use resolve::contacts::Contacts;
 use resolve::names::Names;
-use resolve::rules::{self, KindNames};
+use resolve::rules::KindNames;
 use serde::de::DeserializeOwned;
 use std::io::Read;
 use std::path::Path;
@@ -223,7 +224,7 @@ impl Scenario {
             text,
             |node, names| {
                 let at = schema::At { value: decode::decode(node)?, span: node.head() };
-                match rules::action(&names, &at)? {
+                match faults::action(&names, &at)? {
                     Action::Message(_) => {
                         Err(Mistake::says("this fault acts on a message, and there is no message here").at(at.span))
                     }

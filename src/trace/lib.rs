@@ -47,7 +47,6 @@ pub mod internal {
     pub use crate::log::{Entry, Logged, NodeLog, Places, Room};
     pub use crate::recorded::{decoded_leniently, with_line_feeds};
     pub use crate::text::layout;
-    pub use crate::words::{
-        bare, clock_words, count_of, of_fact, plain, side_by_side, spaced, wish_words, with_date,
-    };
+    pub use crate::words::{count_of, of_fact, plain, spaced, wish_words, with_date};
+    pub use pessimist_node::internal::{bare, clock_words, side_by_side};
 }

@@ -1,10 +1,9 @@
 //! Short descriptions of events, faults and operations, and helpers for such texts.
 
 use super::record::{EventKind, OperationRecord, Trace};
-use pessimist_node::internal::quoted;
-use pessimist_node::internal::steps_in_short;
+use pessimist_node::internal::{Wording, clock_words, describe_fact, steps_in_short};
 use pessimist_node::{
-    ClockChange, Datum, EventId, Fact, Fault, LocalTime, NodeId, Op, Operation, OperationId, Outcome, Rights,
+    ClockChange, Datum, EventId, Fact, Fault, LocalTime, NodeId, Op, Operation, OperationId, Outcome,
 };
 
 /// Describes one event in a short sentence: `n3 votes for n1 in term 2`, `c1 gives up on y=7: UNKNOWN`.
@@ -113,99 +112,12 @@ fn is_all(trace: &Trace, links: &[(NodeId, NodeId)]) -> bool {
 
 /// Returns a fact in words, with `who` as the name of the node that declares it.
 pub fn of_fact(trace: &Trace, who: &str, fact: &Fact) -> String {
-    let op = |id: &OperationId| operation_words(trace, *id);
-    let what =
-        |id: &Option<OperationId>| id.map(|id| format!(" ({})", operation_words(trace, id))).unwrap_or_default();
-    match fact {
-        Fact::BecameCandidate { term } => format!("{who} is a candidate for term {term}"),
-        Fact::BecameLeader { term } => format!("{who} LEADS term {term}"),
-        Fact::BecameFollower { term } => format!("{who} follows, term {term}"),
-        Fact::Voted { term, candidate } => {
-            format!("{who} votes for {} in term {term}", other_or_self(trace, who, *candidate))
-        }
-        Fact::Appended { index, operation, .. } => format!("{who} logs entry {index}{}", what(operation)),
-        Fact::Truncated { index } => format!("{who} drops its entries from {index} on"),
-        Fact::Compacted { index, .. } => format!("{who} keeps a snapshot in place of its log to {index}"),
-        Fact::Installed { index, .. } => format!("{who} takes over a snapshot up to {index}"),
-        Fact::Restored { index, operation, .. } => {
-            format!("{who}'s disk still holds entry {index}{}", what(operation))
-        }
-        Fact::Recovered { index, term } => format!("{who} is back; its disk: term {term}, log to {index}"),
-        Fact::Committed { index, .. } => format!("{who} knows: committed to {index}"),
-        Fact::Applied { index, operation, .. } => format!("{who} applies entry {index}{}", what(operation)),
-        Fact::Asked { operation, server } => {
-            format!("{who} asks {} for {}", trace.cluster().name(*server), op(operation))
-        }
-        Fact::Returned { operation, outcome } => {
-            format!("{who} is told: {}", outcome_words(trace, *operation, outcome))
-        }
-        Fact::TimedOut { operation } => format!("{who} gives up on {}: UNKNOWN", op(operation)),
-        Fact::Delivered { from, value } => format!("{who} delivers {value} of {}", trace.cluster().name(*from)),
-        Fact::Acquired { token } => format!("{who} holds the lock, token {token}"),
-        Fact::Released { token } => format!("{who} gives the lock back, token {token}"),
-        Fact::Decided { value } => format!("{who} DECIDES {value}"),
-        Fact::Note(text) => format!("{who}: {text}"),
-        Fact::ClockEstimated { time, error } => {
-            format!("{who} takes it to be {}, {} ms off at the most", clock_words(*time), fine_millis(error.0))
-        }
-        Fact::Broadcast { value } => format!("{who} broadcasts {value}"),
-        Fact::Stamped { stamp, operation: Some(id), .. } => {
-            format!("{who} stamps {} {stamp}", operation_words(trace, *id))
-        }
-        Fact::Stamped { stamp, .. } => format!("{who} stamps {stamp}"),
-        Fact::Deposited { amount } => format!("{who} starts with {amount}"),
-        Fact::Recorded { amount } => format!("{who} records its state: {amount}"),
-        Fact::ChannelRecorded { from, amount } => {
-            format!("{who} records on its way from {}: {amount}", trace.cluster().name(*from))
-        }
-        Fact::Replaces { operation, values, .. } if values.is_empty() => {
-            format!("{who} writes {}, having seen nothing", op(operation))
-        }
-        Fact::Replaces { operation, values, .. } => {
-            format!("{who} writes {} in place of {}", op(operation), side_by_side(values))
-        }
-        Fact::Stored { key, values } => format!("{who} holds {key}: {}", side_by_side(values)),
-        Fact::Owners { key, nodes } => {
-            let nodes: Vec<&str> = nodes.iter().map(|node| trace.cluster().name(*node)).collect();
-            format!("{key} belongs to {}", nodes.join(" "))
-        }
-        Fact::AskedForPreVotes { next_term } => format!("{who} asks whether it would win term {next_term}"),
-        Fact::VoteRefused { candidate, reason, .. } => {
-            format!("{who} refuses {} its vote: {}", trace.cluster().name(*candidate), reason.describe())
-        }
-        Fact::Prepared { about } => format!("{who} promises to commit {}, if told to", bare(about)),
-        Fact::Settled { about, value } => match &*bare(value) {
-            "commit" => format!("{who} commits {}", bare(about)),
-            "abort" => format!("{who} aborts {}", bare(about)),
-            other => format!("{who} settles {}: {other}", bare(about)),
-        },
-        Fact::Consumed { log, offset, operation } => {
-            let what = operation.map(|id| format!(" ({})", op(&id))).unwrap_or_default();
-            format!("{who} takes record {offset} of {log}{what}")
-        }
-        Fact::Effect { operation } => format!("{who} HAS AN EFFECT for {}", op(operation)),
-        Fact::Changed { rights: Some(rights), .. } => {
-            let whom = |member| other_or_self(trace, who, member);
-            match *rights {
-                Rights::Founder(_) => format!("{who} is a member from the beginning"),
-                Rights::Granted(member) => format!("{who} lets {} make changes", whom(member)),
-                Rights::Promoted(member) => format!("{who} lets {} manage the members", whom(member)),
-                Rights::Demoted(member) => format!("{who} no longer lets {} manage the members", whom(member)),
-                Rights::Revoked(member) => format!("{who} removes {}", whom(member)),
-                _ => unreachable!("all variants are listed"),
-            }
-        }
-        Fact::Changed { operation, .. } => format!("{who} makes a change{}", what(operation)),
-        Fact::Shown { operation, .. } => format!("{who} shows a change{}", what(operation)),
-        Fact::Hidden { operation, .. } => format!("{who} HIDES a change{}", what(operation)),
-        Fact::Inserted { text, .. } => format!("the text of {who} gains {}", quoted(text)),
-        Fact::Erased { letters } => match letters.len() {
-            1 => format!("the text of {who} loses a letter"),
-            count => format!("the text of {who} loses {count} letters"),
-        },
-        Fact::Locked { key, token } => format!("{who} holds the lock {key}, token {token}"),
-        Fact::Unlocked { key, token } => format!("{who} gives the lock {key} back, token {token}"),
-    }
+    let wording = Wording {
+        cluster: trace.cluster(),
+        operation: &|id| operation_words(trace, id),
+        outcome: &|id, outcome| outcome_words(trace, id, outcome),
+    };
+    describe_fact(fact, who, &wording)
 }
 
 /// Largest difference between the true time of a change and the time that it claims, for which the text leaves out the latter. Our choice.
@@ -221,43 +133,6 @@ pub fn with_date(trace: &Trace, id: EventId, mut words: String) -> String {
         words.insert_str(words.find(" (").unwrap_or(words.len()), &dates);
     }
     words
-}
-
-/// Returns the name of a node as it stands after "votes for": `itself`, if it is the subject.
-fn other_or_self<'a>(trace: &'a Trace, who: &str, node: NodeId) -> &'a str {
-    Some(trace.cluster().name(node)).filter(|name| *name != who).unwrap_or("itself")
-}
-
-/// Returns a value as it stands in a sentence: a name without quotes.
-pub fn bare(value: &Datum) -> String {
-    match value {
-        Datum::Text(text) => text.to_string(),
-        value => value.to_string(),
-    }
-}
-
-/// Lists sibling values: `1 | 2`. If there are more than four, only the first two and the last: `1 | 2 .. 9 (8 values)`.
-pub fn side_by_side(values: &[Datum]) -> String {
-    match values {
-        [] => "nothing".to_owned(),
-        [first, second, .., last] if values.len() > 4 => {
-            format!("{first} | {second} .. {last} ({} values)", values.len())
-        }
-        _ => values.iter().map(Datum::to_string).collect::<Vec<_>>().join(" | "),
-    }
-}
-
-/// Formats a clock reading in seconds: `1.250`, `-5.000`.
-pub fn clock_words(nanos: i64) -> String {
-    let sign = if nanos < 0 { "-" } else { "" };
-    let millis = nanos.unsigned_abs() / 1_000_000;
-    format!("{sign}{}.{:03}", millis / 1000, millis % 1000)
-}
-
-/// Formats milliseconds with one decimal. Rounds up, so that an error bound never looks smaller than it is.
-pub fn fine_millis(nanos: u64) -> String {
-    let tenths = nanos.div_ceil(100_000);
-    format!("{}.{}", tenths / 10, tenths % 10)
 }
 
 /// Describes how an operation ended: `x=1 ok`, `get x: 7`, `lock FAILED, without effect`.

@@ -2,7 +2,7 @@
 
 use super::outcomes::LinkOutcome;
 use crate::environment::Environment;
-use crate::plan::{Link, MessageAction, OnCut, Order};
+use crate::plan::{Link, MessageAction, OnCut, Order, RuleId};
 use crate::process::{Envelope, Waiting};
 use crate::world::{Job, World};
 use pessimist_node::{EventId, Fault, Kinds, LossReason, Node, NodeId, SimSpan, SimTime, Sink, What};
@@ -73,7 +73,7 @@ impl<N: Node> World<N> {
         let due = (!outcome.lost && !dropped && !waits).then_some(arrival);
         let id = self.emit(Some(from), Some(cause), What::Send { to, msg: &msg, due }, sink);
         for (rule, action) in faults {
-            self.tell_message_fault(rule, &action, from, to, id, sink);
+            self.report_message_fault(rule, &action.fault(from, to), id, sink);
         }
         let envelope = Envelope { from, to, msg, send: id, lost: outcome.lost };
         if dropped {
@@ -90,6 +90,12 @@ impl<N: Node> World<N> {
             }
             self.queue.add(arrival, Job::Deliver(envelope));
         }
+    }
+
+    fn report_message_fault<S: Sink<N>>(&mut self, rule: RuleId, fault: &Fault, send: EventId, sink: &mut S) {
+        let plan = self.environment.plan.clone();
+        self.emit(None, Some(send), What::Fault { fault, label: plan.rules[rule].name(), ends: false }, sink);
+        self.environment.fired(rule, None);
     }
 
     /// Handles a message at the end of its link, which may have been cut in the meantime.
@@ -183,26 +189,5 @@ impl<N: Node> World<N> {
             InFlight { from: *from, to: *to, msg, send, due }
         };
         order.into_iter().map(message).collect()
-    }
-
-    fn tell_message_fault<S: Sink<N>>(
-        &mut self,
-        rule: usize,
-        action: &MessageAction,
-        from: NodeId,
-        to: NodeId,
-        send: EventId,
-        sink: &mut S,
-    ) {
-        let fault = match *action {
-            MessageAction::Drop => Fault::Drop(from, to),
-            MessageAction::Delay(span) => Fault::Delay(from, to, span),
-            MessageAction::Arrive(span) => Fault::Arrive(from, to, span),
-            MessageAction::Duplicate => Fault::Duplicate(from, to),
-        };
-        let plan = self.environment.plan.clone();
-        let label = plan.rules[rule].name();
-        self.emit(None, Some(send), What::Fault { fault: &fault, label, ends: false }, sink);
-        self.environment.fired(rule, None);
     }
 }

@@ -5,10 +5,11 @@
 mod clocks;
 pub(crate) mod rules;
 
+pub use crate::rules::faults::{LinkAction, MessageAction, NodeAction};
 pub use clocks::*;
 pub use rules::{
-    Action, DRAWN_KEY, FactPattern, LinkAction, LinkSelector, MessageAction, MessagePattern, NodeAction,
-    NodeSelector, OTHER_KEY, Pattern, Rule, RuleId, Trigger, UNNAMED,
+    Action, DRAWN_KEY, FactPattern, LinkSelector, MessagePattern, NodeSelector, OTHER_KEY, Pattern, Rule, RuleId,
+    Trigger, UNNAMED,
 };
 
 use crate::network::topology::Topology;

@@ -1,7 +1,8 @@
 //! Rules: the faults, client operations and questions of a run, each with the condition that starts it.
 
 use crate::random::law::Law;
-use pessimist_node::{ClockChange, Datum, DiskMode, Fact, FactKind, LocalSpan, NodeId, Op, Retry, SimSpan, SimTime};
+use crate::rules::faults::{LinkAction, MessageAction, NodeAction};
+use pessimist_node::{Datum, Fact, FactKind, LocalSpan, NodeId, Op, Retry, SimTime};
 
 /// A planned action: a fault, a client's operation or a question.
 #[derive(Clone, Debug)]
@@ -193,59 +194,6 @@ impl Action {
     }
 }
 
-/// A fault or a repair of a node.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum NodeAction {
-    /// The node crashes.
-    Crash,
-    /// The node restarts.
-    Restart,
-    /// The node pauses.
-    Pause,
-    /// The node continues after a pause.
-    Resume,
-    /// The node needs this time for each message.
-    Slow(SimSpan),
-    /// The node's timers of this kind fire now.
-    Expire(String),
-    /// The behaviour of the node's disk changes.
-    Disk(DiskMode),
-    /// The node's disk loses its content.
-    Wipe,
-    /// The behaviour of the node's clock changes.
-    Clock(ClockChange),
-}
-
-/// A fault or a repair of links.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum LinkAction {
-    /// The links carry no messages.
-    Cut,
-    /// The links work again, whichever faults have cut them.
-    Heal,
-    /// The links lose this number of messages per million.
-    Loss(u32),
-    /// The links delay each message by this additional time.
-    Lag(SimSpan),
-    /// The links hold all messages.
-    Hold,
-    /// The links deliver the messages that they hold.
-    Release,
-}
-
-/// A fault of one message.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum MessageAction {
-    /// The message is lost.
-    Drop,
-    /// The message is delayed by this additional time.
-    Delay(SimSpan),
-    /// The message arrives this long after it was sent, even if the link would have lost it.
-    Arrive(SimSpan),
-    /// The message arrives twice.
-    Duplicate,
-}
-
 /// A choice of a node, which is made when the rule applies.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum NodeSelector {
@@ -298,4 +246,12 @@ pub enum LinkSelector {
     Cable(usize),
     /// All links whose route starts at, ends at or passes this site, given by its position in the topology.
     Site(usize),
+}
+
+/// Returns whether a selector can refer to a node.
+pub fn may_mean(selector: &NodeSelector, node: Option<NodeId>) -> bool {
+    match selector {
+        NodeSelector::Node(meant) => node == Some(*meant),
+        _ => true,
+    }
 }

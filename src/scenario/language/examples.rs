@@ -31,20 +31,7 @@ pub const CHAPTERS: &[Chapter] = &[
             (&["MinorityWith(Leader)", "MajorityWith(Leader)", "Bridge(\"n1\")", "RandomSides"], ""),
         ],
     },
-    Chapter {
-        heading: "FAULTS; one with lasting: \"1s\" is undone after 1s",
-        rows: &[
-            (&["Crash(Leader)", "Restart(\"n1\")", "Pause(\"n1\")", "Resume(LeaderOf(\"replica\"))"], ""),
-            (&["Slow(\"n1\", \"5ms\")", "Expire(\"n1\", \"Election\")"], "per message; a timer expires now"),
-            (&["Disk(\"n1\", Lies)", "Wipe(\"n1\")"], "Loses Keeps Tears Full Slow(\"5ms\")"),
-            (&["Clock(\"n1\", Step(\"-5s\"))"], "Step(\"5s\") Rate(50) Freeze Thaw"),
-            (&["Cut(Around(Leader))", "Heal(All)", "Hold(All)", "Release(All)"], "Cut: lost; Hold: wait"),
-            (&["Loss(All, 0.1)", "Lag(All, \"50ms\")", "Isolate(Leader)", "Mark"], "Mark: a named moment"),
-            (&["Partition([[\"n1\"], [\"n2\", \"n3\"]])"], "sides, or links such as RandomSides"),
-            (&["Drop", "Delay(\"40ms\")", "Arrive(\"1ms\")", "Duplicate"], "need on: Message(...)"),
-            (&["OneOf([(3, Crash(Random)), (1, Mark)])"], "one at random, by weight"),
-        ],
-    },
+    crate::faults::EXAMPLES,
     Chapter {
         heading: "OPERATIONS; see help operations; Fresh is 1, 2, 3, ...; Key is a random key",
         rows: &[

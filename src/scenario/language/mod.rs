@@ -1,7 +1,7 @@
 //! The language of scenarios: the fields and words that a file can contain, how a tree is read as these types, and the
 //! help text that describes them.
 
-mod clocks;
+pub(super) mod clocks;
 pub mod contacts;
 pub(super) mod decode;
 mod examples;
@@ -13,6 +13,6 @@ pub mod prices;
 pub(super) mod probe;
 pub(super) mod schedule;
 pub mod schema;
-mod values;
+pub(super) mod values;
 pub(super) mod variant;
 pub mod words;

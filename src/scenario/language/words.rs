@@ -1,15 +1,17 @@
 //! The words of a scenario that are written without quotes: distributions, selectors, patterns, faults and
 //! operations.
 
-use super::clocks::{Rate, SignedSpan};
 use super::values::{At, Chance};
 use pessimist_check::claim::Plain;
 use pessimist_check::internal::shapes;
 use pessimist_kernel::{Keys, Law};
-use pessimist_node::{Datum, DiskMode, FactKind, SimSpan};
+use pessimist_node::internal::fact_table;
+use pessimist_node::{Datum, FactKind, SimSpan};
 use serde::de::value::{EnumAccessDeserializer, MapAccessDeserializer, SeqAccessDeserializer};
 use serde::de::{self, IntoDeserializer as _};
 use serde::{Deserialize, Deserializer};
+
+pub use crate::faults::{ActionText, ClockText};
 
 /// A probability distribution of durations, or a constant duration.
 #[derive(Clone, Debug, PartialEq)]
@@ -220,45 +222,6 @@ shapes! {
     }
 }
 
-/// A fault.
-#[derive(Clone, Debug, Deserialize)]
-#[allow(missing_docs, reason = "the help text describes each")]
-pub enum ActionText {
-    Crash(Who),
-    Restart(Who),
-    Pause(Who),
-    Resume(Who),
-    Slow(Who, SimSpan),
-    Expire(Who, At<String>),
-    Disk(Who, DiskMode),
-    Wipe(Who),
-    Clock(Who, ClockText),
-    Cut(Links),
-    Heal(Links),
-    Hold(Links),
-    Release(Links),
-    Loss(Links, Chance),
-    Lag(Links, SimSpan),
-    Partition(Split),
-    Isolate(Who),
-    Drop,
-    Delay(SimSpan),
-    Arrive(SimSpan),
-    Duplicate,
-    OneOf(Vec<(At<u32>, At<ActionText>)>),
-    Mark,
-}
-
-/// A change of a clock.
-#[derive(Clone, Copy, Debug, Deserialize)]
-#[allow(missing_docs, reason = "described at ClockChange")]
-pub enum ClockText {
-    Step(SignedSpan),
-    Rate(Rate),
-    Freeze,
-    Thaw,
-}
-
 /// An operation that a client requests.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -421,76 +384,59 @@ shapes! {
     }
 }
 
-/// The event that a trigger waits for.
-#[derive(Clone, Debug, Deserialize)]
-#[serde(deny_unknown_fields)]
-#[allow(missing_docs, reason = "described at Pattern and at FactKind")]
-pub enum PatternText {
-    Fired(At<String>),
-    Ended(At<String>),
-    Invoked(At<String>),
-    Returned(At<String>),
-    Ok(At<String>),
-    Failed(At<String>),
-    TimedOut(At<String>),
-    Message {
-        #[serde(default)]
-        kind: Option<At<String>>,
-        #[serde(default)]
-        from: Option<At<String>>,
-        #[serde(default)]
-        to: Option<At<String>>,
-    },
-    Fact {
-        kind: FactKind,
-        #[serde(default)]
-        node: Option<At<String>>,
-        #[serde(default)]
-        term: Option<u64>,
-        #[serde(default)]
-        index: Option<u64>,
-    },
-    BecameCandidate(Option<FactText>),
-    BecameLeader(Option<FactText>),
-    BecameFollower(Option<FactText>),
-    Voted(Option<FactText>),
-    Appended(Option<FactText>),
-    Truncated(Option<FactText>),
-    Compacted(Option<FactText>),
-    Installed(Option<FactText>),
-    Restored(Option<FactText>),
-    Recovered(Option<FactText>),
-    Committed(Option<FactText>),
-    Applied(Option<FactText>),
-    Asked(Option<FactText>),
-    Delivered(Option<FactText>),
-    Acquired(Option<FactText>),
-    Released(Option<FactText>),
-    Decided(Option<FactText>),
-    Note(Option<FactText>),
-    ClockEstimated(Option<FactText>),
-    Broadcast(Option<FactText>),
-    Stamped(Option<FactText>),
-    Deposited(Option<FactText>),
-    Recorded(Option<FactText>),
-    ChannelRecorded(Option<FactText>),
-    Replaces(Option<FactText>),
-    Stored(Option<FactText>),
-    Owners(Option<FactText>),
-    AskedForPreVotes(Option<FactText>),
-    VoteRefused(Option<FactText>),
-    Prepared(Option<FactText>),
-    Settled(Option<FactText>),
-    Locked(Option<FactText>),
-    Unlocked(Option<FactText>),
-    Consumed(Option<FactText>),
-    Effect(Option<FactText>),
-    Changed(Option<FactText>),
-    Shown(Option<FactText>),
-    Hidden(Option<FactText>),
-    Inserted(Option<FactText>),
-    Erased(Option<FactText>),
+/// Declares [`PatternText`] with a word for each kind of fact. `Returned` and `TimedOut` are skipped, because these words take the label of an
+/// operation.
+macro_rules! patterns {
+    ($($kind:ident $fields:tt,)*) => { patterns!([] $($kind)*); };
+    ($words:tt Returned $($rest:ident)*) => { patterns!($words $($rest)*); };
+    ($words:tt TimedOut $($rest:ident)*) => { patterns!($words $($rest)*); };
+    ([$($word:ident)*] $next:ident $($rest:ident)*) => { patterns!([$($word)* $next] $($rest)*); };
+    ([$($kind:ident)*]) => {
+        /// The event that a trigger waits for.
+        #[derive(Clone, Debug, Deserialize)]
+        #[serde(deny_unknown_fields)]
+        #[allow(missing_docs, reason = "described at Pattern and at FactKind")]
+        pub enum PatternText {
+            Fired(At<String>),
+            Ended(At<String>),
+            Invoked(At<String>),
+            Returned(At<String>),
+            Ok(At<String>),
+            Failed(At<String>),
+            TimedOut(At<String>),
+            Message {
+                #[serde(default)]
+                kind: Option<At<String>>,
+                #[serde(default)]
+                from: Option<At<String>>,
+                #[serde(default)]
+                to: Option<At<String>>,
+            },
+            Fact {
+                kind: FactKind,
+                #[serde(default)]
+                node: Option<At<String>>,
+                #[serde(default)]
+                term: Option<u64>,
+                #[serde(default)]
+                index: Option<u64>,
+            },
+            $($kind(Option<FactText>),)*
+        }
+
+        impl PatternText {
+            /// Returns the kind of fact that this pattern waits for, and its conditions; `None` if it waits for another event.
+            pub(crate) fn fact(&self) -> Option<(FactKind, FactText)> {
+                match self.clone() {
+                    PatternText::Fact { kind, node, term, index } => Some((kind, FactText { node, term, index })),
+                    $(PatternText::$kind(text) => Some((FactKind::$kind, text.unwrap_or_default())),)*
+                    _ => None,
+                }
+            }
+        }
+    };
 }
+fact_table!(patterns);
 
 /// Restricts the facts of a kind to a node, a term or a log index.
 #[derive(Clone, Debug, Default)]

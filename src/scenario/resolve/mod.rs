@@ -11,9 +11,9 @@ pub(super) mod rules;
 pub(super) mod schedule;
 mod work;
 
+use crate::faults;
 use crate::language::file;
 use crate::language::schema::{Ask, At, Disk, File, SyncHoldsText, When};
-use crate::language::words::ActionText;
 use crate::text::diagnostic::{Checked, Mistake, Span};
 use crate::text::syntax::{Kind, Node};
 use claims::{Expectation, check_claim, check_label};
@@ -189,7 +189,7 @@ fn rule_names(file: &File, root: &Node) -> Checked<Vec<RuleName>> {
     };
     let mut names = vec![];
     for (place, fault) in file.faults.iter().enumerate() {
-        names.push(name(fault.when(), hits(&fault.r#do.value), entries.content("faults", place, &["do"]))?);
+        names.push(name(fault.when(), faults::hits(&fault.r#do.value), entries.content("faults", place, &["do"]))?);
     }
     for (place, work) in file.workload.iter().enumerate() {
         names.push(name(work.when(), Does::Operation, entries.content("workload", place, &["by", "op"]))?);
@@ -198,16 +198,6 @@ fn rule_names(file: &File, root: &Node) -> Checked<Vec<RuleName>> {
         names.push(name(ask.when(), Does::Question, entries.content("ask", place, &["text"]))?);
     }
     Ok(names)
-}
-
-fn hits(action: &ActionText) -> Does {
-    use ActionText as A;
-    match action {
-        A::Crash(_) | A::Restart(_) | A::Pause(_) | A::Resume(_) | A::Slow(..) | A::Expire(..) => Does::Hit,
-        A::Disk(..) | A::Wipe(_) | A::Clock(..) => Does::Hit,
-        A::OneOf(menu) if menu.iter().any(|(_, action)| hits(&action.value) == Does::Hit) => Does::Hit,
-        _ => Does::Fault,
-    }
 }
 
 /// The entries of the file's lists as nodes, for the positions and contents that the types do not keep.
@@ -238,7 +228,7 @@ impl<'a> Entries<'a> {
     fn rules(&self, names: &Names, file: &File) -> Checked<(Vec<Rule>, BTreeMap<RuleId, Keys>)> {
         let (mut rules, mut keys) = (vec![], BTreeMap::new());
         for (place, fault) in file.faults.iter().enumerate() {
-            let action = rules::action(names, &fault.r#do)?;
+            let action = faults::action(names, &fault.r#do)?;
             rules.push(rule(names, rules.len(), fault.when(), self.span("faults", place), action, &fault.r#do.span)?);
         }
         for (place, work) in file.workload.iter().enumerate() {

@@ -2,13 +2,13 @@
 
 use super::names::{Names, not_found};
 use crate::language::schema::{After, At, File, When};
-use crate::language::words::{ActionText, ClockText, FactText, LawText, MAX_WEIGHT, PatternText, Split};
+use crate::language::words::{ActionText, FactText, LawText, MAX_WEIGHT, PatternText};
 use crate::text::diagnostic::{Checked, Mistake, Span};
+use pessimist_kernel::internal::can_end;
 use pessimist_kernel::{
-    Action, FactPattern, Law, LinkAction, LinkSelector, MessageAction, MessagePattern, NodeAction, NodeSelector,
-    Pattern, Rule, RuleId, Trigger,
+    Action, FactPattern, Law, LinkSelector, MessagePattern, NodeSelector, Pattern, Rule, RuleId, Trigger,
 };
-use pessimist_node::{ClockChange, FactKind, SimTime};
+use pessimist_node::SimTime;
 
 /// Returns an entry's trigger, and its delay after the trigger.
 pub fn trigger(names: &Names, when: &When, entry: Span) -> Checked<(Trigger, Option<Law>)> {
@@ -108,18 +108,6 @@ fn count(given: Option<&At<u32>>) -> Checked<u32> {
 
 fn pattern(names: &Names, at: &At<PatternText>) -> Checked<Pattern> {
     let node = |name: &Option<At<String>>| name.as_ref().map(|name| names.node(name)).transpose();
-    let fact = |kind: FactKind, text: &Option<FactText>| {
-        let FactText { node: name, term, index } = text.clone().unwrap_or_default();
-        for (asked, said, what) in
-            [(term.is_some(), kind.has_term(), "term"), (index.is_some(), kind.has_index(), "index")]
-        {
-            if asked && !said {
-                let mistake = Mistake::says(format!("a fact {kind} has no {what}, so this never matches"));
-                return Err(mistake.at(at.span.clone()).label(format!("remove {what}: ...")));
-            }
-        }
-        Ok(Pattern::Fact(FactPattern { kind, node: node(&name)?, term, index }))
-    };
     use PatternText as P;
     match &at.value {
         P::Fired(label) => names.fault(label).map(Pattern::Fired),
@@ -133,49 +121,18 @@ fn pattern(names: &Names, at: &At<PatternText>) -> Checked<Pattern> {
             let kind = kind.as_ref().map(|kind| kind.value.clone());
             Ok(Pattern::Message(MessagePattern { kind, from: node(from)?, to: node(to)? }))
         }
-        P::Fact { kind, node: name, term, index } => {
-            fact(*kind, &Some(FactText { node: name.clone(), term: *term, index: *index }))
+        pattern => {
+            let (kind, FactText { node: name, term, index }) = pattern.fact().expect("all other patterns are facts");
+            for (is_given, exists, field) in
+                [(term.is_some(), kind.has_term(), "term"), (index.is_some(), kind.has_index(), "index")]
+            {
+                if is_given && !exists {
+                    let mistake = Mistake::says(format!("a fact {kind} has no {field}, so this never matches"));
+                    return Err(mistake.at(at.span.clone()).label(format!("remove {field}: ...")));
+                }
+            }
+            Ok(Pattern::Fact(FactPattern { kind, node: node(&name)?, term, index }))
         }
-        P::BecameCandidate(text) => fact(FactKind::BecameCandidate, text),
-        P::BecameLeader(text) => fact(FactKind::BecameLeader, text),
-        P::BecameFollower(text) => fact(FactKind::BecameFollower, text),
-        P::Voted(text) => fact(FactKind::Voted, text),
-        P::Appended(text) => fact(FactKind::Appended, text),
-        P::Truncated(text) => fact(FactKind::Truncated, text),
-        P::Compacted(text) => fact(FactKind::Compacted, text),
-        P::Installed(text) => fact(FactKind::Installed, text),
-        P::Restored(text) => fact(FactKind::Restored, text),
-        P::Recovered(text) => fact(FactKind::Recovered, text),
-        P::Committed(text) => fact(FactKind::Committed, text),
-        P::Applied(text) => fact(FactKind::Applied, text),
-        P::Asked(text) => fact(FactKind::Asked, text),
-        P::Delivered(text) => fact(FactKind::Delivered, text),
-        P::Acquired(text) => fact(FactKind::Acquired, text),
-        P::Released(text) => fact(FactKind::Released, text),
-        P::Decided(text) => fact(FactKind::Decided, text),
-        P::Broadcast(text) => fact(FactKind::Broadcast, text),
-        P::Stamped(text) => fact(FactKind::Stamped, text),
-        P::Deposited(text) => fact(FactKind::Deposited, text),
-        P::Recorded(text) => fact(FactKind::Recorded, text),
-        P::ChannelRecorded(text) => fact(FactKind::ChannelRecorded, text),
-        P::Replaces(text) => fact(FactKind::Replaces, text),
-        P::Owners(text) => fact(FactKind::Owners, text),
-        P::AskedForPreVotes(text) => fact(FactKind::AskedForPreVotes, text),
-        P::Prepared(text) => fact(FactKind::Prepared, text),
-        P::Settled(text) => fact(FactKind::Settled, text),
-        P::Consumed(text) => fact(FactKind::Consumed, text),
-        P::Effect(text) => fact(FactKind::Effect, text),
-        P::Changed(text) => fact(FactKind::Changed, text),
-        P::Shown(text) => fact(FactKind::Shown, text),
-        P::Hidden(text) => fact(FactKind::Hidden, text),
-        P::Inserted(text) => fact(FactKind::Inserted, text),
-        P::Erased(text) => fact(FactKind::Erased, text),
-        P::Locked(text) => fact(FactKind::Locked, text),
-        P::Unlocked(text) => fact(FactKind::Unlocked, text),
-        P::VoteRefused(text) => fact(FactKind::VoteRefused, text),
-        P::Stored(text) => fact(FactKind::Stored, text),
-        P::Note(text) => fact(FactKind::Note, text),
-        P::ClockEstimated(text) => fact(FactKind::ClockEstimated, text),
     }
 }
 
@@ -224,54 +181,6 @@ impl KindNames {
     }
 }
 
-/// Resolves the action of a fault.
-pub fn action(names: &Names, at: &At<ActionText>) -> Checked<Action> {
-    plain_action(names, &at.value).map_err(|mistake| mistake.at(at.span.clone()))
-}
-
-fn plain_action(names: &Names, text: &ActionText) -> Checked<Action> {
-    use ActionText as A;
-    let node = |action, who| Ok(Action::Node(action, names.who(who)?));
-    let link = |action, links| Ok(Action::Link(action, names.links(links)?));
-    match text {
-        A::Crash(who) => node(NodeAction::Crash, who),
-        A::Restart(who) => node(NodeAction::Restart, who),
-        A::Pause(who) => node(NodeAction::Pause, who),
-        A::Resume(who) => node(NodeAction::Resume, who),
-        A::Slow(who, span) => node(NodeAction::Slow(*span), who),
-        A::Expire(who, timer) => node(NodeAction::Expire(timer.value.clone()), who),
-        A::Disk(who, mode) => node(NodeAction::Disk(*mode), who),
-        A::Wipe(who) => node(NodeAction::Wipe, who),
-        A::Clock(who, change) => node(NodeAction::Clock(clock_change(*change)), who),
-        A::Cut(links) => link(LinkAction::Cut, links),
-        A::Heal(links) => link(LinkAction::Heal, links),
-        A::Hold(links) => link(LinkAction::Hold, links),
-        A::Release(links) => link(LinkAction::Release, links),
-        A::Loss(links, chance) => link(LinkAction::Loss(chance.0), links),
-        A::Lag(links, span) => link(LinkAction::Lag(*span), links),
-        A::Partition(Split::Links(links)) => link(LinkAction::Cut, links),
-        A::Partition(Split::Sides(sides)) => {
-            Ok(Action::Link(LinkAction::Cut, LinkSelector::Sides(names.sides(sides)?)))
-        }
-        A::Isolate(who) => Ok(Action::Link(LinkAction::Cut, LinkSelector::Around(names.who(who)?))),
-        A::Drop => Ok(Action::Message(MessageAction::Drop)),
-        A::Delay(span) => Ok(Action::Message(MessageAction::Delay(*span))),
-        A::Arrive(span) => Ok(Action::Message(MessageAction::Arrive(*span))),
-        A::Duplicate => Ok(Action::Message(MessageAction::Duplicate)),
-        A::OneOf(menu) => one_of(names, menu),
-        A::Mark => Ok(Action::Mark),
-    }
-}
-
-fn clock_change(text: ClockText) -> ClockChange {
-    match text {
-        ClockText::Step(span) => ClockChange::Step(span.0),
-        ClockText::Rate(rate) => ClockChange::Rate(rate.0),
-        ClockText::Freeze => ClockChange::Freeze,
-        ClockText::Thaw => ClockChange::Thaw,
-    }
-}
-
 /// Rejects a `OneOf` that is empty or has invalid weights.
 pub fn check_menu<T>(menu: &[(At<u32>, At<T>)], form: &str) -> Checked<()> {
     if menu.is_empty() {
@@ -283,37 +192,6 @@ pub fn check_menu<T>(menu: &[(At<u32>, At<T>)], form: &str) -> Checked<()> {
             let mistake = Mistake::says(format!("a weight must be from 1 to {MAX_WEIGHT}")).at(weight.span.clone());
             Err(mistake.note("in [(3, ...), (1, ...)] the first is chosen three times out of four"))
         }
-    }
-}
-
-fn one_of(names: &Names, menu: &[(At<u32>, At<ActionText>)]) -> Checked<Action> {
-    check_menu(menu, "OneOf([(1, Crash(Random))])")?;
-    let choice = |(weight, choice): &(At<u32>, At<ActionText>)| {
-        match action(names, choice)? {
-            Action::Message(_) => Err(Mistake::says("OneOf accepts faults of nodes and links, not of messages")),
-            Action::OneOf(_) => Err(Mistake::says("OneOf cannot contain OneOf")),
-            action => Ok((weight.value, action)),
-        }
-        .map_err(|mistake| mistake.at(choice.span.clone()))
-    };
-    menu.iter().map(choice).collect::<Checked<_>>().map(Action::OneOf)
-}
-
-/// Returns whether an action can be undone when its duration is over.
-pub fn can_end(action: &Action) -> bool {
-    match action {
-        Action::Node(action, _) => match action {
-            NodeAction::Crash | NodeAction::Pause | NodeAction::Slow(_) | NodeAction::Disk(_) => true,
-            NodeAction::Clock(change) => *change != ClockChange::Thaw,
-            NodeAction::Restart | NodeAction::Resume | NodeAction::Expire(_) | NodeAction::Wipe => false,
-        },
-        Action::Link(action, _) => match action {
-            LinkAction::Cut | LinkAction::Loss(_) | LinkAction::Lag(_) | LinkAction::Hold => true,
-            LinkAction::Heal | LinkAction::Release => false,
-        },
-        Action::OneOf(menu) => menu.iter().all(|(_, action)| can_end(action)),
-        Action::Mark => true,
-        Action::Message(_) | Action::Operation { .. } | Action::Ask(_) => false,
     }
 }
 

@@ -1,9 +1,9 @@
 //! Finds the labels of recorded operations and faults. A trace does not contain them, but the rules of its scenario
 //! do.
 
-use pessimist_kernel::internal::has_drawn_key;
-use pessimist_kernel::{Action, LinkAction, MessageAction, NodeAction, NodeSelector, Plan, Rule, Trigger};
-use pessimist_node::{ClockChange, DiskMode, Fault, NodeId, Op, SimTime, Transaction};
+use pessimist_kernel::internal::{causes, has_drawn_key, may_mean, undoes};
+use pessimist_kernel::{Action, Plan, Rule, Trigger};
+use pessimist_node::{NodeId, Op, SimTime, Transaction};
 use pessimist_trace::{Content, Entry};
 
 /// Matches each recorded event to the rule that caused it, as far as the event shows it. A rule that applies once
@@ -39,7 +39,7 @@ impl<'a> Labels<'a> {
                 self.rules.iter_mut().find(asks)?
             }
             Content::Fault { fault, ends: false } => {
-                self.rules.iter_mut().find(|open| open.begins && does(&open.rule.action, fault))?
+                self.rules.iter_mut().find(|open| open.begins && causes(&open.rule.action, fault))?
             }
             Content::Fault { fault, ends: true } => {
                 let found = self.rules.iter_mut().find(|open| open.ends && undoes(&open.rule.action, fault))?;
@@ -52,14 +52,6 @@ impl<'a> Labels<'a> {
             matches!(found.rule.trigger, Trigger::At(_) | Trigger::Event { .. } | Trigger::On { times: 1, .. });
         (found.begins, found.ends) = (!is_once, found.rule.lasting.is_some());
         found.rule.name().map(str::to_owned)
-    }
-}
-
-/// Returns whether a selector can refer to a node.
-fn may_mean(selector: &NodeSelector, node: Option<NodeId>) -> bool {
-    match selector {
-        NodeSelector::Node(meant) => node == Some(*meant),
-        _ => true,
     }
 }
 
@@ -84,71 +76,4 @@ fn asks(action: &Action, client: Option<NodeId>, asked: &Op) -> bool {
 fn has_same_steps(one: &Transaction, other: &Transaction) -> bool {
     let kinds = |it: &Transaction| it.steps.iter().map(std::mem::discriminant).collect::<Vec<_>>();
     kinds(one) == kinds(other)
-}
-
-/// Returns whether an action causes a fault.
-fn does(action: &Action, fault: &Fault) -> bool {
-    match action {
-        Action::Node(action, selector) => {
-            let is_same = match (action, fault) {
-                (NodeAction::Crash, Fault::Crash(_))
-                | (NodeAction::Restart, Fault::Restart(_))
-                | (NodeAction::Pause, Fault::Pause(_))
-                | (NodeAction::Resume, Fault::Resume(_))
-                | (NodeAction::Wipe, Fault::Wipe(_)) => true,
-                (NodeAction::Slow(span), Fault::Slow(_, slow)) => span == slow,
-                (NodeAction::Expire(timer), Fault::Expire(_, expired)) => timer == expired,
-                (NodeAction::Disk(mode), Fault::Disk(_, disk)) => mode == disk,
-                (NodeAction::Clock(change), Fault::Clock(_, changed)) => change == changed,
-                _ => false,
-            };
-            is_same && may_mean(selector, fault.node())
-        }
-        Action::Link(action, _) => match (action, fault) {
-            (LinkAction::Cut, Fault::Cut(_))
-            | (LinkAction::Heal, Fault::Heal(_))
-            | (LinkAction::Hold, Fault::Hold(_))
-            | (LinkAction::Release, Fault::Release(_)) => true,
-            (LinkAction::Loss(ppm), Fault::Loss(_, Some(lost))) => ppm == lost,
-            (LinkAction::Lag(span), Fault::Lag(_, lag)) => span == lag,
-            _ => false,
-        },
-        Action::Message(action) => match (action, fault) {
-            (MessageAction::Drop, Fault::Drop(..)) | (MessageAction::Duplicate, Fault::Duplicate(..)) => true,
-            (MessageAction::Delay(span), Fault::Delay(_, _, late)) => span == late,
-            (MessageAction::Arrive(span), Fault::Arrive(_, _, after)) => span == after,
-            _ => false,
-        },
-        Action::OneOf(menu) => menu.iter().any(|(_, action)| does(action, fault)),
-        Action::Mark => *fault == Fault::Mark,
-        Action::Operation { .. } | Action::Ask(_) => false,
-    }
-}
-
-/// Returns whether a fault ends what an action began.
-fn undoes(action: &Action, fault: &Fault) -> bool {
-    match action {
-        Action::Node(action, selector) => {
-            let is_end = matches!(
-                (action, fault),
-                (NodeAction::Crash, Fault::Restart(_))
-                    | (NodeAction::Pause, Fault::Resume(_))
-                    | (NodeAction::Slow(_), Fault::Slow(..))
-                    | (NodeAction::Disk(_), Fault::Disk(_, DiskMode::Loses | DiskMode::Keeps | DiskMode::Tears))
-                    | (NodeAction::Clock(ClockChange::Rate(_)), Fault::Clock(_, ClockChange::Rate(_)))
-                    | (NodeAction::Clock(ClockChange::Freeze), Fault::Clock(_, ClockChange::Thaw))
-                    | (NodeAction::Clock(ClockChange::Step(_)), Fault::Clock(_, ClockChange::Step(_)))
-            );
-            is_end && may_mean(selector, fault.node())
-        }
-        Action::Link(action, _) => matches!(
-            (action, fault),
-            (LinkAction::Cut, Fault::Heal(_))
-                | (LinkAction::Hold, Fault::Release(_))
-                | (LinkAction::Loss(_), Fault::Loss(..))
-                | (LinkAction::Lag(_), Fault::Lag(..))
-        ),
-        Action::OneOf(menu) => menu.iter().any(|(_, action)| undoes(action, fault)),
-        _ => false,
-    }
 }

@@ -9,7 +9,9 @@ use super::runner::{RecordedRun, Runner};
 use pessimist_check::Property;
 use pessimist_explain::NeededFault;
 use pessimist_explain::internal::{bearing_faults, missed_write};
-use pessimist_kernel::{Action, ClockPlan, DiskPlan, Link, LinkAction, NodeAction, Plan, Rule, RuleId, Trigger};
+use pessimist_kernel::internal::breaks;
+use pessimist_kernel::{Action, ClockPlan, DiskPlan, Link, Plan, Rule, RuleId, Trigger};
+use pessimist_node::internal::{fault_links, fault_message};
 use pessimist_node::{
     ClockChange, DiskMode, EventId, Fact, FactKind, Fault, Links, NodeId, Outcome, SimSpan, SimTime,
 };
@@ -178,7 +180,7 @@ fn parts(plan: &Plan) -> Vec<Part> {
     if plan.link.loss_ppm + plan.link.duplicate_ppm + plan.link.reorder_ppm > 0 {
         parts.push(Part::Noise);
     }
-    let rules = plan.rules.iter().enumerate().filter(|(_, rule)| breaks(&rule.action));
+    let rules = plan.rules.iter().enumerate().filter(|(_, rule)| breaks(&rule.action, plan.cluster.id(0)));
     parts.extend(rules.map(|(id, _)| Part::Rule(id)));
     parts
 }
@@ -196,28 +198,6 @@ fn usual_link(plan: &Plan, (from, to): (NodeId, NodeId)) -> Link {
     match plan.topology.delay(from, to) {
         Some(delay) => Link { delay, ..plan.link.clone() },
         None => plan.link.clone(),
-    }
-}
-
-/// Returns whether an action is a fault, and not the end of one.
-fn breaks(action: &Action) -> bool {
-    match action {
-        Action::Node(action, _) => !matches!(
-            action,
-            NodeAction::Restart
-                | NodeAction::Resume
-                // An author uses an expiring timer to steer a run. Nothing goes wrong by it.
-                | NodeAction::Expire(_)
-                | NodeAction::Slow(SimSpan::ZERO)
-                | NodeAction::Disk(DiskMode::Loses)
-                | NodeAction::Clock(ClockChange::Rate(0) | ClockChange::Thaw)
-        ),
-        Action::Link(action, _) => {
-            !matches!(action, LinkAction::Heal | LinkAction::Release | LinkAction::Lag(SimSpan::ZERO))
-        }
-        Action::Message(_) => true,
-        Action::OneOf(menu) => menu.iter().any(|(_, action)| breaks(action)),
-        Action::Operation { .. } | Action::Ask(_) | Action::Mark => false,
     }
 }
 
@@ -276,16 +256,15 @@ fn rounded(span: SimSpan) -> SimSpan {
     SimSpan((span.0 + unit / 2) / unit * unit)
 }
 
-/// Returns whether a fault affects a node, or a link to it.
+/// Returns whether a fault affects a node, or a message or link to it.
 fn concerns(fault: &Fault, node: NodeId) -> bool {
     match fault {
-        Fault::Drop(_, to) | Fault::Delay(_, to, _) | Fault::Arrive(_, to, _) | Fault::Duplicate(_, to) => {
-            *to == node
+        Fault::Heal(_) | Fault::Release(_) => false,
+        _ => {
+            fault.node() == Some(node)
+                || fault_message(fault).is_some_and(|(_, to)| to == node)
+                || fault_links(fault).is_some_and(|links| links.iter().any(|link| link.1 == node))
         }
-        Fault::Cut(links) | Fault::Loss(links, _) | Fault::Lag(links, _) | Fault::Hold(links) => {
-            links.iter().any(|link| link.1 == node)
-        }
-        _ => fault.node() == Some(node),
     }
 }
 

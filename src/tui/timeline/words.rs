@@ -3,7 +3,7 @@
 use super::row::Row;
 use pessimist_node::internal::steps_in_short;
 use pessimist_node::{EventId, Fact, LossReason, NodeId, OperationId, Outcome};
-use pessimist_trace::{EventKind, Trace};
+use pessimist_trace::{EventKind, Trace, operation_words};
 
 /// The importance of a row.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -91,6 +91,7 @@ fn why(reason: LossReason, to: &str) -> String {
     }
 }
 
+/// Describes a fact as stories do, unless a row needs shorter words or stands for several log entries.
 fn fact_words(trace: &Trace, me: &str, fact: &Fact, row: Row) -> String {
     let name = |node: NodeId| trace.cluster().name(node);
     let span = |index: u64| match row.count() {
@@ -99,7 +100,6 @@ fn fact_words(trace: &Trace, me: &str, fact: &Fact, row: Row) -> String {
     };
     match fact {
         Fact::BecameCandidate { term } => format!("{me} is candidate, term {term}"),
-        Fact::BecameLeader { term } => format!("{me} LEADS term {term}"),
         Fact::BecameFollower { term } => format!("{me} follows in term {term}"),
         Fact::Voted { term, candidate } if name(*candidate) == me => format!("{me} votes for itself, term {term}"),
         Fact::Voted { term, candidate } => format!("{me} votes {}, term {term}", name(*candidate)),
@@ -111,45 +111,24 @@ fn fact_words(trace: &Trace, me: &str, fact: &Fact, row: Row) -> String {
         Fact::Recovered { index, term } => format!("{me} back: term {term}, log to {index}"),
         Fact::Committed { index, .. } => format!("{me} knows {index} committed"),
         Fact::Applied { index, .. } => format!("{me} applies {}", span(*index)),
-        Fact::Asked { operation, server } => format!("{me} asks {}: {}", name(*server), what(trace, *operation)),
+        Fact::Asked { operation, server } => {
+            format!("{me} asks {}: {}", name(*server), operation_words(trace, *operation))
+        }
         Fact::Returned { operation, outcome } => {
             let ended = match outcome {
                 Outcome::Ok(value) if is_read(trace, *operation) => format!("is {value}"),
                 Outcome::Ok(_) => "ok".to_owned(),
                 Outcome::Failed => "FAILED".to_owned(),
             };
-            format!("{me} gets: {} {ended}", what(trace, *operation))
+            format!("{me} gets: {} {ended}", operation_words(trace, *operation))
         }
-        Fact::TimedOut { operation } => format!("{me} gives up {}: UNKNOWN", what(trace, *operation)),
-        Fact::Delivered { from, value } => format!("{me} delivers {value} of {}", name(*from)),
+        Fact::TimedOut { operation } => format!("{me} gives up {}: UNKNOWN", operation_words(trace, *operation)),
         Fact::Acquired { token } => format!("{me} HOLDS the lock, token {token}"),
         Fact::Released { token } => format!("{me} frees the lock, token {token}"),
-        Fact::Decided { value } => format!("{me} DECIDES {value}"),
-        Fact::Note(text) => format!("{me}: {text}"),
-        Fact::Stamped { .. } | Fact::ClockEstimated { .. } => pessimist_trace::internal::of_fact(trace, me, fact),
-        Fact::Replaces { .. } | Fact::Stored { .. } | Fact::Owners { .. } => {
-            pessimist_trace::internal::of_fact(trace, me, fact)
-        }
-        Fact::AskedForPreVotes { .. } | Fact::VoteRefused { .. } => {
-            pessimist_trace::internal::of_fact(trace, me, fact)
-        }
-        Fact::Prepared { .. } | Fact::Settled { .. } | Fact::Locked { .. } | Fact::Unlocked { .. } => {
-            pessimist_trace::internal::of_fact(trace, me, fact)
-        }
-        Fact::Changed { .. } | Fact::Shown { .. } | Fact::Hidden { .. } => {
-            pessimist_trace::internal::of_fact(trace, me, fact)
-        }
-        Fact::Inserted { .. } | Fact::Erased { .. } => pessimist_trace::internal::of_fact(trace, me, fact),
-        Fact::Consumed { .. } | Fact::Effect { .. } => pessimist_trace::internal::of_fact(trace, me, fact),
-        Fact::Broadcast { value } => format!("{me} broadcasts {value}"),
-        Fact::Deposited { amount } => format!("{me} starts with {amount}"),
         Fact::Recorded { amount } => format!("{me} records {amount}"),
         Fact::ChannelRecorded { from, amount } => format!("{me} records from {}: {amount}", name(*from)),
+        _ => pessimist_trace::internal::of_fact(trace, me, fact),
     }
-}
-
-fn what(trace: &Trace, operation: OperationId) -> String {
-    pessimist_trace::operation_words(trace, operation)
 }
 
 fn is_read(trace: &Trace, operation: OperationId) -> bool {

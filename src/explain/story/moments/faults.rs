@@ -7,6 +7,8 @@ use crate::story::says::{Says, Trouble};
 use pessimist_node::{DiskMode, EventId, Fault, NodeId, OperationId, SortedMap};
 use pessimist_trace::{FaultRecord, width};
 
+pub use pessimist_node::internal::fault_heading as class;
+
 /// Maximum number of faults that are turning points. If there are more, most of them are shown only if there is room.
 const MANY: usize = 24;
 /// Maximum number of characters that fit on a line next to an event's number.
@@ -148,32 +150,6 @@ fn uncommitted(run: &RunIndex<'_>, record: &FaultRecord) -> Option<Trouble> {
     let parts = operations.chunk_by(|a, b| held(a) == held(b)).map(|same| (same.to_vec(), held(&same[0])));
     let parts: Vec<_> = parts.collect();
     (!parts.is_empty()).then_some(Trouble::Uncommitted { node, parts })
-}
-
-/// Returns the class of a fault, which also serves as a heading.
-pub fn class(fault: &Fault) -> &'static str {
-    match fault {
-        Fault::Crash(_) => "crash",
-        Fault::Restart(_) => "restart",
-        Fault::Pause(_) => "pause",
-        Fault::Resume(_) => "resumption",
-        Fault::Slow(..) => "change of pace",
-        Fault::Expire(..) => "forced timeout",
-        Fault::Cut(_) => "cut",
-        Fault::Heal(_) => "heal",
-        Fault::Loss(..) => "change of loss",
-        Fault::Lag(..) => "change of delay",
-        Fault::Hold(_) => "hold",
-        Fault::Release(_) => "release",
-        Fault::Drop(..) => "dropped message",
-        Fault::Delay(..) => "delayed message",
-        Fault::Arrive(..) => "hurried message",
-        Fault::Duplicate(..) => "doubled message",
-        Fault::Disk(..) => "change of disk",
-        Fault::Wipe(_) => "wiped disk",
-        Fault::Clock(..) => "change of clock",
-        Fault::Mark => "mark",
-    }
 }
 
 /// Adds restarted nodes when they hold every committed entry again.

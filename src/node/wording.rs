@@ -1,0 +1,45 @@
+//! The words for values in stories.
+
+use super::{Cluster, Datum, OperationId, Outcome};
+
+/// The words for the nodes and operations of one run. A fact has only their numbers.
+pub struct Wording<'a> {
+    /// The names of the nodes.
+    pub cluster: &'a Cluster,
+    /// Names an operation: `x=1`.
+    pub operation: &'a dyn Fn(OperationId) -> String,
+    /// Describes how an operation ended: `x=1 ok`.
+    pub outcome: &'a dyn Fn(OperationId, &Outcome) -> String,
+}
+
+/// Returns a value as it stands in a sentence: a name without quotes.
+pub fn bare(value: &Datum) -> String {
+    match value {
+        Datum::Text(text) => text.to_string(),
+        value => value.to_string(),
+    }
+}
+
+/// Lists sibling values: `1 | 2`. If there are more than four, only the first two and the last: `1 | 2 .. 9 (8 values)`.
+pub fn side_by_side(values: &[Datum]) -> String {
+    match values {
+        [] => "nothing".to_owned(),
+        [first, second, .., last] if values.len() > 4 => {
+            format!("{first} | {second} .. {last} ({} values)", values.len())
+        }
+        _ => values.iter().map(Datum::to_string).collect::<Vec<_>>().join(" | "),
+    }
+}
+
+/// Formats a clock reading in seconds: `1.250`, `-5.000`.
+pub fn clock_words(nanos: i64) -> String {
+    let sign = if nanos < 0 { "-" } else { "" };
+    let millis = nanos.unsigned_abs() / 1_000_000;
+    format!("{sign}{}.{:03}", millis / 1000, millis % 1000)
+}
+
+/// Formats milliseconds with one decimal. Rounds up, so that an error bound never looks smaller than it is.
+pub fn fine_millis(nanos: u64) -> String {
+    let tenths = nanos.div_ceil(100_000);
+    format!("{}.{}", tenths / 10, tenths % 10)
+}

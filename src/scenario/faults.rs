@@ -1,0 +1,139 @@
+//! The faults of a scenario: their words, an example of each, and the kernel's action that each stands for.
+
+use crate::language::clocks::{Rate, SignedSpan};
+use crate::language::help::Chapter;
+use crate::language::values::{At, Chance};
+use crate::language::words::{Links, Split, Who};
+use crate::resolve::names::{Does, Names};
+use crate::resolve::rules::check_menu;
+use crate::text::diagnostic::{Checked, Mistake};
+use pessimist_kernel::{Action, LinkAction, LinkSelector, MessageAction, NodeAction};
+use pessimist_node::{ClockChange, DiskMode, SimSpan};
+use serde::Deserialize;
+
+/// A fault.
+#[derive(Clone, Debug, Deserialize)]
+#[allow(missing_docs, reason = "the help text describes each")]
+pub enum ActionText {
+    Crash(Who),
+    Restart(Who),
+    Pause(Who),
+    Resume(Who),
+    Slow(Who, SimSpan),
+    Expire(Who, At<String>),
+    Disk(Who, DiskMode),
+    Wipe(Who),
+    Clock(Who, ClockText),
+    Cut(Links),
+    Heal(Links),
+    Hold(Links),
+    Release(Links),
+    Loss(Links, Chance),
+    Lag(Links, SimSpan),
+    Partition(Split),
+    Isolate(Who),
+    Drop,
+    Delay(SimSpan),
+    Arrive(SimSpan),
+    Duplicate,
+    OneOf(Vec<(At<u32>, At<ActionText>)>),
+    Mark,
+}
+
+/// A change of a clock.
+#[derive(Clone, Copy, Debug, Deserialize)]
+#[allow(missing_docs, reason = "described at ClockChange")]
+pub enum ClockText {
+    Step(SignedSpan),
+    Rate(Rate),
+    Freeze,
+    Thaw,
+}
+
+/// The section of the help text. Error messages also take their examples from it.
+pub const EXAMPLES: Chapter = Chapter {
+    heading: "FAULTS; one with lasting: \"1s\" is undone after 1s",
+    rows: &[
+        (&["Crash(Leader)", "Restart(\"n1\")", "Pause(\"n1\")", "Resume(LeaderOf(\"replica\"))"], ""),
+        (&["Slow(\"n1\", \"5ms\")", "Expire(\"n1\", \"Election\")"], "per message; a timer expires now"),
+        (&["Disk(\"n1\", Lies)", "Wipe(\"n1\")"], "Loses Keeps Tears Full Slow(\"5ms\")"),
+        (&["Clock(\"n1\", Step(\"-5s\"))"], "Step(\"5s\") Rate(50) Freeze Thaw"),
+        (&["Cut(Around(Leader))", "Heal(All)", "Hold(All)", "Release(All)"], "Cut: lost; Hold: wait"),
+        (&["Loss(All, 0.1)", "Lag(All, \"50ms\")", "Isolate(Leader)", "Mark"], "Mark: a named moment"),
+        (&["Partition([[\"n1\"], [\"n2\", \"n3\"]])"], "sides, or links such as RandomSides"),
+        (&["Drop", "Delay(\"40ms\")", "Arrive(\"1ms\")", "Duplicate"], "need on: Message(...)"),
+        (&["OneOf([(3, Crash(Random)), (1, Mark)])"], "one at random, by weight"),
+    ],
+};
+
+/// Resolves the action of a fault.
+pub fn action(names: &Names, at: &At<ActionText>) -> Checked<Action> {
+    plain_action(names, &at.value).map_err(|mistake| mistake.at(at.span.clone()))
+}
+
+fn plain_action(names: &Names, text: &ActionText) -> Checked<Action> {
+    use ActionText as A;
+    let node = |action, who| Ok(Action::Node(action, names.who(who)?));
+    let link = |action, links| Ok(Action::Link(action, names.links(links)?));
+    match text {
+        A::Crash(who) => node(NodeAction::Crash, who),
+        A::Restart(who) => node(NodeAction::Restart, who),
+        A::Pause(who) => node(NodeAction::Pause, who),
+        A::Resume(who) => node(NodeAction::Resume, who),
+        A::Slow(who, span) => node(NodeAction::Slow(*span), who),
+        A::Expire(who, timer) => node(NodeAction::Expire(timer.value.clone()), who),
+        A::Disk(who, mode) => node(NodeAction::Disk(*mode), who),
+        A::Wipe(who) => node(NodeAction::Wipe, who),
+        A::Clock(who, change) => node(NodeAction::Clock(clock_change(*change)), who),
+        A::Cut(links) => link(LinkAction::Cut, links),
+        A::Heal(links) => link(LinkAction::Heal, links),
+        A::Hold(links) => link(LinkAction::Hold, links),
+        A::Release(links) => link(LinkAction::Release, links),
+        A::Loss(links, chance) => link(LinkAction::Loss(chance.0), links),
+        A::Lag(links, span) => link(LinkAction::Lag(*span), links),
+        A::Partition(Split::Links(links)) => link(LinkAction::Cut, links),
+        A::Partition(Split::Sides(sides)) => {
+            Ok(Action::Link(LinkAction::Cut, LinkSelector::Sides(names.sides(sides)?)))
+        }
+        A::Isolate(who) => Ok(Action::Link(LinkAction::Cut, LinkSelector::Around(names.who(who)?))),
+        A::Drop => Ok(Action::Message(MessageAction::Drop)),
+        A::Delay(span) => Ok(Action::Message(MessageAction::Delay(*span))),
+        A::Arrive(span) => Ok(Action::Message(MessageAction::Arrive(*span))),
+        A::Duplicate => Ok(Action::Message(MessageAction::Duplicate)),
+        A::OneOf(menu) => one_of(names, menu),
+        A::Mark => Ok(Action::Mark),
+    }
+}
+
+fn clock_change(text: ClockText) -> ClockChange {
+    match text {
+        ClockText::Step(span) => ClockChange::Step(span.0),
+        ClockText::Rate(rate) => ClockChange::Rate(rate.0),
+        ClockText::Freeze => ClockChange::Freeze,
+        ClockText::Thaw => ClockChange::Thaw,
+    }
+}
+
+fn one_of(names: &Names, menu: &[(At<u32>, At<ActionText>)]) -> Checked<Action> {
+    check_menu(menu, "OneOf([(1, Crash(Random))])")?;
+    let choice = |(weight, choice): &(At<u32>, At<ActionText>)| {
+        match action(names, choice)? {
+            Action::Message(_) => Err(Mistake::says("OneOf accepts faults of nodes and links, not of messages")),
+            Action::OneOf(_) => Err(Mistake::says("OneOf cannot contain OneOf")),
+            action => Ok((weight.value, action)),
+        }
+        .map_err(|mistake| mistake.at(choice.span.clone()))
+    };
+    menu.iter().map(choice).collect::<Checked<_>>().map(Action::OneOf)
+}
+
+/// Returns whether a fault affects a node, so that `Same` can refer to it. This is needed before any name is resolved.
+pub fn hits(action: &ActionText) -> Does {
+    use ActionText as A;
+    match action {
+        A::Crash(_) | A::Restart(_) | A::Pause(_) | A::Resume(_) | A::Slow(..) | A::Expire(..) => Does::Hit,
+        A::Disk(..) | A::Wipe(_) | A::Clock(..) => Does::Hit,
+        A::OneOf(menu) if menu.iter().any(|(_, action)| hits(&action.value) == Does::Hit) => Does::Hit,
+        _ => Does::Fault,
+    }
+}
