@@ -2,8 +2,11 @@
 //!
 //! Runs and searches share these rules. If several outcomes are possible, a run has one of them, and a search visits all.
 
-use super::plan::{DiskPlan, SyncHolds};
-use pessimist_node::{Disk, DiskMode, Effect, EventId, Node};
+use crate::plan::{DiskPlan, SyncHolds};
+use crate::process::Waiting;
+use crate::random::draw::{Draw, subject};
+use crate::world::{Job, OwnSync, World};
+use pessimist_node::{Disk, DiskMode, Effect, EventId, Node, NodeId, Sink, What};
 use std::collections::VecDeque;
 use std::ops::RangeInclusive;
 
@@ -150,5 +153,45 @@ impl<N: Node> ProcessDisk<N> {
             None => draw(self.storage.may_survive(self.mode)),
         };
         self.storage.crash(self.survived as usize);
+    }
+}
+
+impl<N: Node> World<N> {
+    /// Starts a sync, and returns its position among the node's syncs in progress.
+    pub(crate) fn begin_sync(&mut self, node: NodeId, cause: EventId) -> usize {
+        let key = self.environment.wiring.disk_keys[node.index()];
+        let law = &self.environment.plan.disks.get(&node).unwrap_or(&self.environment.plan.disk).sync;
+        let disk = &mut self.processes[node.index()].disk;
+        let (place, token) = disk.begin_sync(cause);
+        if self.environment.plan.schedule.is_some() {
+            return place;
+        }
+        let span = match disk.mode {
+            DiskMode::Full => return place,
+            DiskMode::Slow(span) => span,
+            _ => law.draw(&mut Draw::new(subject(key, &token), self.environment.now.0)),
+        };
+        self.queue.add(self.environment.now + span, Job::SyncDone(node, token));
+        place
+    }
+
+    pub(crate) fn sync_done<S: Sink<N>>(&mut self, node: NodeId, token: u32, sink: &mut S) {
+        let process = &mut self.processes[node.index()];
+        if process.paused {
+            process.waiting.push_back(Waiting::SyncDone(token));
+            return;
+        }
+        let Some(mut sync) = process.disk.end_sync(token) else { return };
+        let id = self.emit(Some(node), Some(sync.id.cause), What::SyncDone, sink);
+        while let Some((effect, asked_by)) = sync.held.pop_front() {
+            let mut next_sync: OwnSync = None;
+            // The end of the sync causes the effects that it releases. A sync among them is caused by the handler that requested it.
+            let cause = if matches!(effect, Effect::Sync) { asked_by } else { id };
+            self.perform_effect(node, cause, effect, &mut next_sync, sink);
+            if let Some(next) = next_sync {
+                self.processes[node.index()].disk.storage.syncs[next].held = sync.held;
+                break;
+            }
+        }
     }
 }

@@ -2,11 +2,12 @@
 //!
 //! It is separate from [`World`](super::World) so that it is compiled only once, and not for each protocol.
 
-use super::clocks::discipline::Tick;
-use super::network::links::{LinkState, Wiring};
-use super::plan::{Plan, RuleId};
-use super::queue::Queue;
-use super::rules::state::{Asking, Ending, RuleState, Watch};
+use crate::clocks::discipline::Tick;
+use crate::network::links::{LinkState, Wiring};
+use crate::plan::{Plan, RuleId};
+use crate::queue::Queue;
+use crate::rules::faults::Ending;
+use crate::rules::triggers::{Asking, RuleState, Watch};
 use pessimist_node::{Log, NodeId, SimTime, SortedMap};
 use std::sync::Arc;
 

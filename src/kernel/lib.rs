@@ -16,7 +16,7 @@ mod timers;
 mod world;
 
 pub use network::delivery::InFlight;
-pub use network::outcomes::OutcomeLog;
+pub use network::links::OutcomeLog;
 pub use network::topology::{Cable, Site, Topology};
 pub use plan::*;
 pub use random::keys::Keys;

@@ -1,23 +1,14 @@
-//! The machine of a node: the process, its timers, its disk and its clocks.
+//! The machine of a node: the process, its timers, its disk and its clocks. A process boots, receives operations, and
+//! catches up after a pause.
 
-use super::clocks::clock::Clock;
-use super::disk::ProcessDisk;
-use super::plan::{ClockPlan, DiskPlan};
-use super::timers::Timers;
-use pessimist_node::{EventId, Node, NodeId, Operation, SimSpan};
+use crate::clocks::clock::Clock;
+use crate::disk::ProcessDisk;
+use crate::network::delivery::Envelope;
+use crate::plan::{ClockPlan, DiskPlan, RuleId};
+use crate::timers::Timers;
+use crate::world::World;
+use pessimist_node::{EventId, Node, NodeId, Operation, SimSpan, Sink, What};
 use std::collections::VecDeque;
-
-/// A message that is on its way or waits at its receiver.
-#[derive(Clone, Debug)]
-pub struct Envelope<M> {
-    pub from: NodeId,
-    pub to: NodeId,
-    pub msg: M,
-    /// The event that sent it.
-    pub send: EventId,
-    /// Whether the link will lose it.
-    pub lost: bool,
-}
 
 /// An event that waits while its process is paused.
 #[derive(Clone, Debug)]
@@ -71,5 +62,72 @@ impl<N: Node> Process<N> {
 
     pub fn standing(&self) -> Standing {
         Standing { is_down: self.state.is_none(), is_paused: self.paused }
+    }
+}
+
+impl<N: Node> World<N> {
+    /// Starts a process from its disk. `cause` is the fault event that restarts it, if there is one.
+    pub(crate) fn boot<S: Sink<N>>(&mut self, node: NodeId, cause: Option<EventId>, sink: &mut S) {
+        let process = &mut self.processes[node.index()];
+        if process.state.is_some() {
+            return;
+        }
+        let incarnation = process.boots;
+        process.boots += 1;
+        let disk = std::mem::take(&mut process.disk.storage.platter);
+        let id = self.emit(Some(node), cause, What::Boot { incarnation, disk: &disk }, sink);
+        let config = self.config.clone();
+        let state = self.in_context(node, |_, ctx| N::boot(ctx, &config, &disk));
+        let process = &mut self.processes[node.index()];
+        process.disk.storage.platter = disk;
+        process.state = Some(state);
+        self.settle(node, id, sink);
+        if incarnation > 0 {
+            self.environment.back_in_loops(node);
+        }
+    }
+
+    /// Handles an event that waited while its process was paused.
+    pub(crate) fn go_on<S: Sink<N>>(&mut self, node: NodeId, waiting: Waiting<N>, sink: &mut S) {
+        let process = &mut self.processes[node.index()];
+        if process.paused {
+            process.waiting.push_back(waiting);
+            return;
+        }
+        match waiting {
+            Waiting::Message(envelope) => self.arrive_at_process(envelope, sink),
+            Waiting::SyncDone(token) => self.sync_done(node, token, sink),
+            Waiting::Operation(operation, rule) => self.operate(node, operation, rule, sink),
+            Waiting::Timer(slot) => {
+                if process.timers.get_mut(slot).due.is_some_and(|due| due.time() <= self.environment.now) {
+                    self.fire_timer(node, slot, sink);
+                }
+            }
+        }
+    }
+
+    /// Gives a client an operation.
+    pub(crate) fn operate<S: Sink<N>>(
+        &mut self,
+        node: NodeId,
+        operation: Operation,
+        rule: Option<RuleId>,
+        sink: &mut S,
+    ) {
+        let process = &mut self.processes[node.index()];
+        if process.state.is_none() {
+            return;
+        }
+        if process.paused {
+            process.waiting.push_back(Waiting::Operation(operation, rule));
+            return;
+        }
+        let plan = self.environment.plan.clone();
+        let label = rule.and_then(|rule| plan.rules[rule].name());
+        let id = self.emit(Some(node), None, What::Operation { operation: &operation, label }, sink);
+        if let Some(rule) = rule {
+            self.environment.invoked(rule);
+        }
+        self.handle(node, id, sink, |state, ctx| state.on_request(ctx, operation));
     }
 }

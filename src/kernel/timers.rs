@@ -1,7 +1,9 @@
 //! The timers of a process.
 
-use super::queue::Due;
-use pessimist_node::{EventId, LocalSpan, SortedMap};
+use crate::process::Waiting;
+use crate::queue::Due;
+use crate::world::{Job, World};
+use pessimist_node::{EventId, LocalSpan, Node, NodeId, Sink, SortedMap, What};
 
 /// The timers of one process.
 ///
@@ -103,6 +105,67 @@ impl<T: Clone + Ord> Timers<T> {
 
     pub fn get(&self, slot: usize) -> &Timer<T> {
         &self.slots[slot]
+    }
+}
+
+impl<N: Node> World<N> {
+    pub(crate) fn set_timer(&mut self, node: NodeId, timer: N::Timer, after: LocalSpan, cause: EventId) {
+        let process = &mut self.processes[node.index()];
+        let deadline = process.clock.monotonic(self.environment.now) + after;
+        let due = self.queue.due(process.clock.when(deadline, self.environment.now));
+        let slot = process.timers.slot_for(timer);
+        let timer = process.timers.get_mut(slot);
+        (timer.deadline, timer.due, timer.cause) = (deadline, Some(due), cause);
+        if self.environment.plan.schedule.is_some() {
+            return;
+        }
+        if timer.queued.is_none_or(|queued| due < queued) {
+            timer.queued = Some(due);
+            self.queue.push(due, Job::Timer(node, slot));
+        }
+    }
+
+    /// Handles a timer's entry in the queue. The timer fires, unless it has been moved or cancelled since the entry was added.
+    pub(crate) fn timer_due<S: Sink<N>>(&mut self, node: NodeId, slot: usize, entry: Due, sink: &mut S) {
+        let process = &mut self.processes[node.index()];
+        let timer = process.timers.get_mut(slot);
+        if timer.queued != Some(entry) {
+            return;
+        }
+        timer.queued = None;
+        match timer.due {
+            None => process.timers.release(slot),
+            Some(due) if due > entry => {
+                timer.queued = Some(due);
+                self.queue.push(due, Job::Timer(node, slot));
+            }
+            Some(_) if process.paused => process.waiting.push_back(Waiting::Timer(slot)),
+            Some(_) => self.fire_timer(node, slot, sink),
+        }
+    }
+
+    pub(crate) fn fire_timer<S: Sink<N>>(&mut self, node: NodeId, slot: usize, sink: &mut S) {
+        let timers = &mut self.processes[node.index()].timers;
+        let timer = timers.get_mut(slot);
+        timer.due = None;
+        let (name, cause) = (timer.timer.clone(), timer.cause);
+        timers.release(slot);
+        let id = self.emit(Some(node), Some(cause), What::TimerFired { timer: &name }, sink);
+        self.handle(node, id, sink, |state, ctx| state.on_timer(ctx, name));
+    }
+
+    /// Recalculates when a node's timers fire, after the rate of its clock has changed.
+    pub(crate) fn reschedule_timers(&mut self, node: NodeId) {
+        let process = &mut self.processes[node.index()];
+        for (slot, due) in process.timers.set() {
+            let timer = process.timers.get_mut(slot);
+            let due = due.at(process.clock.when(timer.deadline, self.environment.now));
+            timer.due = Some(due);
+            if timer.queued.is_some_and(|queued| due < queued) {
+                timer.queued = Some(due);
+                self.queue.push(due, Job::Timer(node, slot));
+            }
+        }
     }
 }
 

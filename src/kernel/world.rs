@@ -1,16 +1,16 @@
 //! The state of a running simulation, and the loop that takes it from one event to the next.
 
-use super::environment::{ControlAction, Environment};
-use super::network::outcomes::{Chance, OutcomeLog, SendCounts};
-use super::plan::{Plan, RuleId};
-use super::process::{Envelope, Process, Waiting};
-use super::queue::{Due, Queue};
-use super::random::draw::{Draw, subject};
-use super::schedule::operations::Progress;
+use crate::environment::{ControlAction, Environment};
+use crate::network::delivery::Envelope;
+use crate::network::links::{Chance, OutcomeLog, SendCounts};
+use crate::plan::{Plan, RuleId};
+use crate::process::{Process, Waiting};
+use crate::queue::{Due, Queue};
+use crate::random::draw::{Draw, subject};
+use crate::schedule::operations::Progress;
 use pessimist_node::internal::in_run;
 use pessimist_node::{
-    Cluster, Ctx, DiskMode, Effect, Event, EventId, Fact, LocalSpan, LocalTime, LossReason, Node, NodeId, Operation,
-    SimSpan, SimTime, Sink, What,
+    Cluster, Ctx, Effect, Event, EventId, Fact, LocalSpan, LocalTime, Node, NodeId, SimTime, Sink, What,
 };
 use rand::RngExt;
 use std::sync::Arc;
@@ -74,15 +74,15 @@ pub enum StopReason {
 }
 
 /// The position of the sync that the current handler has started, if any.
-type OwnSync = Option<usize>;
+pub type OwnSync = Option<usize>;
 
 impl<N: Node> World<N> {
     /// Creates a world before its first event. Panics if the plan refers to nodes of another cluster.
     pub fn new(plan: impl Into<Arc<Plan>>, config: N::Config) -> Self {
-        Self::of(plan.into(), config)
+        Self::from_shared_plan(plan.into(), config)
     }
 
-    fn of(plan: Arc<Plan>, config: N::Config) -> Self {
+    fn from_shared_plan(plan: Arc<Plan>, config: N::Config) -> Self {
         let process = |id: NodeId| {
             let clock = plan.clocks.get(&id).copied().unwrap_or_default();
             let disk = plan.disks.get(&id).unwrap_or(&plan.disk);
@@ -331,30 +331,9 @@ impl<N: Node> World<N> {
         id
     }
 
-    /// Starts a process from its disk. `cause` is the fault event that restarts it, if there is one.
-    pub(super) fn boot<S: Sink<N>>(&mut self, node: NodeId, cause: Option<EventId>, sink: &mut S) {
-        let process = &mut self.processes[node.index()];
-        if process.state.is_some() {
-            return;
-        }
-        let incarnation = process.boots;
-        process.boots += 1;
-        let disk = std::mem::take(&mut process.disk.storage.platter);
-        let id = self.emit(Some(node), cause, What::Boot { incarnation, disk: &disk }, sink);
-        let config = self.config.clone();
-        let state = self.in_context(node, |_, ctx| N::boot(ctx, &config, &disk));
-        let process = &mut self.processes[node.index()];
-        process.disk.storage.platter = disk;
-        process.state = Some(state);
-        self.settle(node, id, sink);
-        if incarnation > 0 {
-            self.environment.back_in_loops(node);
-        }
-    }
-
     /// Calls a handler of a running node.
     #[inline]
-    fn handle<S: Sink<N>>(
+    pub(super) fn handle<S: Sink<N>>(
         &mut self,
         node: NodeId,
         cause: EventId,
@@ -369,7 +348,7 @@ impl<N: Node> World<N> {
 
     /// Calls `body` with a node's state, and with a context that adds effects to `scratch`.
     #[inline]
-    fn in_context<R>(&mut self, node: NodeId, body: impl FnOnce(&mut Option<N>, &mut Ctx<N>) -> R) -> R {
+    pub(super) fn in_context<R>(&mut self, node: NodeId, body: impl FnOnce(&mut Option<N>, &mut Ctx<N>) -> R) -> R {
         let World { processes, scratch, progress, environment: Environment { plan, wiring, now, .. }, .. } = self;
         let process = &mut processes[node.index()];
         let reading = match &plan.schedule {
@@ -392,7 +371,7 @@ impl<N: Node> World<N> {
 
     /// Reports a node's new state to the sink. Then performs the handler's effects, or holds them until a sync is done.
     #[inline]
-    fn settle<S: Sink<N>>(&mut self, node: NodeId, cause: EventId, sink: &mut S) {
+    pub(super) fn settle<S: Sink<N>>(&mut self, node: NodeId, cause: EventId, sink: &mut S) {
         if sink.watches() {
             sink.state(cause, node, self.processes[node.index()].state.as_ref());
         }
@@ -412,7 +391,7 @@ impl<N: Node> World<N> {
     }
 
     #[inline(always)]
-    fn perform_effect<S: Sink<N>>(
+    pub(super) fn perform_effect<S: Sink<N>>(
         &mut self,
         node: NodeId,
         cause: EventId,
@@ -461,203 +440,6 @@ impl<N: Node> World<N> {
         if self.environment.watch.facts {
             self.environment.fact_happened(node, &fact);
         }
-    }
-
-    // Timers.
-
-    fn set_timer(&mut self, node: NodeId, timer: N::Timer, after: LocalSpan, cause: EventId) {
-        let process = &mut self.processes[node.index()];
-        let deadline = process.clock.monotonic(self.environment.now) + after;
-        let due = self.queue.due(process.clock.when(deadline, self.environment.now));
-        let slot = process.timers.slot_for(timer);
-        let timer = process.timers.get_mut(slot);
-        (timer.deadline, timer.due, timer.cause) = (deadline, Some(due), cause);
-        if self.environment.plan.schedule.is_some() {
-            return;
-        }
-        if timer.queued.is_none_or(|queued| due < queued) {
-            timer.queued = Some(due);
-            self.queue.push(due, Job::Timer(node, slot));
-        }
-    }
-
-    /// Handles a timer's entry in the queue. The timer fires, unless it has been moved or cancelled since the entry was added.
-    fn timer_due<S: Sink<N>>(&mut self, node: NodeId, slot: usize, entry: Due, sink: &mut S) {
-        let process = &mut self.processes[node.index()];
-        let timer = process.timers.get_mut(slot);
-        if timer.queued != Some(entry) {
-            return;
-        }
-        timer.queued = None;
-        match timer.due {
-            None => process.timers.release(slot),
-            Some(due) if due > entry => {
-                timer.queued = Some(due);
-                self.queue.push(due, Job::Timer(node, slot));
-            }
-            Some(_) if process.paused => process.waiting.push_back(Waiting::Timer(slot)),
-            Some(_) => self.fire_timer(node, slot, sink),
-        }
-    }
-
-    pub(super) fn fire_timer<S: Sink<N>>(&mut self, node: NodeId, slot: usize, sink: &mut S) {
-        let timers = &mut self.processes[node.index()].timers;
-        let timer = timers.get_mut(slot);
-        timer.due = None;
-        let (name, cause) = (timer.timer.clone(), timer.cause);
-        timers.release(slot);
-        let id = self.emit(Some(node), Some(cause), What::TimerFired { timer: &name }, sink);
-        self.handle(node, id, sink, |state, ctx| state.on_timer(ctx, name));
-    }
-
-    /// Recalculates when a node's timers fire, after the rate of its clock has changed.
-    pub(super) fn reschedule_timers(&mut self, node: NodeId) {
-        let process = &mut self.processes[node.index()];
-        for (slot, due) in process.timers.set() {
-            let timer = process.timers.get_mut(slot);
-            let due = due.at(process.clock.when(timer.deadline, self.environment.now));
-            timer.due = Some(due);
-            if timer.queued.is_some_and(|queued| due < queued) {
-                timer.queued = Some(due);
-                self.queue.push(due, Job::Timer(node, slot));
-            }
-        }
-    }
-
-    // The disk.
-
-    /// Starts a sync, and returns its position among the node's syncs in progress.
-    fn begin_sync(&mut self, node: NodeId, cause: EventId) -> usize {
-        let key = self.environment.wiring.disk_keys[node.index()];
-        let law = &self.environment.plan.disks.get(&node).unwrap_or(&self.environment.plan.disk).sync;
-        let disk = &mut self.processes[node.index()].disk;
-        let (place, token) = disk.begin_sync(cause);
-        if self.environment.plan.schedule.is_some() {
-            return place;
-        }
-        let span = match disk.mode {
-            DiskMode::Full => return place,
-            DiskMode::Slow(span) => span,
-            _ => law.draw(&mut Draw::new(subject(key, &token), self.environment.now.0)),
-        };
-        self.queue.add(self.environment.now + span, Job::SyncDone(node, token));
-        place
-    }
-
-    pub(super) fn sync_done<S: Sink<N>>(&mut self, node: NodeId, token: u32, sink: &mut S) {
-        let process = &mut self.processes[node.index()];
-        if process.paused {
-            process.waiting.push_back(Waiting::SyncDone(token));
-            return;
-        }
-        let Some(mut sync) = process.disk.end_sync(token) else { return };
-        let id = self.emit(Some(node), Some(sync.id.cause), What::SyncDone, sink);
-        while let Some((effect, asked_by)) = sync.held.pop_front() {
-            let mut next_sync: OwnSync = None;
-            // The end of the sync causes the effects that it releases. A sync among them is caused by the handler that requested it.
-            let cause = if matches!(effect, Effect::Sync) { asked_by } else { id };
-            self.perform_effect(node, cause, effect, &mut next_sync, sink);
-            if let Some(next) = next_sync {
-                self.processes[node.index()].disk.storage.syncs[next].held = sync.held;
-                break;
-            }
-        }
-    }
-
-    // Events at a process.
-
-    /// Handles a message that has reached its receiver's machine, which may be down, paused or slow.
-    pub(super) fn arrive_at_process<S: Sink<N>>(&mut self, envelope: Envelope<N::Msg>, sink: &mut S) {
-        let node = envelope.to;
-        let process = &mut self.processes[node.index()];
-        if process.state.is_none() {
-            self.lose(envelope, LossReason::Down, sink);
-        } else if process.paused {
-            process.waiting.push_back(Waiting::Message(envelope));
-        } else if process.service > SimSpan::ZERO || !process.inbox.is_empty() {
-            if process.inbox.len() >= self.environment.plan.inbox {
-                self.lose(envelope, LossReason::Full, sink);
-                return;
-            }
-            process.inbox.push_back(envelope);
-            if process.inbox.len() == 1 {
-                let done = self.environment.now + process.service;
-                self.queue.add(done, Job::Serve(node));
-            }
-        } else {
-            self.deliver(envelope, sink);
-        }
-    }
-
-    fn deliver<S: Sink<N>>(&mut self, envelope: Envelope<N::Msg>, sink: &mut S) {
-        let Envelope { from, to, msg, send, .. } = envelope;
-        let id = self.emit(Some(to), Some(send), What::Deliver { from, msg: &msg }, sink);
-        self.handle(to, id, sink, |state, ctx| state.on_message(ctx, from, msg));
-    }
-
-    /// Delivers the first message in the inbox of a slow process, after its service time.
-    fn serve<S: Sink<N>>(&mut self, node: NodeId, sink: &mut S) {
-        let process = &mut self.processes[node.index()];
-        if process.paused || process.state.is_none() {
-            return;
-        }
-        if let Some(envelope) = process.inbox.pop_front() {
-            self.deliver(envelope, sink);
-        }
-        self.serve_next(node);
-    }
-
-    /// Starts the service time of the next message in the inbox of a slow process, if there is one.
-    pub(super) fn serve_next(&mut self, node: NodeId) {
-        let process = &mut self.processes[node.index()];
-        if !process.inbox.is_empty() {
-            let done = self.environment.now + process.service;
-            self.queue.add(done, Job::Serve(node));
-        }
-    }
-
-    /// Handles an event that waited while its process was paused.
-    fn go_on<S: Sink<N>>(&mut self, node: NodeId, waiting: Waiting<N>, sink: &mut S) {
-        let process = &mut self.processes[node.index()];
-        if process.paused {
-            process.waiting.push_back(waiting);
-            return;
-        }
-        match waiting {
-            Waiting::Message(envelope) => self.arrive_at_process(envelope, sink),
-            Waiting::SyncDone(token) => self.sync_done(node, token, sink),
-            Waiting::Operation(operation, rule) => self.operate(node, operation, rule, sink),
-            Waiting::Timer(slot) => {
-                if process.timers.get_mut(slot).due.is_some_and(|due| due.time() <= self.environment.now) {
-                    self.fire_timer(node, slot, sink);
-                }
-            }
-        }
-    }
-
-    /// Gives a client an operation.
-    pub(super) fn operate<S: Sink<N>>(
-        &mut self,
-        node: NodeId,
-        operation: Operation,
-        rule: Option<RuleId>,
-        sink: &mut S,
-    ) {
-        let process = &mut self.processes[node.index()];
-        if process.state.is_none() {
-            return;
-        }
-        if process.paused {
-            process.waiting.push_back(Waiting::Operation(operation, rule));
-            return;
-        }
-        let plan = self.environment.plan.clone();
-        let label = rule.and_then(|rule| plan.rules[rule].name());
-        let id = self.emit(Some(node), None, What::Operation { operation: &operation, label }, sink);
-        if let Some(rule) = rule {
-            self.environment.invoked(rule);
-        }
-        self.handle(node, id, sink, |state, ctx| state.on_request(ctx, operation));
     }
 }
 

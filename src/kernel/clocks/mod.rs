@@ -2,4 +2,3 @@
 
 pub mod clock;
 pub mod discipline;
-pub mod maintenance;

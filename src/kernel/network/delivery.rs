@@ -1,11 +1,28 @@
 //! The network: the way of a message from its sender to its receiver.
+//!
+//! 1. [`World::send`] takes the message's delay or loss from its link, applies the faults that wait for it, and queues its arrival.
+//! 2. [`World::arrive`] takes it off the link, which may have been cut in the meantime.
+//! 3. [`World::arrive_at_process`] loses it or lets it wait if the receiver is down, paused or slow.
+//! 4. [`World::deliver`] calls the receiver's handler.
 
-use super::outcomes::LinkOutcome;
+use super::links::LinkOutcome;
 use crate::environment::Environment;
 use crate::plan::{Link, MessageAction, OnCut, Order, RuleId};
-use crate::process::{Envelope, Waiting};
+use crate::process::Waiting;
 use crate::world::{Job, World};
 use pessimist_node::{EventId, Fault, Kinds, LossReason, Node, NodeId, SimSpan, SimTime, Sink, What};
+
+/// A message that is on its way or waits at its receiver.
+#[derive(Clone, Debug)]
+pub struct Envelope<M> {
+    pub from: NodeId,
+    pub to: NodeId,
+    pub msg: M,
+    /// The event that sent it.
+    pub send: EventId,
+    /// Whether the link will lose it.
+    pub lost: bool,
+}
 
 /// A message that is on its way.
 #[derive(Clone, Copy, Debug)]
@@ -20,20 +37,6 @@ pub struct InFlight<'a, N: Node> {
     pub send: EventId,
     /// The time of its arrival; `None` if it waits on a link or at its receiver.
     pub due: Option<SimTime>,
-}
-
-impl Environment {
-    /// Returns the arrival time of a message with the delay `span`. On a link that keeps order, it does not arrive before earlier messages.
-    #[inline]
-    fn arrival(&mut self, index: usize, span: SimSpan) -> SimTime {
-        let arrival = self.now + span;
-        if self.wiring.link(index).order == Order::Any {
-            return arrival;
-        }
-        let state = &mut self.links[index];
-        state.last_arrival = state.last_arrival.max(arrival);
-        state.last_arrival
-    }
 }
 
 impl<N: Node> World<N> {
@@ -92,12 +95,6 @@ impl<N: Node> World<N> {
         }
     }
 
-    fn report_message_fault<S: Sink<N>>(&mut self, rule: RuleId, fault: &Fault, send: EventId, sink: &mut S) {
-        let plan = self.environment.plan.clone();
-        self.emit(None, Some(send), What::Fault { fault, label: plan.rules[rule].name(), ends: false }, sink);
-        self.environment.fired(rule, None);
-    }
-
     /// Handles a message at the end of its link, which may have been cut in the meantime.
     #[inline]
     pub(crate) fn arrive<S: Sink<N>>(&mut self, envelope: Envelope<N::Msg>, sink: &mut S) {
@@ -120,6 +117,62 @@ impl<N: Node> World<N> {
         } else {
             self.arrive_at_process(envelope, sink);
         }
+    }
+
+    /// Handles a message that has reached its receiver's machine, which may be down, paused or slow.
+    pub(crate) fn arrive_at_process<S: Sink<N>>(&mut self, envelope: Envelope<N::Msg>, sink: &mut S) {
+        let node = envelope.to;
+        let process = &mut self.processes[node.index()];
+        if process.state.is_none() {
+            self.lose(envelope, LossReason::Down, sink);
+        } else if process.paused {
+            process.waiting.push_back(Waiting::Message(envelope));
+        } else if process.service > SimSpan::ZERO || !process.inbox.is_empty() {
+            if process.inbox.len() >= self.environment.plan.inbox {
+                self.lose(envelope, LossReason::Full, sink);
+                return;
+            }
+            process.inbox.push_back(envelope);
+            if process.inbox.len() == 1 {
+                let done = self.environment.now + process.service;
+                self.queue.add(done, Job::Serve(node));
+            }
+        } else {
+            self.deliver(envelope, sink);
+        }
+    }
+
+    fn deliver<S: Sink<N>>(&mut self, envelope: Envelope<N::Msg>, sink: &mut S) {
+        let Envelope { from, to, msg, send, .. } = envelope;
+        let id = self.emit(Some(to), Some(send), What::Deliver { from, msg: &msg }, sink);
+        self.handle(to, id, sink, |state, ctx| state.on_message(ctx, from, msg));
+    }
+
+    /// Delivers the first message in the inbox of a slow process, after its service time.
+    pub(crate) fn serve<S: Sink<N>>(&mut self, node: NodeId, sink: &mut S) {
+        let process = &mut self.processes[node.index()];
+        if process.paused || process.state.is_none() {
+            return;
+        }
+        if let Some(envelope) = process.inbox.pop_front() {
+            self.deliver(envelope, sink);
+        }
+        self.serve_next(node);
+    }
+
+    /// Starts the service time of the next message in the inbox of a slow process, if there is one.
+    pub(crate) fn serve_next(&mut self, node: NodeId) {
+        let process = &mut self.processes[node.index()];
+        if !process.inbox.is_empty() {
+            let done = self.environment.now + process.service;
+            self.queue.add(done, Job::Serve(node));
+        }
+    }
+
+    fn report_message_fault<S: Sink<N>>(&mut self, rule: RuleId, fault: &Fault, send: EventId, sink: &mut S) {
+        let plan = self.environment.plan.clone();
+        self.emit(None, Some(send), What::Fault { fault, label: plan.rules[rule].name(), ends: false }, sink);
+        self.environment.fired(rule, None);
     }
 
     /// Reports a message as lost.
@@ -189,5 +242,19 @@ impl<N: Node> World<N> {
             InFlight { from: *from, to: *to, msg, send, due }
         };
         order.into_iter().map(message).collect()
+    }
+}
+
+impl Environment {
+    /// Returns the arrival time of a message with the delay `span`. On a link that keeps order, it does not arrive before earlier messages.
+    #[inline]
+    fn arrival(&mut self, index: usize, span: SimSpan) -> SimTime {
+        let arrival = self.now + span;
+        if self.wiring.link(index).order == Order::Any {
+            return arrival;
+        }
+        let state = &mut self.links[index];
+        state.last_arrival = state.last_arrival.max(arrival);
+        state.last_arrival
     }
 }

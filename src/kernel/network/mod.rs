@@ -2,5 +2,4 @@
 
 pub mod delivery;
 pub mod links;
-pub mod outcomes;
 pub mod topology;

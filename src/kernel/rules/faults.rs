@@ -2,7 +2,6 @@
 //!
 //! The operations of clients are in [`workload`](super::workload).
 
-use super::state::Ending;
 use super::triggers::Aspect;
 use crate::environment::{ControlAction, Environment};
 use crate::network::links::LinkState;
@@ -182,6 +181,15 @@ pub fn undoes(action: &Action, fault: &Fault) -> bool {
         Action::OneOf(menu) => menu.iter().any(|(_, action)| undoes(action, fault)),
         _ => false,
     }
+}
+
+/// The way in which the action of a rule is undone after its time.
+#[derive(Clone, Debug)]
+pub enum Ending {
+    /// This repair happens.
+    Fault(Fault),
+    /// One cut is removed from each of these links.
+    Uncut(Links),
 }
 
 impl Environment {

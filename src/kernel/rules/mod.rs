@@ -2,6 +2,5 @@
 
 pub mod faults;
 pub mod selection;
-pub mod state;
 pub mod triggers;
 pub mod workload;

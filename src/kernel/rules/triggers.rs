@@ -2,11 +2,80 @@
 //! [`selection`](super::selection) chooses the nodes and links that they affect.
 
 use crate::environment::{ControlAction, Environment};
-use crate::plan::{Action, MessageAction, Pattern, Plan, RuleId, Trigger};
+use crate::plan::{Action, MessageAction, Pattern, Plan, Rule, RuleId, Trigger};
 use crate::random::draw::{Draw, Key, derive_key, subject};
-use pessimist_node::{Fact, NodeId, Outcome, SimSpan, SimTime};
+use pessimist_node::{Fact, NodeId, OperationId, Outcome, SimSpan, SimTime, SortedMap};
 use std::borrow::Cow;
 use std::ops::Range;
+
+/// A rule's mutable state during a run.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct RuleState {
+    /// How often its trigger has matched.
+    pub matched: u32,
+    /// Number of random draws for the rule so far.
+    pub drawn: u32,
+    /// How often the rule has applied.
+    pub applied: u32,
+    /// The node that the rule affected last.
+    pub hit: Option<NodeId>,
+    /// The node of the event that triggered the rule last.
+    pub at: Option<NodeId>,
+}
+
+/// An index of the events that rules wait for, so that all other events cost nothing.
+#[derive(Clone, Debug, Default)]
+pub struct Watch {
+    /// Whether any rule waits for a fact, a return or a timeout.
+    pub facts: bool,
+    /// Whether any rule waits for a message.
+    pub messages: bool,
+    /// The rules that wait for an event by its number.
+    pub events: SortedMap<u32, Vec<RuleId>>,
+    patterns: Vec<(Pattern, RuleId)>,
+}
+
+impl Watch {
+    pub fn new(plan: &Plan) -> Self {
+        let mut watch = Watch::default();
+        // If the run has a schedule, rules only ask people questions. The schedule determines everything else.
+        let applies = |rule: &Rule| plan.schedule.is_none() || matches!(rule.action, Action::Ask(_));
+        for (id, rule) in plan.rules.iter().enumerate().filter(|(_, rule)| applies(rule)) {
+            match &rule.trigger {
+                Trigger::On { pattern, .. } => {
+                    watch.messages |= matches!(pattern, Pattern::Message(_));
+                    watch.facts |= !matches!(
+                        pattern,
+                        Pattern::Message(_) | Pattern::Fired(_) | Pattern::Ended(_) | Pattern::Invoked(_)
+                    );
+                    watch.patterns.push((pattern.clone(), id));
+                }
+                Trigger::Event { id: event, .. } => {
+                    watch.events.entry(*event).or_default().push(id);
+                }
+                Trigger::Loop { .. } => watch.facts = true,
+                Trigger::At(_) | Trigger::Every { .. } => {}
+            }
+        }
+        watch
+    }
+
+    /// Returns the rules that wait for an event with a matching pattern.
+    pub fn waiting(&self, matches: &dyn Fn(&Pattern) -> bool) -> Vec<RuleId> {
+        self.patterns.iter().filter(|(pattern, _)| matches(pattern)).map(|&(_, rule)| rule).collect()
+    }
+}
+
+/// The progress of one client with the operations of one rule.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Asking {
+    /// The number of operations that the client has received.
+    pub asked: u32,
+    /// The number of its next turn. Turns in the queue with a lower number are ignored.
+    pub turn: u32,
+    /// The operation whose end a closed loop waits for.
+    pub open: Option<OperationId>,
+}
 
 impl Environment {
     /// Schedules all rules that do not wait for an event.

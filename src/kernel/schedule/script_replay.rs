@@ -2,8 +2,8 @@
 
 use super::script::{Act, Cue, Question, RecordedMessage, Script, Taken};
 use super::steps::{Choice, MessageSelector, ScheduleStep, TimerSelector};
+use crate::network::delivery::Envelope;
 use crate::plan::Plan;
-use crate::process::Envelope;
 use crate::world::World;
 use pessimist_node::{Event, EventId, Fault, Kinds, LocalSpan, Node, NodeId, Sink, SortedMap, What, digest};
 use serde::Serialize;

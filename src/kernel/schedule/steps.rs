@@ -1,6 +1,8 @@
-//! The steps of a schedule.
+//! The steps of a schedule, and their execution in a run.
 
-use pessimist_node::{LocalSpan, NodeId};
+use crate::network::delivery::Envelope;
+use crate::world::{StopReason, World};
+use pessimist_node::{Fault, Kinds, LocalSpan, LossReason, Node, NodeId, SimSpan, Sink};
 use std::fmt;
 
 /// A fixed order of events.
@@ -82,5 +84,138 @@ pub struct Stuck {
 impl fmt::Display for Stuck {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "step {} of the schedule cannot happen: {}", self.step, self.why)
+    }
+}
+
+/// The time between two steps, as it is shown to people.
+const BETWEEN_STEPS: SimSpan = SimSpan::millis(1);
+
+impl<N: Node> World<N> {
+    /// Returns the step of the schedule that could not happen, if there was one.
+    pub fn stuck(&self) -> Option<&Stuck> {
+        self.progress.stuck.as_ref()
+    }
+
+    /// Executes the next step of the schedule.
+    pub(crate) fn step_by_schedule<S: Sink<N>>(&mut self, schedule: &Schedule, sink: &mut S) -> Option<StopReason> {
+        let place = self.progress.next;
+        let Some(step) = schedule.steps.get(place) else { return Some(StopReason::Scheduled) };
+        self.progress.next += 1;
+        match self.take_step(step, sink) {
+            Ok(()) => None,
+            Err(why) => {
+                self.progress.stuck = Some(Stuck { step: place + 1, why });
+                Some(StopReason::Stuck)
+            }
+        }
+    }
+
+    /// Executes a step. If it cannot happen, returns the reason.
+    pub(crate) fn take_step<S: Sink<N>>(&mut self, step: &ScheduleStep, sink: &mut S) -> Result<(), String> {
+        self.begin_step(&step.answers);
+        self.take(&step.choice, sink)
+    }
+
+    /// Starts a step in which a handler's calls of `choose` have these results.
+    pub(crate) fn begin_step(&mut self, answers: &[u32]) {
+        self.environment.now = self.environment.now + BETWEEN_STEPS;
+        self.progress.answers = Some(answers.to_vec());
+    }
+
+    fn take<S: Sink<N>>(&mut self, choice: &Choice, sink: &mut S) -> Result<(), String> {
+        match choice {
+            Choice::Deliver(letter) => {
+                let envelope = self.held.remove(self.find(letter)?);
+                self.arrive_at_process(envelope, sink);
+            }
+            Choice::Duplicate(letter) => {
+                let envelope = self.held[self.find(letter)?].clone();
+                self.arrive_at_process(envelope, sink);
+            }
+            Choice::Drop(letter) => {
+                let envelope = self.held.remove(self.find(letter)?);
+                self.lose(envelope, LossReason::Dropped, sink);
+            }
+            Choice::Expire(alarm) => {
+                let slot = self.find_timer(alarm)?;
+                self.fire_timer(alarm.node, slot, sink);
+            }
+            Choice::Synced(node, nth) => {
+                let syncs = &self.processes[node.index()].disk.storage.syncs;
+                let sync = syncs.get(*nth as usize - 1).ok_or_else(|| match syncs.len() {
+                    0 => format!("{} has no sync in progress", self.name(*node)),
+                    count => format!("{} has no sync {nth}, only {count} in progress", self.name(*node)),
+                })?;
+                let token = sync.id.token;
+                self.sync_done(*node, token, sink);
+            }
+            Choice::Ask(client) => {
+                self.up(*client)?;
+                let mut left = self.progress.commands.iter();
+                let place = left.rposition(|command| command.client == *client);
+                let place = place.ok_or_else(|| format!("{} has no operation left", self.name(*client)))?;
+                let command = self.progress.commands.remove(place);
+                self.environment.rules[command.rule].applied += 1;
+                self.environment.rules[command.rule].hit = Some(*client);
+                self.operate(*client, command.operation, Some(command.rule), sink);
+            }
+            Choice::Crash(node, survive) => {
+                self.up(*node)?;
+                self.processes[node.index()].disk.survive = Some(u64::from(*survive));
+                self.inject_fault(Fault::Crash(*node), None, false, sink);
+            }
+            Choice::Restart(node) => {
+                if self.node(*node).is_some() {
+                    return Err(format!("{} is not down", self.name(*node)));
+                }
+                self.inject_fault(Fault::Restart(*node), None, false, sink);
+            }
+            Choice::Tick(node) => {
+                self.progress.ticks[node.index()] += 1;
+                self.inject_fault(Fault::Mark, Some("tick"), false, sink);
+            }
+        }
+        Ok(())
+    }
+
+    fn name(&self, node: NodeId) -> &str {
+        self.environment.plan.cluster.name(node)
+    }
+
+    fn up(&self, node: NodeId) -> Result<(), String> {
+        match self.node(node) {
+            Some(_) => Ok(()),
+            None => Err(format!("{} is down", self.name(node))),
+        }
+    }
+
+    /// Returns the position of a message among those that are on their way.
+    fn find(&self, letter: &MessageSelector) -> Result<usize, String> {
+        let MessageSelector { kind, from, to, nth } = letter;
+        let is_it = |envelope: &Envelope<N::Msg>| {
+            (envelope.from, envelope.to) == (*from, *to) && envelope.msg.kind() == *kind
+        };
+        let mut found = self.held.iter().enumerate().filter(|(_, envelope)| is_it(envelope));
+        let count = found.clone().count();
+        found.nth(*nth as usize - 1).map(|(place, _)| place).ok_or_else(|| {
+            let way = format!("from {} to {}", self.name(*from), self.name(*to));
+            match count {
+                0 => format!("no {kind} is on its way {way}"),
+                _ => format!("there is no {kind} number {nth} on its way {way}, only {count}"),
+            }
+        })
+    }
+
+    fn find_timer(&self, alarm: &TimerSelector) -> Result<usize, String> {
+        self.up(alarm.node)?;
+        let timers = &self.processes[alarm.node.index()].timers;
+        let slots = timers.set_in_order();
+        let mut of_kind = slots.filter(|slot| timers.get(*slot).timer.kind() == alarm.kind);
+        let name = self.name(alarm.node);
+        let nth = alarm.nth as usize;
+        of_kind.nth(nth - 1).ok_or_else(|| match nth {
+            1 => format!("{name} has set no timer {}", alarm.kind),
+            _ => format!("{name} has set fewer than {nth} timers {}", alarm.kind),
+        })
     }
 }

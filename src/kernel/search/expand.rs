@@ -4,16 +4,48 @@
 //! order in which they were sent. If links keep the order of messages, the last part has one number for each link that has messages
 //! instead. These are in the order in which the links got their first message.
 
-use super::bounds::Network;
+use super::bounds::{Bounds, Network, Spent, TallyChange};
 use super::flaw::Flaw;
 use super::machine::{Happening, Rules};
-use super::model::Machines;
 use super::space::{Action, Arrivals, How, Print, Successors};
-use super::tables::{self, Branch, Code, Id, Kind, Line, Sent, Sight};
-use super::tally::{Spent, TallyChange};
-use crate::CLIENTS;
-use pessimist_node::{Fact, Kinds, Node, NodeId, Observation, Watcher};
+use super::symmetry::Renaming;
+use super::tables::{self, Branch, Code, Id, Kind, Line, Sent, Sight, Tables};
+use crate::{CLIENTS, Command, Plan};
+use pessimist_node::{Fact, Kinds, Node, NodeId, Observation, OperationId, Watcher};
 use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::sync::Arc;
+
+/// All states of a world of one type of node, watched by `W`.
+pub struct Machines<N: Node, W: Watcher> {
+    pub(super) plan: Arc<Plan>,
+    pub(super) config: N::Config,
+    pub(super) bounds: Bounds,
+    pub(super) commands: Vec<Command>,
+    /// Each client that receives operations, with the numbers of its commands.
+    pub(super) clients: Vec<(NodeId, Vec<u32>)>,
+    pub(super) tables: Tables<N, W>,
+    /// All exchanges of interchangeable nodes. Empty if the search does not use symmetry.
+    pub(super) renamings: Vec<Renaming>,
+    pub(super) first: Vec<u32>,
+    pub(super) marks: u64,
+}
+
+impl<N: Node, W: Watcher> Machines<N, W> {
+    pub(super) fn nodes(&self) -> usize {
+        self.plan.cluster.len()
+    }
+
+    pub(super) fn rules(&self, node: NodeId) -> Rules<'_, N> {
+        let Bounds { tick, syncs_at_once, .. } = self.bounds;
+        Rules { plan: &self.plan, config: &self.config, node, tick, syncs_at_once }
+    }
+
+    /// Returns the position in `clients` of the client that received an operation.
+    pub(super) fn client_of(&self, operation: OperationId) -> Option<u16> {
+        let client = self.commands.get(operation.0 as usize)?.client;
+        self.clients.iter().position(|(other, _)| *other == client).map(|place| place as u16)
+    }
+}
 
 // Positions in a state: the tally, the watcher, and the first machine.
 pub const TALLY: usize = 0;

@@ -35,18 +35,15 @@ mod bounds;
 mod expand;
 mod flaw;
 mod machine;
-mod model;
 mod path;
 mod space;
 mod symmetry;
 mod tables;
-mod tally;
 
 #[cfg(test)]
 mod tests;
 
-pub use bounds::{Bounds, Network, NoSpace};
+pub use bounds::{Bounds, Budget, Network, NoSpace};
+pub use expand::Machines;
 pub use flaw::Flaw;
-pub use model::Machines;
 pub use space::{Action, Arrivals, Desk, Print, Renumber, Space, Successors};
-pub use tally::Budget;

@@ -1,14 +1,12 @@
 //! The start of a search, and the conversion of a path in its space to a run.
 
-use super::bounds::{Bounds, Network, NoSpace};
-use super::expand::{Expander, MACHINES, WATCHER};
+use super::bounds::{Bounds, Network, NoSpace, Tally};
+use super::expand::{Expander, MACHINES, Machines, WATCHER};
 use super::flaw::Flaw;
 use super::machine::Machine;
-use super::model::Machines;
 use super::space::{Action, Arrivals, Desk, How, Print, Renumber, Space, Successors};
 use super::symmetry;
 use super::tables::{self, Kind, Tables};
-use super::tally::Tally;
 use crate::{Choice, MessageSelector, Plan, Schedule, ScheduleStep, TimerSelector, World};
 use pessimist_node::{Event, Kinds, Node, NodeId, Observation, Sink, SortedMap, Watcher, What};
 use std::panic::{AssertUnwindSafe, catch_unwind};

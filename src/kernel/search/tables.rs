@@ -6,10 +6,10 @@
 //! All threads share one set of tables, which does not change while they work. Each thread stores new parts in its own tables, with its own
 //! numbers. Between two rounds, the threads' tables are merged into the shared ones, one after the other.
 
+use super::bounds::{Tally, TallyChange};
 use super::flaw::Flaw;
 use super::machine::Machine;
 use super::symmetry::{self, Renaming};
-use super::tally::{Tally, TallyChange};
 use pessimist_node::internal::Wire;
 use pessimist_node::{Node, NodeId, Observation, Watcher, fingerprint};
 use std::collections::hash_map::Entry::Vacant;

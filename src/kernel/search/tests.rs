@@ -7,7 +7,7 @@ use super::expand::{Expander, MACHINES, TALLY};
 use super::machine::Machine;
 use super::tables::{self, Sent, Tables};
 use super::{Arrivals, Bounds, Machines, Network, Print, Space, Successors};
-use crate::process::Envelope;
+use crate::network::delivery::Envelope;
 use crate::{Choice, Plan, World};
 use pessimist_node::{Node, SortedSet};
 use rand::RngExt;
