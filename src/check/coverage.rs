@@ -93,8 +93,14 @@ impl Feature {
     }
 
     /// Returns the feature with this number.
-    pub fn of(number: u64) -> Option<Feature> {
+    pub fn from_number(number: u64) -> Option<Feature> {
         (number < ALL as u64).then_some(Feature(number as u16))
+    }
+
+    /// Returns the feature with this number.
+    #[deprecated(note = "renamed to `from_number`")]
+    pub fn of(number: u64) -> Option<Feature> {
+        Feature::from_number(number)
     }
 
     /// Returns its number.
@@ -104,44 +110,44 @@ impl Feature {
 
     /// Returns the kind of fact, if the feature means that a node declared such a fact at all.
     pub fn fact(self) -> Option<FactKind> {
-        let place = usize::from(self.0);
-        (place < STANDING && place.is_multiple_of(SIZES)).then(|| FactKind::ALL[place / SIZES])
+        let index = usize::from(self.0);
+        (index < STANDING && index.is_multiple_of(SIZES)).then(|| FactKind::ALL[index / SIZES])
     }
 }
 
 impl fmt::Display for Feature {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let place = usize::from(self.0);
-        let within = |class: Range<usize>| class.contains(&place).then(|| place - class.start);
+        let index = usize::from(self.0);
+        let within = |class: Range<usize>| class.contains(&index).then(|| index - class.start);
         let often = |size: usize| if size == 0 { String::new() } else { format!(", {} times or more", 1u32 << size) };
-        if place < STANDING {
-            return write!(f, "{}{}", FactKind::ALL[place / SIZES], often(place % SIZES));
+        if index < STANDING {
+            return write!(f, "{}{}", FactKind::ALL[index / SIZES], often(index % SIZES));
         }
-        if let Some(place) = within(STANDING..FAULT) {
-            let (role, term) = (place / TERMS.len() % ROLES.len(), place % TERMS.len());
-            let kind = FactKind::ALL[place / (ROLES.len() * TERMS.len())];
+        if let Some(index) = within(STANDING..FAULT) {
+            let (role, term) = (index / TERMS.len() % ROLES.len(), index % TERMS.len());
+            let kind = FactKind::ALL[index / (ROLES.len() * TERMS.len())];
             return write!(f, "{kind} by {}{}", ROLES[role], TERMS[term]);
         }
-        if let Some(place) = within(FAULT..STRUCK) {
-            return write!(f, "{}{}", FAULTS[place / SIZES], often(place % SIZES));
+        if let Some(index) = within(FAULT..STRUCK) {
+            return write!(f, "{}{}", FAULTS[index / SIZES], often(index % SIZES));
         }
-        if let Some(place) = within(STRUCK..AFTER) {
-            return write!(f, "{} at {}", FAULTS[place / ROLES.len()], ROLES[place % ROLES.len()]);
+        if let Some(index) = within(STRUCK..AFTER) {
+            return write!(f, "{} at {}", FAULTS[index / ROLES.len()], ROLES[index % ROLES.len()]);
         }
-        if let Some(place) = within(AFTER..DURING) {
-            return write!(f, "{} right after {}", FAULTS[place / FACTS], FactKind::ALL[place % FACTS]);
+        if let Some(index) = within(AFTER..DURING) {
+            return write!(f, "{} right after {}", FAULTS[index / FACTS], FactKind::ALL[index % FACTS]);
         }
-        if let Some(place) = within(DURING..TOGETHER) {
-            return write!(f, "{} during: {}", FactKind::ALL[place % FACTS], FAULTS[place / FACTS]);
+        if let Some(index) = within(DURING..TOGETHER) {
+            return write!(f, "{} during: {}", FactKind::ALL[index % FACTS], FAULTS[index / FACTS]);
         }
-        if let Some(place) = within(TOGETHER..LOST) {
-            return write!(f, "{} during: {}", FAULTS[place / FAULTS.len()], FAULTS[place % FAULTS.len()]);
+        if let Some(index) = within(TOGETHER..LOST) {
+            return write!(f, "{} during: {}", FAULTS[index / FAULTS.len()], FAULTS[index % FAULTS.len()]);
         }
-        if let Some(place) = within(LOST..NEARLY) {
-            let reason = LossReason::ALL[place / SIZES].describe();
-            return write!(f, "a message lost, {reason}{}", often(place % SIZES));
+        if let Some(index) = within(LOST..NEARLY) {
+            let reason = LossReason::ALL[index / SIZES].describe();
+            return write!(f, "a message lost, {reason}{}", often(index % SIZES));
         }
-        f.write_str(NEAR[place - NEARLY])
+        f.write_str(NEAR[index - NEARLY])
     }
 }
 
@@ -201,13 +207,13 @@ impl Coverage {
         Feature::all().filter(has).collect()
     }
 
-    fn reach(&mut self, place: usize) {
-        self.reached[place / 64] |= 1 << (place % 64);
+    fn reach(&mut self, index: usize) {
+        self.reached[index / 64] |= 1 << (index % 64);
     }
 
-    fn near(&mut self, place: usize, is_so: bool) {
+    fn near(&mut self, index: usize, is_so: bool) {
         if is_so {
-            self.reach(NEARLY + place);
+            self.reach(NEARLY + index);
         }
     }
 
@@ -238,8 +244,9 @@ impl Coverage {
     /// Updates the state of a node with a fact, and detects situations that are close to a violation.
     fn learn(&mut self, node: NodeId, fact: &Fact) {
         let others = |role: usize| {
-            let is_other =
-                |(place, known): (usize, &NodeState)| place != node.index() && !known.is_down && known.role == role;
+            let is_other = |(position, known): (usize, &NodeState)| {
+                position != node.index() && !known.is_down && known.role == role
+            };
             self.nodes.iter().enumerate().any(is_other)
         };
         let last = self.nodes[node.index()].last;
@@ -435,8 +442,8 @@ mod tests {
     fn every_feature_has_a_unique_description() {
         let words: SortedSet<String> = Feature::all().map(|feature| feature.to_string()).collect();
         assert_eq!(words.len(), ALL);
-        assert_eq!(Feature::of(ALL as u64), None);
-        assert!(Feature::all().all(|feature| Feature::of(feature.number()) == Some(feature)));
+        assert_eq!(Feature::from_number(ALL as u64), None);
+        assert!(Feature::all().all(|feature| Feature::from_number(feature.number()) == Some(feature)));
         let facts: Vec<FactKind> = Feature::all().filter_map(Feature::fact).collect();
         assert_eq!(facts, FactKind::ALL);
     }
@@ -453,11 +460,11 @@ mod tests {
         coverage.fact(n1, &Fact::Voted { term: 2, candidate: n2 });
         coverage.fact(n2, &Fact::BecameLeader { term: 2 });
         coverage.fault(&Fault::Crash(n1), false);
-        let told = words_of(&coverage);
+        let text = words_of(&coverage);
         for wanted in ["crash", "crash at a node", "crash right after Voted", "Voted by a node in the newest term"] {
-            assert!(told.iter().any(|words| words == wanted), "{wanted}: {told:?}");
+            assert!(text.iter().any(|words| words == wanted), "{wanted}: {text:?}");
         }
-        assert!(!told.iter().any(|words| words.contains("during")), "{told:?}");
+        assert!(!text.iter().any(|words| words.contains("during")), "{text:?}");
         coverage.fact(n2, &Fact::Committed { index: 1, term: 2 });
         coverage.fault(&Fault::Pause(n2), false);
         coverage.fault(&Fault::Restart(n1), true);

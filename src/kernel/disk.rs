@@ -24,7 +24,6 @@ pub struct Storage<D: Disk, I, E> {
     pub syncs: Vec<Sync<I, E>>,
 }
 
-/// A sync in progress.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Sync<I, E> {
     pub id: I,
@@ -56,8 +55,8 @@ impl<D: Disk, I, E> Storage<D, I, E> {
     }
 
     /// Ends the sync at this position, and returns it with the effects that waited for it. A disk that lies does not store the writes.
-    pub fn end_sync(&mut self, place: usize, mode: DiskMode) -> Sync<I, E> {
-        let sync = self.syncs.remove(place);
+    pub fn end_sync(&mut self, index: usize, mode: DiskMode) -> Sync<I, E> {
+        let sync = self.syncs.remove(index);
         if mode != DiskMode::Lies {
             self.settle(sync.covers);
         }
@@ -113,7 +112,6 @@ pub struct SyncId {
 /// An effect that waits for a sync in a run, and the event whose handler requested it.
 type Held<N> = (Effect<N>, EventId);
 
-/// The disk of a process in a run.
 #[derive(Clone, Debug)]
 pub struct ProcessDisk<N: Node> {
     pub storage: Storage<N::Disk, SyncId, Held<N>>,
@@ -162,17 +160,17 @@ impl<N: Node> World<N> {
         let key = self.environment.wiring.disk_keys[node.index()];
         let law = &self.environment.plan.disks.get(&node).unwrap_or(&self.environment.plan.disk).sync;
         let disk = &mut self.processes[node.index()].disk;
-        let (place, token) = disk.begin_sync(cause);
+        let (index, token) = disk.begin_sync(cause);
         if self.environment.plan.schedule.is_some() {
-            return place;
+            return index;
         }
         let span = match disk.mode {
-            DiskMode::Full => return place,
+            DiskMode::Full => return index,
             DiskMode::Slow(span) => span,
             _ => law.draw(&mut Draw::new(subject(key, &token), self.environment.now.0)),
         };
         self.queue.add(self.environment.now + span, Job::SyncDone(node, token));
-        place
+        index
     }
 
     pub(crate) fn sync_done<S: Sink<N>>(&mut self, node: NodeId, token: u32, sink: &mut S) {

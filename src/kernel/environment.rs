@@ -41,9 +41,7 @@ pub struct Environment {
 /// A planned action on the world, which the nodes do not cause themselves. It happens before all other events of the same time.
 #[derive(Clone, Debug)]
 pub enum ControlAction {
-    /// A process starts.
     Boot(NodeId),
-    /// A rule applies.
     Apply(RuleId),
     /// The action of a rule is undone after its time.
     End(RuleId, Box<Ending>),
@@ -51,7 +49,6 @@ pub enum ControlAction {
     Again(RuleId),
     /// A client has its next turn in its separate loop.
     Turn(RuleId, NodeId, u32),
-    /// A clock maintenance task is due.
     Clock(NodeId, Tick),
 }
 

@@ -1,4 +1,5 @@
 #![doc = include_str!("README.md")]
+#![allow(missing_docs, reason = "an item has a comment only if its name and type do not say enough")]
 
 mod clocks;
 mod disk;

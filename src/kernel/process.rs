@@ -24,7 +24,6 @@ pub enum Waiting<N: Node> {
 pub struct Process<N: Node> {
     /// The state; `None` while it is down.
     pub state: Option<N>,
-    /// Number of boots so far.
     pub boots: u32,
     pub clock: Clock,
     pub timers: Timers<N::Timer>,

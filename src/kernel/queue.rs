@@ -13,7 +13,6 @@ pub struct Due(u128);
 const SLOT_BITS: u32 = 24;
 
 impl Due {
-    /// Returns the time.
     pub fn time(self) -> SimTime {
         SimTime((self.0 >> 64) as u64)
     }
@@ -64,26 +63,22 @@ impl<J> Queue<J> {
         self.heap.push(Reverse(due.with_slot(slot)));
     }
 
-    /// Adds a job at `time`.
     #[inline]
     pub fn add(&mut self, time: SimTime, job: J) {
         let due = self.due(time);
         self.push(due, job);
     }
 
-    /// Returns the number of jobs.
     #[inline]
     pub fn len(&self) -> usize {
         self.heap.len()
     }
 
-    /// Returns the time of the next job.
     #[inline]
     pub fn next(&self) -> Option<SimTime> {
         self.heap.peek().map(|Reverse(due)| due.time())
     }
 
-    /// Removes the next job and returns it.
     #[inline]
     pub fn pop(&mut self) -> Option<(Due, J)> {
         let Reverse(due) = self.heap.pop()?;

@@ -25,7 +25,7 @@ pub struct Timer<T> {
     pub timer: T,
     /// The time at which it fires, by the node's monotonic clock.
     pub deadline: LocalSpan,
-    /// The same as true time, with the timer's position among the events of that time; `None` if the timer is not set.
+    /// The deadline in true time, with the timer's position among the events of that time; `None` if the timer is not set.
     pub due: Option<Due>,
     /// The timer's valid entry in the queue.
     pub queued: Option<Due>,

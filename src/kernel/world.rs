@@ -44,19 +44,16 @@ pub struct World<N: Node> {
 /// A future event that the nodes or the network cause themselves. Planned actions on the world are [`ControlAction`]s.
 #[derive(Clone, Debug)]
 pub enum Job<N: Node> {
-    /// A message arrives.
     Deliver(Envelope<N::Msg>),
     /// The service time of the first message in a slow process's inbox has passed.
     Serve(NodeId),
     /// A timer may be due.
     Timer(NodeId, usize),
-    /// A sync is done.
     SyncDone(NodeId, u32),
     /// An event that waited while its process was paused.
     Waited(NodeId, Box<Waiting<N>>),
 }
 
-/// The reason why a run has ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum StopReason {
     /// The run has reached its end time.
@@ -113,17 +110,14 @@ impl<N: Node> World<N> {
         world
     }
 
-    /// Returns the nodes.
     pub fn cluster(&self) -> &Cluster {
         &self.environment.plan.cluster
     }
 
-    /// Returns the plan.
     pub fn plan(&self) -> &Arc<Plan> {
         &self.environment.plan
     }
 
-    /// Returns the current true time.
     pub fn now(&self) -> SimTime {
         self.environment.now
     }
@@ -148,7 +142,6 @@ impl<N: Node> World<N> {
         self.processes[id.index()].disk.storage.cache.len()
     }
 
-    /// Returns whether a node is paused.
     pub fn is_paused(&self, id: NodeId) -> bool {
         self.processes[id.index()].paused
     }

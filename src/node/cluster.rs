@@ -18,8 +18,8 @@ pub struct NodeId(u64);
 const NAME_BITS: u32 = 48;
 
 impl NodeId {
-    fn new(place: usize, name: &str) -> Self {
-        NodeId((place as u64) << NAME_BITS | (digest(name) & ((1 << NAME_BITS) - 1)))
+    fn new(index: usize, name: &str) -> Self {
+        NodeId((index as u64) << NAME_BITS | (digest(name) & ((1 << NAME_BITS) - 1)))
     }
 
     /// Returns the node's position in the cluster, from 0.

@@ -233,12 +233,12 @@ fn describe_links(links: &Links, cluster: &Cluster) -> String {
         return format!("{} | {}", side(&left), side(&right));
     }
     let mut text = String::new();
-    for (place, &(from, to)) in links.iter().enumerate() {
-        if place == 4 && links.len() > 5 {
-            let _ = write!(text, " and {} more", links.len() - place);
+    for (index, &(from, to)) in links.iter().enumerate() {
+        if index == 4 && links.len() > 5 {
+            let _ = write!(text, " and {} more", links.len() - index);
             break;
         }
-        let _ = write!(text, "{}{}>{}", if place == 0 { "" } else { " " }, name(from), name(to));
+        let _ = write!(text, "{}{}>{}", if index == 0 { "" } else { " " }, name(from), name(to));
     }
     text
 }

@@ -246,9 +246,9 @@ mod tests {
         fn a_log_behaves_like_a_vector(steps in proptest::collection::vec(step(), 1..12)) {
             let (mut log, mut vector) = (Log::new(), Vec::new());
             let mut kept = Vec::new();
-            for (place, step) in steps.into_iter().enumerate() {
+            for (index, step) in steps.into_iter().enumerate() {
                 match step {
-                    Step::Push(count) => (0..count).for_each(|n| { log.push(n * place); vector.push(n * place); }),
+                    Step::Push(count) => (0..count).for_each(|n| { log.push(n * index); vector.push(n * index); }),
                     Step::Truncate(len) => { log.truncate(len); vector.truncate(len); }
                     Step::Set(at) if at < vector.len() => { log.set(at, 7); vector[at] = 7; }
                     Step::Set(_) => {}

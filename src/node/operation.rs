@@ -30,8 +30,8 @@ impl fmt::Display for Datum {
             Datum::Text(text) => f.write_str(&quoted(text)),
             Datum::List(items) => {
                 f.write_str("[")?;
-                for (place, item) in items.iter().enumerate() {
-                    write!(f, "{}{item}", if place == 0 { "" } else { " " })?;
+                for (index, item) in items.iter().enumerate() {
+                    write!(f, "{}{item}", if index == 0 { "" } else { " " })?;
                 }
                 f.write_str("]")
             }

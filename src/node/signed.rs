@@ -53,7 +53,7 @@ mod tests {
     #[test]
     fn nobody_signs_for_another_node() {
         let cluster = Cluster::new([("person", vec!["ann", "mallory"])]).unwrap();
-        let [ann, mallory] = [0, 1].map(|place| cluster.id(place));
+        let [ann, mallory] = [0, 1].map(|index| cluster.id(index));
         let (mut effects, mut choose) = (Vec::new(), |_| 0);
         let reading = ClockReading::default();
         let own = in_run(Ctx::<Erased>::new(mallory, &cluster, reading, &mut effects, &mut choose))

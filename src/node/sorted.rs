@@ -54,7 +54,7 @@ fn sorted<T, K: Ord>(entries: Vec<T>, key: fn(&T) -> &K) -> Vec<T> {
 }
 
 /// Returns the places of the entries whose keys are in `range`. `count` returns how many keys, from the first, fulfil a condition.
-fn places<Q: Ord + ?Sized>(
+fn index_range<Q: Ord + ?Sized>(
     range: &impl RangeBounds<Q>,
     length: usize,
     count: impl Fn(&dyn Fn(&Q) -> bool) -> usize,
@@ -202,7 +202,7 @@ impl<K: Ord, V> SortedMap<K, V> {
         K: Borrow<Q>,
     {
         let count = |before: &dyn Fn(&Q) -> bool| self.0.partition_point(|(key, _)| before(key.borrow()));
-        Iter(self.0[places(&range, self.0.len(), count)].iter())
+        Iter(self.0[index_range(&range, self.0.len(), count)].iter())
     }
 }
 
@@ -297,11 +297,11 @@ impl<T: Ord> SortedSet<T> {
     }
 
     pub fn insert(&mut self, value: T) -> bool {
-        let place = self.find(&value);
-        if let Err(at) = place {
+        let index = self.find(&value);
+        if let Err(at) = index {
             self.0.insert(at, value);
         }
-        place.is_err()
+        index.is_err()
     }
 
     pub fn remove<Q: Ord + ?Sized>(&mut self, value: &Q) -> bool
@@ -316,7 +316,7 @@ impl<T: Ord> SortedSet<T> {
         T: Borrow<Q>,
     {
         let count = |before: &dyn Fn(&Q) -> bool| self.0.partition_point(|one| before(one.borrow()));
-        self.0[places(&range, self.0.len(), count)].iter()
+        self.0[index_range(&range, self.0.len(), count)].iter()
     }
 
     pub fn union<'a>(&'a self, other: &'a Self) -> impl Iterator<Item = &'a T> {
@@ -599,9 +599,9 @@ mod tests {
             prop_assert_eq!(digest(&sets[0]), digest(&models[0]));
 
             let (mut set, mut model) = (SortedSet::new(), BTreeSet::new());
-            for (place, value) in one.iter().enumerate() {
+            for (index, value) in one.iter().enumerate() {
                 prop_assert_eq!(set.insert(*value), model.insert(*value));
-                let gone = other.get(place).unwrap_or(value);
+                let gone = other.get(index).unwrap_or(value);
                 prop_assert_eq!(set.remove(gone), model.remove(gone));
             }
             prop_assert!(set.iter().eq(&model));

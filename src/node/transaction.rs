@@ -84,7 +84,7 @@ impl Transaction {
     }
 
     /// Returns the transaction that an operation carries, if it carries one.
-    pub fn of(op: &Op) -> Option<Self> {
+    pub fn from_op(op: &Op) -> Option<Self> {
         let Op::Do(name, Datum::List(steps)) = op else { return None };
         if **name != *NAME || steps.is_empty() {
             return None;
@@ -148,7 +148,7 @@ impl fmt::Display for Step {
 impl Op {
     /// Returns the transaction that this operation carries, if it carries one.
     pub fn transaction(&self) -> Option<Transaction> {
-        Transaction::of(self)
+        Transaction::from_op(self)
     }
 
     /// Returns every key of this operation, each once: several for a transaction.

@@ -29,7 +29,7 @@ pub struct Wire<'a> {
     /// The bytes written so far.
     pub bytes: Vec<u8>,
     /// The new index of each node, by its old index.
-    places: Option<&'a [u16]>,
+    renaming: Option<&'a [u16]>,
     /// Whether the next number is a node's index.
     is_node: bool,
     /// Whether the next sequence is a set.
@@ -37,9 +37,9 @@ pub struct Wire<'a> {
 }
 
 impl<'a> Wire<'a> {
-    /// Creates an empty writer that renames nodes: `places` has the new index of each node, by its old index.
-    pub fn renamed(places: &'a [u16]) -> Self {
-        Wire { places: Some(places), ..Wire::default() }
+    /// Creates an empty writer that renames nodes: `renaming` has the new index of each node, by its old index.
+    pub fn renamed(renaming: &'a [u16]) -> Self {
+        Wire { renaming: Some(renaming), ..Wire::default() }
     }
 
     /// Adds any serializable value.
@@ -74,7 +74,7 @@ impl<'a> Wire<'a> {
     }
 
     fn put<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<(), Refused> {
-        if self.places.is_some() {
+        if self.renaming.is_some() {
             self.is_set = is_set(type_name::<T>());
         }
         value.serialize(self)
@@ -107,7 +107,7 @@ impl<'a> Wire<'a> {
     fn counted(&mut self, length: Option<usize>, is_unordered: bool) -> Parts<'_, 'a> {
         let (at, said) = (self.bytes.len(), length.unwrap_or_default());
         self.number(said as u64);
-        let sum = (is_unordered && self.places.is_some()).then_some(0);
+        let sum = (is_unordered && self.renaming.is_some()).then_some(0);
         Parts { start: self.bytes.len(), at, said, count: 0, sum, wire: self }
     }
 }
@@ -237,8 +237,8 @@ impl<'o, 'a> Serializer for &'o mut Wire<'a> {
     }
 
     fn serialize_u16(self, value: u16) -> Result<(), Refused> {
-        let places = self.places.filter(|_| std::mem::take(&mut self.is_node));
-        self.number(places.map_or(value, |places| places[usize::from(value)]).into());
+        let renaming = self.renaming.filter(|_| std::mem::take(&mut self.is_node));
+        self.number(renaming.map_or(value, |renaming| renaming[usize::from(value)]).into());
         Ok(())
     }
 
@@ -283,8 +283,8 @@ impl<'o, 'a> Serializer for &'o mut Wire<'a> {
         Ok(())
     }
 
-    fn serialize_unit_variant(self, _: &'static str, place: u32, _: &'static str) -> Result<(), Refused> {
-        self.serialize_u32(place)
+    fn serialize_unit_variant(self, _: &'static str, index: u32, _: &'static str) -> Result<(), Refused> {
+        self.serialize_u32(index)
     }
 
     fn serialize_newtype_struct<T: Serialize + ?Sized>(self, name: &'static str, value: &T) -> Result<(), Refused> {
@@ -295,11 +295,11 @@ impl<'o, 'a> Serializer for &'o mut Wire<'a> {
     fn serialize_newtype_variant<T: Serialize + ?Sized>(
         self,
         _: &'static str,
-        place: u32,
+        index: u32,
         _: &'static str,
         value: &T,
     ) -> Result<(), Refused> {
-        self.number(place.into());
+        self.number(index.into());
         self.put(value)
     }
 
@@ -319,11 +319,11 @@ impl<'o, 'a> Serializer for &'o mut Wire<'a> {
     fn serialize_tuple_variant(
         self,
         _: &'static str,
-        place: u32,
+        index: u32,
         _: &'static str,
         _: usize,
     ) -> Result<Self, Refused> {
-        self.number(place.into());
+        self.number(index.into());
         Ok(self)
     }
 
@@ -338,11 +338,11 @@ impl<'o, 'a> Serializer for &'o mut Wire<'a> {
     fn serialize_struct_variant(
         self,
         _: &'static str,
-        place: u32,
+        index: u32,
         _: &'static str,
         _: usize,
     ) -> Result<Self, Refused> {
-        self.number(place.into());
+        self.number(index.into());
         Ok(self)
     }
 }
@@ -472,9 +472,9 @@ mod tests {
     #[test]
     fn renamed_sets_and_maps_are_compared_without_order() {
         let cluster = Cluster::new([("replica", vec!["n1", "n2", "n3"])]).unwrap();
-        let [a, b, c] = [0, 1, 2].map(|place| cluster.id(place));
-        let print = |places: &[u16], value: &dyn Fn(&mut Wire<'_>)| {
-            let mut wire = Wire::renamed(places);
+        let [a, b, c] = [0, 1, 2].map(|index| cluster.id(index));
+        let print = |renaming: &[u16], value: &dyn Fn(&mut Wire<'_>)| {
+            let mut wire = Wire::renamed(renaming);
             value(&mut wire);
             wire.print()
         };

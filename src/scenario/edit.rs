@@ -21,8 +21,9 @@ impl Scenario {
     /// Returns the scenario with additional entries at the end of one of its lists: `faults` or `workload`.
     pub fn with_entries(&self, list: &str, entries: &[String]) -> Result<Scenario, Diagnostic> {
         let entry = |text: &String| {
-            let told = |mistake| Diagnostic { file: "your input".to_owned(), source: text.as_str().into(), mistake };
-            parse(text).map_err(told)
+            let refusal =
+                |mistake| Diagnostic { file: "your input".to_owned(), source: text.as_str().into(), mistake };
+            parse(text).map_err(refusal)
         };
         let entries = entries.iter().map(entry).collect::<Result<Vec<Node>, _>>()?;
         let mut tree = self.tree.clone();
@@ -51,8 +52,8 @@ impl Scenario {
 
     /// Returns the scenario with this single claim in place of its expectations, and with the same seed.
     pub fn expecting(&self, claim: &str) -> Result<Scenario, Diagnostic> {
-        let told = |mistake| Diagnostic { file: "your input".to_owned(), source: claim.into(), mistake };
-        let claim = parse(claim).map_err(told)?;
+        let refusal = |mistake| Diagnostic { file: "your input".to_owned(), source: claim.into(), mistake };
+        let claim = parse(claim).map_err(refusal)?;
         let mut tree = self.tree.clone();
         set(&mut tree, "expect", Kind::List(vec![claim]));
         let mut changed = Scenario::parse(&self.name, &tree.pretty(), None)?;

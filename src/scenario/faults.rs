@@ -1,5 +1,7 @@
 //! The faults of a scenario: their words, an example of each, and the kernel's action that each stands for.
 
+#![allow(missing_docs, reason = "an item has a comment only if its name and type do not say enough")]
+
 use crate::language::clocks::{Rate, SignedSpan};
 use crate::language::help::Chapter;
 use crate::language::values::{At, Chance};
@@ -11,9 +13,7 @@ use pessimist_kernel::{Action, LinkAction, LinkSelector, MessageAction, NodeActi
 use pessimist_node::{ClockChange, DiskMode, SimSpan};
 use serde::Deserialize;
 
-/// A fault.
 #[derive(Clone, Debug, Deserialize)]
-#[allow(missing_docs, reason = "the help text describes each")]
 pub enum ActionText {
     Crash(Who),
     Restart(Who),
@@ -40,9 +40,7 @@ pub enum ActionText {
     Mark,
 }
 
-/// A change of a clock.
 #[derive(Clone, Copy, Debug, Deserialize)]
-#[allow(missing_docs, reason = "described at ClockChange")]
 pub enum ClockText {
     Step(SignedSpan),
     Rate(Rate),
@@ -66,7 +64,6 @@ pub const EXAMPLES: Chapter = Chapter {
     ],
 };
 
-/// Resolves the action of a fault.
 pub fn action(names: &Names, at: &At<ActionText>) -> Checked<Action> {
     plain_action(names, &at.value).map_err(|mistake| mistake.at(at.span.clone()))
 }

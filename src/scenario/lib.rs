@@ -142,7 +142,7 @@ impl Scenario {
         })
     }
 
-    /// Describes what the scenario says and its variant drops, because it replaces whole fields. Authors often mean to keep it.
+    /// Describes the settings that the variant drops because it replaces whole fields. Authors often mean to keep them.
     pub fn left_out_by_variant(&self) -> Vec<String> {
         match (&self.variant, syntax::parse(&self.text)) {
             (Some(variant), Ok(root)) => language::variant::left_out(&root, variant),
@@ -261,7 +261,7 @@ impl ProtocolText {
 /// Parses a text that the user enters after the scenario was read.
 fn later<T>(text: &str, read: impl Fn(&Node, Names) -> Checked<T>, plan: &Plan) -> Result<T, Diagnostic> {
     let text = if text.len() > MAX_BYTES { "" } else { text };
-    let read = syntax::parse(text).and_then(|node| read(&node, Names::of_plan(plan)));
+    let read = syntax::parse(text).and_then(|node| read(&node, Names::from_plan(plan)));
     read.map_err(|mistake| Diagnostic { file: "your input".to_owned(), source: text.into(), mistake })
 }
 
@@ -308,7 +308,6 @@ fn read(name: &str, text: &str, variant: Option<&str>) -> Checked<Scenario> {
     Ok(scenario)
 }
 
-/// Parses the scenario with one variant applied.
 fn one(name: &str, text: &str, tree: &Node, variants: Vec<String>, variant: Option<&str>) -> Checked<Scenario> {
     let mut tree = variant::apply(tree, variant)?;
     let resolved = resolve::resolve(&tree)?;

@@ -31,10 +31,9 @@ impl Digest {
         self.hash_much();
     }
 
-    /// Adds an event.
     pub(super) fn add_event<N: Node>(&mut self, event: &Event<'_, N>) {
         let out = &mut self.rest;
-        out.bytes.push(EventKind::of(&event.what) as u8);
+        out.bytes.push(EventKind::from_event(&event.what) as u8);
         out.number(event.time.0.wrapping_sub(self.last.0));
         out.signed(event.local.0.wrapping_sub(event.time.0 as i64));
         out.number(event.cause.map_or(0, |cause| u64::from(event.id.0.wrapping_sub(cause.0))));
@@ -144,8 +143,8 @@ mod tests {
             sent(2, None),
             sent(1, Some(SimTime(0))),
         ];
-        for (place, digest) in all.iter().enumerate() {
-            assert!(!all[..place].contains(digest), "{place}");
+        for (index, digest) in all.iter().enumerate() {
+            assert!(!all[..index].contains(digest), "{index}");
         }
         assert_eq!(fault(&crash, Some("why"), false), fault(&crash, None, false));
     }

@@ -112,7 +112,6 @@ pub fn json_line<N: Node>(trace: &Trace, event: &Event<'_, N>, line: &mut String
     line.push_str(&Value::Object(fields.0).to_string());
 }
 
-/// The fields of a line of JSON.
 struct Fields(Map<String, Value>);
 
 impl Fields {

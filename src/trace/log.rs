@@ -60,16 +60,14 @@ impl<E: Entry> Places<E> {
     pub fn get(&self, index: u64) -> Option<&E> {
         match index.checked_sub(self.base)? {
             0 => Some(&self.below),
-            place => self.entries.get(place as usize - 1),
+            offset => self.entries.get(offset as usize - 1),
         }
     }
 
-    /// Returns the last entry.
     pub fn end(&self) -> &E {
         self.entries.last().unwrap_or(&self.below)
     }
 
-    /// Replaces the last entry.
     pub fn set_end(&mut self, entry: E) {
         match self.entries.len().checked_sub(1) {
             None => self.below = entry,
@@ -101,12 +99,10 @@ impl<E: Entry> Places<E> {
         }
     }
 
-    /// Adds an entry at the end.
     pub fn push(&mut self, entry: E) {
         self.entries.push(entry);
     }
 
-    /// Drops the entries from an index on.
     pub fn truncate(&mut self, index: u64) {
         match index.checked_sub(self.base + 1) {
             Some(kept) => self.entries.truncate(usize::try_from(kept).unwrap_or(usize::MAX)),
@@ -125,7 +121,6 @@ impl<E: Entry> Places<E> {
 pub struct Logged {
     /// The term in which a leader created it.
     pub term: u64,
-    /// The digest of its content.
     pub digest: u64,
     /// The client's operation within it.
     pub operation: Option<OperationId>,
@@ -143,10 +138,9 @@ impl Entry for Logged {
     }
 }
 
-/// The log of one node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NodeLog {
-    places: Places<Logged>,
+    entries: Places<Logged>,
     /// The last index that a snapshot covers, and the event that created or installed it.
     snapshot: Option<(u64, EventId)>,
     committed: u64,
@@ -154,7 +148,7 @@ pub struct NodeLog {
 
 impl Default for NodeLog {
     fn default() -> Self {
-        NodeLog { places: Places::after(0, Logged::of_term(0)), snapshot: None, committed: 0 }
+        NodeLog { entries: Places::after(0, Logged::of_term(0)), snapshot: None, committed: 0 }
     }
 }
 
@@ -164,13 +158,13 @@ impl NodeLog {
         match *fact {
             Fact::Appended { index, term, entry, operation } | Fact::Restored { index, term, entry, operation } => {
                 let dropped = self.from(index).collect();
-                self.places.make_room(index);
-                self.places.push(Logged { term, digest: entry, operation, since: at });
+                self.entries.make_room(index);
+                self.entries.push(Logged { term, digest: entry, operation, since: at });
                 dropped
             }
             Fact::Truncated { index } if index <= self.last() => {
                 let dropped = self.from(index).collect();
-                self.places.truncate(index);
+                self.entries.truncate(index);
                 dropped
             }
             Fact::Compacted { index, .. } => {
@@ -179,16 +173,16 @@ impl NodeLog {
             }
             Fact::Installed { index, term } => {
                 self.snapshot = Some((index, at));
-                if self.places.goes_beyond(index, term) {
+                if self.entries.goes_beyond(index, term) {
                     return Vec::new();
                 }
                 let dropped = self.from(0).collect();
-                self.places = Places::after(index, Logged { since: at, ..Logged::of_term(term) });
+                self.entries = Places::after(index, Logged { since: at, ..Logged::of_term(term) });
                 dropped
             }
             // The disk holds more than the facts declared: a snapshot, or undeclared entries.
             Fact::Recovered { index, .. } if index > self.last() => {
-                self.places = Places::after(index, Logged { since: at, ..Logged::of_term(0) });
+                self.entries = Places::after(index, Logged { since: at, ..Logged::of_term(0) });
                 Vec::new()
             }
             Fact::Committed { index, .. } => {
@@ -201,12 +195,12 @@ impl NodeLog {
 
     /// Returns the last index of the log or its snapshot; 0 if there is neither.
     pub fn last(&self) -> u64 {
-        self.places.last()
+        self.entries.last()
     }
 
     /// Returns the term of the last entry; 0 if it is not known.
     pub fn last_term(&self) -> u64 {
-        self.places.end().term
+        self.entries.end().term
     }
 
     /// Returns the last index that a snapshot covers; 0 if there is none.
@@ -221,23 +215,23 @@ impl NodeLog {
 
     /// Returns the entry at an index, if it is known.
     pub fn get(&self, index: u64) -> Option<&Logged> {
-        self.places.get(index).filter(|_| index > self.places.base())
+        self.entries.get(index).filter(|_| index > self.entries.base())
     }
 
     /// Returns the known entries from an index on, with their indexes.
     pub fn from(&self, index: u64) -> impl Iterator<Item = (u64, Logged)> + '_ {
-        self.places.iter_from(index).map(|(index, entry)| (index, *entry))
+        self.entries.iter_from(index).map(|(index, entry)| (index, *entry))
     }
 
     /// Returns whether the entry at an index contains an operation; `None` if that entry is not known.
     pub fn holds(&self, index: u64, operation: OperationId) -> Option<bool> {
-        (index > self.places.base()).then(|| self.get(index).is_some_and(|entry| entry.operation == Some(operation)))
+        (index > self.entries.base()).then(|| self.get(index).is_some_and(|entry| entry.operation == Some(operation)))
     }
 
     /// Returns the event since which the log or its snapshot holds an index.
     pub fn since(&self, index: u64) -> Option<EventId> {
         let covered = self.snapshot.filter(|(last, _)| *last >= index).map(|(_, event)| event);
-        let below = || self.places.get(self.places.base()).filter(|_| index <= self.places.base());
+        let below = || self.entries.get(self.entries.base()).filter(|_| index <= self.entries.base());
         self.get(index).map(|entry| entry.since).or(covered).or_else(|| below().map(|entry| entry.since))
     }
 }

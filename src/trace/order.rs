@@ -34,7 +34,6 @@ impl Cone {
         self.tip
     }
 
-    /// Returns whether an event is in the cone.
     pub fn contains(&self, trace: &Trace, id: EventId) -> bool {
         let own = trace.record(id).own() as usize;
         let node = trace.node(id).map(NodeId::index);
@@ -53,8 +52,8 @@ impl Cone {
             Reach::Past(last) => Some(last[node.index()]),
             Reach::Future(first) => first[node.index()],
         };
-        let place = own?.checked_sub(1)? as usize;
-        trace.by_node[node.index()].get(place).map(|id| EventId(*id))
+        let index = own?.checked_sub(1)? as usize;
+        trace.by_node[node.index()].get(index).map(|id| EventId(*id))
     }
 }
 
@@ -175,7 +174,6 @@ impl Trace {
         self.stamps().known(usize::from(second.node), second.own, usize::from(first.node)) >= first.own
     }
 
-    /// Returns whether `a` happened after `b`.
     pub fn after(&self, a: EventId, b: EventId) -> bool {
         self.before(b, a)
     }

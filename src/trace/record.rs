@@ -9,11 +9,8 @@ use pessimist_node::{
 /// The kind of an event, without its content.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum EventKind {
-    /// A process started.
     Boot,
-    /// A message arrived.
     Deliver,
-    /// A timer fired.
     TimerFired,
     /// Writes became durable.
     SyncDone,
@@ -21,16 +18,14 @@ pub enum EventKind {
     Operation,
     /// A message left.
     Send,
-    /// A message was lost.
     Lost,
     /// A node declared a fact.
     Fact,
-    /// A fault happened or ended.
     Fault,
 }
 
 impl EventKind {
-    pub(super) fn of<N: Node>(what: &What<'_, N>) -> Self {
+    pub(super) fn from_event<N: Node>(what: &What<'_, N>) -> Self {
         match what {
             What::Boot { .. } => EventKind::Boot,
             What::Deliver { .. } => EventKind::Deliver,
@@ -44,7 +39,6 @@ impl EventKind {
         }
     }
 
-    /// All kinds, in order.
     pub const ALL: [EventKind; 9] = [
         EventKind::Boot,
         EventKind::Deliver,
@@ -116,7 +110,6 @@ impl Record {
         self.cause = cause.map_or(NONE, |id| id.0);
     }
 
-    /// Returns the kind of event.
     pub fn kind(&self) -> EventKind {
         self.kind
     }
@@ -150,24 +143,20 @@ impl Record {
 /// A fault as it happened.
 #[derive(Clone, Debug)]
 pub struct FaultRecord {
-    /// The fault.
     pub fault: Fault,
     /// Its label in the scenario.
     pub label: Option<String>,
     /// Whether this event ends an earlier fault.
     pub ends: bool,
-    /// The event.
     pub event: EventId,
 }
 
 /// An operation as its client received it.
 #[derive(Clone, Debug)]
 pub struct OperationRecord {
-    /// The operation.
     pub operation: Operation,
     /// Its label in the scenario.
     pub label: Option<String>,
-    /// The event.
     pub event: EventId,
 }
 
@@ -188,7 +177,6 @@ pub struct Trace {
 }
 
 impl Trace {
-    /// Creates a trace without events.
     pub fn new(cluster: Cluster) -> Self {
         Trace {
             records: Vec::new(),
@@ -203,17 +191,14 @@ impl Trace {
         }
     }
 
-    /// Returns the nodes of the run.
     pub fn cluster(&self) -> &Cluster {
         &self.cluster
     }
 
-    /// Returns the number of events.
     pub fn len(&self) -> usize {
         self.records.len()
     }
 
-    /// Returns whether the trace has no events.
     pub fn is_empty(&self) -> bool {
         self.records.is_empty()
     }
@@ -235,15 +220,15 @@ impl Trace {
 
     /// Returns the node at which an event happened; `None` for events of the network.
     pub fn node(&self, id: EventId) -> Option<NodeId> {
-        self.place(self.record(id).node)
+        self.node_at(self.record(id).node)
     }
 
     /// Returns the other node of a message: the receiver for a send, the sender for a delivery or a loss.
     pub fn peer(&self, id: EventId) -> Option<NodeId> {
-        self.place(self.record(id).peer)
+        self.node_at(self.record(id).peer)
     }
 
-    fn place(&self, index: u16) -> Option<NodeId> {
+    fn node_at(&self, index: u16) -> Option<NodeId> {
         (index != NOWHERE).then(|| self.cluster.id(usize::from(index)))
     }
 
@@ -257,29 +242,26 @@ impl Trace {
         self.names.get(usize::from(self.record(id).name)).copied().unwrap_or("")
     }
 
-    /// Returns the fact that an event declares.
     pub fn fact(&self, id: EventId) -> Option<&Fact> {
-        self.detail(id, EventKind::Fact).map(|place| &self.facts[place])
+        self.detail(id, EventKind::Fact).map(|index| &self.facts[index])
     }
 
-    /// Returns the fault of an event.
     pub fn fault(&self, id: EventId) -> Option<&FaultRecord> {
-        self.detail(id, EventKind::Fault).map(|place| &self.faults[place])
+        self.detail(id, EventKind::Fault).map(|index| &self.faults[index])
     }
 
     /// Returns the operation that a client receives in an event.
     pub fn operation(&self, id: EventId) -> Option<&OperationRecord> {
-        self.detail(id, EventKind::Operation).map(|place| &self.operations[place])
+        self.detail(id, EventKind::Operation).map(|index| &self.operations[index])
     }
 
-    /// Returns the reason for which a message was lost.
     pub fn loss(&self, id: EventId) -> Option<LossReason> {
-        self.detail(id, EventKind::Lost).map(|place| LossReason::ALL[place])
+        self.detail(id, EventKind::Lost).map(|index| LossReason::ALL[index])
     }
 
     /// Returns how often the process had booted before this boot.
     pub fn incarnation(&self, id: EventId) -> Option<u32> {
-        self.detail(id, EventKind::Boot).map(|place| place as u32)
+        self.detail(id, EventKind::Boot).map(|index| index as u32)
     }
 
     /// Returns the first delivery or the loss of a sent message; `None` if it is still in transit.
@@ -303,13 +285,12 @@ impl Trace {
         &self.operations
     }
 
-    /// Returns the operation with this id.
     pub fn operation_by_id(&self, id: OperationId) -> Option<&OperationRecord> {
-        let place = self.operations.binary_search_by_key(&id, |record| record.operation.id);
+        let index = self.operations.binary_search_by_key(&id, |record| record.operation.id);
         // Operations that waited at a paused client can be out of order.
-        place
+        index
             .ok()
-            .map(|place| &self.operations[place])
+            .map(|index| &self.operations[index])
             .or_else(|| self.operations.iter().find(|record| record.operation.id == id))
     }
 
@@ -326,8 +307,8 @@ impl Trace {
     /// Returns the previous event of the same node.
     pub fn previous(&self, id: EventId) -> Option<EventId> {
         let record = self.record(id);
-        let place = (record.own as usize).checked_sub(2)?;
-        Some(EventId(self.by_node[usize::from(record.node)][place]))
+        let index = (record.own as usize).checked_sub(2)?;
+        Some(EventId(self.by_node[usize::from(record.node)][index]))
     }
 
     /// Returns the next event of the same node.
@@ -368,7 +349,7 @@ impl Trace {
     /// Returns the last event at or before a time.
     pub fn at_time(&self, time: SimTime) -> Option<EventId> {
         let after = self.records.partition_point(|record| record.time <= time.0);
-        after.checked_sub(1).map(|place| EventId(place as u32))
+        after.checked_sub(1).map(|index| EventId(index as u32))
     }
 
     /// Returns the event whose handler caused an event: for a send or a fact its cause, otherwise the event itself. A node's state
@@ -380,7 +361,6 @@ impl Trace {
         }
     }
 
-    /// Returns the vector stamps.
     pub fn stamps(&self) -> &Stamps {
         &self.stamps
     }

@@ -10,10 +10,8 @@ use std::io::Write;
 /// The output for each event while the run continues.
 #[derive(Default)]
 pub enum Lines {
-    /// No lines and no digest.
     #[default]
     None,
-    /// Only the digest.
     Digest(Digest),
     /// The digest, and a line of JSON for each event.
     Json(Digest, Box<dyn Write>),
@@ -21,9 +19,7 @@ pub enum Lines {
     Log(Digest, Box<dyn Write>),
 }
 
-/// Keeps the trace of a run.
 pub struct Recorder {
-    /// The trace so far.
     pub trace: Trace,
     lines: Lines,
     line: String,
@@ -33,7 +29,6 @@ pub struct Recorder {
 }
 
 impl Recorder {
-    /// Creates a recorder before the first event.
     pub fn new(cluster: Cluster, lines: Lines) -> Self {
         Recorder { trace: Trace::new(cluster), lines, line: String::new(), failure: None, moments: Vec::new() }
     }
@@ -67,17 +62,17 @@ impl Recorder {
 
     fn name(&mut self, name: &'static str) -> u16 {
         let names = &mut self.trace.names;
-        // It is nearly always the same static string. Its content is compared only if the address differs.
+        // A name is nearly always the same static string as before. Its content is compared only if the address differs.
         let known = names.iter().position(|known| std::ptr::eq(*known, name));
         let known = known.or_else(|| names.iter().position(|known| *known == name));
-        let place = known.unwrap_or_else(|| {
+        let index = known.unwrap_or_else(|| {
             names.push(name);
             names.len() - 1
         });
-        place as u16
+        index as u16
     }
 
-    /// Returns the index of a message's kind in the names. Its send already has it.
+    /// Returns the index of a message's kind in the names. Takes it from the record of the send, which is faster than a search.
     fn sent_name(&mut self, sending: Option<EventId>, message: &(impl Kinds + Serialize)) -> u16 {
         let sending = sending.and_then(|id| self.trace.records.get(id.0 as usize));
         match sending.filter(|record| record.kind == EventKind::Send) {
@@ -86,10 +81,9 @@ impl Recorder {
         }
     }
 
-    /// Creates the compact record of an event.
     #[inline]
     fn record<N: Node>(&mut self, event: &Event<'_, N>) -> Record {
-        let mut record = Record::new(EventKind::of(&event.what), event.time, event.local);
+        let mut record = Record::new(EventKind::from_event(&event.what), event.time, event.local);
         match &event.what {
             What::Boot { incarnation, .. } => record.detail = *incarnation,
             What::Deliver { from, msg } => {

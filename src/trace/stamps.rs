@@ -99,7 +99,6 @@ impl Stamps {
         (0..self.nodes).map(|other| self.known(node, own, other)).collect()
     }
 
-    /// Returns the memory that the stamps take in bytes.
     pub fn bytes(&self) -> usize {
         let numbers = self.newest.capacity() + self.own.capacity();
         self.steps.iter().map(Steps::bytes).sum::<usize>() + numbers * size_of::<u32>()
@@ -166,15 +165,15 @@ impl Steps {
     /// Returns the first step at which event `known` of the other node is known.
     fn first_with(&self, known: u32) -> Option<StampStep> {
         let after = self.blocks.partition_point(|block| block.first.known < known);
-        let before = after.checked_sub(1).and_then(|place| self.block(place).find(|step| step.known >= known));
+        let before = after.checked_sub(1).and_then(|index| self.block(index).find(|step| step.known >= known));
         before.or_else(|| self.blocks.get(after).map(|block| block.first))
     }
 
     #[inline]
-    fn block(&self, place: usize) -> impl Iterator<Item = StampStep> + '_ {
-        let first = self.blocks[place].first;
-        let end = self.blocks.get(place + 1).map_or(self.gaps.len(), |next| next.gaps as usize);
-        let rest = self.gaps[self.blocks[place].gaps as usize..end].iter().scan(first, |step, [at, known]| {
+    fn block(&self, index: usize) -> impl Iterator<Item = StampStep> + '_ {
+        let first = self.blocks[index].first;
+        let end = self.blocks.get(index + 1).map_or(self.gaps.len(), |next| next.gaps as usize);
+        let rest = self.gaps[self.blocks[index].gaps as usize..end].iter().scan(first, |step, [at, known]| {
             (step.at, step.known) = (step.at + u32::from(*at), step.known + u32::from(*known));
             Some(*step)
         });

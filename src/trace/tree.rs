@@ -22,13 +22,11 @@ use std::fmt;
 pub enum Tree {
     /// A number, a bool, the name of a unit variant or similar, as text.
     Word(String),
-    /// A string.
     Text(String),
     /// A sequence, tuple or set.
     Sequence(Vec<Tree>),
     /// A long sequence, in chunks.
     Log(Vec<Chunk>),
-    /// A map.
     Map(Vec<(Tree, Tree)>),
     /// A struct's name and fields.
     Struct(&'static str, Vec<(&'static str, Tree)>),
@@ -67,15 +65,15 @@ impl fmt::Display for Tree {
             Tree::Log(chunks) => list(f, chunks.iter().flat_map(|chunk| chunk.entries.iter().flatten())),
             Tree::Map(entries) => {
                 f.write_str("{")?;
-                for (place, (key, value)) in entries.iter().enumerate() {
-                    write!(f, "{}{}", if place == 0 { "" } else { ", " }, entry(key, value))?;
+                for (index, (key, value)) in entries.iter().enumerate() {
+                    write!(f, "{}{}", if index == 0 { "" } else { ", " }, entry(key, value))?;
                 }
                 f.write_str("}")
             }
             Tree::Struct(_, fields) => {
                 f.write_str("{")?;
-                for (place, (name, value)) in fields.iter().enumerate() {
-                    write!(f, "{}{name}: {value}", if place == 0 { "" } else { ", " })?;
+                for (index, (name, value)) in fields.iter().enumerate() {
+                    write!(f, "{}{name}: {value}", if index == 0 { "" } else { ", " })?;
                 }
                 f.write_str("}")
             }
@@ -91,8 +89,8 @@ impl fmt::Display for Tree {
 
 fn list<'a>(f: &mut fmt::Formatter<'_>, items: impl Iterator<Item = &'a Tree>) -> fmt::Result {
     f.write_str("[")?;
-    for (place, item) in items.enumerate() {
-        write!(f, "{}{item}", if place == 0 { "" } else { " " })?;
+    for (index, item) in items.enumerate() {
+        write!(f, "{}{item}", if index == 0 { "" } else { " " })?;
     }
     f.write_str("]")
 }
@@ -141,9 +139,9 @@ impl Tree {
     /// Counts the items of a sequence or the entries of a map, including omitted ones; `None` for other values.
     pub fn count(&self) -> Option<usize> {
         match self {
-            Tree::Sequence(items) => Some(items.iter().map(Tree::places).sum()),
+            Tree::Sequence(items) => Some(items.iter().map(Tree::item_count).sum()),
             Tree::Log(chunks) => Some(chunks.iter().map(|chunk| chunk.len).sum()),
-            Tree::Map(entries) => Some(entries.iter().map(|(key, _)| key.places()).sum()),
+            Tree::Map(entries) => Some(entries.iter().map(|(key, _)| key.item_count()).sum()),
             _ => None,
         }
     }
@@ -207,11 +205,11 @@ impl Tree {
             }
             Tree::Sequence(items) => {
                 lines.push(lead(&self.counted().unwrap_or_default()));
-                let mut place = 0;
+                let mut index = 0;
                 for item in items {
-                    let key = Tree::Word(format!("[{place}]"));
+                    let key = Tree::Word(format!("[{index}]"));
                     lines.push(format!("{:1$}{2}", "", (depth + 1) * 2, entry(&key, item)));
-                    place += item.places();
+                    index += item.item_count();
                 }
             }
             Tree::Map(entries) => {
@@ -223,8 +221,8 @@ impl Tree {
         }
     }
 
-    /// Returns the number of items of a sequence that it represents.
-    fn places(&self) -> usize {
+    /// Returns the number of items of a sequence that this tree stands for.
+    fn item_count(&self) -> usize {
         if let Tree::LeftOut(count) = self { *count } else { 1 }
     }
 

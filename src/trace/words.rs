@@ -169,8 +169,8 @@ fn asked_words(record: &OperationRecord) -> String {
 /// Splits a type's name into lower-case words: `AskAgain` becomes `ask again`.
 pub fn spaced(name: &str) -> String {
     let mut text = String::new();
-    for (place, letter) in name.char_indices() {
-        if letter.is_ascii_uppercase() && place > 0 {
+    for (index, letter) in name.char_indices() {
+        if letter.is_ascii_uppercase() && index > 0 {
             text.push(' ');
         }
         text.push(letter.to_ascii_lowercase());
@@ -192,8 +192,8 @@ pub fn count_of(count: usize, thing: &str) -> String {
 pub fn grouped(number: u64) -> String {
     let digits = number.to_string();
     let mut text = String::new();
-    for (place, digit) in digits.chars().enumerate() {
-        if place > 0 && (digits.len() - place).is_multiple_of(3) {
+    for (index, digit) in digits.chars().enumerate() {
+        if index > 0 && (digits.len() - index).is_multiple_of(3) {
             text.push(',');
         }
         text.push(digit);

@@ -32,7 +32,6 @@ pub struct Clock {
 }
 
 impl Clock {
-    /// Creates a clock for the start of a run.
     pub fn new(plan: ClockPlan) -> Self {
         Clock {
             anchor: SimTime::ZERO,

@@ -55,7 +55,6 @@ impl Slew {
     }
 }
 
-/// The maintenance state of a clock.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Discipline {
     pub plan: ClockPlan,
@@ -101,7 +100,6 @@ impl Discipline {
         now.0 as i64 + self.plan.leap.map_or(0, |leap| leap.official(now))
     }
 
-    /// Records a poll.
     pub fn polled(&mut self, monotonic: LocalSpan) {
         self.polled = Some(monotonic);
         self.polls += 1;

@@ -27,11 +27,8 @@ pub struct Envelope<M> {
 /// A message that is on its way.
 #[derive(Clone, Copy, Debug)]
 pub struct InFlight<'a, N: Node> {
-    /// The sender.
     pub from: NodeId,
-    /// The receiver.
     pub to: NodeId,
-    /// The message.
     pub msg: &'a N::Msg,
     /// The event that sent it.
     pub send: EventId,
@@ -40,7 +37,6 @@ pub struct InFlight<'a, N: Node> {
 }
 
 impl<N: Node> World<N> {
-    /// Sends a message.
     #[inline]
     pub(crate) fn send<S: Sink<N>>(&mut self, from: NodeId, to: NodeId, msg: N::Msg, cause: EventId, sink: &mut S) {
         let index = self.environment.wiring.index(from, to);
@@ -175,7 +171,6 @@ impl<N: Node> World<N> {
         self.environment.fired(rule, None);
     }
 
-    /// Reports a message as lost.
     pub(crate) fn lose<S: Sink<N>>(&mut self, envelope: Envelope<N::Msg>, reason: LossReason, sink: &mut S) {
         let Envelope { from, to, msg, send, .. } = envelope;
         self.emit(None, Some(send), What::Lost { from, to, reason, msg: &msg }, sink);
@@ -198,7 +193,7 @@ impl<N: Node> World<N> {
             let later = of_link
                 .filter(|(_, other)| link_of(other) == link)
                 .take_while(|(_, other)| other.send > envelope.send);
-            freed.insert(later.last().map_or(freed.len(), |(place, _)| place), envelope);
+            freed.insert(later.last().map_or(freed.len(), |(index, _)| index), envelope);
         }
         let on_their_way = self.queue.iter().filter_map(|(due, job)| match job {
             Job::Deliver(envelope) if keeps_order(envelope) => Some((link_of(envelope), envelope.send, due.time())),
@@ -235,10 +230,10 @@ impl<N: Node> World<N> {
         }
         // Sort numbers instead of messages, so that the sort is compiled only once, and not for each protocol.
         let numbered = envelopes.iter().enumerate();
-        let mut order: Vec<_> = numbered.map(|(place, (envelope, due))| (envelope.send, *due, place)).collect();
+        let mut order: Vec<_> = numbered.map(|(index, (envelope, due))| (envelope.send, *due, index)).collect();
         order.sort_unstable();
-        let message = |(send, due, place): (EventId, Option<SimTime>, usize)| {
-            let Envelope { from, to, msg, .. } = envelopes[place].0;
+        let message = |(send, due, index): (EventId, Option<SimTime>, usize)| {
+            let Envelope { from, to, msg, .. } = envelopes[index].0;
             InFlight { from: *from, to: *to, msg, send, due }
         };
         order.into_iter().map(message).collect()

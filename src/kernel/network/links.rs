@@ -59,19 +59,16 @@ impl Wiring {
         from.index() * self.nodes + to.index()
     }
 
-    /// Returns the settings of the link at this position.
     #[inline]
     pub fn link(&self, index: usize) -> &Link {
         &self.palette[usize::from(self.kinds[index])]
     }
 }
 
-/// The state of one directed link.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct LinkState {
     /// Number of faults that currently cut the link.
     pub cuts: u16,
-    /// Whether the link holds messages.
     pub holds: bool,
     /// Number of messages per million that are lost, if a fault has changed it.
     pub loss_ppm: Option<u32>,
@@ -79,7 +76,7 @@ pub struct LinkState {
     pub lag: SimSpan,
     /// The latest arrival time of all messages so far. Only links that keep the order of messages use it.
     pub last_arrival: SimTime,
-    /// On such a link, the last of the messages that have just been released. Later messages must wait for it.
+    /// On a link that keeps order, the last of the messages that have just been released. Later messages must wait for it.
     pub released: Option<EventId>,
 }
 
@@ -91,9 +88,7 @@ fn node_keys(plan: &Plan, purpose: &str) -> Vec<Key> {
 /// The effect of a link on one message. It is determined before faults change it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LinkOutcome {
-    /// The delay of the message.
     pub delay: SimSpan,
-    /// Whether the message is lost.
     pub lost: bool,
     /// The delay of a second copy, if the message is duplicated.
     pub copy: Option<SimSpan>,
@@ -121,7 +116,6 @@ impl OutcomeLog {
         LinkOutcome { delay: SimSpan(word & (COPIED - 1)), lost: word & LOST != 0, copy }
     }
 
-    /// Returns the size of the record in bytes.
     pub fn bytes(&self) -> usize {
         self.0.capacity() * 8
     }
@@ -130,14 +124,12 @@ impl OutcomeLog {
 /// The source of the outcomes of messages.
 #[derive(Clone, Debug)]
 pub enum Chance {
-    /// The outcomes are drawn at random.
     Drawn {
         /// How often each message was sent. This count is part of the key of each draw.
         counts: SendCounts,
         /// The record of the outcomes, if one is kept.
         record: Option<OutcomeLog>,
     },
-    /// The outcomes are read from a record.
     Recorded {
         /// The record. `None` in a checkpoint, which cannot run until it gets one.
         outcomes: Option<Arc<OutcomeLog>>,
@@ -147,7 +139,6 @@ pub enum Chance {
 }
 
 impl Chance {
-    /// Returns the outcome of a message on a link.
     #[inline]
     pub fn outcome<M: Hash>(&mut self, link: &Link, key: Key, msg: &M) -> LinkOutcome {
         match self {
@@ -190,7 +181,6 @@ fn constant(link: &Link) -> SimSpan {
     }
 }
 
-/// Draws the outcome of one message.
 #[inline]
 fn draw_outcome(link: &Link, draw: Draw) -> LinkOutcome {
     let mut delay = link.delay.draw(&mut draw.aspect(DELAY));

@@ -24,20 +24,16 @@ pub struct Topology {
 /// A site, such as a data centre. A site without nodes is a switch.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Site {
-    /// The name of the site.
     pub name: String,
-    /// The nodes at the site.
     pub nodes: Vec<NodeId>,
 }
 
 /// A cable between two sites, for both directions.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Cable {
-    /// The name of the cable.
     pub name: String,
     /// The positions of both ends in the list of sites.
     pub ends: (usize, usize),
-    /// The delay of a message.
     pub delay: Law,
 }
 
@@ -45,19 +41,19 @@ impl Topology {
     /// Calculates the routes. Panics if a cable ends at a site that does not exist.
     pub fn new(sites: Vec<Site>, cables: Vec<Cable>) -> Self {
         let mut graph = UnGraph::<(), usize>::default();
-        let places: Vec<NodeIndex> = sites.iter().map(|_| graph.add_node(())).collect();
-        for (place, cable) in cables.iter().enumerate() {
-            graph.add_edge(places[cable.ends.0], places[cable.ends.1], place);
+        let vertices: Vec<NodeIndex> = sites.iter().map(|_| graph.add_node(())).collect();
+        for (index, cable) in cables.iter().enumerate() {
+            graph.add_edge(vertices[cable.ends.0], vertices[cable.ends.1], index);
         }
         // Each cable adds a cost of 1, which is less than the smallest possible difference in delay, one nanosecond.
         let cost = |cable: usize| (u128::from(cables[cable].delay.mean().0) << 32) + 1;
         let mut ways = SortedMap::new();
-        let used = |place: &usize| !sites[*place].nodes.is_empty();
+        let used = |index: &usize| !sites[*index].nodes.is_empty();
         for to in (0..sites.len()).filter(used) {
-            let left = dijkstra(&graph, places[to], None, |edge| cost(*edge.weight()));
+            let left = dijkstra(&graph, vertices[to], None, |edge| cost(*edge.weight()));
             for from in (0..sites.len()).filter(used).filter(|from| sites[*from].name < sites[to].name) {
-                let (mut here, mut way) = (places[from], vec![]);
-                while here != places[to] {
+                let (mut here, mut way) = (vertices[from], vec![]);
+                while here != vertices[to] {
                     let on_the_way = graph.edges(here).filter(|edge| {
                         let beyond = left.get(&edge.target());
                         beyond.map(|beyond| beyond + cost(*edge.weight())) == left.get(&here).copied()
@@ -67,23 +63,21 @@ impl Topology {
                     way.push(*best.weight());
                     here = best.target();
                 }
-                if here == places[to] {
+                if here == vertices[to] {
                     let back = way.iter().rev().copied().collect();
                     ways.insert((from, to), way);
                     ways.insert((to, from), back);
                 }
             }
         }
-        let at = sites.iter().enumerate().flat_map(|(place, site)| site.nodes.iter().map(move |node| (*node, place)));
+        let at = sites.iter().enumerate().flat_map(|(index, site)| site.nodes.iter().map(move |node| (*node, index)));
         Topology { at: at.collect(), ways, sites, cables }
     }
 
-    /// Returns the sites.
     pub fn sites(&self) -> &[Site] {
         &self.sites
     }
 
-    /// Returns the cables.
     pub fn cables(&self) -> &[Cable] {
         &self.cables
     }

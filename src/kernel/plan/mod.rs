@@ -20,7 +20,6 @@ use std::collections::BTreeMap;
 /// A complete plan. The fields are public because tests and generators build their own plans.
 #[derive(Clone, Debug)]
 pub struct Plan {
-    /// The nodes.
     pub cluster: Cluster,
     /// The seed of all randomness.
     pub seed: u64,
@@ -36,7 +35,6 @@ pub struct Plan {
     pub topology: Topology,
     /// The errors of clocks, for each node whose clock is not perfect.
     pub clocks: BTreeMap<NodeId, ClockPlan>,
-    /// The default disk of a node.
     pub disk: DiskPlan,
     /// Disks that differ from the default.
     pub disks: BTreeMap<NodeId, DiskPlan>,
@@ -81,7 +79,6 @@ impl Plan {
 /// The behaviour of one directed link.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Link {
-    /// The delay of a message.
     pub delay: Law,
     /// Number of messages per million that are lost.
     pub loss_ppm: u32,
@@ -89,9 +86,7 @@ pub struct Link {
     pub duplicate_ppm: u32,
     /// Number of messages per million that get an additional delay, so that later messages may overtake them.
     pub reorder_ppm: u32,
-    /// Whether messages may overtake each other.
     pub order: Order,
-    /// The effect of a cut on messages.
     pub on_cut: OnCut,
 }
 
@@ -131,7 +126,6 @@ pub enum OnCut {
 /// The behaviour of a disk at the start of a run.
 #[derive(Clone, Debug, PartialEq)]
 pub struct DiskPlan {
-    /// The duration of a sync.
     pub sync: Law,
     /// The effect of a crash on unsynced writes.
     pub mode: DiskMode,
@@ -168,7 +162,6 @@ pub struct ClockPlan {
     pub sync: Synchronisation,
     /// Random changes of the rate during the run.
     pub wander: Option<Wander>,
-    /// A leap second.
     pub leap: Option<Leap>,
 }
 
@@ -176,7 +169,6 @@ pub struct ClockPlan {
 /// run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Synchronisation {
-    /// No synchronisation.
     #[default]
     Alone,
     /// Like the Network Time Protocol: small errors are slewed, and large ones are stepped (RFC 5905).
@@ -186,7 +178,6 @@ pub enum Synchronisation {
     TrueTime(TrueTime),
 }
 
-/// The settings of an NTP daemon.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Ntp {
     /// The time between two polls.
@@ -207,7 +198,6 @@ impl Ntp {
     pub const DRIFT_PPM: u32 = 15;
 }
 
-/// The settings of a TrueTime daemon.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TrueTime {
     /// The time between two polls.
@@ -236,11 +226,9 @@ pub struct Wander {
 pub struct Leap {
     /// The time at which the leap second begins.
     pub at: SimTime,
-    /// The clock's reaction.
     pub how: LeapHow,
 }
 
-/// The reaction of a clock to a leap second.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LeapHow {
     /// The clock is set back by a second when the leap second begins, so it shows one second twice.

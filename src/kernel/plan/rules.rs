@@ -9,13 +9,11 @@ use pessimist_node::{Datum, Fact, FactKind, LocalSpan, NodeId, Op, Retry, SimTim
 pub struct Rule {
     /// The rule's name. Other rules refer to it, and it is part of the key of the rule's random draws.
     pub label: Option<String>,
-    /// The condition that starts the rule.
     pub trigger: Trigger,
     /// The delay between the trigger and the action.
     pub after: Option<Law>,
     /// The time after which the action is undone.
     pub lasting: Option<Law>,
-    /// The action.
     pub action: Action,
 }
 
@@ -28,7 +26,7 @@ pub const OTHER_KEY: &str = "~~";
 /// The placeholder for a number that was not used before.
 pub const FRESH: Datum = Datum::Absent;
 
-/// The placeholder for such a number with a minus sign, as a text that nobody writes.
+/// The placeholder for a fresh number with a minus sign. No scenario can contain this text.
 pub const MINUS_FRESH: &str = "\0minus";
 
 /// Returns whether an operation has a placeholder for a random key.
@@ -52,7 +50,6 @@ impl Rule {
 pub enum Trigger {
     /// At one point in time.
     At(SimTime),
-    /// Repeatedly.
     Every {
         /// The time between two occurrences. It is drawn each time.
         gap: Law,
@@ -77,7 +74,6 @@ pub enum Trigger {
     },
     /// When a certain event happens.
     On {
-        /// The event.
         pattern: Pattern,
         /// The first occurrence that counts, from 1.
         nth: u32,
@@ -86,7 +82,6 @@ pub enum Trigger {
     },
     /// After the event with this number. This is how a manual change of a run in the debugger is stored.
     Event {
-        /// The event's number.
         id: u32,
         /// The expected event, in the words of the log. The run stops if the event is a different one.
         expect: Option<String>,
@@ -113,7 +108,6 @@ pub enum Pattern {
     Failed(RuleId),
     /// An operation of this rule timed out at its client.
     TimedOut(RuleId),
-    /// A node declared a fact.
     Fact(FactPattern),
     /// A node sends a message.
     Message(MessagePattern),
@@ -122,18 +116,13 @@ pub enum Pattern {
 /// A condition on facts. A field that is `None` matches everything.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FactPattern {
-    /// The kind of the fact.
     pub kind: FactKind,
-    /// The node that declares the fact.
     pub node: Option<NodeId>,
-    /// The term in the fact.
     pub term: Option<u64>,
-    /// The position in the log in the fact.
     pub index: Option<u64>,
 }
 
 impl FactPattern {
-    /// Returns whether a fact matches the pattern.
     pub fn matches(&self, node: NodeId, fact: &Fact) -> bool {
         self.kind == fact.kind()
             && self.node.is_none_or(|wanted| wanted == node)
@@ -147,13 +136,10 @@ impl FactPattern {
 pub struct MessagePattern {
     /// The message's kind: its innermost variant name.
     pub kind: Option<String>,
-    /// Its sender.
     pub from: Option<NodeId>,
-    /// Its receiver.
     pub to: Option<NodeId>,
 }
 
-/// The action of a rule.
 #[derive(Clone, Debug)]
 pub enum Action {
     /// A fault or a repair of a node.
@@ -166,9 +152,7 @@ pub enum Action {
     OneOf(Vec<(u32, Action)>),
     /// A client receives an operation.
     Operation {
-        /// The client.
         by: NodeSelector,
-        /// The request.
         op: Op,
         /// Whether to replace the value by a number that the key has not had yet: 1, 2, 3 and so on.
         fresh: bool,
@@ -197,11 +181,10 @@ impl Action {
 /// A choice of a node, which is made when the rule applies.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum NodeSelector {
-    /// This node.
     Node(NodeId),
     /// The running node that became leader last, in the highest term.
     Leader,
-    /// The same within this group, for clusters with several leaders.
+    /// The leader of this group, for clusters with several leaders.
     LeaderOf(String),
     /// A random running node of the leader's group, except the leader.
     AFollower,
@@ -240,7 +223,6 @@ pub enum LinkSelector {
     Bridge(NodeSelector),
     /// The links between a random part of a random node's group and the rest of the group.
     RandomSides,
-    /// All links.
     All,
     /// All links whose route uses this cable, given by its position in the topology.
     Cable(usize),

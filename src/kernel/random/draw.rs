@@ -121,8 +121,8 @@ mod tests {
             derive_key(1, "link", &["b", "a"]),
             derive_key(1, "link", &["ab"]),
         ];
-        for (place, key) in keys.iter().enumerate() {
-            assert!(!keys[..place].contains(key), "key {place}");
+        for (index, key) in keys.iter().enumerate() {
+            assert!(!keys[..index].contains(key), "key {index}");
         }
     }
 }

@@ -23,7 +23,7 @@ impl Keys {
     pub fn hot(count: u32, share_ppm: u32) -> Self {
         let others = u64::from(count.saturating_sub(1)).max(1);
         let first = u64::from(share_ppm) * others;
-        Keys::weighted((0..count).map(|place| if place == 0 { first } else { u64::from(1_000_000 - share_ppm) }))
+        Keys::weighted((0..count).map(|index| if index == 0 { first } else { u64::from(1_000_000 - share_ppm) }))
     }
 
     /// Gives each key a probability in proportion to its weight.
@@ -35,20 +35,18 @@ impl Keys {
         Keys { upto: upto.collect() }
     }
 
-    /// Returns the number of keys.
     pub fn count(&self) -> usize {
         self.upto.len()
     }
 
-    /// Draws a key.
     pub fn draw(&self, chance: &mut impl Rng) -> Arc<str> {
-        name(self.draw_place(chance))
+        name(self.draw_index(chance))
     }
 
     /// Draws two different keys. There must be at least two.
     pub fn draw_two(&self, chance: &mut impl Rng) -> [Arc<str>; 2] {
-        let first = self.draw_place(chance);
-        let before = first.checked_sub(1).map_or(0, |place| self.upto[place]);
+        let first = self.draw_index(chance);
+        let before = first.checked_sub(1).map_or(0, |index| self.upto[index]);
         let weight = self.upto[first] - before;
         let others = self.upto.last().copied().unwrap_or(0) - weight;
         let second = if others == 0 {
@@ -56,23 +54,23 @@ impl Keys {
         } else {
             // Skip the weight of the first key.
             let ticket = chance.random_range(0..others);
-            self.place_of(if ticket < before { ticket } else { ticket + weight })
+            self.index_of(if ticket < before { ticket } else { ticket + weight })
         };
         [name(first), name(second)]
     }
 
-    fn draw_place(&self, chance: &mut impl Rng) -> usize {
+    fn draw_index(&self, chance: &mut impl Rng) -> usize {
         let all = self.upto.last().copied().unwrap_or(0).max(1);
-        self.place_of(chance.random_range(0..all))
+        self.index_of(chance.random_range(0..all))
     }
 
-    fn place_of(&self, ticket: u64) -> usize {
+    fn index_of(&self, ticket: u64) -> usize {
         self.upto.partition_point(|upto| *upto <= ticket)
     }
 }
 
-fn name(place: usize) -> Arc<str> {
-    format!("k{}", place + 1).into()
+fn name(index: usize) -> Arc<str> {
+    format!("k{}", index + 1).into()
 }
 
 #[cfg(test)]
@@ -103,9 +101,9 @@ mod tests {
     fn zipf_keys_have_the_frequencies_of_the_formula() {
         for exponent in [0.0, 0.8, 1.0, 2.0] {
             let harmonic: f64 = (1..=100).map(|rank| libm::pow(f64::from(rank), -exponent)).sum();
-            for (place, share) in shares(&Keys::zipf(100, exponent)).into_iter().enumerate() {
-                let expected = libm::pow((place + 1) as f64, -exponent) / harmonic;
-                assert!(near(share, expected), "rank {} of {exponent}: {share} against {expected}", place + 1);
+            for (index, share) in shares(&Keys::zipf(100, exponent)).into_iter().enumerate() {
+                let expected = libm::pow((index + 1) as f64, -exponent) / harmonic;
+                assert!(near(share, expected), "rank {} of {exponent}: {share} against {expected}", index + 1);
             }
         }
     }

@@ -10,7 +10,6 @@ use std::sync::Arc;
 /// A probability distribution of spans of time. Drawn spans are rounded down to whole nanoseconds.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Law {
-    /// Always this span.
     Constant(SimSpan),
     /// Uniform from the first span to the second, both included.
     Uniform(SimSpan, SimSpan),
@@ -27,7 +26,6 @@ pub enum Law {
     Normal {
         /// The mean. The mean of the drawn spans is higher if `deviation` is so large that many results would be negative.
         mean: SimSpan,
-        /// The standard deviation.
         deviation: SimSpan,
     },
     /// Pareto: longer than `x` with probability `(scale / x) ^ shape`. A few spans are very long, as with disks and queues. The mean is
@@ -47,7 +45,6 @@ pub enum Law {
 }
 
 impl Law {
-    /// Returns whether the law always gives the same span.
     pub fn is_constant(&self) -> bool {
         matches!(self, Law::Constant(_))
     }
@@ -102,7 +99,6 @@ impl Law {
         }
     }
 
-    /// Returns whether the law always gives zero.
     pub fn is_nothing(&self) -> bool {
         match self {
             Law::Constant(span) | Law::Uniform(_, span) | Law::Exponential(span) => *span == SimSpan::ZERO,

@@ -20,13 +20,9 @@ use rand::RngExt;
 /// A fault or a repair of a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum NodeAction {
-    /// The node crashes.
     Crash,
-    /// The node restarts.
     Restart,
-    /// The node pauses.
     Pause,
-    /// The node continues after a pause.
     Resume,
     /// The node needs this time for each message.
     Slow(SimSpan),
@@ -89,13 +85,11 @@ impl LinkAction {
 /// A fault of one message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum MessageAction {
-    /// The message is lost.
     Drop,
     /// The message is delayed by this additional time.
     Delay(SimSpan),
     /// The message arrives this long after it was sent, even if the link would have lost it.
     Arrive(SimSpan),
-    /// The message arrives twice.
     Duplicate,
 }
 
@@ -186,7 +180,6 @@ pub fn undoes(action: &Action, fault: &Fault) -> bool {
 /// The way in which the action of a rule is undone after its time.
 #[derive(Clone, Debug)]
 pub enum Ending {
-    /// This repair happens.
     Fault(Fault),
     /// One cut is removed from each of these links.
     Uncut(Links),

@@ -42,7 +42,6 @@ impl Environment {
         candidates.choose(&mut self.rule_draw(rule, Aspect::Who)).copied()
     }
 
-    /// Returns all nodes except clients.
     fn servers(&self) -> Vec<NodeId> {
         let groups = self.plan.cluster.groups().iter().filter(|group| group.name != CLIENTS);
         groups.flat_map(|group| group.members.iter().copied()).collect()
@@ -129,8 +128,8 @@ pub const CLIENTS: &str = "client";
 /// Returns all links between nodes of different sides, in both directions.
 fn across(sides: &[Vec<NodeId>]) -> Vec<(NodeId, NodeId)> {
     let mut links = Vec::new();
-    for (place, side) in sides.iter().enumerate() {
-        for other in &sides[place + 1..] {
+    for (index, side) in sides.iter().enumerate() {
+        for other in &sides[index + 1..] {
             links.extend(side.iter().flat_map(|&a| other.iter().flat_map(move |&b| [(a, b), (b, a)])));
         }
     }

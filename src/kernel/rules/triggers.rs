@@ -28,7 +28,6 @@ pub struct RuleState {
 pub struct Watch {
     /// Whether any rule waits for a fact, a return or a timeout.
     pub facts: bool,
-    /// Whether any rule waits for a message.
     pub messages: bool,
     /// The rules that wait for an event by its number.
     pub events: SortedMap<u32, Vec<RuleId>>,

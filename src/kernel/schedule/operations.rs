@@ -5,14 +5,10 @@ use crate::plan::{Action, NodeSelector, Plan, RuleId, Trigger};
 use crate::rules::workload::with_fresh_value;
 use pessimist_node::{ClockReading, LocalSpan, LocalTime, NodeId, Operation, OperationId, SortedMap};
 
-/// An operation for a client.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Command {
-    /// The client.
     pub client: NodeId,
-    /// The rule from which the operation comes.
     pub rule: RuleId,
-    /// The operation.
     pub operation: Operation,
 }
 
@@ -77,7 +73,6 @@ impl Plan {
     }
 }
 
-/// The progress of a run with a schedule.
 #[derive(Clone, Debug, Default)]
 pub struct Progress {
     /// The number of the next step, from 0.

@@ -16,7 +16,6 @@ use std::collections::BTreeMap;
 /// The recorded events of a run, for a replay.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Script {
-    /// The events, in order.
     pub cues: Vec<Cue>,
     /// The time by which a node's clock advances at each tick.
     pub tick: LocalSpan,
@@ -48,7 +47,6 @@ pub enum Act {
     Ask(Question),
     /// A process crashed. The number says how many of its unsynced writes survived, starting with the oldest.
     Crash(NodeId, u32),
-    /// A process restarted.
     Restart(NodeId),
     /// A node's clock advanced by one tick.
     Tick(NodeId),
@@ -57,11 +55,8 @@ pub enum Act {
 /// A reference to a message by its content. If no message has this content, its kind and position are used instead.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RecordedMessage {
-    /// The sender.
     pub from: NodeId,
-    /// The receiver.
     pub to: NodeId,
-    /// The kind of the message.
     pub kind: String,
     /// The digest of its content.
     pub print: u64,
@@ -73,9 +68,7 @@ pub struct RecordedMessage {
 /// An operation that a client received.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Question {
-    /// The client.
     pub client: NodeId,
-    /// The request.
     pub op: Op,
     /// The time that the client waits for an answer.
     pub timeout: Option<LocalSpan>,
@@ -88,10 +81,9 @@ pub struct Question {
 pub type Taken = Vec<Option<(ScheduleStep, u32)>>;
 
 impl Act {
-    /// Returns the node at which the event happens.
     pub fn node(&self) -> NodeId {
         match self {
-            Act::Deliver(letter, _) => letter.to,
+            Act::Deliver(message, _) => message.to,
             Act::Expire(node, ..) | Act::Synced(node, _) | Act::Crash(node, _) => *node,
             Act::Restart(node) | Act::Tick(node) => *node,
             Act::Ask(question) => question.client,
@@ -106,9 +98,9 @@ impl Act {
     /// Returns the same event with other nodes. Returns `None` if `name` has no new node for one of them.
     pub fn renamed(&self, name: &impl Fn(NodeId) -> Option<NodeId>) -> Option<Act> {
         Some(match self {
-            Act::Deliver(letter, stays) => {
-                let (from, to) = (name(letter.from)?, name(letter.to)?);
-                Act::Deliver(RecordedMessage { from, to, ..letter.clone() }, *stays)
+            Act::Deliver(message, stays) => {
+                let (from, to) = (name(message.from)?, name(message.to)?);
+                Act::Deliver(RecordedMessage { from, to, ..message.clone() }, *stays)
             }
             Act::Expire(node, kind, print) => Act::Expire(name(*node)?, kind.clone(), *print),
             Act::Synced(node, nth) => Act::Synced(name(*node)?, *nth),

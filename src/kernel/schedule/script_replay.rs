@@ -64,14 +64,14 @@ impl<N: Node> World<N> {
             look(self);
             way.sent(&self.held);
             let step = match &cue.act {
-                Act::Deliver(known, stays) => way.look_for(known).map(|(place, letter)| {
+                Act::Deliver(known, stays) => way.look_for(known).map(|(index, selector)| {
                     self.begin_step(&cue.answers);
-                    let envelope = if *stays { self.held[place].clone() } else { self.held.remove(place) };
+                    let envelope = if *stays { self.held[index].clone() } else { self.held.remove(index) };
                     if !*stays {
-                        way.letters.remove(place);
+                        way.messages.remove(index);
                     }
                     self.arrive_at_process(envelope, sink);
-                    if *stays { Choice::Duplicate(letter) } else { Choice::Deliver(letter) }
+                    if *stays { Choice::Duplicate(selector) } else { Choice::Deliver(selector) }
                 }),
                 Act::Expire(node, kind, print) => self.look_for_timer(*node, kind, *print).map(Choice::Expire),
                 Act::Synced(node, nth) => Some(Choice::Synced(*node, *nth)),
@@ -98,12 +98,12 @@ impl<N: Node> World<N> {
     /// Returns the events that can happen next by themselves: arrivals of messages, timers, ends of syncs and restarts. Faults and clock
     /// ticks are not included.
     pub fn possible(&self) -> Vec<Act> {
-        let known = |(place, envelope): (usize, &Envelope<N::Msg>)| {
+        let known = |(index, envelope): (usize, &Envelope<N::Msg>)| {
             let Envelope { from, to, msg, .. } = envelope;
             let kind = msg.kind();
             let is_like =
                 |other: &&Envelope<N::Msg>| (other.from, other.to) == (*from, *to) && other.msg.kind() == kind;
-            let from_last = self.held[place + 1..].iter().filter(is_like).count() as u32;
+            let from_last = self.held[index + 1..].iter().filter(is_like).count() as u32;
             RecordedMessage { from: *from, to: *to, kind: kind.to_owned(), print: digest(msg), from_last }
         };
         let mut acts: Vec<Act> =
@@ -125,15 +125,15 @@ impl<N: Node> World<N> {
         let timers = &self.processes[node.index()].timers;
         let of_kind = timers.set_in_order().map(|slot| &timers.get(slot).timer).filter(|timer| timer.kind() == kind);
         let prints: Vec<u64> = of_kind.map(digest).collect();
-        let place = prints.iter().position(|other| *other == print).or((!prints.is_empty()).then_some(0))?;
-        Some(TimerSelector { node, kind: kind.to_owned(), nth: place as u32 + 1 })
+        let index = prints.iter().position(|other| *other == print).or((!prints.is_empty()).then_some(0))?;
+        Some(TimerSelector { node, kind: kind.to_owned(), nth: index as u32 + 1 })
     }
 }
 
 /// An index of the messages that are on their way, in which a replay finds them.
 struct Way {
     /// The messages, in the order of [`World::held`].
-    letters: Vec<IndexedMessage>,
+    messages: Vec<IndexedMessage>,
     /// Number of remaining events of the script that need a message with exactly this content.
     wanted: SortedMap<(NodeId, NodeId, u64), usize>,
 }
@@ -153,7 +153,7 @@ impl Way {
                 *wanted.entry((*from, *to, *print)).or_default() += 1;
             }
         }
-        Way { letters: Vec::new(), wanted }
+        Way { messages: Vec::new(), wanted }
     }
 
     /// Adds the messages that were sent since the last call. They are at the end of `held`.
@@ -164,7 +164,7 @@ impl Way {
             print: digest(msg),
             kind: msg.kind(),
         };
-        self.letters.extend(held[self.letters.len()..].iter().map(seen));
+        self.messages.extend(held[self.messages.len()..].iter().map(seen));
     }
 
     /// Returns the position of a message, and its reference in a schedule. Looks for a message with the same content first, and then for
@@ -179,13 +179,13 @@ impl Way {
         let is_free = |seen: &IndexedMessage| {
             self.wanted.get(&(seen.from, seen.to, seen.print)).is_none_or(|count| *count == 0)
         };
-        let same = self.letters.iter().position(|seen| seen.print == *print && on_link(seen));
-        let place = same.or_else(|| {
-            let others = self.letters.iter().enumerate().rev().filter(|(_, seen)| of_kind(seen) && is_free(seen));
-            others.map(|(place, _)| place).take(*from_last as usize + 1).last()
+        let same = self.messages.iter().position(|seen| seen.print == *print && on_link(seen));
+        let index = same.or_else(|| {
+            let others = self.messages.iter().enumerate().rev().filter(|(_, seen)| of_kind(seen) && is_free(seen));
+            others.map(|(index, _)| index).take(*from_last as usize + 1).last()
         })?;
-        let nth = self.letters[..=place].iter().filter(|seen| of_kind(seen)).count() as u32;
-        (nth > 0).then(|| (place, MessageSelector { kind: kind.clone(), from: *from, to: *to, nth }))
+        let nth = self.messages[..=index].iter().filter(|seen| of_kind(seen)).count() as u32;
+        (nth > 0).then(|| (index, MessageSelector { kind: kind.clone(), from: *from, to: *to, nth }))
     }
 }
 
@@ -208,9 +208,9 @@ impl Writer {
             *stays = true;
         }
         let waiting = self.way.entry(way).or_default();
-        let Some(place) = waiting.iter().rposition(|(id, _)| *id == send) else { return 0 };
-        waiting.remove(place);
-        waiting[place..].iter().filter(|(_, other)| *other == kind).count() as u32
+        let Some(index) = waiting.iter().rposition(|(id, _)| *id == send) else { return 0 };
+        waiting.remove(index);
+        waiting[index..].iter().filter(|(_, other)| *other == kind).count() as u32
     }
 }
 

@@ -19,7 +19,6 @@ pub struct Schedule {
 /// One event, and the choices of the handler that it starts.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ScheduleStep {
-    /// The event.
     pub choice: Choice,
     /// The results of the handler's calls of `choose`, in order. Missing results are 0.
     pub answers: Vec<u32>,
@@ -28,13 +27,10 @@ pub struct ScheduleStep {
 /// An event in a schedule.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Choice {
-    /// A message arrives.
     Deliver(MessageSelector),
     /// A message arrives, and a copy of it stays on its way.
     Duplicate(MessageSelector),
-    /// A message is lost.
     Drop(MessageSelector),
-    /// A timer fires.
     Expire(TimerSelector),
     /// A sync of a node ends. The number says which: 1 is the oldest sync in progress.
     Synced(NodeId, u32),
@@ -42,7 +38,6 @@ pub enum Choice {
     Ask(NodeId),
     /// A process crashes. The number says how many of its unsynced writes survive, starting with the oldest.
     Crash(NodeId, u32),
-    /// A process restarts.
     Restart(NodeId),
     /// A node's clock advances by one tick.
     Tick(NodeId),
@@ -51,11 +46,8 @@ pub enum Choice {
 /// A reference to a message that is on its way.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct MessageSelector {
-    /// The kind of the message.
     pub kind: String,
-    /// The sender.
     pub from: NodeId,
-    /// The receiver.
     pub to: NodeId,
     /// The position among the messages with the same kind, sender and receiver, from 1 in the order in which they were sent.
     pub nth: u32,
@@ -64,9 +56,7 @@ pub struct MessageSelector {
 /// A reference to a timer that is set.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct TimerSelector {
-    /// The node.
     pub node: NodeId,
-    /// The kind of the timer.
     pub kind: String,
     /// The position among the node's timers of this kind, from 1, ordered by the timers' values.
     pub nth: u32,
@@ -96,15 +86,14 @@ impl<N: Node> World<N> {
         self.progress.stuck.as_ref()
     }
 
-    /// Executes the next step of the schedule.
     pub(crate) fn step_by_schedule<S: Sink<N>>(&mut self, schedule: &Schedule, sink: &mut S) -> Option<StopReason> {
-        let place = self.progress.next;
-        let Some(step) = schedule.steps.get(place) else { return Some(StopReason::Scheduled) };
+        let index = self.progress.next;
+        let Some(step) = schedule.steps.get(index) else { return Some(StopReason::Scheduled) };
         self.progress.next += 1;
         match self.take_step(step, sink) {
             Ok(()) => None,
             Err(why) => {
-                self.progress.stuck = Some(Stuck { step: place + 1, why });
+                self.progress.stuck = Some(Stuck { step: index + 1, why });
                 Some(StopReason::Stuck)
             }
         }
@@ -124,21 +113,21 @@ impl<N: Node> World<N> {
 
     fn take<S: Sink<N>>(&mut self, choice: &Choice, sink: &mut S) -> Result<(), String> {
         match choice {
-            Choice::Deliver(letter) => {
-                let envelope = self.held.remove(self.find(letter)?);
+            Choice::Deliver(selector) => {
+                let envelope = self.held.remove(self.find(selector)?);
                 self.arrive_at_process(envelope, sink);
             }
-            Choice::Duplicate(letter) => {
-                let envelope = self.held[self.find(letter)?].clone();
+            Choice::Duplicate(selector) => {
+                let envelope = self.held[self.find(selector)?].clone();
                 self.arrive_at_process(envelope, sink);
             }
-            Choice::Drop(letter) => {
-                let envelope = self.held.remove(self.find(letter)?);
+            Choice::Drop(selector) => {
+                let envelope = self.held.remove(self.find(selector)?);
                 self.lose(envelope, LossReason::Dropped, sink);
             }
-            Choice::Expire(alarm) => {
-                let slot = self.find_timer(alarm)?;
-                self.fire_timer(alarm.node, slot, sink);
+            Choice::Expire(selector) => {
+                let slot = self.find_timer(selector)?;
+                self.fire_timer(selector.node, slot, sink);
             }
             Choice::Synced(node, nth) => {
                 let syncs = &self.processes[node.index()].disk.storage.syncs;
@@ -152,9 +141,9 @@ impl<N: Node> World<N> {
             Choice::Ask(client) => {
                 self.up(*client)?;
                 let mut left = self.progress.commands.iter();
-                let place = left.rposition(|command| command.client == *client);
-                let place = place.ok_or_else(|| format!("{} has no operation left", self.name(*client)))?;
-                let command = self.progress.commands.remove(place);
+                let index = left.rposition(|command| command.client == *client);
+                let index = index.ok_or_else(|| format!("{} has no operation left", self.name(*client)))?;
+                let command = self.progress.commands.remove(index);
                 self.environment.rules[command.rule].applied += 1;
                 self.environment.rules[command.rule].hit = Some(*client);
                 self.operate(*client, command.operation, Some(command.rule), sink);
@@ -190,14 +179,14 @@ impl<N: Node> World<N> {
     }
 
     /// Returns the position of a message among those that are on their way.
-    fn find(&self, letter: &MessageSelector) -> Result<usize, String> {
-        let MessageSelector { kind, from, to, nth } = letter;
+    fn find(&self, selector: &MessageSelector) -> Result<usize, String> {
+        let MessageSelector { kind, from, to, nth } = selector;
         let is_it = |envelope: &Envelope<N::Msg>| {
             (envelope.from, envelope.to) == (*from, *to) && envelope.msg.kind() == *kind
         };
         let mut found = self.held.iter().enumerate().filter(|(_, envelope)| is_it(envelope));
         let count = found.clone().count();
-        found.nth(*nth as usize - 1).map(|(place, _)| place).ok_or_else(|| {
+        found.nth(*nth as usize - 1).map(|(index, _)| index).ok_or_else(|| {
             let way = format!("from {} to {}", self.name(*from), self.name(*to));
             match count {
                 0 => format!("no {kind} is on its way {way}"),
@@ -206,16 +195,16 @@ impl<N: Node> World<N> {
         })
     }
 
-    fn find_timer(&self, alarm: &TimerSelector) -> Result<usize, String> {
-        self.up(alarm.node)?;
-        let timers = &self.processes[alarm.node.index()].timers;
+    fn find_timer(&self, selector: &TimerSelector) -> Result<usize, String> {
+        self.up(selector.node)?;
+        let timers = &self.processes[selector.node.index()].timers;
         let slots = timers.set_in_order();
-        let mut of_kind = slots.filter(|slot| timers.get(*slot).timer.kind() == alarm.kind);
-        let name = self.name(alarm.node);
-        let nth = alarm.nth as usize;
+        let mut of_kind = slots.filter(|slot| timers.get(*slot).timer.kind() == selector.kind);
+        let name = self.name(selector.node);
+        let nth = selector.nth as usize;
         of_kind.nth(nth - 1).ok_or_else(|| match nth {
-            1 => format!("{name} has set no timer {}", alarm.kind),
-            _ => format!("{name} has set fewer than {nth} timers {}", alarm.kind),
+            1 => format!("{name} has set no timer {}", selector.kind),
+            _ => format!("{name} has set fewer than {nth} timers {}", selector.kind),
         })
     }
 }

@@ -7,7 +7,6 @@ use pessimist_node::LocalSpan;
 /// The limits of a search: its network and its budgets for faults.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Bounds {
-    /// The behaviour of the network.
     pub network: Network,
     /// Maximum number of lost messages.
     pub drops: Budget,
@@ -45,13 +44,11 @@ impl Default for Bounds {
 }
 
 impl Bounds {
-    /// Returns an empty schedule for runs of this search.
     pub(super) fn schedule(&self) -> Schedule {
         Schedule { steps: Vec::new(), tick: self.tick, syncs_at_once: self.syncs_at_once }
     }
 }
 
-/// The behaviour of the network in a search.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Network {
     /// Messages arrive in any order, each at most once.
@@ -82,7 +79,6 @@ pub struct Tally {
     pub clients: Vec<(u16, bool)>,
 }
 
-/// The type of event for which a budget exists.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Spent {
     Drop = 0,
@@ -92,7 +88,6 @@ pub enum Spent {
     Tick = 4,
 }
 
-/// A change of a tally.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TallyChange {
     Spent(Spent),

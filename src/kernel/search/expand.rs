@@ -43,7 +43,7 @@ impl<N: Node, W: Watcher> Machines<N, W> {
     /// Returns the position in `clients` of the client that received an operation.
     pub(super) fn client_of(&self, operation: OperationId) -> Option<u16> {
         let client = self.commands.get(operation.0 as usize)?.client;
-        self.clients.iter().position(|(other, _)| *other == client).map(|place| place as u16)
+        self.clients.iter().position(|(other, _)| *other == client).map(|index| index as u16)
     }
 }
 
@@ -83,7 +83,7 @@ impl<N: Node, W: Watcher> Expander<'_, N, W> {
         for id in &state[flying..] {
             print = print.wrapping_add(match self.is_ordered() {
                 true => self.desk.line_print(*id, renaming),
-                false => self.desk.letter_print(*id, renaming),
+                false => self.desk.message_print(*id, renaming),
             });
         }
         print
@@ -94,17 +94,17 @@ impl<N: Node, W: Watcher> Expander<'_, N, W> {
     }
 
     fn flying_print(&self, id: Id) -> Print {
-        if self.is_ordered() { self.desk.line_print(id, None) } else { self.desk.letter_print(id, None) }
+        if self.is_ordered() { self.desk.line_print(id, None) } else { self.desk.message_print(id, None) }
     }
 
     pub fn expand(&mut self, state: &[Id]) {
         let base = self.print(state, None);
         self.ask_clients(state, base);
         let flying = MACHINES + self.space.nodes();
-        for place in flying..state.len() {
-            let is_first = self.is_ordered() || !state[flying..place].contains(&state[place]);
+        for index in flying..state.len() {
+            let is_first = self.is_ordered() || !state[flying..index].contains(&state[index]);
             if is_first {
-                self.deliver(state, base, place);
+                self.deliver(state, base, index);
             }
         }
         for node in 0..self.space.nodes() {
@@ -113,13 +113,13 @@ impl<N: Node, W: Watcher> Expander<'_, N, W> {
     }
 
     fn ask_clients(&mut self, state: &[Id], base: Print) {
-        for (place, (client, commands)) in self.space.clients.iter().enumerate() {
-            let (asked, waits) = self.desk.tally(state[TALLY]).clients[place];
+        for (index, (client, commands)) in self.space.clients.iter().enumerate() {
+            let (asked, waits) = self.desk.tally(state[TALLY]).clients[index];
             if waits || usize::from(asked) == commands.len() || self.is_down(state, *client) {
                 continue;
             }
             let code = Code::new(Kind::Operation, commands[usize::from(asked)]);
-            let aside = Aside { spent: Some(TallyChange::Asked(place as u16)), ..NOTHING };
+            let aside = Aside { spent: Some(TallyChange::Asked(index as u16)), ..NOTHING };
             self.act(state, base, client.index(), code, aside);
         }
     }
@@ -129,11 +129,11 @@ impl<N: Node, W: Watcher> Expander<'_, N, W> {
     }
 
     /// Adds the successors for one message: it arrives, it arrives and a copy stays on its way, or it is lost.
-    fn deliver(&mut self, state: &[Id], base: Print, place: usize) {
-        let letter = if self.is_ordered() { self.desk.line(state[place]).letters[0] } else { state[place] };
-        let to = self.desk.letter(letter).to;
-        let code = Code::new(Kind::Deliver, letter);
-        let gone = Some(place);
+    fn deliver(&mut self, state: &[Id], base: Print, index: usize) {
+        let message = if self.is_ordered() { self.desk.line(state[index]).messages[0] } else { state[index] };
+        let to = self.desk.message(message).to;
+        let code = Code::new(Kind::Deliver, message);
+        let gone = Some(index);
         let is_down = self.is_down(state, to);
         if is_down && self.is_ordered() {
             // The receiver is down, so the message is lost, and the next one on the link can follow.
@@ -153,7 +153,7 @@ impl<N: Node, W: Watcher> Expander<'_, N, W> {
     }
 
     fn lose(&mut self, state: &[Id], base: Print, to: NodeId, code: Code, aside: Aside) {
-        if self.arrivals.leave_out(to.index(), false, Some(self.desk.letter(code.which()).from.index())) {
+        if self.arrivals.leave_out(to.index(), false, Some(self.desk.message(code.which()).from.index())) {
             self.next.is_reduced = true;
             return;
         }
@@ -172,8 +172,8 @@ impl<N: Node, W: Watcher> Expander<'_, N, W> {
     /// Adds the successors for all events that can happen at a node without a message or an operation.
     fn happen(&mut self, state: &[Id], base: Print, node: usize) {
         let machine = state[MACHINES + node];
-        for place in 0..self.desk.machine(machine).menu.len() {
-            let code = self.desk.machine(machine).menu[place];
+        for index in 0..self.desk.machine(machine).menu.len() {
+            let code = self.desk.machine(machine).menu[index];
             let spent = match code.kind() {
                 Kind::Expire => Some(Spent::Timeout),
                 Kind::Crash => Some(Spent::Crash),
@@ -196,7 +196,7 @@ impl<N: Node, W: Watcher> Expander<'_, N, W> {
     fn act(&mut self, state: &[Id], base: Print, node: usize, code: Code, aside: Aside) {
         let machine = state[MACHINES + node];
         let outcomes = self.desk.find_branches(machine, code).unwrap_or_else(|| self.work_out(machine, code));
-        let sender = (code.kind() == Kind::Deliver).then(|| self.desk.letter(code.which()).from.index());
+        let sender = (code.kind() == Kind::Deliver).then(|| self.desk.message(code.which()).from.index());
         let is_counted = matches!(aside.spent, Some(TallyChange::Asked(_)));
         for branch in 0..self.desk.branches(outcomes).len() {
             let Branch { machine: after, sends, seen, .. } = &self.desk.branches(outcomes)[branch];
@@ -212,8 +212,8 @@ impl<N: Node, W: Watcher> Expander<'_, N, W> {
             let Some(mut tally) = self.spend(state[TALLY], aside.spent) else { return };
             let (mut watcher, mut marks) = (state[WATCHER], 0);
             if let Some(sight) = seen {
-                for place in 0..self.desk.sight(sight).ended.len() {
-                    let client = self.desk.sight(sight).ended[place];
+                for index in 0..self.desk.sight(sight).ended.len() {
+                    let client = self.desk.sight(sight).ended[index];
                     tally = self
                         .desk
                         .count(tally, TallyChange::Ended(client))
@@ -239,9 +239,9 @@ impl<N: Node, W: Watcher> Expander<'_, N, W> {
             let successor = &mut self.next.words[start..];
             (successor[TALLY], successor[WATCHER], successor[MACHINES + node]) = (tally, watcher, after);
             print = self.take_away(start, print, aside.gone);
-            for place in 0..count {
-                let letter = self.desk.branches(outcomes)[branch].sends[place];
-                print = self.fly(start, print, letter);
+            for index in 0..count {
+                let message = self.desk.branches(outcomes)[branch].sends[index];
+                print = self.fly(start, print, message);
             }
             let action = Action { code, how: aside.how, node: node as u16, branch: branch as u16 };
             self.add(print, marks, action, seen.is_some());
@@ -258,50 +258,50 @@ impl<N: Node, W: Watcher> Expander<'_, N, W> {
 
     /// Removes a message from those on their way, in the successor that begins at `start`. Returns the new fingerprint.
     fn take_away(&mut self, start: usize, print: Print, gone: Option<usize>) -> Print {
-        let Some(place) = gone else { return print };
-        let id = self.next.words[start + place];
+        let Some(index) = gone else { return print };
+        let id = self.next.words[start + index];
         let print = print.wrapping_sub(self.flying_print(id));
         if !self.is_ordered() {
-            self.next.words.remove(start + place);
+            self.next.words.remove(start + index);
             return print;
         }
-        let Line { from, to, letters } = self.desk.line(id);
-        if letters.len() == 1 {
-            self.next.words.remove(start + place);
+        let Line { from, to, messages } = self.desk.line(id);
+        if messages.len() == 1 {
+            self.next.words.remove(start + index);
             return print;
         }
-        let rest = Line { from: *from, to: *to, letters: letters[1..].to_vec() };
+        let rest = Line { from: *from, to: *to, messages: messages[1..].to_vec() };
         let rest = self.desk.keep_line(rest);
-        self.next.words[start + place] = rest;
+        self.next.words[start + index] = rest;
         print.wrapping_add(self.desk.line_print(rest, None))
     }
 
     /// Adds a message to those on their way, in the successor that begins at `start`. Returns the new fingerprint.
-    pub fn fly(&mut self, start: usize, print: Print, letter: Id) -> Print {
+    pub fn fly(&mut self, start: usize, print: Print, message: Id) -> Print {
         let flying = start + MACHINES + self.space.nodes();
         if !self.is_ordered() {
             let is_set = self.space.bounds.network == Network::Duplicating;
-            if is_set && self.next.words[flying..].contains(&letter) {
+            if is_set && self.next.words[flying..].contains(&message) {
                 return print;
             }
-            self.next.words.push(letter);
-            return print.wrapping_add(self.desk.letter_print(letter, None));
+            self.next.words.push(message);
+            return print.wrapping_add(self.desk.message_print(message, None));
         }
-        let (from, to) = (self.desk.letter(letter).from, self.desk.letter(letter).to);
+        let (from, to) = (self.desk.message(message).from, self.desk.message(message).to);
         let is_it = |id: &Id| {
             let line = self.desk.line(*id);
             (line.from, line.to) == (from, to)
         };
-        let Some(place) = self.next.words[flying..].iter().position(is_it) else {
-            let line = self.desk.keep_line(Line { from, to, letters: vec![letter] });
+        let Some(index) = self.next.words[flying..].iter().position(is_it) else {
+            let line = self.desk.keep_line(Line { from, to, messages: vec![message] });
             self.next.words.push(line);
             return print.wrapping_add(self.desk.line_print(line, None));
         };
-        let before = self.next.words[flying + place];
-        let mut letters = self.desk.line(before).letters.clone();
-        letters.push(letter);
-        let line = self.desk.keep_line(Line { from, to, letters });
-        self.next.words[flying + place] = line;
+        let before = self.next.words[flying + index];
+        let mut messages = self.desk.line(before).messages.clone();
+        messages.push(message);
+        let line = self.desk.keep_line(Line { from, to, messages });
+        self.next.words[flying + index] = line;
         print.wrapping_sub(self.desk.line_print(before, None)).wrapping_add(self.desk.line_print(line, None))
     }
 
@@ -331,7 +331,7 @@ impl<N: Node, W: Watcher> Expander<'_, N, W> {
             self.desk.own.common.asked_time += u64::from(outcome.asked_time);
             let machine = self.keep(node, &outcome.machine);
             let sends = outcome.sends.into_iter();
-            let sends = sends.map(|(to, msg)| self.desk.keep_letter(Sent { from: node, to, msg })).collect();
+            let sends = sends.map(|(to, msg)| self.desk.keep_message(Sent { from: node, to, msg })).collect();
             let seen = (!outcome.seen.is_empty()).then(|| self.keep_sight(node, outcome.seen));
             branches.push(Branch { machine, sends, seen, answers: outcome.answers.into() });
         }
@@ -341,8 +341,8 @@ impl<N: Node, W: Watcher> Expander<'_, N, W> {
     fn happening<'b>(&'b self, code: Code) -> Happening<'b, N> {
         match code.kind() {
             Kind::Deliver => {
-                let letter = self.desk.letter(code.which());
-                Happening::Deliver(letter.from, &letter.msg)
+                let message = self.desk.message(code.which());
+                Happening::Deliver(message.from, &message.msg)
             }
             Kind::Expire => Happening::Expire(self.desk.timer(code.which())),
             Kind::Synced => Happening::Synced(code.which() as usize),
@@ -375,7 +375,7 @@ impl<N: Node, W: Watcher> Expander<'_, N, W> {
                 return menu.into();
             }
             menu.extend(machine.timers.iter().map(|timer| Code::new(Kind::Expire, desk.keep_timer(timer))));
-            menu.extend((0..machine.syncs(&rules)).map(|place| Code::new(Kind::Synced, place as u32)));
+            menu.extend((0..machine.syncs(&rules)).map(|index| Code::new(Kind::Synced, index as u32)));
             if space.bounds.crashes != Some(0) && rules.plan.cluster.group_of(node).name != CLIENTS {
                 menu.extend(machine.may_survive(&rules).map(|count| Code::new(Kind::Crash, count as u32)));
             }
@@ -392,7 +392,7 @@ impl<N: Node, W: Watcher> Expander<'_, N, W> {
                 self.space.client_of(*operation)
             }
             Observation::Crash => {
-                self.space.clients.iter().position(|(client, _)| *client == node).map(|place| place as u16)
+                self.space.clients.iter().position(|(client, _)| *client == node).map(|index| index as u16)
             }
             _ => None,
         });

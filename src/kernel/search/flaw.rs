@@ -8,7 +8,6 @@ use std::any::Any;
 pub enum Flaw {
     /// The same event in the same state had two different outcomes.
     NotDeterministic {
-        /// The node at which it happened.
         node: NodeId,
         /// The event.
         what: String,
@@ -17,14 +16,12 @@ pub enum Flaw {
     },
     /// Two states that are not equal have the same hash.
     HashForgets {
-        /// The node that has these states.
         node: NodeId,
         /// The first difference between the two states.
         difference: String,
     },
     /// Two states compare as equal, but their debug output is different.
     EqForgets {
-        /// The node that has these states.
         node: NodeId,
         /// The first difference between the two states.
         difference: String,
@@ -32,13 +29,10 @@ pub enum Flaw {
     /// Nodes were treated as interchangeable and are not: two states that differ only by an exchange of these nodes have different
     /// successors.
     NotAlike,
-    /// A handler panicked.
     Panicked {
-        /// The node at which it happened.
         node: NodeId,
         /// The event.
         what: String,
-        /// The message of the panic.
         text: String,
     },
 }

@@ -36,7 +36,6 @@ pub enum Happening<'a, N: Node> {
     Tick,
 }
 
-/// The outcome of an event.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Outcome<N: Node> {
     pub machine: Machine<N>,
@@ -72,7 +71,7 @@ impl<N: Node> Rules<'_, N> {
 
 impl<N: Node> Machine<N> {
     /// Converts a process of a run with a schedule. `ticks` is the number of ticks of its clock so far.
-    pub fn of(process: &Process<N>, ticks: u32) -> Self {
+    pub fn from_process(process: &Process<N>, ticks: u32) -> Self {
         let Storage { platter, cache, syncs } = &process.disk.storage;
         let sync = |sync: &Sync<_, (Effect<N>, _)>| Sync {
             id: (),
@@ -134,7 +133,7 @@ impl<N: Node> Machine<N> {
         match happening {
             Happening::Crash(survive) => outcome.crash(*survive),
             Happening::Tick => outcome.machine.ticks += 1,
-            Happening::Synced(place) => outcome.synced(rules, *place),
+            Happening::Synced(index) => outcome.synced(rules, *index),
             Happening::Restart => {
                 outcome.seen.push(Observation::Boot);
                 outcome.handle(rules, choose, &|machine, ctx| {
@@ -159,8 +158,8 @@ impl<N: Node> Machine<N> {
     }
 
     fn cancel(&mut self, timer: &N::Timer) {
-        if let Ok(place) = self.timers.binary_search(timer) {
-            self.timers.remove(place);
+        if let Ok(index) = self.timers.binary_search(timer) {
+            self.timers.remove(index);
         }
     }
 
@@ -193,7 +192,7 @@ impl<N: Node> Outcome<N> {
         let mut own_sync = None;
         for effect in effects {
             match self.machine.disk.holder(rules.plan.sync_holds, own_sync) {
-                Some(place) => self.machine.disk.syncs[place].held.push_back(effect),
+                Some(index) => self.machine.disk.syncs[index].held.push_back(effect),
                 None => own_sync = self.perform(rules, effect).or(own_sync),
             }
         }
@@ -205,8 +204,8 @@ impl<N: Node> Outcome<N> {
         match effect {
             Effect::Send { to, msg } => self.sends.push((to, msg)),
             Effect::SetTimer { timer, .. } | Effect::SetTimerBetween { timer, .. } => {
-                if let Err(place) = machine.timers.binary_search(&timer) {
-                    machine.timers.insert(place, timer);
+                if let Err(index) = machine.timers.binary_search(&timer) {
+                    machine.timers.insert(index, timer);
                 }
             }
             Effect::CancelTimer(timer) => machine.cancel(&timer),
@@ -218,8 +217,8 @@ impl<N: Node> Outcome<N> {
         None
     }
 
-    fn synced(&mut self, rules: &Rules<'_, N>, place: usize) {
-        let mut held = self.machine.disk.end_sync(place, rules.disk_mode()).held;
+    fn synced(&mut self, rules: &Rules<'_, N>, index: usize) {
+        let mut held = self.machine.disk.end_sync(index, rules.disk_mode()).held;
         while let Some(effect) = held.pop_front() {
             if let Some(next) = self.perform(rules, effect) {
                 self.machine.disk.syncs[next].held = held;

@@ -17,8 +17,8 @@ impl<N: Node, W: Watcher> Machines<N, W> {
     pub fn new(plan: &Plan, config: N::Config, bounds: Bounds, watcher: W) -> Result<Self, NoSpace> {
         let commands = plan.commands().map_err(NoSpace::Workload)?;
         let mut clients: SortedMap<NodeId, Vec<u32>> = SortedMap::new();
-        for (place, command) in commands.iter().enumerate() {
-            clients.entry(command.client).or_default().push(place as u32);
+        for (index, command) in commands.iter().enumerate() {
+            clients.entry(command.client).or_default().push(index as u32);
         }
         let schedule = Some(bounds.schedule());
         let mut space = Machines {
@@ -74,7 +74,8 @@ impl<N: Node, W: Watcher> Machines<N, W> {
         let mut expander = Expander { space: self, desk, arrivals: Arrivals::UNKNOWN, next: &mut next };
         let mut first = vec![expander.desk.keep_tally(tally), expander.desk.keep_watcher(watcher)];
         for node in self.plan.cluster.ids() {
-            let [once, twice] = [&world, &again].map(|world| Machine::of(&world.processes[node.index()], 0));
+            let [once, twice] =
+                [&world, &again].map(|world| Machine::from_process(&world.processes[node.index()], 0));
             if once != twice {
                 let difference = tables::difference(&once, &twice);
                 let what = "its start".to_owned();
@@ -84,9 +85,9 @@ impl<N: Node, W: Watcher> Machines<N, W> {
         }
         expander.next.words = first;
         for envelope in &world.held {
-            let letter = tables::Sent { from: envelope.from, to: envelope.to, msg: envelope.msg.clone() };
-            let letter = expander.desk.keep_letter(letter);
-            expander.fly(0, 0, letter);
+            let message = tables::Sent { from: envelope.from, to: envelope.to, msg: envelope.msg.clone() };
+            let message = expander.desk.keep_message(message);
+            expander.fly(0, 0, message);
         }
         let mut first = std::mem::take(&mut next.words);
         let numbers = self.tables.take_in(own);
@@ -100,21 +101,21 @@ impl<N: Node, W: Watcher> Machines<N, W> {
         let node = self.plan.cluster.ids().nth(usize::from(action.node)).expect("a node of the cluster");
         match action.code.kind() {
             Kind::Deliver => {
-                let letter = desk.letter(action.code.which());
-                let kind = letter.msg.kind().to_string();
+                let message = desk.message(action.code.which());
+                let kind = message.msg.kind().to_string();
                 let same =
-                    world.held.iter().filter(|envelope| (envelope.from, envelope.to) == (letter.from, letter.to));
+                    world.held.iter().filter(|envelope| (envelope.from, envelope.to) == (message.from, message.to));
                 let nth = same
                     .filter(|envelope| envelope.msg.kind() == kind)
-                    .position(|envelope| envelope.msg == letter.msg);
+                    .position(|envelope| envelope.msg == message.msg);
                 let nth = nth.expect("the run has the same messages on their way as the search") as u32 + 1;
                 let stays = self.bounds.network == Network::Duplicating;
-                let letter = MessageSelector { kind, from: letter.from, to: letter.to, nth };
+                let selector = MessageSelector { kind, from: message.from, to: message.to, nth };
                 match action.how {
-                    How::Lost => Choice::Drop(letter),
-                    How::Copied => Choice::Duplicate(letter),
-                    How::Plain if stays => Choice::Duplicate(letter),
-                    How::Plain => Choice::Deliver(letter),
+                    How::Lost => Choice::Drop(selector),
+                    How::Copied => Choice::Duplicate(selector),
+                    How::Plain if stays => Choice::Duplicate(selector),
+                    How::Plain => Choice::Deliver(selector),
                 }
             }
             Kind::Expire => {

@@ -42,20 +42,17 @@ impl Successors {
         (self.is_held_back, self.is_reduced) = (false, false);
     }
 
-    /// Returns the number of successors.
     pub fn len(&self) -> usize {
         self.ends.len()
     }
 
-    /// Returns whether there are no successors.
     pub fn is_empty(&self) -> bool {
         self.ends.is_empty()
     }
 
-    /// Returns the state at a position.
-    pub fn state(&self, place: usize) -> &[u32] {
-        let start = if place == 0 { 0 } else { self.ends[place - 1] };
-        &self.words[start..self.ends[place]]
+    pub fn state(&self, index: usize) -> &[u32] {
+        let start = if index == 0 { 0 } else { self.ends[index - 1] };
+        &self.words[start..self.ends[index]]
     }
 }
 
@@ -171,7 +168,6 @@ pub struct Renumber(pub(super) Box<Numbering>);
 pub(super) type Numbering = dyn Fn(&mut [u32]) + Send + Sync;
 
 impl Renumber {
-    /// Converts a state.
     pub fn apply(&self, state: &mut [u32]) {
         (self.0)(state);
     }

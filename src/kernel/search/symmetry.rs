@@ -41,7 +41,7 @@ pub fn renamings(plan: &Plan, settings: &str, is_asked: &dyn Fn(NodeId) -> bool)
         let with = |renaming: &Renaming| -> Vec<Renaming> {
             let exchanged = |order: &Vec<u16>| {
                 let mut renaming = renaming.clone();
-                alike.iter().zip(order).for_each(|(place, new)| renaming[usize::from(*place)] = *new);
+                alike.iter().zip(order).for_each(|(index, new)| renaming[usize::from(*index)] = *new);
                 renaming
             };
             orders.iter().map(exchanged).collect()
@@ -52,11 +52,11 @@ pub fn renamings(plan: &Plan, settings: &str, is_asked: &dyn Fn(NodeId) -> bool)
 }
 
 /// Returns all orders of some indices. The given order is the first.
-fn orders(places: &[u16]) -> Vec<Vec<u16>> {
-    if places.len() > 6 {
-        return vec![places.to_vec()];
+fn orders(indexes: &[u16]) -> Vec<Vec<u16>> {
+    if indexes.len() > 6 {
+        return vec![indexes.to_vec()];
     }
-    let Some((first, rest)) = places.split_first() else { return vec![vec![]] };
+    let Some((first, rest)) = indexes.split_first() else { return vec![vec![]] };
     let mut all = Vec::new();
     for order in orders(rest) {
         all.extend((0..=order.len()).map(|at| {
@@ -70,9 +70,9 @@ fn orders(places: &[u16]) -> Vec<Vec<u16>> {
 }
 
 /// Returns a machine's fingerprint after a renaming of all nodes in it, including its own.
-pub fn machine_print<N: Node>(node: NodeId, machine: &Machine<N>, places: &[u16]) -> u128 {
+pub fn machine_print<N: Node>(node: NodeId, machine: &Machine<N>, renaming: &[u16]) -> u128 {
     let Storage { platter, cache, syncs } = &machine.disk;
-    let mut out = Wire::renamed(places);
+    let mut out = Wire::renamed(renaming);
     out.feed(&(node, machine.ticks, machine.state.is_some(), cache.len()));
     machine.state.iter().for_each(|state| out.feed_value(state));
     out.feed_value(platter);

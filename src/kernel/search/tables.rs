@@ -118,7 +118,6 @@ pub struct Kept<N: Node> {
     pub menu: Box<[Code]>,
 }
 
-/// A message that is on its way.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Sent<M> {
     pub from: NodeId,
@@ -131,7 +130,7 @@ pub struct Sent<M> {
 pub struct Line {
     pub from: NodeId,
     pub to: NodeId,
-    pub letters: Vec<Id>,
+    pub messages: Vec<Id>,
 }
 
 /// An event at a machine, in 32 bits: its type, and a number that identifies the message, timer, sync or operation.
@@ -167,7 +166,7 @@ impl Code {
     }
 
     /// Returns the key under which the outcomes of this event at a machine are stored.
-    fn of(self, machine: Id) -> u64 {
+    fn key_at(self, machine: Id) -> u64 {
         u64::from(machine) << 32 | u64::from(self.0)
     }
 }
@@ -194,7 +193,7 @@ pub struct Sight {
 #[derive(Debug)]
 pub struct Tables<N: Node, W: Watcher> {
     pub machines: Shelf<Kept<N>>,
-    pub letters: Shelf<Sent<N::Msg>>,
+    pub messages: Shelf<Sent<N::Msg>>,
     pub timers: Shelf<N::Timer>,
     pub watchers: Shelf<W>,
     pub common: Common,
@@ -225,7 +224,7 @@ impl<N: Node, W: Watcher> Default for Tables<N, W> {
     fn default() -> Self {
         Tables {
             machines: Shelf::default(),
-            letters: Shelf::default(),
+            messages: Shelf::default(),
             timers: Shelf::default(),
             watchers: Shelf::default(),
             common: Common::default(),
@@ -258,8 +257,8 @@ macro_rules! shelves {
     ($($get:ident, $print:ident, $entry:ident: $($shelf:ident).+, $type:ty;)*) => { $(
         #[inline]
         fn $entry(&self, id: Id) -> &Entry<$type> {
-            let (tables, place) = if id & LOCAL == 0 { (self.shared, id) } else { (&*self.own, id & !LOCAL) };
-            &tables.$($shelf).+.values[place as usize]
+            let (tables, index) = self.locate(id);
+            &tables.$($shelf).+.values[index]
         }
 
         #[inline]
@@ -279,20 +278,26 @@ macro_rules! shelves {
 impl<N: Node, W: Watcher> Desk<'_, N, W> {
     shelves! {
         machine, machine_print, machine_entry: machines, Kept<N>;
-        letter, letter_print, letter_entry: letters, Sent<N::Msg>;
+        message, message_print, message_entry: messages, Sent<N::Msg>;
         line, line_print, line_entry: common.lines, Line;
         watcher, watcher_print, watcher_entry: watchers, W;
         tally, tally_print, tally_entry: common.tallies, Tally;
     }
 
+    /// Returns the tables that contain an entry, and its index in them.
+    #[inline]
+    fn locate(&self, id: Id) -> (&Tables<N, W>, usize) {
+        if id & LOCAL == 0 { (self.shared, id as usize) } else { (self.own, (id & !LOCAL) as usize) }
+    }
+
     pub fn timer(&self, id: Id) -> &N::Timer {
-        let (tables, place) = if id & LOCAL == 0 { (self.shared, id) } else { (&*self.own, id & !LOCAL) };
-        &tables.timers.values[place as usize].value
+        let (tables, index) = self.locate(id);
+        &tables.timers.values[index].value
     }
 
     pub fn sight(&self, id: Id) -> &Sight {
-        let (tables, place) = if id & LOCAL == 0 { (self.shared, id) } else { (&*self.own, id & !LOCAL) };
-        &tables.common.sights.values[place as usize].value
+        let (tables, index) = self.locate(id);
+        &tables.common.sights.values[index].value
     }
 
     /// Returns the fingerprint under each exchange of nodes.
@@ -318,7 +323,7 @@ impl<N: Node, W: Watcher> Desk<'_, N, W> {
             return id | LOCAL;
         }
         let value = Kept { node, machine: machine.clone(), menu: menu(self) };
-        let renamed = self.renamed(&|places| symmetry::machine_print(node, machine, places));
+        let renamed = self.renamed(&|renaming| symmetry::machine_print(node, machine, renaming));
         self.own.machines.add_own(value, print, renamed)
     }
 
@@ -339,21 +344,21 @@ impl<N: Node, W: Watcher> Desk<'_, N, W> {
         met < COMPARE_FIRST || met.is_multiple_of(COMPARE_EVERY)
     }
 
-    pub fn keep_letter(&mut self, letter: Sent<N::Msg>) -> Id {
-        let print = fingerprint(&(Domain::Letter, &letter));
-        let same = self.shared.letters.get(print).or_else(|| self.own.letters.get(print));
-        if let Some(same) = same.filter(|same| **same != letter) {
-            let (node, difference) = (letter.from, difference(same, &letter));
+    pub fn keep_message(&mut self, message: Sent<N::Msg>) -> Id {
+        let print = fingerprint(&(Domain::Letter, &message));
+        let same = self.shared.messages.get(print).or_else(|| self.own.messages.get(print));
+        if let Some(same) = same.filter(|same| **same != message) {
+            let (node, difference) = (message.from, difference(same, &message));
             self.own.common.flaws.push(Flaw::HashForgets { node, difference });
         }
-        known(&self.shared.letters, &self.own.letters, print).unwrap_or_else(|| {
-            let ends = (letter.from, letter.to);
-            let renamed = self.renamed(&|places| {
-                let mut out = Wire::renamed(places);
-                out.feed(&ends).feed_value(&letter.msg);
+        known(&self.shared.messages, &self.own.messages, print).unwrap_or_else(|| {
+            let ends = (message.from, message.to);
+            let renamed = self.renamed(&|renaming| {
+                let mut out = Wire::renamed(renaming);
+                out.feed(&ends).feed_value(&message.msg);
                 out.print()
             });
-            self.own.letters.add_own(letter, print, renamed)
+            self.own.messages.add_own(message, print, renamed)
         })
     }
 
@@ -365,13 +370,13 @@ impl<N: Node, W: Watcher> Desk<'_, N, W> {
 
     pub fn keep_line(&mut self, line: Line) -> Id {
         let prints = |renaming| -> Vec<u128> {
-            line.letters.iter().map(|letter| self.letter_print(*letter, renaming)).collect()
+            line.messages.iter().map(|message| self.message_print(*message, renaming)).collect()
         };
         let print = fingerprint(&(Domain::Line, line.from, line.to, prints(None)));
         if let Some(id) = known(&self.shared.common.lines, &self.own.common.lines, print) {
             return id;
         }
-        // The sender and the receiver are already part of each letter's fingerprint.
+        // The sender and the receiver are already part of each message's fingerprint.
         let renamed = |renaming| fingerprint(&(Domain::Line, prints(Some(renaming))));
         let renamed = (0..self.renamings.len()).map(renamed).collect();
         self.own.common.lines.add_own(line, print, renamed)
@@ -386,7 +391,7 @@ impl<N: Node, W: Watcher> Desk<'_, N, W> {
     pub fn keep_watcher(&mut self, watcher: W) -> Id {
         let print = fingerprint(&(Domain::Watcher, &watcher));
         known(&self.shared.watchers, &self.own.watchers, print).unwrap_or_else(|| {
-            let renamed = self.renamed(&|places| Wire::renamed(places).feed(&watcher).print());
+            let renamed = self.renamed(&|renaming| Wire::renamed(renaming).feed(&watcher).print());
             self.own.watchers.add_own(watcher, print, renamed)
         })
     }
@@ -402,22 +407,21 @@ impl<N: Node, W: Watcher> Desk<'_, N, W> {
     /// Returns the number of the outcomes of an event at a machine, if they have been calculated before.
     #[inline]
     pub fn find_branches(&self, machine: Id, code: Code) -> Option<Id> {
-        let key = code.of(machine);
+        let key = code.key_at(machine);
         self.shared.common.branches.get(&key).or_else(|| self.own.common.branches.get(&key)).copied()
     }
 
-    /// Returns outcomes by their number.
     #[inline]
     pub fn branches(&self, id: Id) -> &[Branch] {
-        let (tables, place) = if id & LOCAL == 0 { (self.shared, id) } else { (&*self.own, id & !LOCAL) };
-        &tables.common.outcomes[place as usize]
+        let (tables, index) = self.locate(id);
+        &tables.common.outcomes[index]
     }
 
     pub fn remember_branches(&mut self, machine: Id, code: Code, branches: Vec<Branch>) -> Id {
         self.own.common.worked_out += 1;
         let id = self.own.common.outcomes.len() as Id | LOCAL;
         self.own.common.outcomes.push(branches.into());
-        self.own.common.branches.insert(code.of(machine), id);
+        self.own.common.branches.insert(code.key_at(machine), id);
         id
     }
 
@@ -467,7 +471,7 @@ pub fn difference<T: Debug>(one: &T, other: &T) -> String {
 #[derive(Debug)]
 pub struct Renumbering {
     machines: Vec<Id>,
-    letters: Vec<Id>,
+    messages: Vec<Id>,
     lines: Vec<Id>,
     watchers: Vec<Id>,
     tallies: Vec<Id>,
@@ -482,7 +486,7 @@ impl Renumbering {
     /// Replaces a thread's own numbers in a state by the shared ones.
     #[inline]
     pub fn apply(&self, state: &mut [Id], machines: usize, is_ordered: bool) {
-        let flying = if is_ordered { &self.lines } else { &self.letters };
+        let flying = if is_ordered { &self.lines } else { &self.messages };
         let kinds = [&self.tallies, &self.watchers].into_iter();
         let kinds = kinds.chain(std::iter::repeat_n(&self.machines, machines)).chain(std::iter::repeat(flying));
         for (id, numbers) in state.iter_mut().zip(kinds) {
@@ -505,11 +509,11 @@ impl Common {
         mut own: Common,
         timers: &[Id],
         machines: Vec<Id>,
-        letters: Vec<Id>,
+        messages: Vec<Id>,
         watchers: Vec<Id>,
     ) -> Renumbering {
         let lines = self.lines.take_in(own.lines, &mut |line| {
-            line.letters.iter_mut().for_each(|letter| *letter = shared(*letter, &letters));
+            line.messages.iter_mut().for_each(|message| *message = shared(*message, &messages));
         });
         let sights = self.sights.take_in(own.sights, &mut |_| {});
         let tallies = self.tallies.take_in(own.tallies, &mut |_| {});
@@ -517,18 +521,18 @@ impl Common {
             let branches = std::mem::take(&mut own.outcomes[(id & !LOCAL) as usize]);
             let code = Code(key as u32);
             let which = match code.kind() {
-                Kind::Deliver => shared(code.which(), &letters),
+                Kind::Deliver => shared(code.which(), &messages),
                 Kind::Expire => shared(code.which(), timers),
                 _ => code.which(),
             };
             let machine = shared((key >> 32) as Id, &machines);
             let branches = branches.into_vec().into_iter().map(|branch| Branch {
                 machine: shared(branch.machine, &machines),
-                sends: branch.sends.iter().map(|letter| shared(*letter, &letters)).collect(),
+                sends: branch.sends.iter().map(|message| shared(*message, &messages)).collect(),
                 seen: branch.seen.map(|sight| shared(sight, &sights)),
                 answers: branch.answers,
             });
-            if let Vacant(entry) = self.branches.entry(Code::new(code.kind(), which).of(machine)) {
+            if let Vacant(entry) = self.branches.entry(Code::new(code.kind(), which).key_at(machine)) {
                 entry.insert(self.outcomes.len() as Id);
                 self.outcomes.push(branches.collect());
             }
@@ -544,7 +548,7 @@ impl Common {
         self.flaws.extend(own.flaws);
         self.asked_time += own.asked_time;
         self.worked_out += own.worked_out;
-        Renumbering { machines, letters, lines, watchers, tallies }
+        Renumbering { machines, messages, lines, watchers, tallies }
     }
 }
 
@@ -553,21 +557,21 @@ impl<N: Node, W: Watcher> Tables<N, W> {
     pub fn take_in(&mut self, own: Tables<N, W>) -> Renumbering {
         let timers = self.timers.take_in(own.timers, &mut |_| {});
         let machines = self.machines.take_in(own.machines, &mut |kept| renumber_timers(&mut kept.menu, &timers));
-        let letters = self.letters.take_in(own.letters, &mut |_| {});
+        let messages = self.messages.take_in(own.messages, &mut |_| {});
         let watchers = self.watchers.take_in(own.watchers, &mut |_| {});
-        self.common.take_in(own.common, &timers, machines, letters, watchers)
+        self.common.take_in(own.common, &timers, machines, messages, watchers)
     }
 
     /// Returns a watcher by its number, which can be a shared number or one of these own tables.
     pub fn watcher_of<'a>(&'a self, shared: &'a Tables<N, W>, id: Id) -> &'a W {
-        let (tables, place) = if id & LOCAL == 0 { (shared, id) } else { (self, id & !LOCAL) };
-        &tables.watchers.values[place as usize].value
+        let (tables, index) = if id & LOCAL == 0 { (shared, id) } else { (self, id & !LOCAL) };
+        &tables.watchers.values[index as usize].value
     }
 
     /// Returns the numbers of different machines, messages and watchers, and the number of calculated outcomes.
     pub fn sizes(&self) -> [u64; 4] {
         let count = |count: usize| count as u64;
-        let (machines, letters) = (self.machines.values.len(), self.letters.values.len());
-        [count(machines), count(letters), count(self.watchers.values.len()), self.common.worked_out]
+        let (machines, messages) = (self.machines.values.len(), self.messages.values.len());
+        [count(machines), count(messages), count(self.watchers.values.len()), self.common.worked_out]
     }
 }

@@ -65,24 +65,24 @@ fn agree<N: Node>(
     let desk = &expander.desk;
     let (machines, flying) = state[MACHINES..].split_at(space.nodes());
     for ((id, process), ticks) in machines.iter().zip(&world.processes).zip(&world.progress.ticks) {
-        assert_eq!(desk.machine(*id).machine, Machine::of(process, *ticks), "walk {seed}");
+        assert_eq!(desk.machine(*id).machine, Machine::from_process(process, *ticks), "walk {seed}");
     }
     let sent = |envelope: &Envelope<N::Msg>| Sent { from: envelope.from, to: envelope.to, msg: envelope.msg.clone() };
     let mut held: Vec<Sent<N::Msg>> = world.held.iter().map(sent).collect();
-    let letter = |id: &u32| desk.letter(*id).clone();
-    let mut letters: Vec<Sent<N::Msg>> = match space.bounds.network {
-        Network::Ordered => flying.iter().flat_map(|line| desk.line(*line).letters.iter().map(letter)).collect(),
-        Network::Unordered | Network::Duplicating => flying.iter().map(letter).collect(),
+    let message = |id: &u32| desk.message(*id).clone();
+    let mut messages: Vec<Sent<N::Msg>> = match space.bounds.network {
+        Network::Ordered => flying.iter().flat_map(|line| desk.line(*line).messages.iter().map(message)).collect(),
+        Network::Unordered | Network::Duplicating => flying.iter().map(message).collect(),
     };
     match space.bounds.network {
         // Messages are only ordered within a link.
-        Network::Ordered => [&mut held, &mut letters].map(|list| list.sort_by_key(|sent| (sent.from, sent.to))),
-        Network::Unordered | Network::Duplicating => [&mut held, &mut letters].map(|list| list.sort()),
+        Network::Ordered => [&mut held, &mut messages].map(|list| list.sort_by_key(|sent| (sent.from, sent.to))),
+        Network::Unordered | Network::Duplicating => [&mut held, &mut messages].map(|list| list.sort()),
     };
     if space.bounds.network == Network::Duplicating {
         held.dedup();
     }
-    assert_eq!(letters, held, "walk {seed}");
+    assert_eq!(messages, held, "walk {seed}");
     let asked: usize = desk.tally(state[TALLY]).clients.iter().map(|(asked, _)| usize::from(*asked)).sum();
     assert_eq!(asked + world.progress.commands.len(), space.commands.len(), "walk {seed}");
 }

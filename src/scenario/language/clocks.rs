@@ -9,21 +9,16 @@ use serde::de::{self, Visitor};
 use serde::{Deserialize, Deserializer};
 use std::fmt;
 
-/// The errors and synchronization of a clock.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Clock {
-    /// The error of its rate.
     pub rate: Option<Rate>,
     /// Its lead over true time at the start.
     pub offset: Option<SignedSpan>,
     /// The maximum error that it reports.
     pub error: Option<SimSpan>,
-    /// The synchronization with true time.
     pub sync: Option<SyncText>,
-    /// Random changes of its rate.
     pub wander: Option<WanderText>,
-    /// A leap second.
     pub leap: Option<LeapText>,
 }
 
@@ -45,13 +40,11 @@ impl Clock {
     }
 }
 
-/// The synchronization of a clock with true time.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub enum SyncText {
     /// A daemon that slews small errors and steps large ones.
     Ntp {
-        /// The interval between polls.
         poll: Gap,
         /// Maximum error of a measured offset.
         error: SimSpan,
@@ -67,7 +60,6 @@ pub enum SyncText {
     },
     /// A daemon that knows the maximum error of the clock.
     TrueTime {
-        /// The interval between polls.
         poll: Gap,
         /// Maximum error of the clock directly after a poll.
         error: SimSpan,
@@ -123,7 +115,6 @@ impl From<SyncText> for Synchronisation {
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct WanderText {
-    /// The interval between steps.
     pub every: Gap,
     /// The size of the largest step.
     pub by: Rate,
@@ -131,17 +122,13 @@ pub struct WanderText {
     pub within: Rate,
 }
 
-/// A leap second.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct LeapText {
-    /// The time at which it happens.
     pub at: SimSpan,
-    /// The clock's reaction.
     pub how: LeapWord,
 }
 
-/// A clock's reaction to a leap second.
 #[derive(Clone, Debug, Deserialize)]
 pub enum LeapWord {
     /// It shows one second twice.

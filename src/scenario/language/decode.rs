@@ -11,7 +11,6 @@ use serde::de::value::{BorrowedStrDeserializer, U64Deserializer};
 use serde::de::{self, DeserializeSeed, Deserializer as _, Expected, IntoDeserializer as _, Unexpected, Visitor};
 use std::fmt::Display;
 
-/// Reads a value of any type that implements `Deserialize`.
 pub fn decode<'a, T: de::Deserialize<'a>>(node: &'a Node) -> Checked<T> {
     T::deserialize(Decoder::new(node)).map_err(|mistake| mistake.at(node.head()))
 }
@@ -203,7 +202,7 @@ impl de::Error for Box<Mistake> {
 
     fn unknown_variant(found: &str, expected: &'static [&'static str]) -> Self {
         let mistake = Mistake::says(format!("unknown word {found}")).one_of(found, expected.iter().copied());
-        if expected.contains(&"Holds") && Property::ALL.iter().any(|promise| promise.name() == found) {
+        if expected.contains(&"Holds") && Property::ALL.iter().any(|property| property.name() == found) {
             return mistake.label(format!("write Holds({found})"));
         }
         if mistake.label.is_empty() && found.starts_with(|c: char| c.is_ascii_lowercase()) {

@@ -2,7 +2,6 @@
 
 /// A section of the help text: a heading, and rows of related examples.
 pub struct Chapter {
-    /// The kind of the examples.
     pub heading: &'static str,
     /// Examples, and a short explanation of them.
     pub rows: &'static [(&'static [&'static str], &'static str)],

@@ -9,11 +9,9 @@ use serde::Deserialize;
 use serde::de;
 use serde::de::value::EnumAccessDeserializer;
 
-/// The field `explore`.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct ExploreText {
-    /// The network model.
     pub network: NetworkText,
     /// Maximum number of messages that can be lost.
     pub drops: BudgetText,
@@ -25,7 +23,6 @@ pub struct ExploreText {
     pub timeouts: Option<BudgetText>,
     /// Maximum number of clock ticks.
     pub ticks: BudgetText,
-    /// The duration of a clock tick.
     pub tick: Option<SimSpan>,
     /// The time at which disk syncs complete.
     pub syncs: SyncsText,
@@ -39,16 +36,13 @@ pub struct ExploreText {
     pub sometimes: Vec<At<State>>,
     /// The states that every run must reach.
     pub eventually: Vec<At<State>>,
-    /// The claims that must be true.
     pub expect: Vec<At<Claim>>,
 }
 
 /// Something that must hold in every state.
 #[derive(Clone, Debug)]
 pub enum AlwaysText {
-    /// A property, written as its name.
     Property(Property),
-    /// A condition, in quotes.
     Condition(String),
 }
 
@@ -82,7 +76,6 @@ pub enum SyncsText {
     /// At some later time.
     #[default]
     Later,
-    /// Immediately.
     AtOnce,
 }
 

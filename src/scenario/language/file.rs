@@ -11,10 +11,8 @@ use crate::text::syntax::Node;
 use serde::de::DeserializeOwned;
 use std::sync::LazyLock;
 
-/// The names of the later fields.
 const LATER: &[&str] = &["contacts", "prices"];
 
-/// The later fields.
 #[derive(Default)]
 pub struct LaterFields {
     /// The servers that clients ask first.
@@ -29,7 +27,6 @@ pub fn fields() -> &'static [&'static str] {
     &FIELDS
 }
 
-/// Reads a scenario after its variant was applied.
 pub fn read(root: &Node) -> Checked<(File, LaterFields)> {
     let mut released = root.clone();
     if let Some(fields) = released.fields_mut() {

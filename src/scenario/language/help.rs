@@ -57,21 +57,21 @@ pub const OPERATIONS: &str = include_str!("operations.txt");
 pub fn text() -> String {
     let mut text = INTRODUCTION.to_owned();
     for chapter in CHAPTERS {
-        let told = |(forms, meaning): &(&[&str], &str)| {
+        let row = |(forms, meaning): &(&[&str], &str)| {
             let forms = format!("  {}", forms.join("  "));
             if meaning.is_empty() { forms } else { format!("{forms:<42}  {meaning}") }
         };
-        let (heading, rows): (_, Vec<String>) = (chapter.heading, chapter.rows.iter().map(told).collect());
+        let (heading, rows): (_, Vec<String>) = (chapter.heading, chapter.rows.iter().map(row).collect());
         // The heading of a single row is on the same line if both fit.
         text += &match rows.as_slice() {
             [row] if heading.len() + row.len() <= 80 => format!("{heading}{row}\n"),
             rows => format!("{heading}\n{}\n", rows.join("\n")),
         };
     }
-    let promises: Vec<&str> = Property::ALL.iter().map(|promise| promise.name()).collect();
+    let properties: Vec<&str> = Property::ALL.iter().map(|property| property.name()).collect();
     let measures: Vec<&str> = Measure::ALL.iter().map(|measure| measure.name()).collect();
     let facts: Vec<&str> = FactKind::ALL.iter().map(|fact| fact.name()).collect();
-    for (name, words) in [("PROMISES", promises), ("MEASURES", measures), ("FACTS", facts)] {
+    for (name, words) in [("PROMISES", properties), ("MEASURES", measures), ("FACTS", facts)] {
         let words = format!("{name}  {}", words.join(" "));
         text += &format!("{}\n", wrap(&words, 78).replace('\n', "\n  "));
     }

@@ -1,6 +1,8 @@
 //! The language of scenarios: the fields and words that a file can contain, how a tree is read as these types, and the
 //! help text that describes them.
 
+#![allow(missing_docs, reason = "an item has a comment only if its name and type do not say enough")]
+
 pub(super) mod clocks;
 pub mod contacts;
 pub(super) mod decode;

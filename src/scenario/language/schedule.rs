@@ -5,21 +5,16 @@ use super::values::At;
 use pessimist_node::SimSpan;
 use serde::Deserialize;
 
-/// The field `schedule`.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct ScheduleText {
-    /// The duration of a clock tick.
     pub tick: Option<SimSpan>,
     /// The time at which disk syncs complete.
     pub syncs: SyncsText,
-    /// The steps, in order.
     pub steps: Vec<At<StepText>>,
 }
 
-/// A step of a schedule.
 #[derive(Clone, Debug, Deserialize)]
-#[allow(missing_docs, reason = "as in Choice")]
 pub enum StepText {
     Deliver(MessageText),
     Duplicate(MessageText),
@@ -40,11 +35,8 @@ pub enum StepText {
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct MessageText {
-    /// Its kind.
     pub kind: At<String>,
-    /// Its sender.
     pub from: At<String>,
-    /// Its receiver.
     pub to: At<String>,
     /// The number of the message among those that match, from 1.
     #[serde(default = "first")]
@@ -55,9 +47,7 @@ pub struct MessageText {
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct TimerText {
-    /// Its node.
     pub node: At<String>,
-    /// Its kind.
     pub timer: At<String>,
     /// The number of the timer among those that match, from 1.
     #[serde(default = "first")]
@@ -68,7 +58,6 @@ pub struct TimerText {
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SyncedText {
-    /// Its node.
     pub node: At<String>,
     /// Its number, from 1 for the oldest.
     #[serde(default = "first")]

@@ -314,7 +314,6 @@ entries! {
 
 /// The fields of the trigger grammar, from any type of entry.
 #[derive(Clone, Copy, Debug)]
-#[allow(missing_docs, reason = "each is described in the entries")]
 pub struct When<'a> {
     pub label: Option<&'a At<String>>,
     pub at: Option<&'a At<SimSpan>>,

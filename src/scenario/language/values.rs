@@ -13,9 +13,7 @@ pub(super) const AT: &str = "$pessimist::At";
 /// A value with its position in the file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct At<T> {
-    /// The value.
     pub value: T,
-    /// The position.
     pub span: Span,
 }
 

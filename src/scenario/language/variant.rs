@@ -52,7 +52,7 @@ pub fn apply(root: &Node, variant: Option<&str>) -> Checked<Node> {
     Ok(root)
 }
 
-/// Describes what the scenario says and a variant drops by replacing a whole field, one line for each field. Authors often mean to keep it.
+/// Describes the settings that a variant drops by replacing a whole field, one line for each field. Authors often mean to keep them.
 pub fn left_out(root: &Node, variant: &str) -> Vec<String> {
     let Ok(variants) = all(root) else { return Vec::new() };
     let changes = variants.iter().find(|(name, _)| *name == variant).map_or(&[][..], |(_, changes)| changes);

@@ -21,7 +21,6 @@ pub struct LawText(pub Law);
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub enum LawWord {
-    /// Always the same duration.
     Constant(SimSpan),
     /// Any duration between the two, with equal probability.
     Uniform(SimSpan, SimSpan),
@@ -36,9 +35,7 @@ pub enum LawWord {
     },
     /// The sum of many small independent causes.
     Normal {
-        /// The mean.
         mean: SimSpan,
-        /// The standard deviation.
         deviation: SimSpan,
     },
     /// Mostly short durations, and a few very long ones.
@@ -58,7 +55,6 @@ pub enum LawWord {
 pub const MAX_WEIGHT: u32 = 1_000_000;
 
 impl LawText {
-    /// Parses a constant duration.
     pub fn constant<E: de::Error>(text: &str) -> Result<Self, E> {
         text.parse().map(|span| LawText(Law::Constant(span))).map_err(E::custom)
     }
@@ -116,7 +112,6 @@ shapes! {
 /// A node in a fault or workload entry.
 #[derive(Clone, Debug)]
 pub enum Who {
-    /// The node with this name.
     Name(At<String>),
     /// A node selected by a word such as `Leader`.
     Word(WhoWord),
@@ -125,15 +120,11 @@ pub enum Who {
 /// Words that select a node by its role or group.
 #[derive(Clone, Debug, Deserialize)]
 pub enum WhoWord {
-    /// The current leader.
     Leader,
-    /// The current leader of the group.
     LeaderOf(At<String>),
     /// A random server that could lead but does not.
     AFollower,
-    /// A random server.
     Random,
-    /// A random node of the group.
     AnyOf(At<String>),
     /// Every node of the group, independently of each other.
     Each(At<String>),
@@ -193,9 +184,7 @@ pub enum Links {
     Bridge(Who),
     /// The links between a random part of a random group and the rest.
     RandomSides,
-    /// Every link.
     All,
-    /// The links that use the cable.
     Cable(At<String>),
     /// The links that start at, end at or pass through the site.
     Site(At<String>),
@@ -222,10 +211,9 @@ shapes! {
     }
 }
 
-/// An operation that a client requests.
+/// An operation that a client requests: see [`Op`](pessimist_node::Op).
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[allow(missing_docs, reason = "described at Op")]
 pub enum OpText {
     Put(KeyText, Stored),
     Get(KeyText),
@@ -244,7 +232,6 @@ pub enum OpText {
 /// One step of a transaction.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[allow(missing_docs, reason = "described at Step")]
 pub enum StepText {
     Get(KeyText),
     Put(KeyText, Stored),
@@ -255,11 +242,10 @@ pub enum StepText {
 /// A key: fixed, or chosen at random for each operation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum KeyText {
-    /// This key.
     Named(String),
     /// One of the keys that the field `keys` describes, chosen for each operation.
     Drawn,
-    /// Another one of them than `Drawn`, for transactions.
+    /// A second random key, different from `Drawn`, for transactions.
     Other,
 }
 
@@ -295,14 +281,12 @@ pub enum KeysWord {
     Uniform(u32),
     /// The key of rank r is requested r^exponent times less often than the first key.
     Zipf {
-        /// The number of keys.
         keys: u32,
         /// The skew: 0 is uniform.
         exponent: f64,
     },
     /// The first key gets a fixed share of the requests; the other keys divide the rest equally.
     Hot {
-        /// The number of keys.
         keys: u32,
         /// The share of the first key.
         share: Chance,
@@ -338,9 +322,8 @@ fn nothing() -> Stored {
 pub enum Stored {
     /// The next number that no operation used before.
     Fresh,
-    /// The same with a minus sign.
+    /// A fresh number with a minus sign.
     MinusFresh,
-    /// This value.
     Value(Datum),
 }
 
@@ -395,7 +378,6 @@ macro_rules! patterns {
         /// The event that a trigger waits for.
         #[derive(Clone, Debug, Deserialize)]
         #[serde(deny_unknown_fields)]
-        #[allow(missing_docs, reason = "described at Pattern and at FactKind")]
         pub enum PatternText {
             Fired(At<String>),
             Ended(At<String>),
@@ -441,11 +423,8 @@ fact_table!(patterns);
 /// Restricts the facts of a kind to a node, a term or a log index.
 #[derive(Clone, Debug, Default)]
 pub struct FactText {
-    /// The node that declares the fact.
     pub node: Option<At<String>>,
-    /// The term in the fact.
     pub term: Option<u64>,
-    /// The log index in the fact.
     pub index: Option<u64>,
 }
 

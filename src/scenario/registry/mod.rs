@@ -22,13 +22,11 @@ pub struct Registry {
     protocols: Vec<Protocol>,
 }
 
-/// One protocol, with its type erased.
 pub(super) struct Protocol {
     pub(super) name: &'static str,
     /// The path of the type of its configuration, by which its documentation is found.
     pub(super) config: &'static str,
     pub(super) vocabulary: Option<&'static Vocabulary>,
-    /// Reads its configuration.
     pub(super) read: Read,
     check: Box<ErasedCheck>,
     contacts: for<'a> fn(&ErasedConfig, &'a Cluster) -> Result<&'a [NodeId], &'static str>,
@@ -108,7 +106,6 @@ impl Registry {
         self.protocols.push(protocol);
     }
 
-    /// Returns all protocols.
     pub(super) fn protocols(&self) -> impl Iterator<Item = &Protocol> {
         self.protocols.iter()
     }
@@ -154,7 +151,7 @@ impl Catalog for Registry {
     }
 }
 
-/// Gives the often swept protocols of a registry a simulator that is compiled for each of them alone. [`Runner::judge`] uses it.
+/// Compiles a separate, faster simulator for each protocol that is often swept. [`Runner::judge`] uses it.
 pub struct Specialiser<'a>(pub &'a mut Registry);
 
 impl Catalog for Specialiser<'_> {

@@ -33,7 +33,6 @@ pub trait Documentation {
     }
 }
 
-/// No documentation.
 impl Documentation for () {
     fn protocol(&self, _: &str) -> Option<String> {
         None
@@ -65,8 +64,8 @@ impl Registry {
             let meaning = |setting: &str| documentation.setting(protocol.config, setting);
             let mut description = about + &describe(own, &settings, protocol.vocabulary, &meaning);
             if let Some(known) = protocol.vocabulary.filter(|_| name.is_some()) {
-                let judged = Property::ALL.iter().filter(|promise| known.can_judge(**promise));
-                let judged: Vec<&str> = judged.map(|promise| promise.name()).collect();
+                let judged = Property::ALL.iter().filter(|property| known.can_judge(**property));
+                let judged: Vec<&str> = judged.map(|property| property.name()).collect();
                 description += &row("PROMISES", &judged.join(" "));
                 let messages = documentation.messages(protocol.config);
                 if !messages.is_empty() {
@@ -97,7 +96,6 @@ fn row(name: &str, words: &str) -> String {
     format!("  {name:<12}{words}\n")
 }
 
-/// Returns an indented paragraph.
 fn paragraph(text: &str, indent: usize) -> String {
     let indent = " ".repeat(indent);
     format!("{indent}{}\n", wrap(text, COLUMNS - indent.len()).replace('\n', &format!("\n{indent}")))

@@ -13,10 +13,8 @@ use pessimist_trace::{Tree, tree_of};
 /// Reads the configuration of a protocol.
 pub type Read = fn(&Node) -> Checked<ErasedConfig>;
 
-/// A setting of a protocol.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Setting {
-    /// Its name.
     pub name: String,
     /// The accepted values, such as `a duration` or `Never or Epoch`.
     pub accepted: String,
@@ -50,7 +48,7 @@ fn defaults(read: Read, names: &[String], accepted: &[String]) -> Vec<(String, T
     let mut given: Vec<(&String, Node)> = Vec::new();
     let missing = |mistake: &Mistake| names.iter().position(|name| mistake.message == missing_field(name));
     loop {
-        let place = match read(&record(given.clone())) {
+        let index = match read(&record(given.clone())) {
             Ok(config) => {
                 let cluster = Cluster::new([("nodes", vec!["n1"])]).expect("one node is a cluster");
                 let Tree::Struct(_, fields) = tree_of(&config, &cluster) else { return Vec::new() };
@@ -60,15 +58,15 @@ fn defaults(read: Read, names: &[String], accepted: &[String]) -> Vec<(String, T
             }
             Err(mistake) => missing(&mistake),
         };
-        let Some(place) = place else { return Vec::new() };
+        let Some(index) = index else { return Vec::new() };
         // Any accepted value will do, for example the first word of a choice.
-        let choice = accepted[place].split([' ', ',', '(']).next().unwrap_or_default();
+        let choice = accepted[index].split([' ', ',', '(']).next().unwrap_or_default();
         let value = [word(choice)].into_iter().chain(samples()).find(|value| {
-            let given = given.iter().cloned().chain([(&names[place], value.clone())]).collect();
+            let given = given.iter().cloned().chain([(&names[index], value.clone())]).collect();
             read(&record(given)).map_or_else(|mistake| missing(&mistake).is_some(), |_| true)
         });
         let Some(value) = value else { return Vec::new() };
-        given.push((&names[place], value));
+        given.push((&names[index], value));
     }
 }
 
@@ -128,15 +126,16 @@ fn form(read: Read, around: &dyn Fn(Node) -> Node, name: &str, depth: usize) -> 
 /// Describes a record: `(suspect: a duration, shoot: true or false)`.
 fn fields(read: Read, around: &dyn Fn(Body) -> Node, names: &[String], depth: usize) -> String {
     let one = |name: &String, value: Node| Body::Fields(vec![field(name, value)]);
-    let told = |name: &String| format!("{name}: {}", accepted(read, &|value| around(one(name, value)), depth - 1));
-    format!("({})", names.iter().map(told).collect::<Vec<_>>().join(", "))
+    let describe =
+        |name: &String| format!("{name}: {}", accepted(read, &|value| around(one(name, value)), depth - 1));
+    format!("({})", names.iter().map(describe).collect::<Vec<_>>().join(", "))
 }
 
 /// Returns the kind of value that an error message asks for, in few words; empty if it lists words instead.
 fn expected(mistake: &Mistake) -> String {
     let expected = mistake.message.strip_prefix("expected ").and_then(|rest| rest.split(", found ").next());
     let short = expected.unwrap_or_default().split(',').next().unwrap_or_default();
-    // Nobody needs to know the limit of 32 bits before reaching it.
+    // The limit of 32 bits is left out, because real settings stay far below it.
     let short = short.trim_end_matches(&format!(" from 0 to {}", u32::MAX)).trim_end_matches(" in quotes");
     short.trim_start_matches("the word ").to_owned()
 }
@@ -168,7 +167,7 @@ fn record(fields: Vec<(&String, Node)>) -> Node {
     node(Kind::Record(Body::Fields(fields.into_iter().map(|(name, value)| field(name, value)).collect())))
 }
 
-/// Prints a value as it is written in a scenario. Its description tells groups of values in parentheses from lists.
+/// Prints a value as it is written in a scenario. `accepted` shows whether a sequence is written in parentheses or as a list.
 fn written(tree: &Tree, accepted: &str) -> String {
     let after = |name: &str| accepted.split_once(name).map_or("", |(_, rest)| rest);
     match tree {

@@ -18,7 +18,7 @@ pub(super) fn check(known: &Vocabulary, scenario: &Scenario) -> Checked<()> {
     }
     for part in ["expect", "ask", "explore"] {
         if let Some(field) = scenario.tree.field(part) {
-            check_promises(known, &scenario.protocol.name, &field.value)?;
+            check_properties(known, &scenario.protocol.name, &field.value)?;
         }
     }
     Ok(())
@@ -26,7 +26,7 @@ pub(super) fn check(known: &Vocabulary, scenario: &Scenario) -> Checked<()> {
 
 fn check_groups(known: &Vocabulary, scenario: &Scenario) -> Checked<()> {
     let (protocol, cluster) = (&scenario.protocol.name, &scenario.plan.cluster);
-    let place = |name: &str| {
+    let span_of = |name: &str| {
         let field = scenario.tree.field("cluster");
         let is_name = |node: &&Node| matches!(&node.kind, Kind::Text(text) if text == name);
         field.and_then(|field| children(&field.value).find(is_name)).map_or(0..0, Node::head)
@@ -36,7 +36,7 @@ fn check_groups(known: &Vocabulary, scenario: &Scenario) -> Checked<()> {
         if let Some(role) = known.groups.iter().find(|role| role.group == group.name) {
             if group.members.len() > role.most {
                 let message = format!("{protocol} allows at most {} in the group {:?}", role.most, group.name);
-                return Err(Mistake::says(message).at(place(&group.name)));
+                return Err(Mistake::says(message).at(span_of(&group.name)));
             }
             continue;
         }
@@ -48,7 +48,7 @@ fn check_groups(known: &Vocabulary, scenario: &Scenario) -> Checked<()> {
         };
         if is_slip {
             let message = format!("{protocol} has no group {:?}", group.name);
-            return Err(Mistake::says(message).at(place(&group.name)).one_of(&group.name, groups()));
+            return Err(Mistake::says(message).at(span_of(&group.name)).one_of(&group.name, groups()));
         }
     }
     match known.groups.iter().find(|role| role.required && cluster.group(role.group).is_empty()) {
@@ -87,14 +87,17 @@ fn check_operation(known: &Vocabulary, protocol: &str, op: &Node) -> Checked<()>
 }
 
 /// Rejects promises, anywhere in a part of the scenario, for which the protocol provides no evidence.
-fn check_promises(known: &Vocabulary, protocol: &str, part: &Node) -> Checked<()> {
+fn check_properties(known: &Vocabulary, protocol: &str, part: &Node) -> Checked<()> {
     if let Kind::Word(word, None) = &part.kind
-        && let Some(&promise) = Property::ALL.iter().find(|promise| promise.name() == word)
-        && !known.can_judge(promise)
+        && let Some(&property) = Property::ALL.iter().find(|property| property.name() == word)
+        && !known.can_judge(property)
     {
-        let judged: Vec<&str> =
-            Property::ALL.iter().filter(|promise| known.can_judge(**promise)).map(|promise| promise.name()).collect();
-        let missing = match Evidence::from(promise) {
+        let judged: Vec<&str> = Property::ALL
+            .iter()
+            .filter(|property| known.can_judge(**property))
+            .map(|property| property.name())
+            .collect();
+        let missing = match Evidence::from(property) {
             Evidence::Fact(kind) => {
                 format!("the check needs the fact {kind}, which no node of {protocol} declares")
             }
@@ -103,13 +106,13 @@ fn check_promises(known: &Vocabulary, protocol: &str, part: &Node) -> Checked<()
             }
             Evidence::Reads => format!("the check needs clients that read, and {protocol} has no reads"),
         };
-        let mistake = Mistake::says(format!("{promise} cannot be checked for {protocol}"));
-        let is_money = promise == Property::MoneyConserved && known.operations.contains(&"Put");
+        let mistake = Mistake::says(format!("{property} cannot be checked for {protocol}"));
+        let is_money = property == Property::MoneyConserved && known.operations.contains(&"Put");
         let instead = r#"; for accounts that are keys, write a condition: Always("anna + ben = 100")"#;
         let missing = if is_money { missing + instead } else { missing };
         return Err(mistake.at(part.head()).accepted(judged.join(" ")).note(missing));
     }
-    children(part).try_for_each(|child| check_promises(known, protocol, child))
+    children(part).try_for_each(|child| check_properties(known, protocol, child))
 }
 
 fn first(body: &Body) -> Option<&Node> {

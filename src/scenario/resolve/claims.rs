@@ -12,7 +12,6 @@ use std::sync::Arc;
 /// One claim that must be true, and its position in the file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Expectation {
-    /// The claim.
     pub claim: Claim,
     /// The start of the claim in the file.
     pub span: Span,
@@ -72,7 +71,7 @@ pub fn check_condition(names: &Names, root: &Node, within: &Span, text: &str) ->
     Condition::parse(text, &known).map_err(|problem| underlined(&problem, text, placed(root, within, text).span))
 }
 
-/// Returns the mistake at its place in the file. `quoted`: the position of the condition with its quotes.
+/// Converts a problem in a condition to a mistake in the file. `quoted` is the position of the condition with its quotes.
 fn underlined(problem: &Problem, text: &str, quoted: Span) -> Box<Mistake> {
     // A text with escapes is longer in the file, so positions in it are unknown.
     let span = match quoted.len() == text.len() + 2 {
@@ -86,7 +85,7 @@ fn underlined(problem: &Problem, text: &str, quoted: Span) -> Box<Mistake> {
     }
 }
 
-/// Returns the conditions in claims, for a judge that must follow them. They have been checked.
+/// Returns the conditions in claims, for a judge that must follow them. The conditions are already checked, so all of them can be parsed.
 pub fn conditions<'a>(cluster: &Cluster, claims: impl Iterator<Item = &'a Claim>) -> Vec<Arc<Condition>> {
     fn text(claim: &Claim) -> Option<&str> {
         match claim {

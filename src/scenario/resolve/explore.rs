@@ -14,7 +14,6 @@ use pessimist_kernel::search::{Bounds, Network};
 use pessimist_node::{LocalSpan, OperationId};
 use std::sync::Arc;
 
-/// The settings of a search.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Exploration {
     /// The allowed failures, and the network model.
@@ -29,7 +28,6 @@ pub struct Exploration {
     pub goals: Vec<String>,
     /// The states that every run must reach, as written in the file.
     pub ends: Vec<String>,
-    /// The claims that must be true.
     pub expect: Vec<Expectation>,
     /// The conditions that must never be false.
     pub invariants: Vec<Arc<Condition>>,
@@ -38,8 +36,8 @@ pub struct Exploration {
 impl Exploration {
     /// Returns the mark of a condition that must never be false, by its index. These marks come last, after those of
     /// [`Wanted`].
-    pub const fn invariant(place: usize) -> u32 {
-        (MARKS - 1 - place) as u32
+    pub const fn invariant(index: usize) -> u32 {
+        (MARKS - 1 - index) as u32
     }
 }
 
@@ -60,13 +58,13 @@ pub fn resolve(
     let node = root.field("explore").map(|field| &field.value);
     let claims = expectations(names, text, root, node)?;
     let always = match &text.always {
-        Some(wanted) => promises(wanted)?,
-        None => promises_of(claims.iter().chain(expect)),
+        Some(wanted) => properties(wanted)?,
+        None => claimed_properties(claims.iter().chain(expect)),
     };
     let invariants = invariants(names, root, text, claims.iter().chain(expect))?;
     let goals = |list: &[At<State>]| list.iter().map(|at| goal(names, plan, root, at)).collect::<Checked<Vec<_>>>();
     let wanted = Wanted { always, eventually: goals(&text.eventually)?, sometimes: goals(&text.sometimes)? };
-    // Each promise has two marks, the second of which says that there was something to judge.
+    // Each property has two marks. The second records that the run had something to check.
     let marks = wanted.len() + if invariants.is_empty() { 0 } else { wanted.always.len() + invariants.len() };
     if marks > MARKS {
         let count = wanted.len() + invariants.len();
@@ -103,12 +101,12 @@ pub fn resolve(
     })
 }
 
-fn promises(wanted: &[At<AlwaysText>]) -> Checked<Vec<Property>> {
-    let promise = |at: &At<AlwaysText>| match at.value {
-        AlwaysText::Property(promise) => judged(promise, &At { value: promise, span: at.span.clone() }),
+fn properties(wanted: &[At<AlwaysText>]) -> Checked<Vec<Property>> {
+    let property = |at: &At<AlwaysText>| match at.value {
+        AlwaysText::Property(property) => judged(property, &At { value: property, span: at.span.clone() }),
         AlwaysText::Condition(_) => Ok(Vec::new()),
     };
-    Ok(wanted.iter().map(promise).collect::<Checked<Vec<_>>>()?.concat())
+    Ok(wanted.iter().map(property).collect::<Checked<Vec<_>>>()?.concat())
 }
 
 /// Returns the conditions to check: those of the field `always`, or otherwise those of claims that a search can check.
@@ -138,7 +136,7 @@ fn invariants<'a>(
     Ok(found)
 }
 
-/// Parses a condition. Rejects what a search does not know.
+/// Parses a condition. Rejects conditions that need a whole run, because a search cannot check them.
 fn searchable(names: &Names, root: &Node, span: &Span, text: &str) -> Checked<Condition> {
     let condition = check_condition(names, root, span, text)?;
     match condition.beyond_searches() {
@@ -151,30 +149,30 @@ fn searchable(names: &Names, root: &Node, span: &Span, text: &str) -> Checked<Co
 }
 
 /// Returns the parts of a promise. Rejects promises that a search cannot check.
-fn judged(promise: Property, at: &At<Property>) -> Checked<Vec<Property>> {
-    if promise.parts().iter().all(|part| JUDGED.contains(part)) {
-        return Ok(promise.parts().to_vec());
+fn judged(property: Property, at: &At<Property>) -> Checked<Vec<Property>> {
+    if property.parts().iter().all(|part| JUDGED.contains(part)) {
+        return Ok(property.parts().to_vec());
     }
-    let names: Vec<&str> = JUDGED.iter().map(|promise| promise.name()).collect();
-    let mistake = Mistake::says(format!("a search cannot check {promise}, because that needs a whole run"));
+    let names: Vec<&str> = JUDGED.iter().map(|property| property.name()).collect();
+    let mistake = Mistake::says(format!("a search cannot check {property}, because that needs a whole run"));
     Err(mistake.at(at.span.clone()).accepted(format!("RaftSafety {}", names.join(" "))))
 }
 
 /// Returns the promises in the claims that a search can check.
-fn promises_of<'a>(claims: impl Iterator<Item = &'a Expectation>) -> Vec<Property> {
-    let mut promises = Vec::new();
+fn claimed_properties<'a>(claims: impl Iterator<Item = &'a Expectation>) -> Vec<Property> {
+    let mut properties = Vec::new();
     for expectation in claims {
         let mut claim = &expectation.claim;
         while let Claim::Not(inner) = claim {
             claim = inner;
         }
-        if let Claim::Holds(promise) | Claim::Violated(promise) = claim {
-            promises.extend(promise.parts().iter().filter(|part| JUDGED.contains(part)));
+        if let Claim::Holds(property) | Claim::Violated(property) = claim {
+            properties.extend(property.parts().iter().filter(|part| JUDGED.contains(part)));
         }
     }
-    promises.sort();
-    promises.dedup();
-    promises
+    properties.sort();
+    properties.dedup();
+    properties
 }
 
 fn goal(names: &Names, plan: &Plan, root: &Node, at: &At<State>) -> Checked<Goal> {
@@ -195,15 +193,15 @@ fn expectations(names: &Names, text: &ExploreText, root: &Node, node: Option<&No
         Some(Kind::List(items)) => items.as_slice(),
         _ => &[],
     };
-    let expectation = |(place, at): (usize, &At<Claim>)| {
+    let expectation = |(index, at): (usize, &At<Claim>)| {
         check_claim(names, root, at)?;
         let mut claim = &at.value;
         while let Claim::Not(inner) = claim {
             claim = inner;
         }
         match claim {
-            Claim::Holds(promise) | Claim::Violated(promise) => {
-                drop(judged(*promise, &At { value: *promise, span: at.span.clone() })?);
+            Claim::Holds(property) | Claim::Violated(property) => {
+                drop(judged(*property, &At { value: *property, span: at.span.clone() })?);
             }
             Claim::Always(Invariant { that, after: None }) => drop(searchable(names, root, &at.span, that)?),
             _ => {
@@ -213,7 +211,7 @@ fn expectations(names: &Names, text: &ExploreText, root: &Node, node: Option<&No
                 );
             }
         }
-        let text = entries.get(place).map_or(String::new(), Node::canonical);
+        let text = entries.get(index).map_or(String::new(), Node::canonical);
         Ok(Expectation { claim: at.value.clone(), span: at.span.clone(), text })
     };
     text.expect.iter().enumerate().map(expectation).collect()

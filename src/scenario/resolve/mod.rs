@@ -1,5 +1,7 @@
 //! Converts a parsed file to a plan: resolves names, fills in defaults and checks numbers.
 
+#![allow(missing_docs, reason = "an item has a comment only if its name and type do not say enough")]
+
 pub(super) mod claims;
 pub(super) mod contacts;
 pub(super) mod explore;
@@ -28,7 +30,6 @@ use prices::Prices;
 use rules::KindNames;
 use std::collections::BTreeMap;
 
-/// The result of resolving a file.
 pub struct Resolved {
     pub file: File,
     pub plan: Plan,
@@ -71,7 +72,7 @@ pub fn resolve(root: &Node) -> Checked<Resolved> {
     names.keys = names::keys(&plan);
     let questions = file.ask.iter().map(|ask| question(&names, ask, root)).collect::<Checked<_>>()?;
     let expect = expectations(&names, &file, root)?;
-    let mut kinds = KindNames::of(&file);
+    let mut kinds = KindNames::from_file(&file);
     if let Some(text) = &file.schedule {
         plan.schedule = Some(schedule::resolve(&names, &plan, text, root)?);
         kinds.add_schedule(text);
@@ -102,15 +103,15 @@ fn cluster(file: &File) -> Checked<Cluster> {
         let mistake = Mistake::says(error.to_string());
         match error {
             ClusterError::Twice(name) => {
-                let mut places = members().filter(|member| member.value == name).map(|member| member.span.clone());
-                match (places.next(), places.next()) {
+                let mut spans = members().filter(|member| member.value == name).map(|member| member.span.clone());
+                match (spans.next(), spans.next()) {
                     (Some(first), Some(second)) => mistake.at(second).related(first, "first here"),
                     _ => mistake.at(span.clone()),
                 }
             }
             ClusterError::BadName(name) => {
-                let place = members().find(|member| member.value == name).map_or(span, |member| &member.span);
-                mistake.at(place.clone())
+                let name_span = members().find(|member| member.value == name).map_or(span, |member| &member.span);
+                mistake.at(name_span.clone())
             }
             ClusterError::Empty => mistake.at(span.clone()).label("such as {\"replica\": [\"n1\", \"n2\"]}"),
             ClusterError::TooMany(_) => mistake.at(span.clone()),
@@ -188,14 +189,14 @@ fn rule_names(file: &File, root: &Node) -> Checked<Vec<RuleName>> {
         Ok(RuleName { label, key, does, lasts: when.lasting.is_some() })
     };
     let mut names = vec![];
-    for (place, fault) in file.faults.iter().enumerate() {
-        names.push(name(fault.when(), faults::hits(&fault.r#do.value), entries.content("faults", place, &["do"]))?);
+    for (index, fault) in file.faults.iter().enumerate() {
+        names.push(name(fault.when(), faults::hits(&fault.r#do.value), entries.content("faults", index, &["do"]))?);
     }
-    for (place, work) in file.workload.iter().enumerate() {
-        names.push(name(work.when(), Does::Operation, entries.content("workload", place, &["by", "op"]))?);
+    for (index, work) in file.workload.iter().enumerate() {
+        names.push(name(work.when(), Does::Operation, entries.content("workload", index, &["by", "op"]))?);
     }
-    for (place, ask) in file.ask.iter().enumerate() {
-        names.push(name(ask.when(), Does::Question, entries.content("ask", place, &["text"]))?);
+    for (index, ask) in file.ask.iter().enumerate() {
+        names.push(name(ask.when(), Does::Question, entries.content("ask", index, &["text"]))?);
     }
     Ok(names)
 }
@@ -208,38 +209,38 @@ impl<'a> Entries<'a> {
         Entries(root)
     }
 
-    fn entry(&self, list: &str, place: usize) -> Option<&'a Node> {
+    fn entry(&self, list: &str, index: usize) -> Option<&'a Node> {
         match &self.0.field(list)?.value.kind {
-            Kind::List(items) => items.get(place),
+            Kind::List(items) => items.get(index),
             _ => None,
         }
     }
 
-    fn span(&self, list: &str, place: usize) -> Span {
-        self.entry(list, place).map_or(0..0, Node::head)
+    fn span(&self, list: &str, index: usize) -> Span {
+        self.entry(list, index).map_or(0..0, Node::head)
     }
 
-    fn content(&self, list: &str, place: usize, fields: &[&str]) -> String {
-        let entry = self.entry(list, place);
+    fn content(&self, list: &str, index: usize, fields: &[&str]) -> String {
+        let entry = self.entry(list, index);
         let parts = fields.iter().filter_map(|field| entry?.field(field)).map(|field| field.value.canonical());
         parts.collect::<Vec<_>>().join(" ")
     }
 
     fn rules(&self, names: &Names, file: &File) -> Checked<(Vec<Rule>, BTreeMap<RuleId, Keys>)> {
         let (mut rules, mut keys) = (vec![], BTreeMap::new());
-        for (place, fault) in file.faults.iter().enumerate() {
+        for (index, fault) in file.faults.iter().enumerate() {
             let action = faults::action(names, &fault.r#do)?;
-            rules.push(rule(names, rules.len(), fault.when(), self.span("faults", place), action, &fault.r#do.span)?);
+            rules.push(rule(names, rules.len(), fault.when(), self.span("faults", index), action, &fault.r#do.span)?);
         }
-        for (place, work) in file.workload.iter().enumerate() {
-            let span = self.span("workload", place);
+        for (index, work) in file.workload.iter().enumerate() {
+            let span = self.span("workload", index);
             let (action, drawn) = work::asked(names, work, &span)?;
             keys.extend(drawn.map(|drawn| (rules.len(), drawn)));
             rules.push(rule(names, rules.len(), work.turns(), span.clone(), action, &span)?);
         }
-        for (place, ask) in file.ask.iter().enumerate() {
-            let span = self.span("ask", place);
-            rules.push(rule(names, rules.len(), ask.when(), span.clone(), Action::Ask(place), &span)?);
+        for (index, ask) in file.ask.iter().enumerate() {
+            let span = self.span("ask", index);
+            rules.push(rule(names, rules.len(), ask.when(), span.clone(), Action::Ask(index), &span)?);
         }
         no_circle(&rules, file)?;
         Ok((rules, keys))
@@ -317,9 +318,9 @@ fn question(names: &Names, ask: &Ask, root: &Node) -> Checked<Question> {
 
 fn expectations(names: &Names, file: &File, root: &Node) -> Checked<Vec<Expectation>> {
     let entries = Entries::new(root);
-    let expectation = |(place, at): (usize, &At<Claim>)| {
+    let expectation = |(index, at): (usize, &At<Claim>)| {
         check_claim(names, root, at)?;
-        let text = entries.entry("expect", place).map_or(String::new(), Node::canonical);
+        let text = entries.entry("expect", index).map_or(String::new(), Node::canonical);
         Ok(Expectation { claim: at.value.clone(), span: at.span.clone(), text })
     };
     file.expect.iter().enumerate().map(expectation).collect()

@@ -7,13 +7,10 @@ use pessimist_check::Since;
 use pessimist_kernel::{Action, DRAWN_KEY, LinkSelector, NodeSelector, OTHER_KEY, Plan, Rule, RuleId, Topology};
 use pessimist_node::{Cluster, NodeId, Op};
 
-/// All names of a scenario.
 pub struct Names {
-    /// The nodes and their groups.
     pub cluster: Cluster,
     /// The rules' names, in the order of the plan.
     pub rules: Vec<RuleName>,
-    /// Sites and cables.
     pub topology: Topology,
     /// The keys that operations use; `None` if there can be others.
     pub keys: Option<Vec<String>>,
@@ -21,34 +18,29 @@ pub struct Names {
 
 /// Properties of a rule to which other entries can refer.
 pub struct RuleName {
-    /// The label, if the file gives one.
     pub label: Option<String>,
     /// The key of its random draws: the label, or a description of the action.
     pub key: String,
-    /// The category of its action.
     pub does: Does,
     /// Whether it ends.
     pub lasts: bool,
 }
 
-/// The category of a rule's action.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Does {
     /// A fault that affects a node.
     Hit,
     /// Any other fault.
     Fault,
-    /// A client's operation.
     Operation,
-    /// A question.
     Question,
 }
 
 impl Does {
-    fn of(action: &Action) -> Self {
+    fn from_action(action: &Action) -> Self {
         match action {
             Action::Node(..) => Does::Hit,
-            Action::OneOf(menu) if menu.iter().any(|(_, action)| Does::of(action) == Does::Hit) => Does::Hit,
+            Action::OneOf(menu) if menu.iter().any(|(_, action)| Does::from_action(action) == Does::Hit) => Does::Hit,
             action if action.asker().is_some() => Does::Operation,
             Action::Link(..) | Action::Message(_) | Action::OneOf(_) | Action::Mark => Does::Fault,
             Action::Operation { .. } => Does::Operation,
@@ -62,11 +54,11 @@ const SELECTORS: &str = "Leader, LeaderOf(\"group\"), AFollower, Random, AnyOf(\
 
 impl Names {
     /// Returns the names in a plan, to resolve texts that are parsed after the scenario.
-    pub fn of_plan(plan: &Plan) -> Self {
+    pub fn from_plan(plan: &Plan) -> Self {
         let rule = |rule: &Rule| RuleName {
             label: rule.name().map(str::to_owned),
             key: rule.label.clone().unwrap_or_default(),
-            does: Does::of(&rule.action),
+            does: Does::from_action(&rule.action),
             lasts: rule.lasting.is_some(),
         };
         Names {
@@ -77,7 +69,6 @@ impl Names {
         }
     }
 
-    /// Returns the node with this name.
     pub fn node(&self, name: &At<String>) -> Checked<NodeId> {
         self.cluster.find(&name.value).ok_or_else(|| self.no_node(name))
     }
@@ -109,7 +100,6 @@ impl Names {
         self.cluster.groups().iter().map(|group| group.name.as_str())
     }
 
-    /// Resolves a node selector for the kernel.
     pub fn who(&self, who: &Who) -> Checked<NodeSelector> {
         Ok(match who {
             Who::Name(name) => match self.node(name) {
@@ -157,7 +147,6 @@ impl Names {
         }
     }
 
-    /// Resolves a link selector for the kernel.
     pub fn links(&self, links: &Links) -> Checked<LinkSelector> {
         Ok(match links {
             Links::Link(from, to) => {
@@ -185,7 +174,7 @@ impl Names {
     /// Returns the cable with this name. Rejects cables that no route uses.
     fn cable(&self, name: &At<String>) -> Checked<usize> {
         let names = self.topology.cables().iter().map(|cable| cable.name.as_str());
-        let cable = place(name, "cable", names)?;
+        let cable = index_of(name, "cable", names)?;
         match self.topology.through_cable(cable).is_empty() {
             false => Ok(cable),
             true => {
@@ -197,9 +186,8 @@ impl Names {
         }
     }
 
-    /// Returns the site with this name.
     pub fn site(&self, name: &At<String>) -> Checked<usize> {
-        place(name, "site", self.topology.sites().iter().map(|site| site.name.as_str()))
+        index_of(name, "site", self.topology.sites().iter().map(|site| site.name.as_str()))
     }
 
     fn pair(&self, one: &Who, other: &Who) -> Checked<(NodeSelector, NodeSelector)> {
@@ -251,7 +239,6 @@ impl Names {
         Mistake::says(format!("{:?} {message}", label.value)).at(label.span.clone()).note(note)
     }
 
-    /// Returns the operation with this label.
     pub fn operation(&self, label: &At<String>) -> Checked<RuleId> {
         let rule = self.rule(label, |rule| rule.does == Does::Operation)?;
         match self.rules[rule].does {
@@ -264,7 +251,6 @@ impl Names {
         }
     }
 
-    /// Returns the fault with this label.
     pub fn fault(&self, label: &At<String>) -> Checked<RuleId> {
         let rule = self.rule(label, |rule| matches!(rule.does, Does::Hit | Does::Fault))?;
         match self.rules[rule].does {
@@ -317,9 +303,9 @@ impl Names {
 }
 
 /// Returns the index of a name among the names of sites or cables.
-pub fn place<'a>(name: &At<String>, what: &str, names: impl Iterator<Item = &'a str> + Clone) -> Checked<usize> {
+pub fn index_of<'a>(name: &At<String>, what: &str, names: impl Iterator<Item = &'a str> + Clone) -> Checked<usize> {
     match names.clone().position(|other| other == name.value) {
-        Some(place) => Ok(place),
+        Some(index) => Ok(index),
         None if names.clone().next().is_none() => {
             let mistake = Mistake::says(format!("this network has no {what}s")).at(name.span.clone());
             Err(mistake.note("define them in  network: (sites: {...}, cables: {...})"))

@@ -1,6 +1,6 @@
 //! Resolves the network: sites and cables, and the link between any two nodes.
 
-use super::names::{Names, checked_name, place};
+use super::names::{Names, checked_name, index_of};
 use crate::language::schema::{At, CableText, LinkEntry, Network, Pairs};
 use crate::text::diagnostic::{Checked, Mistake, Span};
 use pessimist_kernel::{Cable, Link, Site, Topology};
@@ -63,12 +63,11 @@ fn sites(names: &Names, entries: &Pairs<Vec<At<String>>>, whole: &Span) -> Check
     }
 }
 
-/// Resolves the cables between sites.
 fn cables(sites: &[Site], entries: &Pairs<CableText>) -> Checked<Vec<Cable>> {
     each_once(entries, "the name of a cable")?;
     let cable = |(name, (one, other, law)): &(At<String>, CableText)| {
         let names = || sites.iter().map(|site| site.name.as_str());
-        let ends = (place(one, "site", names())?, place(other, "site", names())?);
+        let ends = (index_of(one, "site", names())?, index_of(other, "site", names())?);
         if ends.0 == ends.1 {
             return Err(Mistake::says("a cable connects two different sites").at(other.span.clone()));
         }

@@ -1,6 +1,6 @@
-//! Resolves the prices: their providers and the sites of these.
+//! Resolves the prices: the providers and their sites.
 
-use super::names::{checked_name, place};
+use super::names::{checked_name, index_of};
 use super::places::{Place, places};
 use crate::language::prices::PricesText;
 use crate::language::schema::At;
@@ -11,7 +11,6 @@ use pessimist_node::SortedMap;
 /// Prices, and where they come from.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Prices {
-    /// The currency of all prices.
     pub currency: String,
     /// A day on which these prices were valid, such as `2026-10-28`.
     pub date: String,
@@ -21,10 +20,8 @@ pub struct Prices {
     pub providers: Vec<Provider>,
 }
 
-/// The prices of a provider.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Provider {
-    /// Its name.
     pub name: String,
     /// Its sites, as indices into the [places](places) of the scenario.
     pub sites: Vec<usize>,
@@ -66,7 +63,7 @@ pub fn resolve(plan: &Plan, text: &At<PricesText>) -> Checked<Prices> {
         }
         let mut sites = vec![];
         for site in &provider.sites.value {
-            let index = place(site, "site", names())?;
+            let index = index_of(site, "site", names())?;
             if let Some(first) = taken.insert(index, &site.span) {
                 let mistake = Mistake::says(format!("the site {:?} cannot have two prices", site.value));
                 return Err(mistake.at(site.span.clone()).related(first.clone(), "first here"));

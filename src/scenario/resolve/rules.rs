@@ -147,7 +147,7 @@ pub struct KindNames {
 
 impl KindNames {
     /// Collects the names in a whole file.
-    pub fn of(file: &File) -> Self {
+    pub fn from_file(file: &File) -> Self {
         let mut names = KindNames::default();
         let faults = file.faults.iter().map(|fault| fault.when());
         let work = file.workload.iter().map(|work| work.when());

@@ -10,12 +10,11 @@ use crate::text::syntax::Node;
 use pessimist_kernel::{Choice, MessageSelector, Plan, Schedule, ScheduleStep, TimerSelector};
 use pessimist_node::{Cluster, LocalSpan, NodeId, SimSpan};
 
-/// Resolves the field `schedule`.
 pub fn resolve(names: &Names, plan: &Plan, text: &ScheduleText, root: &Node) -> Checked<Schedule> {
     if plan.commands().is_err() {
         let mistake = Mistake::says("with a schedule, each operation must name its client and must not wait");
-        let place = root.field("schedule").map_or(0..0, |field| field.name_span.clone());
-        return Err(mistake.at(place).note("write  at:  and  by: \"c1\"  in the workload"));
+        let span = root.field("schedule").map_or(0..0, |field| field.name_span.clone());
+        return Err(mistake.at(span).note("write  at:  and  by: \"c1\"  in the workload"));
     }
     let step = |at: &At<StepText>| step(names, &at.value).map_err(|mistake| mistake.at(at.span.clone()));
     Ok(Schedule {
@@ -26,7 +25,7 @@ pub fn resolve(names: &Names, plan: &Plan, text: &ScheduleText, root: &Node) -> 
 }
 
 fn step(names: &Names, text: &StepText) -> Checked<ScheduleStep> {
-    let letter = |text: &MessageText| -> Checked<MessageSelector> {
+    let selector = |text: &MessageText| -> Checked<MessageSelector> {
         let (from, to) = (names.node(&text.from)?, names.node(&text.to)?);
         Ok(MessageSelector { kind: text.kind.value.clone(), from, to, nth: nth(text.nth)? })
     };
@@ -34,9 +33,9 @@ fn step(names: &Names, text: &StepText) -> Checked<ScheduleStep> {
         StepText::Choose(answers, step_text) => {
             return Ok(ScheduleStep { answers: answers.clone(), ..step(names, step_text)? });
         }
-        StepText::Deliver(text) => Choice::Deliver(letter(text)?),
-        StepText::Duplicate(text) => Choice::Duplicate(letter(text)?),
-        StepText::Drop(text) => Choice::Drop(letter(text)?),
+        StepText::Deliver(text) => Choice::Deliver(selector(text)?),
+        StepText::Duplicate(text) => Choice::Duplicate(selector(text)?),
+        StepText::Drop(text) => Choice::Drop(selector(text)?),
         StepText::Expire(text) => {
             let node = names.node(&text.node)?;
             Choice::Expire(TimerSelector { node, kind: text.timer.value.clone(), nth: nth(text.nth)? })
@@ -64,10 +63,10 @@ impl KindNames {
                 step = inner;
             }
             match step {
-                StepText::Deliver(letter) | StepText::Duplicate(letter) | StepText::Drop(letter) => {
-                    self.messages.push(letter.kind.clone());
+                StepText::Deliver(message) | StepText::Duplicate(message) | StepText::Drop(message) => {
+                    self.messages.push(message.kind.clone());
                 }
-                StepText::Expire(alarm) => self.timers.push(alarm.timer.clone()),
+                StepText::Expire(timer) => self.timers.push(timer.timer.clone()),
                 _ => {}
             }
         }
@@ -102,12 +101,12 @@ pub fn step_written(step: &ScheduleStep, cluster: &Cluster) -> String {
 pub fn step_told(step: &ScheduleStep, cluster: &Cluster) -> String {
     let name = |node: &NodeId| cluster.name(*node);
     let which = |nth: u32| if nth == 1 { String::new() } else { format!(" (number {nth} in flight)") };
-    let letter =
-        |letter: &MessageSelector| format!("{} from {}{}", letter.kind, name(&letter.from), which(letter.nth));
-    let told = match &step.choice {
-        Choice::Deliver(what) => format!("{} receives {}", name(&what.to), letter(what)),
-        Choice::Duplicate(what) => format!("{} receives {}, and may receive it again", name(&what.to), letter(what)),
-        Choice::Drop(what) => format!("{} to {} is lost", letter(what), name(&what.to)),
+    let message =
+        |message: &MessageSelector| format!("{} from {}{}", message.kind, name(&message.from), which(message.nth));
+    let text = match &step.choice {
+        Choice::Deliver(what) => format!("{} receives {}", name(&what.to), message(what)),
+        Choice::Duplicate(what) => format!("{} receives {}, and may receive it again", name(&what.to), message(what)),
+        Choice::Drop(what) => format!("{} to {} is lost", message(what), name(&what.to)),
         Choice::Expire(TimerSelector { node, kind, .. }) => format!("{}'s timer {kind} fires", name(node)),
         Choice::Synced(node, 1) => format!("{}'s disk completes the oldest sync", name(node)),
         Choice::Synced(node, nth) => format!("{}'s disk completes sync {nth} before older ones", name(node)),
@@ -125,22 +124,22 @@ pub fn step_told(step: &ScheduleStep, cluster: &Cluster) -> String {
         Choice::Tick(node) => format!("{}'s clock advances", name(node)),
     };
     match &step.answers[..] {
-        [] => told,
-        answers => format!("{told}; it chooses {answers:?}"),
+        [] => text,
+        answers => format!("{text}; it chooses {answers:?}"),
     }
 }
 
 fn choice_written(choice: &Choice, cluster: &Cluster) -> String {
     let name = |node: &NodeId| format!("{:?}", cluster.name(*node));
     let which = |nth: u32| if nth == 1 { String::new() } else { format!(", nth: {nth}") };
-    let letter = |word: &str, letter: &MessageSelector| {
-        let MessageSelector { kind, from, to, nth } = letter;
+    let message = |word: &str, message: &MessageSelector| {
+        let MessageSelector { kind, from, to, nth } = message;
         format!("{word}(kind: {kind:?}, from: {}, to: {}{})", name(from), name(to), which(*nth))
     };
     match choice {
-        Choice::Deliver(what) => letter("Deliver", what),
-        Choice::Duplicate(what) => letter("Duplicate", what),
-        Choice::Drop(what) => letter("Drop", what),
+        Choice::Deliver(what) => message("Deliver", what),
+        Choice::Duplicate(what) => message("Duplicate", what),
+        Choice::Drop(what) => message("Drop", what),
         Choice::Expire(TimerSelector { node, kind, nth }) => {
             format!("Expire(node: {}, timer: {kind:?}{})", name(node), which(*nth))
         }

@@ -84,6 +84,6 @@ pub fn moved_branches(plan: &Plan, trace: &Trace) -> Vec<(EventId, EventId)> {
     let others = expected(plan).filter(|(id, expect)| !reads(trace, *id, expect));
     // Up to the branch, the run is the same as without it, and there only one event matches. So the first match is
     // the right one.
-    let place = |(id, expect): (EventId, &str)| Some((id, trace.ids().find(|other| reads(trace, *other, expect))?));
-    others.filter_map(place).collect()
+    let moved = |(id, expect): (EventId, &str)| Some((id, trace.ids().find(|other| reads(trace, *other, expect))?));
+    others.filter_map(moved).collect()
 }

@@ -31,7 +31,6 @@ impl<'a> Labels<'a> {
         Labels { rules }
     }
 
-    /// Returns the label of the next event.
     pub fn label(&mut self, entry: &Entry) -> Option<String> {
         let found = match &entry.content {
             Content::Operation(operation) => {

@@ -1,6 +1,8 @@
 //! Running a scenario, and sessions: runs that are kept so that you can look at any moment of them, whether they were
 //! simulated, read from a trace or read from the logs of another system.
 
+#![allow(missing_docs, reason = "an item has a comment only if its name and type do not say enough")]
+
 pub(super) mod runner;
 pub(super) mod session;
 

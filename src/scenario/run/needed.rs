@@ -32,7 +32,7 @@ pub enum Effect {
     Broken(Property, EventId),
     /// This client receives this answer, or gives up.
     Told(EventId),
-    /// Nodes elect a leader although they have one. This is a node's step on the way there, or its victory.
+    /// Nodes elect a leader although they have one. The event is a step of that election, or the victory.
     Elected(EventId),
 }
 
@@ -85,22 +85,22 @@ pub(super) fn faults_behind(
     event: EventId,
 ) -> Option<Vec<NeededFault>> {
     let judged = if trace.len() > EVENTS / 4 { None } else { runner.judge(plan.seed).ok() };
-    let is_here = |promise: &&Property| {
-        let broken = judged.as_ref().and_then(|judged| judged.judge.violation(**promise));
+    let is_here = |property: &&Property| {
+        let broken = judged.as_ref().and_then(|judged| judged.judge.violation(**property));
         broken.is_some_and(|broken| broken.event == event)
     };
     let broken = Property::ALL
         .iter()
-        .filter(|promise| !SEARCHED.contains(promise))
+        .filter(|property| !SEARCHED.contains(property))
         .find(is_here)
-        .map(|promise| Effect::Broken(*promise, event));
-    let told = || is_disappointed(trace, event).then_some(Effect::Told(event));
+        .map(|property| Effect::Broken(*property, event));
+    let answered = || is_disappointed(trace, event).then_some(Effect::Told(event));
     let elected = || former_victory(trace, event).map(|_| Effect::Elected(event));
-    needed_faults(runner, plan, trace, broken.or_else(told).or_else(elected)?)
+    needed_faults(runner, plan, trace, broken.or_else(answered).or_else(elected)?)
 }
 
 /// Returns the kind of fact that shows whether the same step of an election happens in another run; `None` if the event is no such step. A
-/// leader steps down because another node stands.
+/// leader that steps down counts as a candidacy, because another node's candidacy causes it.
 fn step_of_election(trace: &Trace, event: EventId) -> Option<FactKind> {
     match trace.fact(event)? {
         Fact::BecameLeader { .. } => Some(FactKind::BecameLeader),
@@ -143,7 +143,6 @@ const SEARCHED: &[Property] =
 /// A part of a plan that can be left out.
 #[derive(Clone, Debug, PartialEq)]
 enum Part {
-    /// The action of a rule.
     Rule(RuleId),
     /// The errors of a node's clock from the start.
     Clock(NodeId),
@@ -310,10 +309,10 @@ impl Trials<'_> {
         let opened = self.run(left_out, later)?;
         let other = opened.session.trace();
         Some(match self.effect {
-            Effect::Broken(promise, event) => {
-                opened.judge.violation(promise).is_some() && self.is_told_again(event, other)
+            Effect::Broken(property, event) => {
+                opened.judge.violation(property).is_some() && self.is_answered_again(event, other)
             }
-            Effect::Told(event) => self.is_told_again(event, other),
+            Effect::Told(event) => self.is_answered_again(event, other),
             Effect::Elected(event) => self.is_elected_again(event, other),
         })
     }
@@ -332,21 +331,21 @@ impl Trials<'_> {
             trace.faults().iter().rev().find(|fault| fault.event < event && !fault.ends && !fault.fault.mends());
         let late = struck.map_or(SimSpan::ZERO, |fault| time.since(trace.record(fault.event).time()));
         let group = |node: NodeId| &trace.cluster().group_of(node).name;
-        other.facts().any(|(id, who, told)| {
+        other.facts().any(|(id, who, fact)| {
             let at = other.record(id).time();
-            told.kind() == kind && group(who) == group(node) && at > since && at <= time + late
+            fact.kind() == kind && group(who) == group(node) && at > since && at <= time + late
         })
     }
 
     /// Returns whether the client receives the same answer in another run. Returns true for events that are no answer
     /// to a client, because which node leads, and when, can change with every fault.
-    fn is_told_again(&self, event: EventId, other: &Trace) -> bool {
-        let Some(told @ (Fact::Returned { .. } | Fact::TimedOut { .. })) = self.trace.fact(event) else {
+    fn is_answered_again(&self, event: EventId, other: &Trace) -> bool {
+        let Some(answer @ (Fact::Returned { .. } | Fact::TimedOut { .. })) = self.trace.fact(event) else {
             return true;
         };
         let node = self.trace.node(event);
         let words = fact_words(self.trace, event);
-        other.facts().any(|(id, who, fact)| Some(who) == node && fact == told && fact_words(other, id) == words)
+        other.facts().any(|(id, who, fact)| Some(who) == node && fact == answer && fact_words(other, id) == words)
     }
 
     /// Returns the fault that corresponds to a part. For a rule that applied several times, this is the last time

@@ -10,19 +10,19 @@ thread_local! {
     /// Whether this thread is running a protocol's code.
     static RUNS_PROTOCOL: Cell<bool> = const { Cell::new(false) };
     /// The position in the source of the last panic on this thread.
-    static PLACE: RefCell<Option<String>> = const { RefCell::new(None) };
+    static LOCATION: RefCell<Option<String>> = const { RefCell::new(None) };
 }
 
-fn note_place(panic: &PanicHookInfo<'_>) {
-    let place = panic.location().map(|at| format!("{}:{}", at.file(), at.line()));
-    PLACE.with_borrow_mut(|last| *last = place);
+fn note_location(panic: &PanicHookInfo<'_>) {
+    let location = panic.location().map(|at| format!("{}:{}", at.file(), at.line()));
+    LOCATION.with_borrow_mut(|last| *last = location);
 }
 
 /// Installs a panic hook that keeps panics of protocol code away from the previous hook. Call it again after you set
 /// a hook of your own, because that hook would receive these panics first.
 pub fn hush_protocol_panics() {
     let usual = take_hook();
-    set_hook(Box::new(move |panic| if RUNS_PROTOCOL.get() { note_place(panic) } else { usual(panic) }));
+    set_hook(Box::new(move |panic| if RUNS_PROTOCOL.get() { note_location(panic) } else { usual(panic) }));
 }
 
 /// Runs the code of a protocol. Returns its panic as a failure and prints nothing.
@@ -40,6 +40,6 @@ pub fn caught<R>(run: impl FnOnce() -> R) -> Result<R, Failure> {
 }
 
 /// Returns the position in the source of the last panic that this thread caught, such as `src/lib.rs:31`.
-pub fn last_place() -> Option<String> {
-    PLACE.with_borrow(Clone::clone)
+pub fn last_location() -> Option<String> {
+    LOCATION.with_borrow(Clone::clone)
 }

@@ -25,10 +25,9 @@ struct Prepared<N: Node> {
     claims: Claims,
 }
 
-/// What a scenario claims, as far as its observers must know it before a run.
+/// The parts of a scenario's claims that observers must know before a run.
 #[derive(Clone, Debug, Default)]
 pub struct Claims {
-    /// The conditions in claims.
     pub conditions: Vec<Arc<Condition>>,
     /// The conditions that must never be false in a search.
     pub invariants: Vec<Arc<Condition>>,
@@ -58,7 +57,6 @@ fn ended<N: Node>(plan: Arc<Plan>, config: &N::Config, watch: &mut Witness) -> R
     Ok((over, world.now(), world.events()))
 }
 
-/// Returns a runner for a plan and a configuration.
 pub fn runner<N: Node>(plan: &Plan, config: N::Config) -> Box<dyn Runner> {
     let (plan, messages) = (plan.clone(), N::Msg::kinds());
     Box::new(Prepared::<N> { plan, config, messages, quick: None, claims: Claims::default() })

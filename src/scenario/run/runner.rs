@@ -71,21 +71,15 @@ pub type Progress<'a> = dyn FnMut(u32, SimTime) -> bool + 'a;
 
 /// A run that was kept for inspection.
 pub struct RecordedRun {
-    /// The run.
     pub session: Box<dyn Session>,
-    /// The results of the checks.
     pub judge: Judge,
 }
 
 /// A run of which only the results of the checks were kept.
 pub struct CheckedRun {
-    /// The results of the checks.
     pub judge: Judge,
-    /// The reason why the run ended.
     pub over: StopReason,
-    /// The time of its end.
     pub end: SimTime,
-    /// The number of its events.
     pub events: u32,
 }
 
@@ -107,7 +101,6 @@ pub enum Failure {
     /// The event at which a manual branch begins is not the event for which the branch was made.
     #[error("after: (event: {}, ..) {text}", event.0)]
     Departed {
-        /// The event.
         event: EventId,
         /// The expected event, and the event that was found.
         text: String,

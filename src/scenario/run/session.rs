@@ -7,10 +7,8 @@ use pessimist_trace::{Change, Trace, Tree};
 
 /// A finished run that can be inspected.
 pub trait Session: Send {
-    /// Returns all events.
     fn trace(&self) -> &Trace;
 
-    /// Returns the reason why the run ended.
     fn over(&self) -> StopReason;
 
     /// Returns the event of a schedule that could not happen, if the run ended because of it.
@@ -23,7 +21,6 @@ pub trait Session: Send {
         None
     }
 
-    /// Returns the time at which the run ended.
     fn end(&self) -> SimTime;
 
     /// Returns whether the true time of events is known. For a log of another system only their order is known.
@@ -75,7 +72,7 @@ pub trait Session: Send {
 
     /// Replays the run and reports each node's state after each handler and each crash, in order. A session that does
     /// not know the states of nodes reports nothing.
-    fn follow(&mut self, _tell: &mut Follower<'_>) {}
+    fn follow(&mut self, _follower: &mut Follower<'_>) {}
 
     /// Estimates the memory in bytes of the trace, the record of random draws and the tables of the checkpoints.
     fn bytes(&self) -> usize;
@@ -93,12 +90,10 @@ pub trait Status {
     fn knows(&self) -> Vec<String>;
 }
 
-/// A panic of the protocol's code.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Panic {
     /// The event that was being handled: the last one of the run.
     pub event: EventId,
-    /// The message.
     pub text: String,
     /// The position in the source, such as `src/lib.rs:31`, if it is known.
     pub place: Option<String>,
@@ -118,7 +113,6 @@ pub struct Moment {
 /// The state of a cluster at one moment.
 #[derive(Clone, Debug)]
 pub struct Picture {
-    /// The time.
     pub time: SimTime,
     /// All nodes in order.
     pub nodes: Vec<NodePicture>,
@@ -131,7 +125,6 @@ pub struct Picture {
 pub struct NodePicture {
     /// Its role and term; `None` while it is down.
     pub badge: Option<Badge>,
-    /// Whether it is paused.
     pub paused: bool,
     /// The time on its wall clock; `None` if it is unknown.
     pub local: Option<LocalTime>,
@@ -145,9 +138,7 @@ pub struct NodePicture {
 /// A message in flight.
 #[derive(Clone, Debug)]
 pub struct Flight {
-    /// The sender.
     pub from: NodeId,
-    /// The receiver.
     pub to: NodeId,
     /// The event of its sending.
     pub send: EventId,

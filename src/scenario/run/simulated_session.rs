@@ -5,7 +5,7 @@
 //! This takes a millisecond or two. In a run of millions of events, in which checkpoints are further apart, it takes
 //! about ten.
 
-use super::panics::{caught, last_place};
+use super::panics::{caught, last_location};
 use super::runner::Failure;
 use super::session::{Flight, Follower, Moment, NodePicture, Panic, Picture, Session, Status};
 use pessimist_explain::{CausalStep, STEPS, why};
@@ -23,7 +23,6 @@ const CHECKPOINT_EVERY: u32 = 4096;
 /// Tests have a small limit, which their short runs reach.
 const CHECKPOINTS: usize = if cfg!(test) { 2 } else { 512 };
 
-/// A run of one node type.
 pub struct Run<N: Node> {
     trace: Arc<Trace>,
     /// The protocol's configuration, to run it again with another plan.
@@ -42,11 +41,11 @@ pub struct Run<N: Node> {
     /// The number of events between two checkpoints.
     every: u32,
     record: Arc<OutcomeLog>,
-    /// The world after the step that was inspected last, and the index of that step in `place`.
+    /// The world after the step that was inspected last. `inspected` is the index of that step.
     here: World<N>,
     /// The world before that step.
     before: World<N>,
-    place: usize,
+    inspected: usize,
 }
 
 impl<N: Node> Run<N> {
@@ -101,10 +100,10 @@ impl<N: Node> Run<N> {
             }
             if first - checkpoints.last().map_or(0, World::events) >= every {
                 if checkpoints.len() == CHECKPOINTS {
-                    let mut place = 0;
+                    let mut index = 0;
                     checkpoints.retain(|_| {
-                        place += 1;
-                        place % 2 == 1
+                        index += 1;
+                        index % 2 == 1
                     });
                     every *= 2;
                 }
@@ -131,7 +130,7 @@ impl<N: Node> Run<N> {
         let panic = panic.map(|failure| Panic {
             event: EventId((trace.len() as u32).saturating_sub(1)),
             text: if let Failure::Panicked(text) = failure { text } else { failure.to_string() },
-            place: last_place(),
+            place: last_location(),
         });
         steps.shrink_to_fit();
         let record = Arc::new(world.take_record());
@@ -147,7 +146,7 @@ impl<N: Node> Run<N> {
             record,
             here: checkpoints[0].clone(),
             before: checkpoints[0].clone(),
-            place: usize::MAX,
+            inspected: usize::MAX,
             last: world.checkpoint(),
             checkpoints,
             every,
@@ -156,12 +155,10 @@ impl<N: Node> Run<N> {
         Ok(Some(run))
     }
 
-    /// Returns the protocol's configuration.
     pub(super) fn config(&self) -> &N::Config {
         &self.config
     }
 
-    /// Returns the world at the end of the run.
     pub(super) fn last(&self) -> &World<N> {
         &self.last
     }
@@ -173,12 +170,12 @@ impl<N: Node> Run<N> {
 
     /// Sets `before` and `here` to the worlds before and after the step that contains an event.
     fn seek(&mut self, id: EventId, mut sink: &mut dyn Sink<N>) {
-        let place = self.step_of(id);
-        if place == self.place && !sink.watches() {
+        let index = self.step_of(id);
+        if index == self.inspected && !sink.watches() {
             return;
         }
-        let first = self.steps[place];
-        if place == self.place {
+        let first = self.steps[index];
+        if index == self.inspected {
             self.here = self.before.clone();
         } else if self.here.events() > first || first - self.here.events() > self.every {
             let after = self.checkpoints.partition_point(|world| world.events() <= first);
@@ -189,8 +186,8 @@ impl<N: Node> Run<N> {
             self.here.step(&mut (&mut () as &mut dyn Sink<N>));
         }
         self.before = self.here.clone();
-        self.place = place;
-        if self.panic.as_ref().is_some_and(|panic| self.step_of(panic.event) == place) {
+        self.inspected = index;
+        if self.panic.as_ref().is_some_and(|panic| self.step_of(panic.event) == index) {
             // The step cannot be completed, so the state stays as it was before the panic.
             let _ = caught(|| self.here.step(&mut sink));
             self.here = self.before.clone();
@@ -286,8 +283,8 @@ impl<N: Node> Session for Run<N> {
             (Some(before), Some(after)) => changes(before, after, self.here.cluster()),
             (None, None) => Vec::new(),
             (before, after) => {
-                let told = |state: Option<&N>| Some(if state.is_some() { "up" } else { "down" }.to_owned());
-                vec![Change { path: "process".to_owned(), before: told(before), after: told(after) }]
+                let status = |state: Option<&N>| Some(if state.is_some() { "up" } else { "down" }.to_owned());
+                vec![Change { path: "process".to_owned(), before: status(before), after: status(after) }]
             }
         }
     }
@@ -307,13 +304,13 @@ impl<N: Node> Session for Run<N> {
         why(&trace, event, STEPS, self)
     }
 
-    fn follow(&mut self, tell: &mut Follower<'_>) {
-        let mut follower = Following { cluster: self.trace.cluster().clone(), tell };
+    fn follow(&mut self, follower: &mut Follower<'_>) {
+        let mut following = Following { cluster: self.trace.cluster().clone(), follower };
         let mut world = self.checkpoints[0].clone();
         world.resume(&self.record);
         let last = self.panic.as_ref().map_or(self.trace.len() as u32, |panic| self.steps[self.step_of(panic.event)]);
         while world.events() < last {
-            world.step(&mut (&mut follower as &mut dyn Sink<N>));
+            world.step(&mut (&mut following as &mut dyn Sink<N>));
         }
     }
 
@@ -344,7 +341,7 @@ fn timer_name<T: Serialize + Kinds>(timer: &T, cluster: &Cluster) -> String {
 /// Passes each change of a node to the follower.
 struct Following<'a, 'b> {
     cluster: Cluster,
-    tell: &'a mut Follower<'b>,
+    follower: &'a mut Follower<'b>,
 }
 
 impl<N: Node> Sink<N> for Following<'_, '_> {
@@ -352,7 +349,7 @@ impl<N: Node> Sink<N> for Following<'_, '_> {
 
     fn state(&mut self, id: EventId, node: NodeId, state: Option<&N>) {
         let state = state.map(|state| (state, &self.cluster));
-        (self.tell)(id, node, state.as_ref().map(|state| state as &dyn Status));
+        (self.follower)(id, node, state.as_ref().map(|state| state as &dyn Status));
     }
 }
 

@@ -32,7 +32,6 @@ pub fn skip_attributes(lexer: &mut Lexer<'_>) -> Checked<()> {
     Ok(())
 }
 
-/// Reads `(implicit_some, ...)`.
 fn extensions(lexer: &mut Lexer<'_>) -> Checked<()> {
     expect(lexer, Token::Open('('))?;
     loop {

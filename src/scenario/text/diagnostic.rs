@@ -43,25 +43,21 @@ impl Mistake {
         self
     }
 
-    /// Sets the label under the marked text.
     pub fn label(mut self: Box<Self>, label: impl Into<String>) -> Box<Self> {
         self.label = label.into();
         self
     }
 
-    /// Sets another position that explains the first.
     pub fn related(mut self: Box<Self>, span: Span, label: impl Into<String>) -> Box<Self> {
         self.related = Some((span, label.into()));
         self
     }
 
-    /// Sets the words that are accepted.
     pub fn accepted(mut self: Box<Self>, accepted: impl Into<String>) -> Box<Self> {
         self.accepted = accepted.into();
         self
     }
 
-    /// Sets further help.
     pub fn note(mut self: Box<Self>, note: impl Into<String>) -> Box<Self> {
         self.note = note.into();
         self
@@ -93,7 +89,6 @@ pub struct Diagnostic {
     pub file: String,
     /// The file's text; empty if it could not be read.
     pub source: Arc<str>,
-    /// The mistake.
     pub mistake: Box<Mistake>,
 }
 
@@ -169,7 +164,7 @@ fn on_one_line(text: &str, span: &Span) -> Span {
 
 /// Returns the last character boundary at or before `byte`.
 fn boundary(text: &str, byte: usize) -> usize {
-    (0..=byte.min(text.len())).rev().find(|&place| text.is_char_boundary(place)).unwrap_or(0)
+    (0..=byte.min(text.len())).rev().find(|&offset| text.is_char_boundary(offset)).unwrap_or(0)
 }
 
 /// Returns whether the line that contains the span is short enough to be printed completely.

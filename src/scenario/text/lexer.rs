@@ -3,16 +3,13 @@
 use super::diagnostic::{Checked, Mistake, Span};
 use super::number;
 
-/// A token.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Token {
     /// `(`, `[` or `{`.
     Open(char),
     /// `)`, `]` or `}`.
     Close(char),
-    /// `,`
     Comma,
-    /// `:`
     Colon,
     /// A string such as `"n1"`, unescaped.
     Text(String),
@@ -20,7 +17,6 @@ pub enum Token {
     Number(String),
     /// A word without quotes.
     Word(String),
-    /// The end of the text.
     End,
 }
 
@@ -76,7 +72,6 @@ impl<'a> Lexer<'a> {
         self.text[token.clone()].ends_with('"')
     }
 
-    /// Takes the next token.
     pub fn take(&mut self) -> Checked<(Token, Span)> {
         let (token, span) = match self.ahead.take() {
             Some(ahead) => ahead,
@@ -86,7 +81,6 @@ impl<'a> Lexer<'a> {
         Ok((token, span))
     }
 
-    /// Returns the next token without taking it.
     pub fn peek(&mut self) -> Checked<&(Token, Span)> {
         let ahead = match self.ahead.take() {
             Some(ahead) => ahead,
@@ -280,8 +274,7 @@ impl<'a> Lexer<'a> {
         char::from_u32(u32::from_str_radix(digits, 16).ok()?)
     }
 
-    /// Reads a raw string: `r"..."` or `r#"..."#`. It may contain line breaks, which are normalized to `
-    /// `.
+    /// Reads a raw string: `r"..."` or `r#"..."#`. It may contain line breaks, which are normalized to `\n`.
     fn raw_text(&mut self) -> Checked<String> {
         let start = self.at;
         self.at += 1;

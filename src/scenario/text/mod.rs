@@ -1,6 +1,8 @@
 //! The notation of scenario files: reads a text into a tree in which every node knows its position, and reports
 //! mistakes with the line where they are.
 
+#![allow(missing_docs, reason = "an item has a comment only if its name and type do not say enough")]
+
 mod attributes;
 pub mod diagnostic;
 mod lexer;

@@ -22,13 +22,11 @@ pub const TOP: f64 = 92.0;
 /// Height of a line and width of a character. The font is monospaced.
 pub const LINE_HEIGHT: f64 = 13.0;
 const LETTER: f64 = 6.8;
-/// Width of a character in the title.
 const TITLE_LETTER: f64 = 10.5;
-/// Distance from a lane to its labels.
 const LABEL_INSET: f64 = 12.0;
 /// Minimum height of a typical message's line.
 const FLIGHT: f64 = 40.0;
-/// Maximum distance of a label from its dot. If one is greater, the scale grows.
+/// Maximum distance of a label from its dot. If a label is further away, the scale grows.
 const FAR: f64 = 60.0;
 /// Maximum height of a picture, because higher ones are hard to open.
 const HIGHEST: f64 = 40_000.0;
@@ -103,7 +101,6 @@ pub struct Scale {
     pub breaks: Vec<(f64, u64)>,
 }
 
-/// The whole picture.
 #[derive(Clone, Debug)]
 pub struct Diagram {
     pub width: f64,
@@ -148,7 +145,7 @@ impl Scale {
     /// Returns the position of a time. Times before the first one are at the top.
     pub fn y(&self, time: SimTime) -> f64 {
         let after = self.points.partition_point(|(point, _)| *point <= time.0);
-        let Some(&(begin, top)) = after.checked_sub(1).and_then(|place| self.points.get(place)) else { return TOP };
+        let Some(&(begin, top)) = after.checked_sub(1).and_then(|index| self.points.get(index)) else { return TOP };
         let Some(&(end, bottom)) = self.points.get(after) else { return top };
         top + (bottom - top) * ((time.0 - begin) as f64 / (end - begin) as f64)
     }
@@ -159,7 +156,6 @@ impl Scale {
 }
 
 impl Diagram {
-    /// Computes the positions of all elements.
     pub fn new(run: &Exported<'_>) -> Self {
         let mut times: Vec<u64> = run.shown().map(|id| run.time(id).0).collect();
         // The events of a log are in order, but their places in the diagram are not.
@@ -183,7 +179,7 @@ impl Diagram {
         let dots: Vec<Dot> = moments.iter().filter_map(dot).collect();
         let ways = ways(run, &columns, &scale);
         let lanes: Vec<(f64, String)> =
-            run.names().enumerate().map(|(place, name)| (columns.0[place], name.to_owned())).collect();
+            run.names().enumerate().map(|(index, name)| (columns.0[index], name.to_owned())).collect();
         let lowest = labels.iter().map(|label| label.area.bottom).fold(scale.bottom(), f64::max);
         let network = moments.iter().filter(|moment| moment.node.is_none());
         let below: Vec<String> =
@@ -231,16 +227,16 @@ impl Columns {
         let mut gaps = vec![LANE_LEAST; nodes + 1];
         gaps[nodes] = LABEL_INSET;
         for moment in moments {
-            let told = moment.told(run);
-            let letters = told.lines.iter().map(|line| width(line)).max().unwrap_or(0);
+            let text = moment.text(run);
+            let letters = text.lines.iter().map(|line| width(line)).max().unwrap_or(0);
             let gap = &mut gaps[moment.node.unwrap_or(nodes)];
             *gap = gap.max(letters as f64 * LETTER + 2.0 * LABEL_INSET);
         }
-        let mut places = vec![AXIS];
+        let mut positions = vec![AXIS];
         for gap in gaps {
-            places.push(places[places.len() - 1] + gap);
+            positions.push(positions[positions.len() - 1] + gap);
         }
-        Columns(places)
+        Columns(positions)
     }
 }
 
@@ -266,7 +262,6 @@ struct Moment {
     events: Vec<EventId>,
 }
 
-/// The text next to a moment.
 struct MomentText {
     lines: Vec<String>,
     stamps: usize,
@@ -274,7 +269,7 @@ struct MomentText {
 
 impl Moment {
     /// Returns the text for a moment. Timestamps of logical clocks come first, as in a drawing by hand.
-    fn told(&self, run: &Exported<'_>) -> MomentText {
+    fn text(&self, run: &Exported<'_>) -> MomentText {
         let most = ((LANE_GAP - 2.0 * LABEL_INSET) / LETTER) as usize;
         let stamp = |id: &EventId| match run.trace.fact(*id) {
             Some(Fact::Stamped { stamp, .. }) => Some(stamp.to_string()),
@@ -284,7 +279,7 @@ impl Moment {
         let stamps = lines.len();
         let asked = |id: &EventId| run.trace.record(*id).kind() == EventKind::Operation;
         let asked = self.events.iter().any(asked);
-        for id in self.events.iter().filter(|id| is_told(run, **id) && stamp(id).is_none()) {
+        for id in self.events.iter().filter(|id| has_text(run, **id) && stamp(id).is_none()) {
             let words = event_words(run.trace, *id);
             // The success of an operation that takes no time needs no line.
             let is_plain_end = matches!(run.trace.fact(*id), Some(Fact::Returned { .. })) && words.ends_with(" ok");
@@ -314,7 +309,7 @@ fn moments(run: &Exported<'_>) -> Vec<Moment> {
     for id in run.shown().filter(|id| run.trace.record(*id).kind() != EventKind::Lost) {
         let (node, time) = (run.trace.node(id).map(|node| node.index()), run.time(id));
         let last = &mut open[node.map_or(0, |node| node + 1)];
-        match last.map(|place| &mut moments[place]) {
+        match last.map(|index| &mut moments[index]) {
             Some(moment) if moment.time == time => moment.events.push(id),
             _ => {
                 *last = Some(moments.len());
@@ -326,7 +321,7 @@ fn moments(run: &Exported<'_>) -> Vec<Moment> {
 }
 
 /// Returns whether an event has text next to its lane. Other events appear only as dots and lines.
-fn is_told(run: &Exported<'_>, id: EventId) -> bool {
+fn has_text(run: &Exported<'_>, id: EventId) -> bool {
     match run.trace.record(id).kind() {
         EventKind::Operation | EventKind::Fact | EventKind::Fault => true,
         EventKind::Boot => run.trace.incarnation(id).is_some_and(|times| times > 0),
@@ -340,7 +335,7 @@ fn labels(run: &Exported<'_>, moments: &[Moment], columns: &Columns, scale: &Sca
     let mut free = vec![0.0f64; network + 1];
     let mut labels = Vec::new();
     for moment in moments {
-        let MomentText { lines, stamps } = moment.told(run);
+        let MomentText { lines, stamps } = moment.text(run);
         if lines.is_empty() {
             continue;
         }
@@ -388,11 +383,11 @@ fn ways(run: &Exported<'_>, columns: &Columns, scale: &Scale) -> Vec<Way> {
     let mut ways = Vec::new();
     for id in run.shown() {
         let record = trace.record(id);
-        let place = |id: EventId| (trace.node(id).map_or(0.0, |node| columns.0[node.index()]), scale.y(run.time(id)));
+        let point = |id: EventId| (trace.node(id).map_or(0.0, |node| columns.0[node.index()]), scale.y(run.time(id)));
         let implied = trace.senders(id).into_iter();
         ways.extend(implied.map(|send| Way {
-            from: place(send),
-            to: place(id),
+            from: point(send),
+            to: point(id),
             end: End::Arrived,
             send,
             ended: Some(id),
@@ -477,7 +472,7 @@ fn ticks(times: &[u64], scale: &Scale) -> Vec<(f64, SimTime)> {
     let mut ticks: Vec<(f64, SimTime)> = Vec::new();
     for time in times.iter().copied().map(SimTime) {
         let y = scale.y(time);
-        let is_free = scale.breaks.iter().all(|(place, _)| (y - place).abs() > LINE_HEIGHT);
+        let is_free = scale.breaks.iter().all(|(middle, _)| (y - middle).abs() > LINE_HEIGHT);
         if is_free && ticks.last().is_none_or(|(last, _)| y - last >= APART) {
             ticks.push((y, time));
         }

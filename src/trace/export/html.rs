@@ -30,7 +30,6 @@ impl DiagramPart {
     /// Declares the function that makes the diagram react to the pointer.
     pub const SCRIPT: &'static str = SCRIPT;
 
-    /// Draws a run.
     pub fn new(run: &Exported<'_>) -> Self {
         let diagram = Diagram::new(run);
         let trace = run.trace;

@@ -22,11 +22,11 @@ pub fn mermaid(run: &Exported<'_>, out: &mut dyn Write) -> io::Result<()> {
 
 /// Returns the lines for an event of another system's log: an arrow from each event that it learned from, or else a note.
 fn lines_of_log(run: &Exported<'_>, id: EventId) -> Vec<String> {
-    let (Some(node), words) = (run.trace.node(id).map(place), text(&event_words(run.trace, id))) else {
+    let (Some(node), words) = (run.trace.node(id).map(participant), text(&event_words(run.trace, id))) else {
         return Vec::new();
     };
     let senders = run.trace.senders(id).into_iter().filter_map(|sender| run.trace.node(sender));
-    let arrows: Vec<String> = senders.map(|sender| format!("{}->>{node}: {words}", place(sender))).collect();
+    let arrows: Vec<String> = senders.map(|sender| format!("{}->>{node}: {words}", participant(sender))).collect();
     if arrows.is_empty() { vec![format!("Note over {node}: {words}")] } else { arrows }
 }
 
@@ -44,8 +44,8 @@ pub fn mermaid_overflow(run: &Exported<'_>) -> Option<SimTime> {
 /// Returns the type of the diagram, a comment with its name, and the participants.
 fn head(run: &Exported<'_>) -> String {
     let mut head = format!("sequenceDiagram\n    %% {}: {}\n", text(&run.name), text(&run.title));
-    for (place, name) in run.names().enumerate() {
-        head += &format!("    participant p{place} as {}\n", text(name));
+    for (index, name) in run.names().enumerate() {
+        head += &format!("    participant p{index} as {}\n", text(name));
     }
     head
 }
@@ -62,12 +62,12 @@ fn words(run: &Exported<'_>, id: EventId) -> Option<String> {
     let span = |send: EventId| format!("{} to {}", trace.record(send).time(), record.time());
     match record.kind() {
         EventKind::Deliver => {
-            let (from, to) = (place(trace.peer(id)?), place(trace.node(id)?));
+            let (from, to) = (participant(trace.peer(id)?), participant(trace.node(id)?));
             Some(format!("{from}->>{to}: {} ({})", text(trace.name(id)), span(record.cause()?)))
         }
         EventKind::Lost => {
             let send = record.cause()?;
-            let (from, to) = (place(trace.peer(id)?), place(trace.peer(send)?));
+            let (from, to) = (participant(trace.peer(id)?), participant(trace.peer(send)?));
             let reason = trace.loss(id).map_or("", |reason| reason.describe());
             Some(format!("{from}-x{to}: {} ({}) {}", text(trace.name(id)), span(send), text(reason)))
         }
@@ -78,14 +78,14 @@ fn words(run: &Exported<'_>, id: EventId) -> Option<String> {
         }
         _ => Some(format!(
             "Note over {}: {} {}",
-            place(trace.node(id)?),
+            participant(trace.node(id)?),
             record.time(),
             text(&event_words(run.trace, id))
         )),
     }
 }
 
-fn place(node: NodeId) -> String {
+fn participant(node: NodeId) -> String {
     format!("p{}", node.index())
 }
 

@@ -7,7 +7,6 @@
 //! | [`perfetto`] | ui.perfetto.dev, chrome://tracing | nothing that a trace contains |
 //! | [`svg`], [`html`] | browsers, slides | nothing; long quiet periods are shortened and marked |
 
-#[allow(missing_docs, reason = "public only for the tests of its layout")]
 pub mod diagram;
 mod html;
 mod mermaid;
@@ -30,17 +29,14 @@ pub const MOST_DRAWN: usize = 5_000;
 
 /// The input of an export: a run. A picture shows the part of it after `from`.
 pub struct Exported<'a> {
-    /// The run.
     pub trace: &'a Trace,
     /// The scenario's name and its variant, with the seed.
     pub name: String,
-    /// The scenario's title.
     pub title: String,
     /// The lines below a picture: the command that draws it again, the number of events, and the run's digest.
     pub caption: Vec<String>,
     /// The start of a picture.
     pub from: SimTime,
-    /// When the run ended.
     pub end: SimTime,
 }
 
@@ -74,15 +70,15 @@ impl Exported<'_> {
                 _ => None,
             };
             if let Some(is_down) = ended {
-                let place = open.iter().position(|(other, _, down)| Some(*other) == node && *down == is_down);
-                let closed = place.map(|place| open.swap_remove(place));
+                let index = open.iter().position(|(other, _, down)| Some(*other) == node && *down == is_down);
+                let closed = index.map(|index| open.swap_remove(index));
                 troubles.extend(closed.map(|(node, from, is_down)| Trouble { node, from, to: time, is_down }));
             }
             match fault {
                 Some(Fault::Crash(node)) => {
                     // A crash ends a pause.
                     let paused = open.iter().position(|(other, _, down)| other == node && !down);
-                    let paused = paused.map(|place| open.swap_remove(place));
+                    let paused = paused.map(|index| open.swap_remove(index));
                     troubles.extend(paused.map(|(node, from, is_down)| Trouble { node, from, to: time, is_down }));
                     open.push((*node, time, true));
                 }

@@ -15,9 +15,9 @@ const WIDTH: u64 = 1_000;
 pub fn perfetto(run: &Exported<'_>, out: &mut dyn Write) -> io::Result<()> {
     writeln!(out, "{{\"displayTimeUnit\":\"ms\",\"traceEvents\":[")?;
     write!(out, "{}", json!({"ph": "M", "pid": 0, "name": "process_name", "args": {"name": run.name}}))?;
-    for (place, name) in run.names().enumerate() {
-        let sort = json!({"ph": "M", "pid": 0, "tid": 2 * place, "name": "thread_sort_index", "args": {"sort_index": 2 * place}});
-        let name = json!({"ph": "M", "pid": 0, "tid": 2 * place, "name": "thread_name", "args": {"name": name}});
+    for (index, name) in run.names().enumerate() {
+        let sort = json!({"ph": "M", "pid": 0, "tid": 2 * index, "name": "thread_sort_index", "args": {"sort_index": 2 * index}});
+        let name = json!({"ph": "M", "pid": 0, "tid": 2 * index, "name": "thread_name", "args": {"name": name}});
         write!(out, ",\n{name},\n{sort}")?;
     }
     for trouble in run.troubles() {

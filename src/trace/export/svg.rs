@@ -61,8 +61,8 @@ pub(super) fn picture(run: &Exported<'_>, diagram: &Diagram, titles: bool) -> St
         }
         let _ = writeln!(page, "<g>{}</g>", lines(label));
     }
-    for (place, dot) in diagram.dots.iter().enumerate() {
-        self::dot(&mut page, run, place, dot, titles);
+    for (index, dot) in diagram.dots.iter().enumerate() {
+        self::dot(&mut page, run, index, dot, titles);
     }
     for (number, line) in diagram.below.iter().enumerate() {
         let y = diagram.bottom + 24.0 + 18.0 * number as f64;
@@ -114,8 +114,8 @@ fn lanes(page: &mut String, diagram: &Diagram) {
             let _ = writeln!(page, "<path class=\"down\" d=\"{path}\"/><path class=\"downline\" d=\"{path}\"/>");
         } else {
             let (left, height) = (x - 4.0, to - from);
-            let place = format!("x=\"{left:.1}\" y=\"{from:.1}\" width=\"8\" height=\"{height:.1}\"");
-            let _ = writeln!(page, "<rect class=\"paused\" {place}/>");
+            let area = format!("x=\"{left:.1}\" y=\"{from:.1}\" width=\"8\" height=\"{height:.1}\"");
+            let _ = writeln!(page, "<rect class=\"paused\" {area}/>");
         }
     }
 }
@@ -133,11 +133,11 @@ fn message(page: &mut String, run: &Exported<'_>, diagram: &Diagram, way: &Way, 
     } else {
         format!("M{x1:.1} {y1:.1}L{x2:.1} {y2:.1}")
     };
-    let place = |id: Option<EventId>| {
+    let dot_index = |id: Option<EventId>| {
         let found = id.and_then(|id| diagram.dots.iter().position(|dot| dot.events.contains(&id)));
-        found.map_or(-1, |place| place as i64)
+        found.map_or(-1, |index| index as i64)
     };
-    let (sent, ended) = if titles { (0, 0) } else { (place(Some(way.send)), place(way.ended)) };
+    let (sent, ended) = if titles { (0, 0) } else { (dot_index(Some(way.send)), dot_index(way.ended)) };
     let links = if titles { String::new() } else { format!(" data-s=\"{sent}\" data-r=\"{ended}\"") };
     let _ = write!(page, "<g class=\"message\"{links}><path class=\"{class}\" d=\"{path}\"/>");
     match way.end {
@@ -148,11 +148,11 @@ fn message(page: &mut String, run: &Exported<'_>, diagram: &Diagram, way: &Way, 
         End::UnderWay => {}
     }
     if titles {
-        let told = way.ended.map_or_else(
+        let title = way.ended.map_or_else(
             || event_words(run.trace, way.send),
             |ended| format!("{}; {}", event_words(run.trace, way.send), event_words(run.trace, ended)),
         );
-        let _ = write!(page, "<title>{}: {}</title>", way.send, escape_xml(&told));
+        let _ = write!(page, "<title>{}: {}</title>", way.send, escape_xml(&title));
     }
     page.push_str("</g>\n");
 }
@@ -170,8 +170,8 @@ fn arrow(way: &Way) -> String {
 fn lines(label: &Label) -> String {
     let Area { left, top, right, bottom } = label.area;
     let (width, height) = (right - left, bottom - top);
-    let place = format!("x=\"{left:.1}\" y=\"{top:.1}\" width=\"{width:.1}\" height=\"{height:.1}\"");
-    let mut drawn = format!("<rect class=\"paper\" {place}/>");
+    let area = format!("x=\"{left:.1}\" y=\"{top:.1}\" width=\"{width:.1}\" height=\"{height:.1}\"");
+    let mut drawn = format!("<rect class=\"paper\" {area}/>");
     for (number, line) in label.lines.iter().enumerate() {
         let y = top + LINE_HEIGHT * (number as f64 + 0.78);
         let class = if number < label.stamps { "stamp" } else { "told" };
@@ -180,9 +180,9 @@ fn lines(label: &Label) -> String {
     drawn
 }
 
-fn dot(page: &mut String, run: &Exported<'_>, place: usize, dot: &Dot, titles: bool) {
+fn dot(page: &mut String, run: &Exported<'_>, index: usize, dot: &Dot, titles: bool) {
     let (x, y) = (dot.x, dot.y);
-    let _ = write!(page, "<g class=\"events\" data-d=\"{place}\">");
+    let _ = write!(page, "<g class=\"events\" data-d=\"{index}\">");
     let _ = if dot.is_fault {
         write!(page, "<rect class=\"dot fault\" x=\"{:.1}\" y=\"{:.1}\" width=\"8\" height=\"8\"/>", x - 4.0, y - 4.0)
     } else {

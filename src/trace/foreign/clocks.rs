@@ -7,12 +7,11 @@ use super::{ForeignEvent, LogMistake};
 /// The hosts of a log, its events, each after its causes, and the lines on which a clock knows less than before.
 type Checked = (Vec<String>, Vec<ForeignEvent>, Vec<LogMistake>);
 
-/// Checks the events of a log.
 pub(super) fn check(found: Vec<Found>, files: &Files<'_>) -> Result<Checked, LogMistake> {
     let mut hosts: Vec<String> = Vec::new();
-    let mut place_of = std::collections::BTreeMap::new();
+    let mut index_of = std::collections::BTreeMap::new();
     for event in &found {
-        place_of.entry(event.host.clone()).or_insert_with(|| {
+        index_of.entry(event.host.clone()).or_insert_with(|| {
             hosts.push(event.host.clone());
             hosts.len() - 1
         });
@@ -21,12 +20,12 @@ pub(super) fn check(found: Vec<Found>, files: &Files<'_>) -> Result<Checked, Log
     for event in found {
         let mut clock = vec![0; hosts.len()];
         for (host, count) in &event.clock {
-            let place = place_of.get(host).ok_or_else(|| {
+            let index = index_of.get(host).ok_or_else(|| {
                 LogMistake::at(event.line, format!("the clock names {host:?}, a host without events"))
             })?;
-            clock[*place] = *count;
+            clock[*index] = *count;
         }
-        let host = place_of[&event.host];
+        let host = index_of[&event.host];
         if clock[host] == 0 {
             return Err(LogMistake::at(
                 event.line,
@@ -52,14 +51,14 @@ pub(super) fn check(found: Vec<Found>, files: &Files<'_>) -> Result<Checked, Log
 /// Returns the events of each host in the order of its clock, which must start at 1 and have no gaps.
 fn by_host(hosts: &[String], events: &[ForeignEvent], files: &Files<'_>) -> Result<Vec<Vec<usize>>, LogMistake> {
     let mut queues = vec![Vec::new(); hosts.len()];
-    for (place, event) in events.iter().enumerate() {
-        queues[event.host].push(place);
+    for (position, event) in events.iter().enumerate() {
+        queues[event.host].push(position);
     }
     for (host, queue) in queues.iter_mut().enumerate() {
         let name = &hosts[host];
-        queue.sort_by_key(|place| events[*place].clock[host]);
-        for (index, place) in queue.iter().enumerate() {
-            let (event, expected) = (&events[*place], index as u32 + 1);
+        queue.sort_by_key(|position| events[*position].clock[host]);
+        for (index, position) in queue.iter().enumerate() {
+            let (event, expected) = (&events[*position], index as u32 + 1);
             let own = event.clock[host];
             if own < expected {
                 let first = index.checked_sub(1).map_or(event.line, |before| events[queue[before]].line);
@@ -136,9 +135,9 @@ fn causes_first(
             return Err(LogMistake::at(stuck, "by the clocks, this event happened before itself"));
         };
         let ForeignEvent { host, clock, .. } = &events[event];
-        let told = clock.iter().enumerate().filter(|(other, count)| other != host && **count > 0);
-        let told = told.map(|(other, count)| done[other][*count as usize - 1]);
-        let lamport = 1 + told.chain(done[*host].last().copied()).max().unwrap_or(0);
+        let known_events = clock.iter().enumerate().filter(|(other, count)| other != host && **count > 0);
+        let known_events = known_events.map(|(other, count)| done[other][*count as usize - 1]);
+        let lamport = 1 + known_events.chain(done[*host].last().copied()).max().unwrap_or(0);
         done[*host].push(lamport);
         order.push((event, lamport));
     }

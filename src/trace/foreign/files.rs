@@ -7,7 +7,6 @@ use super::LogMistake;
 pub struct LogFile<'a> {
     /// Its name, for messages.
     pub name: &'a str,
-    /// Its text.
     pub text: &'a str,
 }
 
@@ -29,25 +28,25 @@ impl<'a> Files<'a> {
     }
 
     /// Returns the index of a line's file, and the line's number in it.
-    fn place(&self, line: usize) -> (usize, usize) {
+    fn file_and_line(&self, line: usize) -> (usize, usize) {
         let file = self.before.partition_point(|before| *before < line).saturating_sub(1);
         (file, line - self.before[file])
     }
 
     /// Returns a line's number in its file.
     pub fn line(&self, line: usize) -> usize {
-        self.place(line).1
+        self.file_and_line(line).1
     }
 
     /// Names a line: `line 4`, or `line 4 of b.log` if there are several files.
     pub fn words(&self, line: usize) -> String {
-        match self.place(line) {
+        match self.file_and_line(line) {
             (_, line) if self.names.len() == 1 => format!("line {line}"),
             (file, line) => format!("line {line} of {}", self.names[file]),
         }
     }
 
-    /// Gives a mistake about a whole file its first line as the place, if there are several files.
+    /// Points a mistake about a whole file at its first line if there are several files, so that the message names the file.
     pub fn of_file(&self, mistake: LogMistake, before: usize) -> LogMistake {
         let first = (self.names.len() > 1).then_some(before + 1);
         LogMistake { line: mistake.line.or(first), ..mistake }
@@ -55,12 +54,12 @@ impl<'a> Files<'a> {
 
     /// Replaces the place of a mistake by the line in its file. If there are several files, the text names both.
     pub fn locate(&self, mistake: LogMistake) -> LogMistake {
-        match mistake.line.map(|line| self.place(line)) {
+        match mistake.line.map(|line| self.file_and_line(line)) {
             Some((file, line)) if self.names.len() > 1 => {
                 let text = format!("{}:{line}: {}", self.names[file], mistake.text);
                 LogMistake { line: None, text, ..mistake }
             }
-            place => LogMistake { line: place.map(|(_, line)| line), ..mistake },
+            found => LogMistake { line: found.map(|(_, line)| line), ..mistake },
         }
     }
 }

@@ -14,7 +14,6 @@ pub(super) struct Found {
     pub line: usize,
 }
 
-/// The events found in a text.
 #[derive(Default)]
 pub(super) struct Findings {
     pub events: Vec<Found>,
@@ -25,7 +24,7 @@ pub(super) struct Findings {
 #[derive(Default)]
 pub(super) struct Skipped {
     pub count: usize,
-    /// Each with its number.
+    /// The first lines, each with its number.
     pub first: Vec<(usize, String)>,
 }
 
@@ -35,15 +34,14 @@ impl Skipped {
 
     /// Adds the lines of a text that begins on line `from`.
     pub fn add(&mut self, text: &str, from: usize) {
-        for (place, line) in text.lines().enumerate().filter(|(_, line)| !line.trim().is_empty()) {
+        for (index, line) in text.lines().enumerate().filter(|(_, line)| !line.trim().is_empty()) {
             self.count += 1;
             if self.first.len() < Self::SHOWN {
-                self.first.push((from + place, line.trim().chars().take(60).collect()));
+                self.first.push((from + index, line.trim().chars().take(60).collect()));
             }
         }
     }
 
-    /// Adds the lines of another part of the log.
     pub fn join(&mut self, other: Skipped) {
         self.count += other.count;
         let free = Self::SHOWN - self.first.len();

@@ -16,11 +16,9 @@ use std::collections::BTreeSet;
 /// The beginning of a clock in a state that TLC prints.
 const TLC_CLOCK: &str = "\n/\\ Clock = \"";
 
-/// The expression for such states.
 const TLC_PATTERN: &str =
     r#"^State \d+: <(?<event>[^ >]*).*>\n\/\\ Host = "?(?<host>[^"\n]*)"?\n\/\\ Clock = "(?<clock>.*)"$"#;
 
-/// The expression for events on one line.
 const ONE_LINE_PATTERN: &str = r"^(?<host>\S+) (?<clock>{[^}]*}) (?<event>.*)$";
 
 /// The delimiter between the executions in one file that GoVector and ShiViz's examples use.
@@ -28,7 +26,6 @@ pub(super) const DEFAULT_DELIMITER: &str = "^=== (?:Execution #)?(?<trace>.*?) *
 
 /// The way in which events are found in a text.
 pub(super) enum Form {
-    /// By an expression.
     Expression(Pattern),
     /// GoVector's: the words follow the clock.
     ClockFirst,
@@ -37,8 +34,7 @@ pub(super) enum Form {
 }
 
 impl Form {
-    /// Recognizes the form of a text.
-    pub fn of(text: &str) -> Result<Form, LogMistake> {
+    pub fn recognize(text: &str) -> Result<Form, LogMistake> {
         let order = order(text);
         let pattern = match order {
             _ if text.contains(TLC_CLOCK) => TLC_PATTERN,
@@ -60,9 +56,9 @@ impl Form {
         let misread = findings.events.iter().find(|event| clock_line(&event.text).is_some());
         match misread {
             Some(event) => {
-                let told =
+                let description =
                     format!("expected the words of an event, found another event's clock: {}", event.text.trim());
-                Err(LogMistake { line: Some(event.line), ..LogMistake::of_pattern(told) })
+                Err(LogMistake { line: Some(event.line), ..LogMistake::of_pattern(description) })
             }
             None => Ok(findings),
         }
@@ -82,22 +78,21 @@ fn clock_line(line: &str) -> Option<(String, Clock)> {
     Some((host, clock))
 }
 
-/// Whether the beginning of a text looks like a log with vector clocks: it has the expression for its events, or a known form.
+/// Returns whether the beginning of a text looks like a log with vector clocks: it has the expression for its events, or a known form.
 pub fn is_log_text(beginning: &str) -> bool {
-    Header::of(beginning).is_some()
+    Header::from_text(beginning).is_some()
         || beginning.contains(TLC_CLOCK)
         || has_one_line_events(beginning)
         || beginning.lines().any(|line| clock_line(line).is_some())
 }
 
-/// Whether the first line with text has a host, its clock, and words.
+/// Returns whether the first line with text has a host, its clock, and words.
 fn has_one_line_events(text: &str) -> bool {
     let first = text.lines().find(|line| !line.trim().is_empty()).unwrap_or("");
     let end = first.find("} ").filter(|end| !first[end + 1..].trim().is_empty());
     end.is_some_and(|end| clock_line(&first[..=end]).is_some())
 }
 
-/// Whether a line separates executions.
 fn is_delimiter(line: &str) -> bool {
     let line = line.trim();
     line.len() > 6 && line.starts_with("===") && line.ends_with("===")
@@ -121,15 +116,15 @@ enum Order {
 fn order(text: &str) -> Order {
     let lines: Vec<&str> = text.lines().collect();
     let is_clock: Vec<bool> = lines.iter().map(|line| clock_line(line).is_some()).collect();
-    let words = |place: usize| {
-        let line = lines.get(place).filter(|line| !is_clock[place] && !is_delimiter(line));
+    let words = |index: usize| {
+        let line = lines.get(index).filter(|line| !is_clock[index] && !is_delimiter(line));
         line.map(|line| line.trim()).filter(|line| !line.is_empty())
     };
-    let clocks: Vec<usize> = (0..lines.len()).filter(|place| is_clock[*place]).collect();
-    let before = |place: &usize| place.checked_sub(1).and_then(words);
-    let after = |place: &usize| words(place + 1);
-    let wordless_before = clocks.iter().filter(|place| before(place).is_none()).count();
-    let wordless_after = clocks.iter().filter(|place| after(place).is_none()).count();
+    let clocks: Vec<usize> = (0..lines.len()).filter(|index| is_clock[*index]).collect();
+    let before = |index: &usize| index.checked_sub(1).and_then(words);
+    let after = |index: &usize| words(index + 1);
+    let wordless_before = clocks.iter().filter(|index| before(index).is_none()).count();
+    let wordless_after = clocks.iter().filter(|index| after(index).is_none()).count();
     let Some(first) = clocks.first() else { return Order::NoClocks };
     match wordless_before.cmp(&wordless_after) {
         Ordering::Less => Order::WordsFirst,

@@ -20,7 +20,7 @@ enum Element {
     Other(String),
 }
 
-/// Translates an expression. What the regex crate cannot do, such as look-ahead, stays as it is, so that the crate reports it.
+/// Translates an expression. Features that the regex crate lacks, such as look-ahead, stay as they are, so that the crate reports them.
 pub(super) fn translated(expression: &str) -> String {
     let letters: Vec<char> = expression.chars().collect();
     let mut rest = &letters[..];

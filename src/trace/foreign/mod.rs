@@ -43,7 +43,6 @@ pub struct ForeignLog {
     pub forgotten: Vec<LogMistake>,
 }
 
-/// An event of such a log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ForeignEvent {
     /// The index of its host.
@@ -63,23 +62,18 @@ pub struct ForeignEvent {
 pub struct LogMistake {
     /// The line, from 1; `None` if the mistake is about the whole file.
     pub line: Option<usize>,
-    /// The description of the mistake.
     pub text: String,
     /// The accepted form.
     pub accepted: &'static str,
 }
 
-/// The requirements for an expression.
 const ACCEPTED_PATTERN: &str = "accepted: logs of GoVector, ShiVector and TLC, and lines that an expression finds:  --regex R\n\
     with the groups (?<host>..), (?<clock>..) and (?<event>..), in JavaScript's notation without look-ahead, look-behind\n\
     and back references";
-/// The requirements for the clocks of a log.
 const ACCEPTED_CLOCKS: &str = "accepted: each host's own number is 1, 2, 3.., without a gap and none of them twice;\n\
     a clock names its own host, and of others only hosts and events that the log holds.\n\
     If each process wrote its own file, name all of them";
-/// The requirements for the text of a clock.
 const ACCEPTED_JSON: &str = "accepted: a clock is JSON, of each host a number of events: {\"a\":1,\"b\":2}";
-/// The requirements for a file.
 const ACCEPTED_TEXT: &str = "accepted: text in UTF-8";
 
 impl LogMistake {
@@ -155,10 +149,10 @@ impl ForeignLog {
             (record.node, record.own) = (event.host as u16, trace.stamps.count(event.host));
             (record.lamport, record.detail) = (event.lamport, trace.facts.len() as u32);
             let news = |other: &usize| *other != event.host && event.clock[*other] > known[event.host][*other];
-            let told =
+            let learned =
                 (0..self.hosts.len()).filter(news).map(|other| trace.by_node[other][event.clock[other] as usize - 1]);
-            let teller = told.max_by_key(|id| trace.records[*id as usize].lamport);
-            record.set_cause(teller.map(pessimist_node::EventId));
+            let sender = learned.max_by_key(|id| trace.records[*id as usize].lamport);
+            record.set_cause(sender.map(pessimist_node::EventId));
             trace.stamps.learn_all(event.host, record.own, &event.clock);
             known[event.host].clone_from(&event.clock);
             trace.by_node[event.host].push(trace.records.len() as u32);
@@ -175,7 +169,6 @@ impl ForeignLog {
 pub struct Execution {
     /// Its name in the delimiter, or else its number, from 1.
     pub name: String,
-    /// Its events.
     pub log: ForeignLog,
 }
 
@@ -185,11 +178,11 @@ fn short_names(hosts: &[String]) -> Vec<String> {
     const LONGEST: usize = 12;
     let plain = |c: char| if Cluster::allows(c) { c } else { '-' };
     let mut names: Vec<String> = Vec::new();
-    for (place, host) in hosts.iter().enumerate() {
+    for (index, host) in hosts.iter().enumerate() {
         let letters: Vec<char> = host.chars().map(plain).collect();
         let short: String = letters[letters.len().saturating_sub(LONGEST)..].iter().collect();
         let taken = short.is_empty() || names.contains(&short);
-        names.push(if taken { format!("host-{}", place + 1) } else { short });
+        names.push(if taken { format!("host-{}", index + 1) } else { short });
     }
     names
 }

@@ -26,7 +26,7 @@ pub(super) fn anchored(expression: &str) -> String {
 
 impl Header {
     /// Returns the header of a text, if it has one.
-    pub fn of(text: &str) -> Option<Header> {
+    pub fn from_text(text: &str) -> Option<Header> {
         let (first, rest) = text.split_once('\n')?;
         let named = |group| first.contains(&format!("(?<{group}>"));
         if !(named("host") && named("clock") && named("event")) {
@@ -73,7 +73,6 @@ pub(super) fn parts<'a>(body: &'a str, skipped: usize, delimiter: &str) -> Resul
     Ok(parts)
 }
 
-/// Compiles an expression in JavaScript's notation.
 fn compiled(expression: &str) -> Result<Regex, String> {
     RegexBuilder::new(&translated(expression))
         .multi_line(true)
@@ -121,8 +120,8 @@ impl Pattern {
             line += line_feeds(between);
             let host = group("host").to_owned();
             if host.is_empty() {
-                let told = LogMistake::of_pattern("the event has no host");
-                return Err(LogMistake { line: Some(clock_line), ..told });
+                let mistake = LogMistake::of_pattern("the event has no host");
+                return Err(LogMistake { line: Some(clock_line), ..mistake });
             }
             findings.events.push(Found { host, clock, text: group("event").to_owned(), line: clock_line });
             line += line_feeds(whole.as_str());
@@ -131,8 +130,8 @@ impl Pattern {
         findings.skipped.add(&text[end..], line);
         if findings.events.is_empty() {
             let first = findings.skipped.first.first().map(|(line, _)| *line);
-            let told = format!("no event is found by {:?}", self.expression);
-            return Err(LogMistake { line: first, ..LogMistake::of_pattern(told) });
+            let text = format!("no event is found by {:?}", self.expression);
+            return Err(LogMistake { line: first, ..LogMistake::of_pattern(text) });
         }
         Ok(findings)
     }

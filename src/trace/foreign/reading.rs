@@ -19,9 +19,9 @@ pub struct JoinedLogs {
 /// The byte order mark that some editors put before a text in UTF-8.
 const MARK: char = '\u{feff}';
 
-/// Whether the first line of a text is the expression for its events, as in our export and in ShiViz's own logs.
+/// Returns whether the first line of a text is the expression for its events, as in our export and in ShiViz's own logs.
 pub fn brings_expression(text: &str) -> bool {
-    Header::of(text.trim_start_matches(MARK)).is_some()
+    Header::from_text(text.trim_start_matches(MARK)).is_some()
 }
 
 /// Reads the executions of a file. Returns at least one. See [`join_logs`].
@@ -51,7 +51,7 @@ pub fn join_logs(
     for (text, before) in texts.iter().zip(&files.before) {
         refuse_other_formats(text, *before).map_err(|mistake| files.locate(files.of_file(mistake, *before)))?;
     }
-    let has_header = texts.iter().any(|text| Header::of(text).is_some());
+    let has_header = texts.iter().any(|text| Header::from_text(text).is_some());
     let mut logs = Logs { files, texts: &texts, expression, delimiter, is_anchored: true, splits: false };
     let mistake = match logs.read() {
         Ok(read) => return Ok(read),
@@ -83,11 +83,10 @@ fn refuse_other_formats(text: &str, before: usize) -> Result<(), LogMistake> {
     }
     let Some(zero) = text.find('\0') else { return Ok(()) };
     let line = before + 1 + text[..zero].matches('\n').count();
-    let told = "expected text, found a zero byte".to_owned();
-    Err(LogMistake { line: Some(line), text: told, accepted: ACCEPTED_TEXT })
+    let description = "expected text, found a zero byte".to_owned();
+    Err(LogMistake { line: Some(line), text: description, accepted: ACCEPTED_TEXT })
 }
 
-/// The texts to read, and how to read them.
 struct Logs<'a> {
     files: Files<'a>,
     texts: &'a [String],
@@ -108,7 +107,7 @@ struct Unchecked {
     is_unclear: bool,
 }
 
-/// The note for such an execution.
+/// The note for an execution whose words may belong to either clock.
 const UNCLEAR: &str = "the text before each clock is read as its event's; if it is the text after the clock, add\n      \
     --regex '(?<host>\\S*) (?<clock>{.*})\\n(?<event>.*)'";
 
@@ -124,8 +123,8 @@ impl Logs<'_> {
             let before = self.files.before[file];
             let parts = self.read_file(text, before).map_err(|mistake| self.files.of_file(mistake, before))?;
             if parts.is_empty() {
-                let told = "it holds no execution: there is no text between its delimiters";
-                return Err(self.files.of_file(LogMistake::of_pattern(told), before));
+                let description = "it holds no execution: there is no text between its delimiters";
+                return Err(self.files.of_file(LogMistake::of_pattern(description), before));
             }
             if file == 0 {
                 joined = parts;
@@ -147,7 +146,7 @@ impl Logs<'_> {
             let passed_over = findings.skipped.count;
             let checked = clocks::check(findings.events, &self.files);
             let (hosts, events, forgotten) = checked.map_err(|mistake| match findings.skipped.first.first() {
-                // Its event may be the missing one.
+                // A skipped line may contain the event that is missing.
                 Some((line, _)) => {
                     let text = format!("{}; {} belongs to no event", mistake.text, self.files.words(*line));
                     LogMistake { text, ..mistake }
@@ -157,9 +156,9 @@ impl Logs<'_> {
             logs.executions.push(Execution { name, log: ForeignLog { hosts, events, passed_over, forgotten } });
             skipped.join(findings.skipped);
         }
-        let told =
+        let description =
             |(line, text): &(usize, String)| format!("{} belongs to no event: {text}", self.files.words(*line));
-        logs.notes.extend(skipped.first.iter().map(told));
+        logs.notes.extend(skipped.first.iter().map(description));
         match skipped.count - skipped.first.len() {
             0 => {}
             1 => logs.notes.push("1 more line belongs to no event".to_owned()),
@@ -171,7 +170,7 @@ impl Logs<'_> {
     /// Finds the events of a file, after `before` lines of other files.
     fn read_file(&self, text: &str, before: usize) -> Result<Vec<Unchecked>, LogMistake> {
         // Skip the file's own expression even if the caller provides another one.
-        let header = Header::of(text);
+        let header = Header::from_text(text);
         let (body, skipped) = header.as_ref().map_or((text, 0), |header| (&text[header.bytes..], header.lines));
         let written = |expression: &str| match self.is_anchored {
             true => anchored(expression),
@@ -188,7 +187,7 @@ impl Logs<'_> {
             .filter(|delimiter| !delimiter.is_empty());
         let form = match expression {
             Some(expression) => Form::Expression(Pattern::new(&expression).map_err(LogMistake::of_pattern)?),
-            None => Form::of(body)?,
+            None => Form::recognize(body)?,
         };
         let parts = match delimiter {
             None => vec![Part { name: None, text: body, skipped }],
@@ -203,32 +202,31 @@ impl Logs<'_> {
 
     /// Adds the executions of another file to those of the earlier files: by name, or in their order if no name is the same.
     fn join(&self, joined: &mut [Unchecked], parts: Vec<Unchecked>, file: usize) -> Result<(), LogMistake> {
-        let place_of =
+        let index_of =
             |part: &Unchecked| joined.iter().position(|other| part.name.is_some() && other.name == part.name);
-        let mut places: Vec<Option<usize>> = parts.iter().map(place_of).collect();
-        if places.iter().all(Option::is_none) && parts.len() == joined.len() {
-            places = (0..parts.len()).map(Some).collect();
+        let mut indexes: Vec<Option<usize>> = parts.iter().map(index_of).collect();
+        if indexes.iter().all(Option::is_none) && parts.len() == joined.len() {
+            indexes = (0..parts.len()).map(Some).collect();
         }
-        for (part, place) in parts.into_iter().zip(places) {
-            let Some(place) = place else {
+        for (part, index) in parts.into_iter().zip(indexes) {
+            let Some(index) = index else {
                 let (names, count) = (&self.files.names, joined.len());
                 let which =
                     part.name.map_or_else(|| "an execution".to_owned(), |name| format!("the execution {name:?}"));
-                let told = format!("{which} matches none of the {count} in {}", names[..file].join(", "));
+                let description = format!("{which} matches none of the {count} in {}", names[..file].join(", "));
                 return Err(LogMistake {
                     line: Some(self.files.before[file] + 1),
-                    text: told,
+                    text: description,
                     accepted: ACCEPTED_FILES,
                 });
             };
-            joined[place].findings.events.extend(part.findings.events);
-            joined[place].findings.skipped.join(part.findings.skipped);
-            joined[place].is_unclear |= part.is_unclear;
+            joined[index].findings.events.extend(part.findings.events);
+            joined[index].findings.skipped.join(part.findings.skipped);
+            joined[index].is_unclear |= part.is_unclear;
         }
         Ok(())
     }
 }
 
-/// The requirements for several files.
 const ACCEPTED_FILES: &str =
     "accepted: files of the same run, each with the same number of executions, or with the same names for them";

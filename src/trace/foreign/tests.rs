@@ -31,8 +31,8 @@ fn mistake(text: &str) -> String {
 fn pairs_one_by_one(log: &ForeignLog) -> Pairs {
     let before = |a: &ForeignEvent, b: &ForeignEvent| a.clock[a.host] <= b.clock[a.host];
     let mut pairs = Pairs { ordered: 0, concurrent: 0 };
-    for (place, first) in log.events.iter().enumerate() {
-        for second in &log.events[place + 1..] {
+    for (index, first) in log.events.iter().enumerate() {
+        for second in &log.events[index + 1..] {
             let ordered = before(first, second) || before(second, first);
             *if ordered { &mut pairs.ordered } else { &mut pairs.concurrent } += 1;
         }
@@ -117,8 +117,8 @@ fn a_mistake_names_its_line() {
         ("x\na {\"a\":one}\n", "line 2: expected a clock, found \"{\\\"a\\\":one}\": expected value at column 6"),
         ("\nnothing\n", "line 2: no event is found by \"(?<event>.*)\\\\n(?<host>\\\\S*) (?<clock>{.*})\""),
     ];
-    for (text, told) in table {
-        assert_eq!(mistake(text), told, "{text}");
+    for (text, description) in table {
+        assert_eq!(mistake(text), description, "{text}");
     }
     let forgetful = "x\na {\"a\":1}\ny\nb {\"a\":1,\"b\":1}\nz\nb {\"b\":2}\n";
     let log = ForeignLog::parse(forgetful, None).unwrap();
@@ -131,9 +131,9 @@ fn expressions_use_the_notation_of_javascript() {
     let read = |expression: &str| ForeignLog::parse(body, Some(expression)).map(|log| log.events.len());
     let expression = r"^\d{1} (?<host>a){x} (?<clock>{[^}]*}) (?<event>[\w[&&]+)$";
     assert_eq!(read(expression), Ok(2));
-    let told = |expression: &str| read(expression).unwrap_err().to_string();
-    assert_eq!(told("(?<host>a)(?<clock>b)"), "the expression \"(?<host>a)(?<clock>b)\" has no group (?<event>..)");
-    assert!(told("(?<host>a").starts_with("the expression \"(?<host>a\" cannot be used: "), "{}", told("(?<host>a"));
+    let text = |expression: &str| read(expression).unwrap_err().to_string();
+    assert_eq!(text("(?<host>a)(?<clock>b)"), "the expression \"(?<host>a)(?<clock>b)\" has no group (?<event>..)");
+    assert!(text("(?<host>a").starts_with("the expression \"(?<host>a\" cannot be used: "), "{}", text("(?<host>a"));
 }
 
 #[test]
@@ -149,14 +149,14 @@ fn a_file_may_hold_several_executions() {
     let body = text.split_once('\n').unwrap().1;
     let given = executions(body, None, Some("^=== (?<trace>.*) ===$")).unwrap();
     let own = executions(&with_header, None, None).unwrap();
-    let told = |all: &[Execution]| {
+    let description = |all: &[Execution]| {
         all.iter().map(|one| (one.name.clone(), one.log.events.len(), one.log.pairs())).collect::<Vec<_>>()
     };
     let expected = [
         ("one".to_owned(), 1, Pairs { ordered: 0, concurrent: 0 }),
         ("two".to_owned(), 2, Pairs { ordered: 1, concurrent: 0 }),
     ];
-    assert_eq!((told(&given), told(&own)), (expected.to_vec(), expected.to_vec()));
+    assert_eq!((description(&given), description(&own)), (expected.to_vec(), expected.to_vec()));
     assert_eq!(own[1].log.events[0].line, 9, "lines are the file's");
     assert!(brings_expression(&with_header) && !brings_expression(body));
     // Without a group the parts are numbered. A repeated name gets its number in addition.
@@ -190,8 +190,8 @@ fn a_text_that_is_not_a_log_is_refused_with_the_accepted_form() {
             ACCEPTED_JSON,
         ),
     ];
-    for (text, line, told, accepted) in table {
-        let expected = LogMistake { line, text: told.to_owned(), accepted };
+    for (text, line, description, accepted) in table {
+        let expected = LogMistake { line, text: description.to_owned(), accepted };
         assert_eq!(executions(text, None, None), Err(expected));
     }
     let ahead = ForeignLog::parse("x", Some("(?<host>a(?=b))(?<clock>c)(?<event>d)")).unwrap_err();
@@ -209,11 +209,11 @@ fn the_counts_of_random_clocks_are_correct() {
         state as usize % below
     };
     let mut text = String::new();
-    for place in 0..600 {
+    for index in 0..600 {
         let (host, teller) = (draw(12), draw(12));
-        if place % 3 == 0 {
-            let told = clocks[teller].clone();
-            clocks[host].iter_mut().zip(told).for_each(|(mine, theirs)| *mine = (*mine).max(theirs));
+        if index % 3 == 0 {
+            let description = clocks[teller].clone();
+            clocks[host].iter_mut().zip(description).for_each(|(mine, theirs)| *mine = (*mine).max(theirs));
         }
         clocks[host][host] += 1;
         let known = clocks[host].iter().enumerate().filter(|(_, count)| **count > 0);

@@ -103,7 +103,7 @@ impl<'a> IntoNeighborsDirected for Causality<'a> {
     }
 }
 
-/// Returns the events that an event caused. Its direct effects stand between it and the next event of its node, or are deliveries of
+/// Returns the events that an event caused. Its direct effects lie between it and the next event of its node, or are deliveries of
 /// its messages. A timer that it set or a sync that it started can end at any later point on its node.
 fn effects(trace: &Trace, id: EventId) -> Vec<EventId> {
     let later = (id.0 + 1..trace.len() as u32).map(EventId);

@@ -10,7 +10,6 @@ use std::sync::Arc;
 /// The first event at which a run and a trace differ. If one of the lines is `None`, its events end there.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Departure {
-    /// The event.
     pub event: EventId,
     /// Its line in the trace.
     pub recorded: Option<String>,

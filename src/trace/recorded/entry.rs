@@ -6,7 +6,6 @@ use pessimist_node::{
 };
 use serde::{Serialize, Serializer};
 
-/// A recorded event.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Entry {
     /// The true time at which it happened.
@@ -17,13 +16,11 @@ pub struct Entry {
     pub local: LocalTime,
     /// The event that caused it, in addition to the previous event of the same node.
     pub cause: Option<EventId>,
-    /// The content of the event.
     pub content: Content,
 }
 
 /// The content of a recorded event. Only the kinds of messages and timers are known.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[allow(missing_docs, reason = "each is described at the variant of `What` that has the same name")]
 pub enum Content {
     Boot { incarnation: u32 },
     Deliver { from: NodeId, kind: &'static str },

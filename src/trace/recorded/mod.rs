@@ -51,15 +51,12 @@ pub struct Header {
     pub version: u32,
     /// The version of Pessimist that wrote it.
     pub pessimist: String,
-    /// The scenario's name.
     pub scenario: String,
-    /// The scenario's variant, if there is one.
     pub variant: Option<String>,
     /// The hash of the scenario's parsed content.
     pub hash: String,
     /// The scenario's parsed content with the variant applied, in the notation of scenarios.
     pub content: String,
-    /// The seed.
     pub seed: u64,
     /// The planned end of the run, in nanoseconds.
     pub until: u64,
@@ -70,7 +67,6 @@ pub struct Header {
 /// The last line of a trace: how the run ended.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Footer {
-    /// The number of events.
     pub events: usize,
     /// The actual end of the run, in nanoseconds.
     pub end: u64,
@@ -112,7 +108,6 @@ fn is_true(judged: &bool) -> bool {
 pub struct TraceMistake {
     /// The line, from 1; `None` if the mistake is about the whole file.
     pub line: Option<usize>,
-    /// The description of the mistake.
     pub text: String,
     /// The way to correct it.
     pub help: String,
@@ -125,8 +120,8 @@ impl TraceMistake {
 
     /// Returns the mistake with the name of its file: `run.jsonl:7: it has no time`.
     pub fn of_file(&self, name: &str) -> String {
-        let place = self.line.map_or(String::new(), |line| format!(":{line}"));
-        format!("{name}{place}: {self}")
+        let line = self.line.map_or(String::new(), |line| format!(":{line}"));
+        format!("{name}{line}: {self}")
     }
 }
 
@@ -139,7 +134,6 @@ impl fmt::Display for TraceMistake {
 /// The content of a trace file.
 #[derive(Clone, Debug)]
 pub struct TraceFile {
-    /// Its first line.
     pub header: Header,
     text: String,
     /// The range of each line after the header in the text, without empty lines.
@@ -195,12 +189,10 @@ impl TraceFile {
         self.footer.as_ref()
     }
 
-    /// Returns the number of events.
     pub fn events(&self) -> usize {
         self.events
     }
 
-    /// Returns an event's line.
     pub fn line(&self, event: EventId) -> &str {
         &self.text[self.lines[event.0 as usize].clone()]
     }
@@ -258,14 +250,14 @@ impl TraceFile {
             return None;
         }
         let last = self.lines.last().map_or(1, |range| text::line_number(&self.text, range.start));
-        let told = match (self.events, self.is_torn) {
+        let description = match (self.events, self.is_torn) {
             (0, _) => "the trace is cut short: it holds no event".to_owned(),
             (events, true) => format!("the trace is cut short: this line breaks off after e{}", events - 1),
             (events, false) => {
                 format!("the trace is cut short: it ends after e{}, without its last line", events - 1)
             }
         };
-        Some(TraceMistake::new(Some(last), told, RECORD_AGAIN))
+        Some(TraceMistake::new(Some(last), description, RECORD_AGAIN))
     }
 
     /// Removes the events after a time, and the verdicts, because they are about the whole run.

@@ -14,7 +14,7 @@ fn cluster() -> Cluster {
 #[test]
 fn facts_and_faults_read_back() {
     let cluster = cluster();
-    let [n1, n2, n3] = [0, 1, 2].map(|place| cluster.id(place));
+    let [n1, n2, n3] = [0, 1, 2].map(|position| cluster.id(position));
     let (id, key, value) = (OperationId(7), Key::from("x"), Datum::Text("none".into()));
     let values: Arc<[Datum]> = [Datum::Absent, Datum::Int(-3), Datum::List([value.clone()].into())].into();
     let span = SimSpan(1_500_000_001);

@@ -6,7 +6,6 @@ use pessimist_node::{Cluster, SortedSet};
 use serde_json::{Map, Value};
 use std::sync::{Mutex, PoisonError};
 
-/// Converts a value to a tree.
 pub fn tree(value: &Value, cluster: &Cluster) -> Tree {
     match value {
         Value::String(text) if is_word(text, cluster) => Tree::Word(text.clone()),

@@ -24,15 +24,13 @@ impl<'a> Part<'a> {
         Part { value, cluster }
     }
 
-    /// Returns the field with this name.
     pub fn field(self, name: &str) -> Read<Part<'a>> {
         let value = self.value.get(name).ok_or_else(|| format!("it has no field {name}"))?;
         Ok(Part { value, ..self })
     }
 
-    /// Returns the item at this index.
-    fn item(self, place: usize) -> Read<Part<'a>> {
-        let value = self.value.get(place).ok_or_else(|| format!("{} has no item {place}", self.value))?;
+    fn item(self, index: usize) -> Read<Part<'a>> {
+        let value = self.value.get(index).ok_or_else(|| format!("{} has no item {index}", self.value))?;
         Ok(Part { value, ..self })
     }
 

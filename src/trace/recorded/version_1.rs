@@ -15,7 +15,6 @@ pub fn is_event(line: &Value) -> bool {
     line.get("event").is_some()
 }
 
-/// Returns the hash of a scenario's content.
 pub fn hash(content: &str) -> String {
     blake3::hash(content.trim_start_matches("Scenario").as_bytes()).to_hex()[..16].to_owned()
 }
@@ -42,7 +41,6 @@ struct Earlier {
     peer: Option<NodeId>,
 }
 
-/// Reads the events of a trace in order.
 pub struct Reader<'a> {
     cluster: &'a Cluster,
     events: Vec<Earlier>,
@@ -54,7 +52,6 @@ impl<'a> Reader<'a> {
         Reader { cluster, events: Vec::new(), now: SimTime::ZERO }
     }
 
-    /// Reads the line of the next event.
     pub fn entry(&mut self, id: EventId, line: &str) -> Result<Entry, String> {
         let line: Value = serde_json::from_str(line).map_err(|error| format!("it is not JSON: {error}"))?;
         let event = Part::new(&line, self.cluster);

@@ -41,8 +41,8 @@ impl Both {
         vector[node] = own;
         if let Some((from, sent)) = arrives {
             self.stamps.learn(node, own, from, sent);
-            let told = &self.vectors[from][sent as usize - 1];
-            vector.iter_mut().zip(told).for_each(|(has, told)| *has = (*has).max(*told));
+            let text = &self.vectors[from][sent as usize - 1];
+            vector.iter_mut().zip(text).for_each(|(has, text)| *has = (*has).max(*text));
         }
         self.vectors[node].push(vector);
         own

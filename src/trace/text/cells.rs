@@ -30,14 +30,14 @@ pub fn fitting(text: &str, cells: usize) -> usize {
         return text.len().min(cells);
     }
     let (mut fits, mut last) = (0, JOINER);
-    for (place, letter) in text.char_indices() {
+    for (offset, letter) in text.char_indices() {
         // A character without a cell belongs to the one before it.
-        let joins = place == 0 || last == JOINER || width(letter.encode_utf8(&mut [0; 4])) == 0;
+        let joins = offset == 0 || last == JOINER || width(letter.encode_utf8(&mut [0; 4])) == 0;
         if !joins {
-            if width(&text[..place]) > cells {
+            if width(&text[..offset]) > cells {
                 return fits;
             }
-            fits = place;
+            fits = offset;
         }
         last = letter;
     }

@@ -24,10 +24,10 @@ pub fn escape_xml(text: &str) -> String {
 /// Escapes text for a line or a table cell of Markdown. Line breaks become spaces.
 pub fn escape_markdown(text: &str) -> String {
     let mut escaped = String::with_capacity(text.len());
-    for (place, letter) in plain(text).chars().enumerate() {
+    for (index, letter) in plain(text).chars().enumerate() {
         let is_mark = matches!(letter, '\\' | '`' | '*' | '_' | '[' | ']' | '<' | '>' | '|' | '#' | '&' | '~' | '$');
         // At the start of a line, these begin a list.
-        if is_mark || (place == 0 && matches!(letter, '-' | '+')) {
+        if is_mark || (index == 0 && matches!(letter, '-' | '+')) {
             escaped.push('\\');
         }
         escaped.push(letter);

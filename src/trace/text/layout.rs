@@ -33,10 +33,10 @@ pub fn tagged(head: &str, text: &str, tag: &str) -> Vec<String> {
     }
     let (room, rest) = if tag.is_empty() { (COLUMNS, COLUMNS) } else { (RIGHT - tag_width - 1, RIGHT) };
     let mut lines = Vec::new();
-    for (place, part) in wrap(text, room.saturating_sub(indent), rest.saturating_sub(indent)).iter().enumerate() {
-        let start = if place == 0 { head.to_owned() } else { " ".repeat(indent) };
+    for (index, part) in wrap(text, room.saturating_sub(indent), rest.saturating_sub(indent)).iter().enumerate() {
+        let start = if index == 0 { head.to_owned() } else { " ".repeat(indent) };
         let mut line = format!("{start}{part}");
-        if place == 0 && !tag.is_empty() {
+        if index == 0 && !tag.is_empty() {
             line = format!("{:<1$}{tag}", Cells(&line), RIGHT - tag_width);
         }
         lines.push(line.replace(GLUE, " ").trim_end().to_owned());
@@ -58,9 +58,9 @@ pub fn glued(text: &str) -> String {
 /// Wraps text to the right of a head. Later lines are indented to the same column.
 pub fn hung(head: &str, text: &str) -> Vec<String> {
     let room = COLUMNS - width(head);
-    let start = |place| if place == 0 { head.to_owned() } else { " ".repeat(width(head)) };
+    let start = |index| if index == 0 { head.to_owned() } else { " ".repeat(width(head)) };
     let parts = wrap(text, room, room);
-    parts.iter().enumerate().map(|(place, part)| format!("{}{}", start(place), part.replace(GLUE, " "))).collect()
+    parts.iter().enumerate().map(|(index, part)| format!("{}{}", start(index), part.replace(GLUE, " "))).collect()
 }
 
 /// Breaks text at spaces, and between letters that take two cells, so that the first line takes at most `first` cells and
@@ -123,7 +123,7 @@ mod tests {
             "Antidisestablishmentarianism-and-whatever-else-has-no-space-at-all-in-it",
         ] {
             let lines = wrap(text, 30, 24);
-            let fits = |(place, line): (usize, &String)| width(line) <= if place == 0 { 30 } else { 24 };
+            let fits = |(index, line): (usize, &String)| width(line) <= if index == 0 { 30 } else { 24 };
             assert!(lines.iter().enumerate().all(fits), "{lines:?}");
             let letters = |text: &str| text.replace(' ', "");
             assert_eq!(letters(&lines.concat()), letters(text));

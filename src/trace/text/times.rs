@@ -128,12 +128,12 @@ mod tests {
 
     #[test]
     fn long_spans_have_the_units_that_people_say() {
-        let told = |seconds: f64, step: u64| long_span(SimSpan((seconds * 1e9) as u64), step).unwrap();
-        assert_eq!(told(216_000.0, SECOND), "2 days 12 h");
-        assert_eq!(told(86_400.0, SECOND), "1 day");
-        assert_eq!(told(330.4, SECOND), "5 min 30 s");
-        assert_eq!(told(330.4, SECOND / 10), "5 min 30.4 s");
-        assert_eq!(told(59.96, SECOND / 10), "1 min");
+        let text = |seconds: f64, step: u64| long_span(SimSpan((seconds * 1e9) as u64), step).unwrap();
+        assert_eq!(text(216_000.0, SECOND), "2 days 12 h");
+        assert_eq!(text(86_400.0, SECOND), "1 day");
+        assert_eq!(text(330.4, SECOND), "5 min 30 s");
+        assert_eq!(text(330.4, SECOND / 10), "5 min 30.4 s");
+        assert_eq!(text(59.96, SECOND / 10), "1 min");
         assert_eq!(long_span(SimSpan(59 * SECOND), SECOND), None);
     }
 
@@ -148,8 +148,8 @@ mod tests {
             let clock = instants.clock(time);
             prop_assert!(clock.len() <= instants.width(), "{clock}");
             prop_assert_eq!(instants.instant(time).parse(), Ok(SimSpan(time.0)));
-            if let Some(told) = long_span(SimSpan(time.0), 1) {
-                prop_assert_eq!(told.parse(), Ok(SimSpan(time.0)), "{}", told);
+            if let Some(text) = long_span(SimSpan(time.0), 1) {
+                prop_assert_eq!(text.parse(), Ok(SimSpan(time.0)), "{}", text);
             }
         }
     }

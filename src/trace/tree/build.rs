@@ -49,7 +49,6 @@ impl Reading<'_> {
     }
 }
 
-/// Converts a value to a tree.
 pub fn build<T: Serialize + ?Sized>(value: &T, cluster: &Cluster, reading: Reading<'_>) -> Tree {
     value.serialize(Builder { cluster, reading }).unwrap_or_else(|Refused(text)| Tree::Text(text))
 }
@@ -226,12 +225,12 @@ impl Parts<'_> {
     }
 
     fn item<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<(), Refused> {
-        let place = self.seen;
+        let index = self.seen;
         self.seen += 1;
-        if !self.left_out.contains(&place) {
+        if !self.left_out.contains(&index) {
             let item = self.tree(value)?;
             self.items.push(item);
-        } else if place == self.left_out.start {
+        } else if index == self.left_out.start {
             self.items.push(Tree::LeftOut(self.left_out.len()));
         }
         Ok(())
@@ -311,7 +310,6 @@ fn number(tree: &Tree) -> u64 {
     }
 }
 
-/// Implements the serializers of all kinds of sequences.
 macro_rules! sequences {
     ($($trait:ident, $method:ident);* $(;)?) => { $(
         impl ser::$trait for Parts<'_> {
@@ -334,7 +332,6 @@ sequences! {
     SerializeTupleVariant, serialize_field;
 }
 
-/// Implements the serializers of structs and struct variants.
 macro_rules! structs {
     ($($trait:ident),*) => { $(
         impl ser::$trait for Parts<'_> {

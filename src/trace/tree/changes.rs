@@ -5,7 +5,6 @@ use super::{Chunk, Tree};
 use pessimist_node::{Cluster, SortedMap, SortedSet};
 use serde::Serialize;
 
-/// One difference between two trees.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Change {
     /// The path of the value: `log[12]`, `role.next_index.n3`.
@@ -100,15 +99,15 @@ fn compare_maps(path: &str, old: &[(Tree, Tree)], new: &[(Tree, Tree)], changes:
 }
 
 fn compare_items(path: &str, first: usize, old: &[Tree], new: &[Tree], changes: &mut Vec<Change>) {
-    for place in 0..old.len().max(new.len()) {
-        differences(&format!("{path}[{}]", first + place), old.get(place), new.get(place), changes);
+    for index in 0..old.len().max(new.len()) {
+        differences(&format!("{path}[{}]", first + index), old.get(index), new.get(index), changes);
     }
 }
 
 fn compare_logs(path: &str, old: &[Chunk], new: &[Chunk], changes: &mut Vec<Change>) {
     let (mut first, start) = (0, changes.len());
-    for place in 0..old.len().max(new.len()) {
-        let (a, b) = (old.get(place), new.get(place));
+    for index in 0..old.len().max(new.len()) {
+        let (a, b) = (old.get(index), new.get(index));
         let same = a.zip(b).is_some_and(|(a, b)| a.address == b.address);
         if !same {
             let entries = |chunk: Option<&Chunk>| chunk.and_then(|c| c.entries.clone()).unwrap_or_default();

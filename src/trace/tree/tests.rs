@@ -81,8 +81,8 @@ fn a_comparison_skips_chunks_that_both_logs_share() {
     let before = State { vector: Vec::new(), map: SortedMap::new(), ..before };
     LOOKED_AT.set(0);
     let changes = changes(&before, &after, &cluster());
-    let told: Vec<_> = changes.iter().map(|change| change.path.as_str()).collect();
-    assert_eq!(told, ["log[3]", "log[10000]"]);
+    let text: Vec<_> = changes.iter().map(|change| change.path.as_str()).collect();
+    assert_eq!(text, ["log[3]", "log[10000]"]);
     assert!(LOOKED_AT.get() <= 4 * LOG_CHUNK, "{} entries were looked at", LOOKED_AT.get());
 }
 
@@ -97,7 +97,7 @@ fn long_sequences_show_their_length() {
 
 #[test]
 fn only_the_first_of_many_changes_are_listed() {
-    let told = |before: &State, after: &State| {
+    let text = |before: &State, after: &State| {
         let changes = changes(before, after, &cluster());
         (changes.len(), changes.into_iter().last().unwrap())
     };
@@ -107,14 +107,14 @@ fn only_the_first_of_many_changes_are_listed() {
         let vector = State { vector: from.vector.clone(), ..to.clone() };
         let map = State { map: from.map.clone(), ..to.clone() };
         for (path, before) in [("log", log), ("vector", vector), ("map", map)] {
-            let (count, last) = told(&before, to);
+            let (count, last) = text(&before, to);
             assert_eq!((count, last.path.as_str()), (17, path));
             assert_eq!(last.after.as_deref(), Some("and 19984 more changes"));
         }
     }
     let mut one = full.clone();
     one.map.insert(7, Counted(0));
-    assert_eq!(told(&full, &one).1.path, "map.7");
+    assert_eq!(text(&full, &one).1.path, "map.7");
 }
 
 #[test]

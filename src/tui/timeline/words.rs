@@ -16,7 +16,7 @@ pub enum Weight {
     Alarm,
 }
 
-/// Returns the weight of an event.
+/// Returns how much an event stands out in the timeline.
 pub fn weight(trace: &Trace, id: EventId) -> Weight {
     match trace.record(id).kind() {
         EventKind::Fault => match trace.fault(id) {

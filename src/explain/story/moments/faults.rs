@@ -22,13 +22,13 @@ pub(super) fn tell(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
         let forced = moments.iter().filter(|moment| moment.class == FORCED_CANDIDACY);
         forced.map(|moment| run.trace.handler_of(moment.at)).any(|timer| Some(timer) == handler)
     };
-    let told: Vec<Moment> = (faults.iter().enumerate())
+    let singles: Vec<Moment> = (faults.iter().enumerate())
         .filter(|(_, record)| !stands(record))
-        .map(|(place, record)| fault(run, record, place, faults.len()))
+        .map(|(index, record)| fault(run, record, index, faults.len()))
         .collect();
-    let mut told = told.into_iter();
-    let mut last = told.next();
-    for moment in told {
+    let mut singles = singles.into_iter();
+    let mut last = singles.next();
+    for moment in singles {
         match last.as_mut().and_then(|last| joined(run, last, &moment)) {
             Some(both) => last = Some(both),
             None => moments.extend(last.replace(moment)),
@@ -82,7 +82,7 @@ fn is_alike(a: &Fault, b: &Fault) -> bool {
     }
 }
 
-fn fault(run: &RunIndex<'_>, record: &FaultRecord, place: usize, all: usize) -> Moment {
+fn fault(run: &RunIndex<'_>, record: &FaultRecord, index: usize, all: usize) -> Moment {
     if matches!(record.fault, Fault::Mark) {
         let name = record.label.as_deref().unwrap_or("a moment").to_owned();
         return Moment::new(record.event, if all <= FEW { 62 } else { 30 }, "mark", Trouble::Moment { name });
@@ -95,7 +95,7 @@ fn fault(run: &RunIndex<'_>, record: &FaultRecord, place: usize, all: usize) -> 
     let leads =
         struck.and_then(|node| run.leaderships.iter().filter(led_then).find(|leadership| leadership.node == node));
     // If there are few faults, the story needs each of them; if there are many, it needs the first.
-    let weight = match (all, place) {
+    let weight = match (all, index) {
         (0..=FEW, _) | (_, 0) => 100,
         (0..=MANY, _) if !mends => 90,
         (0..=MANY, _) if matches!(record.fault, Fault::Restart(_)) => 66,
@@ -178,13 +178,14 @@ fn truncations(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
         (a.first, a.last, &a.operations, a.committed) == (b.first, b.last, &b.operations, b.committed)
             && leader(a).map(|leadership| leadership.from) == leader(b).map(|leadership| leadership.from)
     };
-    let places = places(run);
+    let first_commits = first_commits(run);
     for same in run.truncations.chunk_by(same) {
         let cut = &same[0];
         let mut nodes: Vec<NodeId> = same.iter().map(|cut| cut.node).collect();
         nodes.dedup();
         let leadership = leader(cut);
-        let elsewhere = cut.operations.iter().filter_map(|id| Some((*id, *places.get(id)?))).collect::<Vec<_>>();
+        let elsewhere =
+            cut.operations.iter().filter_map(|id| Some((*id, *first_commits.get(id)?))).collect::<Vec<_>>();
         let again = !elsewhere.is_empty() && !cut.committed;
         let says = Trouble::Drop {
             again,
@@ -210,12 +211,12 @@ fn truncations(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
 }
 
 /// Returns the index at which each operation is first committed in the whole run.
-fn places(run: &RunIndex<'_>) -> SortedMap<OperationId, u64> {
-    let mut places = SortedMap::new();
+fn first_commits(run: &RunIndex<'_>) -> SortedMap<OperationId, u64> {
+    let mut first_commits = SortedMap::new();
     for &(index, _, operation) in run.commits.iter().flat_map(|commit| &commit.entries) {
         if let Some(operation) = operation {
-            places.entry(operation).or_insert(index);
+            first_commits.entry(operation).or_insert(index);
         }
     }
-    places
+    first_commits
 }

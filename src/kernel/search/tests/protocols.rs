@@ -20,7 +20,6 @@ fn bounds() -> Bounds {
     }
 }
 
-/// Returns the number of walks through each space.
 fn walks() -> u64 {
     if pessimist_testing::all_cases() { 80 } else { 30 }
 }

@@ -260,7 +260,6 @@ fn closing(open: char) -> char {
     }
 }
 
-/// Rejects duplicate names.
 fn unique<'a>(names: impl Iterator<Item = (&'a str, &'a Span)>) -> Checked<()> {
     let mut seen = SortedMap::new();
     for (name, span) in names {

@@ -8,11 +8,9 @@ use std::fmt::Write as _;
 pub struct Node {
     /// The range of its bytes in the text.
     pub span: Span,
-    /// The value.
     pub kind: Kind,
 }
 
-/// The kinds of values.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Kind {
     /// A string such as `"n1"`, unescaped.
@@ -34,18 +32,13 @@ pub enum Kind {
 pub enum Body {
     /// Values without names; empty for `()`.
     Values(Vec<Node>),
-    /// Values with names.
     Fields(Vec<Field>),
 }
 
-/// A named value.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Field {
-    /// Its name.
     pub name: String,
-    /// The position of the name.
     pub name_span: Span,
-    /// The value.
     pub value: Node,
 }
 
@@ -74,20 +67,19 @@ impl Node {
         }
     }
 
-    /// Returns the field with this name.
     pub fn field(&self, name: &str) -> Option<&Field> {
         self.fields().iter().find(|field| field.name == name)
     }
 
     /// Returns the node whose head is at this position.
-    pub fn node_at(&self, place: &Span) -> Option<&Node> {
-        if self.head() == *place {
+    pub fn node_at(&self, span: &Span) -> Option<&Node> {
+        if self.head() == *span {
             return Some(self);
         }
-        if place.start < self.span.start || place.end > self.span.end {
+        if span.start < self.span.start || span.end > self.span.end {
             return None;
         }
-        self.parts().find_map(|part| part.node_at(place))
+        self.parts().find_map(|part| part.node_at(span))
     }
 
     /// Returns the direct children. The keys of a map are not included.
@@ -225,8 +217,8 @@ enum Fields {
 
 fn separated<T>(out: &mut String, [open, close]: [char; 2], items: &[T], write: impl Fn(&mut String, &T)) {
     out.push(open);
-    for (place, item) in items.iter().enumerate() {
-        out.push_str(if place == 0 { "" } else { ", " });
+    for (index, item) in items.iter().enumerate() {
+        out.push_str(if index == 0 { "" } else { ", " });
         write(out, item);
     }
     out.push(close);

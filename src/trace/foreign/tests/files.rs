@@ -40,7 +40,7 @@ fn the_executions_in_several_files_are_joined_by_name_or_order() {
 #[test]
 fn a_mistake_names_its_file() {
     let a = "a {\"a\":1}\nsends\n";
-    for (b, told) in [
+    for (b, text) in [
         ("", "b.log:1: the file is empty"),
         (
             "b {\"b\":1}\nx\nb {\"b\":3}\ny\n",
@@ -50,11 +50,11 @@ fn a_mistake_names_its_file() {
         ("nothing\n", "b.log:1: no event is found by "),
     ] {
         let wrong = join(&[a, b]).unwrap_err();
-        assert!(wrong.line.is_none() && wrong.text.starts_with(told), "{wrong}");
+        assert!(wrong.line.is_none() && wrong.text.starts_with(text), "{wrong}");
     }
     let forgetful = "b {\"a\":1,\"b\":1}\nx\nb {\"b\":2}\ny\nstray\n";
     let logs = join(&[a, forgetful]).unwrap();
-    let told = "b.log:3: \"b\" knew more of \"a\" in its previous event, on line 1 of b.log";
-    assert_eq!(logs.executions[0].log.forgotten[0].to_string(), told);
+    let text = "b.log:3: \"b\" knew more of \"a\" in its previous event, on line 1 of b.log";
+    assert_eq!(logs.executions[0].log.forgotten[0].to_string(), text);
     assert_eq!(logs.notes, ["line 5 of b.log belongs to no event: stray"]);
 }

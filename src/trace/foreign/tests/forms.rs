@@ -6,9 +6,9 @@ use super::*;
 fn read(text: &str) -> (Vec<String>, Vec<String>) {
     let logs = join_logs(&[LogFile { name: "", text }], None, None).unwrap_or_else(|error| panic!("{error}\n{text}"));
     let log = &logs.executions[0].log;
-    let told =
+    let description =
         |event: &ForeignEvent| format!("{} {}: {}", log.hosts[event.host], event.clock[event.host], event.text);
-    (log.events.iter().map(told).collect(), logs.notes)
+    (log.events.iter().map(description).collect(), logs.notes)
 }
 
 const EXPECTED: [&str; 4] = ["a b 1: INFO starts", "a b 2: INFO sends {ping}", "c 1: starts", "c 2: gets ping"];
@@ -75,18 +75,18 @@ fn an_event_without_words_takes_none_from_its_neighbours() {
 #[test]
 fn a_missing_event_is_explained_by_the_line_that_is_none() {
     let wrong = mistake("a {\"a\":1} x\na{\"a\":2} y\na {\"a\":3} z\n");
-    let told = "line 3: the clock of \"a\" jumps from 1 to 3: events between are missing; line 2 belongs to no event";
-    assert_eq!(wrong, told);
+    let text = "line 3: the clock of \"a\" jumps from 1 to 3: events between are missing; line 2 belongs to no event";
+    assert_eq!(wrong, text);
 }
 
 #[test]
 fn a_damaged_clock_is_refused_with_its_line() {
-    for (damaged, told) in [
+    for (damaged, text) in [
         ("a {\"a\":x}", "line 3: expected a clock, found \"{\\\"a\\\":x}\""),
         ("a {\"b\":2}", "line 3: the clock has no entry for its own host \"a\""),
     ] {
         let wrong = mistake(&format!("a {{\"a\":1}}\nstarts\n{damaged}\nends\n"));
-        assert!(wrong.starts_with(told), "{wrong}");
+        assert!(wrong.starts_with(text), "{wrong}");
     }
 }
 
