@@ -81,16 +81,9 @@ struct Kind {
 }
 
 /// A signal that ends the serialization early because the kind is known. It is not a failure.
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
+#[error("the kind is known")]
 struct KindFound;
-
-impl fmt::Display for KindFound {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("the kind is known")
-    }
-}
-
-impl std::error::Error for KindFound {}
 
 impl ser::Error for KindFound {
     fn custom<T: fmt::Display>(_: T) -> Self {

@@ -5,30 +5,25 @@ mod catalog;
 mod cluster;
 mod ctx;
 mod derived;
-mod disk;
 mod erased;
 mod fact;
 mod fault;
 mod kind;
 mod log;
-mod moves;
 mod operation;
 mod released;
 mod signed;
 mod sink;
 mod sorted;
 mod stable_hash;
-mod stamp;
 mod time;
 mod transaction;
-mod watcher;
 mod wire;
 mod wording;
 
 pub use cluster::{Cluster, ClusterError, Group, NodeId};
 pub use ctx::{ClockReading, Ctx, Effect};
 pub use derived::FactKind;
-pub use disk::Disk;
 pub use fact::{Fact, Refusal, Rights, THE_LOG};
 pub use fault::{ClockChange, DiskMode, Fault, Links};
 
@@ -51,17 +46,14 @@ pub mod internal {
 pub use kind::{__Plain, __Wrapped};
 pub use kind::{Kinds, kind_of};
 pub use log::{LOG_CHUNK, LOG_CHUNK_NAME, LOG_ENDS, LOG_NAME, LOG_SHORT, Log};
-pub use moves::Move;
-pub use operation::{Datum, Key, Op, Operation, OperationId, Outcome, Retry};
+pub use operation::{Datum, Key, Move, Op, Operation, OperationId, Outcome, Retry};
 pub use released::*;
 pub use signed::Signed;
-pub use sink::{Event, EventId, LossReason, Sink, What};
+pub use sink::{Event, EventId, LossReason, Observation, Sink, Watcher, What};
 pub use sorted::{MapEntry, SortedMap, SortedSet};
 pub use stable_hash::{StableHasher, WideHasher, digest, fingerprint};
-pub use stamp::Stamp;
-pub use time::{LocalSpan, LocalTime, SimSpan, SimTime};
+pub use time::{LocalSpan, LocalTime, SimSpan, SimTime, Stamp};
 pub use transaction::{Step, Transaction, sum_of};
-pub use watcher::{Observation, Watcher};
 pub use wire::wire_size;
 
 use serde::{Serialize, de::DeserializeOwned};
@@ -154,6 +146,24 @@ pub trait Node: Value {
     fn moves(&self, _me: NodeId, _cluster: &Cluster) -> Vec<Move> {
         Vec::new()
     }
+}
+
+/// The content of a node's disk.
+///
+/// A handler changes it with [`Ctx::write`](super::Ctx::write). A write is atomic: after a crash the disk has all of it or nothing.
+/// Writes are durable after a later [`Ctx::sync`](super::Ctx::sync) is done. Before that, a crash may lose all of them, some of them or
+/// none, depending on the scenario. After a crash, the simulator rebuilds the content from the writes that survived.
+pub trait Disk: Value + Default {
+    /// One atomic change of the disk.
+    type Write: Value;
+
+    /// Applies a change to the content.
+    fn apply(&mut self, write: Self::Write);
+}
+
+impl Disk for () {
+    type Write = ();
+    fn apply(&mut self, (): ()) {}
 }
 
 /// A node's role in one short label, such as `leader 3`.

@@ -1,8 +1,12 @@
 //! The events of a run, as the simulator reports them to observers. Protocols do not use this module: a node cannot see events.
+//!
+//! A search does not report single events, so its observers, the [`Watcher`]s, see only the behaviour of nodes from outside.
 
-use super::{Fact, Fault, LocalTime, Node, NodeId, Operation, SimTime};
+use crate::{Fact, Fault, LocalTime, Node, NodeId, Operation, SimTime};
 use serde::{Deserialize, Serialize};
 use std::fmt;
+use std::fmt::Debug;
+use std::hash::Hash;
 
 /// The number of an event in its run, from 0. It is printed as `e131`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -188,5 +192,43 @@ impl<N: Node, A: Sink<N>, B: Sink<N>> Sink<N> for (A, B) {
     fn moment(&mut self, number: usize, time: SimTime, next: EventId) {
         self.0.moment(number, time, next);
         self.1.moment(number, time, next);
+    }
+}
+
+/// An observation of a node from outside.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Observation {
+    /// The node boots.
+    Boot,
+    /// The node crashes.
+    Crash,
+    /// The node, a client, receives an operation.
+    Operation(Operation),
+    /// The node declares a fact.
+    Fact(Fact),
+}
+
+/// An observer of a search. It checks properties, and its memory is part of each state of the search.
+///
+/// Keep this memory small, and make it equal for all histories that cannot lead to different results later. The search then has fewer
+/// states to visit.
+pub trait Watcher: Clone + Eq + Hash + Debug + Serialize + Send + Sync + 'static {
+    /// Handles an observation. Returns the marks that it sets, one bit for each.
+    fn see(&mut self, node: NodeId, seen: &Observation) -> u64;
+
+    /// Handles the end of an event at a node, after all observations of this event. Returns the marks that it sets.
+    fn settle(&mut self, _node: NodeId) -> u64 {
+        0
+    }
+
+    /// Returns the marks that are set permanently: one for each liveness property that has been fulfilled.
+    fn achieved(&self) -> u64 {
+        0
+    }
+}
+
+impl Watcher for () {
+    fn see(&mut self, _: NodeId, _: &Observation) -> u64 {
+        0
     }
 }

@@ -5,7 +5,7 @@
 //! one byte use seven bits of each byte. Strings and sequences begin with their length, and enums with the number of their variant. Names
 //! are not written. The bytes are the same on every platform.
 
-use super::{SortedSet, StableHasher, Value};
+use crate::{SortedSet, StableHasher, Value};
 use serde::ser::{self, Serialize, Serializer};
 use std::any::type_name;
 use std::collections::BTreeSet;
@@ -171,16 +171,9 @@ impl Parts<'_, '_> {
 }
 
 /// The error of a value whose own `Serialize` fails. Nothing else can fail here.
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
+#[error("the value's own Serialize failed")]
 pub struct Refused;
-
-impl fmt::Display for Refused {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("the value's own Serialize failed")
-    }
-}
-
-impl std::error::Error for Refused {}
 
 impl ser::Error for Refused {
     fn custom<T: fmt::Display>(_: T) -> Self {

@@ -1,9 +1,9 @@
 //! Changes a scenario and prints it again: with more faults, with a fixed order of events, or after its variant was
 //! applied.
 
-use super::resolve::schedule;
-use super::syntax::{Body, Field, Kind, Node, parse};
-use super::{Diagnostic, Scenario};
+use crate::resolve::schedule;
+use crate::syntax::{Field, Kind, Node, parse};
+use crate::{Diagnostic, Scenario};
 use pessimist_kernel::Schedule;
 use pessimist_node::Cluster;
 
@@ -20,23 +20,9 @@ impl Scenario {
 
     /// Returns the scenario with additional entries at the end of one of its lists: `faults` or `workload`.
     pub fn with_entries(&self, list: &str, entries: &[String]) -> Result<Scenario, Diagnostic> {
-        let entry = |text: &String| {
-            let refusal =
-                |mistake| Diagnostic { file: "your input".to_owned(), source: text.as_str().into(), mistake };
-            parse(text).map_err(refusal)
-        };
-        let entries = entries.iter().map(entry).collect::<Result<Vec<Node>, _>>()?;
+        let entries = entries.iter().map(|text| parse_input(text)).collect::<Result<Vec<Node>, _>>()?;
         let mut tree = self.tree.clone();
-        if let Some(fields) = tree.fields_mut() {
-            match fields.iter_mut().find(|field| field.name == list).map(|field| &mut field.value.kind) {
-                Some(Kind::List(own)) => own.extend(entries),
-                Some(_) => unreachable!("the scenario was parsed, so its {list} is a list"),
-                None => {
-                    let value = Node { span: 0..0, kind: Kind::List(entries) };
-                    fields.push(Field { name: list.to_owned(), name_span: 0..0, value });
-                }
-            }
-        }
+        set(&mut tree, list, Kind::List([self.tree.list(list), &entries].concat()));
         let mut changed = Scenario::parse(&self.name, &tree.pretty(), None)?;
         changed.variant = self.variant.clone();
         (changed.plan.seed, changed.plan.until) = (self.plan.seed, self.plan.until);
@@ -52,8 +38,7 @@ impl Scenario {
 
     /// Returns the scenario with this single claim in place of its expectations, and with the same seed.
     pub fn expecting(&self, claim: &str) -> Result<Scenario, Diagnostic> {
-        let refusal = |mistake| Diagnostic { file: "your input".to_owned(), source: claim.into(), mistake };
-        let claim = parse(claim).map_err(refusal)?;
+        let claim = parse_input(claim)?;
         let mut tree = self.tree.clone();
         set(&mut tree, "expect", Kind::List(vec![claim]));
         let mut changed = Scenario::parse(&self.name, &tree.pretty(), None)?;
@@ -68,7 +53,7 @@ impl Scenario {
         // The network decides which server is the nearest.
         let needs_network = tree.field("contacts").is_some();
         let is_needed = |name: &str| !WITHOUT.contains(&name) || (needs_network && name == "network");
-        if let Kind::Record(Body::Fields(fields)) | Kind::Word(_, Some(Body::Fields(fields))) = &mut tree.kind {
+        if let Some(fields) = tree.fields_mut() {
             fields.retain(|field| is_needed(&field.name));
         }
         laid_down(&tree, &self.plan.cluster, schedule, expect, &[])
@@ -79,6 +64,10 @@ impl Scenario {
     pub fn laid_down(&self, schedule: &Schedule, expect: &[String], notes: &[String]) -> String {
         laid_down(&self.tree, &self.plan.cluster, schedule, expect, notes)
     }
+}
+
+fn parse_input(text: &str) -> Result<Node, Diagnostic> {
+    parse(text).map_err(|mistake| Diagnostic { file: "your input".to_owned(), source: text.into(), mistake })
 }
 
 /// Sets a field of a scenario, and adds it at the end if there is none.

@@ -20,22 +20,20 @@ mod released;
 #[cfg(test)]
 mod tests;
 
-pub use language::operations::operation_written;
 pub use language::{contacts, help, prices, schema, words};
 pub use pessimist_kernel::internal::can_end;
 pub use registry::{Documentation, Others, Registry, Role, Vocabulary};
 pub use released::*;
 pub use resolve::claims::Expectation;
 pub use resolve::explore::Exploration;
-pub use resolve::places::{Place, places};
-pub use resolve::prices::{Prices, Provider};
+pub use resolve::prices::{Place, Prices, Provider, places};
 pub use resolve::schedule::{step_told, step_written};
+pub use resolve::work::operation_written;
 pub use run::branches::moved_branches;
 pub use run::log_session::LogSession;
 pub use run::needed::{Effect, needed_faults};
-pub use run::panics::hush_protocol_panics;
 pub use run::recorded_session::{Reopened, Rerun, Unopened, reopen, run_again};
-pub use run::runner::{CheckedRun, Failure, Progress, RecordedRun, Runner};
+pub use run::runner::{CheckedRun, Failure, Progress, RecordedRun, Runner, hush_protocol_panics};
 pub use run::session::{Flight, Follower, Moment, NodePicture, Panic, Picture, Session, Status};
 pub use run::simulated_session::Run;
 pub use text::diagnostic::{Diagnostic, Mistake, Span, nearest};
@@ -44,11 +42,11 @@ pub use text::{diagnostic, syntax};
 /// Names for the other layers. The crate `pessimist` hides them, so they can change.
 #[doc(hidden)]
 pub mod internal {
-    pub use crate::language::explore::ExploreText;
-    pub use crate::language::probe::names_of;
+    pub use crate::language::file::names_of;
     pub use crate::refusals::workload_entry;
     pub use crate::registry::Specialiser;
     pub use crate::registry::settings::{readers, settings_of};
+    pub use crate::resolve::explore::ExploreText;
 }
 
 use diagnostic::Checked;
@@ -56,7 +54,7 @@ use language::{decode, variant};
 use pessimist_check::{Answer, Claim, Question};
 use pessimist_condition::Condition;
 use pessimist_kernel::{Action, Plan};
-use pessimist_trace::internal::with_line_feeds;
+use pessimist_trace::internal::{scenario_hash, with_line_feeds};
 use resolve::contacts::Contacts;
 use resolve::names::Names;
 use resolve::rules::KindNames;
@@ -312,11 +310,11 @@ fn one(name: &str, text: &str, tree: &Node, variants: Vec<String>, variant: Opti
     let mut tree = variant::apply(tree, variant)?;
     let resolved = resolve::resolve(&tree)?;
     let protocol = protocol(&tree)?;
-    if let Kind::Record(Body::Fields(fields)) | Kind::Word(_, Some(Body::Fields(fields))) = &mut tree.kind {
+    if let Some(fields) = tree.fields_mut() {
         fields.retain(|field| field.name != "variants");
     }
     let content = tree.canonical();
-    let hash = blake3::hash(content.trim_start_matches("Scenario").as_bytes()).to_hex()[..16].to_owned();
+    let hash = scenario_hash(&content);
     let file = resolved.file;
     Ok(Scenario {
         name: name.to_owned(),

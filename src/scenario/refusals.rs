@@ -1,7 +1,7 @@
 //! Errors in a scenario that are found after it was parsed: by the registry, by a protocol or by a search.
 
-use super::syntax::{Kind, Node};
-use super::{Diagnostic, Mistake, ProtocolText, Scenario};
+use crate::syntax::Node;
+use crate::{Diagnostic, Mistake, ProtocolText, Scenario};
 use pessimist_kernel::Unlisted;
 use pessimist_kernel::search::NoSpace;
 use pessimist_node::NodeId;
@@ -73,9 +73,5 @@ impl Scenario {
 
 /// Returns the workload entry from which a rule was made.
 pub fn workload_entry(scenario: &Scenario, rule: usize) -> Option<&Node> {
-    let list = |name: &str| match scenario.tree.field(name).map(|field| &field.value.kind) {
-        Some(Kind::List(items)) => items.as_slice(),
-        _ => &[],
-    };
-    list("workload").get(rule - list("faults").len())
+    scenario.tree.list("workload").get(rule - scenario.tree.list("faults").len())
 }

@@ -4,7 +4,6 @@
 mod digest;
 mod export;
 mod foreign;
-mod line;
 mod links;
 mod log;
 mod order;
@@ -25,14 +24,13 @@ pub use foreign::{
     DEFAULT_PATTERN, Execution, ForeignEvent, ForeignLog, JoinedLogs, LogFile, LogMistake, Pairs, brings_expression,
     executions, is_log_text, join_logs,
 };
-pub use line::{describe, json_line, log_line, recorded_log_line};
 pub use order::{Causality, Cone, Crossing, Cut, Influence};
 pub use record::{EventKind, FaultRecord, OperationRecord, Record, Trace};
 pub use recorded::{
     Comparison, Content, Departure, Entry, Footer, Header, RecordedVerdict, TRACE_FORMAT, TRACE_VERSION, TraceFile,
     TraceMistake, Written,
 };
-pub use recorder::{Lines, Recorder};
+pub use recorder::{Lines, Recorder, describe, json_line, log_line, recorded_log_line};
 pub use stamps::Stamps;
 pub use text::{
     COLUMNS, Cells, Instants, cut, escape_markdown, escape_xml, fitting, hung, long_span, markdown_block, width, wrap,
@@ -46,7 +44,7 @@ pub use words::{fact_words, fault_words, grouped, operation_words, outcome_words
 pub mod internal {
     pub use crate::export::{diagram, event_words};
     pub use crate::log::{Entry, Logged, NodeLog, Places, Room};
-    pub use crate::recorded::{decoded_leniently, with_line_feeds};
+    pub use crate::recorded::{decoded_leniently, scenario_hash, with_line_feeds};
     pub use crate::text::layout;
     pub use crate::words::{count_of, of_fact, plain, spaced, wish_words, with_date};
     pub use pessimist_node::internal::{bare, clock_words, side_by_side};

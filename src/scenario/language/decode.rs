@@ -2,7 +2,7 @@
 //!
 //! An error gets the position of the innermost node that was being read, in the file as the user wrote it.
 
-use super::examples;
+use super::help;
 use super::values::AT;
 use crate::text::diagnostic::{Checked, Mistake, Span};
 use crate::text::syntax::{Body, Field, Kind, Node, comma_within};
@@ -117,7 +117,7 @@ impl<'a> Decoder<'a> {
     /// Returns the error for a value that is not a word, at a position that accepts only `words`.
     fn no_word(&self, words: &[&str]) -> Box<Mistake> {
         let mistake = self.wrong("enum ").accepted(words.join(" "));
-        let example = words.first().and_then(|word| examples::form(word));
+        let example = words.first().and_then(|word| help::form(word));
         match self.view {
             View::Text(text) if words.contains(&text.split('(').next().unwrap_or(text)) => {
                 mistake.label("without quotes")
@@ -137,7 +137,7 @@ impl<'a> Decoder<'a> {
 
 /// Adds an example of how to use the word, if the help text has one.
 fn form(mistake: Box<Mistake>, word: &str) -> Box<Mistake> {
-    match examples::form(word) {
+    match help::form(word) {
         Some(form) => mistake.label(format!("write {form}")),
         None => mistake,
     }

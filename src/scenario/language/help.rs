@@ -1,11 +1,86 @@
 //! The scenario language on two pages, by example. Tests check that every example can be parsed and that no word of
 //! the language is missing.
 
-pub use super::examples::{CHAPTERS, Chapter, form};
 pub use super::file::fields;
 use crate::text::diagnostic::wrap;
 use pessimist_check::{Measure, Property};
 use pessimist_node::FactKind;
+
+/// A section of the help text: a heading, and rows of related examples.
+pub struct Chapter {
+    pub heading: &'static str,
+    /// Examples, and a short explanation of them.
+    pub rows: &'static [(&'static [&'static str], &'static str)],
+}
+
+/// The words of the language, section by section.
+pub const CHAPTERS: &[Chapter] = &[
+    Chapter {
+        heading: "DISTRIBUTIONS, for random every: after: think: lasting: delay: and sync:",
+        rows: &[
+            (&["Constant(\"5ms\")", "Exponential(\"5ms\")", "Mixture([(9, \"1ms\"), (1, \"50ms\")])"], ""),
+            (&["Uniform(\"1ms\", \"5ms\")", "Normal(mean: \"5s\", deviation: \"1s\")", "Recorded([\"1ms\"])"], ""),
+            (&["LogNormal(median: \"5ms\", sigma: 0.5)", "Pareto(scale: \"1ms\", shape: 1.5)"], ""),
+        ],
+    },
+    Chapter {
+        heading: "NODES",
+        rows: &[(&["\"n1\"", "Leader", "AFollower", "Random", "AnyOf(\"replica\")", "Same(\"fall\")", "Itself"], "")],
+    },
+    Chapter {
+        heading: "LINKS",
+        rows: &[
+            (&["Link(\"n1\", \"n2\")", "Between(\"n1\", \"n2\")", "All"], "one way; both ways; every link"),
+            (&["Around(Leader)", "Into(Leader)", "OutOf(Leader)", "Cable(\"optics\")", "Site(\"a\")"], ""),
+            (&["Sides([[\"n1\"], [\"n2\", \"n3\"]])"], "between nodes of different sides"),
+            (&["MinorityWith(Leader)", "MajorityWith(Leader)", "Bridge(\"n1\")", "RandomSides"], ""),
+        ],
+    },
+    crate::faults::EXAMPLES,
+    Chapter {
+        heading: "OPERATIONS; see help operations; Fresh is 1, 2, 3, ...; Key is a random key",
+        rows: &[
+            (&["Put(\"x\", Fresh)", "Get(\"x\")", "Append(\"x\", 7)", "Delete(\"x\")", "Take(\"x\")"], ""),
+            (&["Cas(key: \"x\", expected: Absent, new: 1)", "Acquire(\"lock\")", "Release(\"lock\")"], ""),
+            (&["Txn([Require(sum: [\"x\"], at_least: 9), Append(\"x\", Minus(Fresh)), Get(\"y\")])"], ""),
+            (&["Broadcast(\"hello\")", "Do(\"name\", \"text\")", "OneOf([(9, Get(Key)), (1, Take(Key))])"], ""),
+        ],
+    },
+    Chapter {
+        heading: "PATTERNS",
+        rows: &[
+            (&["Ok(\"w\")", "Failed(\"w\")", "Returned(\"w\")", "TimedOut(\"w\")", "Invoked(\"w\")"], "an operation"),
+            (&["Fired(\"silence\")", "Ended(\"cut\")", "Message(kind: \"Vote\", from: \"n1\", to: \"n2\")"], ""),
+            (&["BecameLeader(\"n1\")", "Fact(kind: Committed, node: \"n1\", term: 2)"], "a fact"),
+        ],
+    },
+    Chapter {
+        heading: "CLAIMS, for expect: and claim: (see also help promises, help measures)",
+        rows: &[
+            (&["Holds(RaftSafety)", "Violated(AcksDurable)"], "a promise, kept or broken"),
+            (&["Eventually(that: HasLeader, after: \"silence\", within: \"1s\")"], "or Ok(\"w\")"),
+            (&["Always(\"x + y = 100\")"], "a condition: help conditions"),
+            (&["Durable(\"w\")", "Got(\"w\", 1)", "Ok(\"w\")", "Failed(\"w\")", "Unknown(\"w\")"], "an operation"),
+            (&["AtLeast(Elections, 2)", "AtMost(Lost, 0)", "Not(Ok(\"w\"))", "Noted(\"late\")"], "a Note"),
+        ],
+    },
+    Chapter {
+        heading: "STATES",
+        rows: &[(&["HasLeader", "Ok(\"w\")", "Done(\"w\")", "Applied(\"w\")", "AllHave(\"w\")", "Converged"], "")],
+    },
+    Chapter {
+        heading: "ANSWERS",
+        rows: &[(&["NextLeader", "Result(\"w\")", "Outcome(\"w\")", "Count(Leaders)", "Whether(Ok(\"w\"))"], "")],
+    },
+];
+
+/// Returns an example of how to use `word`, for error messages. Returns `None` if the language does not have the
+/// word.
+pub fn form(word: &str) -> Option<&'static str> {
+    let forms = || CHAPTERS.iter().flat_map(|chapter| chapter.rows).flat_map(|(forms, _)| forms.iter().copied());
+    let others = ["Rate(50)", "Step(\"-5s\")", "Slow(\"50ms\")"];
+    forms().chain(others).find(|form| form.split('(').next() == Some(word))
+}
 
 const INTRODUCTION: &str = r#"A scenario is one RON file. Comments begin with //. A duration: "150ms".
   Scenario(

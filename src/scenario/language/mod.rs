@@ -6,14 +6,9 @@
 pub(super) mod clocks;
 pub mod contacts;
 pub(super) mod decode;
-mod examples;
-pub(super) mod explore;
 pub(super) mod file;
 pub mod help;
-pub(super) mod operations;
 pub mod prices;
-pub(super) mod probe;
-pub(super) mod schedule;
 pub mod schema;
 pub(super) mod values;
 pub(super) mod variant;

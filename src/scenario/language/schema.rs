@@ -1,10 +1,10 @@
 //! The fields of a scenario file. Names in them are resolved later.
 
 use super::clocks::Clock;
-use super::explore::ExploreText;
-use super::schedule::ScheduleText;
 pub use super::values::{At, Chance, Pairs};
 use super::words::{ActionText, KeysText, LawText, OpText, PatternText, Who};
+use crate::resolve::explore::ExploreText;
+use crate::resolve::schedule::ScheduleText;
 use pessimist_check::internal::shapes;
 use pessimist_check::{Answer, Claim};
 use pessimist_kernel::{Link, OnCut, Order};

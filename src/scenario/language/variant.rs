@@ -36,16 +36,14 @@ pub fn apply(root: &Node, variant: Option<&str>) -> Checked<Node> {
             change_entries(&mut root, change, entries)?;
         } else if change.name == "protocol"
             && let Kind::Record(Body::Fields(settings)) = &change.value.kind
-            && let Some(protocol) =
-                root.fields_mut().and_then(|fields| fields.iter_mut().find(|field| field.name == "protocol"))
+            && let Some(protocol) = root.field_mut("protocol")
         {
             settings.iter().try_for_each(|setting| set(&mut protocol.value, setting.clone()))?;
         } else if known_fields().contains(&change.name.as_str()) {
             set(&mut root, change.clone())?;
         } else {
-            let Some(fields) = root.fields_mut() else { return Ok(root) };
             // Without a protocol there is no configuration to change. Another stage reports the missing protocol.
-            let Some(protocol) = fields.iter_mut().find(|field| field.name == "protocol") else { return Ok(root) };
+            let Some(protocol) = root.field_mut("protocol") else { return Ok(root) };
             set(&mut protocol.value, change.clone())?;
         }
     }
@@ -95,7 +93,7 @@ const LABELLED: &[&str] = &["workload", "faults", "ask"];
 
 /// Changes fields of single entries of a list.
 fn change_entries(root: &mut Node, change: &Field, entries: &[(Node, Node)]) -> Checked<()> {
-    let list = root.fields_mut().and_then(|fields| fields.iter_mut().find(|field| field.name == change.name));
+    let list = root.field_mut(&change.name);
     let list: &mut [Node] = match list.map(|field| &mut field.value.kind) {
         Some(Kind::List(list)) => list,
         _ => &mut [],

@@ -19,12 +19,17 @@ pub struct Expectation {
     pub text: String,
 }
 
+/// Returns the claim within all `Not`s around it.
+pub fn without_not(claim: &Claim) -> &Claim {
+    match claim {
+        Claim::Not(inner) => without_not(inner),
+        claim => claim,
+    }
+}
+
 /// Checks the labels and conditions in a claim.
 pub fn check_claim(names: &Names, root: &Node, at: &At<Claim>) -> Checked<()> {
-    let mut claim = &at.value;
-    while let Claim::Not(inner) = claim {
-        claim = inner;
-    }
+    let claim = without_not(&at.value);
     let after = match claim {
         Claim::Eventually { that, after, .. } => {
             check_state(names, root, &At { value: that.clone(), span: at.span.clone() })?;

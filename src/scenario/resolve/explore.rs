@@ -1,18 +1,121 @@
-//! The settings for an exhaustive search of a scenario's small model: allowed failures, limits and goals.
+//! The field `explore`: the allowed failures, the limits and the goals of an exhaustive search, as written and as resolved.
 
-use super::claims::{Expectation, check_claim, check_condition, check_state};
+use super::claims::{Expectation, check_claim, check_condition, check_state, without_not};
 use super::names::Names;
-use crate::language::explore::{AlwaysText, ExploreText, NetworkText, SyncsText};
 use crate::language::schema::At;
 use crate::text::diagnostic::{Checked, Mistake, Span};
-use crate::text::syntax::{Kind, Node};
+use crate::text::syntax::Node;
+use pessimist_check::internal::shapes;
 use pessimist_check::watch::{Goal, JUDGED, Wanted};
 use pessimist_check::{Claim, Invariant, Property, State};
 use pessimist_condition::Condition;
 use pessimist_kernel::Plan;
-use pessimist_kernel::search::{Bounds, Network};
-use pessimist_node::{LocalSpan, OperationId};
+use pessimist_kernel::search::{Bounds, Budget, Network};
+use pessimist_node::{LocalSpan, OperationId, SimSpan};
+use serde::de::value::EnumAccessDeserializer;
+use serde::{Deserialize, de};
 use std::sync::Arc;
+
+#[derive(Clone, Debug, Default, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+pub struct ExploreText {
+    pub network: NetworkText,
+    /// Maximum number of messages that can be lost.
+    pub drops: BudgetText,
+    /// Maximum number of messages that can arrive twice.
+    pub duplicates: BudgetText,
+    /// Maximum number of crashes.
+    pub crashes: BudgetText,
+    /// Maximum number of timers that can fire. The default has no limit.
+    pub timeouts: Option<BudgetText>,
+    /// Maximum number of clock ticks.
+    pub ticks: BudgetText,
+    pub tick: Option<SimSpan>,
+    /// The time at which disk syncs complete.
+    pub syncs: SyncsText,
+    /// Maximum number of events.
+    pub depth: Option<u32>,
+    /// Maximum number of states to visit.
+    pub states: Option<u64>,
+    /// The properties and conditions that must hold in every state.
+    pub always: Option<Vec<At<AlwaysText>>>,
+    /// The states that some run must reach.
+    pub sometimes: Vec<At<State>>,
+    /// The states that every run must reach.
+    pub eventually: Vec<At<State>>,
+    pub expect: Vec<At<Claim>>,
+}
+
+/// Something that must hold in every state.
+#[derive(Clone, Debug)]
+pub enum AlwaysText {
+    Property(Property),
+    Condition(String),
+}
+
+shapes! {
+    AlwaysText: "a promise such as ElectionSafety, or a condition in quotes";
+
+    fn visit_str<E: de::Error>(self, text: &str) -> Result<AlwaysText, E> {
+        Ok(AlwaysText::Condition(text.to_owned()))
+    }
+
+    fn visit_enum<A: de::EnumAccess<'de>>(self, access: A) -> Result<AlwaysText, A::Error> {
+        Property::deserialize(EnumAccessDeserializer::new(access)).map(AlwaysText::Property)
+    }
+}
+
+/// The order and number of deliveries in a search.
+#[derive(Clone, Copy, Debug, Default, Deserialize)]
+pub enum NetworkText {
+    /// Any message can overtake any other.
+    #[default]
+    Unordered,
+    /// Any message can overtake any other, and can arrive any number of times.
+    Duplicating,
+    /// Messages arrive in the order of sending.
+    Ordered,
+}
+
+/// The time at which disk syncs complete in a search or schedule.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
+pub enum SyncsText {
+    /// At some later time.
+    #[default]
+    Later,
+    AtOnce,
+}
+
+/// Maximum number of times that something can happen; `Any` means no limit.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct BudgetText(pub Budget);
+
+impl Default for BudgetText {
+    fn default() -> Self {
+        BudgetText(Some(0))
+    }
+}
+
+shapes! {
+    BudgetText: "a number from 0 to 65535, or Any";
+
+    fn visit_u64<E: de::Error>(self, number: u64) -> Result<BudgetText, E> {
+        let number = u16::try_from(number).map_err(|_| E::custom("a budget is a number from 0 to 65535, or Any"))?;
+        Ok(BudgetText(Some(number)))
+    }
+
+    fn visit_i64<E: de::Error>(self, number: i64) -> Result<BudgetText, E> {
+        self.visit_u64(u64::try_from(number).unwrap_or(u64::MAX))
+    }
+
+    fn visit_enum<A: de::EnumAccess<'de>>(self, access: A) -> Result<BudgetText, A::Error> {
+        #[derive(Deserialize)]
+        enum Word {
+            Any,
+        }
+        Word::deserialize(EnumAccessDeserializer::new(access)).map(|Word::Any| BudgetText(None))
+    }
+}
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Exploration {
@@ -71,10 +174,7 @@ pub fn resolve(
         let mistake = Mistake::says(format!("a search can check at most {MARKS} goals and promises, found {count}"));
         return Err(mistake.at(node.map_or(0..0, Node::head)));
     }
-    let written = |field: &str| match node.and_then(|node| node.field(field)).map(|field| &field.value.kind) {
-        Some(Kind::List(items)) => items.iter().map(Node::canonical).collect(),
-        _ => Vec::new(),
-    };
+    let written = |field: &str| node.iter().flat_map(|node| node.list(field)).map(Node::canonical).collect();
     Ok(Exploration {
         bounds: Bounds {
             network: match text.network {
@@ -103,7 +203,7 @@ pub fn resolve(
 
 fn properties(wanted: &[At<AlwaysText>]) -> Checked<Vec<Property>> {
     let property = |at: &At<AlwaysText>| match at.value {
-        AlwaysText::Property(property) => judged(property, &At { value: property, span: at.span.clone() }),
+        AlwaysText::Property(property) => judged(property, &at.span),
         AlwaysText::Condition(_) => Ok(Vec::new()),
     };
     Ok(wanted.iter().map(property).collect::<Checked<Vec<_>>>()?.concat())
@@ -125,10 +225,7 @@ fn invariants<'a>(
     }
     let mut found: Vec<Arc<Condition>> = Vec::new();
     for Expectation { claim, span, .. } in claims {
-        let mut claim = claim;
-        while let Claim::Not(inner) = claim {
-            claim = inner;
-        }
+        let claim = without_not(claim);
         let Claim::Always(invariant) = claim else { continue };
         let condition = searchable(names, root, span, &invariant.that).ok().filter(|_| invariant.after.is_none());
         found.extend(condition.filter(|new| found.iter().all(|known| known.text() != new.text())).map(Arc::new));
@@ -149,23 +246,20 @@ fn searchable(names: &Names, root: &Node, span: &Span, text: &str) -> Checked<Co
 }
 
 /// Returns the parts of a promise. Rejects promises that a search cannot check.
-fn judged(property: Property, at: &At<Property>) -> Checked<Vec<Property>> {
+fn judged(property: Property, span: &Span) -> Checked<Vec<Property>> {
     if property.parts().iter().all(|part| JUDGED.contains(part)) {
         return Ok(property.parts().to_vec());
     }
     let names: Vec<&str> = JUDGED.iter().map(|property| property.name()).collect();
     let mistake = Mistake::says(format!("a search cannot check {property}, because that needs a whole run"));
-    Err(mistake.at(at.span.clone()).accepted(format!("RaftSafety {}", names.join(" "))))
+    Err(mistake.at(span.clone()).accepted(format!("RaftSafety {}", names.join(" "))))
 }
 
 /// Returns the promises in the claims that a search can check.
 fn claimed_properties<'a>(claims: impl Iterator<Item = &'a Expectation>) -> Vec<Property> {
     let mut properties = Vec::new();
     for expectation in claims {
-        let mut claim = &expectation.claim;
-        while let Claim::Not(inner) = claim {
-            claim = inner;
-        }
+        let claim = without_not(&expectation.claim);
         if let Claim::Holds(property) | Claim::Violated(property) = claim {
             properties.extend(property.parts().iter().filter(|part| JUDGED.contains(part)));
         }
@@ -189,19 +283,13 @@ fn goal(names: &Names, plan: &Plan, root: &Node, at: &At<State>) -> Checked<Goal
 }
 
 fn expectations(names: &Names, text: &ExploreText, root: &Node, node: Option<&Node>) -> Checked<Vec<Expectation>> {
-    let entries = match node.and_then(|node| node.field("expect")).map(|field| &field.value.kind) {
-        Some(Kind::List(items)) => items.as_slice(),
-        _ => &[],
-    };
+    let entries = node.map_or(&[][..], |node| node.list("expect"));
     let expectation = |(index, at): (usize, &At<Claim>)| {
         check_claim(names, root, at)?;
-        let mut claim = &at.value;
-        while let Claim::Not(inner) = claim {
-            claim = inner;
-        }
+        let claim = without_not(&at.value);
         match claim {
             Claim::Holds(property) | Claim::Violated(property) => {
-                drop(judged(*property, &At { value: *property, span: at.span.clone() })?);
+                drop(judged(*property, &at.span)?);
             }
             Claim::Always(Invariant { that, after: None }) => drop(searchable(names, root, &at.span, that)?),
             _ => {

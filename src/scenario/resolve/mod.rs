@@ -7,17 +7,16 @@ pub(super) mod contacts;
 pub(super) mod explore;
 pub(super) mod names;
 mod network;
-pub(super) mod places;
 pub(super) mod prices;
 pub(super) mod rules;
 pub(super) mod schedule;
-mod work;
+pub(super) mod work;
 
 use crate::faults;
 use crate::language::file;
 use crate::language::schema::{Ask, At, Disk, File, SyncHoldsText, When};
 use crate::text::diagnostic::{Checked, Mistake, Span};
-use crate::text::syntax::{Kind, Node};
+use crate::text::syntax::Node;
 use claims::{Expectation, check_claim, check_label};
 use contacts::Contacts;
 use explore::Exploration;
@@ -67,7 +66,7 @@ pub fn resolve(root: &Node) -> Checked<Resolved> {
     for (name, span) in &file.service.0 {
         plan.service.extend(names.nodes(name)?.into_iter().map(|node| (node, *span)));
     }
-    (plan.rules, plan.keys) = Entries::new(root).rules(&names, &file)?;
+    (plan.rules, plan.keys) = Entries(root).rules(&names, &file)?;
     all_reached(&file, plan.until)?;
     names.keys = names::keys(&plan);
     let questions = file.ask.iter().map(|ask| question(&names, ask, root)).collect::<Checked<_>>()?;
@@ -165,7 +164,7 @@ fn disk_plan(disk: &Disk, base: &DiskPlan) -> DiskPlan {
 /// same when another entry is added or when its time changes. Such names begin with `~`, which labels cannot contain,
 /// and are used only for random draws.
 fn rule_names(file: &File, root: &Node) -> Checked<Vec<RuleName>> {
-    let entries = Entries::new(root);
+    let entries = Entries(root);
     let mut spans: BTreeMap<String, Span> = BTreeMap::new();
     let mut spent: BTreeMap<String, u32> = BTreeMap::new();
     let mut name = |when: When, does: Does, content: String| -> Checked<RuleName> {
@@ -204,24 +203,13 @@ fn rule_names(file: &File, root: &Node) -> Checked<Vec<RuleName>> {
 /// The entries of the file's lists as nodes, for the positions and contents that the types do not keep.
 struct Entries<'a>(&'a Node);
 
-impl<'a> Entries<'a> {
-    fn new(root: &'a Node) -> Self {
-        Entries(root)
-    }
-
-    fn entry(&self, list: &str, index: usize) -> Option<&'a Node> {
-        match &self.0.field(list)?.value.kind {
-            Kind::List(items) => items.get(index),
-            _ => None,
-        }
-    }
-
+impl Entries<'_> {
     fn span(&self, list: &str, index: usize) -> Span {
-        self.entry(list, index).map_or(0..0, Node::head)
+        self.0.list(list).get(index).map_or(0..0, Node::head)
     }
 
     fn content(&self, list: &str, index: usize, fields: &[&str]) -> String {
-        let entry = self.entry(list, index);
+        let entry = self.0.list(list).get(index);
         let parts = fields.iter().filter_map(|field| entry?.field(field)).map(|field| field.value.canonical());
         parts.collect::<Vec<_>>().join(" ")
     }
@@ -255,12 +243,15 @@ fn rule(names: &Names, id: usize, when: When, entry: Span, action: Action, what:
     Ok(rule)
 }
 
+/// Returns the triggers of all entries, in the order of the plan.
+fn whens(file: &File) -> impl Iterator<Item = When<'_>> {
+    let faults = file.faults.iter().map(|fault| fault.when());
+    faults.chain(file.workload.iter().map(|work| work.when())).chain(file.ask.iter().map(|ask| ask.when()))
+}
+
 /// Rejects entries that can only happen after the end of the run.
 fn all_reached(file: &File, until: SimTime) -> Checked<()> {
-    let faults = file.faults.iter().map(|fault| fault.when());
-    let work = file.workload.iter().map(|work| work.when());
-    let whens = faults.chain(work).chain(file.ask.iter().map(|ask| ask.when()));
-    match whens.flat_map(|when| [when.at, when.from]).flatten().find(|at| SimTime(at.value.0) > until) {
+    match whens(file).flat_map(|when| [when.at, when.from]).flatten().find(|at| SimTime(at.value.0) > until) {
         None => Ok(()),
         Some(late) => {
             let end = SimSpan(until.0);
@@ -317,10 +308,9 @@ fn question(names: &Names, ask: &Ask, root: &Node) -> Checked<Question> {
 }
 
 fn expectations(names: &Names, file: &File, root: &Node) -> Checked<Vec<Expectation>> {
-    let entries = Entries::new(root);
     let expectation = |(index, at): (usize, &At<Claim>)| {
         check_claim(names, root, at)?;
-        let text = entries.entry("expect", index).map_or(String::new(), Node::canonical);
+        let text = root.list("expect").get(index).map_or(String::new(), Node::canonical);
         Ok(Expectation { claim: at.value.clone(), span: at.span.clone(), text })
     };
     file.expect.iter().enumerate().map(expectation).collect()

@@ -1,5 +1,6 @@
 //! Resolves the names of nodes, groups and labels, and reports names that do not exist.
 
+use super::work::operations;
 use crate::language::schema::At;
 use crate::language::words::{Links, Who, WhoWord};
 use crate::text::diagnostic::{Checked, Mistake, nearest};
@@ -344,13 +345,6 @@ pub fn checked_name(name: &At<String>, what: &str) -> Checked<()> {
 pub fn keys(plan: &Plan) -> Option<Vec<String>> {
     /// Our choice. More keys are of no help in an error message.
     const MANY: usize = 1000;
-    fn operations(action: &Action) -> Vec<&Op> {
-        match action {
-            Action::Operation { op, .. } => vec![op],
-            Action::OneOf(menu) => menu.iter().flat_map(|(_, action)| operations(action)).collect(),
-            _ => Vec::new(),
-        }
-    }
     let drawn = plan.keys.values().map(|keys| keys.count()).max().unwrap_or(0);
     let all: Vec<&Op> = plan.rules.iter().flat_map(|rule| operations(&rule.action)).collect();
     let is_own = |op: &&Op| matches!(op, Op::Do(..)) && op.transaction().is_none();

@@ -149,10 +149,7 @@ impl KindNames {
     /// Collects the names in a whole file.
     pub fn from_file(file: &File) -> Self {
         let mut names = KindNames::default();
-        let faults = file.faults.iter().map(|fault| fault.when());
-        let work = file.workload.iter().map(|work| work.when());
-        let patterns = faults.chain(work).chain(file.ask.iter().map(|ask| ask.when())).filter_map(|when| when.on);
-        for pattern in patterns {
+        for pattern in super::whens(file).filter_map(|when| when.on) {
             if let PatternText::Message { kind, .. } = &pattern.value {
                 names.messages.extend(kind.clone());
             }

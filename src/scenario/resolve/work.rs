@@ -1,4 +1,4 @@
-//! Resolves the workload: operations of clients and choices among them, their keys, and loops.
+//! Resolves the workload: operations of clients and choices among them, their keys, and loops. Also prints operations in the same notation.
 
 use super::names::Names;
 use super::rules::check_menu;
@@ -7,6 +7,7 @@ use crate::language::words::{KeyText, OpText, StepText, Stored};
 use crate::text::diagnostic::{Checked, Mistake, Span};
 use pessimist_kernel::internal::{FRESH, MINUS_FRESH, has_drawn_key};
 use pessimist_kernel::{Action, DRAWN_KEY, Keys, NodeSelector, OTHER_KEY};
+use pessimist_node::internal::quoted;
 use pessimist_node::{Datum, Key, LocalSpan, Op, SimSpan, Step, Transaction};
 
 /// Resolves a workload entry to its action and the keys from which it chooses. `entry` is its position.
@@ -55,22 +56,9 @@ fn check_loop(work: &Work, by: &NodeSelector) -> Checked<()> {
 
 /// Rejects the word `Key` without a field `keys`, and a field `keys` that no operation uses.
 fn check_keys(action: &Action, work: &Work, entry: &Span) -> Checked<()> {
-    let draws = |action: &Action| match action {
-        Action::Operation { op, .. } => has_drawn_key(op),
-        _ => false,
-    };
-    let drawn = match action {
-        Action::OneOf(menu) => menu.iter().any(|(_, action)| draws(action)),
-        action => draws(action),
-    };
-    let wants_two = |action: &Action| match action {
-        Action::Operation { op, .. } => op.keys().iter().any(|key| &**key == OTHER_KEY),
-        _ => false,
-    };
-    let wants_two = match action {
-        Action::OneOf(menu) => menu.iter().any(|(_, action)| wants_two(action)),
-        action => wants_two(action),
-    };
+    let operations = operations(action);
+    let drawn = operations.iter().any(|op| has_drawn_key(op));
+    let wants_two = operations.iter().flat_map(|op| op.keys()).any(|key| &*key == OTHER_KEY);
     match (&work.keys, drawn) {
         (Some(keys), _) if wants_two && keys.value.0.count() < 2 => {
             let mistake = Mistake::says("OtherKey is another key than Key, so there must be at least two keys");
@@ -85,6 +73,15 @@ fn check_keys(action: &Action, work: &Work, entry: &Span) -> Checked<()> {
             Err(mistake.at(keys.span.clone()).note("write the word Key instead of a key:  op: Put(Key, Fresh)"))
         }
         _ => Ok(()),
+    }
+}
+
+/// Returns all operations that an action can request.
+pub fn operations(action: &Action) -> Vec<&Op> {
+    match action {
+        Action::Operation { op, .. } => vec![op],
+        Action::OneOf(menu) => menu.iter().flat_map(|(_, action)| operations(action)).collect(),
+        _ => Vec::new(),
     }
 }
 
@@ -167,5 +164,48 @@ fn timeout(given: Option<&At<SimSpan>>) -> Checked<Option<LocalSpan>> {
             Err(mistake.note("without the field  timeout  the client waits forever"))
         }
         other => Ok(other.map(|at| LocalSpan(at.value.0))),
+    }
+}
+
+/// Returns an operation as scenarios write it: `Put("x", 7)`.
+pub fn operation_written(op: &Op) -> String {
+    let value = datum_written;
+    if let Some(transaction) = op.transaction() {
+        let steps: Vec<String> = transaction.steps.iter().map(step_written).collect();
+        return format!("Txn([{}])", steps.join(", "));
+    }
+    match op {
+        Op::Get(key) => format!("Get({key:?})"),
+        Op::Put(key, new) => format!("Put({key:?}, {})", value(new)),
+        Op::Append(key, new) => format!("Append({key:?}, {})", value(new)),
+        Op::Cas { key, expected, new } => {
+            format!("Cas(key: {key:?}, expected: {}, new: {})", value(expected), value(new))
+        }
+        Op::Delete(key) => format!("Delete({key:?})"),
+        Op::Take(key) => format!("Take({key:?})"),
+        Op::Acquire(key) => format!("Acquire({key:?})"),
+        Op::Release(key) => format!("Release({key:?})"),
+        Op::Broadcast(new) => format!("Broadcast({})", value(new)),
+        Op::Do(name, Datum::Absent) => format!("Do({name:?})"),
+        Op::Do(name, new) => format!("Do({name:?}, {})", value(new)),
+    }
+}
+
+fn step_written(step: &Step) -> String {
+    match step {
+        Step::Get(key) => format!("Get({key:?})"),
+        Step::Put(key, new) => format!("Put({key:?}, {})", datum_written(new)),
+        Step::Append(key, new) => format!("Append({key:?}, {})", datum_written(new)),
+        Step::Require { sum, at_least } => format!("Require(sum: {sum:?}, at_least: {at_least})"),
+        _ => unreachable!("all variants are listed"),
+    }
+}
+
+fn datum_written(datum: &Datum) -> String {
+    match datum {
+        Datum::Absent => "Absent".to_owned(),
+        Datum::Int(number) => number.to_string(),
+        Datum::Text(text) => quoted(text),
+        Datum::List(items) => format!("[{}]", items.iter().map(datum_written).collect::<Vec<_>>().join(", ")),
     }
 }

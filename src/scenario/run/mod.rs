@@ -6,18 +6,13 @@
 pub(super) mod runner;
 pub(super) mod session;
 
-pub(super) mod panics;
-
 pub(super) mod simulated_session;
-
-mod disks;
 
 pub(super) mod branches;
 
 pub(super) mod prepared;
 
 pub(super) mod needed;
-mod replay;
 
 mod labels;
 pub(super) mod recorded_session;

@@ -1,10 +1,9 @@
 //! Runs a scenario with one type of node.
 
-use super::panics::caught;
-use super::runner::{CheckedRun, Failure, Progress, RecordedRun, Runner};
+use super::branches;
+use super::runner::{CheckedRun, Failure, Progress, RecordedRun, Runner, caught};
 use super::session::Session;
 use super::simulated_session::Run;
-use super::{branches, disks};
 use pessimist_check::internal::mark_quiet;
 use pessimist_check::watch::{Wanted, Watch};
 use pessimist_check::{Coverage, Feature, Judge, Measures, Meter, Traffic};
@@ -12,7 +11,9 @@ use pessimist_condition::Condition;
 use pessimist_kernel::search::{Bounds, Machines, NoSpace, Space};
 use pessimist_kernel::{Act, Plan, Script, StopReason, Taken, World};
 use pessimist_node::internal::{Erased, ErasedConfig};
-use pessimist_node::{Event, Kinds, Node, SimSpan, SimTime, Sink};
+use pessimist_node::{
+    ClockReading, Ctx, Effect, Event, EventId, Fact, Kinds, LocalTime, Node, NodeId, SimSpan, SimTime, Sink, What,
+};
 use pessimist_trace::{Lines, Tree, tree_of};
 use std::sync::Arc;
 
@@ -50,7 +51,7 @@ fn ended<N: Node>(plan: Arc<Plan>, config: &N::Config, watch: &mut Witness) -> R
     let mut world = World::<N>::new(plan, config.clone());
     let over = caught(|| world.run(&mut (&mut *watch as &mut dyn Sink<N>)))?;
     world.stuck().map_or(Ok(()), |stuck| Err(Failure::Stuck(stuck.clone())))?;
-    disks::read_disks(&world, config, &mut watch.0);
+    read_disks(&world, config, &mut watch.0);
     if over == StopReason::Quiet {
         mark_quiet(&mut watch.0);
     }
@@ -123,7 +124,7 @@ impl<N: Node> Prepared<N> {
         let plan = branches::placed(self.plan(seed), &mut trace)?;
         let run = Run::<N>::to_panic(plan, config, lines, watch, progress)?;
         let session = Box::new(run.ok_or(Failure::Interrupted)?);
-        disks::read_disks(session.last(), &self.config, &mut watch.0);
+        read_disks(session.last(), &self.config, &mut watch.0);
         if session.over() == StopReason::Quiet {
             mark_quiet(&mut watch.0);
         }
@@ -185,7 +186,7 @@ impl<N: Node> Runner for Prepared<N> {
         let mut watch = self.watch(Beside::Nobody);
         let mut world = World::<N>::new(plan, self.config.clone());
         let taken = caught(|| world.rehearse(&script.cues, &mut (&mut watch as &mut dyn Sink<N>), &mut |_| ()))?;
-        disks::read_disks(&world, &self.config, &mut watch.0);
+        read_disks(&world, &self.config, &mut watch.0);
         let may_never_be = |act: &Act| matches!(act, Act::Restart(_) | Act::Deliver(..));
         let over = if world.possible().iter().all(may_never_be) { StopReason::Quiet } else { StopReason::Scheduled };
         let judged = CheckedRun { judge: watch.0, over, end: world.now(), events: world.events() };
@@ -241,4 +242,38 @@ fn add_durations(name: &str, tree: &Tree, durations: &mut Vec<(String, SimSpan)>
         Tree::Named(_, content) => add_durations(name, content, durations),
         _ => {}
     }
+}
+
+/// Reports the contents of crashed nodes' disks to the judge of a finished run.
+///
+/// Only the protocol knows how to interpret a disk, and a node declares the contents in facts when it boots. So each crashed node is booted
+/// once more outside of the run, and a copy of the judge receives the facts.
+fn read_disks<N: Node>(world: &World<N>, config: &N::Config, judge: &mut Judge) {
+    let silent: Vec<NodeId> = judge.silent_nodes().collect();
+    // A node that panics while it boots declares nothing. For it, the judge uses the facts from the run.
+    let declared = |&node: &NodeId| Some((node, caught(|| boot_facts(world, config, node)).ok()?));
+    let declared: Vec<(NodeId, Vec<Fact>)> = silent.iter().filter_map(declared).collect();
+    if declared.is_empty() {
+        return;
+    }
+    let mut restarted = judge.clone();
+    for (node, facts) in &declared {
+        let disk = world.platter(*node);
+        let boot = What::Boot { incarnation: 1, disk };
+        for what in [boot].into_iter().chain(facts.iter().map(What::Fact)) {
+            let (id, time, local) = (EventId(world.events()), world.now(), LocalTime::default());
+            Sink::<N>::event(&mut restarted, &Event { id, time, node: Some(*node), local, cause: None, what });
+        }
+    }
+    judge.after_restart(restarted);
+}
+
+/// Returns the facts that a node would declare if it booted now from its current disk.
+fn boot_facts<N: Node>(world: &World<N>, config: &N::Config, node: NodeId) -> Vec<Fact> {
+    let (mut effects, mut first) = (Vec::new(), |_| 0);
+    let clock = ClockReading { wall: world.local_time(node), ..ClockReading::default() };
+    let mut ctx = Ctx::<N>::new(node, world.cluster(), clock, &mut effects, &mut first);
+    N::boot(&mut ctx, config, world.platter(node));
+    let fact = |effect| if let Effect::Observe(fact) = effect { Some(fact) } else { None };
+    effects.into_iter().filter_map(fact).collect()
 }

@@ -1,4 +1,6 @@
 //! The interface to a scenario that is ready to run, and the results of its runs.
+//!
+//! A panic of a protocol's code, which may be a student's, is such a result. It is caught, and not printed when it happens.
 
 use super::session::Session;
 use pessimist_check::watch::Wanted;
@@ -7,6 +9,9 @@ use pessimist_kernel::search::{Bounds, NoSpace, Space};
 use pessimist_kernel::{Act, Plan, Script, StopReason, Stuck, Taken};
 use pessimist_node::{EventId, SimSpan, SimTime};
 use pessimist_trace::Lines;
+use std::cell::{Cell, RefCell};
+use std::panic::{AssertUnwindSafe, PanicHookInfo, catch_unwind, set_hook, take_hook};
+use std::sync::Once;
 
 /// A scenario that is ready to run, with any seed, any number of times, on any thread.
 pub trait Runner: Send + Sync {
@@ -105,4 +110,42 @@ pub enum Failure {
         /// The expected event, and the event that was found.
         text: String,
     },
+}
+
+thread_local! {
+    /// Whether this thread is running a protocol's code.
+    static RUNS_PROTOCOL: Cell<bool> = const { Cell::new(false) };
+    /// The position in the source of the last panic on this thread.
+    static LOCATION: RefCell<Option<String>> = const { RefCell::new(None) };
+}
+
+fn note_location(panic: &PanicHookInfo<'_>) {
+    let location = panic.location().map(|at| format!("{}:{}", at.file(), at.line()));
+    LOCATION.with_borrow_mut(|last| *last = location);
+}
+
+/// Installs a panic hook that keeps panics of protocol code away from the previous hook. Call it again after you set
+/// a hook of your own, because that hook would receive these panics first.
+pub fn hush_protocol_panics() {
+    let usual = take_hook();
+    set_hook(Box::new(move |panic| if RUNS_PROTOCOL.get() { note_location(panic) } else { usual(panic) }));
+}
+
+/// Runs the code of a protocol. Returns its panic as a failure and prints nothing.
+pub fn caught<R>(run: impl FnOnce() -> R) -> Result<R, Failure> {
+    static HOOK: Once = Once::new();
+    HOOK.call_once(hush_protocol_panics);
+    let outer = RUNS_PROTOCOL.replace(true);
+    let result = catch_unwind(AssertUnwindSafe(run));
+    RUNS_PROTOCOL.set(outer);
+    result.map_err(|panic| {
+        let text = panic.downcast_ref::<String>().map(String::as_str);
+        let text = text.or_else(|| panic.downcast_ref::<&str>().copied());
+        Failure::Panicked(text.unwrap_or("without a message").to_owned())
+    })
+}
+
+/// Returns the position in the source of the last panic that this thread caught, such as `src/lib.rs:31`.
+pub fn last_location() -> Option<String> {
+    LOCATION.with_borrow(Clone::clone)
 }

@@ -5,10 +5,11 @@
 //! This takes a millisecond or two. In a run of millions of events, in which checkpoints are further apart, it takes
 //! about ten.
 
-use super::panics::{caught, last_location};
-use super::runner::Failure;
+use super::needed;
+use super::prepared::runner;
+use super::runner::{Failure, caught, last_location};
 use super::session::{Flight, Follower, Moment, NodePicture, Panic, Picture, Session, Status};
-use pessimist_explain::{CausalStep, STEPS, why};
+use pessimist_explain::{CausalStep, NeededFault, Replayer, STEPS, why};
 use pessimist_kernel::{OutcomeLog, Plan, RuleId, StopReason, Stuck, World};
 use pessimist_node::{Badge, Cluster, Event, EventId, Kinds, Move, Node, NodeId, SimTime, Sink, What};
 use pessimist_trace::{Change, Lines, Recorder, Trace, Tree, changes, outline_of};
@@ -153,10 +154,6 @@ impl<N: Node> Run<N> {
         };
         run.here.resume(&run.record);
         Ok(Some(run))
-    }
-
-    pub(super) fn config(&self) -> &N::Config {
-        &self.config
     }
 
     pub(super) fn last(&self) -> &World<N> {
@@ -372,6 +369,22 @@ impl<N: Node> Sink<N> for Catcher {
             What::TimerFired { timer } => Some(outline_of(timer, &self.cluster)),
             _ => None,
         };
+    }
+}
+
+/// Answers the questions that `why` asks: runs the run again, or runs it without some of its faults.
+impl<N: Node> Replayer for Run<N> {
+    fn changes(&mut self, event: EventId) -> Vec<Change> {
+        Session::changes(self, event)
+    }
+
+    fn message(&mut self, event: EventId) -> Option<Tree> {
+        Session::message(self, event)
+    }
+
+    fn needed_faults(&mut self, event: EventId) -> Option<Vec<NeededFault>> {
+        let runner = runner::<N>(self.last().plan(), self.config.clone());
+        needed::faults_behind(&*runner, self.last().plan(), self.trace(), event)
     }
 }
 

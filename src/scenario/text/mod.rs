@@ -3,7 +3,6 @@
 
 #![allow(missing_docs, reason = "an item has a comment only if its name and type do not say enough")]
 
-mod attributes;
 pub mod diagnostic;
 mod lexer;
 pub(super) mod number;

@@ -8,20 +8,18 @@
 //! | [`svg`], [`html`] | browsers, slides | nothing; long quiet periods are shortened and marked |
 
 pub mod diagram;
-mod html;
 mod mermaid;
 mod perfetto;
 mod shiviz;
 mod svg;
 
-pub use html::{DiagramPart, html, within_script};
 pub use mermaid::{MERMAID_LIMIT, mermaid, mermaid_overflow};
 pub use perfetto::perfetto;
 pub use shiviz::shiviz;
-pub use svg::svg;
+pub use svg::{DiagramPart, html, svg, within_script};
 
-use super::record::{EventKind, Trace};
-use super::words::{fact_words, plain};
+use crate::record::{EventKind, Trace};
+use crate::words::{fact_words, plain};
 use pessimist_node::{EventId, Fault, NodeId, SimTime};
 
 /// Maximum number of events in a picture. With more it is unreadable, and browsers stall.

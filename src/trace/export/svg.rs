@@ -1,10 +1,10 @@
-//! A space-time diagram as one SVG file.
+//! A space-time diagram as an SVG file, or as a page on which hovering over an event describes it and marks its causal past and future.
 
-use super::Exported;
 use super::diagram::{AXIS, Area, Diagram, Dot, End, LINE_HEIGHT, Label, MARGIN, TOP, Way};
-use super::event_words;
+use super::{Exported, event_words};
 use crate::escape_xml;
 use pessimist_node::{EventId, SimTime};
+use serde_json::json;
 use std::fmt::Write as _;
 use std::io::{self, Write};
 
@@ -29,7 +29,7 @@ text{font:11px ui-monospace,Menlo,Consolas,monospace;fill:#111}.title{font-size:
 @media screen and (prefers-color-scheme:dark){svg{filter:invert(.9) hue-rotate(180deg)}}";
 
 /// Returns the diagram as an `svg` element, with or without titles for hovering.
-pub(super) fn picture(run: &Exported<'_>, diagram: &Diagram, titles: bool) -> String {
+fn picture(run: &Exported<'_>, diagram: &Diagram, titles: bool) -> String {
     let mut page = String::new();
     let height = diagram.bottom + 24.0 + 18.0 * diagram.below.len() as f64;
     let width = diagram.width;
@@ -196,7 +196,7 @@ fn dot(page: &mut String, run: &Exported<'_>, index: usize, dot: &Dot, titles: b
 }
 
 /// Describes the events of a dot, one per line.
-pub(super) fn details(run: &Exported<'_>, dot: &Dot) -> Vec<String> {
+fn details(run: &Exported<'_>, dot: &Dot) -> Vec<String> {
     let trace = run.trace;
     let line = |id: &EventId| {
         let record = trace.record(*id);
@@ -221,4 +221,65 @@ pub(super) fn details(run: &Exported<'_>, dot: &Dot) -> Vec<String> {
 /// Formats seconds with microseconds.
 fn seconds(time: SimTime) -> String {
     format!("{}.{:06}", time.0 / 1_000_000_000, time.0 / 1_000 % 1_000_000)
+}
+
+/// The past is blue, the future is orange with rings, and other events fade. The difference is also visible without colours.
+const PAGE_STYLE: &str = "\
+#told{position:fixed;right:8px;bottom:8px;max-width:46em;color:CanvasText;font-family:ui-monospace,Menlo,Consolas,monospace;
+background:Canvas;border:1px solid;padding:6px 10px;white-space:pre-wrap;font-size:12px;pointer-events:none}
+.chosen .events,.chosen .message{opacity:.18}.chosen .past,.chosen .future,.chosen .here{opacity:1}
+.past .dot{fill:#1b6fd1;stroke:#1b6fd1}.future .dot{fill:#fff;stroke:#d9730d;stroke-width:3}.here .dot{stroke-width:7}
+.events{cursor:pointer}@media print{#told{display:none}}";
+
+/// Declares `markDiagram`.
+const SCRIPT: &str = include_str!("diagram.js");
+
+/// A diagram as part of a page.
+pub struct DiagramPart {
+    /// The elements, which belong in one place of the page or in a shadow tree.
+    pub markup: String,
+    /// The data for `markDiagram(root, data)` of [`DiagramPart::SCRIPT`], as JSON that is safe within a script.
+    pub data: String,
+}
+
+impl DiagramPart {
+    /// Declares the function that makes the diagram react to the pointer.
+    pub const SCRIPT: &'static str = SCRIPT;
+
+    pub fn new(run: &Exported<'_>) -> Self {
+        let diagram = Diagram::new(run);
+        let trace = run.trace;
+        let dot = |dot: &Dot| {
+            let (first, last) = (dot.events[0], dot.events[dot.events.len() - 1]);
+            json!({
+                "node": trace.node(first).map(|node| node.index()),
+                "first": trace.record(first).own(),
+                "known": trace.vector(last),
+                "text": details(run, dot).join("\n"),
+            })
+        };
+        let dots: Vec<_> = diagram.dots.iter().map(dot).collect();
+        let hint = "Point at an event: its past turns blue, its future is ringed, the rest fades.";
+        let picture = picture(run, &diagram, false);
+        DiagramPart {
+            markup: format!("<style>{PAGE_STYLE}</style>\n{picture}<div id=\"told\">{hint}</div>"),
+            data: within_script(&serde_json::Value::from(dots).to_string()),
+        }
+    }
+}
+
+/// Escapes JSON for use within a script, so that nothing in it ends the script or opens a comment.
+pub fn within_script(json: &str) -> String {
+    json.replace('<', "\\u003c")
+}
+
+/// Writes the diagram as a page without external resources.
+pub fn html(run: &Exported<'_>, out: &mut dyn Write) -> io::Result<()> {
+    let DiagramPart { markup, data } = DiagramPart::new(run);
+    writeln!(out, "<!DOCTYPE html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">")?;
+    writeln!(out, "<meta name=\"viewport\" content=\"width=device-width\">")?;
+    let page = ":root{color-scheme:light dark}body{margin:0 0 90px}";
+    writeln!(out, "<title>{}</title>\n<style>{page}</style></head><body>", escape_xml(&run.name))?;
+    writeln!(out, "{markup}\n<script>\n{SCRIPT}\nmarkDiagram(document,{data});\n</script></body></html>")?;
+    out.flush()
 }

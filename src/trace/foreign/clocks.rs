@@ -1,7 +1,7 @@
 //! Checks the clocks of a log, and orders its events so that causes come first.
 
-use super::files::Files;
-use super::findings::Found;
+use super::pattern::Found;
+use super::reading::Files;
 use super::{ForeignEvent, LogMistake};
 
 /// The hosts of a log, its events, each after its causes, and the lines on which a clock knows less than before.

@@ -7,8 +7,7 @@
 //! | TLC, with the ShiViz module | a state with the variables `Host` and `Clock` |
 //! | others | host, clock and words on one line |
 
-use super::findings::{Clock, Findings, Found, clock};
-use super::pattern::{Header, Pattern};
+use super::pattern::{Clock, Findings, Found, Header, Pattern, clock};
 use super::{DEFAULT_PATTERN, LogMistake};
 use std::cmp::Ordering;
 use std::collections::BTreeSet;

@@ -11,8 +11,6 @@
 //! events; a clock names no host and no event that the log does not hold.
 
 mod clocks;
-mod files;
-mod findings;
 mod forms;
 mod javascript;
 mod pattern;
@@ -21,10 +19,9 @@ mod reading;
 #[cfg(test)]
 mod tests;
 
-pub use files::LogFile;
 pub use forms::is_log_text;
 pub use pattern::DEFAULT_PATTERN;
-pub use reading::{JoinedLogs, brings_expression, executions, join_logs};
+pub use reading::{JoinedLogs, LogFile, brings_expression, executions, join_logs};
 
 use crate::record::{EventKind, Record, Trace};
 use pessimist_node::{Cluster, Fact};

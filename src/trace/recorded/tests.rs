@@ -135,7 +135,7 @@ fn facts_and_faults_read_back() {
 
 #[test]
 fn recorded_messages_become_trees_by_naming_conventions() {
-    let shown = |json: &str| tree::tree(&serde_json::from_str(json).unwrap(), &cluster()).to_string();
+    let shown = |json: &str| values::tree(&serde_json::from_str(json).unwrap(), &cluster()).to_string();
     assert_eq!(
         shown(r#"{"Vote":{"term":1,"for":"n2","held":{"\"x\"":5},"log":[]}}"#),
         r#"Vote {term: 1, for: n2, held: {"x": 5}, log: []}"#

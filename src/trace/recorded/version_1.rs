@@ -1,8 +1,7 @@
 //! Version 1 of the format: an event is an object with `id`, `time`, `causes`, `event`, and the fields of its kind.
 
 use super::entry::{Content, Entry};
-use super::tree::{kind, lasting};
-use super::values::{Part, fact, fault, operation};
+use super::values::{Part, fact, fault, kind, lasting, operation};
 use super::{EventKind, Footer};
 use pessimist_node::{Cluster, EventId, LocalTime, NodeId, SimTime};
 use serde_json::Value;
@@ -15,7 +14,8 @@ pub fn is_event(line: &Value) -> bool {
     line.get("event").is_some()
 }
 
-pub fn hash(content: &str) -> String {
+/// Returns the hash of a scenario's content, as the header has it: 16 hexadecimal digits.
+pub fn scenario_hash(content: &str) -> String {
     blake3::hash(content.trim_start_matches("Scenario").as_bytes()).to_hex()[..16].to_owned()
 }
 

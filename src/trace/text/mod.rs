@@ -1,11 +1,9 @@
 //! Text for terminals and files: widths in cells, lines of 80 columns, and escapes.
 
-mod cells;
 mod escape;
 pub mod layout;
 mod times;
 
-pub use cells::{Cells, cut, fitting, width};
 pub use escape::{escape_markdown, escape_xml, markdown_block};
-pub use layout::{COLUMNS, hung, wrap};
+pub use layout::{COLUMNS, Cells, cut, fitting, hung, width, wrap};
 pub use times::{Instants, long_span};
