@@ -12,4 +12,5 @@ pub mod prices;
 pub mod schema;
 pub(super) mod values;
 pub(super) mod variant;
+pub(super) mod wording;
 pub mod words;

@@ -3,7 +3,7 @@
 //! The answers come from the code that reads scenarios: it is given a word that no setting accepts, and its error message says what is
 //! accepted there. So this description cannot differ from what a scenario can contain.
 
-use crate::language::decode::{UNNAMED, missing_field};
+use crate::language::wording::{UNNAMED, missing_field};
 use crate::text::diagnostic::{Checked, Mistake, Span};
 use crate::text::syntax::{Body, Field, Kind, Node};
 use pessimist_node::Cluster;
