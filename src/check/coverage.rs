@@ -21,31 +21,41 @@ use std::ops::Range;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Feature(u16);
 
-/// The names of the kinds of fault: first those that last, then those that happen at one moment.
-const FAULTS: [&str; 22] = [
-    "crash",
-    "pause",
-    "slow node",
-    "cut",
-    "lossy links",
-    "slow links",
-    "held messages",
-    "disk that keeps unsynced data",
-    "disk that tears",
-    "disk that lies",
-    "slow disk",
-    "full disk",
-    "fast clock",
-    "slow clock",
-    "stopped clock",
-    "clock step",
-    "wiped disk",
-    "timer that fires early",
-    "dropped message",
-    "delayed message",
-    "duplicated message",
-    "message that arrives early",
-];
+macro_rules! fault_classes {
+    ($($class:ident: $name:literal,)*) => {
+        /// A class of faults that coverage distinguishes. Its number is its index in [`FAULTS`].
+        #[derive(Clone, Copy, Debug)]
+        enum Class { $($class),* }
+
+        const FAULTS: [&str; [$($name),*].len()] = [$($name),*];
+    };
+}
+
+// The order determines the numbers of features, which the files of sweeps store.
+fault_classes! {
+    Crash: "crash",
+    Pause: "pause",
+    SlowNode: "slow node",
+    Cut: "cut",
+    LossyLinks: "lossy links",
+    SlowLinks: "slow links",
+    Hold: "held messages",
+    DiskKeeps: "disk that keeps unsynced data",
+    DiskTears: "disk that tears",
+    DiskLies: "disk that lies",
+    SlowDisk: "slow disk",
+    FullDisk: "full disk",
+    FastClock: "fast clock",
+    SlowClock: "slow clock",
+    StoppedClock: "stopped clock",
+    ClockStep: "clock step",
+    Wipe: "wiped disk",
+    Expire: "timer that fires early",
+    Drop: "dropped message",
+    Delay: "delayed message",
+    Duplicate: "duplicated message",
+    Arrive: "message that arrives early",
+}
 
 /// Situations that are close to a violation.
 pub const NEAR: [&str; 8] = [
@@ -83,8 +93,14 @@ impl Feature {
     }
 
     /// Returns the feature with this number.
-    pub fn of(number: u64) -> Option<Feature> {
+    pub fn from_number(number: u64) -> Option<Feature> {
         (number < ALL as u64).then_some(Feature(number as u16))
+    }
+
+    /// Returns the feature with this number.
+    #[deprecated(note = "renamed to `from_number`")]
+    pub fn of(number: u64) -> Option<Feature> {
+        Feature::from_number(number)
     }
 
     /// Returns its number.
@@ -94,44 +110,44 @@ impl Feature {
 
     /// Returns the kind of fact, if the feature means that a node declared such a fact at all.
     pub fn fact(self) -> Option<FactKind> {
-        let place = usize::from(self.0);
-        (place < STANDING && place.is_multiple_of(SIZES)).then(|| FactKind::ALL[place / SIZES])
+        let index = usize::from(self.0);
+        (index < STANDING && index.is_multiple_of(SIZES)).then(|| FactKind::ALL[index / SIZES])
     }
 }
 
 impl fmt::Display for Feature {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let place = usize::from(self.0);
-        let within = |class: Range<usize>| class.contains(&place).then(|| place - class.start);
+        let index = usize::from(self.0);
+        let within = |class: Range<usize>| class.contains(&index).then(|| index - class.start);
         let often = |size: usize| if size == 0 { String::new() } else { format!(", {} times or more", 1u32 << size) };
-        if place < STANDING {
-            return write!(f, "{}{}", FactKind::ALL[place / SIZES], often(place % SIZES));
+        if index < STANDING {
+            return write!(f, "{}{}", FactKind::ALL[index / SIZES], often(index % SIZES));
         }
-        if let Some(place) = within(STANDING..FAULT) {
-            let (role, term) = (place / TERMS.len() % ROLES.len(), place % TERMS.len());
-            let kind = FactKind::ALL[place / (ROLES.len() * TERMS.len())];
+        if let Some(index) = within(STANDING..FAULT) {
+            let (role, term) = (index / TERMS.len() % ROLES.len(), index % TERMS.len());
+            let kind = FactKind::ALL[index / (ROLES.len() * TERMS.len())];
             return write!(f, "{kind} by {}{}", ROLES[role], TERMS[term]);
         }
-        if let Some(place) = within(FAULT..STRUCK) {
-            return write!(f, "{}{}", FAULTS[place / SIZES], often(place % SIZES));
+        if let Some(index) = within(FAULT..STRUCK) {
+            return write!(f, "{}{}", FAULTS[index / SIZES], often(index % SIZES));
         }
-        if let Some(place) = within(STRUCK..AFTER) {
-            return write!(f, "{} at {}", FAULTS[place / ROLES.len()], ROLES[place % ROLES.len()]);
+        if let Some(index) = within(STRUCK..AFTER) {
+            return write!(f, "{} at {}", FAULTS[index / ROLES.len()], ROLES[index % ROLES.len()]);
         }
-        if let Some(place) = within(AFTER..DURING) {
-            return write!(f, "{} right after {}", FAULTS[place / FACTS], FactKind::ALL[place % FACTS]);
+        if let Some(index) = within(AFTER..DURING) {
+            return write!(f, "{} right after {}", FAULTS[index / FACTS], FactKind::ALL[index % FACTS]);
         }
-        if let Some(place) = within(DURING..TOGETHER) {
-            return write!(f, "{} during: {}", FactKind::ALL[place % FACTS], FAULTS[place / FACTS]);
+        if let Some(index) = within(DURING..TOGETHER) {
+            return write!(f, "{} during: {}", FactKind::ALL[index % FACTS], FAULTS[index / FACTS]);
         }
-        if let Some(place) = within(TOGETHER..LOST) {
-            return write!(f, "{} during: {}", FAULTS[place / FAULTS.len()], FAULTS[place % FAULTS.len()]);
+        if let Some(index) = within(TOGETHER..LOST) {
+            return write!(f, "{} during: {}", FAULTS[index / FAULTS.len()], FAULTS[index % FAULTS.len()]);
         }
-        if let Some(place) = within(LOST..NEARLY) {
-            let reason = LossReason::ALL[place / SIZES].describe();
-            return write!(f, "a message lost, {reason}{}", often(place % SIZES));
+        if let Some(index) = within(LOST..NEARLY) {
+            let reason = LossReason::ALL[index / SIZES].describe();
+            return write!(f, "a message lost, {reason}{}", often(index % SIZES));
         }
-        f.write_str(NEAR[place - NEARLY])
+        f.write_str(NEAR[index - NEARLY])
     }
 }
 
@@ -147,9 +163,9 @@ struct NodeState {
     /// Its last vote: term, candidate, and whether the node has crashed since.
     vote: Option<(u64, NodeId, bool)>,
     declared: Option<FactKind>,
-    /// The current faults of its disk and clock, as indexes in [`FAULTS`].
-    disk: Option<usize>,
-    clock: Option<usize>,
+    /// The current faults of its disk and clock.
+    disk: Option<Class>,
+    clock: Option<Class>,
 }
 
 /// Watches a run and collects the features that it reaches.
@@ -191,13 +207,13 @@ impl Coverage {
         Feature::all().filter(has).collect()
     }
 
-    fn reach(&mut self, place: usize) {
-        self.reached[place / 64] |= 1 << (place % 64);
+    fn reach(&mut self, index: usize) {
+        self.reached[index / 64] |= 1 << (index % 64);
     }
 
-    fn near(&mut self, place: usize, is_so: bool) {
+    fn near(&mut self, index: usize, is_so: bool) {
         if is_so {
-            self.reach(NEARLY + place);
+            self.reach(NEARLY + index);
         }
     }
 
@@ -228,8 +244,9 @@ impl Coverage {
     /// Updates the state of a node with a fact, and detects situations that are close to a violation.
     fn learn(&mut self, node: NodeId, fact: &Fact) {
         let others = |role: usize| {
-            let is_other =
-                |(place, known): (usize, &NodeState)| place != node.index() && !known.is_down && known.role == role;
+            let is_other = |(position, known): (usize, &NodeState)| {
+                position != node.index() && !known.is_down && known.role == role
+            };
             self.nodes.iter().enumerate().any(is_other)
         };
         let last = self.nodes[node.index()].last;
@@ -274,10 +291,10 @@ impl Coverage {
         match self.turn(fault, ends) {
             Turn::Begins(kind) => {
                 self.strike(kind, fault);
-                self.lasting[kind] = self.lasting[kind].saturating_add(1);
+                self.lasting[kind as usize] = self.lasting[kind as usize].saturating_add(1);
             }
             Turn::Passes(kind) => self.strike(kind, fault),
-            Turn::Ends(kind) => self.lasting[kind] = self.lasting[kind].saturating_sub(1),
+            Turn::Ends(kind) => self.lasting[kind as usize] = self.lasting[kind as usize].saturating_sub(1),
             Turn::Nothing => {}
         }
         match *fault {
@@ -300,7 +317,8 @@ impl Coverage {
     }
 
     /// Counts a fault, and records the node's role, its last fact and the other active faults.
-    fn strike(&mut self, kind: usize, fault: &Fault) {
+    fn strike(&mut self, kind: Class, fault: &Fault) {
+        let kind = kind as usize;
         self.faults[kind] += 1;
         self.reach(FAULT + kind * SIZES + size(self.faults[kind]));
         if let Some(node) = fault.node() {
@@ -320,58 +338,58 @@ impl Coverage {
     /// Classifies a fault: whether it begins, ends or happens at one moment.
     fn turn(&mut self, fault: &Fault, ends: bool) -> Turn {
         match *fault {
-            Fault::Crash(_) => Turn::Begins(0),
-            Fault::Restart(_) => Turn::Ends(0),
-            Fault::Pause(_) => Turn::Begins(1),
-            Fault::Resume(_) => Turn::Ends(1),
-            Fault::Slow(_, span) => lasts(2, span != SimSpan::ZERO && !ends),
-            Fault::Cut(_) => Turn::Begins(3),
-            Fault::Heal(_) => Turn::Ends(3),
-            Fault::Loss(_, ppm) => lasts(4, ppm.is_some()),
-            Fault::Lag(_, span) => lasts(5, span != SimSpan::ZERO),
-            Fault::Hold(_) => Turn::Begins(6),
-            Fault::Release(_) => Turn::Ends(6),
+            Fault::Crash(_) => Turn::Begins(Class::Crash),
+            Fault::Restart(_) => Turn::Ends(Class::Crash),
+            Fault::Pause(_) => Turn::Begins(Class::Pause),
+            Fault::Resume(_) => Turn::Ends(Class::Pause),
+            Fault::Slow(_, span) => lasts(Class::SlowNode, span != SimSpan::ZERO && !ends),
+            Fault::Cut(_) => Turn::Begins(Class::Cut),
+            Fault::Heal(_) => Turn::Ends(Class::Cut),
+            Fault::Loss(_, ppm) => lasts(Class::LossyLinks, ppm.is_some()),
+            Fault::Lag(_, span) => lasts(Class::SlowLinks, span != SimSpan::ZERO),
+            Fault::Hold(_) => Turn::Begins(Class::Hold),
+            Fault::Release(_) => Turn::Ends(Class::Hold),
             Fault::Disk(node, mode) => {
                 let now = match mode {
                     DiskMode::Loses => None,
-                    DiskMode::Keeps => Some(7),
-                    DiskMode::Tears => Some(8),
-                    DiskMode::Lies => Some(9),
-                    DiskMode::Slow(_) => Some(10),
-                    DiskMode::Full => Some(11),
+                    DiskMode::Keeps => Some(Class::DiskKeeps),
+                    DiskMode::Tears => Some(Class::DiskTears),
+                    DiskMode::Lies => Some(Class::DiskLies),
+                    DiskMode::Slow(_) => Some(Class::SlowDisk),
+                    DiskMode::Full => Some(Class::FullDisk),
                 };
                 let before = std::mem::replace(&mut self.nodes[node.index()].disk, now);
                 self.instead(before, now)
             }
             Fault::Clock(_, ClockChange::Step(_)) if ends => Turn::Nothing,
-            Fault::Clock(_, ClockChange::Step(_)) => Turn::Passes(15),
+            Fault::Clock(_, ClockChange::Step(_)) => Turn::Passes(Class::ClockStep),
             Fault::Clock(node, change) => {
                 let now = match change {
-                    ClockChange::Rate(ppb) if ppb > 0 => Some(12),
-                    ClockChange::Rate(ppb) if ppb < 0 => Some(13),
-                    ClockChange::Freeze => Some(14),
+                    ClockChange::Rate(ppb) if ppb > 0 => Some(Class::FastClock),
+                    ClockChange::Rate(ppb) if ppb < 0 => Some(Class::SlowClock),
+                    ClockChange::Freeze => Some(Class::StoppedClock),
                     _ => None,
                 };
                 let before = std::mem::replace(&mut self.nodes[node.index()].clock, now);
                 self.instead(before, now)
             }
-            Fault::Wipe(_) => Turn::Passes(16),
-            Fault::Expire(..) => Turn::Passes(17),
-            Fault::Drop(..) => Turn::Passes(18),
-            Fault::Delay(..) => Turn::Passes(19),
-            Fault::Duplicate(..) => Turn::Passes(20),
-            Fault::Arrive(..) => Turn::Passes(21),
+            Fault::Wipe(_) => Turn::Passes(Class::Wipe),
+            Fault::Expire(..) => Turn::Passes(Class::Expire),
+            Fault::Drop(..) => Turn::Passes(Class::Drop),
+            Fault::Delay(..) => Turn::Passes(Class::Delay),
+            Fault::Duplicate(..) => Turn::Passes(Class::Duplicate),
+            Fault::Arrive(..) => Turn::Passes(Class::Arrive),
             Fault::Mark => Turn::Nothing,
         }
     }
 
     /// Replaces one kind of fault with another on the same disk or clock.
-    fn instead(&mut self, before: Option<usize>, now: Option<usize>) -> Turn {
+    fn instead(&mut self, before: Option<Class>, now: Option<Class>) -> Turn {
         match (before, now) {
             (Some(before), None) => Turn::Ends(before),
             (before, Some(now)) => {
                 if let Some(before) = before {
-                    self.lasting[before] = self.lasting[before].saturating_sub(1);
+                    self.lasting[before as usize] = self.lasting[before as usize].saturating_sub(1);
                 }
                 Turn::Begins(now)
             }
@@ -380,15 +398,15 @@ impl Coverage {
     }
 }
 
-/// The effect of a fault event: a fault begins, ends or happens at one moment. The numbers are indexes in [`FAULTS`].
+/// The effect of a fault event: a fault begins, ends or happens at one moment.
 enum Turn {
-    Begins(usize),
-    Ends(usize),
-    Passes(usize),
+    Begins(Class),
+    Ends(Class),
+    Passes(Class),
     Nothing,
 }
 
-fn lasts(kind: usize, begins: bool) -> Turn {
+fn lasts(kind: Class, begins: bool) -> Turn {
     if begins { Turn::Begins(kind) } else { Turn::Ends(kind) }
 }
 
@@ -424,8 +442,8 @@ mod tests {
     fn every_feature_has_a_unique_description() {
         let words: SortedSet<String> = Feature::all().map(|feature| feature.to_string()).collect();
         assert_eq!(words.len(), ALL);
-        assert_eq!(Feature::of(ALL as u64), None);
-        assert!(Feature::all().all(|feature| Feature::of(feature.number()) == Some(feature)));
+        assert_eq!(Feature::from_number(ALL as u64), None);
+        assert!(Feature::all().all(|feature| Feature::from_number(feature.number()) == Some(feature)));
         let facts: Vec<FactKind> = Feature::all().filter_map(Feature::fact).collect();
         assert_eq!(facts, FactKind::ALL);
     }
@@ -442,11 +460,11 @@ mod tests {
         coverage.fact(n1, &Fact::Voted { term: 2, candidate: n2 });
         coverage.fact(n2, &Fact::BecameLeader { term: 2 });
         coverage.fault(&Fault::Crash(n1), false);
-        let told = words_of(&coverage);
+        let text = words_of(&coverage);
         for wanted in ["crash", "crash at a node", "crash right after Voted", "Voted by a node in the newest term"] {
-            assert!(told.iter().any(|words| words == wanted), "{wanted}: {told:?}");
+            assert!(text.iter().any(|words| words == wanted), "{wanted}: {text:?}");
         }
-        assert!(!told.iter().any(|words| words.contains("during")), "{told:?}");
+        assert!(!text.iter().any(|words| words.contains("during")), "{text:?}");
         coverage.fact(n2, &Fact::Committed { index: 1, term: 2 });
         coverage.fault(&Fault::Pause(n2), false);
         coverage.fault(&Fault::Restart(n1), true);

@@ -2,11 +2,12 @@
 //!
 //! It is separate from [`World`](super::World) so that it is compiled only once, and not for each protocol.
 
-use super::clocks::discipline::Tick;
-use super::network::links::{LinkState, Wiring};
-use super::plan::{Plan, RuleId};
-use super::queue::Queue;
-use super::rules::state::{Asking, Ending, RuleState, Watch};
+use crate::clocks::discipline::Tick;
+use crate::network::links::{LinkState, Wiring};
+use crate::plan::{Plan, RuleId};
+use crate::queue::Queue;
+use crate::rules::faults::Ending;
+use crate::rules::triggers::{Asking, RuleState, Watch};
 use pessimist_node::{Log, NodeId, SimTime, SortedMap};
 use std::sync::Arc;
 
@@ -40,9 +41,7 @@ pub struct Environment {
 /// A planned action on the world, which the nodes do not cause themselves. It happens before all other events of the same time.
 #[derive(Clone, Debug)]
 pub enum ControlAction {
-    /// A process starts.
     Boot(NodeId),
-    /// A rule applies.
     Apply(RuleId),
     /// The action of a rule is undone after its time.
     End(RuleId, Box<Ending>),
@@ -50,7 +49,6 @@ pub enum ControlAction {
     Again(RuleId),
     /// A client has its next turn in its separate loop.
     Turn(RuleId, NodeId, u32),
-    /// A clock maintenance task is due.
     Clock(NodeId, Tick),
 }
 

@@ -1,4 +1,5 @@
 #![doc = include_str!("README.md")]
+#![allow(missing_docs, reason = "an item has a comment only if its name and type do not say enough")]
 
 mod clocks;
 mod disk;
@@ -16,7 +17,7 @@ mod timers;
 mod world;
 
 pub use network::delivery::InFlight;
-pub use network::outcomes::OutcomeLog;
+pub use network::links::OutcomeLog;
 pub use network::topology::{Cable, Site, Topology};
 pub use plan::*;
 pub use random::keys::Keys;
@@ -31,5 +32,6 @@ pub use world::{MAX_EVENTS_AT_ONCE, StopReason, World};
 /// Names for the other layers. The crate `pessimist` hides them, so they can change.
 #[doc(hidden)]
 pub mod internal {
-    pub use crate::plan::rules::{FRESH, MINUS_FRESH, has_drawn_key};
+    pub use crate::plan::rules::{FRESH, MINUS_FRESH, has_drawn_key, may_mean};
+    pub use crate::rules::faults::{breaks, can_end, causes, undoes};
 }

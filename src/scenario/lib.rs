@@ -7,6 +7,7 @@ mod language;
 mod resolve;
 
 mod edit;
+mod faults;
 mod refusals;
 
 mod run;
@@ -19,22 +20,20 @@ mod released;
 #[cfg(test)]
 mod tests;
 
-pub use language::operations::operation_written;
 pub use language::{contacts, help, prices, schema, words};
+pub use pessimist_kernel::internal::can_end;
 pub use registry::{Documentation, Others, Registry, Role, Vocabulary};
 pub use released::*;
 pub use resolve::claims::Expectation;
 pub use resolve::explore::Exploration;
-pub use resolve::places::{Place, places};
-pub use resolve::prices::{Prices, Provider};
-pub use resolve::rules::can_end;
+pub use resolve::prices::{Place, Prices, Provider, places};
 pub use resolve::schedule::{step_told, step_written};
+pub use resolve::work::operation_written;
 pub use run::branches::moved_branches;
 pub use run::log_session::LogSession;
 pub use run::needed::{Effect, needed_faults};
-pub use run::panics::hush_protocol_panics;
 pub use run::recorded_session::{Reopened, Rerun, Unopened, reopen, run_again};
-pub use run::runner::{CheckedRun, Failure, Progress, RecordedRun, Runner};
+pub use run::runner::{CheckedRun, Failure, Progress, RecordedRun, Runner, hush_protocol_panics};
 pub use run::session::{Flight, Follower, Moment, NodePicture, Panic, Picture, Session, Status};
 pub use run::simulated_session::Run;
 pub use text::diagnostic::{Diagnostic, Mistake, Span, nearest};
@@ -43,11 +42,11 @@ pub use text::{diagnostic, syntax};
 /// Names for the other layers. The crate `pessimist` hides them, so they can change.
 #[doc(hidden)]
 pub mod internal {
-    pub use crate::language::explore::ExploreText;
-    pub use crate::language::probe::names_of;
+    pub use crate::language::file::names_of;
     pub use crate::refusals::workload_entry;
     pub use crate::registry::Specialiser;
     pub use crate::registry::settings::{readers, settings_of};
+    pub use crate::resolve::explore::ExploreText;
 }
 
 use diagnostic::Checked;
@@ -55,10 +54,10 @@ use language::{decode, variant};
 use pessimist_check::{Answer, Claim, Question};
 use pessimist_condition::Condition;
 use pessimist_kernel::{Action, Plan};
-use pessimist_trace::internal::with_line_feeds;
+use pessimist_trace::internal::{scenario_hash, with_line_feeds};
 use resolve::contacts::Contacts;
 use resolve::names::Names;
-use resolve::rules::{self, KindNames};
+use resolve::rules::KindNames;
 use serde::de::DeserializeOwned;
 use std::io::Read;
 use std::path::Path;
@@ -141,7 +140,7 @@ impl Scenario {
         })
     }
 
-    /// Describes what the scenario says and its variant drops, because it replaces whole fields. Authors often mean to keep it.
+    /// Describes the settings that the variant drops because it replaces whole fields. Authors often mean to keep them.
     pub fn left_out_by_variant(&self) -> Vec<String> {
         match (&self.variant, syntax::parse(&self.text)) {
             (Some(variant), Ok(root)) => language::variant::left_out(&root, variant),
@@ -223,7 +222,7 @@ impl Scenario {
             text,
             |node, names| {
                 let at = schema::At { value: decode::decode(node)?, span: node.head() };
-                match rules::action(&names, &at)? {
+                match faults::action(&names, &at)? {
                     Action::Message(_) => {
                         Err(Mistake::says("this fault acts on a message, and there is no message here").at(at.span))
                     }
@@ -260,7 +259,7 @@ impl ProtocolText {
 /// Parses a text that the user enters after the scenario was read.
 fn later<T>(text: &str, read: impl Fn(&Node, Names) -> Checked<T>, plan: &Plan) -> Result<T, Diagnostic> {
     let text = if text.len() > MAX_BYTES { "" } else { text };
-    let read = syntax::parse(text).and_then(|node| read(&node, Names::of_plan(plan)));
+    let read = syntax::parse(text).and_then(|node| read(&node, Names::from_plan(plan)));
     read.map_err(|mistake| Diagnostic { file: "your input".to_owned(), source: text.into(), mistake })
 }
 
@@ -307,16 +306,15 @@ fn read(name: &str, text: &str, variant: Option<&str>) -> Checked<Scenario> {
     Ok(scenario)
 }
 
-/// Parses the scenario with one variant applied.
 fn one(name: &str, text: &str, tree: &Node, variants: Vec<String>, variant: Option<&str>) -> Checked<Scenario> {
     let mut tree = variant::apply(tree, variant)?;
     let resolved = resolve::resolve(&tree)?;
     let protocol = protocol(&tree)?;
-    if let Kind::Record(Body::Fields(fields)) | Kind::Word(_, Some(Body::Fields(fields))) = &mut tree.kind {
+    if let Some(fields) = tree.fields_mut() {
         fields.retain(|field| field.name != "variants");
     }
     let content = tree.canonical();
-    let hash = blake3::hash(content.trim_start_matches("Scenario").as_bytes()).to_hex()[..16].to_owned();
+    let hash = scenario_hash(&content);
     let file = resolved.file;
     Ok(Scenario {
         name: name.to_owned(),

@@ -1,20 +1,34 @@
 //! The network: the way of a message from its sender to its receiver.
+//!
+//! 1. [`World::send`] takes the message's delay or loss from its link, applies the faults that wait for it, and queues its arrival.
+//! 2. [`World::arrive`] takes it off the link, which may have been cut in the meantime.
+//! 3. [`World::arrive_at_process`] loses it or lets it wait if the receiver is down, paused or slow.
+//! 4. [`World::deliver`] calls the receiver's handler.
 
-use super::outcomes::LinkOutcome;
+use super::links::LinkOutcome;
 use crate::environment::Environment;
-use crate::plan::{Link, MessageAction, OnCut, Order};
-use crate::process::{Envelope, Waiting};
+use crate::plan::{Link, MessageAction, OnCut, Order, RuleId};
+use crate::process::Waiting;
 use crate::world::{Job, World};
 use pessimist_node::{EventId, Fault, Kinds, LossReason, Node, NodeId, SimSpan, SimTime, Sink, What};
+
+/// A message that is on its way or waits at its receiver.
+#[derive(Clone, Debug)]
+pub struct Envelope<M> {
+    pub from: NodeId,
+    pub to: NodeId,
+    pub msg: M,
+    /// The event that sent it.
+    pub send: EventId,
+    /// Whether the link will lose it.
+    pub lost: bool,
+}
 
 /// A message that is on its way.
 #[derive(Clone, Copy, Debug)]
 pub struct InFlight<'a, N: Node> {
-    /// The sender.
     pub from: NodeId,
-    /// The receiver.
     pub to: NodeId,
-    /// The message.
     pub msg: &'a N::Msg,
     /// The event that sent it.
     pub send: EventId,
@@ -22,22 +36,7 @@ pub struct InFlight<'a, N: Node> {
     pub due: Option<SimTime>,
 }
 
-impl Environment {
-    /// Returns the arrival time of a message with the delay `span`. On a link that keeps order, it does not arrive before earlier messages.
-    #[inline]
-    fn arrival(&mut self, index: usize, span: SimSpan) -> SimTime {
-        let arrival = self.now + span;
-        if self.wiring.link(index).order == Order::Any {
-            return arrival;
-        }
-        let state = &mut self.links[index];
-        state.last_arrival = state.last_arrival.max(arrival);
-        state.last_arrival
-    }
-}
-
 impl<N: Node> World<N> {
-    /// Sends a message.
     #[inline]
     pub(crate) fn send<S: Sink<N>>(&mut self, from: NodeId, to: NodeId, msg: N::Msg, cause: EventId, sink: &mut S) {
         let index = self.environment.wiring.index(from, to);
@@ -73,7 +72,7 @@ impl<N: Node> World<N> {
         let due = (!outcome.lost && !dropped && !waits).then_some(arrival);
         let id = self.emit(Some(from), Some(cause), What::Send { to, msg: &msg, due }, sink);
         for (rule, action) in faults {
-            self.tell_message_fault(rule, &action, from, to, id, sink);
+            self.report_message_fault(rule, &action.fault(from, to), id, sink);
         }
         let envelope = Envelope { from, to, msg, send: id, lost: outcome.lost };
         if dropped {
@@ -116,7 +115,62 @@ impl<N: Node> World<N> {
         }
     }
 
-    /// Reports a message as lost.
+    /// Handles a message that has reached its receiver's machine, which may be down, paused or slow.
+    pub(crate) fn arrive_at_process<S: Sink<N>>(&mut self, envelope: Envelope<N::Msg>, sink: &mut S) {
+        let node = envelope.to;
+        let process = &mut self.processes[node.index()];
+        if process.state.is_none() {
+            self.lose(envelope, LossReason::Down, sink);
+        } else if process.paused {
+            process.waiting.push_back(Waiting::Message(envelope));
+        } else if process.service > SimSpan::ZERO || !process.inbox.is_empty() {
+            if process.inbox.len() >= self.environment.plan.inbox {
+                self.lose(envelope, LossReason::Full, sink);
+                return;
+            }
+            process.inbox.push_back(envelope);
+            if process.inbox.len() == 1 {
+                let done = self.environment.now + process.service;
+                self.queue.add(done, Job::Serve(node));
+            }
+        } else {
+            self.deliver(envelope, sink);
+        }
+    }
+
+    fn deliver<S: Sink<N>>(&mut self, envelope: Envelope<N::Msg>, sink: &mut S) {
+        let Envelope { from, to, msg, send, .. } = envelope;
+        let id = self.emit(Some(to), Some(send), What::Deliver { from, msg: &msg }, sink);
+        self.handle(to, id, sink, |state, ctx| state.on_message(ctx, from, msg));
+    }
+
+    /// Delivers the first message in the inbox of a slow process, after its service time.
+    pub(crate) fn serve<S: Sink<N>>(&mut self, node: NodeId, sink: &mut S) {
+        let process = &mut self.processes[node.index()];
+        if process.paused || process.state.is_none() {
+            return;
+        }
+        if let Some(envelope) = process.inbox.pop_front() {
+            self.deliver(envelope, sink);
+        }
+        self.serve_next(node);
+    }
+
+    /// Starts the service time of the next message in the inbox of a slow process, if there is one.
+    pub(crate) fn serve_next(&mut self, node: NodeId) {
+        let process = &mut self.processes[node.index()];
+        if !process.inbox.is_empty() {
+            let done = self.environment.now + process.service;
+            self.queue.add(done, Job::Serve(node));
+        }
+    }
+
+    fn report_message_fault<S: Sink<N>>(&mut self, rule: RuleId, fault: &Fault, send: EventId, sink: &mut S) {
+        let plan = self.environment.plan.clone();
+        self.emit(None, Some(send), What::Fault { fault, label: plan.rules[rule].name(), ends: false }, sink);
+        self.environment.fired(rule, None);
+    }
+
     pub(crate) fn lose<S: Sink<N>>(&mut self, envelope: Envelope<N::Msg>, reason: LossReason, sink: &mut S) {
         let Envelope { from, to, msg, send, .. } = envelope;
         self.emit(None, Some(send), What::Lost { from, to, reason, msg: &msg }, sink);
@@ -139,7 +193,7 @@ impl<N: Node> World<N> {
             let later = of_link
                 .filter(|(_, other)| link_of(other) == link)
                 .take_while(|(_, other)| other.send > envelope.send);
-            freed.insert(later.last().map_or(freed.len(), |(place, _)| place), envelope);
+            freed.insert(later.last().map_or(freed.len(), |(index, _)| index), envelope);
         }
         let on_their_way = self.queue.iter().filter_map(|(due, job)| match job {
             Job::Deliver(envelope) if keeps_order(envelope) => Some((link_of(envelope), envelope.send, due.time())),
@@ -176,33 +230,26 @@ impl<N: Node> World<N> {
         }
         // Sort numbers instead of messages, so that the sort is compiled only once, and not for each protocol.
         let numbered = envelopes.iter().enumerate();
-        let mut order: Vec<_> = numbered.map(|(place, (envelope, due))| (envelope.send, *due, place)).collect();
+        let mut order: Vec<_> = numbered.map(|(index, (envelope, due))| (envelope.send, *due, index)).collect();
         order.sort_unstable();
-        let message = |(send, due, place): (EventId, Option<SimTime>, usize)| {
-            let Envelope { from, to, msg, .. } = envelopes[place].0;
+        let message = |(send, due, index): (EventId, Option<SimTime>, usize)| {
+            let Envelope { from, to, msg, .. } = envelopes[index].0;
             InFlight { from: *from, to: *to, msg, send, due }
         };
         order.into_iter().map(message).collect()
     }
+}
 
-    fn tell_message_fault<S: Sink<N>>(
-        &mut self,
-        rule: usize,
-        action: &MessageAction,
-        from: NodeId,
-        to: NodeId,
-        send: EventId,
-        sink: &mut S,
-    ) {
-        let fault = match *action {
-            MessageAction::Drop => Fault::Drop(from, to),
-            MessageAction::Delay(span) => Fault::Delay(from, to, span),
-            MessageAction::Arrive(span) => Fault::Arrive(from, to, span),
-            MessageAction::Duplicate => Fault::Duplicate(from, to),
-        };
-        let plan = self.environment.plan.clone();
-        let label = plan.rules[rule].name();
-        self.emit(None, Some(send), What::Fault { fault: &fault, label, ends: false }, sink);
-        self.environment.fired(rule, None);
+impl Environment {
+    /// Returns the arrival time of a message with the delay `span`. On a link that keeps order, it does not arrive before earlier messages.
+    #[inline]
+    fn arrival(&mut self, index: usize, span: SimSpan) -> SimTime {
+        let arrival = self.now + span;
+        if self.wiring.link(index).order == Order::Any {
+            return arrival;
+        }
+        let state = &mut self.links[index];
+        state.last_arrival = state.last_arrival.max(arrival);
+        state.last_arrival
     }
 }

@@ -1,18 +1,16 @@
 //! The language of scenarios: the fields and words that a file can contain, how a tree is read as these types, and the
 //! help text that describes them.
 
-mod clocks;
+#![allow(missing_docs, reason = "an item has a comment only if its name and type do not say enough")]
+
+pub(super) mod clocks;
 pub mod contacts;
 pub(super) mod decode;
-mod examples;
-pub(super) mod explore;
 pub(super) mod file;
 pub mod help;
-pub(super) mod operations;
 pub mod prices;
-pub(super) mod probe;
-pub(super) mod schedule;
 pub mod schema;
-mod values;
+pub(super) mod values;
 pub(super) mod variant;
+pub(super) mod wording;
 pub mod words;

@@ -1,10 +1,10 @@
 //! The fields of a scenario file. Names in them are resolved later.
 
 use super::clocks::Clock;
-use super::explore::ExploreText;
-use super::schedule::ScheduleText;
 pub use super::values::{At, Chance, Pairs};
 use super::words::{ActionText, KeysText, LawText, OpText, PatternText, Who};
+use crate::resolve::explore::ExploreText;
+use crate::resolve::schedule::ScheduleText;
 use pessimist_check::internal::shapes;
 use pessimist_check::{Answer, Claim};
 use pessimist_kernel::{Link, OnCut, Order};
@@ -314,7 +314,6 @@ entries! {
 
 /// The fields of the trigger grammar, from any type of entry.
 #[derive(Clone, Copy, Debug)]
-#[allow(missing_docs, reason = "each is described in the entries")]
 pub struct When<'a> {
     pub label: Option<&'a At<String>>,
     pub at: Option<&'a At<SimSpan>>,

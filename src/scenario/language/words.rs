@@ -1,15 +1,17 @@
 //! The words of a scenario that are written without quotes: distributions, selectors, patterns, faults and
 //! operations.
 
-use super::clocks::{Rate, SignedSpan};
 use super::values::{At, Chance};
 use pessimist_check::claim::Plain;
 use pessimist_check::internal::shapes;
 use pessimist_kernel::{Keys, Law};
-use pessimist_node::{Datum, DiskMode, FactKind, SimSpan};
+use pessimist_node::internal::fact_table;
+use pessimist_node::{Datum, FactKind, SimSpan};
 use serde::de::value::{EnumAccessDeserializer, MapAccessDeserializer, SeqAccessDeserializer};
 use serde::de::{self, IntoDeserializer as _};
 use serde::{Deserialize, Deserializer};
+
+pub use crate::faults::{ActionText, ClockText};
 
 /// A probability distribution of durations, or a constant duration.
 #[derive(Clone, Debug, PartialEq)]
@@ -19,7 +21,6 @@ pub struct LawText(pub Law);
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub enum LawWord {
-    /// Always the same duration.
     Constant(SimSpan),
     /// Any duration between the two, with equal probability.
     Uniform(SimSpan, SimSpan),
@@ -34,9 +35,7 @@ pub enum LawWord {
     },
     /// The sum of many small independent causes.
     Normal {
-        /// The mean.
         mean: SimSpan,
-        /// The standard deviation.
         deviation: SimSpan,
     },
     /// Mostly short durations, and a few very long ones.
@@ -56,7 +55,6 @@ pub enum LawWord {
 pub const MAX_WEIGHT: u32 = 1_000_000;
 
 impl LawText {
-    /// Parses a constant duration.
     pub fn constant<E: de::Error>(text: &str) -> Result<Self, E> {
         text.parse().map(|span| LawText(Law::Constant(span))).map_err(E::custom)
     }
@@ -114,7 +112,6 @@ shapes! {
 /// A node in a fault or workload entry.
 #[derive(Clone, Debug)]
 pub enum Who {
-    /// The node with this name.
     Name(At<String>),
     /// A node selected by a word such as `Leader`.
     Word(WhoWord),
@@ -123,15 +120,11 @@ pub enum Who {
 /// Words that select a node by its role or group.
 #[derive(Clone, Debug, Deserialize)]
 pub enum WhoWord {
-    /// The current leader.
     Leader,
-    /// The current leader of the group.
     LeaderOf(At<String>),
     /// A random server that could lead but does not.
     AFollower,
-    /// A random server.
     Random,
-    /// A random node of the group.
     AnyOf(At<String>),
     /// Every node of the group, independently of each other.
     Each(At<String>),
@@ -191,9 +184,7 @@ pub enum Links {
     Bridge(Who),
     /// The links between a random part of a random group and the rest.
     RandomSides,
-    /// Every link.
     All,
-    /// The links that use the cable.
     Cable(At<String>),
     /// The links that start at, end at or pass through the site.
     Site(At<String>),
@@ -220,49 +211,9 @@ shapes! {
     }
 }
 
-/// A fault.
-#[derive(Clone, Debug, Deserialize)]
-#[allow(missing_docs, reason = "the help text describes each")]
-pub enum ActionText {
-    Crash(Who),
-    Restart(Who),
-    Pause(Who),
-    Resume(Who),
-    Slow(Who, SimSpan),
-    Expire(Who, At<String>),
-    Disk(Who, DiskMode),
-    Wipe(Who),
-    Clock(Who, ClockText),
-    Cut(Links),
-    Heal(Links),
-    Hold(Links),
-    Release(Links),
-    Loss(Links, Chance),
-    Lag(Links, SimSpan),
-    Partition(Split),
-    Isolate(Who),
-    Drop,
-    Delay(SimSpan),
-    Arrive(SimSpan),
-    Duplicate,
-    OneOf(Vec<(At<u32>, At<ActionText>)>),
-    Mark,
-}
-
-/// A change of a clock.
-#[derive(Clone, Copy, Debug, Deserialize)]
-#[allow(missing_docs, reason = "described at ClockChange")]
-pub enum ClockText {
-    Step(SignedSpan),
-    Rate(Rate),
-    Freeze,
-    Thaw,
-}
-
-/// An operation that a client requests.
+/// An operation that a client requests: see [`Op`](pessimist_node::Op).
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[allow(missing_docs, reason = "described at Op")]
 pub enum OpText {
     Put(KeyText, Stored),
     Get(KeyText),
@@ -281,7 +232,6 @@ pub enum OpText {
 /// One step of a transaction.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[allow(missing_docs, reason = "described at Step")]
 pub enum StepText {
     Get(KeyText),
     Put(KeyText, Stored),
@@ -292,11 +242,10 @@ pub enum StepText {
 /// A key: fixed, or chosen at random for each operation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum KeyText {
-    /// This key.
     Named(String),
     /// One of the keys that the field `keys` describes, chosen for each operation.
     Drawn,
-    /// Another one of them than `Drawn`, for transactions.
+    /// A second random key, different from `Drawn`, for transactions.
     Other,
 }
 
@@ -332,14 +281,12 @@ pub enum KeysWord {
     Uniform(u32),
     /// The key of rank r is requested r^exponent times less often than the first key.
     Zipf {
-        /// The number of keys.
         keys: u32,
         /// The skew: 0 is uniform.
         exponent: f64,
     },
     /// The first key gets a fixed share of the requests; the other keys divide the rest equally.
     Hot {
-        /// The number of keys.
         keys: u32,
         /// The share of the first key.
         share: Chance,
@@ -375,9 +322,8 @@ fn nothing() -> Stored {
 pub enum Stored {
     /// The next number that no operation used before.
     Fresh,
-    /// The same with a minus sign.
+    /// A fresh number with a minus sign.
     MinusFresh,
-    /// This value.
     Value(Datum),
 }
 
@@ -421,85 +367,64 @@ shapes! {
     }
 }
 
-/// The event that a trigger waits for.
-#[derive(Clone, Debug, Deserialize)]
-#[serde(deny_unknown_fields)]
-#[allow(missing_docs, reason = "described at Pattern and at FactKind")]
-pub enum PatternText {
-    Fired(At<String>),
-    Ended(At<String>),
-    Invoked(At<String>),
-    Returned(At<String>),
-    Ok(At<String>),
-    Failed(At<String>),
-    TimedOut(At<String>),
-    Message {
-        #[serde(default)]
-        kind: Option<At<String>>,
-        #[serde(default)]
-        from: Option<At<String>>,
-        #[serde(default)]
-        to: Option<At<String>>,
-    },
-    Fact {
-        kind: FactKind,
-        #[serde(default)]
-        node: Option<At<String>>,
-        #[serde(default)]
-        term: Option<u64>,
-        #[serde(default)]
-        index: Option<u64>,
-    },
-    BecameCandidate(Option<FactText>),
-    BecameLeader(Option<FactText>),
-    BecameFollower(Option<FactText>),
-    Voted(Option<FactText>),
-    Appended(Option<FactText>),
-    Truncated(Option<FactText>),
-    Compacted(Option<FactText>),
-    Installed(Option<FactText>),
-    Restored(Option<FactText>),
-    Recovered(Option<FactText>),
-    Committed(Option<FactText>),
-    Applied(Option<FactText>),
-    Asked(Option<FactText>),
-    Delivered(Option<FactText>),
-    Acquired(Option<FactText>),
-    Released(Option<FactText>),
-    Decided(Option<FactText>),
-    Note(Option<FactText>),
-    ClockEstimated(Option<FactText>),
-    Broadcast(Option<FactText>),
-    Stamped(Option<FactText>),
-    Deposited(Option<FactText>),
-    Recorded(Option<FactText>),
-    ChannelRecorded(Option<FactText>),
-    Replaces(Option<FactText>),
-    Stored(Option<FactText>),
-    Owners(Option<FactText>),
-    AskedForPreVotes(Option<FactText>),
-    VoteRefused(Option<FactText>),
-    Prepared(Option<FactText>),
-    Settled(Option<FactText>),
-    Locked(Option<FactText>),
-    Unlocked(Option<FactText>),
-    Consumed(Option<FactText>),
-    Effect(Option<FactText>),
-    Changed(Option<FactText>),
-    Shown(Option<FactText>),
-    Hidden(Option<FactText>),
-    Inserted(Option<FactText>),
-    Erased(Option<FactText>),
+/// Declares [`PatternText`] with a word for each kind of fact. `Returned` and `TimedOut` are skipped, because these words take the label of an
+/// operation.
+macro_rules! patterns {
+    ($($kind:ident $fields:tt,)*) => { patterns!([] $($kind)*); };
+    ($words:tt Returned $($rest:ident)*) => { patterns!($words $($rest)*); };
+    ($words:tt TimedOut $($rest:ident)*) => { patterns!($words $($rest)*); };
+    ([$($word:ident)*] $next:ident $($rest:ident)*) => { patterns!([$($word)* $next] $($rest)*); };
+    ([$($kind:ident)*]) => {
+        /// The event that a trigger waits for.
+        #[derive(Clone, Debug, Deserialize)]
+        #[serde(deny_unknown_fields)]
+        pub enum PatternText {
+            Fired(At<String>),
+            Ended(At<String>),
+            Invoked(At<String>),
+            Returned(At<String>),
+            Ok(At<String>),
+            Failed(At<String>),
+            TimedOut(At<String>),
+            Message {
+                #[serde(default)]
+                kind: Option<At<String>>,
+                #[serde(default)]
+                from: Option<At<String>>,
+                #[serde(default)]
+                to: Option<At<String>>,
+            },
+            Fact {
+                kind: FactKind,
+                #[serde(default)]
+                node: Option<At<String>>,
+                #[serde(default)]
+                term: Option<u64>,
+                #[serde(default)]
+                index: Option<u64>,
+            },
+            $($kind(Option<FactText>),)*
+        }
+
+        impl PatternText {
+            /// Returns the kind of fact that this pattern waits for, and its conditions; `None` if it waits for another event.
+            pub(crate) fn fact(&self) -> Option<(FactKind, FactText)> {
+                match self.clone() {
+                    PatternText::Fact { kind, node, term, index } => Some((kind, FactText { node, term, index })),
+                    $(PatternText::$kind(text) => Some((FactKind::$kind, text.unwrap_or_default())),)*
+                    _ => None,
+                }
+            }
+        }
+    };
 }
+fact_table!(patterns);
 
 /// Restricts the facts of a kind to a node, a term or a log index.
 #[derive(Clone, Debug, Default)]
 pub struct FactText {
-    /// The node that declares the fact.
     pub node: Option<At<String>>,
-    /// The term in the fact.
     pub term: Option<u64>,
-    /// The log index in the fact.
     pub index: Option<u64>,
 }
 

@@ -1,20 +1,122 @@
-//! The settings for an exhaustive search of a scenario's small model: allowed failures, limits and goals.
+//! The field `explore`: the allowed failures, the limits and the goals of an exhaustive search, as written and as resolved.
 
-use super::claims::{Expectation, check_claim, check_condition, check_state};
+use super::claims::{Expectation, check_claim, check_condition, check_state, without_not};
 use super::names::Names;
-use crate::language::explore::{AlwaysText, ExploreText, NetworkText, SyncsText};
 use crate::language::schema::At;
 use crate::text::diagnostic::{Checked, Mistake, Span};
-use crate::text::syntax::{Kind, Node};
+use crate::text::syntax::Node;
+use pessimist_check::internal::shapes;
 use pessimist_check::watch::{Goal, JUDGED, Wanted};
 use pessimist_check::{Claim, Invariant, Property, State};
 use pessimist_condition::Condition;
 use pessimist_kernel::Plan;
-use pessimist_kernel::search::{Bounds, Network};
-use pessimist_node::{LocalSpan, OperationId};
+use pessimist_kernel::search::{Bounds, Budget, Network};
+use pessimist_node::{LocalSpan, OperationId, SimSpan};
+use serde::de::value::EnumAccessDeserializer;
+use serde::{Deserialize, de};
 use std::sync::Arc;
 
-/// The settings of a search.
+#[derive(Clone, Debug, Default, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+pub struct ExploreText {
+    pub network: NetworkText,
+    /// Maximum number of messages that can be lost.
+    pub drops: BudgetText,
+    /// Maximum number of messages that can arrive twice.
+    pub duplicates: BudgetText,
+    /// Maximum number of crashes.
+    pub crashes: BudgetText,
+    /// Maximum number of timers that can fire. The default has no limit.
+    pub timeouts: Option<BudgetText>,
+    /// Maximum number of clock ticks.
+    pub ticks: BudgetText,
+    pub tick: Option<SimSpan>,
+    /// The time at which disk syncs complete.
+    pub syncs: SyncsText,
+    /// Maximum number of events.
+    pub depth: Option<u32>,
+    /// Maximum number of states to visit.
+    pub states: Option<u64>,
+    /// The properties and conditions that must hold in every state.
+    pub always: Option<Vec<At<AlwaysText>>>,
+    /// The states that some run must reach.
+    pub sometimes: Vec<At<State>>,
+    /// The states that every run must reach.
+    pub eventually: Vec<At<State>>,
+    pub expect: Vec<At<Claim>>,
+}
+
+/// Something that must hold in every state.
+#[derive(Clone, Debug)]
+pub enum AlwaysText {
+    Property(Property),
+    Condition(String),
+}
+
+shapes! {
+    AlwaysText: "a promise such as ElectionSafety, or a condition in quotes";
+
+    fn visit_str<E: de::Error>(self, text: &str) -> Result<AlwaysText, E> {
+        Ok(AlwaysText::Condition(text.to_owned()))
+    }
+
+    fn visit_enum<A: de::EnumAccess<'de>>(self, access: A) -> Result<AlwaysText, A::Error> {
+        Property::deserialize(EnumAccessDeserializer::new(access)).map(AlwaysText::Property)
+    }
+}
+
+/// The order and number of deliveries in a search.
+#[derive(Clone, Copy, Debug, Default, Deserialize)]
+pub enum NetworkText {
+    /// Any message can overtake any other.
+    #[default]
+    Unordered,
+    /// Any message can overtake any other, and can arrive any number of times.
+    Duplicating,
+    /// Messages arrive in the order of sending.
+    Ordered,
+}
+
+/// The time at which disk syncs complete in a search or schedule.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
+pub enum SyncsText {
+    /// At some later time.
+    #[default]
+    Later,
+    AtOnce,
+}
+
+/// Maximum number of times that something can happen; `Any` means no limit.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct BudgetText(pub Budget);
+
+impl Default for BudgetText {
+    fn default() -> Self {
+        BudgetText(Some(0))
+    }
+}
+
+shapes! {
+    BudgetText: "a number from 0 to 65535, or Any";
+
+    fn visit_u64<E: de::Error>(self, number: u64) -> Result<BudgetText, E> {
+        let number = u16::try_from(number).map_err(|_| E::custom("a budget is a number from 0 to 65535, or Any"))?;
+        Ok(BudgetText(Some(number)))
+    }
+
+    fn visit_i64<E: de::Error>(self, number: i64) -> Result<BudgetText, E> {
+        self.visit_u64(u64::try_from(number).unwrap_or(u64::MAX))
+    }
+
+    fn visit_enum<A: de::EnumAccess<'de>>(self, access: A) -> Result<BudgetText, A::Error> {
+        #[derive(Deserialize)]
+        enum Word {
+            Any,
+        }
+        Word::deserialize(EnumAccessDeserializer::new(access)).map(|Word::Any| BudgetText(None))
+    }
+}
+
 #[derive(Clone, Debug, PartialEq)]
 pub struct Exploration {
     /// The allowed failures, and the network model.
@@ -29,7 +131,6 @@ pub struct Exploration {
     pub goals: Vec<String>,
     /// The states that every run must reach, as written in the file.
     pub ends: Vec<String>,
-    /// The claims that must be true.
     pub expect: Vec<Expectation>,
     /// The conditions that must never be false.
     pub invariants: Vec<Arc<Condition>>,
@@ -38,8 +139,8 @@ pub struct Exploration {
 impl Exploration {
     /// Returns the mark of a condition that must never be false, by its index. These marks come last, after those of
     /// [`Wanted`].
-    pub const fn invariant(place: usize) -> u32 {
-        (MARKS - 1 - place) as u32
+    pub const fn invariant(index: usize) -> u32 {
+        (MARKS - 1 - index) as u32
     }
 }
 
@@ -60,23 +161,20 @@ pub fn resolve(
     let node = root.field("explore").map(|field| &field.value);
     let claims = expectations(names, text, root, node)?;
     let always = match &text.always {
-        Some(wanted) => promises(wanted)?,
-        None => promises_of(claims.iter().chain(expect)),
+        Some(wanted) => properties(wanted)?,
+        None => claimed_properties(claims.iter().chain(expect)),
     };
     let invariants = invariants(names, root, text, claims.iter().chain(expect))?;
     let goals = |list: &[At<State>]| list.iter().map(|at| goal(names, plan, root, at)).collect::<Checked<Vec<_>>>();
     let wanted = Wanted { always, eventually: goals(&text.eventually)?, sometimes: goals(&text.sometimes)? };
-    // Each promise has two marks, the second of which says that there was something to judge.
+    // Each property has two marks. The second records that the run had something to check.
     let marks = wanted.len() + if invariants.is_empty() { 0 } else { wanted.always.len() + invariants.len() };
     if marks > MARKS {
         let count = wanted.len() + invariants.len();
         let mistake = Mistake::says(format!("a search can check at most {MARKS} goals and promises, found {count}"));
         return Err(mistake.at(node.map_or(0..0, Node::head)));
     }
-    let written = |field: &str| match node.and_then(|node| node.field(field)).map(|field| &field.value.kind) {
-        Some(Kind::List(items)) => items.iter().map(Node::canonical).collect(),
-        _ => Vec::new(),
-    };
+    let written = |field: &str| node.iter().flat_map(|node| node.list(field)).map(Node::canonical).collect();
     Ok(Exploration {
         bounds: Bounds {
             network: match text.network {
@@ -103,12 +201,12 @@ pub fn resolve(
     })
 }
 
-fn promises(wanted: &[At<AlwaysText>]) -> Checked<Vec<Property>> {
-    let promise = |at: &At<AlwaysText>| match at.value {
-        AlwaysText::Property(promise) => judged(promise, &At { value: promise, span: at.span.clone() }),
+fn properties(wanted: &[At<AlwaysText>]) -> Checked<Vec<Property>> {
+    let property = |at: &At<AlwaysText>| match at.value {
+        AlwaysText::Property(property) => judged(property, &at.span),
         AlwaysText::Condition(_) => Ok(Vec::new()),
     };
-    Ok(wanted.iter().map(promise).collect::<Checked<Vec<_>>>()?.concat())
+    Ok(wanted.iter().map(property).collect::<Checked<Vec<_>>>()?.concat())
 }
 
 /// Returns the conditions to check: those of the field `always`, or otherwise those of claims that a search can check.
@@ -127,10 +225,7 @@ fn invariants<'a>(
     }
     let mut found: Vec<Arc<Condition>> = Vec::new();
     for Expectation { claim, span, .. } in claims {
-        let mut claim = claim;
-        while let Claim::Not(inner) = claim {
-            claim = inner;
-        }
+        let claim = without_not(claim);
         let Claim::Always(invariant) = claim else { continue };
         let condition = searchable(names, root, span, &invariant.that).ok().filter(|_| invariant.after.is_none());
         found.extend(condition.filter(|new| found.iter().all(|known| known.text() != new.text())).map(Arc::new));
@@ -138,7 +233,7 @@ fn invariants<'a>(
     Ok(found)
 }
 
-/// Parses a condition. Rejects what a search does not know.
+/// Parses a condition. Rejects conditions that need a whole run, because a search cannot check them.
 fn searchable(names: &Names, root: &Node, span: &Span, text: &str) -> Checked<Condition> {
     let condition = check_condition(names, root, span, text)?;
     match condition.beyond_searches() {
@@ -151,30 +246,27 @@ fn searchable(names: &Names, root: &Node, span: &Span, text: &str) -> Checked<Co
 }
 
 /// Returns the parts of a promise. Rejects promises that a search cannot check.
-fn judged(promise: Property, at: &At<Property>) -> Checked<Vec<Property>> {
-    if promise.parts().iter().all(|part| JUDGED.contains(part)) {
-        return Ok(promise.parts().to_vec());
+fn judged(property: Property, span: &Span) -> Checked<Vec<Property>> {
+    if property.parts().iter().all(|part| JUDGED.contains(part)) {
+        return Ok(property.parts().to_vec());
     }
-    let names: Vec<&str> = JUDGED.iter().map(|promise| promise.name()).collect();
-    let mistake = Mistake::says(format!("a search cannot check {promise}, because that needs a whole run"));
-    Err(mistake.at(at.span.clone()).accepted(format!("RaftSafety {}", names.join(" "))))
+    let names: Vec<&str> = JUDGED.iter().map(|property| property.name()).collect();
+    let mistake = Mistake::says(format!("a search cannot check {property}, because that needs a whole run"));
+    Err(mistake.at(span.clone()).accepted(format!("RaftSafety {}", names.join(" "))))
 }
 
 /// Returns the promises in the claims that a search can check.
-fn promises_of<'a>(claims: impl Iterator<Item = &'a Expectation>) -> Vec<Property> {
-    let mut promises = Vec::new();
+fn claimed_properties<'a>(claims: impl Iterator<Item = &'a Expectation>) -> Vec<Property> {
+    let mut properties = Vec::new();
     for expectation in claims {
-        let mut claim = &expectation.claim;
-        while let Claim::Not(inner) = claim {
-            claim = inner;
-        }
-        if let Claim::Holds(promise) | Claim::Violated(promise) = claim {
-            promises.extend(promise.parts().iter().filter(|part| JUDGED.contains(part)));
+        let claim = without_not(&expectation.claim);
+        if let Claim::Holds(property) | Claim::Violated(property) = claim {
+            properties.extend(property.parts().iter().filter(|part| JUDGED.contains(part)));
         }
     }
-    promises.sort();
-    promises.dedup();
-    promises
+    properties.sort();
+    properties.dedup();
+    properties
 }
 
 fn goal(names: &Names, plan: &Plan, root: &Node, at: &At<State>) -> Checked<Goal> {
@@ -191,19 +283,13 @@ fn goal(names: &Names, plan: &Plan, root: &Node, at: &At<State>) -> Checked<Goal
 }
 
 fn expectations(names: &Names, text: &ExploreText, root: &Node, node: Option<&Node>) -> Checked<Vec<Expectation>> {
-    let entries = match node.and_then(|node| node.field("expect")).map(|field| &field.value.kind) {
-        Some(Kind::List(items)) => items.as_slice(),
-        _ => &[],
-    };
-    let expectation = |(place, at): (usize, &At<Claim>)| {
+    let entries = node.map_or(&[][..], |node| node.list("expect"));
+    let expectation = |(index, at): (usize, &At<Claim>)| {
         check_claim(names, root, at)?;
-        let mut claim = &at.value;
-        while let Claim::Not(inner) = claim {
-            claim = inner;
-        }
+        let claim = without_not(&at.value);
         match claim {
-            Claim::Holds(promise) | Claim::Violated(promise) => {
-                drop(judged(*promise, &At { value: *promise, span: at.span.clone() })?);
+            Claim::Holds(property) | Claim::Violated(property) => {
+                drop(judged(*property, &at.span)?);
             }
             Claim::Always(Invariant { that, after: None }) => drop(searchable(names, root, &at.span, that)?),
             _ => {
@@ -213,7 +299,7 @@ fn expectations(names: &Names, text: &ExploreText, root: &Node, node: Option<&No
                 );
             }
         }
-        let text = entries.get(place).map_or(String::new(), Node::canonical);
+        let text = entries.get(index).map_or(String::new(), Node::canonical);
         Ok(Expectation { claim: at.value.clone(), span: at.span.clone(), text })
     };
     text.expect.iter().enumerate().map(expectation).collect()

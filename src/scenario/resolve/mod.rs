@@ -1,21 +1,22 @@
 //! Converts a parsed file to a plan: resolves names, fills in defaults and checks numbers.
 
+#![allow(missing_docs, reason = "an item has a comment only if its name and type do not say enough")]
+
 pub(super) mod claims;
 pub(super) mod contacts;
 pub(super) mod explore;
 pub(super) mod names;
 mod network;
-pub(super) mod places;
 pub(super) mod prices;
 pub(super) mod rules;
 pub(super) mod schedule;
-mod work;
+pub(super) mod work;
 
+use crate::faults;
 use crate::language::file;
 use crate::language::schema::{Ask, At, Disk, File, SyncHoldsText, When};
-use crate::language::words::ActionText;
 use crate::text::diagnostic::{Checked, Mistake, Span};
-use crate::text::syntax::{Kind, Node};
+use crate::text::syntax::Node;
 use claims::{Expectation, check_claim, check_label};
 use contacts::Contacts;
 use explore::Exploration;
@@ -28,7 +29,6 @@ use prices::Prices;
 use rules::KindNames;
 use std::collections::BTreeMap;
 
-/// The result of resolving a file.
 pub struct Resolved {
     pub file: File,
     pub plan: Plan,
@@ -66,12 +66,12 @@ pub fn resolve(root: &Node) -> Checked<Resolved> {
     for (name, span) in &file.service.0 {
         plan.service.extend(names.nodes(name)?.into_iter().map(|node| (node, *span)));
     }
-    (plan.rules, plan.keys) = Entries::new(root).rules(&names, &file)?;
+    (plan.rules, plan.keys) = Entries(root).rules(&names, &file)?;
     all_reached(&file, plan.until)?;
     names.keys = names::keys(&plan);
     let questions = file.ask.iter().map(|ask| question(&names, ask, root)).collect::<Checked<_>>()?;
     let expect = expectations(&names, &file, root)?;
-    let mut kinds = KindNames::of(&file);
+    let mut kinds = KindNames::from_file(&file);
     if let Some(text) = &file.schedule {
         plan.schedule = Some(schedule::resolve(&names, &plan, text, root)?);
         kinds.add_schedule(text);
@@ -102,15 +102,15 @@ fn cluster(file: &File) -> Checked<Cluster> {
         let mistake = Mistake::says(error.to_string());
         match error {
             ClusterError::Twice(name) => {
-                let mut places = members().filter(|member| member.value == name).map(|member| member.span.clone());
-                match (places.next(), places.next()) {
+                let mut spans = members().filter(|member| member.value == name).map(|member| member.span.clone());
+                match (spans.next(), spans.next()) {
                     (Some(first), Some(second)) => mistake.at(second).related(first, "first here"),
                     _ => mistake.at(span.clone()),
                 }
             }
             ClusterError::BadName(name) => {
-                let place = members().find(|member| member.value == name).map_or(span, |member| &member.span);
-                mistake.at(place.clone())
+                let name_span = members().find(|member| member.value == name).map_or(span, |member| &member.span);
+                mistake.at(name_span.clone())
             }
             ClusterError::Empty => mistake.at(span.clone()).label("such as {\"replica\": [\"n1\", \"n2\"]}"),
             ClusterError::TooMany(_) => mistake.at(span.clone()),
@@ -164,7 +164,7 @@ fn disk_plan(disk: &Disk, base: &DiskPlan) -> DiskPlan {
 /// same when another entry is added or when its time changes. Such names begin with `~`, which labels cannot contain,
 /// and are used only for random draws.
 fn rule_names(file: &File, root: &Node) -> Checked<Vec<RuleName>> {
-    let entries = Entries::new(root);
+    let entries = Entries(root);
     let mut spans: BTreeMap<String, Span> = BTreeMap::new();
     let mut spent: BTreeMap<String, u32> = BTreeMap::new();
     let mut name = |when: When, does: Does, content: String| -> Checked<RuleName> {
@@ -188,68 +188,47 @@ fn rule_names(file: &File, root: &Node) -> Checked<Vec<RuleName>> {
         Ok(RuleName { label, key, does, lasts: when.lasting.is_some() })
     };
     let mut names = vec![];
-    for (place, fault) in file.faults.iter().enumerate() {
-        names.push(name(fault.when(), hits(&fault.r#do.value), entries.content("faults", place, &["do"]))?);
+    for (index, fault) in file.faults.iter().enumerate() {
+        names.push(name(fault.when(), faults::hits(&fault.r#do.value), entries.content("faults", index, &["do"]))?);
     }
-    for (place, work) in file.workload.iter().enumerate() {
-        names.push(name(work.when(), Does::Operation, entries.content("workload", place, &["by", "op"]))?);
+    for (index, work) in file.workload.iter().enumerate() {
+        names.push(name(work.when(), Does::Operation, entries.content("workload", index, &["by", "op"]))?);
     }
-    for (place, ask) in file.ask.iter().enumerate() {
-        names.push(name(ask.when(), Does::Question, entries.content("ask", place, &["text"]))?);
+    for (index, ask) in file.ask.iter().enumerate() {
+        names.push(name(ask.when(), Does::Question, entries.content("ask", index, &["text"]))?);
     }
     Ok(names)
-}
-
-fn hits(action: &ActionText) -> Does {
-    use ActionText as A;
-    match action {
-        A::Crash(_) | A::Restart(_) | A::Pause(_) | A::Resume(_) | A::Slow(..) | A::Expire(..) => Does::Hit,
-        A::Disk(..) | A::Wipe(_) | A::Clock(..) => Does::Hit,
-        A::OneOf(menu) if menu.iter().any(|(_, action)| hits(&action.value) == Does::Hit) => Does::Hit,
-        _ => Does::Fault,
-    }
 }
 
 /// The entries of the file's lists as nodes, for the positions and contents that the types do not keep.
 struct Entries<'a>(&'a Node);
 
-impl<'a> Entries<'a> {
-    fn new(root: &'a Node) -> Self {
-        Entries(root)
+impl Entries<'_> {
+    fn span(&self, list: &str, index: usize) -> Span {
+        self.0.list(list).get(index).map_or(0..0, Node::head)
     }
 
-    fn entry(&self, list: &str, place: usize) -> Option<&'a Node> {
-        match &self.0.field(list)?.value.kind {
-            Kind::List(items) => items.get(place),
-            _ => None,
-        }
-    }
-
-    fn span(&self, list: &str, place: usize) -> Span {
-        self.entry(list, place).map_or(0..0, Node::head)
-    }
-
-    fn content(&self, list: &str, place: usize, fields: &[&str]) -> String {
-        let entry = self.entry(list, place);
+    fn content(&self, list: &str, index: usize, fields: &[&str]) -> String {
+        let entry = self.0.list(list).get(index);
         let parts = fields.iter().filter_map(|field| entry?.field(field)).map(|field| field.value.canonical());
         parts.collect::<Vec<_>>().join(" ")
     }
 
     fn rules(&self, names: &Names, file: &File) -> Checked<(Vec<Rule>, BTreeMap<RuleId, Keys>)> {
         let (mut rules, mut keys) = (vec![], BTreeMap::new());
-        for (place, fault) in file.faults.iter().enumerate() {
-            let action = rules::action(names, &fault.r#do)?;
-            rules.push(rule(names, rules.len(), fault.when(), self.span("faults", place), action, &fault.r#do.span)?);
+        for (index, fault) in file.faults.iter().enumerate() {
+            let action = faults::action(names, &fault.r#do)?;
+            rules.push(rule(names, rules.len(), fault.when(), self.span("faults", index), action, &fault.r#do.span)?);
         }
-        for (place, work) in file.workload.iter().enumerate() {
-            let span = self.span("workload", place);
+        for (index, work) in file.workload.iter().enumerate() {
+            let span = self.span("workload", index);
             let (action, drawn) = work::asked(names, work, &span)?;
             keys.extend(drawn.map(|drawn| (rules.len(), drawn)));
             rules.push(rule(names, rules.len(), work.turns(), span.clone(), action, &span)?);
         }
-        for (place, ask) in file.ask.iter().enumerate() {
-            let span = self.span("ask", place);
-            rules.push(rule(names, rules.len(), ask.when(), span.clone(), Action::Ask(place), &span)?);
+        for (index, ask) in file.ask.iter().enumerate() {
+            let span = self.span("ask", index);
+            rules.push(rule(names, rules.len(), ask.when(), span.clone(), Action::Ask(index), &span)?);
         }
         no_circle(&rules, file)?;
         Ok((rules, keys))
@@ -264,12 +243,15 @@ fn rule(names: &Names, id: usize, when: When, entry: Span, action: Action, what:
     Ok(rule)
 }
 
+/// Returns the triggers of all entries, in the order of the plan.
+fn whens(file: &File) -> impl Iterator<Item = When<'_>> {
+    let faults = file.faults.iter().map(|fault| fault.when());
+    faults.chain(file.workload.iter().map(|work| work.when())).chain(file.ask.iter().map(|ask| ask.when()))
+}
+
 /// Rejects entries that can only happen after the end of the run.
 fn all_reached(file: &File, until: SimTime) -> Checked<()> {
-    let faults = file.faults.iter().map(|fault| fault.when());
-    let work = file.workload.iter().map(|work| work.when());
-    let whens = faults.chain(work).chain(file.ask.iter().map(|ask| ask.when()));
-    match whens.flat_map(|when| [when.at, when.from]).flatten().find(|at| SimTime(at.value.0) > until) {
+    match whens(file).flat_map(|when| [when.at, when.from]).flatten().find(|at| SimTime(at.value.0) > until) {
         None => Ok(()),
         Some(late) => {
             let end = SimSpan(until.0);
@@ -326,10 +308,9 @@ fn question(names: &Names, ask: &Ask, root: &Node) -> Checked<Question> {
 }
 
 fn expectations(names: &Names, file: &File, root: &Node) -> Checked<Vec<Expectation>> {
-    let entries = Entries::new(root);
-    let expectation = |(place, at): (usize, &At<Claim>)| {
+    let expectation = |(index, at): (usize, &At<Claim>)| {
         check_claim(names, root, at)?;
-        let text = entries.entry("expect", place).map_or(String::new(), Node::canonical);
+        let text = root.list("expect").get(index).map_or(String::new(), Node::canonical);
         Ok(Expectation { claim: at.value.clone(), span: at.span.clone(), text })
     };
     file.expect.iter().enumerate().map(expectation).collect()

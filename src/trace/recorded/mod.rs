@@ -6,29 +6,93 @@
 //!
 //! Each version of the format has a module that reads its lines ([`version_1`]). The rest of this module serves all versions.
 
-mod comparison;
 mod entry;
 mod text;
-mod tree;
 mod values;
 mod version_1;
 
 #[cfg(test)]
 mod tests;
 
-pub use comparison::{Comparison, Departure};
 pub use entry::{Content, Entry, Written};
 pub use text::{decoded_leniently, with_line_feeds};
+pub use version_1::scenario_hash;
 
-use super::Tree;
-use super::digest::Digest;
-use super::record::EventKind;
+use crate::Tree;
+use crate::digest::Digest;
+use crate::record::EventKind;
 use pessimist_node::{Cluster, EventId, SimTime, Sink};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
+use std::cell::RefCell;
 use std::fmt;
 use std::io::Write;
 use std::ops::Range;
+use std::rc::Rc;
+use std::sync::Arc;
+
+/// The first event at which a run and a trace differ. If one of the lines is `None`, its events end there.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Departure {
+    pub event: EventId,
+    /// Its line in the trace.
+    pub recorded: Option<String>,
+    /// Its line in the run.
+    pub now: Option<String>,
+}
+
+/// Receives the event lines of a run, one per write, and compares them with those of a trace.
+#[derive(Clone)]
+pub struct Comparison {
+    file: Arc<TraceFile>,
+    seen: Rc<RefCell<ComparisonState>>,
+}
+
+#[derive(Default)]
+struct ComparisonState {
+    events: u32,
+    departure: Option<Departure>,
+}
+
+impl Comparison {
+    /// Creates a comparison with a trace, before the run's first event.
+    pub fn new(file: Arc<TraceFile>) -> Self {
+        Comparison { file, seen: Rc::default() }
+    }
+
+    /// Returns the first difference after the end of the run. If the trace was cut short, the run may continue after its end.
+    pub fn departure(&self) -> Option<Departure> {
+        let seen = self.seen.borrow();
+        let event = EventId(seen.events);
+        let goes_on = (event.0 as usize) < self.file.events();
+        let rest = || Departure { event, recorded: Some(self.file.line(event).to_owned()), now: None };
+        seen.departure.clone().or_else(|| goes_on.then(rest))
+    }
+}
+
+impl Write for Comparison {
+    fn write(&mut self, bytes: &[u8]) -> std::io::Result<usize> {
+        let mut seen = self.seen.borrow_mut();
+        let event = EventId(seen.events);
+        seen.events += 1;
+        if seen.departure.is_some() {
+            return Ok(bytes.len());
+        }
+        let now = String::from_utf8_lossy(bytes);
+        let now = now.trim_end_matches('\n');
+        let recorded = ((event.0 as usize) < self.file.events()).then(|| self.file.line(event));
+        let is_cut_here = recorded.is_none() && self.file.footer().is_none();
+        if recorded != Some(now) && !is_cut_here {
+            let (recorded, now) = (recorded.map(str::to_owned), Some(now.to_owned()));
+            seen.departure = Some(Departure { event, recorded, now });
+        }
+        Ok(bytes.len())
+    }
+
+    fn flush(&mut self) -> std::io::Result<()> {
+        Ok(())
+    }
+}
 
 /// The name by which a trace identifies itself.
 pub const TRACE_FORMAT: &str = "pessimist-trace";
@@ -51,15 +115,12 @@ pub struct Header {
     pub version: u32,
     /// The version of Pessimist that wrote it.
     pub pessimist: String,
-    /// The scenario's name.
     pub scenario: String,
-    /// The scenario's variant, if there is one.
     pub variant: Option<String>,
     /// The hash of the scenario's parsed content.
     pub hash: String,
     /// The scenario's parsed content with the variant applied, in the notation of scenarios.
     pub content: String,
-    /// The seed.
     pub seed: u64,
     /// The planned end of the run, in nanoseconds.
     pub until: u64,
@@ -70,7 +131,6 @@ pub struct Header {
 /// The last line of a trace: how the run ended.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Footer {
-    /// The number of events.
     pub events: usize,
     /// The actual end of the run, in nanoseconds.
     pub end: u64,
@@ -112,7 +172,6 @@ fn is_true(judged: &bool) -> bool {
 pub struct TraceMistake {
     /// The line, from 1; `None` if the mistake is about the whole file.
     pub line: Option<usize>,
-    /// The description of the mistake.
     pub text: String,
     /// The way to correct it.
     pub help: String,
@@ -125,8 +184,8 @@ impl TraceMistake {
 
     /// Returns the mistake with the name of its file: `run.jsonl:7: it has no time`.
     pub fn of_file(&self, name: &str) -> String {
-        let place = self.line.map_or(String::new(), |line| format!(":{line}"));
-        format!("{name}{place}: {self}")
+        let line = self.line.map_or(String::new(), |line| format!(":{line}"));
+        format!("{name}{line}: {self}")
     }
 }
 
@@ -139,7 +198,6 @@ impl fmt::Display for TraceMistake {
 /// The content of a trace file.
 #[derive(Clone, Debug)]
 pub struct TraceFile {
-    /// Its first line.
     pub header: Header,
     text: String,
     /// The range of each line after the header in the text, without empty lines.
@@ -195,12 +253,10 @@ impl TraceFile {
         self.footer.as_ref()
     }
 
-    /// Returns the number of events.
     pub fn events(&self) -> usize {
         self.events
     }
 
-    /// Returns an event's line.
     pub fn line(&self, event: EventId) -> &str {
         &self.text[self.lines[event.0 as usize].clone()]
     }
@@ -229,7 +285,7 @@ impl TraceFile {
 
     /// Returns whether the scenario in the header was changed after the run, according to its hash.
     pub fn has_other_scenario(&self) -> bool {
-        version_1::hash(&self.header.content) != self.header.hash
+        scenario_hash(&self.header.content) != self.header.hash
     }
 
     /// Returns an error if the events do not match the digest in the footer.
@@ -258,14 +314,14 @@ impl TraceFile {
             return None;
         }
         let last = self.lines.last().map_or(1, |range| text::line_number(&self.text, range.start));
-        let told = match (self.events, self.is_torn) {
+        let description = match (self.events, self.is_torn) {
             (0, _) => "the trace is cut short: it holds no event".to_owned(),
             (events, true) => format!("the trace is cut short: this line breaks off after e{}", events - 1),
             (events, false) => {
                 format!("the trace is cut short: it ends after e{}, without its last line", events - 1)
             }
         };
-        Some(TraceMistake::new(Some(last), told, RECORD_AGAIN))
+        Some(TraceMistake::new(Some(last), description, RECORD_AGAIN))
     }
 
     /// Removes the events after a time, and the verdicts, because they are about the whole run.
@@ -317,7 +373,7 @@ impl TraceFile {
     /// Returns the content of an event's message or timer.
     pub fn message(&self, event: EventId, cluster: &Cluster) -> Option<Tree> {
         let value: Value = serde_json::from_str(self.line(event)).ok()?;
-        version_1::message(&value).map(|message| tree::tree(message, cluster))
+        version_1::message(&value).map(|message| values::tree(message, cluster))
     }
 
     /// Returns the planned time of a message's delivery.

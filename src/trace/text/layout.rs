@@ -1,8 +1,61 @@
 //! The layout of lines with 80 columns.
+//!
+//! Widths are measured in terminal cells. A character can take no cell (an accent), one, or two (Chinese, emoji).
 
-use super::cells::{Cells, fitting, width};
 use super::times::Instants;
 use pessimist_node::SimTime;
+use std::fmt;
+use unicode_width::UnicodeWidthStr;
+
+/// The character that joins others to one emoji. No text is cut after it.
+const JOINER: char = '\u{200d}';
+
+/// Returns the number of cells that a text takes in a terminal.
+pub fn width(text: &str) -> usize {
+    if text.is_ascii() { text.len() } else { text.width() }
+}
+
+/// A text that a format string pads by cells: `{:<8}` alone counts characters.
+pub struct Cells<'a>(pub &'a str);
+
+impl fmt::Display for Cells<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let gap = f.width().unwrap_or(0).saturating_sub(width(self.0));
+        match f.align() {
+            Some(fmt::Alignment::Right) => write!(f, "{:gap$}{}", "", self.0),
+            _ => write!(f, "{}{:gap$}", self.0, ""),
+        }
+    }
+}
+
+/// Returns the length in bytes of the longest prefix of a text that fits into `cells`. An accent stays with its letter.
+pub fn fitting(text: &str, cells: usize) -> usize {
+    if text.is_ascii() {
+        return text.len().min(cells);
+    }
+    let (mut fits, mut last) = (0, JOINER);
+    for (offset, letter) in text.char_indices() {
+        // A character without a cell belongs to the one before it.
+        let joins = offset == 0 || last == JOINER || width(letter.encode_utf8(&mut [0; 4])) == 0;
+        if !joins {
+            if width(&text[..offset]) > cells {
+                return fits;
+            }
+            fits = offset;
+        }
+        last = letter;
+    }
+    if width(text) <= cells { text.len() } else { fits }
+}
+
+/// Cuts a text to at most `cells`, and puts `mark` at its end if something is missing.
+pub fn cut(text: &str, cells: usize, mark: &str) -> String {
+    if width(text) <= cells {
+        return text.to_owned();
+    }
+    let mark = &mark[..fitting(mark, cells)];
+    format!("{}{mark}", &text[..fitting(text, cells - width(mark))])
+}
 
 /// A space at which no line breaks.
 pub const GLUE: char = '\u{1f}';
@@ -33,10 +86,10 @@ pub fn tagged(head: &str, text: &str, tag: &str) -> Vec<String> {
     }
     let (room, rest) = if tag.is_empty() { (COLUMNS, COLUMNS) } else { (RIGHT - tag_width - 1, RIGHT) };
     let mut lines = Vec::new();
-    for (place, part) in wrap(text, room.saturating_sub(indent), rest.saturating_sub(indent)).iter().enumerate() {
-        let start = if place == 0 { head.to_owned() } else { " ".repeat(indent) };
+    for (index, part) in wrap(text, room.saturating_sub(indent), rest.saturating_sub(indent)).iter().enumerate() {
+        let start = if index == 0 { head.to_owned() } else { " ".repeat(indent) };
         let mut line = format!("{start}{part}");
-        if place == 0 && !tag.is_empty() {
+        if index == 0 && !tag.is_empty() {
             line = format!("{:<1$}{tag}", Cells(&line), RIGHT - tag_width);
         }
         lines.push(line.replace(GLUE, " ").trim_end().to_owned());
@@ -58,9 +111,9 @@ pub fn glued(text: &str) -> String {
 /// Wraps text to the right of a head. Later lines are indented to the same column.
 pub fn hung(head: &str, text: &str) -> Vec<String> {
     let room = COLUMNS - width(head);
-    let start = |place| if place == 0 { head.to_owned() } else { " ".repeat(width(head)) };
+    let start = |index| if index == 0 { head.to_owned() } else { " ".repeat(width(head)) };
     let parts = wrap(text, room, room);
-    parts.iter().enumerate().map(|(place, part)| format!("{}{}", start(place), part.replace(GLUE, " "))).collect()
+    parts.iter().enumerate().map(|(index, part)| format!("{}{}", start(index), part.replace(GLUE, " "))).collect()
 }
 
 /// Breaks text at spaces, and between letters that take two cells, so that the first line takes at most `first` cells and
@@ -113,6 +166,31 @@ mod tests {
     use super::*;
 
     #[test]
+    fn widths_match_those_of_terminals() {
+        for (text, cells) in [("líder", 5), ("li\u{301}der", 5), ("领导", 4), ("Кто", 3), ("👩‍🚀", 2), ("“x”", 3)]
+        {
+            assert_eq!(width(text), cells, "{text}");
+        }
+        assert_eq!(format!("{:<6}|{:>3}|{:2}", Cells("领导"), Cells("é"), Cells("abc")), "领导  |  é|abc");
+    }
+
+    #[test]
+    fn texts_are_cut_between_characters() {
+        for (text, cells, begins) in [
+            ("abc", 2, "ab"),
+            ("abc", 9, "abc"),
+            ("领导者", 5, "领导"),
+            ("领导者", 1, ""),
+            ("li\u{301}der", 2, "li\u{301}"),
+            ("a👩‍🚀b", 2, "a"),
+            ("a👩‍🚀b", 3, "a👩‍🚀"),
+        ] {
+            assert_eq!(&text[..fitting(text, cells)], begins, "{text} in {cells}");
+        }
+        assert_eq!((cut("领导者", 5, "…"), cut("abcdef", 5, "...")), ("领导…".to_owned(), "ab...".to_owned()));
+    }
+
+    #[test]
     fn line_widths_are_measured_in_terminal_cells() {
         for text in [
             "¿Quién será el líder después del silencio de todos los demás servidores?",
@@ -123,7 +201,7 @@ mod tests {
             "Antidisestablishmentarianism-and-whatever-else-has-no-space-at-all-in-it",
         ] {
             let lines = wrap(text, 30, 24);
-            let fits = |(place, line): (usize, &String)| width(line) <= if place == 0 { 30 } else { 24 };
+            let fits = |(index, line): (usize, &String)| width(line) <= if index == 0 { 30 } else { 24 };
             assert!(lines.iter().enumerate().all(fits), "{lines:?}");
             let letters = |text: &str| text.replace(' ', "");
             assert_eq!(letters(&lines.concat()), letters(text));
