@@ -33,7 +33,7 @@ fn main() {
     let show = || {
         let run = Run::<Raft>::new(plan.clone(), config.clone(), Lines::None, &mut (), &mut |_, _| true);
         let session = Box::new(run.expect("nothing is written").expect("nobody interrupts"));
-        Show::of(session, "raft/long")
+        Show::from_session(session, "raft/long")
     };
     let shown = show();
     println!("events                        {}", shown.session.trace().len());

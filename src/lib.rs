@@ -130,8 +130,12 @@ pub mod scenario {
     mod internal {}
 }
 
-#[doc(inline)]
-pub use pessimist_explore as explore;
+pub mod explore {
+    //! Tools for many runs: exhaustive search up to a bound, sweeps over seeds, minimal failing runs, comparisons of two runs, and what a
+    //! deployment costs and loses.
+    pub use pessimist_explore::*;
+    mod internal {}
+}
 
 pub mod report {
     #![doc = include_str!("report/README.md")]

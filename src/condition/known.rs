@@ -155,7 +155,7 @@ impl Known {
 
     pub fn operation(&mut self, operation: &Operation) {
         let needed = &self.needed;
-        let transaction = Transaction::of(&operation.op);
+        let transaction = Transaction::from_op(&operation.op);
         let reads = match &transaction {
             Some(transaction) => read_keys(transaction).any(|key| needed.reads.contains(key)),
             None => operation.op.is_read() && operation.op.key().is_some_and(|key| needed.reads.contains(key)),
@@ -222,7 +222,7 @@ impl Known {
     /// Records the values that a client has read. If a transaction read a key twice, the second result counts.
     fn answered(&mut self, op: &Op, outcome: &Outcome) {
         let Outcome::Ok(value) = outcome else { return };
-        self.answer = match (Transaction::of(op), value) {
+        self.answer = match (Transaction::from_op(op), value) {
             (Some(transaction), Datum::List(results)) => {
                 read_keys(&transaction).cloned().zip(results.iter().cloned()).collect()
             }
@@ -296,7 +296,7 @@ impl Known {
             Datum::Absent => Some(Datum::List([value.clone()].into())),
             Datum::Int(_) | Datum::Text(_) => None,
         };
-        if let Some(transaction) = Transaction::of(op) {
+        if let Some(transaction) = Transaction::from_op(op) {
             let mut changed: SortedMap<Key, Datum> = SortedMap::new();
             for step in transaction.steps.iter() {
                 match step {

@@ -6,7 +6,8 @@ use crate::output::{headed, scenario_command, seed_command, with_variant};
 use crate::prepared_run::PreparedRun;
 use crate::prepared_run::recorded::RecordedTrace;
 use pessimist_check::{Claim, Measure, Measures, Meter, Property, Question, Ruling, Verdict, Violation};
-use pessimist_explain::{Asked, StoryInput, explain_violation, narrate, tell_asking};
+use pessimist_explain::internal::RunIndex;
+use pessimist_explain::{Asked, StoryInput, narrate};
 use pessimist_explore::unexpected;
 use pessimist_node::{EventId, Fact, Fault};
 use pessimist_report::internal::{from_start, in_words};
@@ -90,16 +91,18 @@ impl PreparedRun {
         verbose: bool,
         answered: &[String],
     ) -> (Vec<String>, Vec<Range<usize>>) {
+        let index = RunIndex::from_trace(opened.session.trace());
         let (mut whole, mut brief) = (Vec::new(), Vec::new());
         for (violation, is_main) in self.violations(opened, verbose) {
             match is_main {
-                true => whole.extend(self.describe_violation(opened, &violation).into_iter().chain([String::new()])),
+                true => whole
+                    .extend(self.describe_violation(&index, opened, &violation).into_iter().chain([String::new()])),
                 false => brief.extend(self.describe_briefly(&violation).into_iter().chain([String::new()])),
             }
         }
         let unjudged = not_judged(&unjudged(&self.rulings(opened)), verbose);
         let input = self.story_input(opened, verbose, answered, brief.len() + unjudged.len());
-        let (mut lines, questions) = tell_asking(opened.session.trace(), &input);
+        let (mut lines, questions) = index.tell_asking(&input);
         let after = lines.iter().position(|line| line.starts_with("VERDICTS")).map_or(lines.len(), |at| at + 1);
         lines.splice(after..after, unjudged);
         let next = lines.iter().rposition(|line| line.starts_with("NEXT")).unwrap_or(lines.len());
@@ -133,7 +136,8 @@ impl PreparedRun {
     /// Describes the violation in a run that a search has found, and where to look.
     pub fn found_violation(&self, opened: &RecordedRun) -> Vec<String> {
         let shown = shown_violations(&self.scenario, &opened.judge);
-        shown.iter().take(1).flat_map(|violation| self.describe_violation(opened, violation)).collect()
+        let Some(first) = shown.first() else { return Vec::new() };
+        self.describe_violation(&RunIndex::from_trace(opened.session.trace()), opened, first)
     }
 
     /// Returns the violations that the story describes, each with whether it is a main one, which is described in full. A secondary
@@ -164,8 +168,8 @@ impl PreparedRun {
     }
 
     /// Describes a violation in full, and where to look.
-    fn describe_violation(&self, opened: &RecordedRun, violation: &Violation) -> Vec<String> {
-        let mut lines = explain_violation(opened.session.trace(), &self.for_story(opened, violation));
+    fn describe_violation(&self, index: &RunIndex, opened: &RecordedRun, violation: &Violation) -> Vec<String> {
+        let mut lines = index.explain_violation(&self.for_story(opened, violation));
         // The judge and the story can contain the same conclusion; keep one.
         let mut earlier_lines: Vec<String> = Vec::new();
         lines.retain(|line| {
@@ -245,10 +249,8 @@ impl PreparedRun {
     /// Returns the questions that came up, in order, with the answers given so far.
     pub fn questions(&self, opened: &RecordedRun, answered: &[String]) -> Vec<Asked> {
         let mut questions = pessimist_report::questions(&self.scenario, opened);
-        for (asked, earlier_lines) in
-            questions.iter_mut().zip(answered).filter(|(_, earlier_lines)| !earlier_lines.is_empty())
-        {
-            asked.answered = Some(earlier_lines.clone());
+        for (asked, answer) in questions.iter_mut().zip(answered).filter(|(_, answer)| !answer.is_empty()) {
+            asked.answered = Some(answer.clone());
         }
         questions
     }

@@ -218,9 +218,10 @@ pub fn read(text: &[u8]) -> Result<Option<(Header, Vec<Block>, usize)>, Refused>
 /// Returns the features that a block reached, or `None` if the numbers are invalid.
 fn reached(once: Option<Vec<(u64, u64)>>, often: Option<Vec<u64>>, seeds: &Range<u64>) -> Option<Option<Reached>> {
     let (Some(once), Some(often)) = (once, often) else { return Some(None) };
-    let of_one = |(feature, seed): (u64, u64)| Some((Feature::of(feature)?, seed)).filter(|_| seeds.contains(&seed));
+    let of_one =
+        |(feature, seed): (u64, u64)| Some((Feature::from_number(feature)?, seed)).filter(|_| seeds.contains(&seed));
     let once: Vec<(Feature, u64)> = once.into_iter().map(of_one).collect::<Option<_>>()?;
-    let often: Vec<Feature> = often.into_iter().map(Feature::of).collect::<Option<_>>()?;
+    let often: Vec<Feature> = often.into_iter().map(Feature::from_number).collect::<Option<_>>()?;
     Some(Some(Reached::from_features(once, often)))
 }
 

@@ -28,7 +28,7 @@ fn parts_share_the_blocks_of_the_whole() {
 }
 
 fn block(seeds: Range<u64>, reached: &[(u64, u64)]) -> Block {
-    let feature = |number| Feature::of(number).unwrap();
+    let feature = |number| Feature::from_number(number).unwrap();
     let mut all = Reached::default();
     reached.iter().for_each(|(number, seed)| _ = all.add(*seed, &[feature(*number)]));
     Block { seeds, events: 1, failing: vec![], reached: Some(all) }

@@ -276,7 +276,7 @@ fn goal(names: &Names, plan: &Plan, root: &Node, at: &At<State>) -> Checked<Goal
         let commands = plan.commands().unwrap_or_default();
         commands.iter().filter(|command| is_it(command.rule)).map(|command| command.operation.id).collect()
     };
-    Goal::of(&at.value, operations).ok_or_else(|| {
+    Goal::from_state(&at.value, operations).ok_or_else(|| {
         let mistake = Mistake::says("a search cannot check this state, because it concerns all nodes together");
         mistake.at(at.span.clone()).accepted("HasLeader Ok(\"w\") Done(\"w\") Applied(\"w\")")
     })

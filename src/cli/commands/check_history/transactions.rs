@@ -93,7 +93,7 @@ impl HistoryReport<'_> {
     }
 
     fn page(&self, level: Isolation, anomaly: &Anomaly) -> Vec<String> {
-        let story = story::of(&self.recorded.transactions, anomaly, self.places());
+        let story = story::explain(&self.recorded.transactions, anomaly, self.places());
         let mut lines = wrapped("BROKEN  ", &format!("{level}: {}", story.headline));
         lines.extend(wrapped("  promised  ", level.promise()));
         lines.extend(story.lines);
@@ -154,7 +154,7 @@ impl HistoryReport<'_> {
                         "outcome": outcome,
                     })
                 };
-                let story = story::of(transactions, anomaly, self.places());
+                let story = story::explain(transactions, anomaly, self.places());
                 object["broken"] = json!(level.to_string());
                 object["anomaly"] = json!(anomaly.name());
                 object["conflict"] = anomaly.transactions().iter().map(one).collect();

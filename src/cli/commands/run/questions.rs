@@ -148,7 +148,7 @@ fn store(
         shown: asked.shown,
     };
     let choice = question.options.iter().position(|option| *option == given.answer);
-    let Some(score) = Score::of(&question, choice, given.sure) else { return };
+    let Some(score) = Score::from_answer(&question, choice, given.sure) else { return };
     let right =
         if is_free { pessimist_explain::is_same_answer(&given.answer, &score.answer) } else { Some(score.right) };
     if let Some(right) = right {

@@ -119,7 +119,7 @@ pub fn view_log(view: &View, color: Color) -> Result<Exit, CliError> {
         theme: theme(view.theme, config, color),
         command_run: log_command("stats", name, &view.logs, &[]),
         command_view: log_command("view", name, &view.logs, &[]),
-        ..Show::of(Box::new(session), name)
+        ..Show::from_session(Box::new(session), name)
     })?;
     Ok(Exit::Met)
 }
