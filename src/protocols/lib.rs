@@ -30,7 +30,6 @@ pub mod raft;
 mod released;
 pub mod replication;
 mod requests;
-pub mod ring;
 pub mod service;
 pub mod shards;
 pub mod shared_text;
@@ -57,7 +56,6 @@ pub fn list(catalog: &mut impl Catalog) {
     raft::list(catalog);
     paxos::list(catalog);
     postcards::list(catalog);
-    ring::list(catalog);
     single_server::list(catalog);
     two_generals::list(catalog);
     clocks::list(catalog);
