@@ -312,13 +312,6 @@ pub enum Fact {
         /// The identifiers of the letters.
         letters: Arc<[u64]>,
     },
-    /// This node suspects that another node has failed.
-    Suspected {
-        /// Its current term.
-        term: u64,
-        /// The node that it suspects.
-        peer: NodeId,
-    },
 }
 
 /// Passes the kinds of [`Fact`] with their fields to a macro, in the order of the enum.
@@ -372,7 +365,6 @@ macro_rules! __fact_table {
             Hidden { change, operation },
             Inserted { text, letters, after },
             Erased { letters },
-            Suspected { term, peer },
         }
     };
 }
@@ -466,7 +458,6 @@ pub fn describe_fact(fact: &Fact, who: &str, run: &Wording<'_>) -> String {
             1 => format!("the text of {who} loses a letter"),
             count => format!("the text of {who} loses {count} letters"),
         },
-        Fact::Suspected { term, peer } => format!("{who} suspects {} in term {term}", name(*peer)),
         Fact::Locked { key, token } => format!("{who} holds the lock {key}, token {token}"),
         Fact::Unlocked { key, token } => format!("{who} gives the lock {key} back, token {token}"),
     }

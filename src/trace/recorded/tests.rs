@@ -86,7 +86,6 @@ fn facts_and_faults_read_back() {
         Fact::Inserted { text: "é\"".into(), letters: [1, u64::MAX].into(), after: None },
         Fact::Inserted { text: "x".into(), letters: [2].into(), after: Some(1) },
         Fact::Erased { letters: [2].into() },
-        Fact::Suspected { term: 2, peer: n3 },
         Fact::Owners { key, nodes: [n1, n3].into() },
         Fact::AskedForPreVotes { next_term: 2 },
         Fact::VoteRefused { next_term: 2, candidate: n2, reason: Refusal::HearsLeader },

@@ -1,8 +1,9 @@
 //! Tests that the file of a real run reads back as that run.
 
-use pessimist::node::{Cluster, Ctx, EventId, Fact, Node, NodeId, SimTime, node_value};
+use pessimist::node::{Cluster, EventId, SimTime};
 use pessimist::scenario::{Registry, Scenario, Session, library};
-use pessimist::trace::{Lines, Recorder, Trace, describe, *};
+use pessimist::trace::*;
+use pessimist::trace::{Lines, Recorder, Trace, describe};
 use serde_json::json;
 use std::cell::RefCell;
 use std::io::Write;
@@ -26,13 +27,9 @@ impl Write for Shared {
 fn recorded(name: &str, until: u64) -> (Box<dyn Session>, String) {
     let mut scenario = Scenario::parse(name, library::find(name).unwrap(), None).unwrap();
     scenario.plan.until = scenario.plan.until.min(SimTime(until));
-    recorded_scenario(name, &scenario, &Registry::standard())
-}
-
-fn recorded_scenario(name: &str, scenario: &Scenario, registry: &Registry) -> (Box<dyn Session>, String) {
     let lines = Shared::default();
     let written = Lines::Json(Digest::default(), Box::new(lines.clone()));
-    let runner = registry.prepare(scenario).unwrap();
+    let runner = Registry::standard().prepare(&scenario).unwrap();
     let session = runner.open(scenario.plan.seed, written, &mut |_, _| true).unwrap().session;
     let header = json!({
         "format": TRACE_FORMAT, "version": TRACE_VERSION, "pessimist": "0.1.0", "scenario": name, "variant": null,
@@ -125,38 +122,4 @@ fn a_line_that_makes_no_sense_is_named() {
         ("{\"id\":20,", "{\"id\":20"),
     ];
     insta::assert_snapshot!(changes.map(|(from, to)| refusal(from, to)).join("\n"));
-}
-
-node_value! {
-    struct Wary;
-}
-
-impl Node for Wary {
-    type Config = ();
-    type Msg = ();
-    type Timer = ();
-    type Disk = ();
-
-    fn boot(ctx: &mut Ctx<Self>, _: &(), _: &()) -> Self {
-        let peer = ctx.cluster().id(0);
-        ctx.observe(Fact::Suspected { term: 1 + ctx.me().index() as u64, peer });
-        Wary
-    }
-
-    fn on_message(&mut self, _: &mut Ctx<Self>, _: NodeId, _: ()) {}
-}
-
-#[test]
-fn a_suspicion_triggers_a_fault_has_words_and_reads_back() {
-    let text = r#"Scenario(title: "Wary", protocol: Wary, cluster: {"node": ["n1", "n2", "n3"]},
-        faults: [(on: Suspected(term: 2), do: Crash(Itself))])"#;
-    let scenario = Scenario::parse("wary", text, None).unwrap();
-    let (session, written) = recorded_scenario("wary", &scenario, &Registry::empty().with::<Wary>("Wary"));
-    let trace = session.trace();
-    let words = |trace: &Trace| trace.ids().map(|id| fact_words(trace, id)).collect::<Vec<_>>();
-    assert!(words(trace).contains(&"n2 suspects n1 in term 2".to_owned()), "{:?}", words(trace));
-    assert_eq!(words(trace).last().unwrap(), "n2 CRASHES. Nobody is told.");
-    let file = TraceFile::read(written.into_bytes()).unwrap();
-    let read = played(&file, trace.cluster()).unwrap();
-    assert_eq!(words(&read), words(trace));
 }
