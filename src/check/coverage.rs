@@ -55,7 +55,6 @@ fault_classes! {
     Delay: "delayed message",
     Duplicate: "duplicated message",
     Arrive: "message that arrives early",
-    Stall: "lost timers",
 }
 
 /// Situations that are close to a violation.
@@ -380,7 +379,6 @@ impl Coverage {
             Fault::Delay(..) => Turn::Passes(Class::Delay),
             Fault::Duplicate(..) => Turn::Passes(Class::Duplicate),
             Fault::Arrive(..) => Turn::Passes(Class::Arrive),
-            Fault::Stall(_) => Turn::Passes(Class::Stall),
             Fault::Mark => Turn::Nothing,
         }
     }

@@ -51,8 +51,6 @@ pub enum Fault {
     Clock(NodeId, ClockChange),
     /// Nothing goes wrong. The scenario gives this moment a name.
     Mark,
-    /// The process loses the timers that it has set.
-    Stall(NodeId),
 }
 
 /// Passes the kinds of [`Fault`] to a macro, each with its fields and its heading in stories.
@@ -84,7 +82,6 @@ macro_rules! __fault_table {
             Wipe(node) => "wiped disk",
             Clock(node, change) => "change of clock",
             Mark => "mark",
-            Stall(node) => "loss of timers",
         }
     };
 }
@@ -219,7 +216,6 @@ impl Fault {
                 ClockChange::Freeze => format!("{}'s clock STOPS", name(node)),
                 ClockChange::Thaw => format!("{}'s clock goes on", name(node)),
             },
-            Fault::Stall(node) => format!("{} LOSES its timers", name(node)),
             Fault::Mark => "a moment".to_owned(),
         }
     }

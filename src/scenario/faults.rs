@@ -38,7 +38,6 @@ pub enum ActionText {
     Duplicate,
     OneOf(Vec<(At<u32>, At<ActionText>)>),
     Mark,
-    Stall(Who),
 }
 
 #[derive(Clone, Copy, Debug, Deserialize)]
@@ -55,7 +54,7 @@ pub const EXAMPLES: Chapter = Chapter {
     rows: &[
         (&["Crash(Leader)", "Restart(\"n1\")", "Pause(\"n1\")", "Resume(LeaderOf(\"replica\"))"], ""),
         (&["Slow(\"n1\", \"5ms\")", "Expire(\"n1\", \"Election\")"], "per message; a timer expires now"),
-        (&["Disk(\"n1\", Lies)", "Wipe(\"n1\")", "Stall(\"n1\")"], "Loses Keeps Tears Full Slow(\"5ms\")"),
+        (&["Disk(\"n1\", Lies)", "Wipe(\"n1\")"], "Loses Keeps Tears Full Slow(\"5ms\")"),
         (&["Clock(\"n1\", Step(\"-5s\"))"], "Step(\"5s\") Rate(50) Freeze Thaw"),
         (&["Cut(Around(Leader))", "Heal(All)", "Hold(All)", "Release(All)"], "Cut: lost; Hold: wait"),
         (&["Loss(All, 0.1)", "Lag(All, \"50ms\")", "Isolate(Leader)", "Mark"], "Mark: a named moment"),
@@ -81,7 +80,6 @@ fn plain_action(names: &Names, text: &ActionText) -> Checked<Action> {
         A::Slow(who, span) => node(NodeAction::Slow(*span), who),
         A::Expire(who, timer) => node(NodeAction::Expire(timer.value.clone()), who),
         A::Disk(who, mode) => node(NodeAction::Disk(*mode), who),
-        A::Stall(who) => node(NodeAction::Stall, who),
         A::Wipe(who) => node(NodeAction::Wipe, who),
         A::Clock(who, change) => node(NodeAction::Clock(clock_change(*change)), who),
         A::Cut(links) => link(LinkAction::Cut, links),
@@ -131,7 +129,7 @@ pub fn hits(action: &ActionText) -> Does {
     use ActionText as A;
     match action {
         A::Crash(_) | A::Restart(_) | A::Pause(_) | A::Resume(_) | A::Slow(..) | A::Expire(..) => Does::Hit,
-        A::Disk(..) | A::Wipe(_) | A::Clock(..) | A::Stall(_) => Does::Hit,
+        A::Disk(..) | A::Wipe(_) | A::Clock(..) => Does::Hit,
         A::OneOf(menu) if menu.iter().any(|(_, action)| hits(&action.value) == Does::Hit) => Does::Hit,
         _ => Does::Fault,
     }

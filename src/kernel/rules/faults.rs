@@ -34,8 +34,6 @@ pub enum NodeAction {
     Wipe,
     /// The behaviour of the node's clock changes.
     Clock(ClockChange),
-    /// The node loses its timers.
-    Stall,
 }
 
 impl NodeAction {
@@ -48,7 +46,6 @@ impl NodeAction {
             NodeAction::Slow(span) => Fault::Slow(node, *span),
             NodeAction::Expire(kind) => Fault::Expire(node, kind.clone()),
             NodeAction::Disk(mode) => Fault::Disk(node, *mode),
-            NodeAction::Stall => Fault::Stall(node),
             NodeAction::Wipe => Fault::Wipe(node),
             NodeAction::Clock(change) => Fault::Clock(node, *change),
         }
@@ -140,11 +137,7 @@ pub fn can_end(action: &Action) -> bool {
         Action::Node(action, _) => match action {
             NodeAction::Crash | NodeAction::Pause | NodeAction::Slow(_) | NodeAction::Disk(_) => true,
             NodeAction::Clock(change) => *change != ClockChange::Thaw,
-            NodeAction::Restart
-            | NodeAction::Resume
-            | NodeAction::Expire(_)
-            | NodeAction::Wipe
-            | NodeAction::Stall => false,
+            NodeAction::Restart | NodeAction::Resume | NodeAction::Expire(_) | NodeAction::Wipe => false,
         },
         Action::Link(action, _) => match action {
             LinkAction::Cut | LinkAction::Loss(_) | LinkAction::Lag(_) | LinkAction::Hold => true,
@@ -387,7 +380,6 @@ impl<N: Node> World<N> {
             Fault::Resume(node) => self.resume_process(node),
             Fault::Slow(node, span) => self.processes[node.index()].service = span,
             Fault::Expire(node, kind) => self.expire(node, &kind, sink),
-            Fault::Stall(node) => self.processes[node.index()].timers.clear(),
             Fault::Wipe(node) => self.processes[node.index()].disk.storage.wipe(N::blank_disk(&self.config)),
             Fault::Disk(node, mode) => self.change_disk(node, mode),
             Fault::Clock(node, change) => {

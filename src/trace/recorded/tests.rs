@@ -125,7 +125,6 @@ fn facts_and_faults_read_back() {
         Fault::Clock(n1, ClockChange::Rate(5)),
         Fault::Clock(n1, ClockChange::Freeze),
         Fault::Clock(n1, ClockChange::Thaw),
-        Fault::Stall(n1),
         Fault::Mark,
     ];
     for fault in faults {

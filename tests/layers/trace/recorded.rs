@@ -1,9 +1,9 @@
 //! Tests that the file of a real run reads back as that run.
 
-use pessimist::explain::{StoryInput, tell};
-use pessimist::node::{Cluster, EventId, Fault, SimTime};
+use pessimist::node::{Cluster, EventId, SimTime};
 use pessimist::scenario::{Registry, Scenario, Session, library};
-use pessimist::trace::{Lines, Recorder, Trace, describe, *};
+use pessimist::trace::*;
+use pessimist::trace::{Lines, Recorder, Trace, describe};
 use serde_json::json;
 use std::cell::RefCell;
 use std::io::Write;
@@ -27,13 +27,9 @@ impl Write for Shared {
 fn recorded(name: &str, until: u64) -> (Box<dyn Session>, String) {
     let mut scenario = Scenario::parse(name, library::find(name).unwrap(), None).unwrap();
     scenario.plan.until = scenario.plan.until.min(SimTime(until));
-    recorded_scenario(name, &scenario, &Registry::standard())
-}
-
-fn recorded_scenario(name: &str, scenario: &Scenario, registry: &Registry) -> (Box<dyn Session>, String) {
     let lines = Shared::default();
     let written = Lines::Json(Digest::default(), Box::new(lines.clone()));
-    let runner = registry.prepare(scenario).unwrap();
+    let runner = Registry::standard().prepare(&scenario).unwrap();
     let session = runner.open(scenario.plan.seed, written, &mut |_, _| true).unwrap().session;
     let header = json!({
         "format": TRACE_FORMAT, "version": TRACE_VERSION, "pessimist": "0.1.0", "scenario": name, "variant": null,
@@ -126,19 +122,4 @@ fn a_line_that_makes_no_sense_is_named() {
         ("{\"id\":20,", "{\"id\":20"),
     ];
     insta::assert_snapshot!(changes.map(|(from, to)| refusal(from, to)).join("\n"));
-}
-
-#[test]
-fn a_stall_stops_timers_shows_in_the_story_and_reads_back() {
-    let text = r#"Scenario(title: "Stall", protocol: Raft, cluster: {"replica": ["n1", "n2"]}, until: "1s",
-        faults: [(at: "1ms", do: Stall("n1")), (at: "1ms", do: Stall("n2"))])"#;
-    let scenario = Scenario::parse("stall", text, None).unwrap();
-    let (session, written) = recorded_scenario("stall", &scenario, &Registry::standard());
-    let trace = session.trace();
-    assert!(trace.ids().all(|id| trace.record(id).kind() != EventKind::TimerFired));
-    let story = tell(trace, &StoryInput { end: session.end(), ..StoryInput::default() }).join("\n");
-    assert!(story.contains("n1 LOSES its timers"), "{story}");
-    let file = TraceFile::read(written.into_bytes()).unwrap();
-    let read = played(&file, trace.cluster()).unwrap();
-    assert_eq!(read.faults()[1].fault, Fault::Stall(trace.cluster().id(1)));
 }
