@@ -8,6 +8,8 @@
 
 #![allow(missing_docs, reason = "a comment that only repeats a name is left out")]
 
+#[cfg(test)]
+mod bench;
 pub mod broadcast;
 mod catalog;
 pub mod clocks;
@@ -31,6 +33,7 @@ mod released;
 pub mod replication;
 mod requests;
 pub mod service;
+mod settings;
 pub mod shards;
 pub mod shared_text;
 pub mod siblings;

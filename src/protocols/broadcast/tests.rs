@@ -4,9 +4,8 @@
 
 use super::member::{Broadcast, Config};
 use super::{BestEffort, Causal, Fifo, Member, Reliable, Total, Uniform};
-use pessimist_node::{
-    ClockReading, Cluster, Ctx, Datum, Effect, Fact, Node, NodeId, Op, Operation, OperationId, Retry, SortedSet,
-};
+use crate::bench::Bench;
+use pessimist_node::{Cluster, Datum, Fact, NodeId, Op, SortedSet};
 use proptest::prelude::*;
 
 /// A step of a schedule. Indexes are taken modulo the number of nodes or messages.
@@ -20,9 +19,7 @@ enum Step {
 
 /// Four nodes and the messages between them.
 struct Lab<B: Broadcast> {
-    cluster: Cluster,
-    nodes: Vec<Member<B>>,
-    wire: Vec<(NodeId, NodeId, B::Msg)>,
+    bench: Bench<Member<B>>,
     /// Whether messages of one link stay in order.
     is_ordered: bool,
     crashed: Option<NodeId>,
@@ -35,69 +32,51 @@ struct Lab<B: Broadcast> {
 impl<B: Broadcast> Lab<B> {
     fn new(is_ordered: bool) -> Self {
         let cluster = Cluster::new([("member", vec!["a", "b", "c", "d"])]).unwrap();
-        let (nodes, delivered) = (Vec::new(), vec![Vec::new(); cluster.len()]);
-        let mut lab = Lab { cluster, nodes, wire: vec![], is_ordered, crashed: None, delivered, before: vec![] };
-        for id in lab.cluster.ids().collect::<Vec<_>>() {
-            let mut booted = None;
-            lab.run(id, |_, ctx| booted = Some(Member::boot(ctx, &Config::default(), &())));
-            lab.nodes.extend(booted);
-        }
-        lab
-    }
-
-    /// Runs a handler of a node, and puts its messages in flight.
-    fn run(&mut self, id: NodeId, handler: impl FnOnce(Option<&mut Member<B>>, &mut Ctx<Member<B>>)) {
-        let (mut effects, mut choose) = (Vec::new(), |_: u32| 0);
-        let mut ctx = Ctx::new(id, &self.cluster, ClockReading::default(), &mut effects, &mut choose);
-        handler(self.nodes.get_mut(id.index()), &mut ctx);
-        for effect in effects {
-            match effect {
-                Effect::Send { to, msg } => self.wire.push((id, to, msg)),
-                Effect::Observe(Fact::Delivered { value: Datum::Int(number), .. }) => {
-                    self.delivered[id.index()].push(number);
-                }
-                _ => {}
-            }
-        }
+        let delivered = vec![Vec::new(); cluster.len()];
+        Lab { bench: Bench::new(cluster, Config::default()), is_ordered, crashed: None, delivered, before: vec![] }
     }
 
     fn take(&mut self, step: Step) {
         match step {
             Step::Broadcast(index) => {
-                let (id, number) = (self.cluster.id(index % self.cluster.len()), self.before.len() as i64);
+                let (id, number) =
+                    (self.bench.cluster.id(index % self.bench.cluster.len()), self.before.len() as i64);
                 if self.crashed == Some(id) {
                     return;
                 }
                 let own = self.before.iter().zip(0..).filter(|((from, _), _)| *from == id).map(|(_, number)| number);
                 self.before.push((id, own.chain(self.delivered[id.index()].iter().copied()).collect()));
-                let op = Op::Broadcast(Datum::Int(number));
-                let operation = Operation { id: OperationId(number as u32), op, timeout: None, retry: Retry::Never };
-                self.run(id, |node, ctx| node.unwrap().on_operation(ctx, operation));
+                self.bench.ask(id.index(), Op::Broadcast(Datum::Int(number)));
             }
-            Step::Arrive(chosen) if !self.wire.is_empty() => {
-                let chosen = chosen % self.wire.len();
-                let (from, to, _) = self.wire[chosen];
-                let first = self.wire.iter().position(|link| (link.0, link.1) == (from, to)).unwrap();
-                let (from, to, msg) = self.wire.remove(if self.is_ordered { first } else { chosen });
+            Step::Arrive(chosen) if !self.bench.wire.is_empty() => {
+                let chosen = chosen % self.bench.wire.len();
+                let (from, to, _) = self.bench.wire[chosen];
+                let first = self.bench.wire.iter().position(|link| (link.0, link.1) == (from, to)).unwrap();
+                let (from, to, msg) = self.bench.wire.remove(if self.is_ordered { first } else { chosen }).unwrap();
                 if self.crashed != Some(to) {
-                    self.run(to, |node, ctx| node.unwrap().on_message(ctx, from, msg));
+                    self.bench.deliver((from, to, msg));
                 }
             }
             Step::Arrive(_) => {}
+        }
+        for (id, fact) in self.bench.facts.drain(..) {
+            if let Fact::Delivered { value: Datum::Int(number), .. } = fact {
+                self.delivered[id.index()].push(number);
+            }
         }
     }
 
     /// Crashes a node. For each of its messages in flight, `lost` decides whether it is lost; any further ones are
     /// lost.
     fn crash(&mut self, index: usize, lost: &[bool]) {
-        let id = self.cluster.id(index % self.cluster.len());
+        let id = self.bench.cluster.id(index % self.bench.cluster.len());
         let mut turns = lost.iter().copied().chain(std::iter::repeat(true));
-        self.wire.retain(|(from, ..)| *from != id || !turns.next().unwrap_or_default());
+        self.bench.wire.retain(|(from, ..)| *from != id || !turns.next().unwrap_or_default());
         self.crashed = Some(id);
     }
 
     fn settle(&mut self) {
-        while !self.wire.is_empty() {
+        while !self.bench.wire.is_empty() {
             self.take(Step::Arrive(0));
         }
     }
@@ -143,8 +122,8 @@ fn is_in_order<B: Broadcast>(lab: &Lab<B>, of_sender: bool) -> bool {
 
 /// Returns whether every correct node has delivered everything that any of the selected nodes delivered.
 fn agree<B: Broadcast>(lab: &Lab<B>, counts: impl Fn(NodeId) -> bool) -> bool {
-    let correct = || lab.cluster.ids().filter(|id| lab.crashed != Some(*id));
-    let bound = lab.cluster.ids().filter(|id| counts(*id)).flat_map(|id| &lab.delivered[id.index()]);
+    let correct = || lab.bench.cluster.ids().filter(|id| lab.crashed != Some(*id));
+    let bound = lab.bench.cluster.ids().filter(|id| counts(*id)).flat_map(|id| &lab.delivered[id.index()]);
     bound.into_iter().all(|number| correct().all(|id| lab.delivered[id.index()].contains(number)))
 }
 
@@ -196,7 +175,7 @@ proptest! {
         let lab = ran_with_crash::<Uniform>(&steps, at, who, &lost);
         prop_assert!(agree(&lab, |_| true), "{:?}", lab.delivered);
         let own = |id: NodeId| lab.before.iter().zip(0..).filter(move |((from, _), _)| *from == id).map(|(_, n)| n);
-        let correct = || lab.cluster.ids().filter(|id| lab.crashed != Some(*id));
+        let correct = || lab.bench.cluster.ids().filter(|id| lab.crashed != Some(*id));
         let is_valid = correct().flat_map(own).all(|number| correct().all(|id| lab.delivered[id.index()].contains(&number)));
         prop_assert!(is_valid, "{:?}", lab.delivered);
     }

@@ -2,6 +2,7 @@
 
 use super::cristian::{self, Cristian};
 use super::hybrid::{self, Hybrid, Pair, Stamped};
+use crate::bench::handle;
 use pessimist_node::{ClockReading, Cluster, Ctx, Effect, Fact, LocalSpan, LocalTime, Node, Stamp};
 use proptest::prelude::*;
 
@@ -11,9 +12,8 @@ fn cluster() -> Cluster {
 
 /// Runs a handler of the client at a clock reading, and returns the facts that it records.
 fn at<N: Node>(reading: ClockReading, handler: impl FnOnce(&mut Ctx<N>)) -> Vec<Fact> {
-    let (cluster, mut effects) = (cluster(), Vec::new());
-    let client = cluster.find("c").unwrap();
-    handler(&mut Ctx::new(client, &cluster, reading, &mut effects, &mut |_| 0));
+    let cluster = cluster();
+    let ((), effects) = handle(&cluster, cluster.find("c").unwrap(), reading, handler);
     let fact = |effect| match effect {
         Effect::Observe(fact) => Some(fact),
         _ => None,

@@ -2,38 +2,13 @@
 
 use super::disk::{LogWrite, Logs};
 use super::{Config, ConsumerGroup, Msg, Record, View};
-use pessimist_node::{ClockReading, Cluster, Ctx, Datum, Effect, Key, Node, NodeId, OperationId};
+use crate::bench::Solo;
+use pessimist_node::{Cluster, Datum, Key, OperationId};
 
-/// A node of a group with one consumer.
-struct Lab {
-    cluster: Cluster,
-    node: ConsumerGroup,
-    me: NodeId,
-}
-
-impl Lab {
-    fn new(name: &str, config: &Config) -> Lab {
-        let groups =
-            [("broker", vec!["log"]), ("consumer", vec!["p1"]), ("world", vec!["bank"]), ("client", vec!["c"])];
-        let cluster = Cluster::new(groups).unwrap();
-        let me = cluster.find(name).unwrap();
-        let (mut effects, mut choose) = (Vec::new(), |_| 0);
-        let mut ctx = Ctx::new(me, &cluster, ClockReading::default(), &mut effects, &mut choose);
-        let node = ConsumerGroup::boot(&mut ctx, config, &Default::default());
-        Lab { cluster, node, me }
-    }
-
-    /// Delivers a message, and returns the messages that the node sends.
-    fn hears(&mut self, from: &str, msg: Msg) -> Vec<Msg> {
-        let (mut effects, mut choose) = (Vec::new(), |_| 0);
-        let mut ctx = Ctx::new(self.me, &self.cluster, ClockReading::default(), &mut effects, &mut choose);
-        self.node.on_message(&mut ctx, self.cluster.find(from).unwrap(), msg);
-        let said = |effect| match effect {
-            Effect::Send { msg, .. } => Some(msg),
-            _ => None,
-        };
-        effects.into_iter().filter_map(said).collect()
-    }
+/// Starts a node of a group with one consumer.
+fn start(name: &str, config: Config) -> Solo<ConsumerGroup> {
+    let groups = [("broker", vec!["log"]), ("consumer", vec!["p1"]), ("world", vec!["bank"]), ("client", vec!["c"])];
+    Solo::new(Cluster::new(groups).unwrap(), name, config)
 }
 
 fn record(number: u32) -> Record {
@@ -54,27 +29,27 @@ fn a_record_keeps_its_offset_when_others_are_deleted() {
 
 #[test]
 fn a_consumer_that_missed_its_partitions_gets_them() {
-    let mut broker = Lab::new("log", &Config::default());
+    let mut broker = start("log", Config::default());
     let assigned = vec![Msg::Assign(1, vec![("orders".into(), 0)])];
-    assert_eq!(broker.hears("p1", Msg::Beat(0)), assigned);
-    assert_eq!(broker.hears("p1", Msg::Join), assigned);
-    assert_eq!(broker.hears("p1", Msg::Beat(1)), []);
+    assert_eq!(broker.hear("p1", Msg::Beat(0)), assigned);
+    assert_eq!(broker.hear("p1", Msg::Join), assigned);
+    assert_eq!(broker.hear("p1", Msg::Beat(1)), []);
 }
 
 #[test]
 fn a_copy_of_a_request_does_not_rebuild_a_view_again() {
-    let mut consumer = Lab::new("p1", &Config { view: View::Sum, ..Config::default() });
+    let mut consumer = start("p1", Config { view: View::Sum, ..Config::default() });
     let orders = Key::from("orders");
-    consumer.hears("log", Msg::Assign(1, vec![(orders.clone(), 0)]));
-    let work = |consumer: &mut Lab| {
-        consumer.hears("log", Msg::Records(orders.clone(), 0, record(7)));
-        consumer.hears("bank", Msg::Acted(orders.clone(), 0));
-        consumer.hears("c", Msg::List(OperationId(9), orders.clone()))
+    consumer.hear("log", Msg::Assign(1, vec![(orders.clone(), 0)]));
+    let work = |consumer: &mut Solo<ConsumerGroup>| {
+        consumer.hear("log", Msg::Records(orders.clone(), 0, record(7)));
+        consumer.hear("bank", Msg::Acted(orders.clone(), 0));
+        consumer.hear("c", Msg::List(OperationId(9), orders.clone()))
     };
     let seven = [Msg::Listed(OperationId(9), Datum::Int(7))];
     assert_eq!(work(&mut consumer), seven);
     let fetch = Msg::Fetch("orders".into(), 0);
-    assert!(consumer.hears("c", Msg::Rebuild(OperationId(8))).contains(&fetch));
+    assert!(consumer.hear("c", Msg::Rebuild(OperationId(8))).contains(&fetch));
     assert_eq!(work(&mut consumer), seven);
-    assert_eq!(consumer.hears("c", Msg::Rebuild(OperationId(8))), [Msg::Done(OperationId(8))]);
+    assert_eq!(consumer.hear("c", Msg::Rebuild(OperationId(8))), [Msg::Done(OperationId(8))]);
 }

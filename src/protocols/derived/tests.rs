@@ -2,60 +2,15 @@
 
 use super::store::Write;
 use super::{Config, Derived, Feed, Msg};
-use pessimist_node::{ClockReading, Cluster, Ctx, Datum, Disk, Effect, LocalSpan, Node, NodeId, Op, OperationId};
+use crate::bench::Solo;
+use pessimist_node::{Cluster, Datum, Disk, LocalSpan, Node, Op, OperationId};
 
 fn cluster() -> Cluster {
     Cluster::new([("store", vec!["database", "index"]), ("relay", vec!["relay"]), ("client", vec!["shop"])]).unwrap()
 }
 
-/// A node with its disk, and the messages that it has sent.
-struct Lab {
-    me: NodeId,
-    config: Config,
-    disk: <Derived as Node>::Disk,
-    node: Option<Derived>,
-    sent: Vec<Msg>,
-}
-
-impl Lab {
-    fn new(name: &str, config: Config) -> Self {
-        let me = cluster().find(name).unwrap();
-        let mut lab = Lab { me, config, disk: Default::default(), node: None, sent: Vec::new() };
-        lab.restart();
-        lab
-    }
-
-    fn restart(&mut self) {
-        let (config, disk) = (self.config.clone(), self.disk.clone());
-        let node = self.handle(|_, ctx| Derived::boot(ctx, &config, &disk));
-        self.node = Some(node);
-    }
-
-    /// Delivers a message, and returns the answers.
-    fn hear(&mut self, from: &str, msg: Msg) -> Vec<Msg> {
-        let from = cluster().find(from).unwrap();
-        self.sent.clear();
-        self.handle(|node, ctx| node.as_mut().unwrap().on_message(ctx, from, msg));
-        self.sent.clone()
-    }
-
-    fn knows(&self) -> Vec<String> {
-        self.node.as_ref().unwrap().knows(&cluster())
-    }
-
-    fn handle<R>(&mut self, handler: impl FnOnce(&mut Option<Derived>, &mut Ctx<Derived>) -> R) -> R {
-        let (cluster, mut effects, mut choose) = (cluster(), Vec::new(), |_: u32| 0);
-        let mut ctx = Ctx::new(self.me, &cluster, ClockReading::default(), &mut effects, &mut choose);
-        let result = handler(&mut self.node, &mut ctx);
-        for effect in effects {
-            match effect {
-                Effect::Write(write) => self.disk.apply(write),
-                Effect::Send { msg, .. } => self.sent.push(msg),
-                _ => {}
-            }
-        }
-        result
-    }
+fn start(name: &str, config: Config) -> Solo<Derived> {
+    Solo::new(cluster(), name, config)
 }
 
 fn put(key: &str, value: i64) -> Op {
@@ -68,7 +23,7 @@ fn compacted() -> Config {
 
 #[test]
 fn a_change_that_arrives_twice_takes_effect_once() {
-    let mut index = Lab::new("index", Config::default());
+    let mut index = start("index", Config::default());
     let first = Msg::Change { number: 0, op: put("x", 1) };
     assert_eq!(index.hear("database", first.clone()), [Msg::Confirm(1)]);
     assert_eq!(index.hear("database", Msg::Change { number: 1, op: put("x", 2) }), [Msg::Confirm(2)]);
@@ -83,7 +38,7 @@ fn a_change_that_arrives_twice_takes_effect_once() {
 
 #[test]
 fn a_compacted_log_keeps_the_last_change_of_each_key() {
-    let mut database = Lab::new("database", compacted());
+    let mut database = start("database", compacted());
     for (number, op) in [put("x", 1), put("y", 2), put("x", 3)].into_iter().enumerate() {
         database.hear("shop", Msg::Write(OperationId(number as u32), op));
     }
@@ -94,8 +49,8 @@ fn a_compacted_log_keeps_the_last_change_of_each_key() {
     assert_eq!(database.hear("index", Msg::Confirm(2)), [x]);
     assert!(database.hear("index", Msg::Confirm(3)).is_empty());
 
-    let mut index = Lab::new("index", compacted());
-    assert_eq!(index.sent, [Msg::Confirm(0)], "a store that starts says how far it is");
+    let mut index = start("index", compacted());
+    assert_eq!(index.sent(), [Msg::Confirm(0)], "a store that starts says how far it is");
     assert_eq!(index.hear("database", y()), [Msg::Confirm(2)]);
     // This gap begins after changes that the index does not have. It must not skip them.
     assert_eq!(index.hear("database", Msg::Skip { from: 4, number: 6, op: put("x", 7) }), [Msg::Confirm(2)]);
@@ -106,8 +61,8 @@ fn a_relay_that_restarts_sends_the_same_event_again() {
     let config = Config { feed: Feed::Outbox, ..Config::default() };
     let event = || Msg::Event { number: 0, event: put("x", 1) };
     let change = || Msg::Change { number: 0, op: put("x", 1) };
-    let mut relay = Lab::new("relay", config);
-    assert_eq!(relay.sent, [Msg::Poll]);
+    let mut relay = start("relay", config);
+    assert_eq!(relay.sent(), [Msg::Poll]);
     assert_eq!(relay.hear("database", event()), [change()]);
     assert_eq!(relay.knows(), ["publishes event 0: x=1"]);
     relay.restart();
@@ -119,7 +74,7 @@ fn a_relay_that_restarts_sends_the_same_event_again() {
 
 #[test]
 fn data_and_event_are_in_one_write() {
-    let mut database = Lab::new("database", Config { feed: Feed::Outbox, ..Config::default() });
+    let mut database = start("database", Config { feed: Feed::Outbox, ..Config::default() });
     let id = OperationId(0);
     let wrote = Msg::WriteAndTell { id, change: put("x", 1), event: put("x", 1) };
     assert_eq!(database.hear("shop", wrote), [Msg::Written(id)]);

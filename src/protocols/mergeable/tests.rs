@@ -1,15 +1,12 @@
 //! Tests of the types: merging is commutative, associative and idempotent, and concurrent changes end as the types promise.
 
 use super::*;
+use crate::bench::node;
 use crate::versions::Dot;
-use pessimist_node::{Cluster, Key, NodeId, SortedSet};
+use pessimist_node::{Key, SortedSet};
 use pessimist_testing::seeded;
 use proptest::prelude::*;
 use std::fmt::Debug;
-
-fn node(index: usize) -> NodeId {
-    Cluster::new([("device", vec!["a", "b", "c"])]).unwrap().id(index)
-}
 
 fn dot(index: usize, number: u64) -> Dot {
     Dot { server: node(index), number }

@@ -1,10 +1,9 @@
 //! Tests of devices: random edits and messages, with each data type and each way to ship changes.
 
 use super::object::content;
-use super::{Config, Data, Forget, Merged, Msg, Replica, Ship, Timer};
-use pessimist_node::{
-    ClockReading, Cluster, Ctx, Datum, Disk, Effect, Key, Node, NodeId, Op, Operation, OperationId, Retry, SortedMap,
-};
+use super::{Config, Data, Forget, Merged, Ship, Timer};
+use crate::bench::Bench;
+use pessimist_node::{Cluster, Datum, Key, Op, SortedMap};
 use pessimist_testing::seeded;
 use proptest::prelude::*;
 
@@ -25,88 +24,40 @@ enum Step {
 }
 
 /// Three devices, and the messages between them.
-struct Lab {
-    config: Config,
-    cluster: Cluster,
-    devices: Vec<Merged>,
-    disks: Vec<Replica>,
-    messages: Vec<(NodeId, NodeId, Msg)>,
-    edits: u32,
-}
+type Lab = Bench<Merged>;
 
 impl Lab {
-    fn new(config: Config) -> Self {
-        let cluster = Cluster::new([("device", vec!["a", "b", "c"])]).unwrap();
-        let disks = vec![Replica::default(); 3];
-        let mut lab = Lab { config, cluster, devices: Vec::new(), disks, messages: Vec::new(), edits: 0 };
-        (0..3).for_each(|index| {
-            let device = lab.boot(index);
-            lab.devices.push(device);
-        });
-        lab
-    }
-
-    fn boot(&mut self, index: usize) -> Merged {
-        let (config, disk) = (self.config.clone(), self.disks[index].clone());
-        self.run(index, |ctx| Merged::boot(ctx, &config, &disk))
-    }
-
-    /// Runs a handler, and carries out its effects.
-    fn run<R>(&mut self, index: usize, handler: impl FnOnce(&mut Ctx<Merged>) -> R) -> R {
-        let (mut effects, mut choose) = (Vec::new(), |_| 0);
-        let me = self.cluster.id(index);
-        let result = handler(&mut Ctx::new(me, &self.cluster, ClockReading::default(), &mut effects, &mut choose));
-        for effect in effects {
-            match effect {
-                Effect::Send { to, msg } => self.messages.push((me, to, msg)),
-                Effect::Write(write) => self.disks[index].apply(write),
-                _ => {}
-            }
-        }
-        result
-    }
-
-    fn with_device(&mut self, index: usize, handler: impl FnOnce(&mut Merged, &mut Ctx<Merged>)) {
-        let mut device = self.devices[index].clone();
-        self.run(index, |ctx| handler(&mut device, ctx));
-        self.devices[index] = device;
+    fn start(config: Config) -> Self {
+        Bench::new(Cluster::new([("device", vec!["a", "b", "c"])]).unwrap(), config)
     }
 
     fn edit(&mut self, device: usize, choice: usize) {
-        let id = OperationId(self.edits);
-        self.edits += 1;
-        let op = edit(self.config.data, choice);
-        let operation = Operation { id, op, timeout: None, retry: Retry::Never };
-        self.with_device(device, |device, ctx| device.on_operation(ctx, operation));
-    }
-
-    fn deliver(&mut self, (from, to, msg): (NodeId, NodeId, Msg)) {
-        self.with_device(to.index(), |device, ctx| device.on_message(ctx, from, msg));
+        self.ask(device, edit(self.config.data, choice));
     }
 
     /// Gives one device everything that another has. All other messages are lost.
     fn sync(&mut self, from: usize, to: usize) {
-        self.messages.clear();
-        self.with_device(to, |device, ctx| device.on_timer(ctx, Timer::Compare));
+        self.wire.clear();
+        self.fire(to, Timer::Compare);
         let (from, to) = (self.cluster.id(from), self.cluster.id(to));
         for hop in [(to, from), (from, to)] {
-            let messages = std::mem::take(&mut self.messages);
+            let messages = std::mem::take(&mut self.wire);
             messages
                 .into_iter()
                 .filter(|(from, to, _)| (*from, *to) == hop)
                 .for_each(|message| self.deliver(message));
         }
-        self.messages.clear();
+        self.wire.clear();
     }
 
     fn content(&self, index: usize) -> SortedMap<Key, Vec<Datum>> {
-        content(&self.devices[index].replica().objects)
+        content(&self.nodes[index].replica().objects)
     }
 
     /// Checks that devices with the same changes have the same content.
     fn check(&self) {
         for (one, other) in [(0, 1), (0, 2), (1, 2)] {
-            if self.devices[one].replica().has == self.devices[other].replica().has {
+            if self.nodes[one].replica().has == self.nodes[other].replica().has {
                 assert_eq!(self.content(one), self.content(other), "{:?}", self.config);
             }
         }
@@ -151,7 +102,7 @@ proptest! {
     fn all_ways_to_ship_changes_give_the_same_content(steps in steps(false)) {
         for data in DATA {
             let mut labs = [Ship::State, Ship::Operations, Ship::Deltas]
-                .map(|ship| Lab::new(Config { data, ship, ..Config::default() }));
+                .map(|ship| Lab::start(Config { data, ship, ..Config::default() }));
             for step in &steps {
                 for lab in &mut labs {
                     match *step {
@@ -178,16 +129,16 @@ proptest! {
                 (Ship::Operations, Forget::WhenStable),
                 (Ship::Deltas, Forget::WhenStable),
             ] {
-                let mut lab = Lab::new(Config { data, ship, forget, ..Config::default() });
+                let mut lab = Lab::start(Config { data, ship, forget, ..Config::default() });
                 for step in &steps {
                     match *step {
                         Step::Edit { device, choice } => lab.edit(device, choice),
-                        Step::Arrive { message, twice } if !lab.messages.is_empty() => {
-                            let index = message % lab.messages.len();
-                            let arrived = if twice { lab.messages[index].clone() } else { lab.messages.remove(index) };
+                        Step::Arrive { message, twice } if !lab.wire.is_empty() => {
+                            let index = message % lab.wire.len();
+                            let arrived = if twice { lab.wire[index].clone() } else { lab.wire.remove(index).unwrap() };
                             lab.deliver(arrived);
                         }
-                        Step::Crash { device } => lab.devices[device] = lab.boot(device),
+                        Step::Crash { device } => lab.restart(device),
                         Step::Arrive { .. } | Step::Sync { .. } => {}
                     }
                     lab.check();
@@ -197,7 +148,7 @@ proptest! {
                     lab.sync(from, to);
                     lab.check();
                 }
-                prop_assert!(lab.devices.iter().all(|device| device.replica().has == lab.devices[0].replica().has));
+                prop_assert!(lab.nodes.iter().all(|device| device.replica().has == lab.nodes[0].replica().has));
             }
         }
     }

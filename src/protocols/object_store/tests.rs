@@ -2,8 +2,9 @@
 
 use super::mutants::{Bug, Mutant};
 use super::*;
+use crate::bench::Bench;
 use crate::mutant::Mutation;
-use pessimist_node::{ClockReading, Ctx, Datum, Disk, Effect, Fact, LocalSpan, Op, Outcome, Retry};
+use pessimist_node::{Datum, LocalSpan, Op, Outcome};
 
 fn cluster() -> Cluster {
     let groups = [
@@ -15,67 +16,24 @@ fn cluster() -> Cluster {
     Cluster::new(groups).unwrap()
 }
 
-/// A cluster without a network: each message arrives when the test says so.
-struct Lab<N: Node<Msg = Msg, Timer = Timer>> {
-    config: N::Config,
-    nodes: Vec<N>,
-    bucket: N::Disk,
-    /// The messages under way, with sender and receiver.
-    sent: Vec<(NodeId, NodeId, Msg)>,
-    facts: Vec<Fact>,
-    /// The number of operations.
-    count: u32,
-}
-
-impl<N: Node<Msg = Msg, Timer = Timer>> Lab<N> {
-    fn new(config: N::Config) -> Self {
-        let mut lab: Self =
-            Lab { config, nodes: Vec::new(), bucket: N::Disk::default(), sent: vec![], facts: vec![], count: 0 };
-        for id in cluster().ids() {
-            let config = lab.config.clone();
-            let node = lab.handle(id, |_, ctx| N::boot(ctx, &config, &N::Disk::default()));
-            lab.nodes.push(node);
-        }
-        lab
-    }
-
-    fn handle<R>(&mut self, me: NodeId, handler: impl FnOnce(&mut Vec<N>, &mut Ctx<N>) -> R) -> R {
-        let (cluster, mut effects, mut choose) = (cluster(), Vec::new(), |_: u32| 0);
-        let mut ctx = Ctx::new(me, &cluster, ClockReading::default(), &mut effects, &mut choose);
-        let result = handler(&mut self.nodes, &mut ctx);
-        for effect in effects {
-            match effect {
-                Effect::Write(write) => self.bucket.apply(write),
-                Effect::Send { to, msg } => self.sent.push((me, to, msg)),
-                Effect::Observe(fact) => self.facts.push(fact),
-                _ => {}
-            }
-        }
-        result
-    }
-
+impl<N: Node<Msg = Msg, Timer = Timer>> Bench<N> {
     /// Starts an operation, and returns its number.
     fn asks(&mut self, name: &str, op: Op) -> OperationId {
-        let (me, id) = (cluster().find(name).unwrap(), OperationId(self.count));
-        self.count += 1;
-        let operation = Operation { id, op, timeout: None, retry: Retry::UntilTimeout };
-        self.handle(me, |nodes, ctx| nodes[me.index()].on_operation(ctx, operation));
-        id
+        self.ask(self.index_of(name), op)
     }
 
     fn fires(&mut self, name: &str, timer: Timer) {
-        let me = cluster().find(name).unwrap();
-        self.handle(me, |nodes, ctx| nodes[me.index()].on_timer(ctx, timer));
+        self.fire(self.index_of(name), timer);
     }
 
     /// Delivers the first message that the node has sent or will receive, and returns whether there was one.
     fn step(&mut self, name: &str) -> bool {
         let node = cluster().find(name).unwrap();
-        let Some(index) = self.sent.iter().position(|(from, to, _)| [*from, *to].contains(&node)) else {
+        let Some(index) = self.wire.iter().position(|(from, to, _)| [*from, *to].contains(&node)) else {
             return false;
         };
-        let (from, to, msg) = self.sent.remove(index);
-        self.handle(to, |nodes, ctx| nodes[to.index()].on_message(ctx, from, msg));
+        let letter = self.wire.remove(index).unwrap();
+        self.deliver(letter);
         true
     }
 
@@ -84,18 +42,11 @@ impl<N: Node<Msg = Msg, Timer = Timer>> Lab<N> {
         while self.step(name) {}
     }
 
-    fn outcome(&self, id: OperationId) -> Option<Outcome> {
-        self.facts.iter().find_map(|fact| match fact {
-            Fact::Returned { operation, outcome } if *operation == id => Some(outcome.clone()),
-            _ => None,
-        })
-    }
-
     /// Lets ann read the table, and returns the rows; `None` if she cannot.
     fn rows(&mut self) -> Option<Vec<i64>> {
         let id = self.asks("ann", Op::Get("x".into()));
         self.settle("ann");
-        match self.outcome(id) {
+        match self.returned.get(&id) {
             Some(Outcome::Ok(Datum::List(rows))) => {
                 let number = |row: &Datum| if let Datum::Int(number) = row { *number } else { panic!("{row}") };
                 Some(rows.iter().map(number).collect())
@@ -112,8 +63,8 @@ fn append(value: i64) -> Op {
 }
 
 /// Ann has read the manifest. Before she replaces it, Bob does.
-fn race(conditional: bool) -> Lab<ObjectStore> {
-    let mut lab = Lab::<ObjectStore>::new(Config { conditional, ..Config::default() });
+fn race(conditional: bool) -> Bench<ObjectStore> {
+    let mut lab = Bench::<ObjectStore>::new(cluster(), Config { conditional, ..Config::default() });
     lab.asks("ann", append(1));
     // The file, its answer, the question for the manifest, and the manifest.
     (0..4).for_each(|_| assert!(lab.step("ann")));
@@ -131,21 +82,21 @@ fn a_manifest_replaces_only_the_version_that_its_writer_has_read() {
 
 /// The answer to Ann's commit is lost. She looks for herself in the manifest, perhaps after her file was merged.
 fn lost_answer<N: Node<Msg = Msg, Timer = Timer>>(config: N::Config, is_merged: bool) -> Option<Vec<i64>> {
-    let mut lab = Lab::<N>::new(config);
+    let mut lab = Bench::<N>::new(cluster(), config);
     lab.asks("bob", append(1));
     lab.settle("bob");
     let id = lab.asks("ann", append(2));
-    while !matches!(lab.sent.last(), Some((_, _, Msg::Replaced(_)))) {
+    while !matches!(lab.wire.back(), Some((_, _, Msg::Replaced(_)))) {
         assert!(lab.step("ann"));
     }
-    lab.sent.clear();
+    lab.wire.clear();
     if is_merged {
         lab.fires("compactor", Timer::Round);
         lab.settle("compactor");
     }
     lab.fires("ann", Timer::AskAgain(id));
     lab.settle("ann");
-    assert!(lab.outcome(id).is_some());
+    assert!(lab.returned.contains_key(&id));
     lab.rows()
 }
 
@@ -163,8 +114,8 @@ fn a_writer_without_an_answer_finds_itself_in_the_manifest() {
 
 #[test]
 fn a_file_is_garbage_only_after_two_rounds() {
-    let mut lab = Lab::<ObjectStore>::new(Config::default());
-    let round = |lab: &mut Lab<ObjectStore>| {
+    let mut lab = Bench::<ObjectStore>::new(cluster(), Config::default());
+    let round = |lab: &mut Bench<ObjectStore>| {
         lab.fires("collector", Timer::Round);
         lab.settle("collector");
     };
@@ -175,7 +126,7 @@ fn a_file_is_garbage_only_after_two_rounds() {
     lab.settle("ann");
     round(&mut lab);
     assert_eq!(lab.rows(), Some(vec![1]));
-    assert_eq!(lab.outcome(id), Some(Outcome::Ok(Datum::Absent)));
+    assert_eq!(lab.returned[&id], Outcome::Ok(Datum::Absent));
     // Now she is too slow.
     lab.asks("ann", append(2));
     assert!(lab.step("ann"));
@@ -187,7 +138,7 @@ fn a_file_is_garbage_only_after_two_rounds() {
 
 #[test]
 fn merged_files_have_the_same_rows_in_the_same_order() {
-    let mut lab = Lab::<ObjectStore>::new(Config::default());
+    let mut lab = Bench::<ObjectStore>::new(cluster(), Config::default());
     for value in 1..=3 {
         lab.asks("bob", append(value));
         lab.settle("bob");
@@ -206,7 +157,7 @@ fn merged_files_have_the_same_rows_in_the_same_order() {
 
 #[test]
 fn rows_that_arrive_during_a_commit_share_the_next_file() {
-    let mut lab = Lab::<ObjectStore>::new(Config::default());
+    let mut lab = Bench::<ObjectStore>::new(cluster(), Config::default());
     for value in 1..=4 {
         lab.asks("ann", append(value));
     }

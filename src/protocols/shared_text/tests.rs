@@ -2,11 +2,8 @@
 
 use super::Request;
 use super::transform::{Change, transform};
-use pessimist_node::{Cluster, Datum, NodeId};
-
-fn person(index: usize) -> NodeId {
-    Cluster::new([("person", vec!["a", "b", "c"])]).unwrap().id(index)
-}
+use crate::bench::node;
+use pessimist_node::Datum;
 
 fn list(parts: impl Into<std::sync::Arc<[Datum]>>) -> Datum {
     Datum::List(parts.into())
@@ -63,7 +60,7 @@ fn applied(text: &str, changes: &[Change]) -> String {
 
 fn every_change(by: usize, length: usize) -> impl Iterator<Item = Change> {
     let glyph = ['x', 'y', 'z'][by];
-    let typed = (0..=length).map(move |at| Change::Type { at, glyph, by: person(by) });
+    let typed = (0..=length).map(move |at| Change::Type { at, glyph, by: node(by) });
     typed.chain((0..length).map(|at| Change::Erase { at }))
 }
 
@@ -85,7 +82,7 @@ fn transformation_works_for_two_and_not_for_three() {
         }
     }
     // Two people type on both sides of a letter that somebody erases.
-    let type_at = |at, by: usize| Change::Type { at, glyph: ['x', 'y', 'z'][by], by: person(by) };
+    let type_at = |at, by: usize| Change::Type { at, glyph: ['x', 'y', 'z'][by], by: node(by) };
     assert!(counterexamples.contains(&(Change::Erase { at: 1 }, type_at(2, 1), type_at(1, 2))));
     assert!(counterexamples.iter().all(|(one, two, three)| {
         [one, two, three].iter().filter(|change| matches!(change, Change::Erase { .. })).count() == 1

@@ -1,12 +1,9 @@
 //! Tests of the three clocks in the case in which they differ: two clients use one server.
 
 use super::{Clocks, Held};
+use crate::bench::node;
 use crate::versions::VersionVector;
-use pessimist_node::{Cluster, Datum, NodeId};
-
-fn server(index: usize) -> NodeId {
-    Cluster::new([("replica", vec!["n1", "n2"])]).unwrap().id(index)
-}
+use pessimist_node::Datum;
 
 /// Lets two clients write in turns, each with the context of its own last write. Returns the values after each write.
 fn by_turns(clocks: Clocks, writes: i64, server_of: impl Fn(i64) -> usize) -> Vec<Vec<i64>> {
@@ -15,7 +12,7 @@ fn by_turns(clocks: Clocks, writes: i64, server_of: impl Fn(i64) -> usize) -> Ve
     let int = |value: Datum| if let Datum::Int(number) = value { number } else { panic!("{value}") };
     let write = |number: i64| {
         let (client, at) = ((number % 2) as usize, server_of(number));
-        held[at].put(&contexts[client], server(at), Datum::Int(number));
+        held[at].put(&contexts[client], node(at), Datum::Int(number));
         contexts[client] = held[at].context();
         let other = held[at].clone();
         held[1 - at].sync(&other);

@@ -1,7 +1,8 @@
 //! Compares texts with the published results of editing histories, if those are present beside the repository.
 
-use super::tests::{Edit, Replica, person};
+use super::tests::{Edit, Replica};
 use super::{Order, Run};
+use crate::bench::node;
 use crate::versions::Dot;
 use serde::Deserialize;
 use std::path::Path;
@@ -55,7 +56,7 @@ impl History {
             for other in transaction.parents.iter().skip(1) {
                 merge(&mut replica, &mut has, &versions[*other].1, &edits);
             }
-            let by = person(usize::from(transaction.agent.as_bytes()[0] - b'a'));
+            let by = node(usize::from(transaction.agent.as_bytes()[0] - b'a'));
             let mut number = transaction.seq_start;
             let mut did = |replica: &Replica, edit: Edit| {
                 has.resize(edits.len(), false);
@@ -149,9 +150,9 @@ fn published_texts_of_a_long_session() {
         }
         let replica = &mut replicas[me];
         for (at, erased, typed) in &turn.patches {
-            edits[me].extend((0..*erased).map(|_| (number, replica.erases(person(me), *at))));
+            edits[me].extend((0..*erased).map(|_| (number, replica.erases(node(me), *at))));
             if !typed.is_empty() {
-                edits[me].push((number, replica.types(person(me), *at, typed)));
+                edits[me].push((number, replica.types(node(me), *at, typed)));
             }
         }
     }

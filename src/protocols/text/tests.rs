@@ -1,13 +1,10 @@
 //! Compares texts with the tree by which the paper defines FugueMax, and with plain strings.
 
 use super::{Order, Run, Text};
+use crate::bench::node;
 use crate::versions::{Dot, VersionVector};
-use pessimist_node::{Cluster, NodeId};
+use pessimist_node::NodeId;
 use proptest::prelude::*;
-
-pub(super) fn person(index: usize) -> NodeId {
-    Cluster::new([("person", vec!["a", "b", "c"])]).unwrap().id(index)
-}
 
 /// Something that somebody did to a text.
 #[derive(Clone, Debug)]
@@ -64,7 +61,7 @@ impl Replica {
 fn typed_backwards(order: Order) -> String {
     let mut replicas = [Replica::new(order), Replica::new(order)];
     let mut type_word = |index: usize, word: &str| -> Vec<Edit> {
-        word.chars().rev().map(|letter| replicas[index].types(person(index), 0, &letter.to_string())).collect()
+        word.chars().rev().map(|letter| replicas[index].types(node(index), 0, &letter.to_string())).collect()
     };
     let (milk, eggs) = (type_word(0, "milk"), type_word(1, "eggs"));
     eggs.iter().for_each(|edit| replicas[0].take(edit));
@@ -192,14 +189,14 @@ impl Together {
         match *step {
             Step::Type { by, at } => {
                 let at = at.min(self.replicas[by].text.len());
-                let edit = self.replicas[by].types(person(by), at, "x");
+                let edit = self.replicas[by].types(node(by), at, "x");
                 let Edit::Type(run) = &edit else { unreachable!() };
                 let node = self.trees[by].create(run.first, run.left, run.right);
                 self.trees[by].nodes.push(node);
                 self.logs[by].push((edit, Some(node)));
             }
             Step::Erase { by, at } if at < self.replicas[by].text.len() => {
-                let edit = self.replicas[by].erases(person(by), at);
+                let edit = self.replicas[by].erases(node(by), at);
                 self.logs[by].push((edit, None));
             }
             Step::Erase { .. } => {}
@@ -266,12 +263,12 @@ proptest! {
         for (at, count) in edits {
             let at = usize::from(at) % (string.len() + 1);
             if count % 4 == 0 && at < string.len() {
-                replica.erases(person(0), at);
+                replica.erases(node(0), at);
                 string.remove(at);
             } else {
                 let letters: String = ('a'..='z').cycle().take(count).collect();
                 string.splice(at..at, letters.chars());
-                replica.types(person(0), at, &letters);
+                replica.types(node(0), at, &letters);
             }
             prop_assert_eq!(replica.text.len(), string.len());
             prop_assert_eq!(replica.text.to_string(), string.iter().collect::<String>());

@@ -2,17 +2,14 @@
 //! represent.
 
 use super::{Dot, DottedVersionVector, Siblings, VersionVector};
-use pessimist_node::{Cluster, NodeId, SortedSet};
+use crate::bench::node;
+use pessimist_node::SortedSet;
 use proptest::prelude::*;
-
-fn server(index: usize) -> NodeId {
-    Cluster::new([("server", vec!["a", "b", "c"])]).unwrap().id(index)
-}
 
 fn vector(counts: [u64; 3]) -> VersionVector {
     let mut vector = VersionVector::default();
     for (index, count) in counts.into_iter().enumerate().filter(|(_, count)| *count > 0) {
-        vector.add(Dot { server: server(index), number: count });
+        vector.add(Dot { server: node(index), number: count });
     }
     vector
 }
@@ -32,7 +29,7 @@ fn synced<T: pessimist_node::Value>(one: &Siblings<T>, other: &Siblings<T>) -> S
 /// Figure 2 of the paper: two clients write through one server, and neither has seen the other's write.
 #[test]
 fn one_server_two_clients() {
-    let (a, nothing) = (server(0), VersionVector::default());
+    let (a, nothing) = (node(0), VersionVector::default());
     let mut held = Siblings::default();
     held.update(&nothing, a, "v");
     let context = held.join();
@@ -97,7 +94,7 @@ impl Both {
             }
             Step::Write { client, server: index } => {
                 let number = self.histories.len() as u32;
-                self.dotted[index].update(&self.contexts[client], server(index), number);
+                self.dotted[index].update(&self.contexts[client], node(index), number);
                 self.histories.push(self.seen[client].clone());
                 let seen = &self.seen[client];
                 self.held[index].retain(|write| !seen.contains(write));
@@ -140,7 +137,7 @@ proptest! {
     fn an_incremented_vector_contains_a_new_write(counts in any::<[u8; 3]>(), index in 0..3usize) {
         let before = vector(counts.map(u64::from));
         let mut after = before.clone();
-        let dot = after.increment(server(index));
+        let dot = after.increment(node(index));
         prop_assert!(after.contains(dot) && !before.contains(dot));
         prop_assert!(after.descends(&before) && !before.descends(&after));
     }

@@ -7,7 +7,7 @@ use super::lab::{Cost, Lab};
 use pessimist_node::{ClockReading, Ctx, Datum, Effect, Fact, Node, Op, Operation, OperationId, Retry};
 
 fn lab(sync: Way) -> Lab {
-    Lab::new(Config { sync, ..Config::default() })
+    Lab::start(Config { sync, ..Config::default() })
 }
 
 #[test]
@@ -51,7 +51,7 @@ fn a_device_that_is_only_behind_gets_everything_at_once() {
 #[test]
 fn a_change_that_a_filter_hides_is_found() {
     // With one bit for each change, a filter contains almost everything.
-    let mut lab = Lab::new(Config { filter_bits: 1, ..Config::default() });
+    let mut lab = Lab::start(Config { filter_bits: 1, ..Config::default() });
     lab.edit(0, 20);
     lab.edit(1, 20);
     let cost = lab.sync(0, 1);
@@ -67,15 +67,15 @@ fn a_lost_message_costs_another_try_and_no_change() {
             lab.edit(0, 3);
             lab.edit(1, 3);
             let whom = lab.cluster.id(1);
-            lab.with(0, |node, ctx| node.connect(ctx, whom));
+            lab.run(0, |node, ctx| node.connect(ctx, whom));
             for step in 0.. {
                 let Some((from, to, msg)) = lab.wire.pop_front() else { break };
                 if step != lost {
-                    lab.with(to.index(), |node, ctx| node.on_message(ctx, from, msg));
+                    lab.deliver((from, to, msg));
                 }
             }
             lab.wait();
-            lab.deliver();
+            lab.deliver_all();
             assert_eq!([lab.lines(0), lab.lines(1)], [6, 6], "{way:?} without message {lost}");
         }
     }
@@ -86,7 +86,7 @@ fn a_device_gives_up_on_one_that_never_answers() {
     let mut lab = lab(Way::Filter);
     lab.edit(0, 1);
     let whom = lab.cluster.id(1);
-    lab.with(0, |node, ctx| node.connect(ctx, whom));
+    lab.run(0, |node, ctx| node.connect(ctx, whom));
     let mut tries = 0;
     while !lab.wire.is_empty() {
         tries += 1;
@@ -105,7 +105,7 @@ fn a_restarted_device_has_all_its_changes_and_asks_for_more() {
     lab.edit(1, 1);
     lab.restart(0);
     assert_eq!(lab.lines(0), 5);
-    lab.deliver();
+    lab.deliver_all();
     assert_eq!([0, 1, 2, 3].map(|index| lab.lines(index)), [6; 4]);
 }
 
@@ -114,7 +114,7 @@ fn a_change_is_on_the_disk_before_anybody_hears_of_it() {
     let mut lab = lab(Way::Filter);
     let (mut effects, mut choose) = (Vec::new(), |_| 0);
     let (cluster, me) = (lab.cluster.clone(), lab.cluster.id(0));
-    lab.with(0, |node, _| {
+    lab.run(0, |node, _| {
         let mut ctx = Ctx::<Document>::new(me, &cluster, ClockReading::default(), &mut effects, &mut choose);
         let op = Op::Append("list".into(), Datum::Int(1));
         node.on_operation(&mut ctx, Operation { id: OperationId(0), op, timeout: None, retry: Retry::Never });

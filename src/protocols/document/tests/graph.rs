@@ -12,7 +12,7 @@ type Change = Signed<super::super::change::Change>;
 
 /// Returns changes, each of which names the one before it.
 fn chain(length: u32) -> Vec<Change> {
-    let (mut lab, mut chain) = (Lab::new(Default::default()), Vec::new());
+    let (mut lab, mut chain) = (Lab::start(Default::default()), Vec::new());
     for number in 0..length {
         let after: Vec<Id> = chain.last().map(Id::from_change).into_iter().collect();
         chain.push(lab.change(number, &after));
@@ -69,7 +69,8 @@ fn numbers(list: &Value) -> Vec<usize> {
 impl History {
     /// Reads spans of numbers. The first of a span has the parents that are named, and each other one has the one before it.
     fn read(spans: &Value) -> Self {
-        let (mut lab, mut history) = (Lab::new(Default::default()), History { graph: Graph::default(), ids: vec![] });
+        let (mut lab, mut history) =
+            (Lab::start(Default::default()), History { graph: Graph::default(), ids: vec![] });
         for span in spans.as_array().unwrap() {
             let [start, end] = numbers(&span["span"])[..] else { panic!("{span}") };
             for number in start..end {

@@ -2,8 +2,9 @@
 
 use super::config::{owned_positions, preference, ring_position};
 use super::merkle::DEPTH;
-use super::{Config, Held, Leaderless, Msg, Part, REPLICAS, Replica, Tag, Timer, Versions};
-use pessimist_node::{ClockReading, Cluster, Ctx, Datum, Effect, Key, LocalSpan, Node, NodeId, OperationId};
+use super::{Config, Held, Leaderless, Msg, Part, REPLICAS, Tag, Timer, Versions};
+use crate::bench::Bench;
+use pessimist_node::{Cluster, Datum, Key, LocalSpan, NodeId, OperationId};
 use proptest::prelude::*;
 use std::collections::BTreeMap;
 
@@ -61,58 +62,26 @@ fn a_key_has_n_owners_and_any_other_replica_can_be_a_substitute() {
     }
 }
 
-/// Two replicas without a simulator: messages arrive at once, in order.
-struct Pair {
-    cluster: Cluster,
-    replicas: [Leaderless; 2],
-    wire: Vec<(usize, Msg)>,
-    /// Total number of keys that were sent.
-    items: usize,
+/// Lets one replica compare its data with another; messages arrive at once, in order. Returns the data of both, and the
+/// total number of keys that were sent.
+fn compare(held: [&BTreeMap<Key, Held>; 2]) -> ([BTreeMap<Key, Held>; 2], usize) {
+    let config = Config { n: 2, anti_entropy: Some(LocalSpan::seconds(1)), ..Config::default() };
+    let (mut bench, mut sent) = (Bench::new(cluster(2), config), 0);
+    for (node, held) in bench.nodes.iter_mut().zip(held) {
+        *held_by(node) = held.clone();
+    }
+    bench.fire(0, Timer::AntiEntropy);
+    while let Some((from, to, msg)) = bench.wire.pop_front() {
+        sent += if let Msg::Items { items, .. } = &msg { items.len() } else { 0 };
+        bench.deliver((from, to, msg));
+    }
+    ([0, 1].map(|index| held_by(&mut bench.nodes[index]).clone()), sent)
 }
 
-impl Pair {
-    fn new(held: [&BTreeMap<Key, Held>; 2]) -> Self {
-        let cluster = cluster(2);
-        let config = Config { n: 2, anti_entropy: Some(LocalSpan::seconds(1)), ..Config::default() };
-        let boot = |index: usize| {
-            let (mut effects, mut choose) = (Vec::new(), |_| 0);
-            let mut ctx = Ctx::new(cluster.id(index), &cluster, ClockReading::default(), &mut effects, &mut choose);
-            let mut replica = Replica::boot(&mut ctx, &config, &Default::default());
-            replica.kept.held = held[index].clone();
-            Leaderless::Replica(replica)
-        };
-        let replicas = [boot(0), boot(1)];
-        Pair { cluster, replicas, wire: Vec::new(), items: 0 }
-    }
-
-    fn run(&mut self, index: usize, handler: impl FnOnce(&mut Leaderless, &mut Ctx<Leaderless>)) {
-        let (mut effects, mut choose) = (Vec::new(), |_| 0);
-        let id = self.cluster.id(index);
-        let mut ctx = Ctx::new(id, &self.cluster, ClockReading::default(), &mut effects, &mut choose);
-        handler(&mut self.replicas[index], &mut ctx);
-        for effect in effects {
-            if let Effect::Send { to, msg } = effect {
-                self.items += if let Msg::Items { items, .. } = &msg { items.len() } else { 0 };
-                self.wire.push((to.index(), msg));
-            }
-        }
-    }
-
-    /// Lets the first replica compare its data with the second, until no messages are left.
-    fn compare(&mut self) {
-        self.run(0, |replica, ctx| replica.on_timer(ctx, Timer::AntiEntropy));
-        while !self.wire.is_empty() {
-            let (to, msg) = self.wire.remove(0);
-            let from = self.cluster.id(1 - to);
-            self.run(to, |replica, ctx| replica.on_message(ctx, from, msg));
-        }
-    }
-
-    fn held(&self, index: usize) -> &BTreeMap<Key, Held> {
-        match &self.replicas[index] {
-            Leaderless::Replica(replica) => &replica.kept.held,
-            Leaderless::Client(_) => panic!("both are replicas"),
-        }
+fn held_by(node: &mut Leaderless) -> &mut BTreeMap<Key, Held> {
+    match node {
+        Leaderless::Replica(replica) => &mut replica.kept.held,
+        Leaderless::Client(_) => panic!("both are replicas"),
     }
 }
 
@@ -130,13 +99,12 @@ proptest! {
         other in proptest::collection::btree_map(0..40usize, 1..4i64, 0..30),
     ) {
         let (one, other) = (keys(one), keys(other));
-        let mut pair = Pair::new([&one, &other]);
-        pair.compare();
-        prop_assert_eq!(pair.held(0), pair.held(1));
+        let (held, _) = compare([&one, &other]);
+        prop_assert_eq!(&held[0], &held[1]);
         for key in one.keys().chain(other.keys()) {
             let mut newest = Held::nothing(Versions::LastWriteWins);
             one.get(key).into_iter().chain(other.get(key)).for_each(|held| newest.merge(held));
-            prop_assert_eq!(&pair.held(0)[key], &newest);
+            prop_assert_eq!(&held[0][key], &newest);
         }
     }
 }
@@ -145,14 +113,12 @@ proptest! {
 fn only_leaves_that_differ_are_sent() {
     let mut one = keys((0..400).map(|key| (key, 1)));
     let same = one.clone();
-    let mut pair = Pair::new([&one, &same]);
-    pair.compare();
-    assert_eq!(pair.items, 0, "the roots match");
+    let (_, sent) = compare([&one, &same]);
+    assert_eq!(sent, 0, "the roots match");
     one.insert("k7".into(), newest(2, Datum::Int(2)));
-    let mut pair = Pair::new([&one, &same]);
-    pair.compare();
-    assert_eq!(pair.held(0), pair.held(1));
-    assert!(pair.items < 40, "{} of 400 keys were sent, but one of the 32 leaves holds only about 12", pair.items);
+    let (held, sent) = compare([&one, &same]);
+    assert_eq!(held[0], held[1]);
+    assert!(sent < 40, "{sent} of 400 keys were sent, but one of the 32 leaves holds only about 12");
 }
 
 #[test]

@@ -1,10 +1,10 @@
 //! Tests on a bench: messages arrive in any order, are lost and duplicated, leaders crash. In the end everything is
 //! delivered.
 
-use super::{Bug, Config, Durable, Msg, MultiLeader, Mutant, MutantConfig, Resolve, Timer, Topology};
+use super::{Bug, Config, MultiLeader, Mutant, MutantConfig, Resolve, Timer, Topology};
+use crate::bench::Bench;
 use pessimist_node::{
-    ClockReading, Cluster, Ctx, Datum, Disk, Effect, Fact, Key, LocalTime, Node, NodeId, Op, Operation, OperationId,
-    Outcome, Retry, SortedMap, SortedSet,
+    Cluster, Datum, Fact, Key, LocalTime, Node, NodeId, Op, OperationId, Outcome, SortedMap, SortedSet,
 };
 use proptest::prelude::*;
 
@@ -32,113 +32,54 @@ enum Step {
 }
 
 /// Four leaders, each with two clients, and the messages between them.
-struct Lab<N: Node<Msg = Msg, Timer = Timer, Disk = Durable>> {
-    config: N::Config,
-    cluster: Cluster,
-    nodes: Vec<N>,
-    disks: Vec<Durable>,
-    wire: Vec<(NodeId, NodeId, Msg)>,
+struct Lab<N: Node<Timer = Timer>> {
+    bench: Bench<N>,
     /// The values that each leader reports for each key.
     held: SortedMap<(NodeId, Key), Vec<Datum>>,
-    /// By number of the operation: the operation, the values that its client had seen, and the outcome.
-    asked: Vec<Op>,
+    /// The values that the client of each operation had seen.
     replaces: SortedMap<OperationId, Vec<Datum>>,
-    returned: SortedMap<OperationId, Outcome>,
     clock: i64,
 }
 
-impl<N: Node<Msg = Msg, Timer = Timer, Disk = Durable>> Lab<N> {
+impl<N: Node<Timer = Timer>> Lab<N> {
     fn new(config: N::Config) -> Self {
         let groups =
             [("leader", vec!["a", "b", "c", "d"]), ("client", vec!["c1", "c2", "c3", "c4", "c5", "c6", "c7", "c8"])];
-        let cluster = Cluster::new(groups).unwrap();
-        let disks = vec![Durable::default(); cluster.len()];
-        let (replaces, returned) = (SortedMap::new(), SortedMap::new());
-        let mut lab = Lab {
-            config,
-            cluster,
-            nodes: vec![],
-            disks,
-            wire: vec![],
-            held: SortedMap::new(),
-            asked: vec![],
-            replaces,
-            returned,
-            clock: 0,
-        };
-        for index in 0..lab.cluster.len() {
-            let node = lab.boot(index);
-            lab.nodes.push(node);
-        }
-        lab
-    }
-
-    fn boot(&mut self, index: usize) -> N {
-        let (config, disk, mut booted) = (self.config.clone(), self.disks[index].clone(), None);
-        self.held.retain(|(holder, _), _| holder.index() != index);
-        self.run(index, |_, ctx| booted = Some(N::boot(ctx, &config, &disk)));
-        booted.unwrap()
-    }
-
-    /// Runs a handler of a node. Disks write at once, and messages are put in flight.
-    fn run(&mut self, index: usize, handler: impl FnOnce(Option<&mut N>, &mut Ctx<N>)) {
-        let (id, mut effects, mut choose) = (self.cluster.id(index), Vec::new(), |_: u32| 0);
-        // The clocks are wrong: one leader's clock is ahead, another's has stopped.
-        self.clock += 1;
-        let wall = LocalTime([self.clock, self.clock + 50, 7, self.clock / 3][index % LEADERS]);
-        let clock = ClockReading { wall, ..ClockReading::default() };
-        handler(self.nodes.get_mut(index), &mut Ctx::new(id, &self.cluster, clock, &mut effects, &mut choose));
-        for effect in effects {
-            match effect {
-                Effect::Send { to, msg } => self.wire.push((id, to, msg)),
-                Effect::Write(write) => self.disks[index].apply(write),
-                Effect::Observe(Fact::Stored { key, values }) => {
-                    self.held.insert((id, key), values.to_vec());
-                }
-                Effect::Observe(Fact::Replaces { operation, values, .. }) => {
-                    self.replaces.insert(operation, values.to_vec());
-                }
-                Effect::Observe(Fact::Returned { operation, outcome }) => {
-                    let before = self.returned.insert(operation, outcome);
-                    assert_eq!(before, None, "an operation returns once");
-                }
-                _ => {}
-            }
-        }
+        let bench = Bench::new(Cluster::new(groups).unwrap(), config);
+        Lab { bench, held: SortedMap::new(), replaces: SortedMap::new(), clock: 0 }
     }
 
     fn ask(&mut self, client: usize, op: Op) -> OperationId {
-        let id = OperationId(self.asked.len() as u32);
-        self.asked.push(op.clone());
-        let operation = Operation { id, op, timeout: None, retry: Retry::UntilTimeout };
-        let index = LEADERS + client % (2 * LEADERS);
-        self.run(index, |node, ctx| node.unwrap().on_operation(ctx, operation));
-        id
+        self.bench.ask(LEADERS + client % (2 * LEADERS), op)
     }
 
     fn take(&mut self, step: Step) {
-        let (key, next) = (|key: usize| Key::from(["x", "y"][key % 2]), Datum::Int(self.asked.len() as i64));
-        let chosen = |chosen: usize, wire: &[_]| (!wire.is_empty()).then(|| chosen % wire.len());
+        // The clocks are wrong: one leader's clock is ahead, another's has stopped.
+        self.clock += 1;
+        for (clock, wall) in self.bench.clocks.iter_mut().zip([self.clock, self.clock + 50, 7, self.clock / 3]) {
+            clock.wall = LocalTime(wall);
+        }
+        let (key, next) = (|key: usize| Key::from(["x", "y"][key % 2]), Datum::Int(self.bench.asked.len() as i64));
+        let wire = &mut self.bench.wire;
+        let in_flight = wire.len().max(1);
         match step {
             Step::Put(client, of) => drop(self.ask(client, Op::Put(key(of), next))),
             Step::Append(client, of) => drop(self.ask(client, Op::Append(key(of), next))),
             Step::Delete(client, of) => drop(self.ask(client, Op::Delete(key(of)))),
-            Step::Arrive(number) => {
-                let Some(number) = chosen(number, &self.wire) else { return };
-                let (from, to, msg) = self.wire.remove(number);
-                self.run(to.index(), |node, ctx| node.unwrap().on_message(ctx, from, msg));
-            }
-            Step::Lose(number) => drop(chosen(number, &self.wire).map(|number| self.wire.remove(number))),
-            Step::Double(number) => {
-                let doubled = chosen(number, &self.wire).map(|number| self.wire[number].clone());
-                self.wire.extend(doubled);
-            }
-            Step::Compare(leader) => {
-                self.run(leader % LEADERS, |node, ctx| node.unwrap().on_timer(ctx, Timer::Compare));
-            }
+            Step::Arrive(number) => wire.remove(number % in_flight).into_iter().for_each(|it| self.bench.deliver(it)),
+            Step::Lose(number) => drop(wire.remove(number % in_flight)),
+            Step::Double(number) => wire.extend(wire.get(number % in_flight).cloned()),
+            Step::Compare(leader) => self.bench.fire(leader % LEADERS, Timer::Compare),
             Step::Crash(leader) => {
-                let node = self.boot(leader % LEADERS);
-                self.nodes[leader % LEADERS] = node;
+                self.held.retain(|(holder, _), _| holder.index() != leader % LEADERS);
+                self.bench.restart(leader % LEADERS);
+            }
+        }
+        for (id, fact) in self.bench.facts.drain(..) {
+            match fact {
+                Fact::Stored { key, values } => drop(self.held.insert((id, key), values.to_vec())),
+                Fact::Replaces { operation, values, .. } => drop(self.replaces.insert(operation, values.to_vec())),
+                _ => {}
             }
         }
     }
@@ -146,20 +87,20 @@ impl<N: Node<Msg = Msg, Timer = Timer, Disk = Durable>> Lab<N> {
     /// Lets clients repeat requests, leaders compare, and all messages arrive, as often as the longest path requires.
     fn settle(&mut self) {
         for _ in 0..=LEADERS {
-            for number in 0..self.asked.len() {
+            for number in 0..self.bench.asked.len() {
                 let again = Timer::AskAgain(OperationId(number as u32));
-                let clients = LEADERS..self.cluster.len();
-                clients.for_each(|client| self.run(client, |node, ctx| node.unwrap().on_timer(ctx, again)));
+                let clients = LEADERS..self.bench.cluster.len();
+                clients.for_each(|client| self.bench.fire(client, again));
             }
             (0..LEADERS).for_each(|leader| self.take(Step::Compare(leader)));
-            while !self.wire.is_empty() {
+            while !self.bench.wire.is_empty() {
                 self.take(Step::Arrive(0));
             }
         }
     }
 
     fn held(&self, leader: usize, key: &str) -> &[Datum] {
-        self.held.get(&(self.cluster.id(leader), Key::from(key))).map_or(&[], Vec::as_slice)
+        self.held.get(&(self.bench.cluster.id(leader), Key::from(key))).map_or(&[], Vec::as_slice)
     }
 
     fn are_equal(&self) -> bool {
@@ -171,7 +112,7 @@ impl<N: Node<Msg = Msg, Timer = Timer, Disk = Durable>> Lab<N> {
         let mut seen: SortedMap<&Datum, SortedSet<&Datum>> = SortedMap::new();
         let mut deleted: SortedSet<(&Key, &Datum)> = SortedSet::new();
         for (operation, shown) in &self.replaces {
-            match &self.asked[operation.0 as usize] {
+            match &self.bench.asked[operation.0 as usize] {
                 Op::Put(_, value) => drop(seen.insert(value, shown.iter().collect())),
                 Op::Delete(key) => deleted.extend(shown.iter().map(|value| (key, value))),
                 _ => {}
@@ -180,12 +121,12 @@ impl<N: Node<Msg = Msg, Timer = Timer, Disk = Durable>> Lab<N> {
         let is_seen = |value: &Datum| seen.values().any(|shown| shown.contains(value));
         let is_lost = |(number, op): &(usize, &Op)| match op {
             Op::Put(key, value) => {
-                let is_ok = matches!(self.returned.get(&OperationId(*number as u32)), Some(Outcome::Ok(_)));
+                let is_ok = matches!(self.bench.returned.get(&OperationId(*number as u32)), Some(Outcome::Ok(_)));
                 is_ok && !self.held(0, key).contains(value) && !is_seen(value) && !deleted.contains(&(key, value))
             }
             _ => false,
         };
-        self.asked.iter().enumerate().filter(is_lost).map(|(_, op)| op).collect()
+        self.bench.asked.iter().enumerate().filter(is_lost).map(|(_, op)| op).collect()
     }
 }
 
@@ -219,7 +160,7 @@ fn config() -> impl Strategy<Value = Config> {
         .prop_map(|(topology, resolve, causal)| Config { topology, resolve, causal, ..Config::default() })
 }
 
-fn ran<N: Node<Msg = Msg, Timer = Timer, Disk = Durable>>(config: N::Config, steps: &[Step]) -> Lab<N> {
+fn ran<N: Node<Timer = Timer>>(config: N::Config, steps: &[Step]) -> Lab<N> {
     let mut lab = Lab::new(config);
     steps.iter().for_each(|step| lab.take(*step));
     lab.settle();
@@ -235,7 +176,7 @@ proptest! {
     fn leaders_converge(config in config(), steps in steps(true)) {
         let lab = ran::<MultiLeader>(config, &steps);
         prop_assert!(lab.are_equal(), "{:?}", lab.held);
-        prop_assert_eq!(lab.returned.len(), lab.asked.len());
+        prop_assert_eq!(lab.bench.returned.len(), lab.bench.asked.len());
     }
 
     /// An acknowledged value survives until a client that has seen it writes, unless the last write wins.
@@ -264,7 +205,7 @@ fn int(number: i64) -> Datum {
 }
 
 /// Two clients write to two leaders, and neither has seen the other's write.
-fn clash<N: Node<Msg = Msg, Timer = Timer, Disk = Durable>>(config: N::Config) -> Lab<N> {
+fn clash<N: Node<Timer = Timer>>(config: N::Config) -> Lab<N> {
     ran(config, &[Step::Put(0, 0), Step::Put(1, 0)])
 }
 
@@ -281,7 +222,7 @@ fn a_client_that_has_seen_both_siblings_replaces_both() {
     let mut lab = clash::<MultiLeader>(Config::default());
     let read = lab.ask(2, Op::Get("x".into()));
     lab.settle();
-    assert_eq!(lab.returned[&read], Outcome::Ok(Datum::List([int(0), int(1)].into())));
+    assert_eq!(lab.bench.returned[&read], Outcome::Ok(Datum::List([int(0), int(1)].into())));
     lab.take(Step::Put(2, 0));
     lab.settle();
     assert_eq!(lab.held(0, "x"), [int(3)]);
@@ -306,8 +247,8 @@ fn a_deletion_removes_only_the_elements_that_its_client_had_seen() {
 fn overtaken(causal: bool) -> (Vec<Datum>, Vec<Datum>) {
     let mut lab = Lab::<MultiLeader>::new(Config { causal, ..Config::default() });
     let arrive = |lab: &mut Lab<MultiLeader>, from: &str, to: &str| {
-        let ends = (lab.cluster.find(from).unwrap(), lab.cluster.find(to).unwrap());
-        let number = lab.wire.iter().position(|(from, to, _)| (*from, *to) == ends).unwrap();
+        let ends = (lab.bench.cluster.find(from).unwrap(), lab.bench.cluster.find(to).unwrap());
+        let number = lab.bench.wire.iter().position(|(from, to, _)| (*from, *to) == ends).unwrap();
         lab.take(Step::Arrive(number));
     };
     lab.take(Step::Put(0, 0));
@@ -333,7 +274,7 @@ fn operations_that_need_other_leaders_are_rejected() {
     lab.settle();
     let appended = lab.ask(0, Op::Append("x".into(), int(5)));
     lab.settle();
-    assert_eq!((&lab.returned[&taken], &lab.returned[&appended]), (&Outcome::Failed, &Outcome::Failed));
+    assert_eq!((&lab.bench.returned[&taken], &lab.bench.returned[&appended]), (&Outcome::Failed, &Outcome::Failed));
 }
 
 #[test]
@@ -373,5 +314,5 @@ fn each_mutant_violates_the_expected_property() {
     let mut round = Lab::<Mutant>::new(with(Bug::ForwardsForever, ring()));
     round.take(Step::Put(0, 0));
     (0..1000).for_each(|_| round.take(Step::Arrive(0)));
-    assert!(!round.wire.is_empty(), "the write circles for ever");
+    assert!(!round.bench.wire.is_empty(), "the write circles for ever");
 }
