@@ -20,6 +20,22 @@ pub trait ClientTimer {
     fn give_up(id: OperationId) -> Self;
 }
 
+/// Implements [`ClientTimer`] for an enum with the variants `AskAgain` and `GiveUp`.
+macro_rules! client_timer {
+    ($timer:ident) => {
+        impl crate::requests::ClientTimer for $timer {
+            fn ask_again(id: pessimist_node::OperationId) -> Self {
+                $timer::AskAgain(id)
+            }
+
+            fn give_up(id: pessimist_node::OperationId) -> Self {
+                $timer::GiveUp(id)
+            }
+        }
+    };
+}
+pub(super) use client_timer;
+
 impl Requests {
     pub fn new(patience: LocalSpan) -> Self {
         Requests { patience, waiting: SortedMap::new() }
@@ -68,11 +84,7 @@ impl Requests {
 
     /// Ends an operation that has certainly had no effect.
     pub fn refuse<N: Node<Timer: ClientTimer>>(&mut self, ctx: &mut Ctx<N>, id: OperationId) {
-        if self.waiting.remove(&id).is_some() {
-            ctx.cancel_timer(N::Timer::ask_again(id));
-            ctx.cancel_timer(N::Timer::give_up(id));
-            ctx.observe(Fact::refused(id));
-        }
+        self.finish(ctx, id, Outcome::Failed);
     }
 
     pub fn give_up<N: Node<Timer: ClientTimer>>(&mut self, ctx: &mut Ctx<N>, id: OperationId) {

@@ -59,7 +59,8 @@ pub mod mutants;
 mod tests;
 mod world;
 
-use crate::requests::ClientTimer;
+use crate::requests::client_timer;
+use crate::settings::check_span;
 use pessimist_node::{Badge, Cluster, Datum, Key, LocalSpan, Node, NodeId, Operation, OperationId, node_value};
 use serde::{Deserialize, Serialize};
 
@@ -153,9 +154,7 @@ impl Config {
         if self.partitions.is_empty() {
             return Err("expected at least one name in partitions, found none".to_owned());
         }
-        if self.patience == LocalSpan::ZERO {
-            return Err("expected patience to be longer than 0s, found 0s; 20ms is usual".to_owned());
-        }
+        check_span("patience", self.patience, "20ms")?;
         if self.session.0 < self.patience.0.saturating_mul(3) {
             return Err(format!(
                 "expected a session of at least three times patience ({}), found {}",
@@ -241,15 +240,7 @@ node_value! {
     }
 }
 
-impl ClientTimer for Timer {
-    fn ask_again(id: OperationId) -> Self {
-        Timer::AskAgain(id)
-    }
-
-    fn give_up(id: OperationId) -> Self {
-        Timer::GiveUp(id)
-    }
-}
+client_timer!(Timer);
 
 type Ctx<'a> = pessimist_node::Ctx<'a, ConsumerGroup>;
 

@@ -1,7 +1,7 @@
 //! An application that reads and writes, or somebody at the console of the database.
 
 use super::{Config, Ctx, Feed, Msg, STORES, Timer};
-use crate::requests::{ClientTimer, Requests};
+use crate::requests::{Requests, client_timer};
 use pessimist_node::{Datum, NodeId, Op, Operation, OperationId, SortedMap, SortedSet, node_value};
 
 node_value! {
@@ -13,15 +13,7 @@ node_value! {
     }
 }
 
-impl ClientTimer for Timer {
-    fn ask_again(id: OperationId) -> Self {
-        Timer::AskAgain(id)
-    }
-
-    fn give_up(id: OperationId) -> Self {
-        Timer::GiveUp(id)
-    }
-}
+client_timer!(Timer);
 
 impl Client {
     pub fn new(config: &Config, is_console: bool) -> Self {

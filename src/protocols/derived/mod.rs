@@ -45,6 +45,7 @@ pub mod mutants;
 mod relay;
 mod store;
 
+use crate::settings::check_span;
 use pessimist_node::{Badge, Cluster, Datum, Key, LocalSpan, Node, NodeId, Op, Operation, OperationId, node_value};
 use serde::{Deserialize, Serialize};
 
@@ -91,9 +92,7 @@ impl Default for Config {
 impl Config {
     pub fn check_within(&self, cluster: &Cluster) -> Result<(), String> {
         let has_relay = !cluster.group(RELAY).is_empty();
-        if self.patience == LocalSpan::ZERO {
-            return Err("expected patience to be longer than 0s, found 0s; 50ms is usual".to_owned());
-        }
+        check_span("patience", self.patience, "50ms")?;
         if self.feed == Feed::Outbox && !has_relay {
             return Err(
                 r#"an outbox needs somebody who publishes its events: add "relay": ["relay"] to the cluster"#

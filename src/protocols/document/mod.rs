@@ -30,6 +30,7 @@ pub mod sync;
 #[cfg(test)]
 mod tests;
 
+use crate::settings::check_span;
 use crate::words;
 use access::{Access, Flaw, Rule};
 use change::{Act, Change, Id};
@@ -73,9 +74,7 @@ impl Default for Config {
 impl Config {
     /// Rejects settings with which no device could work, and suggests values that do.
     pub fn check_within(&self, cluster: &Cluster) -> Result<(), String> {
-        if self.patience == LocalSpan::ZERO {
-            return Err("expected patience to be longer than 0s, found 0s; 500ms is usual".to_owned());
-        }
+        check_span("patience", self.patience, "500ms")?;
         if self.filter_bits == 0 {
             return Err("expected filter_bits to be at least 1, found 0; 10 is usual".to_owned());
         }

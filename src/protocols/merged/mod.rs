@@ -46,6 +46,7 @@ mod tests;
 
 pub use device::{Merged, Replica};
 
+use crate::settings::check_span;
 use crate::versions::{Dot, VersionVector};
 use object::{Edit, Objects};
 use pessimist_node::{Cluster, Key, LocalSpan, OperationId, node_value};
@@ -145,10 +146,7 @@ pub enum Forget {
 impl Config {
     /// Rejects settings with which devices could not work.
     pub fn check_within(&self, _: &Cluster) -> Result<(), String> {
-        if self.compare == LocalSpan::ZERO {
-            return Err("expected compare to be longer than 0s, found 0s; 500ms is usual".to_owned());
-        }
-        Ok(())
+        check_span("compare", self.compare, "500ms")
     }
 }
 

@@ -3,7 +3,7 @@
 use super::commit::{self, Change, Commit};
 use super::scan::{self, Scan};
 use super::{Config, Ctx, Msg, RequestId, Row, Timer};
-use crate::requests::{ClientTimer, Requests};
+use crate::requests::{Requests, client_timer};
 use pessimist_node::{Datum, Fact, Key, LocalSpan, Op, Operation, OperationId, SortedMap, node_value};
 
 node_value! {
@@ -20,15 +20,7 @@ node_value! {
     }
 }
 
-impl ClientTimer for Timer {
-    fn ask_again(id: OperationId) -> Self {
-        Timer::AskAgain(id)
-    }
-
-    fn give_up(id: OperationId) -> Self {
-        Timer::GiveUp(id)
-    }
-}
+client_timer!(Timer);
 
 const fn request(OperationId(number): OperationId) -> RequestId {
     RequestId(number)

@@ -55,6 +55,7 @@ mod scan;
 #[cfg(test)]
 mod tests;
 
+use crate::settings::check_span;
 use pessimist_node::{
     Badge, Cluster, Datum, Fact, Key, LocalSpan, Node, NodeId, Operation, OperationId, SortedMap, node_value,
 };
@@ -90,14 +91,9 @@ impl Default for Config {
 
 impl Config {
     pub fn check_within(&self, _: &Cluster) -> Result<(), String> {
-        let spans =
-            [("patience", self.patience, "200ms"), ("compact", self.compact, "500ms"), ("grace", self.grace, "2s")];
-        match spans.into_iter().find(|(_, span, _)| *span == LocalSpan::ZERO) {
-            Some((name, _, usual)) => {
-                Err(format!("expected {name} to be longer than 0s, found 0s; {usual} is usual"))
-            }
-            None => Ok(()),
-        }
+        check_span("patience", self.patience, "200ms")?;
+        check_span("compact", self.compact, "500ms")?;
+        check_span("grace", self.grace, "2s")
     }
 }
 

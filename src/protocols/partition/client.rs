@@ -1,18 +1,10 @@
 //! A producer or reader. It does not know who leads, so it asks all brokers.
 
 use super::{Ctx, Msg, Timer};
-use crate::requests::{ClientTimer, Requests};
+use crate::requests::{Requests, client_timer};
 use pessimist_node::{Fact, Op, Operation, OperationId};
 
-impl ClientTimer for Timer {
-    fn ask_again(id: OperationId) -> Self {
-        Timer::AskAgain(id)
-    }
-
-    fn give_up(id: OperationId) -> Self {
-        Timer::GiveUp(id)
-    }
-}
+client_timer!(Timer);
 
 pub fn on_operation(requests: &mut Requests, ctx: &mut Ctx, operation: Operation) {
     let id = operation.id;

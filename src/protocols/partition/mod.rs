@@ -63,6 +63,7 @@ mod truncation;
 pub use replica::{Kept, Leadership, Record, Write};
 
 use crate::requests::Requests;
+use crate::settings::check_span;
 use leader::Leader;
 use pessimist_node::{Badge, Cluster, Datum, Key, LocalSpan, Node, NodeId, Operation, OperationId, node_value};
 use replica::Replica;
@@ -180,9 +181,7 @@ impl Default for Config {
 
 impl Config {
     pub fn check_within(&self, cluster: &Cluster) -> Result<(), String> {
-        if self.patience == LocalSpan::ZERO {
-            return Err("expected patience to be longer than 0s, found 0s; 50ms is usual".to_owned());
-        }
+        check_span("patience", self.patience, "50ms")?;
         if self.session.0 < self.patience.0.saturating_mul(3) {
             return Err(format!(
                 "expected a session of at least three times patience ({}), found {}",

@@ -78,6 +78,7 @@ mod tests;
 use super::homes::{self, Homes};
 use super::steps::single_step;
 use super::transactions;
+use crate::settings::check_span;
 use pessimist_node::{
     Badge, Cluster, Datum, Fact, Key, LocalSpan, Node, NodeId, Operation, OperationId, Transaction, node_value,
 };
@@ -231,9 +232,7 @@ impl Default for Config {
 impl Config {
     /// Checks the settings, and whether the cluster has the nodes that they name.
     pub fn check_within(&self, cluster: &Cluster) -> Result<(), String> {
-        if self.patience == LocalSpan::ZERO {
-            return Err("expected patience to be longer than 0s, found 0s; 50ms is usual".to_owned());
-        }
+        check_span("patience", self.patience, "50ms")?;
         if self.batch == 0 {
             return Err("expected batch to be at least 1, found 0; 1000 is usual".to_owned());
         }

@@ -1,6 +1,7 @@
 //! The settings.
 
 use super::{MAP, SERVERS};
+use crate::settings::check_span;
 use pessimist_node::{Cluster, Datum, Key, LocalSpan, NodeId, SortedMap, digest};
 use serde::{Deserialize, Serialize};
 use std::ops::Bound;
@@ -78,9 +79,7 @@ impl Config {
                 "expected a server that is not in spare, to have the shards; the servers are {known}"
             ));
         }
-        if self.patience == LocalSpan::ZERO {
-            return Err("expected patience to be longer than 0s, found 0s; 50ms is usual".to_owned());
-        }
+        check_span("patience", self.patience, "50ms")?;
         if self.memory.is_some_and(|memory| memory.records == 0) {
             return Err("expected at least 1 record in a page, found records: 0; 13 is the default".to_owned());
         }

@@ -69,7 +69,7 @@ mod tests;
 pub use config::{Config, Keys, Pages};
 pub use storage::{Entry, Kept, Place, Plan, Shard, Transfer, Write};
 
-use crate::requests::ClientTimer;
+use crate::requests::client_timer;
 use config::Name;
 use pessimist_node::{
     Badge, Cluster, Move, Node, NodeId, Op, Operation, OperationId, Outcome, SortedMap, node_value,
@@ -140,15 +140,7 @@ node_value! {
     }
 }
 
-impl ClientTimer for Timer {
-    fn ask_again(id: OperationId) -> Self {
-        Timer::AskAgain(id)
-    }
-
-    fn give_up(id: OperationId) -> Self {
-        Timer::GiveUp(id)
-    }
-}
+client_timer!(Timer);
 
 const SERVERS: &str = "server";
 

@@ -52,6 +52,7 @@ mod tests;
 pub use device::{Device, Timer};
 pub use mutants::{Bug, Config as MutantConfig, Mutant};
 
+use crate::settings::check_span;
 use crate::text::Order;
 use crate::text::Run;
 #[cfg(doc)]
@@ -88,9 +89,7 @@ impl Default for Config {
 impl Config {
     /// Rejects settings with which devices would never stop sending.
     pub fn check_within(&self, _: &Cluster) -> Result<(), String> {
-        if self.patience == LocalSpan::ZERO {
-            return Err("expected patience to be longer than 0s, found 0s; 200ms is usual".to_owned());
-        }
+        check_span("patience", self.patience, "200ms")?;
         if self.transform && self.order != Order::default() {
             return Err("order has no effect together with transform, because edits then name no letters".to_owned());
         }

@@ -1,7 +1,7 @@
 //! A client: adds records to the log with the time at which they happened, and reads results.
 
 use super::{Ctx, Msg, Record, Timer, owner};
-use crate::requests::{ClientTimer, Requests};
+use crate::requests::{Requests, client_timer};
 use pessimist_node::{Fact, LocalSpan, LocalTime, Op, Operation, OperationId, SortedMap, node_value};
 
 node_value! {
@@ -12,15 +12,7 @@ node_value! {
     }
 }
 
-impl ClientTimer for Timer {
-    fn ask_again(id: OperationId) -> Self {
-        Timer::AskAgain(id)
-    }
-
-    fn give_up(id: OperationId) -> Self {
-        Timer::GiveUp(id)
-    }
-}
+client_timer!(Timer);
 
 impl Client {
     pub fn new(patience: LocalSpan) -> Self {

@@ -53,6 +53,7 @@ mod sink;
 mod source;
 mod storage;
 
+use crate::settings::check_span;
 use channels::Place;
 use pessimist_node::{
     Badge, Cluster, Datum, Fact, Key, LocalSpan, LocalTime, Node, NodeId, Operation, OperationId, digest, node_value,
@@ -114,9 +115,7 @@ impl Config {
             ("patience", self.patience),
         ];
         for (name, span) in spans {
-            if span == LocalSpan::ZERO {
-                return Err(format!("expected {name} to be longer than 0s, found 0s; 50ms is usual"));
-            }
+            check_span(name, span, "50ms")?;
         }
         if self.window == LocalSpan::ZERO && (self.delay, self.lateness) != (LocalSpan::ZERO, LocalSpan::ZERO) {
             return Err("delay and lateness need windows: expected window to be longer than 0s, found 0s".to_owned());

@@ -56,6 +56,7 @@ mod storage;
 mod tests;
 
 use crate::homes::{self, Homes};
+use crate::settings::check_span;
 use crate::steps::single_step;
 use pessimist_node::{
     Badge, Cluster, Datum, Fact, Key, LocalSpan, Node, NodeId, Operation, OperationId, Step, Transaction, node_value,
@@ -123,11 +124,9 @@ impl Default for Config {
 impl Config {
     /// Checks the settings, and whether the cluster has the nodes that they need.
     pub fn check_within(&self, cluster: &Cluster) -> Result<(), String> {
-        for (name, span) in [("patience", self.patience), ("give_up", self.give_up), ("idle", self.idle)] {
-            if span == LocalSpan::ZERO {
-                return Err(format!("expected {name} to be longer than 0s, found 0s; 50ms is usual"));
-            }
-        }
+        check_span("patience", self.patience, "50ms")?;
+        check_span("give_up", self.give_up, "50ms")?;
+        check_span("idle", self.idle, "50ms")?;
         let count = servers(cluster).len();
         if count > 1 && cluster.group(COORDINATOR).is_empty() {
             return Err(format!("expected a group {COORDINATOR:?} with one node, because there are {count} servers"));

@@ -52,6 +52,7 @@ pub use master::Master;
 pub use mutants::Mutant;
 pub use server::Server;
 
+use crate::settings::check_span;
 use crate::words;
 use pessimist_node::{
     Badge, Cluster, Disk, Fact, LocalSpan, Node, NodeId, Op, Operation, OperationId, Outcome, node_value,
@@ -91,11 +92,8 @@ impl Config {
                 return Err(format!("expected a group {group:?} ({role}), found none"));
             }
         }
-        for (name, span) in [("heartbeat", self.heartbeat), ("patience", self.patience)] {
-            if span == LocalSpan::ZERO {
-                return Err(format!("expected {name} to be longer than 0s, found 0s; 50ms is usual"));
-            }
-        }
+        check_span("heartbeat", self.heartbeat, "50ms")?;
+        check_span("patience", self.patience, "50ms")?;
         match self.heartbeat.0.saturating_mul(2) > self.suspect.0 {
             true => Err(format!(
                 "expected a heartbeat of at most half of suspect ({}), found {}; a fifth is usual",

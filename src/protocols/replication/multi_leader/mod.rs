@@ -69,6 +69,7 @@ pub use held::{Held, Version, Write};
 pub use leader::Leader;
 pub use mutants::{Bug, Config as MutantConfig, Mutant};
 
+use crate::settings::check_span;
 use crate::versions::VersionVector;
 use pessimist_node::{
     Badge, Cluster, Ctx, Datum, Disk, LocalSpan, Log, Node, NodeId, Op, Operation, OperationId, Outcome, SortedMap,
@@ -166,12 +167,8 @@ impl Topology {
 impl Config {
     /// Rejects settings with which no cluster could work, and suggests values that do.
     pub fn check_within(&self, cluster: &Cluster) -> Result<(), String> {
-        if self.anti_entropy == LocalSpan::ZERO {
-            return Err("expected anti_entropy to be longer than 0s, found 0s; 100ms is usual".to_owned());
-        }
-        if self.patience == LocalSpan::ZERO {
-            return Err("expected patience to be longer than 0s, found 0s; 100ms is usual".to_owned());
-        }
+        check_span("anti_entropy", self.anti_entropy, "100ms")?;
+        check_span("patience", self.patience, "100ms")?;
         let leaders: Vec<&str> = cluster.group(LEADERS).iter().map(|id| cluster.name(*id)).collect();
         if leaders.is_empty() {
             return Err(format!("expected a group {LEADERS:?} with the nodes that accept writes, found none"));

@@ -1,6 +1,7 @@
 //! The settings of a cluster in a scenario.
 
 use super::{CLIENTS, DATABASES};
+use crate::settings::check_span;
 use pessimist_node::{Cluster, LocalSpan, NodeId};
 use serde::{Deserialize, Serialize};
 
@@ -122,11 +123,8 @@ impl Config {
                 databases.join(" ")
             ));
         }
-        for (name, span) in [("heartbeat", self.heartbeat), ("patience", self.patience)] {
-            if span == LocalSpan::ZERO {
-                return Err(format!("expected {name} to be longer than 0s, found 0s; 100ms is usual"));
-            }
-        }
+        check_span("heartbeat", self.heartbeat, "100ms")?;
+        check_span("patience", self.patience, "100ms")?;
         let followers = databases.len() - 1;
         match self.ack {
             Ack::Replicas(0) => {
