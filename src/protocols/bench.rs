@@ -23,7 +23,7 @@ pub fn handle<N: Node, R>(
 }
 
 /// A message with its sender and its receiver.
-pub type Letter<N> = (NodeId, NodeId, <N as Node>::Msg);
+pub type Envelope<N> = (NodeId, NodeId, <N as Node>::Msg);
 
 /// All nodes of a cluster, by their indexes. Disks write at once.
 pub struct Bench<N: Node> {
@@ -33,7 +33,7 @@ pub struct Bench<N: Node> {
     pub disks: Vec<N::Disk>,
     pub clocks: Vec<ClockReading>,
     /// The messages in flight, oldest first.
-    pub wire: VecDeque<Letter<N>>,
+    pub wire: VecDeque<Envelope<N>>,
     pub timers: Vec<(NodeId, N::Timer)>,
     pub facts: Vec<(NodeId, Fact)>,
     /// All operations, by their numbers.
@@ -78,7 +78,7 @@ impl<N: Node> Bench<N> {
         id
     }
 
-    pub fn deliver(&mut self, (from, to, msg): Letter<N>) {
+    pub fn deliver(&mut self, (from, to, msg): Envelope<N>) {
         self.run(to.index(), |node, ctx| node.on_message(ctx, from, msg));
     }
 

@@ -32,8 +32,8 @@ impl<N: Node<Msg = Msg, Timer = Timer>> Bench<N> {
         let Some(index) = self.wire.iter().position(|(from, to, _)| [*from, *to].contains(&node)) else {
             return false;
         };
-        let letter = self.wire.remove(index).unwrap();
-        self.deliver(letter);
+        let envelope = self.wire.remove(index).unwrap();
+        self.deliver(envelope);
         true
     }
 

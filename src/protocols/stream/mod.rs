@@ -109,14 +109,9 @@ impl Default for Config {
 
 impl Config {
     pub fn check_within(&self, _: &Cluster) -> Result<(), String> {
-        let spans = [
-            ("checkpoint", self.checkpoint),
-            ("transaction_timeout", self.transaction_timeout),
-            ("patience", self.patience),
-        ];
-        for (name, span) in spans {
-            check_span(name, span, "50ms")?;
-        }
+        check_span("checkpoint", self.checkpoint, "50ms")?;
+        check_span("transaction_timeout", self.transaction_timeout, "50ms")?;
+        check_span("patience", self.patience, "50ms")?;
         if self.window == LocalSpan::ZERO && (self.delay, self.lateness) != (LocalSpan::ZERO, LocalSpan::ZERO) {
             return Err("delay and lateness need windows: expected window to be longer than 0s, found 0s".to_owned());
         }

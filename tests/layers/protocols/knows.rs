@@ -31,13 +31,13 @@ fn at<N: Node>(name: &str, millis: u64) -> String {
     let config: N::Config = scenario.protocol.config(&scenario).unwrap();
     let mut world = World::<N>::new(scenario.plan, config);
     world.run(&mut ());
-    let mut told = format!("{name} at {millis} ms\n");
+    let mut text = format!("{name} at {millis} ms\n");
     for id in world.cluster().ids() {
         let phrases = world.node(id).map_or(vec!["(down)".to_owned()], |node| node.knows(world.cluster()));
         assert!((1..=5).contains(&phrases.len()), "{name}: {phrases:?}");
-        told += &format!("  {}: {}\n", world.cluster().name(id), phrases.join("; "));
+        text += &format!("  {}: {}\n", world.cluster().name(id), phrases.join("; "));
     }
-    told
+    text
 }
 
 #[test]

@@ -102,8 +102,7 @@ fn figure_8_an_old_entry_on_a_majority_is_not_committed() {
     lab.crash("s1");
     lab.restart("s5");
     while !lab.leads("s5") {
-        lab.fire("s5", Timer::Election);
-        lab.deliver();
+        lab.fire_and_deliver("s5", Timer::Election);
     }
     heartbeat(&mut lab, "s5");
     let term = lab.term("s5");

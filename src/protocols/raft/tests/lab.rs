@@ -4,6 +4,7 @@ use super::super::messages::{AppendResult, Msg};
 use super::super::replica::{Replica, Role};
 use super::super::storage::Persistent;
 use super::super::{Extended, Raft, Timer};
+use crate::bench::handle;
 use crate::mutant::{Mutant, Mutation};
 use pessimist_node::{
     ClockReading, Cluster, Ctx, Disk, Effect, Fact, Node, NodeId, Op, Operation, OperationId, Retry,
@@ -39,7 +40,7 @@ impl<M: Mutation<Protocol: Subject>> Subject for Mutant<M> {
 pub struct Lab<N: Subject> {
     pub cluster: Cluster,
     config: N::Config,
-    benches: Vec<Bench<N>>,
+    hosts: Vec<Host<N>>,
     /// Messages in flight, oldest first.
     pub wire: VecDeque<(NodeId, NodeId, Msg)>,
     /// Nodes that can neither send nor receive.
@@ -51,7 +52,7 @@ pub struct Lab<N: Subject> {
 }
 
 /// One node with its disk.
-struct Bench<N: Subject> {
+struct Host<N: Subject> {
     node: Option<N>,
     platter: Persistent,
     cache: Persistent,
@@ -65,7 +66,7 @@ impl<N: Subject> Lab<N> {
     /// Starts these servers and the client `c1`.
     pub fn new(servers: &[&str], config: N::Config) -> Self {
         let cluster = Cluster::new([("replica", servers.to_vec()), ("client", vec!["c1"])]).unwrap();
-        let bench = || Bench {
+        let host = || Host {
             node: None,
             platter: Persistent::default(),
             cache: Persistent::default(),
@@ -74,7 +75,7 @@ impl<N: Subject> Lab<N> {
             held: None,
         };
         let mut lab = Lab {
-            benches: cluster.ids().map(|_| bench()).collect(),
+            hosts: cluster.ids().map(|_| host()).collect(),
             cluster,
             config,
             wire: VecDeque::new(),
@@ -95,7 +96,7 @@ impl<N: Subject> Lab<N> {
 
     /// Returns the server with this name, which must be up.
     pub fn server(&self, name: &str) -> &Replica {
-        self.benches[self.id(name).index()].node.as_ref().expect("the node is up").server().expect("it is a server")
+        self.hosts[self.id(name).index()].node.as_ref().expect("the node is up").server().expect("it is a server")
     }
 
     /// Returns the terms of the entries in a server's log.
@@ -132,29 +133,39 @@ impl<N: Subject> Lab<N> {
 
     pub fn crash(&mut self, name: &str) {
         let index = self.id(name).index();
-        let bench = &mut self.benches[index];
-        bench.node = None;
-        bench.cache = bench.platter.clone();
-        bench.timers.clear();
-        bench.held = None;
+        let host = &mut self.hosts[index];
+        host.node = None;
+        host.cache = host.platter.clone();
+        host.timers.clear();
+        host.held = None;
     }
 
     /// Deletes everything on the disk of a crashed node.
     pub fn wipe(&mut self, name: &str) {
         let index = self.id(name).index();
-        (self.benches[index].platter, self.benches[index].cache) = Default::default();
+        (self.hosts[index].platter, self.hosts[index].cache) = Default::default();
     }
 
     pub fn restart(&mut self, name: &str) {
         let id = self.id(name);
-        let disk = self.benches[id.index()].platter.clone();
+        let disk = self.hosts[id.index()].platter.clone();
         let config = self.config.clone();
         self.run(id, |node, ctx| *node = Some(N::boot(ctx, &config, &disk)));
     }
 
+    pub fn crash_and_restart(&mut self, name: &str) {
+        self.crash(name);
+        self.restart(name);
+    }
+
+    /// Isolates these nodes, and no others.
+    pub fn isolate(&mut self, names: &[&str]) {
+        self.isolated = names.iter().map(|name| self.id(name)).collect();
+    }
+
     pub fn fire(&mut self, name: &str, timer: Timer) {
         let id = self.id(name);
-        let was_set = self.benches[id.index()].timers.remove(&timer);
+        let was_set = self.hosts[id.index()].timers.remove(&timer);
         assert!(was_set, "{timer:?} is not set at {name}");
         self.run(id, |node, ctx| node.as_mut().expect("the node is up").on_timer(ctx, timer));
     }
@@ -162,24 +173,24 @@ impl<N: Subject> Lab<N> {
     /// Removes all timers of a node, so that a test can see which ones are set later.
     pub fn forget_timers(&mut self, name: &str) {
         let index = self.id(name).index();
-        self.benches[index].timers.clear();
+        self.hosts[index].timers.clear();
     }
 
     pub fn timers(&self) -> Vec<(NodeId, Timer)> {
-        let of = |(bench, id): (&Bench<N>, NodeId)| bench.timers.iter().map(move |timer| (id, *timer)).collect();
-        self.benches.iter().zip(self.cluster.ids()).flat_map::<Vec<_>, _>(of).collect()
+        let of = |(host, id): (&Host<N>, NodeId)| host.timers.iter().map(move |timer| (id, *timer)).collect();
+        self.hosts.iter().zip(self.cluster.ids()).flat_map::<Vec<_>, _>(of).collect()
     }
 
     pub fn is_up(&self, name: &str) -> bool {
-        self.benches[self.id(name).index()].node.is_some()
+        self.hosts[self.id(name).index()].node.is_some()
     }
 
     pub fn is_syncing(&self, name: &str) -> bool {
-        self.benches[self.id(name).index()].held.is_some()
+        self.hosts[self.id(name).index()].held.is_some()
     }
 
     pub fn is_set(&self, name: &str, timer: Timer) -> bool {
-        self.benches[self.id(name).index()].timers.contains(&timer)
+        self.hosts[self.id(name).index()].timers.contains(&timer)
     }
 
     /// Gives `c1` an operation that it may retry.
@@ -195,6 +206,17 @@ impl<N: Subject> Lab<N> {
     /// Delivers all messages, including those sent as a result.
     pub fn deliver(&mut self) {
         self.deliver_if(|_, _, _| true);
+    }
+
+    pub fn operate_and_deliver(&mut self, op: Op) -> OperationId {
+        let id = self.operate(op);
+        self.deliver();
+        id
+    }
+
+    pub fn fire_and_deliver(&mut self, name: &str, timer: Timer) {
+        self.fire(name, timer);
+        self.deliver();
     }
 
     /// Delivers the messages that pass, including those sent as a result. The others are lost.
@@ -222,7 +244,7 @@ impl<N: Subject> Lab<N> {
 
     fn hand_over(&mut self, from: NodeId, to: NodeId, msg: Msg) {
         let is_cut = from != to && (self.isolated.contains(&from) || self.isolated.contains(&to));
-        if is_cut || self.benches[to.index()].node.is_none() {
+        if is_cut || self.hosts[to.index()].node.is_none() {
             return;
         }
         let (sender, receiver) = (self.cluster.name(from), self.cluster.name(to));
@@ -233,40 +255,39 @@ impl<N: Subject> Lab<N> {
     /// Makes each later sync of this node's disk wait for [`finish_sync`](Self::finish_sync).
     pub fn slow_disk(&mut self, name: &str) {
         let index = self.id(name).index();
-        self.benches[index].is_slow = true;
+        self.hosts[index].is_slow = true;
     }
 
     pub fn finish_sync(&mut self, name: &str) {
         let id = self.id(name);
-        let bench = &mut self.benches[id.index()];
-        bench.platter = bench.cache.clone();
-        let held = bench.held.take().expect("a sync is in progress");
+        let host = &mut self.hosts[id.index()];
+        host.platter = host.cache.clone();
+        let held = host.held.take().expect("a sync is in progress");
         held.into_iter().for_each(|effect| self.perform(id, effect));
     }
 
     fn run(&mut self, id: NodeId, handler: impl FnOnce(&mut Option<N>, &mut Ctx<N>)) {
-        let (mut effects, mut choose) = (Vec::new(), |_| 0);
-        let mut ctx = Ctx::new(id, &self.cluster, ClockReading::default(), &mut effects, &mut choose);
-        handler(&mut self.benches[id.index()].node, &mut ctx);
+        let node = &mut self.hosts[id.index()].node;
+        let ((), effects) = handle(&self.cluster, id, ClockReading::default(), |ctx| handler(node, ctx));
         effects.into_iter().for_each(|effect| self.perform(id, effect));
     }
 
     fn perform(&mut self, id: NodeId, effect: Effect<N>) {
-        let bench = &mut self.benches[id.index()];
-        if let Some(held) = &mut bench.held {
+        let host = &mut self.hosts[id.index()];
+        if let Some(held) = &mut host.held {
             return held.push_back(effect);
         }
         match effect {
             Effect::Send { to, msg } => self.wire.push_back((id, to, msg)),
             Effect::SetTimer { timer, .. } | Effect::SetTimerBetween { timer, .. } => {
-                bench.timers.insert(timer);
+                host.timers.insert(timer);
             }
             Effect::CancelTimer(timer) => {
-                bench.timers.remove(&timer);
+                host.timers.remove(&timer);
             }
-            Effect::Write(write) => bench.cache.apply(write),
-            Effect::Sync if bench.is_slow => bench.held = Some(VecDeque::new()),
-            Effect::Sync => bench.platter = bench.cache.clone(),
+            Effect::Write(write) => host.cache.apply(write),
+            Effect::Sync if host.is_slow => host.held = Some(VecDeque::new()),
+            Effect::Sync => host.platter = host.cache.clone(),
             Effect::Observe(fact) => {
                 self.journal.push(format!("{}: {}", self.cluster.name(id), describe_fact(&fact, &self.cluster)));
                 self.facts.push((id, fact));

@@ -17,16 +17,14 @@ fn led_by_n1(lease: Option<LeaseConfig>) -> Lab<Extended> {
         }
     }
     elect(&mut lab, "n1");
-    lab.operate(put("x", 1));
-    lab.deliver();
+    lab.operate_and_deliver(put("x", 1));
     lab
 }
 
 /// Returns the number of messages that a read needs.
 fn messages_of_a_read<N: Subject>(lab: &mut Lab<N>) -> usize {
     let before = lab.journal.len();
-    lab.operate(get("x"));
-    lab.deliver();
+    lab.operate_and_deliver(get("x"));
     assert_eq!(lab.returned().last().unwrap().1, "Ok(Int(1))");
     lab.journal[before..].iter().filter(|line| line.contains("->")).count()
 }
@@ -41,15 +39,12 @@ fn a_read_during_the_lease_needs_only_its_request_and_its_answer() {
 #[test]
 fn a_server_that_restarts_keeps_its_promise() {
     let mut lab = led_by_n1(Some(LeaseConfig { drift: 0 }));
-    lab.crash("n2");
-    lab.restart("n2");
+    lab.crash_and_restart("n2");
     lab.crash("n1");
-    lab.fire("n3", Timer::Election);
-    lab.deliver();
+    lab.fire_and_deliver("n3", Timer::Election);
     assert!(!lab.leads("n3"));
     lab.fire("n2", Timer::Loyalty);
-    lab.fire("n3", Timer::Retry);
-    lab.deliver();
+    lab.fire_and_deliver("n3", Timer::Retry);
     assert!(lab.leads("n3"));
 }
 

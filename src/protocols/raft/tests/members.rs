@@ -36,10 +36,6 @@ fn known<N: Subject>(lab: &Lab<N>, server: &str) -> String {
     former.unwrap_or_default() + &names(&configuration.members)
 }
 
-fn isolate(lab: &mut Lab<Extended>, names: &[&str]) {
-    lab.isolated = names.iter().map(|name| lab.id(name)).collect();
-}
-
 /// Returns the reason that a server gave for its last refusal.
 fn reason(lab: &Lab<Extended>, server: &str) -> String {
     let note = |fact: &&Fact| if let Fact::Note(text) = fact { Some(text.to_string()) } else { None };
@@ -49,15 +45,13 @@ fn reason(lab: &Lab<Extended>, server: &str) -> String {
 #[test]
 fn a_new_server_becomes_a_member_when_it_has_caught_up() {
     let mut lab = led_by_n1(3, Config::default());
-    lab.operate(put("x", 1));
-    lab.deliver();
+    lab.operate_and_deliver(put("x", 1));
     lab.operate(change("add", "n4"));
-    isolate(&mut lab, &["n4"]);
+    lab.isolate(&["n4"]);
     lab.deliver();
     assert_eq!(known(&lab, "n1"), "n1 n2 n3");
-    isolate(&mut lab, &[]);
-    lab.fire("n1", Timer::Heartbeat);
-    lab.deliver();
+    lab.isolate(&[]);
+    lab.fire_and_deliver("n1", Timer::Heartbeat);
     assert_eq!((known(&lab, "n1"), known(&lab, "n4")), ("n1 n2 n3 n4".into(), "n1 n2 n3 n4".into()));
     assert_eq!(lab.returned().last().unwrap().1, "Ok(Absent)");
     heartbeat(&mut lab, "n1");
@@ -75,11 +69,9 @@ fn a_server_that_is_no_member_starts_no_election() {
 fn a_server_that_does_not_catch_up_is_not_added() {
     let mut lab = led_by_n1(3, Config::default());
     lab.crash("n4");
-    lab.operate(change("add", "n4"));
-    lab.deliver();
+    lab.operate_and_deliver(change("add", "n4"));
     for _ in 0..31 {
-        lab.fire("n1", Timer::Heartbeat);
-        lab.deliver();
+        lab.fire_and_deliver("n1", Timer::Heartbeat);
     }
     assert_eq!(reason(&lab, "n1"), "refuses, because n4 did not catch up in time");
     assert_eq!(lab.returned().last().unwrap().1, "Failed");
@@ -96,29 +88,24 @@ fn refusals_say_why() {
         (change("add", "c1"), "refuses, because c1 is no server of this cluster"),
         (members(&[]), "refuses, because a cluster needs at least one member"),
     ] {
-        lab.operate(op);
-        lab.deliver();
+        lab.operate_and_deliver(op);
         assert_eq!(reason(&lab, "n1"), expected);
         assert_eq!(lab.returned().last().unwrap().1, "Failed");
     }
-    isolate(&mut lab, &["n2", "n3"]);
-    lab.operate(change("remove", "n2"));
-    lab.deliver();
-    lab.operate(change("remove", "n3"));
-    lab.deliver();
+    lab.isolate(&["n2", "n3"]);
+    lab.operate_and_deliver(change("remove", "n2"));
+    lab.operate_and_deliver(change("remove", "n3"));
     assert_eq!(reason(&lab, "n1"), "refuses, because the previous change has not ended yet");
 }
 
 #[test]
 fn a_leader_that_is_removed_does_not_count_itself_and_then_steps_down() {
     let mut lab = led_by_n1(3, Config::default());
-    isolate(&mut lab, &["n3"]);
-    lab.operate(change("remove", "n1"));
-    lab.deliver();
+    lab.isolate(&["n3"]);
+    lab.operate_and_deliver(change("remove", "n1"));
     assert_eq!((lab.leads("n1"), lab.commit_index("n1")), (true, 1), "n2 alone is no majority of n2 and n3");
-    isolate(&mut lab, &[]);
-    lab.fire("n1", Timer::Heartbeat);
-    lab.deliver();
+    lab.isolate(&[]);
+    lab.fire_and_deliver("n1", Timer::Heartbeat);
     assert_eq!((lab.leads("n1"), lab.commit_index("n1")), (false, 2));
     assert_eq!(lab.returned().last().unwrap().1, "Ok(Absent)");
     lab.fire("n1", Timer::Election);
@@ -130,13 +117,12 @@ fn a_leader_that_is_removed_does_not_count_itself_and_then_steps_down() {
 fn a_joint_configuration_needs_both_majorities() {
     let mut lab = led_by_n1(3, Config::default());
     lab.operate(members(&["n3", "n4", "n5"]));
-    isolate(&mut lab, &["n2", "n3"]);
+    lab.isolate(&["n2", "n3"]);
     lab.deliver();
     assert_eq!(known(&lab, "n4"), "n1 n2 n3 -> n3 n4 n5");
     assert_eq!(lab.commit_index("n1"), 1, "n4 and n5 are a majority of the new members, n1 is none of the old ones");
-    isolate(&mut lab, &[]);
-    lab.fire("n1", Timer::Heartbeat);
-    lab.deliver();
+    lab.isolate(&[]);
+    lab.fire_and_deliver("n1", Timer::Heartbeat);
     assert_eq!((known(&lab, "n4"), lab.leads("n1")), ("n3 n4 n5".into(), false));
     assert_eq!(lab.returned().last().unwrap().1, "Ok(Absent)");
 }
@@ -148,7 +134,7 @@ fn a_server_returns_to_the_former_members_if_the_change_is_overwritten() {
     lab.operate(change("remove", "n4"));
     lab.deliver_if(|from, _, _| from != id);
     assert_eq!(known(&lab, "n1"), "n1 n2 n3");
-    isolate(&mut lab, &["n1"]);
+    lab.isolate(&["n1"]);
     elect(&mut lab, "n2");
     lab.isolated.clear();
     heartbeat(&mut lab, "n2");
@@ -158,16 +144,13 @@ fn a_server_returns_to_the_former_members_if_the_change_is_overwritten() {
 #[test]
 fn the_members_survive_snapshots_and_restarts() {
     let mut lab = led_by_n1(3, Config { snapshot_every: Some(2), ..Config::default() });
-    lab.operate(change("add", "n4"));
-    lab.deliver();
+    lab.operate_and_deliver(change("add", "n4"));
     for value in 0..4 {
-        lab.operate(put("x", value));
-        lab.deliver();
+        lab.operate_and_deliver(put("x", value));
     }
     heartbeat(&mut lab, "n1");
     assert!(lab.server("n4").persistent.snapshot_index() > 2);
-    lab.crash("n4");
-    lab.restart("n4");
+    lab.crash_and_restart("n4");
     assert_eq!(known(&lab, "n4"), "n1 n2 n3 n4");
     let stored = lab.server("n1").volatile.machine.values().get(&Key::from("members"));
     assert_eq!(stored.to_string(), r#"["n1" "n2" "n3" "n4"]"#);
@@ -191,8 +174,7 @@ fn a_change_counts_even_if_its_client_has_given_up() {
 #[test]
 fn a_leader_can_hand_over_even_if_the_others_hear_it() {
     let mut lab = led_by_n1(3, Config { check_quorum: true, ..Config::default() });
-    lab.operate(change("lead", "n2"));
-    lab.deliver();
+    lab.operate_and_deliver(change("lead", "n2"));
     assert_eq!((lab.leads("n1"), lab.leads("n2"), lab.term("n2")), (false, true, 2));
     assert_eq!(lab.returned().last().unwrap().1, "Ok(Absent)");
 }

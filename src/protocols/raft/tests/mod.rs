@@ -25,16 +25,14 @@ fn led_by_n1(config: Config) -> Lab<Raft> {
 
 /// Elects a server, and lets it send two heartbeats, so that all servers know which entries are committed.
 fn elect<N: lab::Subject>(lab: &mut Lab<N>, name: &str) {
-    lab.fire(name, Timer::Election);
-    lab.deliver();
+    lab.fire_and_deliver(name, Timer::Election);
     assert!(lab.leads(name), "{name} leads");
     heartbeat(lab, name);
 }
 
 fn heartbeat<N: lab::Subject>(lab: &mut Lab<N>, name: &str) {
     for _ in 0..2 {
-        lab.fire(name, Timer::Heartbeat);
-        lab.deliver();
+        lab.fire_and_deliver(name, Timer::Heartbeat);
     }
 }
 

@@ -18,8 +18,7 @@ fn two_leaders_after_a_crash<N: Subject>(mut lab: Lab<N>) -> bool {
     lab.fire("n2", Timer::Election);
     lab.step("n1", "n3");
     lab.step("n3", "n1");
-    lab.crash("n3");
-    lab.restart("n3");
+    lab.crash_and_restart("n3");
     lab.step("n2", "n3");
     lab.step("n3", "n2");
     lab.leads("n1") && lab.leads("n2")
@@ -40,8 +39,7 @@ fn two_leaders_after_an_early_crash<N: Subject>(mut lab: Lab<N>) -> bool {
     if lab.wire.iter().any(|(from, _, _)| *from == n3) {
         lab.step("n3", "n1");
     }
-    lab.crash("n3");
-    lab.restart("n3");
+    lab.crash_and_restart("n3");
     lab.step("n2", "n3");
     if lab.wire.iter().any(|(from, _, _)| *from == n3) {
         lab.step("n3", "n2");
@@ -59,12 +57,10 @@ fn replies_before_sync() {
 fn a_leader_without_a_committed_entry<N: Subject>(mut lab: Lab<N>) -> bool {
     elect(&mut lab, "n1");
     lab.isolated.insert(lab.id("n3"));
-    lab.operate(put("x", 1));
-    lab.deliver();
+    lab.operate_and_deliver(put("x", 1));
     assert_eq!(lab.commit_index("n1"), 2);
     lab.isolated.clear();
-    lab.fire("n3", Timer::Election);
-    lab.deliver();
+    lab.fire_and_deliver("n3", Timer::Election);
     lab.leads("n3")
 }
 
@@ -80,14 +76,13 @@ fn an_entry_applied_that_was_never_committed<N: Subject>(mut lab: Lab<N>) -> boo
     elect(&mut lab, "n1");
     lab.operate(put("x", 1));
     lab.wire.retain(|(_, _, msg)| matches!(msg, Msg::Request(_)));
-    lab.isolated = [lab.id("n2"), lab.id("n3")].into();
+    lab.isolate(&["n2", "n3"]);
     lab.deliver();
     assert_eq!(lab.terms("n1"), [1, 1]);
-    lab.isolated = [lab.id("n1")].into();
+    lab.isolate(&["n1"]);
     elect(&mut lab, "n2");
     lab.isolated.clear();
-    lab.fire("n2", Timer::Heartbeat);
-    lab.deliver();
+    lab.fire_and_deliver("n2", Timer::Heartbeat);
     let applied = lab.server("n1").volatile.machine.values().get(&"x".into());
     applied != lab.server("n2").volatile.machine.values().get(&"x".into())
 }
@@ -101,8 +96,7 @@ fn heartbeat_skips_consistency_check() {
 /// A client sends a request to a server that hears no leader. Returns whether the server restarts its election timer.
 fn a_request_prolongs_the_wait<N: Subject>(mut lab: Lab<N>) -> bool {
     lab.forget_timers("n1");
-    lab.operate(get("x"));
-    lab.deliver();
+    lab.operate_and_deliver(get("x"));
     lab.is_set("n1", Timer::Election)
 }
 
@@ -119,10 +113,8 @@ fn without_faults_a_mutant_works() {
     {
         let mut lab = Lab::<Mutant>::new(THREE, MutantConfig { bug, raft: Config::default() });
         elect(&mut lab, "n1");
-        lab.operate(put("x", 1));
-        lab.deliver();
-        lab.operate(get("x"));
-        lab.deliver();
+        lab.operate_and_deliver(put("x", 1));
+        lab.operate_and_deliver(get("x"));
         heartbeat(&mut lab, "n1");
         assert_eq!(lab.returned().last(), Some(&(1, "Ok(Int(1))".to_owned())), "{bug:?}");
     }

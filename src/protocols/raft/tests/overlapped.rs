@@ -11,8 +11,7 @@ use pessimist_node::Fact;
 fn leads_before_and_after<N: Subject<Config = Config>>() -> (bool, bool) {
     let mut lab = Lab::<N>::new(THREE, Config::default());
     lab.slow_disk("n1");
-    lab.fire("n1", Timer::Election);
-    lab.deliver();
+    lab.fire_and_deliver("n1", Timer::Election);
     let declares =
         |lab: &Lab<N>| lab.facts_of("n1").iter().any(|fact| matches!(fact, Fact::BecameLeader { term: 1 }));
     let before = declares(&lab);
@@ -35,8 +34,7 @@ fn a_leader_sends_entries_before_they_are_on_its_disk() {
     let mut lab = Lab::<Overlapped>::new(THREE, Config::default());
     super::elect(&mut lab, "n1");
     lab.slow_disk("n1");
-    lab.operate(put("x", 1));
-    lab.deliver();
+    lab.operate_and_deliver(put("x", 1));
     assert_eq!(lab.terms("n2"), [1, 1]);
     assert_eq!(lab.returned(), [], "no client gets an answer before the leader's disk write is complete");
     lab.finish_sync("n1");

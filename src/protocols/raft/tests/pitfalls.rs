@@ -44,35 +44,26 @@ fn a_command_that_is_sent_twice_is_applied_once() {
 fn a_client_finds_the_leader() {
     let mut lab = Lab::<Raft>::new(THREE, Config::default());
     elect(&mut lab, "n3");
-    let id = lab.operate(put("x", 1));
-    lab.deliver();
+    let id = lab.operate_and_deliver(put("x", 1));
     assert_eq!(lab.returned(), []);
-    lab.fire("c1", Timer::AskAgain(id));
-    lab.deliver();
+    lab.fire_and_deliver("c1", Timer::AskAgain(id));
     assert_eq!(lab.returned(), [(0, "Ok(Absent)".to_owned())]);
     assert!(!lab.is_set("c1", Timer::AskAgain(id)));
     // n3 falls silent. The client asks the next server in order, which does not know a new leader either, and then the
     // next.
     lab.isolated.insert(lab.id("n3"));
-    let id = lab.operate(put("x", 2));
-    lab.deliver();
-    lab.fire("n1", Timer::Election);
-    lab.deliver();
-    lab.fire("c1", Timer::AskAgain(id));
-    lab.deliver();
+    let id = lab.operate_and_deliver(put("x", 2));
+    lab.fire_and_deliver("n1", Timer::Election);
+    lab.fire_and_deliver("c1", Timer::AskAgain(id));
     assert_eq!(lab.returned().last(), Some(&(1, "Ok(Absent)".to_owned())));
 }
 
 #[test]
 fn a_read_is_not_answered_without_a_majority() {
     let mut lab = led_by_n1(Config::default());
-    lab.operate(put("x", 1));
-    lab.deliver();
-    for name in ["n2", "n3"] {
-        lab.isolated.insert(lab.id(name));
-    }
-    lab.operate(get("x"));
-    lab.deliver();
+    lab.operate_and_deliver(put("x", 1));
+    lab.isolate(&["n2", "n3"]);
+    lab.operate_and_deliver(get("x"));
     heartbeat(&mut lab, "n1");
     assert_eq!(lab.returned().len(), 1);
     // A reply to an earlier heartbeat does not count.
@@ -89,13 +80,11 @@ fn a_read_is_not_answered_without_a_majority() {
 fn a_local_read_is_stale_while_a_confirmed_read_waits() {
     for (read, answers) in [(ReadMode::Local, 2), (ReadMode::ReadIndex, 1)] {
         let mut lab = led_by_n1(Config { read, ..Config::default() });
-        lab.operate(put("x", 1));
-        lab.deliver();
+        lab.operate_and_deliver(put("x", 1));
         lab.isolated.insert(lab.id("n1"));
         elect(&mut lab, "n2");
-        lab.isolated = [lab.id("n2"), lab.id("n3")].into();
-        lab.operate(get("x"));
-        lab.deliver();
+        lab.isolate(&["n2", "n3"]);
+        lab.operate_and_deliver(get("x"));
         assert_eq!(lab.returned().len(), answers, "{read:?}");
     }
 }
@@ -103,15 +92,13 @@ fn a_local_read_is_stale_while_a_confirmed_read_waits() {
 #[test]
 fn a_new_leader_answers_reads_only_when_it_knows_the_commit_index() {
     let mut lab = led_by_n1(Config::default());
-    lab.operate(put("x", 1));
-    lab.deliver(); // n2 has the entry, but does not know that it is committed.
+    lab.operate_and_deliver(put("x", 1)); // n2 has the entry, but does not know that it is committed.
     assert_eq!(lab.commit_index("n2"), 1);
     lab.fire("n2", Timer::Election);
     lab.deliver_if(|_, _, msg| matches!(msg, Msg::RequestVote(_) | Msg::Vote(_)));
     let id = lab.operate(get("x")); // The client asks n1, which no longer leads.
     lab.deliver();
-    lab.fire("c1", Timer::AskAgain(id));
-    lab.deliver();
+    lab.fire_and_deliver("c1", Timer::AskAgain(id));
     assert_eq!(lab.returned().len(), 1, "its own term's first entry is not committed");
     heartbeat(&mut lab, "n2");
     assert_eq!(lab.returned().last(), Some(&(1, "Ok(Int(1))".to_owned())));
@@ -122,8 +109,7 @@ fn a_follower_that_is_far_behind_installs_a_snapshot() {
     let mut lab = led_by_n1(Config { snapshot_every: Some(5), ..Config::default() });
     lab.isolated.insert(lab.id("n3"));
     for n in 0..12 {
-        lab.operate(put("x", n));
-        lab.deliver();
+        lab.operate_and_deliver(put("x", n));
     }
     assert_eq!(lab.server("n1").persistent.snapshot_index(), 10);
     lab.isolated.clear();
@@ -133,8 +119,7 @@ fn a_follower_that_is_far_behind_installs_a_snapshot() {
     assert_eq!(lab.terms("n3"), lab.terms("n1"));
     // After a restart, only the snapshot is applied. The leader must confirm the other entries first.
     lab.facts.clear();
-    lab.crash("n3");
-    lab.restart("n3");
+    lab.crash_and_restart("n3");
     assert_eq!(lab.commit_index("n3"), 10);
     let kinds: Vec<&str> = lab.facts_of("n3").iter().map(|fact| fact.kind().name()).collect();
     assert_eq!(kinds, ["Installed", "Restored", "Restored", "Restored", "Recovered"]);
@@ -149,10 +134,8 @@ fn a_follower_that_is_far_behind_installs_a_snapshot() {
 #[test]
 fn a_late_append_entries_deletes_nothing() {
     let mut lab = led_by_n1(Config::default());
-    lab.operate(put("x", 1));
-    lab.deliver();
-    lab.operate(put("x", 2));
-    lab.deliver();
+    lab.operate_and_deliver(put("x", 1));
+    lab.operate_and_deliver(put("x", 2));
     let late = |prev_log_index, prev_log_term, entries| {
         let (term, leader_commit, round) = (1, 0, 0);
         Msg::AppendEntries(AppendEntries { term, prev_log_index, prev_log_term, entries, leader_commit, round })
@@ -167,8 +150,7 @@ fn a_late_append_entries_deletes_nothing() {
 #[test]
 fn a_stale_reply_is_not_taken_for_a_new_one() {
     let mut lab = led_by_n1(Config::default());
-    lab.operate(put("x", 1));
-    lab.deliver();
+    lab.operate_and_deliver(put("x", 1));
     let before = progress(&lab, "n1", "n2");
     assert_eq!(before, (3, 2));
     let conflict =
@@ -200,8 +182,7 @@ fn a_vote_is_not_given_twice_across_a_crash() {
     lab.fire("n1", Timer::Election);
     lab.fire("n2", Timer::Election);
     lab.step("n1", "n3");
-    lab.crash("n3");
-    lab.restart("n3");
+    lab.crash_and_restart("n3");
     lab.deliver();
     assert!(lab.leads("n1") && !lab.leads("n2"));
 }
@@ -223,8 +204,7 @@ fn a_candidate_repeats_its_request_until_it_is_answered() {
     let mut lab = Lab::<Raft>::new(THREE, Config::default());
     lab.fire("n1", Timer::Election);
     lab.wire.clear();
-    lab.fire("n1", Timer::Retry);
-    lab.deliver();
+    lab.fire_and_deliver("n1", Timer::Retry);
     assert!(lab.leads("n1"));
     assert!(!lab.is_set("n1", Timer::Retry) && !lab.is_set("n1", Timer::Election));
 }
@@ -235,13 +215,11 @@ fn pre_vote_keeps_a_returning_server_from_disrupting_the_leader() {
         let mut lab = led_by_n1(Config { pre_vote, ..Config::default() });
         lab.isolated.insert(lab.id("n3"));
         for _ in 0..3 {
-            lab.fire("n3", Timer::Election);
-            lab.deliver();
+            lab.fire_and_deliver("n3", Timer::Election);
         }
         assert_eq!(lab.term("n3"), if pre_vote { 1 } else { 4 });
         lab.isolated.clear();
-        lab.fire("n3", Timer::Election);
-        lab.deliver();
+        lab.fire_and_deliver("n3", Timer::Election);
         lab.fire("n2", Timer::Election); // The harshest case: n2 no longer waits for the leader.
         heartbeat_if_leading(&mut lab, "n1");
         assert_eq!(lab.leads("n1") && lab.term("n1") == 1, stays, "pre_vote {pre_vote}");
@@ -258,13 +236,11 @@ fn heartbeat_if_leading(lab: &mut Lab<Raft>, name: &str) {
 fn pre_vote_allows_an_election_when_the_leader_has_crashed() {
     let mut lab = led_by_n1(Config { pre_vote: true, ..Config::default() });
     lab.crash("n1");
-    lab.fire("n2", Timer::Election);
-    lab.deliver();
+    lab.fire_and_deliver("n2", Timer::Election);
     assert!(matches!(lab.server("n2").role, Role::PreCandidate(_)), "n3 heard from n1 a moment ago");
     lab.fire("n3", Timer::Loyalty);
     lab.fire("n2", Timer::Retry);
-    lab.fire("n2", Timer::Election);
-    lab.deliver();
+    lab.fire_and_deliver("n2", Timer::Election);
     assert!(lab.leads("n2"));
     assert_eq!(lab.term("n2"), 2);
 }
@@ -274,11 +250,8 @@ fn a_leader_that_reaches_no_majority_steps_down() {
     let mut lab = led_by_n1(Config { check_quorum: true, ..Config::default() });
     lab.fire("n1", Timer::CheckQuorum);
     assert!(lab.leads("n1"), "n1 has heard from both");
-    for name in ["n2", "n3"] {
-        lab.isolated.insert(lab.id(name));
-    }
-    let id = lab.operate(get("x"));
-    lab.deliver();
+    lab.isolate(&["n2", "n3"]);
+    let id = lab.operate_and_deliver(get("x"));
     lab.fire("n1", Timer::CheckQuorum);
     assert!(!lab.leads("n1"));
     assert_eq!(lab.term("n1"), 1);
@@ -296,8 +269,7 @@ fn a_single_server_is_a_majority() {
     let mut lab = Lab::<Raft>::new(&["n1"], Config::default());
     lab.fire("n1", Timer::Election);
     lab.operate(put("x", 1));
-    lab.operate(get("x"));
-    lab.deliver();
+    lab.operate_and_deliver(get("x"));
     assert_eq!(lab.returned(), [(0, "Ok(Absent)".to_owned()), (1, "Ok(Int(1))".to_owned())]);
 }
 
@@ -307,11 +279,9 @@ fn a_crash_loses_only_unsynced_data_that_no_server_relied_on() {
     for name in ["n2", "n3"] {
         lab.slow_disk(name);
     }
-    lab.operate(put("x", 1));
-    lab.deliver();
+    lab.operate_and_deliver(put("x", 1));
     assert_eq!(lab.returned(), []);
-    lab.crash("n2");
-    lab.restart("n2");
+    lab.crash_and_restart("n2");
     assert_eq!(lab.terms("n2"), [1]);
     lab.finish_sync("n3");
     lab.deliver();
@@ -324,8 +294,7 @@ fn a_server_with_a_wiped_disk_gets_its_log_back() {
     for snapshot_every in [None, Some(2)] {
         let mut lab = led_by_n1(Config { snapshot_every, ..Config::default() });
         for n in 0..4 {
-            lab.operate(put("x", n));
-            lab.deliver();
+            lab.operate_and_deliver(put("x", n));
         }
         lab.crash("n3");
         lab.wipe("n3");
@@ -338,8 +307,7 @@ fn a_server_with_a_wiped_disk_gets_its_log_back() {
 #[test]
 fn the_state_of_a_server_can_be_serialized() {
     let mut lab = led_by_n1(Config { snapshot_every: Some(2), ..Config::default() });
-    lab.operate(put("x", 1));
-    lab.deliver();
+    lab.operate_and_deliver(put("x", 1));
     let shown = serde_json::to_string(lab.server("n1")).unwrap();
     assert!(shown.contains(r#""commit_index":2"#) && !shown.contains("heartbeat"), "{shown}");
 }

@@ -1,6 +1,7 @@
 //! The settings of a store in a scenario.
 
 use super::{CLIENTS, REPLICAS};
+use crate::settings::check_span;
 use pessimist_node::{Cluster, Key, LocalSpan, NodeId, digest};
 use serde::{Deserialize, Serialize};
 
@@ -99,13 +100,9 @@ impl Config {
                 ));
             }
         }
-        let spans = [("patience", Some(self.patience)), ("hand_off", Some(self.hand_off))];
-        for (name, span) in spans.into_iter().chain([("anti_entropy", self.anti_entropy)]) {
-            if span == Some(LocalSpan::ZERO) {
-                return Err(format!("expected {name} to be longer than 0s, found 0s; 50ms is usual"));
-            }
-        }
-        Ok(())
+        check_span("patience", self.patience, "50ms")?;
+        check_span("hand_off", self.hand_off, "50ms")?;
+        self.anti_entropy.map_or(Ok(()), |span| check_span("anti_entropy", span, "50ms"))
     }
 }
 
