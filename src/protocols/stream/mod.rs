@@ -53,6 +53,7 @@ mod sink;
 mod source;
 mod storage;
 
+use crate::settings::check_span;
 use channels::Place;
 use pessimist_node::{
     Badge, Cluster, Datum, Fact, Key, LocalSpan, LocalTime, Node, NodeId, Operation, OperationId, digest, node_value,
@@ -108,16 +109,9 @@ impl Default for Config {
 
 impl Config {
     pub fn check_within(&self, _: &Cluster) -> Result<(), String> {
-        let spans = [
-            ("checkpoint", self.checkpoint),
-            ("transaction_timeout", self.transaction_timeout),
-            ("patience", self.patience),
-        ];
-        for (name, span) in spans {
-            if span == LocalSpan::ZERO {
-                return Err(format!("expected {name} to be longer than 0s, found 0s; 50ms is usual"));
-            }
-        }
+        check_span("checkpoint", self.checkpoint, "50ms")?;
+        check_span("transaction_timeout", self.transaction_timeout, "50ms")?;
+        check_span("patience", self.patience, "50ms")?;
         if self.window == LocalSpan::ZERO && (self.delay, self.lateness) != (LocalSpan::ZERO, LocalSpan::ZERO) {
             return Err("delay and lateness need windows: expected window to be longer than 0s, found 0s".to_owned());
         }
