@@ -50,12 +50,20 @@ fn is_for_library(name: &str) -> bool {
 
 /// Returns Rust code for `tests/assignments.rs`: a module for each assignment, with its solution, its mistakes and its skeleton.
 fn assignment_modules(root: &Path, out: &Path) -> io::Result<String> {
-    let module = |name: &String| {
+    let mut code = String::new();
+    for name in skeletons::assignment_names(root)? {
+        // A solution that shares no code is compiled in its place, so that the compiler's messages name its file.
+        let mut solution = root.join(skeletons::solution_path(&name));
+        if fs::read_to_string(&solution)?.contains(skeletons::INSERT) {
+            solution = out.join(format!("assignments/{name}/solution.rs"));
+            fs::write(&solution, skeletons::solution(root, &name)?)?;
+        }
         let skeleton = out.join(format!("assignments/{name}/skeleton.rs"));
-        let (name, modules) = (name.replace('-', "_"), skeletons::solution_modules(root, name));
-        format!("pub mod {name} {{\n{modules}#[allow(unused)]\n#[path = {skeleton:?}]\npub mod skeleton;\n}}\n")
-    };
-    Ok(skeletons::assignment_names(root)?.iter().map(module).collect())
+        let (name, modules) = (name.replace('-', "_"), skeletons::solution_modules(root, &name, &solution));
+        code +=
+            &format!("pub mod {name} {{\n{modules}#[allow(unused)]\n#[path = {skeleton:?}]\npub mod skeleton;\n}}\n");
+    }
+    Ok(code)
 }
 
 /// Adds the files in a folder whose names, and whose folders' names, are accepted. Paths are relative and have `/` on every system.

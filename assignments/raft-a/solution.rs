@@ -130,7 +130,7 @@ impl Server {
     // <solution>
     /// Figure 2, all servers, rule 2: adopts a higher term; a leader or candidate becomes a follower.
     fn follow(&mut self, ctx: &mut Ctx, term: u64) {
-        self.keep(ctx, Stable { current_term: term, voted_for: None });
+        self.keep_vote(ctx, term, None);
         if self.role != Role::Follower {
             self.role = Role::Follower;
             ctx.cancel_timer(Timer::Heartbeat);
@@ -144,7 +144,7 @@ impl Server {
     fn stand(&mut self, ctx: &mut Ctx) {
         let (term, me) = (self.stable.current_term + 1, ctx.me());
         //= self.stable = Stable { current_term: term, voted_for: Some(me) };
-        self.keep(ctx, Stable { current_term: term, voted_for: Some(me) });
+        self.keep_vote(ctx, term, Some(me));
         self.role = Role::Candidate { votes: BTreeSet::from([me]) };
         ctx.observe(Fact::BecameCandidate { term });
         ctx.observe(Fact::Voted { term, candidate: me });
@@ -163,7 +163,7 @@ impl Server {
         let Stable { current_term, voted_for } = self.stable;
         let granted = term == current_term && voted_for.is_none_or(|candidate| candidate == from);
         if granted && voted_for.is_none() {
-            self.keep(ctx, Stable { current_term, voted_for: Some(from) });
+            self.keep_vote(ctx, term, Some(from));
             ctx.observe(Fact::Voted { term, candidate: from });
         }
         if granted {
@@ -172,16 +172,7 @@ impl Server {
         ctx.send(from, Msg::Vote { term: current_term, granted });
     }
 
-    /// Counts a vote: Figure 2, candidates, rule 2.
-    fn on_vote(&mut self, ctx: &mut Ctx, from: NodeId, term: u64, granted: bool) {
-        if let Role::Candidate { votes } = &mut self.role
-            && term == self.stable.current_term
-            && granted
-        {
-            votes.insert(from);
-            self.count(ctx);
-        }
-    }
+    //+ ../raft-kv/raft.rs: fn on_vote
 
     fn count(&mut self, ctx: &mut Ctx) {
         let Role::Candidate { votes } = &self.role else { return };
@@ -209,14 +200,7 @@ impl Server {
         ctx.send(from, Msg::AppendReply { term: self.stable.current_term });
     }
 
-    /// Candidates, rule 3: accepts the leader of this term.
-    fn heed(&mut self, ctx: &mut Ctx, term: u64) {
-        if let Role::Candidate { .. } = self.role {
-            self.role = Role::Follower;
-            ctx.observe(Fact::BecameFollower { term });
-        }
-        self.reset_election_timer(ctx);
-    }
+    //+ ../raft-kv/raft.rs: fn heed
     // </solution>
 
     /// Sets the election timer. The simulator chooses a new random timeout between the two limits each time.
@@ -225,10 +209,10 @@ impl Server {
     }
     // <solution>
 
-    /// Changes the persistent state, in memory and on the disk. Later requests wait until the disk has stored it.
-    fn keep(&mut self, ctx: &mut Ctx, stable: Stable) {
-        self.stable = stable.clone();
-        ctx.write(stable);
+    /// Changes the term and the vote, in memory and on the disk. Later requests wait until the disk has stored them.
+    fn keep_vote(&mut self, ctx: &mut Ctx, current_term: u64, voted_for: Option<NodeId>) {
+        self.stable = Stable { current_term, voted_for };
+        ctx.write(self.stable.clone());
         ctx.sync();
     }
     // </solution>

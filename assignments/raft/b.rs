@@ -4,11 +4,6 @@
 //! Assignment 9b, solution: Raft's log (Ongaro and Ousterhout, 2014, sections 5.3 and 5.4), based on its elections.
 
 pub mod client;
-// <solution>
-mod dispatch;
-mod elections;
-mod leader;
-// </solution>
 
 use client::Client;
 use pessimist::node::{
@@ -85,13 +80,7 @@ node_value! {
         Leader { followers: BTreeMap<NodeId, Progress> },
     }
 
-    /// A follower's progress, as its leader knows it (Figure 2, volatile state on leaders).
-    pub struct Progress {
-        /// Index of the next entry to send.
-        pub next_index: u64,
-        /// The highest index up to which its log is known to match the leader's.
-        pub match_index: u64,
-    }
+    //+ ../raft-kv/raft.rs: struct Progress
 
     /// Messages (Figure 2, and the messages of clients).
     pub enum Msg {
@@ -125,15 +114,52 @@ node_value! {
     }
 }
 
-impl Disk for Stable {
-    type Write = Stable;
+//+ ../raft-a/solution.rs: impl Disk for Stable
 
-    fn apply(&mut self, write: Stable) {
-        *self = write;
+impl Node for Replicated {
+    type Config = Config;
+    type Msg = Msg;
+    type Timer = Timer;
+    type Disk = Stable;
+
+    fn boot(ctx: &mut Ctx, config: &Config, disk: &Stable) -> Self {
+        match ctx.cluster().group_of(ctx.me()).name.as_str() {
+            "client" => Replicated::Client(Client::boot()),
+            _ => Replicated::Server(Server::boot(ctx, config, disk)),
+        }
+    }
+
+    fn on_message(&mut self, ctx: &mut Ctx, from: NodeId, msg: Msg) {
+        match self {
+            Replicated::Server(server) => server.on_message(ctx, from, msg),
+            Replicated::Client(client) => client.on_message(ctx, from, msg),
+        }
+    }
+
+    fn on_timer(&mut self, ctx: &mut Ctx, timer: Timer) {
+        match self {
+            Replicated::Server(server) => server.on_timer(ctx, timer),
+            Replicated::Client(client) => client.on_timer(ctx, timer),
+        }
+    }
+
+    fn on_operation(&mut self, ctx: &mut Ctx, operation: Operation) {
+        match self {
+            Replicated::Server(_) => ctx.observe(Fact::refused(operation.id)),
+            Replicated::Client(client) => client.on_operation(ctx, operation),
+        }
+    }
+
+    fn badge(&self) -> Badge {
+        let Replicated::Server(server) = self else { return Badge::role("client") };
+        let (role, leads) = match server.role {
+            Role::Follower => ("follower", false),
+            Role::Candidate { .. } => ("candidate", false),
+            Role::Leader { .. } => ("leader", true),
+        };
+        Badge { role, term: Some(server.stable.current_term), leads }
     }
 }
-
-//+ dispatch.rs
 
 impl Entry {
     fn digest(&self) -> u64 {
@@ -263,6 +289,86 @@ impl Server {
         }
     }
 
+    //+ ../raft-a/solution.rs: fn keep_vote, fn follow
+
+    //+ ../raft-kv/raft.rs: fn on_vote, fn heed, fn replicate_to_all
+
+    /// Returns the last entry's term and index, which decide whose log is more up to date: the later term first, then
+    /// the longer log (5.4.1).
+    fn last(&self) -> (u64, u64) {
+        (self.term_at(self.last_index()).unwrap_or(0), self.last_index())
+    }
+
+    /// Starts an election: Figure 2, candidates, rule 1.
+    fn stand(&mut self, ctx: &mut Ctx) {
+        let (term, me) = (self.stable.current_term + 1, ctx.me());
+        self.keep_vote(ctx, term, Some(me));
+        self.role = Role::Candidate { votes: BTreeSet::from([me]) };
+        ctx.observe(Fact::BecameCandidate { term });
+        ctx.observe(Fact::Voted { term, candidate: me });
+        self.reset_election_timer(ctx);
+        let (last_log_term, last_log_index) = self.last();
+        for other in ctx.others() {
+            ctx.send(other, Msg::RequestVote { term, last_log_index, last_log_term });
+        }
+        self.count(ctx);
+    }
+
+    /// Figure 2, RequestVote, receiver: votes once per term, for a candidate whose log is at least as up to date.
+    fn on_request_vote(&mut self, ctx: &mut Ctx, from: NodeId, term: u64, last: (u64, u64)) {
+        let Stable { current_term, voted_for, .. } = self.stable;
+        let is_free = voted_for.is_none_or(|candidate| candidate == from);
+        let granted = term == current_term && is_free && last >= self.last();
+        if granted && voted_for.is_none() {
+            self.keep_vote(ctx, term, Some(from));
+            ctx.observe(Fact::Voted { term, candidate: from });
+        }
+        if granted {
+            self.reset_election_timer(ctx);
+        }
+        ctx.send(from, Msg::Vote { term: current_term, granted });
+    }
+
+    fn count(&mut self, ctx: &mut Ctx) {
+        let Role::Candidate { votes } = &self.role else { return };
+        if votes.len() * 2 > ctx.peers().len() {
+            let progress = Progress { next_index: self.last_index() + 1, match_index: 0 };
+            self.role = Role::Leader { followers: ctx.others().map(|other| (other, progress.clone())).collect() };
+            ctx.cancel_timer(Timer::Election);
+            ctx.observe(Fact::BecameLeader { term: self.stable.current_term });
+            self.replicate_to_all(ctx);
+        }
+    }
+
+    /// Figure 2, leaders, rule 2: appends the command to the log, and sends it to the followers.
+    fn on_request(&mut self, ctx: &mut Ctx, client: NodeId, operation: OperationId, op: Op) {
+        if !matches!(self.role, Role::Leader { .. }) {
+            return ctx.send(client, Msg::NotLeader { operation });
+        }
+        let entry = Entry { term: self.stable.current_term, client, operation, op };
+        self.append(ctx, self.last_index() + 1, vec![entry]);
+        self.replicate_to_all(ctx);
+        self.advance_commit_index(ctx); // A single server is a majority.
+    }
+
+    /// Figure 2, leaders, rule 4. An entry of an older term can be on a majority and still be overwritten (Figure 8).
+    /// It is committed by a later entry of the current term.
+    fn advance_commit_index(&mut self, ctx: &mut Ctx) {
+        let stored = self.stored_by_majority();
+        if self.term_at(stored) == Some(self.stable.current_term) {
+            self.commit(ctx, stored);
+        }
+    }
+
+    /// Returns the highest index that a majority has stored, as far as this leader knows.
+    pub fn stored_by_majority(&self) -> u64 {
+        let Role::Leader { followers } = &self.role else { return 0 };
+        let matches = followers.values().map(|progress| progress.match_index);
+        let mut stored: Vec<u64> = matches.chain([self.last_index()]).collect();
+        stored.sort_unstable();
+        stored[(stored.len() - 1) / 2]
+    }
+
     fn replicate(&self, ctx: &mut Ctx, to: NodeId) {
         let Role::Leader { followers } = &self.role else { return };
         let prev_log_index = followers[&to].next_index - 1;
@@ -351,20 +457,7 @@ impl Server {
     }
     // </solution>
 
-    /// Sets the election timer. The simulator chooses a new random timeout between the two limits each time.
-    fn reset_election_timer(&self, ctx: &mut Ctx) {
-        let (least, most) = self.config.election;
-        ctx.set_timer_between(Timer::Election, least..=most);
-    }
-    // <solution>
-
-    /// Changes the term and the vote, in memory and on the disk. Later requests wait until the disk has stored them.
-    fn keep_vote(&mut self, ctx: &mut Ctx, current_term: u64, voted_for: Option<NodeId>) {
-        self.stable = Stable { current_term, voted_for };
-        ctx.write(self.stable.clone());
-        ctx.sync();
-    }
-    // </solution>
+    //+ ../raft-kv/raft.rs: fn reset_election_timer
 }
 
 impl Msg {

@@ -4,12 +4,6 @@
 //! Assignment 9c, solution: Raft's log on disks (Ongaro and Ousterhout, 2014, Figure 2 and the end of section 5.3).
 
 pub mod client;
-// <solution>
-mod dispatch;
-mod elections;
-mod leader;
-mod stored_log;
-// </solution>
 
 use client::Client;
 use pessimist::node::{
@@ -21,31 +15,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 type Ctx<'a> = node::Ctx<'a, Replicated>;
 
-/// The answer to a client whose command was executed.
-pub const DONE: Outcome = Outcome::Ok(Datum::Absent);
-
-/// Settings that a scenario can change.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-#[serde(deny_unknown_fields, default)]
-pub struct Config {
-    /// Time between two heartbeats of a leader.
-    pub heartbeat: LocalSpan,
-    /// Minimum and maximum of the election timeout.
-    pub election: (LocalSpan, LocalSpan),
-}
-
-impl Default for Config {
-    fn default() -> Self {
-        Config { heartbeat: LocalSpan::millis(50), election: (LocalSpan::millis(150), LocalSpan::millis(300)) }
-    }
-}
+//+ b.rs: const DONE, struct Config, impl Default for Config
 
 node_value! {
-    /// A node. Its group determines its kind.
-    pub enum Replicated {
-        Server(Server),
-        Client(Client),
-    }
+    //+ b.rs: enum Replicated
 
     /// A server (Figure 2, state).
     pub struct Server {
@@ -77,62 +50,15 @@ node_value! {
         Entries { first: u64, entries: Vec<Entry> },
     }
 
-    /// A log entry.
-    pub struct Entry {
-        /// The term of the leader that created it.
-        pub term: u64,
-        /// The client that sent the command, and its number for the operation.
-        pub client: NodeId,
-        pub operation: OperationId,
-        pub op: Op,
-    }
+    //+ b.rs: struct Entry, enum Role
 
-    /// The role of a server.
-    pub enum Role {
-        Follower,
-        Candidate { votes: BTreeSet<NodeId> },
-        Leader { followers: BTreeMap<NodeId, Progress> },
-    }
+    //+ ../raft-kv/raft.rs: struct Progress
 
-    /// A follower's progress, as its leader knows it (Figure 2, volatile state on leaders).
-    pub struct Progress {
-        /// Index of the next entry to send.
-        pub next_index: u64,
-        /// The highest index up to which its log is known to match the leader's.
-        pub match_index: u64,
-    }
+    //+ b.rs: enum Msg
 
-    /// Messages (Figure 2, and the messages of clients).
-    pub enum Msg {
-        RequestVote { term: u64, last_log_index: u64, last_log_term: u64 },
-        Vote { term: u64, granted: bool },
-        AppendEntries { term: u64, prev_log_index: u64, prev_log_term: u64, entries: Vec<Entry>, leader_commit: u64 },
-        AppendReply { term: u64, answer: Answer },
-        Request { operation: OperationId, op: Op },
-        Response { operation: OperationId, outcome: Outcome },
-        NotLeader { operation: OperationId },
-    }
+    //+ ../raft-kv/raft.rs: enum Answer
 
-    /// A follower's answer about its log: the paper's `success` with more details.
-    pub enum Answer {
-        /// The logs match up to this index.
-        Agrees { index: u64 },
-        /// The logs differ. If the follower has an entry of another term at this index, `first` is that term's first
-        /// index. If its log is too short, `first` is the index after its end.
-        Differs { prev_log_index: u64, term: Option<u64>, first: u64 },
-        /// The request has an older term.
-        Outdated,
-    }
-
-    /// Timers.
-    #[derive(Copy)]
-    pub enum Timer {
-        Election,
-        Heartbeat,
-        /// On a client: repeat the request; give up.
-        AskAgain(OperationId),
-        GiveUp(OperationId),
-    }
+    //+ b.rs: enum Timer
 }
 
 impl Disk for Stable {
@@ -180,7 +106,7 @@ impl Stable {
     // </solution>
 }
 
-//+ dispatch.rs
+//+ b.rs: impl Node for Replicated
 
 impl Entry {
     pub fn digest(&self) -> u64 {
@@ -263,6 +189,41 @@ impl Server {
     }
     // <solution>
 
+    fn last_index(&self) -> u64 {
+        self.stable.last_index()
+    }
+
+    fn term_at(&self, index: u64) -> Option<u64> {
+        self.stable.term_at(index)
+    }
+
+    //+ ../raft-a/solution.rs: fn follow
+
+    //+ ../raft-kv/raft.rs: fn on_vote, fn heed, fn replicate_to_all
+
+    //+ b.rs: fn last, fn stand, fn on_request_vote, fn count
+
+    //+ b.rs: fn on_request, fn advance_commit_index, fn stored_by_majority
+
+    //+ ../raft-kv/raft.rs: fn on_append_reply, fn go_back
+
+    fn keep_vote(&mut self, ctx: &mut Ctx, term: u64, voted_for: Option<NodeId>) {
+        self.keep(ctx, Write::Vote { term, voted_for });
+    }
+
+    /// Inserts entries at an index and replaces all entries from there on. Reports about them wait for the disk.
+    fn append(&mut self, ctx: &mut Ctx, first: u64, entries: Vec<Entry>) {
+        let replaces = first <= self.stable.last_index();
+        self.keep(ctx, Write::Entries { first, entries });
+        if replaces {
+            ctx.observe(Fact::Truncated { index: first });
+        }
+        for (index, entry) in (first..).zip(self.stable.from(first)) {
+            let (term, operation) = (entry.term, Some(entry.operation));
+            ctx.observe(Fact::Appended { index, term, entry: entry.digest(), operation });
+        }
+    }
+
     fn replicate(&self, ctx: &mut Ctx, to: NodeId) {
         let Role::Leader { followers } = &self.role else { return };
         let prev_log_index = followers[&to].next_index - 1;
@@ -324,11 +285,7 @@ impl Server {
     }
     // </solution>
 
-    /// Sets the election timer. The simulator chooses a new random timeout between the two limits each time.
-    fn reset_election_timer(&self, ctx: &mut Ctx) {
-        let (least, most) = self.config.election;
-        ctx.set_timer_between(Timer::Election, least..=most);
-    }
+    //+ ../raft-kv/raft.rs: fn reset_election_timer
 
     //= /// Changes the persistent state, in memory and in the disk's cache. When is it safe, and what must wait for that?
     /// Changes the persistent state, in memory and on the disk. Later requests wait until the disk has stored it.
@@ -341,18 +298,4 @@ impl Server {
     }
 }
 
-impl Msg {
-    /// Returns the sender's term; messages of clients have none.
-    pub fn term(&self) -> Option<u64> {
-        match self {
-            Msg::RequestVote { term, .. } | Msg::Vote { term, .. } => Some(*term),
-            Msg::AppendEntries { term, .. } | Msg::AppendReply { term, .. } => Some(*term),
-            Msg::Request { .. } | Msg::Response { .. } | Msg::NotLeader { .. } => None,
-        }
-    }
-}
-
-/// Returns the protocols that scenarios can use.
-pub fn registry() -> Registry {
-    Registry::standard().with::<Replicated>("Replicated")
-}
+//+ b.rs: impl Msg, fn registry

@@ -4,12 +4,6 @@
 //! Assignment 9d, solution: snapshots in the place of the log's beginning (Ongaro and Ousterhout, 2014, section 7).
 
 pub mod client;
-// <solution>
-mod dispatch;
-mod elections;
-mod leader;
-mod stored_log;
-// </solution>
 
 use client::Client;
 use pessimist::node::{
@@ -22,31 +16,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 type Ctx<'a> = node::Ctx<'a, Replicated>;
 
-/// Settings that a scenario can change.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-#[serde(deny_unknown_fields, default)]
-pub struct Config {
-    /// Time between two heartbeats of a leader.
-    pub heartbeat: LocalSpan,
-    /// Minimum and maximum of the election timeout.
-    pub election: (LocalSpan, LocalSpan),
-    /// Number of applied entries after which a server takes a snapshot.
-    pub snapshot_every: u64,
-}
-
-impl Default for Config {
-    fn default() -> Self {
-        let election = (LocalSpan::millis(150), LocalSpan::millis(300));
-        Config { heartbeat: LocalSpan::millis(50), election, snapshot_every: 20 }
-    }
-}
+//+ ../raft-kv/raft.rs: struct Config, impl Default for Config
 
 node_value! {
-    /// A node. Its group determines its kind.
-    pub enum Replicated {
-        Server(Server),
-        Client(Client),
-    }
+    //+ b.rs: enum Replicated
 
     /// A server (Figure 2, state).
     pub struct Server {
@@ -61,18 +34,7 @@ node_value! {
         role: Role,
     }
 
-    /// Persistent state (Figure 2).
-    #[derive(Default)]
-    pub struct Stable {
-        /// The latest term that this server has seen.
-        pub current_term: u64,
-        /// The candidate that got this server's vote in that term.
-        pub voted_for: Option<NodeId>,
-        /// The snapshot that has replaced the first entries, if any.
-        pub snapshot: Option<Snapshot>,
-        /// The entries after the snapshot, in order.
-        pub log: Vec<Entry>,
-    }
+    //+ ../raft-kv/raft.rs: struct Stable
 
     /// The state machine after the entry at `last_index` was applied, and that entry's term.
     pub struct Snapshot {
@@ -90,30 +52,9 @@ node_value! {
         Snapshot { snapshot: Snapshot },
     }
 
-    /// A log entry.
-    pub struct Entry {
-        /// The term of the leader that created it.
-        pub term: u64,
-        /// The client that sent the command, and its number for the operation.
-        pub client: NodeId,
-        pub operation: OperationId,
-        pub op: Op,
-    }
+    //+ b.rs: struct Entry, enum Role
 
-    /// The role of a server.
-    pub enum Role {
-        Follower,
-        Candidate { votes: BTreeSet<NodeId> },
-        Leader { followers: BTreeMap<NodeId, Progress> },
-    }
-
-    /// A follower's progress, as its leader knows it (Figure 2, volatile state on leaders).
-    pub struct Progress {
-        /// Index of the next entry to send.
-        pub next_index: u64,
-        /// The highest index up to which its log is known to match the leader's.
-        pub match_index: u64,
-    }
+    //+ ../raft-kv/raft.rs: struct Progress
 
     /// Messages (Figure 2, and the messages of clients).
     pub enum Msg {
@@ -128,26 +69,9 @@ node_value! {
         NotLeader { operation: OperationId },
     }
 
-    /// A follower's answer about its log: the paper's `success` with more details.
-    pub enum Answer {
-        /// The logs match up to this index.
-        Agrees { index: u64 },
-        /// The logs differ. If the follower has an entry of another term at this index, `first` is that term's first
-        /// index. If its log is too short, `first` is the index after its end.
-        Differs { prev_log_index: u64, term: Option<u64>, first: u64 },
-        /// The request has an older term.
-        Outdated,
-    }
+    //+ ../raft-kv/raft.rs: enum Answer
 
-    /// Timers.
-    #[derive(Copy)]
-    pub enum Timer {
-        Election,
-        Heartbeat,
-        /// On a client: repeat the request; give up.
-        AskAgain(OperationId),
-        GiveUp(OperationId),
-    }
+    //+ b.rs: enum Timer
 }
 
 impl Disk for Stable {
@@ -208,13 +132,9 @@ impl Stable {
     // </solution>
 }
 
-//+ dispatch.rs
+//+ b.rs: impl Node for Replicated
 
-impl Entry {
-    pub fn digest(&self) -> u64 {
-        digest(&(self.client, self.operation, &self.op))
-    }
-}
+//+ c.rs: impl Entry
 
 impl Server {
     /// Starts a server, for the first time or after a crash. Only the disk's contents survive.
@@ -304,6 +224,26 @@ impl Server {
     }
     // <solution>
 
+    fn last_index(&self) -> u64 {
+        self.stable.last_index()
+    }
+
+    fn term_at(&self, index: u64) -> Option<u64> {
+        self.stable.term_at(index)
+    }
+
+    //+ ../raft-a/solution.rs: fn follow
+
+    //+ ../raft-kv/raft.rs: fn on_vote, fn heed, fn replicate_to_all
+
+    //+ b.rs: fn last, fn stand, fn on_request_vote, fn count
+
+    //+ b.rs: fn on_request, fn advance_commit_index, fn stored_by_majority
+
+    //+ ../raft-kv/raft.rs: fn on_append_reply, fn go_back
+
+    //+ c.rs: fn keep_vote, fn append
+
     fn replicate(&self, ctx: &mut Ctx, to: NodeId) {
         let Role::Leader { followers } = &self.role else { return };
         let prev_log_index = followers[&to].next_index - 1;
@@ -318,38 +258,7 @@ impl Server {
         ctx.send(to, Msg::AppendEntries { term, prev_log_index, prev_log_term, entries, leader_commit });
     }
 
-    /// Figure 2, AppendEntries, receiver: takes over the leader's entries.
-    fn take(
-        &mut self,
-        ctx: &mut Ctx,
-        term: u64,
-        (prev_log_index, prev_log_term): (u64, u64),
-        mut entries: Vec<Entry>,
-        leader_commit: u64,
-    ) -> Answer {
-        // Rule 1.
-        if term < self.stable.current_term {
-            return Answer::Outdated;
-        }
-        self.heed(ctx, term);
-        // Rule 2. Entries that the snapshot covers are committed, so the leader's log contains them too.
-        let (own_term, base) = (self.stable.term_at(prev_log_index), self.stable.base());
-        if prev_log_index >= base && own_term != Some(prev_log_term) {
-            let first = own_term.map_or(self.stable.last_index() + 1, |term| self.stable.first_of_term(term));
-            return Answer::Differs { prev_log_index, term: own_term, first };
-        }
-        // Rules 3 and 4: remove entries only after one with another term, because this message can be an old one.
-        let index = prev_log_index + entries.len() as u64;
-        let known = (prev_log_index + 1..).zip(&entries);
-        let is_known = |index, entry: &Entry| index <= base || self.stable.term_at(index) == Some(entry.term);
-        let known = known.take_while(|(index, entry)| is_known(*index, entry)).count();
-        if known < entries.len() {
-            self.append(ctx, prev_log_index + 1 + known as u64, entries.split_off(known));
-        }
-        // Rule 5: after the last entry of this message, the log may differ from the leader's.
-        self.commit(ctx, leader_commit.min(index));
-        Answer::Agrees { index }
-    }
+    //+ ../raft-kv/raft.rs: fn take
 
     /// Figure 13, receiver. Its rules 2 to 4 are about chunks; here a message contains the complete snapshot.
     fn take_over(&mut self, ctx: &mut Ctx, term: u64, snapshot: Snapshot) -> Answer {
@@ -411,11 +320,7 @@ impl Server {
     }
     // </solution>
 
-    /// Sets the election timer. The simulator chooses a new random timeout between the two limits each time.
-    fn reset_election_timer(&self, ctx: &mut Ctx) {
-        let (least, most) = self.config.election;
-        ctx.set_timer_between(Timer::Election, least..=most);
-    }
+    //+ ../raft-kv/raft.rs: fn reset_election_timer
 
     /// Changes the persistent state, in memory and on the disk. Later requests wait until the disk has stored it.
     pub fn keep(&mut self, ctx: &mut Ctx, write: Write) {
@@ -437,7 +342,4 @@ impl Msg {
     }
 }
 
-/// Returns the protocols that scenarios can use.
-pub fn registry() -> Registry {
-    Registry::standard().with::<Replicated>("Replicated")
-}
+//+ b.rs: fn registry

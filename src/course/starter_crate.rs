@@ -2,7 +2,7 @@
 
 use super::assignments::Assignment;
 use super::grading::memo;
-use super::skeletons::solution_modules;
+use super::skeletons::{solution, solution_modules};
 use std::path::Path;
 
 /// The place from which a student's crate takes Pessimist.
@@ -133,7 +133,10 @@ fn within(folder: &str, (name, text): &(&str, &str)) -> (String, String) {
 
 /// Returns the files of a crate with our own solution and the planted mistakes, which it takes from a source checkout.
 pub fn examiner_files(assignment: &Assignment, name: &str, checkout: &Path) -> Vec<(String, String)> {
-    let modules = solution_modules(checkout, assignment.name);
+    let modules = solution_modules(checkout, assignment.name, Path::new("solution.rs"));
+    // If the checkout is incomplete, the crate's build reports it.
+    let solution = solution(checkout, assignment.name)
+        .unwrap_or_else(|error| format!("compile_error!({:?});\n", error.to_string()));
     let program = format!(
         "{modules}\n\
          fn main() -> std::process::ExitCode {{\n    \
@@ -142,7 +145,14 @@ pub fn examiner_files(assignment: &Assignment, name: &str, checkout: &Path) -> V
     );
     let manifest = assignment_manifest(assignment, name, &Source::Folder(checkout.display().to_string()));
     let text = |path: &str, text: String| (path.to_owned(), text);
-    vec![text("Cargo.toml", manifest), text("Cargo.lock", lock(name)), text("src/main.rs", program)]
+    let mut files = vec![
+        text("Cargo.toml", manifest),
+        text("Cargo.lock", lock(name)),
+        text("src/main.rs", program),
+        text("src/solution.rs", solution),
+    ];
+    files.extend(assignment.given.iter().map(|file| within("src", file)));
+    files
 }
 
 fn assignment_manifest(assignment: &Assignment, name: &str, source: &Source) -> String {

@@ -1,26 +1,61 @@
-//! Cuts each assignment's skeleton out of its solution. The build scripts include this module, so it uses only `std`.
+//! Joins each assignment's solution, and cuts its skeleton out of it. The build scripts include this module, so it uses only `std`.
 //!
-//! A solution is plain Rust. Marks are comments on lines of their own:
+//! Marks are comments on lines of their own. First, one mark inserts the code that a solution shares with another file:
+//!
+//! | mark | the solution has |
+//! |---|---|
+//! | `//+ FILE: fn a, impl B` | these items of the file, with their comments and marks, and with empty lines between them |
+//! | `//+ FILE` | the whole file |
+//!
+//! The result is plain Rust. The other marks describe the skeleton:
 //!
 //! | mark | the skeleton has |
 //! |---|---|
 //! | `// <solution>` and `// </solution>` | none of the lines between them |
 //! | `//> TEXT` | the line `TEXT`, indented like the mark |
 //! | `//= TEXT` | the line `TEXT` in place of the next line |
-//! | `//+ FILE` | this file of the same folder, cut in the same way |
 //!
 //! A line `pub mod NAME;` in a skeleton names a given file: students get `NAME.rs` from the solution's folder, uncut.
 
 #[cfg(test)]
 mod tests;
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::{fs, io};
 
 const OPEN: &str = "// <solution>";
 const CLOSE: &str = "// </solution>";
+pub const INSERT: &str = "//+";
 
-/// Returns the path of an assignment's solution in the sources. Three parts of Raft are in one folder, because they share modules.
+type Read<'a> = &'a dyn Fn(&Path) -> io::Result<String>;
+
+/// A line with its end, and its origin for error messages.
+#[derive(Clone)]
+struct Line {
+    text: String,
+    path: PathBuf,
+    number: usize,
+}
+
+impl Line {
+    /// Splits the line into its mark and the text after it, including the line's end. Returns `None` if the line has no mark.
+    fn split_mark(&self) -> Option<(&'static str, &str)> {
+        [OPEN, CLOSE, "//>", "//=", INSERT].into_iter().find_map(|mark| {
+            let text = self.text.trim_start().strip_prefix(mark)?;
+            Some((mark, text.strip_prefix(' ').unwrap_or(text)))
+        })
+    }
+
+    fn indentation(&self) -> &str {
+        &self.text[..self.text.len() - self.text.trim_start().len()]
+    }
+
+    fn error<T>(&self, expected: &str, found: &str) -> io::Result<T> {
+        Err(io::Error::other(format!("{}:{}: expected {expected}, found {found}", self.path.display(), self.number)))
+    }
+}
+
+/// Returns the path of an assignment's solution in the sources. Three parts of Raft are in one folder, because they share a client.
 pub fn solution_path(assignment: &str) -> String {
     match assignment.strip_prefix("raft-") {
         Some(part @ ("b" | "c" | "d")) => format!("assignments/raft/{part}.rs"),
@@ -28,13 +63,19 @@ pub fn solution_path(assignment: &str) -> String {
     }
 }
 
-/// Returns Rust code that declares an assignment's modules `solution` and `mutants`, from the sources in `root`.
-pub fn solution_modules(root: &Path, assignment: &str) -> String {
+/// Returns an assignment's complete solution as plain Rust, without marks, from the sources in `root`.
+pub fn solution(root: &Path, assignment: &str) -> io::Result<String> {
+    let lines = join(read_lines(&root.join(solution_path(assignment)), &read_file)?, &read_file)?;
+    Ok(lines.into_iter().filter(|line| line.split_mark().is_none()).map(|line| line.text).collect())
+}
+
+/// Returns Rust code that declares an assignment's modules: `mutants` from the sources in `root`, and `solution` from a complete solution
+/// that has the given files next to it.
+pub fn solution_modules(root: &Path, assignment: &str, solution: &Path) -> String {
     let mutation = root.join("assignments/mutation.rs");
     let mutants = root.join(format!("assignments/{assignment}/mutants.rs"));
-    let solution = root.join(solution_path(assignment));
     format!(
-        "#[macro_use]\n#[allow(unused_macros)]\n#[path = {mutation:?}]\nmod mutation;\n\
+        "#[macro_use]\n#[allow(unused)]\n#[path = {mutation:?}]\nmod mutation;\n\
          #[path = {mutants:?}]\npub mod mutants;\n#[path = {solution:?}]\npub mod solution;\n"
     )
 }
@@ -54,7 +95,7 @@ pub fn write_skeletons(root: &Path, out: &Path) -> io::Result<Vec<String>> {
     println!("cargo::rustc-check-cfg=cfg(skeletons_in_out_dir)\ncargo::rustc-cfg=skeletons_in_out_dir");
     let read = |path: &Path| {
         println!("cargo::rerun-if-changed={}", path.display());
-        fs::read_to_string(path).map_err(|error| io::Error::other(format!("{}: {error}", path.display())))
+        read_file(path)
     };
     let mut paths = Vec::new();
     for assignment in assignment_names(root)? {
@@ -77,52 +118,94 @@ pub fn write_skeletons(root: &Path, out: &Path) -> io::Result<Vec<String>> {
     Ok(paths)
 }
 
-/// Returns the skeleton of a file. Fails if marks are unbalanced or missing, because students could then get the solution.
-fn cut(path: &Path, read: &dyn Fn(&Path) -> io::Result<String>) -> io::Result<String> {
-    let error = |number: usize, expected: &str, found: &str| {
-        Err(io::Error::other(format!("{}:{number}: expected {expected}, found {found}", path.display())))
+fn read_file(path: &Path) -> io::Result<String> {
+    fs::read_to_string(path).map_err(|error| io::Error::other(format!("{}: {error}", path.display())))
+}
+
+fn read_lines(path: &Path, read: Read) -> io::Result<Vec<Line>> {
+    let line = |(text, number): (&str, usize)| Line { text: text.to_owned(), path: path.to_owned(), number };
+    Ok(read(path)?.split_inclusive('\n').zip(1..).map(line).collect())
+}
+
+/// Replaces each mark `//+` by the lines that it names.
+fn join(lines: Vec<Line>, read: Read) -> io::Result<Vec<Line>> {
+    let mut joined = Vec::new();
+    for line in lines {
+        let Some((INSERT, text)) = line.split_mark() else {
+            joined.push(line);
+            continue;
+        };
+        let Some((file, names)) = text.split_once(':') else {
+            joined.extend(join(read_lines(&line.path.with_file_name(text.trim()), read)?, read)?);
+            continue;
+        };
+        let source = read_lines(&line.path.with_file_name(file), read)?;
+        let mut items = Vec::new();
+        for name in names.split(',').map(str::trim) {
+            match find_items(&source, name)[..] {
+                [item] => items.push(item),
+                ref found => return line.error(&format!("one `{name}` in {file}"), &found.len().to_string()),
+            }
+        }
+        let empty = Line { text: text[text.trim_end().len()..].to_owned(), ..line.clone() };
+        joined.extend(join(items.join(&empty), read)?);
+    }
+    Ok(joined)
+}
+
+/// Returns the items that begin with `name` or `pub name`, each with its documentation and attributes. An item ends with the first `}` or
+/// `;` at its own indentation, as rustfmt writes it.
+fn find_items<'a>(lines: &'a [Line], name: &str) -> Vec<&'a [Line]> {
+    let item_at = |head: usize| {
+        let after_name = lines[head].text.trim_start().trim_start_matches("pub ").strip_prefix(name)?;
+        if after_name.starts_with(|letter: char| letter.is_alphanumeric() || letter == '_') {
+            return None;
+        }
+        let is_attached = |line: &&Line| ["///", "#[", "//="].iter().any(|it| line.text.trim_start().starts_with(it));
+        let first = head - lines[..head].iter().rev().take_while(is_attached).count();
+        let is_last = |line: &Line| {
+            line.indentation() == lines[head].indentation() && line.text.trim_end().ends_with(['}', ';'])
+        };
+        Some(&lines[first..=head + lines[head..].iter().position(is_last)?])
     };
-    let solution = read(path)?;
+    (0..lines.len()).filter_map(item_at).collect()
+}
+
+/// Returns the skeleton of a file. Fails if marks are unbalanced or missing, because students could then get the solution.
+fn cut(path: &Path, read: Read) -> io::Result<String> {
+    let solution = join(read_lines(path, read)?, read)?;
+    if solution.iter().all(|line| line.split_mark().is_none()) {
+        let first = Line { text: String::new(), path: path.to_owned(), number: 1 };
+        return first.error("marks around the solution's parts", "none");
+    }
     let mut skeleton = String::new();
-    let mut lines = solution.split_inclusive('\n').zip(1..);
-    while let Some((line, number)) = lines.next() {
-        let Some((mark, text)) = split_mark(line) else {
-            skeleton += line;
+    let mut lines = solution.iter();
+    while let Some(line) = lines.next() {
+        let Some((mark, text)) = line.split_mark() else {
+            skeleton += &line.text;
             continue;
         };
         match mark {
-            OPEN => match lines.find_map(|(line, number)| Some((split_mark(line)?.0, number))) {
-                Some((CLOSE, _)) => {}
-                Some((other, number)) => return error(number, CLOSE, other),
-                None => return error(number, &format!("{CLOSE} after this line"), "the end of the file"),
+            OPEN => match lines.find_map(|next| Some((next, next.split_mark()?.0))) {
+                Some((_, CLOSE)) => {}
+                Some((next, other)) => return next.error(CLOSE, other),
+                None => return line.error(&format!("{CLOSE} after this line"), "the end of the file"),
             },
-            CLOSE => return error(number, &format!("{OPEN} before this line"), "none"),
-            "//+" => skeleton += &cut(&path.with_file_name(text.trim()), read)?,
+            CLOSE => return line.error(&format!("{OPEN} before this line"), "none"),
             _ => {
                 if !text.trim().is_empty() {
-                    skeleton += &line[..line.len() - line.trim_start().len()];
+                    skeleton += line.indentation();
                 }
                 skeleton += text;
                 if mark == "//=" {
-                    match lines.next().map(|(line, _)| split_mark(line)) {
-                        Some(None) => {}
-                        Some(Some((other, _))) => return error(number + 1, "a line to replace", other),
-                        None => return error(number, "a line to replace", "the end of the file"),
+                    match lines.next().map(|next| (next, next.split_mark())) {
+                        Some((_, None)) => {}
+                        Some((next, Some((other, _)))) => return next.error("a line to replace", other),
+                        None => return line.error("a line to replace", "the end of the file"),
                     }
                 }
             }
         }
     }
-    if skeleton == solution {
-        return error(1, "marks around the solution's parts", "none");
-    }
     Ok(skeleton)
-}
-
-/// Splits a line into its mark and the text after it, including the line's end. Returns `None` if the line has no mark.
-fn split_mark(line: &str) -> Option<(&'static str, &str)> {
-    [OPEN, CLOSE, "//>", "//=", "//+"].into_iter().find_map(|mark| {
-        let text = line.trim_start().strip_prefix(mark)?;
-        Some((mark, text.strip_prefix(' ').unwrap_or(text)))
-    })
 }

@@ -3,11 +3,15 @@
 use super::*;
 use crate::assignments::ALL;
 
-/// Cuts a file, next to which there is `shared.rs`.
+const ITEMS: &str = "/// A.\n#[inline]\npub fn a() {\n    if b {}\n}\n\nfn ab() {\n    //= 0\n    1\n}\n\
+                     const C: u8 = 1;\nimpl D {}\nimpl D {}\n";
+
+/// Cuts a file, next to which there are `shared.rs` and `items.rs`.
 fn skeleton(solution: &str) -> Result<String, String> {
     let read = |path: &Path| match path.file_name().and_then(|name| name.to_str()) {
         Some("a.rs") => Ok(solution.to_owned()),
         Some("shared.rs") => Ok("// <solution>\nuse super::*;\n// </solution>\nstruct Shared;\n".to_owned()),
+        Some("items.rs") => Ok(ITEMS.to_owned()),
         _ => Err(io::Error::other("no such file")),
     };
     cut(Path::new("a.rs"), &read).map_err(|error| error.to_string())
@@ -20,6 +24,9 @@ fn each_mark_is_cut() {
         ("  //> if a {\n  //>     // Your part.\n  //>\n  //> }\nb\n", "  if a {\n      // Your part.\n\n  }\nb\n"),
         ("  //= None\n  Some(1)\nb\n", "  None\nb\n"),
         ("a\n//+ shared.rs\nb\n", "a\nstruct Shared;\nb\n"),
+        ("//+ items.rs: const C, fn ab\n", "const C: u8 = 1;\n\nfn ab() {\n    0\n}\n"),
+        ("//+ items.rs: fn a\n//> b\n", "/// A.\n#[inline]\npub fn a() {\n    if b {}\n}\nb\n"),
+        ("a\n// <solution>\n//+ items.rs: fn a\n// </solution>\n", "a\n"),
         ("a //> b\n// c\n//> d\n", "a //> b\n// c\nd\n"),
     ] {
         assert_eq!(skeleton(solution).unwrap(), expected);
@@ -42,6 +49,9 @@ fn wrong_marks_are_refused() {
         ("//= a\n", "a.rs:1: expected a line to replace, found the end of the file"),
         ("//= a\n// <solution>\nb\n// </solution>\n", "a.rs:2: expected a line to replace, found // <solution>"),
         ("a\n", "a.rs:1: expected marks around the solution's parts, found none"),
+        ("a\n//+ items.rs: fn b\n", "a.rs:2: expected one `fn b` in items.rs, found 0"),
+        ("//+ items.rs: impl D\n", "a.rs:1: expected one `impl D` in items.rs, found 2"),
+        ("// <solution>\n//+ items.rs: fn ab\n", "items.rs:8: expected // </solution>, found //="),
         ("//+ missing.rs\n", "no such file"),
     ] {
         assert_eq!(skeleton(solution).unwrap_err(), expected);

@@ -1,0 +1,14 @@
+//! Prints an assignment's complete solution, for teachers: `cargo run --example solution raft-b`.
+
+#[allow(dead_code, reason = "the build scripts use the rest")]
+#[path = "mod.rs"]
+mod skeletons;
+
+use std::path::Path;
+
+fn main() -> Result<(), String> {
+    let assignment = std::env::args().nth(1).ok_or("expected an assignment, such as raft-b")?;
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
+    print!("{}", skeletons::solution(&root, &assignment).map_err(|error| error.to_string())?);
+    Ok(())
+}
