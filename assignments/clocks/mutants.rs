@@ -72,16 +72,14 @@ mutation! { InOrderOfSendersOnly of Causal;
     }
 }
 
-mutation! { LooksOnce of Causal;
-    fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Causal>>) -> Vec<Effect<Causal>> {
-        // Messages that the first delivery makes deliverable stay in the queue.
-        let mut deliveries = 0;
-        let is_seen = |effect: &Effect<Causal>| {
-            deliveries += usize::from(matches!(effect, Effect::Observe(Fact::Delivered { .. })));
-            deliveries <= 1
-        };
-        effects.into_iter().filter(is_seen).collect()
-    }
+mutation! { LooksOnce of Causal, spoils effects;
+    // Messages that the first delivery makes deliverable stay in the queue.
+    let mut deliveries = 0;
+    let is_seen = |effect: &Effect<Causal>| {
+        deliveries += usize::from(matches!(effect, Effect::Observe(Fact::Delivered { .. })));
+        deliveries <= 1
+    };
+    effects.into_iter().filter(is_seen).collect()
 }
 
 mutation! { DeliversTwice of Causal = DeliversTwice { told: Vec::new() };

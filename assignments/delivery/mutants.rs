@@ -1,5 +1,6 @@
 //! Typical mistakes of students, planted in the solution.
 
+use super::mutation::{change_writes, hurry, omit, repeat};
 use super::solution::{Msg, Party, Stable};
 use pessimist::node::{Ctx, Datum, Effect, Node, NodeId, node_value};
 use pessimist::protocols::mutant::Mutant;
@@ -17,10 +18,8 @@ node_value! {
     pub struct AsksFiveTimes;
 }
 
-mutation! { AsksOnce of Party;
-    fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
-        effects.into_iter().filter(|effect| !matches!(effect, Effect::SetTimer { .. })).collect()
-    }
+mutation! { AsksOnce of Party, spoils effects;
+    omit(effects, |effect| matches!(effect, Effect::SetTimer { .. }))
 }
 
 mutation! { RemembersNothing of Party;
@@ -30,14 +29,8 @@ mutation! { RemembersNothing of Party;
     }
 }
 
-mutation! { RemembersUntilItCrashes of Party;
-    fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
-        let forget = |effect| match effect {
-            Effect::Write(stable) => Effect::Write(Stable { answers: BTreeMap::new(), ..stable }),
-            other => other,
-        };
-        effects.into_iter().map(forget).collect()
-    }
+mutation! { RemembersUntilItCrashes of Party, spoils effects;
+    change_writes(effects, |stable| stable.answers.clear())
 }
 
 mutation! { WritesTheNumberLater of Party = WritesTheNumberLater { answers: BTreeMap::new() };
@@ -54,22 +47,12 @@ mutation! { WritesTheNumberLater of Party = WritesTheNumberLater { answers: BTre
     }
 }
 
-mutation! { SpeaksBeforeItWrites of Party;
-    fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
-        let is_said = |effect: &Effect<Party>| matches!(effect, Effect::Send { .. });
-        let (said, rest): (Vec<_>, Vec<_>) = effects.into_iter().partition(is_said);
-        said.into_iter().chain(rest).collect()
-    }
+mutation! { SpeaksBeforeItWrites of Party, spoils effects;
+    hurry(effects, |effect| matches!(effect, Effect::Send { .. }))
 }
 
-mutation! { CountsAnewAfterACrash of Party;
-    fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
-        let forget = |effect| match effect {
-            Effect::Write(stable) => Effect::Write(Stable { number: 0, ..stable }),
-            other => other,
-        };
-        effects.into_iter().map(forget).collect()
-    }
+mutation! { CountsAnewAfterACrash of Party, spoils effects;
+    change_writes(effects, |stable| stable.number = 0)
 }
 
 mutation! { OneMemoryForAll of Party = OneMemoryForAll { latest: None };
@@ -83,14 +66,8 @@ mutation! { OneMemoryForAll of Party = OneMemoryForAll { latest: None };
     }
 }
 
-mutation! { AsksFiveTimes of Party;
-    fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
-        let to_be_sure = |effect: Effect<Party>| {
-            let times = if matches!(effect, Effect::Send { msg: Msg::Request { .. }, .. }) { 5 } else { 1 };
-            vec![effect; times]
-        };
-        effects.into_iter().flat_map(to_be_sure).collect()
-    }
+mutation! { AsksFiveTimes of Party, spoils effects;
+    repeat(effects, 5, |effect| matches!(effect, Effect::Send { msg: Msg::Request { .. }, .. }))
 }
 
 /// Returns each mistake, with the protocols that contain it.

@@ -1,5 +1,6 @@
 //! Typical mistakes of students, planted in the solution.
 
+use super::mutation::{change_writes, hurry, omit, repeat};
 use super::solution::{Consumer, Database, Index, Msg, Party, Stable, Timer, execute, tell};
 use pessimist::node::{Ctx, Datum, Effect, Fact, Node, NodeId, node_value};
 use pessimist::protocols::mutant::{Mutant, Mutation};
@@ -26,18 +27,6 @@ node_value! {
     pub struct AsksFiveTimes;
 }
 
-/// Changes the data in each write.
-fn write(effects: Vec<Effect<Party>>, change: impl Fn(&mut Stable)) -> Vec<Effect<Party>> {
-    let changed = |effect| match effect {
-        Effect::Write(mut stable) => {
-            change(&mut stable);
-            Effect::Write(stable)
-        }
-        other => other,
-    };
-    effects.into_iter().map(changed).collect()
-}
-
 /// Makes two writes of each one. The first lacks what `remove` removes.
 fn write_in_two_steps(effects: Vec<Effect<Party>>, remove: impl Fn(&mut Stable)) -> Vec<Effect<Party>> {
     let in_two_steps = |effect: Effect<Party>| match effect {
@@ -49,12 +38,6 @@ fn write_in_two_steps(effects: Vec<Effect<Party>>, remove: impl Fn(&mut Stable))
         other => vec![other],
     };
     effects.into_iter().flat_map(in_two_steps).collect()
-}
-
-/// Moves effects ahead of the writes that they depend on.
-fn hurry(effects: Vec<Effect<Party>>, is_early: impl Fn(&Effect<Party>) -> bool) -> Vec<Effect<Party>> {
-    let (early, rest): (Vec<_>, Vec<_>) = effects.into_iter().partition(is_early);
-    early.into_iter().chain(rest).collect()
 }
 
 /// Returns whether this node is an index.
@@ -128,7 +111,7 @@ mutation! { StoresThePositionApart of Party;
 
 mutation! { KeepsThePositionInMemory of Party;
     fn spoil(&mut self, ctx: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
-        if is_index(ctx) { write(effects, |stable| stable.position = 0) } else { effects }
+        if is_index(ctx) { change_writes(effects, |stable| stable.position = 0) } else { effects }
     }
 }
 
@@ -143,10 +126,8 @@ mutation! { StoresTheLogApart of Party = StoresTheLogApart { is_new: false };
     }
 }
 
-mutation! { AnswersBeforeItWrites of Party;
-    fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
-        hurry(effects, |effect| matches!(effect, Effect::Send { msg: Msg::Reply { .. }, .. }))
-    }
+mutation! { AnswersBeforeItWrites of Party, spoils effects;
+    hurry(effects, |effect| matches!(effect, Effect::Send { msg: Msg::Reply { .. }, .. }))
 }
 
 mutation! { TellsTheIndexBeforeItWrites of Party;
@@ -209,16 +190,12 @@ mutation! { CountsAnswers of Party;
     }
 }
 
-mutation! { ChargesBeforeItWrites of Party;
-    fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
-        hurry(effects, |effect| matches!(effect, Effect::Observe(Fact::Effect { .. })))
-    }
+mutation! { ChargesBeforeItWrites of Party, spoils effects;
+    hurry(effects, |effect| matches!(effect, Effect::Observe(Fact::Effect { .. })))
 }
 
-mutation! { ForgetsPayments of Party;
-    fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
-        write(effects, |stable| stable.paid.clear())
-    }
+mutation! { ForgetsPayments of Party, spoils effects;
+    change_writes(effects, |stable| stable.paid.clear())
 }
 
 mutation! { BelievesOldConsumers of Party;
@@ -234,25 +211,16 @@ mutation! { BelievesOldConsumers of Party;
 
 mutation! { ForgetsTheirPosition of Party;
     fn spoil(&mut self, ctx: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
-        if is_index(ctx) { effects } else { write(effects, |stable| stable.position = 0) }
+        if is_index(ctx) { effects } else { change_writes(effects, |stable| stable.position = 0) }
     }
 }
 
-mutation! { WaitsForSilentConsumers of Party;
-    fn spoil(&mut self, _: &Ctx<Mutant<Self>>, mut effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
-        effects.retain(|effect| !matches!(effect, Effect::SetTimer { timer: Timer::Silent, .. }));
-        effects
-    }
+mutation! { WaitsForSilentConsumers of Party, spoils effects;
+    omit(effects, |effect| matches!(effect, Effect::SetTimer { timer: Timer::Silent, .. }))
 }
 
-mutation! { AsksFiveTimes of Party;
-    fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
-        let to_be_sure = |effect: Effect<Party>| {
-            let times = if matches!(effect, Effect::Send { msg: Msg::Fetch { .. }, .. }) { 5 } else { 1 };
-            vec![effect; times]
-        };
-        effects.into_iter().flat_map(to_be_sure).collect()
-    }
+mutation! { AsksFiveTimes of Party, spoils effects;
+    repeat(effects, 5, |effect| matches!(effect, Effect::Send { msg: Msg::Fetch { .. }, .. }))
 }
 
 /// Returns each mistake, with the protocols that contain it.

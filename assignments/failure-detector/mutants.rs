@@ -1,5 +1,6 @@
 //! Typical mistakes of students, planted in the solution.
 
+use super::mutation::repeat;
 use super::solution::{Member, Msg, Timer};
 use pessimist::node::{Ctx, Effect, LocalSpan, Node, NodeId, node_value};
 use pessimist::protocols::mutant::Mutant;
@@ -25,16 +26,12 @@ fn with_patience(effects: Vec<Effect<Member>>, after: LocalSpan) -> Vec<Effect<M
     effects.into_iter().map(change).collect()
 }
 
-mutation! { IsHasty of Member;
-    fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Member>>) -> Vec<Effect<Member>> {
-        with_patience(effects, LocalSpan::millis(250))
-    }
+mutation! { IsHasty of Member, spoils effects;
+    with_patience(effects, LocalSpan::millis(250))
 }
 
-mutation! { IsSlow of Member;
-    fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Member>>) -> Vec<Effect<Member>> {
-        with_patience(effects, LocalSpan::millis(1200))
-    }
+mutation! { IsSlow of Member, spoils effects;
+    with_patience(effects, LocalSpan::millis(1200))
 }
 
 mutation! { NeverForgives of Member = NeverForgives { missed: Vec::new() };
@@ -84,14 +81,8 @@ mutation! { WaitsForAFirstWord of Member = WaitsForAFirstWord { has_booted: fals
     }
 }
 
-mutation! { ShoutsThreeTimes of Member;
-    fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Member>>) -> Vec<Effect<Member>> {
-        let to_be_sure = |effect: Effect<Member>| {
-            let times = if matches!(effect, Effect::Send { .. }) { 3 } else { 1 };
-            vec![effect; times]
-        };
-        effects.into_iter().flat_map(to_be_sure).collect()
-    }
+mutation! { ShoutsThreeTimes of Member, spoils effects;
+    repeat(effects, 3, |effect| matches!(effect, Effect::Send { .. }))
 }
 
 /// Returns each mistake, with the protocols that contain it.

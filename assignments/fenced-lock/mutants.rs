@@ -1,5 +1,6 @@
 //! Typical mistakes of students, planted in the solution.
 
+use super::mutation::{hurry, omit};
 use super::solution::{Msg, Party, Stable};
 use pessimist::node::{Ctx, Effect, LocalSpan, Node, NodeId, node_value};
 use pessimist::protocols::mutant::Mutant;
@@ -38,18 +39,12 @@ mutation! { HearsWritersOnly of Party = HearsWritersOnly { newest: None };
     }
 }
 
-mutation! { CountsInMemory of Party;
-    fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
-        effects.into_iter().filter(|effect| !matches!(effect, Effect::Write(_))).collect()
-    }
+mutation! { CountsInMemory of Party, spoils effects;
+    omit(effects, |effect| matches!(effect, Effect::Write(_)))
 }
 
-mutation! { SpeaksBeforeItWrites of Party;
-    fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
-        let is_said = |effect: &Effect<Party>| matches!(effect, Effect::Send { .. });
-        let (said, rest): (Vec<_>, Vec<_>) = effects.into_iter().partition(is_said);
-        said.into_iter().chain(rest).collect()
-    }
+mutation! { SpeaksBeforeItWrites of Party, spoils effects;
+    hurry(effects, |effect| matches!(effect, Effect::Send { .. }))
 }
 
 mutation! { LendsAtOnceAfterACrash of Party = LendsAtOnceAfterACrash { begun: false };

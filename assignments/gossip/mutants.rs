@@ -1,5 +1,6 @@
 //! Typical mistakes of students, planted in the solution.
 
+use super::mutation::omit;
 use super::solution::{Member, Msg, Round};
 use pessimist::node::{Ctx, Effect, Fact, NodeId, node_value};
 use pessimist::protocols::mutant::Mutant;
@@ -13,10 +14,8 @@ node_value! {
     pub struct BelievesItself;
 }
 
-mutation! { SendsOnce of Member;
-    fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Member>>) -> Vec<Effect<Member>> {
-        effects.into_iter().filter(|effect| !matches!(effect, Effect::SetTimer { .. })).collect()
-    }
+mutation! { SendsOnce of Member, spoils effects;
+    omit(effects, |effect| matches!(effect, Effect::SetTimer { .. }))
 }
 
 mutation! { NeverRests of Member;
@@ -66,16 +65,14 @@ mutation! { TellsTheFirstOnly of Member;
     }
 }
 
-mutation! { BelievesItself of Member;
-    fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Member>>) -> Vec<Effect<Member>> {
-        // It does not forward what it has heard from others: only the broadcaster sends a rumour.
-        let hears = effects.iter().any(|effect| matches!(effect, Effect::Send { msg: Msg::Heard { .. }, .. }));
-        let passes_on = |effect: &Effect<Member>| matches!(effect, Effect::Send { msg: Msg::Tell { .. }, .. });
-        effects
-            .into_iter()
-            .filter(|effect| !(hears && (passes_on(effect) || matches!(effect, Effect::SetTimer { timer: Round, .. }))))
-            .collect()
-    }
+mutation! { BelievesItself of Member, spoils effects;
+    // It does not forward what it has heard from others: only the broadcaster sends a rumour.
+    let hears = effects.iter().any(|effect| matches!(effect, Effect::Send { msg: Msg::Heard { .. }, .. }));
+    let passes_on = |effect: &Effect<Member>| matches!(effect, Effect::Send { msg: Msg::Tell { .. }, .. });
+    effects
+        .into_iter()
+        .filter(|effect| !(hears && (passes_on(effect) || matches!(effect, Effect::SetTimer { timer: Round, .. }))))
+        .collect()
 }
 
 /// Returns each mistake, with the protocols that contain it.

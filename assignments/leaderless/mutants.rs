@@ -1,5 +1,6 @@
 //! Typical mistakes of students, planted in the solution.
 
+use super::mutation::omit;
 use super::solution::{Held, Msg, Party, Timer};
 use pessimist::node::{Ctx, Effect, Fact, Key, Node, NodeId, node_value};
 use pessimist::protocols::mutant::Mutant;
@@ -54,14 +55,12 @@ mutation! { ReadsAndNoMore of Party;
     }
 }
 
-mutation! { TakesGivenUpForFailed of Party;
-    fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
-        let end = |effect| match effect {
-            Effect::Observe(Fact::TimedOut { operation }) => Effect::Observe(Fact::refused(operation)),
-            other => other,
-        };
-        effects.into_iter().map(end).collect()
-    }
+mutation! { TakesGivenUpForFailed of Party, spoils effects;
+    let end = |effect| match effect {
+        Effect::Observe(Fact::TimedOut { operation }) => Effect::Observe(Fact::refused(operation)),
+        other => other,
+    };
+    effects.into_iter().map(end).collect()
 }
 
 mutation! { GivesANumberTwice of Party;
@@ -109,18 +108,12 @@ mutation! { LooksAtNoName of Party;
     }
 }
 
-mutation! { AsksOnce of Party;
-    fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
-        let asks_again = |effect: &Effect<Party>| matches!(effect, Effect::SetTimer { timer: Timer::AskAgain(_), .. });
-        effects.into_iter().filter(|effect| !asks_again(effect)).collect()
-    }
+mutation! { AsksOnce of Party, spoils effects;
+    omit(effects, |effect| matches!(effect, Effect::SetTimer { timer: Timer::AskAgain(_), .. }))
 }
 
-mutation! { TellsNobody of Party;
-    fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
-        let shares = |effect: &Effect<Party>| matches!(effect, Effect::Send { msg: Msg::Share { .. }, .. });
-        effects.into_iter().filter(|effect| !shares(effect)).collect()
-    }
+mutation! { TellsNobody of Party, spoils effects;
+    omit(effects, |effect| matches!(effect, Effect::Send { msg: Msg::Share { .. }, .. }))
 }
 
 /// Returns each mistake, with the protocols that contain it.

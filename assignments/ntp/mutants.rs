@@ -1,5 +1,6 @@
 //! Typical mistakes of students, planted in the solution.
 
+use super::mutation::{omit, repeat};
 use super::solution::{Msg, Party, Timer};
 use pessimist::node::{Ctx, Effect, Fact, LocalSpan, Node, NodeId, node_value};
 use pessimist::protocols::mutant::Mutant;
@@ -75,21 +76,12 @@ mutation! { TakesTheLast of Party;
     }
 }
 
-mutation! { AsksOnce of Party;
-    fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
-        let asks_again = |effect: &Effect<Party>| matches!(effect, Effect::SetTimer { timer: Timer::Poll, .. });
-        effects.into_iter().filter(|effect| !asks_again(effect)).collect()
-    }
+mutation! { AsksOnce of Party, spoils effects;
+    omit(effects, |effect| matches!(effect, Effect::SetTimer { timer: Timer::Poll, .. }))
 }
 
-mutation! { AsksFiveTimes of Party;
-    fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
-        let to_be_sure = |effect: Effect<Party>| {
-            let times = if matches!(effect, Effect::Send { msg: Msg::Ask { .. }, .. }) { 5 } else { 1 };
-            vec![effect; times]
-        };
-        effects.into_iter().flat_map(to_be_sure).collect()
-    }
+mutation! { AsksFiveTimes of Party, spoils effects;
+    repeat(effects, 5, |effect| matches!(effect, Effect::Send { msg: Msg::Ask { .. }, .. }))
 }
 
 /// Returns each mistake, with the protocols that contain it.

@@ -1,5 +1,6 @@
 //! Typical mistakes of students, planted in the solution.
 
+use super::mutation::repeat;
 use super::solution::views::View;
 use super::solution::{Msg, Party, Server, State, Viewstamp};
 use pessimist::node::{Ctx, Effect, Node, NodeId, Op, node_value};
@@ -113,17 +114,15 @@ mutation! { HoldsWhatItHasHeardOf of Party = HoldsWhatItHasHeardOf { heard: 0 };
     }
 }
 
-mutation! { KeepsTheAnswersToItself of Party;
-    fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
-        let without = |effect| match effect {
-            Effect::Send { to, msg: Msg::Copy { view, state } } => {
-                let state = State { answers: BTreeMap::new(), ..state };
-                Effect::Send { to, msg: Msg::Copy { view, state } }
-            }
-            other => other,
-        };
-        effects.into_iter().map(without).collect()
-    }
+mutation! { KeepsTheAnswersToItself of Party, spoils effects;
+    let without = |effect| match effect {
+        Effect::Send { to, msg: Msg::Copy { view, state } } => {
+            let state = State { answers: BTreeMap::new(), ..state };
+            Effect::Send { to, msg: Msg::Copy { view, state } }
+        }
+        other => other,
+    };
+    effects.into_iter().map(without).collect()
 }
 
 mutation! { CopiesWhenAskedOnly of Party = CopiesWhenAskedOnly { is_asked: false };
@@ -140,14 +139,8 @@ mutation! { CopiesWhenAskedOnly of Party = CopiesWhenAskedOnly { is_asked: false
     }
 }
 
-mutation! { CopiesFiveTimes of Party;
-    fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
-        let to_be_sure = |effect: Effect<Party>| {
-            let times = if matches!(effect, Effect::Send { msg: Msg::Copy { .. }, .. }) { 5 } else { 1 };
-            vec![effect; times]
-        };
-        effects.into_iter().flat_map(to_be_sure).collect()
-    }
+mutation! { CopiesFiveTimes of Party, spoils effects;
+    repeat(effects, 5, |effect| matches!(effect, Effect::Send { msg: Msg::Copy { .. }, .. }))
 }
 
 /// Returns each mistake, with the protocols that contain it.

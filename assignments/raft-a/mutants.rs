@@ -1,6 +1,7 @@
 //! Typical mistakes of students, planted in the solution.
 
-use super::solution::{Msg, Server, Stable};
+use super::mutation::{change_writes, hurry, omit};
+use super::solution::{Msg, Server};
 use pessimist::node::{Ctx, Effect, Fact, Node, NodeId, node_value};
 use pessimist::protocols::mutant::Mutant;
 use pessimist::scenario::Registry;
@@ -15,32 +16,20 @@ node_value! {
     pub struct CountsRefusals;
 }
 
-mutation! { VotesTwice of Server;
-    fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Server>>) -> Vec<Effect<Server>> {
-        let grant = |effect| match effect {
-            Effect::Send { to, msg: Msg::Vote { term, .. } } => Effect::Send { to, msg: Msg::Vote { term, granted: true } },
-            other => other,
-        };
-        effects.into_iter().map(grant).collect()
-    }
+mutation! { VotesTwice of Server, spoils effects;
+    let grant = |effect| match effect {
+        Effect::Send { to, msg: Msg::Vote { term, .. } } => Effect::Send { to, msg: Msg::Vote { term, granted: true } },
+        other => other,
+    };
+    effects.into_iter().map(grant).collect()
 }
 
-mutation! { ForgetsItsVote of Server;
-    fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Server>>) -> Vec<Effect<Server>> {
-        let forget = |effect| match effect {
-            Effect::Write(Stable { current_term, .. }) => Effect::Write(Stable { current_term, voted_for: None }),
-            other => other,
-        };
-        effects.into_iter().map(forget).collect()
-    }
+mutation! { ForgetsItsVote of Server, spoils effects;
+    change_writes(effects, |stable| stable.voted_for = None)
 }
 
-mutation! { SpeaksBeforeItWrites of Server;
-    fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Server>>) -> Vec<Effect<Server>> {
-        let is_said = |effect: &Effect<Server>| matches!(effect, Effect::Send { .. } | Effect::Observe(_));
-        let (said, rest): (Vec<_>, Vec<_>) = effects.into_iter().partition(is_said);
-        said.into_iter().chain(rest).collect()
-    }
+mutation! { SpeaksBeforeItWrites of Server, spoils effects;
+    hurry(effects, |effect| matches!(effect, Effect::Send { .. } | Effect::Observe(_)))
 }
 
 mutation! { NeverStepsDown of Server = NeverStepsDown { led: None };
@@ -61,21 +50,16 @@ mutation! { NeverStepsDown of Server = NeverStepsDown { led: None };
     }
 }
 
-mutation! { LeadsInSilence of Server;
-    fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Server>>) -> Vec<Effect<Server>> {
-        let is_heartbeat = |effect: &Effect<Server>| matches!(effect, Effect::Send { msg: Msg::AppendEntries { .. }, .. });
-        effects.into_iter().filter(|effect| !is_heartbeat(effect)).collect()
-    }
+mutation! { LeadsInSilence of Server, spoils effects;
+    omit(effects, |effect| matches!(effect, Effect::Send { msg: Msg::AppendEntries { .. }, .. }))
 }
 
-mutation! { WaitsNoLonger of Server;
-    fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Server>>) -> Vec<Effect<Server>> {
-        let fixed = |effect| match effect {
-            Effect::SetTimerBetween { timer, least, .. } => Effect::SetTimer { timer, after: least },
-            other => other,
-        };
-        effects.into_iter().map(fixed).collect()
-    }
+mutation! { WaitsNoLonger of Server, spoils effects;
+    let fixed = |effect| match effect {
+        Effect::SetTimerBetween { timer, least, .. } => Effect::SetTimer { timer, after: least },
+        other => other,
+    };
+    effects.into_iter().map(fixed).collect()
 }
 
 mutation! { CountsRefusals of Server;

@@ -1,5 +1,6 @@
 //! Typical mistakes of students, planted in the solution.
 
+use super::mutation::{hurry, omit};
 use super::solution::{Answer, Msg, Replicated, Write};
 use pessimist::node::{Ctx, Effect, Fact, Node, NodeId, node_value};
 use pessimist::protocols::mutant::Mutant;
@@ -14,29 +15,20 @@ node_value! {
     pub struct SaysNothingOfItsDisk;
 }
 
-mutation! { KeepsTheLogInMemory of Replicated;
-    fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Replicated>>) -> Vec<Effect<Replicated>> {
-        let is_log = |effect: &Effect<Replicated>| matches!(effect, Effect::Write(Write::Entries { .. }));
-        effects.into_iter().filter(|effect| !is_log(effect)).collect()
-    }
+mutation! { KeepsTheLogInMemory of Replicated, spoils effects;
+    omit(effects, |effect| matches!(effect, Effect::Write(Write::Entries { .. })))
 }
 
-mutation! { SpeaksBeforeItWrites of Replicated;
-    fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Replicated>>) -> Vec<Effect<Replicated>> {
-        let is_said = |effect: &Effect<Replicated>| matches!(effect, Effect::Send { .. } | Effect::Observe(_));
-        let (said, rest): (Vec<_>, Vec<_>) = effects.into_iter().partition(is_said);
-        said.into_iter().chain(rest).collect()
-    }
+mutation! { SpeaksBeforeItWrites of Replicated, spoils effects;
+    hurry(effects, |effect| matches!(effect, Effect::Send { .. } | Effect::Observe(_)))
 }
 
-mutation! { ForgetsItsVote of Replicated;
-    fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Replicated>>) -> Vec<Effect<Replicated>> {
-        let forget = |effect| match effect {
-            Effect::Write(Write::Vote { term, .. }) => Effect::Write(Write::Vote { term, voted_for: None }),
-            other => other,
-        };
-        effects.into_iter().map(forget).collect()
-    }
+mutation! { ForgetsItsVote of Replicated, spoils effects;
+    let forget = |effect| match effect {
+        Effect::Write(Write::Vote { term, .. }) => Effect::Write(Write::Vote { term, voted_for: None }),
+        other => other,
+    };
+    effects.into_iter().map(forget).collect()
 }
 
 mutation! { TakesTheDiskForCommitted of Replicated = TakesTheDiskForCommitted { begun: false };
@@ -62,12 +54,9 @@ mutation! { GoesBackOneByOne of Replicated;
     }
 }
 
-mutation! { SaysNothingOfItsDisk of Replicated;
-    fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Replicated>>) -> Vec<Effect<Replicated>> {
-        // It reports an empty log after a restart, although it uses the old one.
-        let is_restored = |effect: &Effect<Replicated>| matches!(effect, Effect::Observe(Fact::Restored { .. }));
-        effects.into_iter().filter(|effect| !is_restored(effect)).collect()
-    }
+mutation! { SaysNothingOfItsDisk of Replicated, spoils effects;
+    // It reports an empty log after a restart, although it uses the old one.
+    omit(effects, |effect| matches!(effect, Effect::Observe(Fact::Restored { .. })))
 }
 
 /// Returns each mistake, with the protocols that contain it.

@@ -1,5 +1,6 @@
 //! Typical mistakes of students, planted in the solution.
 
+use super::mutation::hurry;
 use super::solution::{Config, Msg, Replicated, Snapshot, Write};
 use pessimist::node::{Ctx, Effect, Node, NodeId, node_value};
 use pessimist::protocols::mutant::{Mutant, Mutation};
@@ -49,17 +50,15 @@ mutation! { TakesOldSnapshots of Replicated;
     }
 }
 
-mutation! { KeepsTheSnapshotInMemory of Replicated;
-    fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Replicated>>) -> Vec<Effect<Replicated>> {
-        // The disk stores the snapshot without its state.
-        let spoil = |effect| match effect {
-            Effect::Write(Write::Snapshot { snapshot }) => {
-                Effect::Write(Write::Snapshot { snapshot: Snapshot { store: Store::default(), ..snapshot } })
-            }
-            other => other,
-        };
-        effects.into_iter().map(spoil).collect()
-    }
+mutation! { KeepsTheSnapshotInMemory of Replicated, spoils effects;
+    // The disk stores the snapshot without its state.
+    let spoil = |effect| match effect {
+        Effect::Write(Write::Snapshot { snapshot }) => {
+            Effect::Write(Write::Snapshot { snapshot: Snapshot { store: Store::default(), ..snapshot } })
+        }
+        other => other,
+    };
+    effects.into_iter().map(spoil).collect()
 }
 
 mutation! { StartsWithNothing of Replicated = StartsWithNothing { begun: false };
@@ -72,12 +71,8 @@ mutation! { StartsWithNothing of Replicated = StartsWithNothing { begun: false }
     }
 }
 
-mutation! { SpeaksBeforeItWrites of Replicated;
-    fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Replicated>>) -> Vec<Effect<Replicated>> {
-        let is_said = |effect: &Effect<Replicated>| matches!(effect, Effect::Send { .. } | Effect::Observe(_));
-        let (said, rest): (Vec<_>, Vec<_>) = effects.into_iter().partition(is_said);
-        said.into_iter().chain(rest).collect()
-    }
+mutation! { SpeaksBeforeItWrites of Replicated, spoils effects;
+    hurry(effects, |effect| matches!(effect, Effect::Send { .. } | Effect::Observe(_)))
 }
 
 /// Returns each mistake, with the protocols that contain it.

@@ -72,21 +72,19 @@ mutation! { LeadersRemember of KeyValue;
     }
 }
 
-mutation! { SnapshotsForget of KeyValue;
-    fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<KeyValue>>) -> Vec<Effect<KeyValue>> {
-        let forget = |snapshot: Snapshot| {
-            let machine = Machine { store: snapshot.machine.store, ..Machine::default() };
-            Snapshot { machine, ..snapshot }
-        };
-        let spoil = |effect| match effect {
-            Effect::Write(Write::Snapshot { snapshot }) => Effect::Write(Write::Snapshot { snapshot: forget(snapshot) }),
-            Effect::Send { to, msg: Msg::Raft(Message::InstallSnapshot { term, snapshot }) } => {
-                Effect::Send { to, msg: Msg::Raft(Message::InstallSnapshot { term, snapshot: forget(snapshot) }) }
-            }
-            other => other,
-        };
-        effects.into_iter().map(spoil).collect()
-    }
+mutation! { SnapshotsForget of KeyValue, spoils effects;
+    let forget = |snapshot: Snapshot| {
+        let machine = Machine { store: snapshot.machine.store, ..Machine::default() };
+        Snapshot { machine, ..snapshot }
+    };
+    let spoil = |effect| match effect {
+        Effect::Write(Write::Snapshot { snapshot }) => Effect::Write(Write::Snapshot { snapshot: forget(snapshot) }),
+        Effect::Send { to, msg: Msg::Raft(Message::InstallSnapshot { term, snapshot }) } => {
+            Effect::Send { to, msg: Msg::Raft(Message::InstallSnapshot { term, snapshot: forget(snapshot) }) }
+        }
+        other => other,
+    };
+    effects.into_iter().map(spoil).collect()
 }
 
 mutation! { AsksNobody of KeyValue;

@@ -1,7 +1,8 @@
 //! Typical mistakes of students, planted in the solution.
 
+use super::mutation::{change_writes, hurry, repeat};
 use super::solution::parts::{Part, Txn};
-use super::solution::{Msg, Party, Server, Stable, tell_coordinator};
+use super::solution::{Msg, Party, Server, tell_coordinator};
 use pessimist::node::{Ctx, Effect, Node, NodeId, Outcome, node_value};
 use pessimist::protocols::mutant::{Mutant, Mutation};
 use pessimist::scenario::Registry;
@@ -44,25 +45,6 @@ fn show(node: &mut Party, hidden: &BTreeMap<Txn, Part>) {
     }
 }
 
-/// Changes the data in each write.
-fn write(effects: Vec<Effect<Party>>, change: impl Fn(&mut Stable)) -> Vec<Effect<Party>> {
-    let changed = |effect| match effect {
-        Effect::Write(mut stable) => {
-            change(&mut stable);
-            Effect::Write(stable)
-        }
-        other => other,
-    };
-    effects.into_iter().map(changed).collect()
-}
-
-/// Moves messages ahead of the writes that they depend on.
-fn speak_first(effects: Vec<Effect<Party>>, is_early: impl Fn(&Msg) -> bool) -> Vec<Effect<Party>> {
-    let is_said = |effect: &Effect<Party>| matches!(effect, Effect::Send { msg, .. } if is_early(msg));
-    let (said, rest): (Vec<_>, Vec<_>) = effects.into_iter().partition(is_said);
-    said.into_iter().chain(rest).collect()
-}
-
 mutation! { LocksNothing of Party = LocksNothing { hidden: BTreeMap::new() };
     fn on_message(&mut self, node: &mut Party, ctx: &mut Ctx<Party>, from: NodeId, msg: Msg) {
         self.hidden = hide(node, &msg, |_| true);
@@ -71,7 +53,7 @@ mutation! { LocksNothing of Party = LocksNothing { hidden: BTreeMap::new() };
     }
 
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
-        write(effects, |stable| stable.promised.extend(self.hidden.clone()))
+        change_writes(effects, |stable| stable.promised.extend(self.hidden.clone()))
     }
 }
 
@@ -108,16 +90,12 @@ mutation! { CountsVotes of Party;
     }
 }
 
-mutation! { PromisesInMemory of Party;
-    fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
-        write(effects, |stable| stable.promised.clear())
-    }
+mutation! { PromisesInMemory of Party, spoils effects;
+    change_writes(effects, |stable| stable.promised.clear())
 }
 
-mutation! { VotesBeforeItWrites of Party;
-    fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
-        speak_first(effects, |msg| matches!(msg, Msg::Vote { .. }))
-    }
+mutation! { VotesBeforeItWrites of Party, spoils effects;
+    hurry(effects, |effect| matches!(effect, Effect::Send { msg: Msg::Vote { .. }, .. }))
 }
 
 mutation! { ForgetsLocks of Party = ForgetsLocks { held: BTreeSet::new(), hidden: BTreeMap::new() };
@@ -131,7 +109,7 @@ mutation! { ForgetsLocks of Party = ForgetsLocks { held: BTreeSet::new(), hidden
     }
 
     fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
-        write(effects, |stable| stable.promised.extend(self.hidden.clone()))
+        change_writes(effects, |stable| stable.promised.extend(self.hidden.clone()))
     }
 }
 
@@ -156,16 +134,12 @@ mutation! { CommitsAgain of Party;
     }
 }
 
-mutation! { DecidesInMemory of Party;
-    fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
-        write(effects, |stable| stable.decided.clear())
-    }
+mutation! { DecidesInMemory of Party, spoils effects;
+    change_writes(effects, |stable| stable.decided.clear())
 }
 
-mutation! { AnswersBeforeItWrites of Party;
-    fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
-        speak_first(effects, |msg| matches!(msg, Msg::Decision { .. } | Msg::Reply { .. }))
-    }
+mutation! { AnswersBeforeItWrites of Party, spoils effects;
+    hurry(effects, |effect| matches!(effect, Effect::Send { msg: Msg::Decision { .. } | Msg::Reply { .. }, .. }))
 }
 
 mutation! { ForgetsAborts of Party;
@@ -185,14 +159,8 @@ mutation! { AnswersNoQuestions of Party;
     }
 }
 
-mutation! { AsksFiveTimes of Party;
-    fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
-        let to_be_sure = |effect: Effect<Party>| {
-            let times = if matches!(effect, Effect::Send { msg: Msg::Prepare { .. }, .. }) { 5 } else { 1 };
-            vec![effect; times]
-        };
-        effects.into_iter().flat_map(to_be_sure).collect()
-    }
+mutation! { AsksFiveTimes of Party, spoils effects;
+    repeat(effects, 5, |effect| matches!(effect, Effect::Send { msg: Msg::Prepare { .. }, .. }))
 }
 
 /// Returns each mistake, with the protocols that contain it.

@@ -1,5 +1,6 @@
 //! Typical mistakes of students, planted in the solution.
 
+use super::mutation::{omit, repeat};
 use super::solution::{Msg, Party};
 use pessimist::node::{Ctx, Datum, Effect, Fact, Node, NodeId, Op, Outcome, node_value};
 use pessimist::protocols::mutant::Mutant;
@@ -33,16 +34,12 @@ fn ends(effects: Vec<Effect<Party>>, outcome: &Outcome) -> Vec<Effect<Party>> {
     effects.into_iter().map(end).collect()
 }
 
-mutation! { TakesUnknownForFailed of Party;
-    fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
-        ends(effects, &Outcome::Failed)
-    }
+mutation! { TakesUnknownForFailed of Party, spoils effects;
+    ends(effects, &Outcome::Failed)
 }
 
-mutation! { TakesUnknownForDone of Party;
-    fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
-        ends(effects, &Outcome::Ok(Datum::Absent))
-    }
+mutation! { TakesUnknownForDone of Party, spoils effects;
+    ends(effects, &Outcome::Ok(Datum::Absent))
 }
 
 mutation! { KnowsNothing of Party = KnowsNothing { hears_stored: false };
@@ -83,20 +80,12 @@ mutation! { KeepsTheVersion of Party;
     }
 }
 
-mutation! { AsksOnce of Party;
-    fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
-        effects.into_iter().filter(|effect| !matches!(effect, Effect::SetTimer { .. })).collect()
-    }
+mutation! { AsksOnce of Party, spoils effects;
+    omit(effects, |effect| matches!(effect, Effect::SetTimer { .. }))
 }
 
-mutation! { AsksFiveTimes of Party;
-    fn spoil(&mut self, _: &Ctx<Mutant<Self>>, effects: Vec<Effect<Party>>) -> Vec<Effect<Party>> {
-        let to_be_sure = |effect: Effect<Party>| {
-            let times = if matches!(effect, Effect::Send { msg: Msg::Get { .. }, .. }) { 5 } else { 1 };
-            vec![effect; times]
-        };
-        effects.into_iter().flat_map(to_be_sure).collect()
-    }
+mutation! { AsksFiveTimes of Party, spoils effects;
+    repeat(effects, 5, |effect| matches!(effect, Effect::Send { msg: Msg::Get { .. }, .. }))
 }
 
 mutation! { DoesNotKnowItself of Party;

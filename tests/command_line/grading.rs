@@ -20,10 +20,13 @@ fn skeleton(assignment: &str) -> String {
 fn mutant(assignment: &str, index: usize) -> String {
     let [solution, mutants] =
         ["solution", "mutants"].map(|file| read(&format!("assignments/{assignment}/{file}.rs")));
-    let mutants = read("assignments/mutation.rs") + &mutants.replace("super::solution", "crate::solution");
+    let [mutation, solution, mutants] =
+        [read("assignments/mutation.rs"), solution, mutants].map(|source| inner(&source));
     let registry =
         format!("pub fn registry() -> pessimist::scenario::Registry {{ mutants::registries().remove({index}).1 }}");
-    format!("mod solution {{\n{}\n}}\nmod mutants {{\n{}\n}}\n{registry}\n", inner(&solution), inner(&mutants))
+    format!(
+        "#[macro_use]\nmod mutation {{\n{mutation}\n}}\nmod solution {{\n{solution}\n}}\nmod mutants {{\n{mutants}\n}}\n{registry}\n"
+    )
 }
 
 /// The number of planted mistakes.
