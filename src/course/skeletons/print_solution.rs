@@ -1,5 +1,8 @@
 //! Prints an assignment's complete solution, for teachers: `cargo run --example solution raft-b`.
 
+// The tests of `skeletons` belong to the library.
+#![cfg(not(test))]
+
 #[allow(dead_code, reason = "the build scripts use the rest")]
 #[path = "mod.rs"]
 mod skeletons;
