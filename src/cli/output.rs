@@ -1,6 +1,7 @@
 //! Output on the terminal and to files, and commands in it that the user can paste into a shell.
 
 use crate::error::CliError;
+use serde_json::Value;
 use std::fs::File;
 use std::io::{BufWriter, Write};
 use std::path::Path;
@@ -28,10 +29,9 @@ pub fn print_to(out: Option<&Path>, text: &str) -> Result<(), CliError> {
     out.map_or_else(|| print(text), |path| write_file(path, &format!("{text}\n")))
 }
 
-/// Puts `head` before the first line, and as many spaces before the others.
-pub fn headed(head: &str, lines: impl IntoIterator<Item = String>) -> Vec<String> {
-    let heads = std::iter::once(head).chain(std::iter::repeat(""));
-    heads.zip(lines).map(|(start, line)| format!("{start:width$}{line}", width = head.len())).collect()
+/// Returns each value on its own line.
+pub fn json_lines(values: impl Iterator<Item = Value>) -> String {
+    values.map(|value| value.to_string()).collect::<Vec<_>>().join("\n")
 }
 
 /// Returns the name of a scenario and its variant: `raft/nemesis (vote-not-persisted)`.

@@ -1,5 +1,6 @@
 //! Conditions on a recorded run.
 
+use crate::lists::sorted_distinct;
 use pessimist_condition::{Condition, Followed, Names, Problem};
 use pessimist_node::{EventId, Fact, Op};
 use pessimist_trace::{EventKind, Trace};
@@ -12,12 +13,10 @@ pub fn condition_in(trace: &Trace, text: &str, has_states: bool) -> Result<Condi
         Some(Fact::Stored { key, .. }) => Some(key.clone()),
         _ => None,
     });
-    let mut keys: Vec<String> = match operations().any(is_own) {
-        true => stored.map(|key| key.to_string()).collect(),
-        false => operations().flat_map(|op| op.keys()).map(|key| key.to_string()).collect(),
+    let keys = match operations().any(is_own) {
+        true => sorted_distinct(stored.map(|key| key.to_string())),
+        false => sorted_distinct(operations().flat_map(|op| op.keys()).map(|key| key.to_string())),
     };
-    keys.sort();
-    keys.dedup();
     let faults = trace.faults().iter().filter_map(|record| record.label.as_deref());
     let labels = faults.chain(trace.operations().iter().filter_map(|record| record.label.as_deref()));
     Condition::parse(

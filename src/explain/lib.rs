@@ -2,6 +2,8 @@
 #![allow(missing_docs, reason = "protocols and scenarios are not written against this crate")]
 
 mod conditions;
+mod events;
+mod lists;
 mod run_index;
 mod speech;
 mod story;
@@ -20,9 +22,13 @@ pub use why::{
 /// Names for the other layers. The crate `pessimist` hides them, so they can change.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::events::is_repair;
+    pub use crate::lists::{by_frequency, distinct, sorted_distinct};
     pub use crate::run_index::{
         Commit, CutLinks, End, History, Leadership, Role, RunIndex, Status, StatusChange, Transition,
     };
+    pub use crate::speech::capital;
+    pub use crate::story::VERDICT_HEADS;
     pub use crate::why::{bearing_faults, missed_write};
-    pub use crate::words::listed;
+    pub use crate::words::{alternatives, exact_span, headed, listed, name_or_unknown};
 }

@@ -68,11 +68,12 @@ fn ways(text: &str) -> String {
 
 /// Returns the spoken form as one or more sentences: with a capital letter at the start and a full stop at the end.
 pub fn sentence(text: &str) -> String {
-    let mut said = capital(aloud(text));
-    if !said.ends_with(['.', '!', '?']) {
-        said.push('.');
-    }
-    said
+    with_full_stop(capital(aloud(text)))
+}
+
+/// Adds a full stop, unless the text already ends a sentence.
+pub fn with_full_stop(text: String) -> String {
+    if text.ends_with(['.', '!', '?']) { text } else { text + "." }
 }
 
 /// Capitalizes the first letter if the text begins with an ordinary word. Names of nodes, such as `n1`, do not change.

@@ -1,7 +1,8 @@
 //! Helpers for the sentences of explanations.
 
 use pessimist_node::{NodeId, Op, SimSpan};
-use pessimist_trace::{Trace, long_span};
+use pessimist_trace::{Trace, long_span, spaced_units, width};
+use std::borrow::Borrow;
 
 /// Returns the kind of an operation as a noun that can follow a number: `put`.
 pub fn op_kind(op: &Op) -> &'static str {
@@ -25,13 +26,32 @@ pub fn names(trace: &Trace, nodes: impl IntoIterator<Item = NodeId>) -> String {
     nodes.into_iter().map(|node| trace.cluster().name(node)).collect::<Vec<_>>().join(" ")
 }
 
+/// Returns the name of a node, or `?` if there is none.
+pub fn name_or_unknown(trace: &Trace, node: Option<NodeId>) -> &str {
+    node.map_or("?", |node| trace.cluster().name(node))
+}
+
 /// Joins items for use in a sentence: `n1`, `n1 and n2`, `n1, n2 and n4`.
-pub fn listed(items: &[String]) -> String {
+pub fn listed(items: &[impl Borrow<str>]) -> String {
+    joined(items, "and")
+}
+
+/// Joins items of which one applies: `n1, n2 or n4`.
+pub fn alternatives(items: &[impl Borrow<str>]) -> String {
+    joined(items, "or")
+}
+
+fn joined(items: &[impl Borrow<str>], conjunction: &str) -> String {
     match items {
-        [] => String::new(),
-        [only] => only.clone(),
-        [first @ .., last] => format!("{} and {last}", first.join(", ")),
+        [first @ .., last] if !first.is_empty() => format!("{} {conjunction} {}", first.join(", "), last.borrow()),
+        _ => items.concat(),
     }
+}
+
+/// Puts `head` before the first line, and as many spaces before the others.
+pub fn headed(head: &str, lines: impl IntoIterator<Item = String>) -> Vec<String> {
+    let heads = std::iter::once(head.to_owned()).chain(std::iter::repeat(" ".repeat(width(head))));
+    heads.zip(lines).map(|(start, line)| start + &line).collect()
 }
 
 /// Replaces all but the first three of more than four items by their number: `x=1`, `x=2`, `x=3`, `7 more`.
@@ -55,4 +75,9 @@ pub fn millis(span: SimSpan) -> String {
         1_000_000..9_999_500_000 => format!("{} ms", (span.0 + 500_000) / 1_000_000),
         ns => format!("{}.{} s", ns / 1_000_000_000, ns / 100_000_000 % 10),
     }
+}
+
+/// Formats a span without rounding, with a space before each unit: `150 ms`.
+pub fn exact_span(span: SimSpan) -> String {
+    long_span(span, 1).unwrap_or_else(|| spaced_units(&span.to_string()))
 }

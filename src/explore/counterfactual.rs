@@ -5,6 +5,7 @@
 //! n1 to n2. Both runs are the same up to the change. After it, every random draw stays the same, because each has
 //! its own key. So all differences follow from the change.
 
+use pessimist_explain::internal::name_or_unknown;
 use pessimist_node::{EventId, SimSpan};
 use pessimist_scenario::nearest;
 use pessimist_trace::{EventKind, Trace, describe};
@@ -60,17 +61,13 @@ impl Counterfactual {
             let number = word.strip_prefix('e').and_then(|number| number.parse().ok());
             number.map(EventId).ok_or_else(|| format!("expected an event such as e131, found {word:?}\n{FORMS}"))
         };
+        let span = |word: &str| word.trim_start_matches('+').parse::<SimSpan>();
+        let message = |word, sent| Ok(Counterfactual::Message(word, event(sent)?));
         match words[..] {
-            ["drop", sent] => return Ok(Counterfactual::Message(MessageWord::Drop, event(sent)?)),
-            ["duplicate", sent] => return Ok(Counterfactual::Message(MessageWord::Duplicate, event(sent)?)),
-            ["delay", sent, by] => {
-                let span = by.trim_start_matches('+').parse()?;
-                return Ok(Counterfactual::Message(MessageWord::Delay(span), event(sent)?));
-            }
-            ["arrive", sent, after] => {
-                let span = after.trim_start_matches('+').parse()?;
-                return Ok(Counterfactual::Message(MessageWord::Arrive(span), event(sent)?));
-            }
+            ["drop", sent] => return message(MessageWord::Drop, sent),
+            ["duplicate", sent] => return message(MessageWord::Duplicate, sent),
+            ["delay", sent, by] => return message(MessageWord::Delay(span(by)?), sent),
+            ["arrive", sent, after] => return message(MessageWord::Arrive(span(after)?), sent),
             _ => {}
         }
         let word = words.first().copied().unwrap_or_default();
@@ -114,7 +111,8 @@ impl Counterfactual {
             Counterfactual::Message(word, event) => (word, *event),
         };
         let send = sending(trace, event)?;
-        let (kind, from, to) = (trace.name(send), name(trace, trace.node(send)), name(trace, trace.peer(send)));
+        let kind = trace.name(send);
+        let [from, to] = [trace.node(send), trace.peer(send)].map(|node| name_or_unknown(trace, node));
         let nth = match nth(trace, send) {
             1 => String::new(),
             nth => format!(", nth: {nth}"),
@@ -127,10 +125,6 @@ impl Counterfactual {
         };
         Ok(format!("(on: Message(kind: {kind:?}, from: {from:?}, to: {to:?}){nth}, do: {action})"))
     }
-}
-
-fn name(trace: &Trace, node: Option<pessimist_node::NodeId>) -> &str {
-    node.map_or("?", |node| trace.cluster().name(node))
 }
 
 /// Returns the sending of the message that an event sends, delivers or loses.

@@ -87,7 +87,7 @@ impl<'a> Searched<'a> {
     pub fn verdicts(self) -> Vec<Verdict> {
         let Exploration { wanted, goals, ends, .. } = self.exploration;
         let verdict = |standing, text| Verdict { standing, text };
-        let unjudged = self.unjudged();
+        let (unjudged, kept) = (self.unjudged(), self.how_far_kept());
         let properties = wanted.always.iter().map(|property| {
             if unjudged.contains(property) {
                 return verdict(Standing::Broken, format!("{property}: {}", unseen(*property)));
@@ -95,10 +95,8 @@ impl<'a> Searched<'a> {
             match (self.broken() == Some(*property), self.expects_broken(*property)) {
                 (true, true) => verdict(Standing::Shown, format!("{property} broken, as expected")),
                 (true, false) => verdict(Standing::Broken, format!("{property}: {}", property.promise())),
-                (false, true) => {
-                    verdict(Standing::Broken, format!("{property} should be broken, but was {}", self.how_far_kept()))
-                }
-                (false, false) => verdict(Standing::Held, format!("{property}: {}", self.how_far_kept())),
+                (false, true) => verdict(Standing::Broken, format!("{property} should be broken, but was {kept}")),
+                (false, false) => verdict(Standing::Held, format!("{property}: {kept}")),
             }
         });
         let conditions = self.exploration.invariants.iter().map(|condition| {
@@ -106,10 +104,8 @@ impl<'a> Searched<'a> {
             match (self.broken_condition() == Some(condition), self.expects_false(condition)) {
                 (true, true) => verdict(Standing::Shown, format!("{condition}: false, as expected")),
                 (true, false) => verdict(Standing::Broken, format!("{condition}: false in some run")),
-                (false, true) => {
-                    verdict(Standing::Broken, format!("{condition} should be false, but was {}", self.how_far_kept()))
-                }
-                (false, false) => verdict(Standing::Held, format!("{condition}: {}", self.how_far_kept())),
+                (false, true) => verdict(Standing::Broken, format!("{condition} should be false, but was {kept}")),
+                (false, false) => verdict(Standing::Held, format!("{condition}: {kept}")),
             }
         });
         let ends = ends.iter().map(|goal| match (self.missed() == Some(goal.as_str()), self.report.ended) {

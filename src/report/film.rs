@@ -152,19 +152,13 @@ impl Film {
         let (texts, statuses) = statuses(opened, &pace);
         let trace = opened.session.trace();
         let (messages, counts) = messages(trace, &pace);
-        let truth = |number: usize| {
-            let question = &scenario.questions[opened.session.moments()[number].question];
-            judge.and_then(|judge| judged(question, judge))
-        };
-        let is_of_many = |number: usize| {
-            matches!(scenario.questions[opened.session.moments()[number].question], check::Question::Judge { .. })
-        };
-        let question = |(number, asked): (usize, &Asked)| Question {
-            many: is_of_many(number),
+        let posed = opened.session.moments().iter().map(|moment| &scenario.questions[moment.question]);
+        let question = |(posed, asked): (&check::Question, &Asked)| Question {
+            many: matches!(posed, check::Question::Judge { .. }),
             time: micros(asked.time),
             text: asked.text.clone(),
             options: asked.options.clone(),
-            answer: asked.answer.clone().or_else(|| truth(number)),
+            answer: asked.answer.clone().or_else(|| judged(posed, judge?)),
             shown: asked.shown.map(|event| micros(trace.record(event).time())),
             because: asked.because.clone(),
         };
@@ -194,7 +188,7 @@ impl Film {
             clocks: clocks(trace),
             cuts: cuts(trace, &history),
             scenes: story.into_iter().zip(whys).map(|(scene, why)| narrated(trace, scene, why)).collect(),
-            questions: asked.iter().enumerate().map(question).collect(),
+            questions: posed.zip(&asked).map(question).collect(),
             verdicts: standings(rulings, opened, false).into_iter().map(|(how, text)| (word(how), text)).collect(),
             broken,
         }

@@ -18,5 +18,6 @@ pub use verdicts::{shown_violations, standings, unjudged};
 /// Names for the other layers. The crate `pessimist` hides them, so they can change.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::page::page_head;
     pub use crate::setting::{from_start, in_words};
 }

@@ -35,17 +35,22 @@ pub fn page(film: &Film, diagram: Result<DiagramPart, String>, out: &mut dyn Wri
         Err(why) => (format!("{NO_DIAGRAM}{}</p>", escape_xml(&why)), "[]".to_owned()),
     };
     let (script, style) = PLAYER;
-    writeln!(out, "<!DOCTYPE html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">")?;
-    writeln!(out, "<meta name=\"viewport\" content=\"width=device-width,initial-scale=1\">")?;
-    writeln!(out, "<title>{}</title>", escape_xml(film.title()))?;
-    writeln!(
-        out,
-        "<style>\n:root{{color-scheme:light dark}}html,body{{height:100%;margin:0}}\n{style}</style></head><body>"
-    )?;
+    let style = format!(":root{{color-scheme:light dark}}html,body{{height:100%;margin:0}}\n{style}");
+    writeln!(out, "{}", page_head(film.title(), &style))?;
     writeln!(out, "<div id=\"player\"></div>")?;
     writeln!(out, "<template id=\"diagram\">{markup}</template>")?;
     writeln!(out, "<script type=\"application/json\" id=\"film\">{}</script>", within_script(&film.to_json()))?;
     writeln!(out, "<script type=\"application/json\" id=\"dots\">{data}</script>")?;
     writeln!(out, "<script>\n{script}\n{}\n{OPEN}\n</script></body></html>", DiagramPart::SCRIPT)?;
     out.flush()
+}
+
+/// Returns the start of a web page, up to the tag that opens its body.
+pub fn page_head(title: &str, style: &str) -> String {
+    format!(
+        "<!DOCTYPE html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">\n\
+         <meta name=\"viewport\" content=\"width=device-width,initial-scale=1\">\n\
+         <title>{}</title>\n<style>\n{style}</style></head><body>",
+        escape_xml(title)
+    )
 }

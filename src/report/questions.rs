@@ -73,18 +73,17 @@ pub fn answered_at(opened: &RecordedRun, question: &Question, before: EventId) -
     let Question::Guess { answer, .. } = question else { return None };
     let trace = opened.session.trace();
     let operation = |label: &str| trace.operations().iter().find(|record| record.label.as_deref() == Some(label));
-    let ends = |id| {
-        let of_it = |fact: &Fact| {
-            fact.operation() == Some(id) && matches!(fact, Fact::Returned { .. } | Fact::TimedOut { .. })
-        };
-        trace.facts().find(|(event, _, fact)| *event >= before && of_it(fact)).map(|(event, _, _)| event)
+    let first = |wanted: &dyn Fn(&Fact) -> bool| {
+        trace.facts().find(|(event, _, fact)| *event >= before && wanted(fact)).map(|(event, ..)| event)
     };
     match answer {
-        Answer::NextLeader => {
-            let leads = |fact: &Fact| matches!(fact, Fact::BecameLeader { .. });
-            trace.facts().find(|(event, _, fact)| *event >= before && leads(fact)).map(|(event, _, _)| event)
+        Answer::NextLeader => first(&|fact| matches!(fact, Fact::BecameLeader { .. })),
+        Answer::Result(label) | Answer::Outcome(label) => {
+            let id = operation(label)?.operation.id;
+            first(
+                &|fact| matches!(fact, Fact::Returned { operation, .. } | Fact::TimedOut { operation } if *operation == id),
+            )
         }
-        Answer::Result(label) | Answer::Outcome(label) => ends(operation(label)?.operation.id),
         Answer::Whether(_) | Answer::Count(_) => None,
     }
 }

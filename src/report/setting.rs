@@ -1,12 +1,13 @@
 //! Describes the setting of a scenario in words: nodes, network, the protocol's parameters, and faults that exist
 //! from the start.
 
+use pessimist_explain::internal::exact_span;
 use pessimist_kernel::{Cable, Law, Link, Plan};
 use pessimist_node::{ClockChange, DiskMode, Fault, Group, NodeId, SimSpan};
 use pessimist_scenario::Scenario;
 use pessimist_scenario::syntax::{self, Body, Kind, Node};
-use pessimist_trace::internal::count_of;
-use pessimist_trace::{COLUMNS, long_span, spaced_units};
+use pessimist_trace::internal::{count_of, spaced};
+use pessimist_trace::{COLUMNS, spaced_units};
 
 /// Maximum length of a description: two lines of a story.
 const LONGEST: usize = 158;
@@ -79,20 +80,20 @@ fn loss_words(link: &Link) -> String {
 
 fn law_words(law: &Law) -> String {
     match law {
-        Law::Constant(span) => span_words(*span),
-        Law::Uniform(least, most) => between(&span_words(*least), &span_words(*most)),
-        Law::Exponential(mean) => format!("exponential, mean {}", span_words(*mean)),
-        Law::LogNormal { median, sigma } => format!("log-normal, median {}, sigma {sigma}", span_words(*median)),
+        Law::Constant(span) => exact_span(*span),
+        Law::Uniform(least, most) => between(&exact_span(*least), &exact_span(*most)),
+        Law::Exponential(mean) => format!("exponential, mean {}", exact_span(*mean)),
+        Law::LogNormal { median, sigma } => format!("log-normal, median {}, sigma {sigma}", exact_span(*median)),
         Law::Normal { mean, deviation } => {
-            format!("normal, mean {}, deviation {}", span_words(*mean), span_words(*deviation))
+            format!("normal, mean {}, deviation {}", exact_span(*mean), exact_span(*deviation))
         }
-        Law::Pareto { scale, shape } => format!("Pareto from {}, shape {shape}", span_words(*scale)),
+        Law::Pareto { scale, shape } => format!("Pareto from {}, shape {shape}", exact_span(*scale)),
         Law::Mixture(parts) => {
             let part = |(weight, law): &(u32, Law)| format!("{weight} parts {}", law_words(law));
             parts.iter().map(part).collect::<Vec<_>>().join(", ")
         }
         Law::Recorded(spans) => match (spans.iter().min(), spans.iter().max()) {
-            (Some(least), Some(most)) => format!("as recorded, {}", between(&span_words(*least), &span_words(*most))),
+            (Some(least), Some(most)) => format!("as recorded, {}", between(&exact_span(*least), &exact_span(*most))),
             _ => "none".to_owned(),
         },
         Law::Sum(laws) => laws.iter().map(law_words).collect::<Vec<_>>().join(" and "),
@@ -131,11 +132,6 @@ fn odd_links(plan: &Plan) -> Option<String> {
         1..=LONG_LIST => Some(descriptions.join(", ")),
         count => Some(format!("{count} links differ from the others")),
     }
-}
-
-/// Formats a duration with a space before its unit: `150 ms`.
-fn span_words(span: SimSpan) -> String {
-    long_span(span, 1).unwrap_or_else(|| spaced_units(&span.to_string()))
 }
 
 /// Formats a range, and writes the unit once if it is the same: `1-5 ms`.
@@ -201,14 +197,7 @@ fn value_words(node: &Node, detail: Detail) -> String {
 
 /// Converts names such as `max_batch` and `CommitsOldTerm` to lower-case words.
 fn words(name: &str) -> String {
-    let mut words = String::new();
-    for letter in name.replace('_', " ").chars() {
-        if letter.is_ascii_uppercase() && !words.is_empty() && !words.ends_with(' ') {
-            words.push(' ');
-        }
-        words.push(letter.to_ascii_lowercase());
-    }
-    words
+    name.split(['_', ' ']).map(spaced).collect::<Vec<_>>().join(" ")
 }
 
 /// Returns the faults that exist from the start: unreliable disks, wrong clocks and slow nodes.

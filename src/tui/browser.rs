@@ -12,6 +12,7 @@ pub struct Entry {
     pub look: String,
 }
 
+#[derive(Default)]
 pub struct Browser {
     pub entries: Vec<Entry>,
     pub ascii: bool,
@@ -43,16 +44,7 @@ pub enum Item<'a> {
 
 impl Browser {
     pub fn new(entries: Vec<Entry>, ascii: bool, theme: Theme) -> Self {
-        Browser {
-            entries,
-            ascii,
-            theme,
-            size: (80, 24),
-            filter: String::new(),
-            selected: 0,
-            typing: false,
-            done: None,
-        }
+        Browser { entries, ascii, theme, size: (80, 24), ..Browser::default() }
     }
 
     /// Restores a saved position.

@@ -198,6 +198,22 @@ const fn line(
     Binding { context, keys, does: Does::Act(action), short, help }
 }
 
+/// Binds digits to an action that takes the digit.
+const fn digits(
+    context: Context,
+    keys: &'static [Key],
+    action: fn(usize) -> Action,
+    short: &'static str,
+    help: &'static str,
+) -> Binding {
+    Binding { context, keys, does: Does::WithDigit(action), short, help }
+}
+
+/// Binds every letter to typing it.
+const fn typing(context: Context, help: &'static str) -> Binding {
+    Binding { context, keys: &[Key::Text], does: Does::WithText(A::Type), short: "", help }
+}
+
 pub const TABLE: &[Binding] = &[
     line(Run, &[c('?')], A::Help, "help", "this help"),
     line(Run, &[c('q')], A::Quit, "quit", "quit"),
@@ -234,13 +250,7 @@ pub const TABLE: &[Binding] = &[
     line(Run, &[c('N')], A::PreviousOfNode, "", "previous event of this node"),
     line(Run, &[k(Tab)], A::NextNode, "node", "select the next node"),
     line(Run, &[k(BackTab)], A::PreviousNode, "", "select the previous node"),
-    Binding {
-        context: Run,
-        keys: &[c('0'), Key::Digit],
-        does: Does::WithDigit(A::Digit),
-        short: "",
-        help: "repeat: 5l is five steps",
-    },
+    digits(Run, &[c('0'), Key::Digit], A::Digit, "", "repeat: 5l is five steps"),
     line(Run, &[k(Enter)], A::Enter, "", "2 Enter, 2b: select node 2"),
     line(Run, &[k(Esc)], A::Follow, "", "close panel; unpin node (0)"),
     line(Run, &[c('t')], A::AskTime, "time", "go to a time: 1.25, 250ms"),
@@ -262,13 +272,7 @@ pub const TABLE: &[Binding] = &[
     line(Run, &[c('[')], A::ScrollUp, "", "scroll the panel up"),
     line(Run, &[c('z')], A::Coarser, "zoom", "zoom out: fold, then slices"),
     line(Run, &[c('Z')], A::Finer, "", "zoom in, to every event"),
-    Binding {
-        context: Question,
-        keys: &[Key::Digit],
-        does: Does::WithDigit(A::Choose),
-        short: "choose",
-        help: "choose an answer, then how sure you are",
-    },
+    digits(Question, &[Key::Digit], A::Choose, "choose", "choose an answer, then how sure you are"),
     line(Question, &[k(Enter), k(Esc)], A::Enter, "skip or go on", "skip the question; after the answer, go on"),
     line(Question, &[k(Left), c('h'), c('q')], A::Later, "look first", "look at the run first; answer later"),
     line(Edits, &[c('a')], A::Act, "", "act as a node: its operations"),
@@ -291,13 +295,7 @@ pub const TABLE: &[Binding] = &[
     line(Edits, &[c('F')], A::Do(H::DiskFull), "", "its disk is full"),
     line(Edits, &[c('S')], A::Do(H::DiskSlow), "", "its disk is slow: 30 ms"),
     line(Edits, &[c('o')], A::Do(H::DiskLoses), "", "its disk works normally"),
-    Binding {
-        context: Edits,
-        keys: &[c('0'), Key::Digit],
-        does: Does::WithDigit(A::Branch),
-        short: "",
-        help: "go to branch 0, 1, 2 ..",
-    },
+    digits(Edits, &[c('0'), Key::Digit], A::Branch, "", "go to branch 0, 1, 2 .."),
     line(Edits, &[c('=')], A::Show(P::Compare), "", "compare branch with parent"),
     line(Edits, &[c('b')], A::Show(P::Branches), "", "the tree of branches"),
     line(Edits, &[c('s')], A::AskFile, "", "save branch as a scenario"),
@@ -307,20 +305,14 @@ pub const TABLE: &[Binding] = &[
     line(Acting, &[k(Down), c('j')], A::Next, "next", "next operation"),
     line(Acting, &[k(Up), c('k')], A::Previous, "", "previous operation"),
     line(Acting, &[k(Enter)], A::Enter, "do it", "do it, or type its value first"),
-    Binding {
-        context: Acting,
-        keys: &[Key::Digit],
-        does: Does::WithDigit(A::Choose),
-        short: "",
-        help: "do the first, the second ..",
-    },
+    digits(Acting, &[Key::Digit], A::Choose, "", "do the first, the second .."),
     line(Acting, &[k(Tab)], A::NextNode, "next node", "act as the next node"),
     line(Acting, &[k(BackTab)], A::PreviousNode, "", "act as the previous node"),
     line(Acting, &[k(Esc), c('q')], A::Close, "cancel", "do nothing"),
     line(Value, &[k(Enter)], A::Enter, "do it", "do it; without a text, use the suggested one"),
     line(Value, &[k(Esc)], A::Close, "back", "back to the list"),
     line(Value, &[k(Backspace)], A::Erase, "", "erase a letter"),
-    Binding { context: Value, keys: &[Key::Text], does: Does::WithText(A::Type), short: "", help: "type the value" },
+    typing(Value, "type the value"),
     line(Panes, &[c('e')], A::Show(P::Event), "", "the event and the node"),
     line(Panes, &[c('r')], A::Show(P::Ring), "", "the cluster as a ring"),
     line(Panes, &[c('c')], A::Show(P::Cluster), "", "the cluster as a table"),
@@ -343,13 +335,7 @@ pub const TABLE: &[Binding] = &[
     line(Palette, &[k(Enter)], A::Enter, "do it", "do it"),
     line(Palette, &[k(Esc)], A::Close, "cancel", "do nothing"),
     line(Palette, &[k(Backspace)], A::Erase, "", "erase a letter"),
-    Binding {
-        context: Palette,
-        keys: &[Key::Text],
-        does: Does::WithText(A::Type),
-        short: "",
-        help: "filter the actions",
-    },
+    typing(Palette, "filter the actions"),
     line(Help, &[k(Down), c('j'), k(PageDown)], A::ScrollDown, "more", "scroll down"),
     line(Help, &[k(Up), c('k'), k(PageUp)], A::ScrollUp, "", "scroll up"),
     line(Help, &[k(Esc), c('q'), c('?')], A::Close, "close", "close the help"),
@@ -357,7 +343,7 @@ pub const TABLE: &[Binding] = &[
     line(Prompt, &[k(Esc)], A::Close, "cancel", "stay here"),
     line(Prompt, &[k(Tab)], A::Complete, "complete", "complete the text"),
     line(Prompt, &[k(Backspace)], A::Erase, "", "erase a letter"),
-    Binding { context: Prompt, keys: &[Key::Text], does: Does::WithText(A::Type), short: "", help: "type" },
+    typing(Prompt, "type"),
     line(Search, &[k(Esc), c('q')], A::Close, "stop", "stop searching and stay here"),
     line(Browser, &[k(Down)], A::Next, "next", "next scenario"),
     line(Browser, &[k(Up)], A::Previous, "", "previous scenario"),
@@ -368,25 +354,13 @@ pub const TABLE: &[Binding] = &[
     line(Browser, &[k(Enter)], A::Enter, "open", "open it"),
     line(Browser, &[c('/')], A::AskText, "filter", "type a filter"),
     line(Browser, &[c('q'), k(Esc)], A::Quit, "quit", "quit"),
-    Binding {
-        context: Browser,
-        keys: &[Key::Text],
-        does: Does::WithText(A::Type),
-        short: "",
-        help: "filter by this letter",
-    },
+    typing(Browser, "filter by this letter"),
     line(Filter, &[k(Down)], A::Next, "next", "next scenario"),
     line(Filter, &[k(Up)], A::Previous, "", "previous scenario"),
     line(Filter, &[k(Enter)], A::Enter, "open", "open it"),
     line(Filter, &[k(Esc)], A::Close, "show all", "clear the filter"),
     line(Filter, &[k(Backspace)], A::Erase, "", "erase a letter"),
-    Binding {
-        context: Filter,
-        keys: &[Key::Text],
-        does: Does::WithText(A::Type),
-        short: "",
-        help: "add this letter to the filter",
-    },
+    typing(Filter, "add this letter to the filter"),
     line(Anywhere, &[Key::Control('c')], A::Quit, "", "quit"),
     line(Anywhere, &[Key::Control('z')], A::Suspend, "", "suspend to the background; fg resumes"),
 ];

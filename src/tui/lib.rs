@@ -106,15 +106,19 @@ pub fn rehearse(show: Show<'_>, size: (u16, u16), keys: &str, look: &mut dyn FnM
     update(&mut model, Action::Resize(size.0, size.1));
     let mut buffer = Buffer::empty(Rect::new(0, 0, size.0, size.1));
     for key in keys.chars() {
-        let event = KeyEvent::new(rehearsed(key), KeyModifiers::NONE);
-        if let Some(action) = input::action(model.mode.context(), event) {
-            update(&mut model, action);
-        }
+        press(&mut model, rehearsed(key));
         draw(&model, &mut buffer, look);
         while matches!(model.mode, Mode::Search(_) | Mode::Until(_)) {
             update(&mut model, Action::Tick);
             draw(&model, &mut buffer, look);
         }
+    }
+}
+
+/// Presses a key.
+fn press(model: &mut Model<'_>, code: KeyCode) {
+    if let Some(action) = input::action(model.mode.context(), KeyEvent::new(code, KeyModifiers::NONE)) {
+        update(model, action);
     }
 }
 

@@ -172,19 +172,14 @@ fn suspend(_: &mut Guard) -> io::Result<()> {
 }
 
 fn take(program: &mut dyn Program, event: &Event) {
-    match event {
-        Event::Key(key) => {
-            if let Some(action) = input::action(program.context(), *key) {
-                program.act(action);
-            }
-        }
-        Event::Mouse(mouse) => {
-            if let Some(action) = pointed(program.context(), *mouse) {
-                program.act(action);
-            }
-        }
-        Event::Resize(width, height) => program.act(Action::Resize(*width, *height)),
-        _ => {}
+    let action = match event {
+        Event::Key(key) => input::action(program.context(), *key),
+        Event::Mouse(mouse) => pointed(program.context(), *mouse),
+        Event::Resize(width, height) => Some(Action::Resize(*width, *height)),
+        _ => None,
+    };
+    if let Some(action) = action {
+        program.act(action);
     }
 }
 

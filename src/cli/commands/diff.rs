@@ -2,16 +2,17 @@
 
 use crate::arguments::{Plain, Which};
 use crate::error::{CliError, Exit};
-use crate::output::{headed, print};
+use crate::output::print;
 use crate::prepared_run::PreparedRun;
 use crate::prepared_run::changes::RunWithHistory;
 use clap::Args;
 use pessimist_check::{Ruling, Verdict};
+use pessimist_explain::internal::headed;
 use pessimist_explore::diff::{Difference, Ended, History, NONE, Side, compare, operations, weight};
 use pessimist_node::{EventId, SimTime};
 use pessimist_scenario::{RecordedRun, Registry, library};
 use pessimist_trace::internal::count_of;
-use pessimist_trace::{COLUMNS, EventKind, fact_words, grouped, wrap};
+use pessimist_trace::{COLUMNS, EventKind, fact_words, grouped, hung, wrap};
 use serde_json::{Value, json};
 use std::path::Path;
 
@@ -291,7 +292,7 @@ fn only_in(letter: &str, run: &ComparedRun, side: &Side) -> Vec<String> {
     let count = count_of(side.own_events(), "event");
     let mut lines = vec![String::new(), format!("ONLY IN {letter}  {count}{follow}")];
     if own > 1 {
-        lines.extend(wrap(&kinds, COLUMNS - 11, COLUMNS - 11).into_iter().map(|line| format!("           {line}")));
+        lines.extend(hung("           ", &kinds));
     }
     lines.extend(side.telling.iter().map(|event| run.line(*event)));
     lines

@@ -3,11 +3,11 @@
 use crate::arguments::Plain;
 use crate::error::{CliError, Exit};
 use crate::files::input::load_by_name;
-use crate::output::{counted, headed, invocation, print, scenario_command, with_variant, write_file};
+use crate::output::{counted, invocation, print, scenario_command, with_variant, write_file};
 use crate::prepared_run::PreparedRun;
 use crate::progress::{Progress, interrupted};
 use clap::{Args, ValueEnum};
-use pessimist_explain::Standing;
+use pessimist_explain::internal::{VERDICT_HEADS, headed};
 use pessimist_explore::{
     Ended, Found, Limits, Looked, Options, Report, SearchStrategy, Searched, Trouble, limits_of, marks_in, search,
 };
@@ -264,9 +264,7 @@ impl<'a> SearchReport<'a> {
         let (unjudged, verdicts): (Vec<_>, Vec<_>) =
             self.searched().verdicts().into_iter().partition(|verdict| verdict.text.contains(": nothing to judge: "));
         lines.extend(unjudged.iter().flat_map(|verdict| hung("  NOT JUDGED  ", &verdict.text)));
-        for (standing, head) in
-            [(Standing::Broken, "  BROKEN  "), (Standing::Shown, "  shown  "), (Standing::Held, "  held  ")]
-        {
+        for (standing, head) in VERDICT_HEADS {
             let of_standing = verdicts.iter().filter(|verdict| verdict.standing == standing);
             lines.extend(of_standing.flat_map(|verdict| hung(head, &verdict.text)));
         }

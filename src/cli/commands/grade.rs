@@ -192,8 +192,7 @@ fn report_cases(written: Vec<Result<bool, String>>) -> Result<Exit, CliError> {
 }
 
 fn memos(path: &Path) -> Result<BTreeMap<String, u32>, CliError> {
-    let text = fs::read_to_string(path);
-    let text = text.map_err(|error| CliError::unreadable(path.display(), error))?;
+    let text = fs::read_to_string(path).map_err(|error| CliError::unreadable(path.display(), error))?;
     memo::read_points(&text).map_err(|why| CliError::wrong(format!("{}, {why}", path.display())))
 }
 

@@ -2,10 +2,10 @@
 
 use crate::arguments::Plain;
 use crate::error::{CliError, Exit};
-use crate::output::{invocation, print};
+use crate::output::{invocation, json_lines, print};
 use clap::Args;
 use pessimist_scenario::{Scenario, library};
-use serde_json::json;
+use serde_json::{Value, json};
 
 #[derive(Args, Debug)]
 pub struct List {
@@ -44,7 +44,7 @@ pub fn list(list: &List) -> Result<Exit, CliError> {
         entries.retain(|entry| matches(entry.name) || matches(&entry.title) || matches(&entry.look));
     }
     let text = match list.format {
-        Plain::Json => entries.iter().map(as_json).collect::<Vec<_>>().join("\n"),
+        Plain::Json => json_lines(entries.iter().map(as_json)),
         Plain::Text if entries.is_empty() => return Err(CliError::usage("no built-in scenario contains this text")),
         Plain::Text => as_text(&entries),
     };
@@ -52,9 +52,9 @@ pub fn list(list: &List) -> Result<Exit, CliError> {
     Ok(Exit::Met)
 }
 
-fn as_json(entry: &Entry) -> String {
+fn as_json(entry: &Entry) -> Value {
     let Entry { name, title, look, variants } = entry;
-    json!({"name": name, "title": title, "look": look, "variants": variants}).to_string()
+    json!({"name": name, "title": title, "look": look, "variants": variants})
 }
 
 /// Lists the scenarios by chapter, and suggests the next commands.

@@ -3,11 +3,12 @@
 use crate::arguments::{Plain, Which};
 use crate::error::{CliError, Exit};
 use crate::files::input::load_by_name;
-use crate::output::{counted, headed, invocation, print, seed_command, with_variant, write_file};
+use crate::output::{counted, invocation, print, seed_command, with_variant, write_file};
 use crate::prepared_run::PreparedRun;
 use crate::progress::{Progress, interrupted, interruptible, pool};
 use clap::Args;
 use pessimist_check::{Claim, Property};
+use pessimist_explain::internal::headed;
 use pessimist_explore::shrink::{Extent, Goal, Keep, Shrunk, Stand, goal_of, shrink_keeping};
 use pessimist_scenario::{CheckedRun, Registry, Scenario};
 use pessimist_trace::grouped;

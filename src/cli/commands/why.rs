@@ -49,36 +49,24 @@ pub fn why(registry: &Registry, why: &Why) -> Result<Exit, CliError> {
     prepared.note_record(&opened);
     let id = parse_event(&why.event, opened.session.trace().len())?;
     let steps = opened.session.why(id);
-    if why.all {
-        let (faults, trace) = (leading_faults(&steps), opened.session.trace());
-        let past = whole_past(trace, id);
-        let text = match why.format {
-            Plain::Text => {
-                past_lines_after(trace, &past, faults).join("\n")
-                    + &format!("\nAT  {}", at(&prepared, &id.to_string()))
-            }
-            Plain::Json => json!({
-                "event": id.0,
-                "faults": faults.iter().map(step).collect::<Vec<_>>(),
-                "past": past.events.iter().map(|event| event.0).collect::<Vec<_>>(),
-                "longest_chain": past.chain,
-                "concurrent": past.concurrent,
-            })
-            .to_string(),
-        };
-        print(&text)?;
-        return Ok(Exit::Met);
-    }
-    let text = match why.format {
-        Plain::Text => {
-            let mut lines = why_lines(id, &steps);
-            lines.extend(conclusions(&prepared, &opened, id));
-            lines.push(format!("AT  {}", at(&prepared, &id.to_string())));
-            lines.join("\n")
+    let (faults, trace) = (leading_faults(&steps), opened.session.trace());
+    let past = why.all.then(|| whole_past(trace, id));
+    let with_command = |lines: Vec<String>| format!("{}\nAT  {}", lines.join("\n"), at(&prepared, &id.to_string()));
+    print(&match (why.format, past) {
+        (Plain::Text, None) => with_command([why_lines(id, &steps), conclusions(&prepared, &opened, id)].concat()),
+        (Plain::Text, Some(past)) => with_command(past_lines_after(trace, &past, faults)),
+        (Plain::Json, None) => {
+            json!({"event": id.0, "steps": steps.iter().map(step).collect::<Vec<_>>()}).to_string()
         }
-        Plain::Json => json!({"event": id.0, "steps": steps.iter().map(step).collect::<Vec<_>>()}).to_string(),
-    };
-    print(&text)?;
+        (Plain::Json, Some(past)) => json!({
+            "event": id.0,
+            "faults": faults.iter().map(step).collect::<Vec<_>>(),
+            "past": past.events.iter().map(|event| event.0).collect::<Vec<_>>(),
+            "longest_chain": past.chain,
+            "concurrent": past.concurrent,
+        })
+        .to_string(),
+    })?;
     Ok(Exit::Met)
 }
 

@@ -2,11 +2,11 @@
 //! commands to run next.
 
 use crate::error::{CliError, Exit};
-use crate::output::{headed, scenario_command, seed_command, with_variant};
+use crate::output::{scenario_command, seed_command, with_variant};
 use crate::prepared_run::PreparedRun;
 use crate::prepared_run::recorded::RecordedTrace;
 use pessimist_check::{Claim, Measure, Measures, Meter, Property, Question, Ruling, Verdict, Violation};
-use pessimist_explain::internal::RunIndex;
+use pessimist_explain::internal::{RunIndex, headed};
 use pessimist_explain::{Asked, StoryInput, narrate};
 use pessimist_explore::unexpected;
 use pessimist_node::{EventId, Fact, Fault};

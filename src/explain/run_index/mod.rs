@@ -7,6 +7,7 @@ mod history;
 
 pub use history::{CutLinks, End, History, Leadership, Role, Status, StatusChange, Transition};
 
+use crate::events::{elapsed, is_repair};
 use pessimist_node::{EventId, Fact, NodeId, OperationId, SimSpan, SortedMap, SortedSet, THE_LOG};
 use pessimist_trace::internal::{Logged, NodeLog};
 use pessimist_trace::{EventKind, FaultRecord, Trace};
@@ -230,7 +231,7 @@ impl<'a> RunIndex<'a> {
 
     /// Returns whether a fault begins between two events.
     pub fn is_struck(&self, from: EventId, to: EventId) -> bool {
-        let begins = |it: &FaultRecord| (from..to).contains(&it.event) && !it.ends && !it.fault.mends();
+        let begins = |it: &FaultRecord| (from..to).contains(&it.event) && !is_repair(it);
         self.trace.faults().iter().any(begins)
     }
 
@@ -451,14 +452,10 @@ pub fn silence(run: &RunIndex<'_>, timer: EventId, node: NodeId) -> Option<SimSp
         }
         at = trace.previous(at)?;
     }
-    Some(trace.record(timer).time().since(trace.record(set).time()))
+    Some(elapsed(trace, set, timer))
 }
 
 /// Returns whether this number of votes is no majority. If a leader has so few, some of its voters have not declared their votes.
 pub fn is_minority(votes: usize, voters: usize) -> bool {
     2 * votes <= voters
-}
-
-pub(crate) fn is_sent_to(trace: &Trace, id: EventId, receiver: NodeId) -> bool {
-    trace.record(id).kind() == EventKind::Send && trace.peer(id) == Some(receiver)
 }

@@ -17,6 +17,7 @@ pub(crate) mod tests;
 pub use narration::{Scene, narrate, scenes};
 
 use crate::run_index::RunIndex;
+use crate::words::headed;
 use moments::Moment;
 use page::{Page, Section, choices, fill};
 use pessimist_node::{EventId, Fault, OperationId, SimTime, SortedMap, SortedSet};
@@ -92,6 +93,10 @@ pub enum Standing {
     /// The claim is true.
     Held,
 }
+
+/// The standings in the order in which verdicts are listed, each with the start of its lines.
+pub const VERDICT_HEADS: [(Standing, &str); 3] =
+    [(Standing::Broken, "  BROKEN  "), (Standing::Shown, "  shown  "), (Standing::Held, "  held  ")];
 
 /// Tells a run as a story: lines of at most 80 columns of plain ASCII, at most 45 of them unless `verbose`.
 ///
@@ -169,11 +174,9 @@ fn named_event(verdict: &str) -> Option<EventId> {
 fn decisive(trace: &Trace, event: EventId, moments: &mut Vec<Moment>) {
     match moments.iter_mut().find(|moment| moment.at == event || moment.covers.contains(&event)) {
         Some(moment) => moment.weight = moment.weight.max(DECISIVE),
-        None if trace.fact(event).is_some() => {
-            moments.push(Moment::new(event, DECISIVE, "decisive", Says::Declares(event)));
-        }
         None if trace.get(event).is_some() => {
-            moments.push(Moment::new(event, DECISIVE, "decisive", Says::Step(event)));
+            let says = if trace.fact(event).is_some() { Says::Declares(event) } else { Says::Step(event) };
+            moments.push(Moment::new(event, DECISIVE, "decisive", says));
         }
         None => {}
     }
@@ -286,27 +289,30 @@ impl<'a> Teller<'a> {
 
     fn section(&self, section: &Section, page: &Page, lines: &mut Vec<String>) {
         lines.extend(heading(section));
-        let mut shown = SortedSet::new();
-        for (moment, own) in self.chosen_lines(section, page) {
-            shown.extend(moment.ends.iter().copied());
-            lines.extend(own);
-        }
-        let elections = self.omitted_elections(section, page);
-        let mut parts = fold(self.run, &self.often, section.from, section.to, &shown);
-        if elections > 0 {
-            parts.push(count_of(elections, "more election"));
-        }
-        parts.extend(self.left_out(section, page));
-        let events = format!("[{}]", count_of((section.to.0 - section.from.0) as usize, "event"));
-        lines.extend(layout::line(self.run.trace.instants(), None, ':', &layout::glued(&parts.join(", ")), &events));
+        lines.extend(self.chosen_lines(section, page).flat_map(|(_, own)| own));
+        let counts = layout::glued(&self.counts(section, page).join(", "));
+        let events = format!("[{}]", count_of(section.events(), "event"));
+        lines.extend(layout::line(self.run.trace.instants(), None, ':', &counts, &events));
     }
 
-    /// Returns the number of omitted lines of a section, with the way to see them; `None` if there are none.
-    fn left_out(&self, section: &Section, page: &Page) -> Option<String> {
-        let omitted = self.within(section).filter(|index| !page.chosen.contains(index));
-        let lines = omitted.map(|index| self.lines_of(&self.moments[index]).len()).sum::<usize>();
+    /// Returns the indexes of a section's chosen moments.
+    fn chosen_in(&self, section: &Section, page: &Page) -> Vec<usize> {
+        page.chosen.range(self.within(section)).copied().collect()
+    }
+
+    /// Counts what has no line in a section: routine events, elections, and omitted lines with the way to see them.
+    fn counts(&self, section: &Section, page: &Page) -> Vec<String> {
+        let shown =
+            self.chosen_in(section, page).into_iter().flat_map(|index| &self.moments[index].ends).copied().collect();
+        let mut parts = fold(self.run, &self.often, section.from, section.to, &shown);
+        let omitted =
+            self.within(section).filter(|index| !page.chosen.contains(index)).map(|index| &self.moments[index]);
+        let elections = omitted.clone().filter(|moment| moment.class == "election won").count();
+        parts.extend((elections > 0).then(|| count_of(elections, "more election")));
+        let lines: usize = omitted.map(|moment| self.lines_of(moment).len()).sum();
         let how = if self.input.verbose { "`view` shows them" } else { "--verbose" };
-        (lines > 0).then(|| format!("{} ({how})", count_of(lines, "more line")))
+        parts.extend((lines > 0).then(|| format!("{} ({how})", count_of(lines, "more line"))));
+        parts
     }
 
     /// Returns the chosen moments of a section, each with its lines.
@@ -315,7 +321,7 @@ impl<'a> Teller<'a> {
         section: &Section,
         page: &'s Page,
     ) -> impl Iterator<Item = (&'s Moment, Vec<String>)> {
-        self.within(section).filter(|index| page.chosen.contains(index)).map(|index| {
+        self.chosen_in(section, page).into_iter().map(|index| {
             let moment = &self.moments[index];
             let mut lines = self.lines_of(moment).to_vec();
             if let Some(closed) = self.with_end(moment, page) {
@@ -331,7 +337,7 @@ impl<'a> Teller<'a> {
 
     /// Returns the moment of a fault together with its end, if no line of the page shows that.
     fn with_end(&self, moment: &Moment, page: &Page) -> Option<Moment> {
-        let end = moments::end_of_fault(self.run, moment.at)?;
+        let end = moments::end_of_fault(self.run.trace, moment.at)?;
         let shows = |index: &usize| self.moments[*index].at == end || self.moments[*index].covers.contains(&end);
         if page.chosen.iter().any(shows) {
             return None;
@@ -362,12 +368,6 @@ impl<'a> Teller<'a> {
             self.section(section, page, &mut lines);
         }
         ranges
-    }
-
-    /// Counts the elections of a section that have no line.
-    fn omitted_elections(&self, section: &Section, page: &Page) -> usize {
-        let omitted = self.within(section).filter(|index| !page.chosen.contains(index));
-        omitted.filter(|&index| self.moments[index].class == "election won").count()
     }
 
     /// Returns the questions whose answers have no line in the sections: those about the whole run, and about many runs.
@@ -421,10 +421,7 @@ impl<'a> Teller<'a> {
                 Some(answer) => reveal(asked.answered.as_deref(), answer, asked, question),
                 None => plain(format!("{question} {}", asked.because).trim()),
             };
-            let wrapped = wrap(&text, COLUMNS - 5, COLUMNS - 5);
-            for (index, part) in wrapped.iter().enumerate() {
-                lines.push(format!("  {}  {part}", if index == 0 { '?' } else { ' ' }));
-            }
+            lines.extend(headed("  ?  ", wrap(&text, COLUMNS - 5, COLUMNS - 5)));
         }
     }
 

@@ -2,13 +2,13 @@
 
 use super::moments::Moment;
 use super::page::{Page, Section};
-use super::summaries::{fold, tallies};
-use super::{Asked, Standing, StoryInput, Teller, chosen, reveal};
+use super::summaries::tallies;
+use super::{Asked, Standing, StoryInput, Teller, VERDICT_HEADS, chosen, reveal};
 use crate::run_index::RunIndex;
-use crate::speech::{aloud, capital, event_aloud, sentence};
+use crate::speech::{aloud, capital, event_aloud, sentence, with_full_stop};
 use crate::why::Violation;
-use crate::words::listed;
-use pessimist_node::{EventId, SortedSet};
+use crate::words::{alternatives, listed};
+use pessimist_node::EventId;
 use pessimist_trace::internal::{count_of, plain};
 use pessimist_trace::{Trace, grouped};
 
@@ -42,20 +42,12 @@ impl Teller<'_> {
 
     fn section_aloud(&self, section: &Section, page: &Page, lines: &mut Vec<String>) {
         lines.push(format!("Next part: {}", sentence(&section.title.to_lowercase())));
-        let mut shown = SortedSet::new();
-        for index in self.within(section).filter(|index| page.chosen.contains(index)) {
+        for index in self.chosen_in(section, page) {
             let moment = &self.moments[index];
-            shown.extend(moment.ends.iter().copied());
             let closed = self.with_end(moment, page);
             lines.push(self.moment_aloud(closed.as_ref().unwrap_or(moment), page.asides.contains(&index)));
         }
-        let mut parts = fold(self.run, &self.often, section.from, section.to, &shown);
-        let elections = self.omitted_elections(section, page);
-        if elections > 0 {
-            parts.push(count_of(elections, "more election"));
-        }
-        parts.extend(self.left_out(section, page));
-        let events = count_of((section.to.0 - section.from.0) as usize, "event");
+        let (parts, events) = (self.counts(section, page), count_of(section.events(), "event"));
         lines.push(match parts.is_empty() {
             true => format!("This part has {events} in all."),
             false => sentence(&format!("Meanwhile: {}. This part has {events} in all", parts.join(", "))),
@@ -78,14 +70,11 @@ impl Teller<'_> {
             let end = text.find(". ").unwrap_or(text.trim_end_matches('.').len());
             text.insert_str(end, &number);
         }
-        let mut line = match moment.timed {
+        let mut line = with_full_stop(match moment.timed {
             true => format!("At {} {text}", self.run.trace.aloud(moment.at)),
             false if moment.class == "answer" => format!("Answer: {text}"),
             false => capital(text),
-        };
-        if !line.ends_with(['.', '!', '?']) {
-            line.push('.');
-        }
+        });
         let aside = moment.aside.iter().filter(|_| with_aside);
         for more in moment.below.iter().chain(aside) {
             line += &format!(" {}", sentence(&more.spoken(self.run.trace, moment.at)));
@@ -118,7 +107,7 @@ impl Teller<'_> {
 
     fn verdicts_aloud(&self, lines: &mut Vec<String>) {
         lines.push("The verdicts, of this run only.".to_owned());
-        for wanted in [Standing::Broken, Standing::Shown, Standing::Held] {
+        for (wanted, _) in VERDICT_HEADS {
             let claims = self.input.verdicts.iter().filter(|(standing, _)| *standing == wanted);
             lines.extend(claims.map(|(standing, text)| claim(*standing, text)));
         }
@@ -168,15 +157,8 @@ fn claim(standing: Standing, text: &str) -> String {
 
 /// Returns a question with its possible answers.
 fn question(asked: &Asked) -> String {
-    let mut text = aloud(&asked.text);
-    if !text.ends_with(['.', '!', '?']) {
-        text.push('.');
-    }
-    match asked.options.split_last() {
-        None => text,
-        Some((last, [])) => format!("{text} Choose {last}."),
-        Some((last, others)) => format!("{text} Choose {} or {last}.", others.join(", ")),
-    }
+    let text = with_full_stop(aloud(&asked.text));
+    if asked.options.is_empty() { text } else { format!("{text} Choose {}.", alternatives(&asked.options)) }
 }
 
 /// One line of a story.
@@ -202,7 +184,7 @@ pub fn scenes(trace: &Trace, input: &StoryInput) -> Vec<Scene> {
     let (teller, page) = chosen(&run, input);
     let mut scenes = Vec::new();
     for section in &page.sections {
-        for index in teller.within(section).filter(|index| page.chosen.contains(index)) {
+        for index in teller.chosen_in(section, &page) {
             let moment = &teller.moments[index];
             if moment.mark == '?' {
                 continue;

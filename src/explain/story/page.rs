@@ -2,6 +2,7 @@
 
 use super::Teller;
 use super::moments::{FEW, class};
+use crate::lists::by_frequency;
 use crate::run_index::RunIndex;
 use pessimist_node::{EventId, Fault, SortedMap, SortedSet};
 use pessimist_trace::internal::count_of;
@@ -36,9 +37,8 @@ impl Page {
     /// Returns the first section that is too small for its own heading, if there is one.
     fn thin(&self, teller: &Teller<'_>) -> Option<usize> {
         let chosen = |section: &Section| self.chosen.range(teller.within(section)).count();
-        let events = |section: &Section| (section.to.0 - section.from.0) as usize;
         let least = teller.run.trace.len() / THIN;
-        self.sections.iter().position(|section| chosen(section) < 2 || events(section) < least)
+        self.sections.iter().position(|section| chosen(section) < 2 || section.events() < least)
     }
 }
 
@@ -114,6 +114,12 @@ pub(super) struct Section {
     pub from: EventId,
     /// The first event after it.
     pub to: EventId,
+}
+
+impl Section {
+    pub fn events(&self) -> usize {
+        (self.to.0 - self.from.0) as usize
+    }
 }
 
 /// Maximum number of sections, unless the run is undivided.
@@ -198,13 +204,11 @@ fn one_storm(trace: &Trace, faults: &[FaultRecord]) -> Vec<(EventId, String)> {
 
 /// Counts the faults of each kind, the most frequent first.
 fn counts(faults: &[FaultRecord]) -> Vec<String> {
-    let mut counts: SortedMap<&'static str, usize> = SortedMap::new();
-    for record in faults.iter().filter(|record| !matches!(record.fault, Fault::Mark)) {
-        *counts.entry(class(&record.fault)).or_default() += 1;
-    }
-    let mut counts: Vec<_> = counts.into_iter().collect();
-    counts.sort_by_key(|count| std::cmp::Reverse(count.1));
-    counts.into_iter().map(|(class, count)| plural(count, class)).collect()
+    let faults = faults.iter().filter(|record| !matches!(record.fault, Fault::Mark));
+    by_frequency(faults.map(|record| class(&record.fault)))
+        .into_iter()
+        .map(|(class, count)| plural(count, class))
+        .collect()
 }
 
 fn plural(count: usize, class: &str) -> String {

@@ -1,8 +1,9 @@
 //! The lines of a story that summarize: the counts of routine events that end each section, and the verdicts that end the story.
 
-use super::{COLUMNS, Standing, StoryInput};
+use super::{COLUMNS, StoryInput, VERDICT_HEADS};
+use crate::events::adjacent_effects;
 use crate::run_index::{End, Life, RunIndex};
-use crate::words::op_kind;
+use crate::words::{headed, op_kind};
 use pessimist_node::{EventId, Fact, LossReason, Op, OperationId, SortedMap, SortedSet};
 use pessimist_trace::internal::layout::glued;
 use pessimist_trace::internal::{count_of, plain, spaced};
@@ -96,9 +97,8 @@ fn lost(reason: LossReason, count: usize) -> String {
 
 /// Returns whether a timer fired and its handler only sent messages, without a fact: a heartbeat, a round of gossip.
 fn is_quiet_round(trace: &Trace, id: EventId) -> bool {
-    let effects = (id.0 + 1..trace.len() as u32).map(EventId).take_while(|e| trace.record(*e).cause() == Some(id));
     let mut sends = 0;
-    for effect in effects {
+    for effect in adjacent_effects(trace, id) {
         match trace.fact(effect) {
             None => sends += 1,
             Some(Fact::Note(_)) => {}
@@ -159,18 +159,14 @@ pub(super) fn closing_lines(run: &RunIndex<'_>, input: &StoryInput) -> Vec<Strin
     }
     if !input.next.is_empty() {
         lines.push(String::new());
-        for (index, command) in input.next.iter().enumerate() {
-            lines.push(format!("{}{}", if index == 0 { "NEXT  " } else { "      " }, plain(command)));
-        }
+        lines.extend(headed("NEXT  ", input.next.iter().map(|command| plain(command))));
     }
     lines
 }
 
 /// Adds the verdicts: first broken promises, then expected violations, then claims that held.
 fn promises(input: &StoryInput, lines: &mut Vec<String>) {
-    for (standing, head) in
-        [(Standing::Broken, "  BROKEN  "), (Standing::Shown, "  shown  "), (Standing::Held, "  held  ")]
-    {
+    for (standing, head) in VERDICT_HEADS {
         let mut texts: Vec<&String> =
             input.verdicts.iter().filter(|verdict| verdict.0 == standing).map(|verdict| &verdict.1).collect();
         let items_of = |texts: &[&String]| -> Vec<(Vec<String>, usize)> {

@@ -108,8 +108,11 @@ fn nemesis(seed: u64) -> Plan {
 }
 
 pub(crate) fn run(plan: Plan) -> Run<raft::Raft> {
-    let lines = Lines::Digest(Default::default());
-    Run::new(Arc::new(plan), Default::default(), lines, &mut (), &mut |_, _| true).unwrap().unwrap()
+    run_with(plan, Default::default())
+}
+
+pub(crate) fn run_with<N: Node>(plan: Plan, config: N::Config) -> Run<N> {
+    Run::new(Arc::new(plan), config, Lines::Digest(Default::default()), &mut (), &mut |_, _| true).unwrap().unwrap()
 }
 
 pub(crate) fn all() -> Vec<(&'static str, Plan)> {
@@ -208,9 +211,7 @@ where
     N::Config: serde::de::DeserializeOwned,
 {
     let scenario = Scenario::parse(name, text, None).unwrap_or_else(|error| panic!("{error}"));
-    let config = scenario.protocol.config(&scenario).unwrap();
-    let lines = Lines::Digest(Default::default());
-    let run = Run::new(Arc::new(scenario.plan.clone()), config, lines, &mut (), &mut |_, _| true).unwrap().unwrap();
+    let run = run_with(scenario.plan.clone(), scenario.protocol.config(&scenario).unwrap());
     (scenario, run)
 }
 

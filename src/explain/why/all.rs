@@ -1,6 +1,8 @@
 //! `why --all`: all events that can have influenced an event. Frequent kinds of events are only counted.
 
 use super::{COLUMNS, CausalStep, step_lines};
+use crate::lists::by_frequency;
+use crate::words::headed;
 use pessimist_node::{EventId, SortedMap, SortedSet};
 use pessimist_trace::internal::{count_of, plain, spaced};
 use pessimist_trace::{EventKind, Trace, cut, fact_words, wrap};
@@ -77,12 +79,8 @@ fn kind(trace: &Trace, id: EventId) -> Kind {
 
 /// Chooses the kinds that are only counted: the most frequent ones, until the rest fits. Faults are chosen last.
 fn counted(trace: &Trace, events: &[EventId]) -> SortedSet<Kind> {
-    let mut kinds: SortedMap<Kind, usize> = SortedMap::new();
-    for id in events {
-        *kinds.entry(kind(trace, *id)).or_default() += 1;
-    }
-    let mut kinds: Vec<(Kind, usize)> = kinds.into_iter().collect();
-    kinds.sort_by_key(|(kind, count)| (kind.0 == EventKind::Fault, std::cmp::Reverse(*count)));
+    let mut kinds = by_frequency(events.iter().map(|id| kind(trace, *id)));
+    kinds.sort_by_key(|(kind, _)| kind.0 == EventKind::Fault);
     let (mut left, mut counted) = (events.len(), SortedSet::new());
     for (kind, count) in kinds {
         if left <= TOLD {
@@ -102,9 +100,7 @@ fn fold_lines(folded: &SortedMap<Kind, usize>) -> Vec<String> {
     let parts: Vec<String> = folded.iter().map(|(kind, count)| kind_words(*kind, *count)).collect();
     let start = "         :  ";
     let room = COLUMNS - start.len();
-    let lines = wrap(&parts.join(", "), room, room);
-    let line = |(index, part): (usize, &String)| format!("{}{part}", if index == 0 { start } else { "            " });
-    lines.iter().enumerate().map(line).collect()
+    headed(start, wrap(&parts.join(", "), room, room))
 }
 
 fn kind_words((kind, name): Kind, count: usize) -> String {

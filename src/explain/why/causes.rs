@@ -3,7 +3,8 @@
 
 use super::Explainer;
 use super::stale::{half_seen, missed_write};
-use crate::run_index::{arrival_behind, is_sent_to, silence};
+use crate::events::{adjacent_effects, is_sent_to};
+use crate::run_index::{arrival_behind, silence};
 use pessimist_node::{Datum, EventId, Fact, NodeId, OperationId, Outcome, Rights, Stamp};
 use pessimist_trace::EventKind;
 
@@ -271,9 +272,7 @@ impl Explainer<'_> {
     /// Returns the loss of the message that a handler sent to a node, if that message was lost.
     fn loss_after(&self, handler: EventId, to: NodeId) -> Option<EventId> {
         let trace = self.trace;
-        let caused = (handler.0 + 1..trace.len() as u32).map(EventId);
-        let mut sends = caused.take_while(|id| trace.record(*id).cause() == Some(handler));
-        let send = sends.find(|id| is_sent_to(trace, *id, to))?;
+        let send = adjacent_effects(trace, handler).find(|id| is_sent_to(trace, *id, to))?;
         trace.end_of(send).filter(|end| trace.record(*end).kind() == EventKind::Lost)
     }
 }

@@ -1,7 +1,8 @@
 //! The faults behind an outcome: those that lost or delayed a message or silenced a node, and the events that show their effects.
 
 use super::{CausalStep, Explainer, NeededFault, STEPS};
-use crate::run_index::{RunIndex, is_sent_to};
+use crate::events::{adjacent_effects, elapsed, faults_before, is_repair, is_sent_to, last_fault, next_fault};
+use crate::run_index::RunIndex;
 use crate::words::millis;
 use pessimist_node::{ClockChange, DiskMode, EventId, Fact, Fault, LossReason, NodeId, SimSpan};
 use pessimist_trace::internal::clock_words;
@@ -11,22 +12,18 @@ use std::mem::discriminant;
 impl Explainer<'_> {
     /// Returns the last matching fault that was active at an event.
     fn active(&self, at: EventId, wanted: impl Fn(&Fault) -> bool) -> Option<EventId> {
-        let earlier = self.trace.faults().iter().rev().filter(|record| record.event < at);
-        let earlier = earlier.filter(|record| !is_end(record) && wanted(&record.fault));
-        let mut earlier = earlier.map(|record| record.event);
-        earlier.find(|event| self.end_of_fault(*event).is_none_or(|end| end > at))
+        let lasts = |event| self.end_of_fault(event).is_none_or(|end| end > at);
+        last_fault(self.trace, at, |record| !is_repair(record) && wanted(&record.fault) && lasts(record.event))
     }
 
     /// Returns the event that ended a fault.
     pub(super) fn end_of_fault(&self, event: EventId) -> Option<EventId> {
-        let later = self.trace.faults().iter().filter(|record| record.event > event);
-        later.map(|record| record.event).find(|later| self.what_it_mends(*later) == Some(event))
+        next_fault(self.trace, event, |later| self.what_it_mends(later.event) == Some(event))
     }
 
-    /// Returns the fault that a repair ends; `None` if the event is no repair.
+    /// Returns the fault that a repair ends; `None` if the event is no repair. Unlike in a story, a repair of one of its links counts.
     pub(super) fn what_it_mends(&self, event: EventId) -> Option<EventId> {
-        let record = self.trace.fault(event)?;
-        let mended = &record.fault;
+        let mended = &self.trace.fault(event).filter(|record| is_repair(record))?.fault;
         let is_it = |fault: &Fault| match (mended, fault) {
             (Fault::Restart(a), Fault::Crash(b)) | (Fault::Resume(a), Fault::Pause(b)) => a == b,
             (Fault::Heal(a), Fault::Cut(b)) | (Fault::Release(a), Fault::Hold(b)) => {
@@ -40,11 +37,7 @@ impl Explainer<'_> {
             (Fault::Slow(a, _), Fault::Slow(b, _)) | (Fault::Disk(a, _), Fault::Disk(b, _)) => a == b,
             _ => false,
         };
-        if !is_end(record) {
-            return None;
-        }
-        let earlier = self.trace.faults().iter().rev().filter(|record| record.event < event && !is_end(record));
-        earlier.filter(|record| is_it(&record.fault)).map(|record| record.event).next()
+        last_fault(self.trace, event, |record| !is_repair(record) && is_it(&record.fault))
     }
 
     /// Returns the fault that lost a message: its receiver's crash, a cut, a lossy link, or a full inbox.
@@ -62,8 +55,7 @@ impl Explainer<'_> {
         if trace.loss(lost) == Some(LossReason::Chance) {
             return self.active(send, |fault| matches!(fault, Fault::Loss(links, _) if links.contains(&(from, to))));
         }
-        let faults = trace.faults().iter().rev().filter(|record| record.event < lost && !is_end(record));
-        faults.filter(|record| did(&record.fault)).map(|record| record.event).next()
+        last_fault(trace, lost, |record| !is_repair(record) && did(&record.fault))
     }
 
     /// Returns the fault that kept a message from arriving before an event: a fault of the message, its link or its receiver.
@@ -100,8 +92,7 @@ impl Explainer<'_> {
         };
         // A message in transit can arrive after its sender's crash.
         let sent = trace.record(from).cause().unwrap_or(from);
-        let faults = trace.faults().iter().filter(|record| sent < record.event && record.event < to);
-        let silenced = faults.filter(|record| silences(&record.fault)).map(|record| record.event).next();
+        let silenced = next_fault(trace, sent, |record| record.event < to && silences(&record.fault));
         silenced.or_else(|| {
             let later = trace.events_of(speaker).rev().skip_while(|id| *id >= to).take_while(|id| *id > sent);
             let to_it = |id: &EventId| is_sent_to(trace, *id, hearer);
@@ -194,11 +185,8 @@ impl Explainer<'_> {
 
     /// Returns whether the handler that sent a message processed an operation.
     fn sent_for_work(&self, send: EventId) -> bool {
-        let trace = self.trace;
-        let handler = trace.handler_of(send);
-        let same = (handler.0 + 1..trace.len() as u32).map(EventId);
-        let mut same = same.take_while(|id| trace.record(*id).cause() == Some(handler));
-        same.any(|id| trace.fact(id).is_some_and(|fact| fact.operation().is_some()))
+        let mut effects = adjacent_effects(self.trace, self.trace.handler_of(send));
+        effects.any(|id| self.trace.fact(id).is_some_and(|fact| fact.operation().is_some()))
     }
 
     /// Returns the faults that affected an event according to the trace: they delayed or lost messages of the work that led to it, or
@@ -213,7 +201,7 @@ impl Explainer<'_> {
             _ => self.hit_message(record.event, &record.fault, since, event, true).is_some(),
         };
         let lasts = |record: &&FaultRecord| self.end_of_fault(record.event).is_none_or(|end| end > first);
-        let begun = self.trace.faults().iter().rev().filter(|record| record.event < event && !is_end(record));
+        let begun = faults_before(self.trace, event).iter().rev().filter(|record| !is_repair(record));
         let bearing = begun.take(LOOKED_AT).filter(lasts).filter(bears).take(2);
         bearing.map(|record| NeededFault { event: record.event, from_start: None }).collect()
     }
@@ -230,8 +218,7 @@ impl Explainer<'_> {
                 Some(CausalStep { event: end, words: fact_words(trace, end), note: None })
             }
             Some(end) if end > last && trace.record(end).kind() == EventKind::Deliver => {
-                let span = trace.record(end).time().since(trace.record(send).time());
-                let note = Some(format!("arrives {} later, {end}", millis(span)));
+                let note = Some(format!("arrives {} later, {end}", millis(elapsed(trace, send, end))));
                 Some(CausalStep { event: send, words, note })
             }
             None => Some(CausalStep { event: send, words, note: Some("never arrives".to_owned()) }),
@@ -259,11 +246,6 @@ impl Explainer<'_> {
         let rival = rival.map(|(id, ..)| id).filter(|_| stamped.is_some());
         stamped.or_else(|| back().next()).into_iter().chain(rival).map(step).collect()
     }
-}
-
-/// Returns whether this event ends a fault and does not begin one.
-fn is_end(record: &FaultRecord) -> bool {
-    record.ends || record.fault.mends()
 }
 
 /// Maximum number of faults to examine for an effect on an event.

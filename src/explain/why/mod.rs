@@ -23,16 +23,15 @@ pub use stale::missed_write;
 pub use violation::{Violation, explain_violation, narrate_violation};
 
 use crate::run_index::{RunIndex, is_minority, silence};
-use crate::words::{millis, names};
+use crate::words::{headed, millis, names};
 use others::{change_note, message_note};
 use pessimist_node::{EventId, Fact, Fault};
 use pessimist_trace::internal::{count_of, plain};
-use pessimist_trace::{Cells, Change, EventKind, Trace, Tree, cut, fact_words, width, wrap};
+use pessimist_trace::{COLUMNS, Cells, Change, EventKind, Trace, Tree, cut, fact_words, width, wrap};
 use stale::half_seen;
 
 /// Default for the maximum number of steps in an explanation.
 pub const STEPS: usize = 12;
-const COLUMNS: usize = 80;
 /// The column at which notes begin, if the words leave room.
 const NOTES: usize = 51;
 
@@ -150,12 +149,9 @@ fn step_line(step: &CausalStep, number: usize) -> String {
 }
 
 /// Wraps a text after a heading. The further lines are indented by the width of the heading.
-fn headed(head: &str, text: &str) -> Vec<String> {
-    let indent = width(head);
-    let room = COLUMNS.saturating_sub(indent);
-    let parts = wrap(&plain(text), room, room);
-    let start = |index| if index == 0 { head.to_owned() } else { " ".repeat(indent) };
-    parts.iter().enumerate().map(|(index, part)| format!("{}{part}", start(index)).trim_end().to_owned()).collect()
+fn wrapped(head: &str, text: &str) -> Vec<String> {
+    let room = COLUMNS.saturating_sub(width(head));
+    headed(head, wrap(&plain(text), room, room)).iter().map(|line| line.trim_end().to_owned()).collect()
 }
 
 /// Finds the causes of events in one run. Its methods for single kinds of causes are in the submodules.

@@ -1,6 +1,7 @@
 //! Explanations for protocols without terms, from their facts and states.
 
 use super::{Explainer, Replayer};
+use crate::events::{last_fault, next_fault};
 use pessimist_node::{EventId, Fact, Fault, NodeId, SortedSet};
 use pessimist_trace::{Change, EventKind, Tree, width};
 
@@ -38,16 +39,10 @@ impl Explainer<'_> {
         let Some((earlier, acquired, holder)) = held.max() else { return Vec::new() };
         let released = facts()
             .find(|(_, node, fact)| *node == holder && matches!(fact, Fact::Released { token } if *token == earlier));
-        let silenced = self.trace.faults().iter().find(|record| {
-            let silences = matches!(record.fault, Fault::Crash(node) | Fault::Pause(node) if node == holder);
-            silences && acquired < record.event && record.event < event
+        let silenced = next_fault(self.trace, acquired, |record| {
+            record.event < event && matches!(record.fault, Fault::Crash(node) | Fault::Pause(node) if node == holder)
         });
-        let mut beside = vec![acquired];
-        match released {
-            Some((id, ..)) => beside.push(id),
-            None => beside.extend(silenced.map(|record| record.event)),
-        }
-        beside
+        std::iter::once(acquired).chain(released.map(|(id, ..)| id).or(silenced)).collect()
     }
 
     /// Returns the last pause of a node between two events, with its end.
@@ -61,9 +56,7 @@ impl Explainer<'_> {
 
     /// Returns the last fault of a node's clock before an event.
     pub(super) fn clock_fault(&self, node: NodeId, before: EventId) -> Option<EventId> {
-        let faults = self.trace.faults().iter().rev().filter(|record| record.event < before);
-        let of_it = |fault: &Fault| matches!(fault, Fault::Clock(who, _) if *who == node);
-        faults.filter(|record| of_it(&record.fault)).map(|record| record.event).next()
+        last_fault(self.trace, before, |record| matches!(record.fault, Fault::Clock(who, _) if who == node))
     }
 
     /// Returns the last message that a node received before a decision, and the first lost one after it with its fault.

@@ -1,5 +1,6 @@
 //! Stale reads: reads that miss an acknowledged write.
 
+use crate::lists::occurrences;
 use pessimist_node::internal::read_keys;
 use pessimist_node::{Datum, EventId, Fact, Key, Op, OperationId, Outcome, SortedMap, SortedSet, Step};
 use pessimist_trace::{OperationRecord, Trace};
@@ -53,8 +54,7 @@ pub fn half_seen(trace: &Trace, read: EventId) -> Option<EventId> {
     let values: SortedMap<&Key, &Datum> = read_keys(&reading).zip(results.iter()).collect();
     let earlier = trace.operations().iter().filter(|record| record.event < read);
     let earlier: Vec<_> = earlier.map(|record| (record, appended(&record.operation.op))).collect();
-    let mut writers: SortedMap<&(Key, Datum), usize> = SortedMap::new();
-    earlier.iter().flat_map(|(_, writes)| writes).for_each(|write| *writers.entry(write).or_default() += 1);
+    let writers = occurrences(earlier.iter().flat_map(|(_, writes)| writes));
     let is_seen = |write: &(Key, Datum)| match values.get(&write.0)? {
         Datum::List(items) if writers[write] == 1 => Some(items.contains(&write.1)),
         Datum::Absent => Some(false),

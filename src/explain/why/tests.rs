@@ -1,14 +1,12 @@
 //! Explanations of the events of whole runs.
 
 use super::*;
-use crate::story::tests::{all, every, rule, run};
+use crate::story::tests::{all, every, rule, run, run_with};
 use crate::{StoryInput, tell};
 use pessimist_kernel::{Action, Law, NodeAction, NodeSelector, Plan};
 use pessimist_node::{Cluster, DiskMode, FactKind, LocalSpan, Node, NodeId, SimSpan, SimTime};
 use pessimist_protocols::raft;
-use pessimist_scenario::{Run, Session};
-use pessimist_trace::Lines;
-use std::sync::Arc;
+use pessimist_scenario::Session;
 
 fn text(trace: &Trace, event: EventId) -> String {
     why_lines(event, &why(trace, event, STEPS, &mut ())).join("\n")
@@ -90,8 +88,7 @@ fn forgetful(seed: u64) -> (Plan, <raft::Mutant as Node>::Config) {
 fn two_leaders_in_one_term_are_explained_by_the_forgotten_vote() {
     let found = (0..400).find_map(|seed| {
         let (plan, config) = forgetful(seed);
-        let run =
-            Run::<raft::Mutant>::new(Arc::new(plan), config, Lines::None, &mut (), &mut |_, _| true).unwrap()?;
+        let run = run_with::<raft::Mutant>(plan, config);
         let leaders: Vec<(EventId, NodeId, u64)> = run
             .trace()
             .facts()
@@ -132,9 +129,7 @@ fn the_explanation_names_a_disk_that_lies_about_a_vote() {
     let (plan, config) = forgetful(0);
     let voter = plan.cluster.find("n1").unwrap();
     let found = (0..400).find_map(|seed| {
-        let plan = Plan { seed, ..plan.clone() };
-        let run = Run::<raft::Mutant>::new(Arc::new(plan), config.clone(), Lines::None, &mut (), &mut |_, _| true)
-            .unwrap()?;
+        let run = run_with::<raft::Mutant>(Plan { seed, ..plan.clone() }, config.clone());
         let index = RunIndex::from_trace(run.trace());
         let explainer = Explainer::new(&index);
         let leaders: Vec<EventId> = index.leaderships.iter().map(|leadership| leadership.from).collect();

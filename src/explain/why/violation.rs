@@ -3,9 +3,11 @@
 //! The explanation joins the chains of all events that the checker blames. It also shows double votes: two votes of one node in one
 //! term, which make a second leader possible.
 
-use super::{CausalStep, Explainer, NeededFault, STEPS, headed, why_lines};
+use super::{CausalStep, Explainer, NeededFault, STEPS, why_lines, wrapped};
+use crate::events::disk_before;
 use crate::run_index::RunIndex;
 use crate::speech::sentence;
+use crate::words::{headed, name_or_unknown};
 use pessimist_node::{DiskMode, EventId, Fact, Fault, NodeId, SortedMap};
 use pessimist_trace::internal::plain;
 use pessimist_trace::{EventKind, Trace, fact_words};
@@ -100,10 +102,10 @@ impl RunIndex<'_> {
             return pictured(violation, faults.unwrap_or_default());
         }
         let at = violation.at.map(|at| format!(" at {at}")).unwrap_or_default();
-        let mut lines = headed("BROKEN  ", &format!("{}{at}: {}", violation.name, violation.headline));
-        lines.extend(headed("  promised  ", &violation.promised));
+        let mut lines = wrapped("BROKEN  ", &format!("{}{at}: {}", violation.name, violation.headline));
+        lines.extend(wrapped("  promised  ", &violation.promised));
         for (index, seen) in violation.seen.iter().enumerate() {
-            lines.extend(headed(if index == 0 { "  seen      " } else { "            " }, seen));
+            lines.extend(wrapped(if index == 0 { "  seen      " } else { "            " }, seen));
         }
         let Explanation { double_voters, steps, lesson } = self.explanation(violation);
         lines.extend(double_voters.iter().map(|text| format!("  {text}")));
@@ -111,7 +113,7 @@ impl RunIndex<'_> {
             lines.extend(why_lines(last, &steps));
         }
         lines.extend(lesson);
-        violation.insight.iter().for_each(|text| lines.extend(headed("", text)));
+        violation.insight.iter().for_each(|text| lines.extend(wrapped("", text)));
         lines.extend(commands(violation));
         lines
     }
@@ -157,17 +159,14 @@ impl RunIndex<'_> {
 
 /// Returns the report of a violation that has a picture. The lines about its faults follow the picture.
 fn pictured(violation: &Violation, faults: Vec<String>) -> Vec<String> {
-    let mut lines = headed("BROKEN  ", &format!("{}: {}", violation.name, violation.headline));
-    lines.extend(headed("  promised  ", &violation.promised));
+    let mut lines = wrapped("BROKEN  ", &format!("{}: {}", violation.name, violation.headline));
+    lines.extend(wrapped("  promised  ", &violation.promised));
     lines.extend(violation.picture.iter().cloned().chain(faults).chain(commands(violation)));
     lines
 }
 
-fn commands(violation: &Violation) -> impl Iterator<Item = String> {
-    let line = |(index, command): (usize, &String)| {
-        format!("{}{}", if index == 0 { "AT  " } else { "    " }, plain(command))
-    };
-    violation.next.iter().enumerate().map(line)
+fn commands(violation: &Violation) -> Vec<String> {
+    headed("AT  ", violation.next.iter().map(|command| plain(command)))
 }
 
 const MAJORITIES: &str = "Majorities share a node; safety rests on its memory.";
@@ -266,18 +265,16 @@ impl Explainer<'_> {
     fn first_vote(&self, double: &DoubleVote) -> Extra {
         let trace = self.trace;
         let synced = trace.record(trace.handler_of(double.first)).kind() == EventKind::SyncDone;
+        let later = disk_before(trace, double.voter, double.first);
         let mode = |fault: &Fault| match fault {
             Fault::Disk(node, mode) if *node == double.voter => Some(*mode),
             _ => None,
         };
-        let later = trace.faults().iter().filter(|record| record.event < double.first);
-        let later = later.filter_map(|record| mode(&record.fault)).next_back();
-        let mode = later.or_else(|| self.from_start.iter().find_map(mode));
-        if mode != Some(DiskMode::Lies) || !synced {
+        if later.or_else(|| self.from_start.iter().find_map(mode)) != Some(DiskMode::Lies) || !synced {
             return Extra::default();
         }
         let voter = trace.cluster().name(double.voter);
-        let whom = self.candidate_of(double.first).map_or("?", |node| trace.cluster().name(node));
+        let whom = name_or_unknown(trace, self.candidate_of(double.first));
         let words = format!("{voter} votes for {whom}, syncs; its disk LIES \"done\"");
         Extra { words: Some(words), note: None, fault: later.is_none() }
     }

@@ -5,8 +5,9 @@ use super::reason::Reason;
 use super::reduce::{Tries, index_pairs};
 use super::tree;
 use pessimist_check::Property;
+use pessimist_explain::internal::by_frequency;
 use pessimist_kernel::{Act, Cue, ScheduleStep, Script};
-use pessimist_node::{Datum, NodeId, Op, Retry, SortedMap, SortedSet};
+use pessimist_node::{Datum, NodeId, Op, Retry, SortedSet};
 use pessimist_scenario::syntax::Node;
 use pessimist_scenario::{Registry, Runner, Scenario};
 use std::sync::Arc;
@@ -217,13 +218,12 @@ impl<'a> Case<'a> {
     /// Returns changes that leave out all steps of one kind: all messages of a kind on a link, or all crashes of a
     /// node.
     fn without_a_kind(&self) -> Vec<Simplification> {
-        let mut kinds: SortedMap<StepKind, usize> = SortedMap::new();
-        for cue in &self.script.cues {
-            *kinds.entry(step_kind(&cue.act)).or_default() += 1;
-        }
-        let mut kinds: Vec<(StepKind, usize)> = kinds.into_iter().filter(|(_, count)| *count > 1).collect();
-        kinds.sort_by_key(|(_, count)| std::cmp::Reverse(*count));
-        kinds.into_iter().map(|(step_kind, _)| Simplification::StepKind(step_kind)).collect()
+        let kinds = by_frequency(self.script.cues.iter().map(|cue| step_kind(&cue.act)));
+        kinds
+            .into_iter()
+            .filter(|(_, count)| *count > 1)
+            .map(|(step_kind, _)| Simplification::StepKind(step_kind))
+            .collect()
     }
 
     /// Returns changes that exchange two nodes of a group, so that a client reaches the right node without trying others first. The

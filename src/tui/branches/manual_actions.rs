@@ -1,6 +1,7 @@
 //! Changes that the user makes to a run by hand, at the cursor's event: faults, and operations while acting as a node.
 
 use super::{Edit, Entry};
+use pessimist_explain::internal::name_or_unknown;
 use pessimist_explore::counterfactual::{Counterfactual, MessageWord, sending};
 use pessimist_kernel::CLIENTS;
 use pessimist_node::internal::{quoted, value_in};
@@ -124,7 +125,7 @@ fn message(target: &Target<'_>, word: MessageWord, outcome: &str) -> Result<Edit
 fn to_message(target: &Target<'_>, send: EventId, word: MessageWord, outcome: &str) -> Result<Edit, String> {
     let trace = target.trace();
     let text = Counterfactual::Message(word, send).entry(trace)?;
-    let name = |node: Option<NodeId>| node.map_or("?", |node| trace.cluster().name(node));
+    let name = |node| name_or_unknown(trace, node);
     let words =
         format!("{} from {} to {} {outcome}", trace.name(send), name(trace.node(send)), name(trace.peer(send)));
     Ok(Edit { after: send, words, entries: vec![Entry { list: "faults", text }] })

@@ -8,8 +8,7 @@ pub mod manual_actions;
 
 use crate::questions::Question;
 use crate::show::Mark;
-use crate::timeline::row::Row;
-use crate::timeline::words::words;
+use crate::timeline::words::event_words;
 use pessimist_node::{EventId, SortedMap};
 use pessimist_scenario::Session;
 use pessimist_trace::{Trace, describe};
@@ -101,6 +100,10 @@ impl Branches {
         self.way[self.at]
     }
 
+    pub fn current(&self) -> &Branch {
+        self.get(self.here())
+    }
+
     pub fn get(&self, number: usize) -> &Branch {
         &self.all[number]
     }
@@ -143,22 +146,17 @@ impl Branches {
 
     /// Returns the branch to which redo (`forwards`) or undo leads.
     pub fn beside(&self, forwards: bool) -> Option<usize> {
-        let mut rest: Box<dyn Iterator<Item = &usize>> = match forwards {
-            true => Box::new(self.way[self.at + 1..].iter()),
-            false => Box::new(self.way[..self.at].iter().rev()),
-        };
-        rest.find(|number| !self.all[**number].is_gone).copied()
+        self.index_beside(forwards).map(|index| self.way[index])
+    }
+
+    fn index_beside(&self, forwards: bool) -> Option<usize> {
+        let exists = |index: &usize| !self.all[self.way[*index]].is_gone;
+        if forwards { (self.at + 1..self.way.len()).find(exists) } else { (0..self.at).rfind(exists) }
     }
 
     /// Makes the branch returned by [`Branches::beside`] the current one.
     pub fn step(&mut self, forwards: bool) {
-        let Some(target) = self.beside(forwards) else { return };
-        let is_it = |index: &usize| self.way[*index] == target;
-        let index = match forwards {
-            true => (self.at + 1..self.way.len()).find(is_it),
-            false => (0..self.at).rev().find(is_it),
-        };
-        self.at = index.unwrap_or(self.at);
+        self.at = self.index_beside(forwards).unwrap_or(self.at);
     }
 
     /// Deletes the current branch with all its descendants, and returns its parent, which becomes the current branch.
@@ -266,7 +264,7 @@ impl Comparison {
             let event = |id: EventId| Event {
                 time: trace.record(id).time().0,
                 id,
-                words: words(trace, Row { first: id, last: id }),
+                words: event_words(trace, id),
                 shared: None,
             };
             (low..until).map(EventId).map(event).collect()

@@ -13,7 +13,7 @@ use crate::timeline::overview::Overview;
 use crate::timeline::row::Rows;
 use crate::timeline::zoom::{Grain, Zoom};
 use mode::Mode;
-use pessimist_explain::internal::History;
+use pessimist_explain::internal::{History, is_repair};
 use pessimist_node::{EventId, Fault, NodeId, SimTime, SortedSet};
 use pessimist_trace::{EventKind, FaultRecord, Trace};
 use scene::{Kept, Scene};
@@ -152,6 +152,11 @@ impl<'a> Model<'a> {
         self.pinned.unwrap_or_else(|| self.node_here())
     }
 
+    /// Selects a node, which stays selected when the cursor moves.
+    pub fn pin(&mut self, node: NodeId) {
+        (self.pinned, self.scroll) = (Some(node), 0);
+    }
+
     pub fn violations_at(&self, id: EventId) -> impl Iterator<Item = &Mark> {
         let first = self.violations.partition_point(|mark| mark.event < id);
         self.violations[first..].iter().take_while(move |mark| mark.event == id)
@@ -165,9 +170,7 @@ impl<'a> Model<'a> {
     /// Creates the model of a run, which must have events, for a screen of 80 by 24.
     pub fn new(mut show: Show<'a>) -> Self {
         let last = EventId(show.session.trace().len() as u32 - 1);
-        let mut violations = std::mem::take(&mut show.violations);
-        violations.retain(|mark| mark.event <= last);
-        violations.sort_by_key(|mark| mark.event);
+        let violations = in_order(std::mem::take(&mut show.violations), last);
         let history = History::from_trace(show.session.trace());
         let mut model = Model {
             size: (80, 24),
@@ -215,10 +218,9 @@ impl<'a> Model<'a> {
 
     /// Switches to another run and keeps the cursor's event, or moves to the last event if the other run is shorter.
     pub fn show_run(&mut self, future: Future) {
-        let Future { session, questions, mut violations, source } = future;
+        let Future { session, questions, violations, source } = future;
         let last = EventId((session.trace().len() as u32).max(1) - 1);
-        violations.retain(|mark| mark.event <= last);
-        violations.sort_by_key(|mark| mark.event);
+        let violations = in_order(violations, last);
         (self.show.session, self.show.source) = (session, source);
         self.cursor = self.cursor.min(last);
         (self.since, self.greeting) = ((EventId(0), 0), None);
@@ -236,6 +238,13 @@ impl<'a> Model<'a> {
         self.stand_on_a_row(self.cursor);
         self.asking.begin(&mut self.quiz, self.show.session.as_ref(), self.cursor);
     }
+}
+
+/// Returns the violations up to the last event, in the order of their events.
+fn in_order(mut violations: Vec<Mark>, last: EventId) -> Vec<Mark> {
+    violations.retain(|mark| mark.event <= last);
+    violations.sort_by_key(|mark| mark.event);
+    violations
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -283,7 +292,7 @@ fn first_trouble(trace: &Trace) -> Option<EventId> {
     let breaks = |record: &&FaultRecord| {
         // Named moments, and timers that the scenario expires, only prepare the situation.
         let is_scene = matches!(record.fault, Fault::Mark | Fault::Expire(..));
-        !is_scene && !record.fault.mends() && !record.ends
+        !is_scene && !is_repair(record)
     };
     let fault = trace.faults().iter().find(breaks).map(|record| record.event);
     fault.or_else(|| trace.ids().find(|id| trace.record(*id).kind() == EventKind::Lost))

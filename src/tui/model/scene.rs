@@ -7,10 +7,12 @@ use crate::timeline::overview::{Cell, RowState};
 use crate::timeline::row::{Row, Rows};
 use crate::timeline::zoom::Grain;
 use crate::timeline::{lanes, overview};
+use pessimist_explain::internal::sorted_distinct;
 use pessimist_node::{EventId, NodeId};
 use pessimist_scenario::Picture;
 use pessimist_trace::{Change, Cone, Influence, Trace, Tree};
 use ratatui::layout::Rect;
+use std::iter::successors;
 
 /// The background of a row: the state of each node, the sides of a partition, and the number of events folded before the row.
 #[derive(Clone, Debug)]
@@ -243,25 +245,10 @@ fn leader(model: &mut Model, picture: &Picture, cursor: EventId) -> Option<Tree>
 /// result depends only on the cursor, so that a step back restores the same screen.
 fn window(rows: &Rows<'_>, cursor: EventId, height: usize) -> (Vec<Row>, usize) {
     let here = rows.row_of(cursor);
-    let mut above = Vec::new();
-    let mut row = here;
-    while above.len() < height * 2 / 3
-        && let Some(next) = rows.above(row)
-    {
-        above.push(next);
-        row = next;
-    }
-    above.reverse();
-    let at = above.len();
-    let mut window = above;
-    window.push(here);
-    let mut row = here;
-    while window.len() < height
-        && let Some(next) = rows.below(row)
-    {
-        window.push(next);
-        row = next;
-    }
+    let mut window: Vec<Row> = successors(Some(here), |row| rows.above(*row)).take(height * 2 / 3 + 1).collect();
+    window.reverse();
+    let at = window.len() - 1;
+    window.extend(successors(rows.below(here), |row| rows.below(*row)).take(height - window.len()));
     (window, at)
 }
 
@@ -273,11 +260,8 @@ fn lane_positions(model: &Model) -> Vec<usize> {
     let sides = cut.map_or(vec![None; nodes], |cut| overview::sides(nodes, cut));
     let mut grouped: Vec<usize> = sides.iter().flatten().copied().collect();
     grouped.dedup();
-    let parts = grouped.len();
-    grouped.sort_unstable();
-    grouped.dedup();
     let mut order: Vec<usize> = (0..nodes).collect();
-    if parts > grouped.len() {
+    if grouped.len() > sorted_distinct(&grouped).len() {
         order.sort_by_key(|&node| sides[node].unwrap_or(nodes));
     }
     let mut lane_positions = vec![0; nodes];
@@ -294,21 +278,13 @@ fn rails(model: &mut Model, shown: (EventId, EventId), columns: &Columns) -> Vec
     // have to be repeated.
     let is_dense = matches!(model.zoom.grain, Grain::Every | Grain::Disks);
     let base = if is_dense { lanes::base(shown.0) } else { shown.0.0 };
-    if is_dense {
-        keep_base(model, base);
+    if is_dense && base > 0 && model.kept.base.as_ref().is_none_or(|(kept, _)| *kept != base) {
+        model.kept.base = Some((base, model.show.session.picture(EventId(base - 1))));
     }
     let kept = model.kept.base.as_ref().filter(|_| base > 0 && is_dense).map(|(_, picture)| picture);
     let flying = kept.into_iter().flat_map(|picture| &picture.messages).map(|flight| flight.send);
     let flying = flying.filter(|send| send.0 < base && model.zoom.shows(*send)).collect::<Vec<_>>();
     lanes::rails(&model.rows(), &flying, base, shown, columns)
-}
-
-fn keep_base(model: &mut Model, base: u32) {
-    let known = model.kept.base.as_ref().is_some_and(|(kept, _)| *kept == base);
-    if base > 0 && !known {
-        let picture = model.show.session.picture(EventId(base - 1));
-        model.kept.base = Some((base, picture));
-    }
 }
 
 fn strips(model: &mut Model, width: usize, limit: u32) -> Strips {

@@ -10,8 +10,7 @@ use super::pane::{Pane, Said, Tone};
 use crate::branches::Event;
 use crate::model::scene::Scene;
 use crate::questions::{Standing, verdict};
-use crate::timeline::row::Row;
-use crate::timeline::words::words;
+use crate::timeline::words::event_words;
 use pessimist_explain::{CausalStep, sentence};
 use pessimist_node::{EventId, Fact, Outcome};
 use pessimist_scenario::syntax;
@@ -164,7 +163,7 @@ pub fn branches(model: &Model) -> Vec<Said> {
         _ => "b then: 0-9 goes to a branch, = compares, s saves, n names, D deletes; u undoes, U redoes",
     };
     lines.push((help.to_owned(), Tone::Faint));
-    if let Some(file) = &branches.get(branches.here()).file {
+    if let Some(file) = &branches.current().file {
         lines.push((format!("saved in {file}"), Tone::Faint));
     }
     lines
@@ -183,7 +182,7 @@ fn comparison(model: &Model, width: usize) -> Vec<Said> {
     };
     let names = [comparison.other, model.branches.here()].map(|number| model.branches.get(number).name.clone());
     let trace = model.trace();
-    let parted = words(trace, Row { first: comparison.parted, last: comparison.parted });
+    let parted = event_words(trace, comparison.parted);
     let mut lines = vec![(format!("Both runs are the same up to {} ({parted}).", comparison.parted), Tone::Bold)];
     let from = match model.cursor > comparison.parted {
         true => trace.record(model.cursor).time().0,
@@ -310,6 +309,6 @@ fn is_routine(model: &Model, turn: EventId) -> bool {
 fn said(model: &Model, id: EventId) -> String {
     match model.trace().fact(id) {
         Some(_) => fact_words(model.trace(), id),
-        None => words(model.trace(), Row { first: id, last: id }),
+        None => event_words(model.trace(), id),
     }
 }

@@ -4,7 +4,8 @@ use crate::model::Model;
 use crate::model::scene::Scene;
 use crate::pace;
 use crate::pane::{Said, Tone};
-use pessimist_node::{EventId, Fact, Fault, Outcome, SimTime};
+use pessimist_explain::internal::is_repair;
+use pessimist_node::{EventId, Fault, SimTime};
 use pessimist_scenario::Flight;
 use pessimist_trace::{EventKind, fact_words};
 
@@ -147,7 +148,7 @@ fn line(model: &Model, id: EventId) -> Said {
     if let Some(mark) = broken {
         words = format!("BROKEN {}: {words}", mark.headline);
     }
-    let breaks = fault.is_some_and(|record| !record.ends && !record.fault.mends());
+    let breaks = fault.is_some_and(|record| !is_repair(record));
     let tone = match () {
         () if breaks || broken.is_some() => Tone::Bad,
         () if pace::is_turn(model, id) => Tone::Bold,
@@ -160,7 +161,6 @@ fn line(model: &Model, id: EventId) -> Said {
 /// Returns whether an event is a successful answer, of which there are many, or only a named moment.
 fn is_routine(model: &Model, id: EventId) -> bool {
     let trace = model.trace();
-    let is_answer = matches!(trace.fact(id), Some(Fact::Returned { outcome: Outcome::Ok(_), .. }));
     let is_mark = trace.fault(id).is_some_and(|record| record.fault == Fault::Mark);
-    (is_answer || is_mark) && model.violations_at(id).next().is_none()
+    (super::is_routine(model, id) || is_mark) && model.violations_at(id).next().is_none()
 }

@@ -4,7 +4,7 @@ use crate::model::Model;
 use crate::model::scene::Scene;
 use crate::pane::{Said, Tone};
 use crate::timeline::{clock, offset, reading};
-use pessimist_explain::internal::End;
+use pessimist_explain::internal::{End, name_or_unknown};
 use pessimist_node::{EventId, NodeId};
 use pessimist_scenario::NodePicture;
 use pessimist_trace::internal::NodeLog;
@@ -201,17 +201,12 @@ pub fn clocks(model: &Model, scene: &Scene, width: usize) -> Vec<Said> {
         (half + i128::from(off) * half / i128::from(most)) as usize
     };
     let scale = |at: usize, glyph: char| -> String {
-        (0..room)
-            .map(|column| {
-                if column == at {
-                    glyph
-                } else if column == room / 2 {
-                    '┊'
-                } else {
-                    '·'
-                }
-            })
-            .collect()
+        let cell = |column| match column {
+            _ if column == at => glyph,
+            _ if column == room / 2 => '┊',
+            _ => '·',
+        };
+        (0..room).map(cell).collect()
     };
     let mut lines =
         vec![(format!(" {:<9}{time:>time_width$}  {:<10} {}", "true time", "", scale(room / 2, '▲')), Tone::Bold)];
@@ -294,7 +289,7 @@ pub fn operations(model: &Model, width: usize) -> Vec<Said> {
         model.violations.iter().filter(|mark| mark.event.0 < limit).flat_map(|mark| &mark.lines).collect();
     let mut lines = Vec::new();
     for record in window.iter().rev() {
-        let client = trace.node(record.event).map_or("?", |node| trace.cluster().name(node));
+        let client = name_or_unknown(trace, trace.node(record.event));
         let words = operation_words(trace, record.operation.id);
         let ended = end_of(record.operation.id);
         let (from, to) = (column(time(record.event)), ended.map_or(room - 1, |(event, _)| column(time(event))));

@@ -1,28 +1,17 @@
 //! Tests of the tool's own questions. Each answer is checked against the run.
 
 use super::*;
-use crate::model::mode::Mode;
 use crate::questions::{Standing, generator};
 use crate::{Asking, Question, Score, Topic};
 use pessimist_check::Property;
 use pessimist_node::{EventId, Fact, Outcome};
-use pessimist_scenario::{RecordedRun, Scenario, library};
-use pessimist_trace::{Lines, Trace};
+use pessimist_scenario::{RecordedRun, library};
+use pessimist_trace::Trace;
 use std::cell::RefCell;
 use std::rc::Rc;
 
-/// Runs a built-in scenario. A variant can follow after a colon.
-fn opened(name: &str) -> (Scenario, RecordedRun) {
-    let (name, variant) = name.split_once(':').map_or((name, None), |(name, variant)| (name, Some(variant)));
-    let text = library::find(name).unwrap_or_else(|| panic!("{name} is built in"));
-    let scenario = Scenario::parse(name, text, variant).unwrap_or_else(|mistake| panic!("{mistake}"));
-    let runner = pessimist_registry::standard().prepare(&scenario).unwrap_or_else(|mistake| panic!("{mistake}"));
-    let opened = runner.open(scenario.plan.seed, Lines::None, &mut |_, _| true).unwrap();
-    (scenario, opened)
-}
-
 fn asked(name: &str) -> (RecordedRun, Vec<Question>) {
-    let (_, opened) = opened(name);
+    let opened = runs::run(library::find(name).unwrap()).1;
     let questions = generator::questions(opened.session.trace(), true, &[]);
     (opened, questions)
 }
@@ -206,7 +195,7 @@ fn happy(is_off: bool, is_quiz: bool) -> (Model<'static>, Scores) {
             Err("the disk is full".to_owned())
         }),
     );
-    (sized(Model::new(show), 80, 24), scores)
+    (Model::new(show), scores)
 }
 
 #[test]
@@ -235,7 +224,7 @@ fn a_key_asks_the_next_question() {
     assert_eq!(model.quiz.standing(panel.number), Standing::Skipped);
     press(&mut model, KeyCode::End);
     keys(&mut model, "Q");
-    assert!(model.notice.as_ref().is_some_and(|notice| notice.contains("no questions from here on")));
+    assert!(notice(&model).contains("no questions from here on"));
     assert_eq!(scores.borrow().len(), 1);
 }
 
@@ -248,7 +237,7 @@ fn a_quiz_asks_without_a_request_and_no_ask_turns_questions_off() {
     press(&mut model, KeyCode::End);
     assert_eq!(model.cursor.0, model.events() - 1);
     keys(&mut model, "Q");
-    assert!(model.notice.as_ref().is_some_and(|notice| notice.contains("questions are off")));
+    assert!(notice(&model).contains("questions are off"));
 }
 
 /// `cargo test --release -p pessimist-tui asking -- --ignored --nocapture`.

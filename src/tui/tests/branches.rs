@@ -9,7 +9,7 @@ use pessimist_node::{EventId, Fault};
 use pessimist_trace::{EventKind, describe};
 
 fn model() -> Model<'static> {
-    sized(Model::new(runs::at_hand()), 80, 24)
+    Model::new(runs::at_hand())
 }
 
 /// Describes the events of a model's run.
@@ -127,11 +127,11 @@ fn a_branch_from_an_earlier_event_does_not_inherit_later_changes() {
     keys(&mut model, "4bc");
     go_to(&mut model, "e40");
     keys(&mut model, "1bp");
-    let here = model.branches.get(model.branches.here());
+    let here = model.branches.current();
     assert_eq!((here.parent, here.edits.len()), (Some(0), 1));
     go_to(&mut model, "0.6s");
     keys(&mut model, "2bc");
-    let here = model.branches.get(model.branches.here());
+    let here = model.branches.current();
     assert_eq!((here.parent, here.edits.len()), (Some(2), 2));
     keys(&mut model, "obi");
     assert_eq!(model.pane, Pane::Branches);
@@ -153,12 +153,10 @@ fn a_branch_can_be_named_and_saved() {
     half(&mut model);
     keys(&mut model, "4bc");
     keys(&mut model, "bn");
-    keys(&mut model, "the early crash");
-    press(&mut model, KeyCode::Enter);
+    keys(&mut model, "the early crash\n");
     assert_eq!(model.branches.get(1).name, "the early crash");
     keys(&mut model, "bs");
-    keys(&mut model, "mine");
-    press(&mut model, KeyCode::Enter);
+    keys(&mut model, "mine\n");
     assert_eq!(model.notice.as_deref(), Some("saved mine.ron with 1 edits"));
     let kept = runs::KEPT.with(|kept| kept.borrow().clone());
     assert_eq!(kept, ["branch 1"], "a new branch is stored at once");
@@ -166,17 +164,13 @@ fn a_branch_can_be_named_and_saved() {
 
 #[test]
 fn an_impossible_change_shows_an_error() {
-    let mut model = sized(Model::new(runs::log()), 80, 24);
+    let mut model = Model::new(runs::log());
     keys(&mut model, "bc");
-    assert!(
-        model.notice.as_deref().is_some_and(|notice| notice.starts_with("this run cannot be changed")),
-        "{:?}",
-        model.notice
-    );
+    assert!(notice(&model).starts_with("this run cannot be changed"), "{:?}", model.notice);
     let mut model = self::model();
     go_to(&mut model, "e0");
     keys(&mut model, "bd");
-    assert!(model.notice.as_deref().is_some_and(|notice| notice.contains("no message")), "{:?}", model.notice);
+    assert!(notice(&model).contains("no message"), "{:?}", model.notice);
     assert_eq!((model.branches.here(), model.cursor), (0, EventId(0)));
 }
 
@@ -193,13 +187,8 @@ fn every_action_can_be_found_by_name() {
     let mut model = model();
     half(&mut model);
     keys(&mut model, "4x");
-    keys(&mut model, "crash node");
-    press(&mut model, KeyCode::Enter);
-    assert!(
-        model.notice.as_deref().is_some_and(|notice| notice.starts_with("branch 1: n4 crashes after e")),
-        "{:?}",
-        model.notice
-    );
+    keys(&mut model, "crash node\n");
+    assert!(notice(&model).starts_with("branch 1: n4 crashes after e"), "{:?}", model.notice);
     keys(&mut model, "x");
     keys(&mut model, "no such thing");
     assert_snapshot!("palette_nothing_80", frame(&model));
@@ -238,7 +227,7 @@ fn a_message_in_flight_can_be_delivered_now() {
     let arrived = model.trace().end_of(send).map(|end| model.trace().record(end).time());
     assert!(arrived.is_none_or(|arrived| arrived.0 > now.0 + 1));
     keys(&mut model, "1bL");
-    assert!(model.notice.as_deref().is_some_and(|notice| notice.starts_with("branch 1: ")), "{:?}", model.notice);
+    assert!(notice(&model).starts_with("branch 1: "), "{:?}", model.notice);
     let end = model.trace().end_of(send).unwrap();
     assert_eq!(model.trace().record(end).kind(), EventKind::Deliver);
     assert_eq!(model.trace().record(end).time().0, now.0 + 1);

@@ -10,7 +10,7 @@ use pessimist_node::{EventId, SortedSet};
 
 #[test]
 fn every_theme_shows_the_same_text() {
-    let mut model = sized(Model::new(runs::troubles()), 120, 40);
+    let mut model = sized(Model::new(runs::troubles()), (120, 40));
     keys(&mut model, "vp");
     let text = frame(&model);
     let mut looks = SortedSet::new();
@@ -30,8 +30,7 @@ fn every_theme_shows_the_same_text() {
 
 #[test]
 fn a_mouse_press_moves_to_the_position_of_the_pointer() {
-    let mut model = sized(Model::new(runs::leader_crash()), 80, 24);
-    go_to(&mut model, "e300");
+    let mut model = opened_at(runs::leader_crash(), (80, 24), "e300");
     let scene = model.scene.as_ref().unwrap();
     let (layout, columns, rows) = (scene.layout, scene.columns.clone(), scene.rows.clone());
     update(&mut model, Action::Press(40, layout.space.y + 1));
@@ -55,16 +54,15 @@ fn a_mouse_press_moves_to_the_position_of_the_pointer() {
 
 #[test]
 fn the_mouse_cannot_skip_a_question() {
-    let mut model = sized(Model::new(runs::with_question()), 80, 24);
+    let mut model = Model::new(runs::with_question());
     let y = model.scene.as_ref().unwrap().layout.overview.y;
     update(&mut model, Action::Press(79, y));
-    assert!(matches!(model.mode, crate::model::mode::Mode::Question(_)), "{:?}", model.mode);
+    assert!(matches!(model.mode, Mode::Question(_)), "{:?}", model.mode);
 }
 
 #[test]
 fn a_key_copies_the_command_for_the_current_event() {
-    let mut model = sized(Model::new(runs::at_hand()), 80, 24);
-    go_to(&mut model, "e40");
+    let mut model = opened_at(runs::at_hand(), (80, 24), "e40");
     keys(&mut model, "y");
     let command = "pessimist view raft/leader-crash --seed 42 --at e40";
     assert_eq!(model.outbox, [Out::Copy(command.to_owned())]);
@@ -73,11 +71,9 @@ fn a_key_copies_the_command_for_the_current_event() {
 
 #[test]
 fn a_frame_is_exported_as_text_and_as_svg() {
-    let mut model = sized(Model::new(runs::leader_crash()), 80, 24);
-    go_to(&mut model, "e40");
+    let mut model = opened_at(runs::leader_crash(), (80, 24), "e40");
     let text = frame(&model);
-    keys(&mut model, "E");
-    press(&mut model, KeyCode::Enter);
+    keys(&mut model, "E\n");
     let [Out::Write { path, text: written }, Out::Write { path: picture, text: svg }] = &model.outbox[..] else {
         panic!("{:?}", model.outbox)
     };
@@ -97,7 +93,7 @@ fn a_frame_is_exported_as_text_and_as_svg() {
 
 #[test]
 fn control_z_suspends_the_debugger() {
-    let mut model = sized(Model::new(runs::tiny()), 80, 24);
+    let mut model = Model::new(runs::tiny());
     let event = KeyEvent::new(KeyCode::Char('z'), KeyModifiers::CONTROL);
     let action = input::action(model.mode.context(), event).expect("it is bound everywhere");
     update(&mut model, action);
@@ -107,8 +103,7 @@ fn control_z_suspends_the_debugger() {
 #[test]
 fn menus_fit_on_small_screens() {
     let framed = |keys_pressed: &str, size: (u16, u16)| {
-        let mut model = sized(Model::new(runs::at_hand()), size.0, size.1);
-        go_to(&mut model, "e40");
+        let mut model = opened_at(runs::at_hand(), size, "e40");
         keys(&mut model, keys_pressed);
         frame(&model)
     };
@@ -128,9 +123,8 @@ fn menus_fit_on_small_screens() {
 #[test]
 fn a_run_fills_a_large_screen() {
     for size in [(200, 60), (300, 100)] {
-        let mut model = sized(Model::new(runs::troubles()), size.0, size.1);
-        go_to(&mut model, "0.7s");
+        let model = opened_at(runs::troubles(), size, "0.7s");
         assert_snapshot!(format!("troubles_{}", size.0), frame(&model));
     }
-    assert_eq!(sized(Model::new(runs::tiny()), 300, 100).cursor, EventId(0));
+    assert_eq!(sized(Model::new(runs::tiny()), (300, 100)).cursor, EventId(0));
 }

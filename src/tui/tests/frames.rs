@@ -1,16 +1,13 @@
 //! Snapshots of whole frames.
 
 use super::*;
-use crate::Show;
 use crate::browser::Browser;
 use insta::assert_snapshot;
 use pessimist_node::EventId;
 
 /// Draws a frame at an event.
 fn at(show: Show, size: (u16, u16), target: &str) -> String {
-    let mut model = sized(Model::new(show), size.0, size.1);
-    go_to(&mut model, target);
-    frame(&model)
+    frame(&opened_at(show, size, target))
 }
 
 const SMALL: (u16, u16) = (80, 24);
@@ -51,7 +48,7 @@ fn a_crash_and_a_message_lost_by_it() {
 #[test]
 fn a_partition_a_pause_and_a_violation() {
     let faults = |size: (u16, u16), count: &str| {
-        let mut model = sized(Model::new(runs::troubles()), size.0, size.1);
+        let mut model = sized(Model::new(runs::troubles()), size);
         keys(&mut model, count);
         frame(&model)
     };
@@ -66,10 +63,10 @@ fn a_partition_a_pause_and_a_violation() {
 #[test]
 fn clocks_next_to_true_time() {
     assert_snapshot!("clocks_80", at(runs::redlock(), SMALL, "0.04s"));
-    let mut model = sized(Model::new(runs::redlock()), SMALL.0, SMALL.1);
+    let mut model = Model::new(runs::redlock());
     keys(&mut model, "C");
     assert!(!frame(&model).contains("is true"), "C hides the clocks");
-    let mut model = sized(Model::new(runs::tiny()), SMALL.0, SMALL.1);
+    let mut model = Model::new(runs::tiny());
     assert!(!frame(&model).contains("is true"), "exact clocks are hidden by default");
     keys(&mut model, "C");
     assert_eq!(frame(&model).matches(" exact").count(), 3);
@@ -80,8 +77,7 @@ fn the_cone_of_an_event() {
     let cone = |size, ascii| {
         let mut show = runs::redlock();
         show.ascii = ascii;
-        let mut model = sized(Model::new(show), size, 24);
-        go_to(&mut model, "0.0124s");
+        let mut model = opened_at(show, (size, 24), "0.0124s");
         keys(&mut model, "p");
         press(&mut model, KeyCode::Right);
         press(&mut model, KeyCode::Left);
@@ -94,8 +90,7 @@ fn the_cone_of_an_event() {
 #[test]
 fn the_cone_is_also_visible_without_colours() {
     use ratatui::style::Modifier;
-    let mut model = sized(Model::new(runs::redlock()), LARGE.0, LARGE.1);
-    go_to(&mut model, "0.0124s");
+    let mut model = opened_at(runs::redlock(), LARGE, "0.0124s");
     let dim =
         |model: &Model| buffer(model).content.iter().filter(|cell| cell.modifier.contains(Modifier::DIM)).count();
     assert_eq!(dim(&model), 0);
@@ -105,7 +100,7 @@ fn the_cone_is_also_visible_without_colours() {
 
 #[test]
 fn the_log_of_another_system_has_no_times_and_no_clocks() {
-    let mut model = sized(Model::new(runs::log()), SMALL.0, SMALL.1);
+    let mut model = Model::new(runs::log());
     keys(&mut model, "llp");
     press(&mut model, KeyCode::Right);
     press(&mut model, KeyCode::Left);
@@ -117,7 +112,7 @@ fn the_log_of_another_system_has_no_times_and_no_clocks() {
         );
     }
     go_to(&mut model, "1.5s");
-    assert!(model.notice.as_deref().is_some_and(|notice| notice.contains("no times")));
+    assert!(notice(&model).contains("no times"));
 }
 
 #[test]
@@ -132,7 +127,7 @@ fn a_violation_at_the_start_is_listed_before_the_hint() {
 
 #[test]
 fn a_question_is_asked_answered_and_remembered() {
-    let mut model = sized(Model::new(runs::with_question()), SMALL.0, SMALL.1);
+    let mut model = Model::new(runs::with_question());
     press(&mut model, KeyCode::End);
     assert_snapshot!("question_80", frame(&model));
     keys(&mut model, "2");
@@ -145,7 +140,7 @@ fn a_question_is_asked_answered_and_remembered() {
 
 #[test]
 fn the_future_is_hidden_before_a_question() {
-    let mut model = sized(Model::new(runs::with_question()), SMALL.0, SMALL.1);
+    let mut model = Model::new(runs::with_question());
     press(&mut model, KeyCode::End);
     keys(&mut model, "h");
     assert_snapshot!("before_question_80", frame(&model));
@@ -153,7 +148,7 @@ fn the_future_is_hidden_before_a_question() {
 
 #[test]
 fn the_help_and_a_prompt() {
-    let mut model = sized(Model::new(runs::leader_crash()), SMALL.0, SMALL.1);
+    let mut model = Model::new(runs::leader_crash());
     keys(&mut model, "?");
     assert_snapshot!("help_80", frame(&model));
     keys(&mut model, "jjjj");
@@ -171,9 +166,9 @@ fn few_events_and_many_nodes() {
 
 #[test]
 fn a_small_screen_shows_the_minimum_size() {
-    let model = sized(Model::new(runs::tiny()), 40, 10);
+    let model = sized(Model::new(runs::tiny()), (40, 10));
     assert_snapshot!("too_small", frame(&model));
-    let frame = frame(&sized(model, 20, 5));
+    let frame = frame(&sized(model, (20, 5)));
     assert!(frame.contains("20x5") && frame.contains("60x18") && frame.contains("press q"), "{frame}");
 }
 
@@ -182,12 +177,9 @@ fn ascii_frames_contain_only_ascii() {
     let mut show = runs::troubles();
     show.ascii = true;
     show.title = "Überraschung → 日本".to_owned();
-    let mut model = sized(Model::new(show), LARGE.0, LARGE.1);
+    let mut model = sized(Model::new(show), LARGE);
     for step in ["f", "f", "f", "v", "i", "z", "?", "q", ":", "é", "\u{1b}"] {
-        match step {
-            "\u{1b}" => press(&mut model, KeyCode::Esc),
-            letters => keys(&mut model, letters),
-        }
+        keys(&mut model, step);
         let frame = frame(&model);
         assert!(frame.is_ascii(), "{frame}");
     }
@@ -218,15 +210,10 @@ fn every_screen_can_be_drawn_in_ascii() {
         for size in
             [SMALL, LARGE, (60, 18), (20, 5)].into_iter().take(if pessimist_testing::all_cases() { 4 } else { 1 })
         {
-            (plain, drawn) = (sized(plain, size.0, size.1), sized(drawn, size.0, size.1));
+            (plain, drawn) = (sized(plain, size), sized(drawn, size));
             for step in steps {
-                for model in [&mut plain, &mut drawn] {
-                    match *step {
-                        "\n" => press(model, KeyCode::Enter),
-                        "\u{1b}" => press(model, KeyCode::Esc),
-                        letters => keys(model, letters),
-                    }
-                }
+                keys(&mut plain, step);
+                keys(&mut drawn, step);
                 same_in_ascii(&buffer(&plain), &buffer(&drawn));
             }
         }
@@ -245,9 +232,8 @@ fn same_in_ascii(plain: &Buffer, drawn: &Buffer) {
 
 #[test]
 fn a_search_shows_its_progress() {
-    let mut model = sized(Model::new(runs::long()), SMALL.0, SMALL.1);
-    keys(&mut model, "/no such thing");
-    press(&mut model, KeyCode::Enter);
+    let mut model = Model::new(runs::long());
+    keys(&mut model, "/no such thing\n");
     assert_snapshot!("search_80", frame(&model));
 }
 
@@ -257,7 +243,7 @@ fn the_theme_none_draws_no_colours() {
     let coloured = |theme: crate::Theme| {
         let mut show = runs::troubles();
         show.theme = theme;
-        let mut model = sized(Model::new(show), 120, 40);
+        let mut model = sized(Model::new(show), (120, 40));
         keys(&mut model, "ff");
         buffer(&model).content.iter().any(|cell| cell.fg != Color::Reset || cell.bg != Color::Reset)
     };
@@ -282,8 +268,7 @@ fn the_list_of_scenarios() {
     let frame = |browser: &Browser| {
         let mut buffer = Buffer::empty(ratatui::layout::Rect::new(0, 0, 80, 16));
         view::draw_browser(browser, &mut buffer);
-        let line = |y| (0..80).map(|x| buffer[(x, y)].symbol()).collect::<String>();
-        (0..16).map(|y| line(y).trim_end().to_owned() + "\n").collect::<String>()
+        as_text(&buffer)
     };
     let act = |browser: &mut Browser, code| {
         let event = KeyEvent::new(code, KeyModifiers::NONE);

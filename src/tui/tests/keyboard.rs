@@ -2,7 +2,6 @@
 
 use super::*;
 use crate::input::{Context, Does, Key, TABLE};
-use crate::model::mode::Mode;
 use crate::questions::Standing;
 use crate::search::{SLICE, Search};
 use crossterm::event::KeyEventKind;
@@ -38,24 +37,7 @@ fn the_help_lists_exactly_the_keys_that_have_an_action() {
         assert!(help.contains(&line), "{line}");
     }
     // Every key that has an action in a context has exactly one line in the table.
-    let codes = [
-        KeyCode::Enter,
-        KeyCode::Esc,
-        KeyCode::Tab,
-        KeyCode::BackTab,
-        KeyCode::Backspace,
-        KeyCode::Delete,
-        KeyCode::Insert,
-        KeyCode::Up,
-        KeyCode::Down,
-        KeyCode::Left,
-        KeyCode::Right,
-        KeyCode::Home,
-        KeyCode::End,
-        KeyCode::PageUp,
-        KeyCode::PageDown,
-        KeyCode::F(1),
-    ];
+    let codes = SPECIAL_KEYS.into_iter().chain([KeyCode::Delete, KeyCode::Insert, KeyCode::F(1)]);
     let letters = (' '..='~').map(KeyCode::Char);
     for code in letters.chain(codes) {
         for context in CONTEXTS {
@@ -110,8 +92,7 @@ fn key_repeats_and_releases_are_ignored() {
 fn stepping_back_restores_the_same_screen() {
     for start in ["e0", "e58", "e700", "e1800"] {
         for size in [(80, 24), (120, 40), (60, 20)] {
-            let mut model = sized(Model::new(runs::leader_crash()), size.0, size.1);
-            go_to(&mut model, start);
+            let mut model = opened_at(runs::leader_crash(), size, start);
             let (frame, cursor) = (super::frame(&model), model.cursor);
             for _ in 0..5 {
                 press(&mut model, KeyCode::Right);
@@ -130,8 +111,7 @@ fn stepping_back_restores_the_same_screen() {
 #[test]
 fn a_rail_keeps_its_place_while_the_user_steps() {
     // Before and after a step, the same rows look the same except for the cursor and the signs before the descriptions.
-    let mut model = sized(Model::new(runs::leader_crash()), 80, 24);
-    go_to(&mut model, "e700");
+    let mut model = opened_at(runs::leader_crash(), (80, 24), "e700");
     let lanes = |model: &Model| {
         let scene = model.scene.as_ref().unwrap();
         scene.rails.iter().map(|rail| (rail.send, rail.slot)).collect::<std::collections::BTreeMap<_, _>>()
@@ -163,8 +143,7 @@ fn jumps_lead_to_the_expected_events() {
     assert_eq!(model.cursor, landmarks.asks, "the cause of an arrival is the sending");
     keys(&mut model, "e");
     assert_eq!(model.cursor, arrival, "the effect of the sending is the arrival");
-    keys(&mut model, "2");
-    press(&mut model, KeyCode::Enter);
+    keys(&mut model, "2\n");
     keys(&mut model, "n");
     assert_eq!(model.trace().node(model.cursor).unwrap().index(), 1, "the next event of the selected node");
     keys(&mut model, "0");
@@ -183,7 +162,7 @@ fn a_count_repeats_a_movement() {
     keys(&mut model, "12l");
     assert_eq!((model.cursor, model.count), (EventId(12), None));
     keys(&mut model, "10");
-    assert!(model.notice.as_deref().is_some_and(|notice| notice.starts_with("10: ")));
+    assert!(notice(&model).starts_with("10: "));
     keys(&mut model, "h");
     assert_eq!(model.cursor, EventId(2));
     keys(&mut model, "131G");
@@ -191,15 +170,13 @@ fn a_count_repeats_a_movement() {
     keys(&mut model, "999999999999h");
     assert_eq!(model.cursor, EventId(0), "the movement stops at the first event");
     // A count without a movement selects a node, if there is one with that number.
-    keys(&mut model, "3");
-    press(&mut model, KeyCode::Enter);
+    keys(&mut model, "3\n");
     assert_eq!(model.pinned.map(|node| node.index()), Some(2));
     keys(&mut model, "5");
     press(&mut model, KeyCode::Esc);
     assert_eq!((model.count, model.pinned), (None, None));
-    keys(&mut model, "77");
-    press(&mut model, KeyCode::Enter);
-    assert!(model.notice.as_deref().is_some_and(|notice| notice.contains("there are 6 nodes")));
+    keys(&mut model, "77\n");
+    assert!(notice(&model).contains("there are 6 nodes"));
     // A question stops a repeated movement.
     let mut model = Model::new(runs::with_question());
     keys(&mut model, "9000l");
@@ -211,11 +188,11 @@ fn lanes_are_grouped_by_the_sides_of_a_partition() {
     let order = |model: &Model| model.scene.as_ref().unwrap().columns.positions.clone();
     let named: Vec<usize> = (0..6).collect();
     // n1 and n2 are neighbours in the cluster's order already.
-    let mut model = sized(Model::new(runs::troubles()), 80, 24);
+    let mut model = Model::new(runs::troubles());
     keys(&mut model, "f");
     assert_eq!(order(&model), named);
     // n1 and n4 are not. The larger side comes first, and the client comes last, because none of its links is cut.
-    let mut model = sized(Model::new(runs::mixed_sides()), 80, 24);
+    let mut model = Model::new(runs::mixed_sides());
     assert_eq!(order(&model), named);
     keys(&mut model, "f");
     assert_eq!(order(&model), [3, 0, 1, 4, 2, 5]);
@@ -280,20 +257,17 @@ fn a_target_is_typed_as_an_event_or_a_time() {
 fn a_search_finds_text_in_rows() {
     let mut model = Model::new(runs::leader_crash());
     let landmarks = runs::landmarks(model.trace());
-    keys(&mut model, "/leads");
-    press(&mut model, KeyCode::Enter);
+    keys(&mut model, "/leads\n");
     assert_eq!(model.cursor, landmarks.leads);
     keys(&mut model, "s");
     assert!(model.cursor > landmarks.crash);
     keys(&mut model, "S");
     assert_eq!(model.cursor, landmarks.leads);
-    keys(&mut model, "/no such thing");
-    press(&mut model, KeyCode::Enter);
+    keys(&mut model, "/no such thing\n");
     assert_eq!(model.cursor, landmarks.leads);
     assert!(model.notice.is_some());
     // An empty search finds nothing.
-    keys(&mut model, "/");
-    press(&mut model, KeyCode::Enter);
+    keys(&mut model, "/\n");
     keys(&mut model, "s");
     assert_eq!(model.cursor, landmarks.leads);
     assert!(model.notice.is_some());
@@ -304,8 +278,7 @@ fn a_long_search_runs_in_slices_and_can_be_stopped() {
     let mut model = Model::new(runs::long());
     let (events, tick) = (model.events(), |model: &mut Model| update(model, Action::Tick));
     assert!(events > 3 * SLICE, "{events} events");
-    keys(&mut model, "/no such thing");
-    press(&mut model, KeyCode::Enter);
+    keys(&mut model, "/no such thing\n");
     assert_eq!(model.mode, Mode::Search(Search { forwards: true, next: 1 + SLICE }));
     assert!(frame(&model).contains("Esc stops"), "{}", frame(&model));
     tick(&mut model);
@@ -329,8 +302,7 @@ fn a_long_search_runs_in_slices_and_can_be_stopped() {
     assert!(finish(&mut model).contains("before this"));
     assert_eq!(model.cursor.0, events - 1);
     // A distant event is found.
-    keys(&mut model, "/n1 starts");
-    press(&mut model, KeyCode::Enter);
+    keys(&mut model, "/n1 starts\n");
     keys(&mut model, "S");
     finish(&mut model);
     assert_eq!(model.cursor, EventId(0));
@@ -353,7 +325,7 @@ fn playing_stops_at_a_question() {
 
 #[test]
 fn a_question_hides_all_later_events() {
-    let mut model = sized(Model::new(runs::with_question()), 120, 40);
+    let mut model = sized(Model::new(runs::with_question()), (120, 40));
     let crash = runs::landmarks(model.trace()).crash;
     for way in [KeyCode::End, KeyCode::Char('G')] {
         press(&mut model, way);
@@ -363,8 +335,7 @@ fn a_question_hides_all_later_events() {
         assert_eq!(model.mode, Mode::Run);
     }
     // Neither a search nor a jump to the second fault can pass the question.
-    keys(&mut model, "/restarts");
-    press(&mut model, KeyCode::Enter);
+    keys(&mut model, "/restarts\n");
     assert_eq!(model.cursor, crash);
     let scene = model.scene.as_ref().unwrap();
     assert!(scene.rows.iter().all(|row| row.last <= crash));
@@ -404,13 +375,11 @@ fn a_question_after_the_last_event_is_asked_at_the_end() {
     let mut model = Model::new(show);
     press(&mut model, KeyCode::Right);
     assert!(matches!(model.mode, Mode::Question(_)));
-    keys(&mut model, "15");
-    press(&mut model, KeyCode::Enter);
+    keys(&mut model, "15\n");
     assert_eq!((model.cursor, &model.mode), (EventId(1), &Mode::Run));
     press(&mut model, KeyCode::End);
     assert!(matches!(model.mode, Mode::Question(_)));
-    keys(&mut model, "2");
-    press(&mut model, KeyCode::Enter);
+    keys(&mut model, "2\n");
     press(&mut model, KeyCode::Enter);
     assert_eq!((model.cursor, &model.mode), (EventId(2), &Mode::Run));
     assert_eq!(model.quiz.standing(1), Standing::Answered(Some(1), None));

@@ -17,8 +17,9 @@ mod zoom;
 use super::model::Model;
 use super::update::update;
 use crate::input::Action;
+use crate::model::mode::Mode;
 use crate::update::export::as_text;
-use crate::{input, view};
+use crate::{Show, input, press, rehearsed, view};
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 use ratatui::Terminal;
 use ratatui::backend::TestBackend;
@@ -36,27 +37,42 @@ fn frame(model: &Model) -> String {
     as_text(&buffer(model))
 }
 
-fn sized(mut model: Model, width: u16, height: u16) -> Model {
+fn sized(mut model: Model, (width, height): (u16, u16)) -> Model {
     update(&mut model, Action::Resize(width, height));
     model
 }
 
-/// Presses a key.
-fn press(model: &mut Model, code: KeyCode) {
-    let event = KeyEvent::new(code, KeyModifiers::NONE);
-    if let Some(action) = input::action(model.mode.context(), event) {
-        update(model, action);
+/// Opens a run on a screen of this size, and goes to an event or a time.
+fn opened_at<'a>(show: Show<'a>, size: (u16, u16), target: &str) -> Model<'a> {
+    let mut model = sized(Model::new(show), size);
+    go_to(&mut model, target);
+    model
+}
+
+/// Returns the message from the last action; empty if there is none.
+fn notice<'a>(model: &'a Model) -> &'a str {
+    model.notice.as_deref().unwrap_or_default()
+}
+
+/// Lets a search, or a run until a condition, come to its end.
+fn finish_search(model: &mut Model) {
+    while matches!(model.mode, Mode::Search(_) | Mode::Until(_)) {
+        update(model, Action::Tick);
     }
 }
 
-/// Types several letters.
+/// The keys that are not letters and that have an action somewhere.
+const SPECIAL_KEYS: [KeyCode; 13] = {
+    use KeyCode::*;
+    [Enter, Esc, Tab, BackTab, Backspace, Up, Down, Left, Right, Home, End, PageUp, PageDown]
+};
+
+/// Presses several keys, written as for [`crate::rehearse`]: a line feed is Enter.
 fn keys(model: &mut Model, letters: &str) {
-    letters.chars().for_each(|letter| press(model, KeyCode::Char(letter)));
+    letters.chars().for_each(|letter| press(model, rehearsed(letter)));
 }
 
 /// Goes to an event with the same keys as a user.
 fn go_to(model: &mut Model, target: &str) {
-    keys(model, ":");
-    keys(model, target);
-    press(model, KeyCode::Enter);
+    keys(model, &format!(":{target}\n"));
 }

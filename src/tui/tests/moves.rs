@@ -2,7 +2,6 @@
 
 use super::*;
 use crate::branches::manual_actions;
-use crate::model::mode::Mode;
 use crate::pane::Pane;
 use insta::assert_snapshot;
 use pessimist_node::{Datum, Op, SimSpan, SortedSet};
@@ -22,7 +21,7 @@ const PARTY: &str = r#"Scenario(
 )"#;
 
 fn party() -> Model<'static> {
-    let mut model = sized(Model::new(runs::with_hands("party", PARTY)), 80, 24);
+    let mut model = Model::new(runs::with_hands("party", PARTY));
     press(&mut model, KeyCode::End);
     model
 }
@@ -41,8 +40,7 @@ fn a_removed_member_can_still_write() {
     assert_snapshot!("acting_80", frame(&model));
     keys(&mut model, "1");
     assert_snapshot!("typing_80", frame(&model));
-    keys(&mut model, "tea, not cake");
-    press(&mut model, KeyCode::Enter);
+    keys(&mut model, "tea, not cake\n");
     assert_eq!(asked(&model), ("ben".to_owned(), Op::Append("plan".into(), Datum::Text("tea, not cake".into()))));
     assert_eq!(model.pane, Pane::Knowledge);
     press(&mut model, KeyCode::End);
@@ -71,8 +69,7 @@ fn the_moves_of_a_device_depend_on_its_state() {
 #[test]
 fn a_removed_member_can_lie() {
     let mut model = party();
-    keys(&mut model, "2ba5tea");
-    press(&mut model, KeyCode::Enter);
+    keys(&mut model, "2ba5tea\n");
     let lie = Datum::List(["plan", "tea"].map(|text| Datum::Text(text.into())).into());
     assert_eq!(asked(&model), ("ben".to_owned(), Op::Do("backdate".into(), lie)));
     // Without a rule against it, the others show the line.
@@ -83,8 +80,7 @@ fn a_removed_member_can_lie() {
 
 #[test]
 fn a_client_repeats_operations_of_the_run_with_new_values() {
-    let mut model = sized(Model::new(runs::at_hand()), 80, 24);
-    go_to(&mut model, "0.5s");
+    let mut model = opened_at(runs::at_hand(), (80, 24), "0.5s");
     // The selected server takes no operations, so the list belongs to the client.
     keys(&mut model, "2ba");
     let Mode::Acting(acting) = &model.mode else { panic!("{:?}", model.mode) };
@@ -96,7 +92,7 @@ fn a_client_repeats_operations_of_the_run_with_new_values() {
     press(&mut model, KeyCode::Enter);
     let (client, op) = asked(&model);
     assert!(client == "c1" && !used.contains(&op), "{client} {op}");
-    assert!(model.notice.as_deref().is_some_and(|notice| notice.starts_with("branch 1: c1: write x ")));
+    assert!(notice(&model).starts_with("branch 1: c1: write x "));
     keys(&mut model, "ba2");
     assert_eq!(asked(&model).1, Op::Get("x".into()));
 }
@@ -131,8 +127,7 @@ fn the_list_can_be_left_and_moved_to_another_node() {
 #[test]
 fn a_node_that_is_down_takes_no_operation() {
     let mut model = party();
-    keys(&mut model, "2bc2ba1");
-    press(&mut model, KeyCode::Enter);
+    keys(&mut model, "2bc2ba1\n");
     assert_eq!(model.notice.as_deref(), Some("ben is down; br restarts it"));
     assert_eq!(model.branches.here(), 1);
 }
@@ -140,7 +135,7 @@ fn a_node_that_is_down_takes_no_operation() {
 #[test]
 fn some_runs_take_no_operations() {
     let refusal = |show| {
-        let mut model = sized(Model::new(show), 80, 24);
+        let mut model = Model::new(show);
         keys(&mut model, "ba");
         assert_eq!(model.mode, Mode::Run);
         model.notice.unwrap_or_default()

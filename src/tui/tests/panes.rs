@@ -1,8 +1,8 @@
 //! Snapshots of the panes on four screen sizes.
 
 use super::*;
+use crate::Mark;
 use crate::pane::Pane;
-use crate::{Mark, Show};
 use insta::assert_snapshot;
 
 const SIZES: [(u16, u16); 4] = [(60, 20), (80, 24), (120, 40), (200, 60)];
@@ -10,8 +10,7 @@ const SIZES: [(u16, u16); 4] = [(60, 20), (80, 24), (120, 40), (200, 60)];
 /// Draws a frame of each size, one below the other, after typing `letters` at an event.
 fn frames(show: fn() -> Show<'static>, target: &str, letters: &str) -> String {
     let framed = |size: (u16, u16)| {
-        let mut model = sized(Model::new(show()), size.0, size.1);
-        go_to(&mut model, target);
+        let mut model = opened_at(show(), size, target);
         keys(&mut model, letters);
         format!("{} x {}\n{}", size.0, size.1, frame(&model))
     };
@@ -57,7 +56,7 @@ fn operations_as_bars() {
 #[test]
 fn promises_and_how_they_stand() {
     assert_snapshot!(frames(lesson, "e900", "op"));
-    let mut model = sized(Model::new(lesson()), 80, 24);
+    let mut model = Model::new(lesson());
     keys(&mut model, "op");
     assert!(frame(&model).contains("broken later, at e900"), "it holds before that event");
 }
@@ -71,7 +70,7 @@ fn clocks_against_true_time() {
 fn the_scenario_and_what_fires_next() {
     assert_snapshot!(frames(lesson, "0.9s", "osi"));
     // The entry that takes effect next is found by its label.
-    let mut model = sized(Model::new(lesson()), 120, 40);
+    let mut model = sized(Model::new(lesson()), (120, 40));
     for (target, fragment) in [("0.992s", "label: \"silence\""), ("1.0s", "every: \"100ms\"")] {
         go_to(&mut model, target);
         keys(&mut model, "os");
@@ -90,10 +89,9 @@ fn the_lesson_beside_the_run() {
             ..runs::with_question()
         }
     }
-    let mut model = sized(Model::new(put()), 80, 24);
+    let mut model = Model::new(put());
     keys(&mut model, "G");
     keys(&mut model, "24\n");
-    press(&mut model, KeyCode::Enter);
     keys(&mut model, "ox");
     assert_snapshot!(frame(&model));
 }
@@ -101,9 +99,9 @@ fn the_lesson_beside_the_run() {
 #[test]
 fn two_branches_side_by_side() {
     assert_snapshot!(frames(lesson, "0.5s", "4bcb="));
-    let mut model = sized(Model::new(lesson()), 80, 24);
+    let mut model = Model::new(lesson());
     keys(&mut model, "b=");
-    assert!(model.notice.as_deref().is_some_and(|notice| notice.contains("has no parent")), "{:?}", model.notice);
+    assert!(notice(&model).contains("has no parent"), "{:?}", model.notice);
     go_to(&mut model, "0.5s");
     keys(&mut model, "4bcb=");
     let comparison = model.comparison.as_ref().expect("the runs are compared");
@@ -113,8 +111,7 @@ fn two_branches_side_by_side() {
 /// After the runs diverge, the same number can again belong to the same event in both. The comparison must return the first difference.
 #[test]
 fn a_comparison_starts_at_the_first_difference() {
-    let mut model = sized(Model::new(lesson()), 80, 24);
-    go_to(&mut model, "0.5s");
+    let mut model = opened_at(lesson(), (80, 24), "0.5s");
     let mut parted = Vec::new();
     let tries = if pessimist_testing::all_cases() { 30 } else { 12 };
     for _ in 0..tries {
@@ -161,7 +158,7 @@ fn why_something_happened() {
 fn no_pane_reveals_events_after_a_question() {
     let hidden = ["LEADER 2", "leads term 2", "LEADS term 2"];
     for pane in Pane::ALL {
-        let mut model = sized(Model::new(runs::with_question()), 200, 60);
+        let mut model = sized(Model::new(runs::with_question()), (200, 60));
         keys(&mut model, "G");
         press(&mut model, KeyCode::Left);
         update(&mut model, Action::Show(pane));
@@ -177,7 +174,7 @@ fn the_place_in_sentences_for_a_screen_reader() {
 
 #[test]
 fn the_narration_never_mentions_later_events() {
-    let mut model = sized(Model::new(lesson()), 200, 60);
+    let mut model = sized(Model::new(lesson()), (200, 60));
     keys(&mut model, "on");
     let mut said = 0;
     while model.cursor.0 + 1 < model.events() {

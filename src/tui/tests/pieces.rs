@@ -2,8 +2,8 @@
 
 use super::*;
 use crate::timeline::overview::sides;
-use crate::timeline::row::{Row, Rows};
-use crate::timeline::words::words;
+use crate::timeline::row::Rows;
+use crate::timeline::words::event_words;
 use crate::timeline::zoom::Zoom;
 use pessimist_node::{EventId, SortedSet};
 use pessimist_trace::{EventKind, Instants};
@@ -49,7 +49,7 @@ fn each_event_is_on_exactly_one_row() {
 
 #[test]
 fn every_message_on_the_screen_has_a_rail_from_its_sending_to_its_end() {
-    let mut model = sized(Model::new(runs::troubles()), 120, 40);
+    let mut model = sized(Model::new(runs::troubles()), (120, 40));
     for target in ["e40", "e500", "e1300", "e2000", "e3100"] {
         go_to(&mut model, target);
         let scene = model.scene.as_ref().unwrap();
@@ -77,7 +77,7 @@ fn every_message_on_the_screen_has_a_rail_from_its_sending_to_its_end() {
 #[test]
 fn nameless_messages_and_timers_are_called_message_and_timer() {
     let mut model = Model::new(runs::nameless());
-    let texts: Vec<_> = model.trace().ids().map(|id| words(model.trace(), Row { first: id, last: id })).collect();
+    let texts: Vec<_> = model.trace().ids().map(|id| event_words(model.trace(), id)).collect();
     let [.., fires, sends, fires_too, sends_too, gets, gets_too] = &texts[..] else { panic!("{texts:?}") };
     assert_eq!([fires, sends], ["a's timer fires", "a sends b message"]);
     assert_eq!([fires_too, sends_too], ["b's timer fires", "b sends a message"]);

@@ -1,7 +1,6 @@
 //! Tests of search queries, of running until a condition holds, and of bookmarks.
 
 use super::*;
-use crate::model::mode::Mode;
 use crate::search::Until;
 use crate::search::query::{Query, completed, completions};
 use insta::assert_snapshot;
@@ -39,12 +38,9 @@ fn an_event_must_match_all_terms() {
 fn contents_of_messages_are_searched_in_both_directions() {
     let mut model = Model::new(runs::leader_crash());
     let crash = runs::landmarks(model.trace()).crash;
-    keys(&mut model, "/kind:deliver msg:RequestVote term>1");
-    press(&mut model, KeyCode::Enter);
+    keys(&mut model, "/kind:deliver msg:RequestVote term>1\n");
     let find = |model: &mut Model| {
-        while matches!(model.mode, Mode::Search(_)) {
-            update(model, Action::Tick);
-        }
+        finish_search(model);
         let said = model.show.session.message(model.cursor).unwrap();
         (model.cursor, said)
     };
@@ -69,8 +65,7 @@ fn contents_of_messages_are_searched_in_both_directions() {
     assert!(last > first && said.named("term").as_deref() == Some("2"), "{last}");
     // A query can use any field of a message.
     go_to(&mut model, "e0");
-    keys(&mut model, "/.granted=true !term=1 kind:deliver");
-    press(&mut model, KeyCode::Enter);
+    keys(&mut model, "/.granted=true !term=1 kind:deliver\n");
     let (granted, said) = find(&mut model);
     assert!(granted > first && said.named("granted").as_deref() == Some("true"), "{granted}");
 }
@@ -93,30 +88,26 @@ fn tab_completes_a_query() {
     assert_eq!(after("!node:n"), "!node:n");
     assert_eq!(after("msg:Append"), "msg:Append", "there are two of them");
     assert_eq!(after("nothing"), "nothing");
-    let mut model = sized(model, 80, 24);
+    let mut model = sized(model, (80, 24));
     keys(&mut model, "/kind:del");
     press(&mut model, KeyCode::Tab);
-    keys(&mut model, "node:n2");
-    press(&mut model, KeyCode::Enter);
+    keys(&mut model, "node:n2\n");
     let trace = model.trace();
     assert_eq!(trace.record(model.cursor).kind(), pessimist_trace::EventKind::Deliver);
     assert_eq!(trace.node(model.cursor), trace.cluster().find("n2"));
-    keys(&mut model, "/kind:delivr");
-    press(&mut model, KeyCode::Enter);
+    keys(&mut model, "/kind:delivr\n");
     assert!(frame(&model).contains("nearest: deliver"), "{}", frame(&model));
     assert!(frame(&model).contains("kind:delivr█"), "the prompt keeps the typed text");
 }
 
 #[test]
 fn a_run_continues_until_a_condition_holds() {
-    let mut model = sized(Model::new(runs::leader_crash()), 80, 24);
+    let mut model = Model::new(runs::leader_crash());
     let until = |model: &mut Model, text: &str| {
         keys(model, "r");
         keys(model, text);
         press(model, KeyCode::Enter);
-        while matches!(model.mode, crate::model::mode::Mode::Until(_)) {
-            update(model, Action::Tick);
-        }
+        finish_search(model);
         model.notice.clone().unwrap_or_default()
     };
     let text = until(&mut model, "any.role = leader");
@@ -148,18 +139,15 @@ fn words_here(model: &Model) -> String {
 
 #[test]
 fn a_question_stops_a_run_until_a_condition() {
-    let mut model = sized(Model::new(runs::with_question()), 80, 24);
-    keys(&mut model, "rn2.role = leader");
-    press(&mut model, KeyCode::Enter);
-    while matches!(model.mode, crate::model::mode::Mode::Until(_)) {
-        update(&mut model, Action::Tick);
-    }
-    assert!(matches!(model.mode, crate::model::mode::Mode::Question(_)), "{:?}", model.mode);
+    let mut model = Model::new(runs::with_question());
+    keys(&mut model, "rn2.role = leader\n");
+    finish_search(&mut model);
+    assert!(matches!(model.mode, Mode::Question(_)), "{:?}", model.mode);
 }
 
 #[test]
 fn bookmarks_and_events_of_one_kind() {
-    let mut model = sized(Model::new(runs::leader_crash()), 80, 24);
+    let mut model = Model::new(runs::leader_crash());
     keys(&mut model, "'");
     assert_eq!(model.notice.as_deref(), Some("there is no bookmark: m sets one"));
     for target in ["e10", "e300"] {
@@ -182,13 +170,10 @@ fn bookmarks_and_events_of_one_kind() {
 
 #[test]
 fn why_not_is_answered() {
-    let mut model = sized(Model::new(runs::leader_crash()), 80, 24);
-    go_to(&mut model, "0.9s");
-    keys(&mut model, "Wn2 leads");
-    press(&mut model, KeyCode::Enter);
+    let mut model = opened_at(runs::leader_crash(), (80, 24), "0.9s");
+    keys(&mut model, "Wn2 leads\n");
     assert_snapshot!(frame(&model));
-    keys(&mut model, "Wn2 flies");
-    press(&mut model, KeyCode::Enter);
-    assert!(matches!(model.mode, crate::model::mode::Mode::Prompt(_)), "the prompt stays open");
+    keys(&mut model, "Wn2 flies\n");
+    assert!(matches!(model.mode, Mode::Prompt(_)), "the prompt stays open");
     assert!(model.notice.is_some());
 }

@@ -1,8 +1,6 @@
 //! Tests with random keys: the model must stay consistent, and every frame can be drawn.
 
 use super::*;
-use crate::Show;
-use crate::model::mode::Mode;
 use crate::questions::Standing;
 use rayon::prelude::*;
 
@@ -17,25 +15,10 @@ impl Dice {
 }
 
 fn act(dice: &mut Dice, model: &mut Model) {
-    let codes = [
-        KeyCode::Enter,
-        KeyCode::Esc,
-        KeyCode::Tab,
-        KeyCode::BackTab,
-        KeyCode::Backspace,
-        KeyCode::Up,
-        KeyCode::Down,
-        KeyCode::Left,
-        KeyCode::Right,
-        KeyCode::Home,
-        KeyCode::End,
-        KeyCode::PageUp,
-        KeyCode::PageDown,
-    ];
     match dice.roll(20) {
         0 => update(model, Action::Resize(dice.roll(200) as u16 + 1, dice.roll(60) as u16 + 1)),
         1 => update(model, Action::Tick),
-        2..=10 => press(model, codes[dice.roll(codes.len() as u32) as usize]),
+        2..=10 => press(model, SPECIAL_KEYS[dice.roll(SPECIAL_KEYS.len() as u32) as usize]),
         _ => press(model, KeyCode::Char(char::from(b' ' + dice.roll(95) as u8))),
     }
 }
@@ -119,7 +102,7 @@ fn random_keys_on_a_tiny_run_and_in_a_crowd() {
 #[expect(clippy::disallowed_types, reason = "measures the time that a user waits")]
 fn keys_on_a_run_of_a_million_events() {
     let text = include_str!("../../../tests/data/leader-crash.ron").replace("until: \"3s\"", "until: \"1600s\"");
-    let mut model = sized(Model::new(runs::show("raft/long", &text)), 120, 40);
+    let mut model = sized(Model::new(runs::show("raft/long", &text)), (120, 40));
     let mut spans = Vec::new();
     for jump in [":e0", ":e900000", "t700", ":e500000", ":e123456", "t1599"] {
         keys(&mut model, jump);

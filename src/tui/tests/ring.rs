@@ -2,18 +2,17 @@
 
 use super::*;
 use crate::model::first_visit;
-use crate::model::mode::Mode;
+use crate::pace;
 use crate::pane::{Inspector, Pane};
 use crate::panes::{caption, signals};
 use crate::questions::Standing;
-use crate::{Show, pace};
 use insta::assert_snapshot;
 use pessimist_node::EventId;
 use pessimist_trace::EventKind;
 
 /// Draws a frame of a first visit, `ticks` twentieths of a second after Space.
 fn played(show: Show, size: (u16, u16), ticks: u32) -> String {
-    let mut model = sized(first_visit(show), size.0, size.1);
+    let mut model = sized(first_visit(show), size);
     if ticks > 0 {
         keys(&mut model, " ");
         (0..ticks).for_each(|_| update(&mut model, Action::Tick));
@@ -23,7 +22,7 @@ fn played(show: Show, size: (u16, u16), ticks: u32) -> String {
 
 /// Draws a frame of the ring at an event or time.
 fn ring_at(show: Show, size: (u16, u16), target: &str) -> String {
-    let mut model = sized(first_visit(show), size.0, size.1);
+    let mut model = sized(first_visit(show), size);
     go_to(&mut model, target);
     frame(&model)
 }
@@ -33,7 +32,7 @@ fn a_first_visit_from_greeting_to_crash() {
     assert_snapshot!("greeting_80", played(runs::leader_crash(), (80, 24), 0));
     assert_snapshot!("greeting_60", played(runs::leader_crash(), (60, 18), 0));
     assert_snapshot!("request_120", played(runs::leader_crash(), (120, 40), 18));
-    let mut model = sized(first_visit(runs::leader_crash()), 80, 24);
+    let mut model = sized(first_visit(runs::leader_crash()), (80, 24));
     keys(&mut model, " ");
     let mut frames = (1..100).map(|_| {
         update(&mut model, Action::Tick);
@@ -73,8 +72,7 @@ fn a_crowd_in_the_ring() {
 
 #[test]
 fn one_key_shows_the_ring_and_another_closes_it() {
-    let mut model = sized(Model::new(runs::leader_crash()), 80, 24);
-    go_to(&mut model, "1.1s");
+    let mut model = opened_at(runs::leader_crash(), (80, 24), "1.1s");
     let before = frame(&model);
     keys(&mut model, "R");
     assert!(frame(&model).contains('╭'), "the ring fills the screen");
@@ -84,7 +82,7 @@ fn one_key_shows_the_ring_and_another_closes_it() {
     assert!(model.notice.take().is_some_and(|notice| notice.contains("R shows the ring")));
     assert_eq!(frame(&model), before);
     // The same happens after a first visit.
-    let mut model = sized(first_visit(runs::leader_crash()), 80, 24);
+    let mut model = sized(first_visit(runs::leader_crash()), (80, 24));
     go_to(&mut model, "1.1s");
     press(&mut model, KeyCode::Esc);
     model.notice = None;
@@ -153,8 +151,7 @@ fn playing_resumes_after_a_question() {
     keys(&mut model, " ");
     play(&mut model);
     assert!(matches!(model.mode, Mode::Question(_)) && !model.playing);
-    keys(&mut model, "25");
-    press(&mut model, KeyCode::Enter);
+    keys(&mut model, "25\n");
     assert!(model.playing && model.mode == Mode::Run);
     // If the user returns to the run first, a line says that the question waits.
     let mut model = first_visit(runs::with_question());
@@ -166,7 +163,7 @@ fn playing_resumes_after_a_question() {
 
 #[test]
 fn messages_are_drawn_between_their_nodes() {
-    let mut model = sized(first_visit(runs::troubles()), 120, 40);
+    let mut model = sized(first_visit(runs::troubles()), (120, 40));
     let mut seen = [false; 3];
     let step = if pessimist_testing::all_cases() { "3l" } else { "19l" };
     while model.cursor.0 + 1 < model.events() {
@@ -204,7 +201,7 @@ fn the_ring_does_not_reveal_events_after_a_question() {
 
 #[test]
 fn the_mouse_selects_a_node_of_the_ring() {
-    let mut model = sized(first_visit(runs::leader_crash()), 80, 24);
+    let mut model = sized(first_visit(runs::leader_crash()), (80, 24));
     let text = frame(&model);
     let (y, line) = text.lines().enumerate().find(|(_, line)| line.contains(" n5 ")).unwrap();
     let x = line.chars().position(|letter| letter == 'n').unwrap();

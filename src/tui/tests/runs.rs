@@ -3,22 +3,24 @@
 use crate::{Edit, Future, Futures, Mark, Question, Show};
 use pessimist_kernel::Plan;
 use pessimist_node::{Cluster, Ctx, EventId, Fact, LocalSpan, Node, NodeId, SimTime, node_value};
-use pessimist_scenario::{Run, Scenario, Session};
+use pessimist_scenario::{RecordedRun, Run, Scenario};
 use pessimist_trace::{EventKind, Lines, Trace};
 use std::cell::RefCell;
 use std::sync::Arc;
 
+const LEADER_CRASH: &str = include_str!("../../../tests/data/leader-crash.ron");
+
 /// Runs a scenario's text.
-fn run(text: &str) -> (Scenario, Box<dyn Session>) {
+pub fn run(text: &str) -> (Scenario, RecordedRun) {
     let scenario = Scenario::parse("test.ron", text, None).unwrap_or_else(|error| panic!("{error}"));
     let runner = pessimist_registry::standard().prepare(&scenario).unwrap_or_else(|error| panic!("{error}"));
     let opened = runner.open(scenario.plan.seed, Lines::None, &mut |_, _| true).unwrap();
-    (scenario, opened.session)
+    (scenario, opened)
 }
 
 /// Returns the show of a scenario's run, without questions.
 pub fn show(name: &str, text: &str) -> Show<'static> {
-    let (scenario, session) = run(text);
+    let (scenario, opened) = run(text);
     Show {
         title: scenario.title,
         look: scenario.look.unwrap_or_default(),
@@ -26,7 +28,7 @@ pub fn show(name: &str, text: &str) -> Show<'static> {
         source: text.to_owned(),
         command_run: format!("pessimist run {name}"),
         command_view: format!("pessimist view {name} --seed {}", scenario.plan.seed),
-        ..Show::from_session(session, name)
+        ..Show::from_session(opened.session, name)
     }
 }
 
@@ -40,8 +42,8 @@ thread_local! {
 /// Runs a scenario again with the user's edits.
 struct Repeat(String);
 
-impl Repeat {
-    fn run(&self, edits: &[Edit]) -> Result<Future, String> {
+impl Futures for Repeat {
+    fn future(&self, edits: &[Edit]) -> Result<Future, String> {
         let mut scenario = Scenario::parse("test.ron", &self.0, None).map_err(|mistake| mistake.to_string())?;
         for entry in edits.iter().flat_map(|edit| &edit.entries) {
             let with = scenario.with_entries(entry.list, std::slice::from_ref(&entry.text));
@@ -51,12 +53,6 @@ impl Repeat {
         let opened = runner.open(scenario.plan.seed, Lines::None, &mut |_, _| true);
         let session = opened.map_err(|failure| failure.to_string())?.session;
         Ok(Future { session, questions: Vec::new(), violations: Vec::new(), source: scenario.tree.pretty() })
-    }
-}
-
-impl Futures for Repeat {
-    fn future(&self, edits: &[Edit]) -> Result<Future, String> {
-        self.run(edits)
     }
 
     fn save(&self, edits: &[Edit], path: &str) -> Result<String, String> {
@@ -78,7 +74,7 @@ impl Futures for Repeat {
             Err(mistake) => return Some(Err(mistake)),
         };
         self.0 = self.0.replace("seed: 42", &format!("seed: {seed}"));
-        Some(self.run(&[]))
+        Some(self.future(&[]))
     }
 }
 
@@ -89,20 +85,17 @@ pub fn with_hands(name: &str, text: &str) -> Show<'static> {
 
 /// Returns the run in which the leader crashes; the user can change it.
 pub fn at_hand() -> Show<'static> {
-    with_hands("raft/leader-crash", include_str!("../../../tests/data/leader-crash.ron"))
+    with_hands("raft/leader-crash", LEADER_CRASH)
 }
 
 /// Returns the run in which the leader crashes.
 pub fn leader_crash() -> Show<'static> {
-    show("raft/leader-crash", include_str!("../../../tests/data/leader-crash.ron"))
+    show("raft/leader-crash", LEADER_CRASH)
 }
 
 /// Returns the same run, followed by a long time with only heartbeats.
 pub fn long() -> Show<'static> {
-    show(
-        "raft/long",
-        &include_str!("../../../tests/data/leader-crash.ron").replace("until: \"3s\"", "until: \"60s\""),
-    )
+    show("raft/long", &LEADER_CRASH.replace("until: \"3s\"", "until: \"60s\""))
 }
 
 /// Returns the same run with a question right after the crash, before its effects are visible.

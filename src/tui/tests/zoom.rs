@@ -1,7 +1,6 @@
 //! Tests of the zoom levels.
 
 use super::*;
-use crate::Show;
 use crate::timeline::zoom::Grain;
 use insta::assert_snapshot;
 use pessimist_node::{EventId, Fact};
@@ -9,8 +8,7 @@ use pessimist_trace::EventKind;
 
 /// Draws a frame at an event, zoomed out `times` times.
 fn zoomed(show: Show, size: (u16, u16), target: &str, times: usize) -> String {
-    let mut model = sized(Model::new(show), size.0, size.1);
-    go_to(&mut model, target);
+    let mut model = opened_at(show, size, target);
     keys(&mut model, &"z".repeat(times));
     model.notice = None;
     frame(&model)
@@ -38,7 +36,7 @@ fn keys_zoom_out_and_in_through_every_level() {
     }
     let slices = [Grain::Time(10_000_000), Grain::Time(100_000_000)];
     assert_eq!(grains, [&[Grain::Every, Grain::Disks, Grain::Chatter, Grain::Turns], &slices[..]].concat());
-    assert!(model.notice.as_deref().is_some_and(|notice| notice.contains("whole run")));
+    assert!(notice(&model).contains("whole run"));
     for grain in grains.iter().rev().skip(1) {
         keys(&mut model, "Z");
         assert_eq!(model.zoom.grain, *grain);
@@ -64,7 +62,7 @@ fn steps_skip_hidden_events() {
     assert_eq!(model.cursor, before, "when a row disappears, the cursor moves to the previous one");
     go_to(&mut model, &synced.to_string());
     assert_eq!(model.cursor, before);
-    assert!(model.notice.as_deref().is_some_and(|notice| notice.contains("is hidden at this zoom")));
+    assert!(notice(&model).contains("is hidden at this zoom"));
 }
 
 #[test]
@@ -121,7 +119,7 @@ fn one_step_moves_by_a_whole_slice() {
 
 #[test]
 fn a_question_hides_later_events_at_every_zoom_level() {
-    let mut model = sized(Model::new(runs::with_question()), 120, 40);
+    let mut model = sized(Model::new(runs::with_question()), (120, 40));
     let crash = runs::landmarks(model.trace()).crash;
     for _ in 0..6 {
         keys(&mut model, "z");
@@ -135,7 +133,7 @@ fn a_question_hides_later_events_at_every_zoom_level() {
 
 #[test]
 fn a_log_without_times_has_slices_of_events() {
-    let mut model = sized(Model::new(runs::log()), 80, 24);
+    let mut model = Model::new(runs::log());
     keys(&mut model, "zzzzzzzz");
     assert!(!matches!(model.zoom.grain, Grain::Time(_)));
     assert!(frame(&model).contains("order only"));
@@ -144,7 +142,7 @@ fn a_log_without_times_has_slices_of_events() {
 #[test]
 fn the_cursor_is_on_a_row_after_a_change_of_branch() {
     for times in 1..=4 {
-        let mut model = sized(Model::new(runs::at_hand()), 80, 24);
+        let mut model = Model::new(runs::at_hand());
         keys(&mut model, &"z".repeat(times));
         for target in ["1.3s", "0.9s", "2s"] {
             go_to(&mut model, target);

@@ -2,7 +2,7 @@
 
 use super::row::Row;
 use crate::show::Mark;
-use pessimist_explain::internal::{CutLinks, History, Role, Status, StatusChange, Transition};
+use pessimist_explain::internal::{CutLinks, History, Role, Status, StatusChange, Transition, sorted_distinct};
 use pessimist_node::{EventId, SimTime};
 use pessimist_scenario::Session;
 use pessimist_trace::{EventKind, Trace};
@@ -165,9 +165,7 @@ impl Overview {
 /// same side if messages pass between them in both directions. Side 0 is the largest.
 pub fn sides(nodes: usize, cut: &CutLinks) -> Vec<Option<usize>> {
     let mut side: Vec<Option<usize>> = vec![None; nodes];
-    let mut concerned: Vec<usize> = cut.iter().flat_map(|&(from, to)| [from, to]).collect();
-    concerned.sort_unstable();
-    concerned.dedup();
+    let concerned = sorted_distinct(cut.iter().flat_map(|&(from, to)| [from, to]));
     let mut sizes: Vec<(usize, usize)> = Vec::new();
     for &start in &concerned {
         if side[start].is_some() {

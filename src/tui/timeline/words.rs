@@ -1,6 +1,7 @@
 //! The text of a row: a description of its events in a few words.
 
 use super::row::Row;
+use pessimist_explain::internal::{is_repair, name_or_unknown};
 use pessimist_node::internal::steps_in_short;
 use pessimist_node::{EventId, Fact, LossReason, NodeId, OperationId, Outcome};
 use pessimist_trace::{EventKind, Trace, operation_words};
@@ -20,7 +21,7 @@ pub enum Weight {
 pub fn weight(trace: &Trace, id: EventId) -> Weight {
     match trace.record(id).kind() {
         EventKind::Fault => match trace.fault(id) {
-            Some(record) if record.fault.mends() || record.ends => Weight::Turn,
+            Some(record) if is_repair(record) => Weight::Turn,
             _ => Weight::Alarm,
         },
         EventKind::Fact => match trace.fact(id) {
@@ -36,10 +37,15 @@ pub fn weight(trace: &Trace, id: EventId) -> Weight {
 /// The name that the trace gives to messages and timers without a name.
 const NAMELESS: &str = "-";
 
+/// Describes one event as its row does.
+pub fn event_words(trace: &Trace, id: EventId) -> String {
+    words(trace, Row { first: id, last: id })
+}
+
 /// Describes the events of a row.
 pub fn words(trace: &Trace, row: Row) -> String {
     let (id, cluster) = (row.first, trace.cluster());
-    let name = |node: Option<NodeId>| node.map_or("?", |node| cluster.name(node));
+    let name = |node| name_or_unknown(trace, node);
     let (me, peer) = (name(trace.node(id)), name(trace.peer(id)));
     // Messages and timers can be without a name.
     let (kind, timer) = match trace.name(id) {
@@ -137,10 +143,9 @@ fn is_read(trace: &Trace, operation: OperationId) -> bool {
 
 /// Returns whether the description of an event, its kind or its fact contains a text. Upper and lower case are equal.
 pub fn holds(trace: &Trace, id: EventId, lower_case_text: &str) -> bool {
-    let row = Row { first: id, last: id };
     let kind = trace.record(id).kind().name();
     let fact = trace.fact(id).map_or("", |fact| fact.kind().name());
-    words(trace, row).to_lowercase().contains(lower_case_text)
+    event_words(trace, id).to_lowercase().contains(lower_case_text)
         || kind.contains(lower_case_text)
         || fact.to_lowercase().contains(lower_case_text)
 }

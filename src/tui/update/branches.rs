@@ -111,13 +111,13 @@ pub fn save(model: &mut Model, path: &str) -> Result<String, String> {
         return Ok("nothing was saved: expected a file name".to_owned());
     }
     let path = if path.contains('.') { path.to_owned() } else { format!("{path}.ron") };
-    let edits = &model.branches.get(model.branches.here()).edits;
+    let edits = &model.branches.current().edits;
     model.show.futures.as_ref().ok_or(FIXED)?.save(edits, &path)
 }
 
 /// Runs the branch's parent again, to compare both.
 pub fn compare(model: &mut Model) -> Result<String, String> {
-    let here = model.branches.get(model.branches.here());
+    let here = model.branches.current();
     let (Some(parent), Some(departs)) = (here.parent, here.departs()) else {
         return Err("this run has no parent to compare: press b to change it in a branch".to_owned());
     };

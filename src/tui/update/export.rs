@@ -15,7 +15,7 @@ pub fn copy(model: &mut Model) {
     if model.show.command_view.is_empty() {
         return model.notice = Some("there is no command that opens this run".to_owned());
     }
-    let edits = &model.branches.get(model.branches.here()).edits;
+    let edits = &model.branches.current().edits;
     let branch = if edits.is_empty() { "" } else { "; save the branch with b s to share it" };
     model.notice = Some(format!("copied: {command}{branch}"));
     model.outbox.push(Out::Copy(command));

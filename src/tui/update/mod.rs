@@ -11,7 +11,6 @@ use crate::input::{Action, Does};
 use crate::model::mode::{Asks, Mode};
 use crate::model::{Model, Out, SPEEDS};
 use crate::pane::{Inspector, Pane};
-use crate::search::{Search, Until};
 use crate::{input, pace, panes};
 use movement::{bookmark, go, target, travel, zoom};
 use prompt::{NO_TIMES, TYPED_AT_MOST, ask, in_prompt};
@@ -31,8 +30,11 @@ pub fn update(model: &mut Model, action: Action) {
             Mode::Prompt(prompt) => in_prompt(model, action, prompt.clone()),
             Mode::Menu(_) => in_menu(model, action),
             Mode::Palette { text, chosen } => in_palette(model, action, text.clone(), *chosen),
-            Mode::Search(ongoing) => in_search(model, action, *ongoing),
-            Mode::Until(until) => in_until(model, action, until.clone()),
+            Mode::Search(ongoing) if action == Action::Tick => search::continue_search(model, *ongoing),
+            Mode::Search(ongoing) if action == Action::Close => search::stop_search(model, *ongoing),
+            Mode::Until(until) if action == Action::Tick => search::continue_until(model, until.clone()),
+            Mode::Until(until) if action == Action::Close => search::stop_until(model, &until.clone()),
+            Mode::Search(_) | Mode::Until(_) => {}
             Mode::Acting(acting) => branches::in_moves(model, action, acting.clone()),
             Mode::Question(panel) => questions::at_question(model, action, panel.clone()),
         },
@@ -174,18 +176,14 @@ fn toggle_clocks(model: &mut Model) {
 fn cycle(model: &mut Model, by: usize) {
     let cluster = model.trace().cluster();
     let next = (model.focus().index() + by) % cluster.len();
-    model.pinned = Some(cluster.id(next));
-    model.scroll = 0;
+    model.pin(cluster.id(next));
 }
 
 fn select(model: &mut Model, number: Option<u32>) {
     let cluster = model.trace().cluster();
     let node = number.and_then(|number| (number as usize).checked_sub(1)).filter(|&index| index < cluster.len());
     match node {
-        Some(index) => {
-            model.pinned = Some(cluster.id(index));
-            model.scroll = 0;
-        }
+        Some(index) => model.pin(cluster.id(index)),
         None => model.notice = Some(format!("there are {} nodes: type a number, then Enter", cluster.len())),
     }
 }
@@ -228,14 +226,6 @@ fn tick(model: &mut Model) {
 }
 
 // Panels.
-
-fn in_search(model: &mut Model, action: Action, ongoing: Search) {
-    match action {
-        Action::Tick => search::continue_search(model, ongoing),
-        Action::Close => search::stop_search(model, ongoing),
-        _ => {}
-    }
-}
 
 /// Closes the menu and applies the chosen action to the run.
 fn in_menu(model: &mut Model, action: Action) {
@@ -297,14 +287,6 @@ fn show(model: &mut Model, pane: Pane) {
 fn next_pane(model: &mut Model) {
     let index = Pane::ALL.iter().position(|pane| *pane == model.pane).unwrap_or(0);
     show(model, Pane::ALL[(index + 1) % Pane::ALL.len()]);
-}
-
-fn in_until(model: &mut Model, action: Action, ongoing: Until) {
-    match action {
-        Action::Tick => search::continue_until(model, ongoing),
-        Action::Close => search::stop_until(model, &ongoing),
-        _ => {}
-    }
 }
 
 fn in_help(model: &mut Model, action: Action, scroll: usize) {

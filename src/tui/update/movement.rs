@@ -40,6 +40,16 @@ pub fn target(model: &Model, action: Action) -> Result<u32, String> {
         None if model.quiz.waiting().is_some() => end(),
         _ => found(id, otherwise),
     };
+    let next_where = |wanted: &dyn Fn(EventId) -> bool| {
+        (cursor.0 + 1..model.events())
+            .map(EventId)
+            .find(|&id| wanted(id) && all.shows(id))
+            .map_or_else(end, |id| Ok(id.0))
+    };
+    let previous_where =
+        |wanted: &dyn Fn(EventId) -> bool| (0..cursor.0).map(EventId).rfind(|&id| wanted(id) && all.shows(id));
+    let focus = Some(model.focus());
+    let (of_node, alike) = (|id| trace.node(id) == focus, |id| is_alike(trace, cursor, id));
     let first = "this is the first event";
     match action {
         Action::Next => all.after(cursor).map_or_else(end, |id| Ok(id.0)),
@@ -50,21 +60,9 @@ pub fn target(model: &Model, action: Action) -> Result<u32, String> {
         Action::PageBack => Ok(page(model, |row| all.above(row))),
         Action::First => Ok(0),
         Action::Last => end(),
-        Action::NextOfNode => {
-            let node = Some(model.focus());
-            let next =
-                (cursor.0 + 1..model.events()).map(EventId).find(|&id| trace.node(id) == node && all.shows(id));
-            next.map_or_else(end, |id| Ok(id.0))
-        }
-        Action::PreviousOfNode => {
-            let node = Some(model.focus());
-            let before = (0..cursor.0).rev().map(EventId).find(|&id| trace.node(id) == node && all.shows(id));
-            found(before, "this node has no earlier event")
-        }
-        Action::NextFault => {
-            let next = faults(model).find(|&id| id > cursor);
-            unless_hidden(next, "no fault after this")
-        }
+        Action::NextOfNode => next_where(&of_node),
+        Action::PreviousOfNode => found(previous_where(&of_node), "this node has no earlier event"),
+        Action::NextFault => unless_hidden(faults(model).find(|&id| id > cursor), "no fault after this"),
         Action::PreviousFault => found(faults(model).rev().find(|&id| id < cursor), "no fault before this"),
         Action::NextViolation => {
             let next = model.violations.iter().map(|mark| mark.event).find(|&id| id > cursor);
@@ -74,15 +72,8 @@ pub fn target(model: &Model, action: Action) -> Result<u32, String> {
             let before = model.violations.iter().rev().map(|mark| mark.event).find(|&id| id < cursor);
             found(before, "no broken promise before this")
         }
-        Action::NextAlike => {
-            let next =
-                (cursor.0 + 1..model.events()).map(EventId).find(|&id| is_alike(trace, cursor, id) && all.shows(id));
-            next.map_or_else(end, |id| Ok(id.0))
-        }
-        Action::PreviousAlike => {
-            let before = (0..cursor.0).rev().map(EventId).find(|&id| is_alike(trace, cursor, id) && all.shows(id));
-            found(before, "no earlier event of this kind")
-        }
+        Action::NextAlike => next_where(&alike),
+        Action::PreviousAlike => found(previous_where(&alike), "no earlier event of this kind"),
         Action::NextBookmark => {
             let next = model.bookmarks.range(EventId(cursor.0 + 1)..).next().or(model.bookmarks.first());
             found(next.copied(), "there is no bookmark: m sets one")
@@ -117,14 +108,8 @@ fn page(model: &Model, next: impl Fn(Row) -> Option<Row>) -> u32 {
     let height = model.scene.as_ref().map_or(1, |scene| usize::from(scene.layout.space.height));
     let height = if height == 0 { PAGE } else { height };
     let all = Rows { limit: model.events(), ..model.rows() };
-    let mut row = all.row_of(model.cursor);
-    for _ in 1..height.max(2) {
-        match next(row) {
-            Some(further) => row = further,
-            None => break,
-        }
-    }
-    row.first.0
+    let rows = std::iter::successors(Some(all.row_of(model.cursor)), |row| next(*row));
+    rows.take(height.max(2)).last().map_or(0, |row| row.first.0)
 }
 
 /// Moves the cursor to an event, or stops at a question that is asked before it.
@@ -189,8 +174,7 @@ pub fn press(model: &mut Model, (x, y): (u16, u16)) {
     let cluster = model.trace().cluster();
     let nodes = scene.strips.len();
     if let Some(node) = node_at(model, scene, (x, y)) {
-        (model.pinned, model.scroll) = (Some(node), 0);
-        return;
+        return model.pin(node);
     }
     if layout.overview.contains((x, y).into()) || layout.axis.contains((x, y).into()) {
         let width = scene.strips.first().map_or(0, Vec::len);
@@ -199,8 +183,7 @@ pub fn press(model: &mut Model, (x, y): (u16, u16)) {
             let first = (focus / lines * lines).min(nodes - lines.min(nodes));
             let node = first + usize::from(y.saturating_sub(layout.overview.y));
             if layout.overview.contains((x, y).into()) && node < nodes {
-                model.pinned = Some(cluster.id(node));
-                model.scroll = 0;
+                model.pin(cluster.id(node));
             }
             return;
         }
@@ -219,7 +202,7 @@ pub fn press(model: &mut Model, (x, y): (u16, u16)) {
             .ids()
             .find(|node| columns.lifeline(node.index()).is_some_and(|line| line.abs_diff(x) <= columns.half));
         if let Some(node) = near {
-            (model.pinned, model.scroll) = (Some(node), 0);
+            model.pin(node);
         }
         return;
     }

@@ -37,7 +37,7 @@ pub fn put_next(model: &mut Model) -> Result<String, String> {
 pub fn reveal(model: &mut Model, panel: &mut Panel, choice: Option<usize>, sure: Option<u8>) {
     panel.is_revealed = true;
     model.quiz.settle(panel.number, Standing::Answered(choice, sure));
-    let by_hand = !model.branches.get(model.branches.here()).edits.is_empty();
+    let by_hand = !model.branches.current().edits.is_empty();
     let score =
         Score::from_answer(model.quiz.get(panel.number), choice, sure).map(|score| Score { by_hand, ..score });
     if let (Some(score), Some(keeps)) = (score, &mut model.asking.keeps)

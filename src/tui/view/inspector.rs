@@ -6,8 +6,8 @@ use crate::model::Model;
 use crate::model::scene::Scene;
 use crate::pane::{Pane, Tone};
 use crate::questions::verdict;
-use crate::timeline::row::Row;
-use crate::timeline::{clock, offset, reading, words};
+use crate::timeline::words::event_words;
+use crate::timeline::{clock, offset, reading};
 use crate::{pace, panes};
 use pessimist_node::{EventId, SimSpan, SimTime};
 use pessimist_trace::{Change, Influence, Instants, long_span, tree_of};
@@ -33,7 +33,13 @@ pub fn draw(canvas: &mut Canvas<'_>, model: &Model, scene: &Scene) {
     }
     let left = area.width * 11 / 20;
     canvas.fill(Rect { height: 1, ..area }, '─', canvas.faint());
-    canvas.text(1, area.y, left - 2, &format!(" {} {} ", model.cursor, words_of(model, model.cursor)), canvas.bold());
+    canvas.text(
+        1,
+        area.y,
+        left - 2,
+        &format!(" {} {} ", model.cursor, event_words(model.trace(), model.cursor)),
+        canvas.bold(),
+    );
     let pinned = if model.pinned.is_some() { ", 0 unpins" } else { "" };
     let name = model.trace().cluster().name(model.focus());
     let heading = format!(" {name} after {}{pinned} ", model.cursor);
@@ -82,10 +88,6 @@ fn draw_pane(canvas: &mut Canvas<'_>, model: &Model, scene: &Scene, area: Rect) 
         (_, scroll) => scroll,
     };
     column(canvas, area, &lines, scroll);
-}
-
-fn words_of(model: &Model, id: EventId) -> String {
-    words::words(model.trace(), Row { first: id, last: id })
 }
 
 type Lines = Vec<(String, Style)>;
@@ -183,7 +185,7 @@ fn links(scene: &Scene) -> String {
 
 /// Describes each cause and effect on its own line.
 fn linked(model: &Model, scene: &Scene) -> Vec<String> {
-    let line = |arrow: char, id: EventId| format!("{arrow} {id} {}", words_of(model, id));
+    let line = |arrow: char, id: EventId| format!("{arrow} {id} {}", event_words(model.trace(), id));
     let causes = scene.details.causes.iter().map(|&id| line('⇐', id));
     let effects = scene.details.effects.iter().take(EFFECTS_LISTED).map(|&id| line('⇒', id));
     let mut lines: Vec<String> = causes.chain(effects).collect();

@@ -436,9 +436,7 @@ fn sign(weight: Weight) -> char {
 fn ruled(canvas: &mut Canvas<'_>, columns: &Columns, y: u16, text: &str, style: Style) {
     let (start, _) = columns.lanes();
     let (end, _) = canvas.size();
-    for x in start..end {
-        canvas.put(x, y, '╌', style);
-    }
+    canvas.fill(Rect::new(start, y, end.saturating_sub(start), 1), '╌', style);
     canvas.text(start + 1, y, end.saturating_sub(start + 2), &format!(" {text} "), style);
 }
 
@@ -451,7 +449,7 @@ fn describe_slice(model: &Model, row: Row, room: usize) -> (String, Weight) {
     let trace = model.trace();
     let weighed = |id: EventId| match model.violations_at(id).next() {
         Some(mark) => (Weight::Alarm, format!("BROKEN {}", mark.headline)),
-        None => (words::weight(trace, id), words::words(trace, Row { first: id, last: id })),
+        None => (words::weight(trace, id), words::event_words(trace, id)),
     };
     let mut turns: Vec<(Weight, String)> = model.zoom.turns(row).take(TURNS_WITHIN).map(weighed).collect();
     turns.sort_by_key(|(weight, _)| Reverse(*weight));

@@ -12,7 +12,7 @@ mod table;
 use crate::arguments::seeds;
 use crate::error::{CliError, Exit};
 use crate::files::input::load_by_name;
-use crate::output::{invocation, print_to, seed_command};
+use crate::output::{invocation, json_lines, print_to, seed_command};
 use crate::progress::{Progress, interrupted, interruptible, pool};
 use clap::{Args, ValueEnum};
 use pessimist_check::measures::{Interval, Summary};
@@ -161,9 +161,7 @@ fn formatted(compare: &Compare, candidates: &Candidates, lines: &dyn Fn(&Candida
             lines.join("\n")
         }
         Comparison::Json => {
-            let lines =
-                candidates.all.iter().map(|candidate| json(candidate, &candidates.seeds, compare.values).to_string());
-            lines.collect::<Vec<_>>().join("\n")
+            json_lines(candidates.all.iter().map(|candidate| json(candidate, &candidates.seeds, compare.values)))
         }
         Comparison::Svg | Comparison::Html => charts::svg(candidates),
     }

@@ -3,7 +3,7 @@
 use crate::arguments::Plain;
 use crate::error::{CliError, Exit};
 use crate::files::score_file::{StoredAnswer, file, read};
-use crate::output::{counted, invocation, print, seed_command};
+use crate::output::{counted, invocation, json_lines, print, seed_command};
 use clap::Args;
 use pessimist_node::SortedMap;
 use pessimist_trace::{COLUMNS, wrap};
@@ -44,10 +44,7 @@ pub fn scores(scores: &Scores) -> Result<Exit, CliError> {
     }
     match scores.format {
         Plain::Json if records.is_empty() => {}
-        Plain::Json => {
-            let lines = records.iter().map(|record| json!(record).to_string());
-            print(&lines.collect::<Vec<_>>().join("\n"))?;
-        }
+        Plain::Json => print(&json_lines(records.iter().map(|record| json!(record))))?,
         Plain::Text => print(&summary(&records, &path))?,
     }
     Ok(Exit::Met)

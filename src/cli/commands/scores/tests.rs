@@ -1,17 +1,11 @@
 //! Scores are written, read and summarized; damaged files are handled.
 
 use super::*;
+use crate::files::folders::test_folder;
 use crate::files::score_file::ScoreWriter;
 use pessimist_node::EventId;
 use pessimist_tui::Score;
 use std::path::PathBuf;
-use std::sync::atomic::{AtomicU32, Ordering};
-
-fn folder() -> PathBuf {
-    static NUMBER: AtomicU32 = AtomicU32::new(0);
-    let number = NUMBER.fetch_add(1, Ordering::Relaxed);
-    std::env::temp_dir().join(format!("pessimist-scores-{}-{number}", std::process::id()))
-}
 
 fn score(topic: Topic, said: &str, answer: &str, sure: Option<u8>) -> Score {
     let question = format!("Is it {answer}?");
@@ -25,8 +19,8 @@ fn writer(file: PathBuf) -> ScoreWriter {
 
 #[test]
 fn stored_answers_are_read_and_summarized() {
-    let folder = folder();
-    let file = folder.join("scores.jsonl");
+    let folder = test_folder();
+    let file = folder.join("state/scores.jsonl");
     let mut writer = writer(file.clone());
     for (said, sure) in [("no", Some(80)), ("yes", Some(100)), ("no", Some(60)), ("no", Some(40)), ("yes", None)] {
         assert_eq!(writer.keep(score(Topic::Survives, said, "yes", sure)), Ok(()));
@@ -53,8 +47,7 @@ fn stored_answers_are_read_and_summarized() {
 
 #[test]
 fn damaged_lines_are_reported_and_the_rest_counts() {
-    let folder = folder();
-    std::fs::create_dir_all(&folder).unwrap();
+    let folder = test_folder();
     let file = folder.join("scores.jsonl");
     // The second line is incomplete: a new record must not be appended to it.
     std::fs::write(&file, b"\xff\xfe\n{\"version\": \"0.1").unwrap();
@@ -67,8 +60,7 @@ fn damaged_lines_are_reported_and_the_rest_counts() {
 
 #[test]
 fn answers_that_cannot_be_written_are_written_later() {
-    let folder = folder();
-    std::fs::create_dir_all(&folder).unwrap();
+    let folder = test_folder();
     // A folder has the name of the file.
     let file = folder.join("scores.jsonl");
     std::fs::create_dir(&file).unwrap();

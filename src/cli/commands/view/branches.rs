@@ -140,13 +140,11 @@ fn written(path: &Path) -> Option<SystemTime> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::files::folders::test_folder;
     use crate::{Cli, arguments::Command};
     use clap::Parser;
     use pessimist_node::EventId;
     use pessimist_tui::Added;
-    use std::sync::atomic::{AtomicU32, Ordering};
-
-    static NUMBER: AtomicU32 = AtomicU32::new(0);
 
     /// Runs a closure with the manual actions on a run that these command line words select.
     fn with_branches<R>(words: &[&str], does: impl FnOnce(&BranchRunner<'_>, &Path) -> R) -> R {
@@ -155,10 +153,7 @@ mod tests {
         let registry = pessimist_registry::standard();
         let prepared =
             prepare_with_changes(&registry, &view.which).unwrap_or_else(|error| panic!("{}", error_text(error)));
-        // Tests run in parallel, so each uses its own folder.
-        let number = NUMBER.fetch_add(1, Ordering::Relaxed);
-        let folder = std::env::temp_dir().join(format!("pessimist-hands-{}-{number}", std::process::id()));
-        std::fs::create_dir_all(&folder).expect("it can be made");
+        let folder = test_folder();
         let (scenario, kept) = (prepared.scenario.clone(), Ok(folder.clone()));
         let branches =
             BranchRunner { registry: &registry, scenario, view: &view, no_ask: true, folder: kept, watched: None };

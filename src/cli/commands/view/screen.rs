@@ -15,8 +15,9 @@ use crate::prepared_run::PreparedRun;
 use crate::prepared_run::changes::prepare_with_changes;
 use crate::prepared_run::recorded::RecordedTrace;
 use pessimist_check::{Claim, Violation};
+use pessimist_explain::internal::distinct;
 use pessimist_node::EventId;
-use pessimist_report::{answered_at, shown_violations};
+use pessimist_report::shown_violations;
 use pessimist_scenario::{LogSession, RecordedRun, Registry, Scenario, Session as _};
 use pessimist_trace::Lines;
 use pessimist_tui::{Asking, Entry, Futures, Mark, Place, Question, Score, Show, Theme, Topic};
@@ -152,14 +153,7 @@ fn promises(scenario: &Scenario) -> Vec<(String, String)> {
         Claim::Holds(property) | Claim::Violated(property) => property.parts(),
         _ => &[],
     });
-    let mut promises: Vec<(String, String)> = Vec::new();
-    for property in named {
-        let described = (property.name().to_owned(), property.promise().to_owned());
-        if !promises.contains(&described) {
-            promises.push(described);
-        }
-    }
-    promises
+    distinct(named.map(|property| (property.name().to_owned(), property.promise().to_owned())))
 }
 
 /// Returns the questions that came up in the run, including the answers to questions about many seeds.
@@ -171,7 +165,7 @@ pub fn questions(prepared: &PreparedRun, opened: &RecordedRun) -> Vec<Question> 
             .answer
             .or_else(|| prepared.answer_from_many_runs(&prepared.scenario.questions[moment.question])),
         topic: Topic::Lesson,
-        shown: answered_at(opened, &prepared.scenario.questions[moment.question], asked.before),
+        shown: asked.shown,
         text: asked.text,
         options: asked.options,
         because: asked.because,
@@ -211,10 +205,11 @@ fn visit_name(scenario: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::files::folders::test_folder;
 
     #[test]
     fn only_the_first_visit_to_a_scenario_counts_as_first() {
-        let folder = std::env::temp_dir().join(format!("pessimist-visits-{}", std::process::id()));
+        let folder = test_folder();
         let first = |scenario: &str| is_first_visit(Ok(folder.join("state")), scenario);
         assert!(first("raft/leader-crash") && !first("raft/leader-crash"));
         assert!(first("raft/stale-read") && !first("raft/stale-read") && !first("raft/leader-crash"));
@@ -228,13 +223,14 @@ mod tests {
 
     #[test]
     fn without_a_state_folder_every_visit_counts_as_first() {
-        let file = std::env::temp_dir().join(format!("pessimist-no-folder-{}", std::process::id()));
+        let folder = test_folder();
+        let file = folder.join("file");
         fs::write(&file, "").expect("it can be written");
         for folder in [Err("neither is set".to_owned()), Ok(file.join("state"))] {
             assert!(
                 is_first_visit(folder.clone(), "raft/leader-crash") && is_first_visit(folder, "raft/leader-crash")
             );
         }
-        fs::remove_file(&file).expect("it is ours");
+        fs::remove_dir_all(&folder).expect("it is ours");
     }
 }

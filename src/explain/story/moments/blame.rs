@@ -1,48 +1,33 @@
 //! The fault behind an effect: the last one that was active and affected communication between the nodes.
 
-use crate::run_index::RunIndex;
+use crate::events::{last_fault, next_fault};
 use pessimist_node::{ClockChange, DiskMode, EventId, Fault, NodeId};
-use pessimist_trace::FaultRecord;
+use pessimist_trace::{FaultRecord, Trace};
 
 /// Returns the last fault that kept `hearer` from hearing one of `speakers` at some time between two events.
 pub(super) fn silencer(
-    run: &RunIndex<'_>,
+    trace: &Trace,
     speakers: &[NodeId],
     hearer: NodeId,
     since: EventId,
     until: EventId,
 ) -> Option<EventId> {
-    let faults = run.trace.faults();
-    let before = &faults[..faults.partition_point(|record| record.event < until)];
-    let disturbs = |record: &&FaultRecord| {
-        let disturbs = speakers.iter().any(|speaker| disturbs(&record.fault, *speaker, hearer));
-        disturbs && !is_over(before, record, since)
-    };
-    before.iter().rev().find(disturbs).map(|record| record.event)
+    last_fault(trace, until, |record| {
+        let is_over = |end: EventId| end <= since && end < until;
+        speakers.iter().any(|speaker| disturbs(&record.fault, *speaker, hearer))
+            && !end(trace, record.event).is_some_and(is_over)
+    })
 }
 
 /// Returns the fault that a repair ends.
-pub(super) fn beginning(run: &RunIndex<'_>, end: &FaultRecord) -> Option<EventId> {
-    let faults = run.trace.faults();
-    let before = &faults[..faults.partition_point(|record| record.event < end.event)];
-    before.iter().rev().find(|record| ends(&end.fault, &record.fault)).map(|record| record.event)
+pub(super) fn beginning(trace: &Trace, end: &FaultRecord) -> Option<EventId> {
+    last_fault(trace, end.event, |record| ends(&end.fault, &record.fault))
 }
 
 /// Returns the event that ends a fault.
-pub fn end(run: &RunIndex<'_>, event: EventId) -> Option<EventId> {
-    let begun = run.trace.fault(event)?;
-    let later = run.trace.faults().iter().filter(|record| record.event > event);
-    later.into_iter().find(|later| ends(&later.fault, &begun.fault)).map(|later| later.event)
-}
-
-/// Returns the mode that the last fault before an event gave to a node's disk.
-pub(super) fn disk_before(run: &RunIndex<'_>, node: NodeId, at: EventId) -> Option<DiskMode> {
-    let earlier = run.trace.faults().iter().rev().skip_while(|record| record.event >= at);
-    let mut modes = earlier.filter_map(|record| match record.fault {
-        Fault::Disk(who, mode) if who == node => Some(mode),
-        _ => None,
-    });
-    modes.next()
+pub fn end(trace: &Trace, event: EventId) -> Option<EventId> {
+    let begun = trace.fault(event)?;
+    next_fault(trace, event, |later| ends(&later.fault, &begun.fault))
 }
 
 /// Returns whether a fault can stop or delay messages from one node to another.
@@ -61,13 +46,7 @@ fn disturbs(fault: &Fault, speaker: NodeId, hearer: NodeId) -> bool {
     }
 }
 
-/// Returns whether a fault was over at an event.
-fn is_over(faults: &[FaultRecord], record: &FaultRecord, at: EventId) -> bool {
-    let later = faults.iter().filter(|other| other.event > record.event && other.event <= at);
-    later.into_iter().any(|other| ends(&other.fault, &record.fault))
-}
-
-/// Returns whether one fault repairs or replaces the other.
+/// Returns whether one fault repairs or replaces the other. A story says that a fault is over only if this holds for all its links.
 fn ends(end: &Fault, begun: &Fault) -> bool {
     match (end, begun) {
         (Fault::Restart(a), Fault::Crash(b)) | (Fault::Resume(a), Fault::Pause(b)) => a == b,

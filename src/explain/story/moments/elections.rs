@@ -2,7 +2,9 @@
 
 use super::blame::silencer;
 use super::{FEW, FORCED_CANDIDACY, Moment};
-use crate::run_index::{Leadership, RunIndex, Term, arrival_behind, silence};
+use crate::events::faults_before;
+use crate::lists::{distinct, sorted_distinct};
+use crate::run_index::{RunIndex, Term, arrival_behind, silence};
 use crate::story::says::{Leaders, Prompt};
 use pessimist_node::{EventId, Fact, Fault, NodeId, SimSpan};
 use pessimist_trace::EventKind;
@@ -31,25 +33,19 @@ pub(super) fn tell(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
         }
     }
     abdications(run, moments);
-    let won = moments.iter().filter(|moment| moment.class == "election won").count();
-    let (first, last) = {
-        let mut led = moments.iter().filter(|moment| moment.class == "election won").map(|moment| moment.at);
-        let first = led.next();
-        (first, led.next_back())
-    };
+    let led: Vec<EventId> =
+        moments.iter().filter(|moment| moment.class == "election won").map(|moment| moment.at).collect();
     // The first and the last election have priority over those between them. If there are many, each one between weighs less.
-    let mut nth = 0;
-    for moment in moments.iter_mut().filter(|moment| moment.class == "election won") {
-        nth += 1;
-        if Some(moment.at) == first || Some(moment.at) == last {
+    for (nth, moment) in (1..).zip(moments.iter_mut().filter(|moment| moment.class == "election won")) {
+        if [led.first(), led.last()].contains(&Some(&moment.at)) {
             moment.weight += 5;
-        } else if won > MANY {
+        } else if led.len() > MANY {
             moment.weight = moment.weight.saturating_sub(20 + nth.min(20)).max(43);
             // The summary at the end replaces these lines.
             moment.aside.clear();
         }
     }
-    if won > MANY {
+    if led.len() > MANY {
         moments.extend(reckoning(run));
     }
 }
@@ -60,7 +56,7 @@ fn fruitless(run: &RunIndex<'_>) -> Vec<(usize, RangeInclusive<u64>)> {
     let stood = run.terms.iter().filter(|(_, term)| term.leaders.is_empty() && !term.candidates.is_empty());
     let stood: Vec<(usize, u64, EventId)> =
         stood.map(|((group, number), term)| (*group, *number, term.candidates[0].0)).collect();
-    let faults = |id: EventId| run.trace.faults().partition_point(|fault| fault.event < id);
+    let faults = |id: EventId| faults_before(run.trace, id).len();
     let rows = stood.chunk_by(|a, b| (a.0, a.1 + 1) == (b.0, b.1) && faults(a.2) == faults(b.2));
     rows.filter(|row| row.len() > FRUITLESS).map(|row| (row[0].0, row[1].1..=row[row.len() - 1].1)).collect()
 }
@@ -70,9 +66,7 @@ fn in_vain(run: &RunIndex<'_>, group: usize, series: &RangeInclusive<u64>) -> Op
     let terms: Vec<&Term> =
         run.terms.range((group, *series.start())..=(group, *series.end())).map(|(_, term)| term).collect();
     let stood: Vec<(EventId, NodeId)> = terms.iter().flat_map(|term| &term.candidates).copied().collect();
-    let mut nodes: Vec<NodeId> = stood.iter().map(|stood| stood.1).collect();
-    nodes.sort();
-    nodes.dedup();
+    let nodes = sorted_distinct(stood.iter().map(|stood| stood.1));
     let most = terms.iter().flat_map(|term| term.candidates.iter().map(|stood| votes_for(term, stood.1, None)));
     let first = stood.iter().map(|stood| stood.0).min()?;
     let needed = run.majority(nodes[0], first);
@@ -85,9 +79,7 @@ fn in_vain(run: &RunIndex<'_>, group: usize, series: &RangeInclusive<u64>) -> Op
     };
     let mut moment = Moment::new(first, 64, "fruitless candidacy", says);
     moment.covers = stood.iter().map(|stood| stood.0).collect();
-    Some(moment.because(
-        former_leader(run, first, stood[0].1).and_then(|leadership| silence_of(run, leadership, first, stood[0].1)),
-    ))
+    Some(moment.because(silence_of_leader(run, first, stood[0].1)))
 }
 
 /// Returns the summary of all elections; `None` if more than one group has leaders.
@@ -129,12 +121,9 @@ fn candidacies(
     if let Some((number, before)) =
         before.filter(|before| before.1.leaders.is_empty() && before.1.candidates.len() > 1)
     {
-        let mut votes: Vec<(NodeId, usize)> = Vec::new();
-        for &(_, candidate) in before.candidates.iter().filter(|stood| stood.0 < first) {
-            if votes.iter().all(|it| it.0 != candidate) {
-                votes.push((candidate, votes_for(before, candidate, Some(first))));
-            }
-        }
+        let stood = distinct(before.candidates.iter().filter(|stood| stood.0 < first).map(|stood| stood.1));
+        let votes =
+            stood.into_iter().map(|candidate| (candidate, votes_for(before, candidate, Some(first)))).collect();
         let says = Leaders::ElectsNobody { term: number, votes, needed: run.majority(node, first) };
         let weight = if moments.iter().any(|moment| moment.class == "split vote") { 45 } else { 62 };
         moments.push(Moment::new(first, weight, "split vote", says).unnamed());
@@ -145,9 +134,7 @@ fn candidacies(
     let says = Leaders::Stands { node, term: number, prompt };
     let mut moment = candidacy(run, first, node, weight, says);
     if matches!(prompt, Prompt::Silence(_) | Prompt::Timeout | Prompt::NotWon) {
-        moment
-            .causes
-            .extend(former_leader(run, first, node).and_then(|leadership| silence_of(run, leadership, first, node)));
+        moment.causes.extend(silence_of_leader(run, first, node));
     }
     moments.push(moment);
     let weight = if run.leaderships.len() <= MANY { 48 } else { 42 };
@@ -161,10 +148,7 @@ fn candidacies(
 /// Counts the nodes that voted for a candidate in a term, before the event `by` if there is one.
 fn votes_for(term: &Term, candidate: NodeId, by: Option<EventId>) -> usize {
     let votes = term.votes.iter().filter(|vote| vote.2 == candidate && by.is_none_or(|by| vote.0 < by));
-    let mut voters: Vec<NodeId> = votes.map(|vote| vote.1).collect();
-    voters.sort();
-    voters.dedup();
-    voters.len()
+    sorted_distinct(votes.map(|vote| vote.1)).len()
 }
 
 /// Returns the moment of a candidacy. If a fault forced it, this moment replaces that of the fault.
@@ -183,16 +167,12 @@ fn is_forced(run: &RunIndex<'_>, event: EventId, node: NodeId) -> bool {
     forced.is_some_and(|record| matches!(&record.fault, Fault::Expire(who, _) if *who == node))
 }
 
-/// Returns the last node that became leader of a node's group before an event.
-fn former_leader<'a>(run: &'a RunIndex<'_>, at: EventId, node: NodeId) -> Option<&'a Leadership> {
-    run.leaderships_before(node, at).rfind(|leadership| leadership.node != node)
-}
-
-/// Returns the fault that kept a node from hearing its leader until its timer fired.
-fn silence_of(run: &RunIndex<'_>, leader: &Leadership, at: EventId, node: NodeId) -> Option<EventId> {
+/// Returns the fault that kept a node from hearing the last other leader of its group until its timer fired.
+fn silence_of_leader(run: &RunIndex<'_>, at: EventId, node: NodeId) -> Option<EventId> {
+    let leader = run.leaderships_before(node, at).rfind(|leadership| leadership.node != node)?;
     let handler = run.trace.handler_of(at);
     let set = run.trace.record(handler).cause().unwrap_or(handler);
-    silencer(run, &[leader.node], node, set, at)
+    silencer(run.trace, &[leader.node], node, set, at)
 }
 
 /// Determines why a node became a candidate, from its timer and the messages since that timer was set.
@@ -228,10 +208,8 @@ fn accession(run: &RunIndex<'_>, number: u64, term: &Term, event: EventId, node:
     let voters: Vec<NodeId> = term.votes_before(trace, node, event).iter().map(|vote| vote.1).collect();
     let says = Leaders::Leads { node, term: number, voters, of: run.voters(node, event) };
     let mut moment = Moment::new(event, 80, "election won", says).mark('*');
-    let mut rivals: Vec<NodeId> = term.followers.iter().filter(|it| it.0 > event).map(|it| it.1).collect();
+    let mut rivals = sorted_distinct(term.followers.iter().filter(|it| it.0 > event).map(|it| it.1));
     rivals.retain(|rival| *rival != node && term.candidates.iter().any(|candidate| candidate.1 == *rival));
-    rivals.sort();
-    rivals.dedup();
     if (1..=3).contains(&rivals.len()) {
         moment = moment.and(Leaders::GiveWay { nodes: rivals, term: number });
     }
@@ -250,7 +228,7 @@ fn accession(run: &RunIndex<'_>, number: u64, term: &Term, event: EventId, node:
     let Some(former) = run.leaderships_before(node, event).next_back() else { return moment };
     match former.until.filter(|until| *until < event) {
         Some(until) => moment.causes.push(until),
-        None => moment.causes.extend(silencer(run, &[former.node], node, former.from, event)),
+        None => moment.causes.extend(silencer(run.trace, &[former.node], node, former.from, event)),
     }
     moment.aside.extend(leaderless(run, event, node).map(Into::into));
     moment

@@ -2,6 +2,8 @@
 
 use super::blame;
 use super::{FEW, FORCED_CANDIDACY, Moment};
+use crate::events::{disk_before, is_repair};
+use crate::lists::sorted_distinct;
 use crate::run_index::{Leadership, RunIndex, Truncation};
 use crate::story::says::{Says, Trouble};
 use pessimist_node::{DiskMode, EventId, Fault, NodeId, OperationId, SortedMap};
@@ -87,7 +89,7 @@ fn fault(run: &RunIndex<'_>, record: &FaultRecord, index: usize, all: usize) -> 
         let name = record.label.as_deref().unwrap_or("a moment").to_owned();
         return Moment::new(record.event, if all <= FEW { 62 } else { 30 }, "mark", Trouble::Moment { name });
     }
-    let mends = record.fault.mends() || record.ends;
+    let mends = is_repair(record);
     let led_then = |leadership: &&Leadership| {
         leadership.from < record.event && leadership.until.is_none_or(|until| until >= record.event)
     };
@@ -105,8 +107,7 @@ fn fault(run: &RunIndex<'_>, record: &FaultRecord, index: usize, all: usize) -> 
     };
     let says = match record.fault {
         Fault::Disk(node, DiskMode::Loses) => {
-            let was = blame::disk_before(run, node, record.event);
-            was.map(|was| Trouble::DiskMended { node, was })
+            disk_before(run.trace, node, record.event).map(|was| Trouble::DiskMended { node, was })
         }
         _ => None,
     };
@@ -115,7 +116,7 @@ fn fault(run: &RunIndex<'_>, record: &FaultRecord, index: usize, all: usize) -> 
     let mut moment = Moment::new(record.event, weight, class(&record.fault), says).mark('!');
     moment.says.extend(found(run, record));
     if mends {
-        moment.causes.extend(blame::beginning(run, record));
+        moment.causes.extend(blame::beginning(run.trace, record));
     }
     if leads.is_some() && all <= MANY {
         moment.below.extend(uncommitted(run, record).map(Says::from));
@@ -141,11 +142,7 @@ fn uncommitted(run: &RunIndex<'_>, record: &FaultRecord) -> Option<Trouble> {
     let operations = run.unsettled.get(&record.event)?;
     let held = |id: &OperationId| {
         let copies = run.life_of(*id).map(|life| life.appended.as_slice()).unwrap_or_default();
-        let mut others: Vec<NodeId> =
-            copies.iter().filter(|copy| copy.0 < record.event && copy.1 != node).map(|copy| copy.1).collect();
-        others.sort();
-        others.dedup();
-        others
+        sorted_distinct(copies.iter().filter(|copy| copy.0 < record.event && copy.1 != node).map(|copy| copy.1))
     };
     let parts = operations.chunk_by(|a, b| held(a) == held(b)).map(|same| (same.to_vec(), held(&same[0])));
     let parts: Vec<_> = parts.collect();
@@ -158,10 +155,10 @@ fn comebacks(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
         let Some((event, first, last)) = back.caught_up else { continue };
         let Some(from) = run.sender_behind(event) else { continue };
         // A new leader adds an entry of its own when the last vote arrives. That entry is not a copy.
-        if run.leads_at(event).any(|leadership| leadership.node == back.node) {
+        if run.leadership(back.node, event).is_some() {
             continue;
         }
-        let leads = run.leads_at(event).find(|leadership| leadership.node == from).map(|leadership| leadership.term);
+        let leads = run.leadership(from, event).map(|leadership| leadership.term);
         let weight = if run.returns.len() <= 4 { 61 } else { 40 };
         let says = Trouble::CaughtUp { node: back.node, from, leads, first, last };
         moments.push(Moment::new(event, weight, "node caught up", says).mark('*').because([back.event]));
@@ -170,10 +167,7 @@ fn comebacks(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
 
 /// Adds dropped entries. Nodes that drop the same ones because of the same leader share a moment.
 fn truncations(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
-    let leader = |cut: &Truncation| {
-        let from = run.sender_behind(cut.event)?;
-        run.leads_at(cut.event).find(|leadership| leadership.node == from)
-    };
+    let leader = |cut: &Truncation| run.leadership(run.sender_behind(cut.event)?, cut.event);
     let same = |a: &Truncation, b: &Truncation| {
         (a.first, a.last, &a.operations, a.committed) == (b.first, b.last, &b.operations, b.committed)
             && leader(a).map(|leadership| leadership.from) == leader(b).map(|leadership| leadership.from)

@@ -9,6 +9,7 @@ pub(super) use blame::end as end_of_fault;
 pub(super) use faults::{class, from_start};
 
 use super::says::{Says, describe_effects, effects};
+use crate::events::elapsed;
 use crate::run_index::RunIndex;
 use pessimist_node::{
     Datum, EventId, Fact, FactKind, Fault, NodeId, OperationId, Rights, SimSpan, SortedMap, SortedSet,
@@ -120,13 +121,7 @@ impl Moment {
 }
 
 fn joined(parts: impl Iterator<Item = String>) -> String {
-    let parts: Vec<String> = parts.collect();
-    let last = parts.len().saturating_sub(1);
-    let part = |(index, part): (usize, &String)| match index == last {
-        true => part.clone(),
-        false => part.trim_end_matches('.').to_owned(),
-    };
-    parts.iter().enumerate().map(part).collect::<Vec<_>>().join("; ")
+    parts.reduce(|text, part| format!("{}; {part}", text.trim_end_matches('.'))).unwrap_or_default()
 }
 
 /// Returns every event that deserves a line.
@@ -191,7 +186,7 @@ fn longest_doubts(run: &RunIndex<'_>) -> SortedMap<EventId, EventId> {
             Fact::Prepared { about } => drop(open.insert((node, about), event)),
             Fact::Settled { about, .. } => {
                 let Some(promised) = open.remove(&(node, about)) else { continue };
-                let span = trace.record(event).time().since(trace.record(promised).time());
+                let span = elapsed(trace, promised, event);
                 if longest.get(&node).is_none_or(|longest| longest.0 < span) {
                     longest.insert(node, (span, event, promised));
                 }

@@ -1,10 +1,12 @@
 //! Moments of clients' operations: requests, replies, and the stage and the effect of those without a reply.
 
 use super::{Moment, blame};
-use crate::run_index::{Commit, End, Life, RunIndex};
+use crate::events::{faults_before, next_fault};
+use crate::lists::{by_frequency, distinct, occurrences, sorted_distinct};
+use crate::run_index::{Commit, End, Life, RunIndex, is_minority};
 use crate::story::says::{Loss, RequestStage, Requests, effects};
 use crate::words::op_kind;
-use pessimist_node::{EventId, LossReason, NodeId, OperationId, SortedMap};
+use pessimist_node::{EventId, LossReason, NodeId, OperationId};
 use pessimist_trace::{EventKind, OperationRecord};
 
 /// Maximum number of operations with the same label that have separate lines.
@@ -20,10 +22,7 @@ const OUTAGE: u32 = 95;
 
 pub(super) fn tell(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
     let records = run.trace.operations();
-    let mut labels: SortedMap<&str, usize> = SortedMap::new();
-    for label in records.iter().filter_map(|record| record.label.as_deref()) {
-        *labels.entry(label).or_default() += 1;
-    }
+    let labels = occurrences(records.iter().filter_map(|record| record.label.as_deref()));
     let is_named = |record: &OperationRecord| record.label.as_deref().is_some_and(|label| labels[label] <= FEW);
     let start = moments.len();
     for (position, record) in records.iter().enumerate() {
@@ -110,9 +109,7 @@ fn survivors(
     node: NodeId,
     index: u64,
 ) -> Option<Moment> {
-    let trace = run.trace;
-    let faults = trace.faults().iter().filter(|record| record.event > first && record.fault.node() == Some(node));
-    let crashed = faults.filter(|record| !record.fault.mends()).map(|record| record.event).next()?;
+    let crashed = next_fault(run.trace, first, |record| record.fault.node() == Some(node) && !record.fault.mends())?;
     let own = |at: &EventId| run.sender_behind(*at) == Some(node);
     let copied = life.appended.iter().filter(|it| it.1 != node && it.2 == index && own(&it.0));
     let reached: Vec<&(EventId, NodeId, u64)> = copied.collect();
@@ -140,11 +137,7 @@ fn receivers(run: &RunIndex<'_>, logged: EventId, node: NodeId) -> Vec<NodeId> {
     let trace = run.trace;
     let sends = effects(trace, trace.handler_of(logged)).filter(|id| *id > logged);
     let sends = sends.filter(|id| trace.record(*id).kind() == EventKind::Send);
-    let mut to: Vec<NodeId> = sends.filter_map(|id| trace.peer(id)).collect();
-    to.retain(|peer| run.group(*peer) == run.group(node));
-    to.sort();
-    to.dedup();
-    to
+    sorted_distinct(sends.filter_map(|id| trace.peer(id)).filter(|peer| run.group(*peer) == run.group(node)))
 }
 
 /// Returns whether a node's reply in the handler of a fact was lost because the receiver was down.
@@ -190,12 +183,7 @@ fn count_name(record: &OperationRecord) -> &'static str {
 /// Returns the nodes that were known to hold an operation when it was first known to be committed.
 fn holders(run: &RunIndex<'_>, life: &Life) -> Option<Vec<NodeId>> {
     let committed = life.committed.filter(|committed| life.end.as_ref().is_some_and(|end| *committed < end.0))?;
-    let mut held: Vec<NodeId> = Vec::new();
-    for &(event, node, _) in &life.appended {
-        if run.trace.before(event, committed) && !held.contains(&node) {
-            held.push(node);
-        }
-    }
+    let held = distinct(life.appended.iter().filter(|it| run.trace.before(it.0, committed)).map(|it| it.1));
     (!held.is_empty()).then_some(held)
 }
 
@@ -216,7 +204,7 @@ fn unknowns(run: &RunIndex<'_>, is_named: impl Fn(&OperationRecord) -> bool, mom
     let (alone, together): (Vec<_>, Vec<_>) = gave_up.into_iter().partition(|end| is_named(&records[end.1]));
     moments.extend(alone.into_iter().map(|end| unknown(run, &[end])));
     // A fault ends a series only if some client got a reply around it. Otherwise the outage went on regardless of the fault.
-    let faults = |id: EventId| run.trace.faults().partition_point(|fault| fault.event < id);
+    let faults = |id: EventId| faults_before(run.trace, id).len();
     let answers = |id: EventId| ok.partition_point(|answer| *answer < id);
     let rows: Vec<_> = together.chunk_by(|a, b| faults(a.0) == faults(b.0) || answers(a.0) == answers(b.0)).collect();
     let many = rows.len() > FEW;
@@ -254,12 +242,12 @@ fn culprit(run: &RunIndex<'_>, position: usize) -> Option<EventId> {
     let record = &run.trace.operations()[position];
     let (client, end) = (run.trace.node(record.event)?, life.end.as_ref()?.0);
     let asked: Vec<NodeId> = life.asked.iter().map(|asked| asked.1).collect();
-    let near = blame::silencer(run, &asked, client, record.event, end);
+    let near = blame::silencer(run.trace, &asked, client, record.event, end);
     near.or_else(|| {
         let leader = life.appended.first().map(|it| it.1).or_else(|| asked.first().copied())?;
         let group = &run.trace.cluster().group_of(leader).members;
         let peers: Vec<NodeId> = group.iter().copied().filter(|peer| *peer != leader).collect();
-        blame::silencer(run, &peers, leader, record.event, end)
+        blame::silencer(run.trace, &peers, leader, record.event, end)
     })
 }
 
@@ -350,15 +338,13 @@ fn stage(run: &RunIndex<'_>, position: usize) -> Option<RequestStage> {
     if life.committed.into_iter().chain(life.effect).chain(applied).any(|at| at < end) {
         return Some(RequestStage::Done);
     }
-    let mut holders: Vec<NodeId> = life.appended.iter().filter(|it| it.0 < end).map(|it| it.1).collect();
-    holders.sort();
-    holders.dedup();
+    let holders = sorted_distinct(life.appended.iter().filter(|it| it.0 < end).map(|it| it.1));
     if let Some(&holder) = holders.first() {
         let (group, of) = (run.group(holder), run.voters(holder, end));
         let elects = run.terms.iter().any(|((of, _), term)| *of == group && !term.votes.is_empty());
-        let is_minority = elects && 2 * holders.len() <= of;
-        return Some(if is_minority {
-            RequestStage::Minority { holders: holders.len(), of }
+        let holders = holders.len();
+        return Some(if elects && is_minority(holders, of) {
+            RequestStage::Minority { holders, of }
         } else {
             RequestStage::Logged
         });
@@ -414,16 +400,8 @@ fn count_stages(stages: &[RequestStage]) -> Vec<(RequestStage, usize)> {
         if let RequestStage::Minority { holders, of } = stage { Some((*holders, *of)) } else { None }
     };
     let largest = stages.iter().filter_map(size).max();
-    let mut merged: Vec<RequestStage> = stages
-        .iter()
-        .map(|stage| match (size(stage), largest) {
-            (Some(_), Some((holders, of))) => RequestStage::Minority { holders, of },
-            _ => lost.filter(|_| matches!(stage, RequestStage::Lost(_))).copied().unwrap_or(*stage),
-        })
-        .collect();
-    merged.sort();
-    let mut counts: Vec<(RequestStage, usize)> =
-        merged.chunk_by(|a, b| a == b).map(|same| (same[0], same.len())).collect();
-    counts.sort_by_key(|it| std::cmp::Reverse(it.1));
-    counts
+    by_frequency(stages.iter().map(|stage| match (size(stage), largest) {
+        (Some(_), Some((holders, of))) => RequestStage::Minority { holders, of },
+        _ => lost.filter(|_| matches!(stage, RequestStage::Lost(_))).copied().unwrap_or(*stage),
+    }))
 }

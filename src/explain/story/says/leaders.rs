@@ -1,6 +1,8 @@
 //! Statements about candidates, votes and leaders.
 
 use super::{NAMED, company};
+use crate::events::elapsed;
+use crate::lists::distinct;
 use crate::run_index::is_minority;
 use crate::words::{listed, millis, names};
 use pessimist_node::{EventId, NodeId, SimSpan};
@@ -40,18 +42,12 @@ const LISTED: usize = 12;
 
 /// Counts elections and, if they are not too many, lists the terms of each winner.
 fn elections(trace: &Trace, won: &[(NodeId, u64)]) -> String {
-    let mut winners: Vec<(NodeId, Vec<String>)> = Vec::new();
-    for (node, term) in won {
-        match winners.iter_mut().find(|winner| winner.0 == *node) {
-            Some((_, terms)) => terms.push(term.to_string()),
-            None => winners.push((*node, vec![term.to_string()])),
-        }
-    }
-    let winner = |(node, terms): &(NodeId, Vec<String>)| {
+    let winner = |node: &NodeId| {
+        let terms: Vec<String> = won.iter().filter(|it| it.0 == *node).map(|it| it.1.to_string()).collect();
         let noun = if terms.len() == 1 { "term" } else { "terms" };
-        format!("{} {noun} {}", trace.cluster().name(*node), listed(terms))
+        format!("{} {noun} {}", trace.cluster().name(*node), listed(&terms))
     };
-    let winners: Vec<String> = winners.iter().map(winner).collect();
+    let winners: Vec<String> = distinct(won.iter().map(|it| it.0)).iter().map(winner).collect();
     let winners = if won.len() <= LISTED { format!(": {}", winners.join(", ")) } else { String::new() };
     format!("{} elections won in the run{winners}", won.len())
 }
@@ -184,7 +180,7 @@ fn leads(trace: &Trace, name: &str, term: u64, voters: &[NodeId], of: usize) -> 
 }
 
 fn leaderless(trace: &Trace, at: EventId, since: EventId, stood: Option<EventId>) -> String {
-    let span = |until: EventId| trace.record(until).time().since(trace.record(since).time());
+    let span = |until: EventId| elapsed(trace, since, until);
     let waited =
         stood.map_or_else(String::new, |stood| format!(", {} of them without a candidate", millis(span(stood))));
     format!("{} without a leader{waited}", millis(span(at)))

@@ -14,7 +14,8 @@ pub(super) use leaders::{Leaders, Prompt};
 pub(super) use requests::{Loss, RequestStage, Requests};
 pub(super) use trouble::Trouble;
 
-use crate::words::{listed, millis};
+use crate::events::elapsed;
+use crate::words::{listed, millis, name_or_unknown};
 use pessimist_node::{EventId, Fact, NodeId};
 use pessimist_trace::{EventKind, Trace, fact_words};
 
@@ -47,7 +48,7 @@ impl Says {
             Says::Trouble(says) => says.words(trace),
             Says::Declares(event) => fact_words(trace, *event),
             Says::InDoubt(promised) => {
-                let span = trace.record(at).time().since(trace.record(*promised).time());
+                let span = elapsed(trace, *promised, at);
                 format!("It was in doubt for {}, since its promise ({promised}).", millis(span))
             }
             Says::Step(event) => step_words(trace, *event),
@@ -104,7 +105,7 @@ fn step_words(trace: &Trace, id: EventId) -> String {
 pub fn describe_effects(trace: &Trace, handler: EventId) -> Vec<String> {
     let who = trace.node(handler).map_or("", |node| trace.cluster().name(node)).to_owned() + " ";
     let mut texts = Vec::new();
-    let mut sends: Vec<(&'static str, Vec<String>)> = Vec::new();
+    let mut sends: Vec<(&'static str, Vec<&str>)> = Vec::new();
     for id in
         effects(trace, handler).filter(|id| matches!(trace.record(*id).kind(), EventKind::Send | EventKind::Fact))
     {
@@ -116,7 +117,7 @@ pub fn describe_effects(trace: &Trace, handler: EventId) -> Vec<String> {
                 texts.push(words.strip_prefix(&who).map_or(words.clone(), str::to_owned));
             }
             None => {
-                let to = trace.peer(id).map_or("?", |peer| trace.cluster().name(peer)).to_owned();
+                let to = name_or_unknown(trace, trace.peer(id));
                 match sends.last_mut().filter(|last| last.0 == trace.name(id)) {
                     Some(last) => last.1.push(to),
                     None => sends.push((trace.name(id), vec![to])),
@@ -153,7 +154,7 @@ fn roster(trace: &Trace, nodes: &[NodeId]) -> String {
 /// Joins names for use in a sentence: `n1, n2 and n4`, `n1..n50`, `51 nodes`.
 fn company(trace: &Trace, nodes: &[NodeId]) -> String {
     let names: Vec<&str> = nodes.iter().map(|node| trace.cluster().name(*node)).collect();
-    abbreviated(&names).unwrap_or_else(|| listed(&names.iter().map(|name| (*name).to_owned()).collect::<Vec<_>>()))
+    abbreviated(&names).unwrap_or_else(|| listed(&names))
 }
 
 /// Shortens long rows of names within a text: `CUT n1..n50 | n51..n101`.

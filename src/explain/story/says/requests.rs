@@ -1,7 +1,8 @@
 //! Statements about clients' operations: who asks for them, which logs store them and whether they take effect.
 
 use super::roster;
-use crate::words::{listed, op_kind, shortened};
+use crate::lists::occurrences;
+use crate::words::{listed, name_or_unknown, op_kind, shortened};
 use pessimist_node::{Datum, EventId, Fact, LossReason, NodeId, OperationId, Outcome};
 use pessimist_trace::internal::{count_of, wish_words};
 use pessimist_trace::{Trace, grouped, operation_words, outcome_words};
@@ -155,8 +156,7 @@ pub(in crate::story) fn row(trace: &Trace, operations: &[OperationId]) -> String
 }
 
 fn client(trace: &Trace, operation: OperationId) -> &str {
-    let asked = trace.operation_by_id(operation).and_then(|record| trace.node(record.event));
-    asked.map_or("?", |client| trace.cluster().name(client))
+    name_or_unknown(trace, trace.operation_by_id(operation).and_then(|record| trace.node(record.event)))
 }
 
 /// Returns the outcome that a client learns in an event.
@@ -213,10 +213,8 @@ fn is_row(operations: &[OperationId]) -> bool {
 
 /// Counts operations by kind: `1,770 puts`, `12 puts and 3 gets`.
 fn kinds(trace: &Trace, operations: &[OperationId]) -> String {
-    let mut kinds: Vec<&str> =
-        operations.iter().filter_map(|id| trace.operation_by_id(*id)).map(|it| op_kind(&it.operation.op)).collect();
-    kinds.sort_unstable();
-    let counts = kinds.chunk_by(|a, b| a == b).map(|same| count_of(same.len(), same[0]));
+    let kinds = operations.iter().filter_map(|id| trace.operation_by_id(*id)).map(|it| op_kind(&it.operation.op));
+    let counts = occurrences(kinds).into_iter().map(|(kind, count)| count_of(count, kind));
     listed(&counts.collect::<Vec<_>>())
 }
 

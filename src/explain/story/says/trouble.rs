@@ -2,9 +2,9 @@
 
 use super::requests::row;
 use super::{company, roster, uncrowded};
-use crate::words::listed;
+use crate::words::{exact_span, listed};
 use pessimist_node::{ClockChange, DiskMode, EventId, Fault, NodeId, OperationId, SimSpan};
-use pessimist_trace::{Trace, fault_words, long_span, operation_words, spaced_units};
+use pessimist_trace::{Trace, fault_words, operation_words, spaced_units};
 
 #[derive(Clone, Debug, PartialEq)]
 pub(in crate::story) enum Trouble {
@@ -73,7 +73,7 @@ impl Trouble {
                 format!("logged, not committed: {}", parts.iter().map(part).collect::<Vec<_>>().join("; "))
             }
             Trouble::CaughtUp { node, from, leads, first, last } => {
-                let copied = if first == last { format!("entry {first}") } else { format!("entries {first}-{last}") };
+                let copied = entry_range(*first, *last);
                 match leads {
                     Some(term) => {
                         format!("{} follows {} in term {term}, has copied {copied}", name(node), name(from))
@@ -87,8 +87,7 @@ impl Trouble {
             }
             Trouble::Drop { nodes, first, last, operations, leader, committed, again } => {
                 let (drop, whose) = if nodes.len() == 1 { ("drops", "its") } else { ("drop", "their") };
-                let entries =
-                    if first == last { format!("entry {first}") } else { format!("entries {first}-{last}") };
+                let entries = entry_range(*first, *last);
                 let leader = leader.map_or_else(String::new, |leader| format!(" to match {}", name(&leader)));
                 let (which, tail) = match (committed, again) {
                     (true, _) if first == last => ("COMMITTED ", ""),
@@ -105,6 +104,10 @@ impl Trouble {
             Trouble::StandAs { operations, of } => stand_as(trace, operations, *of),
         }
     }
+}
+
+fn entry_range(first: u64, last: u64) -> String {
+    if first == last { format!("entry {first}") } else { format!("entries {first}-{last}") }
 }
 
 /// Describes dropped operations that are committed elsewhere: `x=10 is committed as entry 12`.
@@ -148,8 +151,7 @@ fn from_start(trace: &Trace, nodes: &[NodeId], fault: &Fault) -> String {
             format!("{who} {} {span} for each message, from the start", if one { "takes" } else { "take" })
         }
         Fault::Clock(_, ClockChange::Step(ns)) => {
-            let span = SimSpan(ns.unsigned_abs());
-            let span = long_span(span, 1).unwrap_or_else(|| spaced_units(&span.to_string()));
+            let span = exact_span(SimSpan(ns.unsigned_abs()));
             format!("{whose} clock is {span} {}, from the start", if *ns < 0 { "behind" } else { "ahead" })
         }
         _ => {

@@ -1,19 +1,18 @@
 //! Explains why a broadcast message is not delivered: what happened to its copies, and what a node that received it waits for.
 
 use super::{Absence, Asker, MessageStatus};
+use crate::lists::sorted_distinct;
 use crate::words::{names, shortened};
 use pessimist_node::{EventId, Fact, NodeId};
 use pessimist_trace::{EventKind, Trace};
 
 /// Finds a broadcast value and returns it as facts write it. An error lists the values of this run.
 pub(super) fn find(trace: &Trace, text: &str) -> Result<String, String> {
-    let mut values: Vec<String> = trace.facts().filter_map(|(_, _, fact)| value(fact)).collect();
-    values.extend(trace.operations().iter().filter_map(|record| match &record.operation.op {
+    let asked = trace.operations().iter().filter_map(|record| match &record.operation.op {
         pessimist_node::Op::Broadcast(value) => Some(value.to_string()),
         _ => None,
-    }));
-    values.sort();
-    values.dedup();
+    });
+    let values = sorted_distinct(trace.facts().filter_map(|(_, _, fact)| value(fact)).chain(asked));
     let is_it = |value: &&String| value.as_str() == text || value.trim_matches('"') == text.trim_matches('"');
     if let Some(value) = values.iter().find(is_it) {
         return Ok(value.clone());

@@ -170,8 +170,7 @@ impl Asker<'_> {
     fn refusal(&self, voter: NodeId, candidate: NodeId, term: u64, standings: &[Standing]) -> String {
         let (mine, theirs) = (&standings[voter.index()], &standings[candidate.index()]);
         if mine.last() > theirs.last() {
-            let ((term, index), (other, end)) = (mine.last(), theirs.last());
-            return format!(": its log is newer (ends at {index}, term {term}, against {end}, term {other})");
+            return format!(": its log is newer ({})", log_ends(mine, theirs));
         }
         if mine.term > term { format!(": it is in term {}", mine.term) } else { String::new() }
     }
@@ -207,7 +206,7 @@ impl Asker<'_> {
             members.len()
         );
         absence.say(name, Some(asked.last), text);
-        let mut loyal: Vec<NodeId> = Vec::new();
+        let mut loyal: Vec<&str> = Vec::new();
         for &other in members.iter().filter(|other| **other != asked.node) {
             let refusals = self.refusals(other, asked);
             if let Some(&(last, reason)) = refusals.first() {
@@ -215,7 +214,7 @@ impl Asker<'_> {
                 let why = self.refusal_words(other, asked.node, last, reason, standings);
                 absence.say(self.name(other), Some(last), format!("REFUSED{times}: {why}"));
                 if reason == Refusal::HearsLeader {
-                    loyal.push(other);
+                    loyal.push(self.name(other));
                 }
                 continue;
             }
@@ -234,11 +233,8 @@ impl Asker<'_> {
         }
         let silence = match loyal.as_slice() {
             [] => String::new(),
-            [only] => format!(" {} says no while it hears a leader.", self.name(*only)),
-            more => {
-                let more: Vec<String> = more.iter().map(|node| self.name(*node).to_owned()).collect();
-                format!(" {} say no while they hear a leader.", listed(&more))
-            }
+            [only] => format!(" {only} says no while it hears a leader."),
+            more => format!(" {} say no while they hear a leader.", listed(more)),
         };
         let (all, term) = (members.len(), asked.next_term);
         format!("{needed} of {all} that would vote for {name}, then {needed} votes in term {term}.{silence}")
@@ -283,12 +279,17 @@ impl Asker<'_> {
                 )
             }
             Refusal::LogBehind if mine.last() > theirs.last() => {
-                let ((term, index), (other, end)) = (mine.last(), theirs.last());
-                format!("its own log is newer (ends at {index}, term {term}, against {end}, term {other})")
+                format!("its own log is newer ({})", log_ends(mine, theirs))
             }
             _ => reason.describe().to_owned(),
         }
     }
+}
+
+/// Compares the last entries of two logs.
+fn log_ends(mine: &Standing, theirs: &Standing) -> String {
+    let ((term, index), (other, end)) = (mine.last(), theirs.last());
+    format!("ends at {index}, term {term}, against {end}, term {other}")
 }
 
 /// A node's requests for pre-votes since it was last a candidate.

@@ -8,9 +8,10 @@ mod delivered;
 mod leader;
 mod returned;
 
-use super::{Explainer, headed};
+use super::{Explainer, wrapped};
 use crate::conditions::{condition_in, follow, goes_on};
-use crate::run_index::{RunIndex, is_sent_to};
+use crate::events::is_sent_to;
+use crate::run_index::RunIndex;
 use pessimist_condition::{Condition, Followed, Source, Value};
 use pessimist_node::{EventId, Fault, LossReason, NodeId, OperationId, SimTime};
 use pessimist_trace::internal::{NodeLog, plain};
@@ -151,10 +152,10 @@ pub fn why_not_lines(trace: &Trace, wanted: &Wanted, at: EventId, absence: &Abse
         let event = row.event.map(|event| event.to_string()).unwrap_or_default();
         let gap = if number > 0 { "  " } else { "" };
         let start = format!("  {:<head$}  {event:<number$}{gap}", Cells(&row.head));
-        lines.extend(headed(&start, &row.text));
+        lines.extend(wrapped(&start, &row.text));
     }
     if !absence.takes.is_empty() {
-        lines.extend(headed("IT TAKES  ", &absence.takes));
+        lines.extend(wrapped("IT TAKES  ", &absence.takes));
     }
     lines
 }

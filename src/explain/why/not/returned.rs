@@ -1,7 +1,7 @@
 //! Explains why a client does not know the outcome of its operation: what happened to its requests and their replies.
 
 use super::{Absence, Asker, MessageStatus, Wanted};
-use crate::run_index::is_sent_to;
+use crate::events::is_sent_to;
 use crate::words::shortened;
 use pessimist_node::{EventId, Fact, NodeId, OperationId};
 use pessimist_trace::{EventKind, Trace, fact_words, operation_words};

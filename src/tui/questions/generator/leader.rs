@@ -2,7 +2,7 @@
 
 use super::{Own, RunData, spread};
 use crate::questions::{OPTIONS_AT_MOST, Question, Topic};
-use pessimist_explain::internal::Leadership;
+use pessimist_explain::internal::{Leadership, distinct};
 use pessimist_node::{EventId, NodeId};
 use pessimist_trace::fault_words;
 
@@ -51,12 +51,7 @@ fn vacancy(run: &RunData<'_>, candidates: &[(EventId, NodeId)], index: usize) ->
         (Some(stands), _) => (stands, None),
         (None, None) => return None,
     };
-    let mut stood: Vec<NodeId> = Vec::new();
-    for (_, node) in candidates() {
-        if !stood.contains(node) {
-            stood.push(*node);
-        }
-    }
+    let stood = distinct(candidates().map(|(_, node)| *node));
     let fault = fault.map(|fault| fault_words(trace, fault));
     Some(Vacancy { before, last, next, fault, stood })
 }

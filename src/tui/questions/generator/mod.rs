@@ -14,7 +14,7 @@ mod read;
 mod survives;
 
 use super::{Question, Topic};
-use pessimist_explain::internal::{RunIndex, listed};
+use pessimist_explain::internal::{RunIndex, listed, sorted_distinct};
 use pessimist_node::{EventId, Fact, FactKind, Fault, NodeId, OperationId, Outcome, SortedMap};
 use pessimist_trace::{EventKind, Trace};
 
@@ -195,10 +195,7 @@ impl<'a> RunData<'a> {
 
     /// Lists the names of nodes in a sentence: `n1`, `n1 and n2`, `n1, n2 and n4`.
     pub fn names(&self, nodes: impl IntoIterator<Item = NodeId>) -> String {
-        let mut nodes: Vec<NodeId> = nodes.into_iter().collect();
-        nodes.sort();
-        nodes.dedup();
-        let names: Vec<String> = nodes.into_iter().map(|node| self.name(node).to_owned()).collect();
+        let names: Vec<&str> = sorted_distinct(nodes).into_iter().map(|node| self.name(node)).collect();
         if names.is_empty() { "nobody".to_owned() } else { listed(&names) }
     }
 

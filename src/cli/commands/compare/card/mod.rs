@@ -5,11 +5,12 @@ mod page;
 use super::results::letter;
 use super::{Compare, Comparison, finished, with_each_seed};
 use crate::error::CliError;
-use crate::output::{seed_command, with_variant};
+use crate::output::{json_lines, seed_command, with_variant};
 use page::{Name, Page, Table};
 use pessimist_check::measures::Latencies;
 use pessimist_explore::card::{Damage, Deployment, Service, Summary, Waits};
 use pessimist_node::SimSpan;
+use pessimist_report::internal::page_head;
 use pessimist_scenario::{Prices, Runner, Scenario};
 use pessimist_trace::{COLUMNS, Cells, escape_xml, hung, width, wrap};
 use serde_json::{Value, json};
@@ -78,7 +79,7 @@ pub fn card(
     let rest = deployments.iter().map(Deployment::rest).min().unwrap_or_default();
     let card = Card { heading, choices, runs, prices, outage: compare.outage, site, rest };
     Ok(match compare.format {
-        Comparison::Json => as_json(&card),
+        Comparison::Json => json_lines(card.choices.iter().map(|choice| choice_json(&card, choice))),
         Comparison::Html => as_html(&page::page(&card)),
         _ => as_text(compare, &card, &page::page(&card)),
     })
@@ -185,16 +186,11 @@ const STYLE: &str = "\
 :root{color-scheme:light}body{font:16px/1.45 system-ui,sans-serif;max-width:52em;margin:2em auto;padding:0 1em;color:#111;background:#fff}
 table{border-collapse:collapse;width:100%;margin:1em 0}th,td{padding:.35em .6em;border-bottom:1px solid #ccc;text-align:right;vertical-align:top}
 th:first-child,td:first-child{text-align:left}.advice{font-weight:600}h2{font-size:1.1em;margin:1.6em 0 .3em}h3{font-size:1em;margin:.9em 0 0}
-p{margin:.2em 0}.notes{font-size:.85em;color:#444;margin-top:2em}@media print{body{margin:0;max-width:none}}";
+p{margin:.2em 0}.notes{font-size:.85em;color:#444;margin-top:2em}@media print{body{margin:0;max-width:none}}\n";
 
 /// Returns a page to print, or to paste into a report. It loads nothing and contains no script. Every text is escaped.
 fn as_html(page: &Page) -> String {
-    let heading = escape_xml(&page.heading);
-    let mut html = format!(
-        "<!DOCTYPE html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">\n\
-         <meta name=\"viewport\" content=\"width=device-width,initial-scale=1\">\n<title>{heading}</title>\n\
-         <style>\n{STYLE}\n</style></head><body>\n<h1>{heading}</h1>\n"
-    );
+    let mut html = format!("{}\n<h1>{}</h1>\n", page_head(&page.heading, STYLE), escape_xml(&page.heading));
     html_table(&mut html, &page.choices);
     paragraphs(&mut html, "advice", &page.advice);
     let _ = writeln!(html, "<h2>{}</h2>", page.if_lost);
@@ -230,11 +226,6 @@ fn html_table(html: &mut String, table: &Table) {
         let _ = writeln!(html, "<tr><td>{}</td>{}</tr>", named(name), cells("td", &mut row.iter().cloned()));
     }
     html.push_str("</table>\n");
-}
-
-/// Returns one JSON object for each choice.
-fn as_json(card: &Card) -> String {
-    card.choices.iter().map(|choice| choice_json(card, choice).to_string()).collect::<Vec<_>>().join("\n")
 }
 
 fn choice_json(card: &Card, choice: &Choice) -> Value {

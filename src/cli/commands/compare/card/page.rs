@@ -2,6 +2,7 @@
 
 use super::{Card, Choice};
 use pessimist_check::measures::{Latencies, share};
+use pessimist_explain::internal::{alternatives, capital, distinct};
 use pessimist_explore::card::{Costs, Damage, Loss, Summary, Waits};
 use pessimist_node::SimSpan;
 
@@ -114,7 +115,7 @@ fn advice(card: &Card) -> Vec<String> {
             }
             (Some(_), None) => {
                 let letters: Vec<&str> = meant.iter().map(|choice| choice.letter.as_str()).collect();
-                format!("{}: {}.", capitalized(what), letters.join(", "))
+                format!("{}: {}.", capital(what.to_owned()), letters.join(", "))
             }
         }
     };
@@ -126,10 +127,6 @@ fn advice(card: &Card) -> Vec<String> {
         advice.push(cheapest(&format!("also safe if any one provider {gone}"), &is_safe));
     }
     advice
-}
-
-fn capitalized(text: &str) -> String {
-    text[..1].to_uppercase() + &text[1..]
 }
 
 /// Maximum number of places whose waits are shown: our choice, so that the card stays short. JSON has all.
@@ -154,12 +151,8 @@ fn details(card: &Card) -> Table {
         row(format!("{} a month for traffic", prices.currency), &cost(|costs| costs.traffic));
         row("GB a month sent out of sites".to_owned(), &cost(|costs| costs.gigabytes));
     }
-    let mut places: Vec<&str> = Vec::new();
-    for place in card.choices.iter().flat_map(|choice| &choice.summary.waits).map(|wait| wait.place.as_str()) {
-        if !places.contains(&place) {
-            places.push(place);
-        }
-    }
+    let mut places =
+        distinct(card.choices.iter().flat_map(|choice| &choice.summary.waits).map(|wait| wait.place.as_str()));
     let left_out = places.len().saturating_sub(PLACES);
     places.truncate(PLACES);
     let kinds: [Kind; 2] = [("save", |wait| &wait.writes), ("read", |wait| &wait.reads)];
@@ -320,10 +313,7 @@ fn listed(losses: &[&Loss], summary: &Summary, site: &str) -> String {
             losses.iter().filter(|loss| loss.is_provider == is_provider).map(|loss| loss.name.as_str()).collect();
         if count > 1 && own.len() == count { names.push(all) } else { names.extend(own) }
     }
-    match names.split_last() {
-        Some((last, rest)) if !rest.is_empty() => format!("{} or {last}", rest.join(", ")),
-        _ => names.concat(),
-    }
+    alternatives(&names)
 }
 
 /// Returns the worst consequence of losing any one site, or any one provider, in a few words: `safe`, `3 lost`, `stops`.
