@@ -47,7 +47,6 @@ impl Color {
     }
 }
 
-/// The commands.
 #[derive(Debug, Subcommand)]
 pub enum Command {
     /// List the built-in scenarios, by chapter

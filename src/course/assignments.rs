@@ -9,7 +9,6 @@
 /// A file of a student's crate: its path and its text.
 pub type File = (&'static str, &'static str);
 
-/// An assignment.
 #[derive(Clone, Copy, Debug)]
 pub struct Assignment {
     /// Its name, such as `gossip`.
@@ -37,7 +36,6 @@ pub struct Assignment {
     pub exam: &'static [Test],
 }
 
-/// A graded test.
 #[derive(Clone, Copy, Debug)]
 pub struct Test {
     /// A short description of the requirement.
@@ -384,7 +382,6 @@ pub const ALL: &[Assignment] = &[
     },
 ];
 
-/// Returns the assignment with this name.
 pub fn find(name: &str) -> Option<&'static Assignment> {
     ALL.iter().find(|assignment| assignment.name == name)
 }

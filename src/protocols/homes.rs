@@ -12,7 +12,6 @@ fn named(cluster: &Cluster, servers: &[NodeId], name: &str) -> Option<NodeId> {
     servers.iter().find(is_it).copied()
 }
 
-/// Checks that each named server is one.
 pub fn check(homes: &Homes, cluster: &Cluster, servers: &[NodeId]) -> Result<(), String> {
     match homes.iter().find(|(_, server)| named(cluster, servers, server).is_none()) {
         Some((key, server)) => Err(format!("homes: the key {key:?} belongs to {server:?}, which is not a server")),
@@ -20,7 +19,6 @@ pub fn check(homes: &Homes, cluster: &Cluster, servers: &[NodeId]) -> Result<(),
     }
 }
 
-/// Returns the server of a key.
 pub fn home(homes: &Homes, cluster: &Cluster, servers: &[NodeId], key: &Key) -> NodeId {
     let named = homes.get(&**key).and_then(|name| named(cluster, servers, name));
     named.unwrap_or_else(|| servers[(digest(key) % servers.len() as u64) as usize])

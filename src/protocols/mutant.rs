@@ -12,7 +12,6 @@ use serde::{Serialize, de::DeserializeOwned};
 
 /// A mistake in a protocol. The default methods behave like the correct protocol.
 pub trait Mutation: Value {
-    /// The correct protocol.
     type Protocol: Node;
     /// The settings in a scenario.
     type Config: Clone + Serialize + DeserializeOwned + Send + Sync + 'static;

@@ -69,7 +69,6 @@ node_value! {
         every: LocalSpan,
         /// Number of transfers that are still to be made.
         left: u32,
-        /// Whether it has recorded its state.
         has_recorded: bool,
         /// The channels that are still recorded: the amount that has arrived from each sender whose marker is still
         /// missing.
@@ -77,13 +76,11 @@ node_value! {
     }
 
     pub enum Msg {
-        /// A transfer of money.
         Transfer(Transfer),
         /// A marker. Earlier messages on the same link belong to the snapshot; later ones do not.
         Marker,
     }
 
-    /// A transfer of money.
     #[derive(Copy)]
     pub struct Transfer {
         pub amount: i64,

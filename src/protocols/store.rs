@@ -5,7 +5,6 @@ use pessimist_node::{Datum, Fact, Key, Log, Op, Outcome};
 use serde::{Serialize, Serializer};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Keys with their values.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(transparent)]
 pub struct Store(BTreeMap<Key, Held>);

@@ -27,7 +27,6 @@ const SHOWN_IN_SILENCE: usize = 150;
 /// others.
 const SAMPLES: u64 = 16;
 
-/// The input for a film.
 pub struct Filmed<'a> {
     pub scenario: &'a Scenario,
     pub opened: &'a mut RecordedRun,
@@ -38,7 +37,6 @@ pub struct Filmed<'a> {
     /// Whether the film contains explanations of why events happened. They need some additional runs, so a player
     /// that can request them later does without.
     pub explained: bool,
-    /// The time at which the film begins.
     pub from: SimTime,
 }
 

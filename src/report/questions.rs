@@ -68,7 +68,6 @@ pub fn judge_options() -> Vec<String> {
     ["always", "sometimes", "never"].map(str::to_owned).to_vec()
 }
 
-/// Returns the event that answers a question, if there is one.
 pub fn answered_at(opened: &RecordedRun, question: &Question, before: EventId) -> Option<EventId> {
     let Question::Guess { answer, .. } = question else { return None };
     let trace = opened.session.trace();

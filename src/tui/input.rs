@@ -133,7 +133,6 @@ pub enum Context {
 }
 
 impl Context {
-    /// Returns the heading of this context in the help.
     pub fn heading(self) -> &'static str {
         match self {
             Context::Run => "IN THE RUN",

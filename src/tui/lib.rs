@@ -115,7 +115,6 @@ pub fn rehearse(show: Show<'_>, size: (u16, u16), keys: &str, look: &mut dyn FnM
     }
 }
 
-/// Presses a key.
 fn press(model: &mut Model<'_>, code: KeyCode) {
     if let Some(action) = input::action(model.mode.context(), KeyEvent::new(code, KeyModifiers::NONE)) {
         update(model, action);

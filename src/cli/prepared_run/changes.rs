@@ -18,13 +18,10 @@ pub fn prepare_with_changes(registry: &Registry, which: &Which) -> Result<Prepar
 
 /// A scenario with changes, and the unchanged run, to which their event numbers refer.
 pub struct Changed {
-    /// The scenario with its changes.
     pub prepared: PreparedRun,
-    /// The unchanged run.
     pub without: RunWithHistory,
     /// The changes, written as entries of the scenario's field faults.
     pub entries: Vec<String>,
-    /// A description of each change.
     pub words: Vec<String>,
 }
 

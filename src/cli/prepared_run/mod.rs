@@ -162,7 +162,6 @@ impl PreparedRun {
         }
     }
 
-    /// Runs the scenario.
     pub fn open(&self, lines: Lines) -> Result<RecordedRun, CliError> {
         let mut reached = (0, SimTime::ZERO);
         let mut progress = |events, time| {

@@ -70,7 +70,6 @@ impl Grader<'_> {
         Ok(is_refused)
     }
 
-    /// Returns the name of the crate that is built for this submission.
     pub(super) fn crate_name(&self, submission: &str) -> String {
         format!("{}-{}", self.assignment.name, &blake3::hash(submission.as_bytes()).to_hex()[..12])
     }

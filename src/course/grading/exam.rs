@@ -62,7 +62,6 @@ pub enum What {
 }
 
 impl Task {
-    /// Returns the task as one line.
     pub fn line(&self) -> String {
         let what = match self.what {
             What::Test(test) => test.to_string(),

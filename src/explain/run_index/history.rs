@@ -119,7 +119,6 @@ impl History {
         &self.statuses[node.index()]
     }
 
-    /// Returns the status of a node after an event.
     pub fn status(&self, node: NodeId, at: EventId) -> Status {
         let changes = self.status_changes(node);
         let so_far = &changes[..changes.partition_point(|change| change.event <= at)];

@@ -25,13 +25,11 @@ pub struct RunIndex<'a> {
     pub commits: Vec<Commit>,
     pub returns: Vec<Comeback>,
     pub truncations: Vec<Truncation>,
-    /// The log of each node at the end of the run.
     pub final_logs: Vec<NodeLog>,
     /// For each crash, the operations in the node's log that no node knew to be committed.
     pub unsettled: SortedMap<EventId, Vec<OperationId>>,
     /// The position of each operation in [`Trace::operations`]. Only needed if the operations are not in the order of their ids.
     positions: OnceCell<SortedMap<OperationId, usize>>,
-    /// The index of each node's group.
     groups: Vec<usize>,
     /// How many servers a node counted as members of its cluster, from an event on. Empty if members never change.
     members: Vec<(EventId, NodeId, usize)>,
@@ -192,7 +190,6 @@ impl<'a> RunIndex<'a> {
         run
     }
 
-    /// Returns the index of a node's group.
     pub fn group(&self, node: NodeId) -> usize {
         self.groups[node.index()]
     }
@@ -220,7 +217,6 @@ impl<'a> RunIndex<'a> {
         self.voters(node, at) / 2 + 1
     }
 
-    /// Returns a term of a node's group.
     pub fn term(&self, node: NodeId, number: u64) -> Option<&Term> {
         self.terms.get(&(self.group(node), number))
     }

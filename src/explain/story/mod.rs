@@ -68,7 +68,6 @@ pub struct StoryInput {
 /// A question of the scenario, as it came up in the run.
 #[derive(Clone, Debug)]
 pub struct Asked {
-    /// The event before which it is asked.
     pub before: EventId,
     pub time: SimTime,
     pub text: String,

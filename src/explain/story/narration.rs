@@ -166,7 +166,6 @@ fn question(asked: &Asked) -> String {
 pub struct Scene {
     /// The heading of its section: `BEFORE THE FIRST FAULT`.
     pub part: String,
-    /// The event that it describes.
     pub event: EventId,
     /// `*` progress, `!` a fault, otherwise a space.
     pub mark: char,

@@ -255,7 +255,6 @@ impl Tally {
     }
 }
 
-/// Returns a tally for each kind of operation.
 pub(super) fn tallies(run: &RunIndex<'_>, lost: Option<&BTreeSet<OperationId>>) -> SortedMap<&'static str, Tally> {
     let mut tallies: SortedMap<&'static str, Tally> = SortedMap::new();
     for (record, life) in run.trace.operations().iter().zip(&run.lives) {

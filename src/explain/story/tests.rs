@@ -205,7 +205,6 @@ fn the_reported_line_ranges_of_questions_are_correct() {
     }
 }
 
-/// Runs a built-in scenario.
 fn scenario<N: Node>(name: &str, text: &str) -> (Scenario, Run<N>)
 where
     N::Config: serde::de::DeserializeOwned,

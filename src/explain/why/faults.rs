@@ -16,7 +16,6 @@ impl Explainer<'_> {
         last_fault(self.trace, at, |record| !is_repair(record) && wanted(&record.fault) && lasts(record.event))
     }
 
-    /// Returns the event that ended a fault.
     pub(super) fn end_of_fault(&self, event: EventId) -> Option<EventId> {
         next_fault(self.trace, event, |later| self.what_it_mends(later.event) == Some(event))
     }

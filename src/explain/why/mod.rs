@@ -158,7 +158,6 @@ fn wrapped(head: &str, text: &str) -> Vec<String> {
 struct Explainer<'a> {
     run: &'a RunIndex<'a>,
     trace: &'a Trace,
-    /// Faults that exist from the start.
     from_start: &'a [Fault],
     /// If set, a chain ends at its first step before this event.
     since: Option<EventId>,

@@ -54,7 +54,6 @@ impl Explainer<'_> {
         faults.split_off(faults.len().saturating_sub(2))
     }
 
-    /// Returns the last fault of a node's clock before an event.
     pub(super) fn clock_fault(&self, node: NodeId, before: EventId) -> Option<EventId> {
         last_fault(self.trace, before, |record| matches!(record.fault, Fault::Clock(who, _) if who == node))
     }

@@ -81,7 +81,6 @@ fn appended(op: &Op) -> Vec<(Key, Datum)> {
     }
 }
 
-/// Returns the event in which an operation was acknowledged to its client.
 fn acknowledgement(trace: &Trace, record: &OperationRecord) -> Option<EventId> {
     let id = record.operation.id;
     let client = trace.node(record.event)?;

@@ -30,7 +30,6 @@ pub struct Violation {
     /// The events that together break the promise. The explanation begins with the faults among them. The first boot of a node stands
     /// for its faults that exist from the start.
     pub culprits: Vec<EventId>,
-    /// The lesson of this violation.
     pub insight: Vec<String>,
     /// Faults that exist from the start, such as a disk that lies.
     pub from_start: Vec<Fault>,

@@ -57,7 +57,6 @@ pub struct Hunt {
 pub struct Hunted {
     /// The number of runs, including the one that was found.
     pub runs: u64,
-    /// The number of events in these runs.
     pub events: u64,
     /// The number of plans that reached something new.
     pub pool: usize,

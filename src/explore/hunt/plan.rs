@@ -104,7 +104,6 @@ fn millis(span: SimSpan) -> String {
 }
 
 impl Plan {
-    /// Returns the plan of the unchanged scenario.
     pub fn from_scenario(scenario: &Scenario) -> Self {
         Plan { seed: scenario.plan.seed, faults: vec![] }
     }

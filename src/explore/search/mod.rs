@@ -198,7 +198,6 @@ pub enum Ended {
 /// A run that violates a property.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Found {
-    /// The mark of the property.
     pub mark: u32,
     pub trouble: Trouble,
     pub schedule: Schedule,

@@ -10,7 +10,6 @@ use crate::parallel::in_parallel;
 pub struct Stand {
     /// The number of candidates that were tried.
     pub tries: u64,
-    /// The number of items that are left.
     pub left: usize,
     /// The total work so far: the number of items in all candidates, multiplied by the runs for each.
     pub work: u64,

@@ -11,7 +11,6 @@ pub const KEPT: &[&str] = &["title", "protocol", "cluster", "clocks", "disk", "d
 /// The path to a part of a tree: names of fields, keys of maps, indices in lists.
 pub type Path = Vec<String>;
 
-/// Parses the scenario in a tree.
 pub fn scenario(tree: &Node) -> Option<Scenario> {
     Scenario::parse("the shrunk scenario", &tree.pretty(), None).ok()
 }
@@ -24,7 +23,6 @@ pub fn entries<'a>(tree: &'a Node, list: &str) -> &'a [Node] {
     }
 }
 
-/// Returns the tree with only these fields.
 pub fn only(tree: &Node, names: &[&str]) -> Node {
     let mut tree = tree.clone();
     if let Some(fields) = tree.fields_mut() {

@@ -98,7 +98,6 @@ impl Header {
         None
     }
 
-    /// Returns the header as a line of the file.
     pub fn line(&self) -> String {
         line(self)
     }
@@ -132,7 +131,6 @@ fn line(value: &impl Serialize) -> String {
 }
 
 impl Block {
-    /// Returns the block as lines of the file.
     pub fn lines(&self) -> String {
         let failing = |failing: &Failing| line(&Line::Failing { seed: failing.seed, failure: failing.what.clone() });
         let mut lines: String = self.failing.iter().map(failing).collect();

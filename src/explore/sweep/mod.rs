@@ -50,7 +50,6 @@ pub struct Asked {
 pub struct Part {
     /// Its number, from 1.
     pub number: u64,
-    /// The number of parts.
     pub of: u64,
 }
 

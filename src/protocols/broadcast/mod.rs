@@ -56,9 +56,7 @@ pub use uniform::Uniform;
 use pessimist_node::{Ctx, Datum, Fact, Node, NodeId, Op, Operation, Outcome, node_value};
 
 node_value! {
-    /// A message that is broadcast.
     pub struct Message {
-        /// The node that broadcast it.
         pub from: NodeId,
         /// Number of messages that this node had broadcast before.
         pub number: u64,

@@ -38,7 +38,6 @@ node_value! {
         pub message: Message,
     }
 
-    /// An acknowledgement.
     #[derive(Copy)]
     pub struct Ack {
         /// The sender's timestamp when it sent this acknowledgement.

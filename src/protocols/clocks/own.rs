@@ -3,7 +3,6 @@
 use pessimist_node::{Ctx, LocalTime, Node};
 use serde::{Deserialize, Serialize};
 
-/// The clock to read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Clock {
     /// The wall clock: shows the time of day, and can be set.

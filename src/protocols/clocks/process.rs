@@ -24,7 +24,6 @@ use pessimist_node::{
 };
 use serde::{Deserialize, Serialize};
 
-/// A logical clock.
 pub trait Clock: Value {
     /// Creates the clock of the process at position `index` of `count`.
     fn new(index: usize, count: usize) -> Self;

@@ -23,7 +23,6 @@ node_value! {
     pub struct Progress {
         /// The offset of the next record, or of the one in progress.
         next: u64,
-        /// The record that it works on.
         record: Option<Record>,
         /// The committed offset. Records before it have had their effect, or nobody will care for it.
         committed: u64,
@@ -268,7 +267,6 @@ impl Consumer {
 }
 
 node_value! {
-    /// The views of all partitions.
     #[derive(Default)]
     pub struct Views {
         sums: SortedMap<Key, Sum>,

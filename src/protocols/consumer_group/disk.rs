@@ -37,20 +37,16 @@ node_value! {
     pub struct Log {
         /// The offset of the first record that is left.
         pub first: u64,
-        /// The records that are left.
         pub records: Vec<Record>,
     }
 
     pub enum Write {
-        /// The broker writes.
         Logs(LogWrite),
-        /// A consumer changes its views.
         Views(ViewChange),
         /// The outside world has done this.
         Done(OperationId),
     }
 
-    /// A write of the broker.
     pub enum LogWrite {
         /// A new record at the end of a partition.
         Append(Key, Record),

@@ -177,7 +177,6 @@ impl Config {
 
 node_value! {
     pub struct Record {
-        /// The operation that produced it.
         pub operation: OperationId,
         pub value: Datum,
     }

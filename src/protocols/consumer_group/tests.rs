@@ -5,7 +5,6 @@ use super::{Config, ConsumerGroup, Msg, Record, View};
 use crate::bench::Solo;
 use pessimist_node::{Cluster, Datum, Key, OperationId};
 
-/// Starts a node of a group with one consumer.
 fn start(name: &str, config: Config) -> Solo<ConsumerGroup> {
     let groups = [("broker", vec!["log"]), ("consumer", vec!["p1"]), ("world", vec!["bank"]), ("client", vec!["c"])];
     Solo::new(Cluster::new(groups).unwrap(), name, config)

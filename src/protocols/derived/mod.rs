@@ -149,7 +149,6 @@ node_value! {
         Skip {
             /// The number of the first change that the log does not have any more.
             from: u64,
-            /// The number of this change.
             number: u64,
             /// The change.
             op: Op,

@@ -41,7 +41,6 @@ node_value! {
     /// One write to the disk. After a crash the disk has all of it or nothing, so what belongs together is in the same write.
     #[derive(Default)]
     pub struct Write {
-        /// A change of the data.
         pub change: Option<Op>,
         /// A new record for the log or the outbox.
         pub record: Option<Op>,

@@ -276,7 +276,6 @@ impl Document {
     }
 }
 
-/// Returns the list that a change adds a line to.
 pub fn list_of(change: &Signed<Change>) -> Option<&Key> {
     match &change.value().act {
         Act::Add { list, .. } => Some(list),

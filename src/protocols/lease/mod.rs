@@ -122,9 +122,7 @@ node_value! {
         asked: LocalSpan,
         /// The lock nodes that have granted it the lock.
         granted: SortedSet<NodeId>,
-        /// The largest token from these.
         token: u64,
-        /// Whether it has a majority.
         holds: bool,
     }
 

@@ -8,7 +8,6 @@ node_value! {
     pub struct Move {
         /// Its place in the order of all moves.
         pub time: Time,
-        /// The folder to move.
         pub folder: Key,
         /// The folder that it moves into; `None` for the top.
         pub into: Option<Key>,
@@ -30,7 +29,6 @@ node_value! {
         accepts_circles: bool,
     }
 
-    /// The place of a folder.
     pub enum Place {
         /// There is no such folder.
         Nowhere,

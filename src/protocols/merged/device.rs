@@ -268,7 +268,6 @@ impl Replica {
         }
     }
 
-    /// Changes the object.
     pub(super) fn edit(&mut self, change: &Change) {
         match (self.objects.get_mut(&change.name), &change.edit) {
             (Some(object), edit) => object.apply(change.dot.server, edit),

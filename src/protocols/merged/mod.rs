@@ -165,7 +165,6 @@ node_value! {
     pub enum Msg {
         /// The whole copy of the sender.
         State {
-            /// The changes in it.
             has: VersionVector,
             objects: Objects,
         },

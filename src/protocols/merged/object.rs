@@ -7,9 +7,7 @@ use pessimist_node::{Datum, Key, NodeId, Op, SortedMap, SortedSet, node_value};
 
 node_value! {
     pub enum Object {
-        /// Counts.
         Counter(Counter),
-        /// Keeps the largest number.
         Largest(Largest),
         /// A set in which additions win.
         AddWins(AddWins<Datum>),
@@ -19,7 +17,6 @@ node_value! {
         LastWriter(LastWriter<Datum>),
         /// Keeps all concurrent values.
         AllWriters(AllWriters<Datum>),
-        /// Folders.
         Tree(Tree),
     }
 
@@ -27,7 +24,6 @@ node_value! {
     pub enum Edit {
         /// Adds to a counter. Applied twice, it counts twice.
         Count(i64),
-        /// A difference to merge.
         Merge(Object),
     }
 
@@ -36,12 +32,10 @@ node_value! {
     pub struct Stamp {
         /// Its number among the changes of its device.
         pub dot: Dot,
-        /// Its logical time.
         pub time: Time,
     }
 }
 
-/// The objects by their names.
 pub type Objects = SortedMap<Key, Object>;
 
 impl Object {

@@ -10,17 +10,26 @@ use proptest::prelude::*;
 const DATA: [Data; 7] =
     [Data::Counter, Data::Largest, Data::AddWins, Data::RemoveWins, Data::LastWriter, Data::AllWriters, Data::Tree];
 
-/// A step of a schedule.
 #[derive(Clone, Copy, Debug)]
 enum Step {
-    /// A device makes an edit.
-    Edit { device: usize, choice: usize },
+    Edit {
+        device: usize,
+        choice: usize,
+    },
     /// One device gets everything that another one has.
-    Sync { from: usize, to: usize },
+    Sync {
+        from: usize,
+        to: usize,
+    },
     /// A message arrives, and stays on its way if it arrives twice.
-    Arrive { message: usize, twice: bool },
+    Arrive {
+        message: usize,
+        twice: bool,
+    },
     /// A device crashes and boots from its disk.
-    Crash { device: usize },
+    Crash {
+        device: usize,
+    },
 }
 
 /// Three devices, and the messages between them.

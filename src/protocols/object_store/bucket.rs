@@ -4,7 +4,6 @@ use super::{Config, Ctx, MANIFEST, Manifest, Msg, Name, Object};
 use crate::words;
 use pessimist_node::{Datum, Disk, Fact, Key, NodeId, SortedMap, SortedSet, node_value};
 
-/// The rows of each table.
 type Tables = SortedMap<Key, Vec<Datum>>;
 
 node_value! {
@@ -14,14 +13,11 @@ node_value! {
         objects: Objects,
     }
 
-    /// The objects, each with its version.
     #[derive(Default)]
     pub struct Objects(SortedMap<Name, (u64, Object)>);
 
     pub enum Write {
-        /// An object is written.
         Put(Name, Object),
-        /// An object is deleted.
         Delete(Name),
     }
 }

@@ -151,7 +151,6 @@ impl Client {
         self.reads.contains_key(&OperationId(id.0))
     }
 
-    /// Returns the present commit.
     pub(super) fn commit(&self) -> Option<&Commit> {
         self.commit.as_ref()
     }

@@ -24,9 +24,7 @@ node_value! {
     pub enum Task {
         /// It waits for the next round.
         Rests,
-        /// It reads all files.
         Reads(Scan),
-        /// It replaces them.
         Commits(Commit),
     }
 }

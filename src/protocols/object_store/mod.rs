@@ -134,12 +134,10 @@ node_value! {
         Put(RequestId, Name, Object),
         /// Write an object if its version is still the same.
         PutIf {
-            /// The number of the request.
             request: RequestId,
             name: Name,
             /// The version that the writer has read. 0 if there was no such object.
             version: u64,
-            /// The new content.
             object: Object,
         },
         /// List the names of all objects.
@@ -148,7 +146,6 @@ node_value! {
         Delete(Name),
         /// The answer to [`Msg::Get`].
         Found {
-            /// The number of the request.
             request: RequestId,
             name: Name,
             /// The number of times that it was written.

@@ -7,7 +7,6 @@ use std::sync::Arc;
 node_value! {
     #[derive(Default)]
     pub struct Scan {
-        /// The names in the manifest.
         files: Option<Vec<Name>>,
         /// The files that have arrived.
         found: SortedMap<Name, Arc<[Row]>>,

@@ -17,11 +17,9 @@ node_value! {
     pub enum Role {
         /// It waits for the controller.
         Idle,
-        /// It leads.
         Leads(Leader),
         /// It follows, but has not yet shortened its log.
         Compares,
-        /// It fetches.
         Fetches,
     }
 }

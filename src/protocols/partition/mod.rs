@@ -96,7 +96,6 @@ node_value! {
         },
         /// The leader answers.
         Ends {
-            /// The epoch of the leader.
             epoch: u64,
             /// The end of the requested epoch; `None` if the leader does not know it.
             answer: Option<EpochEnd>,
@@ -112,7 +111,6 @@ node_value! {
         },
         /// The leader answers.
         Records {
-            /// The epoch of the leader.
             epoch: u64,
             /// The offset of the first record.
             offset: u64,

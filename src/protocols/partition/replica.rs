@@ -20,7 +20,6 @@ node_value! {
     pub struct Leadership {
         /// The number of this decision. A proposal that was made before the last decision does not count (KIP-497).
         pub version: u64,
-        /// The number of this leadership.
         pub epoch: u64,
         /// The leader; `None` if no in-sync replica is alive.
         pub leader: Option<NodeId>,
@@ -98,7 +97,6 @@ impl Replica {
         &self.disk.log
     }
 
-    /// Returns the number of records.
     pub fn end(&self) -> u64 {
         self.disk.log.len() as u64
     }

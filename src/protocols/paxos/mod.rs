@@ -88,7 +88,6 @@ node_value! {
     pub struct Ballot {
         /// Its round, from 1. Later rounds win.
         pub round: u64,
-        /// The proposer that opened it.
         pub proposer: NodeId,
     }
 
@@ -103,7 +102,6 @@ node_value! {
     pub struct Notes {
         /// The latest ballot that it has opened, as a proposer, or promised to, as an acceptor.
         pub ballot: Option<Ballot>,
-        /// The last vote that it has given.
         pub vote: Option<Vote>,
     }
 

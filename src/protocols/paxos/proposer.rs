@@ -111,7 +111,6 @@ impl Proposer {
         }
     }
 
-    /// Learns the chosen value.
     fn learn(&mut self, ctx: &mut Ctx<Paxos>, value: Datum) {
         ctx.cancel_timer(Timer::Again);
         ctx.observe(Fact::Decided { value: value.clone() });

@@ -105,13 +105,11 @@ node_value! {
         /// A client asks the oracle for a timestamp.
         GetTimestamp {
             operation: OperationId,
-            /// What it is for.
             purpose: Purpose,
         },
         /// The oracle answers.
         Timestamp {
             operation: OperationId,
-            /// What it is for.
             purpose: Purpose,
             /// A timestamp that nobody else gets.
             at: Timestamp,
@@ -239,7 +237,6 @@ impl Config {
         homes::check(&self.homes, cluster, cluster.group(SERVERS))
     }
 
-    /// Returns the server of a key.
     fn home(&self, cluster: &Cluster, key: &Key) -> NodeId {
         homes::home(&self.homes, cluster, cluster.group(SERVERS), key)
     }

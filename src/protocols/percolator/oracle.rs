@@ -8,7 +8,6 @@ node_value! {
     pub struct Oracle {
         #[serde(skip)]
         batch: u64,
-        /// The next timestamp.
         next: Timestamp,
         /// The end of the timestamps that are allocated on the disk.
         allocated: Timestamp,

@@ -7,7 +7,6 @@ node_value! {
     /// The persistent state. A server uses the rows, and the oracle the timestamp.
     #[derive(Default)]
     pub struct Storage {
-        /// The row of each key.
         pub(super) rows: SortedMap<Key, Row>,
         /// The oracle has given out no timestamp from this one on.
         pub(super) allocated: Timestamp,

@@ -46,7 +46,6 @@ const PATIENCE: u64 = 10;
 node_value! {
     /// A request that the leader prepares. It takes effect when some servers have caught up.
     pub struct Task {
-        /// The request.
         command: Arc<Command>,
         goal: Goal,
         /// Index that these servers must have reached at the end of this round.
@@ -315,7 +314,6 @@ fn server(ctx: &Ctx, name: &Datum) -> Result<NodeId, String> {
     known(ctx, &alone).map(|servers| servers[0]).map_err(|_| format!("{} is no server of this cluster", bare(name)))
 }
 
-/// Returns the servers with these names.
 fn known(ctx: &Ctx, names: &Datum) -> Result<Vec<NodeId>, String> {
     let is_server = |cluster: &Cluster, node: &NodeId| cluster.group_of(*node) == cluster.group_of(ctx.me());
     let all = servers(names, ctx.cluster());

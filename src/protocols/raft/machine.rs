@@ -37,7 +37,6 @@ node_value! {
 }
 
 impl Machine {
-    /// Returns the keys with their values.
     pub fn values(&self) -> &Store {
         &self.values
     }

@@ -51,7 +51,6 @@ node_value! {
 }
 
 impl Configuration {
-    /// Returns the configuration with these members.
     pub(super) fn from_members(mut members: Vec<NodeId>) -> Self {
         members.sort();
         members.dedup();
@@ -137,7 +136,6 @@ impl Replica {
         [Some(members), former].into_iter().flatten()
     }
 
-    /// Returns whether the servers that agree are a majority.
     pub(super) fn is_majority(&self, ctx: &Ctx, agrees: impl Fn(NodeId) -> bool) -> bool {
         let mut electorates = self.electorates(ctx);
         electorates.all(|servers| servers.iter().filter(|it| agrees(**it)).count() >= majority(servers.len()))

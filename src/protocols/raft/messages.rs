@@ -36,7 +36,6 @@ node_value! {
 
     /// Figure 2, RequestVote RPC, arguments.
     pub struct RequestVote {
-        /// The candidate's term.
         pub term: Term,
         /// Index of the last entry in the candidate's log.
         pub last_log_index: Index,
@@ -63,7 +62,6 @@ node_value! {
 
     /// The answer to [`PreVote`].
     pub struct PreVoteReply {
-        /// The replying server's term.
         pub term: Term,
         /// The term of the request, so that a late reply is not taken for the reply to a newer request.
         pub next_term: Term,
@@ -72,7 +70,6 @@ node_value! {
 
     /// Figure 2, AppendEntries RPC, arguments.
     pub struct AppendEntries {
-        /// The leader's term.
         pub term: Term,
         /// Index of the entry immediately before the new ones.
         pub prev_log_index: Index,
@@ -88,7 +85,6 @@ node_value! {
 
     /// Figure 2, AppendEntries RPC, results. It identifies its request, so that a late reply does no harm.
     pub struct AppendReply {
-        /// The follower's term.
         pub term: Term,
         /// The round of the AppendEntries that this message answers.
         pub round: u64,
@@ -116,7 +112,6 @@ node_value! {
 
     /// Figure 13, with the whole snapshot in one message instead of chunks.
     pub struct InstallSnapshot {
-        /// The leader's term.
         pub term: Term,
         /// The state machine, and the index up to which it replaces the log.
         pub snapshot: Arc<Snapshot>,
@@ -124,7 +119,6 @@ node_value! {
 
     /// The answer to [`InstallSnapshot`].
     pub struct InstallReply {
-        /// The follower's term.
         pub term: Term,
         /// Index of the last entry that the snapshot covered; `None` if the leader's term is out of date.
         pub last_index: Option<Index>,

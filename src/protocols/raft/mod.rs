@@ -108,7 +108,6 @@ type Ctx<'a> = pessimist_node::Ctx<'a, Raft>;
 node_value! {
     /// A node. Its group decides whether it is a server or a client.
     pub enum Raft {
-        /// A server.
         Replica(Replica),
         Client(Client),
     }

@@ -21,7 +21,6 @@ use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 node_value! {
-    /// A server.
     pub struct Replica {
         #[serde(skip)]
         pub(super) config: Arc<Config>,
@@ -73,7 +72,6 @@ node_value! {
         pub hears_leader: bool,
     }
 
-    /// The votes of an election.
     pub struct Votes {
         /// The servers that have answered; true if the server granted its vote.
         pub answers: BTreeMap<NodeId, bool>,

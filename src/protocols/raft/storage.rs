@@ -89,7 +89,6 @@ impl Persistent {
         self.snapshot.as_ref().map_or(0, |snapshot| snapshot.last_index)
     }
 
-    /// Returns the term of that entry.
     fn snapshot_term(&self) -> Term {
         self.snapshot.as_ref().map_or(0, |snapshot| snapshot.last_term)
     }

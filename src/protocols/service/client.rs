@@ -14,7 +14,6 @@ node_value! {
     pub struct Client {
         #[serde(skip)]
         config: Config,
-        /// The operations that have not ended.
         pending: SortedMap<OperationId, Pending>,
         /// The budget for retries, in hundredths of a retry.
         saved: u32,

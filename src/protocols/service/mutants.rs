@@ -20,7 +20,6 @@ pub enum Bug {
 }
 
 node_value! {
-    /// The bug of a node.
     pub struct Faulty {
         bug: Bug,
         /// The uptime from which on nobody waits for an answer. Only for [`Bug::ChecksDeadlineLate`].

@@ -32,9 +32,7 @@ node_value! {
     pub enum State {
         /// It is stopped. The next request starts it.
         Stopped,
-        /// It starts.
         Starting,
-        /// It works.
         Ready,
     }
 }

@@ -84,7 +84,6 @@ impl Memory {
         self.touch(page);
     }
 
-    /// Returns the number of pages.
     fn size(&self) -> u32 {
         self.written.div_ceil(self.limits.records)
     }

@@ -107,13 +107,11 @@ node_value! {
         /// The old owner sends them to the new one.
         HandOver {
             shards: SortedMap<Name, Shard>,
-            /// The number of the change.
             version: u64,
         },
         /// The new owner has them on its disk.
         Installed {
             shards: Vec<Name>,
-            /// The number of the change.
             version: u64,
         },
         /// The old owner reports to the map service that it is done.
@@ -151,7 +149,6 @@ type Ctx<'a> = pessimist_node::Ctx<'a, Shards>;
 
 node_value! {
     pub enum Shards {
-        /// The map service.
         Map(map::MapService),
         Server(server::Server),
         Client(client::Client),

@@ -13,7 +13,6 @@ node_value! {
         pub version: u64,
     }
 
-    /// The content of a shard.
     #[derive(Default)]
     pub struct Shard {
         pub values: Store,
@@ -61,7 +60,6 @@ node_value! {
         pub version: u64,
         /// The servers that should have shards.
         pub members: Vec<NodeId>,
-        /// The place of each shard.
         pub places: SortedMap<Name, Place>,
         /// The moves of this change that are not confirmed.
         pub open: Vec<Transfer>,

@@ -147,7 +147,6 @@ impl Request {
     }
 }
 
-/// Checks a position.
 fn position(at: i64, text: &str) -> Result<usize, String> {
     let length = text.chars().count();
     usize::try_from(at)

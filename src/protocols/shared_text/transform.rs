@@ -12,7 +12,6 @@ use crate::versions::{Dot, VersionVector};
 use pessimist_node::{Fact, NodeId, SortedMap, node_value};
 
 node_value! {
-    /// A change of one letter.
     #[derive(Copy)]
     pub enum Change {
         /// Type a letter at a position.
@@ -61,7 +60,6 @@ pub fn transform(change: Change, other: Change) -> Change {
 }
 
 impl Transformed {
-    /// Returns the letters from a position on.
     pub fn letters_from(&self, at: usize) -> impl Iterator<Item = Dot> {
         self.letters.iter().skip(at).map(|(id, _)| *id)
     }

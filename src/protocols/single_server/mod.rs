@@ -64,7 +64,6 @@ node_value! {
         /// Number of executed operations.
         done: u64,
         values: Store,
-        /// The outcome of each remembered operation.
         answers: SortedMap<OperationId, Outcome>,
     }
 

@@ -30,7 +30,6 @@ node_value! {
     /// The receiving end of one channel.
     #[derive(Default)]
     struct Channel {
-        /// The number of the next message.
         next: u64,
         /// The messages that have arrived too early.
         waiting: SortedMap<u64, Msg>,
@@ -114,7 +113,6 @@ impl Inputs {
         }
     }
 
-    /// Returns the last watermark from one node.
     pub fn watermark_of(&self, from: NodeId) -> Option<LocalTime> {
         self.channels.get(&from)?.watermark
     }
@@ -152,7 +150,6 @@ mod tests {
         Msg::Result(numbered(number), Vec::new())
     }
 
-    /// Returns the channels from two nodes, and these nodes.
     fn two() -> (Inputs, NodeId, NodeId) {
         let cluster = Cluster::new([("source", vec!["a", "b"])]).unwrap();
         let nodes = cluster.group("source");

@@ -142,9 +142,7 @@ node_value! {
     }
 
     pub struct Record {
-        /// The operation that produced it.
         pub operation: OperationId,
-        /// The key to which it belongs.
         pub key: Key,
         pub value: Datum,
         /// The time at which it happened, by the clock of the client.
@@ -170,13 +168,11 @@ node_value! {
         Result(Place, Vec<OperationId>),
         /// Go back to a checkpoint; 0 is the empty state.
         Restore {
-            /// The number of this recovery.
             attempt: u64,
             checkpoint: u64,
         },
         /// The node has done so.
         Restored {
-            /// The number of the recovery.
             attempt: u64,
         },
         /// A source should begin this checkpoint.

@@ -71,7 +71,6 @@ node_value! {
             /// The task that it works on, with the pieces that are left.
             task: Option<(OperationId, u32)>,
         },
-        /// A client, with the tasks that it waits for.
         Client(SortedSet<OperationId>),
     }
 

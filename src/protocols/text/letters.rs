@@ -26,7 +26,6 @@ node_value! {
     #[derive(Copy)]
     pub struct Letter {
         pub id: Dot,
-        /// The letter itself.
         pub glyph: char,
         pub is_erased: bool,
         /// See [`Run::known`].

@@ -32,7 +32,6 @@ impl Locks {
         *held = mode.max(*held);
     }
 
-    /// Returns whether a transaction holds a lock on a key.
     pub fn holds(&self, txn: Txn, key: &Key) -> bool {
         self.holders.get(key).is_some_and(|holders| holders.contains_key(&txn))
     }

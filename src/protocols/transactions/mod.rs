@@ -141,7 +141,6 @@ impl Config {
         homes::check(&self.homes, cluster, &servers(cluster))
     }
 
-    /// Returns the server of a key.
     fn home(&self, cluster: &Cluster, key: &Key) -> NodeId {
         homes::home(&self.homes, cluster, &servers(cluster), key)
     }
@@ -187,7 +186,6 @@ node_value! {
         pub snapshot: Option<Timestamp>,
         /// The keys that it has read, if its isolation level needs them at the end.
         pub reads: Vec<Key>,
-        /// Its writes, in order.
         pub writes: Vec<Step>,
     }
 
@@ -236,7 +234,6 @@ node_value! {
         /// The coordinator asks a server for its vote.
         Prepare {
             txn: Txn,
-            /// The part of this server.
             part: Arc<Part>,
         },
         /// A server votes.

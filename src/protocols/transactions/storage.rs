@@ -17,7 +17,6 @@ node_value! {
         pub(super) promised: SortedMap<Txn, Arc<Part>>,
         /// How each transaction ended: the timestamp of its commit, or `None` if it was aborted.
         pub(super) ended: SortedMap<Txn, Option<Timestamp>>,
-        /// The timestamp of the last commit.
         pub(super) last: Timestamp,
     }
 
@@ -34,7 +33,6 @@ node_value! {
         /// Commit a transaction at once.
         Commit {
             txn: Txn,
-            /// The timestamp of the commit.
             at: Timestamp,
             part: Arc<Part>,
         },
@@ -72,7 +70,6 @@ impl Storage {
         self.versions.get(key)?.last()
     }
 
-    /// Returns the value of a key at some moment.
     pub fn value_at(&self, key: &Key, at: Timestamp) -> Datum {
         let mut versions = self.versions.get(key).into_iter().flatten().rev();
         versions.find(|version| version.at <= at).map(|version| version.value.clone()).unwrap_or_default()

@@ -49,10 +49,8 @@ node_value! {
         begins: bool,
     }
 
-    /// A messenger.
     #[derive(Copy)]
     pub struct Messenger {
-        /// Its number, from 1.
         pub number: u32,
     }
 

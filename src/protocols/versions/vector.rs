@@ -6,7 +6,6 @@ node_value! {
     /// The identity of one write.
     #[derive(Copy)]
     pub struct Dot {
-        /// The server that accepted it.
         pub server: NodeId,
         /// Its number among that server's writes, from 1.
         pub number: u64,

@@ -95,7 +95,6 @@ impl Default for Branches {
 }
 
 impl Branches {
-    /// Returns the number of the current branch.
     pub fn here(&self) -> usize {
         self.way[self.at]
     }

@@ -28,7 +28,6 @@ pub struct Model<'a> {
     pub show: Show<'a>,
     /// Columns and lines of the screen.
     pub size: (u16, u16),
-    /// The current event.
     pub cursor: EventId,
     /// The node that stays selected when the cursor moves.
     pub pinned: Option<NodeId>,
@@ -131,7 +130,6 @@ impl<'a> Model<'a> {
         self.quiz.waiting().map_or(u32::MAX, |(_, before)| before.0).min(self.events())
     }
 
-    /// Returns the rows that are not hidden.
     pub fn rows(&self) -> Rows<'_> {
         Rows { trace: self.trace(), limit: self.limit(), zoom: &self.zoom }
     }
@@ -147,7 +145,6 @@ impl<'a> Model<'a> {
         trace.node(id).or_else(fault).or_else(receiver).unwrap_or_else(|| trace.cluster().id(0))
     }
 
-    /// Returns the selected node.
     pub fn focus(&self) -> NodeId {
         self.pinned.unwrap_or_else(|| self.node_here())
     }

@@ -137,7 +137,6 @@ pub fn why(model: &Model) -> Vec<Said> {
     lines
 }
 
-/// Formats the causal story of an event.
 pub fn story(event: EventId, steps: &[CausalStep]) -> Vec<Said> {
     let mut lines = vec![(format!("WHY {event}"), Tone::Bold)];
     for step in steps {

@@ -16,7 +16,6 @@ pub struct Question {
     pub answer: Option<String>,
     /// The explanation of the answer.
     pub because: String,
-    /// The event before which the question is asked.
     pub before: EventId,
     /// The event that shows the answer, if there is one.
     pub shown: Option<EventId>,
@@ -74,7 +73,6 @@ impl Topic {
 pub struct Score {
     pub topic: Topic,
     pub question: String,
-    /// The event before which it was asked.
     pub before: EventId,
     /// The user's prediction.
     pub said: String,

@@ -10,7 +10,6 @@ use std::sync::Arc;
 
 const LEADER_CRASH: &str = include_str!("../../../tests/data/leader-crash.ron");
 
-/// Runs a scenario's text.
 pub fn run(text: &str) -> (Scenario, RecordedRun) {
     let scenario = Scenario::parse("test.ron", text, None).unwrap_or_else(|error| panic!("{error}"));
     let runner = pessimist_registry::standard().prepare(&scenario).unwrap_or_else(|error| panic!("{error}"));
@@ -88,7 +87,6 @@ pub fn at_hand() -> Show<'static> {
     with_hands("raft/leader-crash", LEADER_CRASH)
 }
 
-/// Returns the run in which the leader crashes.
 pub fn leader_crash() -> Show<'static> {
     show("raft/leader-crash", LEADER_CRASH)
 }

@@ -24,7 +24,6 @@ pub enum Cell {
     Violation,
 }
 
-/// The state of a node on a row.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RowState {
     /// The state after the row.

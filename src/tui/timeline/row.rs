@@ -38,7 +38,6 @@ pub struct Rows<'a> {
 }
 
 impl Rows<'_> {
-    /// Returns whether an event has a row.
     pub fn shows(&self, id: EventId) -> bool {
         id.0 < self.limit && self.zoom.shows(id)
     }

@@ -110,7 +110,6 @@ pub fn role_and_term(badge: &Badge) -> String {
     format!("{role}{term}")
 }
 
-/// Returns the glyph and the style of a cell.
 pub fn glyph(canvas: &Canvas<'_>, cell: Cell) -> (char, Style) {
     match cell {
         Cell::Hidden => (' ', canvas.plain()),

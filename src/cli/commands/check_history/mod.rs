@@ -331,7 +331,6 @@ fn read_file(check: &CheckHistory) -> Result<String, CliError> {
     Ok(decoded_leniently(&bytes))
 }
 
-/// Returns the name of the file for messages.
 fn file_name(check: &CheckHistory) -> String {
     if check.file.as_os_str() == "-" { "standard input".to_owned() } else { check.file.display().to_string() }
 }

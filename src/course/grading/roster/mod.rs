@@ -10,7 +10,6 @@ use table::{Column, Columns, Row, decoded, missing_headings, rows};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Student {
-    /// The full name.
     pub name: String,
     /// The number that the university identifies the student by.
     pub number: String,

@@ -24,7 +24,6 @@ pub(super) fn beginning(trace: &Trace, end: &FaultRecord) -> Option<EventId> {
     last_fault(trace, end.event, |record| ends(&end.fault, &record.fault))
 }
 
-/// Returns the event that ends a fault.
 pub fn end(trace: &Trace, event: EventId) -> Option<EventId> {
     let begun = trace.fault(event)?;
     next_fault(trace, event, |later| ends(&later.fault, &begun.fault))

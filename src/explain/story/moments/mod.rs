@@ -41,7 +41,6 @@ pub(super) struct Moment {
     pub mark: char,
     pub says: Vec<Says>,
     pub weight: u32,
-    /// The kind of moment.
     pub class: &'static str,
     /// The index of the question that is asked here, among those of the [`StoryInput`](super::StoryInput).
     pub asks: Option<usize>,

@@ -29,7 +29,6 @@ pub enum Wanted {
     Delivered(String, Option<NodeId>),
     /// A client knows the outcome of this operation.
     Returned(OperationId),
-    /// This condition is true.
     Holds(Arc<Condition>),
 }
 
@@ -107,7 +106,6 @@ pub struct Absence {
 pub struct Row {
     /// The subject: a node's name, or a word.
     pub head: String,
-    /// The event that shows it.
     pub event: Option<EventId>,
     pub text: String,
 }
@@ -356,7 +354,6 @@ enum MessageStatus {
     Flies(Option<EventId>),
 }
 
-/// The time of an event.
 struct At(SimTime);
 
 impl Source for At {

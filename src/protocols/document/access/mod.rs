@@ -54,7 +54,6 @@ node_value! {
 }
 
 impl Act {
-    /// Returns the right that this act needs.
     pub const fn needs(&self) -> Right {
         match self {
             Act::Add { .. } => Right::Write,
@@ -85,7 +84,6 @@ impl Act {
     }
 }
 
-/// The rights of all members at one moment.
 pub struct Members(SortedMap<NodeId, Right>);
 
 impl Members {

@@ -6,7 +6,6 @@ use super::super::{Config, Document};
 use crate::bench::Bench;
 use pessimist_node::{Cluster, Datum, NodeId, Op, OperationId, Signed, SortedMap};
 
-/// The cost of a sync.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct Cost {
     pub changes: usize,

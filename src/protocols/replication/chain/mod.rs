@@ -121,7 +121,6 @@ node_value! {
         pub servers: Vec<NodeId>,
     }
 
-    /// A write.
     pub struct Entry {
         /// Version of the chain when the head accepted this write.
         pub number: u64,

@@ -51,7 +51,6 @@ impl Part {
         held.iter().filter(|(key, _)| is_inside(key)).map(|(key, held)| (key.clone(), held.clone())).collect()
     }
 
-    /// Returns the hash of this part, as a replica holds it.
     pub fn hash(self, held: &BTreeMap<Key, Held>, replicas: usize) -> u64 {
         match self.is_leaf() {
             true => digest(&self.items(held, replicas)),

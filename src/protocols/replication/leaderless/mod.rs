@@ -132,7 +132,6 @@ node_value! {
         /// A replica sends another its data of a part in which they differ.
         Items {
             part: Part,
-            /// The keys with their values.
             items: Vec<(Key, Held)>,
             /// Whether the receiver should reply with its own data.
             asks: bool,

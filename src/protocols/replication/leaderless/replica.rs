@@ -19,7 +19,6 @@ node_value! {
     /// The state that survives a crash.
     #[derive(Default)]
     pub struct Kept {
-        /// The values of each key.
         pub held: BTreeMap<Key, Held>,
         /// Values that it keeps for other replicas until they are back (§4.6), separate from its own.
         pub hints: BTreeMap<NodeId, BTreeMap<Key, Held>>,

@@ -52,7 +52,6 @@ impl Leader {
         leader
     }
 
-    /// Returns the writes that it has applied.
     pub fn applied(&self) -> &VersionVector {
         &self.applied
     }
@@ -205,7 +204,6 @@ impl Leader {
     }
 }
 
-/// Describes a conflict in one sentence.
 fn describe_conflict(write: &Write, conflicts: &[Datum], left: &Datum) -> String {
     let conflicts: Vec<String> = conflicts.iter().map(Datum::to_string).collect();
     format!("{}: conflict of {} with {}; kept {left}", write.key, write.value, conflicts.join(" "))

@@ -214,7 +214,6 @@ node_value! {
         pub context: VersionVector,
     }
 
-    /// A client's request.
     pub struct Request {
         pub operation: OperationId,
         pub op: Op,

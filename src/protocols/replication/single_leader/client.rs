@@ -18,7 +18,6 @@ node_value! {
         epoch: Epoch,
         /// The primary of that epoch, as far as the client knows.
         primary: Option<NodeId>,
-        /// Number of reads that it has started.
         reads: usize,
         /// Operations that wait for an answer.
         pending: SortedMap<OperationId, Pending>,

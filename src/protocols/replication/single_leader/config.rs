@@ -161,14 +161,12 @@ impl Config {
         }
     }
 
-    /// Returns the first primary.
     pub(super) fn first_primary(&self, cluster: &Cluster) -> Option<NodeId> {
         let databases = cluster.group(DATABASES);
         let named = databases.iter().find(|id| Some(cluster.name(**id)) == self.primary.as_deref());
         named.or(databases.first()).copied()
     }
 
-    /// Returns the monitors, if there are any.
     pub(super) fn monitors<'a>(&self, cluster: &'a Cluster) -> &'a [NodeId] {
         match &self.failover {
             Failover::Majority { of, .. } => cluster.group(of),

@@ -45,7 +45,6 @@ node_value! {
         pub leads: bool,
         /// Index of the last acknowledged entry.
         pub acknowledged: Index,
-        /// Replication progress of each follower.
         pub followers: BTreeMap<NodeId, Progress>,
         /// Indexes of writes whose clients wait for an answer.
         pub waiting: BTreeSet<Index>,

@@ -24,9 +24,7 @@ node_value! {
     /// more advanced than another if its last entry has a higher position.
     #[derive(Copy, Default)]
     pub struct Place {
-        /// The epoch of the entry.
         pub epoch: Epoch,
-        /// The index of the entry.
         pub index: Index,
     }
 
@@ -42,7 +40,6 @@ node_value! {
         },
         /// The answer to a client: the operation was executed, or it failed.
         Reply {
-            /// The epoch of the sender.
             epoch: Epoch,
             operation: OperationId,
             outcome: Outcome,
@@ -57,7 +54,6 @@ node_value! {
         },
         /// A primary sends entries to a follower. Without entries, this is a heartbeat.
         Ship {
-            /// The primary's epoch.
             epoch: Epoch,
             /// The position immediately before the entries.
             prev: Place,
@@ -79,7 +75,6 @@ node_value! {
         },
         /// A primary sends a heartbeat to the monitors.
         Beat {
-            /// The primary's epoch.
             epoch: Epoch,
             /// The reading of the primary's monotonic clock.
             at: u64,
@@ -88,7 +83,6 @@ node_value! {
         },
         /// A monitor confirms a heartbeat.
         Heard {
-            /// The epoch of the heartbeat.
             epoch: Epoch,
             /// The clock reading from the heartbeat.
             at: u64,
@@ -99,7 +93,6 @@ node_value! {
         },
         /// The answer to `Elect`.
         Vote {
-            /// The epoch of the request.
             epoch: Epoch,
             /// Whether the sender gives its vote. It has one vote per epoch.
             granted: bool,
@@ -116,14 +109,12 @@ node_value! {
         },
         /// The answer to `Survey`.
         Position {
-            /// The epoch of the request.
             epoch: Epoch,
             /// The position of the last entry.
             place: Place,
         },
         /// An elected monitor tells a database that it is the new primary.
         Promote {
-            /// The new epoch.
             epoch: Epoch,
         },
         /// A client asks a monitor for the primary.
@@ -142,7 +133,6 @@ node_value! {
     /// The in-sync databases, as reported by the primary.
     #[derive(Default)]
     pub struct InSync {
-        /// The primary's epoch.
         pub epoch: Epoch,
         /// The primary's clock reading.
         pub at: u64,

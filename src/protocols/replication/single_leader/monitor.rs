@@ -27,7 +27,6 @@ node_value! {
 
     /// An attempt to choose a new primary.
     pub struct Campaign {
-        /// The new epoch.
         epoch: Epoch,
         /// The monitors that have voted for this attempt.
         votes: BTreeSet<NodeId>,

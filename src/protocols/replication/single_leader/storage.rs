@@ -12,7 +12,6 @@ node_value! {
         pub epoch: Epoch,
         /// The primary of that epoch, if known.
         pub primary: Option<NodeId>,
-        /// A database's log.
         pub log: Log<Arc<Entry>>,
         /// The newest epoch that a monitor has voted in.
         pub voted: Epoch,
@@ -31,7 +30,6 @@ node_value! {
         Entries {
             /// Index of the first entry.
             first: Index,
-            /// The new entries.
             entries: Vec<Arc<Entry>>,
         },
         /// Records a vote.

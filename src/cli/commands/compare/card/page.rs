@@ -211,7 +211,6 @@ const UNNOTICED: SimSpan = SimSpan::millis(100);
 enum After {
     /// Nobody notices the loss.
     Same,
-    /// There is an interruption.
     Gap,
     /// In some runs nobody gets an answer before the end.
     MayStop,
