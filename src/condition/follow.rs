@@ -228,7 +228,7 @@ fn next(
 }
 
 /// Part of a state that is the same in all states of a search. It makes no difference between two of them, so they are compared without it.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct Apart<T>(pub T);
 
 impl<T> PartialEq for Apart<T> {

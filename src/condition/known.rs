@@ -2,7 +2,7 @@
 
 use super::{Attribute, Condition, Facts, Subject, Summary, Value};
 use crate::follow::Apart;
-use pessimist_node::internal::read_keys;
+use pessimist_node::internal::{group_indexes, read_keys};
 use pessimist_node::{
     Cluster, Datum, Fact, Fault, Key, NodeId, Op, Operation, OperationId, Outcome, SimTime, SortedMap, SortedSet,
     Step, Transaction, digest,
@@ -21,7 +21,7 @@ struct Needed {
     has_roles: bool,
     facts: Vec<Facts>,
     /// The index of each node's group.
-    groups: Vec<u16>,
+    groups: Arc<[u16]>,
 }
 
 /// The known part of a run's state.
@@ -29,7 +29,7 @@ struct Needed {
 /// An operation in a replicated log takes effect once, when the first node applies it or knows that its transaction is committed. A server
 /// without such a log can carry out a repeated request again. For stores that declare values instead, the newest value of a key is the last
 /// that was new to all nodes.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Known {
     #[serde(skip)]
     needed: Apart<Arc<Needed>>,
@@ -99,34 +99,14 @@ impl Known {
                 _ => {}
             }
         }
-        let group = |node: NodeId| {
-            let groups = cluster.groups().iter();
-            groups.enumerate().find(|(_, group)| group.members.contains(&node)).map_or(0, |(index, _)| index as u16)
-        };
-        needed.groups = cluster.ids().map(group).collect();
+        needed.groups = group_indexes(cluster);
         let sum = |facts: &Facts| match facts.summary {
             Summary::Count => Sum::Count(0),
             Summary::Nodes => Sum::Nodes(SortedSet::new()),
             Summary::First | Summary::Last => Sum::Time(None),
             Summary::Most => Sum::Each(SortedMap::new()),
         };
-        Known {
-            operations: SortedMap::new(),
-            reading: SortedMap::new(),
-            answer: SortedMap::new(),
-            replicated: SortedSet::new(),
-            done: SortedSet::new(),
-            aborted: SortedSet::new(),
-            disputed: SortedMap::new(),
-            removable: SortedSet::new(),
-            values: SortedMap::new(),
-            stored: SortedMap::new(),
-            logged: SortedMap::new(),
-            applied: SortedMap::new(),
-            roles: SortedMap::new(),
-            facts: needed.facts.iter().map(sum).collect(),
-            needed: Apart(Arc::new(needed)),
-        }
+        Known { facts: needed.facts.iter().map(sum).collect(), needed: Apart(Arc::new(needed)), ..Known::default() }
     }
 
     pub fn boot(&mut self, node: NodeId) {

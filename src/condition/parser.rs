@@ -158,6 +158,15 @@ impl<'a> Parser<'a> {
         if self.skip_sign(sign) { Ok(()) } else { Err(self.missing(&format!("{sign:?}"))) }
     }
 
+    /// Reads a name, with or without quotes. `what` describes it for the error.
+    fn expect_name(&mut self, what: &str) -> Result<&'a str, Box<Problem>> {
+        let Some(&(TokenKind::Word(name) | TokenKind::Quoted(name))) = self.peek() else {
+            return Err(self.missing(what));
+        };
+        self.next += 1;
+        Ok(name)
+    }
+
     // Comparisons.
 
     fn comparison(&mut self) -> Result<Comparison, Box<Problem>> {
@@ -206,10 +215,7 @@ impl<'a> Parser<'a> {
     /// Parses the label after `since`.
     fn change(&mut self, subject: &Subject) -> Result<usize, Box<Problem>> {
         let span = self.here();
-        let Some(&(TokenKind::Word(label) | TokenKind::Quoted(label))) = self.peek() else {
-            return Err(self.missing("the label of a fault or an operation"));
-        };
-        self.next += 1;
+        let label = self.expect_name("the label of a fault or an operation")?;
         if let Some(labels) = &self.names.labels
             && !labels.iter().any(|known| known == label)
         {
@@ -276,10 +282,7 @@ impl<'a> Parser<'a> {
             return Err(Problem::unknown("node", name, span, known));
         }
         let index = self.here();
-        let Some(&(TokenKind::Word(field) | TokenKind::Quoted(field))) = self.peek() else {
-            return Err(self.missing("a key, or role, term, down or paused"));
-        };
-        self.next += 1;
+        let field = self.expect_name("a key, or role, term, down or paused")?;
         let is_key = self.names.keys.as_ref().is_none_or(|keys| keys.iter().any(|key| key == field));
         let is_field = FIELDS.contains(&field) && (field != "clock" || self.names.has_states);
         let attribute = match () {
@@ -302,11 +305,8 @@ impl<'a> Parser<'a> {
             return self.length();
         }
         let index = self.here();
-        let Some(&(TokenKind::Word(word) | TokenKind::Quoted(word))) = self.peek() else {
-            return Err(self.missing("a name"));
-        };
         let is_quoted = matches!(self.peek(), Some(TokenKind::Quoted(_)));
-        self.next += 1;
+        let word = self.expect_name("a name")?;
         let subject = if name == "read" {
             match self.named(word, index, None)? {
                 Subject::Key(key) => Subject::Read(key),
@@ -349,10 +349,7 @@ impl<'a> Parser<'a> {
 
     fn nodes(&mut self) -> Result<Arc<[NodeId]>, Box<Problem>> {
         let (span, cluster) = (self.here(), self.names.cluster);
-        let Some(&(TokenKind::Word(name) | TokenKind::Quoted(name))) = self.peek() else {
-            return Err(self.missing("a node or a group"));
-        };
-        self.next += 1;
+        let name = self.expect_name("a node or a group")?;
         nodes_called(cluster, name).ok_or_else(|| {
             let groups = cluster.groups().iter().map(|group| group.name.as_str());
             Problem::unknown("node or group", name, span, groups.chain(cluster.names().iter().map(String::as_str)))

@@ -207,6 +207,12 @@ pub fn is_contact(cluster: &Cluster, server: NodeId) -> bool {
     cluster.0.contacts.values().any(|preferred| preferred.contains(&server))
 }
 
+/// Returns the index of each node's group.
+pub fn group_indexes(cluster: &Cluster) -> Arc<[u16]> {
+    let index = |id: NodeId| cluster.groups().iter().position(|group| group.members.contains(&id));
+    cluster.ids().map(|id| index(id).expect("a node is in a group") as u16).collect()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -1,7 +1,8 @@
 //! The kind of a message or timer: the name that stories show and that scenarios use in triggers.
 
 use serde::ser::{self, Impossible, Serialize};
-use std::fmt;
+// The error that ends the serialization early because the kind is known. It is not a failure.
+use std::fmt::Error as KindFound;
 use std::marker::PhantomData;
 
 /// A type that lists the kinds of its values. A scenario that names any other kind is refused.
@@ -80,61 +81,59 @@ struct Kind {
     structure: Option<&'static str>,
 }
 
-/// A signal that ends the serialization early because the kind is known. It is not a failure.
-#[derive(Debug, thiserror::Error)]
-#[error("the kind is known")]
-struct KindFound;
+impl Kind {
+    /// Ends the search at a variant that wraps no single value.
+    fn end_at_variant<T>(&mut self, variant: &'static str) -> Result<T, KindFound> {
+        self.variant = Some(variant);
+        Err(KindFound)
+    }
 
-impl ser::Error for KindFound {
-    fn custom<T: fmt::Display>(_: T) -> Self {
-        KindFound
+    /// Ends the search at a struct that wraps no single value.
+    fn end_at_struct<T>(&mut self, name: &'static str) -> Result<T, KindFound> {
+        self.structure.get_or_insert(name);
+        Err(KindFound)
     }
 }
 
+/// The parts of a compound value, which the search never reads.
+type Unread = Impossible<(), KindFound>;
+
 /// Ends the search for values that have no name.
 macro_rules! nameless {
-    ($($method:ident: $type:ty),* $(,)?) => {
-        $(fn $method(self, _: $type) -> Result<(), KindFound> { Err(KindFound) })*
+    ($($method:ident($($type:ty)?)),* => $ok:ty) => {
+        $(fn $method(self $(, _: $type)?) -> Result<$ok, KindFound> { Err(KindFound) })*
     };
 }
 
 impl ser::Serializer for &mut Kind {
     type Ok = ();
     type Error = KindFound;
-    type SerializeSeq = Impossible<(), KindFound>;
-    type SerializeTuple = Impossible<(), KindFound>;
-    type SerializeTupleStruct = Impossible<(), KindFound>;
-    type SerializeTupleVariant = Impossible<(), KindFound>;
-    type SerializeMap = Impossible<(), KindFound>;
-    type SerializeStruct = Impossible<(), KindFound>;
-    type SerializeStructVariant = Impossible<(), KindFound>;
+    type SerializeSeq = Unread;
+    type SerializeTuple = Unread;
+    type SerializeTupleStruct = Unread;
+    type SerializeTupleVariant = Unread;
+    type SerializeMap = Unread;
+    type SerializeStruct = Unread;
+    type SerializeStructVariant = Unread;
 
     nameless! {
-        serialize_bool: bool, serialize_i8: i8, serialize_i16: i16, serialize_i32: i32, serialize_i64: i64,
-        serialize_u8: u8, serialize_u16: u16, serialize_u32: u32, serialize_u64: u64, serialize_f32: f32,
-        serialize_f64: f64, serialize_char: char, serialize_str: &str, serialize_bytes: &[u8],
+        serialize_bool(bool), serialize_i8(i8), serialize_i16(i16), serialize_i32(i32), serialize_i64(i64),
+        serialize_u8(u8), serialize_u16(u16), serialize_u32(u32), serialize_u64(u64), serialize_f32(f32),
+        serialize_f64(f64), serialize_char(char), serialize_str(&str), serialize_bytes(&[u8]),
+        serialize_none(), serialize_unit() => ()
     }
-
-    fn serialize_none(self) -> Result<(), KindFound> {
-        Err(KindFound)
-    }
+    nameless! { serialize_seq(Option<usize>), serialize_tuple(usize), serialize_map(Option<usize>) => Unread }
 
     fn serialize_some<T: Serialize + ?Sized>(self, value: &T) -> Result<(), KindFound> {
         value.serialize(self)
     }
 
-    fn serialize_unit(self) -> Result<(), KindFound> {
-        Err(KindFound)
-    }
-
     fn serialize_unit_struct(self, name: &'static str) -> Result<(), KindFound> {
-        self.structure.get_or_insert(name);
-        Err(KindFound)
+        self.end_at_struct(name)
     }
 
     fn serialize_unit_variant(self, _: &'static str, _: u32, variant: &'static str) -> Result<(), KindFound> {
-        self.variant = Some(variant);
-        Err(KindFound)
+        self.end_at_variant(variant)
     }
 
     fn serialize_newtype_struct<T: Serialize + ?Sized>(self, name: &'static str, value: &T) -> Result<(), KindFound> {
@@ -153,17 +152,8 @@ impl ser::Serializer for &mut Kind {
         value.serialize(self)
     }
 
-    fn serialize_seq(self, _: Option<usize>) -> Result<Self::SerializeSeq, KindFound> {
-        Err(KindFound)
-    }
-
-    fn serialize_tuple(self, _: usize) -> Result<Self::SerializeTuple, KindFound> {
-        Err(KindFound)
-    }
-
-    fn serialize_tuple_struct(self, name: &'static str, _: usize) -> Result<Self::SerializeTupleStruct, KindFound> {
-        self.structure.get_or_insert(name);
-        Err(KindFound)
+    fn serialize_tuple_struct(self, name: &'static str, _: usize) -> Result<Unread, KindFound> {
+        self.end_at_struct(name)
     }
 
     fn serialize_tuple_variant(
@@ -172,18 +162,12 @@ impl ser::Serializer for &mut Kind {
         _: u32,
         variant: &'static str,
         _: usize,
-    ) -> Result<Self::SerializeTupleVariant, KindFound> {
-        self.variant = Some(variant);
-        Err(KindFound)
+    ) -> Result<Unread, KindFound> {
+        self.end_at_variant(variant)
     }
 
-    fn serialize_map(self, _: Option<usize>) -> Result<Self::SerializeMap, KindFound> {
-        Err(KindFound)
-    }
-
-    fn serialize_struct(self, name: &'static str, _: usize) -> Result<Self::SerializeStruct, KindFound> {
-        self.structure.get_or_insert(name);
-        Err(KindFound)
+    fn serialize_struct(self, name: &'static str, _: usize) -> Result<Unread, KindFound> {
+        self.end_at_struct(name)
     }
 
     fn serialize_struct_variant(
@@ -192,9 +176,8 @@ impl ser::Serializer for &mut Kind {
         _: u32,
         variant: &'static str,
         _: usize,
-    ) -> Result<Self::SerializeStructVariant, KindFound> {
-        self.variant = Some(variant);
-        Err(KindFound)
+    ) -> Result<Unread, KindFound> {
+        self.end_at_variant(variant)
     }
 }
 

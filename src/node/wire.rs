@@ -73,7 +73,7 @@ impl<'a> Wire<'a> {
         print
     }
 
-    fn put<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<(), Refused> {
+    fn put<T: Serialize + ?Sized>(&mut self, value: &T) -> Written {
         if self.renaming.is_some() {
             self.is_set = is_set(type_name::<T>());
         }
@@ -141,7 +141,7 @@ pub struct Parts<'o, 'a> {
 }
 
 impl Parts<'_, '_> {
-    fn begin<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<(), Refused> {
+    fn begin<T: Serialize + ?Sized>(&mut self, value: &T) -> Written {
         self.count += 1;
         self.start = self.wire.bytes.len();
         self.wire.put(value)
@@ -153,7 +153,7 @@ impl Parts<'_, '_> {
         }
     }
 
-    fn done(self) -> Result<(), Refused> {
+    fn done(self) -> Written {
         if let Some(sum) = self.sum {
             self.wire.bytes.extend_from_slice(&sum.to_le_bytes());
         }
@@ -170,22 +170,14 @@ impl Parts<'_, '_> {
     }
 }
 
-/// The error of a value whose own `Serialize` fails. Nothing else can fail here.
-#[derive(Debug, thiserror::Error)]
-#[error("the value's own Serialize failed")]
-pub struct Refused;
-
-impl ser::Error for Refused {
-    fn custom<T: fmt::Display>(_: T) -> Self {
-        Refused
-    }
-}
+/// The result of writing a value. Only the value's own `Serialize` can fail, and its message is not kept.
+type Written<T = ()> = Result<T, fmt::Error>;
 
 /// Declares how plain values are written.
 macro_rules! plain {
     ($($method:ident: $type:ty, $write:ident as $wide:ty;)*) => { $(
         #[inline]
-        fn $method(self, value: $type) -> Result<(), Refused> {
+        fn $method(self, value: $type) -> Written {
             self.$write(value as $wide);
             Ok(())
         }
@@ -194,7 +186,7 @@ macro_rules! plain {
 
 impl<'o, 'a> Serializer for &'o mut Wire<'a> {
     type Ok = ();
-    type Error = Refused;
+    type Error = fmt::Error;
     type SerializeSeq = Parts<'o, 'a>;
     type SerializeTuple = Self;
     type SerializeTupleStruct = Self;
@@ -212,75 +204,75 @@ impl<'o, 'a> Serializer for &'o mut Wire<'a> {
         serialize_u128: u128, wide as u128;
     }
 
-    fn serialize_i128(self, value: i128) -> Result<(), Refused> {
+    fn serialize_i128(self, value: i128) -> Written {
         self.serialize_u128(((value << 1) ^ (value >> 127)) as u128)
     }
 
-    fn serialize_bool(self, value: bool) -> Result<(), Refused> {
+    fn serialize_bool(self, value: bool) -> Written {
         self.serialize_u8(u8::from(value))
     }
 
-    fn serialize_i8(self, value: i8) -> Result<(), Refused> {
+    fn serialize_i8(self, value: i8) -> Written {
         self.serialize_u8(value as u8)
     }
 
-    fn serialize_u8(self, value: u8) -> Result<(), Refused> {
+    fn serialize_u8(self, value: u8) -> Written {
         self.bytes.push(value);
         Ok(())
     }
 
-    fn serialize_u16(self, value: u16) -> Result<(), Refused> {
+    fn serialize_u16(self, value: u16) -> Written {
         let renaming = self.renaming.filter(|_| std::mem::take(&mut self.is_node));
         self.number(renaming.map_or(value, |renaming| renaming[usize::from(value)]).into());
         Ok(())
     }
 
-    fn serialize_f32(self, value: f32) -> Result<(), Refused> {
+    fn serialize_f32(self, value: f32) -> Written {
         self.bytes.extend_from_slice(&value.to_le_bytes());
         Ok(())
     }
 
-    fn serialize_f64(self, value: f64) -> Result<(), Refused> {
+    fn serialize_f64(self, value: f64) -> Written {
         self.bytes.extend_from_slice(&value.to_le_bytes());
         Ok(())
     }
 
-    fn serialize_char(self, letter: char) -> Result<(), Refused> {
+    fn serialize_char(self, letter: char) -> Written {
         self.serialize_str(letter.encode_utf8(&mut [0; 4]))
     }
 
-    fn serialize_str(self, text: &str) -> Result<(), Refused> {
+    fn serialize_str(self, text: &str) -> Written {
         self.serialize_bytes(text.as_bytes())
     }
 
-    fn serialize_bytes(self, bytes: &[u8]) -> Result<(), Refused> {
+    fn serialize_bytes(self, bytes: &[u8]) -> Written {
         self.number(bytes.len() as u64);
         self.bytes.extend_from_slice(bytes);
         Ok(())
     }
 
-    fn serialize_none(self) -> Result<(), Refused> {
+    fn serialize_none(self) -> Written {
         self.serialize_u8(0)
     }
 
-    fn serialize_some<T: Serialize + ?Sized>(self, value: &T) -> Result<(), Refused> {
+    fn serialize_some<T: Serialize + ?Sized>(self, value: &T) -> Written {
         self.bytes.push(1);
         self.put(value)
     }
 
-    fn serialize_unit(self) -> Result<(), Refused> {
+    fn serialize_unit(self) -> Written {
         Ok(())
     }
 
-    fn serialize_unit_struct(self, _: &'static str) -> Result<(), Refused> {
+    fn serialize_unit_struct(self, _: &'static str) -> Written {
         Ok(())
     }
 
-    fn serialize_unit_variant(self, _: &'static str, index: u32, _: &'static str) -> Result<(), Refused> {
+    fn serialize_unit_variant(self, _: &'static str, index: u32, _: &'static str) -> Written {
         self.serialize_u32(index)
     }
 
-    fn serialize_newtype_struct<T: Serialize + ?Sized>(self, name: &'static str, value: &T) -> Result<(), Refused> {
+    fn serialize_newtype_struct<T: Serialize + ?Sized>(self, name: &'static str, value: &T) -> Written {
         self.is_node = name == "NodeId";
         self.put(value)
     }
@@ -291,50 +283,38 @@ impl<'o, 'a> Serializer for &'o mut Wire<'a> {
         index: u32,
         _: &'static str,
         value: &T,
-    ) -> Result<(), Refused> {
+    ) -> Written {
         self.number(index.into());
         self.put(value)
     }
 
-    fn serialize_seq(self, length: Option<usize>) -> Result<Parts<'o, 'a>, Refused> {
+    fn serialize_seq(self, length: Option<usize>) -> Written<Parts<'o, 'a>> {
         let is_set = std::mem::take(&mut self.is_set);
         Ok(self.counted(length, is_set))
     }
 
-    fn serialize_tuple(self, _: usize) -> Result<Self, Refused> {
+    fn serialize_tuple(self, _: usize) -> Written<Self> {
         Ok(self)
     }
 
-    fn serialize_tuple_struct(self, _: &'static str, _: usize) -> Result<Self, Refused> {
+    fn serialize_tuple_struct(self, _: &'static str, _: usize) -> Written<Self> {
         Ok(self)
     }
 
-    fn serialize_tuple_variant(
-        self,
-        _: &'static str,
-        index: u32,
-        _: &'static str,
-        _: usize,
-    ) -> Result<Self, Refused> {
+    fn serialize_tuple_variant(self, _: &'static str, index: u32, _: &'static str, _: usize) -> Written<Self> {
         self.number(index.into());
         Ok(self)
     }
 
-    fn serialize_map(self, length: Option<usize>) -> Result<Parts<'o, 'a>, Refused> {
+    fn serialize_map(self, length: Option<usize>) -> Written<Parts<'o, 'a>> {
         Ok(self.counted(length, true))
     }
 
-    fn serialize_struct(self, _: &'static str, _: usize) -> Result<Self, Refused> {
+    fn serialize_struct(self, _: &'static str, _: usize) -> Written<Self> {
         Ok(self)
     }
 
-    fn serialize_struct_variant(
-        self,
-        _: &'static str,
-        index: u32,
-        _: &'static str,
-        _: usize,
-    ) -> Result<Self, Refused> {
+    fn serialize_struct_variant(self, _: &'static str, index: u32, _: &'static str, _: usize) -> Written<Self> {
         self.number(index.into());
         Ok(self)
     }
@@ -342,15 +322,15 @@ impl<'o, 'a> Serializer for &'o mut Wire<'a> {
 
 impl ser::SerializeSeq for Parts<'_, '_> {
     type Ok = ();
-    type Error = Refused;
+    type Error = fmt::Error;
 
-    fn serialize_element<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<(), Refused> {
+    fn serialize_element<T: Serialize + ?Sized>(&mut self, value: &T) -> Written {
         self.begin(value)?;
         self.add_up();
         Ok(())
     }
 
-    fn end(self) -> Result<(), Refused> {
+    fn end(self) -> Written {
         self.done()
     }
 }
@@ -360,15 +340,15 @@ macro_rules! parts {
     ($($trait:ident::$method:ident $(($name:ty))?;)*) => { $(
         impl ser::$trait for &mut Wire<'_> {
             type Ok = ();
-            type Error = Refused;
+            type Error = fmt::Error;
 
             #[inline]
-            fn $method<T: Serialize + ?Sized>(&mut self, $(_: $name,)? value: &T) -> Result<(), Refused> {
+            fn $method<T: Serialize + ?Sized>(&mut self, $(_: $name,)? value: &T) -> Written {
                 self.put(value)
             }
 
             #[inline]
-            fn end(self) -> Result<(), Refused> {
+            fn end(self) -> Written {
                 Ok(())
             }
         }
@@ -385,19 +365,19 @@ parts! {
 
 impl ser::SerializeMap for Parts<'_, '_> {
     type Ok = ();
-    type Error = Refused;
+    type Error = fmt::Error;
 
-    fn serialize_key<T: Serialize + ?Sized>(&mut self, key: &T) -> Result<(), Refused> {
+    fn serialize_key<T: Serialize + ?Sized>(&mut self, key: &T) -> Written {
         self.begin(key)
     }
 
-    fn serialize_value<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<(), Refused> {
+    fn serialize_value<T: Serialize + ?Sized>(&mut self, value: &T) -> Written {
         self.wire.put(value)?;
         self.add_up();
         Ok(())
     }
 
-    fn end(self) -> Result<(), Refused> {
+    fn end(self) -> Written {
         self.done()
     }
 }

@@ -1,8 +1,9 @@
 //! Performance tests: the search judges histories of thousands of calls with a few states per call, whether they have an order or
 //! not.
 
-use super::{Budget, Call, Judgement, Meaning, Model, Point, linearizable};
+use super::{Call, Judgement, Meaning, Model, Point};
 use crate::history::Ending;
+use crate::tests::calls::judged;
 use pessimist_node::{Datum, Key, Op};
 use std::collections::BTreeMap;
 
@@ -58,10 +59,7 @@ fn history(model: Model, op: fn(&mut Chance, Key, usize, &Datum) -> Op, keys: us
 /// Checks that a history is judged correctly as it is, and again after one answer has been changed.
 fn judges(model: Model, calls: &mut [Call], change: fn(&[Call], usize) -> Option<Ending>) {
     let meaning = Meaning { model, failed_cas_is_mismatch: true };
-    let judged = |calls: &[Call]| {
-        let mut budget = Budget { states: 20 * CALLS as u64, go_on: &mut || true };
-        linearizable(calls, meaning, &mut budget)
-    };
+    let judged = |calls: &[Call]| judged(calls, meaning, 20 * CALLS as u64);
     let good = judged(calls);
     assert!(matches!(good, Judgement::Explained { .. }), "{good:?}");
     let (index, ending) = (CALLS * 3 / 5..CALLS)

@@ -6,9 +6,10 @@ use super::order::models::{KnownResult, Model};
 use super::order::patterns::{PatternResult, impossible};
 use super::pages::Places;
 use super::pages::of_conflict;
-use super::{Budget, Call, Judgement, Point, linearizable, sequential};
+use super::{Budget, Call, Judgement, sequential};
 use crate::history::Ending;
-use pessimist_node::{Datum, Op, SimTime};
+use crate::tests::calls::{self, datum, has_order, judged};
+use pessimist_node::{Datum, Op};
 use proptest::prelude::*;
 use std::collections::BTreeSet;
 
@@ -29,13 +30,7 @@ fn history(text: &str) -> Vec<Call> {
 
 fn call(line: &str) -> Call {
     let words: Vec<&str> = line.split_whitespace().collect();
-    let value = |index: usize| match words.get(index) {
-        None | Some(&"nil") => Datum::Absent,
-        Some(word) if word.starts_with('[') => Datum::List(
-            word.trim_matches(['[', ']']).split(',').map(|item| Datum::Int(item.parse().unwrap())).collect(),
-        ),
-        Some(word) => word.parse().map_or_else(|_| Datum::Text((*word).into()), Datum::Int),
-    };
+    let value = |index: usize| words.get(index).copied().map_or(Datum::Absent, datum);
     let key: pessimist_node::Key = "x".into();
     let (op, result) = match words[3] {
         "get" => (Op::Get(key), value(4)),
@@ -47,37 +42,28 @@ fn call(line: &str) -> Call {
         "cas" => (Op::Cas { key, expected: value(4), new: value(5) }, Datum::Absent),
         other => panic!("{other}"),
     };
-    let point = |word: &str| {
-        let index: u32 = word.parse().unwrap();
-        Point { place: index, time: Some(SimTime(u64::from(index) * 1_000_000)) }
-    };
-    let ended = (words[2] != "-").then(|| point(words[2]));
+    let ended = (words[2] != "-").then(|| words[2].parse().unwrap());
     let failed = words.last() == Some(&"failed");
     let ending = match ended {
         None => Ending::Pending,
         Some(_) if failed => Ending::Failed,
         Some(_) => Ending::Ok(result),
     };
-    Call { client: words[0].into(), label: None, op, invoked: point(words[1]), ended, ending }
+    calls::call(words[0], op, words[1].parse().unwrap(), ended, ending)
 }
 
 const FILE: Meaning = Meaning { model: Model::Store, failed_cas_is_mismatch: true };
 
-fn judged(calls: &[Call], meaning: Meaning) -> Judgement {
-    linearizable(calls, meaning, &mut Budget { states: 1_000_000, go_on: &mut || true })
-}
+/// Maximum number of states for each search.
+const STATES: u64 = 1_000_000;
 
 fn is_linearizable(text: &str, meaning: Meaning) -> bool {
-    match judged(&history(text), meaning) {
-        Judgement::Explained { .. } => true,
-        Judgement::Unexplained(_) => false,
-        Judgement::Undecided { .. } => panic!("not decided"),
-    }
+    has_order(&history(text), meaning, STATES)
 }
 
 fn page_text(text: &str, meaning: Meaning) -> String {
     let calls = history(text);
-    match judged(&calls, meaning) {
+    match judged(&calls, meaning, STATES) {
         Judgement::Unexplained(conflict) => of_conflict(&calls, &conflict, meaning, Places::Lines).lines.join("\n"),
         other => panic!("{other:?}"),
     }
@@ -307,7 +293,7 @@ fn agrees(text: &str, meaning: Meaning) {
             assert!(!expected && !fits(&calls, &shown, keyed.model, meaning, &mut || true), "{text}\n{shown:?}");
         }
     }
-    match judged(&calls, meaning) {
+    match judged(&calls, meaning, STATES) {
         Judgement::Explained { .. } => assert!(expected, "{text}"),
         Judgement::Undecided { .. } => panic!("not decided: {text}"),
         Judgement::Unexplained(conflict) => {

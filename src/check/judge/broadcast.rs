@@ -11,7 +11,7 @@ use pessimist_node::{Cluster, Datum, EventId, NodeId, SortedMap, SortedSet};
 
 type Message = (NodeId, Datum);
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct Broadcasts {
     sent: SortedMap<Message, Sent>,
     nodes: Vec<Deliveries>,
@@ -52,12 +52,7 @@ pub struct Due<'a> {
 
 impl Broadcasts {
     pub fn new(nodes: usize) -> Self {
-        Broadcasts {
-            sent: SortedMap::new(),
-            nodes: vec![Deliveries::default(); nodes],
-            first: SortedMap::new(),
-            common: SortedMap::new(),
-        }
+        Broadcasts { nodes: vec![Deliveries::default(); nodes], ..Broadcasts::default() }
     }
 
     pub fn boot(&mut self, node: NodeId) {
@@ -94,12 +89,12 @@ impl Broadcasts {
     /// Checks *Integrity*: a message is delivered at most once, and only if it was broadcast.
     fn judge_integrity(&self, context: &mut Context, message: &Message) {
         let Context { at, node, cluster, .. } = *context;
-        let earlier = self.nodes[node.index()].positions.get(message).map(|(_, at)| at.event);
+        let earlier = self.delivery(node, message);
         if earlier.is_none() && self.sent.contains_key(message) {
             return;
         }
         context.violations.report(Property::Integrity, || {
-            let (me, description) = (cluster.name(node), tell(cluster, message));
+            let (me, description) = (cluster.name(node), describe(cluster, message));
             let what = if earlier.is_some() { "twice" } else { "which nobody broadcast" };
             let seen = match earlier {
                 Some(event) => format!("{me} delivered it in {event} and again in {}", at.event),
@@ -124,11 +119,12 @@ impl Broadcasts {
         found.iter().for_each(|(property, _)| context.evidence.judged(*property));
         for (property, earlier) in found.into_iter().filter_map(|(property, earlier)| Some((property, earlier?))) {
             context.violations.report(property, || {
-                let (me, description, before) = (cluster.name(node), tell(cluster, message), tell(cluster, &earlier));
+                let (me, description, before) =
+                    (cluster.name(node), describe(cluster, message), describe(cluster, &earlier));
                 let headline = format!("{me} delivers {description} before {before}");
                 let violation = Violation::new(property, at, node, headline)
-                    .saw(format!("{} in {}", tell_sent(cluster, &earlier), self.sent_event(&earlier)))
-                    .saw(format!("{} later, in {}", tell_sent(cluster, message), self.sent_event(message)));
+                    .saw(format!("{} in {}", describe_sent(cluster, &earlier), self.sent_event(&earlier)))
+                    .saw(format!("{} later, in {}", describe_sent(cluster, message), self.sent_event(message)));
                 violation.blame([self.sent_event(&earlier), self.sent_event(message)])
             });
         }
@@ -149,7 +145,7 @@ impl Broadcasts {
             if let Some((_, earlier)) = last.as_ref().filter(|(position, _)| *position > theirs) {
                 context.violations.report(Property::TotalOrder, || {
                     let (me, them) = (cluster.name(node), cluster.name(other));
-                    let (one, two) = (tell(cluster, earlier), tell(cluster, message));
+                    let (one, two) = (describe(cluster, earlier), describe(cluster, message));
                     Violation::new(
                         Property::TotalOrder,
                         at,
@@ -178,7 +174,7 @@ impl Broadcasts {
     pub fn undelivered(&self, cluster: &Cluster, property: Property) -> Option<Violation> {
         self.due(cluster, property).find_map(|Due { message, correct, event, why }| {
             let missing = correct.iter().find(|id| self.delivery(**id, message).is_none())?;
-            let (me, description) = (cluster.name(*missing), tell(cluster, message));
+            let (me, description) = (cluster.name(*missing), describe(cluster, message));
             let sent = self.sent[message].at;
             let violation = Violation::new(property, sent, message.0, format!("{me} never delivers {description}"));
             Some(violation.saw(format!("{why} in {event}; {me} had not delivered it by the end")).blame([event]))
@@ -200,7 +196,7 @@ impl Broadcasts {
             let delivered = |id: &NodeId| Some((*id, self.delivery(*id, message)?));
             let (event, why) = match property {
                 Property::BroadcastValidity => {
-                    is_correct(message.0).then(|| (sent.at.event, tell_sent(cluster, message)))
+                    is_correct(message.0).then(|| (sent.at.event, describe_sent(cluster, message)))
                 }
                 Property::UniformAgreement => self.first.get(message).map(|(node, event)| {
                     let then = if is_correct(*node) { "" } else { ", which crashed," };
@@ -229,10 +225,10 @@ impl Broadcasts {
     }
 }
 
-fn tell(cluster: &Cluster, (from, value): &Message) -> String {
+fn describe(cluster: &Cluster, (from, value): &Message) -> String {
     format!("{value} from {}", cluster.name(*from))
 }
 
-fn tell_sent(cluster: &Cluster, (from, value): &Message) -> String {
+fn describe_sent(cluster: &Cluster, (from, value): &Message) -> String {
     format!("{} broadcast {value}", cluster.name(*from))
 }

@@ -11,7 +11,7 @@ use crate::property::Property;
 use crate::violation::{Context, Violation};
 use pessimist_node::{Event, EventId, LocalSpan, LocalTime, Node, NodeId, OperationId, SortedMap, Stamp, What};
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct Causality {
     has_begun: bool,
     /// For each node: the number of events of each node in its past, including its own.
@@ -36,13 +36,7 @@ struct Stamped {
 impl Causality {
     pub fn new(nodes: usize) -> Self {
         let none = vec![vec![0; nodes]; nodes];
-        Causality {
-            has_begun: false,
-            past: none.clone(),
-            before_handler: none,
-            sent: SortedMap::new(),
-            stamps: vec![vec![]; nodes],
-        }
+        Causality { past: none.clone(), before_handler: none, stamps: vec![vec![]; nodes], ..Causality::default() }
     }
 
     /// Starts tracking, if it has not started yet. The current fact of this node is the first that matters.
@@ -94,16 +88,9 @@ impl Causality {
             (causes, others) = (causes + known, others + stamps.len());
             let cause = known.checked_sub(1).map(|last| &stamps[last]);
             if let Some(cause) = cause.filter(|cause| !cause.stamp.is_before(stamp)) {
-                broken.push((
-                    Property::ClockCondition,
-                    cause.clone(),
-                    "is a cause, but its timestamp is not smaller",
-                ));
-                broken.push((
-                    Property::StrongClockCondition,
-                    cause.clone(),
-                    "is a cause, but its timestamp is not smaller",
-                ));
+                let how = "is a cause, but its timestamp is not smaller";
+                broken.push((Property::ClockCondition, cause.clone(), how));
+                broken.push((Property::StrongClockCondition, cause.clone(), how));
             }
             let smaller = stamps.get(known).filter(|other| other.stamp.is_before(stamp));
             let larger = stamps[known..].last().filter(|other| stamp.is_before(&other.stamp));
@@ -204,7 +191,7 @@ fn judge_bound(context: &mut Context, local: LocalTime, time: LocalTime, bound: 
         context.violations.report(Property::TimestampBound, || {
             let headline = format!("a timestamp is {} away from {}'s clock", millis(off), cluster.name(node));
             Violation::new(Property::TimestampBound, at, node, headline)
-                .saw(format!("{} is stamped {}; the clock shows {}", at.event, seconds(time.0), seconds(local.0)))
+                .saw(format!("{} is stamped {time}; the clock shows {local}", at.event))
                 .saw(format!("the promised limit is {}", millis(bound.0)))
         });
     }
@@ -218,7 +205,7 @@ pub fn judge_clock_error(context: &mut Context, time: i64, error: LocalSpan) {
         context.violations.report(Property::ClockError, || {
             let headline =
                 format!("{} is {} off but states at most {}", cluster.name(node), millis(off), millis(error.0));
-            let line = format!("it estimates the time as {}; it is {}", seconds(time), at.time);
+            let line = format!("it estimates the time as {}; it is {}", LocalTime(time), at.time);
             Violation::new(Property::ClockError, at, node, headline).saw(line)
         });
     }
@@ -227,11 +214,4 @@ pub fn judge_clock_error(context: &mut Context, time: i64, error: LocalSpan) {
 /// Formats nanoseconds as `12.500 ms`.
 fn millis(nanos: u64) -> String {
     format!("{}.{:03} ms", nanos / 1_000_000, nanos / 1000 % 1000)
-}
-
-/// Formats nanoseconds as `1.250000 s`.
-fn seconds(nanos: i64) -> String {
-    let sign = if nanos < 0 { "-" } else { "" };
-    let micros = nanos.unsigned_abs() / 1000;
-    format!("{sign}{}.{:06} s", micros / 1_000_000, micros % 1_000_000)
 }

@@ -1,28 +1,23 @@
 //! Tests of measures, with calls written by hand.
 
 use super::*;
-use crate::client_history::Point;
+use crate::tests::calls::call;
 use pessimist_node::Datum;
 use proptest::prelude::*;
 
 const MS: u64 = 1_000_000;
 
-fn call(op: Op, asked: u64, ended: Option<u64>, ending: Ending) -> Call {
-    let point = |ms: u64| Point { place: ms as u32, time: Some(SimTime(ms * MS)) };
-    Call { client: "c1".into(), label: None, op, invoked: point(asked), ended: ended.map(point), ending }
+fn put(asked: u32, ended: u32) -> Call {
+    call("c1", Op::Put("x".into(), Datum::Int(1)), asked, Some(ended), Ending::Ok(Datum::Absent))
 }
 
-fn put(asked: u64, ended: u64) -> Call {
-    call(Op::Put("x".into(), Datum::Int(1)), asked, Some(ended), Ending::Ok(Datum::Absent))
+fn unknown(asked: u32, ended: u32) -> Call {
+    call("c1", Op::Put("x".into(), Datum::Int(1)), asked, Some(ended), Ending::Unknown)
 }
 
-fn unknown(asked: u64, ended: u64) -> Call {
-    call(Op::Put("x".into(), Datum::Int(1)), asked, Some(ended), Ending::Unknown)
-}
-
-fn get(asked: u64, ended: Option<u64>) -> Call {
+fn get(asked: u32, ended: Option<u32>) -> Call {
     let ending = if ended.is_some() { Ending::Ok(Datum::Int(1)) } else { Ending::Pending };
-    call(Op::Get("x".into()), asked, ended, ending)
+    call("c1", Op::Get("x".into()), asked, ended, ending)
 }
 
 fn measures_of(calls: &[Call]) -> Measures {
@@ -50,7 +45,7 @@ fn a_request_that_had_no_time_to_be_answered_is_not_due() {
 
 #[test]
 fn a_command_to_the_system_is_no_slow_write() {
-    let shard = call(Op::Do("move".into(), Datum::Absent), 0, Some(900), Ending::Ok(Datum::Absent));
+    let shard = call("c1", Op::Do("move".into(), Datum::Absent), 0, Some(900), Ending::Ok(Datum::Absent));
     let run = measures_of(&[put(0, 40), shard.clone(), unknown(100, 200), get(950, None)]);
     assert_eq!((run.writes.ok, run.due), (2, 4));
     assert_eq!(run.writes.latencies, Latencies::new([SimSpan(40 * MS)]));
@@ -61,7 +56,7 @@ fn a_command_to_the_system_is_no_slow_write() {
 #[test]
 fn a_refusal_is_no_answer() {
     let cas = Op::Cas { key: "x".into(), expected: Datum::Int(1), new: Datum::Int(2) };
-    let refused = |op| call(op, 0, Some(5), Ending::Failed);
+    let refused = |op| call("c1", op, 0, Some(5), Ending::Failed);
     let run = measures_of(&[refused(cas), refused(Op::Put("x".into(), Datum::Int(1)))]);
     assert_eq!((run.answered, run.due, run.writes.failed), (0, 2, 2));
     assert_eq!(run.writes.latencies, Latencies::default());

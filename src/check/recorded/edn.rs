@@ -131,11 +131,7 @@ impl<'a> Reader<'a> {
     }
 
     fn mistake(&self, text: impl Into<String>) -> Mistake {
-        Mistake {
-            line: Some(self.line),
-            text: text.into(),
-            accepted: "accepted: EDN, such as {:type :ok, :f :read}".to_owned(),
-        }
+        Mistake::at(self.line, text.into(), "EDN, such as {:type :ok, :f :read}")
     }
 
     fn peek(&self) -> Option<char> {

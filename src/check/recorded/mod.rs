@@ -45,6 +45,12 @@ pub struct Mistake {
     pub accepted: String,
 }
 
+impl Mistake {
+    fn at(line: u32, text: String, accepted: &str) -> Self {
+        Mistake { line: Some(line), text, accepted: format!("accepted: {accepted}") }
+    }
+}
+
 /// The type of a history entry, as Jepsen names it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Type {
@@ -127,7 +133,7 @@ fn said_in_edn(text: &str) -> Result<Vec<Said>, Mistake> {
             Some((line, value)) => said.extend(said_in_map(line, &value)?),
             None if is_list => {
                 let text = "the vector of operations is not closed".to_owned();
-                return Err(Mistake { line: Some(reader.line()), text, accepted: "accepted: ]".to_owned() });
+                return Err(Mistake::at(reader.line(), text, "]"));
             }
             None => return Ok(said),
         }
@@ -136,8 +142,7 @@ fn said_in_edn(text: &str) -> Result<Vec<Said>, Mistake> {
 
 /// Reads the entry in a map; `None` if it is not about a client, as for Jepsen's nemesis, which has no number.
 fn said_in_map(line: u32, value: &Edn) -> Result<Option<Said>, Mistake> {
-    let wrong =
-        |text: String, accepted: &str| Mistake { line: Some(line), text, accepted: format!("accepted: {accepted}") };
+    let wrong = |text: String, accepted: &str| Mistake::at(line, text, accepted);
     if !matches!(value, Edn::Map(_)) {
         return Err(wrong(
             format!("{value} is not an operation"),
@@ -210,11 +215,7 @@ fn said_in_log(text: &str) -> Result<Vec<Said>, Mistake> {
 fn client_line(line: u32, message: &str) -> Result<Option<Said>, Mistake> {
     let words: Vec<&str> = message.split_whitespace().take(3).collect();
     let Some(process) = words.first().and_then(|word| word.parse().ok()) else { return Ok(None) };
-    let wrong = |text: String| Mistake {
-        line: Some(line),
-        text,
-        accepted: "accepted: PROCESS :invoke|:ok|:fail|:info OPERATION VALUE".to_owned(),
-    };
+    let wrong = |text: String| Mistake::at(line, text, "PROCESS :invoke|:ok|:fail|:info OPERATION VALUE");
     let keyword = |position: usize| words.get(position).and_then(|word| word.strip_prefix(':'));
     let kind = keyword(1).and_then(Type::from_word);
     let kind = kind.ok_or_else(|| {

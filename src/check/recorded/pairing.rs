@@ -71,8 +71,8 @@ impl Pairing {
                 "process {} begins :{} before :{name} of line {line} has ended",
                 said.process, said.operation
             );
-            let accepted = "accepted: one operation at a time for each process; :ok, :fail or :info ends it";
-            return Err(Mistake { line: Some(said.line), text, accepted: accepted.to_owned() });
+            let accepted = "one operation at a time for each process; :ok, :fail or :info ends it";
+            return Err(Mistake::at(said.line, text, accepted));
         }
         let op = self.op(said)?;
         if *said.operation == *"drain" {
@@ -91,19 +91,17 @@ impl Pairing {
     }
 
     fn complete(&mut self, at: Point, said: &Said) -> Result<(), Mistake> {
-        let wrong = |text: String, accepted: &str| {
-            Err(Mistake { line: Some(said.line), text, accepted: accepted.to_owned() })
-        };
+        let wrong = |text: String, accepted: &str| Err(Mistake::at(said.line, text, accepted));
         let Some((call, line, name)) = self.open.remove(&said.process) else {
             if said.kind == Type::Info {
                 return Ok(());
             }
             let text = format!("process {} ends :{}, which it never began", said.process, said.operation);
-            return wrong(text, "accepted: :invoke before :ok, :fail or :info of the same process");
+            return wrong(text, ":invoke before :ok, :fail or :info of the same process");
         };
         if name != said.operation {
             let text = format!("process {} ends :{}, but began :{name} on line {line}", said.process, said.operation);
-            return wrong(text, "accepted: the operation that the process began");
+            return wrong(text, "the operation that the process began");
         }
         let returned = self.inner(&said.value);
         let endings = match (said.kind, &self.calls[call].op, returned) {
@@ -112,11 +110,11 @@ impl Pairing {
             (Type::Ok, Op::Take(_), Edn::Nil) if *name == *"drain" => drained(&[]),
             (Type::Ok, Op::Take(_), other) if *name == *"drain" => {
                 let text = format!(":drain returns the values that it took, found {other}");
-                return wrong(text, "accepted: a vector of values in the order in which they were taken: [1 2]");
+                return wrong(text, "a vector of values in the order in which they were taken: [1 2]");
             }
             (Type::Ok, Op::Get(_), other) if self.is_counter && !matches!(other, Edn::Int(_) | Edn::Nil) => {
                 let text = format!("expected a whole number from a read of a counter, found {other}");
-                return wrong(text, "accepted: a number such as 3, or nil for 0; for sets, --model set");
+                return wrong(text, "a number such as 3, or nil for 0; for sets, --model set");
             }
             (Type::Ok, Op::Get(_), other)
                 if self.kind == Kind::Set
@@ -124,7 +122,7 @@ impl Pairing {
                     && !matches!(other, Edn::Set(_) | Edn::Items(_) | Edn::Nil) =>
             {
                 let text = format!("expected the elements of a set from a read, found {other}");
-                return wrong(text, "accepted: #{1 2}, [1 2] or nil; for a sum, --model counter");
+                return wrong(text, "#{1 2}, [1 2] or nil; for a sum, --model counter");
             }
             (Type::Ok, Op::Get(_), Edn::Set(items)) if self.kind == Kind::Set => vec![Ending::Ok(list(items))],
             (Type::Ok, Op::Get(_) | Op::Take(_), value) => vec![Ending::Ok(datum(value))],
@@ -170,11 +168,11 @@ impl Pairing {
     fn op(&self, said: &Said) -> Result<Op, Mistake> {
         let kind = self.kind;
         let name = if self.is_counter { "counter" } else { kind.name() };
-        let wrong = |text: String, accepted: String| Mistake { line: Some(said.line), text, accepted };
+        let wrong = |text: String, accepted: &str| Mistake::at(said.line, text, accepted);
         if !kind.operations().contains(&&*said.operation) {
             let accepted: Vec<String> = kind.operations().iter().map(|name| format!(":{name}")).collect();
             let text = format!("a {} has no operation :{}", name, said.operation);
-            return Err(wrong(text, format!("accepted: {}; or another --model", accepted.join(" "))));
+            return Err(wrong(text, &format!("{}; or another --model", accepted.join(" "))));
         }
         // A compare-and-set may name its key first: `[key old new]`.
         let triple = said.value.triple().filter(|_| self.is_independent && *said.operation == *"cas");
@@ -192,7 +190,7 @@ impl Pairing {
             "write" | "put" => Op::Put(key, datum(value)),
             "add" if self.is_counter && !matches!(value, Edn::Int(_)) => {
                 let text = format!("expected a whole number to add to a counter, found {value}");
-                return Err(wrong(text, "accepted: a number such as 1 or -2".to_owned()));
+                return Err(wrong(text, "a number such as 1 or -2"));
             }
             "append" | "add" | "enqueue" => Op::Append(key, datum(value)),
             "delete" => Op::Delete(key),
@@ -200,9 +198,9 @@ impl Pairing {
             "acquire" => Op::Acquire(key),
             "release" => Op::Release(key),
             _ => {
-                let (expected, new) = value.pair().ok_or_else(|| {
-                    wrong(format!(":cas needs two values, found {value}"), "accepted: [old new]".to_owned())
-                })?;
+                let (expected, new) = value
+                    .pair()
+                    .ok_or_else(|| wrong(format!(":cas needs two values, found {value}"), "[old new]"))?;
                 Op::Cas { key, expected: datum(expected), new: datum(new) }
             }
         })

@@ -1,19 +1,15 @@
 //! Tests of recorded histories: accepted and refused input, and verdicts that others have published.
 
 use super::{Initial, Kind, read, read_transactions, write_edn};
-use crate::client_history::{Budget, Call, Judgement, Point, linearizable};
+use crate::client_history::{Call, Judgement, Point};
 use crate::history::Ending;
+use crate::tests::calls::{self, has_order};
 use crate::transactions::asked;
 use pessimist_node::{self as node, Datum, Op};
 use std::path::{Path, PathBuf};
 
 fn is_linearizable(calls: &[Call], kind: Kind) -> bool {
-    let mut budget = Budget { states: 5_000_000, go_on: &mut || true };
-    match linearizable(calls, kind.meaning(), &mut budget) {
-        Judgement::Explained { .. } => true,
-        Judgement::Unexplained(_) => false,
-        Judgement::Undecided { .. } => panic!("not decided"),
-    }
+    has_order(calls, kind.meaning(), 5_000_000)
 }
 
 fn judged(text: &str, kind: Kind) -> bool {
@@ -301,12 +297,9 @@ fn two_processes_can_drain_a_queue_together() {
 fn an_initial_value_is_there_before_the_first_call() {
     let text = one_by_one(&["read nil -> 0", "cas [0 3]", "read nil -> 3"]);
     let calls = read(&text, Kind::Register).unwrap().calls;
-    let conflict = |calls: &[Call]| {
-        let mut budget = Budget { states: 100_000, go_on: &mut || true };
-        match linearizable(calls, Kind::Register.meaning(), &mut budget) {
-            Judgement::Unexplained(conflict) => Some(conflict),
-            _ => None,
-        }
+    let conflict = |calls: &[Call]| match calls::judged(calls, Kind::Register.meaning(), 100_000) {
+        Judgement::Unexplained(conflict) => Some(conflict),
+        _ => None,
     };
     let likely = Initial::likely(&calls, &conflict(&calls).unwrap(), Kind::Register).unwrap();
     assert_eq!(likely.to_string(), "0");
@@ -351,8 +344,7 @@ fn a_value_that_nobody_wrote_is_found_whatever_timed_out() {
         (&texts, "900 :invoke :read nil\n900 :ok :read [0 9]", Kind::KeyValue, 1),
     ] {
         let calls = read(&format!("{before}{line}"), kind).unwrap().calls;
-        let mut budget = Budget { states: 30_000, go_on: &mut || true };
-        match linearizable(&calls, kind.meaning(), &mut budget) {
+        match calls::judged(&calls, kind.meaning(), 30_000) {
             Judgement::Unexplained(conflict) => assert_eq!(conflict.shown.len(), count, "{line}"),
             other => panic!("{line}: {other:?}"),
         }

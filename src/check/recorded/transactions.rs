@@ -18,11 +18,7 @@ pub struct RecordedTransactions {
     pub has_lines: bool,
 }
 
-const ACCEPTED: &str = "accepted: [[:append :x 1] [:r :x [1]]] for lists, [[:w :x 1] [:r :x 1]] for registers";
-
-fn mistake(line: u32, text: String, accepted: &str) -> Mistake {
-    Mistake { line: Some(line), text, accepted: accepted.to_owned() }
-}
+const ACCEPTED: &str = "[[:append :x 1] [:r :x [1]]] for lists, [[:w :x 1] [:r :x 1]] for registers";
 
 pub fn read_transactions(text: &str) -> Result<RecordedTransactions, Mistake> {
     let Entries { form, said, has_lines } = entries(text)?;
@@ -37,8 +33,8 @@ pub fn read_transactions(text: &str) -> Result<RecordedTransactions, Mistake> {
         if said.kind == Type::Invoke {
             if let Some((_, line)) = open.insert(process, (transactions.len(), said.line)) {
                 let text = format!("process {process} begins a transaction before that of line {line} has ended");
-                let accepted = "accepted: one transaction at a time for each process; :ok, :fail or :info ends it";
-                return Err(mistake(said.line, text, accepted));
+                let accepted = "one transaction at a time for each process; :ok, :fail or :info ends it";
+                return Err(Mistake::at(said.line, text, accepted));
             }
             let steps = steps(said, &mut kinds)?;
             let (client, outcome) = (format!("p{process}").into(), Outcome::Unknown);
@@ -50,7 +46,7 @@ pub fn read_transactions(text: &str) -> Result<RecordedTransactions, Mistake> {
                 continue;
             }
             let text = format!("process {process} ends a transaction that it never began");
-            return Err(mistake(said.line, text, "accepted: :invoke before :ok, :fail or :info of the same process"));
+            return Err(Mistake::at(said.line, text, ":invoke before :ok, :fail or :info of the same process"));
         };
         let transaction = &mut transactions[index];
         transaction.ended = Some(point);
@@ -63,7 +59,7 @@ pub fn read_transactions(text: &str) -> Result<RecordedTransactions, Mistake> {
             let ended = steps(said, &mut kinds)?;
             if !ended.iter().map(asked).eq(transaction.steps.iter().map(asked)) {
                 let text = format!("process {process} ends another transaction than it began on line {line}");
-                return Err(mistake(said.line, text, "accepted: the same steps, with the results of the reads"));
+                return Err(Mistake::at(said.line, text, "the same steps, with the results of the reads"));
             }
             transaction.steps = ended;
         }
@@ -93,21 +89,21 @@ impl Kinds {
         }
         let name = |is_list: bool| if is_list { "a list" } else { "a register" };
         let text = format!("{key} is {} here, but {} on line {first}", name(is_list), name(was_list));
-        Err(mistake(line, text, ACCEPTED))
+        Err(Mistake::at(line, text, ACCEPTED))
     }
 }
 
 fn steps(said: &Said, kinds: &mut Kinds) -> Result<Vec<Step>, Mistake> {
     let Edn::Items(items) = &said.value else {
         let text = format!("{} is not a transaction", said.value);
-        return Err(mistake(said.line, text, ACCEPTED));
+        return Err(Mistake::at(said.line, text, ACCEPTED));
     };
     items.iter().map(|item| step(said, item, kinds)).collect()
 }
 
 fn step(said: &Said, item: &Edn, kinds: &mut Kinds) -> Result<Step, Mistake> {
     let line = said.line;
-    let wrong = |text: String| mistake(line, text, ACCEPTED);
+    let wrong = |text: String| Mistake::at(line, text, ACCEPTED);
     let (name, key, value) = match item {
         Edn::Items(parts) => match &parts[..] {
             [Edn::Keyword(name), key, value] => (name, key, value),

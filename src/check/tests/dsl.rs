@@ -96,9 +96,8 @@ fn tell(sink: &mut impl Sink<Toy>, number: u32, line: &str) {
         Some(OperationId(word.parse().unwrap_or_else(|_| panic!("{line:?}: no operation"))))
     };
     let entry = |position: usize| digest(words[position]);
-    let values = |from: usize| -> std::sync::Arc<[Datum]> {
-        words[from..].iter().map(|word| Datum::Int(word.parse().unwrap())).collect()
-    };
+    let value = |position: usize| Datum::Int(words[position].parse().unwrap());
+    let values = |from: usize| -> std::sync::Arc<[Datum]> { (from..words.len()).map(value).collect() };
     let mut event = |at: Option<NodeId>, cause: Option<u32>, what: What<'_, Toy>| {
         let time = SimTime(u64::from(number) * 1_000_000);
         let cause = cause.map(EventId);
@@ -165,8 +164,8 @@ fn tell(sink: &mut impl Sink<Toy>, number: u32, line: &str) {
         }
         "failed" => Fact::Returned { operation: operation().unwrap(), outcome: Outcome::Failed },
         "notes" => Fact::note(words[2..].join(" ")),
-        "broadcasts" => Fact::Broadcast { value: Datum::Int(words[2].parse().unwrap()) },
-        "delivers" => Fact::Delivered { from: node(words[3]), value: Datum::Int(words[2].parse().unwrap()) },
+        "broadcasts" => Fact::Broadcast { value: value(2) },
+        "delivers" => Fact::Delivered { from: node(words[3]), value: value(2) },
         "ticks" => {
             let numbers: Vec<u64> = words[2..].iter().map(|word| word.parse().unwrap()).collect();
             let stamp =
@@ -177,10 +176,7 @@ fn tell(sink: &mut impl Sink<Toy>, number: u32, line: &str) {
         "deposits" => Fact::Deposited { amount: words[2].parse().unwrap() },
         "records" => Fact::Recorded { amount: words[2].parse().unwrap() },
         "found" => Fact::ChannelRecorded { from: node(words[3]), amount: words[2].parse().unwrap() },
-        "settles" => {
-            let [about, value] = [2, 3].map(|position| Datum::Int(words[position].parse().unwrap()));
-            Fact::Settled { about, value }
-        }
+        "settles" => Fact::Settled { about: value(2), value: value(3) },
         "consumes" => Fact::Consumed { log: "x".into(), offset: count(2), operation: operation() },
         "inserts" => {
             let (letters, after) =
@@ -195,7 +191,7 @@ fn tell(sink: &mut impl Sink<Toy>, number: u32, line: &str) {
         "shows" => Fact::Shown { change: count(2), operation: None },
         "hides" => Fact::Hidden { change: count(2), operation: None },
         "pays" => Fact::Effect { operation: operation().unwrap() },
-        "promises" => Fact::Prepared { about: Datum::Int(words[2].parse().unwrap()) },
+        "promises" => Fact::Prepared { about: value(2) },
         "founds" => {
             let rights = me.map(Rights::Founder);
             Fact::Changed { change: 0, after: [].into(), time: None, rights, operation: None }
@@ -210,7 +206,7 @@ fn tell(sink: &mut impl Sink<Toy>, number: u32, line: &str) {
         }
         "takes" => Fact::Locked { key: words[2].into(), token: count(3) },
         "gives" => Fact::Unlocked { key: words[2].into(), token: count(3) },
-        "decides" => Fact::Decided { value: Datum::Int(words[2].parse().unwrap()) },
+        "decides" => Fact::Decided { value: value(2) },
         "takes-lock" => Fact::Acquired { token: count(2) },
         "gives-lock" => Fact::Released { token: count(2) },
         "stamps" => {

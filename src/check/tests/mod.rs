@@ -2,6 +2,7 @@
 
 mod answers;
 mod authority;
+pub mod calls;
 mod conditions;
 mod divergence;
 pub mod dsl;

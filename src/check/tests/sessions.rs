@@ -9,28 +9,14 @@
 //! c1 0-5 x+=1            c1 0-5 x=-         append, delete
 //! ```
 
+use super::calls::{call, datum, point};
 use crate::Ending;
 use crate::client_history::causal::causally_consistent;
 use crate::client_history::sessions::{monotonic_reads, monotonic_writes, read_your_writes, writes_follow_reads};
 use crate::client_history::staleness::{Staleness, staleness};
-use crate::client_history::{Breach, Call, Point};
-use pessimist_node::{Datum, Key, Op, SimSpan, SimTime, SortedMap};
+use crate::client_history::{Breach, Call};
+use pessimist_node::{Datum, Key, Op, SimSpan, SortedMap};
 use proptest::prelude::*;
-
-fn datum(text: &str) -> Datum {
-    match text.strip_prefix('[') {
-        Some(list) => {
-            let items = list.trim_end_matches(']').split(',').filter(|item| !item.is_empty());
-            Datum::List(items.map(datum).collect())
-        }
-        None if text == "-" => Datum::Absent,
-        None => Datum::Int(text.parse().unwrap()),
-    }
-}
-
-fn point(index: u32) -> Point {
-    Point { place: index, time: Some(SimTime(u64::from(index) * 1_000_000)) }
-}
 
 fn calls(history: &str) -> Vec<Call> {
     let mut calls: Vec<Call> = Vec::new();
@@ -46,20 +32,13 @@ fn calls(history: &str) -> Vec<Call> {
             let op = if value == "-" { Op::Delete(key.into()) } else { Op::Put(key.into(), datum(value)) };
             (op, Datum::Absent)
         };
-        let ended = end.parse().ok().map(point);
+        let ended = end.parse().ok();
         let ending = match ended {
             None => Ending::Unknown,
             Some(_) if what.ends_with('!') => Ending::Failed,
             Some(_) => Ending::Ok(value),
         };
-        calls.push(Call {
-            client: client.into(),
-            label: None,
-            op,
-            invoked: point(begin.parse().unwrap()),
-            ended,
-            ending,
-        });
+        calls.push(call(client, op, begin.parse().unwrap(), ended, ending));
     }
     calls.sort_by_key(|call| call.invoked);
     calls
@@ -261,15 +240,13 @@ fn linearizable(steps: &[Step]) -> Vec<Call> {
         match pending.remove(&client) {
             None => {
                 pending.insert(client, (calls.len(), None));
-                let (op, name) = (op(kind, key, index as i64), format!("c{client}").into());
-                calls.push(Call {
-                    client: name,
-                    label: None,
-                    op,
-                    invoked: now,
-                    ended: None,
-                    ending: Ending::Pending,
-                });
+                calls.push(call(
+                    &format!("c{client}"),
+                    op(kind, key, index as i64),
+                    now.place,
+                    None,
+                    Ending::Pending,
+                ));
             }
             Some((call, effect)) if kind % 16 == 15 => {
                 (calls[call].ended, calls[call].ending) = (Some(now), Ending::Unknown);
@@ -314,9 +291,8 @@ fn causal(steps: &[Step]) -> Vec<Call> {
             depends.insert(calls.len(), done[client].clone());
             done[client].push(calls.len());
         }
-        let [invoked, ended] = [2 * index as u32, 2 * index as u32 + 1].map(point);
-        let client = format!("c{client}").into();
-        calls.push(Call { client, label: None, op, invoked, ended: Some(ended), ending: Ending::Ok(value) });
+        let invoked = 2 * index as u32;
+        calls.push(call(&format!("c{client}"), op, invoked, Some(invoked + 1), Ending::Ok(value)));
     }
     calls
 }

@@ -4,16 +4,9 @@
 use super::*;
 use crate::client_history::Places;
 use crate::recorded::read_transactions;
+use crate::tests::calls::datum;
 use pessimist_node::Datum;
 use std::path::Path;
-
-fn value(text: &str) -> Datum {
-    match text.strip_prefix('[') {
-        _ if text == "-" => Datum::Absent,
-        Some(items) => Datum::List(items.trim_end_matches(']').split(',').map(value).collect()),
-        None => Datum::Int(text.parse().unwrap()),
-    }
-}
 
 fn transaction(client: usize, (begin, end): (usize, usize), text: &str) -> Transaction {
     let point = |index: usize| Point { place: index as u32 + 1, time: None };
@@ -24,7 +17,7 @@ fn transaction(client: usize, (begin, end): (usize, usize), text: &str) -> Trans
     };
     let step = |word: &str| {
         let at = word.find(['+', '=', '?']).unwrap();
-        let (key, value) = (Key::from(&word[..at]), value(&word[at + 1..]));
+        let (key, value) = (Key::from(&word[..at]), datum(&word[at + 1..]));
         match &word[at..=at] {
             "+" => Step::Append(key, value),
             "=" => Step::Write(key, value),

@@ -15,12 +15,13 @@ use crate::claim::State;
 use crate::judge::agreement::{Agreement, FirstValues};
 use crate::judge::exclusion::Holders;
 use crate::judge::intent::Texts;
-use crate::judge::raft::{GroupTerm, Leading, group_indexes};
+use crate::judge::raft::{GroupTerm, Leading};
 use crate::judge::strong_convergence::Copies;
 use crate::property::{Check, Property};
 use crate::transactions::Isolation;
 use operations::{Effects, Linear, Transactions};
 use pessimist_condition::{Condition, Followed};
+use pessimist_node::internal::group_indexes;
 use pessimist_node::{
     Cluster, Fact, FactKind, NodeId, Observation, OperationId, Outcome, SimTime, SortedMap, Watcher,
 };

@@ -12,6 +12,7 @@ use crate::model::{First, Firsts, Model};
 use crate::property::Property;
 use crate::violation::{Context, Violation};
 use logs::Committer;
+use pessimist_node::internal::group_indexes;
 use pessimist_node::{Cluster, EventId, NodeId, OperationId, SortedMap};
 use std::sync::Arc;
 
@@ -50,12 +51,6 @@ struct Vote {
     voter: NodeId,
     candidate: NodeId,
     event: EventId,
-}
-
-/// Returns the index of each node's group.
-pub fn group_indexes(cluster: &Cluster) -> Arc<[u16]> {
-    let index = |id: NodeId| cluster.groups().iter().position(|group| group.members.contains(&id));
-    cluster.ids().map(|id| index(id).expect("a node is in a group") as u16).collect()
 }
 
 impl Raft {
