@@ -103,6 +103,11 @@ impl<T: Clone + Ord> Timers<T> {
         self.by_name.values().copied().filter(|slot| self.slots[*slot].due.is_some())
     }
 
+    /// Iterates over the values of the timers that are set, in their order.
+    pub fn values(&self) -> impl Iterator<Item = &T> {
+        self.set_in_order().map(|slot| &self.get(slot).timer)
+    }
+
     pub fn get(&self, slot: usize) -> &Timer<T> {
         &self.slots[slot]
     }

@@ -221,12 +221,8 @@ impl Trace {
     /// Returns the longest chain of events, each a cause of the next, that ends in this one. A Lamport stamp is the length of that
     /// chain, so the search goes back to the cause with the highest stamp each time.
     pub fn longest_chain_to(&self, id: EventId) -> Vec<EventId> {
-        let mut chain = vec![id];
-        let mut here = id;
-        while let Some(cause) = self.causes(here).max_by_key(|cause| self.record(*cause).lamport()) {
-            chain.push(cause);
-            here = cause;
-        }
+        let latest_cause = |id: &EventId| self.causes(*id).max_by_key(|cause| self.record(*cause).lamport());
+        let mut chain: Vec<EventId> = std::iter::successors(Some(id), latest_cause).collect();
         chain.reverse();
         chain
     }

@@ -3,7 +3,7 @@
 use crate::digest::Digest;
 use crate::record::{EventKind, FaultRecord, OperationRecord, Record, Trace};
 use crate::tree::{Tree, tree_of};
-use pessimist_node::{Cluster, Event, EventId, Kinds, LocalTime, Node, NodeId, SimTime, Sink, What};
+use pessimist_node::{Cluster, Event, EventId, Kinds, Node, SimTime, Sink, What};
 use serde::Serialize;
 use serde_json::{Map, Value, json};
 use std::fmt::Write as _;
@@ -250,62 +250,49 @@ fn content<N: Node>(event: &Event<'_, N>, trace: &Trace) -> Option<Tree> {
 /// the last of the trace. The label of a fault is not part of the line, because it does not affect the run.
 pub fn json_line<N: Node>(trace: &Trace, event: &Event<'_, N>, line: &mut String) {
     let (cluster, id) = (trace.cluster(), event.id);
-    let mut fields = Fields::new(trace, id, event.time, event.node.map(|node| (node, event.local)));
+    let record = trace.record(id);
+    let mut fields = Map::new();
+    let mut put = |name: &str, value: Value| _ = fields.insert(name.to_owned(), value);
+    put("id", json!(id.0));
+    put("time", json!(event.time.0));
+    if let Some(node) = event.node {
+        put("node", json!(cluster.name(node)));
+        put("local", json!(event.local.0));
+        put("vector", json!(trace.vector(id)));
+    }
+    put("lamport", json!(record.lamport()));
+    put("causes", json!(trace.causes(id).map(|cause| cause.0).collect::<Vec<_>>()));
+    put("event", json!(record.kind().name()));
     match &event.what {
         What::Boot { incarnation, disk } => {
-            fields.put("incarnation", json!(incarnation));
-            fields.put("disk", tree_of(*disk, cluster).to_json());
+            put("incarnation", json!(incarnation));
+            put("disk", tree_of(*disk, cluster).to_json());
         }
         What::Deliver { from, msg } => {
-            fields.put("from", json!(cluster.name(*from)));
-            fields.put("kind", json!(trace.name(id)));
-            fields.put("message", tree_of(*msg, cluster).to_json());
+            put("from", json!(cluster.name(*from)));
+            put("kind", json!(trace.name(id)));
+            put("message", tree_of(*msg, cluster).to_json());
         }
-        What::TimerFired { timer } => fields.put("timer", tree_of(*timer, cluster).to_json()),
+        What::TimerFired { timer } => put("timer", tree_of(*timer, cluster).to_json()),
         What::SyncDone => {}
-        What::Operation { operation, .. } => fields.put("operation", tree_of(*operation, cluster).to_json()),
+        What::Operation { operation, .. } => put("operation", tree_of(*operation, cluster).to_json()),
         What::Send { to, msg, due } => {
-            fields.put("to", json!(cluster.name(*to)));
-            fields.put("kind", json!(trace.name(id)));
-            fields.put("message", tree_of(*msg, cluster).to_json());
-            fields.put("due", json!(due.map(|due| due.0)));
+            put("to", json!(cluster.name(*to)));
+            put("kind", json!(trace.name(id)));
+            put("message", tree_of(*msg, cluster).to_json());
+            put("due", json!(due.map(|due| due.0)));
         }
         What::Lost { from, to, reason, .. } => {
-            fields.put("from", json!(cluster.name(*from)));
-            fields.put("to", json!(cluster.name(*to)));
-            fields.put("kind", json!(trace.name(id)));
-            fields.put("reason", json!(reason));
+            put("from", json!(cluster.name(*from)));
+            put("to", json!(cluster.name(*to)));
+            put("kind", json!(trace.name(id)));
+            put("reason", json!(reason));
         }
-        What::Fact(fact) => fields.put("fact", tree_of(*fact, cluster).to_json()),
+        What::Fact(fact) => put("fact", tree_of(*fact, cluster).to_json()),
         What::Fault { fault, ends, .. } => {
-            fields.put("fault", tree_of(*fault, cluster).to_json());
-            fields.put("ends", json!(ends));
+            put("fault", tree_of(*fault, cluster).to_json());
+            put("ends", json!(ends));
         }
     }
-    line.push_str(&Value::Object(fields.0).to_string());
-}
-
-struct Fields(Map<String, Value>);
-
-impl Fields {
-    /// Creates the fields that every event has. `at` is the node with the time on its clock.
-    fn new(trace: &Trace, id: EventId, time: SimTime, at: Option<(NodeId, LocalTime)>) -> Self {
-        let record = trace.record(id);
-        let mut fields = Fields(Map::new());
-        fields.put("id", json!(id.0));
-        fields.put("time", json!(time.0));
-        if let Some((node, local)) = at {
-            fields.put("node", json!(trace.cluster().name(node)));
-            fields.put("local", json!(local.0));
-            fields.put("vector", json!(trace.vector(id)));
-        }
-        fields.put("lamport", json!(record.lamport()));
-        fields.put("causes", json!(trace.causes(id).map(|cause| cause.0).collect::<Vec<_>>()));
-        fields.put("event", json!(record.kind().name()));
-        fields
-    }
-
-    fn put(&mut self, name: &str, value: Value) {
-        self.0.insert(name.to_owned(), value);
-    }
+    line.push_str(&Value::Object(fields).to_string());
 }

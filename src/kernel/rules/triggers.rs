@@ -3,7 +3,7 @@
 
 use crate::environment::{ControlAction, Environment};
 use crate::plan::{Action, MessageAction, Pattern, Plan, Rule, RuleId, Trigger};
-use crate::random::draw::{Draw, Key, derive_key, subject};
+use crate::random::draw::{Draw, derive_key, subject};
 use pessimist_node::{Fact, NodeId, OperationId, Outcome, SimSpan, SimTime, SortedMap};
 use std::borrow::Cow;
 use std::ops::Range;
@@ -85,8 +85,7 @@ impl Environment {
                 Trigger::At(time) => self.schedule(id, *time),
                 Trigger::Every { .. } | Trigger::Loop { .. } if self.start_loops(id) => {}
                 Trigger::Every { from, .. } => self.count_gap(id, *from),
-                Trigger::Loop { .. } => {}
-                Trigger::On { .. } | Trigger::Event { .. } => {}
+                Trigger::Loop { .. } | Trigger::On { .. } | Trigger::Event { .. } => {}
             }
         }
     }
@@ -214,7 +213,7 @@ impl Environment {
     /// rule does not change the draws of others.
     pub fn rule_draw(&mut self, rule: RuleId, aspect: Aspect) -> Draw {
         self.rules[rule].drawn += 1;
-        let key = rule_key(&self.plan, rule);
+        let key = derive_key(self.plan.seed, "rule", &[&rule_name(&self.plan, rule)]);
         Draw::new(subject(key, &(aspect as u32)), u64::from(self.rules[rule].drawn))
     }
 }
@@ -238,8 +237,4 @@ pub fn rule_name(plan: &Plan, rule: RuleId) -> Cow<'_, str> {
         Some(label) => Cow::Borrowed(label),
         None => Cow::Owned(format!("#{rule}")),
     }
-}
-
-fn rule_key(plan: &Plan, rule: RuleId) -> Key {
-    derive_key(plan.seed, "rule", &[&rule_name(plan, rule)])
 }

@@ -110,8 +110,9 @@ impl<N: Node> World<N> {
             self.held.iter().enumerate().map(|envelope| Act::Deliver(known(envelope), false)).collect();
         for node in self.environment.plan.cluster.ids() {
             let process = &self.processes[node.index()];
-            let timers = process.timers.set_in_order().map(|slot| &process.timers.get(slot).timer);
-            acts.extend(timers.map(|timer| Act::Expire(node, timer.kind().to_owned(), digest(timer))));
+            acts.extend(
+                process.timers.values().map(|timer| Act::Expire(node, timer.kind().to_owned(), digest(timer))),
+            );
             acts.extend((1..=process.disk.storage.syncs.len()).map(|nth| Act::Synced(node, nth as u32)));
             if process.state.is_none() {
                 acts.push(Act::Restart(node));
@@ -122,8 +123,7 @@ impl<N: Node> World<N> {
 
     /// Returns the node's timer with this digest. If there is none, returns the node's first timer of this kind.
     fn look_for_timer(&self, node: NodeId, kind: &str, print: u64) -> Option<TimerSelector> {
-        let timers = &self.processes[node.index()].timers;
-        let of_kind = timers.set_in_order().map(|slot| &timers.get(slot).timer).filter(|timer| timer.kind() == kind);
+        let of_kind = self.processes[node.index()].timers.values().filter(|timer| timer.kind() == kind);
         let prints: Vec<u64> = of_kind.map(digest).collect();
         let index = prints.iter().position(|other| *other == print).or((!prints.is_empty()).then_some(0))?;
         Some(TimerSelector { node, kind: kind.to_owned(), nth: index as u32 + 1 })

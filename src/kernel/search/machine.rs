@@ -81,7 +81,7 @@ impl<N: Node> Machine<N> {
         Machine {
             state: process.state.clone(),
             disk: Storage { platter: platter.clone(), cache: cache.clone(), syncs: syncs.iter().map(sync).collect() },
-            timers: process.timers.set_in_order().map(|slot| process.timers.get(slot).timer.clone()).collect(),
+            timers: process.timers.values().cloned().collect(),
             ticks,
         }
     }

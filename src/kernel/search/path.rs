@@ -41,6 +41,11 @@ impl<N: Node, W: Watcher> Machines<N, W> {
         Ok(space)
     }
 
+    /// Combines a thread's own tables with the shared ones.
+    fn desk_with<'a>(&'a self, own: &'a mut Tables<N, W>) -> tables::Desk<'a, N, W> {
+        tables::Desk { shared: &self.tables, own, renamings: &self.renamings }
+    }
+
     /// Returns a world in which all nodes have just booted, and reports its events to `sink`.
     fn booted(&self, mut sink: &mut dyn Sink<N>) -> World<N> {
         let mut world = World::<N>::new(self.plan.clone(), self.config.clone());
@@ -70,7 +75,7 @@ impl<N: Node, W: Watcher> Machines<N, W> {
         };
         let mut own = Tables::default();
         let mut next = Successors::default();
-        let desk = tables::Desk { shared: &self.tables, own: &mut own, renamings: &self.renamings };
+        let desk = self.desk_with(&mut own);
         let mut expander = Expander { space: self, desk, arrivals: Arrivals::UNKNOWN, next: &mut next };
         let mut first = vec![expander.desk.keep_tally(tally), expander.desk.keep_watcher(watcher)];
         for node in self.plan.cluster.ids() {
@@ -97,7 +102,7 @@ impl<N: Node, W: Watcher> Machines<N, W> {
 
     /// Converts an action to the step of a schedule, in the world in which it happens next.
     fn choice(&self, world: &World<N>, own: &mut Tables<N, W>, action: Action) -> Choice {
-        let desk = tables::Desk { shared: &self.tables, own, renamings: &self.renamings };
+        let desk = self.desk_with(own);
         let node = self.plan.cluster.ids().nth(usize::from(action.node)).expect("a node of the cluster");
         match action.code.kind() {
             Kind::Deliver => {
@@ -121,8 +126,7 @@ impl<N: Node, W: Watcher> Machines<N, W> {
             Kind::Expire => {
                 let timer = desk.timer(action.code.which());
                 let kind = timer.kind().to_string();
-                let timers = &world.processes[node.index()].timers;
-                let set = timers.set_in_order().map(|slot| &timers.get(slot).timer);
+                let set = world.processes[node.index()].timers.values();
                 let nth = set.filter(|timer| timer.kind() == kind).position(|set| set == timer);
                 Choice::Expire(TimerSelector {
                     node,
@@ -140,7 +144,7 @@ impl<N: Node, W: Watcher> Machines<N, W> {
 
     /// Returns the actions on a path from the start, each with the results of the handler's calls of `choose`.
     pub(super) fn way(&self, path: &[(Vec<u32>, Action)], own: &mut Tables<N, W>) -> Vec<(Action, Vec<u32>)> {
-        let desk = tables::Desk { shared: &self.tables, own, renamings: &self.renamings };
+        let desk = self.desk_with(own);
         let with_answers = |(state, action): &(Vec<u32>, Action)| {
             let machine = state[MACHINES + usize::from(action.node)];
             let branches = desk.find_branches(machine, action.code).map_or(&[][..], |id| desk.branches(id));
@@ -168,7 +172,7 @@ impl<N: Node, W: Watcher> Machines<N, W> {
 impl<N: Node, W: Watcher> Space for Machines<N, W> {
     fn start(&self) -> (Vec<u32>, Print, u64) {
         let (mut own, mut next) = (Tables::default(), Successors::default());
-        let desk = tables::Desk { shared: &self.tables, own: &mut own, renamings: &self.renamings };
+        let desk = self.desk_with(&mut own);
         let print =
             Expander { space: self, desk, arrivals: Arrivals::UNKNOWN, next: &mut next }.print(&self.first, None);
         (self.first.clone(), print, self.marks)
@@ -179,14 +183,12 @@ impl<N: Node, W: Watcher> Space for Machines<N, W> {
     }
 
     fn expand(&self, desk: &mut Desk, state: &[u32], arrivals: Arrivals, next: &mut Successors) {
-        let own = desk.downcast_mut().expect("a desk of this space");
-        let desk = tables::Desk { shared: &self.tables, own, renamings: &self.renamings };
+        let desk = self.desk_with(desk.downcast_mut().expect("a desk of this space"));
         Expander { space: self, desk, arrivals, next }.expand(state);
     }
 
     fn canonical(&self, desk: &mut Desk, state: &[u32]) -> Print {
-        let own = desk.downcast_mut().expect("a desk of this space");
-        let desk = tables::Desk { shared: &self.tables, own, renamings: &self.renamings };
+        let desk = self.desk_with(desk.downcast_mut().expect("a desk of this space"));
         let mut next = Successors::default();
         let expander = Expander { space: self, desk, arrivals: Arrivals::UNKNOWN, next: &mut next };
         let prints = (0..self.renamings.len()).map(|renaming| expander.print(state, Some(renaming)));

@@ -52,7 +52,7 @@ impl Exported<'_> {
     }
 
     fn names(&self) -> impl Iterator<Item = &str> {
-        self.trace.cluster().ids().map(|id| self.trace.cluster().name(id))
+        self.trace.cluster().names().iter().map(String::as_str)
     }
 
     /// Returns the periods in which nodes were down or paused.
@@ -62,25 +62,20 @@ impl Exported<'_> {
         for id in self.trace.ids() {
             let (time, node) = (self.trace.record(id).time(), self.trace.node(id));
             let fault = self.trace.fault(id).map(|record| &record.fault);
-            let ended = match fault {
-                Some(Fault::Resume(_)) => Some(false),
-                _ if self.trace.record(id).kind() == EventKind::Boot => Some(true),
-                _ => None,
-            };
-            if let Some(is_down) = ended {
+            let mut close = |is_down: bool| {
                 let index = open.iter().position(|(other, _, down)| Some(*other) == node && *down == is_down);
                 let closed = index.map(|index| open.swap_remove(index));
                 troubles.extend(closed.map(|(node, from, is_down)| Trouble { node, from, to: time, is_down }));
-            }
+            };
             match fault {
+                Some(Fault::Resume(_)) => close(false),
                 Some(Fault::Crash(node)) => {
                     // A crash ends a pause.
-                    let paused = open.iter().position(|(other, _, down)| other == node && !down);
-                    let paused = paused.map(|index| open.swap_remove(index));
-                    troubles.extend(paused.map(|(node, from, is_down)| Trouble { node, from, to: time, is_down }));
+                    close(false);
                     open.push((*node, time, true));
                 }
                 Some(Fault::Pause(node)) => open.push((*node, time, false)),
+                _ if self.trace.record(id).kind() == EventKind::Boot => close(true),
                 _ => {}
             }
         }

@@ -16,19 +16,15 @@ pub fn perfetto(run: &Exported<'_>, out: &mut dyn Write) -> io::Result<()> {
     writeln!(out, "{{\"displayTimeUnit\":\"ms\",\"traceEvents\":[")?;
     write!(out, "{}", json!({"ph": "M", "pid": 0, "name": "process_name", "args": {"name": run.name}}))?;
     for (index, name) in run.names().enumerate() {
-        let sort = json!({"ph": "M", "pid": 0, "tid": 2 * index, "name": "thread_sort_index", "args": {"sort_index": 2 * index}});
-        let name = json!({"ph": "M", "pid": 0, "tid": 2 * index, "name": "thread_name", "args": {"name": name}});
-        write!(out, ",\n{name},\n{sort}")?;
+        row(2 * index, name, out)?;
     }
     for trouble in run.troubles() {
         let name = if trouble.is_down { "down" } else { "paused" };
         let tid = 2 * trouble.node.index() + 1;
         let length = trouble.to.since(trouble.from).0;
         let slice = json!({"ph": "X", "pid": 0, "tid": tid, "name": name, "ts": micros(trouble.from.0), "dur": micros(length)});
-        let row = format!("{} down or paused", run.trace.cluster().name(trouble.node));
-        let row = json!({"ph": "M", "pid": 0, "tid": tid, "name": "thread_name", "args": {"name": row}});
-        let sort = json!({"ph": "M", "pid": 0, "tid": tid, "name": "thread_sort_index", "args": {"sort_index": tid}});
-        write!(out, ",\n{row},\n{sort},\n{slice}")?;
+        row(tid, &format!("{} down or paused", run.trace.cluster().name(trouble.node)), out)?;
+        write!(out, ",\n{slice}")?;
     }
     for id in run.trace.ids() {
         match run.trace.node(id) {
@@ -42,6 +38,13 @@ pub fn perfetto(run: &Exported<'_>, out: &mut dyn Write) -> io::Result<()> {
     }
     writeln!(out, "\n]}}")?;
     out.flush()
+}
+
+/// Writes the name and the position of a row.
+fn row(tid: usize, name: &str, out: &mut dyn Write) -> io::Result<()> {
+    let name = json!({"ph": "M", "pid": 0, "tid": tid, "name": "thread_name", "args": {"name": name}});
+    let sort = json!({"ph": "M", "pid": 0, "tid": tid, "name": "thread_sort_index", "args": {"sort_index": tid}});
+    write!(out, ",\n{name},\n{sort}")
 }
 
 fn at_a_node(run: &Exported<'_>, id: EventId, node: NodeId, out: &mut dyn Write) -> io::Result<()> {

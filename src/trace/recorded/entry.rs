@@ -73,27 +73,15 @@ impl Node for Written {
 impl Entry {
     /// Reports the event to a sink, with its label in the scenario if it has one.
     pub fn report(&self, id: EventId, label: Option<&str>, sink: &mut dyn Sink<Written>) {
-        let message;
-        let kind = |name| Kind(name);
         let what = match &self.content {
             Content::Boot { incarnation } => What::Boot { incarnation: *incarnation, disk: &() },
-            Content::Deliver { from, kind: name } => {
-                message = kind(name);
-                What::Deliver { from: *from, msg: &message }
-            }
-            Content::TimerFired { kind: name } => {
-                message = kind(name);
-                What::TimerFired { timer: &message }
-            }
+            Content::Deliver { from, kind } => What::Deliver { from: *from, msg: &Kind(kind) },
+            Content::TimerFired { kind } => What::TimerFired { timer: &Kind(kind) },
             Content::SyncDone => What::SyncDone,
             Content::Operation(operation) => What::Operation { operation, label },
-            Content::Send { to, kind: name, due } => {
-                message = kind(name);
-                What::Send { to: *to, msg: &message, due: *due }
-            }
-            Content::Lost { from, to, kind: name, reason } => {
-                message = kind(name);
-                What::Lost { from: *from, to: *to, reason: *reason, msg: &message }
+            Content::Send { to, kind, due } => What::Send { to: *to, msg: &Kind(kind), due: *due },
+            Content::Lost { from, to, kind, reason } => {
+                What::Lost { from: *from, to: *to, reason: *reason, msg: &Kind(kind) }
             }
             Content::Fact(fact) => What::Fact(fact),
             Content::Fault { fault, ends } => What::Fault { fault, label, ends: *ends },

@@ -2,8 +2,8 @@
 
 use super::{Chunk, Tree};
 use pessimist_node::{Cluster, LOG_CHUNK_NAME, LOG_ENDS, LOG_NAME, LOG_SHORT, LocalTime, SortedSet};
+use serde::de::value::Error;
 use serde::ser::{self, Serialize};
-use std::fmt;
 use std::ops::Range;
 
 /// The treatment of long sequences.
@@ -50,7 +50,7 @@ impl Reading<'_> {
 }
 
 pub fn build<T: Serialize + ?Sized>(value: &T, cluster: &Cluster, reading: Reading<'_>) -> Tree {
-    value.serialize(Builder { cluster, reading }).unwrap_or_else(|Refused(text)| Tree::Text(text))
+    value.serialize(Builder { cluster, reading }).unwrap_or_else(|error| Tree::Text(error.to_string()))
 }
 
 struct Builder<'a> {
@@ -58,33 +58,18 @@ struct Builder<'a> {
     reading: Reading<'a>,
 }
 
-/// The error of a value that cannot be serialized.
-#[derive(Debug)]
-struct Refused(String);
-
-impl fmt::Display for Refused {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.0)
-    }
-}
-
-impl std::error::Error for Refused {}
-
-impl ser::Error for Refused {
-    fn custom<T: fmt::Display>(text: T) -> Self {
-        Refused(text.to_string())
-    }
-}
+/// A tree or its parts, or the message of a value that cannot be serialized.
+type Built<T = Tree> = Result<T, Error>;
 
 macro_rules! words {
     ($($method:ident: $type:ty),* $(,)?) => {
-        $(fn $method(self, value: $type) -> Result<Tree, Refused> { Ok(Tree::Word(value.to_string())) })*
+        $(fn $method(self, value: $type) -> Built { Ok(Tree::Word(value.to_string())) })*
     };
 }
 
 impl<'a> ser::Serializer for Builder<'a> {
     type Ok = Tree;
-    type Error = Refused;
+    type Error = Error;
     type SerializeSeq = Parts<'a>;
     type SerializeTuple = Parts<'a>;
     type SerializeTupleStruct = Parts<'a>;
@@ -103,39 +88,39 @@ impl<'a> ser::Serializer for Builder<'a> {
         matches!(self.reading, Reading::Whole)
     }
 
-    fn serialize_char(self, value: char) -> Result<Tree, Refused> {
+    fn serialize_char(self, value: char) -> Built {
         Ok(Tree::Text(value.to_string()))
     }
 
-    fn serialize_str(self, value: &str) -> Result<Tree, Refused> {
+    fn serialize_str(self, value: &str) -> Built {
         Ok(Tree::Text(value.to_owned()))
     }
 
-    fn serialize_bytes(self, value: &[u8]) -> Result<Tree, Refused> {
+    fn serialize_bytes(self, value: &[u8]) -> Built {
         Ok(Tree::Sequence(value.iter().map(|byte| Tree::Word(byte.to_string())).collect()))
     }
 
-    fn serialize_none(self) -> Result<Tree, Refused> {
+    fn serialize_none(self) -> Built {
         Ok(Tree::Word("none".to_owned()))
     }
 
-    fn serialize_some<T: Serialize + ?Sized>(self, value: &T) -> Result<Tree, Refused> {
+    fn serialize_some<T: Serialize + ?Sized>(self, value: &T) -> Built {
         value.serialize(self)
     }
 
-    fn serialize_unit(self) -> Result<Tree, Refused> {
+    fn serialize_unit(self) -> Built {
         Ok(Tree::Struct("", Vec::new()))
     }
 
-    fn serialize_unit_struct(self, name: &'static str) -> Result<Tree, Refused> {
+    fn serialize_unit_struct(self, name: &'static str) -> Built {
         Ok(Tree::Struct(name, Vec::new()))
     }
 
-    fn serialize_unit_variant(self, _: &'static str, _: u32, variant: &'static str) -> Result<Tree, Refused> {
+    fn serialize_unit_variant(self, _: &'static str, _: u32, variant: &'static str) -> Built {
         Ok(Tree::Word(variant.to_owned()))
     }
 
-    fn serialize_newtype_struct<T: Serialize + ?Sized>(self, name: &'static str, value: &T) -> Result<Tree, Refused> {
+    fn serialize_newtype_struct<T: Serialize + ?Sized>(self, name: &'static str, value: &T) -> Built {
         match name {
             "NodeId" => {
                 let cluster = self.cluster;
@@ -157,49 +142,37 @@ impl<'a> ser::Serializer for Builder<'a> {
         _: u32,
         variant: &'static str,
         value: &T,
-    ) -> Result<Tree, Refused> {
+    ) -> Built {
         Ok(Tree::Named(variant, Box::new(value.serialize(self)?)))
     }
 
-    fn serialize_seq(self, len: Option<usize>) -> Result<Parts<'a>, Refused> {
+    fn serialize_seq(self, len: Option<usize>) -> Built<Parts<'a>> {
         let Builder { cluster, reading } = self;
         let (left_out, items, fields, entries) = (reading.left_out(len), Vec::new(), Vec::new(), Vec::new());
         Ok(Parts { cluster, reading, left_out, seen: 0, name: "", variant: None, items, fields, entries })
     }
 
-    fn serialize_tuple(self, len: usize) -> Result<Parts<'a>, Refused> {
+    fn serialize_tuple(self, len: usize) -> Built<Parts<'a>> {
         self.serialize_seq(Some(len))
     }
 
-    fn serialize_tuple_struct(self, _: &'static str, len: usize) -> Result<Parts<'a>, Refused> {
+    fn serialize_tuple_struct(self, _: &'static str, len: usize) -> Built<Parts<'a>> {
         self.serialize_seq(Some(len))
     }
 
-    fn serialize_tuple_variant(
-        self,
-        _: &'static str,
-        _: u32,
-        variant: &'static str,
-        len: usize,
-    ) -> Result<Parts<'a>, Refused> {
+    fn serialize_tuple_variant(self, _: &'static str, _: u32, variant: &'static str, len: usize) -> Built<Parts<'a>> {
         Ok(Parts { variant: Some(variant), ..self.serialize_seq(Some(len))? })
     }
 
-    fn serialize_map(self, len: Option<usize>) -> Result<Parts<'a>, Refused> {
+    fn serialize_map(self, len: Option<usize>) -> Built<Parts<'a>> {
         self.serialize_seq(len)
     }
 
-    fn serialize_struct(self, name: &'static str, _: usize) -> Result<Parts<'a>, Refused> {
+    fn serialize_struct(self, name: &'static str, _: usize) -> Built<Parts<'a>> {
         Ok(Parts { name, ..self.serialize_seq(None)? })
     }
 
-    fn serialize_struct_variant(
-        self,
-        _: &'static str,
-        _: u32,
-        variant: &'static str,
-        _: usize,
-    ) -> Result<Parts<'a>, Refused> {
+    fn serialize_struct_variant(self, _: &'static str, _: u32, variant: &'static str, _: usize) -> Built<Parts<'a>> {
         Ok(Parts { variant: Some(variant), ..self.serialize_seq(None)? })
     }
 }
@@ -220,11 +193,11 @@ struct Parts<'a> {
 }
 
 impl Parts<'_> {
-    fn tree<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<Tree, Refused> {
+    fn tree<T: Serialize + ?Sized>(&mut self, value: &T) -> Built {
         value.serialize(Builder { cluster: self.cluster, reading: self.reading.again() })
     }
 
-    fn item<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<(), Refused> {
+    fn item<T: Serialize + ?Sized>(&mut self, value: &T) -> Built<()> {
         let index = self.seen;
         self.seen += 1;
         if !self.left_out.contains(&index) {
@@ -276,21 +249,13 @@ fn log(fields: Vec<(&'static str, Tree)>) -> Tree {
                 items.extend(last);
             }
             ("chunks", Tree::Sequence(chunks)) => {
-                return Tree::Log(chunks.into_iter().flat_map(Tree::into_chunks).collect());
+                let chunks_of = |tree| if let Tree::Log(chunks) = tree { chunks } else { Vec::new() };
+                return Tree::Log(chunks.into_iter().flat_map(chunks_of).collect());
             }
             _ => {}
         }
     }
     Tree::Sequence(items)
-}
-
-impl Tree {
-    fn into_chunks(self) -> Vec<Chunk> {
-        match self {
-            Tree::Log(chunks) => chunks,
-            _ => Vec::new(),
-        }
-    }
 }
 
 /// Creates a chunk from its fields: address, length and, if they were read, entries.
@@ -314,11 +279,11 @@ macro_rules! sequences {
     ($($trait:ident, $method:ident);* $(;)?) => { $(
         impl ser::$trait for Parts<'_> {
             type Ok = Tree;
-            type Error = Refused;
-            fn $method<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<(), Refused> {
+            type Error = Error;
+            fn $method<T: Serialize + ?Sized>(&mut self, value: &T) -> Built<()> {
                 self.item(value)
             }
-            fn end(self) -> Result<Tree, Refused> {
+            fn end(self) -> Built {
                 Ok(Parts::named(self.variant, Tree::Sequence(self.items)))
             }
         }
@@ -336,15 +301,15 @@ macro_rules! structs {
     ($($trait:ident),*) => { $(
         impl ser::$trait for Parts<'_> {
             type Ok = Tree;
-            type Error = Refused;
-            fn serialize_field<T: Serialize + ?Sized>(&mut self, name: &'static str, value: &T) -> Result<(), Refused> {
+            type Error = Error;
+            fn serialize_field<T: Serialize + ?Sized>(&mut self, name: &'static str, value: &T) -> Built<()> {
                 if self.wants(name) {
                     let value = self.tree(value)?;
                     self.fields.push((name, value));
                 }
                 Ok(())
             }
-            fn end(self) -> Result<Tree, Refused> {
+            fn end(self) -> Built {
                 Ok(Parts::named(self.variant, Parts::of_fields(self.name, self.fields)))
             }
         }
@@ -355,11 +320,11 @@ structs!(SerializeStruct, SerializeStructVariant);
 
 impl ser::SerializeMap for Parts<'_> {
     type Ok = Tree;
-    type Error = Refused;
-    fn serialize_key<T: Serialize + ?Sized>(&mut self, key: &T) -> Result<(), Refused> {
+    type Error = Error;
+    fn serialize_key<T: Serialize + ?Sized>(&mut self, key: &T) -> Built<()> {
         self.item(key)
     }
-    fn serialize_value<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<(), Refused> {
+    fn serialize_value<T: Serialize + ?Sized>(&mut self, value: &T) -> Built<()> {
         // The number of omitted keys also represents their values.
         match self.items.pop() {
             Some(Tree::LeftOut(count)) => self.entries.push((Tree::LeftOut(count), Tree::LeftOut(count))),
@@ -371,7 +336,7 @@ impl ser::SerializeMap for Parts<'_> {
         }
         Ok(())
     }
-    fn end(self) -> Result<Tree, Refused> {
+    fn end(self) -> Built {
         Ok(Tree::Map(self.entries))
     }
 }
