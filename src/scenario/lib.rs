@@ -58,6 +58,7 @@ use pessimist_trace::internal::{scenario_hash, with_line_feeds};
 use resolve::contacts::Contacts;
 use resolve::names::Names;
 use resolve::rules::KindNames;
+use schema::At;
 use serde::de::DeserializeOwned;
 use std::io::Read;
 use std::path::Path;
@@ -205,32 +206,33 @@ impl Scenario {
 
     /// Parses a claim about this scenario that the user entered on the command line or in the debugger.
     pub fn claim(&self, text: &str) -> Result<Claim, Diagnostic> {
-        later(
-            text,
-            |node, names| {
-                let at = schema::At { value: decode::decode::<Claim>(node)?, span: node.head() };
-                resolve::claims::check_claim(&names, node, &at)?;
-                Ok(at.value)
-            },
-            &self.plan,
-        )
+        self.read_input(text, |node, names, at: At<Claim>| {
+            resolve::claims::check_claim(names, node, &at)?;
+            Ok(at.value)
+        })
     }
 
     /// Parses a fault that the user injects by hand, such as `Crash("n3")`. Rejects faults that act on a message.
     pub fn fault(&self, text: &str) -> Result<Action, Diagnostic> {
-        later(
-            text,
-            |node, names| {
-                let at = schema::At { value: decode::decode(node)?, span: node.head() };
-                match faults::action(&names, &at)? {
-                    Action::Message(_) => {
-                        Err(Mistake::says("this fault acts on a message, and there is no message here").at(at.span))
-                    }
-                    action => Ok(action),
-                }
-            },
-            &self.plan,
-        )
+        self.read_input(text, |_, names, at| match faults::action(names, &at)? {
+            Action::Message(_) => {
+                Err(Mistake::says("this fault acts on a message, and there is no message here").at(at.span))
+            }
+            action => Ok(action),
+        })
+    }
+
+    /// Decodes a text that the user enters after the scenario was read, and resolves its names with `resolve`.
+    fn read_input<D: DeserializeOwned, T>(
+        &self,
+        text: &str,
+        resolve: impl Fn(&Node, &Names, At<D>) -> Checked<T>,
+    ) -> Result<T, Diagnostic> {
+        let text = if text.len() > MAX_BYTES { "" } else { text };
+        let read = syntax::parse(text).and_then(|node| {
+            resolve(&node, &Names::from_plan(&self.plan), At { value: decode::decode(&node)?, span: node.head() })
+        });
+        read.map_err(|mistake| Diagnostic { file: "your input".to_owned(), source: text.into(), mistake })
     }
 
     /// Adds the file's name and text to a mistake that a later stage found in this scenario.
@@ -254,13 +256,6 @@ impl ProtocolText {
     pub fn text(&self) -> String {
         self.node.canonical()
     }
-}
-
-/// Parses a text that the user enters after the scenario was read.
-fn later<T>(text: &str, read: impl Fn(&Node, Names) -> Checked<T>, plan: &Plan) -> Result<T, Diagnostic> {
-    let text = if text.len() > MAX_BYTES { "" } else { text };
-    let read = syntax::parse(text).and_then(|node| read(&node, Names::from_plan(plan)));
-    read.map_err(|mistake| Diagnostic { file: "your input".to_owned(), source: text.into(), mistake })
 }
 
 fn too_long(name: &str) -> Box<Mistake> {

@@ -1,13 +1,12 @@
 //! The errors of clocks and their synchronization, as written in a scenario.
 
 use super::values::Chance;
+use pessimist_check::internal::shapes;
 use pessimist_kernel::{
     ClockPlan, Leap, LeapHow, MAX_RATE_PPB, MIN_RATE_PPB, Ntp, Synchronisation, TrueTime, Wander,
 };
 use pessimist_node::{LocalSpan, SimSpan, SimTime};
-use serde::de::{self, Visitor};
-use serde::{Deserialize, Deserializer};
-use std::fmt;
+use serde::{Deserialize, Deserializer, de};
 
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
@@ -206,29 +205,19 @@ pub struct SignedSpan(pub i64);
 /// Maximum offset: ten years, so that clocks that are set forward repeatedly stay within their range of 292 years.
 const SIGNED_MAX_NS: i64 = 10 * 365 * 86_400 * 1_000_000_000;
 
-impl<'de> Deserialize<'de> for SignedSpan {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        struct Text;
-        impl Visitor<'_> for Text {
-            type Value = SignedSpan;
+shapes! {
+    SignedSpan: "a duration in quotes, such as \"5s\" or \"-5s\"";
 
-            fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-                f.write_str("a duration in quotes, such as \"5s\" or \"-5s\"")
-            }
-
-            fn visit_str<E: de::Error>(self, text: &str) -> Result<SignedSpan, E> {
-                let (unsigned, back) = match text.strip_prefix('-') {
-                    Some(unsigned) => (unsigned, true),
-                    None => (text.strip_prefix('+').unwrap_or(text), false),
-                };
-                let span: SimSpan = unsigned.parse().map_err(E::custom)?;
-                let nanos = i64::try_from(span.0).unwrap_or(i64::MAX);
-                if nanos > SIGNED_MAX_NS {
-                    return Err(E::custom("a clock cannot be more than ten years off"));
-                }
-                Ok(SignedSpan(if back { -nanos } else { nanos }))
-            }
+    fn visit_str<E: de::Error>(self, text: &str) -> Result<SignedSpan, E> {
+        let (unsigned, back) = match text.strip_prefix('-') {
+            Some(unsigned) => (unsigned, true),
+            None => (text.strip_prefix('+').unwrap_or(text), false),
+        };
+        let span: SimSpan = unsigned.parse().map_err(E::custom)?;
+        let nanos = i64::try_from(span.0).unwrap_or(i64::MAX);
+        if nanos > SIGNED_MAX_NS {
+            return Err(E::custom("a clock cannot be more than ten years off"));
         }
-        deserializer.deserialize_str(Text)
+        Ok(SignedSpan(if back { -nanos } else { nanos }))
     }
 }

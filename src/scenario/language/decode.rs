@@ -142,6 +142,15 @@ macro_rules! integers {
     )* };
 }
 
+/// Declares methods that read the same notation as another method.
+macro_rules! read_as {
+    ($other:ident: $($method:ident)*) => { $(
+        fn $method<V: Visitor<'a>>(self, visitor: V) -> Checked<V::Value> {
+            self.$other(visitor)
+        }
+    )* };
+}
+
 impl<'a> de::Deserializer<'a> for Decoder<'a> {
     type Error = Box<Mistake>;
 
@@ -149,9 +158,12 @@ impl<'a> de::Deserializer<'a> for Decoder<'a> {
         deserialize_u8 deserialize_u16 deserialize_u32 deserialize_u64
         deserialize_i8 deserialize_i16 deserialize_i32 deserialize_i64
     );
+    read_as!(deserialize_f64: deserialize_f32);
+    read_as!(deserialize_str: deserialize_char deserialize_string deserialize_identifier);
+    read_as!(deserialize_str: deserialize_bytes deserialize_byte_buf);
 
     fn deserialize_any<V: Visitor<'a>>(self, visitor: V) -> Checked<V::Value> {
-        let expected = expected_by(&visitor);
+        let expected = (&visitor as &dyn Expected).to_string();
         let read = match self.view {
             View::Text(text) => visitor.visit_borrowed_str(text),
             View::Number(text) if text.contains(['.', 'e', 'E']) => self.clone().deserialize_f64(visitor),
@@ -182,10 +194,6 @@ impl<'a> de::Deserializer<'a> for Decoder<'a> {
         }
     }
 
-    fn deserialize_f32<V: Visitor<'a>>(self, visitor: V) -> Checked<V::Value> {
-        self.deserialize_f64(visitor)
-    }
-
     fn deserialize_f64<V: Visitor<'a>>(self, visitor: V) -> Checked<V::Value> {
         match self.view {
             View::Number(text) => match text.parse::<f64>() {
@@ -196,27 +204,11 @@ impl<'a> de::Deserializer<'a> for Decoder<'a> {
         }
     }
 
-    fn deserialize_char<V: Visitor<'a>>(self, visitor: V) -> Checked<V::Value> {
-        self.deserialize_str(visitor)
-    }
-
     fn deserialize_str<V: Visitor<'a>>(self, visitor: V) -> Checked<V::Value> {
         match self.view {
             View::Text(text) => visitor.visit_borrowed_str(text),
             _ => self.refuse(&visitor),
         }
-    }
-
-    fn deserialize_string<V: Visitor<'a>>(self, visitor: V) -> Checked<V::Value> {
-        self.deserialize_str(visitor)
-    }
-
-    fn deserialize_bytes<V: Visitor<'a>>(self, visitor: V) -> Checked<V::Value> {
-        self.deserialize_str(visitor)
-    }
-
-    fn deserialize_byte_buf<V: Visitor<'a>>(self, visitor: V) -> Checked<V::Value> {
-        self.deserialize_str(visitor)
     }
 
     fn deserialize_option<V: Visitor<'a>>(self, visitor: V) -> Checked<V::Value> {
@@ -335,17 +327,9 @@ impl<'a> de::Deserializer<'a> for Decoder<'a> {
         }
     }
 
-    fn deserialize_identifier<V: Visitor<'a>>(self, visitor: V) -> Checked<V::Value> {
-        self.deserialize_str(visitor)
-    }
-
     fn deserialize_ignored_any<V: Visitor<'a>>(self, visitor: V) -> Checked<V::Value> {
         visitor.visit_unit()
     }
-}
-
-fn expected_by(expected: &dyn Expected) -> String {
-    expected.to_string()
 }
 
 /// Passes the items of a list to the visitor, and rejects items that the visitor did not read.

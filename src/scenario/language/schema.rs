@@ -20,13 +20,10 @@ pub struct File {
     /// The title shown to users.
     pub title: String,
     /// A hint about what to watch for.
-    #[serde(default)]
     pub look: Option<String>,
     /// The incident or paper that the scenario is based on.
-    #[serde(default)]
     pub source: Option<String>,
     /// The details that the scenario leaves out or simplifies.
-    #[serde(default)]
     pub simplified: Option<String>,
     /// The protocol and its configuration. The registry reads them from the tree.
     pub protocol: IgnoredAny,
@@ -48,7 +45,6 @@ pub struct File {
     #[serde(default)]
     pub service: Pairs<SimSpan>,
     /// Maximum number of messages that wait at a slow node.
-    #[serde(default)]
     pub inbox: Option<At<u32>>,
     /// The operations that clients request.
     #[serde(default)]
@@ -63,22 +59,17 @@ pub struct File {
     #[serde(default)]
     pub expect: Vec<At<Claim>>,
     /// Named changes of some fields. They are applied to the tree before this type is read.
-    #[serde(default)]
     pub variants: Option<IgnoredAny>,
     /// The end of the run.
-    #[serde(default)]
     pub until: Option<At<SimSpan>>,
     /// The seed of all random decisions.
-    #[serde(default)]
     pub seed: Option<u64>,
     /// Maximum number of events.
-    #[serde(default)]
     pub events: Option<At<u32>>,
     /// The limits and goals of an exhaustive search in the scenario's small model.
     #[serde(default)]
     pub explore: ExploreText,
     /// A fixed order of events, if the scenario has one.
-    #[serde(default)]
     pub schedule: Option<ScheduleText>,
     /// A deliberate error in the contract between node and disk, for tests of the checks.
     #[serde(default)]
@@ -198,10 +189,8 @@ impl From<OnCutText> for OnCut {
 #[serde(deny_unknown_fields)]
 pub struct Disk {
     /// The duration of a sync.
-    #[serde(default)]
     pub sync: Option<LawText>,
     /// The fate of writes that were not synced before a crash, and other failures.
-    #[serde(default)]
     pub mode: Option<DiskMode>,
 }
 
@@ -218,34 +207,24 @@ macro_rules! entries {
         pub struct $name {
             $($(#[$field_meta])* pub $field: $type,)*
             /// Its name. Claims, patterns and selectors refer to it. It consists of letters, digits, `-`, `_` and `.`.
-            #[serde(default)]
             pub label: Option<At<String>>,
             /// The time at which it happens.
-            #[serde(default)]
             pub at: Option<At<SimSpan>>,
             /// The gap between repetitions.
-            #[serde(default)]
             pub every: Option<Every>,
             /// The event at which it happens.
-            #[serde(default)]
             pub on: Option<At<PatternText>>,
             /// The delay after the trigger; or the event after which it happens.
-            #[serde(default)]
             pub after: Option<At<After>>,
             /// The start of the repetitions, with `every`.
-            #[serde(default)]
             pub from: Option<At<SimSpan>>,
             /// The end of the repetitions, with `every`.
-            #[serde(default)]
             pub until: Option<At<SimSpan>>,
             /// Maximum number of times that it happens.
-            #[serde(default)]
             pub times: Option<At<u32>>,
             /// The number of the first matching event that counts, with `on`.
-            #[serde(default)]
             pub nth: Option<At<u32>>,
             /// The time until it is undone.
-            #[serde(default)]
             pub lasting: Option<At<LawText>>,
         }
 
@@ -271,16 +250,12 @@ entries! {
         /// The operation.
         op: OpText,
         /// The keys from which the word `Key` chooses.
-        #[serde(default)]
         keys: Option<At<KeysText>>,
         /// The pause between the end of a client's operation and its next one: a closed loop.
-        #[serde(default)]
         think: Option<Every>,
         /// The time that the client waits for an answer.
-        #[serde(default)]
         timeout: Option<At<SimSpan>>,
         /// Whether the client repeats the request.
-        #[serde(default)]
         retry: Option<Retry>,
     }
     /// A fault.
@@ -295,7 +270,6 @@ entries! {
         /// The correct answer, computed from the run.
         answer: At<Answer>,
         /// The explanation of the answer.
-        #[serde(default)]
         because: Option<String>,
     }
     /// A question about many seeds: does the claim hold always, sometimes or never?
@@ -307,7 +281,6 @@ entries! {
         /// The number of seeds.
         seeds: At<u32>,
         /// The explanation of the answer.
-        #[serde(default)]
         because: Option<String>,
     }
 }
@@ -370,7 +343,6 @@ pub struct EventText {
     /// Its number.
     pub event: u32,
     /// The event's expected text.
-    #[serde(default)]
     pub expect: Option<String>,
 }
 

@@ -168,24 +168,18 @@ fn all(root: &Node) -> Checked<Vec<(&str, &[Field])>> {
         let mistake = Mistake::says("expected a map of variants by name").at(field.value.head());
         return Err(mistake.label(format!("write {form}")));
     };
-    let entry = |(key, value): &'_ (Node, Node)| match (&key.kind, &value.kind) {
-        (Kind::Text(_), Kind::Record(Body::Fields(_))) => Ok(()),
-        (Kind::Text(_), Kind::Record(Body::Values(values))) if values.is_empty() => Ok(()),
+    let variants = pairs.iter().map(|(key, value)| match (&key.kind, &value.kind) {
+        (Kind::Text(name), Kind::Record(Body::Fields(changes))) => Ok((name.as_str(), changes.as_slice())),
+        (Kind::Text(name), Kind::Record(Body::Values(values))) if values.is_empty() => Ok((name.as_str(), &[][..])),
         (Kind::Text(_), _) => {
             let mistake = Mistake::says("expected a record of the fields that the variant changes").at(value.head());
             Err(mistake.note(format!("such as {form}")))
         }
         _ => Err(Mistake::says("a variant's name needs quotes").at(key.head())),
-    };
-    pairs.iter().try_for_each(entry)?;
+    });
+    let variants = variants.collect::<Checked<_>>()?;
     if let Some((key, _)) = pairs.get(MAX_VARIANTS) {
         return Err(Mistake::says(format!("a scenario can have at most {MAX_VARIANTS} variants")).at(key.head()));
     }
-    Ok(pairs
-        .iter()
-        .filter_map(|(key, value)| match &key.kind {
-            Kind::Text(name) => Some((name.as_str(), value.fields())),
-            _ => None,
-        })
-        .collect())
+    Ok(variants)
 }

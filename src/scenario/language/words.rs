@@ -387,20 +387,14 @@ macro_rules! patterns {
             Failed(At<String>),
             TimedOut(At<String>),
             Message {
-                #[serde(default)]
                 kind: Option<At<String>>,
-                #[serde(default)]
                 from: Option<At<String>>,
-                #[serde(default)]
                 to: Option<At<String>>,
             },
             Fact {
                 kind: FactKind,
-                #[serde(default)]
                 node: Option<At<String>>,
-                #[serde(default)]
                 term: Option<u64>,
-                #[serde(default)]
                 index: Option<u64>,
             },
             $($kind(Option<FactText>),)*
@@ -447,11 +441,8 @@ enum NameOrFields {
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct FactFields {
-    #[serde(default)]
     node: Option<At<String>>,
-    #[serde(default)]
     term: Option<u64>,
-    #[serde(default)]
     index: Option<u64>,
 }
 

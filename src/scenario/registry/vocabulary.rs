@@ -62,7 +62,7 @@ fn check_groups(known: &Vocabulary, scenario: &Scenario) -> Checked<()> {
 }
 
 fn check_operation(known: &Vocabulary, protocol: &str, op: &Node) -> Checked<()> {
-    let Kind::Word(word, body) = &op.kind else { return Ok(()) };
+    let Kind::Word(word, _) = &op.kind else { return Ok(()) };
     if word == "OneOf" {
         // Each choice consists of a weight and an operation.
         let choices = children(op).flat_map(children).filter_map(|choice| children(choice).nth(1));
@@ -75,7 +75,7 @@ fn check_operation(known: &Vocabulary, protocol: &str, op: &Node) -> Checked<()>
             operations => mistake.one_of(word, operations.iter().copied()),
         });
     }
-    match body.as_ref().and_then(first) {
+    match children(op).next() {
         Some(Node { kind: Kind::Text(task), .. })
             if word == "Do" && !known.tasks.is_empty() && known.tasks.iter().all(|(name, _)| name != task) =>
         {
@@ -113,13 +113,6 @@ fn check_properties(known: &Vocabulary, protocol: &str, part: &Node) -> Checked<
         return Err(mistake.at(part.head()).accepted(judged.join(" ")).note(missing));
     }
     children(part).try_for_each(|child| check_properties(known, protocol, child))
-}
-
-fn first(body: &Body) -> Option<&Node> {
-    match body {
-        Body::Values(values) => values.first(),
-        Body::Fields(_) => None,
-    }
 }
 
 /// Returns the direct children of a node, including the keys of a map.

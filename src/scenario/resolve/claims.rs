@@ -92,14 +92,12 @@ fn underlined(problem: &Problem, text: &str, quoted: Span) -> Box<Mistake> {
 
 /// Returns the conditions in claims, for a judge that must follow them. The conditions are already checked, so all of them can be parsed.
 pub fn conditions<'a>(cluster: &Cluster, claims: impl Iterator<Item = &'a Claim>) -> Vec<Arc<Condition>> {
-    fn text(claim: &Claim) -> Option<&str> {
-        match claim {
-            Claim::Always(invariant) => Some(&invariant.that),
-            Claim::Eventually { that: State::Meets(condition), .. } => Some(condition),
-            Claim::Not(claim) => text(claim),
-            _ => None,
+    let text = |claim: &'a Claim| match without_not(claim) {
+        Claim::Always(Invariant { that, .. }) | Claim::Eventually { that: State::Meets(that), .. } => {
+            Some(that.as_str())
         }
-    }
+        _ => None,
+    };
     let mut texts: Vec<&str> = claims.filter_map(text).collect();
     texts.sort_unstable();
     texts.dedup();

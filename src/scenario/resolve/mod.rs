@@ -266,8 +266,7 @@ fn all_reached(file: &File, until: SimTime) -> Checked<()> {
 
 /// Rejects faults and operations that wait for each other in a cycle, because none of them would ever happen.
 fn no_circle(rules: &[Rule], file: &File) -> Checked<()> {
-    let whens = file.faults.iter().map(|fault| fault.when()).chain(file.workload.iter().map(|work| work.when()));
-    for (start, when) in whens.enumerate() {
+    for (start, when) in whens(file).enumerate() {
         let mut at = start;
         for _ in 0..rules.len() {
             match rules::waits_for(&rules[at]) {

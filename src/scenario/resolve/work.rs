@@ -85,65 +85,50 @@ pub fn operations(action: &Action) -> Vec<&Op> {
     }
 }
 
-/// Returns the value to store, and whether it is the placeholder of a fresh number.
-fn stored(text: &Stored) -> (Datum, bool) {
-    match text {
-        Stored::Fresh => (FRESH, true),
-        Stored::MinusFresh => (Datum::Text(MINUS_FRESH.into()), true),
-        Stored::Value(value) => (value.clone(), false),
-    }
-}
-
 /// Returns the operation, and whether it needs fresh numbers as values.
 fn operation(text: &OpText) -> Checked<(Op, bool)> {
-    let key = |key: &KeyText| match key {
+    let mut has_fresh = false;
+    let mut value = |text: &Stored| {
+        has_fresh |= !matches!(text, Stored::Value(_));
+        match text {
+            Stored::Fresh => FRESH,
+            Stored::MinusFresh => Datum::Text(MINUS_FRESH.into()),
+            Stored::Value(value) => value.clone(),
+        }
+    };
+    let op = match text {
+        OpText::Put(name, stored) => Op::Put(key(name), value(stored)),
+        OpText::Append(name, stored) => Op::Append(key(name), value(stored)),
+        OpText::Broadcast(stored) => Op::Broadcast(value(stored)),
+        OpText::Txn(steps) => transaction(steps, &mut value)?,
+        OpText::Do(name, stored) => Op::Do(name.as_str().into(), value(stored)),
+        OpText::Cas { key: name, expected, new } => {
+            Op::Cas { key: key(name), expected: expected.0.clone(), new: value(new) }
+        }
+        OpText::Get(name) => Op::Get(key(name)),
+        OpText::Delete(name) => Op::Delete(key(name)),
+        OpText::Take(name) => Op::Take(key(name)),
+        OpText::Acquire(name) => Op::Acquire(key(name)),
+        OpText::Release(name) => Op::Release(key(name)),
+        OpText::OneOf(_) => unreachable!("OneOf cannot contain OneOf, and its members are resolved one by one"),
+    };
+    Ok((op, has_fresh))
+}
+
+fn key(text: &KeyText) -> Key {
+    match text {
         KeyText::Named(name) => name.as_str().into(),
         KeyText::Drawn => DRAWN_KEY.into(),
         KeyText::Other => OTHER_KEY.into(),
-    };
-    Ok(match text {
-        OpText::Put(name, value) => {
-            let (value, fresh) = stored(value);
-            (Op::Put(key(name), value), fresh)
-        }
-        OpText::Append(name, value) => {
-            let (value, fresh) = stored(value);
-            (Op::Append(key(name), value), fresh)
-        }
-        OpText::Broadcast(value) => {
-            let (value, fresh) = stored(value);
-            (Op::Broadcast(value), fresh)
-        }
-        OpText::Txn(steps) => return transaction(steps, &key),
-        OpText::Do(name, value) => {
-            let (value, fresh) = stored(value);
-            (Op::Do(name.as_str().into(), value), fresh)
-        }
-        OpText::Cas { key: name, expected, new } => {
-            let (new, fresh) = stored(new);
-            (Op::Cas { key: key(name), expected: expected.0.clone(), new }, fresh)
-        }
-        OpText::Get(name) => (Op::Get(key(name)), false),
-        OpText::Delete(name) => (Op::Delete(key(name)), false),
-        OpText::Take(name) => (Op::Take(key(name)), false),
-        OpText::Acquire(name) => (Op::Acquire(key(name)), false),
-        OpText::Release(name) => (Op::Release(key(name)), false),
-        OpText::OneOf(_) => unreachable!("OneOf cannot contain OneOf, and its members are resolved one by one"),
-    })
+    }
 }
 
-/// Returns a transaction, and whether it needs fresh numbers as values.
-fn transaction(steps: &[StepText], key: &dyn Fn(&KeyText) -> Key) -> Checked<(Op, bool)> {
+/// Returns a transaction. `value` returns a value to store, or the placeholder of a fresh number.
+fn transaction(steps: &[StepText], value: &mut dyn FnMut(&Stored) -> Datum) -> Checked<Op> {
     if steps.is_empty() {
         let mistake = Mistake::says("a transaction needs at least one step");
         return Err(mistake.accepted("Txn([Get(\"x\"), Put(\"y\", 7)])"));
     }
-    let mut has_fresh = false;
-    let mut value = |text: &Stored| {
-        let (value, fresh) = stored(text);
-        has_fresh |= fresh;
-        value
-    };
     let steps = steps.iter().map(|step| match step {
         StepText::Get(name) => Step::Get(key(name)),
         StepText::Put(name, stored) => Step::Put(key(name), value(stored)),
@@ -152,8 +137,7 @@ fn transaction(steps: &[StepText], key: &dyn Fn(&KeyText) -> Key) -> Checked<(Op
             Step::Require { sum: sum.iter().map(key).collect(), at_least: *at_least }
         }
     });
-    let transaction = Transaction::new(steps);
-    Ok((transaction.to_op(), has_fresh))
+    Ok(Transaction::new(steps).to_op())
 }
 
 /// Returns the time that a client waits for an answer. Rejects zero.

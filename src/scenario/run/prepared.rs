@@ -132,6 +132,19 @@ impl<N: Node> Prepared<N> {
         Ok(session)
     }
 
+    /// Plays a script. `look` sees the world before each cue and after the last one.
+    fn play(
+        &self,
+        seed: u64,
+        script: &Script,
+        look: &mut dyn FnMut(&World<N>),
+    ) -> Result<(World<N>, Judge, Taken), Failure> {
+        let mut watch = self.watch(Beside::Nobody);
+        let mut world = World::<N>::new(Plan { seed, ..script.plan(&self.plan) }, self.config.clone());
+        let taken = caught(|| world.rehearse(&script.cues, &mut (&mut watch as &mut dyn Sink<N>), look))?;
+        Ok((world, watch.0, taken))
+    }
+
     fn watched(&self, seed: u64, mut watch: Witness) -> Result<(CheckedRun, Beside), Failure> {
         let (over, end, events) = if branches::expects_events(&self.plan) {
             let session = self.session(seed, Lines::None, &mut watch, &mut |_, _| true)?;
@@ -182,24 +195,16 @@ impl<N: Node> Runner for Prepared<N> {
     }
 
     fn rehearse(&self, seed: u64, script: &Script) -> Result<(CheckedRun, Taken), Failure> {
-        let plan = Plan { seed, ..script.plan(&self.plan) };
-        let mut watch = self.watch(Beside::Nobody);
-        let mut world = World::<N>::new(plan, self.config.clone());
-        let taken = caught(|| world.rehearse(&script.cues, &mut (&mut watch as &mut dyn Sink<N>), &mut |_| ()))?;
-        read_disks(&world, &self.config, &mut watch.0);
+        let (world, mut judge, taken) = self.play(seed, script, &mut |_| ())?;
+        read_disks(&world, &self.config, &mut judge);
         let may_never_be = |act: &Act| matches!(act, Act::Restart(_) | Act::Deliver(..));
         let over = if world.possible().iter().all(may_never_be) { StopReason::Quiet } else { StopReason::Scheduled };
-        let judged = CheckedRun { judge: watch.0, over, end: world.now(), events: world.events() };
-        Ok((judged, taken))
+        Ok((CheckedRun { judge, over, end: world.now(), events: world.events() }, taken))
     }
 
     fn openings(&self, seed: u64, script: &Script) -> Result<Vec<Vec<Act>>, Failure> {
-        let plan = Plan { seed, ..script.plan(&self.plan) };
-        let mut watch = self.watch(Beside::Nobody);
-        let mut world = World::<N>::new(plan, self.config.clone());
         let mut openings = Vec::new();
-        let mut look = |world: &World<N>| openings.push(world.possible());
-        caught(|| world.rehearse(&script.cues, &mut (&mut watch as &mut dyn Sink<N>), &mut look))?;
+        self.play(seed, script, &mut |world| openings.push(world.possible()))?;
         Ok(openings)
     }
 

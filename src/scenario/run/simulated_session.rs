@@ -10,7 +10,7 @@ use super::prepared::runner;
 use super::runner::{Failure, caught, last_location};
 use super::session::{Flight, Follower, Moment, NodePicture, Panic, Picture, Session, Status};
 use pessimist_explain::{CausalStep, NeededFault, Replayer, STEPS, why};
-use pessimist_kernel::{OutcomeLog, Plan, RuleId, StopReason, Stuck, World};
+use pessimist_kernel::{InFlight, OutcomeLog, Plan, RuleId, StopReason, Stuck, World};
 use pessimist_node::{Badge, Cluster, Event, EventId, Kinds, Move, Node, NodeId, SimTime, Sink, What};
 use pessimist_trace::{Change, Lines, Recorder, Trace, Tree, changes, outline_of};
 use serde::Serialize;
@@ -244,12 +244,7 @@ impl<N: Node> Session for Run<N> {
             unsynced: world.unsynced(id),
             timers: world.timers(id).into_iter().map(|(timer, due)| (timer_name(timer, cluster), due)).collect(),
         };
-        let flight = |message: pessimist_kernel::InFlight<'_, N>| Flight {
-            from: message.from,
-            to: message.to,
-            send: message.send,
-            due: message.due,
-        };
+        let flight = |InFlight { from, to, send, due, .. }: InFlight<'_, N>| Flight { from, to, send, due };
         Picture {
             time: world.now(),
             nodes: cluster.ids().map(node).collect(),

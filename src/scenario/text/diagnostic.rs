@@ -15,7 +15,8 @@ pub type Span = Range<usize>;
 pub type Checked<T> = Result<T, Box<Mistake>>;
 
 /// A mistake of the user, and its position.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, thiserror::Error)]
+#[error("{message}")]
 pub struct Mistake {
     /// The description: one clause, in lower case, without a full stop.
     pub message: String,
@@ -73,14 +74,6 @@ impl Mistake {
         self.label(label).accepted(accepted.join(" "))
     }
 }
-
-impl fmt::Display for Mistake {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.message)
-    }
-}
-
-impl std::error::Error for Mistake {}
 
 /// A mistake together with the text that contains it.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -131,7 +131,7 @@ impl Node {
     /// name, one space after a comma.
     pub fn canonical(&self) -> String {
         let mut text = String::new();
-        self.write(&mut text);
+        self.write_as(&mut text, Fields::ByName);
         text
     }
 
@@ -185,10 +185,6 @@ impl Node {
             }
         };
         let _ = write!(out, "\n{}{close}", "  ".repeat(depth));
-    }
-
-    fn write(&self, out: &mut String) {
-        self.write_as(out, Fields::ByName);
     }
 
     fn write_as(&self, out: &mut String, order: Fields) {

@@ -70,12 +70,8 @@ impl Parser<'_> {
             Token::Open(_) => Kind::Map(self.map(span)?),
             Token::End => return Err(self.ended(span)),
             Token::Comma | Token::Colon | Token::Close(_) => {
-                let blame = self.open.last().map(|(_, open)| open.clone());
                 let mistake = Mistake::says(format!("a value is missing before {:?}", token.sign())).at(span);
-                return Err(match blame {
-                    Some(open) => mistake.related(open, "opened here"),
-                    None => mistake,
-                });
+                return Err(self.opened(mistake, "opened here"));
             }
         };
         Ok(Node { span: start..self.lexer.last_end(), kind })
