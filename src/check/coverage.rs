@@ -87,23 +87,19 @@ const NEARLY: usize = LOST + LossReason::ALL.len() * SIZES;
 const ALL: usize = NEARLY + NEAR.len();
 
 impl Feature {
-    /// Iterates over all features.
     pub fn all() -> impl Iterator<Item = Feature> {
         (0..ALL as u16).map(Feature)
     }
 
-    /// Returns the feature with this number.
     pub fn from_number(number: u64) -> Option<Feature> {
         (number < ALL as u64).then_some(Feature(number as u16))
     }
 
-    /// Returns the feature with this number.
     #[deprecated(note = "renamed to `from_number`")]
     pub fn of(number: u64) -> Option<Feature> {
         Feature::from_number(number)
     }
 
-    /// Returns its number.
     pub fn number(self) -> u64 {
         u64::from(self.0)
     }
@@ -151,7 +147,6 @@ impl fmt::Display for Feature {
     }
 }
 
-/// The known state of one node.
 #[derive(Clone, Debug, Default)]
 struct NodeState {
     is_down: bool,
@@ -185,7 +180,6 @@ pub struct Coverage {
 }
 
 impl Coverage {
-    /// Creates the coverage of a run that has not begun.
     pub fn new(cluster: Cluster) -> Self {
         Coverage {
             reached: vec![0; ALL.div_ceil(64)].into(),

@@ -48,7 +48,6 @@ impl Documentation for SourceDocumentation<'_> {
 }
 
 impl SourceDocumentation<'_> {
-    /// Explains a kind of fact.
     pub fn fact(&self, name: &str) -> Option<String> {
         let facts = parts(self.source("node/fact")?, "pub enum Fact {")?;
         facts.into_iter().find(|fact| fact.name == name).map(|fact| fact.text)

@@ -109,12 +109,10 @@ enum Summary {
 const FIELDS: [&str; 5] = ["role", "term", "down", "paused", "clock"];
 
 impl Condition {
-    /// Parses a condition.
     pub fn parse(text: &str, names: &Names<'_>) -> Result<Condition, Box<Problem>> {
         parser::parse(text, names)
     }
 
-    /// Returns the text.
     pub fn text(&self) -> &str {
         &self.text
     }
@@ -162,7 +160,6 @@ impl Subject {
         }
     }
 
-    /// Returns this subject as it applies to one node.
     fn at(&self, node: NodeId) -> Subject {
         match self {
             Subject::Of(None, attribute) => Subject::Of(Some(node), attribute.clone()),
@@ -171,7 +168,6 @@ impl Subject {
         }
     }
 
-    /// Returns the subject as it is written.
     fn words(&self, name: &dyn Fn(NodeId) -> String) -> String {
         match self {
             Subject::Fixed(value) => value.to_string(),

@@ -402,7 +402,6 @@ impl Assignment {
         [("tests/public.rs", self.tests)]
     }
 
-    /// Returns the sum of its tests' points.
     pub fn points(&self) -> u32 {
         self.exam.iter().map(|test| test.points).sum()
     }

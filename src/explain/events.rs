@@ -26,7 +26,6 @@ pub fn last_fault(trace: &Trace, before: EventId, wanted: impl Fn(&FaultRecord) 
     faults_before(trace, before).iter().rfind(|record| wanted(record)).map(|record| record.event)
 }
 
-/// Returns the first matching fault after an event.
 pub fn next_fault(trace: &Trace, after: EventId, wanted: impl Fn(&FaultRecord) -> bool) -> Option<EventId> {
     trace.faults().iter().find(|record| record.event > after && wanted(record)).map(|record| record.event)
 }

@@ -3,7 +3,6 @@
 use pessimist_check::Feature;
 use pessimist_node::SortedMap;
 
-/// The features that some runs reached.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Reached {
     /// Each feature, and the seed if only one run reached it.

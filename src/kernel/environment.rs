@@ -18,7 +18,6 @@ pub struct Environment {
     pub wiring: Arc<Wiring>,
     pub watch: Arc<Watch>,
     pub now: SimTime,
-    /// The planned actions.
     pub agenda: Queue<ControlAction>,
     /// Number of clock maintenance tasks in the agenda that repeat for ever: see [`Tick::goes_on`].
     pub upkeep: usize,

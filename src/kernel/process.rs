@@ -105,7 +105,6 @@ impl<N: Node> World<N> {
         }
     }
 
-    /// Gives a client an operation.
     pub(crate) fn operate<S: Sink<N>>(
         &mut self,
         node: NodeId,

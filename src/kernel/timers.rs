@@ -29,7 +29,6 @@ pub struct Timer<T> {
     pub due: Option<Due>,
     /// The timer's valid entry in the queue.
     pub queued: Option<Due>,
-    /// The event that set it.
     pub cause: EventId,
 }
 

@@ -25,7 +25,6 @@ pub const MAX_EVENTS_AT_ONCE: u32 = 1_000_000;
 pub struct World<N: Node> {
     pub(super) environment: Environment,
     pub(super) config: Arc<N::Config>,
-    /// The number of the next event.
     pub(super) events: u32,
     /// The first event at the current time.
     first_now: u32,

@@ -176,7 +176,6 @@ impl<N: Node> Solo<N> {
         sent.collect()
     }
 
-    /// Returns whether the last handler has declared a fact.
     pub fn declares(&self, fact: &Fact) -> bool {
         self.effects.iter().any(|effect| matches!(effect, Effect::Observe(it) if it == fact))
     }

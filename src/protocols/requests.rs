@@ -63,7 +63,6 @@ impl Requests {
         }
     }
 
-    /// Returns whether an operation still waits.
     pub fn has(&self, id: OperationId) -> bool {
         self.waiting.contains_key(&id)
     }

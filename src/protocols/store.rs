@@ -99,7 +99,6 @@ impl Store {
         }))
     }
 
-    /// Returns whether a store supports this operation.
     pub fn understands(op: &Op) -> bool {
         matches!(op, Op::Get(_) | Op::Put(..) | Op::Append(..) | Op::Cas { .. } | Op::Delete(_) | Op::Take(_))
     }

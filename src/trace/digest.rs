@@ -17,7 +17,6 @@ pub struct Digest {
     hasher: blake3::Hasher,
     /// Bytes that are not hashed yet.
     rest: Wire<'static>,
-    /// The time of the last event.
     last: SimTime,
     /// Total size of the messages that were sent.
     sent: u64,

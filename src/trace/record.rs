@@ -140,11 +140,9 @@ impl Record {
     }
 }
 
-/// A fault as it happened.
 #[derive(Clone, Debug)]
 pub struct FaultRecord {
     pub fault: Fault,
-    /// Its label in the scenario.
     pub label: Option<String>,
     /// Whether this event ends an earlier fault.
     pub ends: bool,
@@ -155,7 +153,6 @@ pub struct FaultRecord {
 #[derive(Clone, Debug)]
 pub struct OperationRecord {
     pub operation: Operation,
-    /// Its label in the scenario.
     pub label: Option<String>,
     pub event: EventId,
 }
@@ -304,14 +301,12 @@ impl Trace {
         self.by_node[node.index()].iter().map(|&id| EventId(id))
     }
 
-    /// Returns the previous event of the same node.
     pub fn previous(&self, id: EventId) -> Option<EventId> {
         let record = self.record(id);
         let index = (record.own as usize).checked_sub(2)?;
         Some(EventId(self.by_node[usize::from(record.node)][index]))
     }
 
-    /// Returns the next event of the same node.
     pub fn next(&self, id: EventId) -> Option<EventId> {
         let record = self.record(id);
         if record.own == 0 {

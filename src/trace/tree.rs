@@ -40,7 +40,6 @@ fn join(path: &str, name: &str) -> String {
     if path.is_empty() { name.to_owned() } else { format!("{path}.{name}") }
 }
 
-/// Adds the differences between two trees, each with its path.
 fn differences(path: &str, before: Option<&Tree>, after: Option<&Tree>, changes: &mut Vec<Change>) {
     match (before, after) {
         (None, None) => {}
@@ -154,7 +153,6 @@ pub struct Chunk {
     entries: Option<Vec<Tree>>,
 }
 
-/// Returns the complete tree of a value.
 pub fn tree_of<T: Serialize + ?Sized>(value: &T, cluster: &Cluster) -> Tree {
     build(value, cluster, Reading::Whole)
 }
@@ -262,7 +260,6 @@ impl Tree {
         self.count().map(|count| format!("{count} {}", if count == 1 { one } else { more }))
     }
 
-    /// Returns the length of the longest sequence in the tree.
     pub fn longest_sequence(&self) -> usize {
         let longest = |trees: &mut dyn Iterator<Item = &Tree>| trees.map(Tree::longest_sequence).max().unwrap_or(0);
         match self {

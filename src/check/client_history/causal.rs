@@ -53,7 +53,6 @@ struct Order<'a> {
     causes: Vec<Vec<usize>>,
     /// For each call, all that it depends on.
     past: Vec<Bits>,
-    /// The writes of each key.
     writes: BTreeMap<&'a Key, Bits>,
 }
 

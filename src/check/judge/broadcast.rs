@@ -15,7 +15,6 @@ type Message = (NodeId, Datum);
 pub struct Broadcasts {
     sent: SortedMap<Message, Sent>,
     nodes: Vec<Deliveries>,
-    /// The first delivery of each message on any node.
     first: SortedMap<Message, (NodeId, EventId)>,
     /// For a first and a second node: of all messages that both have delivered, the one that the second delivered last, with
     /// its position in the second's deliveries.

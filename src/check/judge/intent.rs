@@ -20,7 +20,6 @@ use std::sync::Arc;
 #[derive(Clone, Debug, Default)]
 pub struct Intent {
     pub texts: Texts,
-    /// The event in which each letter was typed.
     typed: SortedMap<u64, EventId>,
 }
 

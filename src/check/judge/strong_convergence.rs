@@ -30,7 +30,6 @@ struct Held {
 #[derive(Clone, Copy, Debug)]
 struct Handler {
     node: NodeId,
-    /// The event that it handles.
     cause: Option<EventId>,
     last: Moment,
 }

@@ -62,7 +62,6 @@ pub fn judge(history: &str) -> Judge {
     judge
 }
 
-/// Returns the violation of a property that this history must have.
 #[track_caller]
 pub fn broken(property: Property, history: &str) -> Violation {
     let violation = judge(history).violation(property).unwrap_or_else(|| panic!("{property} is kept by {history}"));

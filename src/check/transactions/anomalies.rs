@@ -8,17 +8,11 @@ use pessimist_node::{Datum, Key};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Anomaly {
     /// A list has an element more often than it was appended.
-    DuplicateElement {
-        reader: usize,
-        /// The list.
-        key: Key,
-        value: Datum,
-    },
+    DuplicateElement { reader: usize, key: Key, value: Datum },
     /// Two reads of a list have different elements at the same position, or a read contradicts the order of one transaction's appends.
     IncompatibleOrder {
         /// The transactions with the two reads; or the one that appended, and the one that read.
         readers: [usize; 2],
-        /// The list.
         key: Key,
         /// The values that they read. For a transaction that appended: two of its elements, in its order.
         values: [Datum; 2],
@@ -31,7 +25,6 @@ pub enum Anomaly {
     IntermediateRead { reader: usize, writer: usize, key: Key, value: Datum },
     /// A transaction read a value before it wrote or appended it.
     FutureRead {
-        /// The transaction.
         reader: usize,
         key: Key,
         /// The value or element.
@@ -39,7 +32,6 @@ pub enum Anomaly {
     },
     /// A read contradicts what the same transaction had read or written before.
     Internal {
-        /// The transaction.
         reader: usize,
         key: Key,
         /// The result that its earlier steps require; of a list, perhaps only the end.
@@ -48,7 +40,6 @@ pub enum Anomaly {
     },
     /// Two transactions read the same version of a key, and both replaced it.
     LostUpdate {
-        /// The transactions.
         writers: [usize; 2],
         key: Key,
         /// The value that both read; for a list, its last element.

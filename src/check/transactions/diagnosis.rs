@@ -132,7 +132,6 @@ struct States {
     arcs: Vec<Arc>,
     /// The position of each state's first arc.
     first: Vec<u32>,
-    /// The number of states of a node.
     per_node: usize,
 }
 

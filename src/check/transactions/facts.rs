@@ -110,7 +110,6 @@ pub struct KeyFacts {
 }
 
 impl KeyFacts {
-    /// Returns the transactions that read a version.
     pub fn readers(&self, version: usize) -> impl Iterator<Item = usize> + '_ {
         let first = self.reads.partition_point(|(_, other)| *other < version);
         self.reads[first..].iter().take_while(move |(_, other)| *other == version).map(|(reader, _)| *reader)
@@ -241,7 +240,6 @@ struct Known<'a> {
     appended: Vec<&'a Datum>,
 }
 
-/// Returns the first contradiction within a transaction.
 pub fn contradiction((reader, transaction): (usize, &Transaction)) -> Option<Anomaly> {
     if transaction.outcome != Outcome::Committed {
         return None;

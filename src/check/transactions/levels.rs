@@ -39,7 +39,6 @@ impl Isolation {
         }
     }
 
-    /// Returns the next weaker level.
     pub(super) fn weaker(self) -> Option<Isolation> {
         Isolation::ALL.into_iter().rfind(|other| *other < self)
     }
@@ -87,7 +86,6 @@ impl fmt::Display for Isolation {
     }
 }
 
-/// A kind of cycles.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CycleKind {
     /// The relations that may occur in it, as a bit set.

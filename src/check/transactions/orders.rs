@@ -243,7 +243,6 @@ impl Events {
     }
 }
 
-/// Returns the position of each event in an order.
 pub fn positions(order: &[u32]) -> Vec<u32> {
     let mut positions = vec![0; order.len()];
     order.iter().enumerate().for_each(|(position, event)| positions[*event as usize] = position as u32);

@@ -84,7 +84,6 @@ fn clean_writes<'b>(accesses: &'b Accesses, read: &Read) -> (&'b [usize], &'b [u
     (begun, if is_dirty { &[] } else { &writes.clean[begun.len()..] })
 }
 
-/// Returns the anomaly of a read that has no source.
 fn impossible(key: &Key, accesses: &Accesses, read: &Read) -> Anomaly {
     let (reader, key, value) = (read.by, key.clone(), read.value.clone());
     match of_other(accesses, &accesses.writes_with(read.value).dirty, read) {

@@ -217,7 +217,6 @@ impl Teller<'_> {
         wrapped(&format!("  {from} before {to}  "), &format!("{fact}{evidence}"))
     }
 
-    /// Returns the results of a transaction's reads of a key.
     fn results<'b>(&'b self, transaction: usize, key: &'b Key) -> impl Iterator<Item = &'b Datum> {
         self.transactions[transaction].steps.iter().filter_map(move |step| match step {
             Step::Read(other, value) if other == key => Some(value),

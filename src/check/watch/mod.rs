@@ -53,11 +53,9 @@ pub const JUDGED: &[Property] = &[
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Goal {
     HasLeader,
-    /// One of these operations succeeds.
     Ok(Vec<OperationId>),
     /// One of these operations returns, or its client gives up.
     Done(Vec<OperationId>),
-    /// A node applies one of these operations.
     Applied(Vec<OperationId>),
 }
 

@@ -23,7 +23,6 @@ use std::sync::Arc;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Linear {
     keys: SortedMap<Key, Ways>,
-    /// The key of each operation that has begun and not ended.
     begun: SortedMap<OperationId, Key>,
 }
 

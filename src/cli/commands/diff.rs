@@ -122,7 +122,6 @@ impl ComparedRun {
         }
     }
 
-    /// Describes an event in a few words.
     fn words(&self, event: u32) -> String {
         fact_words(self.opened.session.trace(), EventId(event))
     }
@@ -148,7 +147,6 @@ impl ComparedRun {
     }
 }
 
-/// Returns the word for a ruling that precedes its text.
 fn ruling_word(ruling: Ruling) -> &'static str {
     match ruling {
         Ruling::Held => "held",

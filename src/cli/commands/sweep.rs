@@ -145,7 +145,6 @@ fn resume_command(sweep: &Sweep, asked: &Asked, swept: &Swept) -> String {
 /// Maximum number of failing seeds to print if a file contains them all, and of features that only one seed reached.
 const MAX_LISTED: usize = 20;
 
-/// The report on a sweep or on merged parts.
 pub struct SweepReport<'a> {
     pub header: &'a Header,
     pub swept: &'a Swept,

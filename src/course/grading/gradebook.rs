@@ -159,7 +159,6 @@ fn days_late(roster: &Roster, rule: LateRule) -> Result<Vec<Option<u32>>, String
 }
 
 impl<'a> Gradebook<'a> {
-    /// Creates a gradebook without a roster.
     pub fn new(assignment: &'a Assignment, marked: Vec<Marked>) -> Self {
         let entry = |marked| Entry { marked, is_submitted: true, ..Entry::default() };
         let entries = marked.into_iter().map(entry).collect();

@@ -14,7 +14,6 @@ pub(super) const BUSY: u64 = 4;
 /// Maximum number of bytes to read from a process's output.
 const PRINTED_AT_MOST: u64 = 1 << 20;
 
-/// The output of a process that has ended.
 pub(super) struct Ended {
     pub(super) printed: String,
     /// Whether it exceeded a time limit.

@@ -28,7 +28,6 @@ const ENOUGH: usize = 10;
 /// A source file: its path and its text.
 pub type SourceText = (String, String);
 
-/// A list of similar submissions.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Similarity {
     /// The most similar pairs, the most similar one first.

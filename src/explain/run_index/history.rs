@@ -48,7 +48,6 @@ pub struct Status {
     pub silent_since: Option<EventId>,
 }
 
-/// An event that changes the status of a node.
 #[derive(Clone, Copy, Debug)]
 pub struct StatusChange {
     pub event: EventId,

@@ -255,7 +255,6 @@ impl<'a> Teller<'a> {
         lines
     }
 
-    /// Returns the indexes of a section's moments.
     fn within(&self, section: &Section) -> std::ops::Range<usize> {
         let before = |event: EventId| self.moments.partition_point(|moment| moment.at < event);
         before(section.from)..before(section.to)
@@ -294,7 +293,6 @@ impl<'a> Teller<'a> {
         lines.extend(layout::line(self.run.trace.instants(), None, ':', &counts, &events));
     }
 
-    /// Returns the indexes of a section's chosen moments.
     fn chosen_in(&self, section: &Section, page: &Page) -> Vec<usize> {
         page.chosen.range(self.within(section)).copied().collect()
     }
@@ -314,7 +312,6 @@ impl<'a> Teller<'a> {
         parts
     }
 
-    /// Returns the chosen moments of a section, each with its lines.
     fn chosen_lines<'s>(
         &'s self,
         section: &Section,
@@ -389,7 +386,6 @@ impl<'a> Teller<'a> {
         lines
     }
 
-    /// Returns the indented lines below a moment.
     fn below(&self, moment: &Moment, says: &[Says]) -> Vec<String> {
         let words = says.iter().map(|says| plain(&says.words(self.run.trace, moment.at)));
         let instants = self.run.trace.instants();

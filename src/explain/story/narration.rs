@@ -155,7 +155,6 @@ fn claim(standing: Standing, text: &str) -> String {
     sentence(&if detail.is_empty() { what } else { format!("{what}: {detail}") })
 }
 
-/// Returns a question with its possible answers.
 fn question(asked: &Asked) -> String {
     let text = with_full_stop(aloud(&asked.text));
     if asked.options.is_empty() { text } else { format!("{text} Choose {}.", alternatives(&asked.options)) }

@@ -38,7 +38,6 @@ pub struct Violation {
 }
 
 impl Violation {
-    /// Returns the faults among the culprits.
     fn needed_faults(&self, trace: &Trace) -> Vec<NeededFault> {
         let mut needed = Vec::new();
         for &event in self.culprits.iter().filter(|event| trace.get(**event).is_some()) {

@@ -34,7 +34,6 @@ pub struct Deployment {
     outage: Option<SimSpan>,
 }
 
-/// The loss of a site or of a provider.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Loss {
     /// The name of the site or provider. Without sites, each server counts as a site.

@@ -32,7 +32,6 @@ pub struct Case<'a> {
     pub events: u32,
 }
 
-/// A scenario in which scripts are played.
 pub struct PreparedScenario {
     pub scenario: Scenario,
     pub runner: Box<dyn Runner>,

@@ -192,7 +192,6 @@ fn shrink_as(
     Ok(Shrunk { text, steps, from, to, tries: tries.count(), is_interrupted: tries.is_over() })
 }
 
-/// Runs a generated scenario.
 fn open(registry: &Registry, text: &str) -> Result<RecordedRun, Failure> {
     let scenario = Scenario::parse("the shrunk scenario", text, None);
     let scenario = scenario.map_err(|mistake| Failure::Panicked(mistake.to_string()))?;

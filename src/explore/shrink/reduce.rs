@@ -30,7 +30,6 @@ impl<'a> Tries<'a> {
         Tries { stand: Stand::default(), runs_each: 1, is_over: false, ask }
     }
 
-    /// Returns the number of candidates that were tried.
     pub fn count(&self) -> u64 {
         self.stand.tries
     }

@@ -54,7 +54,6 @@ impl Clock {
         LocalSpan(((self.base + elapsed * (WHOLE + self.rate_ppb) as u128) / WHOLE as u128) as u64)
     }
 
-    /// Returns the time of day on the wall clock.
     #[inline]
     pub fn wall(&self, now: SimTime) -> LocalTime {
         self.frozen.unwrap_or_else(|| {

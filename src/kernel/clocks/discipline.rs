@@ -10,7 +10,6 @@ use crate::random::draw::{Draw, derive_key, subject};
 use crate::world::World;
 use pessimist_node::{ClockChange, Fault, LocalSpan, Node, NodeId, SimSpan, SimTime, Sink};
 
-/// A second, in nanoseconds.
 const SECOND: i64 = 1_000_000_000;
 /// One, in parts per million.
 const MILLION: u128 = 1_000_000;

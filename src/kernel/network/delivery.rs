@@ -18,7 +18,6 @@ pub struct Envelope<M> {
     pub from: NodeId,
     pub to: NodeId,
     pub msg: M,
-    /// The event that sent it.
     pub send: EventId,
     /// Whether the link will lose it.
     pub lost: bool,
@@ -30,7 +29,6 @@ pub struct InFlight<'a, N: Node> {
     pub from: NodeId,
     pub to: NodeId,
     pub msg: &'a N::Msg,
-    /// The event that sent it.
     pub send: EventId,
     /// The time of its arrival; `None` if it waits on a link or at its receiver.
     pub due: Option<SimTime>,

@@ -127,7 +127,6 @@ pub enum Chance {
     Drawn {
         /// How often each message was sent. This count is part of the key of each draw.
         counts: SendCounts,
-        /// The record of the outcomes, if one is kept.
         record: Option<OutcomeLog>,
     },
     Recorded {

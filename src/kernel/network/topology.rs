@@ -15,7 +15,6 @@ use petgraph::visit::EdgeRef;
 pub struct Topology {
     sites: Vec<Site>,
     cables: Vec<Cable>,
-    /// The site of each node.
     at: SortedMap<NodeId, usize>,
     /// The route between two sites that have nodes: its cables, in order. Sites without a route between them have no entry.
     ways: SortedMap<(usize, usize), Vec<usize>>,

@@ -21,7 +21,6 @@ use std::collections::BTreeMap;
 #[derive(Clone, Debug)]
 pub struct Plan {
     pub cluster: Cluster,
-    /// The seed of all randomness.
     pub seed: u64,
     /// The time at which the run ends.
     pub until: SimTime,
@@ -76,7 +75,6 @@ impl Plan {
     }
 }
 
-/// The behaviour of one directed link.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Link {
     pub delay: Law,

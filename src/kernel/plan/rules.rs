@@ -48,7 +48,6 @@ impl Rule {
 /// The condition that starts a rule. Faults, client operations and questions use the same triggers.
 #[derive(Clone, Debug)]
 pub enum Trigger {
-    /// At one point in time.
     At(SimTime),
     Every {
         /// The time between two occurrences. It is drawn each time.
@@ -102,7 +101,6 @@ pub enum Pattern {
     Invoked(RuleId),
     /// An operation of this rule returned to its client, whatever its outcome.
     Returned(RuleId),
-    /// An operation of this rule succeeded.
     Succeeded(RuleId),
     /// An operation of this rule was refused: it returned, and took no effect.
     Failed(RuleId),
@@ -203,15 +201,11 @@ pub enum NodeSelector {
 /// A choice of directed links, which is made when the rule applies.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum LinkSelector {
-    /// The link from one node to another.
     OneWay(NodeSelector, NodeSelector),
     /// The links between two nodes, in both directions.
     Between(NodeSelector, NodeSelector),
-    /// All links to and from a node.
     Around(NodeSelector),
-    /// All links to a node.
     Into(NodeSelector),
-    /// All links from a node.
     OutOf(NodeSelector),
     /// All links between nodes of different sides. A node that is on no side keeps all its links.
     Sides(Vec<Vec<NodeId>>),
@@ -230,7 +224,6 @@ pub enum LinkSelector {
     Site(usize),
 }
 
-/// Returns whether a selector can refer to a node.
 pub fn may_mean(selector: &NodeSelector, node: Option<NodeId>) -> bool {
     match selector {
         NodeSelector::Node(meant) => node == Some(*meant),

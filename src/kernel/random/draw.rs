@@ -24,7 +24,6 @@ pub fn derive_key(seed: u64, purpose: &str, names: &[&str]) -> Key {
     [chance.next_u64(), chance.next_u64()]
 }
 
-/// Hashes the subject of a draw with a key.
 #[inline]
 pub fn subject<T: Hash + ?Sized>(key: Key, value: &T) -> u64 {
     let mut hasher = StableHasher::new(key);

@@ -126,7 +126,6 @@ pub fn chosen<'a, T>(menu: &'a [(u32, T)], chance: &mut impl Rng) -> Option<&'a 
     last
 }
 
-/// Returns the weighted mean of spans.
 fn average(spans: impl Iterator<Item = (u32, SimSpan)>) -> SimSpan {
     let (mut weights, mut sum) = (0u128, 0u128);
     for (weight, span) in spans {

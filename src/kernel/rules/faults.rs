@@ -17,7 +17,6 @@ use pessimist_node::{
 };
 use rand::RngExt;
 
-/// A fault or a repair of a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum NodeAction {
     Crash,
@@ -32,7 +31,6 @@ pub enum NodeAction {
     Disk(DiskMode),
     /// The node's disk loses its content.
     Wipe,
-    /// The behaviour of the node's clock changes.
     Clock(ClockChange),
 }
 
@@ -52,7 +50,6 @@ impl NodeAction {
     }
 }
 
-/// A fault or a repair of links.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum LinkAction {
     /// The links carry no messages.
@@ -82,7 +79,6 @@ impl LinkAction {
     }
 }
 
-/// A fault of one message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum MessageAction {
     Drop,
@@ -104,7 +100,6 @@ impl MessageAction {
     }
 }
 
-/// Returns whether an action can be the cause of a fault.
 pub fn causes(action: &Action, fault: &Fault) -> bool {
     match action {
         Action::Node(action, selector) => {

@@ -29,7 +29,6 @@ pub struct Watch {
     /// Whether any rule waits for a fact, a return or a timeout.
     pub facts: bool,
     pub messages: bool,
-    /// The rules that wait for an event by its number.
     pub events: SortedMap<u32, Vec<RuleId>>,
     patterns: Vec<(Pattern, RuleId)>,
 }
@@ -59,7 +58,6 @@ impl Watch {
         watch
     }
 
-    /// Returns the rules that wait for an event with a matching pattern.
     pub fn waiting(&self, matches: &dyn Fn(&Pattern) -> bool) -> Vec<RuleId> {
         self.patterns.iter().filter(|(pattern, _)| matches(pattern)).map(|&(_, rule)| rule).collect()
     }
@@ -197,7 +195,6 @@ impl Environment {
         faults
     }
 
-    /// Returns the rules that wait for one of these events, which are given by their numbers.
     pub fn waiting_for(&self, events: Range<u32>) -> Vec<RuleId> {
         self.watch.events.range(events).flat_map(|(_, rules)| rules.iter().copied()).collect()
     }

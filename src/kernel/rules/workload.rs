@@ -31,7 +31,6 @@ impl Environment {
         }
     }
 
-    /// Starts the loops of a rule, and returns whether it has any.
     pub fn start_loops(&mut self, rule: RuleId) -> bool {
         let clients = self.loopers(rule);
         for &client in &clients {

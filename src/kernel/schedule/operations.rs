@@ -19,7 +19,6 @@ pub enum Unlisted {
     Client(RuleId),
     /// This rule chooses its operation or its key at random.
     Drawn(RuleId),
-    /// This rule waits for an event.
     Waits(RuleId),
     /// This rule has too many operations, or repeats without a limit.
     Endless(RuleId),

@@ -43,7 +43,6 @@ pub enum Choice {
     Tick(NodeId),
 }
 
-/// A reference to a message that is on its way.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct MessageSelector {
     pub kind: String,
@@ -53,7 +52,6 @@ pub struct MessageSelector {
     pub nth: u32,
 }
 
-/// A reference to a timer that is set.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct TimerSelector {
     pub node: NodeId,

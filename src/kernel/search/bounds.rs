@@ -98,7 +98,6 @@ pub enum TallyChange {
 }
 
 impl TallyChange {
-    /// Returns the change as a number.
     pub fn code(self) -> u32 {
         match self {
             TallyChange::Spent(what) => what as u32,

@@ -9,7 +9,6 @@ pub enum Flaw {
     /// The same event in the same state had two different outcomes.
     NotDeterministic {
         node: NodeId,
-        /// The event.
         what: String,
         /// The first difference between the two outcomes.
         difference: String,
@@ -31,7 +30,6 @@ pub enum Flaw {
     NotAlike,
     Panicked {
         node: NodeId,
-        /// The event.
         what: String,
         text: String,
     },

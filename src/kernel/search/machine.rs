@@ -22,7 +22,6 @@ pub struct Machine<N: Node> {
     pub ticks: u32,
 }
 
-/// An event at one node.
 #[derive(Clone, Debug)]
 pub enum Happening<'a, N: Node> {
     Restart,

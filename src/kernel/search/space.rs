@@ -61,7 +61,6 @@ impl Successors {
 pub struct Action {
     pub(super) code: Code,
     pub(super) how: How,
-    /// The node at which it happens.
     pub(super) node: u16,
     /// The number of the outcome, if the handler can choose between several.
     pub(super) branch: u16,

@@ -76,7 +76,6 @@ impl<T> Shelf<T> {
         self.find(print).map(|id| &self.values[id as usize].value)
     }
 
-    /// Adds a value to a thread's own shelf.
     fn add_own(&mut self, value: T, print: u128, renamed: Box<[u128]>) -> Id {
         self.add(Entry { value, print, renamed }) | LOCAL
     }

@@ -92,7 +92,6 @@ pub(super) fn send_all<N: Node>(ctx: &mut Ctx<N>, msg: &N::Msg) {
     ctx.others().for_each(|other| ctx.send(other, msg.clone()));
 }
 
-/// Describes the messages that are held back, if there are any.
 pub(super) fn holds_back<'a>(messages: impl ExactSizeIterator<Item = &'a Message>) -> Vec<String> {
     match messages.len() {
         0 => Vec::new(),

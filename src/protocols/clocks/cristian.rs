@@ -66,7 +66,6 @@ node_value! {
         Client(Client),
     }
 
-    /// A client and its estimate of the time.
     pub struct Client {
         estimate: Option<Estimate>,
         #[serde(skip)]

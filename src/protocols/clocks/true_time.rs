@@ -55,7 +55,6 @@ node_value! {
         Client,
     }
 
-    /// A server and its waiting transactions.
     #[derive(Default)]
     pub struct Server {
         /// The last timestamp that it assigned.

@@ -97,7 +97,6 @@ impl Log {
         self.first + self.records.len() as u64
     }
 
-    /// Returns a record, if it has been appended and not deleted.
     pub fn get(&self, offset: u64) -> Option<&Record> {
         self.records.get(offset.checked_sub(self.first)? as usize)
     }

@@ -86,7 +86,6 @@ impl Config {
 }
 
 node_value! {
-    /// A device with a copy of the document.
     pub struct Document {
         access: Access,
         graph: Graph,
@@ -206,7 +205,6 @@ fn founder(node: NodeId) -> Fact {
     Fact::Changed { change: digest(&("founder", node)), after: [].into(), time: None, rights, operation: None }
 }
 
-/// Declares a change that this node has made.
 fn declare(ctx: &mut Ctx<Document>, signed: &Signed<Change>) {
     let Change { after, time, act, operation } = signed.value();
     let rights = match act {

@@ -39,7 +39,6 @@ node_value! {
 pub type Objects = SortedMap<Key, Object>;
 
 impl Object {
-    /// Creates an object that nobody has changed.
     pub fn new(data: Data) -> Object {
         match data {
             Data::Counter => Object::Counter(Counter::default()),

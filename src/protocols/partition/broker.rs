@@ -103,7 +103,6 @@ impl Broker {
         matches!(self.role, Role::Leads(_))
     }
 
-    /// Returns the memory of the leader, if this broker leads.
     pub(super) fn leader_mut(&mut self) -> Option<&mut Leader> {
         if let Role::Leads(leader) = &mut self.role { Some(leader) } else { None }
     }

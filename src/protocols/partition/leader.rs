@@ -28,7 +28,6 @@ impl Leader {
         Leader { numbers, ..Default::default() }
     }
 
-    /// Forgets the numbers of earlier records.
     pub(super) fn forget_numbers(&mut self) {
         self.numbers.clear();
     }

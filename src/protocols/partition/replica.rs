@@ -127,7 +127,6 @@ impl Replica {
         ctx.sync();
     }
 
-    /// Adds records at the end of the log.
     pub fn append(&mut self, ctx: &mut Ctx, records: Vec<Record>) {
         if records.is_empty() {
             return;

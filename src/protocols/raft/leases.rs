@@ -19,7 +19,6 @@ use pessimist_node::{LocalSpan, node_value};
 use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
 
-/// The settings of reads by lease.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct LeaseConfig {
@@ -54,7 +53,6 @@ impl Lease {
 }
 
 impl Replica {
-    /// Begins a term as leader, without a lease.
     pub(super) fn begin_without_lease(&mut self) {
         if let Some(lease) = &mut self.lease.0 {
             (lease.end, lease.is_over) = (LocalSpan::ZERO, false);

@@ -79,7 +79,6 @@ impl Mutation for Bug {
 }
 
 impl Bug {
-    /// Changes an incoming message.
     fn spoil_message(self, replica: &Replica, msg: &mut Msg) {
         match (self, msg) {
             (Bug::VotesWithoutUpToDateCheck, Msg::RequestVote(request)) => {
@@ -97,7 +96,6 @@ impl Bug {
     }
 }
 
-/// Removes the vote from a write of the vote.
 fn forget_vote(effect: Effect<Raft>) -> Effect<Raft> {
     match effect {
         Effect::Write(Write::Vote { term, .. }) => Effect::Write(Write::Vote { term, voted_for: None }),

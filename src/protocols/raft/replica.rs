@@ -257,7 +257,6 @@ impl Replica {
         }
     }
 
-    /// Returns the entry at an index, if the log contains it.
     pub fn entry(&self, index: Index) -> Option<&Entry> {
         self.persistent.entry(index)
     }

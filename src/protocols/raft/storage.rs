@@ -101,7 +101,6 @@ impl Persistent {
         self.log.last().map_or(self.snapshot_term(), |entry| entry.term)
     }
 
-    /// Returns the entry at an index, if the log contains it.
     pub fn entry(&self, index: Index) -> Option<&Entry> {
         self.log.get(usize::try_from(index.checked_sub(self.snapshot_index() + 1)?).ok()?)
     }

@@ -92,7 +92,6 @@ impl Client {
         ctx.set_timer(Timer::Patience(id), self.config.patience);
     }
 
-    /// Returns the current attempt of an operation.
     fn request(&self, id: OperationId) -> Option<Request> {
         let Pending { operation, attempt, .. } = self.pending.get(&id)?;
         Some(Request { id, attempt: *attempt, op: operation.op.clone(), patience: Some(self.config.patience) })

@@ -70,7 +70,6 @@ pub enum Next {
     Newest,
 }
 
-/// The node that fills the cache.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Fill {
     /// The client that has got the page from a server. A client that gave up stores nothing.

@@ -95,7 +95,6 @@ impl Server {
         ctx.set_timer(Timer::Warm, self.config.warm_up);
     }
 
-    /// Begins to work on the next request, if there is one.
     fn begin_next(&mut self, ctx: &mut Ctx) {
         while self.state == State::Ready && self.current.is_none() {
             let next = match self.config.next {

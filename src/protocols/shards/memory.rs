@@ -42,14 +42,12 @@ impl Memory {
         memory
     }
 
-    /// Adds the records of keys that have arrived.
     pub fn add_keys(&mut self, keys: &[&Key]) {
         for _ in 0..self.limits.history {
             keys.iter().for_each(|key| self.write(key));
         }
     }
 
-    /// Removes the records of keys that have left.
     pub fn remove_keys<'a>(&mut self, keys: impl Iterator<Item = &'a Key>) {
         keys.for_each(|key| _ = self.pages.remove(key));
         if self.limits.compacts {

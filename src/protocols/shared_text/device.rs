@@ -36,7 +36,6 @@ node_value! {
         Positions(Transformed),
     }
 
-    /// The edits on a device's disk.
     #[derive(Default)]
     pub struct Edits(SortedSet<Edit>);
 

@@ -49,7 +49,6 @@ impl Mutation for Bug {
 }
 
 impl Bug {
-    /// Changes an edit that a device receives.
     fn spoil_edit(self, device: &Device, edit: &Edit) -> Edit {
         let (Some(text), Act::Type { left, right, letters }) = (device.letters(), &edit.act) else {
             return edit.clone();

@@ -4,7 +4,6 @@ use super::{Ctx, Msg};
 use pessimist_node::{LocalTime, NodeId, SortedMap, node_value};
 
 node_value! {
-    /// The place of a message in its channel.
     #[derive(Copy)]
     pub struct Place {
         /// The recovery after which it was sent. Messages from before are ignored.

@@ -60,7 +60,6 @@ use pessimist_node::{
 };
 use serde::{Deserialize, Serialize};
 
-/// The way in which the sink has its effects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Effects {
     /// As soon as a result arrives.

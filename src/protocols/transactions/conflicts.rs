@@ -28,14 +28,12 @@ node_value! {
 }
 
 impl Conflicts {
-    /// Records that a transaction begins.
     pub fn begin(&mut self, txn: Txn, snapshot: Timestamp) {
         let reads = SortedSet::new();
         let seen = Seen { snapshot, commit: None, reads, missed: false, was_missed: false };
         self.known.entry(txn).or_insert(seen);
     }
 
-    /// Returns the snapshot of a running transaction.
     pub fn snapshot(&self, txn: Txn) -> Option<Timestamp> {
         self.known.get(&txn).map(|seen| seen.snapshot)
     }

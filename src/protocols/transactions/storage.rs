@@ -65,7 +65,6 @@ impl Part {
 }
 
 impl Storage {
-    /// Returns the last committed version of a key.
     pub fn latest(&self, key: &Key) -> Option<&Version> {
         self.versions.get(key)?.last()
     }

@@ -49,7 +49,6 @@ fn one_server_two_clients() {
     assert_eq!(held.values().collect::<Vec<_>>(), [&"both"]);
 }
 
-/// A step of a random execution.
 #[derive(Clone, Debug)]
 enum Step {
     /// A client reads from a server, and keeps the context.

@@ -22,7 +22,6 @@ pub struct Clock {
 }
 
 impl Clock {
-    /// Returns the clock's part of the plan.
     pub fn plan(&self) -> ClockPlan {
         ClockPlan {
             rate_ppb: self.rate.map_or(0, |rate| rate.0),

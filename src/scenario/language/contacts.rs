@@ -11,7 +11,6 @@ pub type ContactsText = Pairs<At<ContactText>>;
 /// The server that a client asks first.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ContactText {
-    /// This server.
     Server(String),
     /// A server chosen by a word.
     Word(ContactWord),

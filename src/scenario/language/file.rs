@@ -40,7 +40,6 @@ fn later<T: DeserializeOwned>(root: &Node, name: &str) -> Checked<Option<T>> {
     Ok(value.flatten())
 }
 
-/// Adds the later fields to a list of accepted fields.
 fn with_later_fields(mistake: Box<Mistake>) -> Box<Mistake> {
     if mistake.accepted != names_of::<File>().join(" ") {
         return mistake;

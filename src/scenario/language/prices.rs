@@ -17,17 +17,14 @@ pub struct PricesText {
     pub date: At<String>,
     /// The price list, and whether the prices contain taxes.
     pub source: At<String>,
-    /// The providers, by name.
     pub providers: At<Pairs<ProviderText>>,
 }
 
-/// The prices of one provider.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ProviderText {
     /// The sites at which the provider runs the servers.
     pub sites: At<Vec<At<String>>>,
-    /// The price of a server.
     pub server: ServerPrice,
     /// The price of data that is sent from one of these sites to another. Default: nothing.
     #[serde(default)]

@@ -79,7 +79,6 @@ pub struct File {
 /// The effects that a disk sync holds back until it completes.
 #[derive(Clone, Copy, Debug, Default, Deserialize)]
 pub enum SyncHoldsText {
-    /// All effects of the node.
     #[default]
     Node,
     /// Only the effects of the handler that syncs: a deliberate error.
@@ -184,7 +183,6 @@ impl From<OnCutText> for OnCut {
     }
 }
 
-/// The behaviour of a disk.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Disk {
@@ -258,7 +256,6 @@ entries! {
         /// Whether the client repeats the request.
         retry: Option<Retry>,
     }
-    /// A fault.
     FaultEntry {
         /// The action.
         r#do: At<ActionText>,
@@ -308,7 +305,6 @@ impl Work {
     }
 }
 
-/// A question.
 #[derive(Clone, Debug, Deserialize)]
 pub enum Ask {
     /// A question that this run answers.
@@ -330,7 +326,6 @@ impl Ask {
 /// The delay between a trigger and the action, or the event after which a manual branch begins.
 #[derive(Clone, Debug)]
 pub enum After {
-    /// A delay.
     Law(LawText),
     /// Directly after that event.
     Event(EventText),

@@ -10,7 +10,6 @@ use std::fmt::Display;
 /// The message for values without names in a record.
 pub const UNNAMED: &str = "each value here needs its field's name";
 
-/// Returns the message for a required field that is missing.
 pub fn missing_field(name: &str) -> String {
     format!("the field {name} is missing")
 }

@@ -168,11 +168,8 @@ pub enum Links {
     Link(Who, Who),
     /// Both links between two nodes.
     Between(Who, Who),
-    /// All links to and from the node.
     Around(Who),
-    /// All links to the node.
     Into(Who),
-    /// All links from the node.
     OutOf(Who),
     /// All links between nodes of different sides.
     Sides(Vec<Vec<At<String>>>),
@@ -229,7 +226,6 @@ pub enum OpText {
     OneOf(Vec<(At<u32>, At<OpText>)>),
 }
 
-/// One step of a transaction.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub enum StepText {

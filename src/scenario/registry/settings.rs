@@ -10,7 +10,6 @@ use pessimist_node::Cluster;
 use pessimist_node::internal::{ErasedConfig, quoted};
 use pessimist_trace::{Tree, tree_of};
 
-/// Reads the configuration of a protocol.
 pub type Read = fn(&Node) -> Checked<ErasedConfig>;
 
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -27,7 +27,6 @@ pub fn without_not(claim: &Claim) -> &Claim {
     }
 }
 
-/// Checks the labels and conditions in a claim.
 pub fn check_claim(names: &Names, root: &Node, at: &At<Claim>) -> Checked<()> {
     let claim = without_not(&at.value);
     let after = match claim {
@@ -47,7 +46,6 @@ pub fn check_claim(names: &Names, root: &Node, at: &At<Claim>) -> Checked<()> {
     check_label(names, root, &at.span, claim.label())
 }
 
-/// Checks the labels and the condition in a state.
 pub fn check_state(names: &Names, root: &Node, at: &At<State>) -> Checked<()> {
     if let State::Meets(condition) = &at.value {
         check_condition(names, root, &at.span, condition)?;
@@ -63,7 +61,6 @@ pub fn check_label(names: &Names, root: &Node, within: &Span, label: Option<&str
     }
 }
 
-/// Parses a condition and checks its names.
 pub fn check_condition(names: &Names, root: &Node, within: &Span, text: &str) -> Checked<Condition> {
     let labels = names.rules.iter().filter_map(|rule| rule.label.clone()).collect();
     let known = condition::Names {

@@ -83,7 +83,6 @@ impl Names {
         }
     }
 
-    /// Returns the node with this name, or all nodes of the group with this name.
     pub fn nodes(&self, name: &At<String>) -> Checked<Vec<NodeId>> {
         if let Some(node) = self.cluster.find(&name.value) {
             return Ok(vec![node]);

@@ -146,7 +146,6 @@ pub struct KindNames {
 }
 
 impl KindNames {
-    /// Collects the names in a whole file.
     pub fn from_file(file: &File) -> Self {
         let mut names = KindNames::default();
         for pattern in super::whens(file).filter_map(|when| when.on) {

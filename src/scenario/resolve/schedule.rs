@@ -36,7 +36,6 @@ pub enum StepText {
     Choose(Vec<u32>, Box<StepText>),
 }
 
-/// A message in flight.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct MessageText {
@@ -48,7 +47,6 @@ pub struct MessageText {
     pub nth: u32,
 }
 
-/// A running timer.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct TimerText {
@@ -118,7 +116,6 @@ fn nth(nth: u32) -> Checked<u32> {
 }
 
 impl KindNames {
-    /// Adds the kinds of messages and timers that a schedule names.
     pub fn add_schedule(&mut self, text: &ScheduleText) {
         for step in &text.steps {
             let mut step = &step.value;

@@ -76,7 +76,6 @@ fn check_keys(action: &Action, work: &Work, entry: &Span) -> Checked<()> {
     }
 }
 
-/// Returns all operations that an action can request.
 pub fn operations(action: &Action) -> Vec<&Op> {
     match action {
         Action::Operation { op, .. } => vec![op],

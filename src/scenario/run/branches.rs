@@ -56,7 +56,6 @@ pub fn placed(
     Ok(Arc::new(placed))
 }
 
-/// Returns whether the text of an event is the expected one.
 fn reads(trace: &Trace, id: EventId, expect: &str) -> bool {
     trace.get(id).is_some() && describe(trace, id) == expect
 }

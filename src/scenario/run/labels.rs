@@ -71,7 +71,6 @@ fn asks(action: &Action, client: Option<NodeId>, asked: &Op) -> bool {
     }
 }
 
-/// Returns whether two transactions have the same kinds of steps.
 fn has_same_steps(one: &Transaction, other: &Transaction) -> bool {
     let kinds = |it: &Transaction| it.steps.iter().map(std::mem::discriminant).collect::<Vec<_>>();
     kinds(one) == kinds(other)

@@ -28,7 +28,6 @@ const PARTS: usize = 24;
 /// The outcome to explain.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Effect {
-    /// This property is violated at this event.
     Broken(Property, EventId),
     /// This client receives this answer, or gives up.
     Told(EventId),

@@ -42,10 +42,8 @@ pub struct Reopened {
 /// The reason why a trace cannot be opened.
 #[derive(Debug, thiserror::Error)]
 pub enum Unopened {
-    /// The user interrupted it.
     #[error("interrupted")]
     Interrupted,
-    /// The file is damaged.
     #[error("{0}")]
     Damaged(TraceMistake),
 }
@@ -205,7 +203,6 @@ fn states_until(recorded: &Trace, now: &Trace, same: u32) -> u32 {
     first_of_step(recorded).min(first_of_step(now))
 }
 
-/// A run that is shown as it was recorded.
 struct RecordedSession {
     file: Arc<TraceFile>,
     trace: Arc<Trace>,

@@ -104,9 +104,7 @@ pub struct Panic {
 pub struct Moment {
     /// The question's index in the scenario.
     pub question: usize,
-    /// The time at which it was reached.
     pub time: SimTime,
-    /// The event before which it is asked.
     pub before: EventId,
 }
 
@@ -135,12 +133,10 @@ pub struct NodePicture {
     pub timers: Vec<(String, Option<SimTime>)>,
 }
 
-/// A message in flight.
 #[derive(Clone, Debug)]
 pub struct Flight {
     pub from: NodeId,
     pub to: NodeId,
-    /// The event of its sending.
     pub send: EventId,
     /// The time of its arrival; `None` if it is held back.
     pub due: Option<SimTime>,

@@ -33,7 +33,6 @@ pub struct Run<N: Node> {
     panic: Option<Panic>,
     digest: Option<String>,
     message_bytes: Option<u64>,
-    /// The world at the end of the run.
     last: World<N>,
     /// The first event of each step.
     steps: Vec<u32>,
@@ -160,7 +159,6 @@ impl<N: Node> Run<N> {
         &self.last
     }
 
-    /// Returns the index of the step that contains an event.
     fn step_of(&self, id: EventId) -> usize {
         self.steps.partition_point(|&first| first <= id.0).saturating_sub(1)
     }

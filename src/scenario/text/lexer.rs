@@ -49,7 +49,6 @@ impl<'a> Lexer<'a> {
         Lexer { text, at, ahead: None, last: at..at }
     }
 
-    /// Returns the end of the last token that was taken.
     pub fn last_end(&self) -> usize {
         self.last.end
     }
@@ -67,7 +66,6 @@ impl<'a> Lexer<'a> {
         (word, end - word.len()..end)
     }
 
-    /// Returns whether a token ends with a quotation mark.
     pub fn ends_text(&self, token: &Span) -> bool {
         self.text[token.clone()].ends_with('"')
     }

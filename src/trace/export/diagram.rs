@@ -203,7 +203,6 @@ impl Diagram {
     }
 }
 
-/// Returns the legend of the shapes in this picture.
 fn legend(run: &Exported<'_>, dots: &[Dot], ways: &[Way]) -> String {
     let is_way = |end: End| ways.iter().any(|way| way.end == end);
     let forms = [

@@ -40,7 +40,6 @@ pub fn perfetto(run: &Exported<'_>, out: &mut dyn Write) -> io::Result<()> {
     out.flush()
 }
 
-/// Writes the name and the position of a row.
 fn row(tid: usize, name: &str, out: &mut dyn Write) -> io::Result<()> {
     let name = json!({"ph": "M", "pid": 0, "tid": tid, "name": "thread_name", "args": {"name": name}});
     let sort = json!({"ph": "M", "pid": 0, "tid": tid, "name": "thread_sort_index", "args": {"sort_index": tid}});

@@ -42,7 +42,6 @@ pub struct ForeignLog {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ForeignEvent {
-    /// The index of its host.
     pub host: usize,
     /// Its description in the log.
     pub text: String,
@@ -54,13 +53,11 @@ pub struct ForeignEvent {
     pub line: usize,
 }
 
-/// A mistake in a log, with its line.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LogMistake {
     /// The line, from 1; `None` if the mistake is about the whole file.
     pub line: Option<usize>,
     pub text: String,
-    /// The accepted form.
     pub accepted: &'static str,
 }
 
@@ -117,7 +114,6 @@ impl ForeignLog {
         Pairs { ordered, concurrent: events * (events - 1) / 2 - ordered }
     }
 
-    /// Returns the length of the longest causal chain.
     pub fn longest_chain(&self) -> u32 {
         self.events.iter().map(|event| event.lamport).max().unwrap_or(0)
     }
@@ -161,7 +157,6 @@ impl ForeignLog {
     }
 }
 
-/// One of the executions in a file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Execution {
     /// Its name in the delimiter, or else its number, from 1.

@@ -25,7 +25,6 @@ pub(super) fn anchored(expression: &str) -> String {
 }
 
 impl Header {
-    /// Returns the header of a text, if it has one.
     pub fn from_text(text: &str) -> Option<Header> {
         let (first, rest) = text.split_once('\n')?;
         let named = |group| first.contains(&format!("(?<{group}>"));

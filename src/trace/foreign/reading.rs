@@ -97,7 +97,6 @@ struct Logs<'a> {
 
 /// An execution before its clocks are checked.
 struct Unchecked {
-    /// Its name in the delimiter.
     name: Option<String>,
     findings: Findings,
     /// Whether the words may belong to the clock before them instead.

@@ -27,7 +27,6 @@ fn mistake(text: &str) -> String {
     ForeignLog::parse(text, None).unwrap_err().to_string()
 }
 
-/// Counts the pairs by comparing all of them.
 fn pairs_one_by_one(log: &ForeignLog) -> Pairs {
     let before = |a: &ForeignEvent, b: &ForeignEvent| a.clock[a.host] <= b.clock[a.host];
     let mut pairs = Pairs { ordered: 0, concurrent: 0 };

@@ -195,14 +195,12 @@ impl fmt::Display for TraceMistake {
     }
 }
 
-/// The content of a trace file.
 #[derive(Clone, Debug)]
 pub struct TraceFile {
     pub header: Header,
     text: String,
     /// The range of each line after the header in the text, without empty lines.
     lines: Vec<Range<usize>>,
-    /// The number of these lines that are events.
     events: usize,
     footer: Option<Footer>,
     is_torn: bool,
@@ -271,7 +269,6 @@ impl TraceFile {
         self.lines.iter().map(|range| &self.text[range.clone()])
     }
 
-    /// Returns the digest of the event lines.
     pub fn digest(&self) -> String {
         let mut digest = Digest::default();
         self.lines().take(self.events).for_each(|line| digest.add(line));

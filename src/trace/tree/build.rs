@@ -219,7 +219,6 @@ impl Parts<'_> {
         }
     }
 
-    /// Creates the tree of a struct from its fields.
     fn of_fields(name: &'static str, fields: Vec<(&'static str, Tree)>) -> Tree {
         match name {
             LOG_NAME => log(fields),

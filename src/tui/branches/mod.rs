@@ -13,7 +13,6 @@ use pessimist_node::{EventId, SortedMap};
 use pessimist_scenario::Session;
 use pessimist_trace::{Trace, describe};
 
-/// An entry that an edit adds to the scenario.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Entry {
     /// The scenario's list that contains the entry: `faults` or `workload`.

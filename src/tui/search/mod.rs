@@ -10,7 +10,6 @@ use pessimist_scenario::{NodePicture, Picture, Session, nearest};
 use pessimist_trace::Trace;
 use std::sync::Arc;
 
-/// A search that is still running.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Search {
     pub forwards: bool,
@@ -22,7 +21,6 @@ pub struct Search {
 pub const SLICE: u32 = 2_500;
 
 impl Search {
-    /// Returns the next events to search.
     pub fn slice(self, limit: u32) -> std::ops::Range<u32> {
         match self.forwards {
             true => self.next..self.next.saturating_add(SLICE).min(limit).max(self.next),

@@ -19,7 +19,6 @@ const CONTEXTS: [Context; 9] = [
     Context::Value,
 ];
 
-/// Returns a press of a key from the table.
 fn event(key: Key) -> KeyEvent {
     match key {
         Key::Code(code) => KeyEvent::new(code, KeyModifiers::NONE),

@@ -75,7 +75,6 @@ impl Columns {
         Some(if from_left { line - away } else { line + away })
     }
 
-    /// Returns whether a node's lane is to the left of another's.
     pub fn is_left(&self, node: usize, of: usize) -> bool {
         self.positions[node] < self.positions[of]
     }

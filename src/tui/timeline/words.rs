@@ -42,7 +42,6 @@ pub fn event_words(trace: &Trace, id: EventId) -> String {
     words(trace, Row { first: id, last: id })
 }
 
-/// Describes the events of a row.
 pub fn words(trace: &Trace, row: Row) -> String {
     let (id, cluster) = (row.first, trace.cluster());
     let name = |node| name_or_unknown(trace, node);

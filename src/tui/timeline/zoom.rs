@@ -48,7 +48,6 @@ impl Grain {
         }
     }
 
-    /// Describes the level in a sentence.
     pub fn describe(self) -> String {
         match self {
             Grain::Every => "every event has a row".to_owned(),
@@ -170,7 +169,6 @@ impl Zoom {
     }
 }
 
-/// One bit per event.
 #[derive(Clone, Debug, Default)]
 struct Bits(Vec<u64>);
 

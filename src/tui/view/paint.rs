@@ -75,7 +75,6 @@ impl<'a> Canvas<'a> {
         if self.theme == Theme::None { Style::new().add_modifier(Modifier::DIM) } else { self.faint() }
     }
 
-    /// Returns the style for a line of a pane.
     pub fn toned(&self, tone: Tone) -> Style {
         match tone {
             Tone::Plain => self.plain(),

@@ -36,7 +36,6 @@ pub struct Entry {
     pub ended: Option<u32>,
 }
 
-/// The calls of one key.
 #[derive(Clone, Debug)]
 pub struct Keyed {
     pub key: Key,

@@ -246,7 +246,6 @@ fn is_hopeless(problem: &Problem, index: &Place) -> bool {
     })
 }
 
-/// Returns the keys of some calls, sorted.
 pub fn keys_of(calls: &[Call], indexes: &[usize]) -> Vec<Key> {
     let mut keys: Vec<Key> = indexes.iter().filter_map(|index| calls[*index].op.key().cloned()).collect();
     keys.sort();

@@ -32,7 +32,6 @@ pub struct Commit<W> {
 pub struct Committer {
     node: NodeId,
     event: EventId,
-    /// The term of the last committed entry.
     entry_term: u64,
 }
 

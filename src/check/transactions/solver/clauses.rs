@@ -41,7 +41,6 @@ struct Variable {
 pub struct Clauses {
     variables: Vec<Variable>,
     clauses: Vec<Vec<Literal>>,
-    /// The number of literals in all clauses.
     literals: usize,
     /// For each literal, the clauses in which it is one of the first two. Only these need a visit when it becomes false.
     watchers: Vec<Vec<u32>>,

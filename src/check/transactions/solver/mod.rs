@@ -23,7 +23,6 @@ const STEPS_PER_QUESTION: u64 = 100_000;
 
 /// Versions of a key that follow one another directly, described by their events.
 pub struct Chain {
-    /// The index of the key.
     pub key: usize,
     /// The beginning and the commit of its first writer, which may be one event.
     pub first_begin: u32,

@@ -202,7 +202,6 @@ fn advice(calls: &[Call], judgement: &Judgement, object: Object, go_on: &mut dyn
     fits.then(|| Advice { option: option.to_owned(), condition: condition.to_owned() })
 }
 
-/// A verdict, and the history that it is about.
 struct HistoryReport<'a> {
     check: &'a CheckHistory,
     object: Object,

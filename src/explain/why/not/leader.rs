@@ -116,7 +116,6 @@ impl Asker<'_> {
         up.filter_map(|node| self.asked_for_pre_votes(node))
     }
 
-    /// Returns the last term in which a node became a candidate.
     fn last_candidacy(&self, node: NodeId) -> Option<(u64, EventId)> {
         self.back_from_now(node).find_map(|id| match self.trace.fact(id) {
             Some(Fact::BecameCandidate { term }) => Some((*term, id)),

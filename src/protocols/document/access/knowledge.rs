@@ -151,7 +151,6 @@ impl<'a> Knowledge<'a> {
     }
 }
 
-/// Returns all changes, each after its past.
 fn in_causal_order(graph: &Graph) -> Vec<(Id, &Signed<Change>)> {
     let (mut order, mut seen) = (Vec::new(), SortedSet::new());
     let mut next: Vec<(Id, bool)> = graph.heads().iter().map(|head| (*head, false)).collect();

@@ -173,7 +173,6 @@ impl Access {
         Access { rule, founders, arrived: Vec::new(), flaw }
     }
 
-    /// Records that changes have arrived, in this order.
     pub fn arrive(&mut self, changes: &[Id]) {
         if self.rule == Rule::Arrival {
             self.arrived.extend(changes);

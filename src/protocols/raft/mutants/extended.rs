@@ -27,7 +27,6 @@ node_value! {
         WaitsForCommit,
     }
 
-    /// A server that makes a mistake.
     #[derive(Copy)]
     pub struct Mistake(Bug);
 }

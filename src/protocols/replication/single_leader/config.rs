@@ -84,7 +84,6 @@ pub enum Failover {
     },
 }
 
-/// The databases that clients read from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Reads {
     /// The primary.

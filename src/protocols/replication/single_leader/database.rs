@@ -39,7 +39,6 @@ node_value! {
         Off,
     }
 
-    /// The additional state of a primary.
     pub struct Primary {
         /// Whether it may lead. With fencing, a majority of the monitors must have confirmed a recent heartbeat.
         pub leads: bool,

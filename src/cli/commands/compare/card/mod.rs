@@ -16,7 +16,6 @@ use pessimist_trace::{COLUMNS, Cells, escape_xml, hung, width, wrap};
 use serde_json::{Value, json};
 use std::fmt::Write;
 
-/// A choice on the card, with its results.
 struct Choice {
     letter: String,
     name: String,
@@ -39,7 +38,6 @@ struct Card {
     rest: SimSpan,
 }
 
-/// Runs all choices and returns the card.
 pub fn card(
     compare: &Compare,
     scenarios: &[(String, Scenario)],
