@@ -47,6 +47,7 @@ impl Color {
     }
 }
 
+/// The commands.
 #[derive(Debug, Subcommand)]
 pub enum Command {
     /// List the built-in scenarios, by chapter

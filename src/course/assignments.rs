@@ -9,6 +9,7 @@
 /// A file of a student's crate: its path and its text.
 pub type File = (&'static str, &'static str);
 
+/// An assignment.
 #[derive(Clone, Copy, Debug)]
 pub struct Assignment {
     /// Its name, such as `gossip`.
@@ -36,6 +37,7 @@ pub struct Assignment {
     pub exam: &'static [Test],
 }
 
+/// A graded test.
 #[derive(Clone, Copy, Debug)]
 pub struct Test {
     /// A short description of the requirement.
@@ -382,6 +384,7 @@ pub const ALL: &[Assignment] = &[
     },
 ];
 
+/// Returns the assignment with this name.
 pub fn find(name: &str) -> Option<&'static Assignment> {
     ALL.iter().find(|assignment| assignment.name == name)
 }
@@ -402,6 +405,7 @@ impl Assignment {
         [("tests/public.rs", self.tests)]
     }
 
+    /// Returns the sum of its tests' points.
     pub fn points(&self) -> u32 {
         self.exam.iter().map(|test| test.points).sum()
     }

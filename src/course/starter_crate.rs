@@ -8,6 +8,7 @@ use std::path::Path;
 /// The place from which a student's crate takes Pessimist.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Source {
+    /// A local folder.
     Folder(String),
     /// This version from the package registry.
     Version(String),

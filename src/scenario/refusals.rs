@@ -71,6 +71,7 @@ impl Scenario {
     }
 }
 
+/// Returns the workload entry from which a rule was made.
 pub fn workload_entry(scenario: &Scenario, rule: usize) -> Option<&Node> {
     scenario.tree.list("workload").get(rule - scenario.tree.list("faults").len())
 }

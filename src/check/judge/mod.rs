@@ -83,6 +83,7 @@ pub fn mark_quiet(judge: &mut Judge) {
 }
 
 impl Judge {
+    /// Creates a judge for a run that has not begun.
     pub fn new(cluster: Cluster) -> Self {
         Judge {
             raft: Raft::new(&cluster),
@@ -165,6 +166,7 @@ impl Judge {
         &self.history
     }
 
+    /// Returns the cluster.
     pub fn cluster(&self) -> &Cluster {
         &self.cluster
     }

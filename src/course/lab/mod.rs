@@ -43,6 +43,7 @@ type LastWords = dyn Fn(&Finding) + Send + Sync;
 pub struct Ran {
     /// Its name: `scenarios/calm.ron, seed 1`.
     pub name: String,
+    /// The recorded run.
     pub opened: RecordedRun,
 }
 
