@@ -1,7 +1,7 @@
 //! Values that occur everywhere in a scenario file: a value with its position, a map in the order of the file, and a
 //! probability.
 
-use crate::text::diagnostic::Span;
+use crate::text::diagnostic::{Mistake, Span};
 use serde::de::{self, Visitor};
 use serde::{Deserialize, Deserializer};
 use std::fmt;
@@ -15,6 +15,13 @@ pub(super) const AT: &str = "$pessimist::At";
 pub struct At<T> {
     pub value: T,
     pub span: Span,
+}
+
+impl<T> At<T> {
+    /// Creates a mistake at the position of this value.
+    pub(crate) fn mistake(&self, message: impl Into<String>) -> Box<Mistake> {
+        Mistake::says(message).at(self.span.clone())
+    }
 }
 
 impl<'de, T: Deserialize<'de>> Deserialize<'de> for At<T> {

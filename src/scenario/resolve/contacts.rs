@@ -35,8 +35,8 @@ pub fn resolve(
         };
         for client in names.nodes(name)? {
             if let Some((_, first)) = contacts.clients.iter().find(|(other, _)| *other == client) {
-                let mistake = Mistake::says(format!("{:?} has two contacts", names.cluster.name(client)));
-                return Err(mistake.at(name.span.clone()).related(first.clone(), "first here"));
+                let mistake = name.mistake(format!("{:?} has two contacts", names.cluster.name(client)));
+                return Err(mistake.related(first.clone(), "first here"));
             }
             contacts.clients.push((client, name.span.clone()));
             preferred.insert(client, named.map_or_else(|| nearest_first(plan, client), |server| vec![server]));

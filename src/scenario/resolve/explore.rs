@@ -293,7 +293,7 @@ fn expectations(names: &Names, text: &ExploreText, root: &Node, node: Option<&No
             }
             Claim::Always(Invariant { that, after: None }) => drop(searchable(names, root, &at.span, that)?),
             _ => {
-                let mistake = Mistake::says("a search can check only promises and conditions").at(at.span.clone());
+                let mistake = at.mistake("a search can check only promises and conditions");
                 return Err(
                     mistake.accepted("Holds(ElectionSafety) Violated(ElectionSafety) Always(\"x + y = 100\")")
                 );

@@ -84,7 +84,7 @@ pub fn resolve(root: &Node) -> Checked<Resolved> {
 fn cluster(file: &File) -> Checked<Cluster> {
     let At { value: groups, span } = &file.cluster;
     if let Some((group, _)) = groups.0.iter().find(|(_, members)| members.is_empty()) {
-        let mistake = Mistake::says(format!("the group {:?} has no nodes", group.value)).at(group.span.clone());
+        let mistake = group.mistake(format!("the group {:?} has no nodes", group.value));
         return Err(mistake.label("name at least one node, or remove the group"));
     }
     // Check the number of nodes before comparing all names with each other, because a file can contain a hundred
@@ -126,17 +126,17 @@ const CENTURY: SimSpan = SimSpan::seconds(100 * 365 * 86_400);
 fn bounds(file: &File, plan: &mut Plan) -> Checked<()> {
     if let Some(until) = &file.until {
         if until.value == SimSpan::ZERO {
-            let mistake = Mistake::says("until must be longer than 0").at(until.span.clone());
+            let mistake = until.mistake("until must be longer than 0");
             return Err(mistake.note("until is the virtual duration of the run, such as \"3s\""));
         }
         if until.value > CENTURY {
-            return Err(Mistake::says("a run can last at most a hundred years").at(until.span.clone()));
+            return Err(until.mistake("a run can last at most a hundred years"));
         }
         plan.until = SimTime(until.value.0);
     }
     if let Some(events) = &file.events {
         if events.value == 0 {
-            return Err(Mistake::says("events must be at least 1").at(events.span.clone()));
+            return Err(events.mistake("events must be at least 1"));
         }
         plan.max_events = events.value;
     }
@@ -172,8 +172,8 @@ fn rule_names(file: &File, root: &Node) -> Checked<Vec<RuleName>> {
             Some(label) => {
                 checked_name(label, "a label")?;
                 if let Some(first) = spans.insert(label.value.clone(), label.span.clone()) {
-                    let mistake = Mistake::says(format!("two entries have the label {:?}", label.value));
-                    return Err(mistake.at(label.span.clone()).related(first, "first here"));
+                    let mistake = label.mistake(format!("two entries have the label {:?}", label.value));
+                    return Err(mistake.related(first, "first here"));
                 }
                 label.value.clone()
             }
@@ -255,7 +255,7 @@ fn all_reached(file: &File, until: SimTime) -> Checked<()> {
         None => Ok(()),
         Some(late) => {
             let end = SimSpan(until.0);
-            let mistake = Mistake::says(format!("the run is over by then: it ends at {end}")).at(late.span.clone());
+            let mistake = late.mistake(format!("the run is over by then: it ends at {end}"));
             Err(match &file.until {
                 Some(until) => mistake.related(until.span.clone(), "the end"),
                 None => mistake.note("write  until: \"20s\"  for a longer run"),
@@ -297,8 +297,7 @@ fn question(names: &Names, ask: &Ask, root: &Node) -> Checked<Question> {
             check_claim(names, root, &judge.claim)?;
             let seeds = judge.seeds.value;
             if !(1..=1_000_000).contains(&seeds) {
-                let mistake = Mistake::says("seeds is the number of runs to judge, from 1 to 1000000");
-                return Err(mistake.at(judge.seeds.span.clone()));
+                return Err(judge.seeds.mistake("seeds is the number of runs to judge, from 1 to 1000000"));
             }
             let (text, claim) = (judge.text.clone(), judge.claim.value.clone());
             Ok(Question::Judge { text, claim, seeds, because: judge.because.clone() })

@@ -122,9 +122,8 @@ impl Names {
             Who::Word(WhoWord::Random) => NodeSelector::Random,
             Who::Word(WhoWord::AnyOf(group)) => NodeSelector::AnyOf(self.group(group)?),
             Who::Word(WhoWord::Each(group)) => {
-                let mistake = Mistake::says("Each selects only clients, in  by: Each(\"client\")");
-                return Err(mistake
-                    .at(group.span.clone())
+                return Err(group
+                    .mistake("Each selects only clients, in  by: Each(\"client\")")
                     .note("a fault affects one node at a time: AnyOf chooses one"));
             }
             Who::Word(WhoWord::Same(label)) => NodeSelector::Same(self.hit(label)?),
@@ -149,14 +148,8 @@ impl Names {
 
     pub fn links(&self, links: &Links) -> Checked<LinkSelector> {
         Ok(match links {
-            Links::Link(from, to) => {
-                let (from, to) = self.pair(from, to)?;
-                LinkSelector::OneWay(from, to)
-            }
-            Links::Between(one, other) => {
-                let (one, other) = self.pair(one, other)?;
-                LinkSelector::Between(one, other)
-            }
+            Links::Link(from, to) => self.link(from, to, LinkSelector::OneWay)?,
+            Links::Between(one, other) => self.link(one, other, LinkSelector::Between)?,
             Links::Around(node) => LinkSelector::Around(self.who(node)?),
             Links::Into(node) => LinkSelector::Into(self.who(node)?),
             Links::OutOf(node) => LinkSelector::OutOf(self.who(node)?),
@@ -181,7 +174,7 @@ impl Names {
                 let message =
                     format!("no message uses the cable {:?}: another route is as fast or faster", name.value);
                 let note = "a message takes the route with the least expected delay, even while it is cut";
-                Err(Mistake::says(message).at(name.span.clone()).note(note))
+                Err(name.mistake(message).note(note))
             }
         }
     }
@@ -190,15 +183,19 @@ impl Names {
         index_of(name, "site", self.topology.sites().iter().map(|site| site.name.as_str()))
     }
 
-    fn pair(&self, one: &Who, other: &Who) -> Checked<(NodeSelector, NodeSelector)> {
+    fn link(
+        &self,
+        one: &Who,
+        other: &Who,
+        kind: fn(NodeSelector, NodeSelector) -> LinkSelector,
+    ) -> Checked<LinkSelector> {
         let (first, second) = (self.who(one)?, self.who(other)?);
         if first == second
             && let Who::Name(name) = other
         {
-            let mistake = Mistake::says("a link connects two different nodes");
-            return Err(mistake.at(name.span.clone()));
+            return Err(name.mistake("a link connects two different nodes"));
         }
-        Ok((first, second))
+        Ok(kind(first, second))
     }
 
     /// Resolves the sides of a partition. A node on no side can reach every node.
@@ -207,7 +204,7 @@ impl Names {
         for name in sides.iter().flatten() {
             let node = self.node(name)?;
             if let Some((_, first)) = seen.iter().find(|(other, _)| *other == node) {
-                let mistake = Mistake::says(format!("{:?} cannot be on two sides", name.value)).at(name.span.clone());
+                let mistake = name.mistake(format!("{:?} cannot be on two sides", name.value));
                 return Err(mistake.related(first.span.clone(), "first here"));
             }
             seen.push((node, name));
@@ -229,24 +226,20 @@ impl Names {
             let message = format!("no entry has the label {:?}", label.value);
             if labels.is_empty() {
                 let note = "add a label with the field  label: \"name\"; no entry that fits here has one";
-                return Mistake::says(message).at(label.span.clone()).note(note);
+                return label.mistake(message).note(note);
             }
             not_found(label, &message, labels.into_iter())
         })
-    }
-
-    fn refused(&self, label: &At<String>, message: &str, note: &str) -> Box<Mistake> {
-        Mistake::says(format!("{:?} {message}", label.value)).at(label.span.clone()).note(note)
     }
 
     pub fn operation(&self, label: &At<String>) -> Checked<RuleId> {
         let rule = self.rule(label, |rule| rule.does == Does::Operation)?;
         match self.rules[rule].does {
             Does::Operation => Ok(rule),
-            Does::Question => Err(self.refused(label, "is a question; expected an operation", "")),
+            Does::Question => Err(refused(label, "is a question; expected an operation", "")),
             Does::Hit | Does::Fault => {
                 let note = "to wait for a fault write Fired(\"...\"), or Ended(\"...\") if it lasts";
-                Err(self.refused(label, "is a fault; expected an operation", note))
+                Err(refused(label, "is a fault; expected an operation", note))
             }
         }
     }
@@ -255,10 +248,10 @@ impl Names {
         let rule = self.rule(label, |rule| matches!(rule.does, Does::Hit | Does::Fault))?;
         match self.rules[rule].does {
             Does::Hit | Does::Fault => Ok(rule),
-            Does::Question => Err(self.refused(label, "is a question; expected a fault", "")),
+            Does::Question => Err(refused(label, "is a question; expected a fault", "")),
             Does::Operation => {
                 let note = "to wait for an operation write Ok, Failed, Returned, TimedOut or Invoked";
-                Err(self.refused(label, "is an operation; expected a fault", note))
+                Err(refused(label, "is an operation; expected a fault", note))
             }
         }
     }
@@ -270,7 +263,7 @@ impl Names {
             true => Ok(rule),
             false => {
                 let note = "to end a fault add the field  lasting: \"1s\"";
-                Err(self.refused(label, "never ends: it has no field  lasting", note))
+                Err(refused(label, "never ends: it has no field  lasting", note))
             }
         }
     }
@@ -281,7 +274,7 @@ impl Names {
         let rule = self.rule(label, about_a_node)?;
         match about_a_node(&self.rules[rule]) {
             true => Ok(rule),
-            false => Err(self.refused(
+            false => Err(refused(
                 label,
                 "affects no single node, so Same cannot refer to it",
                 "Same refers to the node of an operation, or of a fault such as Crash and Pause; links have no such node",
@@ -294,7 +287,7 @@ impl Names {
     pub fn since(&self, since: &Since, label: &At<String>) -> Checked<RuleId> {
         let rule = self.rule(label, |rule| rule.does != Does::Question)?;
         match (self.rules[rule].does, since) {
-            (Does::Question, _) => Err(self.refused(label, "is a question; expected a fault or operation", "")),
+            (Does::Question, _) => Err(refused(label, "is a question; expected a fault or operation", "")),
             (Does::Hit | Does::Fault, Since::End(_)) => self.lasting_fault(label),
             (Does::Hit | Does::Fault, Since::Success(_) | Since::Failure(_)) => self.operation(label),
             _ => Ok(rule),
@@ -302,12 +295,17 @@ impl Names {
     }
 }
 
+/// Returns the error for a label whose entry does not fit where it is used.
+fn refused(label: &At<String>, message: &str, note: &str) -> Box<Mistake> {
+    label.mistake(format!("{:?} {message}", label.value)).note(note)
+}
+
 /// Returns the index of a name among the names of sites or cables.
 pub fn index_of<'a>(name: &At<String>, what: &str, names: impl Iterator<Item = &'a str> + Clone) -> Checked<usize> {
     match names.clone().position(|other| other == name.value) {
         Some(index) => Ok(index),
         None if names.clone().next().is_none() => {
-            let mistake = Mistake::says(format!("this network has no {what}s")).at(name.span.clone());
+            let mistake = name.mistake(format!("this network has no {what}s"));
             Err(mistake.note("define them in  network: (sites: {...}, cables: {...})"))
         }
         None => Err(not_found(name, &format!("{:?} is not a {what} here", name.value), names)),
@@ -317,7 +315,7 @@ pub fn index_of<'a>(name: &At<String>, what: &str, names: impl Iterator<Item = &
 /// Returns the error for an unknown name, with the nearest existing name and a list of all of them.
 pub fn not_found<'a>(name: &At<String>, message: &str, names: impl Iterator<Item = &'a str> + Clone) -> Box<Mistake> {
     const SHOWN: usize = 24;
-    let mistake = Mistake::says(message).at(name.span.clone());
+    let mistake = name.mistake(message);
     let mistake = match nearest(&name.value, names.clone()) {
         Some(nearest) => mistake.label(format!("nearest: {nearest:?}")),
         None => mistake,
@@ -336,8 +334,7 @@ pub fn checked_name(name: &At<String>, what: &str) -> Checked<()> {
     if (1..=32).contains(&name.value.chars().count()) && name.value.chars().all(plain) {
         return Ok(());
     }
-    let mistake = Mistake::says(format!("{:?} cannot be {what}", name.value)).at(name.span.clone());
-    Err(mistake.note("use 1 to 32 letters, digits, - _ and ."))
+    Err(name.mistake(format!("{:?} cannot be {what}", name.value)).note("use 1 to 32 letters, digits, - _ and ."))
 }
 
 /// Returns the keys that the operations of a plan use; `None` if they are many, or if only the protocol knows them.

@@ -16,8 +16,8 @@ pub fn topology(names: &Names, network: &Network) -> Checked<Topology> {
         return match &network.cables {
             None => Ok(Topology::default()),
             Some(cables) => {
-                let mistake = Mistake::says("cables connect sites, and there is no field  sites");
-                Err(mistake.at(cables.span.clone()).label("add  sites: {\"dc\": [\"n1\"], ...}"))
+                let mistake = cables.mistake("cables connect sites, and there is no field  sites");
+                Err(mistake.label("add  sites: {\"dc\": [\"n1\"], ...}"))
             }
         };
     };
@@ -45,7 +45,7 @@ fn sites(names: &Names, entries: &Pairs<Vec<At<String>>>, whole: &Span) -> Check
             for node in names.nodes(member)? {
                 if let Some(first) = taken.insert(node, &member.span) {
                     let message = format!("{:?} cannot be at two sites", names.cluster.name(node));
-                    return Err(Mistake::says(message).at(member.span.clone()).related(first.clone(), "first here"));
+                    return Err(member.mistake(message).related(first.clone(), "first here"));
                 }
                 nodes.push(node);
             }
@@ -69,7 +69,7 @@ fn cables(sites: &[Site], entries: &Pairs<CableText>) -> Checked<Vec<Cable>> {
         let names = || sites.iter().map(|site| site.name.as_str());
         let ends = (index_of(one, "site", names())?, index_of(other, "site", names())?);
         if ends.0 == ends.1 {
-            return Err(Mistake::says("a cable connects two different sites").at(other.span.clone()));
+            return Err(other.mistake("a cable connects two different sites"));
         }
         Ok(Cable { name: name.value.clone(), ends, delay: law.0.clone() })
     };
@@ -81,12 +81,11 @@ fn each_once<T>(entries: &Pairs<T>, what: &str) -> Checked<()> {
     let mut spans: BTreeMap<&str, &Span> = BTreeMap::new();
     for (count, (name, _)) in entries.0.iter().enumerate() {
         if count == MOST {
-            return Err(Mistake::says(format!("a network can have at most {MOST} sites and {MOST} cables"))
-                .at(name.span.clone()));
+            return Err(name.mistake(format!("a network can have at most {MOST} sites and {MOST} cables")));
         }
         checked_name(name, what)?;
         if let Some(first) = spans.insert(&name.value, &name.span) {
-            let mistake = Mistake::says(format!("the name {:?} is given twice", name.value)).at(name.span.clone());
+            let mistake = name.mistake(format!("the name {:?} is given twice", name.value));
             return Err(mistake.related(first.clone(), "first here"));
         }
     }

@@ -3,7 +3,7 @@
 use super::names::{checked_name, index_of};
 use crate::language::prices::PricesText;
 use crate::language::schema::At;
-use crate::text::diagnostic::{Checked, Mistake, Span};
+use crate::text::diagnostic::{Checked, Span};
 use pessimist_kernel::{CLIENTS, NodeSelector, Plan};
 use pessimist_node::{NodeId, SortedMap, SortedSet};
 
@@ -80,15 +80,14 @@ pub fn resolve(plan: &Plan, text: &At<PricesText>) -> Checked<Prices> {
     let PricesText { currency, date, source, providers } = &text.value;
     let is_short = (1..=CURRENCY).contains(&currency.value.chars().count());
     if !is_short || currency.value.contains(char::is_whitespace) {
-        let mistake = Mistake::says(format!("{:?} is not a currency", currency.value)).at(currency.span.clone());
-        return Err(mistake.label("such as \"EUR\""));
+        return Err(currency.mistake(format!("{:?} is not a currency", currency.value)).label("such as \"EUR\""));
     }
     if !is_date(&date.value) {
-        let mistake = Mistake::says(format!("{:?} is not a date", date.value)).at(date.span.clone());
+        let mistake = date.mistake(format!("{:?} is not a date", date.value));
         return Err(mistake.label("write year-month-day, such as \"2026-10-28\""));
     }
     if source.value.trim().is_empty() {
-        let mistake = Mistake::says("prices need a source").at(source.span.clone());
+        let mistake = source.mistake("prices need a source");
         return Err(mistake.label("name the price list; for invented prices write \"example\""));
     }
     let names = || plan.topology.sites().iter().map(|site| site.name.as_str());
@@ -97,15 +96,15 @@ pub fn resolve(plan: &Plan, text: &At<PricesText>) -> Checked<Prices> {
     for (name, provider) in &providers.value.0 {
         checked_name(name, "the name of a provider")?;
         if let Some(first) = called.insert(&name.value, &name.span) {
-            let mistake = Mistake::says(format!("the provider {:?} is given twice", name.value));
-            return Err(mistake.at(name.span.clone()).related(first.clone(), "first here"));
+            let mistake = name.mistake(format!("the provider {:?} is given twice", name.value));
+            return Err(mistake.related(first.clone(), "first here"));
         }
         let mut sites = vec![];
         for site in &provider.sites.value {
             let index = index_of(site, "site", names())?;
             if let Some(first) = taken.insert(index, &site.span) {
-                let mistake = Mistake::says(format!("the site {:?} cannot have two prices", site.value));
-                return Err(mistake.at(site.span.clone()).related(first.clone(), "first here"));
+                let mistake = site.mistake(format!("the site {:?} cannot have two prices", site.value));
+                return Err(mistake.related(first.clone(), "first here"));
             }
             sites.push(index);
         }
@@ -114,9 +113,8 @@ pub fn resolve(plan: &Plan, text: &At<PricesText>) -> Checked<Prices> {
     }
     let is_unpriced = |(index, place): &(usize, Place)| !place.servers.is_empty() && !taken.contains_key(index);
     if let Some((_, place)) = places(plan).into_iter().enumerate().find(is_unpriced) {
-        let mistake = Mistake::says(format!("the servers at {:?} have no price", place.name));
-        return Err(mistake
-            .at(providers.span.clone())
+        return Err(providers
+            .mistake(format!("the servers at {:?} have no price", place.name))
             .note("add the site to a provider; for a server of your own, write one with  server: \"0/month\""));
     }
     Ok(Prices {

@@ -56,7 +56,7 @@ pub fn trigger(names: &Names, when: &When, entry: Span) -> Checked<(Trigger, Opt
 fn repeated_trigger(when: &When, every: &At<LawText>) -> Checked<Trigger> {
     let LawText(gap) = &every.value;
     if gap.is_nothing() {
-        let mistake = Mistake::says("without a gap this would repeat forever at one instant").at(every.span.clone());
+        let mistake = every.mistake("without a gap this would repeat forever at one instant");
         return Err(match when.think {
             Some(_) => mistake.label("write \"1us\" for almost no pause"),
             None => mistake,
@@ -67,7 +67,7 @@ fn repeated_trigger(when: &When, every: &At<LawText>) -> Checked<Trigger> {
     if let Some(at) = when.until
         && until < from
     {
-        return Err(Mistake::says("this ends before it begins").at(at.span.clone()));
+        return Err(at.mistake("this ends before it begins"));
     }
     let times = if when.times.is_some() { count(when.times)? } else { u32::MAX };
     let gap = gap.clone();
@@ -127,8 +127,8 @@ fn pattern(names: &Names, at: &At<PatternText>) -> Checked<Pattern> {
                 [(term.is_some(), kind.has_term(), "term"), (index.is_some(), kind.has_index(), "index")]
             {
                 if is_given && !exists {
-                    let mistake = Mistake::says(format!("a fact {kind} has no {field}, so this never matches"));
-                    return Err(mistake.at(at.span.clone()).label(format!("remove {field}: ...")));
+                    let mistake = at.mistake(format!("a fact {kind} has no {field}, so this never matches"));
+                    return Err(mistake.label(format!("remove {field}: ...")));
                 }
             }
             Ok(Pattern::Fact(FactPattern { kind, node: node(&name)?, term, index }))
@@ -185,7 +185,7 @@ pub fn check_menu<T>(menu: &[(At<u32>, At<T>)], form: &str) -> Checked<()> {
     match menu.iter().find(|(weight, _)| !(1..=MAX_WEIGHT).contains(&weight.value)) {
         None => Ok(()),
         Some((weight, _)) => {
-            let mistake = Mistake::says(format!("a weight must be from 1 to {MAX_WEIGHT}")).at(weight.span.clone());
+            let mistake = weight.mistake(format!("a weight must be from 1 to {MAX_WEIGHT}"));
             Err(mistake.note("in [(3, ...), (1, ...)] the first is chosen three times out of four"))
         }
     }
@@ -237,21 +237,20 @@ pub fn check(rule: &Rule, when: &When, action: &Span) -> Checked<()> {
             return Err(mistake.note("add  on: Message(kind: \"...\", from: \"n1\", to: \"n2\")"));
         }
         if let Some(after) = when.after {
-            let mistake =
-                Mistake::says("a fault acts on a message when it is sent, not later").at(after.span.clone());
+            let mistake = after.mistake("a fault acts on a message when it is sent, not later");
             return Err(mistake.note("to delay the message write  do: Delay(\"40ms\")"));
         }
     }
     if let Some(lasting) = when.lasting
         && lasting.value.0.is_nothing()
     {
-        return Err(Mistake::says("this would end at the moment it begins").at(lasting.span.clone()));
+        return Err(lasting.mistake("this would end at the moment it begins"));
     }
     if let Some(lasting) = when.lasting
         && !can_end(&rule.action)
     {
-        let mistake = Mistake::says("this fault cannot be undone, so it cannot last");
-        return Err(mistake.at(lasting.span.clone()).related(action.clone(), "the fault"));
+        let mistake = lasting.mistake("this fault cannot be undone, so it cannot last");
+        return Err(mistake.related(action.clone(), "the fault"));
     }
     Ok(())
 }

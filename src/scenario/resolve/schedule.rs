@@ -172,14 +172,8 @@ pub fn step_told(step: &ScheduleStep, cluster: &Cluster) -> String {
         Choice::Synced(node, nth) => format!("{}'s disk completes sync {nth} before older ones", name(node)),
         Choice::Ask(client) => format!("{} starts its next operation", name(client)),
         Choice::Crash(node, 0) => format!("{} CRASHES and loses all unsynced writes", name(node)),
-        Choice::Crash(node, survive) => {
-            let writes = if *survive == 1 {
-                "1 unsynced write survives".to_owned()
-            } else {
-                format!("{survive} unsynced writes survive")
-            };
-            format!("{} CRASHES; {writes}", name(node))
-        }
+        Choice::Crash(node, 1) => format!("{} CRASHES; 1 unsynced write survives", name(node)),
+        Choice::Crash(node, survive) => format!("{} CRASHES; {survive} unsynced writes survive", name(node)),
         Choice::Restart(node) => format!("{} restarts", name(node)),
         Choice::Tick(node) => format!("{}'s clock advances", name(node)),
     };

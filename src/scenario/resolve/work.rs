@@ -24,7 +24,7 @@ pub fn asked(names: &Names, work: &Work, entry: &Span) -> Checked<(Action, Optio
             check_menu(menu, "OneOf([(9, Get(\"x\")), (1, Put(\"x\", Fresh))])")
                 .map_err(|mistake| mistake.at(entry.clone()))?;
             if let Some((_, inner)) = menu.iter().find(|(_, op)| matches!(op.value, OpText::OneOf(_))) {
-                return Err(Mistake::says("OneOf cannot contain OneOf").at(inner.span.clone()));
+                return Err(inner.mistake("OneOf cannot contain OneOf"));
             }
             let one = |(weight, op): &(At<u32>, At<OpText>)| Ok((weight.value, one(&op.value)?));
             Action::OneOf(menu.iter().map(one).collect::<Checked<_>>()?)
@@ -39,17 +39,16 @@ pub fn asked(names: &Names, work: &Work, entry: &Span) -> Checked<(Action, Optio
 fn check_loop(work: &Work, by: &NodeSelector) -> Checked<()> {
     let looped = work.think.as_ref().or(work.every.as_ref().filter(|_| matches!(by, NodeSelector::Each(_))));
     if let (Some(_), Some(after)) = (looped, &work.after) {
-        let mistake = Mistake::says("after has no effect in a loop, because each client has its own times");
-        return Err(mistake.at(after.span.clone()));
+        return Err(after.mistake("after has no effect in a loop, because each client has its own times"));
     }
     let Some(think) = &work.think else { return Ok(()) };
     if !matches!(by, NodeSelector::Node(_) | NodeSelector::Each(_)) {
-        let mistake = Mistake::says("a closed loop needs a fixed client, because it waits for that client");
-        return Err(mistake.at(think.span.clone()).accepted("by: \"c1\"   by: Each(\"client\")"));
+        let mistake = think.mistake("a closed loop needs a fixed client, because it waits for that client");
+        return Err(mistake.accepted("by: \"c1\"   by: Each(\"client\")"));
     }
     if work.timeout.is_none() {
-        let mistake = Mistake::says("a closed loop needs a timeout, because a lost answer would stop it");
-        return Err(mistake.at(think.span.clone()).label("add  timeout: \"1s\""));
+        let mistake = think.mistake("a closed loop needs a timeout, because a lost answer would stop it");
+        return Err(mistake.label("add  timeout: \"1s\""));
     }
     Ok(())
 }
@@ -61,16 +60,16 @@ fn check_keys(action: &Action, work: &Work, entry: &Span) -> Checked<()> {
     let wants_two = operations.iter().flat_map(|op| op.keys()).any(|key| &*key == OTHER_KEY);
     match (&work.keys, drawn) {
         (Some(keys), _) if wants_two && keys.value.0.count() < 2 => {
-            let mistake = Mistake::says("OtherKey is another key than Key, so there must be at least two keys");
-            Err(mistake.at(keys.span.clone()).label("such as  keys: Uniform(2)"))
+            let mistake = keys.mistake("OtherKey is another key than Key, so there must be at least two keys");
+            Err(mistake.label("such as  keys: Uniform(2)"))
         }
         (None, true) => {
             let mistake = Mistake::says("Key is a random key, and there is no field  keys  to choose from");
             Err(mistake.at(entry.clone()).label("such as  keys: Uniform(10)"))
         }
         (Some(keys), false) => {
-            let mistake = Mistake::says("no operation here uses the word Key, so these keys are never used");
-            Err(mistake.at(keys.span.clone()).note("write the word Key instead of a key:  op: Put(Key, Fresh)"))
+            let mistake = keys.mistake("no operation here uses the word Key, so these keys are never used");
+            Err(mistake.note("write the word Key instead of a key:  op: Put(Key, Fresh)"))
         }
         _ => Ok(()),
     }
