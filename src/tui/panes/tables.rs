@@ -15,6 +15,10 @@ fn nodes<'a>(model: &'a Model<'a>, scene: &'a Scene) -> impl Iterator<Item = (No
     cluster.ids().zip(&scene.picture.nodes).map(|(node, picture)| (node, cluster.name(node), picture))
 }
 
+fn bold_if(stands_out: bool) -> Tone {
+    if stands_out { Tone::Bold } else { Tone::Plain }
+}
+
 /// Returns a node's current role in one word.
 fn role(picture: &NodePicture) -> String {
     match &picture.badge {
@@ -53,12 +57,7 @@ pub fn table(model: &Model, scene: &Scene) -> Vec<Said> {
             role(picture),
             timers.join(" ")
         );
-        let tone = match &picture.badge {
-            None => Tone::Bad,
-            Some(badge) if badge.leads => Tone::Bold,
-            _ => Tone::Plain,
-        };
-        lines.push((line, tone));
+        lines.push((line, picture.badge.as_ref().map_or(Tone::Bad, |badge| bold_if(badge.leads))));
     }
     lines.push(("log: the last entry; disk -n: n writes are not durable yet".to_owned(), Tone::Faint));
     lines
@@ -74,7 +73,7 @@ pub fn knowledge(model: &Model, scene: &Scene) -> Vec<Said> {
         let (mark, known) = (if is_here { '›' } else { ' ' }, phrases.join("; "));
         match &picture.badge {
             None => (format!("{mark}{:<9}DOWN", Cells(name)), Tone::Bad),
-            Some(_) => (format!("{mark}{:<9}{known}", Cells(name)), if is_here { Tone::Bold } else { Tone::Plain }),
+            Some(_) => (format!("{mark}{:<9}{known}", Cells(name)), bold_if(is_here)),
         }
     };
     nodes(model, scene).zip(&scene.knowledge).map(line).collect()
@@ -113,14 +112,9 @@ pub fn logs(model: &Model, scene: &Scene, width: usize) -> Vec<Said> {
             None => "   ".to_owned(),
         };
         let cells: String = indexes.iter().map(cell).collect();
-        let tone = match &picture.badge {
-            Some(badge) if badge.leads => Tone::Bold,
-            _ => Tone::Plain,
-        };
-        lines.push((format!("{mark}{:<9}{cells}", Cells(name)), tone));
-        if let Some((next, matched)) =
-            progress.iter().find(|(other, ..)| other == name).map(|(_, next, matched)| (*next, *matched))
-        {
+        let leads = picture.badge.as_ref().is_some_and(|badge| badge.leads);
+        lines.push((format!("{mark}{:<9}{cells}", Cells(name)), bold_if(leads)));
+        if let Some(&(_, next, matched)) = progress.iter().find(|(other, ..)| other == name) {
             let marks: String = indexes
                 .iter()
                 .map(|index| match (*index == matched, *index == next) {
@@ -191,8 +185,7 @@ pub fn clocks(model: &Model, scene: &Scene, width: usize) -> Vec<Said> {
     let off = |local: i64| local.saturating_sub(truth);
     let most = known.iter().map(|(_, local)| off(*local).unsigned_abs()).max().unwrap_or(0).max(1);
     let instants = model.trace().instants();
-    let with_unit = |text: String| instants.with_unit(text);
-    let time = with_unit(clock(instants, scene.picture.time));
+    let time = instants.with_unit(clock(instants, scene.picture.time));
     let time_width = time.len().max(12);
     let label = 22 + time_width;
     let room = (width.saturating_sub(label + 1).clamp(10, 60) / 2) * 2 + 1;
@@ -212,8 +205,8 @@ pub fn clocks(model: &Model, scene: &Scene, width: usize) -> Vec<Said> {
         vec![(format!(" {:<9}{time:>time_width$}  {:<10} {}", "true time", "", scale(room / 2, '▲')), Tone::Bold)];
     for (name, local) in known {
         let off = off(local);
-        let tone = if off == 0 { Tone::Plain } else { Tone::Bold };
-        let reading = with_unit(reading(instants, pessimist_node::LocalTime(local)));
+        let tone = bold_if(off != 0);
+        let reading = instants.with_unit(reading(instants, pessimist_node::LocalTime(local)));
         lines.push((
             format!(" {:<9}{reading:>time_width$}  {:<10} {}", Cells(name), offset(off), scale(column_of(off), '●')),
             tone,
@@ -254,7 +247,7 @@ pub fn messages(model: &Model, scene: &Scene) -> Vec<Said> {
             format!("{sent:.1} ms")
         );
         let concerns = [flight.from, flight.to].contains(&model.focus());
-        lines.push((line, if concerns { Tone::Bold } else { Tone::Plain }));
+        lines.push((line, bold_if(concerns)));
     }
     lines.push(("bold: to or from the selected node; b d drops the message at the cursor".to_owned(), Tone::Faint));
     lines

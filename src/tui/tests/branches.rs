@@ -23,6 +23,13 @@ fn half(model: &mut Model) -> usize {
     model.cursor.0 as usize
 }
 
+/// Opens the run at half a second.
+fn halfway() -> Model<'static> {
+    let mut model = model();
+    half(&mut model);
+    model
+}
+
 #[test]
 fn a_branch_differs_from_the_run_only_after_its_event() {
     let mut model = model();
@@ -47,8 +54,7 @@ fn every_change_in_the_menu_takes_effect() {
     assert!(crashed(&model()), "the scenario itself crashes a node");
     for binding in input::TABLE.iter().filter(|binding| binding.context == Context::Edits) {
         let input::Does::Act(Action::Do(hand)) = binding.does else { continue };
-        let mut model = model();
-        half(&mut model);
+        let mut model = halfway();
         // Find a message from a node that is not selected.
         while model.trace().record(model.cursor).kind() != pessimist_trace::EventKind::Send {
             press(&mut model, KeyCode::Right);
@@ -83,8 +89,7 @@ fn two_changes_at_the_same_event_both_take_effect() {
     for (index, (first, second, down)) in pairs.into_iter().enumerate() {
         let cursors = if pessimist_testing::all_cases() { vec![false, true] } else { vec![index % 2 == 1] };
         for on_the_first in cursors {
-            let mut model = model();
-            half(&mut model);
+            let mut model = halfway();
             keys(&mut model, first);
             if on_the_first {
                 press(&mut model, KeyCode::Right);
@@ -106,8 +111,7 @@ fn two_changes_at_the_same_event_both_take_effect() {
 
 #[test]
 fn a_change_without_effect_is_refused() {
-    let mut model = model();
-    half(&mut model);
+    let mut model = halfway();
     keys(&mut model, "4bc4bc");
     assert_eq!(model.notice.as_deref(), Some("n4 is already down; br restarts it"));
     assert_eq!(model.branches.here(), 1);
@@ -122,8 +126,7 @@ fn key_of(binding: &input::Binding) -> KeyCode {
 
 #[test]
 fn a_branch_from_an_earlier_event_does_not_inherit_later_changes() {
-    let mut model = model();
-    half(&mut model);
+    let mut model = halfway();
     keys(&mut model, "4bc");
     go_to(&mut model, "e40");
     keys(&mut model, "1bp");
@@ -149,8 +152,7 @@ fn a_branch_from_an_earlier_event_does_not_inherit_later_changes() {
 
 #[test]
 fn a_branch_can_be_named_and_saved() {
-    let mut model = model();
-    half(&mut model);
+    let mut model = halfway();
     keys(&mut model, "4bc");
     keys(&mut model, "bn");
     keys(&mut model, "the early crash\n");
@@ -164,8 +166,7 @@ fn a_branch_can_be_named_and_saved() {
 
 #[test]
 fn an_impossible_change_shows_an_error() {
-    let mut model = Model::new(runs::log());
-    keys(&mut model, "bc");
+    let model = after_keys(runs::log(), "bc");
     assert!(notice(&model).starts_with("this run cannot be changed"), "{:?}", model.notice);
     let mut model = self::model();
     go_to(&mut model, "e0");
@@ -184,8 +185,7 @@ fn every_action_can_be_found_by_name() {
             assert!(offered.iter().any(|other| other.help == binding.help), "{}", binding.help);
         }
     }
-    let mut model = model();
-    half(&mut model);
+    let mut model = halfway();
     keys(&mut model, "4x");
     keys(&mut model, "crash node\n");
     assert!(notice(&model).starts_with("branch 1: n4 crashes after e"), "{:?}", model.notice);
@@ -198,8 +198,7 @@ fn every_action_can_be_found_by_name() {
 
 #[test]
 fn a_change_of_the_watched_file_shows_the_new_run() {
-    let mut model = model();
-    half(&mut model);
+    let mut model = halfway();
     let before = story(&model);
     runs::CHANGED.with(|changed| *changed.borrow_mut() = Some(Err("error: no such protocol".to_owned())));
     update(&mut model, Action::Tick);

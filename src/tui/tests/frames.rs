@@ -15,8 +15,7 @@ const LARGE: (u16, u16) = (120, 40);
 
 /// Draws a frame of the run in which the leader crashes, at one of its notable events.
 fn near(size: (u16, u16), ascii: bool, target: impl Fn(runs::Landmarks) -> EventId) -> String {
-    let mut show = runs::leader_crash();
-    show.ascii = ascii;
+    let show = Show { ascii, ..runs::leader_crash() };
     let target = target(runs::landmarks(show.session.trace())).to_string();
     at(show, size, &target)
 }
@@ -63,8 +62,7 @@ fn a_partition_a_pause_and_a_violation() {
 #[test]
 fn clocks_next_to_true_time() {
     assert_snapshot!("clocks_80", at(runs::redlock(), SMALL, "0.04s"));
-    let mut model = Model::new(runs::redlock());
-    keys(&mut model, "C");
+    let model = after_keys(runs::redlock(), "C");
     assert!(!frame(&model).contains("is true"), "C hides the clocks");
     let mut model = Model::new(runs::tiny());
     assert!(!frame(&model).contains("is true"), "exact clocks are hidden by default");
@@ -75,12 +73,9 @@ fn clocks_next_to_true_time() {
 #[test]
 fn the_cone_of_an_event() {
     let cone = |size, ascii| {
-        let mut show = runs::redlock();
-        show.ascii = ascii;
+        let show = Show { ascii, ..runs::redlock() };
         let mut model = opened_at(show, (size, 24), "0.0124s");
-        keys(&mut model, "p");
-        press(&mut model, KeyCode::Right);
-        press(&mut model, KeyCode::Left);
+        keys(&mut model, "p→←");
         frame(&model)
     };
     assert_snapshot!("cone_80", cone(80, false));
@@ -100,16 +95,11 @@ fn the_cone_is_also_visible_without_colours() {
 
 #[test]
 fn the_log_of_another_system_has_no_times_and_no_clocks() {
-    let mut model = Model::new(runs::log());
-    keys(&mut model, "llp");
-    press(&mut model, KeyCode::Right);
-    press(&mut model, KeyCode::Left);
+    let mut model = after_keys(runs::log(), "llp→←");
     assert_snapshot!("log_80", frame(&model));
     for key in ["t", "C"] {
         keys(&mut model, key);
-        assert!(
-            model.notice.as_deref().is_some_and(|notice| notice.contains("no clocks") || notice.contains("no times"))
-        );
+        assert!(notice(&model).contains("no clocks") || notice(&model).contains("no times"));
     }
     go_to(&mut model, "1.5s");
     assert!(notice(&model).contains("no times"));
@@ -148,8 +138,7 @@ fn the_future_is_hidden_before_a_question() {
 
 #[test]
 fn the_help_and_a_prompt() {
-    let mut model = Model::new(runs::leader_crash());
-    keys(&mut model, "?");
+    let mut model = after_keys(runs::leader_crash(), "?");
     assert_snapshot!("help_80", frame(&model));
     keys(&mut model, "jjjj");
     assert_snapshot!("help_scrolled_80", frame(&model));
@@ -184,8 +173,7 @@ fn ascii_frames_contain_only_ascii() {
         assert!(frame.is_ascii(), "{frame}");
     }
     assert_snapshot!("election_ascii_80", near(SMALL, true, |landmarks| landmarks.asks));
-    let mut show = runs::troubles();
-    show.ascii = true;
+    let show = Show { ascii: true, ..runs::troubles() };
     assert_snapshot!("partition_ascii_120", at(show, LARGE, "500ms"));
 }
 
@@ -232,8 +220,7 @@ fn same_in_ascii(plain: &Buffer, drawn: &Buffer) {
 
 #[test]
 fn a_search_shows_its_progress() {
-    let mut model = Model::new(runs::long());
-    keys(&mut model, "/no such thing\n");
+    let model = after_keys(runs::long(), "/no such thing\n");
     assert_snapshot!("search_80", frame(&model));
 }
 
@@ -241,8 +228,7 @@ fn a_search_shows_its_progress() {
 fn the_theme_none_draws_no_colours() {
     use ratatui::style::Color;
     let coloured = |theme: crate::Theme| {
-        let mut show = runs::troubles();
-        show.theme = theme;
+        let show = Show { theme, ..runs::troubles() };
         let mut model = sized(Model::new(show), (120, 40));
         keys(&mut model, "ff");
         buffer(&model).content.iter().any(|cell| cell.fg != Color::Reset || cell.bg != Color::Reset)
@@ -265,11 +251,12 @@ fn the_list_of_scenarios() {
         entry("raft/leader-crash", "The leader falls silent", "Who notices, and when?"),
     ];
     let mut browser = Browser::new(entries, false, crate::Theme::None);
-    let frame = |browser: &Browser| {
-        let mut buffer = Buffer::empty(ratatui::layout::Rect::new(0, 0, 80, 16));
+    let buffer = |browser: &Browser, (width, height)| {
+        let mut buffer = Buffer::empty(ratatui::layout::Rect::new(0, 0, width, height));
         view::draw_browser(browser, &mut buffer);
-        as_text(&buffer)
+        buffer
     };
+    let frame = |browser: &Browser| as_text(&buffer(browser, (80, 16)));
     let act = |browser: &mut Browser, code| {
         let event = KeyEvent::new(code, KeyModifiers::NONE);
         browser.update(input::action(browser.context(), event).unwrap());
@@ -285,9 +272,7 @@ fn the_list_of_scenarios() {
         let drawn = |ascii: bool| {
             let mut browser = Browser::new(browser.entries.clone(), ascii, crate::Theme::None);
             filter.chars().for_each(|letter| act(&mut browser, KeyCode::Char(letter)));
-            let mut buffer = Buffer::empty(ratatui::layout::Rect::new(0, 0, size.0, size.1));
-            view::draw_browser(&browser, &mut buffer);
-            buffer
+            buffer(&browser, size)
         };
         same_in_ascii(&drawn(true), &drawn(false));
     }

@@ -93,14 +93,10 @@ fn stepping_back_restores_the_same_screen() {
         for size in [(80, 24), (120, 40), (60, 20)] {
             let mut model = opened_at(runs::leader_crash(), size, start);
             let (frame, cursor) = (super::frame(&model), model.cursor);
-            for _ in 0..5 {
-                press(&mut model, KeyCode::Right);
-            }
+            keys(&mut model, &"→".repeat(5));
             assert_eq!(model.cursor.0, cursor.0 + 5);
             assert_ne!(frame, super::frame(&model));
-            for _ in 0..5 {
-                press(&mut model, KeyCode::Left);
-            }
+            keys(&mut model, &"←".repeat(5));
             assert_eq!(model.cursor, cursor);
             assert_eq!(frame, super::frame(&model), "from {start} at {size:?}");
         }
@@ -157,8 +153,7 @@ fn jumps_lead_to_the_expected_events() {
 
 #[test]
 fn a_count_repeats_a_movement() {
-    let mut model = Model::new(runs::leader_crash());
-    keys(&mut model, "12l");
+    let mut model = after_keys(runs::leader_crash(), "12l");
     assert_eq!((model.cursor, model.count), (EventId(12), None));
     keys(&mut model, "10");
     assert!(notice(&model).starts_with("10: "));
@@ -177,8 +172,7 @@ fn a_count_repeats_a_movement() {
     keys(&mut model, "77\n");
     assert!(notice(&model).contains("there are 6 nodes"));
     // A question stops a repeated movement.
-    let mut model = Model::new(runs::with_question());
-    keys(&mut model, "9000l");
+    let model = after_keys(runs::with_question(), "9000l");
     assert!(matches!(model.mode, Mode::Question(_)));
 }
 
@@ -187,8 +181,7 @@ fn lanes_are_grouped_by_the_sides_of_a_partition() {
     let order = |model: &Model| model.scene.as_ref().unwrap().columns.positions.clone();
     let named: Vec<usize> = (0..6).collect();
     // n1 and n2 are neighbours in the cluster's order already.
-    let mut model = Model::new(runs::troubles());
-    keys(&mut model, "f");
+    let model = after_keys(runs::troubles(), "f");
     assert_eq!(order(&model), named);
     // n1 and n4 are not. The larger side comes first, and the client comes last, because none of its links is cut.
     let mut model = Model::new(runs::mixed_sides());
@@ -378,8 +371,7 @@ fn a_question_after_the_last_event_is_asked_at_the_end() {
     assert_eq!((model.cursor, &model.mode), (EventId(1), &Mode::Run));
     press(&mut model, KeyCode::End);
     assert!(matches!(model.mode, Mode::Question(_)));
-    keys(&mut model, "2\n");
-    press(&mut model, KeyCode::Enter);
+    keys(&mut model, "2\n\n");
     assert_eq!((model.cursor, &model.mode), (EventId(2), &Mode::Run));
     assert_eq!(model.quiz.standing(1), Standing::Answered(Some(1), None));
 }
@@ -387,8 +379,7 @@ fn a_question_after_the_last_event_is_asked_at_the_end() {
 #[test]
 fn control_c_quits_in_every_mode() {
     for letters in ["", "?", "/abc"] {
-        let mut model = Model::new(runs::tiny());
-        keys(&mut model, letters);
+        let mut model = after_keys(runs::tiny(), letters);
         let event = KeyEvent::new(KeyCode::Char('c'), KeyModifiers::CONTROL);
         let action = input::action(model.mode.context(), event).unwrap();
         update(&mut model, action);
@@ -430,8 +421,7 @@ fn playing_is_fast_in_quiet_parts_and_pauses_at_turning_points() {
 fn escape_closes_every_panel() {
     for binding in TABLE.iter().filter(|binding| binding.context == Context::Panes) {
         let (Does::Act(Action::Show(_)), Key::Code(code)) = (binding.does, binding.keys[0]) else { continue };
-        let mut model = Model::new(runs::troubles());
-        keys(&mut model, "o");
+        let mut model = after_keys(runs::troubles(), "o");
         press(&mut model, code);
         press(&mut model, KeyCode::Esc);
         assert_eq!((model.pane, &model.mode), (crate::pane::Pane::Event, &Mode::Run), "{}", binding.help);

@@ -48,6 +48,13 @@ fn opened_at<'a>(show: Show<'a>, size: (u16, u16), target: &str) -> Model<'a> {
     model
 }
 
+/// Opens a run and presses several keys.
+fn after_keys<'a>(show: Show<'a>, letters: &str) -> Model<'a> {
+    let mut model = Model::new(show);
+    keys(&mut model, letters);
+    model
+}
+
 /// Returns the message from the last action; empty if there is none.
 fn notice<'a>(model: &'a Model) -> &'a str {
     model.notice.as_deref().unwrap_or_default()

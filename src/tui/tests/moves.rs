@@ -135,8 +135,7 @@ fn a_node_that_is_down_takes_no_operation() {
 #[test]
 fn some_runs_take_no_operations() {
     let refusal = |show| {
-        let mut model = Model::new(show);
-        keys(&mut model, "ba");
+        let model = after_keys(show, "ba");
         assert_eq!(model.mode, Mode::Run);
         model.notice.unwrap_or_default()
     };

@@ -56,8 +56,7 @@ fn operations_as_bars() {
 #[test]
 fn promises_and_how_they_stand() {
     assert_snapshot!(frames(lesson, "e900", "op"));
-    let mut model = Model::new(lesson());
-    keys(&mut model, "op");
+    let model = after_keys(lesson(), "op");
     assert!(frame(&model).contains("broken later, at e900"), "it holds before that event");
 }
 
@@ -89,8 +88,7 @@ fn the_lesson_beside_the_run() {
             ..runs::with_question()
         }
     }
-    let mut model = Model::new(put());
-    keys(&mut model, "G");
+    let mut model = after_keys(put(), "G");
     keys(&mut model, "24\n");
     keys(&mut model, "ox");
     assert_snapshot!(frame(&model));
@@ -99,8 +97,7 @@ fn the_lesson_beside_the_run() {
 #[test]
 fn two_branches_side_by_side() {
     assert_snapshot!(frames(lesson, "0.5s", "4bcb="));
-    let mut model = Model::new(lesson());
-    keys(&mut model, "b=");
+    let mut model = after_keys(lesson(), "b=");
     assert!(notice(&model).contains("has no parent"), "{:?}", model.notice);
     go_to(&mut model, "0.5s");
     keys(&mut model, "4bcb=");
@@ -136,17 +133,11 @@ fn a_comparison_starts_at_the_first_difference() {
 /// Describes the events of a model's run with their instants and causes.
 fn story(model: &Model) -> Vec<String> {
     let trace = model.trace();
-    trace
-        .ids()
-        .map(|id| {
-            format!(
-                "{} {:?} {}",
-                trace.record(id).time(),
-                trace.record(id).cause(),
-                pessimist_trace::describe(trace, id)
-            )
-        })
-        .collect()
+    let line = |id| {
+        let record = trace.record(id);
+        format!("{} {:?} {}", record.time(), record.cause(), pessimist_trace::describe(trace, id))
+    };
+    trace.ids().map(line).collect()
 }
 
 #[test]

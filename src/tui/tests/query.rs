@@ -48,10 +48,9 @@ fn contents_of_messages_are_searched_in_both_directions() {
     assert!(first > crash, "votes for term 2 are requested after the leader of term 1 has crashed");
     assert_eq!((model.trace().name(first), said.named("term").as_deref()), ("RequestVote", Some("2")));
     // No vote for a later term was requested earlier.
-    let earlier: Vec<EventId> = (0..first.0).map(EventId).collect();
     let trace = model.trace();
-    let asks: Vec<EventId> = earlier
-        .into_iter()
+    let asks: Vec<EventId> = (0..first.0)
+        .map(EventId)
         .filter(|id| trace.record(*id).kind() == EventKind::Deliver && trace.name(*id) == "RequestVote")
         .collect();
     assert!(!asks.is_empty());
@@ -104,9 +103,7 @@ fn tab_completes_a_query() {
 fn a_run_continues_until_a_condition_holds() {
     let mut model = Model::new(runs::leader_crash());
     let until = |model: &mut Model, text: &str| {
-        keys(model, "r");
-        keys(model, text);
-        press(model, KeyCode::Enter);
+        keys(model, &format!("r{text}\n"));
         finish_search(model);
         model.notice.clone().unwrap_or_default()
     };
@@ -139,16 +136,14 @@ fn words_here(model: &Model) -> String {
 
 #[test]
 fn a_question_stops_a_run_until_a_condition() {
-    let mut model = Model::new(runs::with_question());
-    keys(&mut model, "rn2.role = leader\n");
+    let mut model = after_keys(runs::with_question(), "rn2.role = leader\n");
     finish_search(&mut model);
     assert!(matches!(model.mode, Mode::Question(_)), "{:?}", model.mode);
 }
 
 #[test]
 fn bookmarks_and_events_of_one_kind() {
-    let mut model = Model::new(runs::leader_crash());
-    keys(&mut model, "'");
+    let mut model = after_keys(runs::leader_crash(), "'");
     assert_eq!(model.notice.as_deref(), Some("there is no bookmark: m sets one"));
     for target in ["e10", "e300"] {
         go_to(&mut model, target);

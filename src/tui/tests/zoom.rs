@@ -92,8 +92,7 @@ fn heartbeats_are_hidden_and_important_events_are_not() {
 
 #[test]
 fn one_step_moves_by_a_whole_slice() {
-    let mut model = Model::new(runs::leader_crash());
-    keys(&mut model, "zzzzz");
+    let mut model = after_keys(runs::leader_crash(), "zzzzz");
     assert_eq!(model.zoom.grain, Grain::Time(100_000_000));
     press(&mut model, KeyCode::Home);
     let mut slices = 1;
@@ -133,8 +132,7 @@ fn a_question_hides_later_events_at_every_zoom_level() {
 
 #[test]
 fn a_log_without_times_has_slices_of_events() {
-    let mut model = Model::new(runs::log());
-    keys(&mut model, "zzzzzzzz");
+    let model = after_keys(runs::log(), "zzzzzzzz");
     assert!(!matches!(model.zoom.grain, Grain::Time(_)));
     assert!(frame(&model).contains("order only"));
 }
@@ -142,8 +140,7 @@ fn a_log_without_times_has_slices_of_events() {
 #[test]
 fn the_cursor_is_on_a_row_after_a_change_of_branch() {
     for times in 1..=4 {
-        let mut model = Model::new(runs::at_hand());
-        keys(&mut model, &"z".repeat(times));
+        let mut model = after_keys(runs::at_hand(), &"z".repeat(times));
         for target in ["1.3s", "0.9s", "2s"] {
             go_to(&mut model, target);
             keys(&mut model, "4bc");

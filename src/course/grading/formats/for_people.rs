@@ -10,9 +10,13 @@ impl Gradebook<'_> {
     /// Formats the grades for a terminal.
     pub fn as_text(&self) -> String {
         let wide = self.entries.iter().map(|entry| width(&shown(entry.name()))).max().unwrap_or(0).max(10);
-        let mut text = format!("Assignment {}: {}\n\n", self.assignment.number, self.assignment.title);
+        let mut text = format!("{}\n\n", self.title());
         self.entries.iter().for_each(|entry| self.entry_as_text(entry, wide, &mut text));
         text
+    }
+
+    fn title(&self) -> String {
+        format!("Assignment {}: {}", self.assignment.number, self.assignment.title)
     }
 
     fn entry_as_text(&self, entry: &Entry, wide: usize, text: &mut String) {
@@ -57,9 +61,8 @@ impl Gradebook<'_> {
     /// Formats the grades as tables and findings in Markdown.
     pub fn as_markdown(&self) -> String {
         let mut text = format!(
-            "# Assignment {}: {}\n\n| submission | points |{}\n|---|---|{}\n",
-            self.assignment.number,
-            self.assignment.title,
+            "# {}\n\n| submission | points |{}\n|---|---|{}\n",
+            self.title(),
             if self.has_roster { " student |" } else { "" },
             if self.has_roster { "---|" } else { "" },
         );
@@ -117,10 +120,7 @@ impl Gradebook<'_> {
     /// Formats the grade of one student as Markdown. It contains no name, nothing about other students, and no answers for the examiner.
     pub fn feedback(&self, entry: &Entry) -> String {
         let (points, of) = (self.points(entry), entry.marked.max_points(self.assignment));
-        let mut text = format!(
-            "# Assignment {}: {}\n\n{points} of {of} points\n",
-            self.assignment.number, self.assignment.title
-        );
+        let mut text = format!("# {}\n\n{points} of {of} points\n", self.title());
         self.grade(entry, &mut text);
         let _ = writeln!(text);
         text
