@@ -3,6 +3,7 @@
 use super::pattern::Found;
 use super::reading::Files;
 use super::{ForeignEvent, LogMistake};
+use std::cmp::Ordering;
 
 /// The hosts of a log, its events, each after its causes, and the lines on which a clock knows less than before.
 type Checked = (Vec<String>, Vec<ForeignEvent>, Vec<LogMistake>);
@@ -27,16 +28,13 @@ pub(super) fn check(found: Vec<Found>, files: &Files<'_>) -> Result<Checked, Log
         }
         let host = index_of[&event.host];
         if clock[host] == 0 {
-            return Err(LogMistake::at(
-                event.line,
-                format!("the clock has no entry for its own host {:?}", event.host),
-            ));
+            return Err(LogMistake::without_own_host(event.line, &event.host));
         }
         events.push(ForeignEvent { host, text: event.text, clock, lamport: 0, line: event.line });
     }
     let queues = by_host(&hosts, &events, files)?;
-    refuse_what_is_not_there(&hosts, &events, &queues)?;
-    let order = causes_first(&hosts, &events, &queues)?;
+    refuse_missing_events(&hosts, &events, &queues)?;
+    let order = causes_first(&events, &queues)?;
     let mut sorted: Vec<Option<ForeignEvent>> = events.into_iter().map(Some).collect();
     let events = order.into_iter().filter_map(|(event, lamport)| {
         let event = sorted[event].take()?;
@@ -60,19 +58,18 @@ fn by_host(hosts: &[String], events: &[ForeignEvent], files: &Files<'_>) -> Resu
         for (index, position) in queue.iter().enumerate() {
             let (event, expected) = (&events[*position], index as u32 + 1);
             let own = event.clock[host];
-            if own < expected {
-                let first = index.checked_sub(1).map_or(event.line, |before| events[queue[before]].line);
-                let text = format!("event {own} of {name:?} is also on {}", files.words(first));
-                return Err(LogMistake::at(event.line, text));
-            }
-            if own > expected && index == 0 {
-                return Err(LogMistake::at(event.line, format!("the clock of {name:?} starts at {own}, not at 1")));
-            }
-            if own > expected {
-                let last = expected - 1;
-                let text = format!("the clock of {name:?} jumps from {last} to {own}: events between are missing");
-                return Err(LogMistake::at(event.line, text));
-            }
+            let text = match own.cmp(&expected) {
+                Ordering::Equal => continue,
+                Ordering::Less => {
+                    let first = index.checked_sub(1).map_or(event.line, |before| events[queue[before]].line);
+                    format!("event {own} of {name:?} is also on {}", files.words(first))
+                }
+                Ordering::Greater if index == 0 => format!("the clock of {name:?} starts at {own}, not at 1"),
+                Ordering::Greater => {
+                    format!("the clock of {name:?} jumps from {index} to {own}: events between are missing")
+                }
+            };
+            return Err(LogMistake::at(event.line, text));
         }
     }
     Ok(queues)
@@ -96,11 +93,7 @@ fn forgotten(hosts: &[String], events: &[ForeignEvent], files: &Files<'_>) -> Ve
     forgotten
 }
 
-fn refuse_what_is_not_there(
-    hosts: &[String],
-    events: &[ForeignEvent],
-    queues: &[Vec<usize>],
-) -> Result<(), LogMistake> {
+fn refuse_missing_events(hosts: &[String], events: &[ForeignEvent], queues: &[Vec<usize>]) -> Result<(), LogMistake> {
     for event in events {
         for (other, known) in event.clock.iter().enumerate() {
             if *known as usize > queues[other].len() {
@@ -114,24 +107,18 @@ fn refuse_what_is_not_there(
 
 /// Orders the events so that causes come first, otherwise as in the log. Returns each with the length of the longest causal chain
 /// that ends in it.
-fn causes_first(
-    hosts: &[String],
-    events: &[ForeignEvent],
-    queues: &[Vec<usize>],
-) -> Result<Vec<(usize, u32)>, LogMistake> {
-    let mut done: Vec<Vec<u32>> = vec![Vec::new(); hosts.len()];
+fn causes_first(events: &[ForeignEvent], queues: &[Vec<usize>]) -> Result<Vec<(usize, u32)>, LogMistake> {
+    let mut done: Vec<Vec<u32>> = vec![Vec::new(); queues.len()];
     let mut order = Vec::with_capacity(events.len());
     while order.len() < events.len() {
         let next = |host: usize| queues[host].get(done[host].len()).copied();
         let is_ready = |event: &usize| {
-            let known = events[*event].clock.iter().enumerate();
-            known
-                .into_iter()
-                .all(|(other, count)| other == events[*event].host || done[other].len() >= *count as usize)
+            let mut known = events[*event].clock.iter().enumerate();
+            known.all(|(other, count)| other == events[*event].host || done[other].len() >= *count as usize)
         };
-        let ready = (0..hosts.len()).filter_map(next).filter(is_ready).min();
+        let ready = (0..queues.len()).filter_map(next).filter(is_ready).min();
         let Some(event) = ready else {
-            let stuck = (0..hosts.len()).filter_map(next).min().map_or(0, |event| events[event].line);
+            let stuck = (0..queues.len()).filter_map(next).min().map_or(0, |event| events[event].line);
             return Err(LogMistake::at(stuck, "by the clocks, this event happened before itself"));
         };
         let ForeignEvent { host, clock, .. } = &events[event];

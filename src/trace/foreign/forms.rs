@@ -52,15 +52,11 @@ impl Form {
             Form::ClockFirst => find_clock_first(text, skipped)?,
         };
         // An expression that joins the wrong lines takes the clock of one event for the words of another.
-        let misread = findings.events.iter().find(|event| clock_line(&event.text).is_some());
-        match misread {
-            Some(event) => {
-                let description =
-                    format!("expected the words of an event, found another event's clock: {}", event.text.trim());
-                Err(LogMistake { line: Some(event.line), ..LogMistake::of_pattern(description) })
-            }
-            None => Ok(findings),
+        if let Some(event) = findings.events.iter().find(|event| clock_line(&event.text).is_some()) {
+            let text = format!("expected the words of an event, found another event's clock: {}", event.text.trim());
+            return Err(LogMistake { line: Some(event.line), ..LogMistake::of_pattern(text) });
         }
+        Ok(findings)
     }
 }
 
@@ -162,7 +158,7 @@ fn find_clock_first(text: &str, skipped: usize) -> Result<Findings, LogMistake> 
     let hosts: BTreeSet<&str> = findings.events.iter().map(|event| event.host.as_str()).collect();
     if let Some((host, rest, line)) = unclear.into_iter().find(|(host, ..)| hosts.contains(host)) {
         clock(&format!("{{{rest}"), line)?;
-        return Err(LogMistake::at(line, format!("the clock has no entry for its own host {host:?}")));
+        return Err(LogMistake::without_own_host(line, host));
     }
     Ok(findings)
 }

@@ -75,6 +75,11 @@ impl LogMistake {
         LogMistake { line: Some(line), text: text.into(), accepted: ACCEPTED_CLOCKS }
     }
 
+    /// Creates the mistake of a clock that lacks its own host.
+    fn without_own_host(line: usize, host: &str) -> Self {
+        LogMistake::at(line, format!("the clock has no entry for its own host {host:?}"))
+    }
+
     fn of_pattern(text: impl Into<String>) -> Self {
         LogMistake { line: None, text: text.into(), accepted: ACCEPTED_PATTERN }
     }
@@ -129,11 +134,8 @@ impl ForeignLog {
     /// because none is known.
     pub fn trace(&self) -> Result<Trace, LogMistake> {
         let names = short_names(&self.hosts);
-        let cluster = Cluster::new([("host", names)]).map_err(|error| LogMistake {
-            line: None,
-            text: error.to_string(),
-            accepted: ACCEPTED_CLOCKS,
-        })?;
+        let mistake = |text| LogMistake { line: None, text, accepted: ACCEPTED_CLOCKS };
+        let cluster = Cluster::new([("host", names)]).map_err(|error| mistake(error.to_string()))?;
         let mut trace = Trace::new(cluster);
         trace.is_timed = false;
         let mut known = vec![vec![0; self.hosts.len()]; self.hosts.len()];

@@ -9,14 +9,12 @@ use std::collections::BTreeMap;
 pub const DEFAULT_PATTERN: &str = r"(?<event>.*)\n(?<host>\S*) (?<clock>{.*})";
 
 /// The first two lines of a log that contains its own expression: the expression, and the delimiter between executions.
-pub(super) struct Header {
-    pub expression: String,
+pub(super) struct Header<'a> {
+    pub expression: &'a str,
     /// Empty if there is only one execution.
-    pub delimiter: String,
-    /// The offset of the body in bytes.
-    pub bytes: usize,
-    /// The number of lines before the body.
-    pub lines: usize,
+    pub delimiter: &'a str,
+    /// The text after the two lines.
+    pub body: &'a str,
 }
 
 /// Anchors an expression of a header at the beginning and the end of a line, as ShiViz does when it opens a file.
@@ -24,20 +22,15 @@ pub(super) fn anchored(expression: &str) -> String {
     format!("^{expression}$")
 }
 
-impl Header {
-    pub fn from_text(text: &str) -> Option<Header> {
+impl Header<'_> {
+    pub fn from_text(text: &str) -> Option<Header<'_>> {
         let (first, rest) = text.split_once('\n')?;
         let named = |group| first.contains(&format!("(?<{group}>"));
         if !(named("host") && named("clock") && named("event")) {
             return None;
         }
-        let second = rest.split_inclusive('\n').next().unwrap_or("");
-        Some(Header {
-            expression: first.trim_end_matches('\r').to_owned(),
-            delimiter: second.trim_end_matches(['\n', '\r']).to_owned(),
-            bytes: first.len() + 1 + second.len(),
-            lines: 2,
-        })
+        let (second, body) = rest.split_once('\n').unwrap_or((rest, ""));
+        Some(Header { expression: first.trim_end_matches('\r'), delimiter: second.trim(), body })
     }
 }
 

@@ -167,18 +167,16 @@ impl Logs<'_> {
     fn read_file(&self, text: &str, before: usize) -> Result<Vec<Unchecked>, LogMistake> {
         // Skip the file's own expression even if the caller provides another one.
         let header = Header::from_text(text);
-        let (body, skipped) = header.as_ref().map_or((text, 0), |header| (&text[header.bytes..], header.lines));
+        let (body, skipped) = header.as_ref().map_or((text, 0), |header| (header.body, 2));
         let written = |expression: &str| match self.is_anchored {
             true => anchored(expression),
             false => expression.to_owned(),
         };
         let expression = self.expression.map(str::to_owned);
-        let expression = expression.or_else(|| header.as_ref().map(|header| written(&header.expression)));
+        let expression = expression.or_else(|| header.as_ref().map(|header| written(header.expression)));
         let delimiter = self.delimiter.map(str::to_owned);
         let delimiter = delimiter
-            .or_else(|| {
-                header.as_ref().map(|header| header.delimiter.trim()).filter(|own| !own.is_empty()).map(written)
-            })
+            .or_else(|| header.map(|header| header.delimiter).filter(|own| !own.is_empty()).map(written))
             .or_else(|| self.splits.then(|| DEFAULT_DELIMITER.to_owned()))
             .filter(|delimiter| !delimiter.is_empty());
         let form = match expression {
@@ -209,12 +207,8 @@ impl Logs<'_> {
                 let (names, count) = (&self.files.names, joined.len());
                 let which =
                     part.name.map_or_else(|| "an execution".to_owned(), |name| format!("the execution {name:?}"));
-                let description = format!("{which} matches none of the {count} in {}", names[..file].join(", "));
-                return Err(LogMistake {
-                    line: Some(self.files.before[file] + 1),
-                    text: description,
-                    accepted: ACCEPTED_FILES,
-                });
+                let text = format!("{which} matches none of the {count} in {}", names[..file].join(", "));
+                return Err(LogMistake { line: Some(self.files.before[file] + 1), text, accepted: ACCEPTED_FILES });
             };
             joined[index].findings.events.extend(part.findings.events);
             joined[index].findings.skipped.join(part.findings.skipped);
