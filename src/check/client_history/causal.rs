@@ -71,9 +71,7 @@ impl<'a> Order<'a> {
             causes.iter().for_each(|cause| effects[*cause].push(effect));
         }
         let mut ready: VecDeque<usize> = (0..count).filter(|call| waits[*call] == 0).collect();
-        let mut settled = 0;
         while let Some(call) = ready.pop_front() {
-            settled += 1;
             let mut all = Bits::new(count);
             for cause in causes[call].iter().rev() {
                 if !all.has(*cause) {
@@ -89,15 +87,10 @@ impl<'a> Order<'a> {
                 }
             }
         }
-        if settled < count {
+        if waits.iter().any(|waits| *waits > 0) {
             return Err(cycle(&causes, &waits));
         }
-        let bits = |(key, indexes): (&'a Key, Vec<usize>)| {
-            let mut bits = Bits::new(count);
-            indexes.into_iter().for_each(|write| bits.add(write));
-            (key, bits)
-        };
-        let writes = shown.keys().map(bits).collect();
+        let writes = shown.keys().map(|(key, writes)| (key, Bits::from_indexes(count, &writes))).collect();
         Ok(Order { shown, causes, past, writes })
     }
 
@@ -141,15 +134,12 @@ impl<'a> Order<'a> {
     fn list(&self, read: usize, reading: &Reading, writes: &Bits) -> Option<Breach> {
         let shown = self.shown;
         let (me, what) = (shown.client(read), shown.tell_read(read));
-        let mut there = Bits::new(shown.calls.len());
-        reading.writes.iter().for_each(|write| there.add(*write));
+        let there = Bits::from_indexes(shown.calls.len(), &reading.writes);
         // The read depends on every append in its list, and so on everything that these depend on.
-        if let Some(missing) = self.past[read].common(writes).find(|write| !there.has(*write)) {
-            let headline = format!("{me} read {what}, though the read may depend on {}", shown.tell(missing));
-            let breach = self.tell_path(Breach::new(read, headline), missing, read);
-            return Some(breach.saw(format!("{me} got {what}, without it"), shown.calls[read].ended));
-        }
-        None
+        let missing = self.past[read].common(writes).find(|write| !there.has(*write))?;
+        let headline = format!("{me} read {what}, though the read may depend on {}", shown.tell(missing));
+        let breach = self.tell_path(Breach::new(read, headline), missing, read);
+        Some(breach.saw(format!("{me} got {what}, without it"), shown.calls[read].ended))
     }
 
     /// Returns a breach if an append precedes one that it depends on in the list.
@@ -250,6 +240,7 @@ fn session_order(calls: &[Call]) -> Vec<Vec<usize>> {
     causes
 }
 
+/// A set of calls by their indexes, one bit each.
 #[derive(Clone, Debug, Default)]
 struct Bits(Vec<u64>);
 
@@ -258,19 +249,25 @@ impl Bits {
         Bits(vec![0; count.div_ceil(64)])
     }
 
-    fn add(&mut self, call: usize) {
-        self.0[call / 64] |= 1 << (call % 64);
+    fn from_indexes(count: usize, indexes: &[usize]) -> Self {
+        let mut bits = Bits::new(count);
+        indexes.iter().for_each(|index| bits.add(*index));
+        bits
     }
 
-    fn has(&self, call: usize) -> bool {
-        self.0[call / 64] >> (call % 64) & 1 == 1
+    fn add(&mut self, index: usize) {
+        self.0[index / 64] |= 1 << (index % 64);
+    }
+
+    fn has(&self, index: usize) -> bool {
+        self.0[index / 64] >> (index % 64) & 1 == 1
     }
 
     fn join(&mut self, other: &Bits) {
         self.0.iter_mut().zip(&other.0).for_each(|(word, more)| *word |= more);
     }
 
-    /// Iterates over the calls that are in both sets, in order.
+    /// Iterates over the indexes that are in both sets, in order.
     fn common<'a>(&'a self, other: &'a Bits) -> impl Iterator<Item = usize> + 'a {
         let words = self.0.iter().zip(&other.0).map(|(one, two)| one & two).enumerate();
         words.filter(|(_, word)| *word != 0).flat_map(|(index, word)| {

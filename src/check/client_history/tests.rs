@@ -4,8 +4,7 @@ use super::order::entries::{Entry, Keyed, Meaning, by_key};
 use super::order::minimize::fits;
 use super::order::models::{KnownResult, Model};
 use super::order::patterns::{PatternResult, impossible};
-use super::pages::Places;
-use super::pages::of_conflict;
+use super::pages::{Places, of_conflict};
 use super::{Budget, Call, Judgement, sequential};
 use crate::history::Ending;
 use crate::tests::calls::{self, datum, has_order, judged};
@@ -71,7 +70,6 @@ fn page_text(text: &str, meaning: Meaning) -> String {
 
 #[test]
 fn each_model_accepts_a_good_history_and_refuses_a_bad_one() {
-    let of = |model| Meaning { model, failed_cas_is_mismatch: true };
     let cases = [
         (Model::Store, "a 0 9 put 1 \n b 1 2 get 1 \n c 3 4 get 1", true),
         (Model::Store, "a 0 9 put 1 \n b 1 2 get 1 \n c 3 4 get nil", false),
@@ -105,7 +103,7 @@ fn each_model_accepts_a_good_history_and_refuses_a_bad_one() {
         (Model::Bag, "a 0 1 add 1 \n b 2 3 add 2 \n c 4 9 drain 2 1", true),
     ];
     for (model, text, expected) in cases {
-        assert_eq!(is_linearizable(text, of(model)), expected, "{model:?}: {text}");
+        assert_eq!(is_linearizable(text, Meaning { model, ..FILE }), expected, "{model:?}: {text}");
     }
 }
 
@@ -143,7 +141,6 @@ fn a_stale_read_is_explained_by_what_overwrote_it() {
 
 #[test]
 fn common_mistakes_are_explained_in_a_sentence() {
-    let of = |model| Meaning { model, ..FILE };
     let cases = [
         (Model::Store, "a 0 1 add 1 \n b 2 3 take 1 \n c 2 3 take 1", "t1 and t2 both got 1, which was added once."),
         (Model::Store, "a 0 1 add 1 \n b 2 3 take nil", "cannot have been empty during t, which found nothing."),
@@ -154,7 +151,7 @@ fn common_mistakes_are_explained_in_a_sentence() {
         (Model::Store, "a 0 1 cas 7 8", "Nobody had begun to write 7, which c found."),
     ];
     for (model, text, expected) in cases {
-        let page = page_text(text, of(model));
+        let page = page_text(text, Meaning { model, ..FILE });
         assert!(page.contains(expected), "{text}\n{page}");
     }
 }

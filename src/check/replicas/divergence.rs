@@ -69,11 +69,10 @@ impl Judge {
     /// Explains in one sentence how two replicas came to hold different values of a key; `None` if the run does not show it.
     pub(super) fn tell_divergence(&self, key: &Key, nodes: [NodeId; 2]) -> Option<String> {
         let [one, other] = nodes.map(|node| self.replica(node, key));
-        let loss = self.tell_loss(key, &one).or_else(|| self.tell_loss(key, &other));
-        let appends = || self.history.operations().any(|it| matches!(&it.op, Op::Append(of, _) if of == key));
-        if loss.is_some() {
-            return loss;
+        if let Some(loss) = self.tell_loss(key, &one).or_else(|| self.tell_loss(key, &other)) {
+            return Some(loss);
         }
+        let appends = || self.history.operations().any(|it| matches!(&it.op, Op::Append(of, _) if of == key));
         if let (Some(items), Some(others), true) = (one.list(), other.list(), appends()) {
             return self.tell_lists(key, (&one, items), (&other, others));
         }

@@ -134,7 +134,7 @@ impl Judge {
 
     /// Explains why the survivor of a group decides, and that it lacks the write.
     fn tell_survivor(&self, survivor: &Survivor<'_>) -> String {
-        let (name, model) = (self.name(survivor.node), &self.raft.models[survivor.node.index()]);
+        let (name, model) = (self.name(survivor.node), survivor.model);
         match self.raft.leads(survivor.node) {
             Some((term, _)) => format!("{name}, which leads term {term}, does not have it at the end"),
             None if model.runs => {

@@ -54,13 +54,8 @@ impl<'a> Holdings<'a> {
     fn compare(&mut self, judge: &Judge, group: usize, key: &'a Key) {
         let owners = self.owners(judge, group, key);
         let set = |node: &NodeId| self.values(*node, key).iter().collect::<SortedSet<&Datum>>();
-        let is_equal = match owners.split_first() {
-            Some((first, others)) if !others.is_empty() => {
-                let first = set(first);
-                others.iter().all(|other| set(other) == first)
-            }
-            _ => true,
-        };
+        let mut sets = owners.iter().map(set);
+        let is_equal = owners.len() < 2 || sets.next().is_some_and(|first| sets.all(|other| other == first));
         if is_equal {
             self.unequal.remove(key)
         } else {
@@ -118,7 +113,7 @@ impl Judge {
     }
 
     /// Returns whether a node of a group declares what it stores.
-    fn stores(&self, group: usize) -> bool {
+    pub(super) fn stores(&self, group: usize) -> bool {
         self.writes.changes.iter().any(|storing| self.group_index(storing.node) == group)
     }
 

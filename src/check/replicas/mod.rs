@@ -107,11 +107,9 @@ impl Judge {
     /// Checks *Convergence* for nodes that also declare what they apply. They do not declare the lists that they store, so
     /// their appends are known only from the applied operations.
     fn unequal_machines(&self) -> Option<Violation> {
-        let stores =
-            |group: &usize| self.writes.changes.iter().any(|storing| self.group_index(storing.node) == *group);
         let applies = |group: &usize| self.history.applies[*group];
-        let groups = (0..self.cluster.groups().len()).filter(applies).filter(stores);
-        groups.into_iter().find_map(|group| {
+        let groups = (0..self.cluster.groups().len()).filter(applies);
+        groups.filter(|group| self.stores(*group)).find_map(|group| {
             let mut running = self.cluster.groups()[group].members.iter().copied().filter(|node| self.runs(node));
             let executed = |node: NodeId| &self.raft.models[node.index()].executed;
             let one = running.next()?;

@@ -1,7 +1,6 @@
 //! Anomalies: the ways in which results can contradict an isolation level.
 
-use super::levels::Isolation;
-use super::levels::Relation;
+use super::levels::{Isolation, Relation};
 use pessimist_node::{Datum, Key};
 
 /// A contradiction between results and an isolation level. Transactions are named by their index.

@@ -19,13 +19,18 @@ fn apply(store: &mut Store, step: &Step) -> Datum {
             value.clone()
         }
         Step::Append(key, value) => {
-            let list = match store.get(key) {
-                Some(Datum::List(items)) => items.iter().chain([value]).cloned().collect(),
-                _ => [value.clone()].into(),
-            };
+            let list = store.get(key).map_or(&[][..], items).iter().chain([value]).cloned().collect();
             store.insert(key.clone(), Datum::List(list));
             Datum::Absent
         }
+    }
+}
+
+/// Applies a step, and records its result if it is a read.
+fn run(store: &mut Store, step: &mut Step) {
+    let found = apply(store, step);
+    if let Step::Read(_, result) = step {
+        *result = found;
     }
 }
 
@@ -142,27 +147,14 @@ fn random(chance: &mut ChaCha8Rng, manner: Manner, count: usize, clients: usize,
                         _ => Step::Write(key, Datum::Int(value)),
                     }
                 });
-                let (client_name, outcome) = (format!("p{client}").into(), Outcome::Committed);
+                let (steps, outcome) = (steps.collect(), Outcome::Committed);
                 open[client] = Some((all.len(), 0, store.clone(), vec![]));
-                let steps = steps.collect();
-                all.push(Transaction {
-                    name: None,
-                    client: client_name,
-                    invoked: point,
-                    ended: None,
-                    outcome,
-                    steps,
-                });
+                let client = format!("p{client}").into();
+                all.push(Transaction { name: None, client, invoked: point, ended: None, outcome, steps });
             }
             continue;
         };
         let transaction = &mut all[index];
-        let run = |store: &mut Store, step: &mut Step| {
-            let found = apply(store, step);
-            if let Step::Read(_, result) = step {
-                *result = found;
-            }
-        };
         if done < transaction.steps.len() {
             match manner {
                 Manner::Shared => run(&mut store, &mut transaction.steps[done]),
@@ -196,6 +188,11 @@ fn random(chance: &mut ChaCha8Rng, manner: Manner, count: usize, clients: usize,
     all
 }
 
+/// Iterates over the seeds of a test, each with its generator.
+fn seeds(count: u32) -> impl Iterator<Item = (u64, ChaCha8Rng)> {
+    (0..u64::from(count)).map(|seed| (seed, ChaCha8Rng::seed_from_u64(seed)))
+}
+
 fn holds(transactions: &[Transaction], level: Isolation) -> bool {
     match Judge::new(transactions).verdict(level, &mut || true) {
         Verdict::Holds => true,
@@ -207,17 +204,12 @@ fn holds(transactions: &[Transaction], level: Isolation) -> bool {
 #[test]
 fn verdicts_on_small_histories_match_the_definitions() {
     let (mut broken, tries) = ([0; 3], pessimist_testing::cases(1500));
-    for seed in 0..u64::from(tries) {
-        let mut chance = ChaCha8Rng::seed_from_u64(seed);
+    for (seed, mut chance) in seeds(tries) {
         let manner = [Manner::Shared, Manner::Careless, Manner::Committed][(seed % 3) as usize];
         let history = random(&mut chance, manner, 4, 3, 2);
-        let all: Vec<&Transaction> = history.iter().collect();
-        let expected = [
-            (Isolation::SnapshotIsolation, has_snapshots(&Store::new(), &all, &[])),
-            (Isolation::Serializable, has_serial_order(&Store::new(), &all, false)),
-            (Isolation::StrictSerializable, has_serial_order(&Store::new(), &all, true)),
-        ];
-        for ((level, expected), broken) in expected.into_iter().zip(&mut broken) {
+        let levels = [Isolation::SnapshotIsolation, Isolation::Serializable, Isolation::StrictSerializable];
+        for (level, broken) in levels.into_iter().zip(&mut broken) {
+            let expected = holds_by_definition(&history, &Store::new(), level);
             assert_eq!(holds(&history, level), expected, "seed {seed}, {level}: {history:#?}");
             *broken += u32::from(!expected);
         }
@@ -229,19 +221,12 @@ fn verdicts_on_small_histories_match_the_definitions() {
 /// Replaces the values that transactions write by a few that occur again and again, and runs them one after another.
 fn with_equal_values(history: &[Transaction], values: i64) -> Vec<Transaction> {
     let mut store = Store::new();
-    let again = |value: &Datum| match value {
-        Datum::Int(number) => Datum::Int(number % values),
-        other => other.clone(),
-    };
     let mut history = history.to_vec();
     for step in history.iter_mut().flat_map(|transaction| &mut transaction.steps) {
-        if let Step::Write(_, value) | Step::Append(_, value) = step {
-            *value = again(value);
+        if let Step::Write(_, Datum::Int(number)) | Step::Append(_, Datum::Int(number)) = step {
+            *number %= values;
         }
-        let found = apply(&mut store, step);
-        if let Step::Read(_, value) = step {
-            *value = found;
-        }
+        run(&mut store, step);
     }
     history
 }
@@ -250,8 +235,7 @@ fn with_equal_values(history: &[Transaction], values: i64) -> Vec<Transaction> {
 #[test]
 fn equal_values_never_look_like_an_anomaly() {
     let mut decided = 0;
-    for seed in 0..u64::from(pessimist_testing::cases(1500)) {
-        let mut chance = ChaCha8Rng::seed_from_u64(seed);
+    for (seed, mut chance) in seeds(pessimist_testing::cases(1500)) {
         let (count, values) = (chance.random_range(2..8), chance.random_range(1..4));
         // Transactions that run one after another in the order of their beginnings.
         let history = with_equal_values(&random(&mut chance, Manner::Serial, count, 1, 2), values);
@@ -268,8 +252,7 @@ fn equal_values_never_look_like_an_anomaly() {
 
 #[test]
 fn stores_that_keep_a_level_pass() {
-    for seed in 0..u64::from(pessimist_testing::cases(20)) {
-        let mut chance = ChaCha8Rng::seed_from_u64(seed);
+    for (seed, mut chance) in seeds(pessimist_testing::cases(20)) {
         let serial = random(&mut chance, Manner::Serial, 200, 5, 6);
         let snapshots = random(&mut chance, Manner::Snapshots, 200, 5, 6);
         let committed = random(&mut chance, Manner::Committed, 200, 5, 6);
@@ -400,8 +383,7 @@ fn is_retried(history: &[Transaction], anomaly: &Anomaly) -> bool {
 #[test]
 fn verdicts_on_disturbed_histories_agree_with_all_orders() {
     let (mut counts, tries) = ([0; 3], pessimist_testing::cases(2500));
-    for seed in 0..u64::from(tries) {
-        let mut chance = ChaCha8Rng::seed_from_u64(seed);
+    for (seed, mut chance) in seeds(tries) {
         let manner = [Manner::Shared, Manner::Careless, Manner::Committed, Manner::Serial, Manner::Snapshots]
             [(seed % 5) as usize];
         let (count, clients) = (chance.random_range(2..7), chance.random_range(1..5));
@@ -445,8 +427,7 @@ fn verdicts_on_disturbed_histories_agree_with_all_orders() {
 /// itself, and the graph of that order must have no cycle.
 #[test]
 fn the_solver_finds_a_hidden_order() {
-    for seed in 0..u64::from(pessimist_testing::cases(100)) {
-        let mut chance = ChaCha8Rng::seed_from_u64(seed);
+    for (seed, mut chance) in seeds(pessimist_testing::cases(100)) {
         let mut history = random(&mut chance, Manner::Serial, 120, 1, 8);
         for transaction in &mut history {
             transaction.invoked.place = 0;

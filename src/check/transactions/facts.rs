@@ -162,10 +162,7 @@ pub struct Read<'a> {
 
 impl<'a> Read<'a> {
     pub fn items(&self) -> &'a [Datum] {
-        match self.value {
-            Datum::List(items) => items,
-            _ => &[],
-        }
+        items(self.value)
     }
 }
 

@@ -201,11 +201,7 @@ impl Teller<'_> {
         let evidence = match link.order {
             Evidence::Seen(witness) if link.relation == Relation::WriteWrite => {
                 let end = self.transactions[witness].ended.unwrap_or(self.transactions[witness].invoked);
-                let shows_both = |step: &Step| match step {
-                    Step::Read(other, Datum::List(items)) => other == key && items.contains(&link.after),
-                    _ => false,
-                };
-                let shows = if self.transactions[witness].steps.iter().any(shows_both) {
+                let shows = if self.results(witness, key).any(|list| items(list).contains(&link.after)) {
                     "the order".to_owned()
                 } else {
                     format!("{before} without {after}")

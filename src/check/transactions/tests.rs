@@ -25,14 +25,8 @@ fn transaction(client: usize, (begin, end): (usize, usize), text: &str) -> Trans
         }
     };
     let steps = text.trim_start_matches(['!', '~']).split(' ').map(step).collect();
-    Transaction {
-        name: None,
-        client: format!("p{client}").into(),
-        invoked: point(begin),
-        ended: Some(point(end)),
-        outcome,
-        steps,
-    }
+    let client = format!("p{client}").into();
+    Transaction { name: None, client, invoked: point(begin), ended: Some(point(end)), outcome, steps }
 }
 
 /// Transactions that all overlap.

@@ -67,6 +67,15 @@ impl Entry {
         })
     }
 
+    /// Iterates over the entries of the calls with these indexes.
+    pub fn from_calls(calls: &[Call], indexes: &[usize], meaning: Meaning) -> impl Iterator<Item = Entry> {
+        indexes.iter().filter_map(move |index| Entry::from_call(*index, &calls[*index], meaning))
+    }
+
+    pub fn is_before(&self, other: &Entry) -> bool {
+        self.ended.is_some_and(|end| end < other.invoked)
+    }
+
     /// Converts its result to the form that the model stores.
     pub fn plain(mut self, model: Model) -> Self {
         if let KnownResult::Value(value) = &self.result {

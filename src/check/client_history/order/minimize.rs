@@ -5,8 +5,7 @@
 //! happen any number of times, but only before the calls that began after it had ended. If even that is not possible, the
 //! conflict consists of calls from the whole history.
 
-use super::entries::Problem;
-use super::entries::{Entry, Keyed, Meaning};
+use super::entries::{Entry, Keyed, Meaning, Problem};
 use super::models::{KnownResult, Model};
 use super::search::{Budget, Found, overwrites, search};
 use crate::client_history::Call;
@@ -93,8 +92,7 @@ const WINDOWS: usize = 12;
 impl Shrinking<'_, '_> {
     /// Returns a small conflict among the calls that had not ended before `late`.
     fn in_window(&mut self, calls: &[Call], keyed: &Keyed, meaning: Meaning, late: u32) -> Conflict {
-        let mut treatments: Vec<Treatment> =
-            self.entries.iter().map(|entry| treatment_in_window(entry, late)).collect();
+        let mut treatments = self.treatments_in_window(late);
         self.free_what_can_be(&mut treatments, late);
         let without_past: Vec<Treatment> = treatments
             .iter()
@@ -107,8 +105,12 @@ impl Shrinking<'_, '_> {
     }
 
     fn has_window(&mut self, late: u32) -> bool {
-        let treatments: Vec<Treatment> = self.entries.iter().map(|entry| treatment_in_window(entry, late)).collect();
-        self.conflicts(&treatments, late)
+        self.conflicts(&self.treatments_in_window(late), late)
+    }
+
+    fn treatments_in_window(&self, late: u32) -> Vec<Treatment> {
+        let is_past = |entry: &Entry| entry.ended.is_some_and(|end| end < late);
+        self.entries.iter().map(|entry| if is_past(entry) { Treatment::Past } else { Treatment::Kept }).collect()
     }
 
     /// Cuts the history after the first end up to which there is no order.
@@ -241,10 +243,6 @@ impl Shrinking<'_, '_> {
     }
 }
 
-fn treatment_in_window(entry: &Entry, late: u32) -> Treatment {
-    if entry.ended.is_some_and(|end| end < late) { Treatment::Past } else { Treatment::Kept }
-}
-
 fn past_matters(treatments: &[Treatment]) -> bool {
     treatments.contains(&Treatment::Past)
 }
@@ -338,7 +336,7 @@ pub fn fits(
     meaning: Meaning,
     go_on: &mut dyn FnMut() -> bool,
 ) -> bool {
-    let entries = indexes.iter().filter_map(|index| Entry::from_call(*index, &calls[*index], meaning));
+    let entries = Entry::from_calls(calls, indexes, meaning);
     let problem = Problem::new(model, entries.map(|entry| entry.plain(model)).collect());
     search(&problem, &mut Budget { states: STATES, go_on }) == Found::Order
 }

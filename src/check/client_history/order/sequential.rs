@@ -134,7 +134,8 @@ fn with_sources(calls: &[Call], meaning: Meaning, kept: &[bool]) -> Vec<usize> {
     shown
 }
 
-struct Place {
+/// A point of the search: the effect of the calls that are ordered so far.
+struct Progress {
     /// The value of each key.
     states: Vec<Datum>,
     /// The number of calls of each client that are ordered or skipped.
@@ -146,101 +147,103 @@ struct Place {
 fn search(problem: &Problem, budget: &mut Budget<'_>) -> Found {
     #[expect(clippy::disallowed_types, reason = "only asked whether it holds something; its order is never seen")]
     let mut tried = std::collections::HashSet::<u128>::new();
-    let first = Place {
+    let first = Progress {
         states: vec![Datum::Absent; problem.models.len()],
         passed: vec![0; problem.clients.len()],
         open: Vec::new(),
     };
-    let mut indexes = vec![first];
-    while let Some(mut index) = indexes.pop() {
-        settle(problem, &mut index);
-        if index.passed.iter().zip(&problem.clients).all(|(passed, calls)| *passed == calls.len()) {
+    let mut stack = vec![first];
+    while let Some(mut progress) = stack.pop() {
+        settle(problem, &mut progress);
+        if progress.passed.iter().zip(&problem.clients).all(|(passed, calls)| *passed == calls.len()) {
             return Found::Order;
         }
-        if is_hopeless(problem, &index) || !tried.insert(print(&(&index.states, &index.passed, &index.open))) {
+        if is_hopeless(problem, &progress)
+            || !tried.insert(print(&(&progress.states, &progress.passed, &progress.open)))
+        {
             continue;
         }
         if !budget.spend() {
             return Found::Undecided;
         }
-        indexes.extend(next(problem, &index));
+        stack.extend(next(problem, &progress));
     }
     Found::None(0)
 }
 
 /// Makes the moves that need no choice: skips calls with an unknown outcome, which may take effect later or never, and orders
 /// reads that fit the state.
-fn settle(problem: &Problem, index: &mut Place) {
+fn settle(problem: &Problem, progress: &mut Progress) {
     let mut goes_on = true;
     while goes_on {
         goes_on = false;
         for (client, calls) in problem.clients.iter().enumerate() {
-            while let Some((key, entry)) = calls.get(index.passed[client]) {
-                let fits = || step(problem, index, *key, entry).is_some();
+            while let Some((key, entry)) = calls.get(progress.passed[client]) {
+                let fits = || step(problem, progress, *key, entry).is_some();
                 if !entry.is_certain() {
-                    index.open.push((client, index.passed[client]));
+                    progress.open.push((client, progress.passed[client]));
                 } else if !(entry.is_reading() && fits()) {
                     break;
                 }
-                index.passed[client] += 1;
+                progress.passed[client] += 1;
                 goes_on = true;
             }
         }
     }
-    index.open.sort_unstable();
+    progress.open.sort_unstable();
 }
 
-fn step(problem: &Problem, index: &Place, key: usize, entry: &Entry) -> Option<Datum> {
-    problem.models[key].step(&index.states[key], &entry.client, &entry.op, &entry.result)
+fn step(problem: &Problem, progress: &Progress, key: usize, entry: &Entry) -> Option<Datum> {
+    problem.models[key].step(&progress.states[key], &entry.client, &entry.op, &entry.result)
 }
 
 /// Returns the states after each possible next move that changes something.
-fn next(problem: &Problem, index: &Place) -> Vec<Place> {
+fn next(problem: &Problem, progress: &Progress) -> Vec<Progress> {
     let after = |key: usize, state: Datum| {
-        let mut states = index.states.clone();
+        let mut states = progress.states.clone();
         states[key] = state;
-        Place { states, passed: index.passed.clone(), open: index.open.clone() }
+        Progress { states, passed: progress.passed.clone(), open: progress.open.clone() }
     };
-    let mut indexes = Vec::new();
+    let mut successors = Vec::new();
     for (key, op) in &problem.free {
-        let state = problem.models[*key].step(&index.states[*key], &"".into(), op, &KnownResult::Nothing);
-        indexes.extend(state.filter(|state| *state != index.states[*key]).map(|state| after(*key, state)));
+        let state = problem.models[*key].step(&progress.states[*key], &"".into(), op, &KnownResult::Nothing);
+        successors.extend(state.filter(|state| *state != progress.states[*key]).map(|state| after(*key, state)));
     }
-    for (rank, (client, number)) in index.open.iter().enumerate() {
+    for (rank, (client, number)) in progress.open.iter().enumerate() {
         let (key, entry) = &problem.clients[*client][*number];
-        if let Some(state) = step(problem, index, *key, entry).filter(|state| *state != index.states[*key]) {
+        if let Some(state) = step(problem, progress, *key, entry).filter(|state| *state != progress.states[*key]) {
             let mut then = after(*key, state);
             then.open.remove(rank);
-            indexes.push(then);
+            successors.push(then);
         }
     }
     for (client, calls) in problem.clients.iter().enumerate() {
-        if let Some((key, entry)) = calls.get(index.passed[client])
-            && let Some(state) = step(problem, index, *key, entry)
+        if let Some((key, entry)) = calls.get(progress.passed[client])
+            && let Some(state) = step(problem, progress, *key, entry)
         {
             let mut then = after(*key, state);
             then.passed[client] += 1;
-            indexes.push(then);
+            successors.push(then);
         }
     }
-    indexes
+    successors
 }
 
 /// Returns whether some client's next call must find a value that no remaining call can store.
-fn is_hopeless(problem: &Problem, index: &Place) -> bool {
+fn is_hopeless(problem: &Problem, progress: &Progress) -> bool {
     let wants = |(client, calls): (usize, &Vec<(usize, Entry)>)| {
-        let (key, entry) = calls.get(index.passed[client])?;
+        let (key, entry) = calls.get(progress.passed[client])?;
         found(problem.models[*key], entry).map(|value| (*key, value))
     };
     problem.clients.iter().enumerate().filter_map(wants).any(|(key, value)| {
         let model = problem.models[key];
         let keyed_ops = || {
-            let coming = problem.clients.iter().zip(&index.passed).flat_map(|(calls, passed)| &calls[*passed..]);
-            let open = index.open.iter().map(|(client, number)| &problem.clients[*client][*number]);
+            let coming = problem.clients.iter().zip(&progress.passed).flat_map(|(calls, passed)| &calls[*passed..]);
+            let open = progress.open.iter().map(|(client, number)| &problem.clients[*client][*number]);
             let known = coming.chain(open).map(|(of, entry)| (*of, &entry.op));
             known.chain(problem.free.iter().map(|(of, op)| (*of, op))).filter(|(of, _)| *of == key)
         };
-        index.states[key] != value
+        progress.states[key] != value
             && keyed_ops().all(|(_, op)| overwrites(op))
             && !keyed_ops().any(|(_, op)| stored(model, op).as_ref() == Some(&value))
     })

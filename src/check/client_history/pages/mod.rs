@@ -38,21 +38,21 @@ pub struct Explanation {
 pub type Told = Explanation;
 
 pub fn of_conflict(calls: &[Call], conflict: &Conflict, meaning: Meaning, places: Places) -> Explanation {
-    let shown: Vec<&Call> = conflict.shown.iter().map(|index| &calls[*index]).collect();
-    let names = names(&shown);
-    let entries: Vec<Entry> =
-        conflict.shown.iter().filter_map(|index| Entry::from_call(*index, &calls[*index], meaning)).collect();
-    let reasons = match direct(calls, conflict.model, &entries, &names) {
+    let page = Page::new(calls, &conflict.shown, places);
+    let Page { shown, names, .. } = &page;
+    let entries: Vec<Entry> = Entry::from_calls(calls, &conflict.shown, meaning).collect();
+    let reasons = match direct(calls, conflict.model, &entries, names) {
         Some(hence) => Reasons { steps: Vec::new(), hence },
-        None => reasons(&vec![conflict.model; entries.len()], &entries, &names, Order::Time),
+        None => reasons(&vec![conflict.model; entries.len()], &entries, names, Order::Time),
     };
-    let ending = format!("{}{}", reasons.hence, tell_droppable(conflict, &shown, &names));
-    let past = tell_past(calls, conflict, meaning, &names);
-    let bars = bars_of(&shown, &names);
-    let mut lines = body(&bars, &reasons, &past, &ending, places);
-    lines.extend(conclusion(&bars, conflict.is_smallest, places));
-    let headline = headline(shown.len(), "no order");
-    Explanation { about: Some(conflict.key.to_string()), headline, hence: reasons.hence, lines }
+    let past = tell_past(calls, conflict, &entries, names);
+    let lines = page.lines(&past, &reasons, &tell_droppable(conflict, shown, names), conflict.is_smallest);
+    Explanation {
+        about: Some(conflict.key.to_string()),
+        headline: page.headline("no order"),
+        hence: reasons.hence,
+        lines,
+    }
 }
 
 /// Explains a conflict by a text. `hence` gets a function that returns the name of a shown call.
@@ -67,47 +67,77 @@ pub(super) fn of_calls(
         // The calls that the text names must be among those that are drawn.
         order.sort_by_cached_key(|index| !conflict.needed.contains(index));
     }
-    let shown: Vec<&Call> = order.iter().map(|index| &calls[*index]).collect();
-    let names = names(&shown);
-    let name = |call| names[order.iter().position(|other| *other == call).expect("the call is shown")].clone();
+    let page = Page::new(calls, &order, places);
+    let name = |call| page.names[order.iter().position(|other| *other == call).expect("the call is shown")].clone();
     let reasons = Reasons { steps: Vec::new(), hence: hence(&name) };
-    let bars = bars_of(&shown, &names);
-    let mut lines = body(&bars, &reasons, &[], &reasons.hence, places);
-    lines.extend(conclusion(&bars, conflict.is_smallest, places));
-    let headline = headline(shown.len(), "no order");
-    Explanation { about: Some(conflict.key.to_string()), headline, hence: reasons.hence, lines }
+    let lines = page.lines(&[], &reasons, "", conflict.is_smallest);
+    Explanation {
+        about: Some(conflict.key.to_string()),
+        headline: page.headline("no order"),
+        hence: reasons.hence,
+        lines,
+    }
 }
 
 /// Explains calls of any keys that have no sequentially consistent order.
 pub fn of_disorder(calls: &[Call], disorder: &Disorder, meaning: Meaning, places: Places) -> Explanation {
-    let shown: Vec<&Call> = disorder.shown.iter().map(|index| &calls[*index]).collect();
-    let names = names(&shown);
-    let entries: Vec<Entry> =
-        disorder.shown.iter().filter_map(|index| Entry::from_call(*index, &calls[*index], meaning)).collect();
+    let page = Page::new(calls, &disorder.shown, places);
+    let entries: Vec<Entry> = Entry::from_calls(calls, &disorder.shown, meaning).collect();
     let keyed = by_key(calls, meaning);
     let model = |entry: &Entry| {
         keyed.iter().find(|keyed| Some(&keyed.key) == entry.op.key()).map_or(Model::Store, |keyed| keyed.model)
     };
     let models: Vec<Model> = entries.iter().map(model).collect();
-    let reasons = reasons(&models, &entries, &names, Order::Client);
-    let bars = bars_of(&shown, &names);
-    let mut lines = body(&bars, &reasons, &[], &reasons.hence, places);
-    lines.extend(conclusion(&bars, disorder.is_smallest, places));
+    let reasons = reasons(&models, &entries, &page.names, Order::Client);
+    let lines = page.lines(&[], &reasons, "", disorder.is_smallest);
     let keys = keys_of(calls, &disorder.shown);
     let about = (keys.len() == 1).then(|| keys[0].to_string());
-    Explanation { about, headline: headline(shown.len(), "no one order"), hence: reasons.hence, lines }
+    Explanation { about, headline: page.headline("no one order"), hence: reasons.hence, lines }
 }
 
-fn bars_of(shown: &[&Call], names: &[String]) -> Vec<Bar> {
-    let bar = |(call, name): (&&Call, &String)| Bar {
-        name: name.clone(),
-        client: call.client.clone(),
-        from: call.invoked,
-        to: call.certain_end(),
-        asked: asked(&call.op),
-        outcome: describe_outcome(call),
-    };
-    shown.iter().zip(names).map(bar).collect()
+/// The calls that an explanation shows, each with its name.
+struct Page<'a> {
+    shown: Vec<&'a Call>,
+    names: Vec<String>,
+    places: Places,
+}
+
+impl<'a> Page<'a> {
+    fn new(calls: &'a [Call], indexes: &[usize], places: Places) -> Self {
+        let shown: Vec<&Call> = indexes.iter().map(|index| &calls[*index]).collect();
+        Page { names: names(&shown), shown, places }
+    }
+
+    /// Returns the headline: `no order explains these three`.
+    fn headline(&self, what: &str) -> String {
+        match self.shown.len() {
+            1 => format!("{what} explains this one"),
+            count => format!("{what} explains these {}", number_word(count)),
+        }
+    }
+
+    /// Returns the time diagram, the lines about `past` writes, the proof with the text `droppable` after it, and the positions.
+    fn lines(&self, past: &[String], reasons: &Reasons, droppable: &str, is_smallest: bool) -> Vec<String> {
+        let bar = |(call, name): (&&Call, &String)| Bar {
+            name: name.clone(),
+            client: call.client.clone(),
+            from: call.invoked,
+            to: call.certain_end(),
+            asked: asked(&call.op),
+            outcome: describe_outcome(call),
+        };
+        let all: Vec<Bar> = self.shown.iter().zip(&self.names).map(bar).collect();
+        let mut lines = bars(&all, self.places);
+        lines.extend_from_slice(past);
+        let width = reasons.steps.iter().map(|step| step.known.len()).max().unwrap_or_default();
+        lines.extend(reasons.steps.iter().map(|step| format!("  {:width$}  {}", step.known, step.follows)));
+        lines.extend(wrapped("  ", &format!("{}{droppable}", reasons.hence)));
+        if !is_smallest {
+            lines.push("  There may be a smaller set: the search for it reached its limit.".to_owned());
+        }
+        lines.extend(positions(&all, self.places));
+        lines
+    }
 }
 
 /// Describes an operation: `put 1`; empty for a read.
@@ -135,33 +165,10 @@ fn describe_outcome(call: &Call) -> String {
     }
 }
 
-fn body(all: &[Bar], reasons: &Reasons, past: &[String], ending: &str, places: Places) -> Vec<String> {
-    let mut lines = bars(all, places);
-    lines.extend_from_slice(past);
-    let width = reasons.steps.iter().map(|step| step.known.len()).max().unwrap_or_default();
-    lines.extend(reasons.steps.iter().map(|step| format!("  {:width$}  {}", step.known, step.follows)));
-    lines.extend(wrapped("  ", ending));
-    lines
-}
-
-fn conclusion(all: &[Bar], is_smallest: bool, places: Places) -> Vec<String> {
-    let doubt = "  There may be a smaller set: the search for it reached its limit.";
-    let doubt = (!is_smallest).then(|| doubt.to_owned());
-    doubt.into_iter().chain(positions(all, places)).collect()
-}
-
 /// Spells out a small number: `three`.
 fn number_word(count: usize) -> String {
     let words = ["none", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine"];
     words.get(count).map_or_else(|| count.to_string(), |word| (*word).to_owned())
-}
-
-/// Returns the headline: `no order explains these three`.
-fn headline(count: usize, what: &str) -> String {
-    match count {
-        1 => format!("{what} explains this one"),
-        count => format!("{what} explains these {}", number_word(count)),
-    }
 }
 
 /// Returns short names for calls: the label if it names only one call, otherwise `w1 r1 r2`.
@@ -176,7 +183,7 @@ fn names(shown: &[&Call]) -> Vec<String> {
         let letter = letters[index];
         let count = counts.entry(letter).or_default();
         *count += 1;
-        if *count == 1 && letters.iter().filter(|other| **other == letter).count() == 1 {
+        if letters.iter().filter(|other| **other == letter).count() == 1 {
             letter.to_owned()
         } else {
             format!("{letter}{count}")
@@ -207,8 +214,7 @@ fn tell_droppable(conflict: &Conflict, shown: &[&Call], names: &[String]) -> Str
     let is_all_reads = dropped == reads;
     let rest = if shown.len() == 2 { "the other fits" } else { "the rest fit" };
     match dropped.len() {
-        0 => String::new(),
-        _ if shown.len() == 1 => String::new(),
+        count if count == 0 || shown.len() == 1 => String::new(),
         1 => format!(" Drop {}: {rest}.", names[dropped[0]]),
         2 if is_all_reads => format!(" Drop either read: {rest}."),
         count if is_all_reads => format!(" Drop any of the {} reads: {rest}.", number_word(count)),
@@ -224,31 +230,21 @@ fn tell_droppable(conflict: &Conflict, shown: &[&Call], names: &[String]) -> Str
 }
 
 /// Mentions the writes of the values that were read, if they are not drawn because they had ended earlier.
-fn tell_past(calls: &[Call], conflict: &Conflict, meaning: Meaning, names: &[String]) -> Vec<String> {
-    let values: Vec<_> = conflict
-        .shown
-        .iter()
-        .filter_map(|index| found(conflict.model, &Entry::from_call(*index, &calls[*index], meaning)?))
-        .collect();
+fn tell_past(calls: &[Call], conflict: &Conflict, entries: &[Entry], names: &[String]) -> Vec<String> {
+    let values: Vec<Datum> = entries.iter().filter_map(|entry| found(conflict.model, entry)).collect();
     let stores = |index: &&usize| {
         let stored = stored(conflict.model, &calls[**index].op);
         !conflict.shown.contains(index) && stored.is_some_and(|stored| values.contains(&stored))
     };
-    let others = conflict.past.iter().filter(stores).count();
+    let writes = match conflict.past.iter().filter(stores).count() {
+        0 => return Vec::new(),
+        1 => "One more write of a value that was read".to_owned(),
+        count => format!("{count} more writes of values that were read"),
+    };
     // The first call that began after all of them had ended.
     let end = conflict.past.iter().filter(stores).filter_map(|index| calls[*index].certain_end()).max();
     let first = conflict.shown.iter().position(|index| end.is_some_and(|end| end < calls[*index].invoked));
-    match (others, first) {
-        (0, _) | (_, None) => Vec::new(),
-        (1, Some(first)) => wrapped(
-            "  ",
-            &format!("One more write of a value that was read had ended before {} began.", names[first]),
-        ),
-        (_, Some(first)) => wrapped(
-            "  ",
-            &format!("{others} more writes of values that were read had ended before {} began.", names[first]),
-        ),
-    }
+    first.map_or_else(Vec::new, |first| wrapped("  ", &format!("{writes} had ended before {} began.", names[first])))
 }
 
 /// Breaks a text into lines; aligns the later ones with the beginning of the text after `head`.
@@ -353,8 +349,7 @@ fn queue(model: Model, entries: &[Entry], names: &[String]) -> Option<String> {
             Some(format!("The queue cannot have been empty during {}, which found nothing.", names[*take]))
         }
         ([one, two], [_] | [_, _]) if model != Model::Bag => {
-            let is_before =
-                |one: &usize, two: &usize| entries[*one].ended.is_some_and(|end| end < entries[*two].invoked);
+            let is_before = |one: &usize, two: &usize| entries[*one].is_before(&entries[*two]);
             let (first, second) = if is_before(one, two) { (one, two) } else { (two, one) };
             let (earlier, later) = (spoken(added(first)?), spoken(added(second)?));
             is_before(first, second)

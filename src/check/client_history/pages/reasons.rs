@@ -99,7 +99,7 @@ impl Deduction<'_> {
         for (from, earlier) in self.entries.iter().enumerate() {
             for (to, later) in self.entries.iter().enumerate() {
                 let comes_first = match self.order {
-                    Order::Time => earlier.ended.is_some_and(|end| end < later.invoked),
+                    Order::Time => earlier.is_before(later),
                     // An unknown call may still take effect when its client has gone on.
                     Order::Client => {
                         earlier.client == later.client && earlier.ended.is_some() && earlier.invoked < later.invoked
@@ -273,8 +273,7 @@ impl Deduction<'_> {
                 && self.known[read][other].is_none()
         });
         let newer = if newer { " or newer" } else { "" };
-        let verb = if self.entries[read].op.is_read() { "see" } else { "find" };
-        let past = if verb == "see" { "saw" } else { "found" };
+        let (verb, past) = if self.entries[read].op.is_read() { ("see", "saw") } else { ("find", "found") };
         format!("Hence {name} must {verb} {}{newer}. It {past} {}.", spoken(&seen), spoken(value))
     }
 
@@ -380,33 +379,24 @@ pub fn spoken(value: &Datum) -> String {
     if text.chars().count() <= MOST {
         return text;
     }
-    if let Datum::List(items) = value {
-        let items: Vec<String> = items.iter().map(Datum::to_string).collect();
-        // The end of a list says more than its beginning, because new elements come last.
-        if let [first, .., before, last] = &items[..] {
-            let short = format!("[{first} .. {before} {last}]");
-            if short.chars().count() <= MOST {
-                return lengthened(&items, MOST);
-            }
-        }
+    if let Datum::List(items) = value
+        && let Some(short) = without_middle(items, MOST)
+    {
+        return short;
     }
     let chars: Vec<char> = text.chars().collect();
     let (head, tail) = (&chars[..MOST - 13], &chars[chars.len() - 9..]);
     format!("{}....{}", head.iter().collect::<String>(), tail.iter().collect::<String>())
 }
 
-/// Formats a list without its middle: as many elements as fit, first one at the beginning and two at the end.
-fn lengthened(items: &[String], most: usize) -> String {
-    let (mut head, mut tail) = (1, 2);
-    let shown = |head: usize, tail: usize| {
+/// Formats a list without its middle: as many elements as fit, at least one at the beginning and two at the end. The end of a
+/// list says more than its beginning, because new elements come last.
+fn without_middle(items: &[Datum], most: usize) -> Option<String> {
+    let items: Vec<String> = items.iter().map(Datum::to_string).collect();
+    let shown = |count: usize| {
+        let (head, tail) = (count / 2, count.div_ceil(2));
         format!("[{} .. {}]", items[..head].join(" "), items[items.len() - tail..].join(" "))
     };
-    while head + tail + 1 < items.len() {
-        let (next_head, next_tail) = if head < tail { (head + 1, tail) } else { (head, tail + 1) };
-        if shown(next_head, next_tail).chars().count() > most {
-            break;
-        }
-        (head, tail) = (next_head, next_tail);
-    }
-    shown(head, tail)
+    let counts = (3..=items.len()).filter(|count| *count == 3 || *count < items.len());
+    counts.map(shown).take_while(|text| text.chars().count() <= most).last()
 }

@@ -11,19 +11,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// Looks for a value that a call cannot have found, however many other calls there are. Never returns [`PatternResult::Order`].
 pub fn impossible(keyed: &Keyed) -> PatternResult {
-    match (unwritten(keyed), overwritten(keyed)) {
-        (PatternResult::Conflict { stuck, .. }, PatternResult::Conflict { entries, stuck: earlier })
-            if earlier < stuck =>
-        {
-            PatternResult::Conflict { entries, stuck: earlier }
-        }
-        (PatternResult::Nothing, other) => other,
-        (found, _) => found,
-    }
+    let conflicts = [unwritten(keyed), overwritten(keyed)].into_iter().filter_map(|first| first.0);
+    First(conflicts.min_by_key(|(stuck, _)| *stuck)).into_result(PatternResult::Nothing)
 }
 
 /// Looks for a call that found a value which nobody had begun to write when it ended.
-fn unwritten(keyed: &Keyed) -> PatternResult {
+fn unwritten(keyed: &Keyed) -> First {
     let written = Written::from_entries(keyed);
     let mut first = First::default();
     for (index, entry) in keyed.entries.iter().enumerate().filter(|(_, entry)| entry.is_certain()) {
@@ -31,7 +24,7 @@ fn unwritten(keyed: &Keyed) -> PatternResult {
             first.add(&keyed.entries, vec![index]);
         }
     }
-    first.into_result(PatternResult::Nothing)
+    first
 }
 
 /// The values that calls of a key wrote, each with the position at which the first of these calls began.
@@ -101,11 +94,11 @@ struct Writes {
 
 /// Looks for a call that found a value although another one had overwritten it: every write of the value had ended before the other
 /// began, and that one had ended before the call began.
-fn overwritten(keyed: &Keyed) -> PatternResult {
+fn overwritten(keyed: &Keyed) -> First {
     let entries = &keyed.entries;
     let mut first = First::default();
     if !entries.iter().all(|entry| overwrites(&entry.op)) {
-        return PatternResult::Nothing;
+        return first;
     }
     let stores = |entry: &Entry| if entry.is_reading() { None } else { stored(keyed.model, &entry.op) };
     let values: Vec<Option<Datum>> = entries.iter().map(stores).collect();
@@ -133,7 +126,7 @@ fn overwritten(keyed: &Keyed) -> PatternResult {
             first.add(entries, source.into_iter().chain([other, index]).collect());
         }
     }
-    first.into_result(PatternResult::Nothing)
+    first
 }
 
 /// Returns for the end of each certain write the two writes of different values that began last among those that had ended by then.
