@@ -231,10 +231,7 @@ pub fn asked(op: &Op, ending: &Ending) -> Option<(Outcome, Vec<Step>)> {
 
 /// Returns the steps with the results of the reads. A transaction that did not commit has no results.
 fn steps(transaction: &node::Transaction, result: &Datum) -> Vec<Step> {
-    let mut values = match result {
-        Datum::List(values) => values.iter(),
-        _ => [].iter(),
-    };
+    let mut values = facts::items(result).iter();
     let mut read = |key: &node::Key| Step::Read(key.clone(), values.next().cloned().unwrap_or_default());
     let mut steps = Vec::new();
     for step in transaction.steps.iter() {

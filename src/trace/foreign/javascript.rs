@@ -25,7 +25,7 @@ pub(super) fn translated(expression: &str) -> String {
     let letters: Vec<char> = expression.chars().collect();
     let mut rest = &letters[..];
     let mut out = String::new();
-    while let Some(letter) = next(&mut rest) {
+    while let Some(&letter) = rest.split_off_first() {
         match letter {
             '\\' => match escape(&mut rest) {
                 Element::Letter(letter) => out += &literal(letter),
@@ -50,19 +50,13 @@ pub(super) fn translated(expression: &str) -> String {
     out
 }
 
-fn next(rest: &mut &[char]) -> Option<char> {
-    let (letter, after) = rest.split_first()?;
-    *rest = after;
-    Some(*letter)
-}
-
 fn literal(letter: char) -> String {
     regex::escape(letter.encode_utf8(&mut [0; 4]))
 }
 
 /// Reads the element after a backslash.
 fn escape(rest: &mut &[char]) -> Element {
-    let Some(letter) = next(rest) else { return Element::Other("\\".to_owned()) };
+    let Some(&letter) = rest.split_off_first() else { return Element::Other("\\".to_owned()) };
     match letter {
         'd' | 'D' => Element::Class(DIGITS, letter == 'D'),
         'w' | 'W' => Element::Class(WORD, letter == 'W'),
@@ -94,11 +88,11 @@ fn code(rest: &mut &[char], digits: usize) -> Option<char> {
 fn class(rest: &mut &[char]) -> String {
     let is_negated = rest.first() == Some(&'^');
     if is_negated {
-        next(rest);
+        *rest = &rest[1..];
     }
     let mut inside = String::new();
     loop {
-        let Some(letter) = next(rest) else { return format!("[{inside}") };
+        let Some(&letter) = rest.split_off_first() else { return format!("[{inside}") };
         if letter == ']' {
             break;
         }
@@ -128,7 +122,7 @@ fn element(letter: char, rest: &mut &[char]) -> Element {
 /// Reads a hyphen and the last character of a range. A hyphen before the closing bracket or before a class is an ordinary character.
 fn range_end(rest: &mut &[char]) -> Option<char> {
     let mut after = rest.strip_prefix(&['-'])?;
-    let letter = next(&mut after).filter(|letter| *letter != ']')?;
+    let letter = after.split_off_first().copied().filter(|letter| *letter != ']')?;
     let Element::Letter(to) = element(letter, &mut after) else { return None };
     *rest = after;
     Some(to)

@@ -8,6 +8,7 @@
 use super::entries::{Entry, Keyed, Meaning, Problem};
 use super::models::{KnownResult, Model};
 use super::search::{Budget, Found, overwrites, search};
+use super::values::stores;
 use crate::client_history::Call;
 use pessimist_node::{Datum, Key, Op};
 
@@ -200,11 +201,9 @@ impl Shrinking<'_, '_> {
         }
         let problem = self.problem(treatments, late);
         self.states = self.states.saturating_sub(STATES_PER_CALL * problem.items.len() as u64);
-        let allowed = STATES.min(self.states);
-        let mut budget = Budget { states: allowed, go_on: &mut *self.go_on };
-        let found = search(&problem, &mut budget);
-        let left = budget.states;
-        self.states -= allowed - left;
+        let mut budget = Budget { states: self.states, go_on: &mut *self.go_on };
+        let found = budget.at_most(STATES, |budget| search(&problem, budget));
+        self.states = budget.states;
         self.met_limit |= found == Found::Undecided;
         matches!(found, Found::None(_))
     }
@@ -354,9 +353,7 @@ pub fn found(model: Model, entry: &Entry) -> Option<Datum> {
 /// Returns the value that an operation stores; `None` if that depends on the old value.
 pub fn stored(model: Model, op: &Op) -> Option<Datum> {
     match op {
-        Op::Put(_, value) | Op::Cas { new: value, .. } => Some(model.plain(value)),
-        Op::Delete(_) => Some(Datum::Absent),
         Op::Append(_, value) if model == Model::Text => Some(model.plain(value)),
-        _ => None,
+        _ => stores(model, op, &KnownResult::Nothing),
     }
 }

@@ -55,7 +55,7 @@ pub fn linearizable(calls: &[Call], meaning: Meaning, budget: &mut Budget<'_>) -
     let (mut hard, mut conflicts) = (Vec::new(), Vec::new());
     if patterns.is_empty() {
         for keyed in open {
-            match quick_search(&problem(keyed), budget) {
+            match budget.at_most(QUICK_STATES, |budget| search(&problem(keyed), budget)) {
                 Found::Order => {}
                 Found::None(stuck) => conflicts.push((stuck, keyed)),
                 Found::Undecided => hard.push(keyed),
@@ -106,15 +106,6 @@ fn explained(calls: &[Call], keyed: &Keyed, meaning: Meaning, stuck: u32, budget
         }
     }
     of_pattern(calls, keyed, meaning, &entries, end, budget)
-}
-
-/// Searches for an order within [`QUICK_STATES`].
-fn quick_search(problem: &Problem, budget: &mut Budget<'_>) -> Found {
-    let allowed = budget.states.min(QUICK_STATES);
-    let mut part = Budget { states: allowed, go_on: &mut *budget.go_on };
-    let found = search(problem, &mut part);
-    budget.states -= allowed - part.states;
-    found
 }
 
 fn problem(keyed: &Keyed) -> Problem {

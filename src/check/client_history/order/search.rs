@@ -10,8 +10,7 @@
 //! Visited states are stored as fingerprints of 128 bits, so that each state costs only a few words of memory, however long
 //! the history is. Among a hundred million states, the probability that any two share a fingerprint is below 2^-70.
 
-use super::entries::Entry;
-use super::entries::Problem;
+use super::entries::{Entry, Problem};
 use super::models::{KnownResult, Model};
 use super::values::{Values, Wanted, count, finds, groups, predecessors, size, stores, taken};
 use pessimist_node::{Datum, Op, StableHasher};
@@ -40,6 +39,15 @@ impl Budget<'_> {
     pub(crate) fn spend(&mut self) -> bool {
         self.states = self.states.saturating_sub(1);
         self.states > 0 && (!self.states.is_multiple_of(256) || (self.go_on)())
+    }
+
+    /// Runs a search that may spend at most `limit` of the remaining states.
+    pub(super) fn at_most(&mut self, limit: u64, search: impl FnOnce(&mut Self) -> Found) -> Found {
+        let reserve = self.states.saturating_sub(limit);
+        self.states -= reserve;
+        let found = search(self);
+        self.states += reserve;
+        found
     }
 }
 
@@ -214,11 +222,7 @@ impl<'a> Search<'a> {
                 }
                 _ => stores(*model, op, result).map(|value| numbers[&value]).into_iter().collect(),
             };
-            Values {
-                finds,
-                must_find: is_certain && *result != KnownResult::Nothing && *result != KnownResult::Mismatch,
-                stores,
-            }
+            Values { finds, must_find: is_certain && matches!(result, KnownResult::Value(_)), stores }
         };
         self.of_item = items.iter().map(|item| values_of(&item.op, &item.result, item.ended.is_some())).collect();
         self.of_free = free.iter().map(|op| values_of(op, &nothing, false)).collect();
@@ -252,8 +256,8 @@ impl<'a> Search<'a> {
         if is_replaced || !items.iter().map(|item| &item.op).chain(free).chain(past).all(grows) {
             return;
         }
-        let is_read = |item: &&usize| items[**item].op.is_read() && items[**item].ended.is_some();
-        self.reads = (0..items.len()).collect::<Vec<_>>().iter().filter(is_read).copied().collect();
+        let is_read = |item: &usize| items[*item].op.is_read() && items[*item].ended.is_some();
+        self.reads = (0..items.len()).filter(is_read).collect();
         self.reads.sort_by_key(|item| size(&items[*item].result));
         for (rank, read) in self.reads.iter().enumerate() {
             self.rank[*read] = rank;
@@ -298,12 +302,12 @@ impl<'a> Search<'a> {
         let mut link = self.next[HEAD as usize];
         while link != NIL {
             let (item, is_end) = self.links[link as usize];
+            link = self.next[link as usize];
             if is_end {
                 self.furthest = self.furthest.max(items[item].ended.unwrap_or_default());
                 break;
             }
             if self.after[item].is_some_and(|before| !self.is_done[before]) {
-                link = self.next[link as usize];
                 continue;
             }
             // Rule 1: a call that changes nothing and fits the state comes next, without alternatives, because in any valid
@@ -313,7 +317,6 @@ impl<'a> Search<'a> {
             }
             let of = &items[item];
             if of.ended.is_none() && self.is_useless(&of.op, &self.of_item[item], &self.parts[item]) {
-                link = self.next[link as usize];
                 continue;
             }
             // Rule 2: of calls that differ only in their times, the one that ends first comes first, because in any valid order
@@ -326,7 +329,6 @@ impl<'a> Search<'a> {
             } else if deadline(item) < deadline(*best) {
                 *best = item;
             }
-            link = self.next[link as usize];
         }
         let best = |item: usize| Move::Item(self.best[self.group[item] as usize].1);
         let mut moves: Vec<Move> = moves.into_iter().map(best).collect();
@@ -355,18 +357,15 @@ impl<'a> Search<'a> {
         let reads = of.op.is_read()
             || of.result == KnownResult::Mismatch
             || matches!((&of.op, &of.result), (Op::Take(_), KnownResult::Value(Datum::Absent)));
+        let fits =
+            || of.ended.is_some() && self.problem.model.step(&state.datum, &of.client, &of.op, &of.result).is_some();
         if reads {
-            return !state.is_open
-                && of.ended.is_some()
-                && self.problem.model.step(&state.datum, &of.client, &of.op, &of.result).is_some();
+            return !state.is_open && fits();
         }
         // The same holds for taking a known value: while it was first in the queue, no call could take another value or find
         // the queue empty.
-        if self.taken.is_some()
-            && of.ended.is_some()
-            && matches!((&of.op, &of.result), (Op::Take(_), KnownResult::Value(_)))
-        {
-            return self.problem.model.step(&state.datum, &of.client, &of.op, &of.result).is_some();
+        if self.taken.is_some() && matches!((&of.op, &of.result), (Op::Take(_), KnownResult::Value(_))) {
+            return fits();
         }
         // Rule 3: nothing is lost either if a register holds a value that no call needs any more, and another such value
         // overwrites it. But a compare-and-set that must fail may need this overwriting later.
@@ -384,8 +383,8 @@ impl<'a> Search<'a> {
     /// needed value.
     fn is_useless(&self, op: &Op, of: &Values, parts: &[usize]) -> bool {
         let is_useless_part = || {
-            let wanted = |value: &usize| self.values.as_ref().is_none_or(|values| values[*value].by_any > 0);
-            self.values.is_some() && matches!(op, Op::Append(..)) && !parts.iter().any(wanted)
+            let are_unwanted = |values: &Vec<Wanted>| parts.iter().all(|value| values[*value].by_any == 0);
+            matches!(op, Op::Append(..)) && self.values.as_ref().is_some_and(are_unwanted)
         };
         self.mismatches_left == 0 && (self.leaves_unwanted(op, of) || is_useless_part())
     }

@@ -89,16 +89,14 @@ fn smallest(calls: &[Call], meaning: Meaning) -> Disorder {
     let mut is_smallest = true;
     let can_be_freed = |index: usize| overwrites(&calls[index].op);
     let mut size = calls.len().div_ceil(2).max(1);
-    let mut left: u64 = 2_000_000;
+    let mut budget = Budget { states: 2_000_000, go_on: &mut || true };
     loop {
         let indexes: Vec<usize> = (0..calls.len()).filter(|index| kept[*index] && can_be_freed(*index)).collect();
         for chunk in indexes.chunks(size) {
             let mut fewer = kept.clone();
             chunk.iter().for_each(|index| fewer[*index] = false);
-            let allowed = left.min(50_000);
-            let mut budget = Budget { states: allowed, go_on: &mut || true };
-            let found = search(&problem(calls, meaning, &|index| fewer[index]), &mut budget);
-            left -= allowed - budget.states;
+            let problem = problem(calls, meaning, &|index| fewer[index]);
+            let found = budget.at_most(50_000, |budget| search(&problem, budget));
             is_smallest &= found != Found::Undecided;
             if matches!(found, Found::None(_)) {
                 kept = fewer;

@@ -1,8 +1,7 @@
 //! The values that calls find and store. From these the search knows which values are still needed, and which calls can still
 //! store them.
 
-use super::entries::Entry;
-use super::entries::Problem;
+use super::entries::{Entry, Problem};
 use super::models::{KnownResult, Model};
 use pessimist_node::{Datum, Op};
 use std::collections::{BTreeMap, BTreeSet};
@@ -123,14 +122,10 @@ pub fn groups(problem: &Problem, after: &[Option<usize>]) -> Vec<u32> {
     let number = |(index, item): (usize, &Entry)| {
         let result = match (&item.op, &item.result) {
             // The results of these carry no information.
-            (
-                Op::Put(..) | Op::Delete(_) | Op::Append(..) | Op::Cas { .. },
-                KnownResult::Value(_) | KnownResult::Nothing,
-            ) => None,
-            (Op::Acquire(_) | Op::Release(_), _) => None,
+            (Op::Put(..) | Op::Delete(_) | Op::Append(..) | Op::Cas { .. }, KnownResult::Value(_)) => None,
+            (Op::Acquire(_) | Op::Release(_), _) | (_, KnownResult::Nothing) => None,
             (_, KnownResult::Value(value)) => Some(Some(value.clone())),
             (_, KnownResult::Mismatch) => Some(None),
-            (_, KnownResult::Nothing) => None,
         };
         let has_owner = matches!(item.op, Op::Acquire(_) | Op::Release(_)) && problem.model != Model::Mutex;
         let whose = has_owner.then(|| item.client.clone());
