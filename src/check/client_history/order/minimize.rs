@@ -5,10 +5,10 @@
 //! happen any number of times, but only before the calls that began after it had ended. If even that is not possible, the
 //! conflict consists of calls from the whole history.
 
-use super::entries::Problem;
-use super::entries::{Entry, Keyed, Meaning};
+use super::entries::{Entry, Keyed, Meaning, Problem};
 use super::models::{KnownResult, Model};
 use super::search::{Budget, Found, overwrites, search};
+use super::values::stores;
 use crate::client_history::Call;
 use pessimist_node::{Datum, Key, Op};
 
@@ -93,8 +93,7 @@ const WINDOWS: usize = 12;
 impl Shrinking<'_, '_> {
     /// Returns a small conflict among the calls that had not ended before `late`.
     fn in_window(&mut self, calls: &[Call], keyed: &Keyed, meaning: Meaning, late: u32) -> Conflict {
-        let mut treatments: Vec<Treatment> =
-            self.entries.iter().map(|entry| treatment_in_window(entry, late)).collect();
+        let mut treatments = self.treatments_in_window(late);
         self.free_what_can_be(&mut treatments, late);
         let without_past: Vec<Treatment> = treatments
             .iter()
@@ -107,8 +106,12 @@ impl Shrinking<'_, '_> {
     }
 
     fn has_window(&mut self, late: u32) -> bool {
-        let treatments: Vec<Treatment> = self.entries.iter().map(|entry| treatment_in_window(entry, late)).collect();
-        self.conflicts(&treatments, late)
+        self.conflicts(&self.treatments_in_window(late), late)
+    }
+
+    fn treatments_in_window(&self, late: u32) -> Vec<Treatment> {
+        let is_past = |entry: &Entry| entry.ended.is_some_and(|end| end < late);
+        self.entries.iter().map(|entry| if is_past(entry) { Treatment::Past } else { Treatment::Kept }).collect()
     }
 
     /// Cuts the history after the first end up to which there is no order.
@@ -198,11 +201,9 @@ impl Shrinking<'_, '_> {
         }
         let problem = self.problem(treatments, late);
         self.states = self.states.saturating_sub(STATES_PER_CALL * problem.items.len() as u64);
-        let allowed = STATES.min(self.states);
-        let mut budget = Budget { states: allowed, go_on: &mut *self.go_on };
-        let found = search(&problem, &mut budget);
-        let left = budget.states;
-        self.states -= allowed - left;
+        let mut budget = Budget { states: self.states, go_on: &mut *self.go_on };
+        let found = budget.at_most(STATES, |budget| search(&problem, budget));
+        self.states = budget.states;
         self.met_limit |= found == Found::Undecided;
         matches!(found, Found::None(_))
     }
@@ -239,10 +240,6 @@ impl Shrinking<'_, '_> {
         let late = if past_matters(treatments) { late } else { u32::MAX };
         Problem { model: self.model, items, free, past, late, past_is_open, past_grows }
     }
-}
-
-fn treatment_in_window(entry: &Entry, late: u32) -> Treatment {
-    if entry.ended.is_some_and(|end| end < late) { Treatment::Past } else { Treatment::Kept }
 }
 
 fn past_matters(treatments: &[Treatment]) -> bool {
@@ -338,7 +335,7 @@ pub fn fits(
     meaning: Meaning,
     go_on: &mut dyn FnMut() -> bool,
 ) -> bool {
-    let entries = indexes.iter().filter_map(|index| Entry::from_call(*index, &calls[*index], meaning));
+    let entries = Entry::from_calls(calls, indexes, meaning);
     let problem = Problem::new(model, entries.map(|entry| entry.plain(model)).collect());
     search(&problem, &mut Budget { states: STATES, go_on }) == Found::Order
 }
@@ -356,9 +353,7 @@ pub fn found(model: Model, entry: &Entry) -> Option<Datum> {
 /// Returns the value that an operation stores; `None` if that depends on the old value.
 pub fn stored(model: Model, op: &Op) -> Option<Datum> {
     match op {
-        Op::Put(_, value) | Op::Cas { new: value, .. } => Some(model.plain(value)),
-        Op::Delete(_) => Some(Datum::Absent),
         Op::Append(_, value) if model == Model::Text => Some(model.plain(value)),
-        _ => None,
+        _ => stores(model, op, &KnownResult::Nothing),
     }
 }
