@@ -9,7 +9,6 @@ use crate::history::Ending;
 use crate::transactions::{Outcome, Step, Transaction};
 use pessimist_node::{Datum, Key, Op, SortedMap, SortedSet};
 
-/// Returns whether a value is `[]`.
 pub fn is_empty_list(value: &Datum) -> bool {
     matches!(value, Datum::List(items) if items.is_empty())
 }

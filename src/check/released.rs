@@ -14,7 +14,6 @@ pub use super::Property as Promise;
 pub use super::client_history as calls;
 
 impl Property {
-    /// Returns whether this is a liveness property.
     #[deprecated(note = "renamed to `is_liveness`")]
     pub const fn is_owed(self) -> bool {
         self.is_liveness()

@@ -81,7 +81,6 @@ impl Violation {
 /// The event that a checker judges, with the results that it adds to.
 pub struct Context<'a> {
     pub at: Moment,
-    /// The node that declared the fact.
     pub node: NodeId,
     pub cluster: &'a Cluster,
     pub history: &'a mut History,

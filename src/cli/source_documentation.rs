@@ -6,7 +6,6 @@ use regex::Regex;
 use std::path::Path;
 use std::sync::LazyLock;
 
-/// The comments in these sources.
 pub struct SourceDocumentation<'a>(pub &'a Sources);
 
 /// A field of a struct or a variant of an enum.

@@ -24,7 +24,6 @@ pub trait Source {
     }
 }
 
-/// No further values.
 impl Source for () {}
 
 /// A moment from which on a condition is true, false or unknown.

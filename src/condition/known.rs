@@ -20,7 +20,6 @@ struct Needed {
     /// Whether the roles and terms of nodes matter.
     has_roles: bool,
     facts: Vec<Facts>,
-    /// The index of each node's group.
     groups: Arc<[u16]>,
 }
 

@@ -212,7 +212,6 @@ impl<'a> Parser<'a> {
         }
     }
 
-    /// Parses the label after `since`.
     fn change(&mut self, subject: &Subject) -> Result<usize, Box<Problem>> {
         let span = self.here();
         let label = self.expect_name("the label of a fault or an operation")?;

@@ -1,9 +1,10 @@
 //! Names that earlier releases had, for programs that use them.
 
+#![allow(missing_docs, reason = "each note names the documented item")]
+
 use crate::assignments::Assignment;
 use crate::grading::{Marked, Outcome};
 
-/// The former name of [`starter_crate`](super::starter_crate).
 #[deprecated(note = "renamed to starter_crate")]
 pub mod handed_out {
     pub use crate::starter_crate::{Source, exam_files, examiner_files, files};
@@ -14,12 +15,10 @@ pub mod handed_out {
 pub mod office {
     pub use crate::grading::{CASE, name_of, write};
 
-    /// The former name of [`Grader`](crate::grading::Grader).
     #[deprecated(note = "renamed to grading::Grader")]
     pub type Office<'a> = crate::grading::Grader<'a>;
 }
 
-/// The former name of [`oral_exam`](super::oral_exam).
 #[deprecated(note = "renamed to oral_exam")]
 pub mod viva {
     pub use crate::oral_exam::of_run;
@@ -30,7 +29,6 @@ pub mod viva {
 }
 
 impl Outcome {
-    /// The former name of [`describe`](Outcome::describe).
     #[deprecated(note = "renamed to describe")]
     pub fn told(&self) -> (&'static str, String) {
         self.describe()
@@ -38,7 +36,6 @@ impl Outcome {
 }
 
 impl Marked {
-    /// The former name of [`max_points`](Marked::max_points).
     #[deprecated(note = "renamed to max_points")]
     pub fn of(&self, assignment: &Assignment) -> u32 {
         self.max_points(assignment)

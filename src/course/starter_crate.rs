@@ -17,7 +17,6 @@ pub enum Source {
 }
 
 impl Source {
-    /// Returns the entry for Cargo.toml.
     fn dependency(&self) -> String {
         match self {
             Source::Folder(path) => format!("path = {}", toml_text(path)),

@@ -21,7 +21,6 @@ pub fn distinct<T: PartialEq>(items: impl IntoIterator<Item = T>) -> Vec<T> {
     found
 }
 
-/// Counts how often each item occurs.
 pub fn occurrences<T: Ord>(items: impl IntoIterator<Item = T>) -> SortedMap<T, usize> {
     let mut counts = SortedMap::new();
     items.into_iter().for_each(|item| *counts.entry(item).or_default() += 1);

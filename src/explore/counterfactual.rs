@@ -16,7 +16,6 @@ pub const FORMS: &str = "accepted: drop EVENT; delay EVENT +SPAN; arrive EVENT +
     \x20         cut, heal NODE NODE at TIME; ... at 3s for 500ms  if it can end;\n\
     \x20         or an entry of a scenario's faults in parentheses";
 
-/// A change that the user requests.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Counterfactual {
     /// A change to one message: the word, and the event that sends the message.
@@ -25,7 +24,6 @@ pub enum Counterfactual {
     Entry(String),
 }
 
-/// An action on one message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum MessageWord {
     Drop,

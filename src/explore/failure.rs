@@ -49,7 +49,6 @@ pub fn unjudged(scenario: &Scenario, judged: &CheckedRun) -> Vec<(usize, String)
 /// An expectation that had nothing to judge in a run. Its text line can be parsed again.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Unjudged<'a> {
-    /// The text of the expectation.
     pub claim: &'a str,
     pub why: &'a str,
 }

@@ -15,7 +15,6 @@ pub mod but {
     pub use crate::counterfactual::Counterfactual as Change;
 }
 
-/// The order in which states are visited.
 #[deprecated(note = "renamed to `SearchStrategy`")]
 pub type Manner = SearchStrategy;
 

@@ -19,7 +19,6 @@ pub enum Waiting<N: Node> {
     Operation(Operation, Option<usize>),
 }
 
-/// The machine of a node.
 #[derive(Clone, Debug)]
 pub struct Process<N: Node> {
     /// The state; `None` while it is down.

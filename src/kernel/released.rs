@@ -3,32 +3,25 @@
 use super::{MessageSelector, OutcomeLog, RecordedMessage, ScheduleStep, StopReason, TimerSelector, World};
 use pessimist_node::{Fault, Node, Sink};
 
-/// The reason why a run has ended.
 #[deprecated(note = "renamed to `StopReason`")]
 pub type Over = StopReason;
 
-/// The outcomes of all messages of a run.
 #[deprecated(note = "renamed to `OutcomeLog`")]
 pub type Fates = OutcomeLog;
 
-/// A reference to a message that is on its way.
 #[deprecated(note = "renamed to `MessageSelector`")]
 pub type Letter = MessageSelector;
 
-/// A reference to a timer that is set.
 #[deprecated(note = "renamed to `TimerSelector`")]
 pub type Alarm = TimerSelector;
 
-/// A reference to a message by its content.
 #[deprecated(note = "renamed to `RecordedMessage`")]
 pub type Known = RecordedMessage;
 
-/// One event of a schedule.
 #[deprecated(note = "renamed to `ScheduleStep`")]
 pub type Step = ScheduleStep;
 
 impl<N: Node> World<N> {
-    /// Causes a fault or a repair.
     #[deprecated(note = "renamed to `inject_fault`")]
     pub fn inflict<S: Sink<N>>(&mut self, fault: Fault, label: Option<&str>, ends: bool, sink: &mut S) {
         self.inject_fault(fault, label, ends, sink);

@@ -19,7 +19,6 @@ pub struct Timers<T> {
     free: Vec<usize>,
 }
 
-/// One timer, set or not.
 #[derive(Clone, Debug)]
 pub struct Timer<T> {
     pub timer: T,

@@ -51,7 +51,6 @@ fn stopped(scenario: &Scenario, over: StopReason, end: SimTime) -> Option<String
 enum Source {
     /// A timer of the servers, by its name.
     Timer(&'static str),
-    /// A workload entry, by its rule.
     Workload(RuleId),
     /// The start of the run, and faults.
     Other,

@@ -30,7 +30,6 @@ const SAMPLES: u64 = 16;
 pub struct Filmed<'a> {
     pub scenario: &'a Scenario,
     pub opened: &'a mut RecordedRun,
-    /// The result of each expectation.
     pub rulings: &'a [(Ruling, Verdict)],
     /// Runs another seed, for questions about many runs. Without it, these stay unanswered.
     pub judge: Option<&'a (dyn Fn(u64) -> Option<CheckedRun> + Sync)>,

@@ -61,9 +61,7 @@ impl Cone {
 /// The number of events by their causal relation to one event, which is not counted itself.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Influence {
-    /// Events that happened before it.
     pub past: usize,
-    /// Events that happened after it.
     pub future: usize,
     /// Events that can neither have influenced it nor have been influenced by it.
     pub concurrent: usize,

@@ -12,14 +12,11 @@ pub enum EventKind {
     Boot,
     Deliver,
     TimerFired,
-    /// Writes became durable.
     SyncDone,
     /// A client received an operation to perform.
     Operation,
-    /// A message left.
     Send,
     Lost,
-    /// A node declared a fact.
     Fact,
     Fault,
 }

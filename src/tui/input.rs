@@ -55,7 +55,6 @@ pub enum Action {
     Lanes,
     /// Marks the causal past and future of the event, and the concurrent events.
     Cone,
-    /// Shows or hides each node's clock.
     Clocks,
     Show(Pane),
     NextPane,
@@ -108,11 +107,9 @@ pub enum Action {
 /// The part of the debugger in which a key is active.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Context {
-    /// The run itself.
     Run,
     Help,
     Prompt,
-    /// A search that is still running.
     Search,
     /// A question that waits for an answer.
     Question,
@@ -125,9 +122,7 @@ pub enum Context {
     Acting,
     /// A value that is typed for one of them.
     Value,
-    /// The menu of panels.
     Panes,
-    /// The list of all actions.
     Palette,
     Anywhere,
 }

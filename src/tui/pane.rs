@@ -29,7 +29,6 @@ pub enum Pane {
     Branches,
     /// This branch next to its parent.
     Compare,
-    /// The causal story of the event.
     Why,
     /// The current state of the run in full sentences, for a screen reader.
     Narration,
@@ -92,5 +91,4 @@ pub enum Tone {
     Bad,
 }
 
-/// A line of a pane.
 pub type Said = (String, Tone);

@@ -3,7 +3,6 @@
 use super::{Edit, Question, Score, Show};
 use pessimist_scenario::Session;
 
-/// One change that the user made to a run.
 #[deprecated(note = "renamed to `Edit`")]
 pub type Deed = Edit;
 

@@ -136,7 +136,6 @@ fn await_input(program: &mut dyn Program, last_tick: &mut Instant) -> io::Result
     Ok(true)
 }
 
-/// Executes a request of the model.
 fn carry_out(guard: &mut Guard, out: &Out) -> io::Result<()> {
     match out {
         Out::Copy(text) => execute!(io::stdout(), CopyToClipboard::to_clipboard_from(text)),

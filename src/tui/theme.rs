@@ -3,7 +3,6 @@
 use clap::ValueEnum;
 use ratatui::style::{Color, Modifier, Style};
 
-/// A set of colours.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
 pub enum Theme {
     /// Bright on a dark screen.
@@ -19,7 +18,6 @@ pub enum Theme {
     None,
 }
 
-/// The meaning of a colour.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Role {
     /// Less important details.

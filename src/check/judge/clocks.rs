@@ -211,7 +211,6 @@ pub fn judge_clock_error(context: &mut Context, time: i64, error: LocalSpan) {
     }
 }
 
-/// Formats nanoseconds as `12.500 ms`.
 fn millis(nanos: u64) -> String {
     format!("{}.{:03} ms", nanos / 1_000_000, nanos / 1000 % 1000)
 }

@@ -8,7 +8,6 @@ use pessimist_node::SimSpan;
 use pessimist_trace::long_span;
 
 pub struct Figure {
-    /// Its name in machine-readable output.
     pub name: &'static str,
     /// Its label for users, with the unit.
     pub words: &'static str,

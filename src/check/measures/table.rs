@@ -21,7 +21,6 @@ enum Needs {
     Nothing,
     /// A node has declared a term.
     Terms,
-    /// A message was sent.
     Messages,
     /// A client has started an operation.
     Operations,
@@ -237,7 +236,6 @@ impl History {
     }
 }
 
-/// Why a measure has no value.
 pub enum Unmeasured {
     Nothing(String),
     /// There was something to measure, but it cannot be judged.

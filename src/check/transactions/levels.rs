@@ -113,13 +113,9 @@ pub enum Relation {
     RealTime,
 }
 
-/// The bit of [`Relation::WriteWrite`].
 pub const WW: u8 = 1;
-/// The bit of [`Relation::WriteRead`].
 pub const WR: u8 = 2;
-/// The bit of [`Relation::ReadWrite`].
 pub const RW: u8 = 4;
-/// The bit of [`Relation::RealTime`].
 pub const REAL_TIME: u8 = 8;
 
 impl Relation {

@@ -14,7 +14,6 @@ use super::solver::{Chain, Failure, solve};
 use super::{Step, Transaction};
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
 
-/// The result of [`search`].
 pub enum Searched {
     /// There is an order without a forbidden cycle. Has the position of each transaction's commit.
     Order(Vec<u32>),

@@ -21,7 +21,6 @@ const SETTINGS: [&str; 2] = ["--config", "profile.dev.incremental=false"];
 
 pub(super) struct Built {
     pub(super) folder: PathBuf,
-    /// The program that runs the exam.
     pub(super) program: PathBuf,
 }
 

@@ -42,7 +42,6 @@ pub fn sit(registry: &dyn Fn() -> Registry) -> ExitCode {
     ExitCode::SUCCESS
 }
 
-/// The task of one process.
 #[derive(Clone, Debug)]
 pub struct Task {
     /// The secret word before the result.
@@ -88,7 +87,6 @@ impl Task {
     }
 }
 
-/// Converts a test's outcome to JSON.
 fn result_of(result: Result<&(), &Finding>) -> Value {
     match result {
         Ok(()) => json!({"passed": true, "found": ""}),

@@ -35,7 +35,6 @@ pub struct Caught {
 /// A case: a run with somebody's mistake, for the student to diagnose.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Case {
-    /// The broken promise.
     pub broken: String,
     /// The steps of the run, in words.
     pub steps: Vec<String>,

@@ -48,13 +48,10 @@ pub struct Part {
 /// A submission and its grade.
 #[derive(Clone, Debug, Default)]
 pub struct Marked {
-    /// The name of its folder.
     pub name: String,
     /// The outcome of each test of the exam; empty if the tests were not run.
     pub outcomes: Vec<Outcome>,
-    /// The other graded parts.
     pub parts: Vec<Part>,
-    /// Notes for the teacher.
     pub notes: Vec<String>,
     /// Oral exam questions, if requested.
     pub questions: Vec<Question>,

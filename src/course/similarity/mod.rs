@@ -38,10 +38,8 @@ pub struct Similarity {
     pub median: u32,
 }
 
-/// Two submissions with common code.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Pair {
-    /// The submissions, as indices.
     pub submissions: [usize; 2],
     /// The part of the smaller submission's own code that is also in the other one, in per cent.
     pub share: u32,

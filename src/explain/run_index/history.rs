@@ -52,7 +52,6 @@ pub struct Status {
 pub struct StatusChange {
     pub event: EventId,
     pub transition: Transition,
-    /// The status after the event.
     pub status: Status,
 }
 

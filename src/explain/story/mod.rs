@@ -85,11 +85,9 @@ pub struct Asked {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Standing {
-    /// The claim is false.
     Broken,
     /// The claim is true and says that a promise is broken, which is the purpose of the scenario.
     Shown,
-    /// The claim is true.
     Held,
 }
 

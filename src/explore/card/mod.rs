@@ -148,7 +148,6 @@ impl Deployment {
     }
 }
 
-/// All figures of a deployment.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Summary {
     /// The costs of a month; `None` without prices.
@@ -159,7 +158,6 @@ pub struct Summary {
     pub losses: Vec<(Loss, Damage)>,
 }
 
-/// Replaces all faults by marks.
 fn without_faults(plan: &Plan) -> Plan {
     let mut plan = plan.clone();
     for rule in &mut plan.rules {
@@ -221,7 +219,6 @@ fn monthly_costs(prices: &Prices, places: &[Place], traffic: &Traffic, end: SimT
     costs
 }
 
-/// The evaluation of one run.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Outcome {
     /// The times that users waited for an answer, in no order, for each place.

@@ -47,7 +47,6 @@ fn has_random_faults(scenario: &Scenario) -> bool {
 pub struct Hunt {
     /// The seed of the hunt's own random decisions.
     pub seed: u64,
-    /// Maximum number of runs.
     pub runs: u64,
     /// Whether to use the pool. Otherwise every plan is made from scratch, which shows the value of guidance.
     pub guided: bool,

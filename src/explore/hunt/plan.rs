@@ -31,7 +31,6 @@ pub struct Planned {
     what: What,
 }
 
-/// The time of a fault.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum When {
     At(SimSpan),
@@ -44,7 +43,6 @@ enum When {
     },
 }
 
-/// The action of a fault.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum What {
     Crash(String),

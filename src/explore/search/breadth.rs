@@ -244,7 +244,6 @@ impl<'a> Breadth<'a> {
         self.report.found = Some(Found { mark, trouble: Trouble::Broken, schedule });
     }
 
-    /// Computes the successors of some states.
     fn expand_unit(&self, space: &dyn Space, waiting: &Waiting, indices: std::ops::Range<usize>) -> (Unit, Desk) {
         let Options { reduction, symmetry, .. } = *self.options;
         let mut desk = space.desk();

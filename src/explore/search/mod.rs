@@ -118,7 +118,6 @@ impl Options {
     }
 }
 
-/// The progress of a search.
 #[derive(Clone, Copy, Debug)]
 pub struct Looked {
     /// The number of different states that were visited.
@@ -182,7 +181,6 @@ impl Report {
 pub enum Ended {
     /// Every state within the bounds was visited.
     Complete,
-    /// A failing run was found.
     Found,
     /// The depth limit was reached, and this number of states was not expanded.
     Depth(u64),
@@ -190,7 +188,6 @@ pub enum Ended {
     States(u64),
     /// The memory limit was reached, and this number of states was still waiting.
     Memory(u64),
-    /// This number of walks is complete.
     Walked(u64),
     Interrupted,
 }

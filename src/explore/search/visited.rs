@@ -7,7 +7,6 @@
 
 use pessimist_kernel::search::Print;
 
-/// The number of a visited state.
 pub type StateId = u32;
 
 /// The number that stands for the missing predecessor of the first state.

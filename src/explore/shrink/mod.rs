@@ -88,7 +88,6 @@ pub fn goal_of(scenario: &Scenario, judged: &CheckedRun) -> Option<Goal> {
     Some(broken.map_or(Goal::Missed(*index), |violation| Goal::Broken(violation.promise)))
 }
 
-/// The size of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Extent {
     pub events: usize,
@@ -102,9 +101,7 @@ pub struct Shrunk {
     pub text: String,
     /// The steps in words, if the scenario has a fixed order of events.
     pub steps: Vec<String>,
-    /// The size of the original run.
     pub from: Extent,
-    /// The size of the smaller run.
     pub to: Extent,
     /// The number of candidates that were tried.
     pub tries: u64,

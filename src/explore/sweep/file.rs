@@ -21,14 +21,12 @@ const FORMAT_VERSION: u32 = 1;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Header {
-    /// The version of the file format.
     sweep: u32,
     /// The version of Pessimist, because another version may run a seed differently.
     pub version: String,
     /// The scenario's name on the command line.
     pub scenario: String,
     pub variant: Option<String>,
-    /// The hash of the scenario's content.
     pub hash: String,
     /// The seeds of the whole sweep.
     seeds: [u64; 2],

@@ -48,7 +48,6 @@ pub struct Asked {
 /// One of several parts. With n parts, each takes every nth block.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Part {
-    /// Its number, from 1.
     pub number: u64,
     pub of: u64,
 }
@@ -163,13 +162,10 @@ impl Swept {
 /// An expectation for which some seeds gave nothing to judge.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Gap<'a> {
-    /// The text of the expectation.
     pub claim: &'a str,
     /// The reason that the first of these seeds gave.
     pub why: &'a str,
-    /// The first of these seeds.
     pub first: u64,
-    /// The number of these seeds.
     pub seeds: u64,
 }
 

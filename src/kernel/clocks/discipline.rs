@@ -14,7 +14,6 @@ const SECOND: i64 = 1_000_000_000;
 /// One, in parts per million.
 const MILLION: u128 = 1_000_000;
 
-/// A maintenance task of a clock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Tick {
     /// Compare the clock with a time server.

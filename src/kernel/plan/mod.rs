@@ -26,7 +26,6 @@ pub struct Plan {
     pub until: SimTime,
     /// Maximum number of events. A run that reaches it is stopped, because it might never end.
     pub max_events: u32,
-    /// The default link between two nodes.
     pub link: Link,
     /// Links that differ from the default, by sender and receiver.
     pub links: BTreeMap<(NodeId, NodeId), Link>,

@@ -71,7 +71,6 @@ pub enum Trigger {
         /// Maximum number of operations of each client.
         times: u32,
     },
-    /// When a certain event happens.
     On {
         pattern: Pattern,
         /// The first occurrence that counts, from 1.
@@ -107,7 +106,6 @@ pub enum Pattern {
     /// An operation of this rule timed out at its client.
     TimedOut(RuleId),
     Fact(FactPattern),
-    /// A node sends a message.
     Message(MessagePattern),
 }
 
@@ -148,7 +146,6 @@ pub enum Action {
     Message(MessageAction),
     /// One of several actions, drawn by weight: a nemesis.
     OneOf(Vec<(u32, Action)>),
-    /// A client receives an operation.
     Operation {
         by: NodeSelector,
         op: Op,

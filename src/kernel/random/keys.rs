@@ -11,7 +11,6 @@ pub struct Keys {
 }
 
 impl Keys {
-    /// Maximum number of keys.
     pub const MAX: u32 = 1_000_000;
 
     /// Gives all keys the same probability.

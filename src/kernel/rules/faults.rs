@@ -29,7 +29,6 @@ pub enum NodeAction {
     Expire(String),
     /// The behaviour of the node's disk changes.
     Disk(DiskMode),
-    /// The node's disk loses its content.
     Wipe,
     Clock(ClockChange),
 }
@@ -60,7 +59,6 @@ pub enum LinkAction {
     Loss(u32),
     /// The links delay each message by this additional time.
     Lag(SimSpan),
-    /// The links hold all messages.
     Hold,
     /// The links deliver the messages that they hold.
     Release,

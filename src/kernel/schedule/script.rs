@@ -43,7 +43,6 @@ pub enum Act {
     Expire(NodeId, String, u64),
     /// A sync ended. The number is its position among the syncs in progress, from 1.
     Synced(NodeId, u32),
-    /// A client received an operation.
     Ask(Question),
     /// A process crashed. The number says how many of its unsynced writes survived, starting with the oldest.
     Crash(NodeId, u32),

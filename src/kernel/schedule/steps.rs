@@ -24,7 +24,6 @@ pub struct ScheduleStep {
     pub answers: Vec<u32>,
 }
 
-/// An event in a schedule.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Choice {
     Deliver(MessageSelector),
@@ -34,7 +33,6 @@ pub enum Choice {
     Expire(TimerSelector),
     /// A sync of a node ends. The number says which: 1 is the oldest sync in progress.
     Synced(NodeId, u32),
-    /// A client receives its next operation.
     Ask(NodeId),
     /// A process crashes. The number says how many of its unsynced writes survive, starting with the oldest.
     Crash(NodeId, u32),

@@ -8,7 +8,6 @@ use pessimist_node::LocalSpan;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Bounds {
     pub network: Network,
-    /// Maximum number of lost messages.
     pub drops: Budget,
     /// Maximum number of messages that arrive twice.
     pub duplicates: Budget,
@@ -16,7 +15,6 @@ pub struct Bounds {
     pub crashes: Budget,
     /// Maximum number of timers that fire, at all nodes together.
     pub timeouts: Budget,
-    /// Maximum number of clock ticks.
     pub ticks: Budget,
     /// The time by which a clock advances at each tick.
     pub tick: LocalSpan,

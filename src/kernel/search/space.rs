@@ -16,7 +16,6 @@ pub struct Successors {
     pub words: Vec<u32>,
     /// The end of each state in `words`.
     pub ends: Vec<usize>,
-    /// The fingerprints of the states.
     pub prints: Vec<Print>,
     /// The marks that the watchers set on the way to each state.
     pub marks: Vec<u64>,

@@ -17,7 +17,6 @@ pub use crate::faults::{ActionText, ClockText};
 #[derive(Clone, Debug, PartialEq)]
 pub struct LawText(pub Law);
 
-/// The distributions by name.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub enum LawWord {
@@ -59,7 +58,6 @@ impl LawText {
         text.parse().map(|span| LawText(Law::Constant(span))).map_err(E::custom)
     }
 
-    /// Reads a distribution by name.
     pub fn of_enum<'de, A: de::EnumAccess<'de>>(access: A) -> Result<Self, A::Error> {
         let law = match LawWord::deserialize(EnumAccessDeserializer::new(access))? {
             LawWord::Constant(span) => Law::Constant(span),
@@ -265,11 +263,9 @@ shapes! {
     }
 }
 
-/// The distribution of the requested keys.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct KeysText(pub Keys);
 
-/// The key distributions by name.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub enum KeysWord {

@@ -28,7 +28,6 @@ pub struct ExploreText {
     pub crashes: BudgetText,
     /// Maximum number of timers that can fire. The default has no limit.
     pub timeouts: Option<BudgetText>,
-    /// Maximum number of clock ticks.
     pub ticks: BudgetText,
     pub tick: Option<SimSpan>,
     /// The time at which disk syncs complete.

@@ -76,7 +76,6 @@ fn cables(sites: &[Site], entries: &Pairs<CableText>) -> Checked<Vec<Cable>> {
     entries.0.iter().map(cable).collect()
 }
 
-/// Rejects invalid and duplicate names.
 fn each_once<T>(entries: &Pairs<T>, what: &str) -> Checked<()> {
     let mut spans: BTreeMap<&str, &Span> = BTreeMap::new();
     for (count, (name, _)) in entries.0.iter().enumerate() {

@@ -57,7 +57,6 @@ pub struct TimerText {
     pub nth: u32,
 }
 
-/// A disk sync in progress.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SyncedText {

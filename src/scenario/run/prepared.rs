@@ -80,7 +80,6 @@ pub fn erased(
 /// a run is compiled only once.
 pub type Witness = (Judge, Beside);
 
-/// The observer next to the judge.
 pub enum Beside {
     Nobody,
     Meter(Meter),

@@ -31,7 +31,6 @@ pub enum Rerun {
     Impossible(String),
 }
 
-/// A trace that was opened.
 pub struct Reopened {
     /// The run as the file has it.
     pub opened: RecordedRun,

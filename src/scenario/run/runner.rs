@@ -91,10 +91,8 @@ pub struct CheckedRun {
 /// The reason why a run gave no result.
 #[derive(Debug, thiserror::Error)]
 pub enum Failure {
-    /// The user interrupted the run.
     #[error("interrupted")]
     Interrupted,
-    /// The trace could not be written.
     #[error("the trace cannot be written: {0}")]
     Output(#[from] std::io::Error),
     /// The protocol's own code panicked.

@@ -112,7 +112,6 @@ pub struct Moment {
 #[derive(Clone, Debug)]
 pub struct Picture {
     pub time: SimTime,
-    /// All nodes in order.
     pub nodes: Vec<NodePicture>,
     /// All messages in flight, in the order of sending.
     pub messages: Vec<Flight>,

@@ -108,7 +108,6 @@ pub struct Diagram {
     pub bottom: f64,
     pub lanes: Vec<(f64, String)>,
     pub scale: Scale,
-    /// Times on the axis.
     pub ticks: Vec<(f64, SimTime)>,
     pub dots: Vec<Dot>,
     pub ways: Vec<Way>,

@@ -33,7 +33,6 @@ pub struct Exported<'a> {
     pub title: String,
     /// The lines below a picture: the command that draws it again, the number of events, and the run's digest.
     pub caption: Vec<String>,
-    /// The start of a picture.
     pub from: SimTime,
     pub end: SimTime,
 }

@@ -123,7 +123,6 @@ impl ForeignLog {
         self.events.iter().map(|event| event.lamport).max().unwrap_or(0)
     }
 
-    /// Counts the events of each host.
     pub fn counts(&self) -> Vec<usize> {
         let mut counts = vec![0; self.hosts.len()];
         self.events.iter().for_each(|event| counts[event.host] += 1);

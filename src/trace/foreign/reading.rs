@@ -7,7 +7,6 @@ use super::{ACCEPTED_TEXT, Execution, ForeignLog, LogMistake, clocks};
 /// The executions in one or several files.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct JoinedLogs {
-    /// The executions, at least one.
     pub executions: Vec<Execution>,
     /// Notes for the reader: the first lines that belong to no event, and anything else that was not read as written.
     pub notes: Vec<String>,

@@ -8,7 +8,6 @@ use proptest::prelude::*;
 enum Happening {
     /// A node has this number of local events.
     Alone(usize, u32),
-    /// A node sends a message.
     Send(usize),
     /// A sent message arrives at a node. Random choices make it arrive once, more often, late or never.
     Arrive(usize, prop::sample::Index),

@@ -40,7 +40,6 @@ pub enum ManualAction {
 pub struct Target<'a> {
     pub session: &'a mut dyn Session,
     pub cursor: EventId,
-    /// The selected node.
     pub focus: NodeId,
     /// The node of the cursor's event.
     pub here: NodeId,

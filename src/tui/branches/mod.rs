@@ -36,7 +36,6 @@ pub struct Future {
     /// The lesson's questions, with the answers for this run.
     pub questions: Vec<Question>,
     pub violations: Vec<Mark>,
-    /// The run's scenario.
     pub source: String,
 }
 
@@ -193,7 +192,6 @@ pub enum Effect {
     None,
     /// The edit's own event only; all later events are the same.
     Alone,
-    /// A different run after the edit.
     Run,
 }
 

@@ -18,7 +18,6 @@ use pessimist_node::{EventId, Fault, NodeId, SimTime, SortedSet};
 use pessimist_trace::{EventKind, FaultRecord, Trace};
 use scene::{Kept, Scene};
 
-/// Playing speeds, in events per second.
 pub const SPEEDS: [u32; 8] = [1, 2, 5, 10, 20, 50, 100, 200];
 
 /// Index of the default speed in [`SPEEDS`].

@@ -19,7 +19,6 @@ pub enum Mode {
         text: String,
         chosen: usize,
     },
-    /// A search that is still running.
     Search(Search),
     /// A run to a condition that does not hold yet.
     Until(Until),
@@ -51,7 +50,6 @@ pub struct Acting {
     pub node: NodeId,
     /// At least one.
     pub moves: Vec<Move>,
-    /// The index of the selected one.
     pub chosen: usize,
     /// The value typed so far, once the user has chosen an operation that takes one.
     pub typed: Option<String>,
@@ -123,11 +121,8 @@ pub fn destination(text: &str, asks: Asks) -> Result<Destination, String> {
 /// A question that is shown over the run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Panel {
-    /// Its number in the quiz.
     pub number: usize,
-    /// The index of the chosen option.
     pub choice: Option<usize>,
-    /// Whether the answer has been shown.
     pub is_revealed: bool,
     /// The event to which the user was moving when the question came up.
     pub target: u32,

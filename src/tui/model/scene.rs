@@ -126,7 +126,6 @@ pub struct Layout {
 /// Minimum height of a screen with room for several panels.
 const ROOMY: u16 = 30;
 
-/// Minimum height of the space-time view.
 const SPACE_AT_LEAST: u16 = 4;
 
 impl Layout {

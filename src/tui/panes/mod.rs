@@ -174,7 +174,6 @@ const SIDE_BY_SIDE: usize = 76;
 /// Maximum number of events to show from each run, starting at the cursor's instant or at the point where the runs diverge.
 const SHOWN: usize = 60;
 
-/// Returns two branches side by side.
 fn comparison(model: &Model, width: usize) -> Vec<Said> {
     let Some(comparison) = &model.comparison else {
         return vec![("Press b to change this run; then this panel compares both runs.".to_owned(), Tone::Plain)];

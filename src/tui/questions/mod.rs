@@ -39,11 +39,9 @@ impl Question {
 pub enum Topic {
     /// Any question of a lesson.
     Lesson,
-    /// The next leader.
     Leader,
     /// Whether a log entry is committed.
     Committed,
-    /// The value that a read returns.
     Read,
     /// Whether one of two events happened before the other.
     Concurrent,

@@ -43,7 +43,6 @@ pub struct Until {
     followed: Box<Followed>,
     /// The next event to pass to the condition.
     unread: u32,
-    /// The next event to check.
     pub next: u32,
 }
 

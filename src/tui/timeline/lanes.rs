@@ -30,7 +30,6 @@ pub struct Columns {
     pub words_width: u16,
 }
 
-/// Minimum width of the descriptions.
 const WORDS_AT_LEAST: u16 = 26;
 
 /// Maximum number of columns on either side of a lifeline. Wider lanes would be harder to read.

@@ -47,7 +47,6 @@ pub struct Overview {
 struct Change {
     event: EventId,
     time: SimTime,
-    /// The status after the event.
     status: Status,
     /// The cell that must be shown even if more changes follow in the same bucket.
     cell: Cell,

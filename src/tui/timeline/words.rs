@@ -6,7 +6,6 @@ use pessimist_node::internal::steps_in_short;
 use pessimist_node::{EventId, Fact, LossReason, NodeId, OperationId, Outcome};
 use pessimist_trace::{EventKind, Trace, operation_words};
 
-/// The importance of a row.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Weight {
     /// An ordinary event.

@@ -105,7 +105,6 @@ pub fn rename(model: &mut Model, name: &str) -> Result<String, String> {
     Ok(format!("this branch is now called {name}"))
 }
 
-/// Writes the branch to a file.
 pub fn save(model: &mut Model, path: &str) -> Result<String, String> {
     if path.is_empty() {
         return Ok("nothing was saved: expected a file name".to_owned());

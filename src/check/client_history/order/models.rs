@@ -139,7 +139,6 @@ fn sorted(mut items: Vec<Datum>) -> Datum {
     if items.is_empty() { Datum::Absent } else { Datum::List(items.into()) }
 }
 
-/// Returns sorted values with one more.
 fn with(items: &[Datum], value: &Datum) -> Datum {
     let (before, after) = items.split_at(items.partition_point(|item| item < value));
     Datum::List([before, std::slice::from_ref(value), after].concat().into())

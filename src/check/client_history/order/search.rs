@@ -568,7 +568,6 @@ fn step_open(model: Model, state: &State, op: &Op, result: &KnownResult) -> Opti
     }
 }
 
-/// Computes a fingerprint of 128 bits.
 pub fn print<T: Hash>(value: &T) -> u128 {
     let half = |key: u64| {
         let mut hasher = StableHasher::new([key, !key]);

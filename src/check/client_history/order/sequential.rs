@@ -134,7 +134,6 @@ fn with_sources(calls: &[Call], meaning: Meaning, kept: &[bool]) -> Vec<usize> {
 
 /// A point of the search: the effect of the calls that are ordered so far.
 struct Progress {
-    /// The value of each key.
     states: Vec<Datum>,
     /// The number of calls of each client that are ordered or skipped.
     passed: Vec<usize>,

@@ -7,7 +7,6 @@ use pessimist_trace::{escape_markdown, markdown_block, shown, width};
 use std::fmt::Write;
 
 impl Gradebook<'_> {
-    /// Formats the grades for a terminal.
     pub fn as_text(&self) -> String {
         let wide = self.entries.iter().map(|entry| width(&shown(entry.name()))).max().unwrap_or(0).max(10);
         let mut text = format!("{}\n\n", self.title());

@@ -11,7 +11,6 @@ use super::gradebook::{Entry, Gradebook, Marked};
 use crate::assignments::{Assignment, Test};
 use serde_json::Value;
 
-/// A file with grades.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Report {
     /// Its path in the folder, with `/` between the names.
@@ -67,7 +66,6 @@ pub fn as_junit(assignment: &Assignment, all: &[Marked]) -> String {
     Gradebook::new(assignment, all.to_vec()).as_junit()
 }
 
-/// Formats grades for a terminal.
 pub fn as_text(assignment: &Assignment, all: &[Marked]) -> String {
     Gradebook::new(assignment, all.to_vec()).as_text()
 }

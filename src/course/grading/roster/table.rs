@@ -199,7 +199,6 @@ impl Columns {
         !self.identifying.is_empty() || self.indices.contains_key(&Column::Folder)
     }
 
-    /// Returns the number of known columns.
     pub(super) fn len(&self) -> usize {
         self.indices.len()
     }

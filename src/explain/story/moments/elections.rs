@@ -250,7 +250,6 @@ fn leaderless(run: &RunIndex<'_>, event: EventId, node: NodeId) -> Option<Leader
     Some(Leaders::Leaderless { since, stood })
 }
 
-/// Adds the leaders that step down.
 fn abdications(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
     let trace = run.trace;
     for leadership in &run.leaderships {

@@ -21,11 +21,9 @@ use pessimist_trace::{EventKind, Trace, fact_words};
 
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum Says {
-    /// Candidates, elections and leaders.
     Leaders(Leaders),
     /// Clients' operations: the request, the reply and the effect.
     Requests(Requests),
-    /// Faults, repairs and restarts.
     Trouble(Trouble),
     /// The fact that a node declares in this event.
     Declares(EventId),
@@ -33,7 +31,6 @@ pub(super) enum Says {
     InDoubt(EventId),
     /// An event with the facts and messages that it caused.
     Step(EventId),
-    /// These nodes start.
     Boot(Vec<NodeId>),
     /// Text from the scenario: a question or its answer.
     Quoted(String),

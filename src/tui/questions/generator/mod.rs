@@ -20,7 +20,6 @@ use pessimist_trace::{EventKind, Trace};
 
 /// Maximum number of questions per run: our choice, because more would be tiring.
 const QUESTIONS: usize = 12;
-/// Maximum number of questions per topic.
 const OF_A_TOPIC: usize = 3;
 
 /// Returns the tool's own questions about a run, in the order in which they are asked. `lesson` contains the lesson's questions.

@@ -96,7 +96,6 @@ impl State {
         }
     }
 
-    /// Returns the glyphs of its box.
     fn edges(self) -> border::Set<'static> {
         let (corner, flat, steep) = match self {
             State::Up => return border::ROUNDED,
