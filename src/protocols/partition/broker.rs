@@ -1,6 +1,6 @@
 //! A broker: leads the partition, or follows its leader.
 
-use super::truncation::EpochEnd;
+use super::replica::EpochEnd;
 use super::{Config, Ctx, Kept, Leader, Leadership, Msg, Record, Replica, Timer, Truncate};
 use pessimist_node::{Badge, Datum, Fact, NodeId, node_value};
 use std::sync::Arc;

@@ -58,7 +58,6 @@ pub mod mutants;
 mod replica;
 #[cfg(test)]
 mod tests;
-mod truncation;
 
 pub use replica::{Kept, Leadership, Record, Write};
 
@@ -66,10 +65,9 @@ use crate::requests::Requests;
 use crate::settings::check_span;
 use leader::Leader;
 use pessimist_node::{Badge, Cluster, Datum, Key, LocalSpan, Node, NodeId, Operation, OperationId, node_value};
-use replica::Replica;
+use replica::{EpochEnd, Replica};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use truncation::EpochEnd;
 
 node_value! {
     pub enum Msg {

@@ -1,7 +1,7 @@
 //! The answers of a leader, and what a follower keeps: the examples of KIP-101 and KIP-279.
 
 use super::Truncate::{Epoch, Fenced};
-use super::truncation::EpochEnd;
+use super::replica::EpochEnd;
 use super::{Record, Truncate};
 
 fn log(epochs: &[u64]) -> Vec<Record> {

@@ -1,7 +1,6 @@
 //! The coordinator: begins checkpoints, and takes the flow back to the last complete one if something is wrong.
 
-use super::storage::{Storage, Write};
-use super::{Config, Ctx, Effects, Msg, Timer, settled};
+use super::{Config, Ctx, Effects, Msg, Storage, Timer, Write, settled};
 use crate::words;
 use pessimist_node::{Cluster, Fact, NodeId, SortedSet, node_value};
 use std::sync::Arc;

@@ -1,8 +1,7 @@
 //! An operator: collects the records of its keys, and sends results to the sink.
 
 use super::channels::{Inputs, Outputs};
-use super::storage::{Saved, Storage, Write};
-use super::{Config, Ctx, Msg, Record, owner, tell_coordinator};
+use super::{Config, Ctx, Msg, Record, Saved, Storage, Write, owner, tell_coordinator};
 use crate::words;
 use pessimist_node::{Datum, Fact, Key, LocalSpan, LocalTime, NodeId, SortedMap, node_value};
 use std::sync::Arc;

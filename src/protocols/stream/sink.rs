@@ -1,8 +1,7 @@
 //! The sink: the part of the flow that the outside world notices.
 
 use super::channels::Inputs;
-use super::storage::{Storage, Write};
-use super::{Config, Ctx, Effects, Msg, Timer, name, settled, tell_coordinator};
+use super::{Config, Ctx, Effects, Msg, Storage, Timer, Write, name, settled, tell_coordinator};
 use pessimist_node::{Fact, NodeId, OperationId, node_value};
 use std::ops::RangeInclusive;
 use std::sync::Arc;

@@ -1,8 +1,7 @@
 //! A source: keeps a part of the log, and sends its records to the operators.
 
 use super::channels::Outputs;
-use super::storage::{Saved, Storage, Write};
-use super::{Config, Ctx, Msg, owner, tell_coordinator};
+use super::{Config, Ctx, Msg, Saved, Storage, Write, owner, tell_coordinator};
 use pessimist_node::{Disk, LocalSpan, LocalTime, NodeId, node_value};
 use std::sync::Arc;
 

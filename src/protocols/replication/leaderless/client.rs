@@ -2,8 +2,7 @@
 //! replicas.
 
 use super::config::preference;
-use super::held::{Held, Tag};
-use super::{Config, FanOut, Leaderless, Msg, REPLICAS, Timer, Versions};
+use super::{Config, FanOut, Held, Leaderless, Msg, REPLICAS, Tag, Timer, Versions};
 use crate::versions::{Siblings, VersionVector};
 use crate::words;
 use pessimist_node::{

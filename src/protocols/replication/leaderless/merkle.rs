@@ -4,8 +4,8 @@
 //! an inner node covers the hashes of its two children. If two hashes match, everything below them matches, and nothing
 //! of it is sent.
 
+use super::Held;
 use super::config::ring_position;
-use super::held::Held;
 use pessimist_node::{Key, digest, node_value};
 use std::collections::BTreeMap;
 

@@ -1,9 +1,8 @@
 //! A replica: stores values, answers clients, and exchanges repairs with other replicas.
 
 use super::config::owned_positions;
-use super::held::Held;
 use super::merkle::Part;
-use super::{Config, Leaderless, Msg, REPLICAS, Timer};
+use super::{Config, Held, Leaderless, Msg, REPLICAS, Timer};
 use crate::words;
 use pessimist_node::{Cluster, Ctx, Datum, Disk, Fact, Key, NodeId, digest, node_value};
 use std::collections::BTreeMap;
