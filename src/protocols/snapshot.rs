@@ -76,6 +76,7 @@ node_value! {
     }
 
     pub enum Msg {
+        /// A transfer of money.
         Transfer(Transfer),
         /// A marker. Earlier messages on the same link belong to the snapshot; later ones do not.
         Marker,
