@@ -73,8 +73,10 @@ impl Registry {
     }
 }
 
-/// Compiles the simulator for each often swept protocol. This code needs full optimisation, unlike the rest of `pessimist_registry`, so it is
-/// compiled here. Unoptimised builds gain nothing from it, and web pages do not sweep.
+/// Compiles the simulator once more for each protocol that is listed with `Catalog::add_swept`.
+///
+/// This code needs full optimisation, unlike the rest of `pessimist_registry`, so it is compiled here.
+/// Unoptimised builds gain nothing from it, and web pages do not sweep.
 #[cfg(feature = "protocols")]
 fn specialised(mut registry: pessimist_scenario::Registry) -> pessimist_scenario::Registry {
     if cfg!(not(any(debug_assertions, target_family = "wasm"))) {
