@@ -29,6 +29,6 @@ pub mod internal {
     };
     pub use crate::speech::capital;
     pub use crate::story::VERDICT_HEADS;
-    pub use crate::why::{bearing_faults, missed_write};
+    pub use crate::why::{Causes, Certainty, bearing_faults, missed_write};
     pub use crate::words::{alternatives, exact_span, headed, listed, name_or_unknown};
 }

@@ -47,6 +47,7 @@ pub mod internal {
     pub use crate::registry::Specialiser;
     pub use crate::registry::settings::{readers, settings_of};
     pub use crate::resolve::explore::ExploreText;
+    pub use crate::run::needed::find_causes;
 }
 
 use diagnostic::Checked;

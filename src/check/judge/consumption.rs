@@ -39,12 +39,15 @@ pub struct Consumption {
 
 impl Consumption {
     /// Checks *OffsetsInOrder*: all consumers of a log together take each record once and in order.
-    pub fn consumed(&mut self, context: &mut Context, log: &Key, offset: u64) {
+    pub fn consumed(&mut self, context: &mut Context, log: &Key, offset: u64, operation: Option<OperationId>) {
         let Context { at, node, cluster, .. } = *context;
         let before = self.last.insert(log.clone(), (offset, at.event));
         if offset == before.map_or(0, |(last, _)| last + 1) {
             return;
         }
+        // A record that is taken again is the subject of the violation. After a gap, the record that is taken has no part in it.
+        let repeated = operation.filter(|_| before.is_some_and(|(last, _)| offset <= last));
+        let asked = invocation(context.history, repeated);
         context.violations.report(Property::OffsetsInOrder, || {
             let headline = match before {
                 Some((last, _)) if offset <= last => format!("{log} goes back from record {last} to {offset}"),
@@ -57,7 +60,7 @@ impl Consumption {
             let violation = Violation::new(Property::OffsetsInOrder, at, node, headline);
             let violation = before.map(describe).into_iter().fold(violation, Violation::saw);
             let violation = violation.saw(format!("{} takes record {offset} in {}", cluster.name(node), at.event));
-            violation.blame(before.map(|(_, event)| event))
+            violation.blame(before.map(|(_, event)| event)).blame(asked)
         });
     }
 
@@ -71,6 +74,7 @@ impl Consumption {
             Violation::new(Property::EffectOnce, at, node, headline)
                 .saw(format!("first in {first}, again in {}", at.event))
                 .blame([first])
+                .blame(invocation(history, Some(operation)))
         });
     }
 
@@ -87,6 +91,10 @@ impl Consumption {
         let what = history.tell_operation(cluster, Some(missing.id));
         let headline = format!("{what} was acknowledged and never has its effect");
         let violation = Violation::new(Property::EffectOnce, ended, missing.client, headline);
-        Some(violation.saw(format!("it was acknowledged in {}", ended.event)))
+        Some(violation.saw(format!("it was acknowledged in {}", ended.event)).blame([missing.invoked.event]))
     }
+}
+
+fn invocation(history: &History, operation: Option<OperationId>) -> Option<EventId> {
+    Some(history.operation(operation?)?.invoked.event)
 }

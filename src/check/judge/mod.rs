@@ -303,7 +303,9 @@ impl Judge {
                 self.agreement.check(&mut context, fact);
                 self.doubts.settled(at, node, about);
             }
-            Fact::Consumed { ref log, offset, .. } => self.consumption.consumed(&mut context, log, offset),
+            Fact::Consumed { ref log, offset, operation } => {
+                self.consumption.consumed(&mut context, log, offset, operation)
+            }
             Fact::Effect { operation } => self.consumption.effect(&mut context, operation),
             Fact::Prepared { ref about } => self.doubts.prepared(at, node, about),
             Fact::Acquired { token } | Fact::Locked { token, .. } => self.locks.acquired(&mut context, fact, token),

@@ -29,6 +29,7 @@
 
 use crate::history::{Ending, History, Moment, OperationHistory};
 use crate::property::Property;
+use crate::replicas::holdings::shows;
 use crate::violation::{Context, Violation};
 use pessimist_node::{Cluster, Datum, Key, Log, NodeId, Op, OperationId, SortedMap, SortedSet};
 use std::sync::Arc;
@@ -145,12 +146,34 @@ impl Writes {
             }
             _ => "no node holds it at the end, nor any later write",
         };
-        Some(
-            Violation::new(Property::WritesKept, acknowledged, first.client, headline)
-                .saw(format!("{} was told ok in {}", cluster.name(first.client), acknowledged.event))
-                .saw(why.to_owned())
-                .blame([first.invoked.event]),
-        )
+        let mut violation = Violation::new(Property::WritesKept, acknowledged, first.client, headline)
+            .saw(format!("{} was told ok in {}", cluster.name(first.client), acknowledged.event))
+            .blame([first.invoked.event]);
+        if let Some((node, since, until)) = self.last_holder(history, first) {
+            let line = format!("{} held it from {} until {}", cluster.name(node), since.event, until.event);
+            violation = violation.saw(line).blame([since.event, until.event]);
+        }
+        Some(violation.saw(why.to_owned()))
+    }
+
+    /// Returns the node that was the last to drop a write, the moment at which it first held it, and the change or boot that dropped it.
+    fn last_holder(&self, history: &History, write: &OperationHistory) -> Option<(NodeId, Moment, Moment)> {
+        let changes = self.changes.iter().filter(|it| it.at > write.invoked && Some(&it.key) == write.op.key());
+        // For each node: when it first held the write, when it last declared it, and its next change of the key.
+        let mut holders: SortedMap<NodeId, (Moment, Moment, Option<Moment>)> = SortedMap::new();
+        for Storing { at, node, values, .. } in changes {
+            if shows(&write.op, values) {
+                let since = holders.get(node).map_or(*at, |held| held.0);
+                holders.insert(*node, (since, *at, None));
+            } else if let Some((.., next)) = holders.get_mut(node) {
+                next.get_or_insert(*at);
+            }
+        }
+        let ended = holders.into_iter().filter_map(|(node, (since, last, next))| {
+            let boot = history.uptimes(node).iter().find(|(at, runs)| *runs && *at > last).map(|(at, _)| *at);
+            Some((node, since, next.into_iter().chain(boot).min()?))
+        });
+        ended.max_by_key(|(.., until)| *until)
     }
 
     /// Returns the acknowledged writes that are lost, as if the run ended now. None if no node declares what it holds.

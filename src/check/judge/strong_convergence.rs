@@ -6,7 +6,9 @@
 use crate::history::Moment;
 use crate::property::Property;
 use crate::violation::{Evidence, Violation, Violations};
-use pessimist_node::{Cluster, Datum, Event, EventId, Fact, Key, Node, NodeId, SortedMap, SortedSet, What, digest};
+use pessimist_node::{
+    Cluster, Datum, Event, EventId, Fact, Key, Node, NodeId, OperationId, SortedMap, SortedSet, What, digest,
+};
 use pessimist_trace::internal::side_by_side;
 use serde::Serialize;
 use std::sync::{Arc, OnceLock};
@@ -14,6 +16,8 @@ use std::sync::{Arc, OnceLock};
 #[derive(Clone, Debug, Default)]
 pub struct StrongConvergence {
     copies: Copies<Held>,
+    /// For each change that carries out an operation: the event in which a node first showed it, and the operation.
+    first_shown: SortedMap<u64, (EventId, OperationId)>,
     /// The handler that has declared something last, and may declare more.
     handler: Option<Handler>,
     /// The violation if this handler has already ended: a cache.
@@ -37,6 +41,9 @@ struct Handler {
 impl StrongConvergence {
     /// Records a fact. `cause` is the event whose handler declares it.
     pub fn declared(&mut self, at: Moment, node: NodeId, cause: Option<EventId>, fact: &Fact) {
+        if let Fact::Shown { change, operation: Some(operation) } = *fact {
+            self.first_shown.entry(change).or_insert((at.event, operation));
+        }
         if self.copies.observe(node, fact, |values| Held { values: values.clone(), since: at.event }) {
             self.handler = Some(Handler { node, cause, last: at });
             self.unsettled.take();
@@ -45,6 +52,19 @@ impl StrongConvergence {
 
     pub fn forget(&mut self, node: NodeId) {
         self.copies.forget(node);
+    }
+
+    /// Returns the operations whose changes only one of two nodes has, the oldest first: the event in which a node first showed the change, the
+    /// operation, and the node that lacks it.
+    pub fn missing(&self, [one, other]: [NodeId; 2]) -> Vec<(EventId, OperationId, NodeId)> {
+        let has =
+            |node: NodeId, change: &u64| self.copies.0.get(&node).is_some_and(|copy| copy.changes.contains(change));
+        let unequal = self.first_shown.iter().filter(|(change, _)| has(one, change) != has(other, change));
+        let mut missing: Vec<_> = unequal
+            .map(|(change, &(shown, operation))| (shown, operation, if has(one, change) { other } else { one }))
+            .collect();
+        missing.sort();
+        missing
     }
 
     /// Returns whether this event shows that the handler which declared something last has ended.

@@ -6,7 +6,20 @@
 
 use crate::history::{Ending, Moment, OperationHistory};
 use crate::judge::Judge;
-use pessimist_node::{Datum, Fault, Key, NodeId, Op, OperationId, SortedSet};
+use pessimist_node::{Datum, EventId, Fault, Key, NodeId, Op, OperationId, SortedSet};
+
+/// How two replicas came to differ.
+pub(super) struct Divergence {
+    pub sentence: String,
+    /// If one of them has missed an operation: the event in which it began, and the one in which the other replica applied it.
+    pub missed: Vec<EventId>,
+}
+
+impl From<String> for Divergence {
+    fn from(sentence: String) -> Self {
+        Divergence { sentence, missed: Vec::new() }
+    }
+}
 
 /// The values of one key that a replica has held.
 struct Replica<'a> {
@@ -67,11 +80,20 @@ impl Replica<'_> {
 
 impl Judge {
     /// Explains in one sentence how two replicas came to hold different values of a key; `None` if the run does not show it.
-    pub(super) fn tell_divergence(&self, key: &Key, nodes: [NodeId; 2]) -> Option<String> {
+    pub(super) fn tell_divergence(&self, key: &Key, nodes: [NodeId; 2]) -> Option<Divergence> {
+        match self.tell_values(key, nodes) {
+            Some(divergence) if !divergence.missed.is_empty() => Some(divergence),
+            divergence => self.tell_missed_change(key, nodes).or(divergence),
+        }
+    }
+
+    /// Explains a divergence by the values that two replicas have held.
+    fn tell_values(&self, key: &Key, nodes: [NodeId; 2]) -> Option<Divergence> {
         let [one, other] = nodes.map(|node| self.replica(node, key));
         if let Some(loss) = self.tell_loss(key, &one).or_else(|| self.tell_loss(key, &other)) {
-            return Some(loss);
+            return Some(loss.into());
         }
+
         let appends = || self.history.operations().any(|it| matches!(&it.op, Op::Append(of, _) if of == key));
         if let (Some(items), Some(others), true) = (one.list(), other.list(), appends()) {
             return self.tell_lists(key, (&one, items), (&other, others));
@@ -85,6 +107,15 @@ impl Judge {
             (None, Some(theirs)) => Some(self.tell_one(&theirs, &other, &one)),
             (None, None) => None,
         }
+    }
+
+    /// Names the first change that only one of two replicas has. This also explains values that no single operation wrote, such as a text.
+    fn tell_missed_change(&self, key: &Key, nodes: [NodeId; 2]) -> Option<Divergence> {
+        self.strong_convergence.missing(nodes).into_iter().find_map(|(shown, operation, lacks)| {
+            let edit = self.history.operation(operation).filter(|edit| edit.op.key().is_none_or(|own| own == key))?;
+            let sentence = format!("{} does not have {}.", self.name(lacks), self.tell_operation(Some(operation)));
+            Some(Divergence { sentence, missed: vec![edit.invoked.event, shown] })
+        })
     }
 
     /// Names an operation that only one of two replicas has applied.
@@ -117,13 +148,16 @@ impl Judge {
     }
 
     /// Explains two replicas of which each holds a value that the other does not hold.
-    fn tell_two(&self, one: (&Replica<'_>, &Write<'_>), other: (&Replica<'_>, &Write<'_>)) -> Option<String> {
+    fn tell_two(&self, one: (&Replica<'_>, &Write<'_>), other: (&Replica<'_>, &Write<'_>)) -> Option<Divergence> {
         let ((one, mine), (other, theirs)) = (one, other);
         let (Some(mine_there), Some(theirs_here)) = (other.applied(mine), one.applied(theirs)) else {
             let missing = [(mine, one, other), (theirs, other, one)];
             let missing = missing.into_iter().filter(|(write, _, lacks)| lacks.applied(write).is_none());
-            let description = missing.map(|(write, has, lacks)| self.tell_one(write, has, lacks));
-            return Some(description.collect::<Vec<_>>().join(" "));
+            let each = missing.map(|(write, has, lacks)| self.tell_one(write, has, lacks));
+            return each.reduce(|one, other| Divergence {
+                sentence: format!("{} {}", one.sentence, other.sentence),
+                missed: [one.missed, other.missed].concat(),
+            });
         };
         if one.steps.iter().chain(&other.steps).any(|(_, values)| values.len() > 1) {
             return None;
@@ -131,7 +165,7 @@ impl Judge {
         let [here, there] = [one, other].map(|replica| self.name(replica.node));
         let went_back = |name: &str, write: &Write<'_>, between: &Write<'_>| {
             let (value, between) = (write.value, between.value);
-            Some(format!("{name} went back: it stored {value}, then {between}, and then {value} again."))
+            Some(format!("{name} went back: it stored {value}, then {between}, and then {value} again.").into())
         };
         if one.applied(mine)? < theirs_here {
             return went_back(here, mine, theirs);
@@ -140,21 +174,24 @@ impl Judge {
             return went_back(there, theirs, mine);
         }
         let (first, second) = (theirs.value, mine.value);
-        Some(format!(
-            "{} and {} crossed: {here} stored {first}, then {second}, and {there} {second}, then {first}.",
-            theirs.description, mine.description
-        ))
+        Some(
+            format!(
+                "{} and {} crossed: {here} stored {first}, then {second}, and {there} {second}, then {first}.",
+                theirs.description, mine.description
+            )
+            .into(),
+        )
     }
 
     /// Explains a value that one replica holds and the other does not.
-    fn tell_one(&self, write: &Write<'_>, has: &Replica<'_>, lacks: &Replica<'_>) -> String {
+    fn tell_one(&self, write: &Write<'_>, has: &Replica<'_>, lacks: &Replica<'_>) -> Divergence {
         let Some(since) = lacks.applied(write) else {
             return self.tell_missed(write, (has, has.applied(write)), lacks);
         };
         let gone = lacks.steps.iter().find(|(at, values)| *at > since && !values.contains(write.value));
         let when = gone.map(|(at, _)| format!(" in {}", at.event)).unwrap_or_default();
         let [has, lacks] = [has, lacks].map(|replica| self.name(replica.node));
-        format!("{lacks} dropped {}{when}, and {has} kept it.", write.description)
+        format!("{lacks} dropped {}{when}, and {has} kept it.", write.description).into()
     }
 
     /// Tells that a replica never applied a write. Adds the reason if the replica did not run when the other one applied the write, or if
@@ -164,20 +201,22 @@ impl Judge {
         write: &Write<'_>,
         (has, at): (&Replica<'_>, Option<Moment>),
         lacks: &Replica<'_>,
-    ) -> String {
+    ) -> Divergence {
         let [has, me] = [has, lacks].map(|replica| self.name(replica.node));
         let what = write.operation.map_or(write.description.clone(), |write| self.tell_operation(Some(write.id)));
         let crashed = write
             .operation
             .filter(|write| write.ending == Ending::Pending)
             .filter(|write| self.history.uptimes(write.client).iter().any(|(at, runs)| !runs && *at > write.invoked));
-        match (at.and_then(|at| self.standstill(lacks.node, at)), crashed) {
+        let sentence = match (at.and_then(|at| self.standstill(lacks.node, at)), crashed) {
             (Some(why), _) => format!("{me} never applied {what}: it was {why} when {has} applied it."),
             (None, Some(by)) => {
                 format!("{me} never applied {what}: {} crashed before it was done.", self.name(by.client))
             }
             (None, None) => format!("{me} never applied {what}."),
-        }
+        };
+        let missed = write.operation.zip(at).map(|(write, at)| vec![write.invoked.event, at.event]);
+        Divergence { sentence, missed: missed.unwrap_or_default() }
     }
 
     /// Returns why a node could not do anything at a moment, if it was down or paused.
@@ -198,14 +237,14 @@ impl Judge {
         key: &Key,
         (one, items): (&Replica<'_>, &[Datum]),
         (other, others): (&Replica<'_>, &[Datum]),
-    ) -> Option<String> {
+    ) -> Option<Divergence> {
         let count = |items: &[Datum], item: &Datum| items.iter().filter(|other| *other == item).count();
         for (has, more, lacks, fewer) in [(one, items, other, others), (other, others, one, items)] {
             let Some(item) = more.iter().find(|item| count(more, item) > count(fewer, item)) else { continue };
             let write = self.append_of(key, item);
             if count(fewer, item) > 0 {
                 let times = count(more, item);
-                return Some(format!("{} applied {} {times} times.", self.name(has.node), write.description));
+                return Some(format!("{} applied {} {times} times.", self.name(has.node), write.description).into());
             }
             let holds = |values: &[Datum]| matches!(values, [Datum::List(items)] if items.contains(item));
             return Some(self.tell_missed(&write, (has, has.first(holds)), lacks));
@@ -213,7 +252,7 @@ impl Judge {
         let (mine, theirs) = items.iter().zip(others).find(|(mine, theirs)| mine != theirs)?;
         let [first, second] = [mine, theirs].map(|item| self.append_of(key, item).description);
         let [here, there] = [one, other].map(|replica| self.name(replica.node));
-        Some(format!("{first} and {second} crossed: {here} applied {mine} first, and {there} {theirs}."))
+        Some(format!("{first} and {second} crossed: {here} applied {mine} first, and {there} {theirs}.").into())
     }
 
     /// Returns the write that stored a value, among those that began before a moment.

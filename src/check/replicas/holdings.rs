@@ -169,7 +169,7 @@ impl Judge {
 }
 
 /// Returns whether a node that holds these values of the key has executed a write.
-fn shows(op: &Op, values: &[Datum]) -> bool {
+pub fn shows(op: &Op, values: &[Datum]) -> bool {
     let has = |value: &Datum| {
         values.iter().any(|held| held == value || matches!(held, Datum::List(items) if items.contains(value)))
     };

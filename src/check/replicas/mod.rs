@@ -77,8 +77,14 @@ impl Judge {
             let headline = format!("{} and {} at the end", tell(one), tell(other));
             let violation = Violation::new(Property::Convergence, last, node, headline);
             let violation = violation.saw(tell_since(one)).saw(tell_since(other));
-            let violation = violation.hence(self.tell_divergence(key, [*one, *other]));
-            Some(violation.blame(since(one).into_iter().chain(since(other)).map(|at| at.event)))
+            let (insight, missed) =
+                self.tell_divergence(key, [*one, *other]).map(|it| (it.sentence, it.missed)).unzip();
+            let last_changes = || since(one).into_iter().chain(since(other)).map(|at| at.event).collect();
+            Some(
+                violation
+                    .hence(insight)
+                    .blame(missed.filter(|events| !events.is_empty()).unwrap_or_else(last_changes)),
+            )
         });
         unequal.or_else(|| self.unequal_machines())
     }

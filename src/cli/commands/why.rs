@@ -8,12 +8,12 @@ use crate::prepared_run::PreparedRun;
 use crate::prepared_run::changes::prepare_with_changes;
 use clap::Args;
 use pessimist_explain::{
-    CausalStep, Wanted, leading_faults, past_lines_after, whole_past, why_lines, why_not as absence, why_not_lines,
+    CausalStep, Wanted, past_lines_after, whole_past, why_lines, why_not as absence, why_not_lines,
 };
 use pessimist_node::EventId;
 use pessimist_report::shown_violations;
 use pessimist_scenario::{RecordedRun, Registry};
-use pessimist_trace::{COLUMNS, Lines, wrap};
+use pessimist_trace::{COLUMNS, Lines, Trace, wrap};
 use serde_json::json;
 
 #[derive(Args, Debug)]
@@ -49,7 +49,8 @@ pub fn why(registry: &Registry, why: &Why) -> Result<Exit, CliError> {
     prepared.note_record(&opened);
     let id = parse_event(&why.event, opened.session.trace().len())?;
     let steps = opened.session.why(id);
-    let (faults, trace) = (leading_faults(&steps), opened.session.trace());
+    let trace = opened.session.trace();
+    let faults = &steps[..steps.iter().take_while(|step| step.event != id && is_fault(trace, step.event)).count()];
     let past = why.all.then(|| whole_past(trace, id));
     let with_command = |lines: Vec<String>| format!("{}\nAT  {}", lines.join("\n"), at(&prepared, &id.to_string()));
     print(&match (why.format, past) {
@@ -76,6 +77,11 @@ fn conclusions(prepared: &PreparedRun, opened: &RecordedRun, id: EventId) -> Vec
     violations.filter_map(|it| it.insight).flat_map(|text| wrap(&text, COLUMNS, COLUMNS)).collect()
 }
 
+/// Returns whether a step is a fault. The first boot of a node stands for a fault that exists from the start.
+fn is_fault(trace: &Trace, event: EventId) -> bool {
+    trace.fault(event).is_some_and(|record| !record.fault.mends()) || trace.incarnation(event) == Some(0)
+}
+
 fn step(step: &CausalStep) -> serde_json::Value {
     json!({"event": step.event.0, "words": step.words, "note": step.note})
 }
@@ -93,7 +99,7 @@ pub fn why_not(registry: &Registry, why: &WhyNot) -> Result<Exit, CliError> {
         Some(text) => parse_moment(text, trace)?,
         None => trace.ids().next_back().ok_or_else(|| CliError::usage("nothing happens in this run"))?,
     };
-    let wanted = Wanted::parse(&why.what, trace).map_err(CliError::usage)?;
+    let wanted = Wanted::parse_at(&why.what, trace, at).map_err(CliError::usage)?;
     let absence = absence(trace, &wanted, at);
     let mut lines = why_not_lines(trace, &wanted, at, &absence);
     if let Some(next) = &absence.ask {

@@ -2,6 +2,7 @@
 //! copies of an entry and lost messages.
 
 use super::Explainer;
+use super::attempts::{origin, performed};
 use super::stale::{half_seen, missed_write};
 use crate::events::{adjacent_effects, is_sent_to};
 use crate::run_index::{arrival_behind, silence};
@@ -22,11 +23,12 @@ impl Explainer<'_> {
             },
             Fact::Applied { index, .. } => {
                 // Several entries can be committed at once. The one that was applied explains more than the last of them.
-                let committed = self.committed(event, node, index)?;
+                let Some(committed) = self.committed(event, node, index) else { return self.queued(event) };
                 let is_own =
                     matches!(trace.fact(committed), Some(Fact::Committed { index: known, .. }) if *known == index);
                 Some(committed).filter(|_| is_own).or_else(|| self.appended(event, node, index)).or(Some(committed))
             }
+            Fact::Effect { .. } => self.queued(event),
             Fact::Returned { operation, .. } => {
                 let life = self.run.life_of(operation)?;
                 life.applied.iter().map(|applied| applied.0).filter(|applied| trace.before(*applied, event)).min()
@@ -43,6 +45,11 @@ impl Explainer<'_> {
             }
             _ => None,
         }
+    }
+
+    /// Returns the delivery of the request that a node performs in an event, if the request has waited for a timer.
+    fn queued(&self, event: EventId) -> Option<EventId> {
+        self.request_behind(event).map(|(_, delivery)| delivery).filter(|it| *it != origin(self.trace, event))
     }
 
     /// Returns the event in which a node learned that an entry is committed.
@@ -104,7 +111,11 @@ impl Explainer<'_> {
             let effects = (handler.0 + 1..send.0).map(EventId).filter_map(|id| self.trace.fact(id));
             effects.filter(|fact| matches!(fact, Fact::Asked { .. })).find_map(Fact::operation)
         };
-        leadership.or_else(|| asked().and_then(|it| self.asking(it))).unwrap_or(handler)
+        let done = || {
+            let last = (handler.0 + 1..send.0).map(EventId).rfind(|id| performed(self.trace, *id).is_some());
+            last.filter(|id| self.queued(*id).is_some())
+        };
+        leadership.or_else(|| asked().and_then(|it| self.asking(it))).or_else(done).unwrap_or(handler)
     }
 
     /// Returns the newest matching fact at a node that can have influenced an event.
@@ -189,6 +200,7 @@ impl Explainer<'_> {
                 let missed = missed_write(trace, event).map(|missed| [missed.asked, missed.acknowledged]);
                 missed.into_iter().flatten().chain(half_seen(trace, event)).collect()
             }
+            Some(Fact::Effect { .. }) => self.repetition(event),
             Some(Fact::Delivered { .. }) => vec![trace.handler_of(event)],
             Some(Fact::Acquired { token }) => self.earlier_holder(event, *token),
             Some(Fact::Stamped { stamp: Stamp::Time { .. }, .. } | Fact::ClockEstimated { .. }) => {

@@ -3,8 +3,8 @@
 use super::{CausalStep, Explainer, NeededFault, STEPS};
 use crate::events::{adjacent_effects, elapsed, faults_before, is_repair, is_sent_to, last_fault, next_fault};
 use crate::run_index::RunIndex;
-use crate::words::millis;
-use pessimist_node::{ClockChange, DiskMode, EventId, Fact, Fault, LossReason, NodeId, SimSpan};
+use crate::words::{millis, shortened};
+use pessimist_node::{ClockChange, DiskMode, EventId, Fact, Fault, LossReason, NodeId, OperationId, SimSpan};
 use pessimist_trace::internal::clock_words;
 use pessimist_trace::{EventKind, FaultRecord, Trace, fact_words, fault_words, spaced_units};
 use std::mem::discriminant;
@@ -113,7 +113,7 @@ impl Explainer<'_> {
         let Some(record) = trace.fault(needed.event) else { return fact_words(trace, needed.event) };
         let words = fault_words(trace, &record.fault);
         match self.end_of_fault(needed.event) {
-            Some(end) if !words.ends_with('.') => format!("{words}, until {}", trace.clock(end)),
+            Some(end) if !matches!(record.fault, Fault::Crash(_)) => format!("{words}, until {}", trace.clock(end)),
             _ => words,
         }
     }
@@ -128,8 +128,14 @@ impl Explainer<'_> {
     }
 
     /// Returns events that show the effect of a fault before `last`: for a fault of a link, the first message after `since` that was
-    /// lost or late; for a clock, the times that it produced.
-    pub(super) fn effects(&self, needed: &NeededFault, since: Option<EventId>, last: EventId) -> Vec<CausalStep> {
+    /// lost or late, unless the steps have one; for a clock, the times that it produced.
+    pub(super) fn effects(
+        &self,
+        needed: &NeededFault,
+        steps: &[CausalStep],
+        since: Option<EventId>,
+        last: EventId,
+    ) -> Vec<CausalStep> {
         let fault = match (&needed.from_start, self.trace.fault(needed.event)) {
             (Some(fault), _) => fault,
             (None, Some(record)) => &record.fault,
@@ -138,19 +144,43 @@ impl Explainer<'_> {
         if let Fault::Clock(node, _) = fault {
             return self.misread(*node, needed.event, last);
         }
-        let of_work = self.hit_message(needed.event, fault, since, last, true);
-        of_work.or_else(|| self.hit_message(needed.event, fault, since, last, false)).into_iter().collect()
+        let trace = self.trace;
+        let is_its_loss = |step: &CausalStep| match needed.from_start {
+            Some(_) => trace.loss(step.event) == Some(LossReason::Chance),
+            None => trace.loss(step.event).is_some() && self.fault_behind_loss(step.event) == Some(needed.event),
+        };
+        if steps.iter().any(is_its_loss) {
+            return Vec::new();
+        }
+        // A message can carry the work only if its sender knows of it.
+        let is_informed = |send: EventId| since.is_none_or(|since| trace.before(since, send));
+        let operation = since.and_then(|it| {
+            trace.fact(it).and_then(Fact::operation).or(trace.operation(it).map(|it| it.operation.id))
+        });
+        let takes_part = |node: Option<NodeId>| steps.iter().any(|step| trace.node(step.event) == node);
+        let hit = |wanted: &dyn Fn(EventId) -> bool| self.hit_message(needed.event, fault, since, last, wanted);
+        let is_few = faults_before(trace, last).iter().filter(|record| !is_repair(record)).count() <= FEW;
+        let found = match fault {
+            Fault::Drop(..) | Fault::Delay(..) | Fault::Arrive(..) => hit(&|_| true),
+            // Chance loses so many messages that the first one says nothing.
+            Fault::Loss(..) => operation.and_then(|_| hit(&|send| self.sent_for_work(send, operation))),
+            // In a run with many faults, only a message that was sent for the work itself is sure to be no bystander.
+            _ if !is_few => operation.and_then(|_| hit(&|send| self.sent_for_work(send, operation))),
+            _ => hit(&|send| is_informed(send) && self.sent_for_work(send, operation)).or_else(|| {
+                hit(&|send| is_informed(send) && (takes_part(trace.node(send)) || takes_part(trace.peer(send))))
+            }),
+        };
+        found.into_iter().collect()
     }
 
-    /// Returns the first message that a fault lost or delayed. With `works`, considers only messages from handlers that processed an
-    /// operation.
+    /// Returns the first message that a fault lost or delayed, of those whose send is `wanted`.
     fn hit_message(
         &self,
         event: EventId,
         fault: &Fault,
         since: Option<EventId>,
         last: EventId,
-        works: bool,
+        wanted: &dyn Fn(EventId) -> bool,
     ) -> Option<CausalStep> {
         let trace = self.trace;
         let is_hit = |send: EventId| match fault {
@@ -176,16 +206,22 @@ impl Explainer<'_> {
         if !clients_matter && matches!(fault, Fault::Crash(_) | Fault::Pause(_) | Fault::Slow(..)) {
             return None;
         }
-        let sends = (from.0..last.0).map(EventId).filter(|id| trace.record(*id).kind() == EventKind::Send);
+        let until = self.end_of_fault(event).map_or(last, |end| end.min(last));
+        let sends = (from.0..until.0).map(EventId).filter(|id| trace.record(*id).kind() == EventKind::Send);
         let sends = sends.filter(|id| clients_matter || !(is_client(trace.node(*id)) || is_client(trace.peer(*id))));
-        let mut sends = sends.filter(|id| is_hit(*id) && (!works || self.sent_for_work(*id)));
+        let mut sends = sends.filter(|id| is_hit(*id) && wanted(*id));
         sends.find_map(|send| self.disturbance(send, last))
     }
 
-    /// Returns whether the handler that sent a message processed an operation.
-    fn sent_for_work(&self, send: EventId) -> bool {
+    /// Returns whether the handler that sent a message processed this operation or, if none is given, any operation.
+    fn sent_for_work(&self, send: EventId, operation: Option<OperationId>) -> bool {
         let mut effects = adjacent_effects(self.trace, self.trace.handler_of(send));
-        effects.any(|id| self.trace.fact(id).is_some_and(|fact| fact.operation().is_some()))
+        effects.any(|id| {
+            self.trace
+                .fact(id)
+                .and_then(Fact::operation)
+                .is_some_and(|it| operation.is_none_or(|wanted| wanted == it))
+        })
     }
 
     /// Returns the faults that affected an event according to the trace: they delayed or lost messages of the work that led to it, or
@@ -197,7 +233,9 @@ impl Explainer<'_> {
         let takes_part = |node: NodeId| steps.iter().any(|step| self.trace.node(step.event) == Some(node));
         let bears = |record: &&FaultRecord| match record.fault {
             Fault::Crash(node) | Fault::Pause(node) => record.event > first && takes_part(node),
-            _ => self.hit_message(record.event, &record.fault, since, event, true).is_some(),
+            _ => self
+                .hit_message(record.event, &record.fault, since, event, &|send| self.sent_for_work(send, None))
+                .is_some(),
         };
         let lasts = |record: &&FaultRecord| self.end_of_fault(record.event).is_none_or(|end| end > first);
         let begun = faults_before(self.trace, event).iter().rev().filter(|record| !is_repair(record));
@@ -249,6 +287,8 @@ impl Explainer<'_> {
 
 /// Maximum number of faults to examine for an effect on an event.
 const LOOKED_AT: usize = 50;
+/// Maximum number of earlier faults in a run that is simple enough to guess which message a fault has hit.
+const FEW: usize = 4;
 
 /// Returns the faults that affected an event according to the trace. It is not known whether the event would have happened without
 /// them.
@@ -267,8 +307,9 @@ fn setting_words(trace: &Trace, fault: &Fault) -> String {
         }
         Fault::Loss(links, ppm) => {
             let is_all = links.len() == trace.cluster().len() * (trace.cluster().len() - 1);
-            let words = fault_words(trace, fault);
-            let which = if is_all { "every link" } else { words.split(" LOSES").next().unwrap_or_default() };
+            let name = |node: NodeId| trace.cluster().name(node);
+            let each = links.iter().map(|(from, to)| format!("{}>{}", name(*from), name(*to))).collect();
+            let which = if is_all { "every link".to_owned() } else { shortened(each).join(", ") };
             match ppm {
                 Some(0) | None => format!("{which} DOUBLES or reorders messages"),
                 Some(ppm) => format!("{which} LOSES {}.{:02} % of its messages", ppm / 10_000, ppm / 100 % 100),

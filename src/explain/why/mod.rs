@@ -6,8 +6,10 @@
 //! contains other events that were needed: the votes that were counted, the copies that were acknowledged.
 
 mod all;
+mod attempts;
 mod causes;
 mod faults;
+mod needed;
 mod not;
 mod others;
 mod stale;
@@ -18,6 +20,7 @@ mod tests;
 
 pub use all::{Past, TOLD, past_lines, past_lines_after, whole_past};
 pub use faults::bearing_faults;
+pub use needed::{Causes, Certainty, NeededFault, leading_faults};
 pub use not::{Absence, Row, Wanted, why_not, why_not_lines};
 pub use stale::missed_write;
 pub use violation::{Violation, explain_violation, narrate_violation};
@@ -34,6 +37,8 @@ use stale::half_seen;
 pub const STEPS: usize = 12;
 /// The column at which notes begin, if the words leave room.
 const NOTES: usize = 51;
+/// Maximum width of a note that is never cut.
+const SHORT_NOTE: usize = 20;
 
 /// Replays a run to get details that its trace does not contain.
 pub trait Replayer {
@@ -47,6 +52,12 @@ pub trait Replayer {
     /// needs no fault; `None` if this is not known.
     fn needed_faults(&mut self, _event: EventId) -> Option<Vec<NeededFault>> {
         None
+    }
+
+    /// Like [`Replayer::needed_faults`], with the details that only our own runs have.
+    #[doc(hidden)]
+    fn causes(&mut self, event: EventId) -> Option<Causes> {
+        self.needed_faults(event).map(Causes::from_needed)
     }
 }
 
@@ -69,31 +80,11 @@ pub struct CausalStep {
     pub note: Option<String>,
 }
 
-/// A fault without which the outcome would have been different.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct NeededFault {
-    /// The event of the fault. For a fault that exists from the start, the first boot of its node.
-    pub event: EventId,
-    /// The fault itself, if it exists from the start: a clock that is ahead.
-    pub from_start: Option<Fault>,
-}
-
-/// Returns the steps at the beginning of an explanation that are faults.
-pub fn leading_faults(steps: &[CausalStep]) -> &[CausalStep] {
-    let is_fault = |step: &&CausalStep| step.note.as_ref().is_some_and(|note| note.starts_with(FAULT));
-    &steps[..steps.iter().take_while(is_fault).count()]
-}
-
-/// The beginning of a fault's note.
-const FAULT: &str = "fault ";
-
-/// Maximum number of faults at the beginning of an explanation.
-const LEADING: usize = 4;
-
 /// Returns the steps that led to an event, the oldest first and the event itself last. `most` is the maximum number of steps; values
 /// below three count as three.
 ///
-/// The oldest step is a root: an event that nothing in the run caused. The list is empty if the trace has no such event.
+/// The oldest step is a root: an event that nothing in the run caused. The list is empty if the trace has no such event. If the event
+/// needs faults, they come before these steps. If it acknowledges a write that is lost later, the steps of the loss follow it.
 ///
 /// A trace does not contain the content of messages and the changes in nodes' states. `replayer` provides them, if it can.
 pub fn why(trace: &Trace, event: EventId, most: usize, replayer: &mut dyn Replayer) -> Vec<CausalStep> {
@@ -106,18 +97,27 @@ pub fn why(trace: &Trace, event: EventId, most: usize, replayer: &mut dyn Replay
         if explainer.leads_to_fault(event) {
             return explainer.steps(event, most, replayer);
         }
-        let needed = replayer.needed_faults(event).unwrap_or_default();
-        explainer.since = needed.iter().filter(|it| it.from_start.is_none()).map(|fault| fault.event).min();
-        return explainer.lead(explainer.steps(event, most, replayer), &needed);
+        let causes = replayer.causes(event).unwrap_or_default();
+        explainer.since = causes.faults().iter().find(|it| it.from_start.is_none()).map(|fault| fault.event);
+        return explainer.lead(explainer.steps(event, most, replayer), &causes, event);
     }
     if let Some(promised) = explainer.promise_before(event) {
         return explainer.steps_since_promise(promised, event, most - 2, replayer);
     }
-    let steps = explainer.steps(event, most, replayer);
-    match replayer.needed_faults(event) {
-        Some(needed) => explainer.lead(steps, &needed),
-        None => steps,
+    let causes = replayer.causes(event).unwrap_or_default();
+    let mut steps = match causes.culprits.is_empty() {
+        true => explainer.steps(event, most, replayer),
+        false => explainer.steps_of_all(&[&causes.culprits[..], &causes.messages].concat(), Some(event), &[]),
+    };
+    if !causes.culprits.is_empty() {
+        explainer.add_notes(&mut steps, replayer);
     }
+    for &message in &causes.messages {
+        if let Err(index) = steps.binary_search_by_key(&message, |step| step.event) {
+            steps.insert(index, explainer.step(message));
+        }
+    }
+    explainer.lead(steps, &causes, event)
 }
 
 /// Returns an explanation as text: `WHY e41`, then one line for each step.
@@ -132,10 +132,11 @@ fn step_lines(steps: &[CausalStep]) -> Vec<String> {
     steps.iter().map(|step| step_line(step, width)).collect()
 }
 
-/// Returns a step as one line of at most 80 columns. A note that does not fit is cut.
+/// Returns a step as one line of at most 80 columns. Long words are cut to leave room for a short note. A long note is cut itself.
 fn step_line(step: &CausalStep, number: usize) -> String {
     let mut line = format!("  {:<number$}  {}", step.event.to_string(), plain(&step.words));
-    line = cut(&line, COLUMNS, "...");
+    let kept = step.note.as_deref().map(width).filter(|note| *note <= SHORT_NOTE);
+    line = cut(&line, COLUMNS - kept.map_or(0, |note| note.max(8) + 2), "...");
     if let Some(note) = &step.note {
         let note = plain(note);
         let used = width(&line);
@@ -242,33 +243,6 @@ impl<'a> Explainer<'a> {
             .any(|link| self.trace.fault(*link).is_some_and(|record| !record.fault.mends()))
     }
 
-    /// Puts the needed faults before the steps that led to an event, and the effects of these faults among the steps.
-    fn lead(&self, mut steps: Vec<CausalStep>, needed: &[NeededFault]) -> Vec<CausalStep> {
-        let Some(last) = steps.last().map(|step| step.event).filter(|_| !needed.is_empty()) else { return steps };
-        let since = self.work_began(&steps);
-        let mut leading: Vec<CausalStep> = Vec::new();
-        for (index, fault) in needed.iter().take(LEADING).enumerate() {
-            steps.retain(|step| step.event != fault.event || step.event == last);
-            let means = self.note(fault.event).map(|note| format!(": {note}")).unwrap_or_default();
-            let note = Some(format!("{FAULT}{}{means}", index + 1));
-            leading.push(CausalStep { event: fault.event, words: self.needed_words(fault), note });
-            for effect in self.effects(fault, since, last) {
-                if needed.iter().any(|fault| fault.event == effect.event) {
-                    continue;
-                }
-                match steps.iter_mut().find(|step| step.event == effect.event) {
-                    Some(step) => step.note = effect.note.or(step.note.take()),
-                    None => {
-                        let index = steps.partition_point(|step| step.event < effect.event);
-                        steps.insert(index, effect);
-                    }
-                }
-            }
-        }
-        leading.extend(steps);
-        leading
-    }
-
     /// Adds notes to steps that have none: for protocols without terms a change in the node's state, otherwise, or if there is none,
     /// the content of the message.
     fn add_notes(&self, steps: &mut [CausalStep], replayer: &mut dyn Replayer) {
@@ -369,7 +343,8 @@ impl<'a> Explainer<'a> {
         let mut steps = self.steps(event, most, replayer);
         steps.retain(|step| step.event > promised);
         steps.insert(0, self.step(promised));
-        self.lead(steps, &self.bearing(event))
+        let guessed = Causes { certainty: Certainty::Guessed, ..Causes::from_needed(self.bearing(event)) };
+        self.lead(steps, &replayer.causes(event).unwrap_or(guessed), event)
     }
 
     /// Describes a step, with more context than the fact itself has.
@@ -427,7 +402,7 @@ impl<'a> Explainer<'a> {
             Some(Fault::Crash(node) | Fault::Pause(node)) => {
                 self.run.history.led_before(*node, event).map(|term| format!("it led term {term}"))
             }
-            _ => None,
+            _ => self.dropped_items(event),
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use super::{Explainer, Replayer};
 use crate::events::{last_fault, next_fault};
-use pessimist_node::{EventId, Fact, Fault, NodeId, SortedSet};
+use pessimist_node::{Datum, EventId, Fact, Fault, NodeId, SortedSet};
 use pessimist_trace::{Change, EventKind, Tree, width};
 
 /// Maximum number of handlers of a node to search for an earlier change of the same field. Our choice.
@@ -70,6 +70,25 @@ impl Explainer<'_> {
         let lost = (heard.map_or(0, |heard| heard.0)..event.0).map(EventId).find(to_it);
         let fault = lost.and_then(|lost| self.fault_behind_loss(lost));
         heard.into_iter().chain(lost).chain(fault).collect()
+    }
+
+    /// Describes the items that a node's list held before an event, and does not hold after it; `None` if there are none.
+    pub(super) fn dropped_items(&self, event: EventId) -> Option<String> {
+        let trace = self.trace;
+        let Fact::Stored { key, values } = trace.fact(event)? else { return None };
+        let mut earlier = std::iter::successors(trace.previous(event), |event| trace.previous(*event));
+        let before = earlier.find_map(|id| match trace.fact(id)? {
+            Fact::Stored { key: other, values } if other == key => Some(values),
+            _ => None,
+        })?;
+        let [Datum::List(before)] = &before[..] else { return None };
+        let has = |value: &Datum, item| value == item || matches!(value, Datum::List(items) if items.contains(item));
+        let gone: Vec<&Datum> = before.iter().filter(|item| !values.iter().any(|value| has(value, *item))).collect();
+        match gone[..] {
+            [] => None,
+            [item] => Some(format!("{item} is gone")),
+            _ => Some(format!("{} items are gone", gone.len())),
+        }
     }
 
     /// Returns whether this protocol has terms. Its facts then explain more than its fields.

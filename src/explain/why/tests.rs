@@ -113,7 +113,7 @@ fn two_leaders_in_one_term_are_explained_by_the_forgotten_vote() {
         ],
         picture: vec![],
         culprits: vec![first.0, second.0],
-        insight: vec!["Majorities share a node; safety rests on its memory.".to_owned()],
+        insight: Vec::new(),
         from_start: Vec::new(),
         next: vec![format!("pessimist view raft/forgotten-vote --seed {seed} --at {}", second.0)],
     };
@@ -141,7 +141,7 @@ fn the_explanation_names_a_disk_that_lies_about_a_vote() {
     let index = RunIndex::from_trace(run.trace());
     let explainer = Explainer { from_start: &from_start, ..Explainer::new(&index) };
     let doubles = explainer.double_votes(&culprits);
-    let steps = explainer.steps_of_all(&culprits, &doubles);
+    let steps = explainer.steps_of_all(&culprits, None, &doubles);
     let step = steps.iter().find(|step| step.event == first).unwrap();
     assert!(step.words.ends_with(", syncs; its disk LIES \"done\""), "{step:?}");
     assert!(step.note.as_ref().is_some_and(|note| note.starts_with("fault ")), "{step:?}");

@@ -3,12 +3,14 @@
 //! The explanation joins the chains of all events that the checker blames. It also shows double votes: two votes of one node in one
 //! term, which make a second leader possible.
 
-use super::{CausalStep, Explainer, NeededFault, STEPS, why_lines, wrapped};
-use crate::events::disk_before;
+use super::needed::fault_note;
+use super::{CausalStep, Causes, Explainer, NeededFault, STEPS, why_lines, wrapped};
+use crate::events::{adjacent_effects, disk_before, is_sent_to};
+use crate::lists::sorted_distinct;
 use crate::run_index::RunIndex;
 use crate::speech::sentence;
 use crate::words::{headed, name_or_unknown};
-use pessimist_node::{DiskMode, EventId, Fact, Fault, NodeId, SortedMap};
+use pessimist_node::{DiskMode, EventId, Fact, Fault, NodeId, OperationId, SortedMap};
 use pessimist_trace::internal::plain;
 use pessimist_trace::{EventKind, Trace, fact_words};
 
@@ -40,7 +42,7 @@ pub struct Violation {
 impl Violation {
     fn needed_faults(&self, trace: &Trace) -> Vec<NeededFault> {
         let mut needed = Vec::new();
-        for &event in self.culprits.iter().filter(|event| trace.get(**event).is_some()) {
+        for event in sorted_distinct(self.culprits.iter().copied().filter(|event| trace.get(*event).is_some())) {
             if trace.fault(event).is_some_and(|record| !record.fault.mends()) {
                 needed.push(NeededFault { event, from_start: None });
             } else if trace.incarnation(event) == Some(0) {
@@ -86,7 +88,7 @@ struct Explanation {
     /// A sentence for each node that voted twice.
     double_voters: Vec<String>,
     steps: Vec<CausalStep>,
-    /// The lesson of a double vote, unless the checker's lessons contain it.
+    /// The lesson of a double vote, if there is one.
     lesson: Option<String>,
 }
 
@@ -96,7 +98,15 @@ impl RunIndex<'_> {
         if !violation.picture.is_empty() {
             let (explainer, needed) = (Explainer::new(self), violation.needed_faults(self.trace));
             let at = violation.at.filter(|_| !needed.is_empty());
-            let faults = at.map(|at| why_lines(at, &explainer.lead(vec![explainer.step(at)], &needed)));
+            let faults = at.map(|at| {
+                let losses = violation
+                    .culprits
+                    .iter()
+                    .copied()
+                    .filter(|it| self.trace.get(*it).and(self.trace.loss(*it)).is_some());
+                let steps = sorted_distinct(losses.chain([at])).into_iter().map(|event| explainer.step(event));
+                why_lines(at, &explainer.lead(steps.collect(), &Causes::from_needed(needed), at))
+            });
             return pictured(violation, faults.unwrap_or_default());
         }
         let at = violation.at.map(|at| format!(" at {at}")).unwrap_or_default();
@@ -145,12 +155,21 @@ impl RunIndex<'_> {
         let explainer = Explainer { from_start: &violation.from_start, ..Explainer::new(self) };
         let doubles = explainer.double_votes(&violation.culprits);
         let voters = doubles.iter().map(|double| trace.cluster().name(double.voter));
-        let steps = explainer.steps_of_all(&violation.events(trace), &doubles);
-        let is_new = !doubles.is_empty() && !violation.insight.iter().any(|text| text == MAJORITIES);
+        let mut steps = explainer.steps_of_all(&violation.events(trace), violation.at, &doubles);
+        let causes = Causes::from_needed(violation.needed_faults(trace));
+        if !causes.needed.is_empty() {
+            // A chain can lead to a fault that the violation does not need.
+            steps.retain(|step| {
+                trace.fault(step.event).is_none_or(|record| record.fault.mends()) || !doubles.is_empty()
+            });
+        }
+        if let Some(last) = steps.last().map(|step| step.event) {
+            steps = explainer.lead(steps, &causes, last);
+        }
         Explanation {
             double_voters: voters.map(|voter| format!("{voter} is in both majorities: it voted twice.")).collect(),
-            steps: explainer.lead(steps, &violation.needed_faults(trace)),
-            lesson: is_new.then(|| MAJORITIES.to_owned()),
+            steps,
+            lesson: (!doubles.is_empty()).then(|| MAJORITIES.to_owned()),
         }
     }
 }
@@ -159,7 +178,9 @@ impl RunIndex<'_> {
 fn pictured(violation: &Violation, faults: Vec<String>) -> Vec<String> {
     let mut lines = wrapped("BROKEN  ", &format!("{}: {}", violation.name, violation.headline));
     lines.extend(wrapped("  promised  ", &violation.promised));
-    lines.extend(violation.picture.iter().cloned().chain(faults).chain(commands(violation)));
+    lines.extend(violation.picture.iter().cloned().chain(faults));
+    violation.insight.iter().for_each(|text| lines.extend(wrapped("", text)));
+    lines.extend(commands(violation));
     lines
 }
 
@@ -187,20 +208,25 @@ struct Extra {
 }
 
 impl Explainer<'_> {
-    /// Returns one explanation for several events, with the double votes among them.
-    pub(super) fn steps_of_all(&self, culprits: &[EventId], doubles: &[DoubleVote]) -> Vec<CausalStep> {
-        let mut extras: SortedMap<EventId, Extra> = SortedMap::new();
-        for double in doubles {
-            extras.extend(self.story_of(double));
-        }
-        for &culprit in culprits.iter().filter(|culprit| self.trace.get(**culprit).is_some()) {
-            extras.entry(culprit).or_default();
+    /// Returns one explanation for several events, with the double votes among them. `at` is the event of the violation.
+    pub(super) fn steps_of_all(
+        &self,
+        culprits: &[EventId],
+        at: Option<EventId>,
+        doubles: &[DoubleVote],
+    ) -> Vec<CausalStep> {
+        let culprits: Vec<EventId> = culprits.iter().copied().filter(|it| self.trace.get(*it).is_some()).collect();
+        let mut extras: SortedMap<EventId, Extra> = doubles.iter().flat_map(|double| self.story_of(double)).collect();
+        let subject = self.subject(&culprits);
+        let course = subject.map(|operation| self.course_of(operation, &culprits)).unwrap_or_default();
+        for &event in culprits.iter().chain(&course) {
+            extras.entry(event).or_default();
         }
         // The more events are known to be at fault, the less room is left for the events that led to them.
         let room = (STEPS + 2).saturating_sub(extras.len()).min(STEPS);
         let mut beside: Vec<EventId> = Vec::new();
-        for event in culprits.iter().flat_map(|culprit| self.near(*culprit)) {
-            if self.trace.get(event).is_some() && !beside.contains(&event) && !extras.contains_key(&event) {
+        for event in self.explained(&culprits, at, subject).into_iter().flat_map(|culprit| self.near(culprit)) {
+            if !beside.contains(&event) && !extras.contains_key(&event) {
                 beside.push(event);
             }
         }
@@ -210,13 +236,75 @@ impl Explainer<'_> {
         let mut faults = 0;
         let steps = extras.into_iter().map(|(event, extra)| {
             let mut step = self.step(event);
-            if extra.fault || self.trace.fault(event).is_some_and(|record| !record.fault.mends()) {
+            let is_fault = self.trace.fault(event).is_some_and(|record| !record.fault.mends());
+            if extra.fault || (is_fault && !doubles.is_empty()) {
                 faults += 1;
-                step.note = Some(format!("fault {faults}"));
+                step.note = Some(fault_note(faults));
             }
-            CausalStep { words: extra.words.unwrap_or(step.words), note: extra.note.or(step.note), event }
+            let attempt = || self.attempt_number(event).map(|number| format!("attempt {number}"));
+            CausalStep {
+                words: extra.words.unwrap_or(step.words),
+                note: extra.note.or(step.note).or_else(attempt),
+                event,
+            }
         });
         steps.collect()
+    }
+
+    /// Returns the operation that a violation is about, if exactly one begins among its culprits.
+    fn subject(&self, culprits: &[EventId]) -> Option<OperationId> {
+        let mut asked = culprits.iter().filter_map(|event| self.trace.operation(*event));
+        asked.next().filter(|_| asked.next().is_none()).map(|record| record.operation.id)
+    }
+
+    /// Returns the events that show how an operation came to be performed: the last times that consumers took it, the requests for its
+    /// effects, the lost or late answers to these, and the timeouts that made its client ask again.
+    fn course_of(&self, operation: OperationId, culprits: &[EventId]) -> Vec<EventId> {
+        let trace = self.trace;
+        let effects = || culprits.iter().copied().filter(|id| matches!(trace.fact(*id), Some(Fact::Effect { .. })));
+        let last = effects().max();
+        let is_taken = |fact: &Fact| matches!(fact, Fact::Consumed { .. }) && fact.operation() == Some(operation);
+        let taken = trace.facts().filter(|(id, _, fact)| is_taken(fact) && last.is_none_or(|last| *id < last));
+        let mut events: Vec<EventId> = taken.map(|(id, ..)| id).collect();
+        events.drain(..events.len().saturating_sub(2));
+        if culprits.iter().any(|id| events.contains(id)) {
+            events.clear();
+        }
+        let client = trace.operation_by_id(operation).and_then(|record| trace.node(record.event));
+        for effect in effects() {
+            events.extend(self.request_behind(effect).map(|(_, delivery)| delivery));
+            events.extend(self.repetition(effect));
+            let answer = adjacent_effects(trace, trace.handler_of(effect))
+                .find(|id| *id > effect && client.is_some_and(|client| is_sent_to(trace, *id, client)));
+            // The answer to the first effect matters if it is lost, or comes after the client has asked again.
+            let again = last.and_then(|last| self.request_behind(last)).map(|(attempt, _)| attempt.asked);
+            let is_in_vain = |end: &EventId| {
+                Some(effect) < last
+                    && (trace.loss(*end).is_some() || again.is_some_and(|again| effect < again && again < *end))
+            };
+            events.extend(
+                answer.and_then(|send| trace.end_of(send)).filter(|end| Some(*end) < last && is_in_vain(end)),
+            );
+        }
+        events
+    }
+
+    /// Returns the culprits whose chains belong to the explanation, the most important first.
+    fn explained(&self, culprits: &[EventId], at: Option<EventId>, subject: Option<OperationId>) -> Vec<EventId> {
+        let trace = self.trace;
+        let mut explained: Vec<EventId> = culprits.iter().copied().filter(|it| trace.loss(*it).is_none()).collect();
+        let (Some(at), Some(_)) = (at, subject) else { return explained };
+        let is_stored = |id: EventId| matches!(trace.fact(id), Some(Fact::Stored { .. }));
+        let is_loss = |id: &EventId| *id > at && is_stored(*id);
+        if is_stored(at) {
+            // The last change of a replica only reveals that it lacks the operation.
+            explained.retain(|culprit| *culprit != at);
+        } else if explained.iter().any(is_loss) {
+            // The write was lost after its acknowledgement, which needs no explanation.
+            explained.retain(|culprit| *culprit != at);
+            explained.sort_by_key(|culprit| std::cmp::Reverse(*culprit));
+        }
+        explained
     }
 
     /// Returns the latest events in the chain of a culprit, and the events that dropped committed entries before it.

@@ -5,10 +5,11 @@
 //! This takes a millisecond or two. In a run of millions of events, in which checkpoints are further apart, it takes
 //! about ten.
 
-use super::needed;
+use super::needed::{Findings, causes_behind};
 use super::prepared::runner;
 use super::runner::{Failure, caught, last_location};
 use super::session::{Flight, Follower, Moment, NodePicture, Panic, Picture, Session, Status};
+use pessimist_explain::internal::Causes;
 use pessimist_explain::{CausalStep, NeededFault, Replayer, STEPS, why};
 use pessimist_kernel::{InFlight, OutcomeLog, Plan, RuleId, StopReason, Stuck, World};
 use pessimist_node::{Badge, Cluster, Event, EventId, Kinds, Move, Node, NodeId, SimTime, Sink, What};
@@ -46,6 +47,8 @@ pub struct Run<N: Node> {
     /// The world before that step.
     before: World<N>,
     inspected: usize,
+    /// The violations of the run, once an explanation has needed them. The inner option is `None` if the run is too long.
+    findings: Option<Option<Findings>>,
 }
 
 impl<N: Node> Run<N> {
@@ -147,6 +150,7 @@ impl<N: Node> Run<N> {
             here: checkpoints[0].clone(),
             before: checkpoints[0].clone(),
             inspected: usize::MAX,
+            findings: None,
             last: world.checkpoint(),
             checkpoints,
             every,
@@ -376,8 +380,14 @@ impl<N: Node> Replayer for Run<N> {
     }
 
     fn needed_faults(&mut self, event: EventId) -> Option<Vec<NeededFault>> {
-        let runner = runner::<N>(self.last().plan(), self.config.clone());
-        needed::faults_behind(&*runner, self.last().plan(), self.trace(), event)
+        self.causes(event).map(Causes::into_faults)
+    }
+
+    fn causes(&mut self, event: EventId) -> Option<Causes> {
+        let (plan, trace) = (self.last.plan(), &*self.trace);
+        let runner = runner::<N>(plan, self.config.clone());
+        let findings = self.findings.get_or_insert_with(|| Findings::from_run(&*runner, plan, trace));
+        causes_behind(&*runner, plan, trace, findings.as_ref(), event)
     }
 }
 

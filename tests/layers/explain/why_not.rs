@@ -2,14 +2,14 @@
 
 use pessimist::explain::*;
 use pessimist::node::Fact;
-use pessimist::node::{EventId, NodeId};
+use pessimist::node::{EventId, NodeId, SimTime};
 use pessimist::scenario::{RecordedRun, Registry, Scenario, library};
 use pessimist::trace::Lines;
-use pessimist::trace::{COLUMNS, Trace};
+use pessimist::trace::{COLUMNS, EventKind, Trace};
 
-/// Runs a built-in scenario.
+/// Runs a built-in scenario, or the text of a scenario.
 fn opened(name: &str, variant: Option<&str>) -> RecordedRun {
-    let scenario = Scenario::parse(name, library::find(name).unwrap(), variant).unwrap();
+    let scenario = Scenario::parse(name, library::find(name).unwrap_or(name), variant).unwrap();
     let runner = Registry::standard().prepare(&scenario).unwrap();
     runner.open(scenario.plan.seed, Lines::None, &mut |_, _| true).unwrap()
 }
@@ -61,6 +61,89 @@ fn a_lost_reply_and_a_lost_request_have_different_explanations() {
     let answer = text(&asked(trace, "returned account+=30", end));
     assert!(answer.contains("Reply left bank at 0.505; LOST: dropped by a fault, e25"), "{answer}");
     assert!(answer.contains("It took effect: bank applied it in e23"), "{answer}");
+}
+
+/// Asks why the operation with a label has not returned after some milliseconds.
+fn unreturned(run: &RecordedRun, label: &str, millis: u64) -> String {
+    let trace = run.session.trace();
+    text(&asked(trace, &format!("returned {label}"), trace.at_time(SimTime(millis * 1_000_000)).unwrap()))
+}
+
+#[test]
+fn an_operation_is_followed_to_the_server_that_crashed_with_it() {
+    let moved = opened(
+        r#"Scenario(title: "A move", protocol: Shards(keys: Ranges(["h"]), spare: ["new"], copy: "50ms"), disk: (sync: "1ms"),
+          cluster: {"server": ["s1", "s2", "new"], "map": ["map"], "client": ["anna"]},
+          workload: [(at: "200ms", by: "map", op: Do("move", ["new", "anna"]), label: "move")],
+          faults: [(on: Message(kind: "Give"), after: "20ms", lasting: "200ms", do: Crash("s1"))], until: "1s")"#,
+        None,
+    );
+    let down = unreturned(&moved, "move", 300);
+    for part in
+        ["s1 Give left map at 0.201; arrived", "s1 crashed at 0.221, after it received Give", "That s1 comes back"]
+    {
+        assert!(down.contains(part), "{part}\n{down}");
+    }
+}
+
+#[test]
+fn the_requests_in_front_of_an_operation_are_named() {
+    let shop = |faults: &str| {
+        let text = r#"Scenario(title: "A queue", protocol: Service(work: "100ms", patience: "2s"), network: (delay: "1ms"),
+          cluster: {"server": ["shop"], "client": ["ann"]}, faults: [FAULTS], until: "2s",
+          workload: [(every: "10ms", times: 4, by: "ann", op: Do("order", Fresh)), (at: "50ms", by: "ann", op: Do("order", 9), label: "last")])"#;
+        opened(&text.replace("FAULTS", faults), None)
+    };
+    let queued = unreturned(&shop(""), "last", 150);
+    assert!(queued.contains("nor 3 requests in front of it: order 2, order 3, order 4"), "{queued}");
+    let paused = unreturned(&shop(r#"(at: "5ms", lasting: "1s", do: Pause("shop"))"#), "last", 150);
+    assert!(paused.contains("shop PAUSES") && paused.contains("4 other messages to it in front"), "{paused}");
+}
+
+/// Asks about operations of all chapters while they are open, and compares each denial with the trace.
+#[test]
+fn no_answer_denies_a_message_that_was_sent() {
+    let names = library::names().filter(|name| !name.contains("nemesis") && !name.contains("search"));
+    let mut denials = 0;
+    for name in names.step_by(if pessimist_testing::all_cases() { 1 } else { 6 }) {
+        let mut scenario = Scenario::parse(name, library::find(name).unwrap(), None).unwrap();
+        scenario.plan.max_events = 1500;
+        let runner = Registry::standard().prepare(&scenario).unwrap();
+        let Ok(run) = runner.open(scenario.plan.seed, Lines::None, &mut |_, _| true) else { continue };
+        let trace = run.session.trace();
+        for (record, later) in
+            trace.operations().iter().take(6).flat_map(|it| [0, 4, 12, 40].map(|later| (it, later)))
+        {
+            let at = EventId((record.event.0 + later).min(trace.len() as u32 - 1));
+            let absence = why_not(trace, &Wanted::Returned(record.operation.id), at);
+            let sends = |node: NodeId, since: EventId| {
+                trace
+                    .events_of(node)
+                    .filter(move |id| (since..=at).contains(id) && trace.record(*id).kind() == EventKind::Send)
+            };
+            for row in &absence.found {
+                assert!(row.event.is_none_or(|event| event <= at), "{name}: {row:?}");
+                let node = trace.cluster().find(&row.head).unwrap();
+                if row.text.starts_with("has sent nothing") {
+                    denials += 1;
+                    assert_eq!(sends(node, record.event).next(), None, "{name} at {at}");
+                } else if row.text.starts_with("has not answered") {
+                    denials += 1;
+                    let to_it = absence
+                        .found
+                        .iter()
+                        .filter(|it| it.head == row.head)
+                        .filter_map(|it| trace.end_of(it.event?));
+                    let arrival = to_it.filter(|end| *end <= at && trace.loss(*end).is_none()).max().unwrap();
+                    assert!(
+                        sends(node, arrival).all(|send| trace.peer(send) != trace.node(record.event)),
+                        "{name} at {at}"
+                    );
+                }
+            }
+        }
+    }
+    assert!(denials > 20, "{denials}");
 }
 
 #[test]

@@ -1,12 +1,14 @@
 //! `why-not`: explains what is missing for something to happen, and what happened to each message that could have caused it.
 //!
 //! The answer uses only facts and records up to one event, so it works for every protocol that declares these facts. It ignores
-//! later events, except that it says whether a message in transit will arrive.
+//! later events, except that it says when a message in transit will arrive, or a timer or sync will end.
 
 mod committed;
 mod delivered;
 mod leader;
+mod obstacles;
 mod returned;
+mod trail;
 
 use super::{Explainer, wrapped};
 use crate::conditions::{condition_in, follow, goes_on};
@@ -40,6 +42,11 @@ const ACCEPTED: &str = "accepted: committed 5; leader; leader n2; delivered VALU
 impl Wanted {
     /// Parses `committed 5`, `leader n2`, `delivered Lunch? c`, `returned y=7`. An error lists the accepted forms.
     pub fn parse(words: &[String], trace: &Trace) -> Result<Wanted, String> {
+        Wanted::parse_at(words, trace, EventId(u32::MAX))
+    }
+
+    /// Like [`Wanted::parse`], for a question at the event `at`. Of several operations with the same words, chooses one that is open then.
+    pub fn parse_at(words: &[String], trace: &Trace, at: EventId) -> Result<Wanted, String> {
         let words: Vec<&str> =
             words.iter().flat_map(|word| word.split(' ')).filter(|word| !word.is_empty()).collect();
         let node = |name: &str| {
@@ -61,7 +68,7 @@ impl Wanted {
                 delivered::find(trace, &value).map(|value| Wanted::Delivered(value, whom))
             }
             ["returned", operation @ ..] if !operation.is_empty() => {
-                returned::find(trace, &operation.join(" ")).map(Wanted::Returned)
+                returned::find(trace, &operation.join(" "), at).map(Wanted::Returned)
             }
             words if words.iter().any(|word| word.contains(['=', '<', '>', '(', '.'])) => {
                 let text = words.join(" ");
@@ -262,7 +269,10 @@ impl Asker<'_> {
 
     /// Describes a fault with its event: `n3's disk is FULL, e485`.
     fn fault_named(&self, fault: EventId) -> String {
-        format!("{}, {fault}", fact_words(self.trace, fault).trim_end_matches(". Nobody is told."))
+        match self.trace.fault(fault).map(|record| &record.fault) {
+            Some(crash @ Fault::Crash(_)) => format!("{}, {fault}", crash.describe(self.trace.cluster())),
+            _ => format!("{}, {fault}", fact_words(self.trace, fault)),
+        }
     }
 
     /// Describes the fault that delays a running node, such as a slow or full disk.
@@ -277,7 +287,8 @@ impl Asker<'_> {
         match (fault, trace.loss(lost)) {
             (Some(record), Some(LossReason::Dropped)) => format!("dropped by a fault, {}", record.event),
             (Some(record), _) => format!("{}, {}", record.fault.describe(trace.cluster()), record.event),
-            (None, reason) => reason.map_or("?", LossReason::describe).trim_start_matches("lost ").to_owned(),
+            (None, Some(LossReason::Chance)) => "by chance".to_owned(),
+            (None, reason) => reason.map_or("?", LossReason::describe).to_owned(),
         }
     }
 

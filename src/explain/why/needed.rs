@@ -1,0 +1,150 @@
+//! The faults at the beginning of an explanation: those that the outcome needs, and how certain that is.
+
+use super::{CausalStep, Explainer, Violation};
+use crate::words::listed;
+use pessimist_node::{EventId, Fault};
+use pessimist_trace::internal::count_of;
+
+/// The beginning of a fault's note.
+const FAULT: &str = "fault ";
+
+/// Maximum number of steps for the faults at the beginning of an explanation.
+const LEADING: usize = 5;
+
+/// A fault without which the outcome would have been different.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct NeededFault {
+    /// The event of the fault. For a fault that exists from the start, the first boot of its node.
+    pub event: EventId,
+    /// The fault itself, if it exists from the start: a clock that is ahead.
+    pub from_start: Option<Fault>,
+}
+
+/// The causes of an outcome that were found by repeating its run with changes.
+#[derive(Clone, Debug, Default)]
+pub struct Causes {
+    /// The faults without any one of which the outcome does not happen.
+    pub needed: Vec<NeededFault>,
+    /// Faults that it takes as well. Without one of them, other faults of the run would take its place.
+    pub replaceable: Vec<NeededFault>,
+    /// Losses and deliveries of messages. If one of these messages has the opposite fate, the outcome does not happen.
+    pub messages: Vec<EventId>,
+    /// The events that a checker blames, if the chain of the outcome's event does not show them.
+    pub culprits: Vec<EventId>,
+    pub certainty: Certainty,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Certainty {
+    /// The run was repeated without each fault.
+    #[default]
+    Verified,
+    /// The run has faults, and the outcome also happens without all of them.
+    NeedsNone,
+    /// The named faults are verified, but this number of earlier ones was not tried.
+    Untried(usize),
+    /// The faults were chosen from the trace.
+    Guessed,
+}
+
+impl Causes {
+    pub(super) fn from_needed(needed: Vec<NeededFault>) -> Self {
+        Causes { needed, ..Causes::default() }
+    }
+
+    /// Returns the needed faults or, if no single fault is needed, faults that are enough together.
+    pub fn into_faults(self) -> Vec<NeededFault> {
+        if self.needed.is_empty() { self.replaceable } else { self.needed }
+    }
+
+    /// Returns all faults in the order of the run.
+    pub(super) fn faults(&self) -> Vec<&NeededFault> {
+        let mut faults: Vec<&NeededFault> = self.needed.iter().chain(&self.replaceable).collect();
+        faults.sort_by_key(|fault| fault.event);
+        faults
+    }
+
+    /// Adds these causes to the report of a violation.
+    pub fn add_to(&self, violation: &mut Violation) {
+        let faults = self.faults();
+        violation.culprits.extend(faults.iter().map(|fault| fault.event).chain(self.messages.iter().copied()));
+        if !faults.is_empty() {
+            violation.from_start = faults.iter().filter_map(|fault| fault.from_start.clone()).collect();
+        }
+        violation.insight.extend(self.remark());
+    }
+
+    /// Returns a sentence about the limits of the named faults, if there are any.
+    fn remark(&self) -> Option<String> {
+        let events =
+            |faults: &[NeededFault]| listed(&faults.iter().map(|it| it.event.to_string()).collect::<Vec<_>>());
+        match self.certainty {
+            Certainty::NeedsNone => Some("It also happens without the faults of this run.".to_owned()),
+            Certainty::Guessed if self.needed.is_empty() && self.replaceable.is_empty() => {
+                Some("Which faults it needs is not known: the run could not be repeated without each.".to_owned())
+            }
+            Certainty::Guessed => {
+                Some("The named faults are a guess: the run could not be repeated without each.".to_owned())
+            }
+            Certainty::Untried(count) => {
+                Some(format!("The run is too long to repeat without {}.", count_of(count, "earlier fault")))
+            }
+            Certainty::Verified if self.replaceable.is_empty() => None,
+            Certainty::Verified => {
+                Some(format!("Other faults of this run could take the place of {}.", events(&self.replaceable)))
+            }
+        }
+    }
+}
+
+/// Returns the steps at the beginning of an explanation that are faults.
+pub fn leading_faults(steps: &[CausalStep]) -> &[CausalStep] {
+    let is_fault = |step: &&CausalStep| step.note.as_ref().is_some_and(|note| note.starts_with(FAULT));
+    &steps[..steps.iter().take_while(is_fault).count()]
+}
+
+/// Returns the note of the fault with this number, from 1.
+pub(super) fn fault_note(number: usize) -> String {
+    format!("{FAULT}{number}")
+}
+
+impl Explainer<'_> {
+    /// Puts the faults before the steps that led to an event, and the effects of these faults among the steps. If there are many faults, the
+    /// earliest ones share a step.
+    pub(super) fn lead(&self, mut steps: Vec<CausalStep>, causes: &Causes, last: EventId) -> Vec<CausalStep> {
+        let mut faults = causes.faults();
+        steps.retain(|step| step.event == last || faults.iter().all(|fault| fault.event != step.event));
+        let settings = faults.iter().filter(|fault| fault.from_start.is_some()).count().min(LEADING - 3);
+        let surplus = if faults.len() > LEADING { faults.len() - LEADING + 1 } else { 0 };
+        let earlier: Vec<&NeededFault> = faults.drain(settings..settings + surplus).collect();
+        let since = self.work_began(&steps);
+        let mut leading: Vec<CausalStep> = Vec::new();
+        for (index, fault) in faults.iter().enumerate() {
+            let detail = match causes.certainty {
+                Certainty::Guessed => ", a guess".to_owned(),
+                _ if causes.replaceable.contains(fault) => ", or another".to_owned(),
+                _ => self.note(fault.event).map(|note| format!(": {note}")).unwrap_or_default(),
+            };
+            let note = Some(fault_note(index + 1) + &detail);
+            leading.push(CausalStep { event: fault.event, words: self.needed_words(fault), note });
+            let effects = self.effects(fault, &steps, since, last);
+            for effect in effects.into_iter().filter(|effect| faults.iter().all(|it| it.event != effect.event)) {
+                match steps.iter_mut().find(|step| step.event == effect.event) {
+                    Some(step) => step.note = effect.note.or(step.note.take()),
+                    None => steps.insert(steps.partition_point(|step| step.event < effect.event), effect),
+                }
+            }
+        }
+        if let Some(first) = earlier.first() {
+            let events: Vec<String> = earlier.iter().map(|fault| fault.event.to_string()).collect();
+            let words = format!("and {}: {}", count_of(surplus, "earlier fault"), events.join(" "));
+            let note = Some(format!("{} to {}", fault_note(faults.len() + 1), faults.len() + surplus));
+            leading.push(CausalStep { event: first.event, words, note });
+        }
+        if let (Certainty::Untried(count), Some(last)) = (causes.certainty, leading.last_mut()) {
+            last.note.iter_mut().for_each(|note| *note += &format!("; {count} not tried"));
+        }
+        leading.extend(steps);
+        leading
+    }
+}

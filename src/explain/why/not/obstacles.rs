@@ -1,0 +1,231 @@
+//! The obstacles of an operation that has not returned: messages that have not arrived, nodes that have crashed or wait, and requests in front of it.
+
+use super::returned::Open;
+use super::{Absence, Asker, MessageStatus};
+use crate::events::{is_sent_to, next_fault};
+use crate::why::Explainer;
+use crate::why::attempts::{is_answered_at_once, performed};
+use crate::words::shortened;
+use pessimist_node::{EventId, Fault, NodeId, OperationId, SortedMap};
+use pessimist_trace::internal::{count_of, spaced};
+use pessimist_trace::{EventKind, operation_words};
+
+/// Maximum number of nodes whose state an answer describes.
+const NODES: usize = 4;
+/// Minimum number of messages in front of another one to mention, if no fault slows their receiver down.
+const CROWD: usize = 3;
+
+impl Asker<'_> {
+    /// Adds the state of the nodes at which an operation stands. Returns a sentence for each thing that has to happen first.
+    pub(super) fn obstacles(&self, open: &Open, absence: &mut Absence) -> Vec<String> {
+        let trace = self.trace;
+        if let Some(crash) = self.crash_after(open.client, open.asked) {
+            absence.say(self.name(open.client), Some(crash), self.crash_words(open.client, crash, "it was asked"));
+            return vec![format!("That {} takes it up again after its crash.", self.name(open.client))];
+        }
+        // The last event of the trail at each node, and the last message to each node.
+        let (mut last, mut sent) = (SortedMap::new(), SortedMap::new());
+        for event in open.trail.events() {
+            last.extend(trace.node(event).map(|node| (node, event)));
+            sent.extend(
+                trace.peer(event).filter(|_| trace.record(event).kind() == EventKind::Send).map(|to| (to, event)),
+            );
+        }
+        let mut takes: Vec<String> = Vec::new();
+        let mut last: Vec<(NodeId, EventId)> = last.into_iter().collect();
+        let server = open.requests.last().and_then(|send| trace.peer(*send));
+        last.sort_by_key(|(node, event)| (Some(*node) != server, std::cmp::Reverse(*event)));
+        for (node, event) in last.into_iter().take(NODES) {
+            takes.extend(self.standstill(open, node, event, absence));
+        }
+        let mut sent: Vec<(NodeId, EventId)> = sent.into_iter().collect();
+        sent.sort_by_key(|(to, send)| (*to != open.client, Some(*to) != server, *send));
+        let missing = sent.into_iter().filter_map(|(to, send)| self.missing_message(to, send, absence));
+        takes.extend(missing.take(2));
+        if open.requests.is_empty() {
+            self.no_request(open, absence);
+        }
+        takes
+    }
+
+    fn crash_after(&self, node: NodeId, event: EventId) -> Option<EventId> {
+        next_fault(self.trace, event, |record| record.fault == Fault::Crash(node)).filter(|crash| *crash <= self.at)
+    }
+
+    /// Describes a crash: `crashed at 0.221, after it received Give; it is still down`.
+    fn crash_words(&self, node: NodeId, crash: EventId, after: &str) -> String {
+        let now = if self.run.history.status(node, self.at).is_up { "it has restarted" } else { "it is down" };
+        format!("crashed at {}, after {after}; {now}", self.trace.clock(crash))
+    }
+
+    /// Adds why a node does not go on after its last event on the trail, if the trace shows a reason. Returns what it takes.
+    fn standstill(&self, open: &Open, node: NodeId, last: EventId, absence: &mut Absence) -> Option<String> {
+        let (trace, name) = (self.trace, self.name(node));
+        let received = open
+            .trail
+            .events()
+            .rfind(|id| trace.record(*id).kind() == EventKind::Deliver && trace.node(*id) == Some(node));
+        let has_passed_on = trace.record(last).kind() == EventKind::Send;
+        let is_server = open.requests.last().is_some_and(|send| is_sent_to(trace, *send, node));
+        let has_answered =
+            self.last_sent(node, open.client, received.unwrap_or(last)).is_some_and(|send| open.trail.contains(send));
+        if node != open.client && (has_answered || (has_passed_on && !is_server)) {
+            return None;
+        }
+        if let Some(crash) = self.crash_after(node, received.unwrap_or(last)) {
+            let after =
+                received.map_or_else(|| last.to_string(), |it| format!("it received {} in {it}", trace.name(it)));
+            absence.say(name, Some(crash), self.crash_words(node, crash, &after));
+            return Some(match self.run.history.status(node, self.at).is_up {
+                true => format!("That {name} takes it up again, from its disk or from a new message."),
+                false => format!("That {name} comes back, or that another node takes over."),
+            });
+        }
+        if let Some(pause) = self.silent_since(node) {
+            absence.say(name, Some(pause), format!("has been paused since {}", trace.clock(pause)));
+            return Some(format!("That {name} goes on."));
+        }
+        if let Some(takes) =
+            received.filter(|_| is_server).and_then(|arrival| self.queue(open, node, arrival, absence))
+        {
+            return Some(takes);
+        }
+        self.wait(open, node, received.filter(|_| is_server), has_passed_on, absence);
+        None
+    }
+
+    /// Adds what a running node does next for an operation or, if it has received the request in `arrival`, that it has not answered.
+    fn wait(&self, open: &Open, node: NodeId, arrival: Option<EventId>, has_passed_on: bool, absence: &mut Absence) {
+        let (trace, name) = (self.trace, self.name(node));
+        let mut later =
+            trace.events_of(node).skip_while(|id| *id <= self.at).take_while(|id| trace.incarnation(*id).is_none());
+        let done = arrival.and_then(|_| later.find(|id| performed(trace, *id) == Some(open.id)));
+        let next = self.next_step(open, node).filter(|_| node != open.client || !has_passed_on);
+        let text = match (done, next, arrival) {
+            (Some(done), ..) => format!("performs it at {} ({done})", trace.clock(done)),
+            (None, Some(next), _) if trace.record(next).kind() == EventKind::SyncDone => {
+                format!("its sync ends at {} ({next})", trace.clock(next))
+            }
+            (None, Some(next), _) => {
+                format!("its {} timer ends at {} ({next})", spaced(trace.name(next)), trace.clock(next))
+            }
+            (None, None, Some(arrival)) if self.last_sent(node, open.client, arrival).is_none() => {
+                "has not answered".to_owned()
+            }
+            (None, None, Some(_)) => {
+                format!("the trace shows no answer among its messages to {}", self.name(open.client))
+            }
+            (None, None, None) => return,
+        };
+        let slowness = self.slowness_words(node).map(|words| format!(" ({words})")).unwrap_or_default();
+        absence.say(name, None, text + &slowness);
+    }
+
+    /// Returns the first sync or timer of a node that the trail has started and that ends later.
+    fn next_step(&self, open: &Open, node: NodeId) -> Option<EventId> {
+        let trace = self.trace;
+        let later =
+            trace.events_of(node).skip_while(|id| *id <= self.at).take_while(|id| trace.incarnation(*id).is_none());
+        let mut ends =
+            later.filter(|id| matches!(trace.record(*id).kind(), EventKind::SyncDone | EventKind::TimerFired));
+        ends.find(|id| trace.record(*id).cause().is_some_and(|cause| open.trail.contains(cause)))
+    }
+
+    /// Adds the requests that are in front of an operation at a server which declares what it performs. Returns what it takes.
+    fn queue(&self, open: &Open, server: NodeId, arrival: EventId, absence: &mut Absence) -> Option<String> {
+        let trace = self.trace;
+        if !trace.events_of(server).any(|id| performed(trace, id).is_some()) || is_answered_at_once(trace, arrival) {
+            return None;
+        }
+        let explainer = Explainer::new(&self.run);
+        let so_far =
+            trace.operations().iter().take_while(|record| record.event <= self.at).map(|record| record.operation.id);
+        let requests: SortedMap<EventId, OperationId> =
+            so_far.flat_map(|id| explainer.attempts(id).into_iter().map(move |attempt| (attempt.send, id))).collect();
+        let own: Vec<EventId> =
+            self.back_from_now(server).take_while(|id| trace.incarnation(*id).is_none()).collect();
+        // The requests that it has not performed, and the arrival of the latest request that it has performed.
+        let (mut waiting, mut latest, mut overtaking) = (Vec::new(), None, 0);
+        for &event in own.iter().rev() {
+            let send = trace.record(event).cause().filter(|_| trace.record(event).kind() == EventKind::Deliver);
+            let request = send.and_then(|send| requests.get(&send)).filter(|_| !is_answered_at_once(trace, event));
+            waiting.extend(request.map(|operation| (event, *operation)));
+            let done = performed(trace, event).and_then(|done| waiting.iter().position(|it| it.1 == done));
+            if let Some((arrived, _)) = done.map(|position| waiting.remove(position)) {
+                latest = latest.max(Some(arrived));
+                overtaking += usize::from(arrived > arrival);
+            }
+        }
+        let (arrival, _) = *waiting.iter().find(|it| it.1 == open.id && (Some(it.0) > latest || it.0 == arrival))?;
+        // A request that a later one has overtaken may have been dropped, so it does not count.
+        let ahead = waiting.iter().filter(|it| it.0 < arrival && Some(it.0) > latest);
+        let ahead: Vec<String> = ahead.map(|it| operation_words(trace, it.1)).collect();
+        let (name, count) = (self.name(server), count_of(ahead.len(), "request"));
+        if overtaking > 0 {
+            absence.say(
+                name,
+                None,
+                format!("has not performed it, but {} that arrived later", count_of(overtaking, "request")),
+            );
+            return Some(format!("That {name} turns to it, unless it has dropped it."));
+        }
+        if ahead.is_empty() {
+            return None;
+        }
+        absence.say(
+            name,
+            None,
+            format!("has not performed it, nor {count} in front of it: {}", shortened(ahead).join(", ")),
+        );
+        Some(format!("That {name} performs it, after {count} if it keeps their order."))
+    }
+
+    /// Returns what it takes if a message has not arrived, and adds the messages that its receiver gets first.
+    fn missing_message(&self, to: NodeId, send: EventId, absence: &mut Absence) -> Option<String> {
+        let (trace, name, kind) = (self.trace, self.name(to), self.trace.name(send));
+        let end = match self.status_of(send) {
+            MessageStatus::Arrived(_) => return None,
+            MessageStatus::Lost(_) => return Some(format!("That {kind} is sent again: {name} did not get it.")),
+            MessageStatus::Flies(end) => end.filter(|end| trace.record(*end).kind() == EventKind::Deliver),
+        };
+        let is_first = |other: &EventId| match (trace.end_of(*other), end) {
+            (Some(theirs), _) if trace.record(theirs).kind() != EventKind::Deliver => false,
+            (Some(theirs), Some(end)) => theirs < end,
+            (_, None) => *other < send,
+            (None, Some(_)) => false,
+        };
+        let flying = self.run.history.in_flight(trace, self.at).into_iter();
+        let ahead = flying.filter(|other| is_sent_to(trace, *other, to) && is_first(other)).count();
+        let is_held_up = self.silent_since(to).is_some() || self.slowness_words(to).is_some();
+        if ahead >= if is_held_up { 1 } else { CROWD } {
+            absence.say(name, None, format!("{} to it in front of {kind}", count_of(ahead, "other message")));
+        }
+        Some(format!("That {kind} reaches {name}."))
+    }
+
+    /// Adds what a client has done if no request is known, and the operations for which it was asked earlier.
+    fn no_request(&self, open: &Open, absence: &mut Absence) {
+        let (trace, name) = (self.trace, self.name(open.client));
+        let mut since = self.back_from_now(open.client).take_while(|id| *id > open.asked);
+        match since.find(|id| trace.record(*id).kind() == EventKind::Send) {
+            None => absence.say(name, None, "has sent nothing since"),
+            Some(send) => {
+                absence.say(name, None, "the trace does not show which of its messages are for it; the last one:");
+                absence.say(trace.peer(send).map_or("?", |to| self.name(to)), Some(send), self.fate_words(send));
+            }
+        }
+        let earlier =
+            trace.operations().iter().filter(|it| it.event < open.asked && trace.node(it.event) == Some(open.client));
+        let is_open = |id: &OperationId| self.run.history.end(trace, *id).is_none_or(|(end, _)| end > self.at);
+        let earlier =
+            earlier.filter(|it| self.crash_after(open.client, it.event).is_none()).map(|it| it.operation.id);
+        let earlier: Vec<String> = earlier.filter(is_open).map(|id| operation_words(trace, id)).collect();
+        if !earlier.is_empty() {
+            absence.say(
+                name,
+                None,
+                format!("was asked earlier, and still waits for: {}", shortened(earlier).join(", ")),
+            );
+        }
+    }
+}

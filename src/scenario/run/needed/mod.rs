@@ -1,0 +1,226 @@
+//! Finds the faults that are needed for an outcome, by repeating the run without each of them.
+//!
+//! A fault that appears in a trace near a violation did not necessarily cause it. So the run is repeated without each single fault, and
+//! without each unusual setting that applies from the start. Every random draw has its own key, so everything else stays the same, except
+//! for the consequences. A fault is *needed* if the outcome does not happen without it.
+//!
+//! If two faults would each be enough, neither is needed. One of them is then named as *replaceable*.
+
+mod messages;
+mod occurrences;
+mod outcome;
+mod parts;
+mod trials;
+
+use super::runner::Runner;
+use outcome::{Broken, Outcome};
+use parts::Part;
+use pessimist_check::{Judge, Property, Violation};
+use pessimist_explain::NeededFault;
+use pessimist_explain::internal::{Causes, Certainty, bearing_faults};
+use pessimist_kernel::{Plan, Trigger};
+use pessimist_node::{EventId, Fact, Fault};
+use pessimist_trace::{EventKind, Trace};
+use trials::{Trials, events_until, horizon};
+
+/// Maximum number of events in all runs for the causes of a violation. Our choice: less than a second.
+const EVENTS: usize = 1_500_000;
+/// The same maximum for other outcomes. It is lower because their runs are recorded, and because a film explains many of them.
+const RECORDED_EVENTS: usize = 400_000;
+/// Minimum number of runs for which a search is started.
+const FEWEST_RUNS: usize = 8;
+/// Maximum number of faults in a simple explanation. If an outcome needs more, most of them only set the timing of the run.
+const FEW_FAULTS: usize = 4;
+/// Number of additional runs for finding replaceable faults if no fault is needed.
+const SPARE_RUNS: usize = 24;
+
+/// The outcome to explain.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Effect {
+    Broken(Property, EventId),
+    /// This client receives this answer, or gives up.
+    Told(EventId),
+    /// Nodes elect a leader although they have one. The event is a step of that election, or the victory.
+    Elected(EventId),
+}
+
+/// Returns the faults that are needed for an outcome: without any one of them the outcome would be different. If no single fault is
+/// needed, because others would take its place, returns faults that are enough together.
+///
+/// Returns an empty list if the outcome happens without any fault. If the run is too long to repeat, returns the
+/// faults that can have influenced the outcome according to the trace. Returns `None` if nothing can be left out,
+/// because the order of events is fixed.
+pub fn needed_faults(runner: &dyn Runner, plan: &Plan, trace: &Trace, effect: Effect) -> Option<Vec<NeededFault>> {
+    find_causes(runner, plan, trace, effect).map(Causes::into_faults)
+}
+
+/// Like [`needed_faults`], but also returns the messages that matter, and how certain the result is.
+pub fn find_causes(runner: &dyn Runner, plan: &Plan, trace: &Trace, effect: Effect) -> Option<Causes> {
+    if is_fixed(plan) {
+        return None;
+    }
+    let outcome = match effect {
+        Effect::Told(event) => Outcome::Told(event),
+        Effect::Elected(event) => Outcome::Elected(event),
+        Effect::Broken(property, event) => match violation_at(runner, plan, trace, property, event) {
+            Some(broken) => Outcome::Broken(Box::new(broken)),
+            None => return Some(guess(trace, event)),
+        },
+    };
+    Some(search(runner, plan, trace, &outcome))
+}
+
+/// The violations of a run, which the explanations of all its events share.
+pub(super) struct Findings {
+    judge: Judge,
+    violations: Vec<Violation>,
+}
+
+impl Findings {
+    /// Judges a run again. Returns `None` if it is too long for that.
+    pub(super) fn from_run(runner: &dyn Runner, plan: &Plan, trace: &Trace) -> Option<Findings> {
+        let judge = (trace.len() * FEWEST_RUNS <= EVENTS).then(|| runner.judge(plan.seed).ok())??.judge;
+        let checked = Property::ALL.iter().filter(|property| !SEARCHED.contains(property));
+        Some(Findings { violations: checked.filter_map(|property| judge.violation(*property)).collect(), judge })
+    }
+}
+
+/// Properties that need a search to check, or that consist of several properties.
+const SEARCHED: &[Property] =
+    &[Property::Linearizable, Property::SequentiallyConsistent, Property::CausallyConsistent, Property::RaftSafety];
+
+/// Returns the causes of an event at which a property was violated, a client received a wrong answer or none, or a leader was replaced;
+/// `None` for any other event.
+pub(super) fn causes_behind(
+    runner: &dyn Runner,
+    plan: &Plan,
+    trace: &Trace,
+    findings: Option<&Findings>,
+    event: EventId,
+) -> Option<Causes> {
+    let broken = |findings: &Findings| {
+        let property = findings.violations.iter().find(|it| it.event == event)?.promise;
+        Broken::from_judge(&findings.judge, property, event)
+    };
+    let is_answer = matches!(trace.fact(event), Some(Fact::Returned { .. }));
+    let disorder = |findings: &Findings| Broken::from_judge(&findings.judge, Property::Linearizable, event);
+    let outcome = match findings.and_then(|it| broken(it).or_else(|| is_answer.then(|| disorder(it))?)) {
+        Some(broken) => Outcome::Broken(Box::new(broken)),
+        None => Outcome::from_event(trace, event)?,
+    };
+    let causes = (!is_fixed(plan)).then(|| search(runner, plan, trace, &outcome));
+    let Outcome::Broken(broken) = &outcome else { return causes };
+    // The chain of an event shows neither what happened later, nor the other events of the same operation.
+    let Violation { culprits, picture, .. } = &broken.violation;
+    let is_beyond_chain = |it: &EventId| *it > event || trace.record(*it).kind() == EventKind::Operation;
+    match picture.is_empty() && culprits.iter().any(is_beyond_chain) {
+        true => Some(Causes { culprits: culprits.clone(), ..causes.unwrap_or_default() }),
+        false => causes,
+    }
+}
+
+/// Returns whether the plan fixes the order of events, or refers to events by their numbers.
+fn is_fixed(plan: &Plan) -> bool {
+    plan.schedule.is_some() || plan.rules.iter().any(|rule| matches!(rule.trigger, Trigger::Event { .. }))
+}
+
+/// Finds a violation again, if possible without running to the end. Returns `None` if the run is too long to repeat.
+fn violation_at(
+    runner: &dyn Runner,
+    plan: &Plan,
+    trace: &Trace,
+    property: Property,
+    event: EventId,
+) -> Option<Broken> {
+    let judged = |until| {
+        let is_short = events_until(trace, until) * FEWEST_RUNS <= EVENTS;
+        let run = is_short.then(|| runner.replanned(Plan { until, ..plan.clone() }).judge(plan.seed).ok())??;
+        Broken::from_judge(&run.judge, property, event)
+    };
+    let soon = horizon(plan, trace.get(event)?.time());
+    judged(soon).filter(|broken| broken.is_final || soon == plan.until).or_else(|| judged(plan.until))
+}
+
+fn guess(trace: &Trace, event: EventId) -> Causes {
+    Causes { needed: bearing_faults(trace, event), certainty: Certainty::Guessed, ..Causes::default() }
+}
+
+fn search(runner: &dyn Runner, plan: &Plan, trace: &Trace, outcome: &Outcome) -> Causes {
+    let budget = if matches!(outcome, Outcome::Broken(_)) { EVENTS } else { RECORDED_EVENTS };
+    let Some((trials, parts)) = Trials::new(runner, plan, trace, outcome, budget) else {
+        return guess(trace, outcome.event());
+    };
+    let all: Vec<&Part> = parts.iter().collect();
+    if all.is_empty() || trials.happens_without_faults(&all) {
+        let certainty = if all.is_empty() { Certainty::Verified } else { Certainty::NeedsNone };
+        return Causes { messages: messages::silent_writes(&trials), certainty, ..Causes::default() };
+    }
+    let (mut needed, mut untried) = (Vec::new(), 0);
+    find_needed(&trials, &all, &mut needed, &mut untried);
+    needed.reverse();
+    let losses = messages::losses(&trials, &needed);
+    let replaceable =
+        if untried == 0 || needed.is_empty() { find_replaceable(&trials, &all, &needed) } else { Vec::new() };
+    if needed.is_empty() && replaceable.is_empty() {
+        return guess(trace, outcome.event());
+    }
+    let messages = losses.iter().map(|(_, lost)| *lost).chain(messages::silent_writes(&trials)).collect();
+    // A rule that drops many messages is named by the drop that matters.
+    let fault = |part: &&Part| {
+        let send = losses.iter().find(|it| it.0 == *part).and_then(|(_, lost)| trace.record(*lost).cause());
+        let drop = trace.faults().iter().find(|record| send.is_some() && trace.record(record.event).cause() == send);
+        let drop = drop.filter(|record| matches!(record.fault, Fault::Drop(..)));
+        drop.map(|record| NeededFault { event: record.event, from_start: None }).or_else(|| part.fault(plan, trace))
+    };
+    let faults = |parts: &[&Part]| parts.iter().filter_map(fault).collect();
+    let certainty = match if needed.is_empty() { 0 } else { untried } {
+        _ if needed.iter().chain(&replaceable).any(|part| trials.is_vague(part)) => Certainty::Guessed,
+        0 => Certainty::Verified,
+        untried => Certainty::Untried(untried),
+    };
+    Causes { needed: faults(&needed), replaceable: faults(&replaceable), messages, certainty, culprits: Vec::new() }
+}
+
+/// Adds the parts without which the outcome does not happen, the latest first, and counts those for which no run is left.
+///
+/// If there are more parts than runs, a group of parts is left out at once, and its parts are tried only if the outcome changes.
+fn find_needed<'p>(trials: &Trials, parts: &[&'p Part], needed: &mut Vec<&'p Part>, untried: &mut usize) {
+    if parts.len() <= trials.runs_left() {
+        needed.extend(parts.iter().rev().filter(|part| !trials.happens_without(&[part])));
+        return;
+    }
+    let (earlier, later) = parts.split_at(parts.len() / 2);
+    for half in [later, earlier] {
+        if trials.runs_left() == 0 {
+            *untried += half.len();
+        } else if half.len() <= trials.runs_left() / 2 || !trials.happens_without(half) {
+            find_needed(trials, half, needed, untried);
+        }
+    }
+}
+
+/// Returns the parts that it takes besides the needed ones, preferring late ones. Returns none if there are too many to explain anything, or if
+/// no run is left.
+fn find_replaceable<'p>(trials: &Trials, all: &[&'p Part], needed: &[&Part]) -> Vec<&'p Part> {
+    let others: Vec<&Part> = all.iter().copied().filter(|part| !needed.contains(part)).collect();
+    if needed.is_empty() {
+        trials.allow(SPARE_RUNS);
+    }
+    // A fault after the last event that the checker blames is the least likely cause.
+    let last = trials.outcome.last_event();
+    let (early, late) =
+        others.split_at(others.partition_point(|part| !matches!(part, Part::Rule(_, event) if *event > last)));
+    let (mut groups, mut left_out, mut kept) = (vec![early, late], Vec::new(), Vec::new());
+    let is_too_many = |kept: &[&Part]| !needed.is_empty() && needed.len() + kept.len() > FEW_FAULTS;
+    while let Some(group) = groups.pop() {
+        if trials.runs_left() == 0 || is_too_many(&kept) {
+            return Vec::new();
+        }
+        match group {
+            _ if group.is_empty() || trials.happens_without(&[&left_out, group].concat()) => left_out.extend(group),
+            [part] => kept.push(*part),
+            _ => groups.extend([&group[group.len() / 2..], &group[..group.len() / 2]]),
+        }
+    }
+    if is_too_many(&kept) { Vec::new() } else { kept }
+}

@@ -1,0 +1,122 @@
+//! Runs of a changed plan, which show whether an outcome happens again.
+
+use super::FEWEST_RUNS;
+use super::occurrences::{Occurrences, separate};
+use super::outcome::Outcome;
+use super::parts::{Part, settings};
+use crate::run::runner::Runner;
+use pessimist_kernel::internal::breaks;
+use pessimist_kernel::{Action, Plan, Rule, RuleId, Trigger};
+use pessimist_node::{SimSpan, SimTime};
+use pessimist_trace::Trace;
+use std::cell::Cell;
+
+/// Maximum length of a run without some faults, as a multiple of the original run. A longer run is stopped.
+const LONGER: usize = 4;
+/// Maximum number of places by which a rule for the nth message is shifted: see [`Trials::happens_without`].
+const SHIFTS: usize = 3;
+
+/// Returns the time until which an outcome at `time` counts as the same one in another run: a quarter later, and at least half a second.
+pub fn horizon(plan: &Plan, time: SimTime) -> SimTime {
+    (time + SimSpan(time.0 / 4).max(SimSpan::millis(500))).min(plan.until)
+}
+
+pub fn events_until(trace: &Trace, time: SimTime) -> usize {
+    trace.at_time(time).map_or(0, |last| last.0 as usize + 1)
+}
+
+/// The run to repeat, and the outcome to look for.
+pub struct Trials<'a> {
+    runner: &'a dyn Runner,
+    /// The plan of the run, with a rule for each fault. It ends soon after the outcome, unless later events can change that.
+    pub plan: Plan,
+    pub trace: &'a Trace,
+    pub outcome: &'a Outcome,
+    /// The rules that stand for several random faults, because these could not be separated.
+    vague: Vec<RuleId>,
+    /// The number of events of one run.
+    length: usize,
+    events_left: Cell<usize>,
+}
+
+impl<'a> Trials<'a> {
+    /// Prepares runs with at most `budget` events in all. Returns them with the parts that can be left out: settings first, then faults in
+    /// the order of the run. Returns `None` if the run is too long, or cannot be repeated.
+    pub fn new(
+        runner: &'a dyn Runner,
+        plan: &Plan,
+        trace: &'a Trace,
+        outcome: &'a Outcome,
+        budget: usize,
+    ) -> Option<(Self, Vec<Part>)> {
+        let last = if outcome.is_final() { trace.get(outcome.event())?.time() } else { plan.until };
+        let until = horizon(plan, last);
+        let length = events_until(trace, until).max(1);
+        if length * FEWEST_RUNS > budget {
+            return None;
+        }
+        let max_events = plan.max_events.min((length * LONGER).max(10_000) as u32);
+        let plan = Plan { until, max_events, ..plan.clone() };
+        let Occurrences { plan, parts, vague } = separate(runner, plan, trace, last)?;
+        let parts = [settings(&plan), parts].concat();
+        let trials = Trials { runner, plan, trace, outcome, vague, length, events_left: Cell::new(budget) };
+        (parts.is_empty() || trials.happens(trials.plan.clone())).then_some((trials, parts))
+    }
+
+    /// Raises the number of runs that are left to at least `runs`.
+    pub fn allow(&self, runs: usize) {
+        self.events_left.set(self.events_left.get().max(runs * self.length));
+    }
+
+    pub fn runs_left(&self) -> usize {
+        self.events_left.get() / self.length
+    }
+
+    /// Returns whether it is unknown which of a part's faults matters.
+    pub fn is_vague(&self, part: &Part) -> bool {
+        matches!(part, Part::Rule(rule, _) if self.vague.contains(rule))
+    }
+
+    /// Returns whether the outcome happens in a run of another plan.
+    pub fn happens(&self, plan: Plan) -> bool {
+        let (happens, events) = self.outcome.happens_in(&*self.runner.replanned(plan), self.plan.seed, self.trace);
+        self.events_left.set(self.events_left.get().saturating_sub(events.max(self.length)));
+        happens
+    }
+
+    /// Returns whether the outcome happens without all parts, and without the faults that only another run would trigger.
+    pub fn happens_without_faults(&self, all: &[&Part]) -> bool {
+        let mut plan = self.plan.clone();
+        all.iter().for_each(|part| part.leave_out(&mut plan));
+        let faults = plan.rules.iter_mut().filter(|rule| breaks(&rule.action, self.plan.cluster.id(0)));
+        faults.for_each(|rule| rule.action = Action::Mark);
+        self.happens(plan)
+    }
+
+    /// Returns whether the outcome still happens without some parts.
+    ///
+    /// If a message is not lost, other messages may follow that were not sent in the original run, and a rule for the
+    /// third `Reply` then acts on another message. That does not make the first fault a cause of what the second one
+    /// did. So the count may shift by one for each message fault that is left out.
+    pub fn happens_without(&self, left_out: &[&Part]) -> bool {
+        let mut plan = self.plan.clone();
+        let counting = |plan: &mut Plan| plan.rules.iter_mut().filter_map(message_count).count();
+        let before = counting(&mut plan);
+        left_out.iter().for_each(|part| part.leave_out(&mut plan));
+        let after = counting(&mut plan);
+        let shifts = if after == 0 { 0 } else { (before - after).min(SHIFTS) };
+        (0..=shifts as u32).any(|later| {
+            let mut plan = plan.clone();
+            plan.rules.iter_mut().filter_map(message_count).for_each(|nth| *nth = nth.saturating_add(later));
+            self.happens(plan)
+        })
+    }
+}
+
+/// Returns the `nth` of a rule that acts on the nth message of a kind.
+fn message_count(rule: &mut Rule) -> Option<&mut u32> {
+    match (&rule.action, &mut rule.trigger) {
+        (Action::Message(_), Trigger::On { nth, times: 1.., .. }) => Some(nth),
+        _ => None,
+    }
+}
