@@ -9,10 +9,11 @@ use pessimist_check::{Claim, Measure, Measures, Meter, Property, Question, Rulin
 use pessimist_explain::internal::{RunIndex, headed};
 use pessimist_explain::{Asked, StoryInput, narrate};
 use pessimist_explore::unexpected;
-use pessimist_node::{EventId, Fact, Fault};
+use pessimist_node::Fact;
 use pessimist_report::internal::{from_start, in_words};
 use pessimist_report::{shown_violations, standings, unjudged};
-use pessimist_scenario::{Effect, Panic, RecordedRun, needed_faults};
+use pessimist_scenario::internal::find_causes;
+use pessimist_scenario::{Effect, Panic, RecordedRun};
 use pessimist_trace::{COLUMNS, describe, hung, wrap};
 use std::ops::Range;
 
@@ -183,33 +184,23 @@ impl PreparedRun {
 
     fn for_story(&self, opened: &RecordedRun, violation: &Violation) -> pessimist_explain::Violation {
         let at = violation.event.to_string();
-        let (culprits, from_start) = self.culprits(opened, violation);
-        pessimist_explain::Violation {
+        let (plan, effect) = (&self.scenario.plan, Effect::Broken(violation.promise, violation.event));
+        let mut report = pessimist_explain::Violation {
             name: violation.name(),
             at: Some(violation.event),
             headline: violation.headline.clone(),
             promised: violation.promise.promise().to_owned(),
             seen: violation.seen.clone(),
             picture: violation.picture.clone(),
-            culprits,
+            culprits: violation.culprits.clone(),
             insight: violation.insight.iter().cloned().collect(),
-            from_start,
+            from_start: from_start(plan),
             next: vec![self.command("view", &["--at", &at])],
-        }
-    }
-
-    /// Returns the events that cause a violation, with the faults it needs and the relevant settings.
-    fn culprits(&self, opened: &RecordedRun, violation: &Violation) -> (Vec<EventId>, Vec<Fault>) {
-        let (plan, mut culprits) = (&self.scenario.plan, violation.culprits.clone());
-        let effect = Effect::Broken(violation.promise, violation.event);
-        let runner = self.runner.runner();
-        match runner.and_then(|runner| needed_faults(runner, plan, opened.session.trace(), effect)) {
-            Some(needed) if !needed.is_empty() => {
-                culprits.extend(needed.iter().map(|fault| fault.event));
-                (culprits, needed.into_iter().filter_map(|fault| fault.from_start).collect())
-            }
-            _ => (culprits, from_start(plan)),
-        }
+        };
+        let causes =
+            self.runner.runner().and_then(|runner| find_causes(runner, plan, opened.session.trace(), effect));
+        causes.iter().for_each(|causes| causes.add_to(&mut report));
+        report
     }
 
     /// Returns commands that run the other variants, to show which setting the promise depends on.
