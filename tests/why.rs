@@ -127,13 +127,15 @@ fn case(scenario: &Scenario, runner: &dyn Runner, seed: u64) -> Option<Case> {
         .chain(some_of(others.clone()))
         .chain(later)
         .chain(replaceable.clone());
-    let names_stay = others.get(seed as usize % others.len().max(1)).map(|index| {
+    let unnamed: Vec<usize> = others.iter().copied().filter(|index| !replaceable.contains(index)).collect();
+    let names_stay = unnamed.get(seed as usize % unnamed.len().max(1)).map(|index| {
         let plan = written.without(*index);
         let again = open(runner, &plan).and_then(|other| {
             let violation = same_outcome(&run.judge, &violation, &other.judge)?;
-            Some(positions(&other, &self::causes(runner, &plan, &other, &violation)?.needed, &written.faults))
+            let causes = self::causes(runner, &plan, &other, &violation)?;
+            Some(positions(&other, &[causes.needed, causes.replaceable].concat(), &written.faults))
         });
-        again.as_ref() == Some(&named)
+        again == Some(&named | &replaceable)
     });
     let name = format!("{} {} {seed}", scenario.name, scenario.variant.as_deref().unwrap_or("-"));
     let changes: Vec<(usize, bool)> = tried.collect::<Named>().into_iter().map(changes).collect();
@@ -246,5 +248,9 @@ fn the_named_faults_change_the_outcome_and_the_others_do_not() {
         all.len()
     );
     assert!(why.reaches(95), "{why}");
+    assert!(
+        stay(&written).reaches(90) && (!IS_WHOLE || stay(&nemesis).reaches(60)),
+        "the explanation depends on faults that it does not name"
+    );
     assert!(bad.iter().all(|share| !share.reaches(95)), "the test accepts a bad explainer");
 }

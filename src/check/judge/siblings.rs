@@ -148,12 +148,13 @@ impl Writes {
         };
         let mut violation = Violation::new(Property::WritesKept, acknowledged, first.client, headline)
             .saw(format!("{} was told ok in {}", cluster.name(first.client), acknowledged.event))
+            .saw(why.to_owned())
             .blame([first.invoked.event]);
         if let Some((node, since, until)) = self.last_holder(history, first) {
             let line = format!("{} held it from {} until {}", cluster.name(node), since.event, until.event);
             violation = violation.saw(line).blame([since.event, until.event]);
         }
-        Some(violation.saw(why.to_owned()))
+        Some(violation)
     }
 
     /// Returns the node that was the last to drop a write, the moment at which it first held it, and the change or boot that dropped it.

@@ -1,5 +1,6 @@
 //! The faults behind an outcome: those that lost or delayed a message or silenced a node, and the events that show their effects.
 
+use super::attempts::origin;
 use super::{CausalStep, Explainer, NeededFault, STEPS};
 use crate::events::{adjacent_effects, elapsed, faults_before, is_repair, is_sent_to, last_fault, next_fault};
 use crate::run_index::RunIndex;
@@ -215,13 +216,15 @@ impl Explainer<'_> {
 
     /// Returns whether the handler that sent a message processed this operation or, if none is given, any operation.
     fn sent_for_work(&self, send: EventId, operation: Option<OperationId>) -> bool {
+        let asked = self.trace.operation(origin(self.trace, send)).map(|record| record.operation.id);
         let mut effects = adjacent_effects(self.trace, self.trace.handler_of(send));
-        effects.any(|id| {
-            self.trace
-                .fact(id)
-                .and_then(Fact::operation)
-                .is_some_and(|it| operation.is_none_or(|wanted| wanted == it))
-        })
+        (operation.is_some() && asked == operation)
+            || effects.any(|id| {
+                self.trace
+                    .fact(id)
+                    .and_then(Fact::operation)
+                    .is_some_and(|it| operation.is_none_or(|wanted| wanted == it))
+            })
     }
 
     /// Returns the faults that affected an event according to the trace: they delayed or lost messages of the work that led to it, or
@@ -288,7 +291,7 @@ impl Explainer<'_> {
 /// Maximum number of faults to examine for an effect on an event.
 const LOOKED_AT: usize = 50;
 /// Maximum number of earlier faults in a run that is simple enough to guess which message a fault has hit.
-const FEW: usize = 4;
+const FEW: usize = 6;
 
 /// Returns the faults that affected an event according to the trace. It is not known whether the event would have happened without
 /// them.

@@ -218,6 +218,7 @@ impl Explainer<'_> {
         let culprits: Vec<EventId> = culprits.iter().copied().filter(|it| self.trace.get(*it).is_some()).collect();
         let mut extras: SortedMap<EventId, Extra> = doubles.iter().flat_map(|double| self.story_of(double)).collect();
         let subject = self.subject(&culprits);
+        let client = subject.and_then(|it| self.trace.node(self.trace.operation_by_id(it)?.event));
         let course = subject.map(|operation| self.course_of(operation, &culprits)).unwrap_or_default();
         for &event in culprits.iter().chain(&course) {
             extras.entry(event).or_default();
@@ -241,7 +242,15 @@ impl Explainer<'_> {
                 faults += 1;
                 step.note = Some(fault_note(faults));
             }
-            let attempt = || self.attempt_number(event).map(|number| format!("attempt {number}"));
+            let is_late = || {
+                course.contains(&event)
+                    && self.trace.record(event).kind() == EventKind::Deliver
+                    && self.trace.node(event) == client
+            };
+            let attempt = || match self.attempt_number(event) {
+                Some(number) => Some(format!("attempt {number}")),
+                None => is_late().then(|| "too late".to_owned()),
+            };
             CausalStep {
                 words: extra.words.unwrap_or(step.words),
                 note: extra.note.or(step.note).or_else(attempt),

@@ -2,13 +2,13 @@
 
 use super::returned::Open;
 use super::{Absence, Asker, MessageStatus};
-use crate::events::{is_sent_to, next_fault};
+use crate::events::{adjacent_effects, is_sent_to, next_fault};
 use crate::why::Explainer;
 use crate::why::attempts::{is_answered_at_once, performed};
 use crate::words::shortened;
 use pessimist_node::{EventId, Fault, NodeId, OperationId, SortedMap};
 use pessimist_trace::internal::{count_of, spaced};
-use pessimist_trace::{EventKind, operation_words};
+use pessimist_trace::{EventKind, OperationRecord, operation_words};
 
 /// Maximum number of nodes whose state an answer describes.
 const NODES: usize = 4;
@@ -119,6 +119,46 @@ impl Asker<'_> {
         };
         let slowness = self.slowness_words(node).map(|words| format!(" ({words})")).unwrap_or_default();
         absence.say(name, None, text + &slowness);
+        if let (None, None, Some(arrival), false) = (done, next, arrival, has_passed_on) {
+            self.beyond_trail(open, node, arrival, absence);
+        }
+    }
+
+    /// Adds what may delay an operation whose trail ends at its server: earlier operations, and a lost message that may have been for it.
+    fn beyond_trail(&self, open: &Open, server: NodeId, arrival: EventId, absence: &mut Absence) {
+        let (trace, name) = (self.trace, self.name(server));
+        let has_arrived = |send: EventId| {
+            is_sent_to(trace, send, server)
+                && trace.end_of(send).is_some_and(|end| end < arrival && trace.loss(end).is_none())
+        };
+        let earlier = self
+            .open_before(arrival)
+            .filter(|it| it.operation.id != open.id && adjacent_effects(trace, it.event).any(has_arrived));
+        let earlier: Vec<String> = earlier.map(|it| operation_words(trace, it.operation.id)).collect();
+        if !earlier.is_empty() {
+            absence.say(name, None, format!("reached it earlier, and still open: {}", shortened(earlier).join(", ")));
+        }
+        let sends = self
+            .back_from_now(server)
+            .take_while(|id| *id > arrival)
+            .filter(|id| trace.record(*id).kind() == EventKind::Send);
+        let mut sends = sends.filter(|send| !open.trail.contains(*send));
+        if let Some(send) = sends.find(|send| matches!(self.status_of(*send), MessageStatus::Lost(_))) {
+            absence.say(
+                trace.peer(send).map_or("?", |to| self.name(to)),
+                Some(send),
+                format!("perhaps for it: {}", self.fate_words(send)),
+            );
+        }
+    }
+
+    /// Iterates over the operations that began before an event, and for which their clients still wait.
+    fn open_before(&self, event: EventId) -> impl Iterator<Item = &OperationRecord> {
+        let is_open = |it: &&OperationRecord| {
+            self.run.history.end(self.trace, it.operation.id).is_none_or(|(end, _)| end > self.at)
+                && self.trace.node(it.event).is_some_and(|client| self.crash_after(client, it.event).is_none())
+        };
+        self.trace.operations().iter().take_while(move |it| it.event < event).filter(is_open)
     }
 
     /// Returns the first sync or timer of a node that the trail has started and that ends later.
@@ -214,12 +254,8 @@ impl Asker<'_> {
                 absence.say(trace.peer(send).map_or("?", |to| self.name(to)), Some(send), self.fate_words(send));
             }
         }
-        let earlier =
-            trace.operations().iter().filter(|it| it.event < open.asked && trace.node(it.event) == Some(open.client));
-        let is_open = |id: &OperationId| self.run.history.end(trace, *id).is_none_or(|(end, _)| end > self.at);
-        let earlier =
-            earlier.filter(|it| self.crash_after(open.client, it.event).is_none()).map(|it| it.operation.id);
-        let earlier: Vec<String> = earlier.filter(is_open).map(|id| operation_words(trace, id)).collect();
+        let earlier = self.open_before(open.asked).filter(|it| trace.node(it.event) == Some(open.client));
+        let earlier: Vec<String> = earlier.map(|it| operation_words(trace, it.operation.id)).collect();
         if !earlier.is_empty() {
             absence.say(
                 name,

@@ -22,8 +22,8 @@ impl Trail {
         trail.hops.insert(asked, 0);
         // The operation of the last fact of the current handler. The messages after such a fact belong to that operation.
         let mut subject: Option<(Option<EventId>, OperationId)> = None;
-        let clients = trace.node(asked).map_or(&[][..], |client| &trace.cluster().group_of(client).members);
-        let is_client = |node: Option<NodeId>| node.is_some_and(|node| clients.contains(&node));
+        let group = |node: Option<NodeId>| node.map(|node| &*trace.cluster().group_of(node).name);
+        let is_client = |node: Option<NodeId>| [group(trace.node(asked)), Some("client")].contains(&group(node));
         let is_for_other_client = |send: EventId| {
             !is_client(trace.node(send)) && is_client(trace.peer(send)) && trace.peer(send) != trace.node(asked)
         };
@@ -72,7 +72,7 @@ impl Trail {
 
     /// Returns its sends, grouped by kind, sender and receiver, in the order of the first send of each group.
     pub fn messages(&self, trace: &Trace) -> Vec<Vec<EventId>> {
-        let mut groups: SortedMap<(&str, Option<NodeId>, Option<NodeId>), Vec<EventId>> = SortedMap::new();
+        let mut groups: SortedMap<_, Vec<EventId>> = SortedMap::new();
         for send in self.events().filter(|id| trace.record(*id).kind() == EventKind::Send) {
             groups.entry((trace.name(send), trace.node(send), trace.peer(send))).or_default().push(send);
         }

@@ -11,7 +11,7 @@ use pessimist_check::Property;
 use pessimist_kernel::{
     Action, LinkAction, LinkSelector, MessageAction, MessagePattern, NodeSelector, Pattern, Plan, Rule, Trigger,
 };
-use pessimist_node::{EventId, Fault, LossReason, NodeId, SimSpan, SortedMap};
+use pessimist_node::{EventId, Fact, Fault, LossReason, NodeId, SimSpan, SortedMap};
 use pessimist_trace::{EventKind, Trace};
 
 /// Maximum number of messages to try for one fault, or for one lost write.
@@ -148,7 +148,9 @@ pub fn silent_writes(trials: &Trials) -> Vec<EventId> {
     let (trace, Outcome::Broken(broken)) = (trials.trace, trials.outcome) else { return Vec::new() };
     let violation = &broken.violation;
     let [asked, .., dropped] = violation.culprits[..] else { return Vec::new() };
-    let is_drop = violation.promise == Property::WritesKept && dropped != violation.event;
+    // If another value replaces the write, the chain of that value explains the loss.
+    let is_empty = matches!(trace.fact(dropped), Some(Fact::Stored { values, .. }) if values.is_empty());
+    let is_drop = violation.promise == Property::WritesKept && is_empty;
     let Some(node) = trace.node(dropped).filter(|_| is_drop) else {
         return Vec::new();
     };

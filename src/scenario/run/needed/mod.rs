@@ -31,6 +31,8 @@ const RECORDED_EVENTS: usize = 400_000;
 const FEWEST_RUNS: usize = 8;
 /// Maximum number of faults in a simple explanation. If an outcome needs more, most of them only set the timing of the run.
 const FEW_FAULTS: usize = 4;
+/// Maximum number of replaceable faults next to needed ones.
+const REPLACEABLE: usize = 2;
 /// Number of additional runs for finding replaceable faults if no fault is needed.
 const SPARE_RUNS: usize = 24;
 
@@ -205,13 +207,15 @@ fn find_replaceable<'p>(trials: &Trials, all: &[&'p Part], needed: &[&Part]) -> 
     let others: Vec<&Part> = all.iter().copied().filter(|part| !needed.contains(part)).collect();
     if needed.is_empty() {
         trials.allow(SPARE_RUNS);
+        // Each of two faults may cause the outcome at another node. The one to name belongs to the node of this run.
+        trials.require_same_node();
     }
     // A fault after the last event that the checker blames is the least likely cause.
     let last = trials.outcome.last_event();
     let (early, late) =
         others.split_at(others.partition_point(|part| !matches!(part, Part::Rule(_, event) if *event > last)));
     let (mut groups, mut left_out, mut kept) = (vec![early, late], Vec::new(), Vec::new());
-    let is_too_many = |kept: &[&Part]| !needed.is_empty() && needed.len() + kept.len() > FEW_FAULTS;
+    let is_too_many = |kept: &[&Part]| needed.len() > FEW_FAULTS || (!needed.is_empty() && kept.len() > REPLACEABLE);
     while let Some(group) = groups.pop() {
         if trials.runs_left() == 0 || is_too_many(&kept) {
             return Vec::new();

@@ -59,7 +59,7 @@ impl Broken {
         })
     }
 
-    fn happens_again(&self, judge: &Judge) -> bool {
+    fn happens_again(&self, judge: &Judge, at_same_node: bool) -> bool {
         let property = self.violation.promise;
         let Some(again) = judge.violation(property).filter(|it| it.about == self.violation.about) else {
             return false;
@@ -69,8 +69,7 @@ impl Broken {
             let lost = judge.lost_operations().unwrap_or_default();
             lost.iter().filter_map(|id| judge.history().operation(*id)).any(|it| self.concerns(it))
         };
-        self.operations.is_empty()
-            || blamed(judge, &again.culprits).any(|it| self.concerns(it))
+        (self.operations.is_empty() && (!at_same_node || again.node == self.violation.node)) || blamed(judge, &again.culprits).any(|it| self.concerns(it))
             || (matches!(property, Property::WritesKept | Property::AcksDurable) && is_lost())
             // An earlier answer can reveal the same disorder.
             || (OF_ANSWERS.contains(&property) && again.time <= self.violation.time)
@@ -112,12 +111,13 @@ impl Outcome {
     }
 
     /// Runs a plan. Returns whether the outcome of `trace` happens there too, and the number of events. A run that fails has no outcome.
-    pub fn happens_in(&self, runner: &dyn Runner, seed: u64, trace: &Trace) -> (bool, usize) {
+    pub fn happens_in(&self, runner: &dyn Runner, seed: u64, trace: &Trace, at_same_node: bool) -> (bool, usize) {
         let opened = || runner.open(seed, Lines::None, &mut |_, _| true).ok().map(|run| run.session);
         let found = match self {
-            Outcome::Broken(broken) => {
-                runner.judge(seed).ok().map(|run| (broken.happens_again(&run.judge), run.events as usize))
-            }
+            Outcome::Broken(broken) => runner
+                .judge(seed)
+                .ok()
+                .map(|run| (broken.happens_again(&run.judge, at_same_node), run.events as usize)),
             Outcome::Told(event) => {
                 opened().map(|it| (is_answered_again(trace, *event, it.trace()), it.trace().len()))
             }

@@ -6,7 +6,7 @@ use super::outcome::Outcome;
 use super::parts::{Part, settings};
 use crate::run::runner::Runner;
 use pessimist_kernel::internal::breaks;
-use pessimist_kernel::{Action, Plan, Rule, RuleId, Trigger};
+use pessimist_kernel::{Action, Plan, RuleId, Trigger};
 use pessimist_node::{SimSpan, SimTime};
 use pessimist_trace::Trace;
 use std::cell::Cell;
@@ -34,9 +34,13 @@ pub struct Trials<'a> {
     pub outcome: &'a Outcome,
     /// The rules that stand for several random faults, because these could not be separated.
     vague: Vec<RuleId>,
+    /// The rules that act on messages, in the order of their faults.
+    message_rules: Vec<RuleId>,
     /// The number of events of one run.
     length: usize,
     events_left: Cell<usize>,
+    /// Whether a violation is the same one only if the same node reveals it.
+    is_bound_to_node: Cell<bool>,
 }
 
 impl<'a> Trials<'a> {
@@ -58,14 +62,33 @@ impl<'a> Trials<'a> {
         let max_events = plan.max_events.min((length * LONGER).max(10_000) as u32);
         let plan = Plan { until, max_events, ..plan.clone() };
         let Occurrences { plan, parts, vague } = separate(runner, plan, trace, last)?;
+        let of_message = |part: &Part| match part {
+            Part::Rule(rule, _) if matches!(plan.rules[*rule].action, Action::Message(_)) => Some(*rule),
+            _ => None,
+        };
+        let message_rules = parts.iter().filter_map(of_message).collect();
         let parts = [settings(&plan), parts].concat();
-        let trials = Trials { runner, plan, trace, outcome, vague, length, events_left: Cell::new(budget) };
+        let trials = Trials {
+            runner,
+            plan,
+            trace,
+            outcome,
+            vague,
+            message_rules,
+            length,
+            events_left: Cell::new(budget),
+            is_bound_to_node: Cell::new(false),
+        };
         (parts.is_empty() || trials.happens(trials.plan.clone())).then_some((trials, parts))
     }
 
     /// Raises the number of runs that are left to at least `runs`.
     pub fn allow(&self, runs: usize) {
         self.events_left.set(self.events_left.get().max(runs * self.length));
+    }
+
+    pub fn require_same_node(&self) {
+        self.is_bound_to_node.set(true);
     }
 
     pub fn runs_left(&self) -> usize {
@@ -79,7 +102,12 @@ impl<'a> Trials<'a> {
 
     /// Returns whether the outcome happens in a run of another plan.
     pub fn happens(&self, plan: Plan) -> bool {
-        let (happens, events) = self.outcome.happens_in(&*self.runner.replanned(plan), self.plan.seed, self.trace);
+        let (happens, events) = self.outcome.happens_in(
+            &*self.runner.replanned(plan),
+            self.plan.seed,
+            self.trace,
+            self.is_bound_to_node.get(),
+        );
         self.events_left.set(self.events_left.get().saturating_sub(events.max(self.length)));
         happens
     }
@@ -97,26 +125,22 @@ impl<'a> Trials<'a> {
     ///
     /// If a message is not lost, other messages may follow that were not sent in the original run, and a rule for the
     /// third `Reply` then acts on another message. That does not make the first fault a cause of what the second one
-    /// did. So the count may shift by one for each message fault that is left out.
+    /// did. So the count of a later rule may shift by one for each message fault that is left out.
     pub fn happens_without(&self, left_out: &[&Part]) -> bool {
         let mut plan = self.plan.clone();
-        let counting = |plan: &mut Plan| plan.rules.iter_mut().filter_map(message_count).count();
-        let before = counting(&mut plan);
         left_out.iter().for_each(|part| part.leave_out(&mut plan));
-        let after = counting(&mut plan);
-        let shifts = if after == 0 { 0 } else { (before - after).min(SHIFTS) };
-        (0..=shifts as u32).any(|later| {
+        let is_left_out = |rule: &&RuleId| matches!(plan.rules[**rule].action, Action::Mark);
+        let later = self.message_rules.iter().skip_while(|rule| !is_left_out(rule));
+        let (removed, later): (Vec<&RuleId>, Vec<&RuleId>) = later.partition(is_left_out);
+        let shifts = if later.is_empty() { 0 } else { removed.len().min(SHIFTS) };
+        (0..=shifts as u32).any(|places| {
             let mut plan = plan.clone();
-            plan.rules.iter_mut().filter_map(message_count).for_each(|nth| *nth = nth.saturating_add(later));
+            for rule in &later {
+                if let Trigger::On { nth, .. } = &mut plan.rules[**rule].trigger {
+                    *nth = nth.saturating_add(places);
+                }
+            }
             self.happens(plan)
         })
-    }
-}
-
-/// Returns the `nth` of a rule that acts on the nth message of a kind.
-fn message_count(rule: &mut Rule) -> Option<&mut u32> {
-    match (&rule.action, &mut rule.trigger) {
-        (Action::Message(_), Trigger::On { nth, times: 1.., .. }) => Some(nth),
-        _ => None,
     }
 }
