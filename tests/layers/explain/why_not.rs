@@ -133,7 +133,8 @@ fn no_answer_denies_a_message_that_was_sent() {
                         .found
                         .iter()
                         .filter(|it| it.head == row.head)
-                        .filter_map(|it| trace.end_of(it.event?));
+                        .filter_map(|it| it.event.filter(|send| trace.node(*send) == trace.node(record.event)))
+                        .filter_map(|send| trace.end_of(send));
                     let arrival = to_it.filter(|end| *end <= at && trace.loss(*end).is_none()).max().unwrap();
                     assert!(
                         sends(node, arrival).all(|send| trace.peer(send) != trace.node(record.event)),

@@ -61,14 +61,20 @@ impl Asker<'_> {
     /// Adds why a node does not go on after its last event on the trail, if the trace shows a reason. Returns what it takes.
     fn standstill(&self, open: &Open, node: NodeId, last: EventId, absence: &mut Absence) -> Option<String> {
         let (trace, name) = (self.trace, self.name(node));
-        let received = open
-            .trail
-            .events()
-            .rfind(|id| trace.record(*id).kind() == EventKind::Deliver && trace.node(*id) == Some(node));
+        let deliveries = || {
+            open.trail
+                .events()
+                .filter(|id| trace.record(*id).kind() == EventKind::Deliver && trace.node(*id) == Some(node))
+        };
+        let received = deliveries().next_back();
         let has_passed_on = trace.record(last).kind() == EventKind::Send;
         let is_server = open.requests.last().is_some_and(|send| is_sent_to(trace, *send, node));
-        let has_answered =
-            self.last_sent(node, open.client, received.unwrap_or(last)).is_some_and(|send| open.trail.contains(send));
+        let request = deliveries().rfind(|id| is_server && trace.peer(*id) == Some(open.client));
+        let since = request.or(received).unwrap_or(last);
+        let has_answered = open
+            .trail
+            .events()
+            .any(|id| id > since && trace.node(id) == Some(node) && is_sent_to(trace, id, open.client));
         if node != open.client && (has_answered || (has_passed_on && !is_server)) {
             return None;
         }
@@ -85,12 +91,10 @@ impl Asker<'_> {
             absence.say(name, Some(pause), format!("has been paused since {}", trace.clock(pause)));
             return Some(format!("That {name} goes on."));
         }
-        if let Some(takes) =
-            received.filter(|_| is_server).and_then(|arrival| self.queue(open, node, arrival, absence))
-        {
+        if let Some(takes) = request.and_then(|arrival| self.queue(open, node, arrival, absence)) {
             return Some(takes);
         }
-        self.wait(open, node, received.filter(|_| is_server), has_passed_on, absence);
+        self.wait(open, node, request, has_passed_on, absence);
         None
     }
 
