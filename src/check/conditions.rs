@@ -5,7 +5,7 @@ use crate::history::{History, Moment};
 use crate::judge::Judge;
 use crate::measures::table::COUNTED;
 use crate::replicas::holdings;
-use crate::verdict::Finding;
+use crate::verdict::{Finding, Miss};
 use pessimist_condition::{Condition, Followed, Names, Problem, Source, Step, Steps};
 use pessimist_node::{Cluster, Event, EventId, Fact, Node, NodeId, SimTime, What};
 use pessimist_trace::Instants;
@@ -157,14 +157,14 @@ impl Judge {
         if let Some(broken) = steps.iter().find(|step| step.holds == Some(false)) {
             let event = broken.event.max(from.event);
             let text = format!("{that} is false at {} ({event}): {}", clock(broken), broken.values);
-            return Finding::new(false, text, Some(event));
+            return Finding::missed(Miss::False(event), text, Some(event));
         }
         if let Some(dispute) = self.dispute_about(that) {
             return Finding::undecided(format!("{that}: {dispute}"));
         }
         match steps.iter().find(|step| step.holds == Some(true)) {
-            Some(first) => Finding::new(true, format!("{that} from {} on", clock(first)), None),
-            None => Finding::nothing(format!("nothing to judge: {that} was never known")),
+            Some(first) => Finding::held(format!("{that} from {} on", clock(first)), None),
+            None => Finding::nothing("", &format!("{that} was never known")),
         }
     }
 }

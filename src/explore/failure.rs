@@ -1,5 +1,6 @@
 //! Decides whether a run fails: whether it did something that its scenario does not expect.
 
+use pessimist_check::internal::lack;
 use pessimist_check::{Claim, Judge, Property, Ruling, Violation};
 use pessimist_scenario::{CheckedRun, Expectation, Scenario};
 
@@ -17,9 +18,10 @@ pub fn unexpected<'a>(scenario: &'a Scenario, judge: &'a Judge) -> impl Iterator
 /// expectation with nothing to judge is not met.
 pub fn failure_of(scenario: &Scenario, judged: &CheckedRun) -> Option<String> {
     broken_expectation(scenario, judged).or_else(|| {
-        let unjudged = unjudged(scenario, judged).into_iter();
-        let lines =
-            unjudged.map(|(index, why)| Unjudged { claim: &scenario.expect[index].text, why: &why }.to_string());
+        let lines = scenario.expect.iter().filter_map(|expectation| {
+            let why = lack(&judged.judge, &expectation.claim, judged.end)?;
+            Some(Unjudged { claim: &expectation.text, why: &why }.to_string())
+        });
         Some(lines.collect::<Vec<_>>().join("\n")).filter(|text| !text.is_empty())
     })
 }
@@ -66,7 +68,7 @@ impl<'a> Unjudged<'a> {
 
 impl std::fmt::Display for Unjudged<'_> {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "{UNJUDGED}{}{BECAUSE}{}", self.claim, self.why.replace("nothing to judge: ", ""))
+        write!(f, "{UNJUDGED}{}{BECAUSE}{}", self.claim, self.why)
     }
 }
 

@@ -244,7 +244,7 @@ pub enum Unmeasured {
 
 impl Unmeasured {
     fn nothing(what: &str) -> Self {
-        Unmeasured::Nothing(format!("nothing to judge: {what}"))
+        Unmeasured::Nothing(what.to_owned())
     }
 }
 

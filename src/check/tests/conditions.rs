@@ -1,8 +1,9 @@
 //! Tests of conditions in claims.
 
 use super::dsl::{cluster, tell_all};
+use crate::internal::{Miss, miss};
 use crate::{Claim, Invariant, Judge, Since, State, condition};
-use pessimist_node::SimTime;
+use pessimist_node::{EventId, SimTime};
 use std::sync::Arc;
 
 /// Returns the verdict on a claim about a history: whether it is true, and the reason.
@@ -48,6 +49,23 @@ fn the_values_are_those_of_the_moment_from_which_an_invariant_counts() {
     let history = "c1 puts #0 1 \n n1 holds 1 \n n1 boots \n n1 holds 2 \n mark calm \n n1 holds 3 \n n1 boots";
     assert_eq!(verdict(history, always("x = 9", None)).1, "x = 9 is false at 0.004 (e4): x 1");
     assert_eq!(verdict(history, always("x = 9", Some("calm"))).1, "x = 9 is false at 0.007 (e7): x 2");
+}
+
+#[test]
+fn a_missed_claim_has_its_reason_as_data() {
+    let mut judge = Judge::new(cluster()).following(&[Arc::new(condition("x = 9", &cluster()).unwrap())]);
+    tell_all(&mut judge, "c1 puts #0 1 \n n1 holds 1 \n n1 boots \n n1 holds 2 \n mark calm \n n1 boots");
+    let reason = |claim: Claim| miss(&judge, &claim, SimTime(1_000_000_000));
+    assert_eq!(reason(always("x = 9", None)), Some(Miss::False(EventId(4))));
+    assert_eq!(reason(always("x = 9", Some("storm"))), Some(Miss::NeverHappened));
+    assert_eq!(reason(Claim::Not(Box::new(always("x = 9", None)))), None);
+    let eventually = |label: &str| Claim::Eventually {
+        that: State::Meets("x = 9".to_owned()),
+        after: Some(Since::Beginning(label.to_owned())),
+        within: None,
+    };
+    assert_eq!(reason(eventually("calm")), Some(Miss::NotReached(EventId(7))));
+    assert_eq!(reason(eventually("storm")), Some(Miss::NeverHappened));
 }
 
 #[test]

@@ -3,8 +3,11 @@
 //! A property without evidence is neither kept nor violated. Its row in the table says what counts as one observation, and which facts a
 //! protocol must declare for there to be any.
 
+mod miss;
 mod operations;
 mod states;
+
+pub use miss::{Miss, lack, miss};
 
 use crate::claim::{Answer, Claim, Measure};
 use crate::history::{Ending, OperationHistory};
@@ -47,44 +50,58 @@ pub(super) struct Finding {
     ruling: Ruling,
     text: String,
     event: Option<EventId>,
+    /// `None` if the claim is true.
+    miss: Option<Miss>,
+    /// The text for a reader who knows already that there was nothing to judge, if it differs.
+    lack: Option<String>,
     /// Whether it is false only because nothing of the kind happened. Then the opposite claim is not true either: it has
     /// nothing to judge.
     is_absent: bool,
 }
 
 impl Finding {
-    pub fn new(holds: bool, text: String, event: Option<EventId>) -> Self {
-        let ruling = if holds { Ruling::Held } else { Ruling::Broken };
-        Finding { ruling, text, event, is_absent: false }
+    fn new(miss: Option<Miss>, text: String, event: Option<EventId>) -> Self {
+        let ruling = if miss.is_none() { Ruling::Held } else { Ruling::Broken };
+        Finding { ruling, text, event, miss, lack: None, is_absent: false }
+    }
+
+    pub fn held(text: String, event: Option<EventId>) -> Self {
+        Finding::new(None, text, event)
+    }
+
+    pub fn missed(miss: Miss, text: String, event: Option<EventId>) -> Self {
+        Finding::new(Some(miss), text, event)
     }
 
     /// Creates the result for a claim that is false because nothing of the kind happened.
-    pub fn absent(text: String) -> Self {
-        Finding { is_absent: true, ..Finding::new(false, text, None) }
+    fn absent(miss: Miss, text: String) -> Self {
+        Finding { is_absent: true, ..Finding::missed(miss, text, None) }
     }
 
     /// Creates the result for a label without an operation or moment. A scenario may expect that something never happens,
     /// so the opposite claim is true.
     pub fn never(label: &str) -> Self {
-        Finding::new(false, format!("{label} never happened"), None)
+        Finding::missed(Miss::NeverHappened, format!("{label} never happened"), None)
     }
 
-    pub fn nothing(text: String) -> Self {
-        Finding { ruling: Ruling::NothingToJudge, text, event: None, is_absent: false }
+    /// Creates the result for a run that gave nothing to judge. `head` is the start of the text.
+    pub fn nothing(head: &str, lack: &str) -> Self {
+        let finding = Finding::missed(Miss::Unjudged, format!("{head}nothing to judge: {lack}"), None);
+        Finding { ruling: Ruling::NothingToJudge, lack: Some(format!("{head}{lack}")), ..finding }
     }
 
     pub fn undecided(text: String) -> Self {
-        Finding { ruling: Ruling::Undecided, text, event: None, is_absent: false }
+        Finding { ruling: Ruling::Undecided, ..Finding::missed(Miss::Unjudged, text, None) }
     }
 
     fn negated(self) -> Self {
-        let ruling = match self.ruling {
-            Ruling::Held => Ruling::Broken,
-            Ruling::Broken if self.is_absent => Ruling::NothingToJudge,
-            Ruling::Broken => Ruling::Held,
-            open => open,
+        let (ruling, miss) = match self.ruling {
+            Ruling::Held => (Ruling::Broken, Some(Miss::Opposite)),
+            Ruling::Broken if self.is_absent => (Ruling::NothingToJudge, self.miss),
+            Ruling::Broken => (Ruling::Held, None),
+            open => (open, self.miss),
         };
-        Finding { ruling, is_absent: false, ..self }
+        Finding { ruling, miss, is_absent: false, ..self }
     }
 }
 
@@ -125,8 +142,8 @@ impl Judge {
             Claim::Failed(label) => self.find_endings(label, "failed", end),
             Claim::Unknown(label) => self.find_endings(label, "unknown", end),
             Claim::Noted(words) => match self.history.notes.iter().find(|(_, note)| note.contains(words)) {
-                Some((moment, note)) => Finding::new(true, format!("noted: {note}"), Some(moment.event)),
-                None => Finding::new(false, format!("no node noted {words:?}"), None),
+                Some((moment, note)) => Finding::held(format!("noted: {note}"), Some(moment.event)),
+                None => Finding::missed(Miss::NotNoted, format!("no node noted {words:?}"), None),
             },
             Claim::AtLeast(measure, least) => {
                 self.find_count(*measure, end, |count| count >= *least as f64, &format!("at least {least}"))
@@ -144,7 +161,7 @@ impl Judge {
                     Ruling::NothingToJudge | Ruling::Undecided => "",
                 };
                 let finding = finding.negated();
-                Finding { text: finding.text + how, ..finding }
+                Finding { text: finding.text + how, lack: finding.lack.map(|lack| lack + how), ..finding }
             }
         }
     }
@@ -156,10 +173,17 @@ impl Judge {
         let count = match self.measured(measure, end) {
             Ok(count) => count,
             Err(Unmeasured::Undecided(why)) => return Finding::undecided(labelled(&why)),
-            Err(Unmeasured::Nothing(why)) if is_met(0.0) => return Finding::nothing(labelled(&why)),
-            Err(Unmeasured::Nothing(why)) => return Finding::absent(labelled(&format!("{why}, {limit} expected"))),
+            Err(Unmeasured::Nothing(why)) if is_met(0.0) => return Finding::nothing(&labelled(""), &why),
+            Err(Unmeasured::Nothing(why)) => {
+                let finding = Finding::nothing(&labelled(""), &format!("{why}, {limit} expected"));
+                return Finding { ruling: Ruling::Broken, is_absent: true, ..finding };
+            }
         };
-        Finding::new(is_met(count), labelled(&format!("{}, {limit} expected", short(count))), None)
+        Finding::new(
+            (!is_met(count)).then_some(Miss::BeyondLimit),
+            labelled(&format!("{}, {limit} expected", short(count))),
+            None,
+        )
     }
 
     fn find_property(&self, property: Property) -> Finding {
@@ -174,15 +198,15 @@ impl Judge {
             let is_judged_at_end = matches!(violation.promise, Property::AcksDurable | Property::WritesKept);
             let at = if is_judged_at_end { "; see" } else { " at" };
             let text = format!("{part}{about}{}{at} {}", violation.headline, violation.event);
-            return Finding::new(false, text, Some(violation.event));
+            return Finding::missed(Miss::Violated(violation.promise, violation.event), text, Some(violation.event));
         }
         if self.judged(property) == 0 {
-            return Finding::nothing(self.lacking(property));
+            return Finding::nothing("", &self.lacking(property));
         }
         match self.consistency(property) {
             Some(Ordered::Unknown(text)) => Finding::undecided(text.clone()),
-            Some(Ordered::Kept(text)) => Finding::new(true, text.clone(), None),
-            _ => Finding::new(true, (property.definition().kept)(self), None),
+            Some(Ordered::Kept(text)) => Finding::held(text.clone(), None),
+            _ => Finding::held((property.definition().kept)(self), None),
         }
     }
 }
@@ -249,14 +273,13 @@ impl Judge {
     pub(crate) fn lacking(&self, property: Property) -> String {
         let missing: Vec<FactKind> =
             property.judged_by().iter().filter(|kind| !self.evidence.has(**kind)).copied().collect();
-        let mut text = "nothing to judge: ".to_owned();
         if missing.contains(&FactKind::Returned) && self.history.operations().next().is_none() {
-            return text + "no client started an operation";
+            return "no client started an operation".to_owned();
         }
         if missing.contains(&FactKind::Returned) && self.evidence.has(FactKind::TimedOut) {
-            return text + "no operation was answered";
+            return "no operation was answered".to_owned();
         }
-        text += &match missing.as_slice() {
+        let mut text = match missing.as_slice() {
             [] => property.definition().lacks.to_owned(),
             missing => undeclared(missing),
         };

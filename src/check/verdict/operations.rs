@@ -1,7 +1,7 @@
 //! Claims about the operations of a label. The end of a run cuts off the last requests of a repeated operation, which says nothing about
 //! the protocol, so these requests are left out.
 
-use super::{Finding, undeclared};
+use super::{Finding, Miss, undeclared};
 use crate::history::{Ending, OperationHistory};
 use crate::judge::Judge;
 use pessimist_node::{Datum, FactKind, Fault, SimSpan, SimTime};
@@ -18,7 +18,7 @@ impl Judge {
         let Some(first) = operations.first() else { return Finding::never(label) };
         let is_store = survivors.is_empty() && self.knows_stores();
         if survivors.is_empty() && !is_store && !self.evidence.has(FactKind::Appended) {
-            return Finding::absent(undeclared(&[FactKind::Applied, FactKind::Stored]));
+            return Finding::absent(Miss::Unjudged, undeclared(&[FactKind::Applied, FactKind::Stored]));
         }
         let gone = if is_store { self.lost_writes() } else { Vec::new() };
         let survives = |operation: &OperationHistory| match is_store {
@@ -29,15 +29,16 @@ impl Judge {
         let lost: Vec<_> = operations.iter().filter(|operation| !survives(operation)).collect();
         let event = took_effect(first);
         match lost.as_slice() {
-            [] if operations.len() == 1 => Finding::new(true, format!("{} survived{left_out}", first.op), event),
-            [] => Finding::new(true, format!("{label}: all {} survived{left_out}", operations.len()), event),
+            [] if operations.len() == 1 => Finding::held(format!("{} survived{left_out}", first.op), event),
+            [] => Finding::held(format!("{label}: all {} survived{left_out}", operations.len()), event),
             [only] if took_effect(only).is_none() => {
-                Finding::new(false, format!("{} never took effect", only.op), None)
+                Finding::missed(Miss::NoEffect, format!("{} never took effect", only.op), None)
             }
-            [only] => Finding::new(false, format!("{} was applied and lost", only.op), None),
+            [only] => Finding::missed(Miss::Lost, format!("{} was applied and lost", only.op), None),
             lost => {
                 let text = format!("{label}: {} of {} did not survive{left_out}", lost.len(), operations.len());
-                Finding::new(false, text, None)
+                let is_lost = lost.iter().any(|operation| took_effect(operation).is_some());
+                Finding::missed(if is_lost { Miss::Lost } else { Miss::NoEffect }, text, None)
             }
         }
     }
@@ -52,11 +53,19 @@ impl Judge {
                 Ending::Ok(value) if value == wanted => {
                     last = Some((format!("{label} got {value}{left_out}"), event))
                 }
-                Ending::Ok(value) => return Finding::new(false, format!("{label} got {value}, not {wanted}"), event),
-                other => return Finding::new(false, format!("{label} got no answer: {}", other.word()), event),
+                Ending::Ok(value) => {
+                    return Finding::missed(Miss::OtherValue, format!("{label} got {value}, not {wanted}"), event);
+                }
+                other => {
+                    return Finding::missed(
+                        unwanted(other),
+                        format!("{label} got no answer: {}", other.word()),
+                        event,
+                    );
+                }
             }
         }
-        last.map_or_else(|| Finding::never(label), |(text, event)| Finding::new(true, text, event))
+        last.map_or_else(|| Finding::never(label), |(text, event)| Finding::held(text, event))
     }
 
     /// Checks that all due operations of a label ended with the wanted outcome: ok, failed or unknown.
@@ -72,7 +81,8 @@ impl Judge {
         });
         let counts: Vec<String> = counts.into_iter().flatten().collect();
         let expected = if other.is_some() { format!(", {wanted} expected") } else { String::new() };
-        Finding::new(other.is_none(), format!("{label}: {}{expected}{left_out}", counts.join(", ")), settled)
+        let miss = other.map(|operation| unwanted(&operation.ending));
+        Finding::new(miss, format!("{label}: {}{expected}{left_out}", counts.join(", ")), settled)
     }
 
     /// Returns the operations of a label that had time to be answered in a run that ended at `end`, in order.
@@ -111,5 +121,14 @@ impl Judge {
             (changes_before(it.invoked) == changes_before(ended)).then(|| ended.time.since(it.invoked.time))
         });
         spans.max().unwrap_or_default()
+    }
+}
+
+/// Returns the miss for an operation that should have ended in another way.
+fn unwanted(ending: &Ending) -> Miss {
+    match ending {
+        Ending::Ok(_) => Miss::Succeeded,
+        Ending::Failed => Miss::Failed,
+        _ => Miss::Unanswered,
     }
 }

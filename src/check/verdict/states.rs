@@ -1,7 +1,6 @@
 //! Claims about states that a run must reach in time: [`Claim::Eventually`](crate::Claim::Eventually).
 
-use super::Finding;
-use super::undeclared;
+use super::{Finding, Miss, undeclared};
 use crate::claim::{Since, State};
 use crate::history::{Ending, FaultHistory, History, Moment, OperationHistory, undoes};
 use crate::judge::Judge;
@@ -41,15 +40,16 @@ impl Judge {
             let is_during = outages.iter().any(|outage| outage.covers(judged));
             let during = if is_during { ", judged during the fault" } else { "" };
             let Some(reached) = reached else {
-                if let Some(why) = self.unseen(that) {
-                    return Finding::absent(format!("{claim}: {why}"));
+                if let Some((miss, why)) = self.unseen(that) {
+                    return Finding::absent(miss, format!("{claim}: {why}"));
                 }
                 let text = format!("{claim}: not in the remaining {}{during}", brief(end.since(moment.time)));
-                return Finding::new(false, text, Some(moment.event));
+                return Finding::missed(Miss::NotReached(moment.event), text, Some(moment.event));
             };
             let took = reached.time.since(moment.time);
             if within.is_some_and(|within| took > within) {
-                return Finding::new(false, format!("{claim}: took {}{during}", brief(took)), Some(reached.event));
+                let text = format!("{claim}: took {}{during}", brief(took));
+                return Finding::missed(Miss::Late(reached.event), text, Some(reached.event));
             }
             if is_during {
                 caveat = during;
@@ -58,7 +58,7 @@ impl Judge {
         }
         match slowest {
             None => Finding::never(&after.map(Since::to_string).unwrap_or_default()),
-            Some((took, event)) => Finding::new(true, format!("{claim}: {}{caveat}", brief(took)), Some(event)),
+            Some((took, event)) => Finding::held(format!("{claim}: {}{caveat}", brief(took)), Some(event)),
         }
     }
 
@@ -110,16 +110,18 @@ impl Judge {
 
     /// Explains why the run cannot show a state: no node declares the facts that would prove it, or no client started the
     /// operation.
-    fn unseen(&self, state: &State) -> Option<String> {
+    fn unseen(&self, state: &State) -> Option<(Miss, String)> {
         let is_silent = |kinds: &[FactKind]| !kinds.iter().any(|kind| self.evidence.has(*kind));
         if let Some(label) = state.label().filter(|label| self.history.labelled(label).next().is_none()) {
-            return Some(format!("{label} never happened"));
+            return Some((Miss::NeverHappened, format!("{label} never happened")));
         }
         match state {
-            State::HasLeader if self.history.terms.is_empty() => Some(undeclared(&[FactKind::BecameLeader])),
+            State::HasLeader if self.history.terms.is_empty() => {
+                Some((Miss::Unjudged, undeclared(&[FactKind::BecameLeader])))
+            }
             State::Applied(_) | State::AllHave(_) | State::Converged => {
                 let shown_by = [FactKind::Applied, FactKind::Stored];
-                is_silent(&shown_by).then(|| undeclared(&shown_by))
+                is_silent(&shown_by).then(|| (Miss::Unjudged, undeclared(&shown_by)))
             }
             State::HasLeader | State::Ok(_) | State::Done(_) | State::Meets(_) => None,
         }
