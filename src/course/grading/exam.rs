@@ -90,6 +90,11 @@ impl Task {
 fn result_of(result: Result<&(), &Finding>) -> Value {
     match result {
         Ok(()) => json!({"passed": true, "found": ""}),
-        Err(finding) => json!({"passed": false, "found": finding.to_string()}),
+        Err(finding) => json!({
+            "passed": false,
+            "found": finding.to_string(),
+            "without_next": Finding { next: Vec::new(), ..finding.clone() }.to_string(),
+            "is_unrepeatable": finding.is_unrepeatable(),
+        }),
     }
 }

@@ -68,14 +68,26 @@ impl Marked {
     }
 
     /// Iterates over the tests of the exam, each with its status and explanation.
-    pub(super) fn each<'a>(
-        &'a self,
-        assignment: &'a Assignment,
-    ) -> impl Iterator<Item = (&'a Test, &'static str, String)> {
+    pub(super) fn each<'a>(&'a self, assignment: &'a Assignment) -> impl Iterator<Item = Taken<'a>> {
         assignment.exam.iter().enumerate().map(|(index, test)| {
             let (state, found) = self.outcomes.get(index).map_or(("not run", String::new()), Outcome::describe);
-            (test, state, found)
+            Taken { test, is_passed: self.outcomes.get(index) == Some(&Outcome::Passed), state, found }
         })
+    }
+}
+
+/// A test with its outcome for one submission.
+pub(super) struct Taken<'a> {
+    pub test: &'a Test,
+    pub is_passed: bool,
+    /// The status and the explanation: see [`Outcome::describe`].
+    pub state: &'static str,
+    pub found: String,
+}
+
+impl Taken<'_> {
+    pub fn earned(&self) -> u32 {
+        if self.is_passed { self.test.points } else { 0 }
     }
 }
 

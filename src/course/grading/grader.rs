@@ -53,6 +53,16 @@ const STARTER: &str = ".starter";
 /// Divisor of the time limit for further tests, if the first test did not end.
 const IMPATIENCE: u64 = 10;
 
+/// The result of one test's process.
+pub(super) struct TestResult {
+    pub outcome: Outcome,
+    note: Option<String>,
+    /// The finding of a failed test, without the student's next steps.
+    pub without_next: Option<String>,
+    /// Whether the same seed gave two different runs.
+    is_unrepeatable: bool,
+}
+
 impl Grader<'_> {
     /// Builds and runs the unchanged starter crate, which also downloads and compiles the libraries of all submissions. Builds our solution
     /// if these submissions need it. Without this check, a missing library or linker would look like a mistake of every student.
@@ -71,7 +81,7 @@ impl Grader<'_> {
             )
         })?;
         let built = Built { folder, program };
-        if let (Outcome::Void(why), _) = self.take(&built, 0, self.patience) {
+        if let Outcome::Void(why) = self.take(&built, 0, self.patience).outcome {
             let program = built.program.display();
             return Err(format!(
                 "no submission was graded, because not even the unchanged starter crate can be tested here\n\
@@ -109,28 +119,36 @@ impl Grader<'_> {
     fn take_all(&self, built: &Built, marked: &mut Marked) {
         let take = |test, patience| self.take(built, test, patience);
         let first = take(0, self.patience);
-        if matches!(&first.0, Outcome::Failed(found) if found.contains(ANOTHER_RUN)) {
+        if first.is_unrepeatable {
             // The grade would differ each time.
             let void = Outcome::Void(format!("not run: {ANOTHER_RUN}"));
-            marked.outcomes =
-                std::iter::once(first.0).chain(self.assignment.exam[1..].iter().map(|_| void.clone())).collect();
+            marked.outcomes = std::iter::once(first.outcome)
+                .chain(self.assignment.exam[1..].iter().map(|_| void.clone()))
+                .collect();
             return;
         }
-        let patience = if first.0.is_endless() { self.patience.div_ceil(IMPATIENCE) } else { self.patience };
+        let patience = if first.outcome.is_endless() { self.patience.div_ceil(IMPATIENCE) } else { self.patience };
         let others = (1..self.assignment.exam.len()).into_par_iter().map(|test| take(test, patience));
-        let others: Vec<(Outcome, Option<String>)> = others.collect();
-        for (outcome, note) in std::iter::once(first).chain(others) {
+        let others: Vec<TestResult> = others.collect();
+        for TestResult { outcome, note, .. } in std::iter::once(first).chain(others) {
             marked.outcomes.push(outcome);
             marked.notes.extend(note.filter(|note| !marked.notes.contains(note)).into_iter().collect::<Vec<_>>());
         }
     }
 
-    /// Runs one test in a separate process; returns its outcome and a note.
-    pub(super) fn take(&self, built: &Built, test: usize, patience: u64) -> (Outcome, Option<String>) {
+    /// Runs one test in a separate process.
+    pub(super) fn take(&self, built: &Built, test: usize, patience: u64) -> TestResult {
         let task = self.task(What::Test(test), self.draw(&format!("seeds of {test}")));
         let ended = match run(Command::new(&built.program).current_dir(&built.folder), &task.line(), patience) {
             Ok(ended) => ended,
-            Err(why) => return (Outcome::Void(why), None),
+            Err(why) => {
+                return TestResult {
+                    outcome: Outcome::Void(why),
+                    note: None,
+                    without_next: None,
+                    is_unrepeatable: false,
+                };
+            }
         };
         let is_other = |line: &str| !line.trim().is_empty() && !line.starts_with(&task.word);
         let note = ended.printed.lines().any(is_other).then(|| "it prints text, which is ignored".to_owned());
@@ -141,7 +159,8 @@ impl Grader<'_> {
             _ if ended.is_endless => Outcome::Endless(patience),
             _ => Outcome::Void("its process ended before the test was complete".to_owned()),
         };
-        (outcome, note)
+        let without_next = result["without_next"].as_str().map(str::to_owned);
+        TestResult { outcome, note, without_next, is_unrepeatable: result["is_unrepeatable"] == true }
     }
 
     /// Returns a task with a random secret word.

@@ -158,9 +158,9 @@ impl Grader<'_> {
             let was_passed = |test: &usize| marked.outcomes.get(*test) == Some(&Outcome::Passed);
             let exam = self.assignment.exam;
             let breaks = (0..exam.len()).filter(was_passed).find_map(|test| {
-                let (outcome, _) = self.take(&changed, test, self.patience);
-                let (state, found) = outcome.describe();
-                (outcome != Outcome::Passed).then_some((test, state, found))
+                let result = self.take(&changed, test, self.patience);
+                let (state, found) = result.outcome.describe();
+                (result.outcome != Outcome::Passed).then(|| (test, state, result.without_next.unwrap_or(found)))
             });
             let mut asked = vec![format!("Remove {}:{} from your code:", path.display(), lines.start())];
             asked.extend(
@@ -170,7 +170,7 @@ impl Grader<'_> {
             match breaks {
                 Some((test, state, found)) => {
                     let mut answer = vec![format!("\"{}\": {state}", exam[test].name)];
-                    answer.extend(found.lines().take_while(|line| !line.starts_with("NEXT")).map(str::to_owned));
+                    answer.extend(found.lines().map(str::to_owned));
                     return Some(Question { asked, answer });
                 }
                 None => {

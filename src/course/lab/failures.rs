@@ -55,6 +55,13 @@ pub struct Finding {
     pub next: Vec<String>,
 }
 
+impl Finding {
+    /// Returns whether the same seed gave two different runs.
+    pub(crate) fn is_unrepeatable(&self) -> bool {
+        self.headline == ANOTHER_RUN
+    }
+}
+
 /// Maximum number of lines of the story, so that the finding fits on a screen.
 const STORY: usize = 20;
 
@@ -93,6 +100,11 @@ impl fmt::Display for Finding {
     }
 }
 
+/// Returns the arguments with which a command selects a run.
+pub(super) fn arguments(scenario: &Scenario, seed: u64) -> String {
+    format!("{} --seed {seed}", scenario.name)
+}
+
 /// Number of main events to show from a run's beginning, and from its end.
 const TURNS: usize = 10;
 
@@ -104,9 +116,20 @@ impl Lab {
         seed: u64,
         judged: Result<CheckedRun, Failure>,
     ) -> Result<(), Box<Finding>> {
-        let judged = judged.map_err(|failure| self.failed(scenario, seed, failure))?;
+        self.judged_as(&arguments(scenario, seed), scenario, seed, judged)
+    }
+
+    /// Like [`Lab::judged`]. `called` has the arguments with which commands select the run.
+    pub(super) fn judged_as(
+        &self,
+        called: &str,
+        scenario: &Scenario,
+        seed: u64,
+        judged: Result<CheckedRun, Failure>,
+    ) -> Result<(), Box<Finding>> {
+        let judged = judged.map_err(|failure| self.failed(called, scenario, seed, failure))?;
         if is_stopped(&judged) {
-            return Err(self.endless(scenario, seed, &judged).into());
+            return Err(self.endless(called, scenario, seed, &judged).into());
         }
         let Some(what) = failure_of(scenario, &judged) else { return Ok(()) };
         let mut finding = Finding { run: name(scenario, seed), headline: what, ..Finding::default() };
@@ -137,8 +160,8 @@ impl Lab {
             finding.why = self.why(scenario, seed, at);
         }
         let at = at.map_or(String::new(), |at| format!(" --at {at}"));
-        finding.next.push(format!("cargo run -- view {} --seed {seed}{at}", scenario.name));
-        finding.next.push(format!("cargo run -- run {} --seed {seed}", scenario.name));
+        finding.next.push(format!("cargo run -- view {called}{at}"));
+        finding.next.push(format!("cargo run -- run {called}"));
         Err(finding.into())
     }
 
@@ -210,17 +233,17 @@ impl Lab {
     }
 
     /// Returns the finding for a panic in the student's code, or for a run without a verdict.
-    pub(super) fn failed(&self, scenario: &Scenario, seed: u64, failure: Failure) -> Finding {
+    pub(super) fn failed(&self, called: &str, scenario: &Scenario, seed: u64, failure: Failure) -> Finding {
         let headline = match &failure {
             Failure::Panicked(text) => format!("your code panicked: {}", text.lines().next().unwrap_or_default()),
             other => other.to_string(),
         };
-        let run = format!("cargo run -- run {} --seed {seed} --format log", scenario.name);
+        let run = format!("cargo run -- run {called} --format log");
         Finding { run: name(scenario, seed), headline, next: vec![run], ..Finding::default() }
     }
 
     /// Returns the finding for a run that never ends.
-    fn endless(&self, scenario: &Scenario, seed: u64, judged: &CheckedRun) -> Finding {
+    fn endless(&self, called: &str, scenario: &Scenario, seed: u64, judged: &CheckedRun) -> Finding {
         let events = grouped(judged.events.into());
         let headline = match judged.over {
             StopReason::Standstill => "time stands still: handlers keep causing events without delay".to_owned(),
@@ -229,7 +252,7 @@ impl Lab {
         let details = vec![
             "Does a timer set itself again without a delay, or does a message cause several like it?".to_owned(),
         ];
-        let next = vec![format!("cargo run -- view {} --seed {seed}", scenario.name)];
+        let next = vec![format!("cargo run -- view {called}")];
         Finding { run: name(scenario, seed), headline, details, next, ..Finding::default() }
     }
 }

@@ -124,9 +124,9 @@ impl Lab {
             Scenario::parse(name, &text, None).map_err(|mistake| cannot_be_run(name, &mistake.to_string()))?;
         let seed = scenario.plan.seed;
         let judged = self.prepare(&scenario)?.judge(seed);
-        self.judged(&scenario, seed, judged).map_err(|finding| {
-            let commands = finding.next.iter().map(|command| command.replace(&format!(" --seed {seed}"), ""));
-            let next = std::iter::once(saving(name, &text)).chain(commands).collect();
+        // The file has the seed, so commands need not name it.
+        self.judged_as(&scenario.name, &scenario, seed, judged).map_err(|finding| {
+            let next = std::iter::once(saving(name, &text)).chain(finding.next.clone()).collect();
             Box::new(Finding { run: String::new(), next, ..*finding })
         })
     }

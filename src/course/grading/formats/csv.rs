@@ -1,6 +1,5 @@
 //! Grades as tables for spreadsheets and for the systems of universities.
 
-use super::earned;
 use crate::grading::gradebook::{Entry, Gradebook};
 
 enum Cell {
@@ -45,7 +44,7 @@ impl Gradebook<'_> {
             row.push(Cell::Number(marked.points(self.assignment)));
             row.push(entry.days_late.map_or(Cell::from(""), Cell::Number));
         }
-        row.extend(marked.each(self.assignment).map(|(test, state, _)| Cell::Number(earned(test, state))));
+        row.extend(marked.each(self.assignment).map(|taken| Cell::Number(taken.earned())));
         row.extend(marked.parts.iter().map(|part| Cell::Number(part.points)));
         // The first line of each note is enough to find the details in the other formats.
         let notes = marked.notes.iter().map(String::as_str).chain(self.remarks(entry));

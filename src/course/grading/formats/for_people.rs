@@ -1,7 +1,6 @@
 //! Grades for people: text for a terminal, and Markdown for code hosting sites or for one student alone.
 
-use super::earned;
-use crate::grading::gradebook::{Entry, Gradebook, Outcome, Part};
+use crate::grading::gradebook::{Entry, Gradebook, Outcome, Part, Taken};
 use crate::grading::oral_exam::Question;
 use pessimist_trace::{escape_markdown, markdown_block, shown, width};
 use std::fmt::Write;
@@ -32,8 +31,8 @@ impl Gradebook<'_> {
         // Submissions can print control characters, which terminals interpret as commands.
         let mut line = |line: String| writeln!(text, "{}", format!("{:<wide$}  {}", "", shown(&line)).trim_end());
         // Nobody needs a list of all tests for a submission that does not exist.
-        let failed = marked.each(assignment).filter(|(_, state, _)| entry.is_submitted && *state != "passed");
-        for (test, state, found) in failed {
+        let failed = marked.each(assignment).filter(|taken| entry.is_submitted && !taken.is_passed);
+        for Taken { test, state, found, .. } in failed {
             let _ = line(format!("  {:>3}  {}: {state}", -i64::from(test.points), test.name));
             let _ = found.lines().next().map_or(Ok(()), |first| line(format!("       {first}")));
         }
@@ -93,8 +92,8 @@ impl Gradebook<'_> {
     fn grade(&self, entry: &Entry, text: &mut String) {
         let marked = &entry.marked;
         *text += "\n| test | points |\n|---|---|\n";
-        for (test, state, _) in marked.each(self.assignment) {
-            let _ = writeln!(text, "| {} | {} of {} |", escape_markdown(test.name), earned(test, state), test.points);
+        for taken @ Taken { test, .. } in marked.each(self.assignment) {
+            let _ = writeln!(text, "| {} | {} of {} |", escape_markdown(test.name), taken.earned(), test.points);
         }
         for Part { name, points, of, said } in &marked.parts {
             let _ = writeln!(text, "| {name}: {} | {points} of {of} |", escape_markdown(said));
@@ -110,7 +109,7 @@ impl Gradebook<'_> {
                 let _ = write!(text, "\n\n  {}", markdown_block(rest).trim_end().replace('\n', "\n  "));
             }
         }
-        for (test, state, found) in marked.each(self.assignment).filter(|(_, _, found)| !found.is_empty()) {
+        for Taken { test, state, found, .. } in marked.each(self.assignment).filter(|taken| !taken.found.is_empty()) {
             let (name, found) = (escape_markdown(test.name), markdown_block(found.trim_end()));
             let _ = write!(text, "\n\n**{name}**: {state}\n\n{found}");
         }

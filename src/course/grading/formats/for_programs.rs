@@ -1,8 +1,6 @@
 //! Grades for programs: JSON, Gradescope's `results.json`, and JUnit XML for build servers.
 
-use super::earned;
-use crate::assignments::Test;
-use crate::grading::gradebook::{Entry, Gradebook, Part};
+use crate::grading::gradebook::{Entry, Gradebook, Part, Taken};
 use pessimist_trace::escape_xml;
 use serde_json::{Value, json};
 use std::fmt::Write;
@@ -18,7 +16,7 @@ impl Gradebook<'_> {
     }
 
     fn entry_as_json(&self, entry: &Entry) -> Value {
-        let test = |(test, state, found): (&Test, &str, String)| json!({"test": test.name, "state": state, "points": earned(test, state), "of": test.points, "found": found});
+        let test = |taken: Taken| json!({"test": taken.test.name, "state": taken.state, "points": taken.earned(), "of": taken.test.points, "found": taken.found});
         let part = |part: &Part| json!({"part": part.name, "points": part.points, "of": part.of, "said": part.said});
         let marked = &entry.marked;
         let remarks = self.remarks(entry).into_iter().map(str::to_owned);
@@ -50,13 +48,14 @@ impl Gradebook<'_> {
     ///
     /// Format: <https://gradescope-autograders.readthedocs.io/en/latest/specs/>
     pub fn as_gradescope(&self, entry: &Entry) -> Value {
-        let test = |(test, state, found): (&Test, &str, String)| {
+        let test = |taken: Taken| {
+            let Taken { test, is_passed, state, found } = &taken;
             let is_hidden = test.scenario.starts_with("hidden/");
             json!({
                 "name": test.name,
-                "score": earned(test, state),
+                "score": taken.earned(),
                 "max_score": test.points,
-                "output": if found.is_empty() && state != "passed" { state.to_owned() } else { found },
+                "output": if found.is_empty() && !is_passed { *state } else { found.as_str() },
                 "visibility": if is_hidden { "after_due_date" } else { "visible" },
             })
         };
@@ -85,15 +84,15 @@ impl Gradebook<'_> {
     fn suite(&self, entry: &Entry, text: &mut String) {
         let (assignment, marked) = (self.assignment, &entry.marked);
         let name = escape_xml(entry.name());
-        let failures = marked.each(assignment).filter(|(_, state, _)| *state != "passed").count();
+        let failures = marked.each(assignment).filter(|taken| !taken.is_passed).count();
         let tests = assignment.exam.len();
         let _ = writeln!(text, "  <testsuite name=\"{name}\" tests=\"{tests}\" failures=\"{failures}\">");
-        for (test, state, found) in marked.each(assignment) {
+        for Taken { test, is_passed, state, found } in marked.each(assignment) {
             let class = format!("{}.{name}", assignment.name);
             let head = format!("    <testcase classname=\"{class}\" name=\"{}\"", escape_xml(test.name));
-            let _ = match state {
-                "passed" => writeln!(text, "{head}/>"),
-                _ => writeln!(
+            let _ = match is_passed {
+                true => writeln!(text, "{head}/>"),
+                false => writeln!(
                     text,
                     "{head}>\n      <failure message=\"{state}\">{}</failure>\n    </testcase>",
                     escape_xml(&found)

@@ -8,7 +8,7 @@ mod for_programs;
 mod tests;
 
 use super::gradebook::{Entry, Gradebook, Marked};
-use crate::assignments::{Assignment, Test};
+use crate::assignments::Assignment;
 use serde_json::Value;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -68,9 +68,4 @@ pub fn as_junit(assignment: &Assignment, all: &[Marked]) -> String {
 
 pub fn as_text(assignment: &Assignment, all: &[Marked]) -> String {
     Gradebook::new(assignment, all.to_vec()).as_text()
-}
-
-/// Returns the points for a test with this status.
-fn earned(test: &Test, state: &str) -> u32 {
-    if state == "passed" { test.points } else { 0 }
 }
