@@ -3,16 +3,14 @@
 use pessimist_node::EventId;
 use pessimist_trace::internal::plain;
 
-/// Printed phrases and signs with their spoken forms, applied in this order.
+/// The notation of events and the signs, with their spoken forms, applied in this order. A test takes the notation from a real run, so
+/// that it cannot change unnoticed.
 const PHRASES: &[(&str, &str)] = &[
     (": candidate, term ", ", and it starts an election for term "),
     (": UNKNOWN", ", and the outcome is unknown"),
     ("CUT: ", "a cut parts "),
     ("CUT ", "a cut parts "),
-    ("; disk: ", "; its disk holds "),
     ("? (", "? "),
-    ("ok-but-lost", "ok but lost"),
-    (" (--verbose)", ""),
     ("...", " and so on"),
     ("..", " to "),
     ("->", " to "),

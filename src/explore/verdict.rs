@@ -84,6 +84,7 @@ impl<'a> Searched<'a> {
         self.exploration.expect.iter().any(|expectation| names(&expectation.claim))
     }
 
+    /// Returns a verdict for each promise, in their order, and then for each condition and each goal.
     pub fn verdicts(self) -> Vec<Verdict> {
         let Exploration { wanted, goals, ends, .. } = self.exploration;
         let verdict = |standing, text| Verdict { standing, text };

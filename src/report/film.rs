@@ -11,10 +11,11 @@
 mod tests;
 
 use super::pace::Pace;
-use super::{judged, questions, setting, shown_violations, standings};
+use super::questions::{frequency, posed};
+use super::{setting, shown_violations, standings};
 use pessimist_check::{self as check, Ruling, Verdict};
-use pessimist_explain::internal::{CutLinks, History};
-use pessimist_explain::{Asked, CausalStep, Scene, Standing, StoryInput, scenes};
+use pessimist_explain::internal::{CutLinks, Findings, History, Posed, RunIndex, Story};
+use pessimist_explain::{CausalStep, Scene, Standing, StoryInput};
 use pessimist_node::{Badge, EventId, LossReason, NodeId, SimTime, SortedMap, SortedSet};
 use pessimist_scenario::{CheckedRun, RecordedRun, Scenario};
 use pessimist_trace::{EventKind, Trace};
@@ -105,7 +106,8 @@ struct Question {
     time: u64,
     text: String,
     options: Vec<String>,
-    answer: Option<String>,
+    /// The correct option, and the answer in full.
+    answer: Option<(String, String)>,
     /// The time at which the run shows the answer; `None` if it does so only at its end.
     shown: Option<u64>,
     because: String,
@@ -128,18 +130,17 @@ struct Broken {
 impl Film {
     pub fn new(run: Filmed<'_>) -> Self {
         let Filmed { scenario, opened, rulings, judge, explained, from } = run;
-        let asked = questions(scenario, opened);
+        let findings = Findings { questions: posed(scenario, opened), ..Findings::default() };
         let (trace, end) = (opened.session.trace(), opened.session.end());
         let telling = StoryInput {
             end,
-            questions: asked.clone(),
             from_start: setting::from_start(&scenario.plan),
             lost: opened.judge.lost_operations(),
             ..StoryInput::default()
         };
-        let story: Vec<Scene> = scenes(trace, &telling);
+        let story: Vec<Scene> = Story::new(&RunIndex::from_trace(trace), &telling, &findings).scenes();
         let mut turns: Vec<SimTime> = story.iter().map(|scene| trace.record(scene.event).time()).collect();
-        turns.extend(asked.iter().map(|asked| asked.time));
+        turns.extend(findings.questions.iter().map(|posed| posed.asked.time));
         let broken = broken(scenario, opened);
         turns.extend(broken.iter().map(|broken| trace.record(EventId(broken.event)).time()));
         turns.sort_unstable();
@@ -149,13 +150,17 @@ impl Film {
         let (texts, statuses) = statuses(opened, &pace);
         let trace = opened.session.trace();
         let (messages, counts) = messages(trace, &pace);
-        let posed = opened.session.moments().iter().map(|moment| &scenario.questions[moment.question]);
-        let question = |(posed, asked): (&check::Question, &Asked)| Question {
-            many: matches!(posed, check::Question::Judge { .. }),
+        let written = opened.session.moments().iter().map(|moment| &scenario.questions[moment.question]);
+        let question = |(written, posed @ Posed { asked, .. }): (&check::Question, &Posed)| Question {
+            many: posed.runs.is_some(),
             time: micros(asked.time),
-            text: asked.text.clone(),
+            text: posed.text(),
             options: asked.options.clone(),
-            answer: asked.answer.clone().or_else(|| judged(posed, judge?)),
+            answer: asked
+                .answer
+                .clone()
+                .zip(asked.answer.clone())
+                .or_else(|| Film::answer_from_seeds(written, judge?)),
             shown: asked.shown.map(|event| micros(trace.record(event).time())),
             because: asked.because.clone(),
         };
@@ -185,10 +190,18 @@ impl Film {
             clocks: clocks(trace),
             cuts: cuts(trace, &history),
             scenes: story.into_iter().zip(whys).map(|(scene, why)| narrated(trace, scene, why)).collect(),
-            questions: posed.zip(&asked).map(question).collect(),
+            questions: written.zip(&findings.questions).map(question).collect(),
             verdicts: standings(rulings, opened, false).into_iter().map(|(how, text)| (word(how), text)).collect(),
             broken,
         }
+    }
+
+    /// Answers a question about many runs for the player: the correct option, and the answer in full. `judge` runs a seed.
+    pub fn answer_from_seeds(
+        question: &check::Question,
+        judge: &(dyn Fn(u64) -> Option<CheckedRun> + Sync),
+    ) -> Option<(String, String)> {
+        frequency(question, judge).map(|frequency| (frequency.option().to_owned(), frequency.to_string()))
     }
 
     pub fn title(&self) -> &str {

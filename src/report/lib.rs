@@ -19,5 +19,7 @@ pub use verdicts::{shown_violations, standings, unjudged};
 #[doc(hidden)]
 pub mod internal {
     pub use crate::page::page_head;
+    pub use crate::questions::posed;
     pub use crate::setting::{from_start, in_words};
+    pub use crate::verdicts::judgements;
 }

@@ -2,6 +2,7 @@
 
 use pessimist_check::{Answer, Question};
 use pessimist_explain::Asked;
+use pessimist_explain::internal::{Frequency, Posed};
 use pessimist_node::{EventId, Fact};
 use pessimist_scenario::{CheckedRun, Moment, RecordedRun, Scenario};
 use rayon::prelude::*;
@@ -11,7 +12,12 @@ const NO_ANSWER: &str = "It did not happen in this run.";
 
 /// Returns the questions that were reached in a run, in order and without predictions.
 pub fn questions(scenario: &Scenario, opened: &RecordedRun) -> Vec<Asked> {
-    let asked = |moment: &Moment| {
+    posed(scenario, opened).into_iter().map(|posed| Asked { text: posed.text(), ..posed.asked }).collect()
+}
+
+/// Returns the [`questions`] as typed parts.
+pub fn posed(scenario: &Scenario, opened: &RecordedRun) -> Vec<Posed> {
+    let posed = |moment: &Moment| {
         let question = &scenario.questions[moment.question];
         let at = (moment.time, moment.before);
         let (options, answer, because) = match question {
@@ -23,49 +29,43 @@ pub fn questions(scenario: &Scenario, opened: &RecordedRun) -> Vec<Asked> {
             }
             Question::Judge { because, .. } => (judge_options(), None, because.clone()),
         };
-        let text = match question {
-            // The text must show that the question is about many runs and not about this one.
-            Question::Judge { text, seeds, .. } => format!("{text} ({seeds} runs)"),
-            Question::Guess { text, .. } => text.clone(),
-        };
-        Asked {
+        let runs = if let Question::Judge { seeds, .. } = question { Some(*seeds) } else { None };
+        let asked = Asked {
             before: moment.before,
             time: moment.time,
-            text,
+            text: question.text().to_owned(),
             options,
             answered: None,
             answer,
             shown: answered_at(opened, question, moment.before),
             because: because.unwrap_or_default(),
-        }
+        };
+        Posed { asked, runs, sure: None }
     };
-    opened.session.moments().iter().map(asked).collect()
+    opened.session.moments().iter().map(posed).collect()
 }
 
 /// Answers a question about many runs: `sometimes: in 63 of 200 seeds`. `judge` runs a seed. Returns `None` for a
 /// question about one run.
 pub fn judged(question: &Question, judge: &(dyn Fn(u64) -> Option<CheckedRun> + Sync)) -> Option<String> {
+    frequency(question, judge).map(|frequency| frequency.to_string())
+}
+
+/// Returns the answer of [`judged`] as numbers.
+pub fn frequency(question: &Question, judge: &(dyn Fn(u64) -> Option<CheckedRun> + Sync)) -> Option<Frequency> {
     let Question::Judge { claim, seeds, .. } = question else { return None };
     let true_of = |seed: u64| {
         let judged = judge(seed)?;
         Some(judged.judge.verdict(claim, judged.end).holds)
     };
     let truths: Vec<bool> = (0..u64::from(*seeds)).into_par_iter().filter_map(true_of).collect();
-    if truths.is_empty() {
-        return None;
-    }
     let count = truths.iter().filter(|&&holds| holds).count();
-    let word = match count {
-        0 => "never",
-        _ if count == truths.len() => "always",
-        _ => "sometimes",
-    };
-    Some(format!("{word}: in {count} of {} seeds", truths.len()))
+    (!truths.is_empty()).then_some(Frequency { count, of: truths.len() })
 }
 
 /// Returns the possible answers to a question about many seeds.
 pub fn judge_options() -> Vec<String> {
-    ["always", "sometimes", "never"].map(str::to_owned).to_vec()
+    Frequency::OPTIONS.map(str::to_owned).to_vec()
 }
 
 pub fn answered_at(opened: &RecordedRun, question: &Question, before: EventId) -> Option<EventId> {

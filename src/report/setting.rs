@@ -11,8 +11,6 @@ use pessimist_trace::{COLUMNS, spaced_units};
 
 /// Maximum length of a description: two lines of a story.
 const LONGEST: usize = 158;
-/// The description of a network that loses nothing.
-const NO_LOSS: &str = ", no loss";
 /// Maximum length of lists and maps whose contents are shown. For longer ones the text only mentions them.
 const LONG_LIST: usize = 3;
 
@@ -20,14 +18,14 @@ const LONG_LIST: usize = 3;
 pub fn in_words(scenario: &Scenario) -> String {
     let plan = &scenario.plan;
     let groups: Vec<String> = plan.cluster.groups().iter().map(|group| group_words(plan, group)).collect();
-    let mut parts = vec![groups.join(", "), link_words(plan)];
+    let mut parts = vec![groups.join(", "), link_words(plan, ", no loss")];
     parts.extend(odd_links(plan));
     let cables = parts.len();
     parts.extend(cable_words(plan));
     parts.push(protocol_words(scenario, Detail::Whole));
     if parts.join("; ").len() > COLUMNS {
         // If the text does not fit on one line, leave out the default.
-        parts[1] = parts[1].replace(NO_LOSS, "");
+        parts[1] = link_words(plan, "");
     }
     let topology = &plan.topology;
     if parts.join("; ").len() > LONGEST && !topology.cables().is_empty() {
@@ -64,12 +62,13 @@ fn is_row(names: &[&str]) -> bool {
     numbers.is_some_and(|numbers| numbers.windows(2).all(|pair| pair[0] + 1 == pair[1]))
 }
 
-fn link_words(plan: &Plan) -> String {
+/// Describes the usual link. `no_loss` is the end of the text if it loses nothing.
+fn link_words(plan: &Plan, no_loss: &str) -> String {
     if let Some(schedule) = &plan.schedule {
         return format!("a fixed order, {} of 1 ms", count_of(schedule.steps.len(), "step"));
     }
     let link = &plan.link;
-    let loss = if link.loss_ppm == 0 { NO_LOSS.to_owned() } else { loss_words(link) };
+    let loss = if link.loss_ppm == 0 { no_loss.to_owned() } else { loss_words(link) };
     let within = if plan.topology.sites().is_empty() { "" } else { " within a site" };
     format!("delay {}{within}{loss}", law_words(&link.delay))
 }

@@ -2,47 +2,59 @@
 
 use pessimist_check::{Claim, Judge, Property, Ruling, Verdict, Violation};
 use pessimist_explain::Standing;
+use pessimist_explain::internal::{Judgement, Subject};
 use pessimist_explore::unexpected;
 use pessimist_scenario::{RecordedRun, Scenario};
 
 /// Describes each expectation that was judged, and its result. With `verbose`, promises that consist of several are
 /// listed one by one.
 pub fn standings(rulings: &[(Ruling, Verdict)], opened: &RecordedRun, verbose: bool) -> Vec<(Standing, String)> {
-    let mut lines = Vec::new();
+    judgements(rulings, opened, verbose).iter().map(|judgement| (judgement.standing, judgement.text())).collect()
+}
+
+/// Returns the [`standings`] as typed parts.
+pub fn judgements(rulings: &[(Ruling, Verdict)], opened: &RecordedRun, verbose: bool) -> Vec<Judgement> {
+    let mut all = Vec::new();
     for (ruling, verdict) in rulings {
         match verdict.claim {
             _ if !matches!(ruling, Ruling::Held | Ruling::Broken) => {}
             Claim::Holds(property) if verdict.holds && property.parts().len() > 1 => {
-                let is_judged = |part: &&Property| opened.judge.judged(**part) > 0;
-                let (parts, idle): (Vec<&Property>, Vec<&Property>) = property.parts().iter().partition(is_judged);
-                let one_by_one = if verbose { &parts[..] } else { &parts[..1] };
-                for part in one_by_one {
-                    let text = opened.judge.verdict(&Claim::Holds(**part), opened.session.end()).text;
-                    lines.push((Standing::Held, format!("{part}: {text}")));
-                }
-                let rest = parts.len() - one_by_one.len();
-                if rest > 0 {
-                    let promises = if rest == 1 { "promise" } else { "promises" };
-                    lines.push((Standing::Held, format!("{} other Raft {promises} (--verbose)", number_word(rest))));
-                }
-                if !idle.is_empty() {
-                    let names: Vec<&str> = idle.iter().map(|part| part.name()).collect();
-                    lines.push((Standing::Held, format!("nothing to judge for {}", names.join(", "))));
-                }
+                all.extend(kept_parts(property, opened, verbose));
             }
-            Claim::Violated(property) if verdict.holds => {
-                let mut line = standing(verdict);
-                let seen = opened.judge.violation(property).map(|it| it.seen.join("; ")).unwrap_or_default();
-                let is_main = property != Property::SinglePrimary;
-                if !is_main && !seen.is_empty() {
-                    line.1 += &format!("; {seen}");
-                }
-                lines.push(line);
+            Claim::Violated(property @ Property::SinglePrimary) if verdict.holds => {
+                // This violation has no report of its own.
+                let mut judgement = judgement(verdict);
+                let seen = opened.judge.violation(property).into_iter().flat_map(|violation| violation.seen);
+                seen.for_each(|seen| judgement.reason += &format!("; {seen}"));
+                all.push(judgement);
             }
-            _ => lines.push(standing(verdict)),
+            _ => all.push(judgement(verdict)),
         }
     }
-    lines
+    all
+}
+
+/// Returns the verdicts about a promise that consists of several and was kept.
+fn kept_parts(property: Property, opened: &RecordedRun, verbose: bool) -> Vec<Judgement> {
+    let is_judged = |part: &&Property| opened.judge.judged(**part) > 0;
+    let (parts, idle): (Vec<&Property>, Vec<&Property>) = property.parts().iter().partition(is_judged);
+    let one_by_one = if verbose { &parts[..] } else { &parts[..1] };
+    let kept = |part: &&Property| judgement(&opened.judge.verdict(&Claim::Holds(**part), opened.session.end()));
+    let mut all: Vec<Judgement> = one_by_one.iter().map(kept).collect();
+    let rest = parts.len() - one_by_one.len();
+    if rest > 0 {
+        let reason = format!("{} other Raft {}", number_word(rest), if rest == 1 { "promise" } else { "promises" });
+        all.push(Judgement { is_routine: true, ..Judgement::new(Standing::Held, Subject::Unlisted, reason) });
+    }
+    if !idle.is_empty() {
+        let names: Vec<&str> = idle.iter().map(|part| part.name()).collect();
+        all.push(Judgement::new(
+            Standing::Held,
+            Subject::Claim,
+            format!("nothing to judge for {}", names.join(", ")),
+        ));
+    }
+    all
 }
 
 /// Returns the expectations that are neither met nor broken, each with the reason.
@@ -61,17 +73,28 @@ fn number_word(number: usize) -> String {
     words.get(number).map_or_else(|| number.to_string(), |word| (*word).to_owned())
 }
 
-fn standing(verdict: &Verdict) -> (Standing, String) {
-    let Verdict { claim, holds, text, .. } = verdict;
+fn judgement(verdict: &Verdict) -> Judgement {
+    let Verdict { claim, holds, text, event } = verdict;
     let standing = if *holds { Standing::Held } else { Standing::Broken };
-    match claim {
-        Claim::Holds(property) => (standing, format!("{property}: {text}")),
-        Claim::Violated(property) if *holds => (Standing::Shown, format!("{property} broken, as expected: {text}")),
-        Claim::Violated(property) => (standing, format!("{property} should be broken, but was not: {text}")),
+    let (standing, subject) = match claim {
+        Claim::Holds(property) => (standing, Subject::Promise(property.name())),
+        Claim::Violated(property) if *holds => (Standing::Shown, Subject::Promise(property.name())),
+        Claim::Violated(property) => (standing, Subject::Unbroken(property.name())),
         // The scenario is meant to show a moment at which the condition is false.
-        Claim::Not(inner) if *holds && matches!(**inner, Claim::Always(_)) => (Standing::Shown, text.clone()),
-        _ => (standing, text.clone()),
+        Claim::Not(inner) if *holds && matches!(**inner, Claim::Always(_)) => (Standing::Shown, Subject::Claim),
+        _ => (standing, Subject::Claim),
+    };
+    Judgement {
+        // Raft keeps its own promises in almost every run, so they say less than what the author asks about.
+        is_routine: *claim == Claim::Holds(Property::ElectionSafety),
+        false_at: event.filter(|_| matches!(affirmed(claim), Claim::Always(_))),
+        ..Judgement::new(standing, subject, text.clone())
     }
+}
+
+/// Returns a claim without the `Not` around it.
+fn affirmed(claim: &Claim) -> &Claim {
+    if let Claim::Not(inner) = claim { affirmed(inner) } else { claim }
 }
 
 /// Returns the violations to show: first those that make the run a failure, then those that the scenario is meant to

@@ -46,6 +46,8 @@ pub mod internal {
     pub use crate::log::{Entry, Logged, NodeLog, Places, Room};
     pub use crate::recorded::{decoded_leniently, scenario_hash, with_line_feeds};
     pub use crate::text::layout;
-    pub use crate::words::{count_of, of_fact, plain, spaced, wish_words, with_date};
+    pub use crate::words::{
+        count_of, fault_clause, fault_remark, of_fact, plain, result_words, spaced, wish_words, with_date,
+    };
     pub use pessimist_node::internal::{bare, clock_words, side_by_side};
 }

@@ -3,7 +3,7 @@
 use super::record::{EventKind, OperationRecord, Trace};
 use pessimist_node::internal::{Wording, clock_words, describe_fact, steps_in_short};
 use pessimist_node::{
-    ClockChange, Datum, EventId, Fact, Fault, LocalTime, NodeId, Op, Operation, OperationId, Outcome,
+    ClockChange, Datum, EventId, Fact, Fault, LocalTime, LossReason, NodeId, Op, Operation, OperationId, Outcome,
 };
 
 /// Describes one event in a short sentence: `n3 votes for n1 in term 2`, `c1 gives up on y=7: UNKNOWN`.
@@ -25,12 +25,12 @@ pub fn fact_words(trace: &Trace, id: EventId) -> String {
             let to = trace.record(id).cause().and_then(|send| trace.peer(send));
             let to = to.map_or("?", |to| trace.cluster().name(to));
             let reason = trace.loss(id).map_or("", |reason| reason.describe());
-            let colon = if reason.starts_with("lost ") { "" } else { "lost: " };
+            let colon = if trace.loss(id) == Some(LossReason::Chance) { "" } else { "lost: " };
             format!("{name} from {peer} to {to} is {colon}{reason}")
         }
-        EventKind::Fact => {
-            trace.fact(id).map_or_else(String::new, |fact| with_date(trace, id, of_fact(trace, who, fact)))
-        }
+        EventKind::Fact => trace
+            .fact(id)
+            .map_or_else(String::new, |fact| with_date(trace, id, who).unwrap_or_else(|| of_fact(trace, who, fact))),
         EventKind::Fault => trace.fault(id).map_or_else(String::new, |record| fault_words(trace, &record.fault)),
     }
 }
@@ -51,8 +51,17 @@ pub fn wish_words(operation: Option<&Operation>) -> String {
 
 /// Describes a fault. A crash adds that nobody is told, because this is what makes crashes difficult.
 pub fn fault_words(trace: &Trace, fault: &Fault) -> String {
+    fault_clause(trace, fault) + fault_remark(fault)
+}
+
+/// Returns the end of [`fault_words`] that follows its clause.
+pub fn fault_remark(fault: &Fault) -> &'static str {
+    if matches!(fault, Fault::Crash(_)) { ". Nobody is told." } else { "" }
+}
+
+/// Describes a fault so that the sentence can go on: `n3 CRASHES`.
+pub fn fault_clause(trace: &Trace, fault: &Fault) -> String {
     match fault {
-        Fault::Crash(_) => format!("{}. Nobody is told.", fault.describe(trace.cluster())),
         Fault::Cut(links) if is_all(trace, links) => "CUT: every link".to_owned(),
         Fault::Heal(links) if is_all(trace, links) => "every link is healed".to_owned(),
         Fault::Mark => "this moment has a name; nothing goes wrong".to_owned(),
@@ -123,34 +132,45 @@ pub fn of_fact(trace: &Trace, who: &str, fact: &Fact) -> String {
 /// Largest difference between the true time of a change and the time that it claims, for which the text leaves out the latter. Our choice.
 const SAME_TIME: u64 = 10_000_000;
 
-/// Adds to the description of a change when it was made and which time it claims, if they differ: `ben makes a change at 2.100, dated 0.900`.
-pub fn with_date(trace: &Trace, id: EventId, mut words: String) -> String {
-    let Some(Fact::Changed { time: Some(LocalTime(claimed)), .. }) = trace.fact(id) else { return words };
+/// Describes a change with the time at which it was made and the time that it claims: `ben makes a change at 2.100, dated 0.900`. Returns
+/// `None` if these times do not differ, or the event is no change.
+pub fn with_date(trace: &Trace, id: EventId, who: &str) -> Option<String> {
+    let fact @ Fact::Changed { time: Some(LocalTime(claimed)), .. } = trace.fact(id)? else { return None };
     let made = trace.record(id).time().0 as i64;
-    if claimed.abs_diff(made) > SAME_TIME {
-        let dates = format!(" at {}, dated {}", clock_words(made), clock_words(*claimed));
-        // The operation stands in brackets at the end.
-        words.insert_str(words.find(" (").unwrap_or(words.len()), &dates);
+    if claimed.abs_diff(made) <= SAME_TIME {
+        return None;
     }
-    words
+    // The operation follows the dates.
+    let mut change = fact.clone();
+    let operation =
+        if let Fact::Changed { operation, rights: None, .. } = &mut change { operation.take() } else { None };
+    let operation = operation.map_or_else(String::new, |id| format!(" ({})", operation_words(trace, id)));
+    Some(format!(
+        "{} at {}, dated {}{operation}",
+        of_fact(trace, who, &change),
+        clock_words(made),
+        clock_words(*claimed)
+    ))
 }
 
 /// Describes how an operation ended: `x=1 ok`, `get x: 7`, `lock FAILED, without effect`.
 pub fn outcome_words(trace: &Trace, id: OperationId, outcome: &Outcome) -> String {
-    let op = operation_words(trace, id);
-    let is_transaction = trace.operation_by_id(id).is_some_and(|record| record.operation.op.transaction().is_some());
+    let (result, is_value) = result_words(trace, id, outcome);
+    format!("{}{} {result}", operation_words(trace, id), if is_value { ":" } else { "" })
+}
+
+/// Describes how an operation ended without naming it: `ok`, `7`. Also returns whether this is a value.
+pub fn result_words(trace: &Trace, id: OperationId, outcome: &Outcome) -> (String, bool) {
+    let op = trace.operation_by_id(id).map(|record| &record.operation.op);
+    let is_transaction = op.is_some_and(|op| op.transaction().is_some());
     match outcome {
-        Outcome::Ok(Datum::List(results)) if is_transaction && results.is_empty() => format!("{op} committed"),
-        Outcome::Ok(results) if is_transaction => format!("{op} committed; it read {results}"),
-        Outcome::Failed if is_transaction => format!("{op} ABORTED"),
-        Outcome::Ok(Datum::Absent)
-            if trace.operation_by_id(id).is_some_and(|record| record.operation.op.is_read()) =>
-        {
-            format!("{op}: nothing there")
-        }
-        Outcome::Ok(Datum::Absent) => format!("{op} ok"),
-        Outcome::Ok(value) => format!("{op}: {value}"),
-        Outcome::Failed => format!("{op} FAILED, without effect"),
+        Outcome::Ok(Datum::List(results)) if is_transaction && results.is_empty() => ("committed".to_owned(), false),
+        Outcome::Ok(results) if is_transaction => (format!("committed; it read {results}"), false),
+        Outcome::Failed if is_transaction => ("ABORTED".to_owned(), false),
+        Outcome::Ok(Datum::Absent) if op.is_some_and(Op::is_read) => ("nothing there".to_owned(), true),
+        Outcome::Ok(Datum::Absent) => ("ok".to_owned(), false),
+        Outcome::Ok(value) => (value.to_string(), true),
+        Outcome::Failed => ("FAILED, without effect".to_owned(), false),
     }
 }
 

@@ -73,3 +73,15 @@ pub struct Mark {
     /// The expected and the observed behaviour.
     pub lines: Vec<String>,
 }
+
+impl Mark {
+    /// Returns the headline for a violation of one of [`Show::promises`].
+    pub fn headline_about(promise: &str, summary: &str) -> String {
+        format!("{promise}: {summary}")
+    }
+
+    /// Returns whether this is a violation of a promise. A mark has no field for its name, so the headline begins with it.
+    pub(crate) fn is_about(&self, promise: &str) -> bool {
+        self.headline == promise || self.headline.starts_with(&Mark::headline_about(promise, ""))
+    }
+}

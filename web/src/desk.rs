@@ -2,7 +2,7 @@
 
 use pessimist::check::Ruling;
 use pessimist::node::{EventId, SimTime};
-use pessimist::report::{Film, Filmed, judged, unfinished_run};
+use pessimist::report::{Film, Filmed, unfinished_run};
 use pessimist::scenario::{RecordedRun, Registry, Runner, Scenario, library};
 use pessimist::trace::{DiagramPart, Digest, Exported, Lines, MOST_DRAWN, describe};
 use serde::Deserialize;
@@ -83,7 +83,7 @@ impl Desk {
                 let run = self.at(run)?;
                 let moment = run.opened.session.moments().get(question).ok_or("there is no such question")?;
                 let judge = |seed| run.runner.judge(seed).ok();
-                Ok(json!(judged(&run.scenario.questions[moment.question], &judge)))
+                Ok(json!(Film::answer_from_seeds(&run.scenario.questions[moment.question], &judge)))
             }
             Question::Diagram { run } => {
                 let Run { scenario, opened, .. } = self.at(run)?;

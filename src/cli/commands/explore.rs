@@ -7,7 +7,7 @@ use crate::output::{counted, invocation, print, scenario_command, with_variant, 
 use crate::prepared_run::PreparedRun;
 use crate::progress::{Progress, interrupted};
 use clap::{Args, ValueEnum};
-use pessimist_explain::internal::{VERDICT_HEADS, headed};
+use pessimist_explain::internal::{UNJUDGED_HEAD, VERDICT_HEADS, headed};
 use pessimist_explore::{
     Ended, Found, Limits, Looked, Options, Report, SearchStrategy, Searched, Trouble, limits_of, marks_in, search,
 };
@@ -261,9 +261,14 @@ impl<'a> SearchReport<'a> {
 
     pub fn verdicts(&self) -> Vec<String> {
         let mut lines = vec!["VERDICTS, for the visited states".to_owned()];
-        let (unjudged, verdicts): (Vec<_>, Vec<_>) =
-            self.searched().verdicts().into_iter().partition(|verdict| verdict.text.contains(": nothing to judge: "));
-        lines.extend(unjudged.iter().flat_map(|verdict| hung("  NOT JUDGED  ", &verdict.text)));
+        // The verdicts begin with one for each promise.
+        let (promises, idle) = (&self.scenario.exploration.wanted.always, self.searched().unjudged());
+        let (mut unjudged, mut verdicts) = (Vec::new(), Vec::new());
+        for (index, verdict) in self.searched().verdicts().into_iter().enumerate() {
+            let is_idle = promises.get(index).is_some_and(|promise| idle.contains(promise));
+            if is_idle { &mut unjudged } else { &mut verdicts }.push(verdict);
+        }
+        lines.extend(unjudged.iter().flat_map(|verdict| hung(UNJUDGED_HEAD, &verdict.text)));
         for (standing, head) in VERDICT_HEADS {
             let of_standing = verdicts.iter().filter(|verdict| verdict.standing == standing);
             lines.extend(of_standing.flat_map(|verdict| hung(head, &verdict.text)));
@@ -315,12 +320,12 @@ impl<'a> SearchReport<'a> {
             let after = if back == 0 { "at the start".to_owned() } else { format!("after step {back}") };
             lines.push(format!("       The state is now the same as {after}."));
         }
-        let violation = prepared.found_violation(&opened);
+        // The file may not be written yet: see `next`.
+        let violation = prepared.first_violation(&opened, false);
         if !violation.is_empty() {
             lines.push(String::new());
         }
-        // The last line names the file, which may not be written yet: see `next`.
-        lines.extend(violation.into_iter().filter(|line| !line.starts_with("AT  ")));
+        lines.extend(violation);
         lines.push(String::new());
         Ok(lines)
     }
@@ -400,23 +405,17 @@ fn bounds_in_words(bounds: &Bounds) -> String {
         Network::Ordered => "messages arrive in order on each link",
     };
     let mut parts = vec![order.to_owned()];
-    for (budget, what) in [
-        (bounds.timeouts, "timeout"),
-        (bounds.crashes, "crash"),
-        (bounds.drops, "loss"),
-        (bounds.duplicates, "duplicate"),
-        (bounds.ticks, "tick"),
-    ] {
-        match budget {
-            Some(0) if what == "timeout" => parts.push("no timeouts".to_owned()),
-            Some(0) => {}
-            Some(count) if what == "tick" => {
-                parts.push(format!("{} of a clock by {} s", counted(u64::from(count), what), SimTime(bounds.tick.0)));
-            }
-            Some(count) => parts.push(counted(u64::from(count), what)),
-            None => parts.push(format!("any number of {}", counted(2, what).trim_start_matches("2 "))),
-        }
-    }
+    let budget = |budget, one: &str, many: &str| match budget {
+        Some(0) => None,
+        Some(count) => Some(counted(u64::from(count), one)),
+        None => Some(format!("any number of {many}")),
+    };
+    parts.push(budget(bounds.timeouts, "timeout", "timeouts").unwrap_or_else(|| "no timeouts".to_owned()));
+    parts.extend(budget(bounds.crashes, "crash", "crashes"));
+    parts.extend(budget(bounds.drops, "loss", "losses"));
+    parts.extend(budget(bounds.duplicates, "duplicate", "duplicates"));
+    let step = bounds.ticks.map_or_else(String::new, |_| format!(" of a clock by {} s", SimTime(bounds.tick.0)));
+    parts.extend(budget(bounds.ticks, "tick", "ticks").map(|ticks| ticks + &step));
     if bounds.syncs_at_once {
         parts.push("syncs take no time".to_owned());
     }

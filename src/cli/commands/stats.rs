@@ -44,7 +44,7 @@ pub fn stats(stats: &Stats) -> Result<Exit, CliError> {
         note_forgotten(log);
         let name = Some(name.as_str()).filter(|_| several);
         reports.push(match stats.format {
-            Plain::Text => as_text(&files, name, log),
+            Plain::Text => as_text(&files, name, log, "lines of no event"),
             Plain::Json => as_json(name, log),
         });
     }
@@ -59,7 +59,7 @@ fn trace_stats(stats: &Stats) -> Result<Exit, CliError> {
     let name = &stats.log;
     let log = recorded_log(&read_trace(Path::new(name))?, name)?;
     print(&match stats.format {
-        Plain::Text => as_text(name, None, &log).replace("lines of no event", "of the network   "),
+        Plain::Text => as_text(name, None, &log, "of the network"),
         Plain::Json => as_json(None, &log),
     })?;
     Ok(Exit::Met)
@@ -74,7 +74,8 @@ fn note_forgotten(log: &ForeignLog) {
     }
 }
 
-fn as_text(file: &str, execution: Option<&str>, log: &ForeignLog) -> String {
+/// Returns the counts as text. `others` is the name for the entries that belong to no host.
+fn as_text(file: &str, execution: Option<&str>, log: &ForeignLog, others: &str) -> String {
     let pairs = log.pairs();
     let mut lines = vec![
         execution.map_or_else(|| file.to_owned(), |name| format!("{file}, execution {name}")),
@@ -86,7 +87,7 @@ fn as_text(file: &str, execution: Option<&str>, log: &ForeignLog) -> String {
         format!("longest chain     {:>12}", grouped(u64::from(log.longest_chain()))),
     ];
     if log.passed_over > 0 {
-        lines.push(format!("lines of no event {:>12}", grouped(log.passed_over as u64)));
+        lines.push(format!("{others:<17} {:>12}", grouped(log.passed_over as u64)));
     }
     lines.push("events of each host".to_owned());
     let of_host = |(host, count): (&String, usize)| format!("  {:<15} {:>12}", Cells(host), grouped(count as u64));

@@ -6,24 +6,20 @@ use crate::output::{scenario_command, seed_command, with_variant};
 use crate::prepared_run::PreparedRun;
 use crate::prepared_run::recorded::RecordedTrace;
 use pessimist_check::{Claim, Measure, Measures, Meter, Property, Question, Ruling, Verdict, Violation};
-use pessimist_explain::internal::{RunIndex, headed};
-use pessimist_explain::{Asked, StoryInput, narrate};
+use pessimist_explain::StoryInput;
+use pessimist_explain::internal::{Findings, Posed, Printed, RunIndex, Story, headed};
 use pessimist_explore::unexpected;
 use pessimist_node::{EventId, Fact, Fault};
-use pessimist_report::internal::{from_start, in_words};
-use pessimist_report::{shown_violations, standings, unjudged};
+use pessimist_report::internal::{from_start, in_words, judgements, posed};
+use pessimist_report::{shown_violations, unjudged};
 use pessimist_scenario::{Effect, Panic, RecordedRun, needed_faults};
-use pessimist_trace::{COLUMNS, describe, hung, wrap};
-use std::ops::Range;
+use pessimist_trace::{COLUMNS, describe, wrap};
 
 /// Minimum number of operations for measures to be meaningful; verbose stories always have them.
 const MIN_MEASURED: u64 = 20;
 
 /// Number of events from which on a run is too long to suggest a thousand of them.
 const LONG_RUN: usize = 100_000;
-
-/// Maximum number of unjudged expectations that are listed with their reasons.
-const MAX_UNJUDGED: usize = 3;
 
 impl PreparedRun {
     /// Returns the ruling on each expectation; for a trace, the recorded one.
@@ -78,39 +74,27 @@ impl PreparedRun {
         const HEAD: &str = "RECORDED  ";
         let width = COLUMNS - HEAD.len();
         let notes = notes.iter().flat_map(|note| note.lines()).flat_map(|line| wrap(line, width, width));
-        let (mut story, _) = self.story(opened, verbose, &[]);
-        let below_heading = story.iter().position(String::is_empty).unwrap_or(story.len());
-        story.splice(below_heading..below_heading, headed(HEAD, notes));
-        story
+        let mut story = self.story(opened, verbose, None);
+        story.head.extend(headed(HEAD, notes));
+        story.lines()
     }
 
-    /// Returns the story with the user's answers so far, and the lines that each question occupies.
-    pub fn story(
-        &self,
-        opened: &RecordedRun,
-        verbose: bool,
-        answered: &[String],
-    ) -> (Vec<String>, Vec<Range<usize>>) {
+    /// Returns the story, with the reports of violations at the end of its body. If the user is being asked, `answered` has the questions
+    /// with the answers so far.
+    pub fn story(&self, opened: &RecordedRun, verbose: bool, answered: Option<&[Posed]>) -> Printed {
         let index = RunIndex::from_trace(opened.session.trace());
         let (mut whole, mut brief) = (Vec::new(), Vec::new());
         for (violation, is_main) in self.violations(opened, verbose) {
-            match is_main {
-                true => whole
-                    .extend(self.describe_violation(&index, opened, &violation).into_iter().chain([String::new()])),
-                false => brief.extend(self.describe_briefly(&violation).into_iter().chain([String::new()])),
-            }
+            let (lines, report) = match is_main {
+                true => (&mut whole, self.describe_violation(&index, &self.for_story(opened, &violation))),
+                false => (&mut brief, self.describe_briefly(&violation)),
+            };
+            lines.extend(report.into_iter().chain([String::new()]));
         }
-        let unjudged = not_judged(&unjudged(&self.rulings(opened)), verbose);
-        let input = self.story_input(opened, verbose, answered, brief.len() + unjudged.len());
-        let (mut lines, questions) = index.tell_asking(&input);
-        let after = lines.iter().position(|line| line.starts_with("VERDICTS")).map_or(lines.len(), |at| at + 1);
-        lines.splice(after..after, unjudged);
-        let next = lines.iter().rposition(|line| line.starts_with("NEXT")).unwrap_or(lines.len());
-        let next = lines.split_off(next);
-        lines.extend(brief);
-        lines.extend(whole);
-        lines.extend(next);
-        (lines, questions)
+        let (input, findings) = self.story_input(opened, verbose, answered, brief.len());
+        let mut story = Story::new(&index, &input, &findings).printed();
+        story.body.extend(brief.into_iter().chain(whole));
+        story
     }
 
     /// Returns the story in full sentences, for screen readers. For secondary violations, it omits the events that caused them.
@@ -124,20 +108,23 @@ impl PreparedRun {
             }
             broken.push(for_story);
         }
-        let mut input = self.story_input(opened, verbose, &[], taken);
+        let (mut input, findings) = self.story_input(opened, verbose, None, taken);
         input.name.extend(self.but.iter().map(|change| format!(", but {change}")));
-        let mut lines = narrate(opened.session.trace(), &input, &broken);
-        let after = lines.iter().position(|line| line.starts_with("The verdicts")).map_or(lines.len(), |at| at + 1);
-        let unjudged = unjudged(&self.rulings(opened)).into_iter().map(|text| format!("Not judged: {text}."));
-        lines.splice(after..after, unjudged);
-        lines
+        Story::new(&RunIndex::from_trace(opened.session.trace()), &input, &findings).narrated(&broken)
     }
 
     /// Describes the violation in a run that a search has found, and where to look.
     pub fn found_violation(&self, opened: &RecordedRun) -> Vec<String> {
+        self.first_violation(opened, true)
+    }
+
+    /// Describes the first violation of a run. `has_file`: the scenario is in a file, so a command can show the violation.
+    pub fn first_violation(&self, opened: &RecordedRun, has_file: bool) -> Vec<String> {
         let shown = shown_violations(&self.scenario, &opened.judge);
         let Some(first) = shown.first() else { return Vec::new() };
-        self.describe_violation(&RunIndex::from_trace(opened.session.trace()), opened, first)
+        let mut violation = self.for_story(opened, first);
+        violation.next.retain(|_| has_file);
+        self.describe_violation(&RunIndex::from_trace(opened.session.trace()), &violation)
     }
 
     /// Returns the violations that the story describes, each with whether it is a main one, which is described in full. A secondary
@@ -168,22 +155,16 @@ impl PreparedRun {
     }
 
     /// Describes a violation in full, and where to look.
-    fn describe_violation(&self, index: &RunIndex, opened: &RecordedRun, violation: &Violation) -> Vec<String> {
-        let mut lines = index.explain_violation(&self.for_story(opened, violation));
-        // The judge and the story can contain the same conclusion; keep one.
-        let mut earlier_lines: Vec<String> = Vec::new();
-        lines.retain(|line| {
-            let fresh = !earlier_lines.iter().any(|earlier| earlier == line.trim());
-            earlier_lines.push(line.trim().to_owned());
-            fresh
-        });
-        lines.extend(self.other_variants());
-        lines
+    fn describe_violation(&self, index: &RunIndex, violation: &pessimist_explain::Violation) -> Vec<String> {
+        [index.explain_violation(violation), self.other_variants()].concat()
     }
 
     fn for_story(&self, opened: &RecordedRun, violation: &Violation) -> pessimist_explain::Violation {
         let at = violation.event.to_string();
         let (culprits, from_start) = self.culprits(opened, violation);
+        // The explanation names the nodes that voted twice, which is also the judge's conclusion.
+        let is_vote = |event: &EventId| matches!(opened.session.trace().fact(*event), Some(Fact::Voted { .. }));
+        let is_repeated = violation.promise == Property::ElectionSafety && violation.culprits.iter().any(is_vote);
         pessimist_explain::Violation {
             name: violation.name(),
             at: Some(violation.event),
@@ -192,7 +173,7 @@ impl PreparedRun {
             seen: violation.seen.clone(),
             picture: violation.picture.clone(),
             culprits,
-            insight: violation.insight.iter().cloned().collect(),
+            insight: violation.insight.iter().filter(|_| !is_repeated).cloned().collect(),
             from_start,
             next: vec![self.command("view", &["--at", &at])],
         }
@@ -222,37 +203,42 @@ impl PreparedRun {
         headed("TRY  ", others.into_iter().map(|other| seed_command("run", &self.called, other, seed, &[])))
     }
 
-    fn story_input(&self, opened: &RecordedRun, verbose: bool, answered: &[String], taken: usize) -> StoryInput {
+    fn story_input(
+        &self,
+        opened: &RecordedRun,
+        verbose: bool,
+        answered: Option<&[Posed]>,
+        taken: usize,
+    ) -> (StoryInput, Findings) {
+        let questions = answered.map_or_else(|| self.questions(opened), <[Posed]>::to_vec);
+        let rulings = self.rulings(opened);
+        let findings =
+            Findings { questions, verdicts: judgements(&rulings, opened, verbose), unjudged: unjudged(&rulings) };
         let is_about_many_runs =
             self.scenario.questions.iter().any(|question| matches!(question, Question::Judge { .. }));
-        let rulings = self.rulings(opened);
-        StoryInput {
+        let input = StoryInput {
             name: with_variant(&self.called, self.variant.as_deref()),
             title: self.scenario.title.clone(),
             seed: self.scenario.plan.seed,
             setting: in_words(&self.scenario),
             from_start: from_start(&self.scenario.plan),
             end: opened.session.end(),
-            questions: self.questions(opened, answered),
-            judged: (answered.is_empty() && is_about_many_runs)
+            judged: (answered.is_none() && is_about_many_runs)
                 .then(|| scenario_command("run", &self.called, self.variant.as_deref(), &[])),
-            verdicts: standings(&rulings, opened, verbose),
             lost: opened.judge.lost_operations(),
             measures: self.card(opened, verbose),
             taken,
             digest: opened.session.digest().map(str::to_owned),
             next: self.next(opened, &rulings),
             verbose,
-        }
+            ..StoryInput::default()
+        };
+        (input, findings)
     }
 
-    /// Returns the questions that came up, in order, with the answers given so far.
-    pub fn questions(&self, opened: &RecordedRun, answered: &[String]) -> Vec<Asked> {
-        let mut questions = pessimist_report::questions(&self.scenario, opened);
-        for (asked, answer) in questions.iter_mut().zip(answered).filter(|(_, answer)| !answer.is_empty()) {
-            asked.answered = Some(answer.clone());
-        }
-        questions
+    /// Returns the questions that came up, in order.
+    pub fn questions(&self, opened: &RecordedRun) -> Vec<Posed> {
+        posed(&self.scenario, opened)
     }
 
     /// Answers a question about many runs: `sometimes: in 63 of 200 seeds`.
@@ -299,15 +285,4 @@ impl PreparedRun {
         next.push(scenario_command("sweep", &self.called, self.variant.as_deref(), &["--seeds", seeds]));
         next
     }
-}
-
-/// Returns the story's lines about expectations that were not judged; if there are many, only the first few.
-fn not_judged(unjudged: &[String], verbose: bool) -> Vec<String> {
-    const HEAD: &str = "  NOT JUDGED  ";
-    let listed = if verbose || unjudged.len() <= MAX_UNJUDGED { unjudged.len() } else { MAX_UNJUDGED - 1 };
-    let mut lines: Vec<String> = unjudged[..listed].iter().flat_map(|text| hung(HEAD, text)).collect();
-    if listed < unjudged.len() {
-        lines.extend(hung(HEAD, &format!("{} more had nothing to judge (--verbose)", unjudged.len() - listed)));
-    }
-    lines
 }

@@ -4,30 +4,37 @@
 //! event that deserves a line is a [`Moment`] with a weight. If there is no room for all moments, turning points of every section
 //! are chosen first ([`page`]). The last line of each section counts routine events, and all events of the section. The story
 //! uses true time and the end of the run, which no node knows, but says nothing that the trace does not show.
+//!
+//! A [`Story`] is data: statements ([`says`]), and questions and verdicts ([`findings`]). [`printed`] writes it for a terminal,
+//! [`narration`] for speech and for the page.
 
+mod findings;
 mod moments;
 mod narration;
 mod page;
+mod printed;
 mod says;
 mod summaries;
 
 #[cfg(test)]
 pub(crate) mod tests;
 
-pub use narration::{Scene, narrate, scenes};
+pub use findings::{Findings, Frequency, Judgement, Posed, Subject};
+pub use narration::Scene;
+pub use printed::{Printed, UNJUDGED_HEAD, VERDICT_HEADS};
 
 use crate::run_index::RunIndex;
-use crate::words::headed;
-use moments::Moment;
+use crate::why::Violation;
+use moments::{Class, Moment};
 use page::{Page, Section, choices, fill};
 use pessimist_node::{EventId, Fault, OperationId, SimTime, SortedMap, SortedSet};
-use pessimist_trace::internal::{count_of, layout, plain};
-use pessimist_trace::{COLUMNS, Cells, Trace, width, wrap};
+use pessimist_trace::Trace;
+use pessimist_trace::internal::{count_of, plain};
 use says::{Says, Trouble};
 use std::cell::OnceCell;
 use std::collections::BTreeSet;
 use std::ops::Range;
-use summaries::{Often, closing_lines, fold};
+use summaries::{Often, fold};
 
 /// Maximum number of lines of a story, unless it is verbose.
 pub const LINES: usize = 45;
@@ -91,81 +98,71 @@ pub enum Standing {
     Held,
 }
 
-/// The standings in the order in which verdicts are listed, each with the start of its lines.
-pub const VERDICT_HEADS: [(Standing, &str); 3] =
-    [(Standing::Broken, "  BROKEN  "), (Standing::Shown, "  shown  "), (Standing::Held, "  held  ")];
-
 /// Tells a run as a story: lines of at most 80 columns of plain ASCII, at most 45 of them unless `verbose`.
 ///
 /// If not all turning points fit, the story has fewer sections, because headings take lines as well.
 pub fn tell(trace: &Trace, input: &StoryInput) -> Vec<String> {
-    let run = RunIndex::from_trace(trace);
-    let (teller, page) = chosen(&run, input);
-    teller.story(&page)
+    tell_asking(trace, input).0
 }
 
 /// Like [`tell`], and also returns the line range of each question. An answer changes no line before its question.
 pub fn tell_asking(trace: &Trace, input: &StoryInput) -> (Vec<String>, Vec<Range<usize>>) {
-    RunIndex::from_trace(trace).tell_asking(input)
+    let mut printed = Story::new(&RunIndex::from_trace(trace), input, &Findings::from_input(input)).printed();
+    let questions = std::mem::take(&mut printed.questions);
+    (printed.lines(), questions)
 }
 
-impl RunIndex<'_> {
-    /// Like [`tell_asking`], for a caller that needs the index for more than the story.
-    pub fn tell_asking(&self, input: &StoryInput) -> (Vec<String>, Vec<Range<usize>>) {
-        let (teller, page) = chosen(self, input);
-        (teller.story(&page), teller.question_ranges(&page))
-    }
+/// Narrates a run for a screen reader: the moments that [`tell`] chooses, each on one line in whole sentences, and the
+/// violations. No line is wrapped or empty. Each command has its own line.
+pub fn narrate(trace: &Trace, input: &StoryInput, broken: &[Violation]) -> Vec<String> {
+    Story::new(&RunIndex::from_trace(trace), input, &Findings::from_input(input)).narrated(broken)
 }
 
-/// Collects the moments of a run and chooses those for which there is room.
-fn chosen<'a>(run: &'a RunIndex<'a>, input: &'a StoryInput) -> (Teller<'a>, Page) {
-    // The choice ignores answers, so that lines printed before an answer remain valid after it.
-    if input.questions.iter().any(|asked| asked.answered.is_some()) {
-        let questions = input.questions.iter().map(|asked| Asked { answered: None, ..asked.clone() }).collect();
-        let (_, page) = chosen(run, &StoryInput { questions, ..input.clone() });
-        return (Teller::new(run, input), page);
-    }
-    let teller = Teller::new(run, input);
-    let limit = if input.verbose { LINES_VERBOSE } else { LINES.saturating_sub(input.taken) };
-    let mut best = None;
-    for sections in choices(teller.run) {
-        let page = fill(&teller, sections, limit);
-        // If only one section is left, use the undivided run instead, which is the last choice.
-        let complete = page.sections.len() > 1 && page.tells_every_turning_point(&teller);
-        best = Some(page);
-        if complete {
-            break;
+/// Returns the moments that [`tell`] chooses, in order, without questions and their answers: see [`StoryInput::questions`].
+pub fn scenes(trace: &Trace, input: &StoryInput) -> Vec<Scene> {
+    Story::new(&RunIndex::from_trace(trace), input, &Findings::from_input(input)).scenes()
+}
+
+/// The moments of a run, and the choice of those for which there is room.
+pub struct Story<'a> {
+    teller: Teller<'a>,
+    page: Page,
+}
+
+impl<'a> Story<'a> {
+    pub fn new(run: &'a RunIndex<'a>, input: &'a StoryInput, findings: &'a Findings) -> Self {
+        let teller = Teller::new(run, input, findings);
+        if findings.questions.iter().all(|posed| posed.asked.answered.is_none()) {
+            return Story { page: teller.page(), teller };
         }
+        // The choice ignores answers, so that lines printed before an answer remain valid after it.
+        let mut unanswered = findings.clone();
+        unanswered.questions.iter_mut().for_each(|posed| posed.asked.answered = None);
+        Story { teller, page: Teller::new(run, input, &unanswered).page() }
     }
-    let page = best.expect("the whole run is always a choice");
-    (teller, page)
+
+    pub fn printed(&self) -> Printed {
+        self.teller.printed(&self.page)
+    }
 }
 
 /// Returns every event that deserves a line, in order.
-fn moments(run: &RunIndex<'_>, input: &StoryInput) -> Vec<Moment> {
+fn moments(run: &RunIndex<'_>, input: &StoryInput, findings: &Findings) -> Vec<Moment> {
     let mut moments = moments::collect(run);
     moments::from_start(run, &input.from_start, &mut moments);
-    for event in input.verdicts.iter().filter_map(|verdict| named_event(&verdict.1)) {
+    for event in findings.verdicts.iter().filter_map(|verdict| verdict.false_at) {
         decisive(run.trace, event, &mut moments);
     }
-    for (number, asked) in input.questions.iter().enumerate() {
-        questions(run, (number, asked), &mut moments);
+    for (number, posed) in findings.questions.iter().enumerate() {
+        question(run, number, posed, &mut moments);
     }
     // A question comes after everything that happened up to then, and before the event that answers it.
-    moments.sort_by_key(|moment| (moment.at, moment.class == "fate"));
+    moments.sort_by_key(|moment| (moment.at, moment.class == Class::Fate));
     moments
 }
 
 /// The weight of the moment at which a condition is false.
 const DECISIVE: u32 = 90;
-
-/// Returns the event at which a condition is false. A [`StoryInput`] has only the text of each verdict, which names the event: `x = 1 is
-/// false at 0.150 (e128): x 2`.
-fn named_event(verdict: &str) -> Option<EventId> {
-    let (_, rest) = verdict.split_once(" is false at ")?;
-    let (event, _) = rest.split_once("(e")?.1.split_once(')')?;
-    event.parse().ok().map(EventId)
-}
 
 /// Makes sure that the story can show an event on which a verdict depends.
 fn decisive(trace: &Trace, event: EventId, moments: &mut Vec<Moment>) {
@@ -173,7 +170,7 @@ fn decisive(trace: &Trace, event: EventId, moments: &mut Vec<Moment>) {
         Some(moment) => moment.weight = moment.weight.max(DECISIVE),
         None if trace.get(event).is_some() => {
             let says = if trace.fact(event).is_some() { Says::Declares(event) } else { Says::Step(event) };
-            moments.push(Moment::new(event, DECISIVE, "decisive", says));
+            moments.push(Moment::new(event, DECISIVE, Class::Other, says));
         }
         None => {}
     }
@@ -194,34 +191,17 @@ fn causes(moments: &[Moment]) -> Vec<Vec<usize>> {
     moments.iter().enumerate().map(causes_of).collect()
 }
 
-fn questions(run: &RunIndex<'_>, (number, asked): (usize, &Asked), moments: &mut Vec<Moment>) {
-    let last = EventId((run.trace.len() as u32).saturating_sub(1));
-    let mut text = plain(&asked.text);
+/// Adds a question, and its answer if an event shows it.
+fn question(run: &RunIndex<'_>, number: usize, posed: &Posed, moments: &mut Vec<Moment>) {
+    let (asked, last) = (&posed.asked, EventId((run.trace.len() as u32).saturating_sub(1)));
+    let mut text = plain(&posed.text());
     if !asked.options.is_empty() {
         text += &format!(" {}", plain(&asked.options.join(" ")));
     }
     let before = EventId(asked.before.0.saturating_sub(1)).min(last);
-    let tag = asked.answered.as_ref().map(|said| format!("you: {}", plain(said)));
-    let asks = Some(number);
-    let text = Says::Quoted(text);
-    moments.push(Moment { mark: '?', tag, asks, ..Moment::new(before, 200, "question", text).untimed() });
-    if let (Some(answer), Some(shown)) = (&asked.answer, asked.shown) {
-        let text = Says::Quoted(reveal(asked.answered.as_deref(), answer, asked, ""));
-        moments.push(Moment { mark: '?', ..Moment::new(shown, 199, "answer", text).untimed() });
-    }
-}
-
-/// Compares the user's answer with the correct one, and explains it.
-fn reveal(said: Option<&str>, answer: &str, asked: &Asked, question: &str) -> String {
-    let because = plain(&asked.because);
-    match said {
-        Some(said) => {
-            let said = without_confidence(said);
-            let is_right = said == answer || asked.options.is_empty() && is_same_answer(said, answer) == Some(true);
-            let verdict = if is_right { "correct".to_owned() } else { format!("it was {answer}") };
-            plain(&format!("you said {said}: {verdict}. {because}"))
-        }
-        None => plain(format!("{question} {answer}. {because}").trim()),
+    moments.push(Moment::new(before, 200, Class::Question(number), Says::Quoted(text)).untimed().mark('?'));
+    if let (Some(_), Some(shown)) = (&asked.answer, asked.shown) {
+        moments.push(Moment::new(shown, 199, Class::Answer, Says::Quoted(posed.reveal(""))).untimed().mark('?'));
     }
 }
 
@@ -229,28 +209,34 @@ struct Teller<'a> {
     run: &'a RunIndex<'a>,
     often: Often,
     input: &'a StoryInput,
+    findings: &'a Findings,
     moments: Vec<Moment>,
     /// For each moment the indexes of the moments that must be shown with it.
     causes: Vec<Vec<usize>>,
-    /// The lines after the sections, which are the same for every page.
+    /// The lines of the verdicts, which are the same for every page.
     end: OnceCell<Vec<String>>,
 }
 
 impl<'a> Teller<'a> {
-    fn new(run: &'a RunIndex<'a>, input: &'a StoryInput) -> Self {
-        let moments = moments(run, input);
-        Teller { input, causes: causes(&moments), moments, often: Often::from_run(run), run, end: OnceCell::new() }
+    fn new(run: &'a RunIndex<'a>, input: &'a StoryInput, findings: &'a Findings) -> Self {
+        let (moments, often) = (moments(run, input, findings), Often::from_run(run));
+        Teller { input, findings, causes: causes(&moments), moments, often, run, end: OnceCell::new() }
     }
 
-    /// Returns the lines of the story with the moments of a page.
-    fn story(&self, page: &Page) -> Vec<String> {
-        let mut lines = self.head();
-        for section in &page.sections {
-            self.section(section, page, &mut lines);
+    /// Chooses the sections, and the moments for which there is room.
+    fn page(&self) -> Page {
+        let limit = if self.input.verbose { LINES_VERBOSE } else { LINES.saturating_sub(self.input.taken) };
+        let mut best = None;
+        for sections in choices(self.run) {
+            let page = fill(self, sections, limit);
+            // If only one section is left, use the undivided run instead, which is the last choice.
+            let complete = page.sections.len() > 1 && page.tells_every_turning_point(self);
+            best = Some(page);
+            if complete {
+                break;
+            }
         }
-        self.answers(&mut lines);
-        lines.extend_from_slice(self.end.get_or_init(|| closing_lines(self.run, self.input)));
-        lines
+        best.expect("the whole run is always a choice")
     }
 
     fn within(&self, section: &Section) -> std::ops::Range<usize> {
@@ -258,75 +244,27 @@ impl<'a> Teller<'a> {
         before(section.from)..before(section.to)
     }
 
-    fn head(&self) -> Vec<String> {
-        let seed = format!("seed {}", self.input.seed);
-        let title = format!("{}   {}", plain(&self.input.name), plain(&self.input.title));
-        let mut lines = layout::tagged("", &title, &seed);
-        if title.contains("   ") && lines.len() == 1 {
-            // Wrapping has reduced the three spaces between name and title to one.
-            lines = vec![format!("{:<1$} {seed}", Cells(&title), 71usize.saturating_sub(width(&seed)))];
-        }
-        if lines.len() > 1 {
-            // If the name is long, for example a path, the title moves to the next line.
-            lines = layout::tagged("", &plain(&self.input.name), &seed);
-            lines.extend(wrap(&plain(&self.input.title), COLUMNS, COLUMNS));
-        }
-        let setting = wrap(&layout::glued(&plain(&self.input.setting)), COLUMNS, COLUMNS);
-        lines.extend(setting.iter().map(|line| line.replace(layout::GLUE, " ")));
-        lines.push(format!("{} e31 is an event number.", self.about_times()));
-        lines.retain(|line| !line.is_empty());
-        lines
-    }
-
     fn about_times(&self) -> String {
         let unit = if self.run.trace.instants().are_seconds() { "in true seconds" } else { "true time" };
         format!("Times are {unit}, which no node can see.")
-    }
-
-    fn section(&self, section: &Section, page: &Page, lines: &mut Vec<String>) {
-        lines.extend(heading(section));
-        lines.extend(self.chosen_lines(section, page).flat_map(|(_, own)| own));
-        let counts = layout::glued(&self.counts(section, page).join(", "));
-        let events = format!("[{}]", count_of(section.events(), "event"));
-        lines.extend(layout::line(self.run.trace.instants(), None, ':', &counts, &events));
     }
 
     fn chosen_in(&self, section: &Section, page: &Page) -> Vec<usize> {
         page.chosen.range(self.within(section)).copied().collect()
     }
 
-    /// Counts what has no line in a section: routine events, elections, and omitted lines with the way to see them.
-    fn counts(&self, section: &Section, page: &Page) -> Vec<String> {
+    /// Counts what has no line in a section: routine events, elections, and omitted lines. `how` is the way to see these.
+    fn counts(&self, section: &Section, page: &Page, how: &str) -> Vec<String> {
         let shown =
             self.chosen_in(section, page).into_iter().flat_map(|index| &self.moments[index].ends).copied().collect();
         let mut parts = fold(self.run, &self.often, section.from, section.to, &shown);
         let omitted =
             self.within(section).filter(|index| !page.chosen.contains(index)).map(|index| &self.moments[index]);
-        let elections = omitted.clone().filter(|moment| moment.class == "election won").count();
+        let elections = omitted.clone().filter(|moment| moment.class == Class::Election).count();
         parts.extend((elections > 0).then(|| count_of(elections, "more election")));
         let lines: usize = omitted.map(|moment| self.lines_of(moment).len()).sum();
-        let how = if self.input.verbose { "`view` shows them" } else { "--verbose" };
-        parts.extend((lines > 0).then(|| format!("{} ({how})", count_of(lines, "more line"))));
+        parts.extend((lines > 0).then(|| count_of(lines, "more line") + how));
         parts
-    }
-
-    fn chosen_lines<'s>(
-        &'s self,
-        section: &Section,
-        page: &'s Page,
-    ) -> impl Iterator<Item = (&'s Moment, Vec<String>)> {
-        self.chosen_in(section, page).into_iter().map(|index| {
-            let moment = &self.moments[index];
-            let mut lines = self.lines_of(moment).to_vec();
-            if let Some(closed) = self.with_end(moment, page) {
-                let with_end = self.laid_out(&closed);
-                lines = if with_end.len() == lines.len() { with_end } else { lines };
-            }
-            if page.asides.contains(&index) {
-                lines.extend(self.below(moment, &moment.aside));
-            }
-            (moment, lines)
-        })
     }
 
     /// Returns the moment of a fault together with its end, if no line of the page shows that.
@@ -347,47 +285,15 @@ impl<'a> Teller<'a> {
         Some(closed)
     }
 
-    /// Returns the line range of each question, in the order of the questions.
-    fn question_ranges(&self, page: &Page) -> Vec<Range<usize>> {
-        let mut ranges = vec![0..0; self.input.questions.len()];
-        let mut lines = self.head();
-        for section in &page.sections {
-            let mut next = lines.len() + heading(section).len();
-            for (moment, own) in self.chosen_lines(section, page) {
-                if let Some(number) = moment.asks {
-                    ranges[number] = next..next + own.len();
-                }
-                next += own.len();
-            }
-            self.section(section, page, &mut lines);
-        }
-        ranges
-    }
-
     /// Returns the questions whose answers have no line in the sections: those about the whole run, and about many runs.
-    fn open_questions(&self) -> impl Iterator<Item = &Asked> {
-        self.input.questions.iter().filter(|asked| asked.shown.is_none() || asked.answer.is_none())
+    fn open_questions(&self) -> impl Iterator<Item = &Posed> {
+        self.findings.questions.iter().filter(|posed| posed.asked.shown.is_none() || posed.asked.answer.is_none())
     }
 
-    /// Returns the lines of a moment, without the optional ones.
-    fn lines_of<'m>(&self, moment: &'m Moment) -> &'m [String] {
-        moment.lines.get_or_init(|| self.laid_out(moment))
-    }
-
-    fn laid_out(&self, moment: &Moment) -> Vec<String> {
-        let time = moment.timed.then(|| self.run.trace.record(moment.at).time());
-        let number = moment.named.then(|| moment.at.to_string());
-        let tag = moment.tag.clone().or(number).unwrap_or_default();
-        let text = plain(&moment.words(self.run.trace));
-        let mut lines = layout::line(self.run.trace.instants(), time, moment.mark, &text, &tag);
-        lines.extend(self.below(moment, &moment.below));
-        lines
-    }
-
-    fn below(&self, moment: &Moment, says: &[Says]) -> Vec<String> {
-        let words = says.iter().map(|says| plain(&says.words(self.run.trace, moment.at)));
-        let instants = self.run.trace.instants();
-        words.flat_map(|text| layout::line(instants, None, ' ', &text, "")).collect()
+    /// Returns the command that answers the questions about many runs, if there are such questions.
+    fn answering_command(&self) -> Option<String> {
+        let is_open = self.findings.questions.iter().any(|posed| posed.asked.answer.is_none());
+        self.input.judged.as_deref().filter(|_| is_open).map(plain)
     }
 
     /// Returns a moment together with its direct and indirect causes that are not chosen yet.
@@ -400,41 +306,6 @@ impl<'a> Teller<'a> {
         }
         all
     }
-
-    /// Adds the section with the answers that the other sections do not contain.
-    fn answers(&self, lines: &mut Vec<String>) {
-        let open: Vec<&Asked> = self.open_questions().collect();
-        if !open.is_empty() {
-            lines.push(String::new());
-            lines.extend(self.answers_head());
-        }
-        for asked in &open {
-            let question = if open.len() > 1 { asked.text.as_str() } else { "" };
-            let text = match &asked.answer {
-                Some(answer) => reveal(asked.answered.as_deref(), answer, asked, question),
-                None => plain(format!("{question} {}", asked.because).trim()),
-            };
-            lines.extend(headed("  ?  ", wrap(&text, COLUMNS - 5, COLUMNS - 5)));
-        }
-    }
-
-    /// Returns the heading of the answers, with the command that answers the questions about many runs.
-    fn answers_head(&self) -> Vec<String> {
-        let open = self.input.questions.iter().any(|asked| asked.answer.is_none());
-        let Some(command) = self.input.judged.as_ref().filter(|_| open) else { return vec!["ANSWERS".to_owned()] };
-        let (head, tail) = ("ANSWERS", format!("from many seeds, on a terminal: {}", plain(command)));
-        if head.len() + 2 + width(&tail) <= COLUMNS {
-            vec![format!("{head}  {tail}")]
-        } else {
-            vec![head.to_owned(), format!("  {tail}")]
-        }
-    }
-}
-
-/// Returns an empty line and a section's title.
-fn heading(section: &Section) -> Vec<String> {
-    let title = wrap(&plain(&section.title), COLUMNS, COLUMNS);
-    std::iter::once(String::new()).chain(title).collect()
 }
 
 /// Returns whether a free-text answer matches the run; `None` if comparing words cannot decide, for example a sum and a list.
@@ -448,11 +319,4 @@ pub fn is_same_answer(said: &str, answer: &str) -> Option<bool> {
         true => Some(true),
         false => (said.len() == 1 && answer.len() == 1).then_some(false),
     }
-}
-
-/// Splits a prediction such as `n2, 40% sure` into the answer and the rest.
-fn without_confidence(said: &str) -> &str {
-    let is_confidence =
-        |end: &str| end.trim().strip_suffix("% sure").is_some_and(|number| number.parse::<u8>().is_ok());
-    said.rsplit_once(',').filter(|(_, end)| is_confidence(end)).map_or(said, |(answer, _)| answer).trim()
 }

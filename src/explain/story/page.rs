@@ -1,9 +1,10 @@
 //! The layout of a story: its sections, before the first fault and from each fault on, and the choice of moments if not all of them fit.
 
 use super::Teller;
-use super::moments::{FEW, class};
+use super::moments::FEW;
 use crate::lists::by_frequency;
 use crate::run_index::RunIndex;
+use pessimist_node::internal::fault_heading as class;
 use pessimist_node::{EventId, Fault, SortedMap, SortedSet};
 use pessimist_trace::internal::count_of;
 use pessimist_trace::{FaultRecord, Trace, grouped};
@@ -56,10 +57,10 @@ pub(super) fn fill(teller: &Teller<'_>, sections: Vec<Section>, limit: usize) ->
 
 fn choose(teller: &Teller<'_>, page: &mut Page, limit: usize) {
     // Questions are always chosen, because otherwise nobody would be asked.
-    let questions = teller.moments.iter().enumerate().filter(|(_, moment)| moment.asks.is_some());
+    let questions = teller.moments.iter().enumerate().filter(|(_, moment)| moment.asks().is_some());
     (page.chosen, page.asides) = (questions.map(|(index, _)| index).collect(), SortedSet::new());
     let ranking = ranking(teller, &page.sections);
-    let room = |page: &Page| limit.saturating_sub(teller.story(page).len());
+    let room = |page: &Page| limit.saturating_sub(teller.printed(page).lines().len());
     // An event with its own line leaves the section's counts, which can free a line: so try again.
     loop {
         let (before, mut room) = (page.chosen.len(), room(page));
@@ -110,13 +111,43 @@ fn ranking(teller: &Teller<'_>, sections: &[Section]) -> Vec<usize> {
 
 /// A part of a run with its own heading.
 pub(super) struct Section {
-    pub title: String,
+    title: Title,
     pub from: EventId,
     /// The first event after it.
     pub to: EventId,
 }
 
+/// The topic of a section.
+#[derive(Clone, PartialEq)]
+enum Title {
+    Before,
+    /// The fault of this name begins, or ends.
+    Fault {
+        name: String,
+        ends: bool,
+    },
+    /// All faults, with the number of each kind.
+    Faults(Vec<String>),
+    After,
+    /// The undivided run, with the number of faults of each kind if there are too many for a line each.
+    Run(Vec<String>),
+}
+
 impl Section {
+    pub fn heading(&self) -> String {
+        let counted = |head: &str, counts: &[String]| match counts {
+            [] => head.to_owned(),
+            _ => format!("{head}: {}", counts.join(", ")),
+        };
+        match &self.title {
+            Title::Before => "BEFORE THE FIRST FAULT".to_owned(),
+            Title::Fault { name, ends } => format!("{name}{}", if *ends { " ENDS" } else { "" }),
+            Title::Faults(counts) => counted("THE FAULTS", counts),
+            Title::After => "AFTER THE LAST FAULT".to_owned(),
+            Title::Run(counts) => counted("THE RUN", counts),
+        }
+    }
+
     pub fn events(&self) -> usize {
         (self.to.0 - self.from.0) as usize
     }
@@ -137,7 +168,7 @@ pub(super) fn choices(run: &RunIndex<'_>) -> Vec<Vec<Section>> {
     let ways = [one_each(trace, faults), one_storm(trace, faults)];
     let ways = ways.into_iter().filter(|starts| starts.len() < MOST_SECTIONS).map(|mut starts| {
         if starts[0].0.0 > 0 {
-            starts.insert(0, (EventId(0), "BEFORE THE FIRST FAULT".to_owned()));
+            starts.insert(0, (EventId(0), Title::Before));
         }
         let ends = starts.iter().skip(1).map(|start| start.0).chain([EventId(all)]).collect::<Vec<_>>();
         starts.into_iter().zip(ends).map(|((from, title), to)| Section { title, from, to }).collect()
@@ -152,7 +183,10 @@ fn merge(sections: &mut Vec<Section>, thin: usize) {
     match sections.get_mut(thin) {
         Some(next) => {
             next.from = section.from;
-            if next.title.starts_with(&section.title) {
+            if let (Title::Fault { name, ends: false }, Title::Fault { name: same, .. }) =
+                (&section.title, &next.title)
+                && same.starts_with(name.as_str())
+            {
                 next.title = section.title;
             }
         }
@@ -160,22 +194,17 @@ fn merge(sections: &mut Vec<Section>, thin: usize) {
     }
 }
 
-/// Returns the heading of an undivided run. If there are too many faults for a line each, it counts them.
-fn whole(faults: &[FaultRecord]) -> String {
+fn whole(faults: &[FaultRecord]) -> Title {
     let counts = counts(faults);
-    if counts.len() <= 1 || faults.len() <= FEW {
-        "THE RUN".to_owned()
-    } else {
-        format!("THE RUN: {}", counts.join(", "))
-    }
+    Title::Run(if counts.len() <= 1 || faults.len() <= FEW { Vec::new() } else { counts })
 }
 
 /// Returns a heading for each fault. Faults with the same label or the same time share one.
-fn one_each(trace: &Trace, faults: &[FaultRecord]) -> Vec<(EventId, String)> {
-    let mut starts: Vec<(EventId, String)> = Vec::new();
+fn one_each(trace: &Trace, faults: &[FaultRecord]) -> Vec<(EventId, Title)> {
+    let mut starts: Vec<(EventId, Title)> = Vec::new();
     for record in faults.iter().filter(|record| !matches!(record.fault, Fault::Mark)) {
         let title = title(record);
-        let same = |last: &(EventId, String)| {
+        let same = |last: &(EventId, Title)| {
             last.1 == title || trace.record(last.0).time() == trace.record(record.event).time()
         };
         if !starts.last().is_some_and(same) {
@@ -185,19 +214,18 @@ fn one_each(trace: &Trace, faults: &[FaultRecord]) -> Vec<(EventId, String)> {
     starts
 }
 
-fn title(record: &FaultRecord) -> String {
+fn title(record: &FaultRecord) -> Title {
     let name = record.label.clone().unwrap_or_else(|| class(&record.fault).to_owned());
-    let name = name.replace(['_', '-'], " ").to_uppercase();
-    if record.ends { format!("{name} ENDS") } else { name }
+    Title::Fault { name: name.replace(['_', '-'], " ").to_uppercase(), ends: record.ends }
 }
 
 /// Returns one heading for all faults, which counts them, and one for the time after the last fault.
-fn one_storm(trace: &Trace, faults: &[FaultRecord]) -> Vec<(EventId, String)> {
-    let mut starts = vec![(faults[0].event, format!("THE FAULTS: {}", counts(faults).join(", ")))];
+fn one_storm(trace: &Trace, faults: &[FaultRecord]) -> Vec<(EventId, Title)> {
+    let mut starts = vec![(faults[0].event, Title::Faults(counts(faults)))];
     let last = faults[faults.len() - 1].event;
     let after = Some(EventId(last.0 + 1)).filter(|after| (after.0 as usize) < trace.len());
     if let Some(after) = after.filter(|after| trace.len() as u32 - after.0 > 20) {
-        starts.push((after, "AFTER THE LAST FAULT".to_owned()));
+        starts.push((after, Title::After));
     }
     starts
 }

@@ -1,13 +1,11 @@
-//! The lines of a story that summarize: the counts of routine events that end each section, and the verdicts that end the story.
+//! The summaries of a story: the counts of routine events that end each section, and the outcomes of all operations.
 
-use super::{COLUMNS, StoryInput, VERDICT_HEADS};
 use crate::events::adjacent_effects;
-use crate::run_index::{End, Life, RunIndex};
-use crate::words::{headed, op_kind};
-use pessimist_node::{EventId, Fact, LossReason, Op, OperationId, SortedMap, SortedSet};
-use pessimist_trace::internal::layout::glued;
-use pessimist_trace::internal::{count_of, plain, spaced};
-use pessimist_trace::{EventKind, Trace, grouped, hung, width};
+use crate::run_index::{End, RunIndex};
+use crate::words::op_kind;
+use pessimist_node::{EventId, Fact, LossReason, OperationId, SortedMap, SortedSet};
+use pessimist_trace::internal::{count_of, spaced};
+use pessimist_trace::{EventKind, Trace};
 use std::collections::BTreeSet;
 
 /// The events that a story only counts, in order. They are collected once, because a story tries several layouts.
@@ -136,81 +134,6 @@ fn operations(run: &RunIndex<'_>, ends: &[(EventId, usize)], shown: &SortedSet<O
     ended
 }
 
-/// Maximum number of lines for the claims with the same result.
-const SHOWN: usize = 5;
-/// Maximum number of claims that have one line each. If there are more, claims share lines.
-const ROOMY: usize = 3;
-
-/// Returns the end of a story: verdicts, the outcomes of all operations, and the commands to run next.
-pub(super) fn closing_lines(run: &RunIndex<'_>, input: &StoryInput) -> Vec<String> {
-    let mut lines = vec![String::new(), "VERDICTS, this run only".to_owned()];
-    promises(input, &mut lines);
-    for (kind, tally) in tallies(run, input.lost.as_ref()) {
-        let counts = tally.counts(run.applies, input.lost.is_some());
-        lines.extend(item(&format!("  {kind}s  "), &counts.join("; ")));
-    }
-    if !input.measures.is_empty() {
-        lines.extend(hung("MEASURES  ", &glued(&plain(&input.measures))));
-    }
-    let events = format!("{} events", grouped(run.trace.len() as u64));
-    match &input.digest {
-        Some(digest) => lines.push(format!("digest {}   {events}", plain(digest))),
-        None => lines.push(events),
-    }
-    if !input.next.is_empty() {
-        lines.push(String::new());
-        lines.extend(headed("NEXT  ", input.next.iter().map(|command| plain(command))));
-    }
-    lines
-}
-
-/// Adds the verdicts: first broken promises, then expected violations, then claims that held.
-fn promises(input: &StoryInput, lines: &mut Vec<String>) {
-    for (standing, head) in VERDICT_HEADS {
-        let mut texts: Vec<&String> =
-            input.verdicts.iter().filter(|verdict| verdict.0 == standing).map(|verdict| &verdict.1).collect();
-        let items_of = |texts: &[&String]| -> Vec<(Vec<String>, usize)> {
-            let items = shared(texts, COLUMNS - head.len(), input.verbose);
-            items.iter().map(|(text, claims)| (item(head, text), *claims)).collect()
-        };
-        let lines_of = |items: &[(Vec<String>, usize)]| -> usize { items.iter().map(|item| item.0.len()).sum() };
-        let mut items = items_of(&texts);
-        if lines_of(&items) > SHOWN && !input.verbose {
-            // Raft keeps its own promises in almost every run, so they say less than what the author asks about.
-            texts.sort_by_key(|text| text.starts_with("ElectionSafety: ") || text.ends_with("(--verbose)"));
-            items = items_of(&texts);
-        }
-        let all = lines_of(&items);
-        let room = if all <= SHOWN || input.verbose { all } else { SHOWN - 1 };
-        let (mut used, mut left) = (0, texts.len());
-        for (item, claims) in items {
-            if used + item.len() > room {
-                lines.push(format!("{head}{left} more (--verbose)"));
-                break;
-            }
-            (used, left) = (used + item.len(), left - claims);
-            lines.extend(item);
-        }
-    }
-}
-
-/// Puts claims on shared lines if there are many. Returns each line with its number of claims.
-fn shared(texts: &[&String], room: usize, verbose: bool) -> Vec<(String, usize)> {
-    let mut lines: Vec<(String, usize)> = Vec::new();
-    let many = texts.len() > ROOMY && !verbose;
-    for text in texts {
-        match lines.last_mut().filter(|last| many && width(&last.0) + width(text) + 2 <= room) {
-            Some((last, claims)) => (*last, *claims) = (format!("{last}; {text}"), *claims + 1),
-            None => lines.push(((*text).clone(), 1)),
-        }
-    }
-    lines
-}
-
-fn item(head: &str, text: &str) -> Vec<String> {
-    hung(head, &plain(text))
-}
-
 /// The number of operations of one kind by outcome, and the fate of those with an unknown outcome.
 #[derive(Default)]
 pub(super) struct Tally {
@@ -219,9 +142,10 @@ pub(super) struct Tally {
     unknown: usize,
     kept: usize,
     never: usize,
+    undecided: usize,
     pending: usize,
-    lost: usize,
-    writes: bool,
+    /// The number of acknowledged writes that are lost; `None` if the run does not show it.
+    lost: Option<usize>,
 }
 
 impl Tally {
@@ -229,55 +153,49 @@ impl Tally {
         self.ok + self.failed + self.unknown + self.pending
     }
 
-    /// Returns the counts in words. `applies`: facts show which operations were applied. `judged`: a check determined which are lost.
-    pub fn counts(&self, applies: bool, judged: bool) -> Vec<String> {
-        let mut parts = vec![format!("{} ok", self.ok)];
-        if self.failed > 0 {
-            parts.push(format!("{} failed", self.failed));
-        }
-        if self.unknown > 0 {
-            let mut fates = Vec::new();
-            if applies && self.writes {
-                let open = self.unknown - self.kept - self.never;
-                let counts = [(self.kept, "kept"), (self.never, "never happened"), (open, "undecided")];
-                fates.extend(counts.iter().filter(|it| it.0 > 0).map(|(count, what)| format!("{count} {what}")));
-            }
-            let fates = if fates.is_empty() { String::new() } else { format!(" ({})", fates.join(", ")) };
-            parts.push(format!("{} unknown{fates}", self.unknown));
-        }
-        if (applies || judged) && self.writes && self.ok > 0 {
-            parts.push(format!("{} ok-but-lost", self.lost));
-        }
-        if self.pending > 0 {
-            parts.push(format!("{} open", self.pending));
-        }
-        parts
+    /// Returns the counts in words, each with the fates that it is divided into. `lost` is the name for lost writes.
+    pub fn counts(&self, lost: &str) -> Vec<(String, Vec<String>)> {
+        let some = |count: usize, what: &str| (count > 0).then(|| format!("{count} {what}"));
+        let fates = [(self.kept, "kept"), (self.never, "never happened"), (self.undecided, "undecided")];
+        let fates = fates.into_iter().filter_map(|(count, what)| some(count, what)).collect();
+        let counts = [
+            (Some(format!("{} ok", self.ok)), Vec::new()),
+            (some(self.failed, "failed"), Vec::new()),
+            (some(self.unknown, "unknown"), fates),
+            (self.lost.map(|count| format!("{count} {lost}")), Vec::new()),
+            (some(self.pending, "open"), Vec::new()),
+        ];
+        counts.into_iter().filter_map(|(count, fates)| Some((count?, fates))).collect()
     }
 }
 
+/// Counts the operations of each kind. `lost` has the acknowledged writes that are lost, if a check determined them.
 pub(super) fn tallies(run: &RunIndex<'_>, lost: Option<&BTreeSet<OperationId>>) -> SortedMap<&'static str, Tally> {
     let mut tallies: SortedMap<&'static str, Tally> = SortedMap::new();
     for (record, life) in run.trace.operations().iter().zip(&run.lives) {
         let tally = tallies.entry(op_kind(&record.operation.op)).or_default();
-        count(tally, &record.operation.op, life);
-        // Without a check, an operation counts as lost if no node ever applied it for good.
-        let is_lost = lost.map_or(!life.happened(), |lost| lost.contains(&record.operation.id));
-        let is_acknowledged = matches!(life.end, Some((_, End::Ok))) && !record.operation.op.is_read();
-        tally.lost += usize::from(is_acknowledged && is_lost);
-    }
-    tallies
-}
-
-fn count(tally: &mut Tally, op: &Op, life: &Life) {
-    tally.writes |= !op.is_read();
-    match &life.end {
-        None => tally.pending += 1,
-        Some((_, End::Ok)) => tally.ok += 1,
-        Some((_, End::Failed)) => tally.failed += 1,
-        Some((_, End::GaveUp)) => {
-            tally.unknown += 1;
-            tally.kept += usize::from(life.happened());
-            tally.never += usize::from(life.never());
+        let is_write = !record.operation.op.is_read();
+        match &life.end {
+            None => tally.pending += 1,
+            Some((_, End::Failed)) => tally.failed += 1,
+            Some((_, End::Ok)) => {
+                tally.ok += 1;
+                if is_write && (run.applies || lost.is_some()) {
+                    // Without a check, an operation counts as lost if no node ever applied it for good.
+                    let is_lost = lost.map_or(!life.happened(), |lost| lost.contains(&record.operation.id));
+                    *tally.lost.get_or_insert(0) += usize::from(is_lost);
+                }
+            }
+            Some((_, End::GaveUp)) => {
+                tally.unknown += 1;
+                match () {
+                    () if !run.applies || !is_write && record.operation.op.transaction().is_none() => {}
+                    () if life.happened() => tally.kept += 1,
+                    () if life.never() => tally.never += 1,
+                    () => tally.undecided += 1,
+                }
+            }
         }
     }
+    tallies
 }

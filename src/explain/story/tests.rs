@@ -10,7 +10,7 @@ use pessimist_kernel::{
 use pessimist_node::{ClockChange, Cluster, Datum, DiskMode, FactKind, LocalSpan, Node, Op, Retry, SimSpan};
 use pessimist_protocols::{postcards, raft, single_server, two_generals};
 use pessimist_scenario::{Run, Scenario, Session};
-use pessimist_trace::Lines;
+use pessimist_trace::{COLUMNS, Lines, width};
 use std::sync::Arc;
 
 pub(crate) fn rule(label: &str, trigger: Trigger, after: Option<Law>, action: Action) -> Rule {
@@ -166,8 +166,10 @@ fn a_story_shows_the_event_at_which_a_condition_is_false() {
     let lines = tell(run.trace(), &calm);
     let answers = run.trace().facts().filter(|(.., fact)| fact.kind() == FactKind::Returned);
     let hidden = answers.map(|(event, ..)| event).filter(|event| !shows(&lines, *event)).nth(20).unwrap();
-    let verdict = (Standing::Broken, format!("x < 20 is false at 1.234 ({hidden}): x 20"));
-    let lines = tell(run.trace(), &StoryInput { verdicts: vec![verdict], ..calm });
+    let verdict = Judgement::new(Standing::Broken, Subject::Claim, "x < 20 is false".to_owned());
+    let findings =
+        Findings { verdicts: vec![Judgement { false_at: Some(hidden), ..verdict }], ..Findings::default() };
+    let lines = Story::new(&RunIndex::from_trace(run.trace()), &calm, &findings).printed().lines();
     assert!(shows(&lines, hidden), "{hidden} is missing:\n{}", lines.join("\n"));
 }
 
@@ -468,6 +470,26 @@ fn free_answers_are_judged_only_if_comparing_words_can_decide() {
     ] {
         assert_eq!(is_same_answer(said, answer), right, "{said}");
     }
-    let said = ["n2, 40% sure", "bread, eggs", "bread, eggs, 80% sure"].map(without_confidence);
-    assert_eq!(said, ["n2", "bread, eggs", "bread, eggs"]);
+}
+
+#[test]
+fn a_prediction_of_a_caller_can_end_with_a_confidence() {
+    let run = run(leader_crash(42));
+    for (said, answer, sure) in
+        [("n2, 40% sure", "n2", Some(40)), ("a, b", "a, b", None), ("a, b, 80% sure", "a, b", Some(80))]
+    {
+        let posed = Posed::from_asked(&question(&run, Some(said))[0]);
+        assert_eq!((posed.asked.answered.as_deref(), posed.sure), (Some(answer), sure));
+        assert_eq!(posed.prediction().as_deref(), Some(said));
+    }
+}
+
+/// Speech translates the notation of events, which other crates write.
+#[test]
+fn the_notation_of_a_real_run_is_spoken_in_words() {
+    let run = run(partition(5));
+    let spoken = narrate(run.trace(), &StoryInput { verbose: true, ..input("any", &run) }, &[]).join("\n");
+    says(&spoken, &["a cut parts n", ", and it starts an election for term 1"]);
+    let (gives_up, ..) = run.trace().facts().find(|(.., fact)| fact.kind() == FactKind::TimedOut).unwrap();
+    says(&crate::aloud(&pessimist_trace::fact_words(run.trace(), gives_up)), &[", and the outcome is unknown"]);
 }

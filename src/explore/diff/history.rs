@@ -44,8 +44,8 @@ pub struct History {
     pub names: Vec<String>,
     /// The operations, in the order of their requests.
     pub operations: Vec<Ended>,
-    /// The index in `operations` for each operation number.
-    pub(super) by_number: SortedMap<u64, usize>,
+    /// The index in `operations` for each operation number, and whether the operation is a `Get`.
+    pub(super) by_number: SortedMap<u64, (usize, bool)>,
 }
 
 /// Fields of an event's line that do not describe the event itself but its time, order and causes.
@@ -105,9 +105,10 @@ impl History {
         match kind {
             EventKind::Operation => {
                 let Some(operation) = field("operation").and_then(read) else { return };
-                let asked = serde_json::from_value(operation["op"].clone())
-                    .map_or_else(|_| operation["op"].to_string(), |op: Op| op.to_string());
-                self.by_number.extend(operation["id"].as_u64().map(|id| (id, self.operations.len())));
+                let op: Option<Op> = serde_json::from_value(operation["op"].clone()).ok();
+                let asked = op.as_ref().map_or_else(|| operation["op"].to_string(), Op::to_string);
+                let is_get = matches!(op, Some(Op::Get(_)));
+                self.by_number.extend(operation["id"].as_u64().map(|id| (id, (self.operations.len(), is_get))));
                 self.operations.push(Ended {
                     client: node.to_owned(),
                     asked,
@@ -122,10 +123,12 @@ impl History {
                     Value::Null => (false, &fact["TimedOut"]),
                     returned => (true, returned),
                 };
-                let index = end["operation"].as_u64().and_then(|id| self.by_number.get(&id));
-                let Some(operation) = index.map(|index| &mut self.operations[*index]) else { return };
+                let Some(&(index, is_get)) = end["operation"].as_u64().and_then(|id| self.by_number.get(&id)) else {
+                    return;
+                };
+                let operation = &mut self.operations[index];
                 match serde_json::from_value(end["outcome"].clone()) {
-                    Ok(Outcome::Ok(pessimist_node::Datum::Absent)) if !operation.asked.starts_with("get ") => {
+                    Ok(Outcome::Ok(pessimist_node::Datum::Absent)) if !is_get => {
                         (operation.told, operation.is_ok) = ("ok".to_owned(), true);
                     }
                     Ok(Outcome::Ok(value)) => (operation.told, operation.is_ok) = (format!("ok: {value}"), true),

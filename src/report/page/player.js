@@ -303,10 +303,10 @@ class Player {
     const said = this.answers[question.number];
     const isShown = question.many ? said !== null : this.timeline.run(this.at) >= (question.shown ?? this.timeline.last.time) - 1;
     if (!isShown || !question.answer) return said ? `You said ${said}.` : '';
-    const right = said && (question.many ? question.answer.startsWith(said) : question.answer === said);
-    const verdict = !said ? `It was ${question.answer}.` : right ? `You said ${said}. Correct.` : `You said ${said}. It was ${question.answer}.`;
-    const many = question.many && right ? ` (${question.answer})` : '';
-    return `${verdict.replace(/\.$/, '')}${many}. ${question.because}`.trim();
+    const [option, whole] = question.answer;
+    const correct = `You said ${said}. Correct${question.many ? ` (${whole})` : ''}`;
+    const verdict = !said ? `It was ${whole}` : said === option ? correct : `You said ${said}. It was ${whole}`;
+    return `${verdict}. ${question.because}`.trim();
   }
 
   // --- drawing

@@ -89,7 +89,7 @@ class Ring {
       const all = [words === name ? '' : words, clock].filter(Boolean).join(', ');
       // If there is not enough room, a wrong clock is more important than a role, and a role more important than its
       // term.
-      const short = clock && !telling ? clock : words.split(', term')[0];
+      const short = clock && !telling ? clock : this.nodes.words({ ...status, term: null });
       const told = all.length > this.letters[node] ? short : all;
       role.textContent = this.roomy || telling || clock ? this.cut(told, node) : '';
       knows.setAttribute('y', this.below[node] + (role.textContent ? 15 : 0));

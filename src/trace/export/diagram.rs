@@ -7,7 +7,7 @@ use super::event_words;
 use super::{Exported, Trouble};
 use crate::record::EventKind;
 use crate::{fitting, width};
-use pessimist_node::{EventId, Fact, SimTime, SortedMap};
+use pessimist_node::{Datum, EventId, Fact, Outcome, SimTime, SortedMap};
 
 /// Maximum distance between two lanes, which limits the width of labels. All lengths are in pixels.
 const LANE_GAP: f64 = 240.0;
@@ -280,7 +280,12 @@ impl Moment {
         for id in self.events.iter().filter(|id| has_text(run, **id) && stamp(id).is_none()) {
             let words = event_words(run.trace, *id);
             // The success of an operation that takes no time needs no line.
-            let is_plain_end = matches!(run.trace.fact(*id), Some(Fact::Returned { .. })) && words.ends_with(" ok");
+            let is_plain_end = match run.trace.fact(*id) {
+                Some(Fact::Returned { operation, outcome: Outcome::Ok(Datum::Absent) }) => {
+                    run.trace.operation_by_id(*operation).is_some_and(|record| !record.operation.op.is_read())
+                }
+                _ => false,
+            };
             if !(asked && is_plain_end) {
                 lines.extend(wrapped(&words, most));
             }

@@ -40,10 +40,7 @@ pub fn lines(model: &Model, scene: &Scene, width: usize) -> Vec<Said> {
 pub fn promises(model: &Model) -> Vec<Said> {
     let mut lines = Vec::new();
     for (name, description) in &model.show.promises {
-        let broken = model
-            .violations
-            .iter()
-            .find(|mark| mark.headline.split(':').next() == Some(name) && mark.event.0 < model.limit());
+        let broken = model.violations.iter().find(|mark| mark.is_about(name) && mark.event.0 < model.limit());
         let (standing, tone) = match broken {
             Some(mark) if mark.event <= model.cursor => (format!("! BROKEN at {}", mark.event), Tone::Bad),
             Some(mark) => (format!("  holds so far; broken later, at {}", mark.event), Tone::Bold),

@@ -8,7 +8,8 @@ use pessimist_explain::internal::{End, name_or_unknown};
 use pessimist_node::{EventId, NodeId};
 use pessimist_scenario::NodePicture;
 use pessimist_trace::internal::NodeLog;
-use pessimist_trace::{Cells, Tree, operation_words, outcome_words};
+use pessimist_trace::internal::result_words;
+use pessimist_trace::{Cells, Tree, operation_words};
 
 fn nodes<'a>(model: &'a Model<'a>, scene: &'a Scene) -> impl Iterator<Item = (NodeId, &'a str, &'a NodePicture)> {
     let cluster = model.trace().cluster();
@@ -301,12 +302,8 @@ pub fn operations(model: &Model, width: usize) -> Vec<Said> {
             Some((_, End::Failed)) => ("failed".to_owned(), Tone::Bad),
             Some((_, End::Ok)) => {
                 let returned = model.history.returned(trace, record.operation.id);
-                let result =
-                    returned.map_or(String::new(), |(_, outcome)| outcome_words(trace, record.operation.id, outcome));
-                (
-                    result.strip_prefix(&words).unwrap_or(&result).trim_start_matches([':', ' ']).to_owned(),
-                    Tone::Plain,
-                )
+                let result = returned.map(|(_, outcome)| result_words(trace, record.operation.id, outcome).0);
+                (result.unwrap_or_default(), Tone::Plain)
             }
         };
         let event = record.event.to_string();

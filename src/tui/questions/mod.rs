@@ -2,6 +2,7 @@
 
 pub mod generator;
 
+use pessimist_explain::internal::Frequency;
 use pessimist_node::EventId;
 use pessimist_scenario::Session;
 
@@ -25,7 +26,7 @@ impl Question {
     /// Returns whether an option is the answer. An answer from several seeds adds numbers to the option: `sometimes: in 3 of 9 seeds`.
     pub fn is_right(&self, choice: usize) -> bool {
         let (Some(said), Some(answer)) = (self.options.get(choice), &self.answer) else { return false };
-        answer == said || answer.strip_prefix(said.as_str()).is_some_and(|rest| rest.starts_with(": in "))
+        answer == said || Frequency::read(answer).is_some_and(|frequency| frequency.option() == said)
     }
 
     /// Moves a question before the first event to after it, because there must be something to ask about.
@@ -189,7 +190,7 @@ pub fn verdict(question: &Question, standing: Standing) -> Option<String> {
     Some(match said {
         Some(said) if said == answer => format!("You said {said}{sure}: correct."),
         Some(said) if choice.is_some_and(|choice| question.is_right(choice)) => {
-            format!("You said {said}{sure}: correct{}.", answer[said.len()..].replacen(':', ",", 1))
+            format!("You said {said}{sure}: correct, {}.", Frequency::read(answer)?.numbers())
         }
         Some(said) => format!("You said {said}{sure}. In this run: {answer}."),
         None => format!("In this run: {answer}."),

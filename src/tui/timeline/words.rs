@@ -73,8 +73,8 @@ pub fn words(trace: &Trace, row: Row) -> String {
             format!("lost: {kind} {peer}>{to}{}", trace.loss(id).map_or(String::new(), |reason| why(reason, to)))
         }
         EventKind::Fact => {
-            let words = trace.fact(id).map_or(String::new(), |fact| fact_words(trace, me, fact, row));
-            pessimist_trace::internal::with_date(trace, id, words)
+            let dated = pessimist_trace::internal::with_date(trace, id, me);
+            dated.or_else(|| Some(fact_words(trace, me, trace.fact(id)?, row))).unwrap_or_default()
         }
         EventKind::Fault => trace.fault(id).map_or(String::new(), |record| {
             // The scenario's parser generates the labels that begin with ~; the scenario's author did not write them.

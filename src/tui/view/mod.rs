@@ -68,7 +68,8 @@ fn draw_header(canvas: &mut Canvas<'_>, model: &Model, scene: &Scene) {
     let area = scene.layout.header;
     let record = model.trace().record(model.cursor);
     let playing = match (model.playing, pace::is_film(model)) {
-        (true, true) => format!("playing {}", pace::times(model)).trim_end_matches(" ×1").to_owned(),
+        (true, true) if model.speed == crate::model::USUAL => "playing".to_owned(),
+        (true, true) => format!("playing {}", pace::times(model)),
         (true, false) => format!("playing {}/s", SPEEDS[model.speed]),
         (false, _) => "paused".to_owned(),
     };

@@ -157,8 +157,8 @@ fn print_changed(changed: Changed, run: &Run) -> Result<Exit, CliError> {
         words.iter().flat_map(|words| headed("BUT  ", wrap(words, COLUMNS - 5, COLUMNS - 5))).collect();
     lines.push(String::new());
     // The comparison at the end suggests the next commands, for both runs.
-    let (story, _) = with.prepared.story(&with.opened, run.verbose, &[]);
-    lines.extend(story.into_iter().take_while(|line| !line.starts_with("NEXT")));
+    let story = with.prepared.story(&with.opened, run.verbose, None);
+    lines.extend(story.head.into_iter().chain(story.body));
     let exit = with.prepared.exit(&with.opened)?;
     lines.push("Random decisions are unchanged: what differs below follows from the change.".to_owned());
     if with.opened.session.digest() == without.opened.session.digest() {

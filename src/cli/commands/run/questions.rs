@@ -4,27 +4,30 @@ use crate::error::CliError;
 use crate::output::print;
 use crate::prepared_run::PreparedRun;
 use pessimist_explain::Asked;
+use pessimist_explain::internal::Posed;
 use pessimist_scenario::RecordedRun;
 use pessimist_trace::{hung, shown};
-use std::fmt;
 use std::io::Write;
 
 /// Prints the story up to each question, asks it, and continues.
 pub fn print_and_ask(prepared: &PreparedRun, opened: &RecordedRun, verbose: bool) -> Result<(), CliError> {
-    let questions = prepared.questions(opened, &[]);
-    let mut answered = vec![String::new(); questions.len()];
+    let mut questions = prepared.questions(opened);
+    let tell = |questions: &[Posed]| {
+        let story = prepared.story(opened, verbose, Some(questions));
+        (story.questions.clone(), story.lines())
+    };
     #[cfg(feature = "tui")]
     let mut writer = crate::files::score_file::ScoreWriter::new(
         &prepared.called,
         prepared.variant.as_deref(),
         prepared.scenario.plan.seed,
     );
-    let (mut story, mut question_lines) = prepared.story(opened, verbose, &answered);
+    let (mut question_lines, mut story) = tell(&questions);
     let mut order: Vec<usize> = (0..questions.len()).collect();
     order.sort_by_key(|&number| question_lines[number].start);
     let mut printed = 0;
     for number in order {
-        let asked = &questions[number];
+        let asked = &Asked { text: questions[number].text(), ..questions[number].asked.clone() };
         if question_lines[number].start > printed {
             print(&story[printed..question_lines[number].start].join("\n"))?;
         }
@@ -35,12 +38,12 @@ pub fn print_and_ask(prepared: &PreparedRun, opened: &RecordedRun, verbose: bool
             print(&format!("         ?  {truth}. What follows is this one run."))?;
         }
         if let Some(answer) = answer {
-            answered[number] = answer.to_string();
+            (questions[number].asked.answered, questions[number].sure) = (Some(answer.answer.clone()), answer.sure);
             #[cfg(feature = "tui")]
             store(&mut writer, !prepared.but.is_empty(), asked, &answer, truth);
         }
         // The prompt has already shown the question.
-        (story, question_lines) = prepared.story(opened, verbose, &answered);
+        (question_lines, story) = tell(&questions);
         printed = question_lines[number].end;
     }
     print(&story[printed..].join("\n"))?;
@@ -54,15 +57,6 @@ struct Answer {
     answer: String,
     /// The user's confidence in per cent.
     sure: Option<u8>,
-}
-
-impl fmt::Display for Answer {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self.sure {
-            Some(sure) => write!(f, "{}, {sure}% sure", self.answer),
-            None => f.write_str(&self.answer),
-        }
-    }
 }
 
 /// Asks until the answer is valid; returns `None` if the user skips the question.

@@ -159,7 +159,7 @@ fn promises(scenario: &Scenario) -> Vec<(String, String)> {
 /// Returns the questions that came up in the run, including the answers to questions about many seeds.
 pub fn questions(prepared: &PreparedRun, opened: &RecordedRun) -> Vec<Question> {
     let moments = opened.session.moments();
-    let asked = prepared.questions(opened, &[]).into_iter().zip(moments);
+    let asked = pessimist_report::questions(&prepared.scenario, opened).into_iter().zip(moments);
     let question = |(asked, moment): (pessimist_explain::Asked, &pessimist_scenario::Moment)| Question {
         answer: asked
             .answer
@@ -178,7 +178,7 @@ pub fn mark(violation: &Violation) -> Mark {
     let promised = format!("promised: {}", violation.promise.promise());
     Mark {
         event: violation.event,
-        headline: format!("{}: {}", violation.promise, violation.headline),
+        headline: Mark::headline_about(violation.promise.name(), &violation.headline),
         lines: std::iter::once(promised).chain(violation.seen.clone()).chain(violation.insight.clone()).collect(),
     }
 }

@@ -1,7 +1,7 @@
 //! Moments of elections: candidates, votes, leaders, and times without a leader.
 
 use super::blame::silencer;
-use super::{FEW, FORCED_CANDIDACY, Moment};
+use super::{Class, FEW, Moment};
 use crate::events::faults_before;
 use crate::lists::{distinct, sorted_distinct};
 use crate::run_index::{RunIndex, Term, arrival_behind, silence};
@@ -34,9 +34,9 @@ pub(super) fn tell(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
     }
     abdications(run, moments);
     let led: Vec<EventId> =
-        moments.iter().filter(|moment| moment.class == "election won").map(|moment| moment.at).collect();
+        moments.iter().filter(|moment| moment.class == Class::Election).map(|moment| moment.at).collect();
     // The first and the last election have priority over those between them. If there are many, each one between weighs less.
-    for (nth, moment) in (1..).zip(moments.iter_mut().filter(|moment| moment.class == "election won")) {
+    for (nth, moment) in (1..).zip(moments.iter_mut().filter(|moment| moment.class == Class::Election)) {
         if [led.first(), led.last()].contains(&Some(&moment.at)) {
             moment.weight += 5;
         } else if led.len() > MANY {
@@ -77,7 +77,7 @@ fn in_vain(run: &RunIndex<'_>, group: usize, series: &RangeInclusive<u64>) -> Op
         most_votes: most.max().unwrap_or(0),
         needed,
     };
-    let mut moment = Moment::new(first, 64, "fruitless candidacy", says);
+    let mut moment = Moment::new(first, 64, Class::Other, says);
     moment.covers = stood.iter().map(|stood| stood.0).collect();
     Some(moment.because(silence_of_leader(run, first, stood[0].1)))
 }
@@ -106,7 +106,7 @@ fn reckoning(run: &RunIndex<'_>) -> Option<Moment> {
         of: time(end).since(time(run.leaderships[0].from)),
         longest: SimSpan(longest.max(gap)),
     };
-    Some(Moment::new(run.leaderships.last()?.from, 90, "sum", says).untimed())
+    Some(Moment::new(run.leaderships.last()?.from, 90, Class::Sum, says).untimed())
 }
 
 /// Adds the candidates of one term: the first and its rivals.
@@ -125,8 +125,8 @@ fn candidacies(
         let votes =
             stood.into_iter().map(|candidate| (candidate, votes_for(before, candidate, Some(first)))).collect();
         let says = Leaders::ElectsNobody { term: number, votes, needed: run.majority(node, first) };
-        let weight = if moments.iter().any(|moment| moment.class == "split vote") { 45 } else { 62 };
-        moments.push(Moment::new(first, weight, "split vote", says).unnamed());
+        let weight = if moments.iter().any(|moment| moment.class == Class::SplitVote) { 45 } else { 62 };
+        moments.push(Moment::new(first, weight, Class::SplitVote, says).unnamed());
     }
     let prompt = prompt(run, first, node, before.is_none());
     let won = term.leaders.first().is_some_and(|leader| leader.1 == node);
@@ -155,9 +155,9 @@ fn votes_for(term: &Term, candidate: NodeId, by: Option<EventId>) -> usize {
 fn candidacy(run: &RunIndex<'_>, event: EventId, node: NodeId, weight: u32, says: Leaders) -> Moment {
     if is_forced(run, event, node) {
         let weight = if run.trace.faults().len() <= FEW { FORCED } else { weight };
-        return Moment::new(event, weight, FORCED_CANDIDACY, says).mark('!');
+        return Moment::new(event, weight, Class::ForcedCandidacy, says).mark('!');
     }
-    Moment::new(event, weight, "candidacy", says)
+    Moment::new(event, weight, Class::Other, says)
 }
 
 /// Returns whether a node became a candidate because a fault made its timer expire.
@@ -207,7 +207,7 @@ fn accession(run: &RunIndex<'_>, number: u64, term: &Term, event: EventId, node:
     let trace = run.trace;
     let voters: Vec<NodeId> = term.votes_before(trace, node, event).iter().map(|vote| vote.1).collect();
     let says = Leaders::Leads { node, term: number, voters, of: run.voters(node, event) };
-    let mut moment = Moment::new(event, 80, "election won", says).mark('*');
+    let mut moment = Moment::new(event, 80, Class::Election, says).mark('*');
     let mut rivals = sorted_distinct(term.followers.iter().filter(|it| it.0 > event).map(|it| it.1));
     rivals.retain(|rival| *rival != node && term.candidates.iter().any(|candidate| candidate.1 == *rival));
     if (1..=3).contains(&rivals.len()) {
@@ -264,6 +264,6 @@ fn abdications(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
             let won = term.leaders.first().filter(|leader| leader.0 < until);
             won.or_else(|| term.candidates.first().filter(|stood| stood.0 < until))
         });
-        moments.push(Moment::new(until, 52, "step down", says).because(raised.map(|raised| raised.0)));
+        moments.push(Moment::new(until, 52, Class::Other, says).because(raised.map(|raised| raised.0)));
     }
 }

@@ -1,15 +1,13 @@
 //! Moments of faults and repairs, and the state that a node finds after a restart.
 
 use super::blame;
-use super::{FEW, FORCED_CANDIDACY, Moment};
+use super::{Class, FEW, Moment};
 use crate::events::{disk_before, is_repair};
 use crate::lists::sorted_distinct;
 use crate::run_index::{Leadership, RunIndex, Truncation};
 use crate::story::says::{Says, Trouble};
 use pessimist_node::{DiskMode, EventId, Fault, NodeId, OperationId, SortedMap};
 use pessimist_trace::{FaultRecord, width};
-
-pub use pessimist_node::internal::fault_heading as class;
 
 /// Maximum number of faults that are turning points. If there are more, most of them are shown only if there is room.
 const MANY: usize = 24;
@@ -21,7 +19,7 @@ pub(super) fn tell(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
     // A fault that forced a candidacy is part of that moment.
     let stands = |record: &FaultRecord| {
         let handler = run.trace.next(record.event);
-        let forced = moments.iter().filter(|moment| moment.class == FORCED_CANDIDACY);
+        let forced = moments.iter().filter(|moment| moment.class == Class::ForcedCandidacy);
         forced.map(|moment| run.trace.handler_of(moment.at)).any(|timer| Some(timer) == handler)
     };
     let singles: Vec<Moment> = (faults.iter().enumerate())
@@ -49,7 +47,7 @@ fn joined(run: &RunIndex<'_>, first: &Moment, second: &Moment) -> Option<Moment>
     let next_to = (last.0 + 1..second.at.0).all(|id| trace.fault(EventId(id)).is_some());
     let alone = first.below.is_empty() && next_to && time(first) == time(second);
     let fits = width(&first.words(trace)) + width(&second.words(trace)) + 2 <= LINE;
-    let names = second.class == "mark" && first.class != "mark";
+    let names = second.class == Class::Mark && first.class != Class::Mark;
     (alone && (fits && first.mark == second.mark || names)).then(|| {
         let mut both = first.clone();
         both.says.extend(second.says.iter().cloned());
@@ -70,7 +68,7 @@ pub fn from_start(run: &RunIndex<'_>, faults: &[Fault], moments: &mut Vec<Moment
     for same in faults.chunk_by(is_alike) {
         let nodes: Vec<NodeId> = same.iter().filter_map(Fault::node).collect();
         let says = Trouble::FromStart { nodes, fault: same[0].clone() };
-        moments.push(Moment::new(first, 98, "from the start", says).unnamed().mark('!'));
+        moments.push(Moment::new(first, 98, Class::Other, says).unnamed().mark('!'));
     }
 }
 
@@ -87,7 +85,7 @@ fn is_alike(a: &Fault, b: &Fault) -> bool {
 fn fault(run: &RunIndex<'_>, record: &FaultRecord, index: usize, all: usize) -> Moment {
     if matches!(record.fault, Fault::Mark) {
         let name = record.label.as_deref().unwrap_or("a moment").to_owned();
-        return Moment::new(record.event, if all <= FEW { 62 } else { 30 }, "mark", Trouble::Moment { name });
+        return Moment::new(record.event, if all <= FEW { 62 } else { 30 }, Class::Mark, Trouble::Moment { name });
     }
     let mends = is_repair(record);
     let led_then = |leadership: &&Leadership| {
@@ -113,7 +111,7 @@ fn fault(run: &RunIndex<'_>, record: &FaultRecord, index: usize, all: usize) -> 
     };
     let leads = leads.map(|leadership| leadership.term);
     let says = says.unwrap_or(Trouble::Strikes { event: record.event, leads, until: None });
-    let mut moment = Moment::new(record.event, weight, class(&record.fault), says).mark('!');
+    let mut moment = Moment::new(record.event, weight, Class::Other, says).mark('!');
     moment.says.extend(found(run, record));
     if mends {
         moment.causes.extend(blame::beginning(run.trace, record));
@@ -161,7 +159,7 @@ fn comebacks(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
         let leads = run.leadership(from, event).map(|leadership| leadership.term);
         let weight = if run.returns.len() <= 4 { 61 } else { 40 };
         let says = Trouble::CaughtUp { node: back.node, from, leads, first, last };
-        moments.push(Moment::new(event, weight, "node caught up", says).mark('*').because([back.event]));
+        moments.push(Moment::new(event, weight, Class::Other, says).mark('*').because([back.event]));
     }
 }
 
@@ -191,10 +189,10 @@ fn truncations(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
             committed: cut.committed,
         };
         let mut moment = if cut.committed {
-            Moment::new(cut.event, 150, "committed entry dropped", says).mark('!')
+            Moment::new(cut.event, 150, Class::Other, says).mark('!')
         } else {
             let many = run.truncations.len() > FEW;
-            Moment::new(cut.event, if many { 48 } else { 63 }, "truncation", says)
+            Moment::new(cut.event, if many { 48 } else { 63 }, Class::Other, says)
         };
         moment.covers = same[1..].iter().map(|cut| cut.event).collect();
         if again {

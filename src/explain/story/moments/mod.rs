@@ -6,9 +6,9 @@ mod faults;
 mod operations;
 
 pub(super) use blame::end as end_of_fault;
-pub(super) use faults::{class, from_start};
+pub(super) use faults::from_start;
 
-use super::says::{Says, describe_effects, effects};
+use super::says::{Says, effects};
 use crate::events::elapsed;
 use crate::run_index::RunIndex;
 use pessimist_node::{
@@ -19,10 +19,30 @@ use std::cell::OnceCell;
 
 /// Maximum number of faults for which each fault is essential to the story.
 pub const FEW: usize = 6;
-/// The class of a candidacy that a fault forced by expiring a timer.
-pub const FORCED_CANDIDACY: &str = "forced candidacy";
 /// A run with fewer events than this has a line for each handler.
 const SMALL: usize = 30;
+
+/// The kinds of moments that a story treats in a special way.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Class {
+    /// The question with this index among those of the story.
+    Question(usize),
+    Answer,
+    /// A won election.
+    Election,
+    /// A candidacy that a fault forced by expiring a timer.
+    ForcedCandidacy,
+    SplitVote,
+    /// The totals of all elections.
+    Sum,
+    /// An operation failed, or its outcome is unknown.
+    Unsuccessful,
+    /// The final effect of operations with an unknown outcome.
+    Fate,
+    /// A moment that the scenario names.
+    Mark,
+    Other,
+}
 
 /// A possible line of a story, with the lines that belong to it.
 #[derive(Clone, Debug)]
@@ -33,17 +53,13 @@ pub(super) struct Moment {
     pub covers: Vec<EventId>,
     /// Whether the event's number is printed at the right.
     pub named: bool,
-    /// Text to print at the right instead.
-    pub tag: Option<String>,
     /// Whether the line begins with its time.
     pub timed: bool,
     /// `*` progress, `!` a fault, `?` a question.
     pub mark: char,
     pub says: Vec<Says>,
     pub weight: u32,
-    pub class: &'static str,
-    /// The index of the question that is asked here, among those of the [`StoryInput`](super::StoryInput).
-    pub asks: Option<usize>,
+    pub class: Class,
     /// The operations whose ends this line describes.
     pub ends: Vec<OperationId>,
     /// Further lines that are always printed below it.
@@ -57,18 +73,16 @@ pub(super) struct Moment {
 }
 
 impl Moment {
-    pub fn new(at: EventId, weight: u32, class: &'static str, says: impl Into<Says>) -> Self {
+    pub fn new(at: EventId, weight: u32, class: Class, says: impl Into<Says>) -> Self {
         Moment {
             at,
             covers: Vec::new(),
             named: true,
-            tag: None,
             timed: true,
             mark: ' ',
             says: vec![says.into()],
             weight,
             class,
-            asks: None,
             ends: Vec::new(),
             below: Vec::new(),
             aside: Vec::new(),
@@ -115,7 +129,12 @@ impl Moment {
 
     /// Returns whether it describes an occurrence, which can be the cause of another moment.
     pub fn is_cause(&self) -> bool {
-        !matches!(self.class, "question" | "answer" | "split vote" | "sum" | "fate")
+        !matches!(self.class, Class::Question(_) | Class::Answer | Class::SplitVote | Class::Sum | Class::Fate)
+    }
+
+    /// Returns the index of the question that is asked here.
+    pub fn asks(&self) -> Option<usize> {
+        if let Class::Question(number) = self.class { Some(number) } else { None }
     }
 }
 
@@ -151,7 +170,7 @@ fn add_other_facts(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
             Fact::Shown { change, .. } if made.contains(&(node, change)) => continue,
             _ => {}
         }
-        let Some((mut weight, class)) = weight(fact) else { continue };
+        let Some(mut weight) = weight(fact) else { continue };
         // A decision that contradicts the last one is no repetition.
         if let Fact::Settled { about, value } = fact
             && settled.insert(about, value) == Some(value)
@@ -162,7 +181,7 @@ fn add_other_facts(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
         *nth += 1;
         // Repetitions of the same kind weigh less each time.
         let weight = weight - (*nth / 4).min(weight / 2);
-        let mut moment = Moment::new(event, weight, class, Says::Declares(event));
+        let mut moment = Moment::new(event, weight, Class::Other, Says::Declares(event));
         if matches!(fact, Fact::Decided { .. } | Fact::Acquired { .. }) {
             moment = moment.mark('*');
         }
@@ -202,30 +221,30 @@ const STUCK: u32 = 80;
 /// The weight of a decision that another node has declared before.
 const SETTLED_BEFORE: u32 = 50;
 
-fn weight(fact: &Fact) -> Option<(u32, &'static str)> {
+fn weight(fact: &Fact) -> Option<u32> {
     match fact {
-        Fact::Decided { .. } => Some((70, "decision")),
-        Fact::Settled { .. } => Some((60, "decision")),
-        Fact::Effect { .. } => Some((60, "effect")),
+        Fact::Decided { .. } => Some(70),
+        Fact::Settled { .. } => Some(60),
+        Fact::Effect { .. } => Some(60),
         Fact::Changed { rights: Some(Rights::Founder(_)), .. } => None,
-        Fact::Changed { rights: Some(_), .. } => Some((62, "change of rights")),
-        Fact::Hidden { .. } => Some((58, "change hidden")),
-        Fact::Changed { .. } => Some((50, "change")),
-        Fact::Shown { .. } => Some((42, "change shown")),
-        Fact::Consumed { .. } => Some((48, "record taken")),
-        Fact::Prepared { .. } => Some((60, "promise to commit")),
-        Fact::Acquired { .. } | Fact::Locked { .. } => Some((56, "lock taken")),
-        Fact::Released { .. } | Fact::Unlocked { .. } => Some((45, "lock given back")),
-        Fact::Note(_) => Some((55, "remark")),
-        Fact::Delivered { .. } => Some((43, "delivery")),
-        Fact::Stamped { operation: Some(_), .. } => Some((50, "stamp")),
-        Fact::Stamped { .. } => Some((44, "stamp")),
-        Fact::Stored { .. } => Some((46, "change of what is held")),
-        Fact::Recorded { .. } => Some((56, "state recorded")),
-        Fact::ChannelRecorded { .. } => Some((50, "channel recorded")),
-        Fact::Installed { .. } => Some((56, "snapshot taken over")),
-        Fact::Compacted { .. } => Some((20, "snapshot made")),
-        Fact::ClockEstimated { .. } => Some((42, "reading of a clock")),
+        Fact::Changed { rights: Some(_), .. } => Some(62),
+        Fact::Hidden { .. } => Some(58),
+        Fact::Changed { .. } => Some(50),
+        Fact::Shown { .. } => Some(42),
+        Fact::Consumed { .. } => Some(48),
+        Fact::Prepared { .. } => Some(60),
+        Fact::Acquired { .. } | Fact::Locked { .. } => Some(56),
+        Fact::Released { .. } | Fact::Unlocked { .. } => Some(45),
+        Fact::Note(_) => Some(55),
+        Fact::Delivered { .. } => Some(43),
+        Fact::Stamped { operation: Some(_), .. } => Some(50),
+        Fact::Stamped { .. } => Some(44),
+        Fact::Stored { .. } => Some(46),
+        Fact::Recorded { .. } => Some(56),
+        Fact::ChannelRecorded { .. } => Some(50),
+        Fact::Installed { .. } => Some(56),
+        Fact::Compacted { .. } => Some(20),
+        Fact::ClockEstimated { .. } => Some(42),
         _ => None,
     }
 }
@@ -251,16 +270,16 @@ fn add_handlers(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
             EventKind::TimerFired if effects(trace, id).next().is_none() => 35,
             _ => 60,
         };
-        let says_more = describe_effects(trace, id).iter().any(|text| !text.starts_with("sends "));
+        let says_more = effects(trace, id).filter_map(|id| trace.fact(id)).any(|fact| fact.kind() != FactKind::Asked);
         let mark = match trace.record(id).kind() {
             EventKind::Fault | EventKind::Lost => '!',
             _ => ' ',
         };
         let weight = weight + if says_more { 20 } else { 0 };
-        moments.push(Moment::new(id, weight, "other step", Says::Step(id)).mark(mark));
+        moments.push(Moment::new(id, weight, Class::Other, Says::Step(id)).mark(mark));
     }
     if let Some(first) = boots.first() {
         let nodes: Vec<NodeId> = boots.iter().filter_map(|id| trace.node(*id)).collect();
-        moments.push(Moment::new(*first, 40, "boot", Says::Boot(nodes)).unnamed());
+        moments.push(Moment::new(*first, 40, Class::Other, Says::Boot(nodes)).unnamed());
     }
 }

@@ -1,11 +1,10 @@
 //! Moments of clients' operations: requests, replies, and the stage and the effect of those without a reply.
 
-use super::{Moment, blame};
+use super::{Class, Moment, blame};
 use crate::events::{faults_before, next_fault};
 use crate::lists::{by_frequency, distinct, occurrences, sorted_distinct};
 use crate::run_index::{Commit, End, Life, RunIndex, is_minority};
 use crate::story::says::{Loss, RequestStage, Requests, effects};
-use crate::words::op_kind;
 use pessimist_node::{EventId, LossReason, NodeId, OperationId};
 use pessimist_trace::{EventKind, OperationRecord};
 
@@ -37,7 +36,7 @@ pub(super) fn tell(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
     let has_name = |id: &OperationId| run.trace.operation_by_id(*id).is_some_and(is_named);
     let are_few = records.iter().filter(|record| has_name(&record.operation.id)).count() <= MANY;
     for moment in moments[start..].iter_mut().filter(|moment| moment.ends.iter().any(has_name)) {
-        let went_well = !matches!(moment.class, "refusal" | "unknown outcome");
+        let went_well = moment.class != Class::Unsuccessful;
         match went_well {
             false => moment.weight = NAMED + 1,
             true if are_few => moment.weight = NAMED,
@@ -72,7 +71,7 @@ fn one(run: &RunIndex<'_>, record: &OperationRecord, life: &Life, rank: Rank, mo
 fn asked(run: &RunIndex<'_>, record: &OperationRecord, life: &Life, rank: Rank) -> Moment {
     let operation = record.operation.id;
     let weight = if rank == Rank::Named { 66 } else { 54 };
-    let mut moment = Moment::new(record.event, weight, "request", Requests::Asks { operation });
+    let mut moment = Moment::new(record.event, weight, Class::Other, Requests::Asks { operation });
     if !run.leaderships.is_empty() && run.leads_at(record.event).next().is_none() {
         let ever = run.leaderships.iter().any(|leadership| leadership.from < record.event);
         moment = moment.and(Requests::NobodyLeads { ever });
@@ -92,7 +91,7 @@ fn stored(run: &RunIndex<'_>, record: &OperationRecord, life: &Life, moments: &m
     let all = to.len() + 1 == run.voters(node, first);
     let heard = matches!(life.end, Some((_, End::Ok)));
     let says = Requests::Logs { node, operation, index, to, all };
-    moments.push(Moment::new(first, if heard { 56 } else { 67 }, "entry stored", says));
+    moments.push(Moment::new(first, if heard { 56 } else { 67 }, Class::Other, says));
     match survivors(run, operation, life, first, node, index) {
         Some(moment) => moments.push(moment),
         None if !heard => copies(operation, life, moments),
@@ -118,7 +117,7 @@ fn survivors(
     let mut nodes: Vec<NodeId> = reached.iter().map(|it| it.1).collect();
     nodes.dedup();
     let says = Requests::Reached { operation, nodes, unheard };
-    Some(Moment::new(last.0, 65, "entry stored", says).unnamed())
+    Some(Moment::new(last.0, 65, Class::Other, says).unnamed())
 }
 
 /// Adds the other nodes that logged an operation without a reply, because the path of such an entry matters in the story.
@@ -127,7 +126,7 @@ fn copies(operation: OperationId, life: &Life, moments: &mut Vec<Moment>) {
     for &(event, node, index) in life.appended.iter().skip(1) {
         if !held.contains(&node) {
             held.push(node);
-            moments.push(Moment::new(event, 61, "entry stored", Requests::LogsToo { node, operation, index }));
+            moments.push(Moment::new(event, 61, Class::Other, Requests::LogsToo { node, operation, index }));
         }
     }
 }
@@ -155,29 +154,21 @@ fn ended(run: &RunIndex<'_>, record: &OperationRecord, life: &Life, rank: Rank) 
     let operation = record.operation.id;
     let Some((event, end)) = &life.end else {
         let last = EventId(run.trace.len() as u32 - 1);
-        let moment = Moment::new(last, 64, "unknown outcome", Requests::StillWaits { operation }).untimed();
+        let moment = Moment::new(last, 64, Class::Unsuccessful, Requests::StillWaits { operation }).untimed();
         return (rank == Rank::Named).then(|| moment.ending([operation]));
     };
     let reply = Requests::Told { operation };
     let moment = match end {
         End::GaveUp => return None,
-        End::Failed => Moment::new(*event, if rank == Rank::Named { 64 } else { 42 }, "refusal", reply),
+        End::Failed => Moment::new(*event, if rank == Rank::Named { 64 } else { 42 }, Class::Unsuccessful, reply),
         End::Ok if rank == Rank::Usual => return None,
         End::Ok => {
             let holders = holders(run, life).filter(|_| !record.operation.op.is_read());
             let says = holders.map_or(reply, |holders| Requests::ToldCommitted { operation, holders });
-            Moment::new(*event, if rank == Rank::Named { 64 } else { 53 }, count_name(record), says)
+            Moment::new(*event, if rank == Rank::Named { 64 } else { 53 }, Class::Other, says)
         }
     };
     Some(moment.ending([operation]))
-}
-
-fn count_name(record: &OperationRecord) -> &'static str {
-    match op_kind(&record.operation.op) {
-        "get" => "get ok",
-        "put" => "put ok",
-        _ => "operation ok",
-    }
 }
 
 /// Returns the nodes that were known to hold an operation when it was first known to be committed.
@@ -226,7 +217,7 @@ fn unknown(run: &RunIndex<'_>, ends: &[(EventId, usize)]) -> Moment {
     let operations: Vec<OperationId> = ends.iter().map(|end| records[end.1].operation.id).collect();
     let says = Requests::GiveUp { operations: operations.clone(), until: ends[ends.len() - 1].0 };
     let weight = if ends.len() == 1 && records[ends[0].1].label.is_none() { 57 } else { 61 };
-    let mut moment = Moment::new(ends[0].0, weight, "unknown outcome", says).ending(operations);
+    let mut moment = Moment::new(ends[0].0, weight, Class::Unsuccessful, says).ending(operations);
     moment.named = ends.len() == 1;
     let stages: Vec<_> = ends.iter().filter_map(|end| stage(run, end.1)).collect();
     if stages.len() == ends.len() {
@@ -269,7 +260,7 @@ fn commits(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
             (true, false) => (41, ' '),
         };
         let says = Requests::Commits { node: leadership.node, index: own.0, operation: own.2, beneath };
-        let moment = Moment::new(commit.event, weight, "first commit of a term", says).mark(mark);
+        let moment = Moment::new(commit.event, weight, Class::Other, says).mark(mark);
         moments.push(moment.because([leadership.from]));
     }
 }
@@ -297,7 +288,7 @@ fn fates(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
     let Some(at) = kept.iter().filter_map(when).max() else { return };
     let ids = |positions: &[usize]| positions.iter().map(|position| records[*position].operation.id).collect();
     let says = Requests::Fates { kept: ids(&kept), never: ids(&never), of: positions.len() };
-    moments.push(Moment::new(at, 74, "fate", says).untimed());
+    moments.push(Moment::new(at, 74, Class::Fate, says).untimed());
 }
 
 /// Adds labelled operations that never took effect, for runs in which no write with an unknown outcome took effect.
@@ -322,7 +313,7 @@ fn lost_for_good(run: &RunIndex<'_>, gone: &[usize], moments: &mut Vec<Moment>) 
             (false, None) => Loss::Dropped,
         };
         let says = Requests::NeverHappened { operation, loss };
-        let moment = Moment::new(at, NAMED - 10, "fate", says).unnamed();
+        let moment = Moment::new(at, NAMED - 10, Class::Fate, says).unnamed();
         moments.push(moment.because(dropped.into_iter().max().into_iter().chain([ended])));
     }
 }

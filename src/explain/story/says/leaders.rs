@@ -172,7 +172,7 @@ fn leads(trace: &Trace, name: &str, term: u64, voters: &[NodeId], of: usize) -> 
         1 => format!("1 vote of {of}: {name} LEADS term {term}"),
         votes if votes > NAMED => format!("{votes} of {of} votes: {name} LEADS term {term}"),
         votes => {
-            let voters = names(trace, voters.iter().copied()).replace(' ', "+");
+            let voters = voters.iter().map(|voter| trace.cluster().name(*voter)).collect::<Vec<_>>().join("+");
             let votes = if term == 1 { format!("{votes} votes") } else { votes.to_string() };
             format!("{voters} = {votes} of {of}: {name} LEADS term {term}")
         }

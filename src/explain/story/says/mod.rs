@@ -61,6 +61,7 @@ impl Says {
         let spoken = match self {
             Says::Leaders(says) => says.spoken(trace),
             Says::Requests(says) => says.spoken(trace),
+            Says::Trouble(says) => says.spoken(),
             _ => None,
         };
         spoken.unwrap_or_else(|| self.words(trace, at))
@@ -99,7 +100,7 @@ fn step_words(trace: &Trace, id: EventId) -> String {
 }
 
 /// Describes the effects of a handler without the name of its node: `sends Vote to n1 and n2`, `votes for n1 in term 2`.
-pub fn describe_effects(trace: &Trace, handler: EventId) -> Vec<String> {
+fn describe_effects(trace: &Trace, handler: EventId) -> Vec<String> {
     let who = trace.node(handler).map_or("", |node| trace.cluster().name(node)).to_owned() + " ";
     let mut texts = Vec::new();
     let mut sends: Vec<(&'static str, Vec<&str>)> = Vec::new();

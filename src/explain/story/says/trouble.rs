@@ -4,6 +4,7 @@ use super::requests::row;
 use super::{company, roster, uncrowded};
 use crate::words::{exact_span, listed};
 use pessimist_node::{ClockChange, DiskMode, EventId, Fault, NodeId, OperationId, SimSpan};
+use pessimist_trace::internal::{fault_clause, fault_remark};
 use pessimist_trace::{Trace, fault_words, operation_words, spaced_units};
 
 #[derive(Clone, Debug, PartialEq)]
@@ -47,23 +48,11 @@ impl Trouble {
     pub fn words(&self, trace: &Trace) -> String {
         let name = |node: &NodeId| trace.cluster().name(*node);
         match self {
-            Trouble::Strikes { event, leads, until } => {
-                let words = strikes(trace, *event, *leads);
-                match until {
-                    Some(until) => {
-                        let words = words.strip_suffix(". Nobody is told.").unwrap_or(&words);
-                        format!("{words}, until {}", trace.clock(*until).trim())
-                    }
-                    None => words,
-                }
-            }
+            Trouble::Strikes { event, leads, until } => strikes(trace, *event, *leads, *until),
             Trouble::DiskMended { node, was } => format!("{}'s disk {}", name(node), mended(*was)),
             Trouble::Moment { name } => format!("this moment is \"{name}\""),
             Trouble::FromStart { nodes, fault } => from_start(trace, nodes, fault),
-            Trouble::Finds { term, last, held, .. } => {
-                let of = held.map_or_else(String::new, |held| format!(" of {held}"));
-                format!("disk: term {term}, log to {last}{of}")
-            }
+            Trouble::Finds { term, last, held, .. } => format!("disk: {}", found(*term, *last, *held)),
             Trouble::FindsNothing { .. } => "its disk is empty".to_owned(),
             Trouble::Uncommitted { node, parts } => {
                 let part = |(operations, others): &(Vec<OperationId>, Vec<NodeId>)| match others.as_slice() {
@@ -104,6 +93,16 @@ impl Trouble {
             Trouble::StandAs { operations, of } => stand_as(trace, operations, *of),
         }
     }
+
+    pub fn spoken(&self) -> Option<String> {
+        let Trouble::Finds { term, last, held, .. } = self else { return None };
+        Some(format!("its disk holds {}", found(*term, *last, *held)))
+    }
+}
+
+fn found(term: u64, last: u64, held: Option<u64>) -> String {
+    let of = held.map_or_else(String::new, |held| format!(" of {held}"));
+    format!("term {term}, log to {last}{of}")
 }
 
 fn entry_range(first: u64, last: u64) -> String {
@@ -119,15 +118,18 @@ fn stand_as(trace: &Trace, operations: &[(OperationId, u64)], of: usize) -> Stri
     }
 }
 
-fn strikes(trace: &Trace, event: EventId, leads: Option<u64>) -> String {
+fn strikes(trace: &Trace, event: EventId, leads: Option<u64>, until: Option<EventId>) -> String {
     let Some(record) = trace.fault(event) else { return String::new() };
-    let text = uncrowded(trace, &fault_words(trace, &record.fault));
-    match (record.fault.node(), leads) {
-        (Some(node), Some(term)) => {
-            let name = trace.cluster().name(node);
-            text.replacen(&format!("{name} "), &format!("{name}, leader of term {term}, "), 1)
-        }
-        _ => text,
+    let leader = record.fault.node().zip(leads);
+    let leader = leader.map(|(node, term)| format!("{}, leader of term {term},", trace.cluster().name(node)));
+    let clause = match (leader, &record.fault) {
+        (Some(leader), Fault::Crash(_)) => format!("{leader} CRASHES"),
+        (Some(leader), Fault::Pause(_)) => format!("{leader} PAUSES"),
+        _ => uncrowded(trace, &fault_clause(trace, &record.fault)),
+    };
+    match until {
+        Some(until) => format!("{clause}, until {}", trace.clock(until).trim()),
+        None => clause + fault_remark(&record.fault),
     }
 }
 

@@ -27,7 +27,8 @@ struct Case<'a> {
 /// Returns the false statements in the story of a run, each with its line.
 fn false_statements(trace: &Trace, input: &StoryInput) -> Vec<String> {
     let run = RunIndex::from_trace(trace);
-    let (teller, page) = chosen(&run, input);
+    let findings = Findings::from_input(input);
+    let Story { teller, page } = Story::new(&run, input, &findings);
     let mut end = Reading::from_trace(trace);
     end.go_on(EventId(trace.len() as u32));
     let mut now = Reading::from_trace(trace);
@@ -429,7 +430,7 @@ fn a_false_statement_is_found() {
     now.go_on(EventId(asked.event.0 + 1));
     let operation = asked.operation.id;
     let node = trace.cluster().find("n1").unwrap();
-    let moment = Moment::new(asked.event, 1, "planted", Requests::Asks { operation });
+    let moment = Moment::new(asked.event, 1, Class::Other, Requests::Asks { operation });
     let case = Case { trace, input: &input, moment: &moment, now: &now, end: &end };
     assert!(case.holds(&moment.says[0]));
     let planted: [Says; 6] = [

@@ -1,0 +1,158 @@
+//! The questions and verdicts of a story as typed parts. Each writer makes its own words from them.
+
+use super::{Asked, Standing, StoryInput, is_same_answer};
+use pessimist_node::EventId;
+use pessimist_trace::internal::plain;
+use std::fmt;
+
+/// The questions and verdicts of a story. They take the place of those in its [`StoryInput`], which has only their texts.
+#[derive(Clone, Debug, Default)]
+pub struct Findings {
+    pub questions: Vec<Posed>,
+    pub verdicts: Vec<Judgement>,
+    /// The expectations that are neither met nor broken, each with the reason.
+    pub unjudged: Vec<String>,
+}
+
+impl Findings {
+    /// Takes the questions and verdicts of a caller that has only their texts.
+    pub(super) fn from_input(input: &StoryInput) -> Self {
+        let verdict = |(standing, text): &(Standing, String)| Judgement::new(*standing, Subject::Claim, text.clone());
+        Findings {
+            questions: input.questions.iter().map(Posed::from_asked).collect(),
+            verdicts: input.verdicts.iter().map(verdict).collect(),
+            unjudged: Vec::new(),
+        }
+    }
+}
+
+/// The result of an expectation that was judged.
+#[derive(Clone, Debug)]
+pub struct Judgement {
+    pub standing: Standing,
+    pub subject: Subject,
+    pub reason: String,
+    /// Whether nearly every run has this verdict, so that it is the first to be left out.
+    pub is_routine: bool,
+    /// The event at which a condition is false.
+    pub false_at: Option<EventId>,
+}
+
+/// The topic of a verdict.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Subject {
+    /// A claim that the reason names itself.
+    Claim,
+    /// The promise of this name.
+    Promise(&'static str),
+    /// The promise of this name, which the scenario expects to be broken, but which is not.
+    Unbroken(&'static str),
+    /// Promises that the reason only counts.
+    Unlisted,
+}
+
+impl Judgement {
+    pub fn new(standing: Standing, subject: Subject, reason: String) -> Self {
+        Judgement { standing, subject, reason, is_routine: false, false_at: None }
+    }
+
+    /// Returns the verdict as it is printed after its standing.
+    pub fn text(&self) -> String {
+        let reason = &self.reason;
+        match self.subject {
+            Subject::Claim => reason.clone(),
+            Subject::Promise(name) if self.standing == Standing::Shown => {
+                format!("{name} broken, as expected: {reason}")
+            }
+            Subject::Promise(name) => format!("{name}: {reason}"),
+            Subject::Unbroken(name) => format!("{name} should be broken, but was not: {reason}"),
+            Subject::Unlisted => format!("{reason} (--verbose)"),
+        }
+    }
+}
+
+/// A question, with the user's prediction.
+#[derive(Clone, Debug)]
+pub struct Posed {
+    /// The question. Its text has no number of runs, and its prediction no confidence.
+    pub asked: Asked,
+    /// The number of runs that it is about; `None` if it is about this one.
+    pub runs: Option<u32>,
+    /// The user's confidence in per cent.
+    pub sure: Option<u8>,
+}
+
+impl Posed {
+    /// Reads the prediction of a caller, which can end with a confidence: `n2, 40% sure`.
+    pub(super) fn from_asked(asked: &Asked) -> Self {
+        let split = asked.answered.as_deref().and_then(|said| {
+            let (answer, end) = said.rsplit_once(',')?;
+            Some((answer.trim().to_owned(), end.trim().strip_suffix("% sure")?.parse().ok()?))
+        });
+        let (answer, sure) = split.unzip();
+        Posed { asked: Asked { answered: answer.or(asked.answered.clone()), ..asked.clone() }, runs: None, sure }
+    }
+
+    /// Returns the question as it is asked. The text must show if it is about many runs and not about this one.
+    pub fn text(&self) -> String {
+        self.runs.map_or_else(|| self.asked.text.clone(), |runs| format!("{} ({runs} runs)", self.asked.text))
+    }
+
+    /// Returns the user's prediction with the confidence.
+    pub(super) fn prediction(&self) -> Option<String> {
+        let said = self.asked.answered.as_ref()?;
+        Some(self.sure.map_or_else(|| said.clone(), |sure| format!("{said}, {sure}% sure")))
+    }
+
+    /// Returns the correct answer with its explanation, and compares it with the prediction. `question` precedes it if there is no prediction.
+    pub(super) fn reveal(&self, question: &str) -> String {
+        let Asked { answered, answer, because, options, .. } = &self.asked;
+        plain(&match (answered, answer) {
+            (Some(said), Some(answer)) => {
+                let is_right = said == answer || options.is_empty() && is_same_answer(said, answer) == Some(true);
+                let verdict = if is_right { "correct".to_owned() } else { format!("it was {answer}") };
+                format!("you said {said}: {verdict}. {because}")
+            }
+            (None, Some(answer)) => format!("{question} {answer}. {because}").trim().to_owned(),
+            (_, None) => format!("{question} {because}").trim().to_owned(),
+        })
+    }
+}
+
+/// The answer to a question about many runs: the number of seeds for which a claim is true, out of all.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Frequency {
+    pub count: usize,
+    pub of: usize,
+}
+
+impl Frequency {
+    /// The options of such a question.
+    pub const OPTIONS: [&str; 3] = ["always", "sometimes", "never"];
+
+    /// Returns the correct option.
+    pub fn option(self) -> &'static str {
+        let [always, sometimes, never] = Self::OPTIONS;
+        match self.count {
+            0 => never,
+            count if count == self.of => always,
+            _ => sometimes,
+        }
+    }
+
+    pub fn numbers(self) -> String {
+        format!("in {} of {} seeds", self.count, self.of)
+    }
+
+    /// Reads an answer that a caller passes as text. This is the inverse of `to_string`, whatever its words are.
+    pub fn read(text: &str) -> Option<Self> {
+        let mut numbers = text.split(' ').filter_map(|word| word.parse().ok());
+        Some(Frequency { count: numbers.next()?, of: numbers.next()? }).filter(|it| it.to_string() == text)
+    }
+}
+
+impl fmt::Display for Frequency {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}: {}", self.option(), self.numbers())
+    }
+}
