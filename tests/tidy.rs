@@ -96,3 +96,63 @@ fn comments_are_in_plain_english() {
         assert!(rate <= *most, "{name}: {rate:.2} in 1,000 words, at most {most}; for example {:?}", &found[..3]);
     }
 }
+
+/// The files and folders below `src` that may search a text for words, because the text is not our own output.
+const READERS: &[(&str, &str)] = &[
+    ("scenario/", "reads scenario files, and the messages of serde about them"),
+    ("condition/", "reads conditions"),
+    ("check/recorded/", "reads the histories of other systems"),
+    ("trace/foreign/", "reads the logs of other systems"),
+    ("trace/recorded/", "reads trace files"),
+    ("explore/diff/history.rs", "reads the JSON lines of a trace"),
+    ("cli/files/", "reads files and their names"),
+    ("cli/source_documentation.rs", "reads Rust source"),
+    ("cli/commands/grade.rs", "reads a manifest"),
+    ("course/skeletons/", "reads Rust source"),
+    ("course/sources.rs", "reads manifests"),
+    ("course/lab/mod.rs", "reads the status of the process"),
+    ("course/starter_crate.rs", "fills in templates"),
+    ("course/grading/clean_build.rs", "reads the output of cargo"),
+    ("tui/search/query.rs", "reads a search that the user typed"),
+    ("tui/panes/mod.rs", "finds an entry in the scenario's source"),
+    ("explain/story/findings.rs", "reads a prediction that a caller of `tell` passes as text"),
+    ("explain/speech.rs", "translates notation; a test of stories ties it to the crates that write it"),
+];
+
+/// The files that still search our own text. This list may only get shorter.
+const SEARCHERS: &[&str] = &[
+    "check/judge/clocks.rs",
+    "explain/why/causes.rs",
+    "explain/why/faults.rs",
+    "explain/why/not/committed.rs",
+    "explain/why/not/mod.rs",
+    "explore/shrink/reason.rs",
+];
+
+/// Data is passed as data and printed last: code that searches a printed sentence for its words breaks silently when the sentence is
+/// reworded. This finds words that are written into the call, but not those in a constant.
+#[test]
+fn no_code_searches_text_for_words() {
+    let methods = "contains|starts_with|ends_with|strip_prefix|strip_suffix|r?split|r?split_once|r?find|replacen?|trim_(start|end)_matches";
+    let search = regex::Regex::new(&format!(r#"\.({methods})\(\s*(&format!\()?"((?:[^"\\]|\\.)*)""#)).unwrap();
+    // Extensions of files, folders and placeholders are no words.
+    let word = regex::Regex::new(r"(^|[^./{\w])[A-Za-z]{3,}($|[^/\w])").unwrap();
+    let searches = |code: &str| -> Vec<String> {
+        search.captures_iter(code).filter(|found| word.is_match(&found[4])).map(|found| found[0].to_owned()).collect()
+    };
+    assert_eq!(
+        searches(r#"line.starts_with("NEXT") || text.split_once(" is false at ") || name.ends_with(".ron")"#).len(),
+        2
+    );
+    let mut found = Vec::new();
+    for file in
+        sources(&root()).into_iter().filter(|file| !is_test(file) && !file.to_string_lossy().ends_with("_tests.rs"))
+    {
+        if READERS.iter().map(|(path, _)| path).chain(SEARCHERS).all(|path| !file.starts_with(root().join(path))) {
+            let text = fs::read_to_string(&file).unwrap();
+            let code = text.split("#[cfg(test)]\nmod tests {").next().unwrap();
+            found.extend(searches(code).iter().map(|call| format!("{}: {call}", file.display())));
+        }
+    }
+    assert!(found.is_empty(), "pass data instead, or add a file that reads input to READERS:\n{}", found.join("\n"));
+}
