@@ -21,8 +21,22 @@ impl Findings {
         Findings {
             questions: input.questions.iter().map(Posed::from_asked).collect(),
             verdicts: input.verdicts.iter().map(verdict).collect(),
-            unjudged: Vec::new(),
+            ..Findings::default()
         }
+    }
+
+    pub(super) fn stretches(&self) -> Stretches {
+        Stretches(self.questions.iter().map(|posed| posed.asked.before).collect())
+    }
+}
+
+/// The division of a run by its questions: the first event after each of them.
+pub(super) struct Stretches(Vec<EventId>);
+
+impl Stretches {
+    /// Returns whether no question is asked between two events.
+    pub fn are_same(&self, earlier: EventId, later: EventId) -> bool {
+        !self.0.iter().any(|next| earlier < *next && *next <= later)
     }
 }
 

@@ -5,6 +5,10 @@
 //! are chosen first ([`page`]). The last line of each section counts routine events, and all events of the section. The story
 //! uses true time and the end of the run, which no node knows, but says nothing that the trace does not show.
 //!
+//! A line says only what has happened by its time, so that it cannot give away the answer to a question below it. A line for a series
+//! stands at the last event of the series, and totals stand at the end of the run. The one exception is the end of a fault that has no
+//! line of its own: the line of the fault has it, unless a question comes in between.
+//!
 //! A [`Story`] is data: statements ([`says`]), and questions and verdicts ([`findings`]). [`printed`] writes it for a terminal,
 //! [`narration`] for speech and for the page.
 
@@ -148,7 +152,7 @@ impl<'a> Story<'a> {
 
 /// Returns every event that deserves a line, in order.
 fn moments(run: &RunIndex<'_>, input: &StoryInput, findings: &Findings) -> Vec<Moment> {
-    let mut moments = moments::collect(run);
+    let mut moments = moments::collect(run, &findings.stretches());
     moments::from_start(run, &input.from_start, &mut moments);
     for event in findings.verdicts.iter().filter_map(|verdict| verdict.false_at) {
         decisive(run.trace, event, &mut moments);
@@ -157,7 +161,7 @@ fn moments(run: &RunIndex<'_>, input: &StoryInput, findings: &Findings) -> Vec<M
         question(run, number, posed, &mut moments);
     }
     // A question comes after everything that happened up to then, and before the event that answers it.
-    moments.sort_by_key(|moment| (moment.at, moment.class == Class::Fate));
+    moments.sort_by_key(|moment| (moment.at, matches!(moment.class, Class::Fate | Class::Sum)));
     moments
 }
 
@@ -227,7 +231,7 @@ impl<'a> Teller<'a> {
     fn page(&self) -> Page {
         let limit = if self.input.verbose { LINES_VERBOSE } else { LINES.saturating_sub(self.input.taken) };
         let mut best = None;
-        for sections in choices(self.run) {
+        for sections in choices(self.run, &self.findings.stretches()) {
             let page = fill(self, sections, limit);
             // If only one section is left, use the undivided run instead, which is the last choice.
             let complete = page.sections.len() > 1 && page.tells_every_turning_point(self);
@@ -271,7 +275,7 @@ impl<'a> Teller<'a> {
     fn with_end(&self, moment: &Moment, page: &Page) -> Option<Moment> {
         let end = moments::end_of_fault(self.run.trace, moment.at)?;
         let shows = |index: &usize| self.moments[*index].at == end || self.moments[*index].covers.contains(&end);
-        if page.chosen.iter().any(shows) {
+        if page.chosen.iter().any(shows) || !self.findings.stretches().are_same(moment.at, end) {
             return None;
         }
         let mut closed = Moment { lines: OnceCell::new(), ..moment.clone() };

@@ -1,6 +1,7 @@
 //! The layout of a story: its sections, before the first fault and from each fault on, and the choice of moments if not all of them fit.
 
 use super::Teller;
+use super::findings::Stretches;
 use super::moments::FEW;
 use crate::lists::by_frequency;
 use crate::run_index::RunIndex;
@@ -39,7 +40,14 @@ impl Page {
     fn thin(&self, teller: &Teller<'_>) -> Option<usize> {
         let chosen = |section: &Section| self.chosen.range(teller.within(section)).count();
         let least = teller.run.trace.len() / THIN;
-        self.sections.iter().position(|section| chosen(section) < 2 || section.events() < least)
+        // A section with a question must not get the title of the next one, which names a later fault.
+        let is_fixed = |section: &Section, next: Option<&Section>| {
+            let asks = teller.moments[teller.within(section)].iter().any(|moment| moment.asks().is_some());
+            asks && next.is_some_and(|next| !section.title.is_ended_by(&next.title))
+        };
+        self.sections.iter().enumerate().position(|(index, section)| {
+            (chosen(section) < 2 || section.events() < least) && !is_fixed(section, self.sections.get(index + 1))
+        })
     }
 }
 
@@ -133,6 +141,13 @@ enum Title {
     Run(Vec<String>),
 }
 
+impl Title {
+    /// Returns whether another title is that of the end of this fault, or its label begins with this one.
+    fn is_ended_by(&self, next: &Title) -> bool {
+        matches!((self, next), (Title::Fault { name, ends: false }, Title::Fault { name: same, .. }) if same.starts_with(name.as_str()))
+    }
+}
+
 impl Section {
     pub fn heading(&self) -> String {
         let counted = |head: &str, counts: &[String]| match counts {
@@ -157,15 +172,21 @@ impl Section {
 const MOST_SECTIONS: usize = 6;
 
 /// Returns the ways to divide the run, the finest first: a section for each fault, one for all faults, or one for everything.
-pub(super) fn choices(run: &RunIndex<'_>) -> Vec<Vec<Section>> {
+pub(super) fn choices(run: &RunIndex<'_>, stretches: &Stretches) -> Vec<Vec<Section>> {
     let trace = run.trace;
     let all = trace.len() as u32;
     let faults = trace.faults();
-    let whole = vec![Section { title: whole(faults), from: EventId(0), to: EventId(all) }];
+    // A heading above a question must not count the faults below it.
+    let counted = |from: EventId| match faults.last() {
+        Some(last) if stretches.are_same(from, last.event) => counts(faults),
+        _ => Vec::new(),
+    };
+    let kinds = Some(counted(EventId(0))).filter(|kinds| kinds.len() > 1 && faults.len() > FEW);
+    let whole = vec![Section { title: Title::Run(kinds.unwrap_or_default()), from: EventId(0), to: EventId(all) }];
     if faults.iter().all(|record| matches!(record.fault, Fault::Mark)) {
         return vec![whole];
     }
-    let ways = [one_each(trace, faults), one_storm(trace, faults)];
+    let ways = [one_each(trace, faults), one_storm(trace, faults, counted(faults[0].event))];
     let ways = ways.into_iter().filter(|starts| starts.len() < MOST_SECTIONS).map(|mut starts| {
         if starts[0].0.0 > 0 {
             starts.insert(0, (EventId(0), Title::Before));
@@ -183,20 +204,12 @@ fn merge(sections: &mut Vec<Section>, thin: usize) {
     match sections.get_mut(thin) {
         Some(next) => {
             next.from = section.from;
-            if let (Title::Fault { name, ends: false }, Title::Fault { name: same, .. }) =
-                (&section.title, &next.title)
-                && same.starts_with(name.as_str())
-            {
+            if section.title.is_ended_by(&next.title) {
                 next.title = section.title;
             }
         }
         None => sections[thin - 1].to = section.to,
     }
-}
-
-fn whole(faults: &[FaultRecord]) -> Title {
-    let counts = counts(faults);
-    Title::Run(if counts.len() <= 1 || faults.len() <= FEW { Vec::new() } else { counts })
 }
 
 /// Returns a heading for each fault. Faults with the same label or the same time share one.
@@ -219,9 +232,9 @@ fn title(record: &FaultRecord) -> Title {
     Title::Fault { name: name.replace(['_', '-'], " ").to_uppercase(), ends: record.ends }
 }
 
-/// Returns one heading for all faults, which counts them, and one for the time after the last fault.
-fn one_storm(trace: &Trace, faults: &[FaultRecord]) -> Vec<(EventId, Title)> {
-    let mut starts = vec![(faults[0].event, Title::Faults(counts(faults)))];
+/// Returns one heading for all faults, with their counts, and one for the time after the last fault.
+fn one_storm(trace: &Trace, faults: &[FaultRecord], counts: Vec<String>) -> Vec<(EventId, Title)> {
+    let mut starts = vec![(faults[0].event, Title::Faults(counts))];
     let last = faults[faults.len() - 1].event;
     let after = Some(EventId(last.0 + 1)).filter(|after| (after.0 as usize) < trace.len());
     if let Some(after) = after.filter(|after| trace.len() as u32 - after.0 > 20) {

@@ -9,7 +9,7 @@ use pessimist_kernel::{
 };
 use pessimist_node::{ClockChange, Cluster, Datum, DiskMode, FactKind, LocalSpan, Node, Op, Retry, SimSpan};
 use pessimist_protocols::{postcards, raft, single_server, two_generals};
-use pessimist_scenario::{Run, Scenario, Session};
+use pessimist_scenario::{RecordedRun, Run, Scenario, Session, library};
 use pessimist_trace::{COLUMNS, Lines, width};
 use std::sync::Arc;
 
@@ -216,14 +216,8 @@ where
     (scenario, run)
 }
 
-fn start<N: Node>(name: &str, text: &str)
-where
-    N::Config: serde::de::DeserializeOwned,
-{
-    let (scenario, run) = scenario::<N>(name, text);
-    let mut input = input(name, &run);
-    (input.name, input.title, input.seed) = (name.to_owned(), scenario.title.clone(), scenario.plan.seed);
-    (input.setting, input.verdicts) = (String::new(), Vec::new());
+/// Returns the questions of a scenario that came up in a run, with made-up answers.
+fn asked(scenario: &Scenario, run: &dyn Session) -> Vec<Asked> {
     let asked = |moment: &pessimist_scenario::Moment| {
         let question = &scenario.questions[moment.question];
         Asked {
@@ -237,7 +231,38 @@ where
             because: question.because().unwrap_or("").to_owned(),
         }
     };
-    input.questions = run.moments().iter().map(asked).collect();
+    run.moments().iter().map(asked).collect()
+}
+
+/// Returns the built-in scenarios without long runs, and their variants if these are wanted.
+fn built_in(with_variants: bool) -> Vec<(&'static str, Option<String>)> {
+    let short = library::names().filter(|name| !library::find(name).unwrap().contains("\n// Long runs:"));
+    let runs = short.flat_map(|name| {
+        let variants = Scenario::parse(name, library::find(name).unwrap(), None).unwrap().variants;
+        let variants = variants.into_iter().filter(move |_| with_variants).map(Some);
+        [None].into_iter().chain(variants).map(move |variant| (name, variant))
+    });
+    runs.collect()
+}
+
+/// Runs a built-in scenario with a seed, by default its own.
+fn open(name: &str, variant: Option<&str>, seed: Option<u64>) -> (Scenario, RecordedRun) {
+    let text = library::find(name).expect("it is built in");
+    let scenario = Scenario::parse(name, text, variant).unwrap_or_else(|mistake| panic!("{mistake}"));
+    let runner = pessimist_registry::standard().prepare(&scenario).unwrap_or_else(|mistake| panic!("{mistake}"));
+    let opened = runner.open(seed.unwrap_or(scenario.plan.seed), Lines::None, &mut |_, _| true);
+    (scenario, opened.unwrap_or_else(|failure| panic!("{failure}")))
+}
+
+fn start<N: Node>(name: &str, text: &str)
+where
+    N::Config: serde::de::DeserializeOwned,
+{
+    let (scenario, run) = scenario::<N>(name, text);
+    let mut input = input(name, &run);
+    (input.name, input.title, input.seed) = (name.to_owned(), scenario.title.clone(), scenario.plan.seed);
+    (input.setting, input.verdicts) = (String::new(), Vec::new());
+    input.questions = asked(&scenario, &run);
     let lines = tell(run.trace(), &input);
     insta::assert_snapshot!(name.replace('/', "-"), lines.join("\n"));
     well_formed(&lines, run.trace());
@@ -340,7 +365,7 @@ fn turning_points_of_every_section_come_before_other_moments() {
     let sections: Vec<&str> = story.split("\n\n").filter(|part| part.contains("[")).collect();
     assert_eq!(sections.len(), 3, "{story}");
     says(sections[0], &["n4 LEADS term 1", "c1 asks for y=7"]);
-    says(sections[1], &["n4, leader of term 1, CRASHES", "c1 gives up on x=10 to x=12", "n2 LEADS term 2"]);
+    says(sections[1], &["n4, leader of term 1, CRASHES", "c1 has given up on x=10 to x=12", "n2 LEADS term 2"]);
     says(sections[2], &["n4 restarts", "n4 follows n2 in term 2, has copied entries 10-18"]);
     assert!(!story.contains("untold") && !story.contains("that is all"), "{story}");
 }

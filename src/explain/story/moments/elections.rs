@@ -1,10 +1,11 @@
 //! Moments of elections: candidates, votes, leaders, and times without a leader.
 
 use super::blame::silencer;
-use super::{Class, FEW, Moment};
+use super::{Class, FEW, Moment, last_event};
 use crate::events::faults_before;
 use crate::lists::{distinct, sorted_distinct};
 use crate::run_index::{RunIndex, Term, arrival_behind, silence};
+use crate::story::findings::Stretches;
 use crate::story::says::{Leaders, Prompt};
 use pessimist_node::{EventId, Fact, Fault, NodeId, SimSpan};
 use pessimist_trace::EventKind;
@@ -17,9 +18,9 @@ const FRUITLESS: usize = 3;
 /// The weight of a candidacy that a fault forced, if there are few faults.
 const FORCED: u32 = 70;
 
-pub(super) fn tell(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
+pub(super) fn tell(run: &RunIndex<'_>, stretches: &Stretches, moments: &mut Vec<Moment>) {
     let mut earlier: Option<(usize, u64, &Term)> = None;
-    let fruitless = fruitless(run);
+    let fruitless = fruitless(run, stretches);
     for (&(group, number), term) in &run.terms {
         let before = earlier.replace((group, number, term)).filter(|before| before.0 == group);
         let before = before.map(|before| (before.1, before.2));
@@ -30,6 +31,7 @@ pub(super) fn tell(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
         }
         for &(event, node) in &term.leaders {
             moments.push(accession(run, number, term, event, node));
+            moments.extend(rivals_follow(number, term, event, node));
         }
     }
     abdications(run, moments);
@@ -51,35 +53,37 @@ pub(super) fn tell(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
 }
 
 /// Returns the series of consecutive terms of one group that had candidates but no leader, without the first term of each series.
-/// A fault ends a series.
-fn fruitless(run: &RunIndex<'_>) -> Vec<(usize, RangeInclusive<u64>)> {
+/// A fault or a question ends a series.
+fn fruitless(run: &RunIndex<'_>, stretches: &Stretches) -> Vec<(usize, RangeInclusive<u64>)> {
     let stood = run.terms.iter().filter(|(_, term)| term.leaders.is_empty() && !term.candidates.is_empty());
     let stood: Vec<(usize, u64, EventId)> =
         stood.map(|((group, number), term)| (*group, *number, term.candidates[0].0)).collect();
     let faults = |id: EventId| faults_before(run.trace, id).len();
-    let rows = stood.chunk_by(|a, b| (a.0, a.1 + 1) == (b.0, b.1) && faults(a.2) == faults(b.2));
+    let rows = stood
+        .chunk_by(|a, b| (a.0, a.1 + 1) == (b.0, b.1) && faults(a.2) == faults(b.2) && stretches.are_same(a.2, b.2));
     rows.filter(|row| row.len() > FRUITLESS).map(|row| (row[0].0, row[1].1..=row[row.len() - 1].1)).collect()
 }
 
-/// Returns the moment for a series of elections without a winner.
+/// Returns the moment for a series of elections without a winner, at the start of the last of them.
 fn in_vain(run: &RunIndex<'_>, group: usize, series: &RangeInclusive<u64>) -> Option<Moment> {
     let terms: Vec<&Term> =
         run.terms.range((group, *series.start())..=(group, *series.end())).map(|(_, term)| term).collect();
-    let stood: Vec<(EventId, NodeId)> = terms.iter().flat_map(|term| &term.candidates).copied().collect();
-    let nodes = sorted_distinct(stood.iter().map(|stood| stood.1));
-    let most = terms.iter().flat_map(|term| term.candidates.iter().map(|stood| votes_for(term, stood.1, None)));
-    let first = stood.iter().map(|stood| stood.0).min()?;
-    let needed = run.majority(nodes[0], first);
+    let at = terms.iter().filter_map(|term| term.candidates.first()).map(|stood| stood.0).max()?;
+    let stood = terms.iter().flat_map(|term| term.candidates.iter().map(move |stood| (stood.0, stood.1, *term)));
+    let stood: Vec<(EventId, NodeId, &Term)> = stood.filter(|stood| stood.0 <= at).collect();
+    let &(since, first, _) = stood.iter().min_by_key(|stood| stood.0)?;
+    let votes = stood.iter().map(|(_, node, term)| votes_for(term, *node, at));
     let says = Leaders::StandInVain {
-        nodes,
+        nodes: sorted_distinct(stood.iter().map(|stood| stood.1)),
+        since,
         first: *series.start(),
         last: *series.end(),
-        most_votes: most.max().unwrap_or(0),
-        needed,
+        most_votes: votes.max().unwrap_or(0),
+        needed: run.majority(first, since),
     };
-    let mut moment = Moment::new(first, 64, Class::Other, says);
+    let mut moment = Moment::new(at, 64, Class::Other, says);
     moment.covers = stood.iter().map(|stood| stood.0).collect();
-    Some(moment.because(silence_of_leader(run, first, stood[0].1)))
+    Some(moment.because(silence_of_leader(run, since, first)))
 }
 
 /// Returns the summary of all elections; `None` if more than one group has leaders.
@@ -89,7 +93,7 @@ fn reckoning(run: &RunIndex<'_>) -> Option<Moment> {
     if run.leaderships.iter().any(|leadership| run.group(leadership.node) != group) {
         return None;
     }
-    let end = EventId(trace.len() as u32 - 1);
+    let end = last_event(run);
     let time = |event: EventId| trace.record(event).time();
     let (mut leaderless, mut longest, mut led_until) = (0, 0, None);
     for leadership in &run.leaderships {
@@ -106,7 +110,7 @@ fn reckoning(run: &RunIndex<'_>) -> Option<Moment> {
         of: time(end).since(time(run.leaderships[0].from)),
         longest: SimSpan(longest.max(gap)),
     };
-    Some(Moment::new(run.leaderships.last()?.from, 90, Class::Sum, says).untimed())
+    Some(Moment::new(end, 90, Class::Sum, says).untimed())
 }
 
 /// Adds the candidates of one term: the first and its rivals.
@@ -122,8 +126,7 @@ fn candidacies(
         before.filter(|before| before.1.leaders.is_empty() && before.1.candidates.len() > 1)
     {
         let stood = distinct(before.candidates.iter().filter(|stood| stood.0 < first).map(|stood| stood.1));
-        let votes =
-            stood.into_iter().map(|candidate| (candidate, votes_for(before, candidate, Some(first)))).collect();
+        let votes = stood.into_iter().map(|candidate| (candidate, votes_for(before, candidate, first))).collect();
         let says = Leaders::ElectsNobody { term: number, votes, needed: run.majority(node, first) };
         let weight = if moments.iter().any(|moment| moment.class == Class::SplitVote) { 45 } else { 62 };
         moments.push(Moment::new(first, weight, Class::SplitVote, says).unnamed());
@@ -145,9 +148,9 @@ fn candidacies(
     }
 }
 
-/// Counts the nodes that voted for a candidate in a term, before the event `by` if there is one.
-fn votes_for(term: &Term, candidate: NodeId, by: Option<EventId>) -> usize {
-    let votes = term.votes.iter().filter(|vote| vote.2 == candidate && by.is_none_or(|by| vote.0 < by));
+/// Counts the nodes that voted for a candidate in a term, before the event `by`.
+fn votes_for(term: &Term, candidate: NodeId, by: EventId) -> usize {
+    let votes = term.votes.iter().filter(|vote| vote.2 == candidate && vote.0 < by);
     sorted_distinct(votes.map(|vote| vote.1)).len()
 }
 
@@ -208,11 +211,6 @@ fn accession(run: &RunIndex<'_>, number: u64, term: &Term, event: EventId, node:
     let voters: Vec<NodeId> = term.votes_before(trace, node, event).iter().map(|vote| vote.1).collect();
     let says = Leaders::Leads { node, term: number, voters, of: run.voters(node, event) };
     let mut moment = Moment::new(event, 80, Class::Election, says).mark('*');
-    let mut rivals = sorted_distinct(term.followers.iter().filter(|it| it.0 > event).map(|it| it.1));
-    rivals.retain(|rival| *rival != node && term.candidates.iter().any(|candidate| candidate.1 == *rival));
-    if (1..=3).contains(&rivals.len()) {
-        moment = moment.and(Leaders::GiveWay { nodes: rivals, term: number });
-    }
     let group = run.group(node);
     let others =
         run.leads_at(event).filter(|leadership| leadership.node != node && run.group(leadership.node) == group);
@@ -232,6 +230,18 @@ fn accession(run: &RunIndex<'_>, number: u64, term: &Term, event: EventId, node:
     }
     moment.aside.extend(leaderless(run, event, node).map(Into::into));
     moment
+}
+
+/// Returns the moment in which the last of a new leader's rivals has become a follower, if there are few.
+fn rivals_follow(number: u64, term: &Term, won: EventId, leader: NodeId) -> Option<Moment> {
+    let rivals = sorted_distinct(term.candidates.iter().map(|stood| stood.1).filter(|rival| *rival != leader));
+    let follows = |rival: &NodeId| term.followers.iter().find(|it| it.0 > won && it.1 == *rival).copied();
+    let (events, nodes): (Vec<EventId>, Vec<NodeId>) = rivals.iter().filter_map(follows).unzip();
+    let at = events.into_iter().max().filter(|_| nodes.len() <= 3)?;
+    // The line makes sense only after those of the candidacies.
+    let stood = term.candidates.iter().filter(|stood| nodes.contains(&stood.1)).map(|stood| stood.0);
+    let causes: Vec<EventId> = stood.chain([won]).collect();
+    Some(Moment::new(at, 41, Class::Other, Leaders::GiveWay { nodes, term: number }).because(causes))
 }
 
 /// Returns how long a node's group had no leader before an election; `None` if it never had one before.

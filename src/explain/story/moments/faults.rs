@@ -5,6 +5,7 @@ use super::{Class, FEW, Moment};
 use crate::events::{disk_before, is_repair};
 use crate::lists::sorted_distinct;
 use crate::run_index::{Leadership, RunIndex, Truncation};
+use crate::story::findings::Stretches;
 use crate::story::says::{Says, Trouble};
 use pessimist_node::{DiskMode, EventId, Fault, NodeId, OperationId, SortedMap};
 use pessimist_trace::{FaultRecord, width};
@@ -14,7 +15,7 @@ const MANY: usize = 24;
 /// Maximum number of characters that fit on a line next to an event's number.
 const LINE: usize = 54;
 
-pub(super) fn tell(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
+pub(super) fn tell(run: &RunIndex<'_>, stretches: &Stretches, moments: &mut Vec<Moment>) {
     let faults = run.trace.faults();
     // A fault that forced a candidacy is part of that moment.
     let stands = |record: &FaultRecord| {
@@ -29,14 +30,18 @@ pub(super) fn tell(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
     let mut singles = singles.into_iter();
     let mut last = singles.next();
     for moment in singles {
-        match last.as_mut().and_then(|last| joined(run, last, &moment)) {
+        match last
+            .as_mut()
+            .filter(|last| stretches.are_same(last.at, moment.at))
+            .and_then(|last| joined(run, last, &moment))
+        {
             Some(both) => last = Some(both),
             None => moments.extend(last.replace(moment)),
         }
     }
     moments.extend(last);
     comebacks(run, moments);
-    truncations(run, moments);
+    truncations(run, stretches, moments);
 }
 
 /// Joins two faults of the same time on one line; `None` if they do not fit or something happened between them.
@@ -163,21 +168,22 @@ fn comebacks(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
     }
 }
 
-/// Adds dropped entries. Nodes that drop the same ones because of the same leader share a moment.
-fn truncations(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
+/// Adds dropped entries. Nodes that drop the same ones because of the same leader share a moment, at the last of them.
+fn truncations(run: &RunIndex<'_>, stretches: &Stretches, moments: &mut Vec<Moment>) {
     let leader = |cut: &Truncation| run.leadership(run.sender_behind(cut.event)?, cut.event);
     let same = |a: &Truncation, b: &Truncation| {
         (a.first, a.last, &a.operations, a.committed) == (b.first, b.last, &b.operations, b.committed)
             && leader(a).map(|leadership| leadership.from) == leader(b).map(|leadership| leadership.from)
+            && stretches.are_same(a.event, b.event)
     };
     let first_commits = first_commits(run);
     for same in run.truncations.chunk_by(same) {
-        let cut = &same[0];
+        let Some((cut, earlier)) = same.split_last() else { continue };
         let mut nodes: Vec<NodeId> = same.iter().map(|cut| cut.node).collect();
         nodes.dedup();
         let leadership = leader(cut);
-        let elsewhere =
-            cut.operations.iter().filter_map(|id| Some((*id, *first_commits.get(id)?))).collect::<Vec<_>>();
+        let committed = |id: &OperationId| Some((*id, first_commits.get(id).filter(|it| it.0 < cut.event)?.1));
+        let elsewhere: Vec<(OperationId, u64)> = cut.operations.iter().filter_map(committed).collect();
         let again = !elsewhere.is_empty() && !cut.committed;
         let says = Trouble::Drop {
             again,
@@ -194,7 +200,7 @@ fn truncations(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
             let many = run.truncations.len() > FEW;
             Moment::new(cut.event, if many { 48 } else { 63 }, Class::Other, says)
         };
-        moment.covers = same[1..].iter().map(|cut| cut.event).collect();
+        moment.covers = earlier.iter().map(|cut| cut.event).collect();
         if again {
             moment = moment.and(Trouble::StandAs { operations: elsewhere, of: cut.operations.len() });
         }
@@ -202,12 +208,14 @@ fn truncations(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
     }
 }
 
-/// Returns the index at which each operation is first committed in the whole run.
-fn first_commits(run: &RunIndex<'_>) -> SortedMap<OperationId, u64> {
+/// Returns the event in which each operation is first committed, and its index.
+fn first_commits(run: &RunIndex<'_>) -> SortedMap<OperationId, (EventId, u64)> {
     let mut first_commits = SortedMap::new();
-    for &(index, _, operation) in run.commits.iter().flat_map(|commit| &commit.entries) {
-        if let Some(operation) = operation {
-            first_commits.entry(operation).or_insert(index);
+    for commit in &run.commits {
+        for &(index, _, operation) in &commit.entries {
+            if let Some(operation) = operation {
+                first_commits.entry(operation).or_insert((commit.event, index));
+            }
         }
     }
     first_commits

@@ -8,6 +8,7 @@ mod operations;
 pub(super) use blame::end as end_of_fault;
 pub(super) use faults::from_start;
 
+use super::findings::Stretches;
 use super::says::{Says, effects};
 use crate::events::elapsed;
 use crate::run_index::RunIndex;
@@ -138,19 +139,23 @@ impl Moment {
     }
 }
 
+fn last_event(run: &RunIndex<'_>) -> EventId {
+    EventId(run.trace.len() as u32 - 1)
+}
+
 fn joined(parts: impl Iterator<Item = String>) -> String {
     parts.reduce(|text, part| format!("{}; {part}", text.trim_end_matches('.'))).unwrap_or_default()
 }
 
-/// Returns every event that deserves a line.
-pub(super) fn collect(run: &RunIndex<'_>) -> Vec<Moment> {
+/// Returns every event that deserves a line. No line describes events on both sides of a question.
+pub(super) fn collect(run: &RunIndex<'_>, stretches: &Stretches) -> Vec<Moment> {
     let mut moments = Vec::new();
     if run.trace.len() < SMALL {
         add_handlers(run, &mut moments);
     } else {
-        elections::tell(run, &mut moments);
-        operations::tell(run, &mut moments);
-        faults::tell(run, &mut moments);
+        elections::tell(run, stretches, &mut moments);
+        operations::tell(run, stretches, &mut moments);
+        faults::tell(run, stretches, &mut moments);
         add_other_facts(run, &mut moments);
     }
     moments

@@ -1,10 +1,11 @@
 //! Moments of clients' operations: requests, replies, and the stage and the effect of those without a reply.
 
-use super::{Class, Moment, blame};
+use super::{Class, Moment, blame, last_event};
 use crate::events::{faults_before, next_fault};
 use crate::lists::{by_frequency, distinct, occurrences, sorted_distinct};
 use crate::run_index::{Commit, End, Life, RunIndex, is_minority};
-use crate::story::says::{Loss, RequestStage, Requests, effects};
+use crate::story::findings::Stretches;
+use crate::story::says::{Loss, NAMED_FATES, RequestStage, Requests, effects};
 use pessimist_node::{EventId, LossReason, NodeId, OperationId};
 use pessimist_trace::{EventKind, OperationRecord};
 
@@ -15,11 +16,13 @@ const FEW: usize = 3;
 const NAMED: u32 = 100;
 /// Maximum number of named operations for which every end has this weight. If there are more, only unsuccessful ends have it.
 const MANY: usize = 12;
+/// The weight of a named operation's request that is repeated because no reply came: just below a turning point.
+const RETRY: u32 = 59;
 /// The weight of an outage: a series of unknown outcomes that contains at least a tenth of all operations. It is higher than the
 /// weight of an ordinary won election, so the outage gets a line first.
 const OUTAGE: u32 = 95;
 
-pub(super) fn tell(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
+pub(super) fn tell(run: &RunIndex<'_>, stretches: &Stretches, moments: &mut Vec<Moment>) {
     let records = run.trace.operations();
     let labels = occurrences(records.iter().filter_map(|record| record.label.as_deref()));
     let is_named = |record: &OperationRecord| record.label.as_deref().is_some_and(|label| labels[label] <= FEW);
@@ -31,8 +34,11 @@ pub(super) fn tell(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
             () => Rank::Usual,
         };
         one(run, record, &run.lives[position], rank, moments);
+        if rank != Rank::Usual {
+            retries(run, stretches, position, rank, moments);
+        }
     }
-    unknowns(run, is_named, moments);
+    unknowns(run, stretches, is_named, moments);
     let has_name = |id: &OperationId| run.trace.operation_by_id(*id).is_some_and(is_named);
     let are_few = records.iter().filter(|record| has_name(&record.operation.id)).count() <= MANY;
     for moment in moments[start..].iter_mut().filter(|moment| moment.ends.iter().any(has_name)) {
@@ -60,7 +66,7 @@ enum Rank {
 
 fn one(run: &RunIndex<'_>, record: &OperationRecord, life: &Life, rank: Rank, moments: &mut Vec<Moment>) {
     if rank != Rank::Usual {
-        moments.push(asked(run, record, life, rank));
+        moments.push(asked(run, record, rank));
     }
     if rank == Rank::Named {
         stored(run, record, life, moments);
@@ -68,7 +74,7 @@ fn one(run: &RunIndex<'_>, record: &OperationRecord, life: &Life, rank: Rank, mo
     moments.extend(ended(run, record, life, rank));
 }
 
-fn asked(run: &RunIndex<'_>, record: &OperationRecord, life: &Life, rank: Rank) -> Moment {
+fn asked(run: &RunIndex<'_>, record: &OperationRecord, rank: Rank) -> Moment {
     let operation = record.operation.id;
     let weight = if rank == Rank::Named { 66 } else { 54 };
     let mut moment = Moment::new(record.event, weight, Class::Other, Requests::Asks { operation });
@@ -76,10 +82,19 @@ fn asked(run: &RunIndex<'_>, record: &OperationRecord, life: &Life, rank: Rank) 
         let ever = run.leaderships.iter().any(|leadership| leadership.from < record.event);
         moment = moment.and(Requests::NobodyLeads { ever });
     }
-    let again: Vec<EventId> = life.asked.iter().skip(1).map(|asked| asked.0).collect();
-    match again.first() {
-        Some(&first) => moment.and(Requests::AsksAgain { operation, times: again.len(), first }),
-        None => moment,
+    moment
+}
+
+/// Adds the further requests for an operation. Those between the same questions share a moment, at the last of them.
+fn retries(run: &RunIndex<'_>, stretches: &Stretches, position: usize, rank: Rank, moments: &mut Vec<Moment>) {
+    let (trace, record) = (run.trace, &run.trace.operations()[position]);
+    let again = run.lives[position].asked.get(1..).unwrap_or_default();
+    for row in again.chunk_by(|a, b| stretches.are_same(a.0, b.0)) {
+        // A client that only follows a server's hint is routine.
+        let has_waited = row.iter().any(|it| trace.record(trace.handler_of(it.0)).kind() == EventKind::TimerFired);
+        let weight = if has_waited && rank == Rank::Named { RETRY } else { 40 };
+        let says = Requests::AsksAgain { operation: record.operation.id, times: row.len(), first: row[0].0 };
+        moments.push(Moment::new(row[row.len() - 1].0, weight, Class::Other, says).because([record.event]));
     }
 }
 
@@ -113,11 +128,13 @@ fn survivors(
     let copied = life.appended.iter().filter(|it| it.1 != node && it.2 == index && own(&it.0));
     let reached: Vec<&(EventId, NodeId, u64)> = copied.collect();
     let last = reached.last().filter(|last| last.0 > crashed)?;
-    let unheard = reached.iter().all(|it| replies_are_lost(run, it.0, node));
+    let losses: Option<Vec<EventId>> = reached.iter().map(|it| lost_reply(run, it.0, node)).collect();
+    let unheard = losses.is_some();
+    let at = losses.into_iter().flatten().fold(last.0, EventId::max);
     let mut nodes: Vec<NodeId> = reached.iter().map(|it| it.1).collect();
     nodes.dedup();
     let says = Requests::Reached { operation, nodes, unheard };
-    Some(Moment::new(last.0, 65, Class::Other, says).unnamed())
+    Some(Moment::new(at, 65, Class::Other, says).unnamed())
 }
 
 /// Adds the other nodes that logged an operation without a reply, because the path of such an entry matters in the story.
@@ -139,22 +156,21 @@ fn receivers(run: &RunIndex<'_>, logged: EventId, node: NodeId) -> Vec<NodeId> {
     sorted_distinct(sends.filter_map(|id| trace.peer(id)).filter(|peer| run.group(*peer) == run.group(node)))
 }
 
-/// Returns whether a node's reply in the handler of a fact was lost because the receiver was down.
-fn replies_are_lost(run: &RunIndex<'_>, fact: EventId, to: NodeId) -> bool {
+/// Returns the event in which a node's reply in the handler of a fact was lost because the receiver was down.
+fn lost_reply(run: &RunIndex<'_>, fact: EventId, to: NodeId) -> Option<EventId> {
     let trace = run.trace;
     let handler = trace.handler_of(fact);
     let mut sends = effects(trace, handler).filter(|id| trace.record(*id).kind() == EventKind::Send);
-    sends.any(|send| {
-        let end = trace.end_of(send);
-        trace.peer(send) == Some(to) && end.is_some_and(|end| trace.loss(end) == Some(LossReason::Down))
+    sends.find_map(|send| {
+        trace.end_of(send).filter(|end| trace.peer(send) == Some(to) && trace.loss(*end) == Some(LossReason::Down))
     })
 }
 
 fn ended(run: &RunIndex<'_>, record: &OperationRecord, life: &Life, rank: Rank) -> Option<Moment> {
     let operation = record.operation.id;
     let Some((event, end)) = &life.end else {
-        let last = EventId(run.trace.len() as u32 - 1);
-        let moment = Moment::new(last, 64, Class::Unsuccessful, Requests::StillWaits { operation }).untimed();
+        let moment =
+            Moment::new(last_event(run), 64, Class::Unsuccessful, Requests::StillWaits { operation }).untimed();
         return (rank == Rank::Named).then(|| moment.ending([operation]));
     };
     let reply = Requests::Told { operation };
@@ -178,8 +194,13 @@ fn holders(run: &RunIndex<'_>, life: &Life) -> Option<Vec<NodeId>> {
     (!held.is_empty()).then_some(held)
 }
 
-/// Adds the operations whose clients gave up. A series of them shares one line, at the time of the first.
-fn unknowns(run: &RunIndex<'_>, is_named: impl Fn(&OperationRecord) -> bool, moments: &mut Vec<Moment>) {
+/// Adds the operations whose clients gave up. A series of them shares one line, at the time of the last.
+fn unknowns(
+    run: &RunIndex<'_>,
+    stretches: &Stretches,
+    is_named: impl Fn(&OperationRecord) -> bool,
+    moments: &mut Vec<Moment>,
+) {
     let records = run.trace.operations();
     let ends = run.lives.iter().enumerate().filter_map(|(position, life)| Some((life.end.as_ref()?, position)));
     let (mut gave_up, mut ok) = (Vec::new(), Vec::new());
@@ -197,7 +218,9 @@ fn unknowns(run: &RunIndex<'_>, is_named: impl Fn(&OperationRecord) -> bool, mom
     // A fault ends a series only if some client got a reply around it. Otherwise the outage went on regardless of the fault.
     let faults = |id: EventId| faults_before(run.trace, id).len();
     let answers = |id: EventId| ok.partition_point(|answer| *answer < id);
-    let rows: Vec<_> = together.chunk_by(|a, b| faults(a.0) == faults(b.0) || answers(a.0) == answers(b.0)).collect();
+    let rows: Vec<_> = together
+        .chunk_by(|a, b| (faults(a.0) == faults(b.0) || answers(a.0) == answers(b.0)) && stretches.are_same(a.0, b.0))
+        .collect();
     let many = rows.len() > FEW;
     for row in rows {
         let lines = if row.len() <= 2 { row.chunks(1).collect::<Vec<_>>() } else { vec![row] };
@@ -215,9 +238,9 @@ fn unknowns(run: &RunIndex<'_>, is_named: impl Fn(&OperationRecord) -> bool, mom
 fn unknown(run: &RunIndex<'_>, ends: &[(EventId, usize)]) -> Moment {
     let records = run.trace.operations();
     let operations: Vec<OperationId> = ends.iter().map(|end| records[end.1].operation.id).collect();
-    let says = Requests::GiveUp { operations: operations.clone(), until: ends[ends.len() - 1].0 };
+    let says = Requests::GiveUp { operations: operations.clone(), since: ends[0].0 };
     let weight = if ends.len() == 1 && records[ends[0].1].label.is_none() { 57 } else { 61 };
-    let mut moment = Moment::new(ends[0].0, weight, Class::Unsuccessful, says).ending(operations);
+    let mut moment = Moment::new(ends[ends.len() - 1].0, weight, Class::Unsuccessful, says).ending(operations);
     moment.named = ends.len() == 1;
     let stages: Vec<_> = ends.iter().filter_map(|end| stage(run, end.1)).collect();
     if stages.len() == ends.len() {
@@ -265,7 +288,7 @@ fn commits(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
     }
 }
 
-/// Adds one moment for the fate of all writes with an unknown outcome, at the time when the last of them is decided.
+/// Adds one moment for the fate of all writes with an unknown outcome, as soon as it is known.
 fn fates(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
     let records = run.trace.operations();
     let unknown = |position: &usize| {
@@ -287,6 +310,8 @@ fn fates(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
     };
     let Some(at) = kept.iter().filter_map(when).max() else { return };
     let ids = |positions: &[usize]| positions.iter().map(|position| records[*position].operation.id).collect();
+    // Only the end of the run shows that a write never takes effect, and how many there are.
+    let at = if never.is_empty() && kept.len() <= NAMED_FATES { at } else { last_event(run) };
     let says = Requests::Fates { kept: ids(&kept), never: ids(&never), of: positions.len() };
     moments.push(Moment::new(at, 74, Class::Fate, says).untimed());
 }
@@ -304,16 +329,16 @@ fn lost_for_good(run: &RunIndex<'_>, gone: &[usize], moments: &mut Vec<Moment>) 
         let dropped = run.truncations.iter().filter(|cut| cut.operations.contains(&operation));
         let dropped: Vec<EventId> = dropped.map(|cut| cut.event).collect();
         let last = dropped.iter().copied().chain(life.overwritten).max();
-        // The loss of an operation that was never logged shows only when other entries are committed.
-        let next = || run.commits.iter().map(|commit| commit.event).find(|event| *event > ended);
-        let at = last.or_else(next).max(Some(ended)).unwrap_or(ended);
+        // An operation that no log has held can still be logged until the run ends.
+        let arrived = requests(run, life).filter_map(|send| run.trace.end_of(send));
+        let at = last.map_or(last_event(run), |last| arrived.fold(last.max(ended), EventId::max));
         let loss = match (life.appended.is_empty(), life.overwritten) {
             (true, _) => Loss::NeverStored,
             (false, Some(_)) => Loss::Overwritten,
             (false, None) => Loss::Dropped,
         };
         let says = Requests::NeverHappened { operation, loss };
-        let moment = Moment::new(at, NAMED - 10, Class::Fate, says).unnamed();
+        let moment = Moment { timed: last.is_some(), ..Moment::new(at, NAMED - 10, Class::Fate, says).unnamed() };
         moments.push(moment.because(dropped.into_iter().max().into_iter().chain([ended])));
     }
 }
@@ -370,10 +395,14 @@ fn stage(run: &RunIndex<'_>, position: usize) -> Option<RequestStage> {
 
 /// Returns whether a request for the operation is still in transit when the run ends, so that it can take effect later.
 fn is_under_way(run: &RunIndex<'_>, position: usize) -> bool {
+    requests(run, &run.lives[position]).any(|send| run.trace.end_of(send).is_none())
+}
+
+/// Iterates over the messages in which a client asks for an operation.
+fn requests<'a>(run: &'a RunIndex<'_>, life: &'a Life) -> impl Iterator<Item = EventId> + 'a {
     let trace = run.trace;
-    run.lives[position].asked.iter().any(|&(asked, server)| {
-        let sends = effects(trace, trace.handler_of(asked)).filter(|id| *id > asked);
-        sends.filter(|send| trace.peer(*send) == Some(server)).any(|send| trace.end_of(send).is_none())
+    life.asked.iter().flat_map(move |&(asked, server)| {
+        effects(trace, trace.handler_of(asked)).filter(move |id| *id > asked && trace.peer(*id) == Some(server))
     })
 }
 

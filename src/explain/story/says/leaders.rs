@@ -18,11 +18,12 @@ pub(in crate::story) enum Leaders {
     StandsToo { node: NodeId, term: u64, forced: bool, late: bool },
     /// No candidate of a term ever wins. `votes` holds the number of votes that each candidate has received until this event.
     ElectsNobody { term: u64, votes: Vec<(NodeId, usize)>, needed: usize },
-    /// In each of these terms at least one of these nodes is a candidate, no other node is, and no candidate ever wins.
-    StandInVain { nodes: Vec<NodeId>, first: u64, last: u64, most_votes: usize, needed: usize },
+    /// In each of these terms at least one of these nodes is a candidate, no other node is, and no candidate has won. The first
+    /// candidacy is the event `since`.
+    StandInVain { nodes: Vec<NodeId>, since: EventId, first: u64, last: u64, most_votes: usize, needed: usize },
     /// A node becomes leader. `voters` are the nodes that are known to have voted for it, `of` is the number of possible voters.
     Leads { node: NodeId, term: u64, voters: Vec<NodeId>, of: usize },
-    /// These candidates of the same term become followers later.
+    /// These candidates have become followers since another node won their term.
     GiveWay { nodes: Vec<NodeId>, term: u64 },
     /// Another node, which is up, still believes that it leads an older term.
     StillLeads { node: NodeId, term: u64 },
@@ -87,17 +88,19 @@ impl Leaders {
             Leaders::ElectsNobody { term, votes, needed } => {
                 format!("term {term} elects no leader: {}", tally(trace, votes, *needed))
             }
-            Leaders::StandInVain { nodes, first, last, most_votes, needed } => {
-                let (start, win) = if nodes.len() == 1 { ("starts", "wins") } else { ("start", "win") };
+            Leaders::StandInVain { nodes, since, first, last, most_votes, needed } => {
+                let have = if nodes.len() == 1 { "has" } else { "have" };
                 let votes = match most_votes < needed {
                     true => format!("at most {} of {needed} needed", count_of(*most_votes, "vote")),
                     false => format!("never {needed} votes in time"),
                 };
-                format!("{} {start} elections in terms {first}-{last}, {win} none: {votes}", company(trace, nodes))
+                let (who, since) = (company(trace, nodes), trace.clock(*since));
+                format!("{who} {have} started elections in terms {first}-{last} since {since}, and won none: {votes}")
             }
             Leaders::Leads { node, term, voters, of } => leads(trace, name(node), *term, voters, *of),
-            Leaders::GiveWay { nodes, .. } => {
-                format!("{} {}", company(trace, nodes), if nodes.len() == 1 { "follows" } else { "follow" })
+            Leaders::GiveWay { nodes, term } => {
+                let verbs = if nodes.len() == 1 { "gives way and follows" } else { "give way and follow" };
+                format!("{} {verbs} in term {term}", company(trace, nodes))
             }
             Leaders::StillLeads { node, term } => {
                 format!("{} does not know: it believes it still leads term {term}", name(node))

@@ -11,7 +11,7 @@ mod requests;
 mod trouble;
 
 pub(super) use leaders::{Leaders, Prompt};
-pub(super) use requests::{Loss, RequestStage, Requests};
+pub(super) use requests::{Loss, NAMED_FATES, RequestStage, Requests};
 pub(super) use trouble::Trouble;
 
 use crate::events::elapsed;

@@ -7,13 +7,16 @@ use pessimist_node::{Datum, EventId, Fact, LossReason, NodeId, OperationId, Outc
 use pessimist_trace::internal::{count_of, wish_words};
 use pessimist_trace::{Trace, grouped, operation_words, outcome_words};
 
+/// Maximum number of operations whose fates are listed, and not only counted.
+pub(in crate::story) const NAMED_FATES: usize = 8;
+
 #[derive(Clone, Debug, PartialEq)]
 pub(in crate::story) enum Requests {
     /// A client receives an operation to perform.
     Asks { operation: OperationId },
     /// There is no leader. `ever`: there has been one before.
     NobodyLeads { ever: bool },
-    /// The client sends the operation again `times` times, the first time at the event `first`.
+    /// The client has sent the operation again `times` times, from the event `first` to this one.
     AsksAgain { operation: OperationId, times: usize, first: EventId },
     /// A node adds the operation to its log and sends messages to the nodes `to` in the same step. `all`: these are all other
     /// members of its group.
@@ -30,8 +33,8 @@ pub(in crate::story) enum Requests {
     /// The client learns that the operation is done, and the operation is committed. `holders` had logged it before any node knew
     /// that it is committed.
     ToldCommitted { operation: OperationId, holders: Vec<NodeId> },
-    /// Clients give up on these operations: on the first at the moment's event, on the last at the event `until`.
-    GiveUp { operations: Vec<OperationId>, until: EventId },
+    /// Clients give up on these operations: on the first at the event `since`, on the last at the moment's event.
+    GiveUp { operations: Vec<OperationId>, since: EventId },
     /// The stages that operations had reached when their clients gave up on them, with the number of operations at each.
     CameTo { stages: Vec<(RequestStage, usize)> },
     /// A leader learns that an entry of its own term is committed, and with it the operations `beneath`, which an earlier leader
@@ -81,16 +84,24 @@ impl Requests {
     pub fn words(&self, trace: &Trace, at: EventId) -> String {
         let name = |node: &NodeId| trace.cluster().name(*node);
         let op = |id: &OperationId| operation_words(trace, *id);
+        let wish = |id: &OperationId| wish_words(trace.operation_by_id(*id).map(|record| &record.operation));
+        let finally = if at.0 as usize + 1 == trace.len() { "in the end, " } else { "" };
         let time = |event: &EventId| trace.clock(*event);
         match self {
-            Requests::Asks { operation } => {
-                let asked = trace.operation_by_id(*operation).map(|record| &record.operation);
-                format!("{} asks {}", client(trace, *operation), wish_words(asked))
-            }
+            Requests::Asks { operation } => format!("{} asks {}", client(trace, *operation), wish(operation)),
             Requests::NobodyLeads { ever: false } => "there is no leader yet".to_owned(),
             Requests::NobodyLeads { ever: true } => "there is no leader".to_owned(),
-            Requests::AsksAgain { times: 1, first, .. } => format!("asks again at {}", time(first)),
-            Requests::AsksAgain { times, first, .. } => format!("asks again {times} times from {} on", time(first)),
+            Requests::AsksAgain { operation, times: 1, .. } => {
+                format!("{} asks again {}", client(trace, *operation), wish(operation))
+            }
+            Requests::AsksAgain { operation, times, first } => {
+                format!(
+                    "{} has asked again {}, {times} times since {}",
+                    client(trace, *operation),
+                    wish(operation),
+                    time(first)
+                )
+            }
             Requests::Logs { node, operation, index, to, all } => {
                 let text = format!("{} logs {} as entry {index}", name(node), op(operation));
                 match to.as_slice() {
@@ -122,7 +133,7 @@ impl Requests {
                     describe_reply_briefly(trace, *operation, at)
                 )
             }
-            Requests::GiveUp { operations, until } => give_up(trace, operations, *until, false),
+            Requests::GiveUp { operations, since } => give_up(trace, operations, *since, false),
             Requests::CameTo { stages } => came_to(trace, stages),
             Requests::Commits { node, index, operation, beneath } => {
                 let own = match operation {
@@ -131,9 +142,9 @@ impl Requests {
                 };
                 if beneath.is_empty() { own } else { format!("{own} and with it {}", row(trace, beneath)) }
             }
-            Requests::Fates { kept, never, of } => fates(trace, kept, never, *of),
+            Requests::Fates { kept, never, of } => format!("{finally}{}", fates(trace, kept, never, *of)),
             Requests::NeverHappened { operation, loss } => match loss {
-                Loss::NeverStored => format!("{} never happened: no server ever stored it", op(operation)),
+                Loss::NeverStored => format!("{finally}{} never happened: no server ever stored it", op(operation)),
                 Loss::Overwritten => format!("{} was overwritten: it never happened", op(operation)),
                 Loss::Dropped => format!("{} never happened: every log that held it dropped it", op(operation)),
             },
@@ -142,8 +153,8 @@ impl Requests {
 
     pub fn spoken(&self, trace: &Trace) -> Option<String> {
         match self {
-            Requests::GiveUp { operations, until } if operations.len() > 1 => {
-                Some(give_up(trace, operations, *until, true))
+            Requests::GiveUp { operations, since } if operations.len() > 1 => {
+                Some(give_up(trace, operations, *since, true))
             }
             _ => None,
         }
@@ -181,13 +192,13 @@ fn describe_reply_briefly(trace: &Trace, operation: OperationId, at: EventId) ->
     }
 }
 
-/// Describes one or many timeouts: `c1 gives up on x=7: UNKNOWN`, `clients give up on 1,770 puts by 15.000: UNKNOWN`.
-fn give_up(trace: &Trace, operations: &[OperationId], until: EventId, aloud: bool) -> String {
+/// Describes one or many timeouts: `c1 gives up on x=7: UNKNOWN`, `clients have given up on 1,770 puts since 5.000: UNKNOWN`.
+fn give_up(trace: &Trace, operations: &[OperationId], since: EventId, aloud: bool) -> String {
     let first = operations.first().copied().unwrap_or(OperationId(0));
     let same = operations.iter().all(|id| client(trace, *id) == client(trace, first));
-    let (who, verb) = if same { (client(trace, first), "gives") } else { ("clients", "give") };
+    let (who, verb) = if same { (client(trace, first), "has") } else { ("clients", "have") };
     if operations.len() == 1 {
-        return format!("{who} {verb} up on {}: UNKNOWN", operation_words(trace, first));
+        return format!("{who} gives up on {}: UNKNOWN", operation_words(trace, first));
     }
     // Equal operations are counted, and so are very many.
     let are_equal = operations.iter().all(|id| operation_words(trace, *id) == operation_words(trace, first));
@@ -199,11 +210,11 @@ fn give_up(trace: &Trace, operations: &[OperationId], until: EventId, aloud: boo
         }
         _ => row(trace, operations),
     };
-    let (by, until, all) = (trace.instant(until), trace.clock(until), grouped(operations.len() as u64));
+    let (spoken, since, all) = (trace.instant(since), trace.clock(since), grouped(operations.len() as u64));
     match aloud {
-        true => format!("{who} {verb} up on {what} by {by}, and {all} outcomes are unknown"),
-        false if are_counted => format!("{who} {verb} up on {what} by {until}: UNKNOWN"),
-        false => format!("{who} {verb} up on {what} by {until}: {all} UNKNOWN"),
+        true => format!("{who} {verb} given up on {what} since {spoken}, and {all} outcomes are unknown"),
+        false if are_counted => format!("{who} {verb} given up on {what} since {since}: UNKNOWN"),
+        false => format!("{who} {verb} given up on {what} since {since}: {all} UNKNOWN"),
     }
 }
 
@@ -274,7 +285,7 @@ fn stuck(trace: &Trace, stage: RequestStage, many: bool) -> String {
 }
 
 fn fates(trace: &Trace, kept: &[OperationId], never: &[OperationId], of: usize) -> String {
-    if kept.len() + never.len() > 8 {
+    if kept.len() + never.len() > NAMED_FATES {
         let open = match of - kept.len() - never.len() {
             0 => String::new(),
             open => format!(", {} may still happen", grouped(open as u64)),

@@ -29,7 +29,7 @@ pub(in crate::story) enum Trouble {
     /// node leads.
     CaughtUp { node: NodeId, from: NodeId, leads: Option<u64>, first: u64, last: u64 },
     /// Nodes drop the same entries because of a message from this leader. `committed`: some node knew that one of exactly these
-    /// entries is committed; otherwise none of them ever is.
+    /// entries is committed; otherwise none of them is so far.
     Drop {
         nodes: Vec<NodeId>,
         first: u64,
@@ -40,7 +40,7 @@ pub(in crate::story) enum Trouble {
         /// Whether some of the operations are committed as other entries; the next statement names these.
         again: bool,
     },
-    /// The operations, out of `of` dropped ones, that are committed at some time, with the index of the other entry.
+    /// The operations, out of `of` dropped ones, that are committed already, with the index of the other entry.
     StandAs { operations: Vec<(OperationId, u64)>, of: usize },
 }
 

@@ -1,6 +1,6 @@
 //! An independent reading of a trace, fact by fact, for the test in `truth`. It is as simple as possible.
 
-use pessimist_node::{EventId, Fact, Fault, NodeId, OperationId, SimSpan, SortedMap};
+use pessimist_node::{EventId, Fact, Fault, NodeId, OperationId, SimSpan, SortedMap, THE_LOG};
 use pessimist_trace::{EventKind, Trace};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -25,6 +25,8 @@ struct Place {
     roles: Vec<(EventId, Option<Role>)>,
     logged: SortedMap<OperationId, EventId>,
     heard: Vec<(EventId, NodeId)>,
+    /// The number of members of its log, if it has declared them.
+    members: Option<usize>,
     /// Boots: the event, the last log index before it, and the state on the disk.
     boots: Vec<(EventId, u64, Recovered)>,
     drops: Vec<(EventId, Vec<Entry>)>,
@@ -158,6 +160,7 @@ impl<'a> Reading<'a> {
             Fact::Applied { operation: Some(operation), .. } => {
                 self.applied.entry(operation).or_default().push((id, node));
             }
+            Fact::Owners { ref key, ref nodes } if **key == *THE_LOG => state.members = Some(nodes.len()),
             Fact::Effect { operation } => {
                 self.effects.entry(operation).or_insert(id);
             }
@@ -174,6 +177,11 @@ impl<'a> Reading<'a> {
 
     fn group(&self, node: NodeId) -> NodeId {
         self.trace.cluster().group_of(node).members[0]
+    }
+
+    /// Returns the number of nodes that a node counts as members of its group.
+    pub fn members(&self, node: NodeId) -> usize {
+        self.nodes[node.index()].members.unwrap_or(self.trace.cluster().group_of(node).members.len())
     }
 
     pub fn is_up(&self, node: NodeId) -> bool {
@@ -294,8 +302,9 @@ impl<'a> Reading<'a> {
         (applied || committed || effect, logged)
     }
 
-    pub fn index_of(&self, node: NodeId, operation: OperationId) -> Option<u64> {
-        self.nodes[node.index()].log.iter().find(|entry| entry.2 == Some(operation)).map(|entry| entry.0)
+    /// Iterates over the indexes at which a node's log holds an operation.
+    pub fn indexes_of(&self, node: NodeId, operation: OperationId) -> impl Iterator<Item = u64> {
+        self.nodes[node.index()].log.iter().filter(move |entry| entry.2 == Some(operation)).map(|entry| entry.0)
     }
 
     pub fn committed_at(&self, operation: OperationId) -> Option<u64> {

@@ -6,11 +6,11 @@
 
 use super::super::*;
 use super::reading::{Reading, Role};
-use super::{input, leader_crash, lossy, nemesis, partition};
-use crate::story::says::{Leaders, Loss, Prompt, RequestStage, Requests, Trouble};
+use super::{asked, built_in, input, leader_crash, lossy, nemesis, open, partition};
+use crate::story::says::{Leaders, Loss, NAMED_FATES, Prompt, RequestStage, Requests, Trouble};
 use pessimist_node::{DiskMode, Fact, LossReason, NodeId, Outcome, SimSpan};
-use pessimist_scenario::{Scenario, Session, library};
-use pessimist_trace::{EventKind, Lines};
+use pessimist_scenario::Session;
+use pessimist_trace::EventKind;
 use rayon::prelude::*;
 
 /// A statement to check, with its moment.
@@ -32,6 +32,7 @@ fn false_statements(trace: &Trace, input: &StoryInput) -> Vec<String> {
     let mut end = Reading::from_trace(trace);
     end.go_on(EventId(trace.len() as u32));
     let mut now = Reading::from_trace(trace);
+    let mut soon = Reading::from_trace(trace);
     let mut wrong = Vec::new();
     for &index in &page.chosen {
         let moment = &teller.moments[index];
@@ -39,14 +40,46 @@ fn false_statements(trace: &Trace, input: &StoryInput) -> Vec<String> {
         let case = Case { trace, input, moment, now: &now, end: &end };
         let said = moment.says.iter().chain(&moment.below);
         let aside = moment.aside.iter().filter(|_| page.asides.contains(&index));
-        for says in said.chain(aside).filter(|says| !case.holds(says)) {
-            wrong.push(format!("{}: {} ({says:?})", moment.at, says.words(trace, moment.at)));
+        // A statement must also be true of the run that ends after its instant, or at the next question.
+        let horizon = horizon(trace, input, moment.at);
+        soon.go_on(horizon);
+        let early = Case { end: &soon, ..case };
+        for says in said.chain(aside) {
+            let is_early = || !early.holds(says) || is_total(says) && (horizon.0 as usize) < trace.len();
+            let mistake = if !case.holds(says) {
+                "false"
+            } else if is_early() {
+                "too early"
+            } else {
+                continue;
+            };
+            wrong.push(format!("{}: {mistake}: {} ({says:?})", moment.at, says.words(trace, moment.at)));
         }
         if !case.has_cause(&page.chosen.iter().map(|index| &teller.moments[*index]).collect::<Vec<_>>()) {
             wrong.push(format!("{}: told without its cause: {}", moment.at, moment.words(trace)));
         }
     }
     wrong
+}
+
+/// Returns the first event that the line of an event must not depend on: that of a later instant, or after the next question.
+fn horizon(trace: &Trace, input: &StoryInput, at: EventId) -> EventId {
+    let is_asked = |id: &EventId| input.questions.iter().any(|asked| asked.before == *id);
+    let is_later = |id: &EventId| trace.record(*id).time() > trace.record(at).time();
+    let end = trace.len() as u32;
+    (at.0 + 1..end).map(EventId).find(|id| is_asked(id) || is_later(id)).unwrap_or(EventId(end))
+}
+
+/// Returns whether a statement is about the whole run, so that any later event can make it false.
+fn is_total(says: &Says) -> bool {
+    match says {
+        Says::Leaders(says) => matches!(says, Leaders::InAll { .. }),
+        Says::Requests(Requests::Fates { never, .. }) => !never.is_empty(),
+        Says::Requests(says) => {
+            matches!(says, Requests::StillWaits { .. } | Requests::NeverHappened { loss: Loss::NeverStored, .. })
+        }
+        _ => false,
+    }
 }
 
 impl Case<'_> {
@@ -119,28 +152,29 @@ impl Case<'_> {
             Leaders::ElectsNobody { term, votes, needed } => {
                 let nodes = group(votes[0].0);
                 let right = |(node, count): &(NodeId, usize)| now.votes(nodes, *term, *node) == *count;
-                end.leaders(nodes, *term).is_empty() && votes.iter().all(right) && *needed == nodes.len() / 2 + 1
+                end.leaders(nodes, *term).is_empty() && votes.iter().all(right) && self.is_majority(nodes, *needed)
             }
-            Leaders::StandInVain { nodes, first, last, most_votes, needed } => {
+            Leaders::StandInVain { nodes, since, first, last, most_votes, needed } => {
                 let all = group(nodes[0]);
                 let in_vain = |term: u64| {
-                    let stood = end.candidates(all, term);
+                    let stood = now.candidates(all, term);
                     let known = stood.iter().all(|stood| nodes.contains(&stood.1));
-                    let few = stood.iter().all(|stood| end.votes(all, term, stood.1) <= *most_votes);
+                    let few =
+                        stood.iter().all(|stood| stood.0 >= *since && now.votes(all, term, stood.1) <= *most_votes);
                     !stood.is_empty() && known && few && end.leaders(all, term).is_empty()
                 };
-                (*first..=*last).all(in_vain) && *needed == all.len() / 2 + 1
+                (*first..=*last).all(in_vain) && self.is_majority(all, *needed)
             }
             Leaders::Leads { node, term, voters, of } => {
                 let voted = |voter: &NodeId| now.voted(*voter, *term, *node);
                 fact == Some(&Fact::BecameLeader { term: *term })
                     && self.trace.node(at) == Some(*node)
                     && voters.iter().all(voted)
-                    && *of == group(*node).len()
+                    && *of == now.members(*node)
             }
             Leaders::GiveWay { nodes, term } => nodes.iter().all(|node| {
                 end.candidates(group(*node), *term).iter().any(|stood| stood.1 == *node)
-                    && end.follows_after(*node, at)
+                    && now.leaders(group(*node), *term).first().is_some_and(|won| now.follows_after(*node, won.0))
             }),
             Leaders::StillLeads { node, term } => now.is_up(*node) && now.role(*node) == Role::Leader(*term),
             Leaders::SecondLeader { node, term, since } => {
@@ -176,6 +210,11 @@ impl Case<'_> {
         }
     }
 
+    /// Returns whether this is the size of a majority for some node of a group. Nodes can disagree about the members.
+    fn is_majority(&self, group: &[NodeId], needed: usize) -> bool {
+        group.iter().any(|node| needed == self.now.members(*node) / 2 + 1)
+    }
+
     fn prompt(&self, node: NodeId, prompt: Prompt) -> bool {
         let at = self.moment.at;
         let is_timer = self.trace.record(self.trace.handler_of(at)).kind() == EventKind::TimerFired;
@@ -208,8 +247,8 @@ impl Case<'_> {
                 !leads && now.any_role(&everyone, |role| matches!(role, Role::Leader(_)), EventId(0), at) == *ever
             }
             Requests::AsksAgain { operation, times, first } => {
-                let asked = end.asked(*operation);
-                asked.len() == times + 1 && asked[1] == *first
+                let again = now.asked(*operation).iter().skip(1).filter(|asked| *asked >= first);
+                again.count() == *times && now.asked(*operation).last() == Some(&at)
             }
             Requests::Logs { node, operation, index, to, all } => {
                 let handler = self.trace.handler_of(at);
@@ -217,7 +256,7 @@ impl Case<'_> {
                     let mut later = (at.0..self.trace.len() as u32).map(EventId).take(4 * self.trace.cluster().len());
                     later.any(|id| self.trace.record(id).cause() == Some(handler) && self.trace.peer(id) == Some(*to))
                 };
-                let complete = to.len() + 1 == self.trace.cluster().group_of(*node).members.len();
+                let complete = to.len() + 1 == now.members(*node);
                 appends(operation, *index) && to.iter().all(sent) && (!all || complete)
             }
             Requests::LogsToo { node, operation, index } => {
@@ -231,22 +270,25 @@ impl Case<'_> {
                 let held = holders.iter().all(|node| now.has_logged(*node, *operation));
                 returned(operation) && is_ok && held && now.committed_at(*operation).is_some()
             }
-            Requests::GiveUp { operations, until } => {
+            Requests::GiveUp { operations, since } => {
                 let gave_up = |id: &OperationId| {
-                    end.ended(*id).is_some_and(|(event, is_known)| !is_known && (at..=*until).contains(&event))
+                    end.ended(*id).is_some_and(|(event, is_known)| !is_known && (*since..=at).contains(&event))
                 };
-                operations.iter().all(gave_up) && end.ended(operations[0]).is_some_and(|ended| ended.0 == at)
+                operations.iter().all(gave_up) && end.ended(operations[0]).is_some_and(|ended| ended.0 == *since)
             }
             Requests::CameTo { stages } => self.came_to(stages),
             Requests::Commits { node, index, operation, beneath } => {
                 let knows = matches!(fact, Some(Fact::Committed { index: known, .. }) if known >= index);
-                let below = |id: &OperationId| now.index_of(*node, *id).is_some_and(|position| position < *index);
-                let own = operation.is_none_or(|id| now.index_of(*node, id) == Some(*index));
+                let below = |id: &OperationId| now.indexes_of(*node, *id).any(|position| position < *index);
+                let own = operation.is_none_or(|id| now.indexes_of(*node, id).any(|at| at == *index));
                 knows && own && beneath.iter().all(below) && matches!(now.role(*node), Role::Leader(_))
             }
             Requests::Fates { kept, never, of } => {
+                let is_list = kept.len() + never.len() <= NAMED_FATES;
                 let gone = |id: &OperationId| !end.took_effect(*id);
-                kept.iter().all(|id| end.took_effect(*id)) && never.iter().all(gone) && end.unknown_writes() == *of
+                kept.iter().all(|id| end.took_effect(*id))
+                    && never.iter().all(gone)
+                    && (is_list || end.unknown_writes() == *of)
             }
             Requests::NeverHappened { operation, loss } => {
                 let logged = self.trace.cluster().ids().any(|node| end.has_logged(node, *operation));
@@ -333,7 +375,7 @@ impl Case<'_> {
                     && now.role(*node) == Role::Other
             }
             Trouble::Drop { nodes, first, last, committed, leader, .. } => {
-                let dropped = |node: &NodeId| end.dropped(*node, *first, *last, is_own);
+                let dropped = |node: &NodeId| now.dropped(*node, *first, *last, is_own);
                 let entries: Vec<Option<bool>> = nodes.iter().map(dropped).collect();
                 let leads = leader.is_none_or(|leader| matches!(now.role(leader), Role::Leader(_)));
                 leads && entries.iter().all(|ever| ever.is_some_and(|ever| *committed || !ever))
@@ -345,14 +387,13 @@ impl Case<'_> {
     }
 }
 
-/// Returns the false statements about one built-in scenario with one seed.
-fn of_scenario(name: &str, variant: Option<&str>, seed: u64) -> Vec<String> {
-    let text = library::find(name).expect("it is built in");
-    let scenario = Scenario::parse(name, text, variant).unwrap_or_else(|mistake| panic!("{mistake}"));
-    let runner = pessimist_registry::standard().prepare(&scenario).unwrap_or_else(|mistake| panic!("{mistake}"));
-    let opened = runner.open(seed, Lines::None, &mut |_, _| true).unwrap_or_else(|failure| panic!("{failure}"));
+/// Returns the false statements about one built-in scenario with one seed, by default its own.
+fn of_scenario(name: &str, variant: Option<&str>, seed: Option<u64>) -> Vec<String> {
+    let (scenario, opened) = open(name, variant, seed);
+    let seed = seed.unwrap_or(scenario.plan.seed);
     let slow = scenario.plan.service.iter().filter(|it| it.1.0 > 0).map(|(node, span)| Fault::Slow(*node, *span));
-    let input = StoryInput { from_start: slow.collect(), end: opened.session.end(), ..input(name, &*opened.session) };
+    let questions = asked(&scenario, &*opened.session);
+    let input = StoryInput { from_start: slow.collect(), questions, ..input(name, &*opened.session) };
     let wrong = false_statements(opened.session.trace(), &input);
     let called = format!("{name} {} --seed {seed}", variant.unwrap_or_default());
     wrong.into_iter().map(|wrong| format!("{called}: {wrong}")).collect()
@@ -368,24 +409,24 @@ fn of_faults(seed: u64) -> Vec<String> {
 
 /// Checks the stories of `runs` runs, of all scenarios with their variants in turn, and of random faults.
 fn judge(runs: u64) {
-    let short = library::names().filter(|name| !library::find(name).unwrap_or_default().contains("\n// Long runs:"));
-    let all: Vec<(&str, Option<String>)> = short
-        .flat_map(|name| {
-            let text = library::find(name).expect("it is built in");
-            let variants = Scenario::parse(name, text, None).unwrap_or_else(|mistake| panic!("{mistake}")).variants;
-            [None].into_iter().chain(variants.into_iter().map(Some)).map(move |variant| (name, variant))
-        })
-        .collect();
+    let all = built_in(true);
     let wrong: Vec<String> = (0..runs)
         .into_par_iter()
         .flat_map_iter(|run| {
             // This stride reaches every scenario within the first runs.
             let (name, variant) = &all[(run * 7919) as usize % all.len()];
-            if run % 5 == 4 { of_faults(run) } else { of_scenario(name, variant.as_deref(), run) }
+            if run % 5 == 4 { of_faults(run) } else { of_scenario(name, variant.as_deref(), Some(run)) }
         })
         .collect();
     println!("{runs} runs, {} false statements", wrong.len());
     assert!(wrong.is_empty(), "{} false statements\n{}", wrong.len(), wrong[..wrong.len().min(60)].join("\n"));
+}
+
+#[test]
+fn no_line_of_a_built_in_scenario_depends_on_later_events() {
+    let of_own_seed = |(name, variant): &(&str, Option<String>)| of_scenario(name, variant.as_deref(), None);
+    let wrong: Vec<String> = built_in(pessimist_testing::all_cases()).par_iter().flat_map_iter(of_own_seed).collect();
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
 
 #[test]
@@ -407,7 +448,7 @@ fn stories_of_runs_that_found_mistakes_are_true() {
         ("raft/overlapped-disk", None, 6878),
     ];
     let wrong: Vec<String> =
-        runs.into_iter().flat_map(|(name, variant, seed)| of_scenario(name, variant, seed)).collect();
+        runs.into_iter().flat_map(|(name, variant, seed)| of_scenario(name, variant, Some(seed))).collect();
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
 
