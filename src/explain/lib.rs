@@ -29,7 +29,7 @@ pub mod internal {
     };
     pub use crate::speech::capital;
     pub use crate::story::{
-        Findings, Frequency, Judgement, Posed, Printed, Story, Subject, UNJUDGED_HEAD, VERDICT_HEADS,
+        Breach, Findings, Frequency, Judgement, Posed, Printed, Story, Subject, UNJUDGED_HEAD, VERDICT_HEADS,
     };
     pub use crate::why::{bearing_faults, missed_write};
     pub use crate::words::{alternatives, exact_span, headed, listed, name_or_unknown};

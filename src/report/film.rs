@@ -12,7 +12,9 @@ mod tests;
 
 use super::pace::Pace;
 use super::questions::{frequency, posed};
+use super::verdicts::breaches;
 use super::{setting, shown_violations, standings};
+use pessimist_check::internal::is_momentary;
 use pessimist_check::{self as check, Ruling, Verdict};
 use pessimist_explain::internal::{CutLinks, Findings, History, Posed, RunIndex, Story};
 use pessimist_explain::{CausalStep, Scene, Standing, StoryInput};
@@ -118,6 +120,7 @@ struct Question {
 #[derive(Clone, Debug, Serialize)]
 struct Broken {
     event: u32,
+    /// The time at which the run shows it: that of the event, or the end.
     time: u64,
     name: String,
     headline: String,
@@ -130,7 +133,9 @@ struct Broken {
 impl Film {
     pub fn new(run: Filmed<'_>) -> Self {
         let Filmed { scenario, opened, rulings, judge, explained, from } = run;
-        let findings = Findings { questions: posed(scenario, opened), ..Findings::default() };
+        // The player has its own entries for broken promises.
+        let breaches = breaches(rulings, &opened.judge, &[]);
+        let findings = Findings { questions: posed(scenario, opened), breaches, ..Findings::default() };
         let (trace, end) = (opened.session.trace(), opened.session.end());
         let telling = StoryInput {
             end,
@@ -240,11 +245,10 @@ fn narrated(trace: &Trace, scene: Scene, why: Vec<CausalStep>) -> NarratedScene 
 }
 
 fn broken(scenario: &Scenario, opened: &RecordedRun) -> Vec<Broken> {
-    let trace = opened.session.trace();
     let violations = shown_violations(scenario, &opened.judge).into_iter();
     let reports = violations.map(|violation| Broken {
         event: violation.event.0,
-        time: micros(trace.record(violation.event).time()),
+        time: micros(if is_momentary(&opened.judge, &violation) { violation.time } else { opened.session.end() }),
         name: violation.name(),
         promised: violation.promise.promise().to_owned(),
         headline: violation.headline,

@@ -21,5 +21,5 @@ pub mod internal {
     pub use crate::page::page_head;
     pub use crate::questions::posed;
     pub use crate::setting::{from_start, in_words};
-    pub use crate::verdicts::judgements;
+    pub use crate::verdicts::{breaches, judgements};
 }

@@ -1,5 +1,6 @@
 //! The questions of a scenario: the time at which each is asked in a run, and its answer.
 
+use crate::verdicts::breached_at;
 use pessimist_check::{Answer, Question};
 use pessimist_explain::Asked;
 use pessimist_explain::internal::{Frequency, Posed};
@@ -83,6 +84,7 @@ pub fn answered_at(opened: &RecordedRun, question: &Question, before: EventId) -
                 &|fact| matches!(fact, Fact::Returned { operation, .. } | Fact::TimedOut { operation } if *operation == id),
             )
         }
-        Answer::Whether(_) | Answer::Count(_) => None,
+        Answer::Whether(claim) => breached_at(opened, claim).filter(|event| *event >= before),
+        Answer::Count(_) => None,
     }
 }

@@ -1,9 +1,14 @@
 //! The results of a scenario's expectations in a run, and the violations to show.
 
+#[cfg(test)]
+mod tests;
+
+use pessimist_check::internal::{Miss, is_momentary, miss};
 use pessimist_check::{Claim, Judge, Property, Ruling, Verdict, Violation};
 use pessimist_explain::Standing;
-use pessimist_explain::internal::{Judgement, Subject};
+use pessimist_explain::internal::{Breach, Judgement, Subject, distinct};
 use pessimist_explore::unexpected;
+use pessimist_node::EventId;
 use pessimist_scenario::{RecordedRun, Scenario};
 
 /// Describes each expectation that was judged, and its result. With `verbose`, promises that consist of several are
@@ -74,7 +79,7 @@ fn number_word(number: usize) -> String {
 }
 
 fn judgement(verdict: &Verdict) -> Judgement {
-    let Verdict { claim, holds, text, event } = verdict;
+    let Verdict { claim, holds, text, .. } = verdict;
     let standing = if *holds { Standing::Held } else { Standing::Broken };
     let (standing, subject) = match claim {
         Claim::Holds(property) => (standing, Subject::Promise(property.name())),
@@ -87,8 +92,34 @@ fn judgement(verdict: &Verdict) -> Judgement {
     Judgement {
         // Raft keeps its own promises in almost every run, so they say less than what the author asks about.
         is_routine: *claim == Claim::Holds(Property::ElectionSafety),
-        false_at: event.filter(|_| matches!(affirmed(claim), Claim::Always(_))),
         ..Judgement::new(standing, subject, text.clone())
+    }
+}
+
+/// Returns the verdicts that are about one moment: those of these violations, and of the conditions that were false.
+pub fn breaches(rulings: &[(Ruling, Verdict)], judge: &Judge, violations: &[Violation]) -> Vec<Breach> {
+    let promises = violations.iter().filter(|violation| is_momentary(judge, violation)).map(|violation| {
+        Breach::Promise { at: violation.event, name: violation.name(), headline: violation.headline.clone() }
+    });
+    let conditions = rulings.iter().filter_map(|(_, verdict)| match affirmed(&verdict.claim) {
+        Claim::Always(invariant) => Some(Breach::Condition { at: verdict.event?, text: invariant.that.clone() }),
+        _ => None,
+    });
+    distinct(promises.chain(conditions))
+}
+
+/// Returns the event that decides a claim about a promise or a condition, if one event does.
+pub(crate) fn breached_at(opened: &RecordedRun, claim: &Claim) -> Option<EventId> {
+    match affirmed(claim) {
+        Claim::Holds(property) | Claim::Violated(property) => {
+            let violation = opened.judge.violation(*property)?;
+            is_momentary(&opened.judge, &violation).then_some(violation.event)
+        }
+        always @ Claim::Always(_) => match miss(&opened.judge, always, opened.session.end())? {
+            Miss::False(event) => Some(event),
+            _ => None,
+        },
+        _ => None,
     }
 }
 

@@ -4,6 +4,7 @@ use super::Ruling;
 use crate::claim::Claim;
 use crate::judge::Judge;
 use crate::property::Property;
+use crate::violation::Violation;
 use pessimist_node::{EventId, SimTime};
 
 /// The way in which a run misses a claim. Two runs miss it in the same way if their variants are equal.
@@ -50,4 +51,14 @@ pub fn miss(judge: &Judge, claim: &Claim, end: SimTime) -> Option<Miss> {
 pub fn lack(judge: &Judge, claim: &Claim, end: SimTime) -> Option<String> {
     let finding = judge.find(claim, end);
     (finding.ruling == Ruling::NothingToJudge).then(|| finding.lack.unwrap_or(finding.text))
+}
+
+/// Returns whether a violation is a fact about the moment of its event, whatever happens later. Otherwise only the end of the run shows
+/// it: for example, the event of a lost write is its acknowledgement.
+pub fn is_momentary(judge: &Judge, violation: &Violation) -> bool {
+    let Violation { promise, event, culprits, .. } = violation;
+    let is_about_the_end = promise.is_liveness()
+        || matches!(promise, Property::AcksDurable | Property::WritesKept | Property::SameVerdict)
+        || culprits.iter().any(|culprit| culprit > event);
+    !is_about_the_end || judge.violations().any(|seen| seen.promise == *promise)
 }

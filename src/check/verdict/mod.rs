@@ -7,7 +7,7 @@ mod miss;
 mod operations;
 mod states;
 
-pub use miss::{Miss, lack, miss};
+pub use miss::{Miss, is_momentary, lack, miss};
 
 use crate::claim::{Answer, Claim, Measure};
 use crate::history::{Ending, OperationHistory};

@@ -10,7 +10,7 @@ use pessimist_explain::StoryInput;
 use pessimist_explain::internal::{Findings, Posed, Printed, RunIndex, Story, headed};
 use pessimist_explore::unexpected;
 use pessimist_node::{EventId, Fact, Fault};
-use pessimist_report::internal::{from_start, in_words, judgements, posed};
+use pessimist_report::internal::{breaches, from_start, in_words, judgements, posed};
 use pessimist_report::{shown_violations, unjudged};
 use pessimist_scenario::{Effect, Panic, RecordedRun, needed_faults};
 use pessimist_trace::{COLUMNS, describe, wrap};
@@ -83,15 +83,16 @@ impl PreparedRun {
     /// with the answers so far.
     pub fn story(&self, opened: &RecordedRun, verbose: bool, answered: Option<&[Posed]>) -> Printed {
         let index = RunIndex::from_trace(opened.session.trace());
+        let shown = shown_violations(&self.scenario, &opened.judge);
         let (mut whole, mut brief) = (Vec::new(), Vec::new());
-        for (violation, is_main) in self.violations(opened, verbose) {
+        for (violation, is_main) in self.described(&shown, verbose) {
             let (lines, report) = match is_main {
-                true => (&mut whole, self.describe_violation(&index, &self.for_story(opened, &violation))),
-                false => (&mut brief, self.describe_briefly(&violation)),
+                true => (&mut whole, self.describe_violation(&index, &self.for_story(opened, violation))),
+                false => (&mut brief, self.describe_briefly(violation)),
             };
             lines.extend(report.into_iter().chain([String::new()]));
         }
-        let (input, findings) = self.story_input(opened, verbose, answered, brief.len());
+        let (input, findings) = self.story_input(opened, &shown, verbose, answered, brief.len());
         let mut story = Story::new(&index, &input, &findings).printed();
         story.body.extend(brief.into_iter().chain(whole));
         story
@@ -99,16 +100,17 @@ impl PreparedRun {
 
     /// Returns the story in full sentences, for screen readers. For secondary violations, it omits the events that caused them.
     fn narration(&self, opened: &RecordedRun, verbose: bool) -> Vec<String> {
+        let shown = shown_violations(&self.scenario, &opened.judge);
         let (mut broken, mut taken) = (Vec::new(), 0);
-        for (violation, is_main) in self.violations(opened, verbose) {
-            let mut for_story = self.for_story(opened, &violation);
+        for (violation, is_main) in self.described(&shown, verbose) {
+            let mut for_story = self.for_story(opened, violation);
             if !is_main {
-                taken += self.describe_briefly(&violation).len() + 1;
+                taken += self.describe_briefly(violation).len() + 1;
                 for_story.culprits.clear();
             }
             broken.push(for_story);
         }
-        let (mut input, findings) = self.story_input(opened, verbose, None, taken);
+        let (mut input, findings) = self.story_input(opened, &shown, verbose, None, taken);
         input.name.extend(self.but.iter().map(|change| format!(", but {change}")));
         Story::new(&RunIndex::from_trace(opened.session.trace()), &input, &findings).narrated(&broken)
     }
@@ -129,14 +131,13 @@ impl PreparedRun {
 
     /// Returns the violations that the story describes, each with whether it is a main one, which is described in full. A secondary
     /// violation is left out if a verdict reports it.
-    fn violations(&self, opened: &RecordedRun, verbose: bool) -> Vec<(Violation, bool)> {
-        let shown = shown_violations(&self.scenario, &opened.judge);
+    fn described<'a>(&self, shown: &'a [Violation], verbose: bool) -> Vec<(&'a Violation, bool)> {
         let main = shown.iter().map(|violation| violation.promise).find(|it| *it != Property::SinglePrimary);
-        let described = |violation: Violation| {
+        let described = |violation: &'a Violation| {
             let is_main = verbose || Some(violation.promise) == main;
             (is_main || !self.has_verdict(violation.promise)).then_some((violation, is_main))
         };
-        shown.into_iter().filter_map(described).collect()
+        shown.iter().filter_map(described).collect()
     }
 
     /// Returns whether a verdict already reports this promise.
@@ -206,14 +207,19 @@ impl PreparedRun {
     fn story_input(
         &self,
         opened: &RecordedRun,
+        shown: &[Violation],
         verbose: bool,
         answered: Option<&[Posed]>,
         taken: usize,
     ) -> (StoryInput, Findings) {
         let questions = answered.map_or_else(|| self.questions(opened), <[Posed]>::to_vec);
         let rulings = self.rulings(opened);
-        let findings =
-            Findings { questions, verdicts: judgements(&rulings, opened, verbose), unjudged: unjudged(&rulings) };
+        let findings = Findings {
+            questions,
+            verdicts: judgements(&rulings, opened, verbose),
+            unjudged: unjudged(&rulings),
+            breaches: breaches(&rulings, &opened.judge, shown),
+        };
         let is_about_many_runs =
             self.scenario.questions.iter().any(|question| matches!(question, Question::Judge { .. }));
         let input = StoryInput {

@@ -12,6 +12,7 @@ pub struct Findings {
     pub verdicts: Vec<Judgement>,
     /// The expectations that are neither met nor broken, each with the reason.
     pub unjudged: Vec<String>,
+    pub breaches: Vec<Breach>,
 }
 
 impl Findings {
@@ -48,8 +49,6 @@ pub struct Judgement {
     pub reason: String,
     /// Whether nearly every run has this verdict, so that it is the first to be left out.
     pub is_routine: bool,
-    /// The event at which a condition is false.
-    pub false_at: Option<EventId>,
 }
 
 /// The topic of a verdict.
@@ -67,7 +66,7 @@ pub enum Subject {
 
 impl Judgement {
     pub fn new(standing: Standing, subject: Subject, reason: String) -> Self {
-        Judgement { standing, subject, reason, is_routine: false, false_at: None }
+        Judgement { standing, subject, reason, is_routine: false }
     }
 
     /// Returns the verdict as it is printed after its standing.
@@ -82,6 +81,22 @@ impl Judgement {
             Subject::Unbroken(name) => format!("{name} should be broken, but was not: {reason}"),
             Subject::Unlisted => format!("{reason} (--verbose)"),
         }
+    }
+}
+
+/// A verdict about one moment, which gets a line at that moment.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Breach {
+    /// The promise of this name is broken.
+    Promise { at: EventId, name: String, headline: String },
+    /// A condition that the scenario watches is false for the first time.
+    Condition { at: EventId, text: String },
+}
+
+impl Breach {
+    pub fn at(&self) -> EventId {
+        let (Breach::Promise { at, .. } | Breach::Condition { at, .. }) = self;
+        *at
     }
 }
 

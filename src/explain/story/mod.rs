@@ -23,7 +23,7 @@ mod summaries;
 #[cfg(test)]
 pub(crate) mod tests;
 
-pub use findings::{Findings, Frequency, Judgement, Posed, Subject};
+pub use findings::{Breach, Findings, Frequency, Judgement, Posed, Subject};
 pub use narration::Scene;
 pub use printed::{Printed, UNJUDGED_HEAD, VERDICT_HEADS};
 
@@ -154,8 +154,8 @@ impl<'a> Story<'a> {
 fn moments(run: &RunIndex<'_>, input: &StoryInput, findings: &Findings) -> Vec<Moment> {
     let mut moments = moments::collect(run, &findings.stretches());
     moments::from_start(run, &input.from_start, &mut moments);
-    for event in findings.verdicts.iter().filter_map(|verdict| verdict.false_at) {
-        decisive(run.trace, event, &mut moments);
+    for breach in findings.breaches.iter().filter(|breach| run.trace.get(breach.at()).is_some()) {
+        add_breach(run.trace, breach, &mut moments);
     }
     for (number, posed) in findings.questions.iter().enumerate() {
         question(run, number, posed, &mut moments);
@@ -165,19 +165,25 @@ fn moments(run: &RunIndex<'_>, input: &StoryInput, findings: &Findings) -> Vec<M
     moments
 }
 
-/// The weight of the moment at which a condition is false.
+/// The weight of a verdict about one moment: only questions and their answers weigh more.
+const BREACH: u32 = 190;
+/// The weight of the event that a verdict is about.
 const DECISIVE: u32 = 90;
 
-/// Makes sure that the story can show an event on which a verdict depends.
-fn decisive(trace: &Trace, event: EventId, moments: &mut Vec<Moment>) {
-    match moments.iter_mut().find(|moment| moment.at == event || moment.covers.contains(&event)) {
+/// Adds a verdict about one moment, below the line of its event.
+fn add_breach(trace: &Trace, breach: &Breach, moments: &mut Vec<Moment>) {
+    let event = breach.at();
+    let describes = |moment: &&mut Moment| moment.at == event || moment.at < event && moment.covers.contains(&event);
+    match moments.iter_mut().find(describes) {
         Some(moment) => moment.weight = moment.weight.max(DECISIVE),
-        None if trace.get(event).is_some() => {
+        // The headline of a broken promise says what happened; a condition does not.
+        None if matches!(breach, Breach::Condition { .. }) => {
             let says = if trace.fact(event).is_some() { Says::Declares(event) } else { Says::Step(event) };
             moments.push(Moment::new(event, DECISIVE, Class::Other, says));
         }
         None => {}
     }
+    moments.push(Moment::new(event, BREACH, Class::Breach, Says::Breach(breach.clone())).mark('!'));
 }
 
 /// Returns for each moment the indexes of the moments that describe its causes.

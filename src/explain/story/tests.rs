@@ -166,11 +166,11 @@ fn a_story_shows_the_event_at_which_a_condition_is_false() {
     let lines = tell(run.trace(), &calm);
     let answers = run.trace().facts().filter(|(.., fact)| fact.kind() == FactKind::Returned);
     let hidden = answers.map(|(event, ..)| event).filter(|event| !shows(&lines, *event)).nth(20).unwrap();
-    let verdict = Judgement::new(Standing::Broken, Subject::Claim, "x < 20 is false".to_owned());
-    let findings =
-        Findings { verdicts: vec![Judgement { false_at: Some(hidden), ..verdict }], ..Findings::default() };
+    let breaches = vec![Breach::Condition { at: hidden, text: "x < 20".to_owned() }];
+    let findings = Findings { breaches, ..Findings::default() };
     let lines = Story::new(&RunIndex::from_trace(run.trace()), &calm, &findings).printed().lines();
-    assert!(shows(&lines, hidden), "{hidden} is missing:\n{}", lines.join("\n"));
+    let own: Vec<&String> = lines.iter().filter(|line| line.ends_with(&format!(" {hidden}"))).collect();
+    assert!(own.len() == 2 && own[0].contains("is told") && own[1].contains("is FALSE"), "{}", lines.join("\n"));
 }
 
 /// Each question has its own lines, in any script, and an answer changes no line before them.

@@ -45,11 +45,8 @@ class Player {
   listed() {
     const scenes = this.film.scenes.map(scene => ({ ...scene, kind: 'scene' }));
     const questions = this.film.questions.map((question, number) => ({ ...question, kind: 'question', number }));
-    // A broken promise may reveal the answer to an open question, so it is shown only together with the answer.
-    const end = this.timeline.last.time;
-    const told = time => Math.max(time, ...questions.map(question => question.many ? end : question.shown ?? end));
     const broken = this.film.broken.map(violation => ({
-      ...violation, time: told(violation.time), kind: 'broken', mark: '!', text: `BROKEN: ${violation.name}`, more: [],
+      ...violation, kind: 'broken', mark: '!', text: `BROKEN: ${violation.name}`, more: [],
       spoken: `The promise ${violation.name} is broken: ${violation.headline}.`,
     }));
     const rank = { scene: 0, question: 1, broken: 2 };

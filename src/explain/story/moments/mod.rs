@@ -29,6 +29,8 @@ pub(super) enum Class {
     /// The question with this index among those of the story.
     Question(usize),
     Answer,
+    /// A verdict about this moment.
+    Breach,
     /// A won election.
     Election,
     /// A candidacy that a fault forced by expiring a timer.
@@ -130,7 +132,10 @@ impl Moment {
 
     /// Returns whether it describes an occurrence, which can be the cause of another moment.
     pub fn is_cause(&self) -> bool {
-        !matches!(self.class, Class::Question(_) | Class::Answer | Class::SplitVote | Class::Sum | Class::Fate)
+        !matches!(
+            self.class,
+            Class::Question(_) | Class::Answer | Class::Breach | Class::SplitVote | Class::Sum | Class::Fate
+        )
     }
 
     /// Returns the index of the question that is asked here.

@@ -14,6 +14,7 @@ pub(super) use leaders::{Leaders, Prompt};
 pub(super) use requests::{Loss, NAMED_FATES, RequestStage, Requests};
 pub(super) use trouble::Trouble;
 
+use super::findings::Breach;
 use crate::events::elapsed;
 use crate::words::{listed, millis, name_or_unknown};
 use pessimist_node::{EventId, Fact, NodeId};
@@ -32,6 +33,7 @@ pub(super) enum Says {
     /// An event with the facts and messages that it caused.
     Step(EventId),
     Boot(Vec<NodeId>),
+    Breach(Breach),
     /// Text from the scenario: a question or its answer.
     Quoted(String),
 }
@@ -52,6 +54,8 @@ impl Says {
             Says::Boot(nodes) => {
                 format!("{} {}", company(trace, nodes), if nodes.len() == 1 { "boots" } else { "boot" })
             }
+            Says::Breach(Breach::Promise { name, headline, .. }) => format!("{name} is BROKEN: {headline}"),
+            Says::Breach(Breach::Condition { text, .. }) => format!("\"{text}\" is FALSE"),
             Says::Quoted(text) => text.clone(),
         }
     }
@@ -62,6 +66,10 @@ impl Says {
             Says::Leaders(says) => says.spoken(trace),
             Says::Requests(says) => says.spoken(trace),
             Says::Trouble(says) => says.spoken(),
+            Says::Breach(Breach::Promise { name, headline, .. }) => {
+                Some(format!("the promise {name} is broken: {headline}"))
+            }
+            Says::Breach(Breach::Condition { text, .. }) => Some(format!("the condition {text} is false")),
             _ => None,
         };
         spoken.unwrap_or_else(|| self.words(trace, at))

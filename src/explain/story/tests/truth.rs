@@ -104,6 +104,7 @@ impl Case<'_> {
                     && !own.iter().any(|fact| settles(&fact))
             }
             Says::Step(event) => *event == at,
+            Says::Breach(breach) => breach.at() == at,
             Says::Boot(nodes) => nodes.iter().all(|node| self.end.has_booted(*node)),
             Says::Quoted(text) => self.input.questions.iter().any(|asked| {
                 let own = [&asked.text, &asked.because].map(|own| plain(own));
