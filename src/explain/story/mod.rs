@@ -12,6 +12,7 @@
 //! A [`Story`] is data: statements ([`says`]), and questions and verdicts ([`findings`]). [`printed`] writes it for a terminal,
 //! [`narration`] for speech and for the page.
 
+mod fates;
 mod findings;
 mod moments;
 mod narration;

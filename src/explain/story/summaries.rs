@@ -1,5 +1,6 @@
 //! The summaries of a story: the counts of routine events that end each section, and the outcomes of all operations.
 
+use super::fates::{Fate, applies_writes, fates};
 use crate::events::adjacent_effects;
 use crate::run_index::{End, RunIndex};
 use crate::words::op_kind;
@@ -140,9 +141,7 @@ pub(super) struct Tally {
     ok: usize,
     failed: usize,
     unknown: usize,
-    kept: usize,
-    never: usize,
-    undecided: usize,
+    fates: SortedMap<Fate, usize>,
     pending: usize,
     /// The number of acknowledged writes that are lost; `None` if the run does not show it.
     lost: Option<usize>,
@@ -156,8 +155,7 @@ impl Tally {
     /// Returns the counts in words, each with the fates that it is divided into. `lost` is the name for lost writes.
     pub fn counts(&self, lost: &str) -> Vec<(String, Vec<String>)> {
         let some = |count: usize, what: &str| (count > 0).then(|| format!("{count} {what}"));
-        let fates = [(self.kept, "kept"), (self.never, "never happened"), (self.undecided, "undecided")];
-        let fates = fates.into_iter().filter_map(|(count, what)| some(count, what)).collect();
+        let fates = self.fates.iter().map(|(fate, count)| format!("{count} {}", fate.words())).collect();
         let counts = [
             (Some(format!("{} ok", self.ok)), Vec::new()),
             (some(self.failed, "failed"), Vec::new()),
@@ -172,7 +170,8 @@ impl Tally {
 /// Counts the operations of each kind. `lost` has the acknowledged writes that are lost, if a check determined them.
 pub(super) fn tallies(run: &RunIndex<'_>, lost: Option<&BTreeSet<OperationId>>) -> SortedMap<&'static str, Tally> {
     let mut tallies: SortedMap<&'static str, Tally> = SortedMap::new();
-    for (record, life) in run.trace.operations().iter().zip(&run.lives) {
+    let (fates, applies) = (fates(run), applies_writes(run));
+    for (position, (record, life)) in run.trace.operations().iter().zip(&run.lives).enumerate() {
         let tally = tallies.entry(op_kind(&record.operation.op)).or_default();
         let is_write = !record.operation.op.is_read();
         match &life.end {
@@ -180,7 +179,7 @@ pub(super) fn tallies(run: &RunIndex<'_>, lost: Option<&BTreeSet<OperationId>>) 
             Some((_, End::Failed)) => tally.failed += 1,
             Some((_, End::Ok)) => {
                 tally.ok += 1;
-                if is_write && (run.applies || lost.is_some()) {
+                if is_write && (applies || lost.is_some()) {
                     // Without a check, an operation counts as lost if no node ever applied it for good.
                     let is_lost = lost.map_or(!life.happened(), |lost| lost.contains(&record.operation.id));
                     *tally.lost.get_or_insert(0) += usize::from(is_lost);
@@ -188,11 +187,8 @@ pub(super) fn tallies(run: &RunIndex<'_>, lost: Option<&BTreeSet<OperationId>>) 
             }
             Some((_, End::GaveUp)) => {
                 tally.unknown += 1;
-                match () {
-                    () if !run.applies || !is_write && record.operation.op.transaction().is_none() => {}
-                    () if life.happened() => tally.kept += 1,
-                    () if life.never() => tally.never += 1,
-                    () => tally.undecided += 1,
+                if let Some(fate) = fates.get(&position) {
+                    *tally.fates.entry(*fate).or_default() += 1;
                 }
             }
         }

@@ -1,5 +1,6 @@
 //! Stories of whole runs.
 
+mod corrections;
 mod reading;
 mod truth;
 
@@ -247,7 +248,10 @@ fn built_in(with_variants: bool) -> Vec<(&'static str, Option<String>)> {
 
 /// Runs a built-in scenario with a seed, by default its own.
 fn open(name: &str, variant: Option<&str>, seed: Option<u64>) -> (Scenario, RecordedRun) {
-    let text = library::find(name).expect("it is built in");
+    open_text(name, library::find(name).expect("it is built in"), variant, seed)
+}
+
+fn open_text(name: &str, text: &str, variant: Option<&str>, seed: Option<u64>) -> (Scenario, RecordedRun) {
     let scenario = Scenario::parse(name, text, variant).unwrap_or_else(|mistake| panic!("{mistake}"));
     let runner = pessimist_registry::standard().prepare(&scenario).unwrap_or_else(|mistake| panic!("{mistake}"));
     let opened = runner.open(seed.unwrap_or(scenario.plan.seed), Lines::None, &mut |_, _| true);

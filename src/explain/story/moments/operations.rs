@@ -4,6 +4,7 @@ use super::{Class, Moment, blame, last_event};
 use crate::events::{faults_before, next_fault};
 use crate::lists::{by_frequency, distinct, occurrences, sorted_distinct};
 use crate::run_index::{Commit, End, Life, RunIndex, is_minority};
+use crate::story::fates::{self, Fate, requests};
 use crate::story::findings::Stretches;
 use crate::story::says::{Loss, NAMED_FATES, RequestStage, Requests, effects};
 use pessimist_node::{EventId, LossReason, NodeId, OperationId};
@@ -291,37 +292,31 @@ fn commits(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
 /// Adds one moment for the fate of all writes with an unknown outcome, as soon as it is known.
 fn fates(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
     let records = run.trace.operations();
-    let unknown = |position: &usize| {
-        matches!(run.lives[*position].end, Some((_, End::GaveUp))) && !records[*position].operation.op.is_read()
+    let mut fates = fates::fates(run);
+    fates.retain(|position, _| !records[*position].operation.op.is_read());
+    let with_fate = |wanted: &[Fate]| -> Vec<usize> {
+        fates.iter().filter(|(_, fate)| wanted.contains(fate)).map(|(position, _)| *position).collect()
     };
-    let positions: Vec<usize> = (0..records.len()).filter(unknown).collect();
-    let with_fate = |fate: &dyn Fn(&Life) -> bool| -> Vec<usize> {
-        positions.iter().filter(|position| fate(&run.lives[**position])).copied().collect()
-    };
-    let (kept, mut never) = (with_fate(&Life::happened), with_fate(&Life::never));
-    never.retain(|position| !is_under_way(run, *position));
-    if kept.is_empty() || !run.applies {
+    let (kept, never) = (with_fate(&[Fate::Kept, Fate::Effect]), with_fate(&[Fate::Never]));
+    if kept.is_empty() {
         return lost_for_good(run, &never, moments);
     }
     let when = |position: &usize| {
         let life = &run.lives[*position];
         let applied = life.applied.iter().map(|it| it.0).min();
-        applied.max(life.end.as_ref().map(|end| end.0))
+        applied.or(life.effect).max(life.end.as_ref().map(|end| end.0))
     };
     let Some(at) = kept.iter().filter_map(when).max() else { return };
     let ids = |positions: &[usize]| positions.iter().map(|position| records[*position].operation.id).collect();
     // Only the end of the run shows that a write never takes effect, and how many there are.
     let at = if never.is_empty() && kept.len() <= NAMED_FATES { at } else { last_event(run) };
-    let says = Requests::Fates { kept: ids(&kept), never: ids(&never), of: positions.len() };
+    let says = Requests::Fates { kept: ids(&kept), never: ids(&never), of: fates.len() };
     moments.push(Moment::new(at, 74, Class::Fate, says).untimed());
 }
 
 /// Adds labelled operations that never took effect, for runs in which no write with an unknown outcome took effect.
 fn lost_for_good(run: &RunIndex<'_>, gone: &[usize], moments: &mut Vec<Moment>) {
     let records = run.trace.operations();
-    if !run.applies {
-        return;
-    }
     for &position in gone.iter().filter(|position| records[**position].label.is_some()).take(FEW) {
         let life = &run.lives[position];
         let Some((ended, _)) = life.end else { continue };
@@ -391,19 +386,6 @@ fn stage(run: &RunIndex<'_>, position: usize) -> Option<RequestStage> {
     let &(reason, server) = lost.last()?;
     let is_down = lost.iter().all(|it| *it == (LossReason::Down, server));
     Some(if is_down { RequestStage::Down(server) } else { RequestStage::Lost(reason) })
-}
-
-/// Returns whether a request for the operation is still in transit when the run ends, so that it can take effect later.
-fn is_under_way(run: &RunIndex<'_>, position: usize) -> bool {
-    requests(run, &run.lives[position]).any(|send| run.trace.end_of(send).is_none())
-}
-
-/// Iterates over the messages in which a client asks for an operation.
-fn requests<'a>(run: &'a RunIndex<'_>, life: &'a Life) -> impl Iterator<Item = EventId> + 'a {
-    let trace = run.trace;
-    life.asked.iter().flat_map(move |&(asked, server)| {
-        effects(trace, trace.handler_of(asked)).filter(move |id| *id > asked && trace.peer(*id) == Some(server))
-    })
 }
 
 /// Returns whether a server's group elects leaders but had none between two events.

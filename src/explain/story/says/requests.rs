@@ -285,6 +285,10 @@ fn stuck(trace: &Trace, stage: RequestStage, many: bool) -> String {
 }
 
 fn fates(trace: &Trace, kept: &[OperationId], never: &[OperationId], of: usize) -> String {
+    if never.is_empty() && kept.len() > NAMED_FATES {
+        let (of, kept) = (count_of(of, "unknown outcome"), grouped(kept.len() as u64));
+        return format!("of {of}, {kept} happened after all: silence did not mean failure");
+    }
     if kept.len() + never.len() > NAMED_FATES {
         let open = match of - kept.len() - never.len() {
             0 => String::new(),

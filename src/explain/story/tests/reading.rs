@@ -311,7 +311,7 @@ impl<'a> Reading<'a> {
         self.committed.iter().find(|it| it.1.1 == Some(operation)).map(|it| it.0.1)
     }
 
-    /// Returns whether some node applied an operation and has not dropped it since.
+    /// Returns whether some node applied an operation and has not dropped it since, or it had an effect without being applied.
     pub fn took_effect(&self, operation: OperationId) -> bool {
         let dropped = |node: NodeId, at: EventId| {
             let mut drops = self.nodes[node.index()].drops.iter().filter(|drop| drop.0 > at);
@@ -319,6 +319,7 @@ impl<'a> Reading<'a> {
         };
         let applied = self.applied.get(&operation).map_or(&[][..], Vec::as_slice);
         applied.iter().any(|(at, node)| !dropped(*node, *at))
+            || applied.is_empty() && self.effects.contains_key(&operation)
     }
 
     /// Counts the writes whose clients gave up.
