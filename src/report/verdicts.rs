@@ -99,7 +99,10 @@ fn judgement(verdict: &Verdict) -> Judgement {
 /// Returns the verdicts that are about one moment: those of these violations, and of the conditions that were false.
 pub fn breaches(rulings: &[(Ruling, Verdict)], judge: &Judge, violations: &[Violation]) -> Vec<Breach> {
     let promises = violations.iter().filter(|violation| is_momentary(judge, violation)).map(|violation| {
-        Breach::Promise { at: violation.event, name: violation.name(), headline: violation.headline.clone() }
+        // These headlines point at the calls of a picture.
+        let needs_picture = matches!(violation.promise, Property::Linearizable | Property::SequentiallyConsistent);
+        let headline = (!needs_picture).then(|| violation.headline.clone());
+        Breach::Promise { at: violation.event, name: violation.name(), headline }
     });
     let conditions = rulings.iter().filter_map(|(_, verdict)| match affirmed(&verdict.claim) {
         Claim::Always(invariant) => Some(Breach::Condition { at: verdict.event?, text: invariant.that.clone() }),

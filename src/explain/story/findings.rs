@@ -87,8 +87,8 @@ impl Judgement {
 /// A verdict about one moment, which gets a line at that moment.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Breach {
-    /// The promise of this name is broken.
-    Promise { at: EventId, name: String, headline: String },
+    /// The promise of this name is broken. It has no headline if that makes sense only above its picture.
+    Promise { at: EventId, name: String, headline: Option<String> },
     /// A condition that the scenario watches is false for the first time.
     Condition { at: EventId, text: String },
 }

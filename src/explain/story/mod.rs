@@ -155,36 +155,13 @@ impl<'a> Story<'a> {
 fn moments(run: &RunIndex<'_>, input: &StoryInput, findings: &Findings) -> Vec<Moment> {
     let mut moments = moments::collect(run, &findings.stretches());
     moments::from_start(run, &input.from_start, &mut moments);
-    for breach in findings.breaches.iter().filter(|breach| run.trace.get(breach.at()).is_some()) {
-        add_breach(run.trace, breach, &mut moments);
-    }
+    moments::breaches(run.trace, &findings.breaches, &mut moments);
     for (number, posed) in findings.questions.iter().enumerate() {
         question(run, number, posed, &mut moments);
     }
     // A question comes after everything that happened up to then, and before the event that answers it.
     moments.sort_by_key(|moment| (moment.at, matches!(moment.class, Class::Fate | Class::Sum)));
     moments
-}
-
-/// The weight of a verdict about one moment: only questions and their answers weigh more.
-const BREACH: u32 = 190;
-/// The weight of the event that a verdict is about.
-const DECISIVE: u32 = 90;
-
-/// Adds a verdict about one moment, below the line of its event.
-fn add_breach(trace: &Trace, breach: &Breach, moments: &mut Vec<Moment>) {
-    let event = breach.at();
-    let describes = |moment: &&mut Moment| moment.at == event || moment.at < event && moment.covers.contains(&event);
-    match moments.iter_mut().find(describes) {
-        Some(moment) => moment.weight = moment.weight.max(DECISIVE),
-        // The headline of a broken promise says what happened; a condition does not.
-        None if matches!(breach, Breach::Condition { .. }) => {
-            let says = if trace.fact(event).is_some() { Says::Declares(event) } else { Says::Step(event) };
-            moments.push(Moment::new(event, DECISIVE, Class::Other, says));
-        }
-        None => {}
-    }
-    moments.push(Moment::new(event, BREACH, Class::Breach, Says::Breach(breach.clone())).mark('!'));
 }
 
 /// Returns for each moment the indexes of the moments that describe its causes.

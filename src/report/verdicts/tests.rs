@@ -34,7 +34,7 @@ fn check(name: &str, variant: Option<&str>) -> usize {
         let shorter = runner.replanned(plan).judge(scenario.plan.seed).unwrap().judge;
         let is_known = shorter.violation(violation.promise).is_some();
         let is_seen = shorter.violations().any(|it| it.promise == violation.promise);
-        let has_line = says(violation.event, &format!("{} is BROKEN", violation.name()));
+        let has_line = says(violation.event, &violation.name()) && says(violation.event, " BROKEN");
         assert!(!has_line || is_known, "{name} {variant:?}: {} has a line before it is known", violation.promise);
         assert!(has_line || !is_seen, "{name} {variant:?}: {} has no line at {}", violation.promise, violation.event);
         for (posed, moment) in findings.questions.iter().zip(opened.session.moments()) {

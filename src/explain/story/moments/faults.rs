@@ -1,7 +1,7 @@
 //! Moments of faults and repairs, and the state that a node finds after a restart.
 
 use super::blame;
-use super::{Class, FEW, Moment};
+use super::{Class, FEW, LINE, Moment};
 use crate::events::{disk_before, is_repair};
 use crate::lists::sorted_distinct;
 use crate::run_index::{Leadership, RunIndex, Truncation};
@@ -12,8 +12,6 @@ use pessimist_trace::{FaultRecord, width};
 
 /// Maximum number of faults that are turning points. If there are more, most of them are shown only if there is room.
 const MANY: usize = 24;
-/// Maximum number of characters that fit on a line next to an event's number.
-const LINE: usize = 54;
 
 pub(super) fn tell(run: &RunIndex<'_>, stretches: &Stretches, moments: &mut Vec<Moment>) {
     let faults = run.trace.faults();
@@ -25,7 +23,7 @@ pub(super) fn tell(run: &RunIndex<'_>, stretches: &Stretches, moments: &mut Vec<
     };
     let singles: Vec<Moment> = (faults.iter().enumerate())
         .filter(|(_, record)| !stands(record))
-        .map(|(index, record)| fault(run, record, index, faults.len()))
+        .map(|(index, record)| fault(run, stretches, record, index, faults.len()))
         .collect();
     let mut singles = singles.into_iter();
     let mut last = singles.next();
@@ -87,7 +85,7 @@ fn is_alike(a: &Fault, b: &Fault) -> bool {
     }
 }
 
-fn fault(run: &RunIndex<'_>, record: &FaultRecord, index: usize, all: usize) -> Moment {
+fn fault(run: &RunIndex<'_>, stretches: &Stretches, record: &FaultRecord, index: usize, all: usize) -> Moment {
     if matches!(record.fault, Fault::Mark) {
         let name = record.label.as_deref().unwrap_or("a moment").to_owned();
         return Moment::new(record.event, if all <= FEW { 62 } else { 30 }, Class::Mark, Trouble::Moment { name });
@@ -118,8 +116,12 @@ fn fault(run: &RunIndex<'_>, record: &FaultRecord, index: usize, all: usize) -> 
     let says = says.unwrap_or(Trouble::Strikes { event: record.event, leads, until: None });
     let mut moment = Moment::new(record.event, weight, Class::Other, says).mark('!');
     moment.says.extend(found(run, record));
-    if mends {
-        moment.causes.extend(blame::beginning(run.trace, record));
+    if let Some(begun) = mends.then(|| blame::beginning(run.trace, record)).flatten() {
+        moment.causes.push(begun);
+        // The line of a fault above a question cannot say when it ends.
+        if all <= MANY && !stretches.are_same(begun, record.event) {
+            moment.weight = moment.weight.max(90);
+        }
     }
     if leads.is_some() && all <= MANY {
         moment.below.extend(uncommitted(run, record).map(Says::from));

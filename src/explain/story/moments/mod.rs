@@ -1,11 +1,13 @@
 //! The moments of a run: candidates for lines of its story, each with its weight.
 
 mod blame;
+mod breaches;
 mod elections;
 mod faults;
 mod operations;
 
 pub(super) use blame::end as end_of_fault;
+pub(super) use breaches::breaches;
 pub(super) use faults::from_start;
 
 use super::findings::Stretches;
@@ -20,6 +22,8 @@ use std::cell::OnceCell;
 
 /// Maximum number of faults for which each fault is essential to the story.
 pub const FEW: usize = 6;
+/// Maximum number of characters that fit on a line next to an event's number.
+const LINE: usize = 54;
 /// A run with fewer events than this has a line for each handler.
 const SMALL: usize = 30;
 

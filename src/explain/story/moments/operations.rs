@@ -90,9 +90,14 @@ fn asked(run: &RunIndex<'_>, record: &OperationRecord, rank: Rank) -> Moment {
 fn retries(run: &RunIndex<'_>, stretches: &Stretches, position: usize, rank: Rank, moments: &mut Vec<Moment>) {
     let (trace, record) = (run.trace, &run.trace.operations()[position]);
     let again = run.lives[position].asked.get(1..).unwrap_or_default();
+    let is_answered = |send: &EventId| {
+        let mut replies = trace.end_of(*send).into_iter().flat_map(|arrival| effects(trace, arrival));
+        replies.any(|reply| trace.record(reply).kind() == EventKind::Send && trace.peer(reply) == trace.node(*send))
+    };
+    let unanswered = requests(run, &run.lives[position]).find(|send| !is_answered(send));
     for row in again.chunk_by(|a, b| stretches.are_same(a.0, b.0)) {
         // A client that only follows a server's hint is routine.
-        let has_waited = row.iter().any(|it| trace.record(trace.handler_of(it.0)).kind() == EventKind::TimerFired);
+        let has_waited = unanswered.is_some_and(|send| send < row[row.len() - 1].0);
         let weight = if has_waited && rank == Rank::Named { RETRY } else { 40 };
         let says = Requests::AsksAgain { operation: record.operation.id, times: row.len(), first: row[0].0 };
         moments.push(Moment::new(row[row.len() - 1].0, weight, Class::Other, says).because([record.event]));

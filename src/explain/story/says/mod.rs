@@ -14,7 +14,6 @@ pub(super) use leaders::{Leaders, Prompt};
 pub(super) use requests::{Loss, NAMED_FATES, RequestStage, Requests};
 pub(super) use trouble::Trouble;
 
-use super::findings::Breach;
 use crate::events::elapsed;
 use crate::words::{listed, millis, name_or_unknown};
 use pessimist_node::{EventId, Fact, NodeId};
@@ -33,7 +32,15 @@ pub(super) enum Says {
     /// An event with the facts and messages that it caused.
     Step(EventId),
     Boot(Vec<NodeId>),
-    Breach(Breach),
+    /// The judge finds these promises broken.
+    Broken {
+        names: Vec<String>,
+        headline: Option<String>,
+    },
+    /// The judge's summary of a violation.
+    Headline(String),
+    /// This condition is false for the first time.
+    False(String),
     /// Text from the scenario: a question or its answer.
     Quoted(String),
 }
@@ -54,9 +61,12 @@ impl Says {
             Says::Boot(nodes) => {
                 format!("{} {}", company(trace, nodes), if nodes.len() == 1 { "boots" } else { "boot" })
             }
-            Says::Breach(Breach::Promise { name, headline, .. }) => format!("{name} is BROKEN: {headline}"),
-            Says::Breach(Breach::Condition { text, .. }) => format!("\"{text}\" is FALSE"),
-            Says::Quoted(text) => text.clone(),
+            Says::Broken { names, headline } => {
+                let headline = headline.as_ref().map_or_else(String::new, |headline| format!(": {headline}"));
+                format!("{} {} BROKEN{headline}", listed(names), if names.len() == 1 { "is" } else { "are" })
+            }
+            Says::False(condition) => format!("\"{condition}\" is FALSE"),
+            Says::Headline(text) | Says::Quoted(text) => text.clone(),
         }
     }
 
@@ -66,10 +76,12 @@ impl Says {
             Says::Leaders(says) => says.spoken(trace),
             Says::Requests(says) => says.spoken(trace),
             Says::Trouble(says) => says.spoken(),
-            Says::Breach(Breach::Promise { name, headline, .. }) => {
-                Some(format!("the promise {name} is broken: {headline}"))
-            }
-            Says::Breach(Breach::Condition { text, .. }) => Some(format!("the condition {text} is false")),
+            Says::Broken { names, .. } => Some(format!(
+                "the {} {}",
+                if names.len() == 1 { "promise" } else { "promises" },
+                self.words(trace, at)
+            )),
+            Says::False(condition) => Some(format!("the condition {condition} is false")),
             _ => None,
         };
         spoken.unwrap_or_else(|| self.words(trace, at))

@@ -104,7 +104,8 @@ impl Case<'_> {
                     && !own.iter().any(|fact| settles(&fact))
             }
             Says::Step(event) => *event == at,
-            Says::Breach(breach) => breach.at() == at,
+            // These are the words of the judge, and these stories have no verdicts.
+            Says::Broken { .. } | Says::Headline(_) | Says::False(_) => false,
             Says::Boot(nodes) => nodes.iter().all(|node| self.end.has_booted(*node)),
             Says::Quoted(text) => self.input.questions.iter().any(|asked| {
                 let own = [&asked.text, &asked.because].map(|own| plain(own));

@@ -1,0 +1,63 @@
+//! Moments of verdicts: a promise is broken, or a condition is false.
+
+use super::{Class, LINE, Moment};
+use crate::lists::sorted_distinct;
+use crate::story::findings::Breach;
+use crate::story::says::Says;
+use pessimist_node::EventId;
+use pessimist_trace::{Trace, width};
+
+/// The weight of a verdict about one moment: only questions and their answers weigh more.
+const BREACH: u32 = 190;
+/// The weight of the event that a verdict is about.
+const DECISIVE: u32 = 90;
+
+/// Adds the verdicts about one moment, each below the line of its event. Promises that break at the same event share a line.
+pub fn breaches(trace: &Trace, breaches: &[Breach], moments: &mut Vec<Moment>) {
+    for event in sorted_distinct(breaches.iter().map(Breach::at).filter(|event| trace.get(*event).is_some())) {
+        let (mut names, mut headlines, mut conditions) = (Vec::new(), Vec::new(), Vec::new());
+        for breach in breaches.iter().filter(|breach| breach.at() == event) {
+            match breach {
+                Breach::Promise { name, headline, .. } => {
+                    names.push(name.clone());
+                    headlines.extend(headline.clone());
+                }
+                Breach::Condition { text, .. } => conditions.push(Says::False(text.clone())),
+            }
+        }
+        // The headline of a broken promise says what happened; a condition does not.
+        decisive(trace, event, !conditions.is_empty(), moments);
+        moments.extend(conditions.into_iter().map(|says| verdict(event, says)));
+        if !names.is_empty() {
+            moments.push(broken(trace, event, names, headlines.into_iter().next()));
+        }
+    }
+}
+
+fn verdict(event: EventId, says: Says) -> Moment {
+    Moment::new(event, BREACH, Class::Breach, says).mark('!')
+}
+
+/// Returns the moment of broken promises. The verdicts repeat the headline, so it takes a further line only if there is room.
+fn broken(trace: &Trace, event: EventId, names: Vec<String>, headline: Option<String>) -> Moment {
+    let whole = verdict(event, Says::Broken { names: names.clone(), headline: headline.clone() });
+    if width(&whole.words(trace)) <= LINE {
+        return whole;
+    }
+    let mut brief = verdict(event, Says::Broken { names, headline: None });
+    brief.aside.extend(headline.map(Says::Headline));
+    brief
+}
+
+/// Gives priority to the line of an event. `is_needed`: if the event has no line, it gets one.
+fn decisive(trace: &Trace, event: EventId, is_needed: bool, moments: &mut Vec<Moment>) {
+    let describes = |moment: &&mut Moment| moment.at == event || moment.at < event && moment.covers.contains(&event);
+    match moments.iter_mut().find(describes) {
+        Some(moment) => moment.weight = moment.weight.max(DECISIVE),
+        None if is_needed => {
+            let says = if trace.fact(event).is_some() { Says::Declares(event) } else { Says::Step(event) };
+            moments.push(Moment::new(event, DECISIVE, Class::Other, says));
+        }
+        None => {}
+    }
+}
