@@ -40,14 +40,7 @@ impl Page {
     fn thin(&self, teller: &Teller<'_>) -> Option<usize> {
         let chosen = |section: &Section| self.chosen.range(teller.within(section)).count();
         let least = teller.run.trace.len() / THIN;
-        // A section with a question must not get the title of the next one, which names a later fault.
-        let is_fixed = |section: &Section, next: Option<&Section>| {
-            let asks = teller.moments[teller.within(section)].iter().any(|moment| moment.asks().is_some());
-            asks && next.is_some_and(|next| !section.title.is_ended_by(&next.title))
-        };
-        self.sections.iter().enumerate().position(|(index, section)| {
-            (chosen(section) < 2 || section.events() < least) && !is_fixed(section, self.sections.get(index + 1))
-        })
+        self.sections.iter().position(|section| chosen(section) < 2 || section.events() < least)
     }
 }
 
@@ -57,7 +50,7 @@ pub(super) fn fill(teller: &Teller<'_>, sections: Vec<Section>, limit: usize) ->
     loop {
         choose(teller, &mut page, limit);
         match page.thin(teller).filter(|_| page.sections.len() > 1) {
-            Some(index) => merge(&mut page.sections, index),
+            Some(index) => merge(teller, &mut page.sections, index),
             None => return page,
         }
     }
@@ -129,6 +122,8 @@ pub(super) struct Section {
 #[derive(Clone, PartialEq)]
 enum Title {
     Before,
+    /// The time before the first fault, and that fault.
+    Beginning,
     /// The fault of this name begins, or ends.
     Fault {
         name: String,
@@ -156,6 +151,7 @@ impl Section {
         };
         match &self.title {
             Title::Before => "BEFORE THE FIRST FAULT".to_owned(),
+            Title::Beginning => "THE BEGINNING".to_owned(),
             Title::Fault { name, ends } => format!("{name}{}", if *ends { " ENDS" } else { "" }),
             Title::Faults(counts) => counted("THE FAULTS", counts),
             Title::After => "AFTER THE LAST FAULT".to_owned(),
@@ -198,14 +194,15 @@ pub(super) fn choices(run: &RunIndex<'_>, stretches: &Stretches) -> Vec<Vec<Sect
 }
 
 /// Merges a section that is too small into the next one. The next one keeps its title, unless it is only the end of the same
-/// fault. The last section merges into the one before it.
-fn merge(sections: &mut Vec<Section>, thin: usize) {
+/// fault, or would name a later fault above a question. The last section merges into the one before it.
+fn merge(teller: &Teller<'_>, sections: &mut Vec<Section>, thin: usize) {
     let section = sections.remove(thin);
+    let asks = teller.moments[teller.within(&section)].iter().any(|moment| moment.asks().is_some());
     match sections.get_mut(thin) {
         Some(next) => {
             next.from = section.from;
-            if section.title.is_ended_by(&next.title) {
-                next.title = section.title;
+            if asks || section.title.is_ended_by(&next.title) {
+                next.title = if section.title == Title::Before { Title::Beginning } else { section.title };
             }
         }
         None => sections[thin - 1].to = section.to,

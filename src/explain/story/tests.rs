@@ -375,6 +375,23 @@ fn turning_points_of_every_section_come_before_other_moments() {
 }
 
 #[test]
+fn no_heading_and_no_fault_above_a_question_names_a_later_fault() {
+    let run = run(nemesis(9));
+    let story = |questions| tell(run.trace(), &StoryInput { questions, ..input("any", &run) });
+    says(&story(Vec::new()).join("\n"), &["THE RUN: ", " crashes, ", ", until "]);
+    let faults = run.trace().faults();
+    for fault in &faults[..faults.len() - 1] {
+        let before = EventId(fault.event.0 + 1);
+        let lines = story(vec![Asked { before, shown: None, ..question(&run, None).remove(0) }]);
+        let above = lines.iter().take_while(|line| !line.contains("Who leads next?")).skip(3);
+        let above = above.flat_map(|line| line.split_whitespace()).collect::<Vec<_>>().join(" ");
+        let now: f64 = run.trace().clock(fault.event).trim().parse().unwrap();
+        let mut ends = above.split("until ").skip(1).filter_map(|rest| rest.split(' ').next()?.parse::<f64>().ok());
+        assert!(!above.contains(" crashes, ") && ends.all(|end| end <= now), "{}", lines.join("\n"));
+    }
+}
+
+#[test]
 fn a_section_without_turning_points_gets_no_heading() {
     let mut plan = leader_crash(42);
     plan.rules.insert(0, rule("early", at(1), None, Action::Node(NodeAction::Pause, on(&plan, "n1"))));

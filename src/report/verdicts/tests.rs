@@ -25,16 +25,22 @@ fn check(name: &str, variant: Option<&str>) -> usize {
         unjudged: unjudged(&rulings),
         breaches: breaches(&rulings, judge, &violations),
     };
-    let scenes = Story::new(&RunIndex::from_trace(trace), &StoryInput::default(), &findings).scenes();
-    let says =
-        |event: EventId, words: &str| scenes.iter().any(|scene| scene.event == event && scene.text.contains(words));
+    let scenes = |verbose| {
+        Story::new(&RunIndex::from_trace(trace), &StoryInput { verbose, ..StoryInput::default() }, &findings).scenes()
+    };
+    // If there is no room, only the first verdict is sure of a line.
+    let (first, page, verbose) = (findings.breaches.iter().map(Breach::at).min(), scenes(false), scenes(true));
+    let says = |event: EventId, words: &str| {
+        let scenes = if Some(event) == first { &page } else { &verbose };
+        scenes.iter().any(|scene| scene.event == event && scene.text.contains(words))
+    };
     for violation in &violations {
         // The same run, which ends right after the violation.
         let plan = Plan { until: SimTime(violation.time.0 + 1), ..scenario.plan.clone() };
         let shorter = runner.replanned(plan).judge(scenario.plan.seed).unwrap().judge;
         let is_known = shorter.violation(violation.promise).is_some();
         let is_seen = shorter.violations().any(|it| it.promise == violation.promise);
-        let has_line = says(violation.event, &violation.name()) && says(violation.event, " BROKEN");
+        let has_line = says(violation.event, &violation.name()) && says(violation.event, " BREAK");
         assert!(!has_line || is_known, "{name} {variant:?}: {} has a line before it is known", violation.promise);
         assert!(has_line || !is_seen, "{name} {variant:?}: {} has no line at {}", violation.promise, violation.event);
         for (posed, moment) in findings.questions.iter().zip(opened.session.moments()) {

@@ -7,14 +7,17 @@ use crate::story::says::Says;
 use pessimist_node::EventId;
 use pessimist_trace::{Trace, width};
 
-/// The weight of a verdict about one moment: only questions and their answers weigh more.
-const BREACH: u32 = 190;
+/// The weight of the first verdict of a run: only questions and their answers weigh more.
+const FIRST: u32 = 190;
+/// The weight of a later verdict. It often follows from the first, so it must not take the lines of their causes.
+const LATER: u32 = 63;
 /// The weight of the event that a verdict is about.
 const DECISIVE: u32 = 90;
 
 /// Adds the verdicts about one moment, each below the line of its event. Promises that break at the same event share a line.
 pub fn breaches(trace: &Trace, breaches: &[Breach], moments: &mut Vec<Moment>) {
-    for event in sorted_distinct(breaches.iter().map(Breach::at).filter(|event| trace.get(*event).is_some())) {
+    let events = sorted_distinct(breaches.iter().map(Breach::at).filter(|event| trace.get(*event).is_some()));
+    for &event in &events {
         let (mut names, mut headlines, mut conditions) = (Vec::new(), Vec::new(), Vec::new());
         for breach in breaches.iter().filter(|breach| breach.at() == event) {
             match breach {
@@ -27,15 +30,15 @@ pub fn breaches(trace: &Trace, breaches: &[Breach], moments: &mut Vec<Moment>) {
         }
         // The headline of a broken promise says what happened; a condition does not.
         decisive(trace, event, !conditions.is_empty(), moments);
-        moments.extend(conditions.into_iter().map(|says| verdict(event, says)));
-        if !names.is_empty() {
-            moments.push(broken(trace, event, names, headlines.into_iter().next()));
-        }
+        let promises = (!names.is_empty()).then(|| broken(trace, event, names, headlines.into_iter().next()));
+        let weight = if event == events[0] { FIRST } else { LATER };
+        let verdicts = conditions.into_iter().map(|says| verdict(event, says)).chain(promises);
+        moments.extend(verdicts.map(|moment| Moment { weight, ..moment }));
     }
 }
 
 fn verdict(event: EventId, says: Says) -> Moment {
-    Moment::new(event, BREACH, Class::Breach, says).mark('!')
+    Moment::new(event, FIRST, Class::Breach, says).mark('!')
 }
 
 /// Returns the moment of broken promises. The verdicts repeat the headline, so it takes a further line only if there is room.

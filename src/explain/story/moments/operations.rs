@@ -17,8 +17,8 @@ const FEW: usize = 3;
 const NAMED: u32 = 100;
 /// Maximum number of named operations for which every end has this weight. If there are more, only unsuccessful ends have it.
 const MANY: usize = 12;
-/// The weight of a named operation's request that is repeated because no reply came: just below a turning point.
-const RETRY: u32 = 59;
+/// The weight of a named operation's request that is repeated because no reply came: less than a remark of a node.
+const RETRY: u32 = 52;
 /// The weight of an outage: a series of unknown outcomes that contains at least a tenth of all operations. It is higher than the
 /// weight of an ordinary won election, so the outage gets a line first.
 const OUTAGE: u32 = 95;

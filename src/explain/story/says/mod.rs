@@ -63,7 +63,7 @@ impl Says {
             }
             Says::Broken { names, headline } => {
                 let headline = headline.as_ref().map_or_else(String::new, |headline| format!(": {headline}"));
-                format!("{} {} BROKEN{headline}", listed(names), if names.len() == 1 { "is" } else { "are" })
+                format!("{} {}{headline}", listed(names), if names.len() == 1 { "BREAKS" } else { "BREAK" })
             }
             Says::False(condition) => format!("\"{condition}\" is FALSE"),
             Says::Headline(text) | Says::Quoted(text) => text.clone(),
