@@ -45,11 +45,8 @@ class Player {
   listed() {
     const scenes = this.film.scenes.map(scene => ({ ...scene, kind: 'scene' }));
     const questions = this.film.questions.map((question, number) => ({ ...question, kind: 'question', number }));
-    // A broken promise may reveal the answer to an open question, so it is shown only together with the answer.
-    const end = this.timeline.last.time;
-    const told = time => Math.max(time, ...questions.map(question => question.many ? end : question.shown ?? end));
     const broken = this.film.broken.map(violation => ({
-      ...violation, time: told(violation.time), kind: 'broken', mark: '!', text: `BROKEN: ${violation.name}`, more: [],
+      ...violation, kind: 'broken', mark: '!', text: `BROKEN: ${violation.name}`, more: [],
       spoken: `The promise ${violation.name} is broken: ${violation.headline}.`,
     }));
     const rank = { scene: 0, question: 1, broken: 2 };
@@ -303,10 +300,10 @@ class Player {
     const said = this.answers[question.number];
     const isShown = question.many ? said !== null : this.timeline.run(this.at) >= (question.shown ?? this.timeline.last.time) - 1;
     if (!isShown || !question.answer) return said ? `You said ${said}.` : '';
-    const right = said && (question.many ? question.answer.startsWith(said) : question.answer === said);
-    const verdict = !said ? `It was ${question.answer}.` : right ? `You said ${said}. Correct.` : `You said ${said}. It was ${question.answer}.`;
-    const many = question.many && right ? ` (${question.answer})` : '';
-    return `${verdict.replace(/\.$/, '')}${many}. ${question.because}`.trim();
+    const [option, whole] = question.answer;
+    const correct = `You said ${said}. Correct${question.many ? ` (${whole})` : ''}`;
+    const verdict = !said ? `It was ${whole}` : said === option ? correct : `You said ${said}. It was ${whole}`;
+    return `${verdict}. ${question.because}`.trim();
   }
 
   // --- drawing

@@ -1,44 +1,45 @@
 //! Moments of faults and repairs, and the state that a node finds after a restart.
 
 use super::blame;
-use super::{FEW, FORCED_CANDIDACY, Moment};
+use super::{Class, FEW, LINE, Moment};
 use crate::events::{disk_before, is_repair};
 use crate::lists::sorted_distinct;
 use crate::run_index::{Leadership, RunIndex, Truncation};
+use crate::story::findings::Stretches;
 use crate::story::says::{Says, Trouble};
 use pessimist_node::{DiskMode, EventId, Fault, NodeId, OperationId, SortedMap};
 use pessimist_trace::{FaultRecord, width};
 
-pub use pessimist_node::internal::fault_heading as class;
-
 /// Maximum number of faults that are turning points. If there are more, most of them are shown only if there is room.
 const MANY: usize = 24;
-/// Maximum number of characters that fit on a line next to an event's number.
-const LINE: usize = 54;
 
-pub(super) fn tell(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
+pub(super) fn tell(run: &RunIndex<'_>, stretches: &Stretches, moments: &mut Vec<Moment>) {
     let faults = run.trace.faults();
     // A fault that forced a candidacy is part of that moment.
     let stands = |record: &FaultRecord| {
         let handler = run.trace.next(record.event);
-        let forced = moments.iter().filter(|moment| moment.class == FORCED_CANDIDACY);
+        let forced = moments.iter().filter(|moment| moment.class == Class::ForcedCandidacy);
         forced.map(|moment| run.trace.handler_of(moment.at)).any(|timer| Some(timer) == handler)
     };
     let singles: Vec<Moment> = (faults.iter().enumerate())
         .filter(|(_, record)| !stands(record))
-        .map(|(index, record)| fault(run, record, index, faults.len()))
+        .map(|(index, record)| fault(run, stretches, record, index, faults.len()))
         .collect();
     let mut singles = singles.into_iter();
     let mut last = singles.next();
     for moment in singles {
-        match last.as_mut().and_then(|last| joined(run, last, &moment)) {
+        match last
+            .as_mut()
+            .filter(|last| stretches.are_same(last.at, moment.at))
+            .and_then(|last| joined(run, last, &moment))
+        {
             Some(both) => last = Some(both),
             None => moments.extend(last.replace(moment)),
         }
     }
     moments.extend(last);
     comebacks(run, moments);
-    truncations(run, moments);
+    truncations(run, stretches, moments);
 }
 
 /// Joins two faults of the same time on one line; `None` if they do not fit or something happened between them.
@@ -49,7 +50,7 @@ fn joined(run: &RunIndex<'_>, first: &Moment, second: &Moment) -> Option<Moment>
     let next_to = (last.0 + 1..second.at.0).all(|id| trace.fault(EventId(id)).is_some());
     let alone = first.below.is_empty() && next_to && time(first) == time(second);
     let fits = width(&first.words(trace)) + width(&second.words(trace)) + 2 <= LINE;
-    let names = second.class == "mark" && first.class != "mark";
+    let names = second.class == Class::Mark && first.class != Class::Mark;
     (alone && (fits && first.mark == second.mark || names)).then(|| {
         let mut both = first.clone();
         both.says.extend(second.says.iter().cloned());
@@ -70,7 +71,7 @@ pub fn from_start(run: &RunIndex<'_>, faults: &[Fault], moments: &mut Vec<Moment
     for same in faults.chunk_by(is_alike) {
         let nodes: Vec<NodeId> = same.iter().filter_map(Fault::node).collect();
         let says = Trouble::FromStart { nodes, fault: same[0].clone() };
-        moments.push(Moment::new(first, 98, "from the start", says).unnamed().mark('!'));
+        moments.push(Moment::new(first, 98, Class::Other, says).unnamed().mark('!'));
     }
 }
 
@@ -84,10 +85,10 @@ fn is_alike(a: &Fault, b: &Fault) -> bool {
     }
 }
 
-fn fault(run: &RunIndex<'_>, record: &FaultRecord, index: usize, all: usize) -> Moment {
+fn fault(run: &RunIndex<'_>, stretches: &Stretches, record: &FaultRecord, index: usize, all: usize) -> Moment {
     if matches!(record.fault, Fault::Mark) {
         let name = record.label.as_deref().unwrap_or("a moment").to_owned();
-        return Moment::new(record.event, if all <= FEW { 62 } else { 30 }, "mark", Trouble::Moment { name });
+        return Moment::new(record.event, if all <= FEW { 62 } else { 30 }, Class::Mark, Trouble::Moment { name });
     }
     let mends = is_repair(record);
     let led_then = |leadership: &&Leadership| {
@@ -113,10 +114,14 @@ fn fault(run: &RunIndex<'_>, record: &FaultRecord, index: usize, all: usize) -> 
     };
     let leads = leads.map(|leadership| leadership.term);
     let says = says.unwrap_or(Trouble::Strikes { event: record.event, leads, until: None });
-    let mut moment = Moment::new(record.event, weight, class(&record.fault), says).mark('!');
+    let mut moment = Moment::new(record.event, weight, Class::Other, says).mark('!');
     moment.says.extend(found(run, record));
-    if mends {
-        moment.causes.extend(blame::beginning(run.trace, record));
+    if let Some(begun) = mends.then(|| blame::beginning(run.trace, record)).flatten() {
+        moment.causes.push(begun);
+        // The line of a fault above a question cannot say when it ends.
+        if all <= MANY && !stretches.are_same(begun, record.event) {
+            moment.weight = moment.weight.max(90);
+        }
     }
     if leads.is_some() && all <= MANY {
         moment.below.extend(uncommitted(run, record).map(Says::from));
@@ -161,25 +166,26 @@ fn comebacks(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
         let leads = run.leadership(from, event).map(|leadership| leadership.term);
         let weight = if run.returns.len() <= 4 { 61 } else { 40 };
         let says = Trouble::CaughtUp { node: back.node, from, leads, first, last };
-        moments.push(Moment::new(event, weight, "node caught up", says).mark('*').because([back.event]));
+        moments.push(Moment::new(event, weight, Class::Other, says).mark('*').because([back.event]));
     }
 }
 
-/// Adds dropped entries. Nodes that drop the same ones because of the same leader share a moment.
-fn truncations(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
+/// Adds dropped entries. Nodes that drop the same ones because of the same leader share a moment, at the last of them.
+fn truncations(run: &RunIndex<'_>, stretches: &Stretches, moments: &mut Vec<Moment>) {
     let leader = |cut: &Truncation| run.leadership(run.sender_behind(cut.event)?, cut.event);
     let same = |a: &Truncation, b: &Truncation| {
         (a.first, a.last, &a.operations, a.committed) == (b.first, b.last, &b.operations, b.committed)
             && leader(a).map(|leadership| leadership.from) == leader(b).map(|leadership| leadership.from)
+            && stretches.are_same(a.event, b.event)
     };
     let first_commits = first_commits(run);
     for same in run.truncations.chunk_by(same) {
-        let cut = &same[0];
+        let Some((cut, earlier)) = same.split_last() else { continue };
         let mut nodes: Vec<NodeId> = same.iter().map(|cut| cut.node).collect();
         nodes.dedup();
         let leadership = leader(cut);
-        let elsewhere =
-            cut.operations.iter().filter_map(|id| Some((*id, *first_commits.get(id)?))).collect::<Vec<_>>();
+        let committed = |id: &OperationId| Some((*id, first_commits.get(id).filter(|it| it.0 < cut.event)?.1));
+        let elsewhere: Vec<(OperationId, u64)> = cut.operations.iter().filter_map(committed).collect();
         let again = !elsewhere.is_empty() && !cut.committed;
         let says = Trouble::Drop {
             again,
@@ -191,12 +197,12 @@ fn truncations(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
             committed: cut.committed,
         };
         let mut moment = if cut.committed {
-            Moment::new(cut.event, 150, "committed entry dropped", says).mark('!')
+            Moment::new(cut.event, 150, Class::Other, says).mark('!')
         } else {
             let many = run.truncations.len() > FEW;
-            Moment::new(cut.event, if many { 48 } else { 63 }, "truncation", says)
+            Moment::new(cut.event, if many { 48 } else { 63 }, Class::Other, says)
         };
-        moment.covers = same[1..].iter().map(|cut| cut.event).collect();
+        moment.covers = earlier.iter().map(|cut| cut.event).collect();
         if again {
             moment = moment.and(Trouble::StandAs { operations: elsewhere, of: cut.operations.len() });
         }
@@ -204,12 +210,14 @@ fn truncations(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
     }
 }
 
-/// Returns the index at which each operation is first committed in the whole run.
-fn first_commits(run: &RunIndex<'_>) -> SortedMap<OperationId, u64> {
+/// Returns the event in which each operation is first committed, and its index.
+fn first_commits(run: &RunIndex<'_>) -> SortedMap<OperationId, (EventId, u64)> {
     let mut first_commits = SortedMap::new();
-    for &(index, _, operation) in run.commits.iter().flat_map(|commit| &commit.entries) {
-        if let Some(operation) = operation {
-            first_commits.entry(operation).or_insert(index);
+    for commit in &run.commits {
+        for &(index, _, operation) in &commit.entries {
+            if let Some(operation) = operation {
+                first_commits.entry(operation).or_insert((commit.event, index));
+            }
         }
     }
     first_commits

@@ -11,7 +11,7 @@ mod requests;
 mod trouble;
 
 pub(super) use leaders::{Leaders, Prompt};
-pub(super) use requests::{Loss, RequestStage, Requests};
+pub(super) use requests::{Loss, NAMED_FATES, RequestStage, Requests};
 pub(super) use trouble::Trouble;
 
 use crate::events::elapsed;
@@ -32,6 +32,15 @@ pub(super) enum Says {
     /// An event with the facts and messages that it caused.
     Step(EventId),
     Boot(Vec<NodeId>),
+    /// The judge finds these promises broken.
+    Broken {
+        names: Vec<String>,
+        headline: Option<String>,
+    },
+    /// The judge's summary of a violation.
+    Headline(String),
+    /// This condition is false for the first time.
+    False(String),
     /// Text from the scenario: a question or its answer.
     Quoted(String),
 }
@@ -52,7 +61,12 @@ impl Says {
             Says::Boot(nodes) => {
                 format!("{} {}", company(trace, nodes), if nodes.len() == 1 { "boots" } else { "boot" })
             }
-            Says::Quoted(text) => text.clone(),
+            Says::Broken { names, headline } => {
+                let headline = headline.as_ref().map_or_else(String::new, |headline| format!(": {headline}"));
+                format!("{} {}{headline}", listed(names), if names.len() == 1 { "BREAKS" } else { "BREAK" })
+            }
+            Says::False(condition) => format!("\"{condition}\" is FALSE"),
+            Says::Headline(text) | Says::Quoted(text) => text.clone(),
         }
     }
 
@@ -61,6 +75,13 @@ impl Says {
         let spoken = match self {
             Says::Leaders(says) => says.spoken(trace),
             Says::Requests(says) => says.spoken(trace),
+            Says::Trouble(says) => says.spoken(),
+            Says::Broken { names, .. } => Some(format!(
+                "the {} {}",
+                if names.len() == 1 { "promise" } else { "promises" },
+                self.words(trace, at)
+            )),
+            Says::False(condition) => Some(format!("the condition {condition} is false")),
             _ => None,
         };
         spoken.unwrap_or_else(|| self.words(trace, at))
@@ -99,7 +120,7 @@ fn step_words(trace: &Trace, id: EventId) -> String {
 }
 
 /// Describes the effects of a handler without the name of its node: `sends Vote to n1 and n2`, `votes for n1 in term 2`.
-pub fn describe_effects(trace: &Trace, handler: EventId) -> Vec<String> {
+fn describe_effects(trace: &Trace, handler: EventId) -> Vec<String> {
     let who = trace.node(handler).map_or("", |node| trace.cluster().name(node)).to_owned() + " ";
     let mut texts = Vec::new();
     let mut sends: Vec<(&'static str, Vec<&str>)> = Vec::new();
