@@ -11,9 +11,10 @@ mod durability;
 mod isolation;
 #[path = "scenarios/names.rs"]
 mod names;
+#[path = "scenarios/shrinking.rs"]
+mod shrinking;
 
 use pessimist::check::{Answer, Claim, Judge, Property, Question};
-use pessimist::explore::shrink::{Goal, shrink};
 use pessimist::explore::{Ended, Limits, Looked, Options, SearchStrategy, Searched, limits_of, marks_in, search};
 use pessimist::kernel::{Action, Plan};
 use pessimist::node::{EventId, Fact, SimTime};
@@ -466,35 +467,4 @@ fn every_story_fits_on_a_page() {
         })
         .collect();
     assert!(problems.is_empty(), "{}", problems.join("\n"));
-}
-
-/// The expected sizes of shrunk runs: the mutant, the seed, and the numbers of events and faults that remain. Other seeds can end in a
-/// longer run from which no single step can be removed.
-const SMALLEST: &[(&str, u64, usize, usize)] = &[
-    ("vote-not-persisted", 30, 33, 1),
-    ("commits-old-term", 14, 72, 0),
-    ("votes-without-up-to-date-check", 0, 35, 0),
-    ("replies-before-sync", 61, 39, 1),
-    ("heartbeat-skips-consistency-check", 3, 47, 0),
-    ("sync-holds-handler", 7, 13, 0),
-];
-
-/// Checks that failing runs of known bugs, each about ten thousand events long, shrink to a story that fits on a page.
-#[test]
-#[cfg_attr(debug_assertions, ignore = "takes minutes unless optimised: the gate runs it in release")]
-fn mutants_shrink() {
-    let shrunk = |&(variant, seed, ..): &(&'static str, u64, usize, usize)| {
-        let &(name, _, _, promise) = MUTANTS.iter().find(|mutant| mutant.1 == variant).expect("it is a mutant");
-        let (mut scenario, _) = read(name, Some(variant));
-        scenario.set_seed(seed);
-        let shrunk = shrink(&Registry::standard(), &scenario, Goal::Broken(promise), &mut |_| true);
-        let shrunk = shrunk.unwrap_or_else(|failure| panic!("{variant}: {failure}"));
-        let small = Scenario::parse(variant, &shrunk.text, None).unwrap_or_else(|mistake| panic!("{mistake}"));
-        let runner = Registry::standard().prepare(&small).unwrap_or_else(|mistake| panic!("{mistake}"));
-        let judged = runner.judge(small.plan.seed).unwrap_or_else(|failure| panic!("{variant}: {failure}"));
-        assert!(missed(&small, &judged.judge, judged.end).is_empty(), "{variant}: {}", shrunk.text);
-        (variant, seed, shrunk.to.events, shrunk.to.faults)
-    };
-    let found: Vec<_> = SMALLEST.iter().map(shrunk).collect();
-    assert_eq!(found, SMALLEST);
 }

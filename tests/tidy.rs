@@ -119,15 +119,9 @@ const READERS: &[(&str, &str)] = &[
     ("explain/speech.rs", "translates notation; a test of stories ties it to the crates that write it"),
 ];
 
-/// The files that still search our own text. This list may only get shorter.
-const SEARCHERS: &[&str] = &[
-    "check/judge/clocks.rs",
-    "explain/why/causes.rs",
-    "explain/why/faults.rs",
-    "explain/why/not/committed.rs",
-    "explain/why/not/mod.rs",
-    "explore/shrink/reason.rs",
-];
+/// The files that search text which our own code has printed, because a released format has no field for it.
+const SEARCHERS: &[(&str, &str)] =
+    &[("explain/why/causes.rs", "reads a protocol's note about an abort, which is part of its traces")];
 
 /// Data is passed as data and printed last: code that searches a printed sentence for its words breaks silently when the sentence is
 /// reworded. This finds words that are written into the call, but not those in a constant.
@@ -148,7 +142,7 @@ fn no_code_searches_text_for_words() {
     for file in
         sources(&root()).into_iter().filter(|file| !is_test(file) && !file.to_string_lossy().ends_with("_tests.rs"))
     {
-        if READERS.iter().map(|(path, _)| path).chain(SEARCHERS).all(|path| !file.starts_with(root().join(path))) {
+        if READERS.iter().chain(SEARCHERS).all(|(path, _)| !file.starts_with(root().join(path))) {
             let text = fs::read_to_string(&file).unwrap();
             let code = text.split("#[cfg(test)]\nmod tests {").next().unwrap();
             found.extend(searches(code).iter().map(|call| format!("{}: {call}", file.display())));

@@ -211,6 +211,6 @@ const CONFIG: &str =
 [env]
 PESSIMIST_HINTS = \"1\"
 RUST_BACKTRACE = { value = \"0\", force = true }
-# On Linux, this lets the compiler use huge pages, so that a build takes a tenth less time.
+# On Linux, this lets the compiler use huge pages, which makes builds faster.
 MALLOC_CONF = \"thp:always,metadata_thp:always\"
 ";

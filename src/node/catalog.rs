@@ -15,6 +15,10 @@ pub trait Catalog {
     fn add_swept<N: Node>(&mut self, name: &'static str, vocabulary: &'static Vocabulary, check: ConfigCheck<N>) {
         self.add::<N>(name, vocabulary, check);
     }
+
+    /// Declares that a protocol which was added before is the protocol `correct` with a planted bug. It has the same settings, or has them
+    /// in a field next to the field `bug`.
+    fn mutant_of(&mut self, _name: &'static str, _correct: &'static str) {}
 }
 
 /// The names that a protocol knows.

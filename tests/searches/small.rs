@@ -2,8 +2,9 @@
 
 use pessimist::check::Claim;
 use pessimist::explore::failure_of;
-use pessimist::explore::shrink::{Goal, Keep, goal_of, shrink_keeping};
-use pessimist::scenario::{Registry, Scenario};
+use pessimist::explore::shrink::{Goal, Keep, goal_of, shrink_checked, shrink_keeping};
+use pessimist::node::{Ctx, Node, NodeId, Operation};
+use pessimist::scenario::{Failure, Registry, Scenario};
 
 /// Shrinks a scenario without removing the parts in `keep`; returns the small scenario.
 fn small(text: &str, keep: &[&str]) -> String {
@@ -65,4 +66,87 @@ fn shrinking_keeps_appends_and_duplicated_messages() {
     )"#;
     let small = small(text, &[]);
     assert!(small.contains("Append(") && !small.contains("Put(") && small.contains("deduplicate: false"), "{small}");
+}
+
+fn operations(text: &str) -> usize {
+    text.matches(" op: ").count()
+}
+
+/// Returns a scenario in which two clients send a stream of requests to one server.
+fn with_stream(more_work: &str, faults: &str, claim: &str) -> String {
+    format!(
+        r#"Scenario(title: "A stream", protocol: SingleServer(), cluster: {{"server": ["s"], "client": ["a", "b"]}},
+        workload: [(label: "all", every: "20ms", until: "200ms", by: Each("client"), op: Put("x", Fresh), timeout: "50ms"), {more_work}],
+        faults: [{faults}], expect: [{claim}], until: "1s", seed: 1)"#
+    )
+}
+
+#[test]
+fn an_invariant_shrinks_to_the_request_that_breaks_it() {
+    let small =
+        small(&with_stream("", r#"(at: "150ms", lasting: "10ms", do: Crash("s"))"#, r#"Always("x < 5")"#), &[]);
+    assert!(
+        operations(&small) == 1 && !small.contains("Crash") && small.contains("BROKEN: x < 5 is false"),
+        "{small}"
+    );
+}
+
+#[test]
+fn a_claim_about_a_stream_shrinks_to_the_request_that_misses_it_and_keeps_its_fault() {
+    let faults = r#"(at: "30ms", lasting: "1ms", do: Pause("s")), (at: "90ms", lasting: "100ms", do: Crash("s"))"#;
+    let small = small(&with_stream("", faults, r#"Ok("all")"#), &[]);
+    assert!(operations(&small) == 1 && !small.contains("every") && small.contains(r#"label: "all""#), "{small}");
+    assert!(small.contains("Crash") && !small.contains("Pause"), "{small}");
+}
+
+/// Without the write, the read would also miss its claim, but for another reason.
+#[test]
+fn a_wrong_result_keeps_the_writes_of_its_key() {
+    let work = r#"(at: "10ms", by: "a", op: Put("y", 1)), (label: "read", at: "300ms", by: "b", op: Get("y"))"#;
+    let small = small(&with_stream(work, "", r#"Got("read", 2)"#), &[]);
+    assert!(operations(&small) == 2 && small.contains(r#"Put("y", 1)"#), "{small}");
+}
+
+/// A node that panics at its third operation.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, serde::Serialize)]
+struct Fragile(u32);
+
+impl Node for Fragile {
+    type Config = ();
+    type Msg = ();
+    type Timer = ();
+    type Disk = ();
+
+    fn boot(_: &mut Ctx<Self>, _: &(), _: &()) -> Self {
+        Fragile(0)
+    }
+
+    fn on_message(&mut self, _: &mut Ctx<Self>, _: NodeId, _: ()) {}
+
+    fn on_operation(&mut self, _: &mut Ctx<Self>, _: Operation) {
+        self.0 += 1;
+        assert!(self.0 < 3, "too many operations");
+    }
+}
+
+#[test]
+fn a_panic_shrinks_to_the_requests_that_cause_it() {
+    let registry = Registry::empty().with::<Fragile>("Fragile");
+    let text =
+        with_stream("", r#"(at: "30ms", lasting: "1ms", do: Crash("a"))"#, "").replace("SingleServer()", "Fragile");
+    let scenario = Scenario::parse("large.ron", &text, None).unwrap();
+    let (shrunk, correct) = shrink_checked(&registry, &scenario, None, &Keep::default(), &mut |_| true).unwrap();
+    assert!(correct.is_none() && operations(&shrunk.text) == 3 && shrunk.to.faults == 0, "{}", shrunk.text);
+    let small = Scenario::parse("small.ron", &shrunk.text, None).unwrap();
+    assert!(matches!(registry.prepare(&small).unwrap().judge(small.plan.seed), Err(Failure::Panicked(_))));
+}
+
+#[test]
+fn every_planted_bug_names_its_correct_protocol() {
+    let registry = Registry::standard();
+    for name in registry.names() {
+        let correct = registry.correct_protocol(name);
+        assert_eq!(correct.is_some(), name.ends_with("Mutant"), "{name}");
+        assert!(correct.is_none_or(|correct| registry.names().any(|known| known == correct)), "{name}");
+    }
 }

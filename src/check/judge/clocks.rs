@@ -82,32 +82,32 @@ impl Causality {
         self.begin(node);
         let past = &self.past[node.index()];
         let new = Stamped { position: past[node.index()], event: at.event, node, stamp: stamp.clone() };
-        let (mut broken, mut causes, mut others): (Vec<(Property, Stamped, &str)>, usize, usize) = Default::default();
+        let (mut broken, mut causes, mut others): (Vec<(Property, Stamped, bool)>, usize, usize) = Default::default();
         for (stamps, known) in self.stamps.iter().zip(past) {
             let known = stamps.partition_point(|stamped| stamped.position <= *known);
             (causes, others) = (causes + known, others + stamps.len());
             let cause = known.checked_sub(1).map(|last| &stamps[last]);
             if let Some(cause) = cause.filter(|cause| !cause.stamp.is_before(stamp)) {
-                let how = "is a cause, but its timestamp is not smaller";
-                broken.push((Property::ClockCondition, cause.clone(), how));
-                broken.push((Property::StrongClockCondition, cause.clone(), how));
+                broken.push((Property::ClockCondition, cause.clone(), true));
+                broken.push((Property::StrongClockCondition, cause.clone(), true));
             }
             let smaller = stamps.get(known).filter(|other| other.stamp.is_before(stamp));
             let larger = stamps[known..].last().filter(|other| stamp.is_before(&other.stamp));
             if let Some(other) = smaller.or(larger) {
-                broken.push((
-                    Property::StrongClockCondition,
-                    other.clone(),
-                    "is concurrent, but the timestamps are ordered",
-                ));
+                broken.push((Property::StrongClockCondition, other.clone(), false));
             }
         }
         let judged = [(Property::ClockCondition, causes), (Property::StrongClockCondition, others)];
         judged.iter().filter(|(_, count)| *count > 0).for_each(|(property, _)| context.evidence.judged(*property));
-        for (property, other, how) in broken {
+        for (property, other, is_cause) in broken {
             context.violations.report(property, || {
                 let (me, them) = (cluster.name(node), cluster.name(other.node));
-                let headline = if property == Property::ClockCondition || how.starts_with("is a cause") {
+                let how = if is_cause {
+                    "is a cause, but its timestamp is not smaller"
+                } else {
+                    "is concurrent, but the timestamps are ordered"
+                };
+                let headline = if is_cause {
                     format!("{me}'s timestamp {stamp} is not larger than its cause's, {}", other.stamp)
                 } else {
                     format!("timestamps {} and {stamp} are ordered, their events are not", other.stamp)

@@ -23,7 +23,8 @@ const STATES: u64 = 1_000_000;
 pub enum Ordered {
     /// The property holds, with the reason.
     Kept(String),
-    Broken(Box<Violation>),
+    /// The violation, and the name of its anomaly if it concerns transactions.
+    Broken(Box<Violation>, Option<String>),
     /// The search could not decide, with the reason.
     Unknown(String),
 }
@@ -35,6 +36,8 @@ pub struct Consistency {
     sequential: OnceLock<Ordered>,
     /// One for each level.
     isolation: [OnceLock<Ordered>; 4],
+    /// A lower limit than [`STATES`] for the search for an order of calls, and for the search for the smallest conflict.
+    pub most_states: Option<u64>,
 }
 
 impl Consistency {
@@ -43,19 +46,20 @@ impl Consistency {
     pub fn forget(&mut self) {
         let is_cached = |result: &OnceLock<Ordered>| result.get().is_some();
         if is_cached(&self.linearizable) || is_cached(&self.sequential) || self.isolation.iter().any(is_cached) {
-            *self = Consistency::default();
+            *self = Consistency { most_states: self.most_states, ..Consistency::default() };
         }
     }
 
     /// Judges one of these properties as if the run ended now; `None` for other properties.
     pub fn finding(&self, property: Property, history: &History, cluster: &Cluster) -> Option<&Ordered> {
-        let linearizable = || self.linearizable.get_or_init(|| judge_linearizable(history, cluster));
+        let linearizable =
+            || self.linearizable.get_or_init(|| judge_linearizable(history, cluster, self.most_states));
         match property {
             Property::Linearizable => Some(linearizable()),
             // If each key has an order that respects real time, these orders combine to one for all keys.
             Property::SequentiallyConsistent => Some(self.sequential.get_or_init(|| match linearizable() {
                 Ordered::Kept(text) => Ordered::Kept(text.clone()),
-                _ => judge_sequential(history, cluster),
+                _ => judge_sequential(history, cluster, self.most_states),
             })),
             _ => {
                 let Check::Isolation(level) = property.definition().check else { return None };
@@ -67,9 +71,17 @@ impl Consistency {
     }
 }
 
-fn judge_linearizable(history: &History, cluster: &Cluster) -> Ordered {
+/// Returns a function for [`Budget::go_on`] that ends all searches after about this number of states.
+fn until(mut states: Option<u64>) -> impl FnMut() -> bool {
+    move || {
+        states = states.map(|states| states.saturating_sub(Budget::STATES_BETWEEN_CALLS));
+        states != Some(0)
+    }
+}
+
+fn judge_linearizable(history: &History, cluster: &Cluster, most_states: Option<u64>) -> Ordered {
     let calls = normalize_calls(of_run(history, cluster));
-    let mut budget = Budget { states: STATES, go_on: &mut || true };
+    let mut budget = Budget { states: most_states.unwrap_or(STATES), go_on: &mut until(most_states) };
     match linearizable(&calls, Meaning::RUN, &mut budget) {
         Judgement::Explained { calls: 0, .. } => Ordered::Kept("no client learned anything".to_owned()),
         Judgement::Explained { calls, keys: 1 } => Ordered::Kept(format!("one order explains all {calls} calls")),
@@ -84,9 +96,9 @@ fn judge_linearizable(history: &History, cluster: &Cluster) -> Ordered {
     }
 }
 
-fn judge_sequential(history: &History, cluster: &Cluster) -> Ordered {
+fn judge_sequential(history: &History, cluster: &Cluster, most_states: Option<u64>) -> Ordered {
     let calls = normalize_calls(of_run(history, cluster));
-    let mut budget = Budget { states: STATES, go_on: &mut || true };
+    let mut budget = Budget { states: most_states.unwrap_or(STATES), go_on: &mut until(most_states) };
     match crate::client_history::sequential(&calls, Meaning::RUN, &mut budget) {
         Ok(None) => Ordered::Kept("one order explains all calls, but not in real time".to_owned()),
         Err(Undecided) => Ordered::Unknown(format!("undecided after {STATES} states")),
@@ -115,7 +127,7 @@ fn broken(
         .saw(explanation.hence)
         .blame(events.map(|point| EventId(point.place)).collect::<Vec<_>>())
         .draw(explanation.about, explanation.lines);
-    Ordered::Broken(Box::new(violation))
+    Ordered::Broken(Box::new(violation), None)
 }
 
 fn judge_isolation(property: Property, level: Isolation, history: &History, cluster: &Cluster) -> Ordered {
@@ -126,9 +138,10 @@ fn judge_isolation(property: Property, level: Isolation, history: &History, clus
             Ordered::Kept(format!("{committed} committed, and {}", describe_level(level)))
         }
         Verdict::Undecided(doubt) => Ordered::Unknown(describe_doubt(&doubt)),
-        Verdict::Broken(anomaly) => {
-            Ordered::Broken(Box::new(anomaly_violation(property, &transactions, &anomaly, cluster)))
-        }
+        Verdict::Broken(anomaly) => Ordered::Broken(
+            Box::new(anomaly_violation(property, &transactions, &anomaly, cluster)),
+            Some(anomaly.name()),
+        ),
     }
 }
 

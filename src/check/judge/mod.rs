@@ -117,6 +117,12 @@ impl Judge {
         Judge { message_bytes: Some(0), ..self }
     }
 
+    /// Lets the search for an order of calls give up after about this number of states. For tools that judge many runs and can do without the
+    /// verdict on a hard one.
+    pub fn limit_search(&mut self, states: u64) {
+        self.consistency.most_states = Some(states);
+    }
+
     /// Returns the number of requests that reached a server, including repeated ones; `None` if no client declares them.
     pub(super) fn requests(&self) -> Option<u64> {
         self.evidence.has(FactKind::Asked).then(|| self.requests.count())
@@ -128,6 +134,14 @@ impl Judge {
         self.check(property).ok().flatten()
     }
 
+    /// Returns the name of the anomaly that breaks an isolation level, such as `G-single`; `None` if there is none, and for other properties.
+    pub fn anomaly(&self, property: Property) -> Option<&str> {
+        match self.consistency(property)? {
+            Ordered::Broken(_, anomaly) => anomaly.as_deref(),
+            Ordered::Kept(_) | Ordered::Unknown(_) => None,
+        }
+    }
+
     /// Looks for the first violation as the property's row in the table says. An error says why the run cannot be judged.
     pub(super) fn check(&self, property: Property) -> Result<Option<Violation>, String> {
         match property.definition().check {
@@ -137,7 +151,7 @@ impl Judge {
             }
             Check::AtEnd(check) => check(self, property),
             Check::Order | Check::Isolation(_) => Ok(match self.consistency(property) {
-                Some(Ordered::Broken(violation)) => Some((**violation).clone()),
+                Some(Ordered::Broken(violation, _)) => Some((**violation).clone()),
                 _ => None,
             }),
         }

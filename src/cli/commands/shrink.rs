@@ -9,8 +9,8 @@ use crate::progress::{Progress, interrupted, interruptible, pool};
 use clap::Args;
 use pessimist_check::{Claim, Property};
 use pessimist_explain::internal::headed;
-use pessimist_explore::shrink::{Extent, Goal, Keep, Shrunk, Stand, goal_of, shrink_keeping};
-use pessimist_scenario::{CheckedRun, Registry, Scenario};
+use pessimist_explore::shrink::{Extent, Goal, Keep, Shrunk, Stand, goal_of, shrink_checked};
+use pessimist_scenario::{CheckedRun, Failure, Registry, Scenario};
 use pessimist_trace::grouped;
 use pessimist_trace::internal::count_of;
 use serde_json::json;
@@ -45,11 +45,13 @@ pub fn shrink(registry: &Registry, shrink: &Shrink) -> Result<Exit, CliError> {
     scenario.set_seed(shrink.which.seed.unwrap_or(scenario.plan.seed));
     let keep = Keep::named(&scenario, &shrink.keep).map_err(CliError::usage)?;
     let again = command(shrink, &scenario, "run", &[]);
-    let judged = registry.prepare(&scenario)?.judge(scenario.plan.seed);
-    let judged = judged.map_err(|failure| CliError::from_failure(failure, &again))?;
-    let Some(goal) = goal(shrink, &scenario, &judged)? else {
-        let text = format!("this run meets all expectations: there is nothing to shrink\nAGAIN  {again}");
-        return Err(CliError::Message(Exit::Broken, text));
+    let goal = match registry.prepare(&scenario)?.judge(scenario.plan.seed) {
+        Ok(judged) => Some(goal(shrink, &scenario, &judged)?.ok_or_else(|| {
+            let text = format!("this run meets all expectations: there is nothing to shrink\nAGAIN  {again}");
+            CliError::Message(Exit::Broken, text)
+        })?),
+        Err(Failure::Panicked(_)) if shrink.promise.is_none() => None,
+        Err(failure) => return Err(CliError::from_failure(failure, &again)),
     };
     let bar = Progress::open_ended();
     let mut ask = |stand: Stand| {
@@ -57,10 +59,10 @@ pub fn shrink(registry: &Registry, shrink: &Shrink) -> Result<Exit, CliError> {
         !interrupted()
     };
     let pool = pool(shrink.jobs)?;
-    let shrunk = interruptible(|| pool.install(|| shrink_keeping(registry, &scenario, goal, &keep, &mut ask)));
+    let shrunk = interruptible(|| pool.install(|| shrink_checked(registry, &scenario, goal, &keep, &mut ask)));
     bar.clear();
-    let shrunk = shrunk.map_err(|failure| CliError::from_failure(failure, &again))?;
-    let report = ShrinkReport { shrink, scenario: &scenario, goal, shrunk: &shrunk };
+    let (shrunk, correct) = shrunk.map_err(|failure| CliError::from_failure(failure, &again))?;
+    let report = ShrinkReport { shrink, scenario: &scenario, goal, shrunk: &shrunk, correct };
     if let Some(path) = &shrink.out {
         write_file(path, &report.text())?;
     }
@@ -100,8 +102,11 @@ fn command(shrink: &Shrink, scenario: &Scenario, command: &str, more: &[&str]) -
 struct ShrinkReport<'a> {
     shrink: &'a Shrink,
     scenario: &'a Scenario,
-    goal: Goal,
+    /// `None` if the protocol's code panics.
+    goal: Option<Goal>,
     shrunk: &'a Shrunk,
+    /// The small scenario with a protocol that passes it, if one is known.
+    correct: Option<Scenario>,
 }
 
 fn extent(extent: Extent) -> String {
@@ -109,11 +114,33 @@ fn extent(extent: Extent) -> String {
 }
 
 impl ShrinkReport<'_> {
+    fn failure(&self) -> String {
+        self.goal.map_or("the protocol's code panics".to_owned(), |goal| goal.words(self.scenario))
+    }
+
+    /// Describes what the correct protocol does in the small run.
+    fn with_correct_protocol(&self, registry: &Registry) -> Vec<String> {
+        let Some(correct) = &self.correct else { return Vec::new() };
+        let name = &correct.protocol.name;
+        let with = match name == &self.scenario.protocol.name {
+            true if correct.protocol.text() != self.scenario.protocol.text() => {
+                "without the variant's settings".to_owned()
+            }
+            true => "without the planted bug".to_owned(),
+            false => format!("with the protocol {name}"),
+        };
+        let outcome = match registry.prepare(correct).map(|runner| runner.judge(correct.plan.seed)) {
+            Ok(Err(Failure::Stuck(stuck))) => format!("step {} cannot happen: {}", stuck.step, stuck.why),
+            _ => "the same run does not fail".to_owned(),
+        };
+        vec![format!("BUT    {with}, {outcome}")]
+    }
+
     /// Returns the minimal scenario, after comments that describe its origin.
     fn text(&self) -> String {
         let Shrunk { from, to, text, .. } = self.shrunk;
         let origin = command(self.shrink, self.scenario, "shrink", &self.options());
-        let goal = self.goal.words(self.scenario);
+        let goal = self.failure();
         format!("// Made by: {origin}\n// In it {goal}. From {} to {}.\n{text}", extent(*from), extent(*to))
     }
 
@@ -133,10 +160,11 @@ impl ShrinkReport<'_> {
         let mut lines = vec![
             format!("shrink {name}  seed {}", self.scenario.plan.seed),
             format!("  {}", self.scenario.title),
-            format!("KEPT   {}", self.goal.words(self.scenario)),
+            format!("KEPT   {}", self.failure()),
             format!("FROM   {}", extent(*from)),
             format!("TO     {}, in {} tries", extent(*to), grouped(*tries)),
         ];
+        lines.extend(self.with_correct_protocol(registry));
         if *is_interrupted {
             lines.push("       interrupted: this is the smallest so far".to_owned());
         }
@@ -147,7 +175,7 @@ impl ShrinkReport<'_> {
         lines.extend(steps.iter().enumerate().map(|(index, step)| format!("  {:>3}  {step}", index + 1)));
         lines.push(String::new());
         let path = self.path();
-        if !*is_interrupted {
+        if !*is_interrupted && self.goal.is_some() {
             // After an interruption, do not make the user wait for another run.
             let prepared = PreparedRun::from_text(registry, &path, &self.text())?;
             let opened = prepared.open_with_digest()?;
@@ -169,9 +197,10 @@ impl ShrinkReport<'_> {
             "scenario": self.shrink.which.scenario,
             "variant": self.shrink.which.variant,
             "seed": self.scenario.plan.seed,
-            "kept": self.goal.words(self.scenario),
+            "kept": self.failure(),
             "from": size(from),
             "to": size(to),
+            "passes_with": self.correct.as_ref().map(|scenario| scenario.protocol.text()),
             "tries": tries,
             "interrupted": is_interrupted,
             "steps": steps,

@@ -1,34 +1,66 @@
-//! Reduces a failing run to the smallest scenario that breaks the same promise or misses the same claim.
+//! Reduces a failing run to the smallest scenario that fails in the same way: it breaks the same promise, misses the same claim, or panics
+//! at the same place.
 //!
-//! It first works with a script, which lists the events of the run step by step. It leaves out steps, nodes and
-//! settings as long as the promise is still broken. If an exhaustive search of a small model with the same nodes
-//! finds a shorter run, it takes that one. If an additional step somewhere makes more of the script unnecessary, it
-//! takes that as well. In a script, clocks stand still and nothing has a random duration. So failures that depend on
-//! clocks or on time do not happen in it. For these it makes the scenario itself smaller: it leaves out faults,
-//! operations, nodes and settings.
+//! 1. `timed` makes the scenario itself smaller. It looks for seeds that fail earlier, replaces streams of requests and faults with the
+//!    single ones that happened, and leaves out entries, nodes and time.
+//! 2. `script` lists the events of that run step by step, and leaves out the steps that the failure does not need. Not every failure
+//!    happens in a script, because nothing has a duration in it.
+//! 3. Both start again with other seeds, because another failing run may end smaller. The smallest result is kept.
+//! 4. For a script, a search of small models and detours look for a shorter run that leaving out cannot reach.
+//!
+//! `reason` has the rules that each smaller run must meet. All limits count work and not time, so that the result is the same everywhere.
 
-mod case;
+mod control;
+mod failure;
+mod keep;
 mod reason;
 mod reduce;
 mod scenario;
-mod shorter_runs;
+mod script;
+mod timed;
 mod tree;
 
 #[cfg(test)]
 mod tests;
 
-pub use reason::Keep;
+pub use keep::Keep;
 pub use reduce::{Stand, Tries};
 pub use scenario::shrink_unfinished;
 
 use crate::unexpected;
-use case::{Case, Target};
-use pessimist_check::{Claim, Property, Ruling, Violation};
-use pessimist_kernel::{Choice, Schedule};
-use pessimist_node::{EventId, Fact, Fault};
+use control::Control;
+use failure::Sought;
+use pessimist_check::{Claim, Property, Ruling};
+use pessimist_node::{Fault, SortedSet};
+use pessimist_scenario::syntax::Node;
 use pessimist_scenario::{CheckedRun, Failure, RecordedRun, Registry, Scenario};
-use pessimist_trace::{EventKind, Lines, Trace, fact_words};
+use pessimist_trace::{Lines, Trace};
 use reason::Reason;
+use script::Case;
+use timed::Timed;
+
+/// Maximum number of starts, and the work after which no further one begins. Our choice: some seconds.
+const STARTS: u64 = 12;
+const STARTS_WORK: u64 = 4_000_000;
+
+/// A result with at most this number of events is short. Then the protocol keeps its settings, and the search ends after
+/// [`STARTS_IN_VAIN`] starts without a smaller result. Our choice: some twenty steps.
+const SHORT: usize = 60;
+const STARTS_IN_VAIN: u64 = 2;
+
+/// While the result has more events than this, the starts get twice the work. Our choice: its steps do not fit on a screen.
+const LONG: usize = 80;
+
+/// The number of events by which a script may be longer than a scenario and still be the result. Our choice: two steps.
+const MORE_FOR_STEPS: usize = 4;
+
+/// Maximum work for the scenario and for the script in one start. Our choice: some seconds each.
+const TIMED_WORK: u64 = 2_500_000;
+const SCRIPT_WORK: u64 = 1_500_000;
+
+/// Maximum number of events of a run with a planted bug that is turned into a script at once. Our choice. Any other run always is: a
+/// student's test stops the search early, and a script gets short with the least work.
+const SHORT_RUN: usize = 1000;
 
 /// The failure that the smaller run must show as well.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -42,8 +74,8 @@ impl Goal {
     /// Returns the failure as an expectation of the smaller scenario.
     fn expectation(self, scenario: &Scenario) -> String {
         match self {
-            Goal::Broken(property) => format!("[Violated({property})]"),
-            Goal::Missed(index) => format!("[Not({})]", scenario.expect[index].text),
+            Goal::Broken(property) => format!("Violated({property})"),
+            Goal::Missed(index) => format!("Not({})", scenario.expect[index].text),
         }
     }
 
@@ -59,14 +91,6 @@ impl Goal {
         match self {
             Goal::Broken(property) => format!("{property} is broken"),
             Goal::Missed(index) => format!("{} is missed", scenario.expect[index].text),
-        }
-    }
-
-    /// Returns the broken property, unless it is a liveness property.
-    fn broken_safety(self) -> Option<Property> {
-        match self {
-            Goal::Broken(property) if !property.is_liveness() => Some(property),
-            _ => None,
         }
     }
 }
@@ -126,7 +150,39 @@ pub fn shrink_keeping(
     keep: &Keep,
     ask: &mut (dyn FnMut(Stand) -> bool + Send),
 ) -> Result<Shrunk, Failure> {
-    shrink_as(Form::Shortest, registry, scenario, goal, keep, ask)
+    Ok(shrink_checked(registry, scenario, Some(goal), keep, ask)?.0)
+}
+
+/// Makes a run smaller as [`shrink_keeping`] does. Without a goal, the failure is the panic of the protocol's code in this run.
+///
+/// If a correct protocol is known, also returns the small scenario with that protocol, which passes. It is known if the scenario's
+/// protocol has a planted bug, or if the scenario passes with the protocol that it has without its variant.
+pub fn shrink_checked(
+    registry: &Registry,
+    scenario: &Scenario,
+    goal: Option<Goal>,
+    keep: &Keep,
+    ask: &mut (dyn FnMut(Stand) -> bool + Send),
+) -> Result<(Shrunk, Option<Scenario>), Failure> {
+    let run = open(registry, scenario, &mut || ask(Stand::default()))?;
+    let (sought, tree) = sought_in(scenario, goal, &run)?;
+    let reason = Reason::new(registry, scenario, sought, Control::candidates(registry, scenario), keep);
+    let mut tries = Tries::new(ask);
+    let first = Timed::new(&reason, &tree, run.session.trace().len())
+        .ok_or_else(|| unreadable("its expectation is invalid"))?;
+    let (text, steps) = match (smallest(&reason, &first, &mut tries), goal) {
+        (Smallest::Script(case), Some(goal)) => {
+            let what = reason.sought.property().map_or("invariant".to_owned(), |property| property.to_string());
+            case.written(&format!("{}: {what} broken", scenario.title), &goal.expectation(scenario))?
+        }
+        (Smallest::Timed(timed), _) => (timed.written(), Vec::new()),
+        (Smallest::Script(_), None) => unreachable!("a panic has no script"),
+    };
+    let small = parse(&text)?;
+    let correct = reason.control.as_ref().filter(|_| reason.knows_correct());
+    let correct = correct.and_then(|control| tree::scenario(&control.applied_to(&small.tree)));
+    let (from, to) = (extent(run.session.trace()), extent(open(registry, &small, &mut || true)?.session.trace()));
+    Ok((Shrunk { text, steps, from, to, tries: tries.count(), is_interrupted: tries.is_over() }, correct))
 }
 
 /// Makes a scenario smaller, but never fixes the order of its events. So the result remains valid if the protocol sends other messages
@@ -137,131 +193,136 @@ pub fn shrink_scenario(
     goal: Goal,
     ask: &mut (dyn FnMut(Stand) -> bool + Send),
 ) -> Result<Shrunk, Failure> {
-    shrink_as(Form::Scenario, registry, scenario, goal, &Keep::default(), ask)
-}
-
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Form {
-    /// A schedule, if it can show the failure, because it is the shortest form.
-    Shortest,
-    /// A scenario in which the network and the timers determine the order of events.
-    Scenario,
-}
-
-fn shrink_as(
-    form: Form,
-    registry: &Registry,
-    scenario: &Scenario,
-    goal: Goal,
-    keep: &Keep,
-    ask: &mut (dyn FnMut(Stand) -> bool + Send),
-) -> Result<Shrunk, Failure> {
-    let runner = registry.prepare(scenario).map_err(|mistake| Failure::Panicked(mistake.to_string()))?;
-    let opened = runner.open(scenario.plan.seed, Lines::None, &mut |_, _| ask(Stand::default()))?;
-    let from = extent(opened.session.trace());
+    let run = open(registry, scenario, &mut || ask(Stand::default()))?;
+    let ((sought, tree), keep) = (sought_in(scenario, Some(goal), &run)?, Keep::default());
+    let event = sought.in_recorded(&run).and_then(|sighting| sighting.event).filter(|_| sought.is_safety());
+    let failed_at = event.map(|event| run.session.trace().record(event).time());
+    let reason = Reason::new(registry, scenario, sought, Vec::new(), &keep);
     let mut tries = Tries::new(ask);
-    let judged = CheckedRun {
-        judge: opened.judge,
-        over: opened.session.over(),
-        end: opened.session.end(),
-        events: opened.session.trace().len() as u32,
-    };
-    let reason = Reason::new(registry, scenario, goal, &judged, keep);
-    let as_script = match goal {
-        Goal::Broken(property) if reason.fits_a_schedule && form == Form::Shortest => {
-            Case::new(Target { registry, property, reason: &reason }, scenario, runner.as_ref())
-        }
-        _ => None,
-    };
-    let (text, steps, to) = match as_script {
-        Some(mut case) => {
-            case.shrink(&mut tries);
-            as_schedule(&case)?
-        }
-        None => {
-            let repeats_less = form == Form::Scenario;
-            let text =
-                scenario::smaller_tree(registry, scenario, &reason, &judged, repeats_less, &mut tries).pretty();
-            let to = extent(open(registry, &text)?.session.trace());
-            (text, Vec::new(), to)
-        }
-    };
-    Ok(Shrunk { text, steps, from, to, tries: tries.count(), is_interrupted: tries.is_over() })
+    let text = scenario::smaller_tree(&reason, tree, failed_at, &mut tries).pretty();
+    let (from, to) =
+        (extent(run.session.trace()), extent(open(registry, &parse(&text)?, &mut || true)?.session.trace()));
+    Ok(Shrunk { text, steps: Vec::new(), from, to, tries: tries.count(), is_interrupted: tries.is_over() })
 }
 
-fn open(registry: &Registry, text: &str) -> Result<RecordedRun, Failure> {
-    let scenario = Scenario::parse("the shrunk scenario", text, None);
-    let scenario = scenario.map_err(|mistake| Failure::Panicked(mistake.to_string()))?;
-    let runner = registry.prepare(&scenario).map_err(|mistake| Failure::Panicked(mistake.to_string()))?;
-    runner.open(scenario.plan.seed, Lines::None, &mut |_, _| true)
+/// Returns the failure of a run, and the scenario with this run's seed and with the failure as its only expectation.
+fn sought_in(scenario: &Scenario, goal: Option<Goal>, run: &RecordedRun) -> Result<(Sought, Node), Failure> {
+    let sought = match (goal, run.session.panic()) {
+        (Some(_), Some(panic)) => return Err(Failure::Panicked(panic.text.clone())),
+        (Some(goal), None) => Sought::from_goal(goal, scenario, &run.judge, run.session.end()),
+        (None, _) => Sought::from_panic(run).ok_or_else(|| unreadable("its protocol does not panic"))?,
+    };
+    let mut tree = scenario.tree.clone();
+    match goal {
+        Some(goal) => tree::set(&mut tree, "expect", &format!("[{}]", goal.expectation(scenario))),
+        None => tree::remove(&mut tree, "expect"),
+    }
+    tree::set(&mut tree, "seed", &scenario.plan.seed.to_string());
+    Ok((sought, tree))
+}
+
+enum Smallest<'a> {
+    Timed(Timed<'a>),
+    Script(Case<'a>),
+}
+
+/// The smallest results so far.
+struct Best<'a> {
+    timed: Timed<'a>,
+    script: Option<Case<'a>>,
+    /// The groups in which a node crashed in any script.
+    crashing_groups: SortedSet<String>,
+}
+
+impl<'a> Best<'a> {
+    fn events(&self) -> usize {
+        self.script.as_ref().map_or(usize::MAX, |case| case.extent().0 as usize).min(self.timed.events())
+    }
+
+    /// Shrinks one failing run. The first start takes the original run. Later ones take turns: another run with at most three nodes in each
+    /// group, one with two, and the best result with more seeds if it is not short.
+    fn start(&mut self, number: u64, reason: &'a Reason<'a>, first: &Timed<'a>, tries: &mut Tries<'_>) {
+        let is_long = number > 0 && self.events() > SHORT;
+        let goes_further = is_long && number.is_multiple_of(3);
+        let mut timed = if goes_further { &self.timed } else { first }.for_start(number, is_long);
+        tries.within(TIMED_WORK, &mut |tries| {
+            if goes_further {
+                return timed.shrink_further(tries);
+            }
+            if number > 0 {
+                timed.take_another_run(if number % 3 == 2 { 2 } else { 3 }, tries);
+            }
+            timed.shrink(tries);
+        });
+        self.try_script(reason, &timed, tries);
+        if timed.size() < self.timed.size() {
+            self.timed = timed;
+        }
+    }
+
+    /// Turns a run into a script, if that is possible, and keeps it if it shrinks to the smallest one.
+    fn try_script(&mut self, reason: &'a Reason<'a>, timed: &Timed<'a>, tries: &mut Tries<'_>) {
+        let Some(mut case) = reason.fits_a_schedule.then(|| Case::from_run(reason, timed.prepared())).flatten()
+        else {
+            return;
+        };
+        self.crashing_groups.extend(case.crashing_groups());
+        tries.within(SCRIPT_WORK, &mut |tries| case.shrink(tries));
+        if case.extent().0 as usize > SHORT / 2 {
+            case.search_briefly(&self.crashing_groups, tries);
+        }
+        if self.script.as_ref().is_none_or(|best| case.extent() < best.extent()) {
+            self.script = Some(case);
+        }
+    }
+}
+
+fn smallest<'a>(reason: &'a Reason<'a>, first: &Timed<'a>, tries: &mut Tries<'_>) -> Smallest<'a> {
+    let mut best = Best { timed: first.clone(), script: None, crashing_groups: SortedSet::new() };
+    if first.events() <= SHORT_RUN || first.has_schedule() || !reason.knows_correct() {
+        best.try_script(reason, first, tries);
+    }
+    let starts = match (first.has_schedule(), first.has_streams()) {
+        (true, _) => 0,
+        (false, false) => 1,
+        (false, true) => STARTS,
+    };
+    let mut in_vain = 0;
+    for start in 0..starts {
+        let before = best.events();
+        let most_work = if before > LONG { 2 * STARTS_WORK } else { STARTS_WORK };
+        if tries.is_over() || tries.work() >= most_work || before <= SHORT && in_vain >= STARTS_IN_VAIN {
+            break;
+        }
+        best.start(start, reason, first, tries);
+        in_vain = if best.events() < before { 0 } else { in_vain + 1 };
+    }
+    if let Some(mut case) = best.script {
+        case.shorten(&best.crashing_groups, tries);
+        // Numbered steps are easier to read than a scenario, so they may have a few more events.
+        if case.extent().0 as usize <= best.timed.events() + MORE_FOR_STEPS {
+            return Smallest::Script(case);
+        }
+    }
+    tries.within(TIMED_WORK, &mut |tries| best.timed.remove_chance(tries));
+    Smallest::Timed(best.timed)
+}
+
+fn parse(text: &str) -> Result<Scenario, Failure> {
+    Scenario::parse("the shrunk scenario", text, None).map_err(|mistake| Failure::Panicked(mistake.to_string()))
+}
+
+fn unreadable(why: &str) -> Failure {
+    Failure::Panicked(format!("the scenario cannot be made smaller: {why}"))
+}
+
+fn open(registry: &Registry, scenario: &Scenario, goes_on: &mut dyn FnMut() -> bool) -> Result<RecordedRun, Failure> {
+    let runner = registry.prepare(scenario).map_err(|mistake| Failure::Panicked(mistake.to_string()))?;
+    runner.open_to_panic(scenario.plan.seed, Lines::None, &mut |_, _| goes_on())
 }
 
 fn extent(trace: &Trace) -> Extent {
     let is_wrong = |fault: &Fault| !fault.mends() && *fault != Fault::Mark;
     let faults = trace.faults().iter().filter(|record| !record.ends && is_wrong(&record.fault)).count();
     Extent { events: trace.len(), faults }
-}
-
-/// Maximum number of effects that are described next to a step. Our choice: one line.
-const MAX_EFFECTS: usize = 2;
-
-/// Returns a script as a scenario with a schedule, its steps in words, and the size of its run.
-fn as_schedule(case: &Case<'_>) -> Result<(String, Vec<String>, Extent), Failure> {
-    let (Target { registry, property, .. }, cluster) = (case.target, &case.scenario().plan.cluster);
-    let schedule =
-        Schedule { steps: case.steps.clone(), tick: case.script.tick, syncs_at_once: case.script.syncs_at_once };
-    let questions = case.script.cues.iter().filter_map(|cue| cue.act.question());
-    let mut scenario = case.scenario().clone();
-    tree::set_workload(&mut scenario.tree, cluster, questions);
-    let title = format!("\"{}: {property} broken\"", scenario.title.replace(['"', '\\'], "'"));
-    tree::set(&mut scenario.tree, "title", &title);
-    tree::sort_fields(&mut scenario.tree);
-    let expect = [format!("Violated({property})")];
-    let opened = open(registry, &scenario.laid_down(&schedule, &expect, &[]))?;
-    let broken = opened.judge.violation(property);
-    let last = schedule.steps.len();
-    let notes: Vec<String> = (1..=last).map(|step| describe_effects(&opened, step, broken.as_ref())).collect();
-    let steps = notes.iter().zip(1..).map(|(note, step)| {
-        // The first event of a step is the step itself. Its effects follow.
-        let what = events_of_step(opened.session.trace(), step).next();
-        let mut what = what.map_or_else(String::new, |event| fact_words(opened.session.trace(), event));
-        if let Choice::Duplicate(_) = schedule.steps[step - 1].choice {
-            what += ", which the network duplicates";
-        }
-        if note.is_empty() { what } else { format!("{what}; {note}") }
-    });
-    let steps = steps.collect();
-    Ok((scenario.laid_down(&schedule, &expect, &notes), steps, extent(opened.session.trace())))
-}
-
-/// Returns the events of a step. The steps of a schedule are a millisecond apart.
-fn events_of_step(trace: &Trace, step: usize) -> impl Iterator<Item = EventId> {
-    trace.ids().filter(move |event| trace.record(*event).time().0 == step as u64 * 1_000_000)
-}
-
-fn describe_effects(opened: &RecordedRun, step: usize, broken: Option<&Violation>) -> String {
-    let trace = opened.session.trace();
-    let events: Vec<EventId> = events_of_step(trace, step).collect();
-    if let Some(violation) = broken.filter(|violation| events.contains(&violation.event)) {
-        return format!("BROKEN: {}", violation.headline);
-    }
-    let facts = events
-        .iter()
-        .filter(|event| trace.record(**event).kind() == EventKind::Fact && adds_information(trace, **event));
-    let mut effects: Vec<String> = facts.map(|event| fact_words(trace, *event)).collect();
-    let more = effects.len().saturating_sub(MAX_EFFECTS);
-    effects.truncate(MAX_EFFECTS);
-    if more > 0 {
-        effects.push(format!("{more} more"));
-    }
-    effects.join("; ")
-}
-
-/// Returns whether a fact adds information to its step. A candidate's vote for itself, for example,
-/// does not.
-fn adds_information(trace: &Trace, event: EventId) -> bool {
-    match trace.fact(event) {
-        Some(Fact::Voted { candidate, .. }) => trace.node(event) != Some(*candidate),
-        _ => true,
-    }
 }

@@ -5,6 +5,9 @@
 
 use crate::parallel::in_parallel;
 
+/// Maximum number of candidates that each thread gets at a time. Our choice.
+const MAX_BATCH: usize = 8;
+
 /// The progress of a search for the smallest list.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Stand {
@@ -21,13 +24,15 @@ pub struct Tries<'a> {
     /// Maximum number of runs for one candidate.
     runs_each: u64,
     is_over: bool,
+    /// The work at which the current phase ends.
+    most_work: u64,
     /// Receives the progress. Returns whether to continue.
     ask: &'a mut (dyn FnMut(Stand) -> bool + Send),
 }
 
 impl<'a> Tries<'a> {
     pub fn new(ask: &'a mut (dyn FnMut(Stand) -> bool + Send)) -> Self {
-        Tries { stand: Stand::default(), runs_each: 1, is_over: false, ask }
+        Tries { stand: Stand::default(), runs_each: 1, is_over: false, most_work: u64::MAX, ask }
     }
 
     pub fn count(&self) -> u64 {
@@ -48,6 +53,32 @@ impl<'a> Tries<'a> {
         self.is_over
     }
 
+    pub(super) fn work(&self) -> u64 {
+        self.stand.work
+    }
+
+    /// Returns the work that the current phase may still do.
+    pub(super) fn work_left(&self) -> u64 {
+        self.most_work.saturating_sub(self.stand.work)
+    }
+
+    pub(super) fn add_work(&mut self, work: u64) {
+        self.stand.work += work;
+    }
+
+    /// Returns whether the search was interrupted, or its current phase has used up its work.
+    pub(super) fn is_spent(&self) -> bool {
+        self.is_over || self.stand.work >= self.most_work
+    }
+
+    /// Runs a phase of the search in which no more candidates are tried after this much work.
+    pub(super) fn within(&mut self, work: u64, phase: &mut dyn FnMut(&mut Self)) {
+        let outer = self.most_work;
+        self.most_work = outer.min(self.stand.work.saturating_add(work));
+        phase(self);
+        self.most_work = outer;
+    }
+
     /// Reports the progress. Returns whether to continue.
     pub fn goes_on(&mut self) -> bool {
         self.is_over |= !(self.ask)(self.stand);
@@ -61,15 +92,20 @@ impl<'a> Tries<'a> {
         candidates: usize,
         test: impl Fn(usize) -> Option<R> + Sync,
     ) -> Option<(usize, R)> {
-        let at_a_time = rayon::current_num_threads();
+        let threads = rayon::current_num_threads();
         let mut next = 0;
         while next < candidates {
-            if !self.goes_on() {
+            if self.is_spent() || !self.goes_on() {
                 return None;
             }
+            // The longer no candidate passes, the less a large batch wastes.
+            let at_a_time = if threads == 1 { 1 } else { threads * (1 + next / (4 * threads)).min(MAX_BATCH) };
             let end = candidates.min(next + at_a_time);
             let results = in_parallel(None, end - next, &|offset| test(next + offset));
             for (index, result) in (next..).zip(results) {
+                if self.is_spent() {
+                    return None;
+                }
                 self.stand.tries += 1;
                 self.stand.work += self.stand.left as u64 * self.runs_each;
                 if let Some(result) = result {
@@ -89,7 +125,7 @@ impl<'a> Tries<'a> {
         test: impl Fn(&[T]) -> Option<Vec<T>> + Sync,
     ) -> Vec<T> {
         let mut size = items.len().div_ceil(2);
-        while size > 0 && !self.is_over {
+        while size > 0 && !self.is_spent() {
             let (mut end, mut is_shorter) = (items.len(), false);
             while end > 0 {
                 self.stand.left = items.len();

@@ -1,11 +1,12 @@
-//! Makes a scenario smaller by leaving out parts of its text. The order of events is not fixed.
+//! Makes a scenario smaller only by leaving out parts of its text and by repeating less. The result still makes its own random choices,
+//! so it can fail with other seeds too, and tells nothing about the original seed.
 
-use super::reason::Reason;
+use super::reason::{PreparedScenario, Reason};
 use super::tree::{self, Path};
 use super::{Stand, Tries};
-use pessimist_node::SortedSet;
+use pessimist_node::{SimTime, SortedSet};
+use pessimist_scenario::Scenario;
 use pessimist_scenario::syntax::{Kind, Node};
-use pessimist_scenario::{CheckedRun, Registry, Scenario};
 
 /// Maximum number of rounds in which parts are left out. Each round can only make the tree smaller. Our choice.
 const ROUNDS: usize = 4;
@@ -13,44 +14,26 @@ const ROUNDS: usize = 4;
 /// Returns `Some` if the scenario in a tree still shows the failure.
 type FailureTest<'a> = dyn Fn(&Node) -> Option<()> + Sync + 'a;
 
-/// Returns the scenario with as few parts as still show the failure. `repeats_less` also lowers the number of operations.
-pub fn smaller_tree(
-    registry: &Registry,
-    scenario: &Scenario,
-    reason: &Reason,
-    judged: &CheckedRun,
-    repeats_less: bool,
-    tries: &mut Tries<'_>,
-) -> Node {
-    let (seed, goal) = (scenario.plan.seed, reason.goal);
+/// Returns the scenario with as few parts as still show the failure. `failed_at` is the time after which nothing is needed, if there is one.
+pub fn smaller_tree(reason: &Reason<'_>, mut tree: Node, failed_at: Option<SimTime>, tries: &mut Tries<'_>) -> Node {
     let still_fails = |tree: &Node| {
-        if !reason.has_enough_nodes(tree, &scenario.tree) {
-            return None;
-        }
-        let scenario = tree::scenario(tree)?;
-        let judged = registry.prepare(&scenario).ok()?.judge(seed).ok()?;
-        reason.is_met(&scenario, &judged).then_some(())
+        let PreparedScenario { scenario, runner } = reason.prepare(tree).filter(|_| reason.has_enough_nodes(tree))?;
+        reason.sought.in_run(runner.as_ref(), scenario.plan.seed).map(|_| ())
     };
-    let mut tree = scenario.tree.clone();
-    tree::set(&mut tree, "expect", &goal.expectation(scenario));
-    tree::set(&mut tree, "seed", &seed.to_string());
     // If something is missing, fewer operations could explain that.
-    if repeats_less && reason.can_go(&tree, &["workload".to_owned()]) {
+    if reason.frees_operations() {
         repeat_less(&mut tree, &still_fails, tries);
     }
     for _ in 0..ROUNDS {
-        // Nothing after the event at which the promise was broken is needed.
-        let violation = goal.broken_safety().and_then(|property| judged.judge.violation(property));
         let with_until = |until: String| {
             let mut tree = tree.clone();
             tree::set(&mut tree, "until", &format!("\"{until}\""));
             tree
         };
-        let candidates =
-            violation.iter().flat_map(|violation| rounded_up(violation.time.0)).map(with_until).collect();
+        let candidates = failed_at.iter().flat_map(|time| rounded_up(time.0)).map(with_until).collect();
         take_first(&mut tree, candidates, &still_fails, tries);
-        let is_done = !leave_out(&mut tree, &|tree, path| reason.can_go(tree, path), &still_fails, tries);
-        if is_done || tries.is_over() {
+        let Some(scenario) = tree::scenario(&tree) else { break };
+        if !leave_out(&mut tree, &|path| reason.can_go(&scenario, path), &still_fails, tries) || tries.is_over() {
             break;
         }
     }
@@ -64,7 +47,7 @@ pub fn shrink_unfinished(
     still_fails: impl Fn(&Scenario) -> bool + Sync,
     ask: &mut (dyn FnMut(Stand) -> bool + Send),
 ) -> Node {
-    let can_go = |_: &Node, path: &[String]| match path {
+    let can_go = |path: &[String]| match path {
         [list, _] => ["workload", "faults"].contains(&list.as_str()),
         [one] => ["faults", "look", "source", "simplified", "ask", "variants", "prices"].contains(&one.as_str()),
         _ => false,
@@ -103,24 +86,18 @@ fn take_first(tree: &mut Node, mut candidates: Vec<Node>, still_fails: &FailureT
 
 /// Returns the values of `times` in the workload.
 fn repetitions(tree: &mut Node) -> Vec<&mut Node> {
-    let workload = tree.fields_mut().and_then(|fields| fields.iter_mut().find(|field| field.name == "workload"));
-    let Some(Kind::List(entries)) = workload.map(|field| &mut field.value.kind) else { return Vec::new() };
-    let times = entries.iter_mut().filter_map(|entry| {
-        let fields = entry.fields_mut()?;
-        fields.iter_mut().find(|field| field.name == "times").map(|field| &mut field.value)
-    });
-    times.collect()
+    tree::entries_mut(tree, "workload").iter_mut().filter_map(|entry| tree::value_mut(entry, "times")).collect()
 }
 
 /// Leaves out as many parts of a tree as possible among those that `can_go`, as long as the tree still fails. Returns whether it
 /// left out any.
 fn leave_out(
     tree: &mut Node,
-    can_go: &dyn Fn(&Node, &[String]) -> bool,
+    can_go: &dyn Fn(&[String]) -> bool,
     still_fails: &FailureTest<'_>,
     tries: &mut Tries<'_>,
 ) -> bool {
-    let (parts, stay): (Vec<Path>, Vec<Path>) = tree::parts(tree).into_iter().partition(|path| can_go(tree, path));
+    let (parts, stay): (Vec<Path>, Vec<Path>) = tree::parts(tree).into_iter().partition(|path| can_go(path));
     let whole = tree.clone();
     let with = |parts: &[Path]| {
         let kept: SortedSet<&Path> = parts.iter().chain(&stay).collect();

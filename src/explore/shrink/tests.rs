@@ -1,3 +1,4 @@
+use super::failure::Sought;
 use super::reason::Reason;
 use super::{Goal, Keep, Stand, Tries};
 use pessimist_scenario::Scenario;
@@ -79,9 +80,10 @@ fn a_fault_stays_if_a_missing_event_may_need_it() {
         );
         let scenario = Scenario::parse("T", &text, None).unwrap();
         let judged = pessimist_registry::standard().prepare(&scenario).unwrap().judge(1).unwrap();
-        let reason =
-            Reason::new(&pessimist_registry::standard(), &scenario, Goal::Missed(0), &judged, &Keep::default());
-        reason.can_go(&scenario.tree, &["faults".to_owned(), "0".to_owned()])
+        let (registry, keep) = (pessimist_registry::standard(), Keep::default());
+        let sought = Sought::from_goal(Goal::Missed(0), &scenario, &judged.judge, judged.end);
+        Reason::new(&registry, &scenario, sought, Vec::new(), &keep)
+            .can_go(&scenario, &["faults".to_owned(), "0".to_owned()])
     };
     assert!(!goes("Eventually(that: Converged, after: \"installed\")"));
     assert!(goes("AtMost(Committed, 0)"));

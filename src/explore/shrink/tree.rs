@@ -31,51 +31,141 @@ pub fn only(tree: &Node, names: &[&str]) -> Node {
     tree
 }
 
+pub fn entries_mut<'a>(tree: &'a mut Node, list: &str) -> &'a mut [Node] {
+    match value_mut(tree, list).map(|value| &mut value.kind) {
+        Some(Kind::List(entries)) => entries,
+        _ => &mut [],
+    }
+}
+
+/// Returns the entry of `faults` or `workload` to which a path leads, or into which it leads.
+pub fn entry<'a>(tree: &'a Node, path: &[String]) -> Option<&'a Node> {
+    entries(tree, &path[0]).get(path.get(1)?.parse::<usize>().ok()?)
+}
+
+pub fn label(entry: &Node) -> Option<&str> {
+    text(value(entry, "label")?)
+}
+
+pub fn text(node: &Node) -> Option<&str> {
+    if let Kind::Text(text) = &node.kind { Some(text) } else { None }
+}
+
+pub fn value<'a>(tree: &'a Node, name: &str) -> Option<&'a Node> {
+    tree.field(name).map(|field| &field.value)
+}
+
+pub fn value_mut<'a>(tree: &'a mut Node, name: &str) -> Option<&'a mut Node> {
+    tree.fields_mut()?.iter_mut().find(|field| field.name == name).map(|field| &mut field.value)
+}
+
 /// Sets the value of a field, and replaces the old value if there is one.
 pub fn set(tree: &mut Node, name: &str, text: &str) {
-    let (Ok(value), Some(fields)) = (parse(text), tree.fields_mut()) else { return };
-    fields.retain(|field| field.name != name);
-    fields.push(Field { name: name.to_owned(), name_span: 0..0, value });
+    parse(text).into_iter().for_each(|value| set_node(tree, name, value));
+}
+
+pub fn set_node(tree: &mut Node, name: &str, value: Node) {
+    if let Some(old) = value_mut(tree, name) {
+        *old = value;
+    } else if let Some(fields) = tree.fields_mut() {
+        fields.push(Field { name: name.to_owned(), name_span: 0..0, value });
+    }
+}
+
+/// Sets one field of a record such as `network`, and adds the record if the scenario has none.
+pub fn set_within(tree: &mut Node, record: &str, name: &str, text: &str) {
+    match value_mut(tree, record).filter(|record| !record.fields().is_empty()) {
+        Some(record) => set(record, name, text),
+        None => set(tree, record, &format!("({name}: {text})")),
+    }
+}
+
+pub fn remove(tree: &mut Node, name: &str) {
+    tree.fields_mut().into_iter().for_each(|fields| fields.retain(|field| field.name != name));
 }
 
 /// Sets the workload to these operations of clients, if there are any. Their times have no effect in a schedule.
 pub fn set_workload<'a>(tree: &mut Node, cluster: &Cluster, questions: impl Iterator<Item = &'a Question>) {
-    let entry = |Question { client, op, timeout, retry, .. }: &Question| {
-        let mut text = format!("(at: \"0s\", by: {:?}, op: {}", cluster.name(*client), operation_written(op));
-        text.extend(timeout.map(|span| format!(", timeout: \"{}\"", SimSpan(span.0))));
-        if *retry != Retry::default() {
-            text += &format!(", retry: {retry:?}");
-        }
-        text + ")"
-    };
-    let entries: Vec<String> = questions.map(entry).collect();
+    let entries: Vec<String> =
+        questions.map(|question| format!("(at: \"0s\", {})", operation_fields(cluster, question))).collect();
     if !entries.is_empty() {
         set(tree, "workload", &format!("[{}]", entries.join(", ")));
     }
 }
 
-/// Returns the tree without some nodes: removes them from the cluster, and removes settings for them alone. Returns
-/// `None` if no node is left.
+/// Returns the fields of a workload entry that say who asks for what.
+pub fn operation_fields(cluster: &Cluster, Question { client, op, timeout, retry }: &Question) -> String {
+    let mut text = format!("by: {:?}, op: {}", cluster.name(*client), operation_written(op));
+    text.extend(timeout.map(|span| format!(", timeout: \"{}\"", SimSpan(span.0))));
+    if *retry != Retry::default() {
+        text += &format!(", retry: {retry:?}");
+    }
+    text
+}
+
+/// Returns the names of all nodes of the cluster.
+pub fn node_names(tree: &Node) -> Vec<&str> {
+    let mut names = Vec::new();
+    if let Some(Kind::Map(groups)) = value(tree, "cluster").map(|cluster| &cluster.kind) {
+        groups.iter().for_each(|(_, members)| names.extend(direct_parts(members).into_iter().filter_map(text)));
+    }
+    names
+}
+
+/// Returns the tree without some nodes, and without all that mentions them. Returns `None` if no node is left.
 pub fn without_nodes(tree: &Node, names: &[&str]) -> Option<Node> {
-    let mut tree = tree.clone();
-    let is_one = |node: &Node| matches!(&node.kind, Kind::Text(text) if names.contains(&text.as_str()));
-    for field in tree.fields_mut()? {
-        let Kind::Map(pairs) = &mut field.value.kind else { continue };
-        if field.name == "cluster" {
-            for (_, members) in pairs.iter_mut() {
-                if let Kind::List(members) = &mut members.kind {
-                    members.retain(|member| !is_one(member));
-                }
-            }
-            pairs.retain(|(_, members)| !matches!(&members.kind, Kind::List(members) if members.is_empty()));
-            if pairs.is_empty() {
-                return None;
-            }
-        } else {
-            pairs.retain(|(key, _)| !is_one(key));
+    let mut tree = without_names(tree, names);
+    let Kind::Map(groups) = &mut value_mut(&mut tree, "cluster")?.kind else { return None };
+    groups.retain(|(_, members)| !direct_parts(members).is_empty());
+    (!groups.is_empty()).then_some(tree)
+}
+
+/// Returns the tree without the innermost items of lists that contain one of these texts, and without the entries of maps that have one as
+/// their key.
+pub fn without_names(tree: &Node, names: &[&str]) -> Node {
+    fn strip(node: &mut Node, names: &[&str]) {
+        if let Kind::Map(pairs) = &mut node.kind {
+            // A list under such a key is a group or site that has the name of a node.
+            pairs.retain(|(key, value)| !mentions(key, names) || matches!(value.kind, Kind::List(_)));
+        }
+        direct_parts_mut(node).into_iter().for_each(|part| strip(part, names));
+        if let Kind::List(items) = &mut node.kind {
+            items.retain(|item| !mentions(item, names));
         }
     }
-    Some(tree)
+    let mut tree = tree.clone();
+    let fields = tree.fields_mut().into_iter().flatten();
+    fields.filter(|field| field.name != "expect").for_each(|field| strip(&mut field.value, names));
+    tree
+}
+
+fn mentions(node: &Node, names: &[&str]) -> bool {
+    names.iter().any(|name| node.find_text(name).is_some())
+}
+
+/// Replaces a text with another one everywhere in a node.
+pub fn rename(node: &mut Node, old: &str, new: &str) {
+    if text(node) == Some(old) {
+        node.kind = Kind::Text(new.to_owned());
+    }
+    direct_parts_mut(node).into_iter().for_each(|part| rename(part, old, new));
+}
+
+fn direct_parts(node: &Node) -> Vec<&Node> {
+    children(node).into_iter().map(|(_, part)| part).collect()
+}
+
+fn direct_parts_mut(node: &mut Node) -> Vec<&mut Node> {
+    match &mut node.kind {
+        Kind::Text(_) | Kind::Number(_) | Kind::Word(_, None) => Vec::new(),
+        Kind::List(items) | Kind::Word(_, Some(Body::Values(items))) | Kind::Record(Body::Values(items)) => {
+            items.iter_mut().collect()
+        }
+        Kind::Word(_, Some(Body::Fields(fields))) | Kind::Record(Body::Fields(fields)) => {
+            fields.iter_mut().map(|field| &mut field.value).collect()
+        }
+        Kind::Map(pairs) => pairs.iter_mut().map(|(_, value)| value).collect(),
+    }
 }
 
 /// Returns the fields that a scenario does not need, except its nodes, from the outermost to the innermost.
@@ -163,7 +253,24 @@ pub fn pruned(node: &Node, at: &Path, keep: &impl Fn(&Path) -> bool) -> Node {
 }
 
 /// The order of the fields in a generated scenario.
-const ORDER: &[&str] = &["title", "protocol", "cluster", "clocks", "disk", "disks", "sync_holds", "workload"];
+const ORDER: &[&str] = &[
+    "title",
+    "protocol",
+    "cluster",
+    "contacts",
+    "network",
+    "service",
+    "inbox",
+    "clocks",
+    "disk",
+    "disks",
+    "sync_holds",
+    "workload",
+    "faults",
+    "expect",
+    "until",
+    "seed",
+];
 
 /// Puts the fields of a generated scenario in the usual order.
 pub fn sort_fields(tree: &mut Node) {

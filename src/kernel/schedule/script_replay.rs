@@ -10,6 +10,11 @@ use serde::Serialize;
 use std::hash::Hash;
 use std::sync::Arc;
 
+/// Maximum number of timers that fire, and of events, while a cluster comes to rest. Our choice: enough for several timeouts and an
+/// election. Many protocols never stop by themselves.
+const RESTING_TIMERS: usize = 100;
+const RESTING_EVENTS: u32 = 2000;
+
 impl<N: Node> World<N> {
     /// Runs a plan and records its events.
     pub fn written_down(plan: impl Into<Arc<Plan>>, config: N::Config) -> Script {
@@ -93,6 +98,50 @@ impl<N: Node> World<N> {
         }
         look(self);
         taken
+    }
+
+    /// Continues a replay without faults. Nodes that are down restart, messages arrive and syncs end at once, and timers fire when they are
+    /// due. With `loses_messages`, the messages that are on their way at the start never arrive.
+    pub fn come_to_rest<S: Sink<N>>(&mut self, loses_messages: bool, sink: &mut S) {
+        if loses_messages {
+            self.held.clear();
+        }
+        let (most, start, ticks) = (self.events() + RESTING_EVENTS, self.now(), self.progress.ticks.clone());
+        let tick = self.plan().schedule.as_ref().map_or(1, |schedule| schedule.tick.0.max(1));
+        for node in self.plan().clone().cluster.ids() {
+            // This step cannot happen if the node is up.
+            _ = self.take_step(&ScheduleStep { choice: Choice::Restart(node), answers: Vec::new() }, sink);
+        }
+        self.deliver_all(most, sink);
+        for _ in 0..RESTING_TIMERS {
+            let of_node = |node: NodeId| {
+                self.processes[node.index()].timers.set().into_iter().map(move |(slot, due)| (due, node, slot))
+            };
+            let Some((due, node, slot)) = self.cluster().ids().flat_map(of_node).min() else { return };
+            self.environment.now = self.now().max(due.time());
+            let passed = u32::try_from(self.now().since(start).0 / tick).unwrap_or(u32::MAX);
+            self.progress.ticks = ticks.iter().map(|before| before.saturating_add(passed)).collect();
+            self.fire_timer(node, slot, sink);
+            self.deliver_all(most, sink);
+        }
+    }
+
+    /// Lets messages arrive and syncs end, without time passing, until none is left or the run has `most` events.
+    fn deliver_all<S: Sink<N>>(&mut self, most: u32, sink: &mut S) {
+        while self.events() < most {
+            let before = self.events();
+            for node in self.plan().clone().cluster.ids() {
+                if let Some(sync) = self.processes[node.index()].disk.storage.syncs.first() {
+                    self.sync_done(node, sync.id.token, sink);
+                }
+            }
+            for envelope in std::mem::take(&mut self.held) {
+                self.arrive_at_process(envelope, sink);
+            }
+            if self.events() == before {
+                return;
+            }
+        }
     }
 
     /// Returns the events that can happen next by themselves: arrivals of messages, timers, ends of syncs and restarts. Faults and clock

@@ -105,4 +105,5 @@ pub(crate) fn list(catalog: &mut impl crate::Catalog) {
     catalog.add::<Member<Total>>("TimestampBroadcast", BROADCAST, any);
     catalog.add::<ByLeader>("LeaderBroadcast", LEADER_BROADCAST, crate::raft::Config::check_within);
     catalog.add::<Mutant>("BroadcastMutant", BROADCAST, any);
+    catalog.mutant_of("BroadcastMutant", "ReliableBroadcast");
 }

@@ -54,12 +54,17 @@ pub(crate) fn list(catalog: &mut impl crate::Catalog) {
     };
     catalog.add::<Cristian>("Cristian", CRISTIAN, any);
     catalog.add::<crate::mutant::Mutant<cristian::NoWay>>("CristianMutant", CRISTIAN, any);
+    catalog.mutant_of("CristianMutant", "Cristian");
     catalog.add::<Hybrid>("Hybrid", HYBRID, any);
     catalog.add::<crate::mutant::Mutant<hybrid::Deaf>>("HybridMutant", HYBRID, any);
+    catalog.mutant_of("HybridMutant", "Hybrid");
     catalog.add::<WithTimeouts<TrueTime>>("TrueTime", TRUE_TIME, any);
     catalog.add::<WithTimeouts<crate::mutant::Mutant<true_time::NoWait>>>("TrueTimeMutant", TRUE_TIME, any);
+    catalog.mutant_of("TrueTimeMutant", "TrueTime");
     catalog.add::<Process<Lamport>>("LamportClocks", LOGICAL_CLOCKS, any);
     catalog.add::<Process<Vector>>("VectorClocks", LOGICAL_CLOCKS, any);
     catalog.add::<Process<mistaken::Deaf>>("LamportMutant", LOGICAL_CLOCKS, any);
+    catalog.mutant_of("LamportMutant", "LamportClocks");
     catalog.add::<Process<mistaken::Still>>("VectorMutant", LOGICAL_CLOCKS, any);
+    catalog.mutant_of("VectorMutant", "VectorClocks");
 }

@@ -325,9 +325,11 @@ pub(crate) fn list(catalog: &mut impl crate::Catalog) {
     };
     catalog.add::<ConsumerGroup>("ConsumerGroup", VOCABULARY, Config::check_within);
     catalog.add::<mutants::Mutant>("ConsumerGroupMutant", VOCABULARY, mutants::Config::check_within);
+    catalog.mutant_of("ConsumerGroupMutant", "ConsumerGroup");
     catalog.add::<crate::mutant::Mutant<mutants::DropsPartitions>>(
         "RebalanceMutant",
         VOCABULARY,
         Config::check_within,
     );
+    catalog.mutant_of("RebalanceMutant", "ConsumerGroup");
 }

@@ -377,5 +377,7 @@ pub(crate) fn list(catalog: &mut impl crate::Catalog) {
     };
     catalog.add::<Document>("Document", VOCABULARY, Config::check_within);
     catalog.add::<mutants::Mutant>("DocumentMutant", VOCABULARY, mutants::Config::check_within);
+    catalog.mutant_of("DocumentMutant", "Document");
     catalog.add::<access::mutants::Mutant>("AccessMutant", VOCABULARY, access::mutants::Config::check_within);
+    catalog.mutant_of("AccessMutant", "Document");
 }

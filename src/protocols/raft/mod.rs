@@ -224,10 +224,13 @@ pub(crate) fn list(catalog: &mut impl crate::Catalog) {
     };
     catalog.add_swept::<Raft>("Raft", RAFT, Config::check_within);
     catalog.add::<Mutant>("RaftMutant", RAFT, mutants::Config::check_within);
+    catalog.mutant_of("RaftMutant", "Raft");
     catalog.add::<Overlapped>("RaftOverlapped", RAFT, Config::check_within);
     catalog.add::<OverlappedMutant>("RaftOverlappedMutant", RAFT, Config::check_within);
+    catalog.mutant_of("RaftOverlappedMutant", "RaftOverlapped");
     catalog.add::<Extended>("RaftExtended", RAFT_EXTENDED, extended::Config::check_within);
     catalog.add::<ExtendedMutant>("RaftExtendedMutant", RAFT_EXTENDED, |config, cluster| {
         config.extended.check_within(cluster)
     });
+    catalog.mutant_of("RaftExtendedMutant", "RaftExtended");
 }

@@ -304,4 +304,5 @@ pub(crate) fn list(catalog: &mut impl crate::Catalog) {
     };
     catalog.add::<Service>("Service", VOCABULARY, Config::check_within);
     catalog.add::<mutants::Mutant>("ServiceMutant", VOCABULARY, mutants::Config::check_within);
+    catalog.mutant_of("ServiceMutant", "Service");
 }

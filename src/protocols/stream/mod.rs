@@ -388,4 +388,5 @@ pub(crate) fn list(catalog: &mut impl crate::Catalog) {
     };
     catalog.add::<Stream>("Stream", VOCABULARY, Config::check_within);
     catalog.add::<mutants::Mutant>("StreamMutant", VOCABULARY, mutants::Config::check_within);
+    catalog.mutant_of("StreamMutant", "Stream");
 }

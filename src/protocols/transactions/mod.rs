@@ -371,4 +371,5 @@ pub(crate) fn list(catalog: &mut impl crate::Catalog) {
     catalog.add_swept::<Transactions>("Transactions", TRANSACTIONS, Config::check_within);
     catalog.add::<on_raft::OnRaft>("TransactionsOnRaft", TRANSACTIONS_ON_RAFT, on_raft::Config::check_within);
     catalog.add::<mutants::Mutant>("TransactionsMutant", TRANSACTIONS, mutants::Config::check_within);
+    catalog.mutant_of("TransactionsMutant", "Transactions");
 }

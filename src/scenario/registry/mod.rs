@@ -33,6 +33,8 @@ pub(super) struct Protocol {
     messages: fn() -> Vec<&'static str>,
     timers: fn() -> Vec<&'static str>,
     quick: Option<Quick>,
+    /// The protocol that this one is without its planted bug, if it has one.
+    correct: Option<&'static str>,
 }
 
 type ErasedCheck = dyn Fn(&ErasedConfig, &Cluster) -> Result<(), String> + Send + Sync;
@@ -50,6 +52,7 @@ impl Protocol {
             messages: N::Msg::kinds,
             timers: N::Timer::kinds,
             quick: None,
+            correct: None,
         }
     }
 
@@ -120,6 +123,11 @@ impl Registry {
         self.protocols.iter().find(|known| known.name == protocol)?.vocabulary
     }
 
+    /// Returns the name of the protocol into which this one plants a bug; `None` if it is no such protocol.
+    pub fn correct_protocol(&self, protocol: &str) -> Option<&'static str> {
+        self.protocols.iter().find(|known| known.name == protocol)?.correct
+    }
+
     /// Prepares a scenario to run. Its variants are prepared as well, so that a mistake in one is found before
     /// a user runs it.
     pub fn prepare(&self, scenario: &Scenario) -> Result<Box<dyn Runner>, Diagnostic> {
@@ -148,6 +156,12 @@ impl Registry {
 impl Catalog for Registry {
     fn add<N: Node>(&mut self, name: &'static str, vocabulary: &'static Vocabulary, check: ConfigCheck<N>) {
         self.insert(Protocol::new::<N>(name, Some(vocabulary), check));
+    }
+
+    fn mutant_of(&mut self, name: &'static str, correct: &'static str) {
+        for protocol in self.protocols.iter_mut().filter(|protocol| protocol.name == name) {
+            protocol.correct = Some(correct);
+        }
     }
 }
 

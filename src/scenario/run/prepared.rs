@@ -137,11 +137,11 @@ impl<N: Node> Prepared<N> {
         seed: u64,
         script: &Script,
         look: &mut dyn FnMut(&World<N>),
-    ) -> Result<(World<N>, Judge, Taken), Failure> {
+    ) -> Result<(World<N>, Witness, Taken), Failure> {
         let mut watch = self.watch(Beside::Nobody);
         let mut world = World::<N>::new(Plan { seed, ..script.plan(&self.plan) }, self.config.clone());
         let taken = caught(|| world.rehearse(&script.cues, &mut (&mut watch as &mut dyn Sink<N>), look))?;
-        Ok((world, watch.0, taken))
+        Ok((world, watch, taken))
     }
 
     fn watched(&self, seed: u64, mut watch: Witness) -> Result<(CheckedRun, Beside), Failure> {
@@ -194,11 +194,17 @@ impl<N: Node> Runner for Prepared<N> {
     }
 
     fn rehearse(&self, seed: u64, script: &Script) -> Result<(CheckedRun, Taken), Failure> {
-        let (world, mut judge, taken) = self.play(seed, script, &mut |_| ())?;
+        let (world, (mut judge, _), taken) = self.play(seed, script, &mut |_| ())?;
         read_disks(&world, &self.config, &mut judge);
         let may_never_be = |act: &Act| matches!(act, Act::Restart(_) | Act::Deliver(..));
         let over = if world.possible().iter().all(may_never_be) { StopReason::Quiet } else { StopReason::Scheduled };
         Ok((CheckedRun { judge, over, end: world.now(), events: world.events() }, taken))
+    }
+
+    fn rehearse_to_rest(&self, seed: u64, script: &Script, loses_messages: bool) -> Result<CheckedRun, Failure> {
+        let (mut world, mut watch, _) = self.play(seed, script, &mut |_| ())?;
+        caught(|| world.come_to_rest(loses_messages, &mut (&mut watch as &mut dyn Sink<N>)))?;
+        Ok(CheckedRun { judge: watch.0, over: StopReason::Scheduled, end: world.now(), events: world.events() })
     }
 
     fn openings(&self, seed: u64, script: &Script) -> Result<Vec<Vec<Act>>, Failure> {

@@ -45,6 +45,12 @@ pub trait Runner: Send + Sync {
     /// lost.
     fn rehearse(&self, seed: u64, script: &Script) -> Result<(CheckedRun, Taken), Failure>;
 
+    /// Plays a script, and then lets the cluster [come to rest](pessimist_kernel::World::come_to_rest). This shows whether the protocol
+    /// would still repair what is wrong at the end of the script. Runners of earlier releases only play the script.
+    fn rehearse_to_rest(&self, seed: u64, script: &Script, _loses_messages: bool) -> Result<CheckedRun, Failure> {
+        Ok(self.rehearse(seed, script)?.0)
+    }
+
     /// Plays a script. Returns the events that could also have happened without a fault, before each cue and after
     /// the last one.
     fn openings(&self, seed: u64, script: &Script) -> Result<Vec<Vec<Act>>, Failure>;

@@ -47,7 +47,7 @@ fn refuse(model: &mut Model, prompt: &Prompt, refusal: String) {
 /// Explains why something has not happened by the event at the cursor.
 fn why_not(model: &mut Model, text: &str) -> Result<(), String> {
     let words: Vec<String> = text.split_whitespace().map(str::to_owned).collect();
-    let wanted = Wanted::parse(&words, model.trace())?;
+    let wanted = Wanted::parse_at(&words, model.trace(), model.cursor)?;
     let absence = pessimist_explain::why_not(model.trace(), &wanted, model.cursor);
     let lines = why_not_lines(model.trace(), &wanted, model.cursor, &absence);
     model.why = Some((model.cursor, lines.into_iter().map(|line| (line, Tone::Plain)).collect()));

@@ -35,10 +35,13 @@ pub struct Budget<'a> {
 }
 
 impl Budget<'_> {
+    /// The number of states between two calls of `go_on`.
+    pub(crate) const STATES_BETWEEN_CALLS: u64 = 256;
+
     /// Spends one state; returns false if the budget is used up.
     pub(crate) fn spend(&mut self) -> bool {
         self.states = self.states.saturating_sub(1);
-        self.states > 0 && (!self.states.is_multiple_of(256) || (self.go_on)())
+        self.states > 0 && (!self.states.is_multiple_of(Self::STATES_BETWEEN_CALLS) || (self.go_on)())
     }
 
     /// Runs a search that may spend at most `limit` of the remaining states.

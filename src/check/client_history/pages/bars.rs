@@ -43,6 +43,8 @@ impl Bar {
 /// The mapping from positions in the history to columns of the page.
 struct Scale {
     axis: String,
+    /// The unit of the numbers in `axis`; empty if there are none.
+    unit: &'static str,
     /// The column of each position that is drawn.
     columns: BTreeMap<u32, usize>,
     width: usize,
@@ -62,7 +64,7 @@ pub fn bars(all: &[Bar], places: Places) -> Vec<String> {
         scale = scaled(tail + asked);
     }
     let unit_room = head.saturating_sub(2);
-    let (unit, ticks) = scale.axis.split_once('\t').unwrap_or(("", &scale.axis));
+    let (unit, ticks) = (scale.unit, &scale.axis);
     let mut lines = vec![format!("  {unit:<unit_room$}{ticks}").trim_end().to_owned()];
     for bar in shown {
         let who: String = bar.client.chars().take(12).collect();
@@ -121,7 +123,8 @@ fn scale(bars: &[Bar], places: Places, width: usize) -> Scale {
         let column = |(rank, point): (usize, &Point)| (point.place, rank * (width - 1) / steps);
         let what = if places == Places::Events { "in the order of events" } else { "in the order of the file" };
         Scale {
-            axis: format!("\t{what}, not to scale"),
+            axis: format!("{what}, not to scale"),
+            unit: "",
             columns: points.iter().enumerate().map(column).collect(),
             width,
         }
@@ -159,5 +162,5 @@ fn timed(points: &[Point], width: usize) -> Option<Scale> {
         }
     }
     let columns = points.iter().zip(&times).map(|(point, time)| (point.place, column(*time))).collect();
-    Some(Scale { axis: format!("{name}\t{axis}"), columns, width })
+    Some(Scale { axis, unit: name, columns, width })
 }

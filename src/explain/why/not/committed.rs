@@ -3,7 +3,7 @@
 use super::{Absence, Asker, MessageStatus, Standing, Wanted};
 use crate::words::names;
 use pessimist_node::{EventId, Fact, NodeId};
-use pessimist_trace::internal::{Logged, count_of};
+use pessimist_trace::internal::Logged;
 
 /// The entry whose copies are counted: the one that the leader has at the index.
 struct Copy {
@@ -121,10 +121,9 @@ impl Asker<'_> {
             }
             Some((term, _)) if copy.term < term => absence.takes = figure_8(copy, term),
             Some(_) if known_copies < needed => {
-                absence.takes = format!(
-                    "that {leader} hears of {}.",
-                    count_of(needed - known_copies, "more copy").replace("copys", "copies")
-                );
+                let more = needed - known_copies;
+                absence.takes =
+                    format!("that {leader} hears of {more} more {}.", if more == 1 { "copy" } else { "copies" });
             }
             Some(_) => {
                 absence.takes =

@@ -34,7 +34,8 @@ impl Asker<'_> {
                 }
                 let rivals: Vec<NodeId> = stood.iter().filter(|other| other.0 == term).map(|other| other.2).collect();
                 let needed = self.run.majority(node, self.at);
-                let who = names(self.trace, rivals.iter().copied()).replace(' ', " or ");
+                let who =
+                    rivals.iter().map(|rival| self.trace.cluster().name(*rival)).collect::<Vec<_>>().join(" or ");
                 absence.takes =
                     format!("{needed} votes for {who} in term {term}, or a later term in which one gets as many.");
             }

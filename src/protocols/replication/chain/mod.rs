@@ -299,4 +299,5 @@ pub(crate) fn list(catalog: &mut impl crate::Catalog) {
     };
     catalog.add_swept::<Chain>("Chain", VOCABULARY, Config::check_within);
     catalog.add::<Mutant>("ChainMutant", VOCABULARY, Config::check_within);
+    catalog.mutant_of("ChainMutant", "Chain");
 }

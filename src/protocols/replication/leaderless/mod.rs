@@ -305,4 +305,5 @@ pub(crate) fn list(catalog: &mut impl crate::Catalog) {
     };
     catalog.add_swept::<Leaderless>("Leaderless", VOCABULARY, Config::check_within);
     catalog.add::<Mutant>("LeaderlessMutant", VOCABULARY, |config, cluster| config.store.check_within(cluster));
+    catalog.mutant_of("LeaderlessMutant", "Leaderless");
 }

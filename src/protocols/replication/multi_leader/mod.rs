@@ -341,4 +341,5 @@ pub(crate) fn list(catalog: &mut impl crate::Catalog) {
     catalog.add_swept::<MultiLeader>("MultiLeader", VOCABULARY, Config::check_within);
     catalog
         .add::<Mutant>("MultiLeaderMutant", VOCABULARY, |config, cluster| config.multi_leader.check_within(cluster));
+    catalog.mutant_of("MultiLeaderMutant", "MultiLeader");
 }

@@ -222,4 +222,5 @@ pub(crate) fn list(catalog: &mut impl crate::Catalog) {
     };
     catalog.add_swept::<SingleLeader>("SingleLeader", VOCABULARY, Config::check_within);
     catalog.add::<Mutant>("SingleLeaderMutant", VOCABULARY, mutants::Config::check_within);
+    catalog.mutant_of("SingleLeaderMutant", "SingleLeader");
 }

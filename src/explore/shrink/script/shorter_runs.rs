@@ -7,34 +7,59 @@
 //! *Detours.* Every remaining step may be needed although the run takes a detour. So another possible step is inserted somewhere in the
 //! script, and then the steps that have become unnecessary are left out.
 
-use super::case::{Case, PreparedScenario};
-use super::reduce::{Tries, index_pairs, without_pair};
-use super::tree;
+use super::super::reason::PreparedScenario;
+use super::super::reduce::{Tries, index_pairs, without_pair};
+use super::super::tree;
+use super::Case;
 use crate::{Limits, Marks, Options, SearchStrategy, search};
 use pessimist_check::watch::{JUDGED, Wanted};
 use pessimist_kernel::search::Bounds;
 use pessimist_kernel::{Act, Cue, Plan};
 use pessimist_node::{EventId, SortedSet};
 
-/// Maximum number of states to visit in a model. Our choice: some seconds.
-const STATES: u64 = 400_000;
-
 /// Maximum number of crashes. Our choice: the story of a run with more does not fit on a page.
 const CRASHES: u16 = 2;
 
 /// Maximum number of cues in a script for which detours are tried. Our choice: each cue has about ten alternatives, and
 /// each alternative takes as many replays as there are pairs of cues.
-const MAX_DETOUR_CUES: usize = 40;
+const MAX_DETOUR_CUES: usize = 24;
 
 /// The event number that marks the inserted cue. No recorded cue has it. The inserted cue must stay, because without
 /// it the script is the old one.
 const STAYS: EventId = EventId(u32::MAX);
 
+/// The work for searches of small models, with each state as [`WORK_OF_STATE`], and the work for detours. Our choice: some seconds each.
+const SEARCH_WORK: u64 = 2_000_000;
+const DETOUR_WORK: u64 = 1_500_000;
+const WORK_OF_STATE: u64 = 4;
+
 impl<'a> Case<'a> {
-    /// Takes the smallest run that a search finds, if it is smaller than this case. Nodes of the groups in `crashing_groups`
-    /// can crash in it.
-    pub fn search_small_models(&mut self, crashing_groups: &SortedSet<String>, tries: &mut Tries<'_>) -> bool {
-        if !JUDGED.contains(&self.target.property) {
+    /// Looks for a shorter run in the smallest models only. Nodes of the groups in `crashing_groups` can crash in it.
+    pub fn search_briefly(&mut self, crashing_groups: &SortedSet<String>, tries: &mut Tries<'_>) {
+        self.search_within(SEARCH_WORK / 20, crashing_groups, tries);
+    }
+
+    fn search_within(&mut self, work: u64, crashing_groups: &SortedSet<String>, tries: &mut Tries<'_>) {
+        let mut is_smaller = false;
+        tries.within(work, &mut |tries| is_smaller = self.search_small_models(crashing_groups, tries));
+        if is_smaller {
+            self.leave_out(tries);
+        }
+    }
+
+    /// Looks for a shorter run in both ways.
+    pub fn shorten(&mut self, crashing_groups: &SortedSet<String>, tries: &mut Tries<'_>) {
+        self.search_within(SEARCH_WORK, crashing_groups, tries);
+        tries.within(DETOUR_WORK, &mut |tries| {
+            while !tries.is_spent() && (self.detour(false, tries) || self.detour(true, tries)) {
+                self.leave_out(tries);
+            }
+        });
+    }
+
+    /// Takes the smallest run that a search finds, if it is smaller than this case.
+    fn search_small_models(&mut self, crashing_groups: &SortedSet<String>, tries: &mut Tries<'_>) -> bool {
+        if !self.reason.sought.property().is_some_and(|property| JUDGED.contains(&property)) {
             return false;
         }
         let mut is_smaller = false;
@@ -46,7 +71,7 @@ impl<'a> Case<'a> {
                     is_smaller = true;
                 }
             }
-            if is_smaller || tries.is_over() {
+            if is_smaller || tries.is_spent() {
                 break;
             }
         }
@@ -85,10 +110,13 @@ impl<'a> Case<'a> {
             true => self.scenario().tree.clone(),
             false => tree::without_nodes(&self.scenario().tree, &gone)?,
         };
+        if !self.reason.has_all_groups(&bare) {
+            return None;
+        }
         let questions = self.script.cues.iter().filter_map(|cue| cue.act.question());
         let mut model = tree::only(&bare, tree::KEPT);
         tree::set_workload(&mut model, cluster, questions.filter(|it| !gone.contains(&cluster.name(it.client))));
-        let PreparedScenario { scenario, runner } = PreparedScenario::from_tree(self.target.registry, &model)?;
+        let PreparedScenario { scenario, runner } = self.reason.prepare(&model).filter(|_| !tries.is_spent())?;
         let count = |is_it: fn(&Act) -> bool| self.script.cues.iter().filter(|cue| is_it(&cue.act)).count();
         let bounds = Bounds {
             crashes: Some(if crashing_groups.is_empty() { 0 } else { CRASHES }),
@@ -98,13 +126,19 @@ impl<'a> Case<'a> {
             syncs_at_once,
             ..Bounds::default()
         };
-        let wanted = Wanted { always: vec![self.target.property], eventually: Vec::new(), sometimes: Vec::new() };
+        let wanted =
+            Wanted { always: vec![self.reason.sought.property()?], eventually: Vec::new(), sometimes: Vec::new() };
         let marks = Marks { never: wanted.never(), eventually: 0 };
         let mut space = runner.space(&bounds, &wanted).ok()?;
-        let limits = Limits { depth: Some(self.script.cues.len() as u32), states: STATES, ..Limits::NONE };
+        let limits = Limits {
+            depth: Some(self.script.cues.len() as u32),
+            states: tries.work_left() / WORK_OF_STATE + 1,
+            ..Limits::NONE
+        };
         let options = Options { limits, jobs: rayon::current_num_threads(), reduction: true, symmetry: false };
         let report =
             search(space.as_mut(), SearchStrategy::Breadth, marks, &options, &mut |_| tries.goes_on()).ok()?;
+        tries.add_work(report.states * WORK_OF_STATE);
         let schedule = report.found?.schedule;
         let plan = Plan { schedule: Some(schedule), ..scenario.plan.clone() };
         let script = runner.replanned(plan).script(scenario.plan.seed).ok()?;
@@ -112,16 +146,15 @@ impl<'a> Case<'a> {
         if script.cues.iter().any(|cue| matches!(cue.act, Act::Crash(node, _) if !may_crash(node))) {
             return None;
         }
-        Case::from_tree(self.target, &bare, script)
+        Case::from_tree(self.reason, &bare, script)
     }
 
-    /// Inserts the first step that makes the run smaller in the end. Returns whether there is one.
-    pub fn detour(&mut self, tries: &mut Tries<'_>) -> bool {
+    /// Inserts the first step that makes the run smaller in the end. Returns whether there is one. `with_pairs` finds more, and is slower.
+    fn detour(&mut self, with_pairs: bool, tries: &mut Tries<'_>) -> bool {
         if self.script.cues.len() > MAX_DETOUR_CUES {
             return false;
         }
-        let openings =
-            self.prepared.runner.openings(self.prepared.scenario.plan.seed, &self.script).unwrap_or_default();
+        let openings = self.runner().openings(self.scenario().plan.seed, &self.script).unwrap_or_default();
         let mut detours: Vec<(usize, Act)> = Vec::new();
         for (index, acts) in openings.into_iter().enumerate() {
             for act in acts {
@@ -133,13 +166,12 @@ impl<'a> Case<'a> {
         }
         let cues = self.script.cues.len();
         tries.left(cues);
-        // Each candidate is tried without each cue and without each pair of cues.
-        tries.runs_each((cues * (cues + 1) / 2) as u64);
+        tries.runs_each(if with_pairs { cues * (cues + 1) / 2 } else { 2 * cues } as u64);
         let found = tries.first(detours.len(), |number| {
             let (index, act) = &detours[number];
             let mut cues = self.script.cues.clone();
             cues.insert(*index, Cue { act: act.clone(), answers: Vec::new(), event: STAYS });
-            self.smaller_with(cues)
+            self.smaller_with(cues, with_pairs)
         });
         tries.runs_each(1);
         let Some((_, case)) = found else { return false };
@@ -148,12 +180,14 @@ impl<'a> Case<'a> {
     }
 
     /// Reduces these cues, but keeps the inserted one. Returns the result if it is smaller than this case.
-    fn smaller_with(&self, cues: Vec<Cue>) -> Option<Self> {
+    fn smaller_with(&self, cues: Vec<Cue>, with_pairs: bool) -> Option<Self> {
         let mut case = match self.with_cues(cues.clone()) {
             Some(case) => case,
             None => self.without_one(&cues)?,
         };
-        while let Some(smaller) = case.without_one(&case.script.cues).or_else(|| case.without_two()) {
+        while let Some(smaller) =
+            case.without_one(&case.script.cues).or_else(|| with_pairs.then(|| case.without_two())?)
+        {
             case = smaller;
         }
         for cue in &mut case.script.cues {

@@ -1,0 +1,231 @@
+//! The changes that can make a timed scenario smaller.
+
+use super::super::control::settings_field;
+use super::super::reason::{is_once, last_disturbance};
+use super::super::reduce::index_pairs;
+use super::super::tree::{self, Path};
+use super::{Timed, times};
+use pessimist_kernel::Action;
+use pessimist_node::{Key, SimSpan};
+use pessimist_scenario::Scenario;
+use pessimist_scenario::syntax::Node;
+use std::ops::Range;
+
+/// The number of times that the same change of streams is tried, each time with other seeds. Our choice.
+const ATTEMPTS: usize = 8;
+
+#[derive(Clone)]
+pub enum Edit {
+    /// Nothing changes, so that only other seeds are tried.
+    Nothing,
+    Without(Vec<Path>),
+    WithoutNodes(Vec<String>),
+    /// The second node or key takes the place of the first one in all operations and faults.
+    Merge(String, String),
+    /// This period, in nanoseconds, is cut out of the scenario.
+    Skip(Range<u64>),
+    /// All times are rounded up to a multiple of this number of nanoseconds.
+    Round(u64),
+    /// A distribution of durations becomes a constant: the record, its field, and the constant.
+    Constant(&'static str, &'static str, SimSpan),
+    /// An entry of the workload draws from this number of keys.
+    Keys(usize, usize),
+    /// A setting of the protocol gets another duration.
+    Setting(String, SimSpan),
+    /// Several edits at once.
+    All(Vec<Edit>),
+}
+
+impl Edit {
+    /// Returns `None` if the result cannot be a scenario.
+    pub fn applied_to(&self, tree: &Node) -> Option<Node> {
+        let mut tree = tree.clone();
+        match self {
+            Edit::Nothing => {}
+            Edit::Without(paths) => tree = tree::pruned(&tree, &Vec::new(), &|path| !paths.contains(path)),
+            Edit::WithoutNodes(names) => {
+                tree = tree::without_nodes(&tree, &names.iter().map(String::as_str).collect::<Vec<_>>())?
+            }
+            Edit::Merge(gone, other) => {
+                for list in ["workload", "faults"] {
+                    tree::entries_mut(&mut tree, list).iter_mut().for_each(|entry| tree::rename(entry, gone, other));
+                }
+                tree = tree::without_nodes(&tree, &[gone])?;
+            }
+            Edit::Skip(period) => {
+                times::map(&mut tree, &|time| time - (time.clamp(period.start, period.end) - period.start))
+            }
+            Edit::Round(unit) => times::map(&mut tree, &|time| time.next_multiple_of(*unit)),
+            Edit::Constant(record, field, span) => tree::set_within(&mut tree, record, field, &format!("\"{span}\"")),
+            Edit::Keys(entry, count) => {
+                tree::set(&mut tree::entries_mut(&mut tree, "workload")[*entry], "keys", &format!("Uniform({count})"))
+            }
+            Edit::Setting(name, span) => {
+                let protocol = tree::value_mut(&mut tree, "protocol")?;
+                let settings = match settings_field(protocol).map(|field| field.name.clone()) {
+                    Some(field) => tree::value_mut(protocol, &field)?,
+                    None => protocol,
+                };
+                tree::set(settings, name, &format!("\"{span}\""));
+            }
+            Edit::All(edits) => tree = edits.iter().try_fold(tree, |tree, edit| edit.applied_to(&tree))?,
+        }
+        Some(tree)
+    }
+}
+
+impl Timed<'_> {
+    /// Returns edits that let a scenario with streams fail after fewer of their operations and faults.
+    pub(super) fn shorter_streams(&self) -> Vec<Edit> {
+        let mut edits = if self.reason.sought.is_final() { Vec::new() } else { self.skips(&[2, 4], 4) };
+        edits.push(Edit::Nothing);
+        let attempts = if edits.len() == 1 { 2 * ATTEMPTS } else { ATTEMPTS / 2 };
+        let mut edits: Vec<Edit> = edits.iter().flat_map(|edit| vec![edit.clone(); attempts]).collect();
+        let workload =
+            self.scenario().plan.rules.iter().enumerate().filter(|(_, rule)| rule.action.asker().is_some());
+        for (entry, (rule, _)) in workload.enumerate().filter(|_| self.reason.is_free() && !self.keeps("workload")) {
+            let count = self.scenario().plan.keys.get(&rule).map_or(0, |keys| keys.count());
+            edits.extend([1, 2, 4].into_iter().filter(|fewer| *fewer < count).map(|fewer| Edit::Keys(entry, fewer)));
+        }
+        edits
+    }
+
+    /// Returns edits that leave out nodes, runs of entries, and single parts, those that remove much first.
+    pub(super) fn removals(&self) -> Vec<Edit> {
+        let scenario = self.scenario();
+        let mut parts = tree::parts(&scenario.tree);
+        parts.retain(|path| path[0] != "cluster" && *path != ["until"] && self.reason.can_go(scenario, path));
+        let mut edits = Vec::new();
+        for list in ["workload", "faults"] {
+            let entries: Vec<Path> =
+                parts.iter().filter(|path| path.len() == 2 && path[0] == list).cloned().collect();
+            let mut size = entries.len() / 2;
+            while size > 1 {
+                edits.extend(entries.rchunks(size).map(|chunk| Edit::Without(chunk.to_vec())));
+                size /= 2;
+            }
+        }
+        let (whole, inner): (Vec<Path>, Vec<Path>) = parts.into_iter().partition(|path| path.len() <= 2);
+        edits.extend(whole.into_iter().map(|path| Edit::Without(vec![path])));
+        for members in self.groups() {
+            edits.extend(members.iter().rev().map(|name| Edit::WithoutNodes(vec![name.clone()])));
+        }
+        edits.extend(inner.into_iter().map(|path| Edit::Without(vec![path])));
+        edits
+    }
+
+    /// Returns edits that shorten the time between two entries, or before the end.
+    pub(super) fn shorter_gaps(&self) -> Vec<Edit> {
+        self.skips(&[u64::MAX, 2, 4], usize::MAX)
+    }
+
+    /// Returns edits that shorten or lengthen the protocol's durations, and shorten its lists. A shorter timeout saves events only if the run
+    /// ends earlier, so it is also tried with less time at the end.
+    pub(super) fn other_settings(&self) -> Vec<Edit> {
+        let Scenario { tree, plan, .. } = self.scenario();
+        if !self.changes_settings || self.keeps("protocol") {
+            return Vec::new();
+        }
+        let is_item = |path: &Path| path[0] == "protocol" && path[path.len() - 1].parse::<usize>().is_ok();
+        let mut edits: Vec<Edit> =
+            tree::parts(tree).into_iter().filter(is_item).map(|path| Edit::Without(vec![path])).collect();
+        for (name, span) in self.prepared.runner.durations().into_iter().filter(|(_, span)| *span > SimSpan::ZERO) {
+            let shorter = [span.0 / 10, span.0 / 2].map(|nanos| times::rounded(SimSpan(nanos)));
+            for shorter in [SimSpan::ZERO].into_iter().chain(shorter.into_iter().filter(|span| span.0 >= MILLISECOND))
+            {
+                let (setting, end) = (Edit::Setting(name.clone(), shorter), plan.until.0);
+                let skip = Edit::Skip(end.saturating_sub(span.0 - shorter.0)..end);
+                edits.extend([Edit::All(vec![setting.clone(), skip]), setting]);
+            }
+            edits.extend((span.0 < plan.until.0).then(|| Edit::Setting(name, SimSpan(span.0 * 4))));
+        }
+        edits
+    }
+
+    /// Returns edits that merge nodes or keys, and make durations constant and round.
+    pub(super) fn simplifications(&self) -> Vec<Edit> {
+        let plan = &self.scenario().plan;
+        let mut edits = Vec::new();
+        if !self.reason.is_free() {
+            return edits;
+        }
+        let mut keys: Vec<Key> = Vec::new();
+        for rule in plan.rules.iter().filter(|rule| is_once(rule) && !self.keeps("workload")) {
+            let Action::Operation { op, .. } = &rule.action else { continue };
+            op.keys().into_iter().for_each(|key| keys.extend((!keys.contains(&key)).then_some(key)));
+        }
+        for names in self.groups().into_iter().chain([keys.iter().take(MAX_KEYS).map(ToString::to_string).collect()])
+        {
+            // An operation can mean something else with another name in it, such as a member that removes itself.
+            for (first, second) in index_pairs(names.len()).filter(|_| self.reason.knows_correct()) {
+                edits.push(Edit::Merge(names[second].clone(), names[first].clone()));
+                edits.push(Edit::Merge(names[first].clone(), names[second].clone()));
+            }
+        }
+        for (record, field, law) in [("network", "delay", &plan.link.delay), ("disk", "sync", &plan.disk.sync)] {
+            if !law.is_constant() && !self.keeps(record) {
+                edits.push(Edit::Constant(record, field, times::rounded(law.mean())));
+            }
+        }
+        edits.extend([10_000_000, 1_000_000, 100_000, 1000].map(Edit::Round));
+        edits
+    }
+
+    /// Returns the names of the nodes that may go, by group.
+    pub(super) fn groups(&self) -> Vec<Vec<String>> {
+        let (scenario, reason) = (self.scenario(), self.reason);
+        let is_needed = |name: &str| {
+            let entries =
+                tree::parts(&scenario.tree).into_iter().filter(|path| path.len() == 2 && path[0] != "cluster");
+            let mut mentions = entries
+                .filter(|path| tree::entry(&scenario.tree, path).is_some_and(|it| it.find_text(name).is_some()));
+            mentions.any(|path| !reason.can_go(scenario, &path))
+        };
+        let is_checked = !reason.is_free() || self.keeps("workload") || self.keeps("faults");
+        let cluster = &scenario.plan.cluster;
+        let groups = cluster.groups().iter().filter(|_| reason.frees_operations()).map(|group| {
+            let names = group.members.iter().map(|node| cluster.name(*node));
+            names.filter(|name| !is_checked || !is_needed(name)).map(str::to_owned).collect()
+        });
+        groups.collect()
+    }
+
+    fn keeps(&self, field: &str) -> bool {
+        self.reason.keep.covers(&self.scenario().tree, &[field.to_owned()])
+    }
+
+    /// Returns edits for the `most` longest gaps between the times that the scenario names. For each number in `parts`, an edit cuts out one
+    /// such part of the gap; `u64::MAX` stands for all but a millisecond.
+    fn skips(&self, parts: &[u64], most: usize) -> Vec<Edit> {
+        let scenario = self.scenario();
+        // The calm at the end is the time that a correct protocol gets to finish.
+        let last = match (self.reason.is_free(), self.reason.sought.claim()) {
+            (true, _) => scenario.plan.until.0,
+            (false, None) => last_disturbance(scenario).0,
+            (false, Some(_)) => 0,
+        };
+        let mut gaps = times::gaps(&scenario.tree, last);
+        while gaps.len() > most {
+            let shortest = (0..gaps.len()).min_by_key(|index| gaps[*index].end - gaps[*index].start);
+            gaps.remove(shortest.unwrap_or_default());
+        }
+        let mut edits = Vec::new();
+        for gap in gaps.into_iter().rev() {
+            let millis = (gap.end - gap.start) / MILLISECOND;
+            let mut lengths: Vec<u64> = parts
+                .iter()
+                .map(|part| if *part == u64::MAX { millis.saturating_sub(1) } else { millis / part })
+                .collect();
+            lengths.dedup();
+            edits.extend(
+                lengths.into_iter().filter(|it| *it > 0).map(|it| Edit::Skip(gap.end - it * MILLISECOND..gap.end)),
+            );
+        }
+        edits
+    }
+}
+
+const MILLISECOND: u64 = 1_000_000;
+
+/// Maximum number of keys of which each pair is tried as one. Our choice.
+const MAX_KEYS: usize = 4;

@@ -1,0 +1,60 @@
+//! Reads and changes the times in a scenario's syntax tree. Times are in nanoseconds.
+
+use super::super::tree;
+use pessimist_node::{SimSpan, SimTime, SortedSet};
+use pessimist_scenario::syntax::Node;
+use pessimist_trace::Trace;
+use std::cell::RefCell;
+use std::ops::Range;
+
+/// Replaces each time that the scenario names: the starts and ends of entries, and the end of the run.
+pub fn map(tree: &mut Node, new: &dyn Fn(u64) -> u64) {
+    let change =
+        |record: &mut Node, name: &str| get(record, name).into_iter().for_each(|time| set(record, name, new(time)));
+    change(tree, "until");
+    for list in ["workload", "faults"] {
+        for entry in tree::entries_mut(tree, list) {
+            if let (Some(at), Some(lasting)) = (get(entry, "at"), get(entry, "lasting")) {
+                set(entry, "lasting", new(at.saturating_add(lasting)) - new(at));
+            }
+            ["at", "from", "until"].into_iter().for_each(|name| change(entry, name));
+        }
+    }
+}
+
+/// Returns the periods between the times that the scenario names, up to `last`.
+pub fn gaps(tree: &Node, last: u64) -> Vec<Range<u64>> {
+    let times = RefCell::new(SortedSet::from_iter([0, last]));
+    map(&mut tree.clone(), &|time| {
+        times.borrow_mut().insert(time.min(last));
+        time
+    });
+    let times: Vec<u64> = times.into_inner().into_iter().collect();
+    times.windows(2).map(|pair| pair[0]..pair[1]).collect()
+}
+
+pub fn set_end(tree: &mut Node, end: SimTime) {
+    set(tree, "until", end.0);
+}
+
+/// Returns the roundest time at which a run can end so that it has all events up to `time` and no later ones.
+pub fn end_after(trace: &Trace, time: SimTime) -> SimTime {
+    let next = trace.ids().map(|id| trace.record(id).time()).find(|later| *later > time);
+    let mut ends = [1_000_000, 100_000, 1000].into_iter().map(|unit| SimTime(time.0.max(1).next_multiple_of(unit)));
+    ends.find(|end| next.is_none_or(|next| *end < next)).unwrap_or(time)
+}
+
+/// Rounds a duration down to its first digit.
+pub fn rounded(span: SimSpan) -> SimSpan {
+    SimSpan(span.0 - span.0 % 10_u64.pow(span.0.max(1).ilog10()))
+}
+
+fn get(record: &Node, name: &str) -> Option<u64> {
+    Some(tree::text(tree::value(record, name)?)?.parse::<SimSpan>().ok()?.0)
+}
+
+fn set(record: &mut Node, name: &str, time: u64) {
+    if get(record, name) != Some(time) {
+        tree::set(record, name, &format!("\"{}\"", SimSpan(time)));
+    }
+}
