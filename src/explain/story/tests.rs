@@ -1,5 +1,6 @@
 //! Stories of whole runs.
 
+mod corrections;
 mod reading;
 mod truth;
 
@@ -9,8 +10,8 @@ use pessimist_kernel::{
 };
 use pessimist_node::{ClockChange, Cluster, Datum, DiskMode, FactKind, LocalSpan, Node, Op, Retry, SimSpan};
 use pessimist_protocols::{postcards, raft, single_server, two_generals};
-use pessimist_scenario::{Run, Scenario, Session};
-use pessimist_trace::Lines;
+use pessimist_scenario::{RecordedRun, Run, Scenario, Session, library};
+use pessimist_trace::{COLUMNS, Lines, width};
 use std::sync::Arc;
 
 pub(crate) fn rule(label: &str, trigger: Trigger, after: Option<Law>, action: Action) -> Rule {
@@ -166,9 +167,11 @@ fn a_story_shows_the_event_at_which_a_condition_is_false() {
     let lines = tell(run.trace(), &calm);
     let answers = run.trace().facts().filter(|(.., fact)| fact.kind() == FactKind::Returned);
     let hidden = answers.map(|(event, ..)| event).filter(|event| !shows(&lines, *event)).nth(20).unwrap();
-    let verdict = (Standing::Broken, format!("x < 20 is false at 1.234 ({hidden}): x 20"));
-    let lines = tell(run.trace(), &StoryInput { verdicts: vec![verdict], ..calm });
-    assert!(shows(&lines, hidden), "{hidden} is missing:\n{}", lines.join("\n"));
+    let breaches = vec![Breach::Condition { at: hidden, text: "x < 20".to_owned() }];
+    let findings = Findings { breaches, ..Findings::default() };
+    let lines = Story::new(&RunIndex::from_trace(run.trace()), &calm, &findings).printed().lines();
+    let own: Vec<&String> = lines.iter().filter(|line| line.ends_with(&format!(" {hidden}"))).collect();
+    assert!(own.len() == 2 && own[0].contains("is told") && own[1].contains("is FALSE"), "{}", lines.join("\n"));
 }
 
 /// Each question has its own lines, in any script, and an answer changes no line before them.
@@ -214,14 +217,8 @@ where
     (scenario, run)
 }
 
-fn start<N: Node>(name: &str, text: &str)
-where
-    N::Config: serde::de::DeserializeOwned,
-{
-    let (scenario, run) = scenario::<N>(name, text);
-    let mut input = input(name, &run);
-    (input.name, input.title, input.seed) = (name.to_owned(), scenario.title.clone(), scenario.plan.seed);
-    (input.setting, input.verdicts) = (String::new(), Vec::new());
+/// Returns the questions of a scenario that came up in a run, with made-up answers.
+fn asked(scenario: &Scenario, run: &dyn Session) -> Vec<Asked> {
     let asked = |moment: &pessimist_scenario::Moment| {
         let question = &scenario.questions[moment.question];
         Asked {
@@ -235,7 +232,41 @@ where
             because: question.because().unwrap_or("").to_owned(),
         }
     };
-    input.questions = run.moments().iter().map(asked).collect();
+    run.moments().iter().map(asked).collect()
+}
+
+/// Returns the built-in scenarios without long runs, and their variants if these are wanted.
+fn built_in(with_variants: bool) -> Vec<(&'static str, Option<String>)> {
+    let short = library::names().filter(|name| !library::find(name).unwrap().contains("\n// Long runs:"));
+    let runs = short.flat_map(|name| {
+        let variants = Scenario::parse(name, library::find(name).unwrap(), None).unwrap().variants;
+        let variants = variants.into_iter().filter(move |_| with_variants).map(Some);
+        [None].into_iter().chain(variants).map(move |variant| (name, variant))
+    });
+    runs.collect()
+}
+
+/// Runs a built-in scenario with a seed, by default its own.
+fn open(name: &str, variant: Option<&str>, seed: Option<u64>) -> (Scenario, RecordedRun) {
+    open_text(name, library::find(name).expect("it is built in"), variant, seed)
+}
+
+fn open_text(name: &str, text: &str, variant: Option<&str>, seed: Option<u64>) -> (Scenario, RecordedRun) {
+    let scenario = Scenario::parse(name, text, variant).unwrap_or_else(|mistake| panic!("{mistake}"));
+    let runner = pessimist_registry::standard().prepare(&scenario).unwrap_or_else(|mistake| panic!("{mistake}"));
+    let opened = runner.open(seed.unwrap_or(scenario.plan.seed), Lines::None, &mut |_, _| true);
+    (scenario, opened.unwrap_or_else(|failure| panic!("{failure}")))
+}
+
+fn start<N: Node>(name: &str, text: &str)
+where
+    N::Config: serde::de::DeserializeOwned,
+{
+    let (scenario, run) = scenario::<N>(name, text);
+    let mut input = input(name, &run);
+    (input.name, input.title, input.seed) = (name.to_owned(), scenario.title.clone(), scenario.plan.seed);
+    (input.setting, input.verdicts) = (String::new(), Vec::new());
+    input.questions = asked(&scenario, &run);
     let lines = tell(run.trace(), &input);
     insta::assert_snapshot!(name.replace('/', "-"), lines.join("\n"));
     well_formed(&lines, run.trace());
@@ -338,9 +369,26 @@ fn turning_points_of_every_section_come_before_other_moments() {
     let sections: Vec<&str> = story.split("\n\n").filter(|part| part.contains("[")).collect();
     assert_eq!(sections.len(), 3, "{story}");
     says(sections[0], &["n4 LEADS term 1", "c1 asks for y=7"]);
-    says(sections[1], &["n4, leader of term 1, CRASHES", "c1 gives up on x=10 to x=12", "n2 LEADS term 2"]);
+    says(sections[1], &["n4, leader of term 1, CRASHES", "c1 has given up on x=10 to x=12", "n2 LEADS term 2"]);
     says(sections[2], &["n4 restarts", "n4 follows n2 in term 2, has copied entries 10-18"]);
     assert!(!story.contains("untold") && !story.contains("that is all"), "{story}");
+}
+
+#[test]
+fn no_heading_and_no_fault_above_a_question_names_a_later_fault() {
+    let run = run(nemesis(9));
+    let story = |questions| tell(run.trace(), &StoryInput { questions, ..input("any", &run) });
+    says(&story(Vec::new()).join("\n"), &["THE RUN: ", " crashes, ", ", until "]);
+    let faults = run.trace().faults();
+    for fault in &faults[..faults.len() - 1] {
+        let before = EventId(fault.event.0 + 1);
+        let lines = story(vec![Asked { before, shown: None, ..question(&run, None).remove(0) }]);
+        let above = lines.iter().take_while(|line| !line.contains("Who leads next?")).skip(3);
+        let above = above.flat_map(|line| line.split_whitespace()).collect::<Vec<_>>().join(" ");
+        let now: f64 = run.trace().clock(fault.event).trim().parse().unwrap();
+        let mut ends = above.split("until ").skip(1).filter_map(|rest| rest.split(' ').next()?.parse::<f64>().ok());
+        assert!(!above.contains(" crashes, ") && ends.all(|end| end <= now), "{}", lines.join("\n"));
+    }
 }
 
 #[test]
@@ -468,6 +516,26 @@ fn free_answers_are_judged_only_if_comparing_words_can_decide() {
     ] {
         assert_eq!(is_same_answer(said, answer), right, "{said}");
     }
-    let said = ["n2, 40% sure", "bread, eggs", "bread, eggs, 80% sure"].map(without_confidence);
-    assert_eq!(said, ["n2", "bread, eggs", "bread, eggs"]);
+}
+
+#[test]
+fn a_prediction_of_a_caller_can_end_with_a_confidence() {
+    let run = run(leader_crash(42));
+    for (said, answer, sure) in
+        [("n2, 40% sure", "n2", Some(40)), ("a, b", "a, b", None), ("a, b, 80% sure", "a, b", Some(80))]
+    {
+        let posed = Posed::from_asked(&question(&run, Some(said))[0]);
+        assert_eq!((posed.asked.answered.as_deref(), posed.sure), (Some(answer), sure));
+        assert_eq!(posed.prediction().as_deref(), Some(said));
+    }
+}
+
+/// Speech translates the notation of events, which other crates write.
+#[test]
+fn the_notation_of_a_real_run_is_spoken_in_words() {
+    let run = run(partition(5));
+    let spoken = narrate(run.trace(), &StoryInput { verbose: true, ..input("any", &run) }, &[]).join("\n");
+    says(&spoken, &["a cut parts n", ", and it starts an election for term 1"]);
+    let (gives_up, ..) = run.trace().facts().find(|(.., fact)| fact.kind() == FactKind::TimedOut).unwrap();
+    says(&crate::aloud(&pessimist_trace::fact_words(run.trace(), gives_up)), &[", and the outcome is unknown"]);
 }

@@ -1,11 +1,12 @@
 //! Moments of clients' operations: requests, replies, and the stage and the effect of those without a reply.
 
-use super::{Moment, blame};
+use super::{Class, Moment, blame, last_event};
 use crate::events::{faults_before, next_fault};
 use crate::lists::{by_frequency, distinct, occurrences, sorted_distinct};
 use crate::run_index::{Commit, End, Life, RunIndex, is_minority};
-use crate::story::says::{Loss, RequestStage, Requests, effects};
-use crate::words::op_kind;
+use crate::story::fates::{self, Fate, requests};
+use crate::story::findings::Stretches;
+use crate::story::says::{Loss, NAMED_FATES, RequestStage, Requests, effects};
 use pessimist_node::{EventId, LossReason, NodeId, OperationId};
 use pessimist_trace::{EventKind, OperationRecord};
 
@@ -16,11 +17,13 @@ const FEW: usize = 3;
 const NAMED: u32 = 100;
 /// Maximum number of named operations for which every end has this weight. If there are more, only unsuccessful ends have it.
 const MANY: usize = 12;
+/// The weight of a named operation's request that is repeated because no reply came: less than a remark of a node.
+const RETRY: u32 = 52;
 /// The weight of an outage: a series of unknown outcomes that contains at least a tenth of all operations. It is higher than the
 /// weight of an ordinary won election, so the outage gets a line first.
 const OUTAGE: u32 = 95;
 
-pub(super) fn tell(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
+pub(super) fn tell(run: &RunIndex<'_>, stretches: &Stretches, moments: &mut Vec<Moment>) {
     let records = run.trace.operations();
     let labels = occurrences(records.iter().filter_map(|record| record.label.as_deref()));
     let is_named = |record: &OperationRecord| record.label.as_deref().is_some_and(|label| labels[label] <= FEW);
@@ -32,12 +35,15 @@ pub(super) fn tell(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
             () => Rank::Usual,
         };
         one(run, record, &run.lives[position], rank, moments);
+        if rank != Rank::Usual {
+            retries(run, stretches, position, rank, moments);
+        }
     }
-    unknowns(run, is_named, moments);
+    unknowns(run, stretches, is_named, moments);
     let has_name = |id: &OperationId| run.trace.operation_by_id(*id).is_some_and(is_named);
     let are_few = records.iter().filter(|record| has_name(&record.operation.id)).count() <= MANY;
     for moment in moments[start..].iter_mut().filter(|moment| moment.ends.iter().any(has_name)) {
-        let went_well = !matches!(moment.class, "refusal" | "unknown outcome");
+        let went_well = moment.class != Class::Unsuccessful;
         match went_well {
             false => moment.weight = NAMED + 1,
             true if are_few => moment.weight = NAMED,
@@ -61,7 +67,7 @@ enum Rank {
 
 fn one(run: &RunIndex<'_>, record: &OperationRecord, life: &Life, rank: Rank, moments: &mut Vec<Moment>) {
     if rank != Rank::Usual {
-        moments.push(asked(run, record, life, rank));
+        moments.push(asked(run, record, rank));
     }
     if rank == Rank::Named {
         stored(run, record, life, moments);
@@ -69,18 +75,32 @@ fn one(run: &RunIndex<'_>, record: &OperationRecord, life: &Life, rank: Rank, mo
     moments.extend(ended(run, record, life, rank));
 }
 
-fn asked(run: &RunIndex<'_>, record: &OperationRecord, life: &Life, rank: Rank) -> Moment {
+fn asked(run: &RunIndex<'_>, record: &OperationRecord, rank: Rank) -> Moment {
     let operation = record.operation.id;
     let weight = if rank == Rank::Named { 66 } else { 54 };
-    let mut moment = Moment::new(record.event, weight, "request", Requests::Asks { operation });
+    let mut moment = Moment::new(record.event, weight, Class::Other, Requests::Asks { operation });
     if !run.leaderships.is_empty() && run.leads_at(record.event).next().is_none() {
         let ever = run.leaderships.iter().any(|leadership| leadership.from < record.event);
         moment = moment.and(Requests::NobodyLeads { ever });
     }
-    let again: Vec<EventId> = life.asked.iter().skip(1).map(|asked| asked.0).collect();
-    match again.first() {
-        Some(&first) => moment.and(Requests::AsksAgain { operation, times: again.len(), first }),
-        None => moment,
+    moment
+}
+
+/// Adds the further requests for an operation. Those between the same questions share a moment, at the last of them.
+fn retries(run: &RunIndex<'_>, stretches: &Stretches, position: usize, rank: Rank, moments: &mut Vec<Moment>) {
+    let (trace, record) = (run.trace, &run.trace.operations()[position]);
+    let again = run.lives[position].asked.get(1..).unwrap_or_default();
+    let is_answered = |send: &EventId| {
+        let mut replies = trace.end_of(*send).into_iter().flat_map(|arrival| effects(trace, arrival));
+        replies.any(|reply| trace.record(reply).kind() == EventKind::Send && trace.peer(reply) == trace.node(*send))
+    };
+    let unanswered = requests(run, &run.lives[position]).find(|send| !is_answered(send));
+    for row in again.chunk_by(|a, b| stretches.are_same(a.0, b.0)) {
+        // A client that only follows a server's hint is routine.
+        let has_waited = unanswered.is_some_and(|send| send < row[row.len() - 1].0);
+        let weight = if has_waited && rank == Rank::Named { RETRY } else { 40 };
+        let says = Requests::AsksAgain { operation: record.operation.id, times: row.len(), first: row[0].0 };
+        moments.push(Moment::new(row[row.len() - 1].0, weight, Class::Other, says).because([record.event]));
     }
 }
 
@@ -92,7 +112,7 @@ fn stored(run: &RunIndex<'_>, record: &OperationRecord, life: &Life, moments: &m
     let all = to.len() + 1 == run.voters(node, first);
     let heard = matches!(life.end, Some((_, End::Ok)));
     let says = Requests::Logs { node, operation, index, to, all };
-    moments.push(Moment::new(first, if heard { 56 } else { 67 }, "entry stored", says));
+    moments.push(Moment::new(first, if heard { 56 } else { 67 }, Class::Other, says));
     match survivors(run, operation, life, first, node, index) {
         Some(moment) => moments.push(moment),
         None if !heard => copies(operation, life, moments),
@@ -114,11 +134,13 @@ fn survivors(
     let copied = life.appended.iter().filter(|it| it.1 != node && it.2 == index && own(&it.0));
     let reached: Vec<&(EventId, NodeId, u64)> = copied.collect();
     let last = reached.last().filter(|last| last.0 > crashed)?;
-    let unheard = reached.iter().all(|it| replies_are_lost(run, it.0, node));
+    let losses: Option<Vec<EventId>> = reached.iter().map(|it| lost_reply(run, it.0, node)).collect();
+    let unheard = losses.is_some();
+    let at = losses.into_iter().flatten().fold(last.0, EventId::max);
     let mut nodes: Vec<NodeId> = reached.iter().map(|it| it.1).collect();
     nodes.dedup();
     let says = Requests::Reached { operation, nodes, unheard };
-    Some(Moment::new(last.0, 65, "entry stored", says).unnamed())
+    Some(Moment::new(at, 65, Class::Other, says).unnamed())
 }
 
 /// Adds the other nodes that logged an operation without a reply, because the path of such an entry matters in the story.
@@ -127,7 +149,7 @@ fn copies(operation: OperationId, life: &Life, moments: &mut Vec<Moment>) {
     for &(event, node, index) in life.appended.iter().skip(1) {
         if !held.contains(&node) {
             held.push(node);
-            moments.push(Moment::new(event, 61, "entry stored", Requests::LogsToo { node, operation, index }));
+            moments.push(Moment::new(event, 61, Class::Other, Requests::LogsToo { node, operation, index }));
         }
     }
 }
@@ -140,44 +162,35 @@ fn receivers(run: &RunIndex<'_>, logged: EventId, node: NodeId) -> Vec<NodeId> {
     sorted_distinct(sends.filter_map(|id| trace.peer(id)).filter(|peer| run.group(*peer) == run.group(node)))
 }
 
-/// Returns whether a node's reply in the handler of a fact was lost because the receiver was down.
-fn replies_are_lost(run: &RunIndex<'_>, fact: EventId, to: NodeId) -> bool {
+/// Returns the event in which a node's reply in the handler of a fact was lost because the receiver was down.
+fn lost_reply(run: &RunIndex<'_>, fact: EventId, to: NodeId) -> Option<EventId> {
     let trace = run.trace;
     let handler = trace.handler_of(fact);
     let mut sends = effects(trace, handler).filter(|id| trace.record(*id).kind() == EventKind::Send);
-    sends.any(|send| {
-        let end = trace.end_of(send);
-        trace.peer(send) == Some(to) && end.is_some_and(|end| trace.loss(end) == Some(LossReason::Down))
+    sends.find_map(|send| {
+        trace.end_of(send).filter(|end| trace.peer(send) == Some(to) && trace.loss(*end) == Some(LossReason::Down))
     })
 }
 
 fn ended(run: &RunIndex<'_>, record: &OperationRecord, life: &Life, rank: Rank) -> Option<Moment> {
     let operation = record.operation.id;
     let Some((event, end)) = &life.end else {
-        let last = EventId(run.trace.len() as u32 - 1);
-        let moment = Moment::new(last, 64, "unknown outcome", Requests::StillWaits { operation }).untimed();
+        let moment =
+            Moment::new(last_event(run), 64, Class::Unsuccessful, Requests::StillWaits { operation }).untimed();
         return (rank == Rank::Named).then(|| moment.ending([operation]));
     };
     let reply = Requests::Told { operation };
     let moment = match end {
         End::GaveUp => return None,
-        End::Failed => Moment::new(*event, if rank == Rank::Named { 64 } else { 42 }, "refusal", reply),
+        End::Failed => Moment::new(*event, if rank == Rank::Named { 64 } else { 42 }, Class::Unsuccessful, reply),
         End::Ok if rank == Rank::Usual => return None,
         End::Ok => {
             let holders = holders(run, life).filter(|_| !record.operation.op.is_read());
             let says = holders.map_or(reply, |holders| Requests::ToldCommitted { operation, holders });
-            Moment::new(*event, if rank == Rank::Named { 64 } else { 53 }, count_name(record), says)
+            Moment::new(*event, if rank == Rank::Named { 64 } else { 53 }, Class::Other, says)
         }
     };
     Some(moment.ending([operation]))
-}
-
-fn count_name(record: &OperationRecord) -> &'static str {
-    match op_kind(&record.operation.op) {
-        "get" => "get ok",
-        "put" => "put ok",
-        _ => "operation ok",
-    }
 }
 
 /// Returns the nodes that were known to hold an operation when it was first known to be committed.
@@ -187,8 +200,13 @@ fn holders(run: &RunIndex<'_>, life: &Life) -> Option<Vec<NodeId>> {
     (!held.is_empty()).then_some(held)
 }
 
-/// Adds the operations whose clients gave up. A series of them shares one line, at the time of the first.
-fn unknowns(run: &RunIndex<'_>, is_named: impl Fn(&OperationRecord) -> bool, moments: &mut Vec<Moment>) {
+/// Adds the operations whose clients gave up. A series of them shares one line, at the time of the last.
+fn unknowns(
+    run: &RunIndex<'_>,
+    stretches: &Stretches,
+    is_named: impl Fn(&OperationRecord) -> bool,
+    moments: &mut Vec<Moment>,
+) {
     let records = run.trace.operations();
     let ends = run.lives.iter().enumerate().filter_map(|(position, life)| Some((life.end.as_ref()?, position)));
     let (mut gave_up, mut ok) = (Vec::new(), Vec::new());
@@ -206,7 +224,9 @@ fn unknowns(run: &RunIndex<'_>, is_named: impl Fn(&OperationRecord) -> bool, mom
     // A fault ends a series only if some client got a reply around it. Otherwise the outage went on regardless of the fault.
     let faults = |id: EventId| faults_before(run.trace, id).len();
     let answers = |id: EventId| ok.partition_point(|answer| *answer < id);
-    let rows: Vec<_> = together.chunk_by(|a, b| faults(a.0) == faults(b.0) || answers(a.0) == answers(b.0)).collect();
+    let rows: Vec<_> = together
+        .chunk_by(|a, b| (faults(a.0) == faults(b.0) || answers(a.0) == answers(b.0)) && stretches.are_same(a.0, b.0))
+        .collect();
     let many = rows.len() > FEW;
     for row in rows {
         let lines = if row.len() <= 2 { row.chunks(1).collect::<Vec<_>>() } else { vec![row] };
@@ -224,9 +244,9 @@ fn unknowns(run: &RunIndex<'_>, is_named: impl Fn(&OperationRecord) -> bool, mom
 fn unknown(run: &RunIndex<'_>, ends: &[(EventId, usize)]) -> Moment {
     let records = run.trace.operations();
     let operations: Vec<OperationId> = ends.iter().map(|end| records[end.1].operation.id).collect();
-    let says = Requests::GiveUp { operations: operations.clone(), until: ends[ends.len() - 1].0 };
+    let says = Requests::GiveUp { operations: operations.clone(), since: ends[0].0 };
     let weight = if ends.len() == 1 && records[ends[0].1].label.is_none() { 57 } else { 61 };
-    let mut moment = Moment::new(ends[0].0, weight, "unknown outcome", says).ending(operations);
+    let mut moment = Moment::new(ends[ends.len() - 1].0, weight, Class::Unsuccessful, says).ending(operations);
     moment.named = ends.len() == 1;
     let stages: Vec<_> = ends.iter().filter_map(|end| stage(run, end.1)).collect();
     if stages.len() == ends.len() {
@@ -269,43 +289,39 @@ fn commits(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
             (true, false) => (41, ' '),
         };
         let says = Requests::Commits { node: leadership.node, index: own.0, operation: own.2, beneath };
-        let moment = Moment::new(commit.event, weight, "first commit of a term", says).mark(mark);
+        let moment = Moment::new(commit.event, weight, Class::Other, says).mark(mark);
         moments.push(moment.because([leadership.from]));
     }
 }
 
-/// Adds one moment for the fate of all writes with an unknown outcome, at the time when the last of them is decided.
+/// Adds one moment for the fate of all writes with an unknown outcome, as soon as it is known.
 fn fates(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
     let records = run.trace.operations();
-    let unknown = |position: &usize| {
-        matches!(run.lives[*position].end, Some((_, End::GaveUp))) && !records[*position].operation.op.is_read()
+    let mut fates = fates::fates(run);
+    fates.retain(|position, _| !records[*position].operation.op.is_read());
+    let with_fate = |wanted: &[Fate]| -> Vec<usize> {
+        fates.iter().filter(|(_, fate)| wanted.contains(fate)).map(|(position, _)| *position).collect()
     };
-    let positions: Vec<usize> = (0..records.len()).filter(unknown).collect();
-    let with_fate = |fate: &dyn Fn(&Life) -> bool| -> Vec<usize> {
-        positions.iter().filter(|position| fate(&run.lives[**position])).copied().collect()
-    };
-    let (kept, mut never) = (with_fate(&Life::happened), with_fate(&Life::never));
-    never.retain(|position| !is_under_way(run, *position));
-    if kept.is_empty() || !run.applies {
+    let (kept, never) = (with_fate(&[Fate::Kept, Fate::Effect]), with_fate(&[Fate::Never]));
+    if kept.is_empty() {
         return lost_for_good(run, &never, moments);
     }
     let when = |position: &usize| {
         let life = &run.lives[*position];
         let applied = life.applied.iter().map(|it| it.0).min();
-        applied.max(life.end.as_ref().map(|end| end.0))
+        applied.or(life.effect).max(life.end.as_ref().map(|end| end.0))
     };
     let Some(at) = kept.iter().filter_map(when).max() else { return };
     let ids = |positions: &[usize]| positions.iter().map(|position| records[*position].operation.id).collect();
-    let says = Requests::Fates { kept: ids(&kept), never: ids(&never), of: positions.len() };
-    moments.push(Moment::new(at, 74, "fate", says).untimed());
+    // Only the end of the run shows that a write never takes effect, and how many there are.
+    let at = if never.is_empty() && kept.len() <= NAMED_FATES { at } else { last_event(run) };
+    let says = Requests::Fates { kept: ids(&kept), never: ids(&never), of: fates.len() };
+    moments.push(Moment::new(at, 74, Class::Fate, says).untimed());
 }
 
 /// Adds labelled operations that never took effect, for runs in which no write with an unknown outcome took effect.
 fn lost_for_good(run: &RunIndex<'_>, gone: &[usize], moments: &mut Vec<Moment>) {
     let records = run.trace.operations();
-    if !run.applies {
-        return;
-    }
     for &position in gone.iter().filter(|position| records[**position].label.is_some()).take(FEW) {
         let life = &run.lives[position];
         let Some((ended, _)) = life.end else { continue };
@@ -313,16 +329,16 @@ fn lost_for_good(run: &RunIndex<'_>, gone: &[usize], moments: &mut Vec<Moment>) 
         let dropped = run.truncations.iter().filter(|cut| cut.operations.contains(&operation));
         let dropped: Vec<EventId> = dropped.map(|cut| cut.event).collect();
         let last = dropped.iter().copied().chain(life.overwritten).max();
-        // The loss of an operation that was never logged shows only when other entries are committed.
-        let next = || run.commits.iter().map(|commit| commit.event).find(|event| *event > ended);
-        let at = last.or_else(next).max(Some(ended)).unwrap_or(ended);
+        // An operation that no log has held can still be logged until the run ends.
+        let arrived = requests(run, life).filter_map(|send| run.trace.end_of(send));
+        let at = last.map_or(last_event(run), |last| arrived.fold(last.max(ended), EventId::max));
         let loss = match (life.appended.is_empty(), life.overwritten) {
             (true, _) => Loss::NeverStored,
             (false, Some(_)) => Loss::Overwritten,
             (false, None) => Loss::Dropped,
         };
         let says = Requests::NeverHappened { operation, loss };
-        let moment = Moment::new(at, NAMED - 10, "fate", says).unnamed();
+        let moment = Moment { timed: last.is_some(), ..Moment::new(at, NAMED - 10, Class::Fate, says).unnamed() };
         moments.push(moment.because(dropped.into_iter().max().into_iter().chain([ended])));
     }
 }
@@ -375,15 +391,6 @@ fn stage(run: &RunIndex<'_>, position: usize) -> Option<RequestStage> {
     let &(reason, server) = lost.last()?;
     let is_down = lost.iter().all(|it| *it == (LossReason::Down, server));
     Some(if is_down { RequestStage::Down(server) } else { RequestStage::Lost(reason) })
-}
-
-/// Returns whether a request for the operation is still in transit when the run ends, so that it can take effect later.
-fn is_under_way(run: &RunIndex<'_>, position: usize) -> bool {
-    let trace = run.trace;
-    run.lives[position].asked.iter().any(|&(asked, server)| {
-        let sends = effects(trace, trace.handler_of(asked)).filter(|id| *id > asked);
-        sends.filter(|send| trace.peer(*send) == Some(server)).any(|send| trace.end_of(send).is_none())
-    })
 }
 
 /// Returns whether a server's group elects leaders but had none between two events.
