@@ -4,6 +4,7 @@
 //! its help text.
 
 use super::operation::quoted;
+use super::wording::Sentence::{self, Does, Notes, Owns, Whole};
 use super::wording::{Wording, bare, clock_words, fine_millis, side_by_side};
 use super::{Datum, Key, LocalSpan, LocalTime, NodeId, OperationId, Outcome, Stamp};
 use serde::{Deserialize, Serialize};
@@ -371,95 +372,83 @@ macro_rules! __fact_table {
 pub use __fact_table as fact_table;
 
 /// Describes a fact for a story: `n3 votes for n1 in term 2`. `who` is the name of the node that declares it.
-pub fn describe_fact(fact: &Fact, who: &str, run: &Wording<'_>) -> String {
+pub fn describe_fact(fact: &Fact, who: &str, run: &Wording<'_>) -> Sentence {
     let name = |node: NodeId| run.cluster.name(node);
     let whom = |node: NodeId| if name(node) == who { "itself" } else { name(node) };
     let op = |id: &OperationId| (run.operation)(*id);
     let what = |id: &Option<OperationId>| id.map(|id| format!(" ({})", op(&id))).unwrap_or_default();
     match fact {
-        Fact::BecameCandidate { term } => format!("{who} is a candidate for term {term}"),
-        Fact::BecameLeader { term } => format!("{who} LEADS term {term}"),
-        Fact::BecameFollower { term } => format!("{who} follows, term {term}"),
-        Fact::Voted { term, candidate } => {
-            format!("{who} votes for {} in term {term}", whom(*candidate))
-        }
-        Fact::Appended { index, operation, .. } => format!("{who} logs entry {index}{}", what(operation)),
-        Fact::Truncated { index } => format!("{who} drops its entries from {index} on"),
-        Fact::Compacted { index, .. } => format!("{who} keeps a snapshot in place of its log to {index}"),
-        Fact::Installed { index, .. } => format!("{who} takes over a snapshot up to {index}"),
-        Fact::Restored { index, operation, .. } => {
-            format!("{who}'s disk still holds entry {index}{}", what(operation))
-        }
-        Fact::Recovered { index, term } => format!("{who} is back; its disk: term {term}, log to {index}"),
-        Fact::Committed { index, .. } => format!("{who} knows: committed to {index}"),
-        Fact::Applied { index, operation, .. } => format!("{who} applies entry {index}{}", what(operation)),
-        Fact::Asked { operation, server } => {
-            format!("{who} asks {} for {}", name(*server), op(operation))
-        }
-        Fact::Returned { operation, outcome } => {
-            format!("{who} is told: {}", (run.outcome)(*operation, outcome))
-        }
-        Fact::TimedOut { operation } => format!("{who} gives up on {}: UNKNOWN", op(operation)),
-        Fact::Delivered { from, value } => format!("{who} delivers {value} of {}", name(*from)),
-        Fact::Acquired { token } => format!("{who} holds the lock, token {token}"),
-        Fact::Released { token } => format!("{who} gives the lock back, token {token}"),
-        Fact::Decided { value } => format!("{who} DECIDES {value}"),
-        Fact::Note(text) => format!("{who}: {text}"),
+        Fact::BecameCandidate { term } => Does(format!("is a candidate for term {term}")),
+        Fact::BecameLeader { term } => Does(format!("LEADS term {term}")),
+        Fact::BecameFollower { term } => Does(format!("follows, term {term}")),
+        Fact::Voted { term, candidate } => Does(format!("votes for {} in term {term}", whom(*candidate))),
+        Fact::Appended { index, operation, .. } => Does(format!("logs entry {index}{}", what(operation))),
+        Fact::Truncated { index } => Does(format!("drops its entries from {index} on")),
+        Fact::Compacted { index, .. } => Does(format!("keeps a snapshot in place of its log to {index}")),
+        Fact::Installed { index, .. } => Does(format!("takes over a snapshot up to {index}")),
+        Fact::Restored { index, operation, .. } => Owns(format!("disk still holds entry {index}{}", what(operation))),
+        Fact::Recovered { index, term } => Does(format!("is back; its disk: term {term}, log to {index}")),
+        Fact::Committed { index, .. } => Does(format!("knows: committed to {index}")),
+        Fact::Applied { index, operation, .. } => Does(format!("applies entry {index}{}", what(operation))),
+        Fact::Asked { operation, server } => Does(format!("asks {} for {}", name(*server), op(operation))),
+        Fact::Returned { operation, outcome } => Does(format!("is told: {}", (run.outcome)(*operation, outcome))),
+        Fact::TimedOut { operation } => Does(format!("gives up on {}: UNKNOWN", op(operation))),
+        Fact::Delivered { from, value } => Does(format!("delivers {value} of {}", name(*from))),
+        Fact::Acquired { token } => Does(format!("holds the lock, token {token}")),
+        Fact::Released { token } => Does(format!("gives the lock back, token {token}")),
+        Fact::Decided { value } => Does(format!("DECIDES {value}")),
+        Fact::Note(text) => Notes(text.to_string()),
         Fact::ClockEstimated { time, error } => {
-            format!("{who} takes it to be {}, {} ms off at the most", clock_words(*time), fine_millis(error.0))
+            Does(format!("takes it to be {}, {} ms off at the most", clock_words(*time), fine_millis(error.0)))
         }
-        Fact::Broadcast { value } => format!("{who} broadcasts {value}"),
-        Fact::Stamped { stamp, operation: Some(id), .. } => {
-            format!("{who} stamps {} {stamp}", op(id))
-        }
-        Fact::Stamped { stamp, .. } => format!("{who} stamps {stamp}"),
-        Fact::Deposited { amount } => format!("{who} starts with {amount}"),
-        Fact::Recorded { amount } => format!("{who} records its state: {amount}"),
-        Fact::ChannelRecorded { from, amount } => {
-            format!("{who} records on its way from {}: {amount}", name(*from))
-        }
+        Fact::Broadcast { value } => Does(format!("broadcasts {value}")),
+        Fact::Stamped { stamp, operation: Some(id), .. } => Does(format!("stamps {} {stamp}", op(id))),
+        Fact::Stamped { stamp, .. } => Does(format!("stamps {stamp}")),
+        Fact::Deposited { amount } => Does(format!("starts with {amount}")),
+        Fact::Recorded { amount } => Does(format!("records its state: {amount}")),
+        Fact::ChannelRecorded { from, amount } => Does(format!("records on its way from {}: {amount}", name(*from))),
         Fact::Replaces { operation, values, .. } if values.is_empty() => {
-            format!("{who} writes {}, having seen nothing", op(operation))
+            Does(format!("writes {}, having seen nothing", op(operation)))
         }
         Fact::Replaces { operation, values, .. } => {
-            format!("{who} writes {} in place of {}", op(operation), side_by_side(values))
+            Does(format!("writes {} in place of {}", op(operation), side_by_side(values)))
         }
-        Fact::Stored { key, values } => format!("{who} holds {key}: {}", side_by_side(values)),
+        Fact::Stored { key, values } => Does(format!("holds {key}: {}", side_by_side(values))),
         Fact::Owners { key, nodes } => {
             let nodes: Vec<&str> = nodes.iter().map(|node| name(*node)).collect();
-            format!("{key} belongs to {}", nodes.join(" "))
+            Whole(format!("{key} belongs to {}", nodes.join(" ")))
         }
-        Fact::AskedForPreVotes { next_term } => format!("{who} asks whether it would win term {next_term}"),
+        Fact::AskedForPreVotes { next_term } => Does(format!("asks whether it would win term {next_term}")),
         Fact::VoteRefused { candidate, reason, .. } => {
-            format!("{who} refuses {} its vote: {}", name(*candidate), reason.describe())
+            Does(format!("refuses {} its vote: {}", name(*candidate), reason.describe()))
         }
-        Fact::Prepared { about } => format!("{who} promises to commit {}, if told to", bare(about)),
+        Fact::Prepared { about } => Does(format!("promises to commit {}, if told to", bare(about))),
         Fact::Settled { about, value } => match &*bare(value) {
-            "commit" => format!("{who} commits {}", bare(about)),
-            "abort" => format!("{who} aborts {}", bare(about)),
-            other => format!("{who} settles {}: {other}", bare(about)),
+            "commit" => Does(format!("commits {}", bare(about))),
+            "abort" => Does(format!("aborts {}", bare(about))),
+            other => Does(format!("settles {}: {other}", bare(about))),
         },
         Fact::Consumed { log, offset, operation } => {
-            format!("{who} takes record {offset} of {log}{}", what(operation))
+            Does(format!("takes record {offset} of {log}{}", what(operation)))
         }
-        Fact::Effect { operation } => format!("{who} HAS AN EFFECT for {}", op(operation)),
+        Fact::Effect { operation } => Does(format!("HAS AN EFFECT for {}", op(operation))),
         Fact::Changed { rights: Some(rights), .. } => match *rights {
-            Rights::Founder(_) => format!("{who} is a member from the beginning"),
-            Rights::Granted(member) => format!("{who} lets {} make changes", whom(member)),
-            Rights::Promoted(member) => format!("{who} lets {} manage the members", whom(member)),
-            Rights::Demoted(member) => format!("{who} no longer lets {} manage the members", whom(member)),
-            Rights::Revoked(member) => format!("{who} removes {}", whom(member)),
+            Rights::Founder(_) => Does("is a member from the beginning".to_owned()),
+            Rights::Granted(member) => Does(format!("lets {} make changes", whom(member))),
+            Rights::Promoted(member) => Does(format!("lets {} manage the members", whom(member))),
+            Rights::Demoted(member) => Does(format!("no longer lets {} manage the members", whom(member))),
+            Rights::Revoked(member) => Does(format!("removes {}", whom(member))),
         },
-        Fact::Changed { operation, .. } => format!("{who} makes a change{}", what(operation)),
-        Fact::Shown { operation, .. } => format!("{who} shows a change{}", what(operation)),
-        Fact::Hidden { operation, .. } => format!("{who} HIDES a change{}", what(operation)),
-        Fact::Inserted { text, .. } => format!("the text of {who} gains {}", quoted(text)),
+        Fact::Changed { operation, .. } => Does(format!("makes a change{}", what(operation))),
+        Fact::Shown { operation, .. } => Does(format!("shows a change{}", what(operation))),
+        Fact::Hidden { operation, .. } => Does(format!("HIDES a change{}", what(operation))),
+        Fact::Inserted { text, .. } => Whole(format!("the text of {who} gains {}", quoted(text))),
         Fact::Erased { letters } => match letters.len() {
-            1 => format!("the text of {who} loses a letter"),
-            count => format!("the text of {who} loses {count} letters"),
+            1 => Whole(format!("the text of {who} loses a letter")),
+            count => Whole(format!("the text of {who} loses {count} letters")),
         },
-        Fact::Locked { key, token } => format!("{who} holds the lock {key}, token {token}"),
-        Fact::Unlocked { key, token } => format!("{who} gives the lock {key} back, token {token}"),
+        Fact::Locked { key, token } => Does(format!("holds the lock {key}, token {token}")),
+        Fact::Unlocked { key, token } => Does(format!("gives the lock {key} back, token {token}")),
     }
 }
 

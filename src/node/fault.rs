@@ -1,7 +1,8 @@
 //! Faults of concrete nodes and links.
 //!
-//! A kind of fault is a variant of [`Fault`], a row of the table after it, and a sentence in [`Fault::describe`].
+//! A kind of fault is a variant of [`Fault`], a row of the table after it, and a sentence in `describe_fault`.
 
+use super::wording::Sentence::{self, Does, Owns, Whole};
 use super::{Cluster, NodeId, SimSpan};
 use serde::{Deserialize, Serialize, Serializer};
 use std::fmt::{self, Write as _};
@@ -170,54 +171,59 @@ impl Fault {
 
     /// Describes the fault for a story: `n3 CRASHES`.
     pub fn describe(&self, cluster: &Cluster) -> String {
-        let name = |id: &NodeId| cluster.name(*id);
-        let links = |links: &Links| describe_links(links, cluster);
-        match self {
-            Fault::Crash(node) => format!("{} CRASHES", name(node)),
-            Fault::Restart(node) => format!("{} restarts", name(node)),
-            Fault::Pause(node) => format!("{} PAUSES", name(node)),
-            Fault::Resume(node) => format!("{} goes on", name(node)),
-            Fault::Slow(node, SimSpan::ZERO) => format!("{} is quick again", name(node)),
-            Fault::Slow(node, span) => format!("{} SLOWS: {span} a message", name(node)),
-            Fault::Expire(node, timer) => format!("{}'s {timer} timer ends now", name(node)),
-            Fault::Cut(cut) => format!("CUT {}", links(cut)),
-            Fault::Heal(healed) => format!("healed {}", links(healed)),
-            Fault::Loss(lossy, Some(ppm)) => {
-                format!("{} LOSES {}.{:02} %", links(lossy), ppm / 10_000, ppm / 100 % 100)
-            }
-            Fault::Loss(lossy, None) => format!("{} loses as before", links(lossy)),
-            Fault::Lag(slow, SimSpan::ZERO) => format!("{} delays as before", links(slow)),
-            Fault::Lag(slow, span) => format!("{} LAGS by {span}", links(slow)),
-            Fault::Hold(held) => format!("HELD {}", links(held)),
-            Fault::Release(held) => format!("released {}", links(held)),
-            Fault::Drop(from, to) => format!("DROPPED {}>{}", name(from), name(to)),
-            Fault::Delay(from, to, span) => format!("DELAYED {}>{} by {span}", name(from), name(to)),
-            Fault::Arrive(from, to, span) => format!("ARRIVES {}>{} after {span}", name(from), name(to)),
-            Fault::Duplicate(from, to) => format!("DOUBLED {}>{}", name(from), name(to)),
-            Fault::Disk(node, mode) => match mode {
-                DiskMode::Loses => format!("{}'s disk is honest", name(node)),
-                DiskMode::Keeps => format!("{}'s disk keeps the unsynced", name(node)),
-                DiskMode::Tears => format!("{}'s disk TEARS at a crash", name(node)),
-                DiskMode::Lies => format!("{}'s disk LIES", name(node)),
-                DiskMode::Slow(span) => format!("{}'s disk SLOWS: {span} a sync", name(node)),
-                DiskMode::Full => format!("{}'s disk is FULL", name(node)),
-            },
-            Fault::Wipe(node) => format!("{}'s disk is WIPED", name(node)),
-            Fault::Clock(node, change) => match change {
-                ClockChange::Step(ns) => {
-                    let span = SimSpan(ns.unsigned_abs());
-                    format!("{}'s clock STEPS {} {span}", name(node), if *ns < 0 { "back" } else { "on" })
-                }
-                ClockChange::Rate(0) => format!("{}'s clock runs true", name(node)),
-                ClockChange::Rate(ppb) => {
-                    let (sign, ppb) = (if *ppb < 0 { "slow" } else { "fast" }, ppb.unsigned_abs());
-                    format!("{}'s clock runs {}.{:03} ppm {sign}", name(node), ppb / 1000, ppb % 1000)
-                }
-                ClockChange::Freeze => format!("{}'s clock STOPS", name(node)),
-                ClockChange::Thaw => format!("{}'s clock goes on", name(node)),
-            },
-            Fault::Mark => "a moment".to_owned(),
+        describe_fault(self, cluster).about(self.node().map_or("", |node| cluster.name(node)))
+    }
+}
+
+/// Describes a fault for a story. The sentence is about the node of the fault, if it has one.
+pub fn describe_fault(fault: &Fault, cluster: &Cluster) -> Sentence {
+    let name = |id: &NodeId| cluster.name(*id);
+    let links = |links: &Links| describe_links(links, cluster);
+    match fault {
+        Fault::Crash(_) => Does("CRASHES".to_owned()),
+        Fault::Restart(_) => Does("restarts".to_owned()),
+        Fault::Pause(_) => Does("PAUSES".to_owned()),
+        Fault::Resume(_) => Does("goes on".to_owned()),
+        Fault::Slow(_, SimSpan::ZERO) => Does("is quick again".to_owned()),
+        Fault::Slow(_, span) => Does(format!("SLOWS: {span} a message")),
+        Fault::Expire(_, timer) => Owns(format!("{timer} timer ends now")),
+        Fault::Cut(cut) => Whole(format!("CUT {}", links(cut))),
+        Fault::Heal(healed) => Whole(format!("healed {}", links(healed))),
+        Fault::Loss(lossy, Some(ppm)) => {
+            Whole(format!("{} LOSES {}.{:02} %", links(lossy), ppm / 10_000, ppm / 100 % 100))
         }
+        Fault::Loss(lossy, None) => Whole(format!("{} loses as before", links(lossy))),
+        Fault::Lag(slow, SimSpan::ZERO) => Whole(format!("{} delays as before", links(slow))),
+        Fault::Lag(slow, span) => Whole(format!("{} LAGS by {span}", links(slow))),
+        Fault::Hold(held) => Whole(format!("HELD {}", links(held))),
+        Fault::Release(held) => Whole(format!("released {}", links(held))),
+        Fault::Drop(from, to) => Whole(format!("DROPPED {}>{}", name(from), name(to))),
+        Fault::Delay(from, to, span) => Whole(format!("DELAYED {}>{} by {span}", name(from), name(to))),
+        Fault::Arrive(from, to, span) => Whole(format!("ARRIVES {}>{} after {span}", name(from), name(to))),
+        Fault::Duplicate(from, to) => Whole(format!("DOUBLED {}>{}", name(from), name(to))),
+        Fault::Disk(_, mode) => match mode {
+            DiskMode::Loses => Owns("disk is honest".to_owned()),
+            DiskMode::Keeps => Owns("disk keeps the unsynced".to_owned()),
+            DiskMode::Tears => Owns("disk TEARS at a crash".to_owned()),
+            DiskMode::Lies => Owns("disk LIES".to_owned()),
+            DiskMode::Slow(span) => Owns(format!("disk SLOWS: {span} a sync")),
+            DiskMode::Full => Owns("disk is FULL".to_owned()),
+        },
+        Fault::Wipe(_) => Owns("disk is WIPED".to_owned()),
+        Fault::Clock(_, change) => match change {
+            ClockChange::Step(ns) => {
+                let span = SimSpan(ns.unsigned_abs());
+                Owns(format!("clock STEPS {} {span}", if *ns < 0 { "back" } else { "on" }))
+            }
+            ClockChange::Rate(0) => Owns("clock runs true".to_owned()),
+            ClockChange::Rate(ppb) => {
+                let (sign, ppb) = (if *ppb < 0 { "slow" } else { "fast" }, ppb.unsigned_abs());
+                Owns(format!("clock runs {}.{:03} ppm {sign}", ppb / 1000, ppb % 1000))
+            }
+            ClockChange::Freeze => Owns("clock STOPS".to_owned()),
+            ClockChange::Thaw => Owns("clock goes on".to_owned()),
+        },
+        Fault::Mark => Whole("a moment".to_owned()),
     }
 }
 

@@ -36,10 +36,12 @@ pub mod internal {
     pub use crate::derived::{fault_heading, fault_links, fault_message};
     pub use crate::erased::{Erased, ErasedConfig};
     pub use crate::fact::{describe_fact, fact_table};
+    pub use crate::fault::describe_fault;
     pub use crate::fault::fault_table;
     pub use crate::operation::{quoted, value_in, value_in_mut};
     pub use crate::transaction::{read_keys, rename_keys, steps_in_short, with_changed_steps};
     pub use crate::wire::Wire;
+    pub use crate::wording::Sentence;
     pub use crate::wording::{Wording, bare, clock_words, side_by_side};
 }
 #[doc(hidden)]

@@ -43,3 +43,40 @@ pub fn fine_millis(nanos: u64) -> String {
     let tenths = nanos.div_ceil(100_000);
     format!("{}.{}", tenths / 10, tenths % 10)
 }
+
+/// A sentence about a node. It does not contain the node's name at its start, so that a reader who knows the node can get it without.
+pub enum Sentence {
+    /// The words after the name: `votes for n1`.
+    Does(String),
+    /// The words after the name's possessive: `disk LIES`.
+    Owns(String),
+    /// The node's own words.
+    Notes(String),
+    /// A sentence that does not begin with the node.
+    Whole(String),
+}
+
+impl Sentence {
+    /// Returns the sentence about the node with this name.
+    pub fn about(self, who: &str) -> String {
+        match self {
+            Sentence::Does(rest) => format!("{who} {rest}"),
+            Sentence::Owns(rest) => format!("{who}'s {rest}"),
+            Sentence::Notes(text) => format!("{who}: {text}"),
+            Sentence::Whole(text) => text,
+        }
+    }
+
+    /// Returns the sentence without the node's name at its start.
+    pub fn without_name(self) -> String {
+        let (Sentence::Does(text) | Sentence::Owns(text) | Sentence::Notes(text) | Sentence::Whole(text)) = self;
+        text
+    }
+
+    /// Changes the words.
+    pub fn map(mut self, change: &dyn Fn(&str) -> String) -> Self {
+        let (Sentence::Does(text) | Sentence::Owns(text) | Sentence::Notes(text) | Sentence::Whole(text)) = &mut self;
+        *text = change(text);
+        self
+    }
+}

@@ -47,7 +47,8 @@ pub mod internal {
     pub use crate::recorded::{decoded_leniently, scenario_hash, with_line_feeds};
     pub use crate::text::layout;
     pub use crate::words::{
-        count_of, fault_clause, fault_remark, of_fact, plain, result_words, spaced, wish_words, with_date,
+        count_of, event_sentence, fault_clause, fault_remark, fault_sentence, of_fact, plain, result_words, spaced,
+        wish_words, with_date,
     };
     pub use pessimist_node::internal::{bare, clock_words, side_by_side};
 }

@@ -1,37 +1,49 @@
 //! Short descriptions of events, faults and operations, and helpers for such texts.
 
 use super::record::{EventKind, OperationRecord, Trace};
-use pessimist_node::internal::{Wording, clock_words, describe_fact, steps_in_short};
+use pessimist_node::internal::Sentence::{self, Does, Owns, Whole};
+use pessimist_node::internal::{Wording, clock_words, describe_fact, describe_fault, steps_in_short};
 use pessimist_node::{
     ClockChange, Datum, EventId, Fact, Fault, LocalTime, LossReason, NodeId, Op, Operation, OperationId, Outcome,
 };
 
 /// Describes one event in a short sentence: `n3 votes for n1 in term 2`, `c1 gives up on y=7: UNKNOWN`.
 pub fn fact_words(trace: &Trace, id: EventId) -> String {
-    let who = trace.node(id).map_or("the network", |node| trace.cluster().name(node));
+    event_sentence(trace, id).about(actor(trace, id))
+}
+
+fn actor(trace: &Trace, id: EventId) -> &str {
+    trace.node(id).map_or("the network", |node| trace.cluster().name(node))
+}
+
+/// Describes an event as a sentence about its node.
+pub fn event_sentence(trace: &Trace, id: EventId) -> Sentence {
+    let who = actor(trace, id);
     let peer = trace.peer(id).map_or("?", |peer| trace.cluster().name(peer));
     let name = trace.name(id);
     match trace.record(id).kind() {
-        EventKind::Boot if trace.incarnation(id).is_some_and(|times| times > 0) => format!("{who} boots again"),
-        EventKind::Boot => format!("{who} boots"),
-        EventKind::Deliver => format!("{who} receives {name} from {peer}"),
-        EventKind::TimerFired => format!("{who}'s {} timer ends", spaced(name)),
-        EventKind::SyncDone => format!("{who}'s disk says: synced"),
+        EventKind::Boot if trace.incarnation(id).is_some_and(|times| times > 0) => Does("boots again".to_owned()),
+        EventKind::Boot => Does("boots".to_owned()),
+        EventKind::Deliver => Does(format!("receives {name} from {peer}")),
+        EventKind::TimerFired => Owns(format!("{} timer ends", spaced(name))),
+        EventKind::SyncDone => Owns("disk says: synced".to_owned()),
         EventKind::Operation => {
-            format!("{who} is asked {}", wish_words(trace.operation(id).map(|record| &record.operation)))
+            Does(format!("is asked {}", wish_words(trace.operation(id).map(|record| &record.operation))))
         }
-        EventKind::Send => format!("{who} sends {name} to {peer}"),
+        EventKind::Send => Does(format!("sends {name} to {peer}")),
         EventKind::Lost => {
             let to = trace.record(id).cause().and_then(|send| trace.peer(send));
             let to = to.map_or("?", |to| trace.cluster().name(to));
             let reason = trace.loss(id).map_or("", |reason| reason.describe());
             let colon = if trace.loss(id) == Some(LossReason::Chance) { "" } else { "lost: " };
-            format!("{name} from {peer} to {to} is {colon}{reason}")
+            Whole(format!("{name} from {peer} to {to} is {colon}{reason}"))
         }
-        EventKind::Fact => trace
-            .fact(id)
-            .map_or_else(String::new, |fact| with_date(trace, id, who).unwrap_or_else(|| of_fact(trace, who, fact))),
-        EventKind::Fault => trace.fault(id).map_or_else(String::new, |record| fault_words(trace, &record.fault)),
+        EventKind::Fact => trace.fact(id).map_or(Whole(String::new()), |fact| {
+            dated_change(trace, id, who).unwrap_or_else(|| fact_sentence(trace, who, fact))
+        }),
+        EventKind::Fault => trace.fault(id).map_or(Whole(String::new()), |record| {
+            fault_sentence(trace, &record.fault).map(&|clause| format!("{clause}{}", fault_remark(&record.fault)))
+        }),
     }
 }
 
@@ -61,18 +73,23 @@ pub fn fault_remark(fault: &Fault) -> &'static str {
 
 /// Describes a fault so that the sentence can go on: `n3 CRASHES`.
 pub fn fault_clause(trace: &Trace, fault: &Fault) -> String {
+    fault_sentence(trace, fault).about(fault.node().map_or("", |node| trace.cluster().name(node)))
+}
+
+/// Returns [`fault_clause`] as a sentence about the node of the fault.
+pub fn fault_sentence(trace: &Trace, fault: &Fault) -> Sentence {
     match fault {
-        Fault::Cut(links) if is_all(trace, links) => "CUT: every link".to_owned(),
-        Fault::Heal(links) if is_all(trace, links) => "every link is healed".to_owned(),
-        Fault::Mark => "this moment has a name; nothing goes wrong".to_owned(),
-        Fault::Clock(node, ClockChange::Rate(ppb)) if *ppb != 0 => {
+        Fault::Cut(links) if is_all(trace, links) => Whole("CUT: every link".to_owned()),
+        Fault::Heal(links) if is_all(trace, links) => Whole("every link is healed".to_owned()),
+        Fault::Mark => Whole("this moment has a name; nothing goes wrong".to_owned()),
+        Fault::Clock(_, ClockChange::Rate(ppb)) if *ppb != 0 => {
             let how = if *ppb < 0 { "SLOW" } else { "FAST" };
-            format!("{}'s clock runs {how} by {}", trace.cluster().name(*node), share_words(ppb.unsigned_abs()))
+            Owns(format!("clock runs {how} by {}", share_words(ppb.unsigned_abs())))
         }
         Fault::Clock(node, ClockChange::Step(ns)) => {
-            spaced_units(&Fault::Clock(*node, ClockChange::Step(rounded(*ns))).describe(trace.cluster()))
+            describe_fault(&Fault::Clock(*node, ClockChange::Step(rounded(*ns))), trace.cluster()).map(&spaced_units)
         }
-        _ => spaced_units(&fault.describe(trace.cluster())),
+        _ => describe_fault(fault, trace.cluster()).map(&spaced_units),
     }
 }
 
@@ -121,6 +138,10 @@ fn is_all(trace: &Trace, links: &[(NodeId, NodeId)]) -> bool {
 
 /// Returns a fact in words, with `who` as the name of the node that declares it.
 pub fn of_fact(trace: &Trace, who: &str, fact: &Fact) -> String {
+    fact_sentence(trace, who, fact).about(who)
+}
+
+fn fact_sentence(trace: &Trace, who: &str, fact: &Fact) -> Sentence {
     let wording = Wording {
         cluster: trace.cluster(),
         operation: &|id| operation_words(trace, id),
@@ -135,6 +156,10 @@ const SAME_TIME: u64 = 10_000_000;
 /// Describes a change with the time at which it was made and the time that it claims: `ben makes a change at 2.100, dated 0.900`. Returns
 /// `None` if these times do not differ, or the event is no change.
 pub fn with_date(trace: &Trace, id: EventId, who: &str) -> Option<String> {
+    Some(dated_change(trace, id, who)?.about(who))
+}
+
+fn dated_change(trace: &Trace, id: EventId, who: &str) -> Option<Sentence> {
     let fact @ Fact::Changed { time: Some(LocalTime(claimed)), .. } = trace.fact(id)? else { return None };
     let made = trace.record(id).time().0 as i64;
     if claimed.abs_diff(made) <= SAME_TIME {
@@ -145,12 +170,8 @@ pub fn with_date(trace: &Trace, id: EventId, who: &str) -> Option<String> {
     let operation =
         if let Fact::Changed { operation, rights: None, .. } = &mut change { operation.take() } else { None };
     let operation = operation.map_or_else(String::new, |id| format!(" ({})", operation_words(trace, id)));
-    Some(format!(
-        "{} at {}, dated {}{operation}",
-        of_fact(trace, who, &change),
-        clock_words(made),
-        clock_words(*claimed)
-    ))
+    let dates = format!("at {}, dated {}{operation}", clock_words(made), clock_words(*claimed));
+    Some(fact_sentence(trace, who, &change).map(&|change| format!("{change} {dates}")))
 }
 
 /// Describes how an operation ended: `x=1 ok`, `get x: 7`, `lock FAILED, without effect`.

@@ -19,7 +19,7 @@ pub use shiviz::shiviz;
 pub use svg::{DiagramPart, html, svg, within_script};
 
 use crate::record::{EventKind, Trace};
-use crate::words::{fact_words, plain};
+use crate::words::{event_sentence, plain};
 use pessimist_node::{EventId, Fault, NodeId, SimTime};
 
 /// Maximum number of events in a picture. With more it is unreadable, and browsers stall.
@@ -96,10 +96,5 @@ pub struct Trouble {
 
 /// Describes an event on one line, without the name of its node at the start.
 pub fn event_words(trace: &Trace, id: EventId) -> String {
-    let words = plain(&fact_words(trace, id));
-    let name = trace.node(id).map_or("", |node| trace.cluster().name(node));
-    match words.strip_prefix(name).filter(|_| !name.is_empty()) {
-        Some(rest) => rest.trim_start_matches("'s ").trim_start_matches([' ', ':']).to_owned(),
-        None => words,
-    }
+    plain(&event_sentence(trace, id).without_name())
 }

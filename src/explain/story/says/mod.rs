@@ -16,7 +16,9 @@ pub(super) use trouble::Trouble;
 
 use crate::events::elapsed;
 use crate::words::{listed, millis, name_or_unknown};
+use pessimist_node::internal::Sentence;
 use pessimist_node::{EventId, Fact, NodeId};
+use pessimist_trace::internal::event_sentence;
 use pessimist_trace::{EventKind, Trace, fact_words};
 
 #[derive(Clone, Debug, PartialEq)]
@@ -121,7 +123,6 @@ fn step_words(trace: &Trace, id: EventId) -> String {
 
 /// Describes the effects of a handler without the name of its node: `sends Vote to n1 and n2`, `votes for n1 in term 2`.
 fn describe_effects(trace: &Trace, handler: EventId) -> Vec<String> {
-    let who = trace.node(handler).map_or("", |node| trace.cluster().name(node)).to_owned() + " ";
     let mut texts = Vec::new();
     let mut sends: Vec<(&'static str, Vec<&str>)> = Vec::new();
     for id in
@@ -130,10 +131,10 @@ fn describe_effects(trace: &Trace, handler: EventId) -> Vec<String> {
         match trace.fact(id) {
             Some(Fact::Asked { .. }) => {}
             Some(Fact::Note(text)) => texts.push(text.to_string()),
-            Some(_) => {
-                let words = fact_words(trace, id);
-                texts.push(words.strip_prefix(&who).map_or(words.clone(), str::to_owned));
-            }
+            Some(_) => texts.push(match event_sentence(trace, id) {
+                Sentence::Does(rest) => rest,
+                _ => fact_words(trace, id),
+            }),
             None => {
                 let to = name_or_unknown(trace, trace.peer(id));
                 match sends.last_mut().filter(|last| last.0 == trace.name(id)) {

@@ -4,8 +4,8 @@ use super::requests::row;
 use super::{company, roster, uncrowded};
 use crate::words::{exact_span, listed};
 use pessimist_node::{ClockChange, DiskMode, EventId, Fault, NodeId, OperationId, SimSpan};
-use pessimist_trace::internal::{fault_clause, fault_remark};
-use pessimist_trace::{Trace, fault_words, operation_words, spaced_units};
+use pessimist_trace::internal::{fault_clause, fault_remark, fault_sentence};
+use pessimist_trace::{Trace, operation_words, spaced_units};
 
 #[derive(Clone, Debug, PartialEq)]
 pub(in crate::story) enum Trouble {
@@ -156,12 +156,7 @@ fn from_start(trace: &Trace, nodes: &[NodeId], fault: &Fault) -> String {
             let span = exact_span(SimSpan(ns.unsigned_abs()));
             format!("{whose} clock is {span} {}, from the start", if *ns < 0 { "behind" } else { "ahead" })
         }
-        _ => {
-            let text = fault_words(trace, fault);
-            let name = fault.node().map_or("", |node| trace.cluster().name(node));
-            let rest = text.strip_prefix(name).unwrap_or(&text).trim_start_matches("'s").trim_start();
-            format!("{whose} {rest}, from the start")
-        }
+        _ => format!("{whose} {}, from the start", fault_sentence(trace, fault).without_name()),
     }
 }
 
