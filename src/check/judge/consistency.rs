@@ -36,7 +36,7 @@ pub struct Consistency {
     sequential: OnceLock<Ordered>,
     /// One for each level.
     isolation: [OnceLock<Ordered>; 4],
-    /// A lower limit than [`STATES`] for the search for an order of calls, and for the search for the smallest conflict.
+    /// Maximum number of states to try, if it should be lower than [`STATES`]. It also limits the work to explain a violation.
     pub most_states: Option<u64>,
 }
 

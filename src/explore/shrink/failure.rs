@@ -18,6 +18,7 @@ pub fn recorded(runner: &dyn Runner, seed: u64) -> Option<RecordedRun> {
     Some(run)
 }
 
+/// The failure of the original run, which each smaller run must show too.
 pub struct Sought {
     pub subject: Subject,
     shape: Shape,

@@ -1,12 +1,11 @@
-//! Reduces a failing run to the smallest scenario that fails in the same way: it breaks the same promise, misses the same claim, or panics
-//! at the same place.
+//! Reduces a failing run to a short scenario with the same failure. A failure is a broken promise, a missed claim, or a panic.
 //!
 //! 1. `timed` makes the scenario itself smaller. It looks for seeds that fail earlier, replaces streams of requests and faults with the
 //!    single ones that happened, and leaves out entries, nodes and time.
 //! 2. `script` lists the events of that run step by step, and leaves out the steps that the failure does not need. Not every failure
 //!    happens in a script, because nothing has a duration in it.
-//! 3. Both start again with other seeds, because another failing run may end smaller. The smallest result is kept.
-//! 4. For a script, a search of small models and detours look for a shorter run that leaving out cannot reach.
+//! 3. Steps 1 and 2 are repeated with other seeds, because another failing run may shrink further. Each repetition is a *start*.
+//! 4. If the best result is a script, two searches look for a shorter run with other steps.
 //!
 //! `reason` has the rules that each smaller run must meet. All limits count work and not time, so that the result is the same everywhere.
 
@@ -58,8 +57,8 @@ const MORE_FOR_STEPS: usize = 4;
 const TIMED_WORK: u64 = 2_500_000;
 const SCRIPT_WORK: u64 = 1_500_000;
 
-/// Maximum number of events of a run with a planted bug that is turned into a script at once. Our choice. Any other run always is: a
-/// student's test stops the search early, and a script gets short with the least work.
+/// Maximum number of events for which a planted bug's run is first shrunk as a script. Our choice. If no correct protocol is known, the
+/// script always comes first: it shrinks with the least work, and a student's test stops the search early.
 const SHORT_RUN: usize = 1000;
 
 /// The failure that the smaller run must show as well.
@@ -226,7 +225,7 @@ enum Smallest<'a> {
     Script(Case<'a>),
 }
 
-/// The smallest results so far.
+/// The scenario and the script with the fewest events so far.
 struct Best<'a> {
     timed: Timed<'a>,
     script: Option<Case<'a>>,
@@ -260,7 +259,7 @@ impl<'a> Best<'a> {
         }
     }
 
-    /// Turns a run into a script, if that is possible, and keeps it if it shrinks to the smallest one.
+    /// Turns a run into a script, if possible, and shrinks it. Keeps the result if it is shorter than the best script so far.
     fn try_script(&mut self, reason: &'a Reason<'a>, timed: &Timed<'a>, tries: &mut Tries<'_>) {
         let Some(mut case) = reason.fits_a_schedule.then(|| Case::from_run(reason, timed.prepared())).flatten()
         else {

@@ -28,13 +28,13 @@ const MAX_DETOUR_CUES: usize = 24;
 /// it the script is the old one.
 const STAYS: EventId = EventId(u32::MAX);
 
-/// The work for searches of small models, with each state as [`WORK_OF_STATE`], and the work for detours. Our choice: some seconds each.
+/// Maximum work for small models and for detours. A visited state costs [`WORK_OF_STATE`]. Our choice: some seconds each.
 const SEARCH_WORK: u64 = 2_000_000;
 const DETOUR_WORK: u64 = 1_500_000;
 const WORK_OF_STATE: u64 = 4;
 
 impl<'a> Case<'a> {
-    /// Looks for a shorter run in the smallest models only. Nodes of the groups in `crashing_groups` can crash in it.
+    /// Searches for a shorter run with a small part of the usual work. Only nodes in `crashing_groups` may crash.
     pub fn search_briefly(&mut self, crashing_groups: &SortedSet<String>, tries: &mut Tries<'_>) {
         self.search_within(SEARCH_WORK / 20, crashing_groups, tries);
     }
@@ -47,7 +47,7 @@ impl<'a> Case<'a> {
         }
     }
 
-    /// Looks for a shorter run in both ways.
+    /// Looks for a shorter run, first in small models and then with detours.
     pub fn shorten(&mut self, crashing_groups: &SortedSet<String>, tries: &mut Tries<'_>) {
         self.search_within(SEARCH_WORK, crashing_groups, tries);
         tries.within(DETOUR_WORK, &mut |tries| {
@@ -57,7 +57,7 @@ impl<'a> Case<'a> {
         });
     }
 
-    /// Takes the smallest run that a search finds, if it is smaller than this case.
+    /// Searches small models, and replaces this case if one has a shorter run. Returns whether it did.
     fn search_small_models(&mut self, crashing_groups: &SortedSet<String>, tries: &mut Tries<'_>) -> bool {
         if !self.reason.sought.property().is_some_and(|property| JUDGED.contains(&property)) {
             return false;
