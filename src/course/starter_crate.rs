@@ -177,8 +177,9 @@ fn manifest(heading: &str, name: &str, metadata: &str, source: &Source) -> Strin
          serde = {{ version = \"1\", features = [\"derive\"] }}\n\n\
          # These settings keep the first build short: only hashing and random numbers are optimised.\n\
          [profile.dev]\ndebug = false\n\n\
-         [profile.dev.package]\n\"*\".incremental = false\nblake3.opt-level = 2\nrand_chacha.opt-level = 2\n\
-         siphasher.opt-level = 2\n\n\
+         [profile.dev.package]\n\
+         \"*\" = {{ incremental = false, codegen-units = 4, debug-assertions = false, overflow-checks = false }}\n\
+         blake3.opt-level = 2\nrand_chacha.opt-level = 2\nsiphasher.opt-level = 2\n\n\
          # Independent of any workspace in the folders above.\n[workspace]\n",
         source.dependency()
     )

@@ -239,6 +239,6 @@ fn path(graph: &Graph, reached: &[Reached], start: usize) -> Vec<Step> {
         }
     }
     steps.reverse();
-    debug_assert!(steps.iter().all(|step| step.from < graph.transactions || step.relation == Relation::RealTime));
+    assert!(steps.iter().all(|step| step.from < graph.transactions || step.relation == Relation::RealTime));
     steps
 }
