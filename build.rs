@@ -21,6 +21,7 @@ fn main() -> io::Result<()> {
     let (root, out) = (variable("CARGO_MANIFEST_DIR")?, variable("OUT_DIR")?);
     let mut library = SINGLE_FILES.map(str::to_owned).to_vec();
     list(&root, "src", &|name| !NOT_LIBRARY.contains(&name), &mut library)?;
+    list(&root, "languages", &|name| name != "__pycache__", &mut library)?;
     // A new assignment or scenario also changes a file in `src`. Do not watch their folders, because the library would be compiled again
     // after each change of a planted mistake.
     for path in ["build.rs"].into_iter().chain(library.iter().map(String::as_str)) {

@@ -57,6 +57,7 @@
 //! | [`explain`] | the story of a run, and why something happened or did not happen |
 //! | [`check`] | the properties that are checked in a run |
 //! | [`scenario`] | scenario files |
+//! | [`program`] | protocols in Python, JavaScript, Go, Java or any other language |
 //! | [`explore`](mod@explore) | searches through many runs |
 //! | [`report`] | reports on one run |
 //! | [`course`] | tests and grading for coursework |
@@ -127,6 +128,12 @@ pub mod scenario {
     #![doc = include_str!("scenario/README.md")]
     pub use crate::standard_registry::Registry;
     pub use pessimist_scenario::*;
+    mod internal {}
+}
+
+pub mod program {
+    #![doc = include_str!("program/README.md")]
+    pub use pessimist_program::*;
     mod internal {}
 }
 

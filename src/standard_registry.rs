@@ -5,6 +5,7 @@
 
 use pessimist_node::Node;
 use pessimist_node::internal::ConfigCheck;
+use pessimist_program::Program;
 use pessimist_scenario::{Diagnostic, Documentation, Runner, Scenario, Vocabulary};
 use std::ops::Deref;
 
@@ -45,6 +46,12 @@ impl Registry {
         check: ConfigCheck<N>,
     ) -> Self {
         Registry(self.0.with_vocabulary::<N>(name, vocabulary, check))
+    }
+
+    /// Adds the protocols of a program in another language. They replace protocols with the same names. If the program has only one
+    /// protocol, scenarios can also call it `Program`.
+    pub fn with_program(self, program: &Program) -> Self {
+        Registry(pessimist_program::internal::with_program(self.0, program))
     }
 
     /// Returns the names of all protocols.

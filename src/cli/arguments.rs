@@ -2,7 +2,9 @@
 //! help texts.
 
 use crate::commands::*;
-use clap::{Args, Parser, Subcommand, ValueEnum};
+use crate::program::ProgramOption;
+use clap::{Args, CommandFactory, FromArgMatches, Parser, Subcommand, ValueEnum};
+use std::ffi::OsString;
 use std::io::IsTerminal;
 use std::ops::Range;
 
@@ -22,6 +24,16 @@ pub struct Cli {
     /// The command to run
     #[command(subcommand)]
     pub command: Option<Command>,
+}
+
+/// Returns the whole command line. It has more than [`Cli`], whose fields and commands are released and cannot grow.
+pub fn grammar() -> clap::Command {
+    Cli::command().arg(ProgramOption::argument())
+}
+
+pub fn parse(arguments: impl IntoIterator<Item = OsString>) -> Result<(Cli, ProgramOption), clap::Error> {
+    let matches = grammar().try_get_matches_from(arguments)?;
+    Ok((Cli::from_arg_matches(&matches)?, ProgramOption::from_matches(&matches)))
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]

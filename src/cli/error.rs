@@ -75,9 +75,7 @@ impl CliError {
             departed @ (Failure::Departed { .. } | Failure::Stuck(_)) => {
                 CliError::wrong(format!("{departed}\nThe results of this run are invalid."))
             }
-            Failure::Panicked(text) => {
-                CliError::Message(Exit::Broken, format!("the protocol's own code panicked: {text}\nAGAIN  {again}"))
-            }
+            Failure::Panicked(_) => CliError::Message(Exit::Broken, format!("{failure}\nAGAIN  {again}")),
         }
     }
 

@@ -9,13 +9,13 @@ mod error;
 mod files;
 mod output;
 mod prepared_run;
+mod program;
 mod progress;
 mod source_documentation;
 
 pub use arguments::{Cli, Command};
 pub use error::Exit;
 
-use clap::{CommandFactory, FromArgMatches};
 use commands::*;
 use error::CliError;
 use pessimist_check::{Measure, Property};
@@ -64,16 +64,21 @@ fn parse_and_execute(
     arguments: impl IntoIterator<Item = OsString>,
 ) -> Exit {
     progress::watch_for_interrupts();
-    let cli = match Cli::command().try_get_matches_from(arguments).and_then(|matches| Cli::from_arg_matches(&matches))
-    {
-        Ok(cli) => cli,
+    let (cli, program) = match arguments::parse(arguments) {
+        Ok(parsed) => parsed,
         Err(error) => {
             let exit = if error.use_stderr() { Exit::Usage } else { Exit::Met };
             let _ = error.print();
             return exit;
         }
     };
-    let result = match cli.command {
+    let color = cli.color;
+    let registry = program.added_to(registry, cli.command.as_ref());
+    registry.and_then(|registry| dispatch(&registry, sources, cli)).unwrap_or_else(|error| error.print(color))
+}
+
+fn dispatch(registry: &Registry, sources: Option<&Sources>, cli: Cli) -> Result<Exit, CliError> {
+    match cli.command {
         None => view::browse(registry, cli.ascii, cli.color),
         Some(Command::List(list)) => list::list(&list),
         Some(Command::Run(run)) => run::run(registry, &run),
@@ -103,17 +108,16 @@ fn parse_and_execute(
         Some(Command::Completions { shell }) => {
             // Writing directly to standard output would panic if its reader stops early.
             let mut text = Vec::new();
-            clap_complete::generate(shell, &mut Cli::command(), "pessimist", &mut text);
+            clap_complete::generate(shell, &mut arguments::grammar(), "pessimist", &mut text);
             output::print(&String::from_utf8_lossy(&text)).map(|()| Exit::Met)
         }
         Some(Command::Man { command }) => man(command.as_deref()),
         Some(Command::Help { topic }) => help(registry, sources, topic.as_deref()),
-    };
-    result.unwrap_or_else(|error| error.print(cli.color))
+    }
 }
 
 fn man(command: Option<&str>) -> Result<Exit, CliError> {
-    let mut page = Cli::command();
+    let mut page = arguments::grammar();
     if let Some(name) = command {
         let found = page.find_subcommand(name).cloned();
         let found = found
@@ -135,7 +139,7 @@ fn explained<T: Copy + Display, M: AsRef<str>>(heading: &str, words: &[T], meani
 }
 
 fn help(registry: &Registry, sources: Option<&Sources>, topic: Option<&str>) -> Result<Exit, CliError> {
-    let mut cli = Cli::command();
+    let mut cli = arguments::grammar();
     let Some(topic) = topic else {
         cli.print_help()?;
         return Ok(Exit::Met);

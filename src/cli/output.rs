@@ -72,7 +72,9 @@ fn program() -> String {
 
 /// Returns a command that the user can paste into a shell.
 pub fn invocation(words: &[&str]) -> String {
-    let words: Vec<String> = words.iter().map(|word| quoted(word, "/._-:@%+=,")).collect();
+    let option = crate::program::option_words();
+    let words = words.iter().copied().chain(option.iter().map(String::as_str));
+    let words: Vec<String> = words.map(|word| quoted(word, "/._-:@%+=,")).collect();
     format!("{} {}", program(), words.join(" "))
 }
 

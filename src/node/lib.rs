@@ -7,6 +7,7 @@ mod ctx;
 mod derived;
 mod erased;
 mod fact;
+mod failure;
 mod fault;
 mod kind;
 mod log;
@@ -36,6 +37,7 @@ pub mod internal {
     pub use crate::derived::{fault_heading, fault_links, fault_message};
     pub use crate::erased::{Erased, ErasedConfig};
     pub use crate::fact::{describe_fact, fact_table};
+    pub use crate::failure::{ProgramFailure, describe_failure, failure_text};
     pub use crate::fault::describe_fault;
     pub use crate::fault::fault_table;
     pub use crate::operation::{quoted, value_in, value_in_mut};

@@ -274,6 +274,10 @@ impl<'o, 'a> Serializer for &'o mut Wire<'a> {
 
     fn serialize_newtype_struct<T: Serialize + ?Sized>(self, name: &'static str, value: &T) -> Written {
         self.is_node = name == "NodeId";
+        // The values of a program in another language have no fixed type, so they name it in a tag.
+        if self.renaming.is_some() && name.starts_with('$') {
+            self.serialize_str(name)?;
+        }
         self.put(value)
     }
 

@@ -44,8 +44,8 @@ pub use text::{diagnostic, syntax};
 pub mod internal {
     pub use crate::language::file::names_of;
     pub use crate::refusals::workload_entry;
-    pub use crate::registry::Specialiser;
-    pub use crate::registry::settings::{readers, settings_of};
+    pub use crate::registry::settings::{Setting, readers, settings_of};
+    pub use crate::registry::{Declared, Specialiser, with_declared};
     pub use crate::resolve::explore::ExploreText;
     pub use crate::run::needed::find_causes;
 }

@@ -44,7 +44,7 @@ pub use words::{fact_words, fault_words, grouped, operation_words, outcome_words
 pub mod internal {
     pub use crate::export::{diagram, event_words};
     pub use crate::log::{Entry, Logged, NodeLog, Places, Room};
-    pub use crate::recorded::{decoded_leniently, scenario_hash, with_line_feeds};
+    pub use crate::recorded::{decoded_leniently, lasting, scenario_hash, with_line_feeds};
     pub use crate::text::layout;
     pub use crate::words::{
         count_of, event_sentence, fault_clause, fault_remark, fault_sentence, of_fact, plain, result_words, spaced,

@@ -44,7 +44,9 @@ fn differences(path: &str, before: Option<&Tree>, after: Option<&Tree>, changes:
     match (before, after) {
         (None, None) => {}
         (Some(a), Some(b)) if a == b => {}
-        (Some(Tree::Struct(one, old)), Some(Tree::Struct(other, new))) if one == other => {
+        (Some(Tree::Struct(one, old)), Some(Tree::Struct(other, new)))
+            if one == other && have_same_fields(old, new) =>
+        {
             for ((name, a), (_, b)) in old.iter().zip(new) {
                 differences(&join(path, name), Some(a), Some(b), changes);
             }
@@ -70,6 +72,11 @@ fn differences(path: &str, before: Option<&Tree>, after: Option<&Tree>, changes:
             after: after.map(Tree::to_string),
         }),
     }
+}
+
+/// Returns whether two structs have fields of the same names. Those of a program in another language can differ.
+fn have_same_fields(old: &[(&str, Tree)], new: &[(&str, Tree)]) -> bool {
+    old.iter().map(|(name, _)| name).eq(new.iter().map(|(name, _)| name))
 }
 
 /// Returns whether two sequences are short lists of words, which are clearer in full: `[n1 n2] -> [n1 n2 n3]`.

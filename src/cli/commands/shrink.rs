@@ -102,7 +102,7 @@ fn command(shrink: &Shrink, scenario: &Scenario, command: &str, more: &[&str]) -
 struct ShrinkReport<'a> {
     shrink: &'a Shrink,
     scenario: &'a Scenario,
-    /// `None` if the protocol's code panics.
+    /// `None` if the protocol's code fails.
     goal: Option<Goal>,
     shrunk: &'a Shrunk,
     /// The small scenario with a protocol that passes it, if one is known.

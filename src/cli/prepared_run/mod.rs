@@ -118,6 +118,7 @@ impl PreparedRun {
         variant: Option<&str>,
     ) -> Result<Self, CliError> {
         let runner = registry.prepare(&scenario)?;
+        crate::program::note_if_forgotten(&scenario);
         Ok(PreparedRun::from_source(scenario, Source::Runner(runner), called, variant))
     }
 

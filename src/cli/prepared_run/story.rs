@@ -9,6 +9,7 @@ use pessimist_check::{Claim, Measure, Measures, Meter, Property, Question, Rulin
 use pessimist_explain::StoryInput;
 use pessimist_explain::internal::{Findings, Posed, Printed, RunIndex, Story, headed};
 use pessimist_explore::unexpected;
+use pessimist_node::internal::ProgramFailure;
 use pessimist_node::{EventId, Fact};
 use pessimist_report::internal::{breaches, from_start, in_words, judgements, posed};
 use pessimist_report::{shown_violations, unjudged};
@@ -62,8 +63,11 @@ impl PreparedRun {
             None => "before the first event".to_owned(),
         };
         let look = self.command("view", &["--at", &event.to_string()]);
-        let text = format!("the protocol's own code panicked: {}{location}\n{handled}\nLOOK  {look}", panic.text);
-        CliError::Message(Exit::Broken, text)
+        let text = match ProgramFailure::from_text(&panic.text) {
+            Some(failure) => failure.describe(Some(event)),
+            None => format!("the protocol's own code panicked: {}{location}\n{handled}", panic.text),
+        };
+        CliError::Message(Exit::Broken, format!("{text}\nLOOK  {look}"))
     }
 
     /// Returns the story as `run` prints it if it asks no questions, with the notes about a trace.

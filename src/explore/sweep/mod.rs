@@ -269,7 +269,7 @@ pub(crate) fn run_seed(runner: &dyn Runner, seed: u64, coverage: bool) -> Result
             Err(Trouble::Endless(over, end))
         }
         Ok((judged, features)) => Ok(Ending::Finished(Box::new(judged), features)),
-        Err(Failure::Panicked(text)) => Ok(Ending::Panicked(format!("the protocol's own code panicked: {text}"))),
+        Err(failure @ Failure::Panicked(_)) => Ok(Ending::Panicked(failure.to_string())),
         Err(failure) => Err(Trouble::Failed(failure)),
     }
 }

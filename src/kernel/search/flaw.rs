@@ -1,5 +1,6 @@
 //! Errors in a protocol's own code that a search finds.
 
+use pessimist_node::internal::{ProgramFailure, failure_text};
 use pessimist_node::{Cluster, NodeId};
 use std::any::Any;
 
@@ -63,17 +64,16 @@ impl Flaw {
                  their order\nrun the search without --symmetry"
                     .to_owned()
             }
-            Flaw::Panicked { node, what, text } => {
-                format!("the protocol's own code panicked: {} at {what}: {text}", name(node))
-            }
+            Flaw::Panicked { node, what, text } => match ProgramFailure::from_text(text) {
+                Some(failure) => failure.describe(None),
+                None => format!("the protocol's own code panicked: {} at {what}: {text}", name(node)),
+            },
         }
     }
 }
 
 impl Flaw {
     pub(super) fn panicked(node: NodeId, what: String, panic: &(dyn Any + Send)) -> Flaw {
-        let text = panic.downcast_ref::<String>().map(String::as_str);
-        let text = text.or_else(|| panic.downcast_ref::<&str>().copied()).unwrap_or("without a message").to_owned();
-        Flaw::Panicked { node, what, text }
+        Flaw::Panicked { node, what, text: failure_text(panic) }
     }
 }

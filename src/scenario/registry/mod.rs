@@ -10,31 +10,62 @@ pub use reference::Documentation;
 use crate::language::decode::decode_body;
 use crate::run::prepared::{Claims, Quick, erased, quick};
 use crate::run::runner::Runner;
-use crate::{Diagnostic, Scenario};
+use crate::text::diagnostic::Checked;
+use crate::{Diagnostic, Scenario, syntax};
 use pessimist_check::Measure;
 use pessimist_node::internal::{Catalog, ConfigCheck, ErasedConfig};
 use pessimist_node::{Cluster, Kinds, Node, NodeId};
-use settings::Read;
+use settings::{Read, Setting};
 use std::any::type_name;
+use std::sync::Arc;
 
 /// The protocols that scenarios can name.
+#[derive(Clone)]
 pub struct Registry {
     protocols: Vec<Protocol>,
 }
 
+#[derive(Clone)]
 pub(super) struct Protocol {
     pub(super) name: &'static str,
     /// The path of the type of its configuration, by which its documentation is found.
     pub(super) config: &'static str,
     pub(super) vocabulary: Option<&'static Vocabulary>,
     pub(super) read: Read,
-    check: Box<ErasedCheck>,
+    check: Arc<ErasedCheck>,
     contacts: for<'a> fn(&ErasedConfig, &'a Cluster) -> Result<&'a [NodeId], &'static str>,
     messages: fn() -> Vec<&'static str>,
     timers: fn() -> Vec<&'static str>,
     quick: Option<Quick>,
     /// The protocol that this one is without its planted bug, if it has one.
     correct: Option<&'static str>,
+    /// If there is a declaration, it replaces `read`, `messages` and `timers`.
+    pub(super) declared: Option<Arc<Declared>>,
+}
+
+/// The description of a protocol that is only known at run time, because it is a program in another language.
+pub struct Declared {
+    /// The kinds of its messages.
+    pub messages: Vec<&'static str>,
+    /// The kinds of its timers.
+    pub timers: Vec<&'static str>,
+    /// Its settings, for the reference.
+    pub settings: Vec<Setting>,
+    /// Reads the settings from the value of a scenario's field `protocol`.
+    pub read: Box<ReadDeclared>,
+}
+
+type ReadDeclared = dyn Fn(&syntax::Node) -> Checked<ErasedConfig> + Send + Sync;
+
+/// Adds a protocol whose settings, messages and timers are declared and do not follow from its type.
+pub fn with_declared<N: Node>(
+    mut registry: Registry,
+    name: &'static str,
+    declared: Arc<Declared>,
+    check: ConfigCheck<N>,
+) -> Registry {
+    registry.insert(Protocol { declared: Some(declared), ..Protocol::new::<N>(name, None, check) });
+    registry
 }
 
 type ErasedCheck = dyn Fn(&ErasedConfig, &Cluster) -> Result<(), String> + Send + Sync;
@@ -47,23 +78,29 @@ impl Protocol {
             config: type_name::<N::Config>(),
             vocabulary,
             read: |node| decode_body::<N::Config>(node).map(ErasedConfig::new::<N>),
-            check: Box::new(move |config, cluster| check(config.of_protocol::<N>(), cluster)),
+            check: Arc::new(move |config, cluster| check(config.of_protocol::<N>(), cluster)),
             contacts: |config, cluster| N::contacts(config.of_protocol::<N>(), cluster),
             messages: N::Msg::kinds,
             timers: N::Timer::kinds,
             quick: None,
             correct: None,
+            declared: None,
         }
     }
 
     fn prepare(&self, scenario: &Scenario) -> Result<Box<dyn Runner>, Diagnostic> {
-        let config = (self.read)(&scenario.protocol.node).map_err(|mistake| scenario.unreadable_config(mistake))?;
+        let (config, messages, timers) = match self.declared.as_deref() {
+            Some(declared) => {
+                ((declared.read)(&scenario.protocol.node), declared.messages.clone(), declared.timers.clone())
+            }
+            None => ((self.read)(&scenario.protocol.node), (self.messages)(), (self.timers)()),
+        };
+        let config = config.map_err(|mistake| scenario.unreadable_config(mistake))?;
         (self.check)(&config, &scenario.plan.cluster).map_err(|why| scenario.refused_config(&why))?;
         if let Some(known) = self.vocabulary {
             vocabulary::check(known, scenario).map_err(|mistake| scenario.diagnostic(mistake))?;
         }
-        let messages = (self.messages)();
-        scenario.check_kinds(&messages, &(self.timers)())?;
+        scenario.check_kinds(&messages, &timers)?;
         scenario.check_contacts((self.contacts)(&config, &scenario.plan.cluster))?;
         let claims = Claims {
             conditions: scenario.conditions(),

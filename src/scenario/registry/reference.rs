@@ -1,7 +1,7 @@
 //! The reference of all protocols: settings, groups, operations and facts, from the registry that also runs them.
 
 use super::settings::{Setting, settings_of};
-use super::{Others, Registry, Role, Vocabulary};
+use super::{Others, Protocol, Registry, Role, Vocabulary};
 use crate::text::diagnostic::wrap;
 use pessimist_check::Property;
 use pessimist_trace::hung;
@@ -57,12 +57,19 @@ impl Registry {
         }
         // Protocols with the same description, such as a protocol and its variants, share a section.
         let mut sections: Vec<(Vec<&str>, String)> = Vec::new();
-        let settings: Vec<(&str, Vec<Setting>)> =
-            self.protocols().map(|protocol| (protocol.name, settings_of(protocol.read))).collect();
+        let settings = |protocol: &Protocol| match &protocol.declared {
+            Some(declared) => (protocol.name, declared.settings.clone()),
+            None => (protocol.name, settings_of(protocol.read)),
+        };
+        let settings: Vec<(&str, Vec<Setting>)> = self.protocols().map(settings).collect();
         for (protocol, (_, own)) in self.protocols().zip(&settings) {
             let about = documentation.protocol(protocol.config).map_or_else(String::new, |text| paragraph(&text, 2));
             let meaning = |setting: &str| documentation.setting(protocol.config, setting);
             let mut description = about + &describe(own, &settings, protocol.vocabulary, &meaning);
+            if let Some(declared) = &protocol.declared {
+                description +=
+                    &(row("MESSAGES", &declared.messages.join(" ")) + &row("TIMERS", &declared.timers.join(" ")));
+            }
             if let Some(known) = protocol.vocabulary.filter(|_| name.is_some()) {
                 let judged = Property::ALL.iter().filter(|property| known.can_judge(**property));
                 let judged: Vec<&str> = judged.map(|property| property.name()).collect();

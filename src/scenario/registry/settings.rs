@@ -12,8 +12,10 @@ use pessimist_trace::{Tree, tree_of};
 
 pub type Read = fn(&Node) -> Checked<ErasedConfig>;
 
+/// One setting of a protocol.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Setting {
+    /// Its name in scenarios.
     pub name: String,
     /// The accepted values, such as `a duration` or `Never or Epoch`.
     pub accepted: String,

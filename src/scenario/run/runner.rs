@@ -7,6 +7,7 @@ use pessimist_check::watch::Wanted;
 use pessimist_check::{Feature, Judge, Measures, Traffic};
 use pessimist_kernel::search::{Bounds, NoSpace, Space};
 use pessimist_kernel::{Act, Plan, Script, StopReason, Stuck, Taken};
+use pessimist_node::internal::{ProgramFailure, describe_failure, failure_text};
 use pessimist_node::{EventId, SimSpan, SimTime};
 use pessimist_trace::Lines;
 use std::cell::{Cell, RefCell};
@@ -101,8 +102,8 @@ pub enum Failure {
     Interrupted,
     #[error("the trace cannot be written: {0}")]
     Output(#[from] std::io::Error),
-    /// The protocol's own code panicked.
-    #[error("the protocol's code panicked: {0}")]
+    /// The protocol's own code panicked, or its program failed.
+    #[error("{}", describe_failure(.0))]
     Panicked(String),
     /// An event of the schedule cannot happen.
     #[error("{0}")]
@@ -143,9 +144,10 @@ pub fn caught<R>(run: impl FnOnce() -> R) -> Result<R, Failure> {
     let result = catch_unwind(AssertUnwindSafe(run));
     RUNS_PROTOCOL.set(outer);
     result.map_err(|panic| {
-        let text = panic.downcast_ref::<String>().map(String::as_str);
-        let text = text.or_else(|| panic.downcast_ref::<&str>().copied());
-        Failure::Panicked(text.unwrap_or("without a message").to_owned())
+        if let Some(failure) = panic.downcast_ref::<ProgramFailure>() {
+            LOCATION.set(failure.place.clone());
+        }
+        Failure::Panicked(failure_text(&*panic))
     })
 }
 

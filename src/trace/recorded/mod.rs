@@ -16,6 +16,7 @@ mod tests;
 
 pub use entry::{Content, Entry, Written};
 pub use text::{decoded_leniently, with_line_feeds};
+pub use values::lasting;
 pub use version_1::scenario_hash;
 
 use crate::Tree;

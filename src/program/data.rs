@@ -1,0 +1,115 @@
+//! The values of a program: those of JSON, and also sets, tuples, maps with any keys, and nodes.
+
+use crate::list::List;
+use crate::text::cut;
+use pessimist_node::{Cluster, Datum, LocalSpan, NodeId, SortedMap, SortedSet};
+use pessimist_trace::outline_of;
+use serde::{Serialize, Serializer};
+use std::sync::Arc;
+
+/// A value. Sets and maps are sorted, so equal values have the same form in every language.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Data {
+    Nothing,
+    Bool(bool),
+    Int(i64),
+    /// The bits of a number with a fraction, so that it can be compared and hashed.
+    Real(u64),
+    /// A text that is the name of a node. The program sees the text; a search with symmetry can rename the node.
+    Node(NodeId),
+    Text(Arc<str>),
+    List(List),
+    Tuple(List),
+    Set(Arc<SortedSet<Data>>),
+    Map(Arc<SortedMap<Data, Data>>),
+}
+
+/// A value, or the reason why it cannot be read.
+pub type Read<T> = Result<T, String>;
+
+impl Data {
+    pub fn from_text(text: &str, cluster: Option<&Cluster>) -> Data {
+        cluster.and_then(|cluster| cluster.find(text)).map_or_else(|| Data::Text(text.into()), Data::Node)
+    }
+
+    pub fn from_datum(datum: &Datum, cluster: &Cluster) -> Data {
+        match datum {
+            Datum::Absent => Data::Nothing,
+            Datum::Int(number) => Data::Int(*number),
+            Datum::Text(text) => Data::from_text(text, Some(cluster)),
+            Datum::List(items) => Data::List(items.iter().map(|item| Data::from_datum(item, cluster)).collect()),
+        }
+    }
+
+    /// Converts the value to one that clients and checks understand.
+    pub fn datum(&self, cluster: &Cluster) -> Read<Datum> {
+        Ok(match self {
+            Data::Nothing => Datum::Absent,
+            Data::Int(number) => Datum::Int(*number),
+            Data::Text(text) => Datum::Text(text.clone()),
+            Data::Node(node) => Datum::Text(cluster.name(*node).into()),
+            Data::List(items) | Data::Tuple(items) => {
+                Datum::List(items.iter().map(|item| item.datum(cluster)).collect::<Read<_>>()?)
+            }
+            other => return other.refuse("a whole number, a text, a list of them, or nothing", cluster),
+        })
+    }
+
+    /// Returns the items of a list, a tuple or a set.
+    pub fn items(&self) -> Option<Vec<&Data>> {
+        match self {
+            Data::List(items) | Data::Tuple(items) => Some(items.iter().collect()),
+            Data::Set(items) => Some(items.iter().collect()),
+            _ => None,
+        }
+    }
+
+    pub fn node(&self, cluster: &Cluster) -> Read<NodeId> {
+        match self {
+            Data::Node(node) => Ok(*node),
+            other => other.refuse(&format!("one of the nodes {}", cut(&cluster.names().join(" "), 60)), cluster),
+        }
+    }
+
+    /// Reads a duration such as `"150ms"`, or a number of milliseconds.
+    pub fn span(&self, cluster: &Cluster) -> Read<LocalSpan> {
+        match *self {
+            Data::Text(ref text) => text.parse(),
+            Data::Int(millis @ 0..) => Ok(LocalSpan((millis as u64).saturating_mul(1_000_000))),
+            Data::Real(bits) if f64::from_bits(bits) >= 0.0 => Ok(LocalSpan((f64::from_bits(bits) * 1e6) as u64)),
+            _ => self.refuse("a duration such as \"150ms\"", cluster),
+        }
+    }
+
+    /// Returns the error for a value that is not the expected one.
+    pub fn refuse<T>(&self, expected: &str, cluster: &Cluster) -> Read<T> {
+        Err(format!("expected {expected}, found {}", cut(&outline_of(self, cluster).to_string(), 60)))
+    }
+}
+
+/// A value with a tag that begins with `$`. Only the fingerprints of a search contain the tag: without it, nothing, `false`, 0 and the first
+/// node would have the same bytes.
+pub struct Tagged<'a, T>(pub &'static str, pub &'a T);
+
+impl<T: Serialize> Serialize for Tagged<'_, T> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_newtype_struct(self.0, self.1)
+    }
+}
+
+impl Serialize for Data {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        match self {
+            Data::Nothing => Tagged("$nothing", &None::<bool>).serialize(serializer),
+            Data::Bool(value) => Tagged("$bool", value).serialize(serializer),
+            Data::Int(number) => Tagged("$int", number).serialize(serializer),
+            Data::Real(bits) => Tagged("$real", &f64::from_bits(*bits)).serialize(serializer),
+            Data::Node(node) => Tagged("$node", node).serialize(serializer),
+            Data::Text(text) => Tagged("$text", text).serialize(serializer),
+            Data::List(items) => Tagged("$list", items).serialize(serializer),
+            Data::Tuple(items) => Tagged("$tuple", items).serialize(serializer),
+            Data::Set(items) => Tagged("$set", &**items).serialize(serializer),
+            Data::Map(entries) => Tagged("$map", &**entries).serialize(serializer),
+        }
+    }
+}

@@ -1,0 +1,133 @@
+//! Values as JSON. An object whose only key is `$set`, `$tuple` or `$map` stands for a value that JSON does not have.
+
+use crate::data::{Data, Read};
+use crate::text::cut;
+use pessimist_node::Cluster;
+use serde_json::Value as Json;
+use std::fmt::Write;
+use std::sync::Arc;
+
+/// Returns the error for a part of an answer that is not the expected one.
+pub fn refuse<T>(expected: &str, found: &Json) -> Read<T> {
+    Err(format!("expected {expected}, found {}", cut(&found.to_string(), 60)))
+}
+
+/// Reads a value. With a cluster, the names of its nodes become nodes.
+pub fn read(json: &Json, cluster: Option<&Cluster>) -> Read<Data> {
+    Ok(match json {
+        Json::Null => Data::Nothing,
+        Json::Bool(value) => Data::Bool(*value),
+        // The parser rounds a larger whole number to one with a fraction, so this limit applies to both.
+        Json::Number(number) => match (number.as_i64(), number.as_f64()) {
+            (Some(whole), _) => Data::Int(whole),
+            (None, Some(real)) if real.abs() < i64::MAX as f64 => Data::Real(real.to_bits()),
+            _ => return refuse("a number between -2^63 and 2^63", json),
+        },
+        Json::String(text) => Data::from_text(text, cluster),
+        Json::Array(_) => Data::List(read_all(json, cluster)?.into_iter().collect()),
+        Json::Object(fields) => {
+            let only = fields.iter().next().filter(|_| fields.len() == 1);
+            let mut entries = Vec::new();
+            match only.map(|(name, value)| (name.as_str(), value)) {
+                Some(("$set", items)) => {
+                    return Ok(Data::Set(Arc::new(read_all(items, cluster)?.into_iter().collect())));
+                }
+                Some(("$tuple", items)) => return Ok(Data::Tuple(read_all(items, cluster)?.into_iter().collect())),
+                Some(("$list", _)) => return refuse("$list only for a field of the state or of a write", json),
+                Some(("$map", pairs)) => {
+                    for pair in items(pairs)? {
+                        let [key, value] = items(pair)? else { return refuse("a key and its value", pair) };
+                        entries.push((read(key, cluster)?, read(value, cluster)?));
+                    }
+                }
+                _ => {
+                    for (key, value) in fields {
+                        entries.push((Data::from_text(key, cluster), read(value, cluster)?));
+                    }
+                }
+            }
+            Data::Map(Arc::new(entries.into_iter().collect()))
+        }
+    })
+}
+
+pub fn items(json: &Json) -> Read<&[Json]> {
+    json.as_array().map_or_else(|| refuse("a list", json), |items| Ok(items.as_slice()))
+}
+
+pub fn text(json: &Json) -> Read<&str> {
+    json.as_str().map_or_else(|| refuse("a text", json), Ok)
+}
+
+pub fn read_all(json: &Json, cluster: Option<&Cluster>) -> Read<Vec<Data>> {
+    items(json)?.iter().map(|item| read(item, cluster)).collect()
+}
+
+/// A line of JSON that is being written. The same value always has the same text.
+pub struct Line<'a> {
+    pub text: String,
+    pub cluster: &'a Cluster,
+}
+
+impl Line<'_> {
+    pub fn raw(&mut self, text: &str) -> &mut Self {
+        self.text.push_str(text);
+        self
+    }
+
+    pub fn quoted(&mut self, text: &str) -> &mut Self {
+        match text.bytes().all(|byte| byte >= b' ' && byte != b'"' && byte != b'\\') {
+            true => self.raw("\"").raw(text).raw("\""),
+            false => self.raw(&Json::from(text).to_string()),
+        }
+    }
+
+    /// Begins an item of a list or an object: writes a comma, unless the item is the first.
+    pub fn item(&mut self) -> &mut Self {
+        if self.text.ends_with(['[', '{']) { self } else { self.raw(",") }
+    }
+
+    /// Begins a field of an object.
+    pub fn field(&mut self, name: &str) -> &mut Self {
+        self.item().quoted(name).raw(":")
+    }
+
+    pub fn list(&mut self, items: &mut dyn Iterator<Item = &Data>) -> &mut Self {
+        self.raw("[");
+        items.for_each(|item| _ = self.item().data(item));
+        self.raw("]")
+    }
+
+    pub fn data(&mut self, data: &Data) -> &mut Self {
+        let cluster = self.cluster;
+        match data {
+            Data::Nothing => self.raw("null"),
+            Data::Bool(value) => self.raw(if *value { "true" } else { "false" }),
+            Data::Int(number) => {
+                _ = write!(self.text, "{number}");
+                self
+            }
+            Data::Real(bits) => self.raw(&Json::from(f64::from_bits(*bits)).to_string()),
+            Data::Node(node) => self.quoted(cluster.name(*node)),
+            Data::Text(text) => self.quoted(text),
+            Data::List(items) => self.list(&mut items.iter()),
+            Data::Tuple(items) => self.raw("{").field("$tuple").list(&mut items.iter()).raw("}"),
+            Data::Set(items) => self.raw("{").field("$set").list(&mut items.iter()).raw("}"),
+            Data::Map(entries) if entries.keys().all(is_field_name) => {
+                self.raw("{");
+                entries.iter().for_each(|(key, value)| _ = self.item().data(key).raw(":").data(value));
+                self.raw("}")
+            }
+            Data::Map(entries) => {
+                self.raw("{").field("$map").raw("[");
+                entries.iter().for_each(|(key, value)| _ = self.item().list(&mut [key, value].into_iter()));
+                self.raw("]}")
+            }
+        }
+    }
+}
+
+/// Returns whether a key of a map can be the name of a field in JSON.
+fn is_field_name(key: &Data) -> bool {
+    matches!(key, Data::Node(_)) || matches!(key, Data::Text(text) if !text.starts_with('$'))
+}

@@ -1,0 +1,196 @@
+//! The languages that have a library, and the commands that compile and start their programs.
+
+use crate::data::Read;
+use crate::process::cannot_run;
+use crate::text::printable;
+use std::ffi::OsString;
+use std::fs;
+use std::hash::{BuildHasher, RandomState};
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+
+/// A language for which Pessimist has a library.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Language {
+    /// Python 3.9 or later.
+    Python,
+    /// JavaScript, with Node.js 18 or later.
+    JavaScript,
+    /// Go 1.21 or later.
+    Go,
+    /// Java 17 or later.
+    Java,
+}
+
+impl Language {
+    /// All languages.
+    pub const ALL: &[Language] = &[Language::Python, Language::JavaScript, Language::Go, Language::Java];
+
+    /// Returns its name in lower case.
+    pub const fn name(self) -> &'static str {
+        ["python", "javascript", "go", "java"][self as usize]
+    }
+
+    /// Returns the name of the file that starts the program in a folder.
+    pub const fn main_file(self) -> &'static str {
+        ["main.py", "main.mjs", "main.go", "Main.java"][self as usize]
+    }
+
+    /// Returns the name and the text of its library, which belongs next to a program's own files.
+    pub const fn library(self) -> (&'static str, &'static str) {
+        match self {
+            Language::Python => ("pessimist.py", include_str!("../../languages/python/pessimist.py")),
+            Language::JavaScript => ("pessimist.mjs", include_str!("../../languages/javascript/pessimist.mjs")),
+            Language::Go => ("pessimist.go", include_str!("../../languages/go/pessimist.go")),
+            Language::Java => ("Pessimist.java", include_str!("../../languages/java/Pessimist.java")),
+        }
+    }
+
+    /// Returns the language of a source file, by its extension.
+    pub fn from_file(path: &Path) -> Option<Language> {
+        match path.extension()?.to_str()?.to_ascii_lowercase().as_str() {
+            "py" => Some(Language::Python),
+            "mjs" | "js" => Some(Language::JavaScript),
+            "go" => Some(Language::Go),
+            "java" => Some(Language::Java),
+            _ => None,
+        }
+    }
+
+    /// Returns the languages whose main files are in a folder.
+    pub fn in_folder(folder: &Path) -> Vec<Language> {
+        Language::ALL.iter().copied().filter(|language| folder.join(language.main_file()).is_file()).collect()
+    }
+}
+
+/// A program that is ready to be started any number of times.
+pub struct Launcher {
+    /// Its name in messages.
+    pub name: String,
+    words: Vec<OsString>,
+    /// The folder with the compiled program, which is deleted with the launcher.
+    build: Option<PathBuf>,
+}
+
+impl Launcher {
+    pub fn from_command(command: &str) -> Read<Launcher> {
+        let words = split(command)?;
+        let source = words.iter().rev().find(|word| Language::from_file(word.as_ref()).is_some());
+        let named = source.or(words.first()).ok_or("expected a command such as 'python3 raft.py', found none")?;
+        Ok(Launcher {
+            name: file_name(named.as_ref()),
+            words: words.iter().map(OsString::from).collect(),
+            build: None,
+        })
+    }
+
+    pub fn from_path(path: &Path) -> Read<Launcher> {
+        let shown = path.display();
+        let file = match Language::in_folder(path)[..] {
+            [language] => path.join(language.main_file()),
+            [one, other, ..] => {
+                return Err(format!(
+                    "{shown} has both {} and {}; name one of them",
+                    one.main_file(),
+                    other.main_file()
+                ));
+            }
+            [] if path.is_dir() => {
+                let accepted: Vec<&str> = Language::ALL.iter().map(|language| language.main_file()).collect();
+                return Err(format!("{shown} contains no program; expected one of the files {}", accepted.join(" ")));
+            }
+            [] if !path.exists() => return Err(format!("there is no file or folder {shown}")),
+            [] => path.to_owned(),
+        };
+        // An absolute path is not looked up as a command, and cannot be taken for an option.
+        let file = std::path::absolute(file).map_err(|error| format!("{shown} cannot be opened: {error}"))?;
+        let mut launcher = Launcher { name: file_name(&file), words: Vec::new(), build: None };
+        launcher.words = match Language::from_file(&file) {
+            Some(Language::Python) => vec![if cfg!(windows) { "python" } else { "python3" }.into(), file.into()],
+            Some(Language::JavaScript) => vec!["node".into(), file.into()],
+            Some(Language::Go) => launcher.compile_go(&file, path.is_dir())?,
+            Some(Language::Java) => launcher.compile_java(&file)?,
+            None => vec![file.into()],
+        };
+        Ok(launcher)
+    }
+
+    pub fn command(&self) -> Command {
+        let mut command = Command::new(&self.words[0]);
+        command.args(&self.words[1..]);
+        command
+    }
+
+    /// Compiles all sources of a folder, or one source with the library.
+    fn compile_go(&mut self, file: &Path, is_folder: bool) -> Read<Vec<OsString>> {
+        let program = self.build_folder()?.join(format!("program{}", std::env::consts::EXE_SUFFIX));
+        let folder = file.parent().unwrap_or(file);
+        let names = fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| file_name(&entry.path()));
+        let is_source = |name: &String| {
+            name.ends_with(".go") && !name.ends_with("_test.go") && !name.starts_with(['.', '_', '-'])
+        };
+        let is_named = |name: &String| is_folder || *name == self.name || name == Language::Go.library().0;
+        let mut sources: Vec<String> = names.filter(is_source).filter(is_named).collect();
+        sources.sort();
+        self.compile(
+            Command::new("go").args(["build", "-trimpath", "-o"]).arg(&program).args(sources).current_dir(folder),
+        )?;
+        Ok(vec![program.into()])
+    }
+
+    fn compile_java(&mut self, file: &Path) -> Read<Vec<OsString>> {
+        let (build, folder) = (self.build_folder()?, file.parent().unwrap_or(file));
+        let mut javac = Command::new("javac");
+        javac.args(["-encoding", "UTF-8", "-parameters", "-proc:none", "-cp", ".", "-d"]).arg(&build);
+        self.compile(javac.arg(Path::new(".").join(&self.name)).current_dir(folder))?;
+        let words = ["java", "-XX:+UseSerialGC", "-Xmx1g", "-ea", "-cp"].map(OsString::from);
+        Ok(words.into_iter().chain([build.into(), file.file_stem().unwrap_or_default().to_owned()]).collect())
+    }
+
+    fn build_folder(&mut self) -> Read<PathBuf> {
+        let folder = std::env::temp_dir().join(format!("pessimist-{:016x}", RandomState::new().hash_one(&self.name)));
+        fs::create_dir(&folder).map_err(|error| format!("{} cannot be created: {error}", folder.display()))?;
+        Ok(self.build.insert(folder).clone())
+    }
+
+    fn compile(&self, compiler: &mut Command) -> Read<()> {
+        let failed = |why: String| format!("{} does not compile:\n  {}", self.name, printable(&why));
+        let output = compiler.stdin(Stdio::null()).output().map_err(|error| failed(cannot_run(compiler, &error)))?;
+        if output.status.success() {
+            Ok(())
+        } else {
+            Err(failed(String::from_utf8_lossy(&output.stderr).into_owned()))
+        }
+    }
+}
+
+impl Drop for Launcher {
+    fn drop(&mut self) {
+        _ = self.build.as_ref().map(fs::remove_dir_all);
+    }
+}
+
+fn file_name(path: &Path) -> String {
+    path.file_name().unwrap_or(path.as_os_str()).to_string_lossy().into_owned()
+}
+
+/// Splits a command into words at spaces outside of quotes.
+fn split(command: &str) -> Read<Vec<String>> {
+    let (mut words, mut word, mut quote) = (Vec::new(), None::<String>, None);
+    for letter in command.chars() {
+        match (letter, quote) {
+            ('\'' | '"', None) => {
+                quote = Some(letter);
+                word.get_or_insert_default();
+            }
+            (_, Some(open)) if open == letter => quote = None,
+            (_, None) if letter.is_whitespace() => words.extend(word.take()),
+            _ => word.get_or_insert_default().push(letter),
+        }
+    }
+    match quote {
+        Some(quote) => Err(format!("expected a second {quote} in the command {command}")),
+        None => Ok(words.into_iter().chain(word).collect()),
+    }
+}

@@ -1,0 +1,105 @@
+#![doc = include_str!("README.md")]
+
+// The values of a program.
+mod data;
+mod json;
+mod list;
+mod record;
+
+// What it says about itself, and one step.
+mod answer;
+mod declaration;
+mod facts;
+mod question;
+mod settings;
+
+// The nodes in a run.
+mod client;
+mod node;
+
+// The processes that answer, and the answers that they have given.
+mod language;
+mod memory;
+mod process;
+mod text;
+mod workers;
+
+#[cfg(test)]
+mod tests;
+
+pub use language::Language;
+pub use workers::{Connection, Duty};
+
+/// Names for the other layers. The crate `pessimist` hides them, so they can change.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::settings::with_program;
+}
+
+use language::Launcher;
+use std::fmt;
+use std::path::Path;
+use std::sync::Arc;
+use workers::Workers;
+
+/// The version of the lines that the simulator and a program exchange.
+pub const FORMAT_VERSION: u64 = 1;
+
+/// A running program with one or more protocols. Clones share its processes, which end when the last clone is dropped.
+#[derive(Clone)]
+pub struct Program(Arc<Workers>);
+
+/// The reason why a program cannot be started, in words for its author.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct StartError(String);
+
+impl Program {
+    /// Starts the program in a source file, or in a folder with a [main file](Language::main_file). Compiles it first if its language needs that.
+    pub fn open(path: &Path) -> Result<Program, StartError> {
+        Program::launch(Launcher::from_path(path).map_err(StartError)?)
+    }
+
+    /// Starts a command such as `python3 raft.py`. Quotes group words; there is no shell.
+    pub fn from_command(command: &str) -> Result<Program, StartError> {
+        Program::launch(Launcher::from_command(command).map_err(StartError)?)
+    }
+
+    /// Starts a program that is no process, such as code in a web page. `connect` creates an instance of it that shares nothing with the others.
+    /// Messages call the program `name`.
+    pub fn from_connections(
+        name: &str,
+        connect: impl Fn(Duty) -> Result<Box<dyn Connection>, String> + Send + Sync + 'static,
+    ) -> Result<Program, StartError> {
+        let workers = Workers::start(name, Box::new(connect));
+        Ok(Program(Arc::new(workers.map_err(|why| StartError(format!("{name} does not start: {why}")))?)))
+    }
+
+    fn launch(launcher: Launcher) -> Result<Program, StartError> {
+        let name = launcher.name.clone();
+        Program::from_connections(&name, move |duty| Ok(Box::new(process::Process::start(launcher.command(), duty)?)))
+    }
+
+    /// Returns the name of the program in messages, such as `raft.py`.
+    pub fn name(&self) -> &str {
+        &self.0.name
+    }
+
+    /// Returns the names of its protocols, by which scenarios choose them.
+    pub fn protocols(&self) -> impl Iterator<Item = &'static str> + '_ {
+        self.0.declaration.protocols.iter().map(|protocol| protocol.name)
+    }
+}
+
+impl fmt::Debug for Program {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_tuple("Program").field(&self.name()).finish()
+    }
+}
+
+impl fmt::Display for StartError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.0)
+    }
+}
+
+impl std::error::Error for StartError {}

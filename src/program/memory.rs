@@ -1,0 +1,63 @@
+//! The answers that a program has given. A step is a pure function, and most steps of a sweep or a search have occurred before.
+
+#![expect(clippy::disallowed_types, reason = "the map is never iterated")]
+
+use crate::answer::Answer;
+use std::collections::HashMap;
+use std::sync::{Mutex, MutexGuard, PoisonError};
+
+/// Maximum memory for the answers of one program, in bytes: our choice.
+pub const LIMIT: usize = 256 << 20;
+
+/// Number of parts, each with its own lock, so that threads seldom wait for each other.
+const PARTS: usize = 64;
+
+/// Answers by the fingerprint of their question.
+pub struct Memory {
+    parts: Vec<Mutex<Part>>,
+    limit: usize,
+}
+
+#[derive(Default)]
+struct Part {
+    answers: HashMap<u128, Answer>,
+    bytes: usize,
+}
+
+impl Memory {
+    pub fn new(limit: usize) -> Self {
+        Memory { parts: (0..PARTS).map(|_| Mutex::default()).collect(), limit }
+    }
+
+    fn part(&self, question: u128) -> MutexGuard<'_, Part> {
+        self.parts[(question >> 64) as u32 as usize % PARTS].lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub fn get(&self, question: u128) -> Option<Answer> {
+        self.part(question).answers.get(&question).cloned()
+    }
+
+    /// Remembers the answer that was read from `line`. A full part is emptied, which costs less than to track the answers that were used last.
+    pub fn keep(&self, question: u128, answer: Answer, line: &str) {
+        let (bytes, limit) = (estimated_size(line), self.limit / PARTS);
+        let mut part = self.part(question);
+        if bytes > limit {
+            return;
+        }
+        if part.bytes + bytes > limit {
+            *part = Part::default();
+        }
+        part.bytes += bytes;
+        part.answers.insert(question, answer);
+    }
+}
+
+/// Estimates the bytes that an answer takes, generously: an entry of the map, its texts, its values, and an allocation for each list and object.
+fn estimated_size(line: &str) -> usize {
+    let size = |byte: u8| match byte {
+        b',' | b':' => 64,
+        b'[' | b'{' => 192,
+        _ => 1,
+    };
+    256 + line.bytes().map(size).sum::<usize>()
+}

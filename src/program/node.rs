@@ -1,0 +1,199 @@
+//! The node type of all programs: its handlers ask the program, or run the built-in client.
+
+use crate::answer::{Answer, Fault};
+use crate::client::Client;
+use crate::data::Data;
+use crate::json::Line;
+use crate::question::{Input, Question, write_fields};
+use crate::record::Record;
+use crate::settings::Config;
+use crate::text::printable;
+use pessimist_node::internal::ProgramFailure;
+use pessimist_node::{Badge, ClockReading, Cluster, Ctx, Node, NodeId, Operation, fingerprint};
+use serde::{Serialize, Serializer};
+use std::cmp::Ordering;
+use std::fmt;
+use std::hash::{Hash, Hasher};
+use std::sync::Arc;
+
+/// Maximum number of random choices in one step: our choice. Each of them repeats the question.
+const MOST_CHOICES: usize = 1000;
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct ProgramNode {
+    state: State,
+    context: SharedContext,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+enum State {
+    Program(Record, Badge),
+    Client(Client),
+}
+
+/// The part of each question that is the same for all nodes of a run.
+pub struct Context {
+    pub config: Config,
+    /// The fields `protocol`, `nodes` and `settings` as JSON, and their fingerprint.
+    pub fields: String,
+    pub print: u128,
+}
+
+impl Context {
+    fn new(config: &Config, cluster: &Cluster) -> Context {
+        let mut line = Line { text: String::from("\"protocol\":"), cluster };
+        line.quoted(config.protocol().name).field("nodes").raw("{");
+        for group in cluster.groups() {
+            let members: Vec<Data> = group.members.iter().copied().map(Data::Node).collect();
+            line.field(&group.name).list(&mut members.iter());
+        }
+        write_fields(line.raw("}").field("settings"), config.settings.fields());
+        Context { config: config.clone(), print: fingerprint(&line.text), fields: line.text }
+    }
+
+    fn question<'a, 'c: 'a>(
+        &'a self,
+        ctx: &Ctx<'c, ProgramNode>,
+        state: Option<&'a Record>,
+        input: Input<'a>,
+    ) -> Question<'a> {
+        Question {
+            context: self,
+            cluster: ctx.cluster(),
+            me: ctx.me(),
+            state,
+            input,
+            chosen: Vec::new(),
+            clock: None,
+        }
+    }
+
+    /// Asks the program until it has all that it needs, requests its effects, and returns the new state.
+    fn step(&self, ctx: &mut Ctx<ProgramNode>, state: Option<&Record>, input: Input<'_>) -> State {
+        let mut question = self.question(ctx, state, input);
+        loop {
+            match self.config.program.0.answer(&question) {
+                Answer::Done(step) => {
+                    step.effects.iter().for_each(|effect| ctx.effect(effect.clone()));
+                    return State::Program(step.state.clone(), step.badge.clone());
+                }
+                Answer::Choose(_) if question.chosen.len() == MOST_CHOICES => {
+                    let text = format!("expected at most {MOST_CHOICES} random choices in one step, found more");
+                    self.fail(&question, &Fault { text, place: None })
+                }
+                Answer::Choose(bound) => question.chosen.push(ctx.choose(bound)),
+                Answer::Clock => {
+                    let (wall, (_, latest)) = (ctx.now(), ctx.now_interval());
+                    question.clock = Some(ClockReading { wall, error: latest.since(wall), uptime: ctx.uptime() });
+                }
+                Answer::Failed(fault) => self.fail(&question, &fault),
+            }
+        }
+    }
+
+    /// Ends the run, as a panic of a protocol in Rust does.
+    fn fail(&self, question: &Question<'_>, fault: &Fault) -> ! {
+        let text = format!("{}\n  {}", question.describe(), printable(&fault.text));
+        ProgramFailure { program: self.config.program.name().to_owned(), text, place: fault.place.clone() }.raise()
+    }
+}
+
+impl Node for ProgramNode {
+    type Config = Config;
+    type Msg = Record;
+    type Timer = Record;
+    type Disk = Record;
+
+    fn boot(ctx: &mut Ctx<Self>, config: &Config, disk: &Record) -> Self {
+        let context = Context::new(config, ctx.cluster());
+        let state = match config.protocol().runs_in(&ctx.cluster().group_of(ctx.me()).name) {
+            true => context.step(ctx, None, Input::Boot(disk)),
+            false => State::Client(Client::default()),
+        };
+        ProgramNode { state, context: SharedContext(Arc::new(context)) }
+    }
+
+    fn on_message(&mut self, ctx: &mut Ctx<Self>, from: NodeId, message: Record) {
+        let (context, input) = (&self.context.0, Input::Message(from, &message));
+        match &mut self.state {
+            State::Program(state, _) => self.state = context.step(ctx, Some(state), input),
+            State::Client(client) => {
+                if let Err(text) = client.on_message(ctx, &context.config, from, &message) {
+                    context.fail(&context.question(ctx, None, input), &Fault { text, place: None });
+                }
+            }
+        }
+    }
+
+    fn on_timer(&mut self, ctx: &mut Ctx<Self>, timer: Record) {
+        match &mut self.state {
+            State::Program(state, _) => self.state = self.context.0.step(ctx, Some(state), Input::Timer(&timer)),
+            State::Client(client) => client.on_timer(ctx, &self.context.0.config, &timer),
+        }
+    }
+
+    fn on_request(&mut self, ctx: &mut Ctx<Self>, operation: Operation) {
+        match &mut self.state {
+            State::Program(state, _) => {
+                self.state = self.context.0.step(ctx, Some(state), Input::Operation(&operation))
+            }
+            State::Client(client) => client.on_operation(ctx, &self.context.0.config, &operation),
+        }
+    }
+
+    fn contacts<'a>(config: &Config, cluster: &'a Cluster) -> Result<&'a [NodeId], &'static str> {
+        let protocol = config.protocol();
+        let has_clients = cluster.groups().iter().any(|group| !protocol.runs_in(&group.name));
+        if has_clients { Ok(protocol.servers(cluster)) } else { Err("it has no built-in clients") }
+    }
+
+    fn badge(&self) -> Badge {
+        match &self.state {
+            State::Program(_, badge) => badge.clone(),
+            State::Client(_) => Badge::role("client"),
+        }
+    }
+}
+
+impl Serialize for ProgramNode {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        match &self.state {
+            State::Program(state, _) => state.serialize(serializer),
+            State::Client(client) => client.serialize(serializer),
+        }
+    }
+}
+
+/// The context is no part of a node's state, so any two are equal.
+#[derive(Clone)]
+struct SharedContext(Arc<Context>);
+
+impl PartialEq for SharedContext {
+    fn eq(&self, _: &Self) -> bool {
+        true
+    }
+}
+
+impl Eq for SharedContext {}
+
+impl PartialOrd for SharedContext {
+    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
+        Some(self.cmp(other))
+    }
+}
+
+impl Ord for SharedContext {
+    fn cmp(&self, _: &Self) -> Ordering {
+        Ordering::Equal
+    }
+}
+
+impl Hash for SharedContext {
+    fn hash<H: Hasher>(&self, _: &mut H) {}
+}
+
+impl fmt::Debug for SharedContext {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("..")
+    }
+}

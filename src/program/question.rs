@@ -1,0 +1,146 @@
+//! The question for one step. It has everything on which the answer may depend.
+
+use crate::data::Data;
+use crate::json::Line;
+use crate::list::List;
+use crate::node::Context;
+use crate::record::{Kind, Name, Record};
+use crate::text::cut;
+use pessimist_node::internal::value_in;
+use pessimist_node::{ClockReading, Cluster, Datum, NodeId, Op, Operation, Retry, SortedMap, fingerprint};
+use pessimist_trace::outline_of;
+
+/// Minimum length of a list of which only the changes are sent: our choice.
+const LONG: usize = 16;
+
+#[derive(Clone, Copy, Hash)]
+pub enum Input<'a> {
+    /// The node starts with this disk.
+    Boot(&'a Record),
+    Message(NodeId, &'a Record),
+    Timer(&'a Record),
+    Operation(&'a Operation),
+}
+
+pub struct Question<'a> {
+    pub context: &'a Context,
+    pub cluster: &'a Cluster,
+    pub me: NodeId,
+    /// The node's state; `None` before it has booted.
+    pub state: Option<&'a Record>,
+    pub input: Input<'a>,
+    /// The random numbers and the clock, if the program has asked for them in this step.
+    pub chosen: Vec<u32>,
+    pub clock: Option<ClockReading>,
+}
+
+/// The long lists that one process has received last, by the hash of the node's name and by the field of its state.
+pub type SentLists = SortedMap<(u64, Name), List>;
+
+impl Question<'_> {
+    /// Returns the fingerprint of everything except the clock.
+    pub fn print(&self) -> u128 {
+        fingerprint(&(self.context.print, self.me, self.state, self.input, &self.chosen))
+    }
+
+    /// Returns the question as a line. With `sent`, long lists refer to those that the process has received before.
+    pub fn line(&self, mut sent: Option<&mut SentLists>) -> String {
+        let mut line = Line { text: String::from("{"), cluster: self.cluster };
+        self.write_input(&mut line);
+        line.field("me").data(&Data::Node(self.me)).item().raw(&self.context.fields);
+        if !self.chosen.is_empty() {
+            line.field("chosen").raw(&format!("{:?}", self.chosen));
+        }
+        if let Some(ClockReading { wall, error, uptime }) = self.clock {
+            line.field("clock").raw(&format!(r#"{{"now":{},"error":{},"uptime":{}}}"#, wall.0, error.0, uptime.0));
+        }
+        line.field("state");
+        let Some(state) = self.state else { return line.text + "null}" };
+        line.raw("{");
+        for (name, value) in state.fields() {
+            line.field(name.as_str());
+            match (value, &mut sent) {
+                (Data::List(list), Some(sent)) if list.len() >= LONG => {
+                    let before = sent.insert((self.me.name_hash(), *name), list.clone());
+                    let kept = before.map_or(0, |before| before.shared_with(list));
+                    line.raw(&format!(r#"{{"$list":[{kept},"#)).list(&mut list.from(kept)).raw("]}")
+                }
+                _ => line.data(value),
+            };
+        }
+        line.text + "}}"
+    }
+
+    fn write_input(&self, line: &mut Line<'_>) {
+        let (on, record) = match self.input {
+            Input::Boot(disk) => return write_fields(line.field("on").quoted("boot").field("disk"), disk.fields()),
+            Input::Message(_, message) => ("message", message),
+            Input::Timer(timer) => ("timer", timer),
+            Input::Operation(operation) => {
+                let (kind, fields) = request(&operation.op, self.cluster);
+                ("operation", &Record::new(Kind::plain(kind), fields))
+            }
+        };
+        write_fields(line.field("on").quoted(on).field("kind").quoted(record.name()).field("with"), record.fields());
+        match self.input {
+            Input::Message(from, _) => _ = line.field("from").data(&Data::Node(from)),
+            Input::Operation(Operation { id, timeout, retry, .. }) => {
+                let timeout = timeout.map_or(Data::Nothing, |span| Data::Text(span.to_string().into()));
+                line.field("id").data(&Data::Int(id.0.into())).field("timeout").data(&timeout);
+                line.field("retry").data(&Data::Bool(*retry == Retry::UntilTimeout));
+            }
+            Input::Boot(_) | Input::Timer(_) => {}
+        }
+    }
+
+    /// Describes the step to people: `n1 gets Vote {term: 1} from n2`.
+    pub fn describe(&self) -> String {
+        let (me, shown) =
+            (self.cluster.name(self.me), |record| cut(&outline_of(record, self.cluster).to_string(), 80));
+        match self.input {
+            Input::Boot(_) => format!("{me} boots"),
+            Input::Message(from, message) => format!("{me} gets {} from {}", shown(message), self.cluster.name(from)),
+            Input::Timer(timer) => format!("the timer {} of {me} fires", shown(timer)),
+            Input::Operation(operation) => {
+                format!("{me} begins the operation {}", cut(&operation.op.to_string(), 80))
+            }
+        }
+    }
+}
+
+pub fn write_fields(line: &mut Line<'_>, fields: &SortedMap<Name, Data>) {
+    line.raw("{");
+    fields.iter().for_each(|(name, value)| _ = line.field(name.as_str()).data(value));
+    line.raw("}");
+}
+
+/// Returns the kind and the fields with which a program gets an operation.
+pub fn request(op: &Op, cluster: &Cluster) -> (&'static str, SortedMap<Name, Data>) {
+    let data = |datum: &Datum| Data::from_datum(datum, cluster);
+    let key = op.key().map(|key| (Name("$key"), Data::from_text(key, Some(cluster))));
+    let mut fields: SortedMap<Name, Data> =
+        key.into_iter().chain(value_in(op).map(|value| (Name("$value"), data(value)))).collect();
+    let kind = match op {
+        Op::Get(_) => "Get",
+        Op::Put(..) => "Put",
+        Op::Append(..) => "Append",
+        Op::Delete(_) => "Delete",
+        Op::Take(_) => "Take",
+        Op::Acquire(_) => "Acquire",
+        Op::Release(_) => "Release",
+        Op::Broadcast(_) => "Broadcast",
+        Op::Cas { expected, .. } => {
+            fields.insert(Name("$expected"), data(expected));
+            "Cas"
+        }
+        Op::Do(_, steps) if op.transaction().is_some() => {
+            fields = SortedMap::from([(Name("$steps"), data(steps))]);
+            "Txn"
+        }
+        Op::Do(task, _) => {
+            fields.insert(Name("$task"), Data::from_text(task, Some(cluster)));
+            "Do"
+        }
+    };
+    (kind, fields)
+}

@@ -1,0 +1,171 @@
+//! Records: the states, messages, timers, writes and disks of a program. Each has a kind and named fields.
+
+use crate::data::{Data, Read, Tagged};
+use crate::text::cut;
+use pessimist_node::{Disk, Kinds, SortedMap, fingerprint};
+use pessimist_trace::internal::lasting;
+use serde::ser::{SerializeStruct, SerializeStructVariant};
+use serde::{Serialize, Serializer};
+use std::cmp::Ordering;
+use std::fmt;
+use std::hash::{Hash, Hasher};
+use std::sync::{Arc, Mutex, PoisonError};
+
+/// Maximum number of names that a program can use for kinds and fields, and their maximum length in bytes. Serde needs names that are never freed.
+const MOST_NAMES: usize = 2000;
+const LONGEST_NAME: usize = 64;
+
+/// The name of a field, with a `$` before it so that it can be a [tag](Tagged).
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Name(pub &'static str);
+
+impl Name {
+    pub fn as_str(self) -> &'static str {
+        &self.0[1..]
+    }
+}
+
+/// The names that one program has used.
+#[derive(Default)]
+pub struct Names(Mutex<SortedMap<&'static str, Name>>);
+
+impl Names {
+    pub fn get(&self, text: &str) -> Read<Name> {
+        let mut names = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(name) = names.get(text) {
+            return Ok(*name);
+        }
+        if !(1..=LONGEST_NAME).contains(&text.len()) || text.contains(char::is_control) {
+            return Err(format!("expected a name of 1 to {LONGEST_NAME} letters, found {:?}", cut(text, 70)));
+        }
+        if names.len() == MOST_NAMES {
+            return Err(format!(
+                "expected at most {MOST_NAMES} different names of fields, found more, such as {text:?}: keep such values in one map"
+            ));
+        }
+        let name = Name(lasting(&format!("${text}")));
+        names.insert(name.as_str(), name);
+        Ok(name)
+    }
+}
+
+/// The name of a kind of record. For messages and timers, also its index among all kinds in alphabetical order, which stands for it in digests.
+#[derive(Clone, Copy)]
+pub struct Kind {
+    pub name: &'static str,
+    pub index: Option<u32>,
+}
+
+impl Kind {
+    pub const fn plain(name: &'static str) -> Kind {
+        Kind { name, index: None }
+    }
+}
+
+/// A record. It is shared, and its fingerprint makes comparing and hashing fast.
+#[derive(Clone)]
+pub struct Record(Arc<(Kind, SortedMap<Name, Data>, u128)>);
+
+impl Record {
+    pub fn new(kind: Kind, fields: SortedMap<Name, Data>) -> Record {
+        let print = fingerprint(&(kind.name, &fields));
+        Record(Arc::new((kind, fields, print)))
+    }
+
+    pub fn name(&self) -> &'static str {
+        self.0.0.name
+    }
+
+    pub fn fields(&self) -> &SortedMap<Name, Data> {
+        &self.0.1
+    }
+
+    pub fn field(&self, name: &str) -> Option<&Data> {
+        self.fields().iter().find(|(field, _)| field.as_str() == name).map(|(_, value)| value)
+    }
+}
+
+/// The blank disk.
+impl Default for Record {
+    fn default() -> Self {
+        Record::new(Kind::plain("Disk"), SortedMap::new())
+    }
+}
+
+/// A write replaces the fields that it has, and keeps the others.
+impl Disk for Record {
+    type Write = Record;
+
+    fn apply(&mut self, write: Record) {
+        let mut fields = self.fields().clone();
+        write.fields().iter().for_each(|(name, value)| _ = fields.insert(*name, value.clone()));
+        *self = Record::new(self.0.0, fields);
+    }
+}
+
+/// The type does not know its kinds. The registry has those that the program declares.
+impl Kinds for Record {
+    const NAME: &'static str = "-";
+
+    fn variants() -> Vec<&'static str> {
+        Vec::new()
+    }
+}
+
+impl PartialEq for Record {
+    fn eq(&self, other: &Record) -> bool {
+        self.0.2 == other.0.2
+    }
+}
+
+impl Eq for Record {}
+
+impl PartialOrd for Record {
+    fn partial_cmp(&self, other: &Record) -> Option<Ordering> {
+        Some(self.cmp(other))
+    }
+}
+
+impl Ord for Record {
+    fn cmp(&self, other: &Record) -> Ordering {
+        if self == other {
+            Ordering::Equal
+        } else {
+            (self.name(), self.fields()).cmp(&(other.name(), other.fields()))
+        }
+    }
+}
+
+impl Hash for Record {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        hasher.write_u128(self.0.2);
+    }
+}
+
+impl fmt::Debug for Record {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let mut record = f.debug_struct(self.name());
+        self.fields().iter().for_each(|(name, value)| _ = record.field(name.as_str(), value));
+        record.finish()
+    }
+}
+
+/// Writes a message or a timer like a variant of an enum, and any other record like a struct.
+impl Serialize for Record {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let (Kind { name, index }, fields, _) = &*self.0;
+        let mut tagged = fields.iter().map(|(name, value)| (name.as_str(), Tagged(name.0, value)));
+        match index {
+            Some(index) => {
+                let mut record = serializer.serialize_struct_variant("Program", *index, name, fields.len())?;
+                tagged.try_for_each(|(name, value)| record.serialize_field(name, &value))?;
+                record.end()
+            }
+            None => {
+                let mut record = serializer.serialize_struct(name, fields.len())?;
+                tagged.try_for_each(|(name, value)| record.serialize_field(name, &value))?;
+                record.end()
+            }
+        }
+    }
+}

@@ -1,0 +1,16 @@
+//! A program's own texts in our messages. They can have any length and any characters.
+
+/// Maximum number of lines of one text, and of characters in each.
+const LINES: usize = 24;
+const COLUMNS: usize = 200;
+
+/// Returns the first characters of a text.
+pub fn cut(text: &str, characters: usize) -> String {
+    text.char_indices().nth(characters).map_or_else(|| text.to_owned(), |(end, _)| format!("{}..", &text[..end]))
+}
+
+/// Returns a text in a form that is safe for a terminal: short, and without control characters. All lines after the first are indented.
+pub fn printable(text: &str) -> String {
+    let visible = |line: &str| cut(line, COLUMNS).replace('\t', "    ").replace(char::is_control, "\u{fffd}");
+    text.lines().take(LINES).map(visible).collect::<Vec<_>>().join("\n  ")
+}
