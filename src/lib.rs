@@ -156,6 +156,7 @@ pub mod course {
     // The macro. Programs of earlier releases can also reach the module of that name here.
     pub use crate::explore;
     pub use pessimist_course::*;
+    mod internal {}
 
     /// Grades submissions, and reports the marks.
     pub mod grading {

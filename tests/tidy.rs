@@ -112,6 +112,7 @@ const READERS: &[(&str, &str)] = &[
     ("course/sources.rs", "reads manifests"),
     ("course/lab/mod.rs", "reads the status of the process"),
     ("course/starter_crate.rs", "fills in templates"),
+    ("course/programs/", "fills in templates, and reads the files of students"),
     ("course/grading/clean_build.rs", "reads the output of cargo"),
     ("tui/search/query.rs", "reads a search that the user typed"),
     ("tui/panes/mod.rs", "finds an entry in the scenario's source"),

@@ -33,6 +33,7 @@ pub use workers::{Connection, Duty};
 /// Names for the other layers. The crate `pessimist` hides them, so they can change.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::language::Launcher;
     pub use crate::settings::with_program;
 }
 
