@@ -8,7 +8,7 @@ The attributes that boot() sets are the node's state: numbers, texts, lists, tup
 from __future__ import annotations
 
 import _thread, copy, inspect, io, json, os, random, sys, threading, time, traceback  # noqa: E401
-from typing import Any, Callable, ClassVar, Iterable, NoReturn, Sequence, TypeVar
+from typing import Any, Callable, ClassVar, Iterable, Iterator, NoReturn, Sequence, TypeVar
 
 T = TypeVar("T")
 _question: dict[str, Any] = {}  # of the current step; empty between steps
@@ -81,7 +81,7 @@ class Node:
 
     def choose(self, items: Iterable[T]) -> T:
         """Returns one of the items: a random one in a run, and each of them in a search."""
-        listed = sorted(items, key=repr) if isinstance(items, (set, frozenset)) else list(items)
+        listed: list[T] = sorted(items, key=repr) if isinstance(items, (set, frozenset)) else list(items)
         if not listed:
             raise ValueError("there is nothing to choose from")
         return listed[int(_needed("chosen", {"choose": len(listed)}).pop(0))]
@@ -105,27 +105,36 @@ def run(*classes: type[Node], protocol: str | None = None, **groups: type[Node])
     _forbid(time, "time time_ns monotonic monotonic_ns perf_counter sleep", "self.now() or self.set_timer(name, after)")
     _forbid(os, "urandom", "self.me and a counter, or self.choose(items)")
     threading.Thread(target=_watch, daemon=True).start()
+    _serve()
+
+
+# The rest of this file talks to the simulator. You do not need it to write a protocol.
+
+
+def _serve() -> None:
     lines, sys.stdin, constants = sys.stdin, io.StringIO(), None
     for line in lines:
         try:
             _effects.clear()
             _question.update(_decode(line))
-            if _question["on"] == "start":
-                answer, constants = _json(_declaration()), _globals() if _question.get("check") else None
-            else:
-                answer = _json(_step())
+            if _question.get("check"):  # This process repeats steps, to find those that are not deterministic.
+                constants = _globals()
+                _TAGS["$set"] = vars(sys.modules["__main__"])["set"] = _UnsteadySet
+            answer = _json(_declaration() if _question["on"] == "start" else _step())
             for name, _ in sorted(_globals().items() - constants.items()) if constants is not None else ():
-                raise RuntimeError(f"this step changes {name}, which all nodes share and no crash resets: use an attribute that boot() sets")
+                raise RuntimeError(
+                    f"this step changes {name}, which all nodes share and no crash resets: use an attribute that boot() sets"
+                )
         except _Ask as ask:
             answer = _json(ask.args[0])
         except (Exception, KeyboardInterrupt, SystemExit) as error:
             answer = _json(_failure(error))
             constants = None if constants is None else _globals()
         _question.clear()
-        print(answer, file=_out, flush=True)
-
-
-# The rest of this file talks to the simulator. You do not need it to write a protocol.
+        _out.write(answer + "\n")
+        _out.flush()
+        if constants is not None:
+            _UnsteadySet.is_reversed ^= True
 
 
 class _Ask(BaseException):
@@ -143,6 +152,27 @@ class _Notes(io.TextIOBase):
         return len(text)
 
 
+class _AnySet(type):
+    def __instancecheck__(cls, value: Any) -> bool:
+        return isinstance(value, set)
+
+
+class _UnsteadySet(set[Any], metaclass=_AnySet):
+    """Replaces `set` while the simulator repeats steps. Its order flips with each question, so a step that depends on it is found."""
+
+    is_reversed = False
+
+    def __iter__(self) -> Iterator[Any]:
+        items = list(super().__iter__())  # Whole numbers have the same order in every process.
+        return iter(items if all(type(it) is int for it in items) else sorted(items, key=repr, reverse=self.is_reversed))
+
+    def __repr__(self) -> str:
+        return repr(set(self))
+
+
+for _name in "__sub__ __or__ __and__ difference union intersection copy".split():
+    setattr(_UnsteadySet, _name, lambda *sets, _name=_name: _UnsteadySet(getattr(set, _name)(*sets)))
+
 _out, sys.stdout = sys.stdout, _Notes()
 _protocols: dict[str, dict[str, type[Node]]] = {}
 _handlers: dict[tuple[str, str], list[inspect.Signature]] = {}  # by protocol and name
@@ -152,7 +182,9 @@ _json = json.JSONEncoder(separators=(",", ":"), allow_nan=False).encode
 _PLAIN = {int, str, bool, float, type(None)}
 _TAGS: dict[str, Callable[[Any], Any]] = {"$set": set, "$tuple": tuple, "$map": dict, "$list": lambda it: slice(*it)}
 _decode = json.JSONDecoder(object_hook=lambda it: _TAGS[k](it[k]) if len(it) == 1 and (k := next(iter(it))) in _TAGS else it).decode
-_GIVEN = dict(me="me", peers="peers", others="others", nodes="nodes", settings="settings", disk="disk", op_timeout="timeout", op_retries="retry")
+_GIVEN = dict(
+    me="me", peers="peers", others="others", nodes="nodes", settings="settings", disk="disk", op_timeout="timeout", op_retries="retry"
+)
 
 
 def _given(name: str) -> property:
@@ -182,7 +214,7 @@ def _pack(value: Any) -> Any:
         return {key: it if type(it) in _PLAIN else _pack(it) for key, it in value.items()}
     if kind is dict:
         return {"$map": [[_pack(key), _pack(it)] for key, it in value.items()]}
-    if kind is set:
+    if kind is set or kind is _UnsteadySet:
         return {"$set": sorted(map(_pack, value), key=repr)}
     raise TypeError(f"expected a number, text, list, tuple, set, dict or None, found {kind.__name__}: {value!r:.60}")
 
@@ -192,7 +224,13 @@ def _fields(values: dict[str, Any]) -> dict[str, Any]:
     packed = {}
     for name, value in values.items():
         old = _question["long"].get(name) if type(value) is list else None
-        kept = 0 if old is None else len(old) if value[: len(old)] == old else next((i for i, (a, b) in enumerate(zip(value, old)) if a != b), len(value))
+        kept = (
+            0
+            if old is None
+            else len(old)
+            if value[: len(old)] == old
+            else next((i for i, (a, b) in enumerate(zip(value, old)) if a != b), len(value))
+        )
         try:
             packed[name] = {"$list": [kept, _pack(value[kept:])]} if kept else _pack(value)
         except TypeError as error:
@@ -256,16 +294,20 @@ def _step() -> dict[str, Any]:
     q.update(peers=q["nodes"][group], others=[it for it in q["nodes"][group] if it != me], long={})
     for name, change in state.items():
         if type(change) is slice:  # a long list: the number of items to keep, and further items
-            old, used = _lists.get((me, name), ([], []))
-            used = used if used == old else copy.deepcopy(old)  # a step has changed an item
-            old, used = _lists[me, name] = old[: change.start] + copy.deepcopy(change.stop), used[: change.start] + change.stop
-            q["long"][name], state[name] = old, used[:]
+            old, used = _lists.setdefault((me, name), ([], []))
+            del old[change.start :], used[change.start :]
+            if used != old:  # an earlier step has changed an item
+                used[:] = copy.deepcopy(old)
+            old += copy.deepcopy(change.stop)
+            used += change.stop
+            q["long"][name], state[name] = old, used
     node = object.__new__(classes.get(group) or classes[""])
     vars(node).update(state)
     name = {"boot": "boot", "message": "on_", "timer": "when_", "operation": "do_"}[q["on"]] + q.get("kind", "")
     if not hasattr(node, name):
         raise TypeError(f"{type(node).__name__} has no method {name}")
-    result = getattr(node, name)(*[q[it] for it in ("from", "id") if it in q], **q.get("with", {}))
+    q["handler"] = getattr(node, name)
+    result = q["handler"](*[q[it] for it in ("from", "id") if it in q], **q.get("with", {}))
     if inspect.iscoroutine(result) or inspect.isgenerator(result):
         raise TypeError(f"{name} must return at once: it cannot use async or yield")
     for attribute in sorted(vars(node).keys() ^ state.keys()):
@@ -280,7 +322,9 @@ def _step() -> dict[str, Any]:
 
 def _globals() -> dict[str, str]:
     """Returns the plain values in the main file and in its classes, which no step may change."""
-    owners = [("the global variable ", sys.modules["__main__"])] + [(f"{it.__name__}.", it) for by in _protocols.values() for it in by.values()]
+    owners = [("the global variable ", sys.modules["__main__"])] + [
+        (f"{it.__name__}.", it) for by in _protocols.values() for it in by.values()
+    ]
     plain = _PLAIN | {list, tuple, set, dict}
     return {at + name: repr(it) for at, owner in owners for name, it in vars(owner).items() if type(it) in plain and name[:2] != "__"}
 
@@ -289,6 +333,8 @@ def _failure(error: BaseException) -> dict[str, Any]:
     """Describes an error, with the program's own lines that led to it."""
     folder, is_endless = os.path.dirname(os.path.abspath(sys.argv[0])), isinstance(error, KeyboardInterrupt)
     frames = [it for it in traceback.extract_tb(error.__traceback__) if it.filename != __file__ and it.filename.startswith(folder)][-3:]
+    if not frames and (code := getattr(_question.get("handler"), "__code__", None)) and code.co_filename != __file__:
+        frames = [traceback.FrameSummary(code.co_filename, code.co_firstlineno, code.co_name)]
     places = [f"{os.path.basename(it.filename)}:{it.lineno}" for it in frames]
     text = "this step does not end: a handler must return at once" if is_endless else f"{type(error).__name__}: {error}"
     text += "".join(f"\n  {place}  {it.name}  {it.line}" for place, it in zip(places, frames))
@@ -296,13 +342,13 @@ def _failure(error: BaseException) -> dict[str, Any]:
 
 
 def _watch(sleep: Callable[[float], None] = time.sleep) -> None:
-    """Interrupts a step that has used two seconds of CPU time, or a share of a longer limit."""
-    limit = 0.4 * int(os.environ.get("PESSIMIST_PATIENCE") or 5)
-    step, since = None, 0.0
-    while step is None or time.process_time() - since < limit:
-        sleep(0.2)
-        if _question.get("nodes") is not step:  # each question has its own object
-            step, since = _question.get("nodes"), time.process_time()
+    """Interrupts an endless step shortly before the simulator would end the process, so that the error has its line."""
+    patience = os.environ.get("PESSIMIST_PATIENCE", "")
+    step, tenths = None, 0
+    while tenths < 6 * (patience.isdigit() and int(patience) or 5):
+        sleep(0.1)
+        step, last = _question.get("nodes"), step  # each question has its own object
+        tenths = tenths + 1 if step is not None and step is last else 0
     _thread.interrupt_main()
 
 

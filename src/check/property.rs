@@ -432,29 +432,29 @@ impl From<Property> for Evidence {
     }
 }
 
-/// Returns the meaning of a fact in words, and the code that declares it.
+/// Returns the meaning of a fact in words, and its name with its fields.
 pub(crate) const fn declaration(kind: FactKind) -> (&'static str, &'static str) {
     match kind {
-        BecameLeader => ("that it leads", "Fact::BecameLeader { term }"),
-        Appended => ("what it adds to its log", "Fact::Appended { index, term, entry, operation }"),
-        Committed => ("how far its log is committed", "Fact::Committed { index, term }"),
-        Applied => ("what it applies", "Fact::Applied { index, entry, operation }"),
-        Returned => ("how an operation ended", "Fact::Returned { operation, outcome }"),
-        Stored => ("what it stores", "Fact::Stored { key, values }"),
-        Replaces => ("which values a writer had seen", "Fact::Replaces { operation, values, overwrites }"),
-        Broadcast => ("what it broadcasts", "Fact::Broadcast { value }"),
-        Delivered => ("what it delivers", "Fact::Delivered { from, value }"),
-        Decided => ("what it decides", "Fact::Decided { value } or Fact::Settled { about, value }"),
-        Acquired => ("that it holds a lock", "Fact::Acquired { token }"),
-        Consumed => ("which record it consumes", "Fact::Consumed { log, offset, operation }"),
-        Inserted => ("which letters its text gains", "Fact::Inserted { text, letters, after }"),
-        Changed => ("which changes it makes", "Fact::Changed { change, after, time, rights, operation }"),
-        Shown => ("which changes it shows", "Fact::Shown { change, operation }"),
-        Effect => ("an effect on the outside", "Fact::Effect { operation }"),
-        Prepared => ("that it has promised to commit", "Fact::Prepared { about }"),
-        Stamped => ("a timestamp", "Fact::Stamped { stamp, bound, operation }"),
-        ClockEstimated => ("its estimate of the time", "Fact::ClockEstimated { time, error }"),
-        Recorded => ("its part of a snapshot", "Fact::Recorded { amount }"),
+        BecameLeader => ("that it leads", "BecameLeader { term }"),
+        Appended => ("what it adds to its log", "Appended { index, term, entry, operation }"),
+        Committed => ("how far its log is committed", "Committed { index, term }"),
+        Applied => ("what it applies", "Applied { index, entry, operation }"),
+        Returned => ("how an operation ended", "Returned { operation, outcome }"),
+        Stored => ("what it stores", "Stored { key, values }"),
+        Replaces => ("which values a writer had seen", "Replaces { operation, values, overwrites }"),
+        Broadcast => ("what it broadcasts", "Broadcast { value }"),
+        Delivered => ("what it delivers", "Delivered { from, value }"),
+        Decided => ("what it decides", "Decided { value } or Settled { about, value }"),
+        Acquired => ("that it holds a lock", "Acquired { token }"),
+        Consumed => ("which record it consumes", "Consumed { log, offset, operation }"),
+        Inserted => ("which letters its text gains", "Inserted { text, letters, after }"),
+        Changed => ("which changes it makes", "Changed { change, after, time, rights, operation }"),
+        Shown => ("which changes it shows", "Shown { change, operation }"),
+        Effect => ("an effect on the outside", "Effect { operation }"),
+        Prepared => ("that it has promised to commit", "Prepared { about }"),
+        Stamped => ("a timestamp", "Stamped { stamp, bound, operation }"),
+        ClockEstimated => ("its estimate of the time", "ClockEstimated { time, error }"),
+        Recorded => ("its part of a snapshot", "Recorded { amount }"),
         other => ("it", other.name()),
     }
 }

@@ -157,9 +157,11 @@ fn help(registry: &Registry, sources: Option<&Sources>, topic: Option<&str>) -> 
             Some(explained("MEASURES, for AtLeast(.., 1) and AtMost(.., 1)", Measure::ALL, Measure::meaning))
         }
         "facts" => {
-            let names: Vec<&str> = FactKind::ALL.iter().map(|kind| kind.name()).collect();
-            let meaning = |name: &str| sources.and_then(|it| SourceDocumentation(it).fact(name)).unwrap_or_default();
-            Some(explained("FACTS, for  on: Fact(kind: .., node: \"n1\")", &names, meaning))
+            let meaning = |kind: FactKind| {
+                let text = sources.and_then(|it| SourceDocumentation(it).fact(kind.name())).unwrap_or_default();
+                format!("{{{}}} {text}", kind.fields().join(", "))
+            };
+            Some(explained("FACTS and their fields, for  on: Fact(kind: .., node: \"n1\")", FactKind::ALL, meaning))
         }
         "protocols" => registry.reference(None),
         protocol => match sources {

@@ -37,6 +37,11 @@ macro_rules! derive_from_facts {
                 match self { $(FactKind::$kind => stringify!($kind)),* }
             }
 
+            /// Returns the names of the fields of such a fact.
+            pub const fn fields(self) -> &'static [&'static str] {
+                match self { $(FactKind::$kind => &[$($(stringify!($field)),*)? $(stringify!($text))?]),* }
+            }
+
             /// Returns whether facts of this kind have a term: see [`Fact::term`].
             pub const fn has_term(self) -> bool {
                 match self { $(FactKind::$kind => field!(term or false; $($($field: true,)*)?)),* }

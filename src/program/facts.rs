@@ -50,7 +50,7 @@ macro_rules! read_facts {
             let fields = Fields { kind, given, cluster };
             match kind {
                 $(stringify!($kind) => {
-                    fields.check(&[$($(stringify!($field)),*)? $(stringify!($text))?])?;
+                    fields.check(FactKind::$kind.fields())?;
                     Ok(Fact::$kind $({ $($field: fields.get(stringify!($field))?),* })? $((fields.get(stringify!($text))?))?)
                 })*
                 _ => Err(unknown(kind)),

@@ -71,7 +71,9 @@ impl Program {
         connect: impl Fn(Duty) -> Result<Box<dyn Connection>, String> + Send + Sync + 'static,
     ) -> Result<Program, StartError> {
         let workers = Workers::start(name, Box::new(connect));
-        Ok(Program(Arc::new(workers.map_err(|why| StartError(format!("{name} does not start: {why}")))?)))
+        Ok(Program(Arc::new(
+            workers.map_err(|why| StartError(format!("{name} does not start: {}", text::printable(&why))))?,
+        )))
     }
 
     fn launch(launcher: Launcher) -> Result<Program, StartError> {

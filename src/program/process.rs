@@ -107,7 +107,9 @@ impl Process {
         _ = self.errors_end.recv_timeout(Duration::from_millis(500));
         let errors = self.watch.last_errors.lock().unwrap_or_else(PoisonError::into_inner);
         let errors = String::from_utf8_lossy(&errors);
-        let lines: Vec<&str> = errors.lines().filter(|line| !line.trim().is_empty()).collect();
+        // Node.js prints many lines of its own stack after the cause of an error.
+        let lines: Vec<&str> =
+            errors.lines().filter(|line| !line.trim().is_empty() && !line.contains("node:internal")).collect();
         if !lines.is_empty() {
             text += &format!(
                 "\nIts last lines on standard error:\n  {}",

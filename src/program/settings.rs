@@ -53,6 +53,7 @@ pub fn with_program(mut registry: Registry, program: &Program) -> Registry {
         };
         let program = program.clone();
         let declared = Arc::new(Declared {
+            program: program.name().to_owned(),
             messages: protocol.messages.iter().copied().collect(),
             timers: protocol.timers.iter().copied().collect(),
             settings: protocol.settings.iter().flatten().map(setting).collect(),

@@ -10,7 +10,7 @@ use crate::declaration::Declaration;
 use crate::memory::{self, Memory};
 use crate::question::{Question, SentLists};
 use crate::record::Names;
-use crate::text::{cut, printable};
+use crate::text::cut;
 use serde_json::Value as Json;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -70,9 +70,8 @@ struct Received {
 }
 
 impl Worker {
-    /// Starts an instance. Returns it with its declaration.
-    fn start(connect: &Connect, duty: Duty) -> Read<(Worker, Json)> {
-        let mut connection = connect(duty)?;
+    /// Asks a new instance the first question. Returns it with its declaration.
+    fn start(mut connection: Box<dyn Connection>, duty: Duty) -> Read<(Worker, Json)> {
         let check = if duty == Duty::Check { r#","check":true"# } else { "" };
         let declared =
             parse(&connection.exchange(&format!(r#"{{"on":"start","version":{FORMAT_VERSION}{check}}}"#))?)?;
@@ -81,18 +80,32 @@ impl Worker {
             None => Ok((Worker { connection, lists: SentLists::new() }, declared)),
         }
     }
+
+    /// Starts a further instance, which must declare the same as the first.
+    fn start_like(connection: Box<dyn Connection>, duty: Duty, first: &Json) -> Read<Worker> {
+        match Worker::start(connection, duty)? {
+            (worker, declared) if declared == *first => Ok(worker),
+            (_, declared) => {
+                Err(format!("it declares something else each time it starts:\n{}", difference(first, &declared)))
+            }
+        }
+    }
 }
 
 impl Workers {
     pub fn start(name: &str, connect: Box<Connect>) -> Read<Workers> {
-        let (worker, declared) = Worker::start(&*connect, Duty::Step).map_err(|why| printable(&why))?;
+        // Both instances start at the same time.
+        let (first, second) = (connect(Duty::Step)?, connect(Duty::Check)?);
+        let (worker, declared) = Worker::start(first, Duty::Step)?;
         let names = Names::default();
+        let declaration = Declaration::read(&declared, &names)?;
+        let checker = Worker::start_like(second, Duty::Check, &declared)?;
         Ok(Workers {
             name: name.to_owned(),
-            declaration: Declaration::read(&declared, &names).map_err(|why| printable(&why))?,
+            declaration,
             names,
             declared,
-            idle: [Mutex::new(vec![worker]), Mutex::default()],
+            idle: [Mutex::new(vec![worker]), Mutex::new(vec![checker])],
             lost: Mutex::default(),
             asked: AtomicU64::new(0),
             memory: Memory::new(memory::LIMIT),
@@ -154,13 +167,7 @@ impl Workers {
             return Ok(worker);
         }
         let started =
-            Worker::start(&*self.connect, duty).and_then(|(worker, declared)| match declared == self.declared {
-                true => Ok(worker),
-                false => Err(format!(
-                    "it declares something else each time it starts:\n{}",
-                    difference(&self.declared, &declared)
-                )),
-            });
+            (self.connect)(duty).and_then(|connection| Worker::start_like(connection, duty, &self.declared));
         started.inspect_err(|why| locked(&self.lost).push(why.clone()))
     }
 

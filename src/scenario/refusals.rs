@@ -19,7 +19,7 @@ impl Scenario {
     pub fn unknown_protocol<'a>(&self, known: impl IntoIterator<Item = &'a str> + Clone) -> Diagnostic {
         let ProtocolText { name, name_span, .. } = &self.protocol;
         let mistake = Mistake::says(format!("there is no protocol {name} here")).at(name_span.clone());
-        let help = "for a protocol of your own, name its file or folder:  --program main.py\n\
+        let help = "for your own protocol, add  --program FILE  or  --program FOLDER\n\
                     in Rust, use the program of your crate:  cargo run -- run FILE";
         self.diagnostic(mistake.one_of(name, known).note(help))
     }

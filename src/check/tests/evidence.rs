@@ -84,7 +84,7 @@ fn each_promise_needs_something_to_judge() {
         {
             let (nothing, text) = ruling(&silent, claim);
             assert_eq!((nothing, silent.judged(*property)), (Ruling::NothingToJudge, 0), "{property}: {text}");
-            let names_it = text.contains("ctx.observe(Fact::") || text.ends_with("no operation was answered");
+            let names_it = text.contains("by the fact ") || text.ends_with("no operation was answered");
             assert!(text.starts_with("nothing to judge: ") && names_it, "{property}: {text}");
         }
     }
@@ -94,7 +94,7 @@ fn each_promise_needs_something_to_judge() {
 fn each_missing_fact_is_named_with_its_code() {
     for kind in Property::ALL.iter().flat_map(|property| property.judged_by()) {
         let text = super::super::verdict::undeclared(&[*kind]);
-        assert!(text.contains(&format!("ctx.observe(Fact::{kind} {{")), "{text}");
+        assert!(text.contains(&format!("by the fact {kind} {{")), "{text}");
     }
 }
 

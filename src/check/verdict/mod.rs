@@ -300,7 +300,7 @@ pub(crate) fn undeclared(missing: &[FactKind]) -> String {
 fn describe_facts(kinds: &[FactKind]) -> String {
     let declared = kinds.iter().map(|kind| {
         let (what, fact) = declaration(*kind);
-        format!("{what}, by ctx.observe({fact})")
+        format!("{what}, by the fact {fact}")
     });
     declared.collect::<Vec<_>>().join(", nor ")
 }

@@ -45,6 +45,8 @@ pub(super) struct Protocol {
 
 /// The description of a protocol that is only known at run time, because it is a program in another language.
 pub struct Declared {
+    /// The name of the program, such as `raft.py`.
+    pub program: String,
     /// The kinds of its messages.
     pub messages: Vec<&'static str>,
     /// The kinds of its timers.
@@ -185,8 +187,21 @@ impl Registry {
     fn prepare_one(&self, scenario: &Scenario) -> Result<Box<dyn Runner>, Diagnostic> {
         match self.protocols.iter().find(|protocol| protocol.name == scenario.protocol.name) {
             Some(protocol) => protocol.prepare(scenario),
-            None => Err(scenario.unknown_protocol(self.names().collect::<Vec<_>>())),
+            None => Err(self.unknown_protocol(scenario)),
         }
+    }
+
+    /// Returns the error for an unknown protocol. If the user has named a program, they probably mean one of its protocols.
+    fn unknown_protocol(&self, scenario: &Scenario) -> Diagnostic {
+        let declared = || {
+            self.protocols.iter().filter_map(|protocol| Some((protocol.name, &protocol.declared.as_ref()?.program)))
+        };
+        let Some((_, program)) = declared().next() else {
+            return scenario.unknown_protocol(self.names().collect::<Vec<_>>());
+        };
+        let mut refusal = scenario.unknown_protocol(declared().map(|(name, _)| name).collect::<Vec<_>>());
+        refusal.mistake.note = format!("these are the protocols of {program}; each has the name of its class");
+        refusal
     }
 }
 

@@ -63,6 +63,8 @@ impl Registry {
         };
         let settings: Vec<(&str, Vec<Setting>)> = self.protocols().map(settings).collect();
         for (protocol, (_, own)) in self.protocols().zip(&settings) {
+            // The sources of Pessimist say nothing about a program.
+            let documentation = if protocol.declared.is_some() { &() } else { documentation };
             let about = documentation.protocol(protocol.config).map_or_else(String::new, |text| paragraph(&text, 2));
             let meaning = |setting: &str| documentation.setting(protocol.config, setting);
             let mut description = about + &describe(own, &settings, protocol.vocabulary, &meaning);

@@ -259,7 +259,13 @@ fn is_word(text: &str, cluster: &Cluster) -> bool {
 
 /// Returns the kind of a timer, which traces do not contain directly: the name of its innermost variant, or `-` if there is none.
 pub fn kind(value: &Value, cluster: &Cluster) -> &'static str {
-    let mut kind = "-";
+    // The timers of a program in another language can have names in lower case.
+    let own = match value {
+        Value::String(name) if !is_word(name, cluster) => Some(name),
+        Value::Object(fields) if fields.len() == 1 && fields.values().all(Value::is_object) => fields.keys().next(),
+        _ => None,
+    };
+    let mut kind = own.map_or("-", |name| lasting(name));
     let mut value = value;
     loop {
         match value {

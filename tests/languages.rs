@@ -1,0 +1,165 @@
+//! Programs in other languages, as their authors use them. Tests that need an interpreter or a compiler are ignored: the gate runs those for
+//! Python and JavaScript, and `.ci/release` also those whose name has `go_and_java`.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+#[cfg(unix)]
+#[path = "languages/misbehaving.rs"]
+mod misbehaving;
+#[path = "languages/mistakes.rs"]
+mod mistakes;
+
+const ELECTION: &str = "languages/election.ron";
+const PYTHON: &str = "languages/python/raft.py";
+const JAVASCRIPT: &str = "languages/javascript/raft.mjs";
+
+/// Returns the exit status of a command, and its output followed by its errors.
+fn pessimist(words: &[&str]) -> (i32, String) {
+    pessimist_with(words, &[])
+}
+
+fn pessimist_with(words: &[&str], variables: &[(&str, &str)]) -> (i32, String) {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_pessimist"));
+    command.args(words).current_dir(env!("CARGO_MANIFEST_DIR")).env("PESSIMIST_COMMAND", "pessimist");
+    let output = command.env_remove("PESSIMIST_PROGRAM").envs(variables.iter().copied()).output().unwrap();
+    (
+        output.status.code().expect("it exits by itself"),
+        String::from_utf8([output.stdout, output.stderr].concat()).unwrap(),
+    )
+}
+
+/// Returns a new folder with the libraries for Python and JavaScript.
+fn folder(name: &str) -> PathBuf {
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("languages").join(name);
+    _ = fs::remove_dir_all(&folder);
+    fs::create_dir_all(&folder).unwrap();
+    for language in [pessimist::program::Language::Python, pessimist::program::Language::JavaScript] {
+        fs::write(folder.join(language.library().0), language.library().1).unwrap();
+    }
+    folder
+}
+
+/// Writes a file into a folder, and returns its path.
+fn write(folder: &Path, name: &str, text: &str) -> String {
+    fs::write(folder.join(name), text).unwrap();
+    folder.join(name).to_str().unwrap().to_owned()
+}
+
+fn read(path: &str) -> String {
+    fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join(path)).unwrap()
+}
+
+#[track_caller]
+fn line_with<'a>(text: &'a str, word: &str) -> &'a str {
+    text.lines().find(|line| line.contains(word)).unwrap_or_else(|| panic!("no {word:?} in:\n{text}"))
+}
+
+/// Checks that an election has the known digest, fails with the planted mistake at the known seeds, and shrinks to a short story.
+fn check_election(program: &str) {
+    let (status, story) = pessimist(&["run", ELECTION, "--program", program]);
+    assert_eq!((status, line_with(&story, "digest ")), (0, "digest ba297a66b428438d   153 events"), "{program}");
+    assert!(line_with(&story, "pessimist view").ends_with(&format!("--program {program}")));
+
+    let sweep =
+        |variant| pessimist(&["sweep", ELECTION, "--variant", variant, "--seeds", "0..300", "--program", program]);
+    assert_eq!(sweep("restarts").0, 0, "{program}");
+    assert_eq!(
+        line_with(&sweep("forgets-vote").1, "300 seeds"),
+        "300 seeds (0..300): 285 as expected, 15 not; 52801 events"
+    );
+
+    let (_, shrunk) =
+        pessimist(&["shrink", ELECTION, "--variant", "forgets-vote", "--seed", "138", "--program", program]);
+    let number: usize = line_with(&shrunk, "BROKEN: two leaders").split_whitespace().next().unwrap().parse().unwrap();
+    assert!(number <= 10, "{shrunk}");
+}
+
+#[test]
+#[ignore = "needs Python and Node.js"]
+fn the_election_is_the_same_in_python_and_javascript() {
+    [PYTHON, JAVASCRIPT].into_iter().for_each(check_election);
+}
+
+#[test]
+#[ignore = "needs Go and Java"]
+fn the_election_is_the_same_in_go_and_java() {
+    ["languages/go/raft.go", "languages/java/Raft.java"].into_iter().for_each(check_election);
+}
+
+#[test]
+#[ignore = "needs Python"]
+fn searches_and_hunts_find_the_forgotten_vote() {
+    let explore = |more: &[&str]| pessimist(&[&["explore", ELECTION, "--program", PYTHON], more].concat());
+    for (more, states) in [(&[][..], "5,906 states"), (&["--symmetry"], "1,000 states")] {
+        let (status, text) = explore(more);
+        assert!(status == 0 && text.contains(states), "{text}");
+        line_with(
+            &explore(&[more, &["--variant", "forgets-vote"]].concat()).1,
+            "ElectionSafety is broken in 8 steps",
+        );
+    }
+    line_with(
+        &pessimist(&["hunt", ELECTION, "--variant", "forgets-vote", "--program", PYTHON]).1,
+        "BROKEN ElectionSafety",
+    );
+}
+
+#[test]
+#[ignore = "needs Python"]
+fn a_trace_is_replayed_with_its_program_and_shown_without_it() {
+    let trace = write(&folder("trace"), "run.jsonl", "");
+    pessimist(&["run", ELECTION, "--format", "jsonl", "--out", &trace, "--program", PYTHON]);
+    line_with(&pessimist(&["replay", &trace, "--program", PYTHON]).1, "the same: 153 events");
+    let (status, story) = pessimist(&["run", &trace]);
+    assert!(status == 0 && story.contains("3 heartbeat rounds"), "{story}");
+}
+
+#[test]
+#[ignore = "needs Python"]
+fn transactions_are_checked() {
+    let folder = folder("transactions");
+    let program = write(&folder, "store.py", &read("tests/languages/transactions.py"));
+    let scenario = write(&folder, "bank.ron", &read("tests/languages/transactions.ron"));
+    let (status, story) = pessimist(&["run", &scenario, "--program", &program]);
+    assert!(status == 0 && story.contains("held  Serializable"), "{story}");
+    let (status, story) = pessimist(&["run", &scenario, "--variant", "two-servers", "--program", &program]);
+    assert!(status == 1 && story.contains("BROKEN  Serializable"), "{story}");
+}
+
+/// A library must notice every change of a long list, although it gets and sends only parts of it.
+#[test]
+#[ignore = "needs Python and Node.js"]
+fn long_lists_survive_changes_anywhere() {
+    let folder = folder("lists");
+    let scenario = r#"Scenario(title: "lists", protocol: Lists(), cluster: {"replica": ["n1", "n2"]},
+        faults: [(every: "30ms", do: Crash(Random), lasting: "1ms")], until: "80ms")"#;
+    let scenario = write(&folder, "lists.ron", scenario);
+    let results = ["lists.py", "lists.mjs"].map(|name| {
+        let program = write(&folder, name, &read(&format!("tests/languages/{name}")));
+        let (status, text) = pessimist(&["sweep", &scenario, "--seeds", "0..2", "--program", &program]);
+        assert_eq!(status, 0, "{text}");
+        let (_, log) = pessimist(&["run", &scenario, "--format", "log", "--program", &program]);
+        assert!(log.matches("total").count() > 120, "{log}");
+        log.lines().filter(|line| !line.contains(name)).collect::<String>()
+    });
+    assert_eq!(results[0], results[1]);
+}
+
+/// The book's test needs nothing but Rust, so it leaves out the blocks that run programs. Their lines must appear in this order.
+#[test]
+#[ignore = "needs Python"]
+fn the_book_shows_what_the_commands_print() {
+    let page = read("book/src/your-own-language.md");
+    let blocks: Vec<&str> = page.split("```shell-session\n$ pessimist ").skip(1).collect();
+    assert!(blocks.len() >= 3);
+    for block in blocks {
+        let mut shown = block.lines().take_while(|line| *line != "```");
+        let (_, printed) = pessimist(&shown.next().unwrap().split(' ').collect::<Vec<_>>());
+        let mut lines = printed.lines();
+        for line in shown.filter(|line| *line != "...") {
+            assert!(lines.any(|printed| printed == line), "{line:?} is missing in:\n{printed}");
+        }
+    }
+}
