@@ -74,6 +74,7 @@ pub struct Launcher {
 }
 
 impl Launcher {
+    /// Prepares a command such as `python3 raft.py`.
     pub fn from_command(command: &str) -> Read<Launcher> {
         let words = split(command)?;
         let source = words.iter().rev().find(|word| Language::from_file(word.as_ref()).is_some());
@@ -85,6 +86,7 @@ impl Launcher {
         })
     }
 
+    /// Prepares a file or a folder, and compiles it if its language needs that.
     pub fn from_path(path: &Path) -> Read<Launcher> {
         let shown = path.display();
         let file = match Language::in_folder(path)[..] {
@@ -116,6 +118,7 @@ impl Launcher {
         Ok(launcher)
     }
 
+    /// Returns the command that starts one instance.
     pub fn command(&self) -> Command {
         let mut command = Command::new(&self.words[0]);
         command.args(&self.words[1..]);
