@@ -13,8 +13,9 @@ use std::{env, fs, io};
 const SINGLE_FILES: [&str; 5] = ["Cargo.toml", "Cargo.lock", "rustfmt.toml", "LICENSE-APACHE", "LICENSE-MIT"];
 /// Files of `src` that the library is built without.
 const NOT_LIBRARY: [&str; 5] = ["main.rs", "tests", "tests.rs", "snapshots", "testscripts"];
-/// Rust files in `assignments` that students get unchanged. All others can contain our solution, so only `grade` unpacks them.
-const FOR_STUDENTS: [&str; 4] = ["exam.rs", "lib.rs", "main.rs", "tests.rs"];
+/// Source files in `assignments` that students get unchanged. All others can contain our solution, so only `grade` unpacks them.
+const FOR_STUDENTS: [&str; 8] =
+    ["exam.rs", "lib.rs", "main.rs", "tests.rs", "main.py", "main.mjs", "main.go", "Main.java"];
 
 fn main() -> io::Result<()> {
     let variable = |name: &str| env::var_os(name).map(PathBuf::from).ok_or(io::Error::other(format!("no {name}")));
@@ -29,9 +30,15 @@ fn main() -> io::Result<()> {
     }
     list(&root, "scenarios", &|_| true, &mut library)?;
     list(&root, "assignments", &|name| !name.contains('.') || is_for_library(name), &mut library)?;
-    let starters = skeletons::write_skeletons(&root, &out)?;
+    let mut starters = skeletons::write_skeletons(&root, &out)?;
+    starters.extend(skeletons::write_python_skeletons(&root, &out)?);
     let mut solutions = Vec::new();
-    list(&root, "assignments", &|name| !name.contains('.') || name.ends_with(".rs"), &mut solutions)?;
+    list(
+        &root,
+        "assignments",
+        &|name| !name.contains('.') || name.ends_with(".rs") || name.ends_with(".py"),
+        &mut solutions,
+    )?;
     solutions.retain(|path| !library.contains(path) && !starters.contains(path));
     let code = format!(
         "pessimist::course::Sources {{ library: &[{}{}], solutions: &[{}] }}",

@@ -4,6 +4,7 @@
 use crate::commands::*;
 use crate::program::ProgramOption;
 use clap::{Args, CommandFactory, FromArgMatches, Parser, Subcommand, ValueEnum};
+use pessimist_program::Language;
 use std::ffi::OsString;
 use std::io::IsTerminal;
 use std::ops::Range;
@@ -28,12 +29,39 @@ pub struct Cli {
 
 /// Returns the whole command line. It has more than [`Cli`], whose fields and commands are released and cannot grow.
 pub fn grammar() -> clap::Command {
-    Cli::command().arg(ProgramOption::argument())
+    let released = Cli::command();
+    // Commands with the same place are listed by name, so this one follows `new`.
+    let place = released.find_subcommand("new").map_or(0, clap::Command::get_display_order);
+    let test = test::Test::augment_args(clap::Command::new("test")).display_order(place);
+    released
+        .arg(ProgramOption::argument())
+        .mut_subcommands(
+            |command| if command.get_name() == "new" { command.arg(new::language_argument()) } else { command },
+        )
+        .subcommand(test.about("Run the tests of a protocol in Python, JavaScript, Go or Java"))
 }
 
-pub fn parse(arguments: impl IntoIterator<Item = OsString>) -> Result<(Cli, ProgramOption), clap::Error> {
-    let matches = grammar().try_get_matches_from(arguments)?;
-    Ok((Cli::from_arg_matches(&matches)?, ProgramOption::from_matches(&matches)))
+/// The parts of a command line that [`Cli`] has no place for.
+pub struct Additions {
+    pub program: ProgramOption,
+    /// The option `--language` of `new`; `None` for Rust.
+    pub language: Option<Language>,
+    /// The command `test`, with the value of `--program`.
+    pub test: Option<(test::Test, Option<String>)>,
+}
+
+pub fn parse(arguments: impl IntoIterator<Item = OsString>) -> Result<(Cli, Additions), clap::Error> {
+    let mut matches = grammar().try_get_matches_from(arguments)?;
+    let test = matches.subcommand_matches("test").map(test::Test::from_arg_matches).transpose()?;
+    let additions = Additions {
+        program: ProgramOption::from_matches(&matches),
+        language: matches.subcommand_matches("new").and_then(new::chosen_language),
+        test: test.map(|test| (test, matches.get_one::<String>("program").cloned())),
+    };
+    if additions.test.is_some() {
+        matches.remove_subcommand();
+    }
+    Ok((Cli::from_arg_matches(&matches)?, additions))
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -95,7 +123,7 @@ pub enum Command {
     Stats(stats::Stats),
     /// Check whether a history recorded elsewhere is linearizable
     CheckHistory(check_history::CheckHistory),
-    /// Create a student's crate for an assignment
+    /// Create a folder for an assignment or for a protocol of your own
     New(new::New),
     /// Grade a submission, or a folder of submissions
     Grade(grade::Grade),

@@ -16,11 +16,13 @@ mod source_documentation;
 pub use arguments::{Cli, Command};
 pub use error::Exit;
 
+use arguments::Additions;
 use commands::*;
 use error::CliError;
 use pessimist_check::{Measure, Property};
 use pessimist_course::Sources;
 use pessimist_node::FactKind;
+use pessimist_program::Language;
 use pessimist_scenario::{Registry, nearest};
 use pessimist_trace::{COLUMNS, hung, wrap};
 use source_documentation::SourceDocumentation;
@@ -64,7 +66,7 @@ fn parse_and_execute(
     arguments: impl IntoIterator<Item = OsString>,
 ) -> Exit {
     progress::watch_for_interrupts();
-    let (cli, program) = match arguments::parse(arguments) {
+    let (cli, Additions { program, language, test }) = match arguments::parse(arguments) {
         Ok(parsed) => parsed,
         Err(error) => {
             let exit = if error.use_stderr() { Exit::Usage } else { Exit::Met };
@@ -73,11 +75,21 @@ fn parse_and_execute(
         }
     };
     let color = cli.color;
+    if let Some((test, named)) = test {
+        return test::test(&test, named.as_deref()).unwrap_or_else(|error| error.print(color));
+    }
     let registry = program.added_to(registry, cli.command.as_ref());
-    registry.and_then(|registry| dispatch(&registry, sources, cli)).unwrap_or_else(|error| error.print(color))
+    registry
+        .and_then(|registry| dispatch(&registry, sources, cli, language))
+        .unwrap_or_else(|error| error.print(color))
 }
 
-fn dispatch(registry: &Registry, sources: Option<&Sources>, cli: Cli) -> Result<Exit, CliError> {
+fn dispatch(
+    registry: &Registry,
+    sources: Option<&Sources>,
+    cli: Cli,
+    language: Option<Language>,
+) -> Result<Exit, CliError> {
     match cli.command {
         None => view::browse(registry, cli.ascii, cli.color),
         Some(Command::List(list)) => list::list(&list),
@@ -92,7 +104,7 @@ fn dispatch(registry: &Registry, sources: Option<&Sources>, cli: Cli) -> Result<
         Some(Command::Sweep(sweep)) => sweep::sweep(registry, &sweep),
         Some(Command::Merge(merge)) => merge::merge(&merge),
         Some(Command::Grade(grade)) => grade::grade(&grade, sources),
-        Some(Command::New(new)) => new::new(&new, sources),
+        Some(Command::New(new)) => new::new(&new, language, sources),
         Some(Command::Hunt(hunt)) => hunt::hunt(registry, &hunt),
         Some(Command::Explore(explore)) => explore::explore(registry, &explore),
         Some(Command::Shrink(shrink)) => shrink::shrink(registry, &shrink),

@@ -3,6 +3,7 @@
 pub mod assignments;
 pub mod grading;
 mod lab;
+mod programs;
 mod released;
 pub mod similarity;
 #[allow(dead_code, reason = "the build scripts use the rest")]
@@ -15,6 +16,16 @@ pub use lab::{EFFORT, Explored, Finding, Hints, Kinds, Lab, Ran, compare, facts}
 #[allow(deprecated, reason = "programs written for earlier releases use them")]
 pub use released::{handed_out, office, viva};
 pub use sources::{SourceFile, Sources};
+
+/// Names for the command line. The crate `pessimist` hides them, so they can change.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::grading::programs::{ClassGrader, serve};
+    pub use crate::lab::Command;
+    pub use crate::programs::folder::{SETTINGS, Settings, is_program, program_sources};
+    pub use crate::programs::public_tests::{PublicTest, Tester, own_tests, public_tests};
+    pub use crate::programs::starter::{Starters, is_in_python};
+}
 
 #[doc(hidden)]
 pub use pessimist_node::FactKind as __FactKind;

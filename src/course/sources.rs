@@ -37,6 +37,16 @@ impl Sources {
         Ok(folder)
     }
 
+    /// Returns the text of a file of the library.
+    pub(crate) fn text(&self, path: &str) -> Option<&'static str> {
+        text_among(self.library, path)
+    }
+
+    /// Returns the text of a file that only `grade` may use.
+    pub(crate) fn solution_text(&self, path: &str) -> Option<&'static str> {
+        text_among(self.solutions, path)
+    }
+
     fn digest(&self) -> String {
         let mut hasher = blake3::Hasher::new();
         for (path, content) in self.library {
@@ -44,6 +54,10 @@ impl Sources {
         }
         hasher.finalize().to_hex()[..12].to_owned()
     }
+}
+
+fn text_among(files: &[SourceFile], path: &str) -> Option<&'static str> {
+    str::from_utf8(files.iter().find(|(known, _)| *known == path)?.1).ok()
 }
 
 fn keep_or_write(folder: &Path, path: &str, content: &[u8]) -> io::Result<()> {

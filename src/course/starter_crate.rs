@@ -44,8 +44,7 @@ pub fn files(assignment: &Assignment, source: &Source) -> Vec<(String, String)> 
 
 /// Returns the name of the crate for a protocol: `last-write-wins` for `LastWriteWins`. Fails if the protocol's type cannot have that name.
 pub fn crate_name(protocol: &str) -> Result<String, String> {
-    let has_form = protocol.starts_with(|first: char| first.is_ascii_uppercase())
-        && protocol.chars().all(|letter| letter.is_ascii_alphanumeric());
+    let has_form = is_type_name(protocol);
     let is_taken = PROTOCOL.split(|letter: char| !letter.is_alphanumeric()).any(|word| word == protocol);
     if !has_form || is_taken && protocol != PLACEHOLDER {
         let why = if has_form {
@@ -62,6 +61,11 @@ pub fn crate_name(protocol: &str) -> Result<String, String> {
         last = letter;
     }
     Ok(name)
+}
+
+pub(crate) fn is_type_name(name: &str) -> bool {
+    name.starts_with(|first: char| first.is_ascii_uppercase())
+        && name.chars().all(|letter| letter.is_ascii_alphanumeric())
 }
 
 /// Returns all files of a crate with a small protocol of this name, to be changed into any other.
@@ -103,8 +107,21 @@ fn all_files(assignment: &Assignment, name: &str, source: &Source) -> Vec<(Strin
 
 /// Returns the text of HANDOUT.md: the assignment's own part, and the part that is the same in every assignment.
 pub fn handout(assignment: &Assignment) -> String {
-    let first = assignment.scenarios.first().map_or("", |(name, _)| name);
-    format!("{}\n{}", assignment.handout, EVERY_HANDOUT.replace("FIRST.ron", first))
+    format!("{}\n{}", assignment.handout, shared_handout(assignment, "rust"))
+}
+
+/// Returns the last part of HANDOUT.md for a language.
+pub(crate) fn shared_handout(assignment: &Assignment, language: &str) -> String {
+    let mut is_kept = true;
+    let mut text = String::new();
+    for line in EVERY_HANDOUT.split_inclusive('\n') {
+        match line.trim_end().strip_prefix("<!-- ").and_then(|mark| mark.strip_suffix(" -->")) {
+            Some(mark) => is_kept = mark == language || mark == "all",
+            None if is_kept => text += line,
+            None => {}
+        }
+    }
+    text.replace("FIRST.ron", assignment.scenarios.first().map_or("", |(name, _)| name))
 }
 
 /// Returns the files that every crate for a person has. Its library is called `lab`.
@@ -199,9 +216,10 @@ fn lock(name: &str) -> String {
 
 /// The protocol that a crate for a protocol of one's own begins with, and the name that it has there.
 const PROTOCOL: &str = include_str!("../../assignments/own-protocol/lib.rs");
-const PLACEHOLDER: &str = "Register";
+pub(crate) const PLACEHOLDER: &str = "Register";
 
-/// The last part of each HANDOUT.md. In its commands, `FIRST.ron` stands for the assignment's first scenario.
+/// The last part of each HANDOUT.md. In its commands, `FIRST.ron` stands for the assignment's first scenario. After a line `<!-- rust -->`
+/// or `<!-- python -->`, the text is for that language only, until `<!-- all -->`.
 const EVERY_HANDOUT: &str = include_str!("../../assignments/every-handout.md");
 
 const EXAM: &str = include_str!("../../assignments/exam.rs");

@@ -1,5 +1,6 @@
 //! `grade`: grades submissions. Each is built from a clean skeleton and tested in a separate process.
 
+use super::test::FOR_GRADE;
 use crate::error::{CliError, Exit};
 use crate::files::folders::source_folder;
 use crate::output::{counted, print};
@@ -9,6 +10,7 @@ use pessimist_course::assignments::Assignment;
 use pessimist_course::grading::{
     CASE, Class, Gradebook, Grader, LateRule, Moment, Roster, deadline, name_of, rust_files, write,
 };
+use pessimist_course::internal::{ClassGrader, SETTINGS, Settings, Starters, is_program, program_sources};
 use pessimist_course::similarity::{SourceText, compare};
 use pessimist_course::starter_crate::{self, Source};
 use pessimist_course::{Sources, assignments, memo};
@@ -23,7 +25,7 @@ pub struct Grade {
     /// A submission, or a folder with one submission in each subfolder
     #[arg(value_name = "DIR")]
     pub folder: PathBuf,
-    /// The assignment, if Cargo.toml does not name it
+    /// The assignment, if no Cargo.toml or pessimist.toml names it
     #[arg(long, value_name = "NAME")]
     pub assignment: Option<String>,
     /// The secret from which hidden seeds are derived [default: PESSIMIST_SECRET]
@@ -56,7 +58,7 @@ pub struct Grade {
     /// Number of submissions to grade in parallel; grades do not depend on it
     #[arg(long, value_name = "N")]
     pub jobs: Option<usize>,
-    /// Maximum CPU seconds for one test
+    /// Maximum CPU seconds for one test in Rust; other languages get four times as many
     #[arg(long, value_name = "SECONDS", default_value_t = 60)]
     pub patience: u64,
     /// Add three oral exam questions for each student, about their own run and code, with the answers
@@ -108,25 +110,28 @@ pub fn grade(grade: &Grade, sources: Option<&Sources>) -> Result<Exit, CliError>
     }
     let work = grade.work.clone().unwrap_or_else(|| std::env::temp_dir().join("pessimist-grade"));
     let work = std::path::absolute(work)?;
-    let checkout = source_folder(sources, |carried| carried.unpack_with_solutions(&work.join("sources")))?;
     let bar = Progress::counting(submissions.len() as u64, "submissions");
-    let grader = Grader {
+    let mut grader = Grader {
         assignment,
         secret,
-        checkout,
+        checkout: PathBuf::new(),
         work,
         patience: grade.patience,
         memos: grade.memos.as_deref().map(memos).transpose()?,
-        has_cases: submissions.iter().any(|submission| submission.join(CASE).is_file()),
+        has_cases: grade.cases || submissions.iter().any(|submission| submission.join(CASE).is_file()),
         is_viva: grade.viva,
         say: &|what| bar.set_message(what),
         examiner: OnceLock::new(),
         building: Mutex::new(()),
     };
+    if submissions.iter().any(|submission| ClassGrader::needs_cargo(&grader, sources, submission)) {
+        grader.checkout =
+            source_folder(sources, |carried| carried.unpack_with_solutions(&grader.work.join("sources")))?;
+    }
     let pool = rayon::ThreadPoolBuilder::new().num_threads(grade.jobs.unwrap_or(0)).build();
     let pool = pool.map_err(|error| CliError::wrong(error.to_string()))?;
-    let prepared = pool.install(|| grader.prepare(&submissions));
-    prepared.inspect_err(|_| bar.clear()).map_err(CliError::wrong)?;
+    let prepared = pool.install(|| ClassGrader::prepare(&grader, sources, server(), &submissions));
+    let grader = prepared.inspect_err(|_| bar.clear()).map_err(CliError::wrong)?;
     if grade.cases {
         let written = in_parallel(Some(&pool), submissions.len(), &|index| hand_out(&grader, &submissions[index]));
         bar.clear();
@@ -144,7 +149,7 @@ pub fn grade(grade: &Grade, sources: Option<&Sources>) -> Result<Exit, CliError>
     };
     let separator = if class.is_some_and(|class| class.roster.has_semicolons) { ';' } else { ',' };
     if let Some(folder) = &grade.reports {
-        write_reports(folder, &book, separator, &submissions)?;
+        write_reports(folder, &book, separator, &submissions, sources)?;
         return Ok(Exit::Met);
     }
     let text = match grade.format {
@@ -165,13 +170,19 @@ pub fn grade(grade: &Grade, sources: Option<&Sources>) -> Result<Exit, CliError>
     Ok(Exit::Met)
 }
 
+/// Returns the command that starts this program for one job with a submission that is not in Rust.
+fn server() -> Vec<String> {
+    let program = std::env::current_exe().map_or_else(|_| "pessimist".to_owned(), |path| path.display().to_string());
+    [program].into_iter().chain(FOR_GRADE.map(str::to_owned)).collect()
+}
+
 /// Writes a case into a submission's folder; returns whether there was none before.
-fn hand_out(grader: &Grader<'_>, submission: &Path) -> Result<bool, String> {
-    let (path, name) = (submission.join(CASE), name_of(submission));
+fn hand_out(grader: &ClassGrader<'_>, submission: &Path) -> Result<bool, String> {
+    let path = submission.join(CASE);
     if path.exists() {
         return Ok(false);
     }
-    let page = grader.case(&name)?.page();
+    let page = grader.case(submission)?.page();
     write(&path, &page).map_err(|error| format!("{} cannot be written: {error}", path.display()))?;
     Ok(true)
 }
@@ -200,24 +211,31 @@ fn memos(path: &Path) -> Result<BTreeMap<String, u32>, CliError> {
 fn submissions(folder: &Path) -> Result<Vec<PathBuf>, CliError> {
     let wrong = |error| CliError::unreadable(folder.display(), error);
     let folder = &folder.canonicalize().map_err(wrong)?;
-    let is_one = |path: &Path| path.join("src/lib.rs").is_file();
-    if is_one(folder) {
+    let is_crate = |path: &Path| path.join("src/lib.rs").is_file();
+    let is_one = |path: &Path| is_crate(path) || is_program(path);
+    if is_crate(folder) || folder.join(SETTINGS).is_file() {
         return Ok(vec![folder.to_owned()]);
     }
     let entries: Result<Vec<PathBuf>, std::io::Error> =
         fs::read_dir(folder).map_err(wrong)?.map(|entry| entry.map(|entry| entry.path())).collect();
     let mut found: Vec<PathBuf> = entries.map_err(wrong)?.into_iter().filter(|path| is_one(path)).collect();
     found.sort();
+    // A main file next to submissions is a script of the teacher.
+    found.extend((found.is_empty() && is_program(folder)).then(|| folder.to_owned()));
     if found.is_empty() {
-        let help = "expected a crate made by pessimist new, or a folder of such crates";
-        return Err(CliError::wrong(format!("{} contains no submission (no src/lib.rs)\n{help}", folder.display())));
+        let help = "expected a folder made by pessimist new, or a folder of such folders";
+        let files = "src/lib.rs, main.py, main.mjs, main.go or Main.java";
+        return Err(CliError::wrong(format!("{} contains no submission (no {files})\n{help}", folder.display())));
     }
     Ok(found)
 }
 
-/// Returns the assignment: from the option, or from the submissions' Cargo.toml.
+/// Returns the assignment: from the option, or from the submissions' Cargo.toml or pessimist.toml.
 fn assignment(grade: &Grade, submissions: &[PathBuf]) -> Result<&'static Assignment, CliError> {
     let named = |path: &PathBuf| {
+        if is_program(path) {
+            return Settings::read(path).ok()?.assignment;
+        }
         let manifest = fs::read_to_string(path.join("Cargo.toml")).ok()?;
         let line = manifest.lines().find_map(|line| line.strip_prefix("assignment = "))?;
         Some(line.trim_matches('"').to_owned())
@@ -267,6 +285,7 @@ fn write_reports(
     book: &Gradebook<'_>,
     separator: char,
     submissions: &[PathBuf],
+    carried: Option<&Sources>,
 ) -> Result<(), CliError> {
     let write = |path: &str, text: &str| {
         let path = folder.join(path);
@@ -276,7 +295,8 @@ fn write_reports(
         write(&report.path, &report.text)?;
     }
     let starter = starter_crate::files(book.assignment, &Source::Version(String::new()));
-    let starter: Vec<SourceText> = starter.into_iter().filter(|(path, _)| path.ends_with(".rs")).collect();
+    let mut starter: Vec<SourceText> = starter.into_iter().filter(|(path, _)| path.ends_with(".rs")).collect();
+    starter.extend(carried.map_or(Vec::new(), |carried| Starters(carried).given_code(book.assignment)));
     let sources: Vec<Vec<SourceText>> = submissions.iter().map(|submission| sources(submission)).collect();
     let names: Vec<String> = submissions.iter().map(|submission| name_of(submission)).collect();
     let similarity = compare(&starter, &sources);
@@ -298,6 +318,9 @@ fn write_reports(
 
 /// Returns the sources of a submission. Files that cannot be read do not count; grading reports them.
 fn sources(submission: &Path) -> Vec<SourceText> {
+    if is_program(submission) {
+        return program_sources(submission).map_or(Vec::new(), |(_, sources)| sources);
+    }
     let read = |path: PathBuf| {
         let within = path.strip_prefix(submission).unwrap_or(&path).display().to_string();
         Some((within, String::from_utf8_lossy(&fs::read(&path).ok()?).into_owned()))

@@ -16,5 +16,6 @@ pub mod scores;
 pub mod shrink;
 pub mod stats;
 pub mod sweep;
+pub mod test;
 pub mod view;
 pub mod why;

@@ -1,13 +1,16 @@
-//! `new`: creates a crate for an assignment or for a protocol of one's own.
+//! `new`: creates a crate or a plain folder, for an assignment or for a protocol of one's own.
 
 use crate::error::{CliError, Exit};
 use crate::files::folders::{source_folder, user_folder};
-use crate::output::print;
-use clap::Args;
+use crate::output::{invocation, print, quoted};
+use clap::builder::PossibleValuesParser;
+use clap::{Arg, ArgMatches, Args};
 use pessimist_course::assignments::Assignment;
 use pessimist_course::grading::write;
+use pessimist_course::internal::{Starters, is_in_python};
 use pessimist_course::starter_crate::{Source, crate_name, files, protocol_files};
 use pessimist_course::{Sources, assignments};
+use pessimist_program::Language;
 use pessimist_scenario::nearest;
 use std::io;
 use std::path::PathBuf;
@@ -34,23 +37,50 @@ pub struct New {
     pub rev: Option<String>,
 }
 
-pub fn new(new: &New, sources: Option<&Sources>) -> Result<Exit, CliError> {
-    match (&new.assignment, &new.protocol) {
-        (Some(name), _) => for_assignment(new, name, sources),
-        (None, Some(name)) => for_protocol(new, name, sources),
-        (None, None) => Err(CliError::usage(format!(
+/// Returns the option `--language`.
+pub fn language_argument() -> Arg {
+    let names = ["rust"].into_iter().chain(Language::ALL.iter().map(|language| language.name()));
+    let argument =
+        Arg::new("language").long("language").value_name("LANGUAGE").default_value("rust").ignore_case(true);
+    argument
+        .value_parser(PossibleValuesParser::new(names))
+        .help("The language of the protocol; assignments are in Rust, and some also in Python")
+}
+
+/// Returns the value of `--language`; `None` for Rust.
+pub fn chosen_language(matches: &ArgMatches) -> Option<Language> {
+    let name = matches.get_one::<String>("language")?;
+    Language::ALL.iter().copied().find(|language| language.name().eq_ignore_ascii_case(name))
+}
+
+pub fn new(new: &New, language: Option<Language>, sources: Option<&Sources>) -> Result<Exit, CliError> {
+    match (&new.assignment, &new.protocol, language) {
+        (Some(name), _, None) => for_assignment(new, name, sources),
+        (Some(name), _, Some(language)) => for_assignment_in(new, name, language, starters(new, sources)?),
+        (None, Some(name), None) => for_protocol(new, name, sources),
+        (None, Some(name), Some(language)) => for_protocol_in(new, name, language, starters(new, sources)?),
+        (None, None, Some(_)) => Err(CliError::usage(format!(
+            "choose an assignment with --assignment NAME, or name a protocol of your own with --protocol NAME\n{}",
+            known_in_python(starters(new, sources)?)
+        ))),
+        (None, None, None) => Err(CliError::usage(format!(
             "choose an assignment with --assignment NAME, or name a protocol of your own with --protocol NAME\n{}",
             known()
         ))),
     }
 }
 
-fn for_assignment(new: &New, name: &str, sources: Option<&Sources>) -> Result<Exit, CliError> {
-    let assignment = assignments::find(name).ok_or_else(|| {
+/// Returns the assignment with this name. `accepted` is the list for the error.
+fn find(name: &str, accepted: &str) -> Result<&'static Assignment, CliError> {
+    assignments::find(name).ok_or_else(|| {
         let names = assignments::ALL.iter().map(|assignment| assignment.name);
         let nearest = nearest(name, names).map_or(String::new(), |name| format!("nearest: {name}\n"));
-        CliError::usage(format!("there is no assignment {name:?}\n{nearest}{}", known()))
-    })?;
+        CliError::usage(format!("there is no assignment {name:?}\n{nearest}{accepted}"))
+    })
+}
+
+fn for_assignment(new: &New, name: &str, sources: Option<&Sources>) -> Result<Exit, CliError> {
+    let assignment = find(name, &known())?;
     let source = create(new, sources, &|source| files(assignment, source))?;
     let folder = new.folder.display();
     let given = |(name, _): &(&str, &str)| format!("  {:<18} provided: do not change it\n", format!("src/{name}"));
@@ -80,21 +110,83 @@ fn for_protocol(new: &New, name: &str, sources: Option<&Sources>) -> Result<Exit
     Ok(Exit::Met)
 }
 
-/// The path and the text of each file of a crate.
+/// Returns the starter files for languages other than Rust, if the options suit them.
+fn starters<'a>(new: &New, sources: Option<&'a Sources>) -> Result<Starters<'a>, CliError> {
+    if new.version.is_some() || new.git.is_some() {
+        return Err(CliError::usage(
+            "--version and --git are for Rust; in other languages, the folder contains the library",
+        ));
+    }
+    sources
+        .map(Starters)
+        .ok_or_else(|| CliError::wrong("this program creates only crates; use the program pessimist"))
+}
+
+fn for_assignment_in(new: &New, name: &str, language: Language, starters: Starters) -> Result<Exit, CliError> {
+    let accepted = known_in_python(starters);
+    let assignment = find(name, &accepted)?;
+    let files = starters.assignment_files(assignment).filter(|_| language == Language::Python).ok_or_else(|| {
+        let others = "All assignments are in Rust. A protocol of your own (--protocol NAME) can be in any language.";
+        CliError::usage(format!("the assignment {name} is not in {}\n{accepted}\n{others}", language.name()))
+    })?;
+    write_new(new, files)?;
+    print(&format!(
+        "{}  assignment {}: {}\n\n  HANDOUT.md     what to build, and in which steps\n  main.py        your protocol\n  \
+         pessimist.py   the library: do not change it\n  scenarios/     the runs of the public tests\n  \
+         predictions/   what you expect of one of them\n\n{}",
+        new.folder.display(),
+        assignment.number,
+        assignment.title,
+        next_steps(new, assignment.scenarios.first().map_or("", |(name, _)| name)),
+    ))?;
+    Ok(Exit::Met)
+}
+
+fn for_protocol_in(new: &New, name: &str, language: Language, starters: Starters) -> Result<Exit, CliError> {
+    write_new(new, starters.protocol_files(name, language).map_err(CliError::usage)?)?;
+    print(&format!(
+        "{}  the protocol {name}\n\n  {:<16}the protocol: a server that stores values, until you change it\n  \
+         {:<16}the library, which explains its methods\n  scenarios/      two runs and what they promise; each is a test\n\n{}",
+        new.folder.display(),
+        language.main_file(),
+        language.library().0,
+        next_steps(new, "first.ron"),
+    ))?;
+    Ok(Exit::Met)
+}
+
+fn next_steps(new: &New, scenario: &str) -> String {
+    let folder = quoted(&new.folder.to_string_lossy(), "/._-");
+    let view = invocation(&["view", &format!("scenarios/{scenario}"), "--program", "."]);
+    format!("NEXT  cd {folder}\n      {}\n      {view}", invocation(&["test"]))
+}
+
+/// The path and the text of each file of a folder.
 type Files = Vec<(String, String)>;
 
 /// Writes the files of the crate, and returns the source from which it takes Pessimist.
 fn create(new: &New, sources: Option<&Sources>, files: &dyn Fn(&Source) -> Files) -> Result<Source, CliError> {
+    check_is_new(new)?;
+    let source = source(new, sources)?;
+    write_new(new, files(&source))?;
+    Ok(source)
+}
+
+fn check_is_new(new: &New) -> Result<(), CliError> {
     if new.folder.exists() {
         let help = "choose another folder, or move this one away";
         return Err(CliError::wrong(format!("{} already exists; nothing was written\n{help}", new.folder.display())));
     }
-    let source = source(new, sources)?;
-    for (path, text) in files(&source) {
+    Ok(())
+}
+
+fn write_new(new: &New, files: Files) -> Result<(), CliError> {
+    check_is_new(new)?;
+    for (path, text) in files {
         let path = new.folder.join(path);
         write(&path, &text).map_err(|error| CliError::unwritable(&path, error))?;
     }
-    Ok(source)
+    Ok(())
 }
 
 fn source(new: &New, sources: Option<&Sources>) -> Result<Source, CliError> {
@@ -132,7 +224,14 @@ fn lasting_sources(carried: Option<&Sources>) -> Result<String, CliError> {
 }
 
 fn known() -> String {
+    format!("accepted:\n{}", listed(&|_| true))
+}
+
+fn known_in_python(starters: Starters) -> String {
+    format!("accepted with --language python:\n{}", listed(&|assignment| is_in_python(starters.0, assignment)))
+}
+
+fn listed(is_listed: &dyn Fn(&Assignment) -> bool) -> String {
     let line = |assignment: &Assignment| format!("  {:<16} {}", assignment.name, assignment.title);
-    let lines: Vec<String> = assignments::ALL.iter().map(line).collect();
-    format!("accepted:\n{}", lines.join("\n"))
+    assignments::ALL.iter().filter(|assignment| is_listed(assignment)).map(line).collect::<Vec<_>>().join("\n")
 }

@@ -1,10 +1,13 @@
 //! Builds a submission from a clean skeleton, into which only its sources are copied.
 
-use super::grader::{Grader, name_of};
-use super::inspection::inspect;
+use super::exam::Task;
+use super::grader::{Examinee, Grader, MainFile, name_of};
+use super::inspection::{inspect, statements};
+use super::sandbox::{Ended, run};
 use crate::starter_crate::{Source, exam_files};
 use std::env::consts::EXE_SUFFIX;
 use std::fs;
+use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
@@ -19,14 +22,38 @@ pub(super) enum Downloads {
 /// Cargo's settings for all builds. Each submission is built once, so data for later builds would only take time and space.
 const SETTINGS: [&str; 2] = ["--config", "profile.dev.incremental=false"];
 
-pub(super) struct Built {
+pub(super) struct Built<'a> {
+    pub(super) grader: &'a Grader<'a>,
+    pub(super) crate_name: String,
     pub(super) folder: PathBuf,
     pub(super) program: PathBuf,
 }
 
+impl Examinee for Built<'_> {
+    fn patience(&self) -> u64 {
+        self.grader.patience
+    }
+
+    fn run(&self, task: &Task, patience: u64) -> Result<Ended, String> {
+        run(Command::new(&self.program).current_dir(&self.folder), &task.line(), patience)
+    }
+
+    fn main_file(&self) -> Option<MainFile> {
+        let path = "src/lib.rs";
+        let text = fs::read_to_string(self.folder.join(path)).ok()?;
+        Some(MainFile { path, statements: statements(&text), text })
+    }
+
+    fn without(&self, main: &MainFile, lines: &RangeInclusive<usize>) -> Option<Box<dyn Examinee + '_>> {
+        write(&self.folder.join(main.path), &main.replacing(lines, "")).ok()?;
+        let program = self.grader.compile(&self.folder, &self.crate_name, Downloads::Forbidden).ok()?;
+        Some(Box::new(Built { crate_name: self.crate_name.clone(), folder: self.folder.clone(), program, ..*self }))
+    }
+}
+
 impl Grader<'_> {
     /// Copies the sources into a clean crate and builds it; returns `None` if the sources are rejected.
-    pub(super) fn build(&self, submission: &Path, notes: &mut Vec<String>) -> Result<Option<Built>, String> {
+    pub(super) fn build(&self, submission: &Path, notes: &mut Vec<String>) -> Result<Option<Built<'_>>, String> {
         let name = name_of(submission);
         let folder = self.work.join(self.assignment.name).join(&name);
         let is_refused =
@@ -35,8 +62,9 @@ impl Grader<'_> {
             return Ok(None);
         }
         (self.say)(format!("building {name}"));
-        let program = self.compile(&folder, &self.crate_name(&name), Downloads::Forbidden)?;
-        Ok(Some(Built { folder, program }))
+        let crate_name = self.crate_name(&name);
+        let program = self.compile(&folder, &crate_name, Downloads::Forbidden)?;
+        Ok(Some(Built { grader: self, crate_name, folder, program }))
     }
 
     /// Copies the sources and returns whether they are rejected.
@@ -102,9 +130,9 @@ impl Grader<'_> {
     }
 
     /// Deletes the programs of a submission, which take 70 MB. The next grading copies the sources and builds them again in any case.
-    pub(super) fn delete_programs(&self, built: &Built, name: &str) {
+    pub(super) fn delete_programs(&self, built: &Built) {
         let folder = self.work.join("target").join("debug");
-        let crate_name = self.crate_name(name);
+        let crate_name = &built.crate_name;
         let _ = fs::remove_file(&built.program);
         let _ = fs::remove_file(folder.join(format!("{crate_name}{EXE_SUFFIX}")));
         let start = format!("{}-", crate_name.replace('-', "_"));

@@ -28,18 +28,22 @@ pub fn sit(registry: &dyn Fn() -> Registry) -> ExitCode {
         eprintln!("this program must be started by: pessimist grade");
         return ExitCode::from(2);
     };
+    sit_in(Lab::new(registry(), "."), &task);
+    ExitCode::SUCCESS
+}
+
+/// Does a task, and prints its result.
+pub(super) fn sit_in(lab: Lab, task: &Task) {
     let word = task.word.clone();
     let say = move |result: &Value| println!("\n{word} {result}");
     let last = say.clone();
-    let lab = Lab::new(registry(), ".").with_hints(Hints::Story);
-    let lab = lab.watched_from_outside(move |finding| last(&result_of(Err(finding))));
+    let lab = lab.with_hints(Hints::Story).watched_from_outside(move |finding| last(&result_of(Err(finding))));
     say(&match task.what {
         What::Test(test) => {
             result_of(take(&lab, &task.assignment.exam[test], task.first_seed).as_ref().map_err(|f| &**f))
         }
         What::Viva => json!(oral_exam::of_run(&lab, task.assignment, task.first_seed)),
     });
-    ExitCode::SUCCESS
 }
 
 #[derive(Clone, Debug)]
@@ -69,7 +73,7 @@ impl Task {
         format!("{} {} {what} {}\n", self.word, self.assignment.name, self.first_seed)
     }
 
-    fn read(line: &str) -> Option<Task> {
+    pub(super) fn read(line: &str) -> Option<Task> {
         let words: Vec<&str> = line.split_whitespace().collect();
         let [word, name, what, first_seed] = words[..] else { return None };
         let assignment = assignments::find(name)?;

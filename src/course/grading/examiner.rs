@@ -116,21 +116,12 @@ const TRIES: u64 = 3000;
 /// Runs the program that is built from an assignment's folder, with the arguments `scenarios ASSIGNMENT DIR`, or `case ASSIGNMENT N`.
 pub fn serve(examiner: Examiner) -> ExitCode {
     let words: Vec<String> = std::env::args().skip(1).collect();
-    let words: Vec<&str> = words.iter().map(String::as_str).collect();
-    let answer = match words[..] {
-        ["scenarios", name, folder] => assignments::find(name)
-            .map(|assignment| serde_json::to_string(&examiner.try_scenarios(assignment, Path::new(folder)))),
-        ["case", name, index] => assignments::find(name)
-            .zip(index.parse().ok())
-            .map(|(assignment, index)| serde_json::to_string(&examiner.case(assignment, index))),
-        _ => None,
-    };
-    match answer {
-        Some(Ok(answer)) => {
+    match examiner.answer(&words) {
+        Some(answer) => {
             println!("{answer}");
             ExitCode::SUCCESS
         }
-        _ => {
+        None => {
             eprintln!("this program must be started by: pessimist grade");
             ExitCode::from(2)
         }
@@ -138,6 +129,20 @@ pub fn serve(examiner: Examiner) -> ExitCode {
 }
 
 impl Examiner {
+    /// Answers a question that has the form of the arguments of [`serve`], in JSON.
+    pub(super) fn answer(self, words: &[String]) -> Option<String> {
+        let words: Vec<&str> = words.iter().map(String::as_str).collect();
+        let answer = match words[..] {
+            ["scenarios", name, folder] => assignments::find(name)
+                .map(|assignment| serde_json::to_string(&self.try_scenarios(assignment, Path::new(folder)))),
+            ["case", name, index] => assignments::find(name)
+                .zip(index.parse().ok())
+                .map(|(assignment, index)| serde_json::to_string(&self.case(assignment, index))),
+            _ => None,
+        };
+        answer?.ok()
+    }
+
     /// Runs a student's own scenarios with our solution, which must pass them, and with each mistake.
     pub fn try_scenarios(self, assignment: &Assignment, folder: &Path) -> Caught {
         let Examiner { solution, mistakes } = self;

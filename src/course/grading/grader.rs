@@ -6,7 +6,7 @@ use super::exam::{Task, What};
 use super::examiner::{Case, Caught, own_scenarios};
 use super::gradebook::{Marked, Outcome, Part};
 use super::memo;
-use super::sandbox::{BUSY, run};
+use super::sandbox::{BUSY, Ended, run};
 use crate::assignments::Assignment;
 use crate::lab::failures::ANOTHER_RUN;
 use crate::skeletons::solution_path;
@@ -16,6 +16,7 @@ use serde::de::DeserializeOwned;
 use std::collections::BTreeMap;
 use std::fs;
 use std::hash::{BuildHasher, RandomState};
+use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::{Mutex, OnceLock};
@@ -63,6 +64,55 @@ pub(super) struct TestResult {
     is_unrepeatable: bool,
 }
 
+/// A submission that is ready for its tests, in any language.
+pub(super) trait Examinee: Sync {
+    /// Returns the maximum CPU seconds for a test.
+    fn patience(&self) -> u64;
+    /// Does a task in a separate process.
+    fn run(&self, task: &Task, patience: u64) -> Result<Ended, String>;
+    fn main_file(&self) -> Option<MainFile>;
+    /// Returns the submission without a statement of its main file; `None` if it then does not build.
+    fn without(&self, main: &MainFile, lines: &RangeInclusive<usize>) -> Option<Box<dyn Examinee + '_>>;
+}
+
+/// The file with a student's protocol.
+pub(super) struct MainFile {
+    pub path: &'static str,
+    pub text: String,
+    /// The lines of each statement that the student can be asked about.
+    pub statements: Vec<RangeInclusive<usize>>,
+}
+
+impl MainFile {
+    /// Returns the text with one statement in place of these lines. All other lines keep their numbers.
+    pub fn replacing(&self, lines: &RangeInclusive<usize>, statement: &str) -> String {
+        let replace = |(line, number): (&str, usize)| match number {
+            _ if number == *lines.start() => {
+                format!("{}{statement}\n", &line[..line.len() - line.trim_start().len()])
+            }
+            _ if lines.contains(&number) => "\n".to_owned(),
+            _ => format!("{line}\n"),
+        };
+        self.text.lines().zip(1..).map(replace).collect()
+    }
+}
+
+/// A program with our solution and the planted mistakes.
+pub(super) trait Reference {
+    /// Returns its output for the arguments of [`serve`](super::examiner::serve).
+    fn ask(&self, question: &[&str]) -> Result<String, String>;
+
+    fn ask_for_case(&self, assignment: &Assignment, index: usize) -> Result<String, String> {
+        self.ask(&["case", assignment.name, &index.to_string()])
+    }
+}
+
+impl Reference for Grader<'_> {
+    fn ask(&self, question: &[&str]) -> Result<String, String> {
+        Ok(run(Command::new(self.built_examiner()?).args(question), "", self.patience * BUSY)?.printed)
+    }
+}
+
 impl Grader<'_> {
     /// Builds and runs the unchanged starter crate, which also downloads and compiles the libraries of all submissions. Builds our solution
     /// if these submissions need it. Without this check, a missing library or linker would look like a mistake of every student.
@@ -80,7 +130,7 @@ impl Grader<'_> {
                  The first grading downloads libraries from the package registry, and needs Rust and a linker."
             )
         })?;
-        let built = Built { folder, program };
+        let built = Built { grader: self, crate_name: name, folder, program };
         if let Outcome::Void(why) = self.take(&built, 0, self.patience).outcome {
             let program = built.program.display();
             return Err(format!(
@@ -96,29 +146,33 @@ impl Grader<'_> {
     }
 
     pub fn mark(&self, submission: &Path) -> Marked {
-        let name = name_of(submission);
-        let mut marked = Marked { name: name.clone(), ..Marked::default() };
+        let mut marked = Marked { name: name_of(submission), ..Marked::default() };
         match self.build(submission, &mut marked.notes) {
             Ok(Some(built)) => {
-                (self.say)(format!("grading {name}"));
-                self.take_all(&built, &mut marked);
-                if self.is_viva {
-                    (self.say)(format!("preparing questions for {name}"));
-                    marked.questions = self.questions(submission, &built, &marked);
-                }
-                self.delete_programs(&built, &name);
+                self.examine(&built, &mut marked);
+                self.delete_programs(&built);
             }
             Ok(None) => {}
             Err(why) => marked.notes.push(why),
         }
-        marked.parts = self.understanding(submission, &mut marked.notes);
+        marked.parts = self.understanding(self, submission, &mut marked.notes);
         marked
     }
 
+    /// Adds the outcomes of the tests to a grade, and the questions for an oral exam.
+    pub(super) fn examine(&self, built: &dyn Examinee, marked: &mut Marked) {
+        (self.say)(format!("grading {}", marked.name));
+        self.take_all(built, marked);
+        if self.is_viva {
+            (self.say)(format!("preparing questions for {}", marked.name));
+            marked.questions = self.questions(built, marked);
+        }
+    }
+
     /// Runs all tests: first one alone, then the others in parallel.
-    fn take_all(&self, built: &Built, marked: &mut Marked) {
+    fn take_all(&self, built: &dyn Examinee, marked: &mut Marked) {
         let take = |test, patience| self.take(built, test, patience);
-        let first = take(0, self.patience);
+        let first = take(0, built.patience());
         if first.is_unrepeatable {
             // The grade would differ each time.
             let void = Outcome::Void(format!("not run: {ANOTHER_RUN}"));
@@ -127,7 +181,8 @@ impl Grader<'_> {
                 .collect();
             return;
         }
-        let patience = if first.outcome.is_endless() { self.patience.div_ceil(IMPATIENCE) } else { self.patience };
+        let patience =
+            if first.outcome.is_endless() { built.patience().div_ceil(IMPATIENCE) } else { built.patience() };
         let others = (1..self.assignment.exam.len()).into_par_iter().map(|test| take(test, patience));
         let others: Vec<TestResult> = others.collect();
         for TestResult { outcome, note, .. } in std::iter::once(first).chain(others) {
@@ -137,9 +192,9 @@ impl Grader<'_> {
     }
 
     /// Runs one test in a separate process.
-    pub(super) fn take(&self, built: &Built, test: usize, patience: u64) -> TestResult {
+    pub(super) fn take(&self, built: &dyn Examinee, test: usize, patience: u64) -> TestResult {
         let task = self.task(What::Test(test), self.draw(&format!("seeds of {test}")));
-        let ended = match run(Command::new(&built.program).current_dir(&built.folder), &task.line(), patience) {
+        let ended = match built.run(&task, patience) {
             Ok(ended) => ended,
             Err(why) => {
                 return TestResult {
@@ -170,12 +225,17 @@ impl Grader<'_> {
     }
 
     /// Grades the parts other than the tests, which show understanding.
-    fn understanding(&self, submission: &Path, notes: &mut Vec<String>) -> Vec<Part> {
+    pub(super) fn understanding(
+        &self,
+        reference: &dyn Reference,
+        submission: &Path,
+        notes: &mut Vec<String>,
+    ) -> Vec<Part> {
         let name = name_of(submission);
-        let mut parts = vec![self.own_scenarios(submission, notes)];
+        let mut parts = vec![self.own_scenarios(reference, submission, notes)];
         if self.has_cases {
             let text = fs::read_to_string(submission.join(CASE)).unwrap_or_default();
-            parts.push(match self.case(&name) {
+            parts.push(match self.case_from(reference, &name) {
                 Ok(case) => case.marked(&text),
                 Err(why) => Part { said: why, ..Case::part() },
             });
@@ -185,12 +245,12 @@ impl Grader<'_> {
         parts
     }
 
-    fn own_scenarios(&self, submission: &Path, notes: &mut Vec<String>) -> Part {
+    fn own_scenarios(&self, reference: &dyn Reference, submission: &Path, notes: &mut Vec<String>) -> Part {
         if own_scenarios(self.assignment, submission).is_empty() {
             return Caught::default().marked();
         }
         let folder = submission.display().to_string();
-        match self.ask::<Caught>(&["scenarios", self.assignment.name, &folder]) {
+        match read_answer::<Caught>(reference.ask(&["scenarios", self.assignment.name, &folder])) {
             Ok(caught) => {
                 notes.extend(caught.notes.clone());
                 caught.marked()
@@ -201,8 +261,12 @@ impl Grader<'_> {
 
     /// Returns the case for the submission with this name.
     pub fn case(&self, name: &str) -> Result<Case, String> {
+        self.case_from(self, name)
+    }
+
+    pub(super) fn case_from(&self, reference: &dyn Reference, name: &str) -> Result<Case, String> {
         let index = self.draw(&format!("case of {name}")) % 1000;
-        let case: Option<Case> = self.ask(&["case", self.assignment.name, &index.to_string()])?;
+        let case: Option<Case> = read_answer(reference.ask_for_case(self.assignment, index as usize))?;
         case.ok_or_else(|| "no mistake of this assignment has a run with a fixed schedule".to_owned())
     }
 
@@ -225,18 +289,16 @@ impl Grader<'_> {
         program.clone().map_err(|why| format!("our own solution: {why}"))
     }
 
-    /// Runs the program that contains our solution, and reads its answer.
-    fn ask<T: DeserializeOwned>(&self, words: &[&str]) -> Result<T, String> {
-        let ended = run(Command::new(self.built_examiner()?).args(words), "", self.patience * BUSY)?;
-        serde_json::from_str(ended.printed.trim())
-            .map_err(|_| "it takes too long or needs too much memory".to_owned())
-    }
-
     /// Derives a number that can be predicted only with the secret.
     pub(super) fn draw(&self, what: &str) -> u64 {
         let hash = blake3::hash(format!("{}\0{}\0{what}", self.secret, self.assignment.name).as_bytes());
         u64::from_le_bytes(hash.as_bytes()[..8].try_into().unwrap_or_default()) >> 24
     }
+}
+
+/// Reads the output of the program that contains our solution.
+fn read_answer<T: DeserializeOwned>(printed: Result<String, String>) -> Result<T, String> {
+    serde_json::from_str(printed?.trim()).map_err(|_| "it takes too long or needs too much memory".to_owned())
 }
 
 /// Returns the name of a submission: its folder's name.

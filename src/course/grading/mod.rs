@@ -14,6 +14,7 @@ mod grader;
 pub mod inspection;
 pub mod memo;
 pub mod oral_exam;
+pub(crate) mod programs;
 mod roster;
 mod sandbox;
 

@@ -3,12 +3,9 @@
 //! A student who wrote or understood the code can answer them at a blackboard. They differ between students, because their protocols and
 //! seeds differ.
 
-use super::clean_build::{Built, Downloads, write};
 use super::exam::What;
 use super::gradebook::{Marked, Outcome};
-use super::grader::Grader;
-use super::inspection::statements;
-use super::sandbox::run;
+use super::grader::{Examinee, Grader, MainFile};
 use crate::assignments::{Assignment, How};
 use crate::lab::Lab;
 use crate::lab::failures::is_turn;
@@ -19,9 +16,6 @@ use pessimist_node::{EventId, NodeId};
 use pessimist_scenario::{RecordedRun, Scenario};
 use pessimist_trace::{Digest, EventKind, Lines, fact_words};
 use serde::{Deserialize, Serialize};
-use std::fs;
-use std::path::Path;
-use std::process::Command;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Question {
@@ -125,44 +119,36 @@ const STATEMENTS_TRIED: usize = 3;
 
 impl Grader<'_> {
     /// Returns two questions about a run of the submission, and one about its code.
-    pub(super) fn questions(&self, submission: &Path, built: &Built, marked: &Marked) -> Vec<Question> {
+    pub(super) fn questions(&self, built: &dyn Examinee, marked: &Marked) -> Vec<Question> {
         let task = self.task(What::Viva, self.draw(&format!("questions to {}", marked.name)));
-        let ended = run(Command::new(&built.program).current_dir(&built.folder), &task.line(), self.patience);
+        let ended = built.run(&task, built.patience());
         let result = ended.ok().and_then(|ended| task.result(&ended.printed));
         let mut questions: Vec<Question> =
             result.and_then(|result| serde_json::from_value(result).ok()).unwrap_or_default();
-        questions.extend(self.about_code(submission, built, marked));
+        questions.extend(self.about_code(built, marked));
         questions
     }
 
     /// Returns a question about the purpose of one of the student's statements. The answer comes from running the tests without it.
-    fn about_code(&self, submission: &Path, built: &Built, marked: &Marked) -> Option<Question> {
+    fn about_code(&self, built: &dyn Examinee, marked: &Marked) -> Option<Question> {
         if !marked.outcomes.contains(&Outcome::Passed) {
             return None;
         }
-        let path = Path::new("src/lib.rs");
-        let text = fs::read_to_string(submission.join(path)).ok()?;
-        let statements = statements(&text);
+        let main = built.main_file()?;
+        let MainFile { path, text, statements } = &main;
         let first = self.draw(&format!("statement of {}", marked.name)) as usize % statements.len().max(1);
         let turns = statements[first..].iter().chain(&statements[..first]);
         let mut nothing = None;
         for lines in turns.take(STATEMENTS_TRIED) {
-            let without = text.lines().enumerate().filter(|(index, _)| !lines.contains(&(index + 1)));
-            let without: Vec<&str> = without.map(|(_, line)| line).collect();
-            write(&built.folder.join(path), &without.join("\n")).ok()?;
-            let Ok(program) = self.compile(&built.folder, &self.crate_name(&marked.name), Downloads::Forbidden)
-            else {
-                continue;
-            };
-            let changed = Built { folder: built.folder.clone(), program };
+            let Some(changed) = built.without(&main, lines) else { continue };
             let was_passed = |test: &usize| marked.outcomes.get(*test) == Some(&Outcome::Passed);
             let exam = self.assignment.exam;
             let breaks = (0..exam.len()).filter(was_passed).find_map(|test| {
-                let result = self.take(&changed, test, self.patience);
+                let result = self.take(&*changed, test, built.patience());
                 let (state, found) = result.outcome.describe();
                 (result.outcome != Outcome::Passed).then(|| (test, state, result.without_next.unwrap_or(found)))
             });
-            let mut asked = vec![format!("Remove {}:{} from your code:", path.display(), lines.start())];
+            let mut asked = vec![format!("Remove {path}:{} from your code:", lines.start())];
             asked.extend(
                 text.lines().skip(lines.start() - 1).take(lines.end() - lines.start() + 1).map(str::to_owned),
             );

@@ -9,6 +9,8 @@ use std::time::Duration;
 /// own, at which it reports the reason and ends.
 #[cfg(unix)]
 const MEMORY: u64 = 16 << 20;
+/// Maximum memory that a student's program in another language can write to, in kilobytes: our choice, twice the heap that Java gets.
+const PROGRAM_MEMORY: u64 = 2 << 20;
 /// Wall-clock limit, as a multiple of the CPU-time limit. A process that exceeds it is assumed to be blocked.
 pub(super) const BUSY: u64 = 4;
 /// Maximum number of bytes to read from a process's output.
@@ -21,18 +23,40 @@ pub(super) struct Ended {
 }
 
 /// Runs a program with a line of input and a limit of CPU seconds.
-#[expect(clippy::disallowed_methods, reason = "waiting for a process needs a time limit")]
 pub(super) fn run(program: &Command, line: &str, patience: u64) -> Result<Ended, String> {
-    let mut limited = limited(program, patience);
+    run_limited(program, line, patience, false)
+}
+
+/// Like [`run`], for a program that starts [`leashed`] commands. They end when this function returns, or when this process ends.
+pub(super) fn run_with_leash(program: &Command, line: &str, patience: u64) -> Result<Ended, String> {
+    run_limited(program, line, patience, true)
+}
+
+/// Returns a command that runs the `words` in a process group of its own, and ends the whole group when the leash is closed. The leash is
+/// the pipe of the parent's standard input, as descriptor 3. If the system ends the command for its CPU time, it ends the parent too, so
+/// that the test counts as endless.
+pub(super) fn leashed(name: &str, words: &[String]) -> Vec<String> {
+    let script = format!(
+        "ulimit -d {PROGRAM_MEMORY} 2>/dev/null; ulimit -c 0; (read _ <&3; kill -s KILL -- -$$) >/dev/null 2>&1 &\n\
+         \"$@\" 3<&-; status=$?; case $status in 137|152) kill -s KILL $PPID;; esac; exit $status"
+    );
+    let shell = ["/bin/sh", "-c", &script, name].map(str::to_owned);
+    shell.into_iter().filter(|_| cfg!(unix)).chain(words.iter().cloned()).collect()
+}
+
+#[expect(clippy::disallowed_methods, reason = "waiting for a process needs a time limit")]
+fn run_limited(program: &Command, line: &str, patience: u64, has_leash: bool) -> Result<Ended, String> {
+    let mut limited = limited(program, patience, has_leash);
+    limited.envs(program.get_envs().filter_map(|(name, value)| Some((name, value?))));
     if let Some(folder) = program.get_current_dir() {
         limited.current_dir(folder);
     }
     // Use one thread, so that the CPU time does not depend on the number of cores, and parallel jobs do not disturb each other.
     let child = limited.env("RAYON_NUM_THREADS", "1").stdin(Stdio::piped()).stdout(Stdio::piped());
     let mut child = child.stderr(Stdio::null()).spawn().map_err(|error| format!("it cannot be run: {error}"))?;
-    if let Some(mut stdin) = child.stdin.take() {
-        let _ = stdin.write_all(line.as_bytes());
-    }
+    let mut stdin = child.stdin.take();
+    let _ = stdin.as_mut().map(|stdin| stdin.write_all(line.as_bytes()));
+    let _leash = stdin.filter(|_| has_leash);
     let (done, wait) = mpsc::channel();
     let stdout = child.stdout.take();
     std::thread::spawn(move || {
@@ -52,9 +76,11 @@ pub(super) fn run(program: &Command, line: &str, patience: u64) -> Result<Ended,
 
 /// Returns a command without environment variables that runs the program with limits for its memory and CPU time.
 #[cfg(unix)]
-fn limited(program: &Command, patience: u64) -> Command {
-    let limits = format!("ulimit -v {MEMORY} 2>/dev/null; ulimit -t {patience} 2>/dev/null; exec \"$0\" \"$@\"");
-    let mut limited = Command::new("sh");
+fn limited(program: &Command, patience: u64, has_leash: bool) -> Command {
+    let leash = if has_leash { " 3<&0" } else { "" };
+    let limits =
+        format!("ulimit -v {MEMORY} 2>/dev/null; ulimit -t {patience} 2>/dev/null; exec \"$0\" \"$@\"{leash}");
+    let mut limited = Command::new("/bin/sh");
     limited.args(["-c", &limits]).arg(program.get_program()).args(program.get_args()).env_clear();
     limited
 }
@@ -62,7 +88,7 @@ fn limited(program: &Command, patience: u64) -> Command {
 /// Returns a command without environment variables that runs the program. Windows has no command that limits memory or CPU time, so only
 /// the wall-clock limit applies.
 #[cfg(not(unix))]
-fn limited(program: &Command, _patience: u64) -> Command {
+fn limited(program: &Command, _patience: u64, _has_leash: bool) -> Command {
     /// The variable that Windows needs to find its own libraries.
     const SYSTEM: &str = "SystemRoot";
     let mut limited = Command::new(program.get_program());

@@ -5,13 +5,14 @@ use pessimist_explain::why_lines;
 use pessimist_explore::failure_of;
 use pessimist_explore::shrink::{Goal, Shrunk, goal_of, shrink};
 use pessimist_kernel::StopReason;
+use pessimist_node::internal::ProgramFailure;
 use pessimist_node::{EventId, Fact, FactKind, Fault};
-use pessimist_scenario::{CheckedRun, Failure, RecordedRun, Scenario};
+use pessimist_scenario::{CheckedRun, Failure, RecordedRun, Runner, Scenario};
 use pessimist_trace::{EventKind, Lines, Trace, describe, fact_words, grouped};
 use std::fmt;
 
 /// How much a failing test explains. The teacher sets it for an assignment with the environment variable `PESSIMIST_HINTS` in
-/// `.cargo/config.toml` of the student's crate.
+/// `.cargo/config.toml` of the student's crate. A program in another language has it in `pessimist.toml`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Hints {
     /// 1: the broken promise and the story.
@@ -26,10 +27,15 @@ pub enum Hints {
 impl Hints {
     /// Reads the level from the environment; the default is the lowest.
     pub fn from_environment() -> Self {
-        match std::env::var("PESSIMIST_HINTS").as_deref().map(str::trim) {
-            Ok("2") => Hints::Question,
-            Ok("3") => Hints::Why,
-            _ => Hints::Story,
+        std::env::var("PESSIMIST_HINTS").ok().and_then(|number| Hints::from_number(&number)).unwrap_or_default()
+    }
+
+    pub(crate) fn from_number(number: &str) -> Option<Self> {
+        match number.trim() {
+            "1" => Some(Hints::Story),
+            "2" => Some(Hints::Question),
+            "3" => Some(Hints::Why),
+            _ => None,
         }
     }
 }
@@ -100,9 +106,9 @@ impl fmt::Display for Finding {
     }
 }
 
-/// Returns the arguments with which a command selects a run.
-pub(super) fn arguments(scenario: &Scenario, seed: u64) -> String {
-    format!("{} --seed {seed}", scenario.name)
+/// Returns the option with which a command selects a run of a scenario.
+pub(super) fn seed_option(seed: u64) -> String {
+    format!(" --seed {seed}")
 }
 
 /// Number of main events to show from a run's beginning, and from its end.
@@ -116,10 +122,10 @@ impl Lab {
         seed: u64,
         judged: Result<CheckedRun, Failure>,
     ) -> Result<(), Box<Finding>> {
-        self.judged_as(&arguments(scenario, seed), scenario, seed, judged)
+        self.judged_as(&seed_option(seed), scenario, seed, judged)
     }
 
-    /// Like [`Lab::judged`]. `called` has the arguments with which commands select the run.
+    /// Like [`Lab::judged`]. `called` has the options with which commands select the run.
     pub(super) fn judged_as(
         &self,
         called: &str,
@@ -160,8 +166,8 @@ impl Lab {
             finding.why = self.why(scenario, seed, at);
         }
         let at = at.map_or(String::new(), |at| format!(" --at {at}"));
-        finding.next.push(format!("cargo run -- view {called}{at}"));
-        finding.next.push(format!("cargo run -- run {called}"));
+        finding.next.push(self.command("view", &scenario.name, &format!("{called}{at}")));
+        finding.next.push(self.command("run", &scenario.name, called));
         Err(finding.into())
     }
 
@@ -206,24 +212,7 @@ impl Lab {
     fn turns(&self, scenario: &Scenario, seed: u64, has_losses: bool, finding: &mut Finding) {
         let Ok(runner) = self.registry.prepare(scenario) else { return };
         let Ok(opened) = runner.open(seed, Lines::None, &mut |_, _| true) else { return };
-        let trace = opened.session.trace();
-        let is_lost = |id: &EventId| trace.record(*id).kind() == EventKind::Lost;
-        let turns: Vec<EventId> = trace.ids().filter(|id| is_turn(trace, *id) || has_losses && is_lost(id)).collect();
-        let line = |id: &EventId| {
-            let words = match trace.fact(*id) {
-                Some(_) => fact_words(trace, *id),
-                None => describe(trace, *id),
-            };
-            format!("{} s  {words}", trace.record(*id).time())
-        };
-        finding.told = format!("Main events of this run, which has {} events", grouped(trace.len() as u64));
-        let left_out = turns.len().saturating_sub(2 * TURNS);
-        let first = turns.iter().take(if left_out > 0 { TURNS } else { turns.len() });
-        finding.story = first.map(line).collect();
-        if left_out > 0 {
-            finding.story.push(format!("... {left_out} more"));
-            finding.story.extend(turns[turns.len() - TURNS + 1..].iter().map(line));
-        }
+        add_turns(opened.session.trace(), has_losses, finding);
     }
 
     fn why(&self, scenario: &Scenario, seed: u64, at: EventId) -> Vec<String> {
@@ -234,12 +223,54 @@ impl Lab {
 
     /// Returns the finding for a panic in the student's code, or for a run without a verdict.
     pub(super) fn failed(&self, called: &str, scenario: &Scenario, seed: u64, failure: Failure) -> Finding {
+        if let Failure::Panicked(text) = &failure
+            && let Some(failure) = ProgramFailure::from_text(text)
+        {
+            return self.program_failed(called, scenario, seed, &failure);
+        }
         let headline = match &failure {
             Failure::Panicked(text) => format!("your code panicked: {}", text.lines().next().unwrap_or_default()),
             other => other.to_string(),
         };
-        let run = format!("cargo run -- run {called} --format log");
+        let run = self.command("run", &scenario.name, &format!("{called} --format log"));
         Finding { run: name(scenario, seed), headline, next: vec![run], ..Finding::default() }
+    }
+
+    /// Returns the finding for a step that a program could not carry out, with all that the program has said about it.
+    fn program_failed(&self, called: &str, scenario: &Scenario, seed: u64, failure: &ProgramFailure) -> Finding {
+        let open = |runner: Box<dyn Runner>| runner.open(seed, Lines::None, &mut |_, _| true).ok();
+        let opened = self.registry.prepare(scenario).ok().and_then(open);
+        let event = opened.as_ref().and_then(|opened| Some(opened.session.panic()?.event));
+        let text = failure.describe(event);
+        let mut lines = text.lines().map(|line| line.strip_prefix("  ").unwrap_or(line).to_owned());
+        let at = event.map_or(String::new(), |event| format!(" --at {event}"));
+        let mut finding = Finding {
+            run: name(scenario, seed),
+            headline: lines.next().unwrap_or_default(),
+            details: lines.collect(),
+            next: vec![self.command("view", &scenario.name, &format!("{called}{at}"))],
+            ..Finding::default()
+        };
+        if let Some(opened) = opened {
+            add_turns(opened.session.trace(), false, &mut finding);
+        }
+        finding
+    }
+
+    /// Returns the finding for two runs with the same seed that differ, because the protocol depends on more than its seed.
+    pub(super) fn unrepeatable(&self, run: &str, mut details: Vec<String>) -> Box<Finding> {
+        let advice = match self.program {
+            None => [
+                "Does the code read a wall clock, use its own random numbers, or iterate over a HashMap?",
+                "Use ctx.now(), ctx.choose() and SortedMap: a run may depend only on its seed.",
+            ],
+            Some(_) => [
+                "Does the code change a global variable, read a clock, use its own random numbers, or loop over a set?",
+                "Keep all state in the node, use its methods now and choose, and sort sets: a run may depend only on its seed.",
+            ],
+        };
+        details.extend(advice.map(str::to_owned));
+        Box::new(Finding { run: run.to_owned(), headline: ANOTHER_RUN.to_owned(), details, ..Finding::default() })
     }
 
     /// Returns the finding for a run that never ends.
@@ -252,8 +283,29 @@ impl Lab {
         let details = vec![
             "Does a timer set itself again without a delay, or does a message cause several like it?".to_owned(),
         ];
-        let next = vec![format!("cargo run -- view {called}")];
+        let next = vec![self.command("view", &scenario.name, called)];
         Finding { run: name(scenario, seed), headline, details, next, ..Finding::default() }
+    }
+}
+
+/// Like [`Lab::turns`], for a run that is already recorded.
+fn add_turns(trace: &Trace, has_losses: bool, finding: &mut Finding) {
+    let is_lost = |id: &EventId| trace.record(*id).kind() == EventKind::Lost;
+    let turns: Vec<EventId> = trace.ids().filter(|id| is_turn(trace, *id) || has_losses && is_lost(id)).collect();
+    let line = |id: &EventId| {
+        let words = match trace.fact(*id) {
+            Some(_) => fact_words(trace, *id),
+            None => describe(trace, *id),
+        };
+        format!("{} s  {words}", trace.record(*id).time())
+    };
+    finding.told = format!("Main events of this run, which has {} events", grouped(trace.len() as u64));
+    let left_out = turns.len().saturating_sub(2 * TURNS);
+    let first = turns.iter().take(if left_out > 0 { TURNS } else { turns.len() });
+    finding.story = first.map(line).collect();
+    if left_out > 0 {
+        finding.story.push(format!("... {left_out} more"));
+        finding.story.extend(turns[turns.len() - TURNS + 1..].iter().map(line));
     }
 }
 
@@ -284,21 +336,17 @@ pub(super) fn first_difference(one: &Trace, other: &Trace) -> Option<EventId> {
     one.ids().find(differs)
 }
 
-/// Returns the finding for two runs with the same seed that differ, because the protocol depends on more than its seed.
-pub(super) fn not_the_same(run: &str, one: &RecordedRun, other: &RecordedRun, at: Option<EventId>) -> Finding {
+/// Describes how two runs differ. `at` is their first different event.
+pub(super) fn differences(one: &RecordedRun, other: &RecordedRun, at: Option<EventId>) -> Vec<String> {
     let event = |opened: &RecordedRun, id: EventId| match opened.session.trace().get(id) {
         Some(record) => format!("at {} s {}", record.time(), describe(opened.session.trace(), id)),
         None => "the run has ended".to_owned(),
     };
-    let mut details = match at {
+    match at {
         Some(id) => vec![
             format!("in the first run, {id} is: {}", event(one, id)),
             format!("in the second run: {}", event(other, id)),
         ],
         None => vec!["the contents of messages differ".to_owned()],
-    };
-    details
-        .push("Does the code read a wall clock, use its own random numbers, or iterate over a HashMap?".to_owned());
-    details.push("Use ctx.now(), ctx.choose() and SortedMap: a run may depend only on its seed.".to_owned());
-    Finding { run: run.to_owned(), headline: ANOTHER_RUN.to_owned(), details, ..Finding::default() }
+    }
 }

@@ -2,7 +2,7 @@
 //! another run that fails in the same test: its seed is no secret, and a hidden scenario is replaced by a smaller one that the student can
 //! save and run.
 
-use super::{Finding, Lab, cannot_be_run, is_stopped};
+use super::{Finding, Lab, SLOWER, cannot_be_run, is_stopped};
 use pessimist_explore::shrink::{Stand, goal_of, shrink_scenario, shrink_unfinished};
 use pessimist_explore::{broken_expectation, failure_of};
 use pessimist_scenario::{CheckedRun, Failure, Scenario};
@@ -79,7 +79,8 @@ impl Lab {
     fn smaller(&self, scenario: &Scenario, judged: &Judged) -> Option<Scenario> {
         let goal = judged.as_ref().ok().filter(|judged| !is_stopped(judged)).map(|judged| goal_of(scenario, judged));
         let events = judged.as_ref().map_or(1, |judged| u64::from(judged.events.max(1)));
-        let mut ask = |stand: Stand| stand.tries.saturating_mul(events) < EVENTS;
+        let most = if self.program.is_some() { EVENTS / SLOWER } else { EVENTS };
+        let mut ask = |stand: Stand| stand.tries.saturating_mul(events) < most;
         let (text, claim) = match goal {
             Some(goal) => {
                 let goal = goal?;
@@ -125,25 +126,29 @@ impl Lab {
         let seed = scenario.plan.seed;
         let judged = self.prepare(&scenario)?.judge(seed);
         // The file has the seed, so commands need not name it.
-        self.judged_as(&scenario.name, &scenario, seed, judged).map_err(|finding| {
-            let next = std::iter::once(saving(name, &text)).chain(finding.next.clone()).collect();
+        self.judged_as("", &scenario, seed, judged).map_err(|finding| {
+            let next = std::iter::once(self.saving(name, &text)).chain(finding.next.clone()).collect();
             Box::new(Finding { run: String::new(), next, ..*finding })
         })
     }
-}
 
-/// Returns the next steps after a search of a hidden scenario that found a failure. Such a scenario is small, so the student gets all of it.
-pub(super) fn to_search(file: &str, scenario: &Scenario) -> Vec<String> {
-    let name = saved_as(file);
-    vec![saving(&name, &scenario.written()), format!("cargo run -- explore {name}")]
+    /// Returns the next steps after a search of a hidden scenario that found a failure. Such a scenario is small, so the student gets all of
+    /// it.
+    pub(super) fn to_search(&self, file: &str, scenario: &Scenario) -> Vec<String> {
+        let name = saved_as(file);
+        vec![self.saving(&name, &scenario.written()), self.command("explore", &name, "")]
+    }
+
+    /// Returns the first thing to do: save a scenario.
+    fn saving(&self, name: &str, text: &str) -> String {
+        format!(
+            "save this scenario as {name}, next to {}:\n\n{text}",
+            self.program.as_deref().unwrap_or("Cargo.toml")
+        )
+    }
 }
 
 /// Returns the name under which a student saves the scenario that replaces a hidden one.
 fn saved_as(file: &str) -> String {
     format!("found-{}", file.rsplit('/').next().unwrap_or(file))
-}
-
-/// Returns the first thing to do: save a scenario.
-fn saving(name: &str, text: &str) -> String {
-    format!("save this scenario as {name}, next to Cargo.toml:\n\n{text}")
 }

@@ -2,7 +2,7 @@
 
 pub(super) mod failures;
 mod feedback;
-mod predictions;
+pub(super) mod predictions;
 
 #[cfg(test)]
 mod tests;
@@ -10,17 +10,20 @@ mod tests;
 pub use failures::{Finding, Hints};
 pub use predictions::{Kinds, compare, facts};
 
-use failures::{first_difference, not_the_same};
+use crate::assignments::Assignment;
+use failures::{differences, first_difference};
 use pessimist_explain::Standing;
 use pessimist_explore::{Options, SearchStrategy, Searched, limits_of, marks_in, search, unjudged};
 use pessimist_kernel::StopReason;
+use pessimist_program::Program;
+use pessimist_program::internal::with_program;
 use pessimist_scenario::{CheckedRun, RecordedRun, Registry, Runner, Scenario, step_told};
 use pessimist_trace::{Digest, Lines, grouped};
 use rayon::prelude::*;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::mpsc;
+use std::sync::{Arc, mpsc};
 use std::time::Duration;
 
 /// A student's protocols and the crate's folder.
@@ -34,7 +37,16 @@ pub struct Lab {
     last_words: Box<LastWords>,
     /// Whether the student knows neither the hidden scenarios nor the seeds.
     is_exam: bool,
+    /// The name of the student's program, if the protocols are not in Rust.
+    program: Option<String>,
+    command: Command,
+    /// The assignment whose own scenarios are used instead of files.
+    carried: Option<&'static Assignment>,
 }
+
+/// Returns a command for the student. Its arguments are a verb such as `view`, a scenario in the student's folder, and options, each after a
+/// space.
+pub type Command = Arc<dyn Fn(&str, &str, &str) -> String + Send + Sync>;
 
 /// Reports a finding right before the process must exit.
 type LastWords = dyn Fn(&Finding) + Send + Sync;
@@ -67,6 +79,10 @@ const BETWEEN_LOOKS: Duration = Duration::from_millis(50);
 /// that the same failure always has the same story.
 pub const EFFORT: u64 = 200_000;
 
+/// The factor by which a program gets more time than a crate, and by which it does less work to shorten a story. Our choice: a step in
+/// Python takes 50 to 100 microseconds unless its answer is remembered.
+pub(crate) const SLOWER: u64 = 4;
+
 impl Lab {
     /// Creates a lab for the crate in this folder, with the hints that the environment sets.
     pub fn new(registry: impl Into<Registry>, folder: impl AsRef<Path>) -> Self {
@@ -79,7 +95,30 @@ impl Lab {
             patience: PATIENCE,
             last_words: Box::new(|finding| eprintln!("\n{finding}\n")),
             is_exam: false,
+            program: None,
+            command: Arc::new(|verb, file, options| format!("cargo run -- {verb} {file}{options}")),
+            carried: None,
         }
+    }
+
+    /// Creates a lab for a program. It knows no other protocols, so none of ours can pass a test in its place.
+    pub(crate) fn for_program(program: &Program, folder: &Path, command: Command) -> Self {
+        Lab {
+            effort: EFFORT / SLOWER,
+            patience: PATIENCE * SLOWER as u32,
+            program: Some(program.name().to_owned()),
+            command,
+            ..Lab::new(with_program(Registry::empty(), program), folder)
+        }
+    }
+
+    /// Takes the scenarios from the assignment, so that the hidden ones need not be in a folder that the program can see.
+    pub(crate) fn with_scenarios_of(self, assignment: &'static Assignment) -> Self {
+        Lab { carried: Some(assignment), ..self }
+    }
+
+    pub(crate) fn command(&self, verb: &str, file: &str, options: &str) -> String {
+        (self.command)(verb, file, options)
     }
 
     /// Sets how much failures explain.
@@ -104,7 +143,10 @@ impl Lab {
     }
 
     pub(super) fn load(&self, file: &str, seed: Option<u64>) -> Result<Scenario, Box<Finding>> {
-        let text = std::fs::read_to_string(self.folder.join(file));
+        let text = match self.carried.and_then(|assignment| assignment.scenario(file)) {
+            Some(text) => Ok(text.to_owned()),
+            None => std::fs::read_to_string(self.folder.join(file)),
+        };
         let text = text.map_err(|error| cannot_be_run(file, &error.to_string()))?;
         let scenario = Scenario::parse(file, &text, None);
         let mut scenario = scenario.map_err(|mistake| cannot_be_run(file, &mistake.to_string()))?;
@@ -115,6 +157,14 @@ impl Lab {
     }
 
     pub(super) fn prepare(&self, scenario: &Scenario) -> Result<Box<dyn Runner>, Box<Finding>> {
+        let (wanted, known) = (&scenario.protocol.name, self.registry.names());
+        if let Some(program) = self.program.as_ref().filter(|_| known.clone().all(|name| name != wanted)) {
+            let known = known.collect::<Vec<_>>().join(" ");
+            let why = format!(
+                "expected a protocol {wanted} in {program}, found: {known}\nThe call of run gives a protocol its name."
+            );
+            return Err(cannot_be_run(&scenario.name, &why));
+        }
         self.registry.prepare(scenario).map_err(|mistake| cannot_be_run(&scenario.name, &mistake.to_string()))
     }
 
@@ -127,14 +177,12 @@ impl Lab {
         self.judged(&scenario, seed, judged)?;
         let open = || runner.open(seed, Lines::Digest(Digest::default()), &mut |_, _| true);
         let [opened, again] = [open(), open()].map(|opened| {
-            opened.map_err(|failure| {
-                Box::new(self.failed(&failures::arguments(&scenario, seed), &scenario, seed, failure))
-            })
+            opened.map_err(|failure| Box::new(self.failed(&failures::seed_option(seed), &scenario, seed, failure)))
         });
         let (opened, again) = (opened?, again?);
         match first_difference(opened.session.trace(), again.session.trace()) {
             _ if opened.session.digest() == again.session.digest() => Ok(Ran { name: name(&scenario, seed), opened }),
-            at => Err(not_the_same(&name(&scenario, seed), &opened, &again, at).into()),
+            at => Err(self.unrepeatable(&name(&scenario, seed), differences(&opened, &again, at))),
         }
     }
 
@@ -161,10 +209,14 @@ impl Lab {
         let is_idle = count > 0 && was_judged.iter().any(|was_judged| !was_judged.load(Ordering::Relaxed));
         let Some(seed) = first.or(is_idle.then_some(start)) else { return Ok(()) };
         if self.is_exam {
-            return self.within(&which, || self.feedback(file, first, count))?;
+            self.within(&which, || self.feedback(file, first, count))??;
+        } else {
+            let failing = self.load(file, Some(seed))?;
+            self.judged(&failing, seed, self.prepare(&failing)?.judge(seed))?;
         }
-        let failing = self.load(file, Some(seed))?;
-        self.judged(&failing, seed, self.prepare(&failing)?.judge(seed))
+        // The seeds after a failure were not tried, so the sweep must not pass.
+        let details = vec!["a run failed, and passed when it was repeated".to_owned()];
+        first.map_or(Ok(()), |_| Err(self.unrepeatable(if self.is_exam { "" } else { &which }, details)))
     }
 
     /// Searches every order of events in a small scenario.
@@ -173,8 +225,8 @@ impl Lab {
         let runner = self.prepare(&scenario)?;
         let (exploration, cluster) = (&scenario.exploration, &scenario.plan.cluster);
         let (run, next) = match self.is_known(file) {
-            true => (file.to_owned(), vec![format!("cargo run -- explore {file}")]),
-            false => (String::new(), feedback::to_search(file, &scenario)),
+            true => (file.to_owned(), vec![self.command("explore", file, "")]),
+            false => (String::new(), self.to_search(file, &scenario)),
         };
         let found_wrong = |headline: String, details: Vec<String>| Finding {
             run: run.clone(),
@@ -244,16 +296,21 @@ impl Lab {
                     break format!("does not end within {} s", self.patience.as_secs());
                 }
             };
-            let details = vec![
-                "A handler loops forever or does far too much. It must return at once: wait for a message or a timer \
-                 instead."
-                    .to_owned(),
-            ];
-            (self.last_words)(&Finding { details, ..found(what) });
-            std::process::exit(101)
+            // The status is that of a failed test: of `cargo test`, or of `pessimist test`. A program's loops are found step by step.
+            let (advice, status) = match self.program {
+                None => (LOOPS, 101),
+                Some(_) => (GROWS, 1),
+            };
+            (self.last_words)(&Finding { details: vec![advice.to_owned()], ..found(what) });
+            std::process::exit(status)
         })
     }
 }
+
+const LOOPS: &str =
+    "A handler loops forever or does far too much. It must return at once: wait for a message or a timer instead.";
+const GROWS: &str =
+    "Does a message cause several like it, or does the state grow with each step? Large states are slow.";
 
 /// Returns this process's memory use in kilobytes, if the system provides it.
 fn memory() -> Option<u64> {

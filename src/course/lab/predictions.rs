@@ -26,7 +26,12 @@ pub fn facts(ran: &Ran, kinds: &[FactKind]) -> Kinds {
 pub fn compare(folder: &str, name: &str, ran: &Ran, facts: &Kinds) -> Result<(), Box<Finding>> {
     let path = format!("tests/snapshots/{name}.snap");
     let Ok(text) = std::fs::read_to_string(Path::new(folder).join(&path)) else { return Ok(()) };
-    let (head, body) = parts(&text);
+    compare_text(&path, &text, ran, facts)
+}
+
+/// Compares the facts with the prediction in `text`, which is the content of the file at `path`.
+pub(crate) fn compare_text(path: &str, text: &str, ran: &Ran, facts: &Kinds) -> Result<(), Box<Finding>> {
+    let (head, body) = parts(text);
     let predicted: Vec<&str> = body.lines().map(str::trim_end).collect();
     // The line number as editors count it, including the head.
     let line = |index: usize| head.lines().count() + index + 1;
@@ -59,7 +64,7 @@ pub fn compare(folder: &str, name: &str, ran: &Ran, facts: &Kinds) -> Result<(),
 }
 
 /// Splits a snapshot into its head, including the line that ends it, and its body.
-fn parts(text: &str) -> (&str, &str) {
+pub(crate) fn parts(text: &str) -> (&str, &str) {
     const END: &str = "\n---\n";
     let end =
         text.strip_prefix("---\n").and_then(|rest| rest.find(END)).map_or(0, |at| at + "---\n".len() + END.len());

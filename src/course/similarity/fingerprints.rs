@@ -1,10 +1,12 @@
-//! Fingerprints of Rust sources: hashes of short passages of tokens, of which a few are selected. They stay the same if a student changes
+//! Fingerprints of sources: hashes of short passages of tokens, of which a few are selected. They stay the same if a student changes
 //! comments, the layout or their own names.
 //!
 //! Source: S. Schleimer, D. S. Wilkerson and A. Aiken, "Winnowing: Local Algorithms for Document Fingerprinting", SIGMOD 2003. Names that the
 //! author can change are replaced by the position at which they first occur in a passage, as in B. S. Baker, "A Theory of Parameterized
 //! Pattern Matching", STOC 1993.
 
+use crate::programs::tokens::{self as lexer, Kind};
+use pessimist_program::Language;
 use proc_macro2::{Delimiter, TokenStream, TokenTree};
 use siphasher::sip::SipHasher13;
 use std::collections::BTreeSet;
@@ -92,6 +94,27 @@ fn collect(stream: TokenStream, found: &mut Vec<Token>) {
             },
         }
     }
+}
+
+/// The keywords of Python, JavaScript, Go and Java that occur in protocols.
+const PROGRAM_KEYWORDS: &str = "False None True and boolean break case class const continue def del elif else false final for func function if in \
+                                int is lambda let long map new nil not null of or pass range record return self static struct switch this \
+                                true type var void while";
+
+/// Like [`tokens`], for a source in another language.
+pub(super) fn program_tokens(language: Language, source: &str) -> Vec<Token> {
+    let mut all = lexer::tokens(language, source);
+    let imports: BTreeSet<usize> = all.iter().filter(|token| token.is("import")).map(|token| token.line).collect();
+    all.retain(|token| !imports.contains(&token.line));
+    let defined: BTreeSet<&str> =
+        (0..all.len()).filter(|&it| lexer::is_definition(&all, it)).map(|it| all[it].text).collect();
+    let token = |(index, it): (usize, &lexer::Token)| {
+        let is_called = all.get(index + 1).is_some_and(|next| next.is("("));
+        let is_name = it.kind == Kind::Name && !PROGRAM_KEYWORDS.split(' ').any(|keyword| keyword == it.text);
+        let text = if matches!(it.kind, Kind::Text | Kind::Number) { "0" } else { it.text };
+        Token { text: text.to_owned(), is_own: is_name && (!is_called || defined.contains(it.text)), line: it.line }
+    };
+    all.iter().enumerate().map(token).collect()
 }
 
 /// The number of tokens in a passage: the paper's noise threshold k. Shorter parts can be equal by chance. Our choice: two or three

@@ -1,6 +1,7 @@
 //! Finds submissions that are suspiciously similar, and shows their common parts side by side. This is a hint for a person, and no proof.
 //!
-//! The code of the starter crate, comments, the layout and the names that a student can change do not count.
+//! The code of the starter crate, comments, the layout and the names that a student can change do not count. Only submissions in the same
+//! language are compared.
 
 #![allow(missing_docs, reason = "only the command `grade` uses this module")]
 
@@ -9,7 +10,8 @@ mod fingerprints;
 #[cfg(test)]
 mod tests;
 
-use fingerprints::{PASSAGE, Token, passages, select, tokens};
+use fingerprints::{PASSAGE, Token, passages, program_tokens, select, tokens};
+use pessimist_program::Language;
 use pessimist_trace::{cut, shown, width};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
@@ -50,14 +52,17 @@ pub struct Pair {
 /// A source file with the hashes of its passages.
 struct Source<'a> {
     path: &'a str,
+    /// `None` for Rust.
+    language: Option<Language>,
     tokens: Vec<Token>,
     passages: Vec<u64>,
 }
 
 impl<'a> Source<'a> {
     fn new((path, text): &'a SourceText) -> Self {
-        let tokens = tokens(text);
-        Source { path, passages: passages(&tokens), tokens }
+        let language = Language::from_file(path.as_ref());
+        let tokens = language.map_or_else(|| tokens(text), |language| program_tokens(language, text));
+        Source { path, language, passages: passages(&tokens), tokens }
     }
 
     fn locate(&self, from: usize, tokens: usize) -> Place {
@@ -79,7 +84,9 @@ pub fn compare(starter: &[SourceText], submissions: &[Vec<SourceText>]) -> Simil
     let compared: Vec<usize> = (0..sources.len()).filter(|&index| fingerprints[index].len() >= ENOUGH).collect();
     let mut shares = Vec::new();
     for (rank, &first) in compared.iter().enumerate() {
-        for &second in &compared[rank + 1..] {
+        for &second in
+            compared[rank + 1..].iter().filter(|&&it| sources[it][0].language == sources[first][0].language)
+        {
             let (one, other) = (&fingerprints[first], &fingerprints[second]);
             let share = one.intersection(other).count() * 100 / one.len().min(other.len());
             shares.push((share as u32, [first, second]));
@@ -175,8 +182,8 @@ const EXPLANATION: &str = "\
 Similar submissions: a hint, and no proof.
 
 Read both places before you judge. Code can be similar because a small assignment has few solutions, or because both students
-used the same book, lecture or tool. Code of the starter crate, comments, the layout and names that students can change do not
-count.
+used the same book, lecture or tool. Code that students were given, comments, the layout and names that they can change do not
+count. Submissions in different languages are not compared.
 ";
 
 impl Similarity {
@@ -234,7 +241,9 @@ impl Place {
     fn read(&self, files: &[SourceText]) -> Vec<String> {
         let text = files.iter().find(|(path, _)| *path == self.file).map_or("", |(_, text)| text.as_str());
         let lines = (1..).zip(text.lines()).filter(|(number, _)| self.lines.contains(number));
-        let code = lines.filter(|(_, line)| !line.trim().is_empty() && !line.trim().starts_with("//"));
+        let code = lines.filter(|(_, line)| {
+            !line.trim().is_empty() && !["//", "# "].iter().any(|it| line.trim().starts_with(it))
+        });
         let indent = code.clone().map(|(_, line)| line.len() - line.trim_start().len()).min().unwrap_or(0);
         code.map(|(number, line)| format!("{number:>5} {}", shown(line.get(indent..).unwrap_or(line)))).collect()
     }

@@ -16,6 +16,8 @@
 //! | `//= TEXT` | the line `TEXT` in place of the next line |
 //!
 //! A line `pub mod NAME;` in a skeleton names a given file: students get `NAME.rs` from the solution's folder, uncut.
+//!
+//! A solution in Python has the marks `# <solution>`, `# </solution>`, `# > TEXT` and `# = TEXT`, and inserts nothing.
 
 #[cfg(test)]
 mod tests;
@@ -23,9 +25,11 @@ mod tests;
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-const OPEN: &str = "// <solution>";
-const CLOSE: &str = "// </solution>";
 pub const INSERT: &str = "//+";
+
+/// The marks of each language, in this order: open, close, add a line, replace a line, insert code.
+const RUST_MARKS: &[&str] = &["// <solution>", "// </solution>", "//>", "//=", INSERT];
+const PYTHON_MARKS: &[&str] = &["# <solution>", "# </solution>", "# >", "# ="];
 
 type Read<'a> = &'a dyn Fn(&Path) -> io::Result<String>;
 
@@ -40,7 +44,7 @@ struct Line {
 impl Line {
     /// Splits the line into its mark and the text after it, including the line's end. Returns `None` if the line has no mark.
     fn split_mark(&self) -> Option<(&'static str, &str)> {
-        [OPEN, CLOSE, "//>", "//=", INSERT].into_iter().find_map(|mark| {
+        marks(&self.path).iter().find_map(|&mark| {
             let text = self.text.trim_start().strip_prefix(mark)?;
             Some((mark, text.strip_prefix(' ').unwrap_or(text)))
         })
@@ -53,6 +57,10 @@ impl Line {
     fn error<T>(&self, expected: &str, found: &str) -> io::Result<T> {
         Err(io::Error::other(format!("{}:{}: expected {expected}, found {found}", self.path.display(), self.number)))
     }
+}
+
+fn marks(path: &Path) -> &'static [&'static str] {
+    if path.extension().is_some_and(|extension| extension == "py") { PYTHON_MARKS } else { RUST_MARKS }
 }
 
 /// Returns the path of an assignment's solution in the sources. Three parts of Raft are in one folder, because they share a client.
@@ -112,6 +120,23 @@ pub fn write_skeletons(root: &Path, out: &Path) -> io::Result<Vec<String>> {
         for (name, text) in files {
             let path = format!("assignments/{assignment}/{name}");
             fs::write(out.join(&path), text)?;
+            paths.push(path);
+        }
+    }
+    Ok(paths)
+}
+
+/// For the program's build script: writes each `assignments/NAME/python/skeleton.py` into `out`, and returns their paths there.
+pub fn write_python_skeletons(root: &Path, out: &Path) -> io::Result<Vec<String>> {
+    let mut paths = Vec::new();
+    for assignment in assignment_names(root)? {
+        let folder = format!("assignments/{assignment}/python");
+        let solution = root.join(&folder).join("solution.py");
+        if solution.is_file() {
+            println!("cargo::rerun-if-changed={}", solution.display());
+            let path = format!("{folder}/skeleton.py");
+            fs::create_dir_all(out.join(folder))?;
+            fs::write(out.join(&path), cut(&solution, &read_file)?)?;
             paths.push(path);
         }
     }
@@ -178,6 +203,7 @@ fn cut(path: &Path, read: Read) -> io::Result<String> {
         let first = Line { text: String::new(), path: path.to_owned(), number: 1 };
         return first.error("marks around the solution's parts", "none");
     }
+    let [open, close, _, replace] = [0, 1, 2, 3].map(|index| marks(path)[index]);
     let mut skeleton = String::new();
     let mut lines = solution.iter();
     while let Some(line) = lines.next() {
@@ -186,18 +212,18 @@ fn cut(path: &Path, read: Read) -> io::Result<String> {
             continue;
         };
         match mark {
-            OPEN => match lines.find_map(|next| Some((next, next.split_mark()?.0))) {
-                Some((_, CLOSE)) => {}
-                Some((next, other)) => return next.error(CLOSE, other),
-                None => return line.error(&format!("{CLOSE} after this line"), "the end of the file"),
+            _ if mark == open => match lines.find_map(|next| Some((next, next.split_mark()?.0))) {
+                Some((_, other)) if other == close => {}
+                Some((next, other)) => return next.error(close, other),
+                None => return line.error(&format!("{close} after this line"), "the end of the file"),
             },
-            CLOSE => return line.error(&format!("{OPEN} before this line"), "none"),
+            _ if mark == close => return line.error(&format!("{open} before this line"), "none"),
             _ => {
                 if !text.trim().is_empty() {
                     skeleton += line.indentation();
                 }
                 skeleton += text;
-                if mark == "//=" {
+                if mark == replace {
                     match lines.next().map(|next| (next, next.split_mark())) {
                         Some((_, None)) => {}
                         Some((next, Some((other, _)))) => return next.error("a line to replace", other),

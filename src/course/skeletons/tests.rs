@@ -34,6 +34,15 @@ fn each_mark_is_cut() {
 }
 
 #[test]
+fn python_has_marks_of_its_own() {
+    let python = |solution: &'static str| cut(Path::new("a.py"), &|_| Ok(solution.to_owned()));
+    let solution = "# = a\nb\n  # > if c:\n  # >     d\n  # >\n  # <solution>\n  e\n  # </solution>\n//> f\n";
+    assert_eq!(python(solution).unwrap(), "a\n  if c:\n      d\n\n//> f\n");
+    let unclosed = python("# <solution>\n").unwrap_err().to_string();
+    assert_eq!(unclosed, "a.py:1: expected # </solution> after this line, found the end of the file");
+}
+
+#[test]
 fn line_ends_of_windows_are_kept() {
     let solution = "a\r\n// <solution>\r\nb\r\n// </solution>\r\n  //>\r\n  //= c\r\n  d\r\n";
     assert_eq!(skeleton(solution).unwrap(), "a\r\n\r\n  c\r\n");

@@ -1,0 +1,167 @@
+//! The copy of a program that is graded: only its sources and our library, in a folder of its own.
+
+use super::job::{Job, Server};
+use crate::grading::exam::Task;
+use crate::grading::grader::{Examinee, MainFile};
+use crate::grading::sandbox::Ended;
+use crate::grading::write;
+use crate::lab::SLOWER;
+use crate::programs::tokens::statements;
+use crate::similarity::SourceText;
+use pessimist_program::Language;
+use pessimist_program::internal::Launcher;
+use std::fs;
+use std::hash::{BuildHasher, RandomState};
+use std::ops::RangeInclusive;
+use std::path::{MAIN_SEPARATOR, PathBuf};
+use std::process::{Command, Stdio};
+
+const PYTHON_GUARD: &str = include_str!("guard.py");
+
+/// The options with which Node.js refuses files and other processes: from version 22.13, and from version 20.
+const NODE_GUARDS: [&str; 2] = ["--permission", "--experimental-permission"];
+
+/// The programs of this machine that grading starts.
+pub(super) struct Tools {
+    pub server: Server,
+    pub python: String,
+    node: String,
+    node_guard: Option<&'static str>,
+}
+
+impl Tools {
+    pub fn new(server: Vec<String>, patience: u64) -> Self {
+        let python = if cfg!(windows) { "python" } else { "python3" };
+        Tools {
+            server: Server { words: server, patience },
+            python: python.to_owned(),
+            node: "node".to_owned(),
+            node_guard: None,
+        }
+    }
+
+    /// Asks an interpreter for its path. Its command can be a script of a version manager, which needs the user's environment.
+    pub fn find(&mut self, language: Language) -> Result<(), String> {
+        match language {
+            Language::Python => {
+                self.python = output(Command::new(&self.python).args(["-c", "import sys; print(sys.executable)"]))?
+            }
+            Language::JavaScript => {
+                self.node = output(Command::new(&self.node).args(["-p", "process.execPath"]))?;
+                let is_known = |option: &&str| output(Command::new(&self.node).args([option, "-p", "0"])).is_ok();
+                self.node_guard = NODE_GUARDS.into_iter().find(is_known);
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+}
+
+/// Runs a command of our own, and returns what it prints.
+pub(super) fn output(command: &mut Command) -> Result<String, String> {
+    let name = command.get_program().display().to_string();
+    let output = command.stdin(Stdio::null()).output().map_err(|error| format!("{name} cannot be run: {error}"))?;
+    let [printed, errors] =
+        [output.stdout, output.stderr].map(|bytes| String::from_utf8_lossy(&bytes).trim().to_owned());
+    if output.status.success() { Ok(printed) } else { Err(format!("{name} failed ({}): {errors}", output.status)) }
+}
+
+/// A temporary folder whose name cannot be guessed. It is deleted when this is dropped.
+pub(super) struct Scratch(pub PathBuf);
+
+impl Scratch {
+    pub fn with_files(files: &[(&str, &str)]) -> Result<Scratch, String> {
+        let folder = std::env::temp_dir().join(format!("pessimist-{:016x}", RandomState::new().hash_one("folder")));
+        let failed = |error| format!("{} cannot be written: {error}", folder.display());
+        let builder = &mut fs::DirBuilder::new();
+        #[cfg(unix)]
+        std::os::unix::fs::DirBuilderExt::mode(builder, 0o700);
+        builder.create(&folder).map_err(failed)?;
+        // Interpreters resolve links in the paths that they report.
+        let scratch = Scratch(if cfg!(unix) { folder.canonicalize().map_err(failed)? } else { folder.clone() });
+        files.iter().try_for_each(|(path, text)| write(&scratch.0.join(path), text)).map_err(failed)?;
+        Ok(scratch)
+    }
+}
+
+impl Drop for Scratch {
+    fn drop(&mut self) {
+        let _ = fs::remove_dir_all(&self.0);
+    }
+}
+
+/// A program that is known to start.
+pub(super) struct CleanCopy<'a> {
+    tools: &'a Tools,
+    language: Language,
+    /// The sources, the main file first.
+    sources: Vec<SourceText>,
+    folder: Scratch,
+    /// The command that starts it.
+    words: Vec<String>,
+    /// The owner of the compiled program.
+    _compiled: Option<Launcher>,
+}
+
+impl<'a> CleanCopy<'a> {
+    /// Writes the sources, compiles them if their language needs that, and starts the program once.
+    pub fn start(tools: &'a Tools, language: Language, sources: Vec<SourceText>) -> Result<Self, String> {
+        let modules = (language == Language::JavaScript).then_some(("package.json", r#"{"type": "module"}"#));
+        let own = sources.iter().map(|(path, text)| (path.as_str(), text.as_str()));
+        let folder = Scratch::with_files(&own.chain([language.library()]).chain(modules).collect::<Vec<_>>())?;
+        let (main, mut compiled) = (language.main_file(), None);
+        let words: Vec<String> = match language {
+            // Without the module `site`, the packages of this machine cannot be imported.
+            Language::Python => [&tools.python, "-S", "-c", PYTHON_GUARD, main].map(str::to_owned).to_vec(),
+            Language::JavaScript => {
+                let readable = format!("--allow-fs-read={}", folder.0.join("*").display());
+                let guard = tools.node_guard.into_iter().flat_map(|guard| [guard, &readable, "--no-warnings"]);
+                [tools.node.as_str()].into_iter().chain(guard).chain([main]).map(str::to_owned).collect()
+            }
+            _ => {
+                let command = compiled.insert(Launcher::from_path(&folder.0)?).command();
+                [command.get_program()]
+                    .into_iter()
+                    .chain(command.get_args())
+                    .map(|word| word.display().to_string())
+                    .collect()
+            }
+        };
+        let copy = CleanCopy { tools, language, sources, folder, words, _compiled: compiled };
+        let ended = copy.ask(None, copy.patience())?;
+        let started: Result<(), String> = serde_json::from_str(ended.printed.trim())
+            .map_err(|_| format!("{main} does not start: it takes too long or needs too much memory"))?;
+        started.map(|()| copy)
+    }
+
+    fn ask(&self, task: Option<String>, patience: u64) -> Result<Ended, String> {
+        let job = Job::Submission { name: self.language.main_file().to_owned(), words: self.words.clone(), task };
+        let mut ended = self.tools.server.run(&job, &self.folder.0, patience)?;
+        // The folder's name differs each time, and grades must not.
+        let folder = serde_json::json!(format!("{}{MAIN_SEPARATOR}", self.folder.0.display())).to_string();
+        ended.printed = ended.printed.replace(folder.trim_matches('"'), "");
+        Ok(ended)
+    }
+}
+
+impl Examinee for CleanCopy<'_> {
+    fn patience(&self) -> u64 {
+        self.tools.server.patience.saturating_mul(SLOWER)
+    }
+
+    fn run(&self, task: &Task, patience: u64) -> Result<Ended, String> {
+        self.ask(Some(task.line()), patience)
+    }
+
+    fn main_file(&self) -> Option<MainFile> {
+        let text = self.sources.first()?.1.clone();
+        Some(MainFile { path: self.language.main_file(), statements: statements(self.language, &text), text })
+    }
+
+    fn without(&self, main: &MainFile, lines: &RangeInclusive<usize>) -> Option<Box<dyn Examinee + '_>> {
+        let mut sources = self.sources.clone();
+        // A block of Python cannot be empty.
+        sources.first_mut()?.1 = main.replacing(lines, if self.language == Language::Python { "pass" } else { "" });
+        Some(Box::new(CleanCopy::start(self.tools, self.language, sources).ok()?))
+    }
+}

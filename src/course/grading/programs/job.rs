@@ -1,0 +1,78 @@
+//! The process of `pessimist` that runs programs for `grade`. It reads its job from standard input, so that neither its arguments nor its
+//! environment reveal anything.
+
+use crate::grading::exam::{Task, sit_in};
+use crate::grading::examiner::Examiner;
+use crate::grading::sandbox::{Ended, leashed, run_with_leash};
+use crate::lab::Lab;
+use pessimist_program::Program;
+use pessimist_program::internal::with_program;
+use pessimist_scenario::Registry;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use std::path::Path;
+use std::process::Command;
+use std::sync::Arc;
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(super) enum Job {
+    /// Starts the program that the `words` name, and does a [`Task`]. Without a task, reports only whether it starts.
+    Submission { name: String, words: Vec<String>, task: Option<String> },
+    /// Answers a question to the [`Examiner`], with our solution and the mistakes that have these descriptions.
+    Solution { python: String, mistakes: Vec<String>, question: Vec<String> },
+}
+
+/// The time for one step of a program, as a fraction of the time for a test of a crate: 10 s by default, so that a busy machine does no harm.
+const STEPS_PER_TEST: u64 = 6;
+
+/// The command that calls [`serve`], and the CPU seconds for a test of a crate.
+#[derive(Clone)]
+pub(super) struct Server {
+    pub words: Vec<String>,
+    pub patience: u64,
+}
+
+impl Server {
+    /// Does a job in a process that has this folder and this limit of CPU seconds. The programs that it starts inherit both.
+    pub fn run(&self, job: &Job, folder: &Path, patience: u64) -> Result<Ended, String> {
+        let mut command = Command::new(self.words.first().ok_or("there is no command for the exam")?);
+        command.args(&self.words[1..]).current_dir(folder).envs(std::env::var_os("PATH").map(|path| ("PATH", path)));
+        command.env("PESSIMIST_PATIENCE", self.patience.div_ceil(STEPS_PER_TEST).max(2).to_string());
+        run_with_leash(&command, &format!("{}\n", json!(job)), patience)
+    }
+}
+
+/// Reads a job of `grade` from standard input, does it, and prints its result.
+pub fn serve() -> Result<(), String> {
+    let mut line = String::new();
+    let job = std::io::stdin().read_line(&mut line).ok().and_then(|_| serde_json::from_str(&line).ok());
+    match job.ok_or("this must be started by: pessimist grade")? {
+        Job::Submission { name, words, task: None } => println!("{}", json!(start(&name, &words).map(drop))),
+        Job::Submission { name, words, task: Some(task) } => {
+            let task = Task::read(&task).ok_or("the task cannot be read")?;
+            let command =
+                |verb: &str, file: &str, options: &str| format!("pessimist {verb} {file}{options} --program .");
+            let lab = Lab::for_program(&start(&name, &words)?, Path::new("."), Arc::new(command));
+            sit_in(lab.with_scenarios_of(task.assignment), &task);
+        }
+        Job::Solution { python, mistakes, question } => {
+            let registry = |arguments: &[&str]| {
+                let words: Vec<String> =
+                    [&python, "-S"].iter().chain(arguments).map(|word| (*word).to_owned()).collect();
+                start(arguments[0], &words).map(|program| with_program(Registry::empty(), &program))
+            };
+            let mut examiner = Examiner { solution: registry(&["solution.py"])?, mistakes: Vec::new() };
+            for (index, description) in mistakes.into_iter().enumerate() {
+                examiner.mistakes.push((description.leak(), registry(&["mistakes.py", &index.to_string()])?));
+            }
+            println!("{}", examiner.answer(&question).ok_or("the question cannot be read")?);
+        }
+    }
+    Ok(())
+}
+
+fn start(name: &str, words: &[String]) -> Result<Program, String> {
+    let quoted = |word: &String| format!("'{}'", word.replace('\'', r#"'"'"'"#));
+    let command: Vec<String> = leashed(name, words).iter().map(quoted).collect();
+    Program::from_command(&command.join(" ")).map_err(|error| error.to_string())
+}

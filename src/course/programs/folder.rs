@@ -1,0 +1,150 @@
+//! Reads the folder of a student who writes a program: its settings and its source files.
+
+use super::tokens::{Kind, tokens};
+use crate::lab::Hints;
+use crate::similarity::SourceText;
+use pessimist_program::Language;
+use std::collections::BTreeSet;
+use std::path::Path;
+use std::{fs, io};
+
+/// The file that names the assignment.
+pub const SETTINGS: &str = "pessimist.toml";
+
+/// Maximum size of a source file in bytes, and maximum depth of its folder: our choice.
+const LARGEST_SOURCE: u64 = 1 << 20;
+const DEEPEST_FOLDER: usize = 4;
+
+/// The content of [`SETTINGS`].
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Settings {
+    /// The name of the assignment; `None` for a protocol of one's own.
+    pub assignment: Option<String>,
+    /// How much a failing test explains.
+    pub hints: Hints,
+}
+
+impl Settings {
+    /// Reads the settings of a folder. Without the file, they have their defaults.
+    pub fn read(folder: &Path) -> Result<Settings, String> {
+        let path = folder.join(SETTINGS);
+        match read_text(&path) {
+            Ok(text) => Settings::parse(&text).map_err(|why| format!("{}, {why}", path.display())),
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(Settings::default()),
+            Err(error) => Err(format!("{} cannot be read: {error}", path.display())),
+        }
+    }
+
+    pub(super) fn parse(text: &str) -> Result<Settings, String> {
+        let mut settings = Settings::default();
+        for (line, number) in text.lines().zip(1..) {
+            let setting = line.split('#').next().unwrap_or_default().trim();
+            let (name, value) = setting.split_once('=').unwrap_or((setting, ""));
+            let value = value.trim().trim_matches(['"', '\'']);
+            match (name.trim(), Hints::from_number(value)) {
+                _ if setting.is_empty() => {}
+                ("assignment", _) => settings.assignment = Some(value.to_owned()),
+                ("hints", Some(hints)) => settings.hints = hints,
+                _ => {
+                    return Err(format!(
+                        "line {number}: expected assignment = \"NAME\", or hints = 1, 2 or 3, found {setting:?}"
+                    ));
+                }
+            }
+        }
+        Ok(settings)
+    }
+
+    pub(super) fn initial_text(assignment: &str) -> String {
+        format!(
+            "assignment = \"{assignment}\"\n\n\
+             # How much a failing test explains: 1 the promise and the story, 2 also a question, 3 also the causes.\nhints = 1\n"
+        )
+    }
+}
+
+/// Reads a text as editors save it: also with a byte order mark, and with the line ends of Windows.
+pub(super) fn read_text(path: &Path) -> io::Result<String> {
+    let text = String::from_utf8(fs::read(path)?).map_err(|_| io::Error::other("save it with the encoding UTF-8"))?;
+    Ok(text.trim_start_matches('\u{feff}').replace("\r\n", "\n"))
+}
+
+/// Returns whether a folder is meant to contain a program, and no crate.
+pub fn is_program(folder: &Path) -> bool {
+    !folder.join("src/lib.rs").is_file()
+        && (folder.join(SETTINGS).is_file() || !Language::in_folder(folder).is_empty())
+}
+
+/// Returns the language of the program in a folder, and its sources without the library, the main file first. A file counts only if another
+/// source names it, so a script that the student keeps next to the program does no harm. In Go, all files of the folder are one program.
+pub fn program_sources(folder: &Path) -> Result<(Language, Vec<SourceText>), String> {
+    let language = match Language::in_folder(folder)[..] {
+        [language] => language,
+        [one, other, ..] => {
+            return Err(format!("expected one program, found {} and {}", one.main_file(), other.main_file()));
+        }
+        [] => {
+            let accepted: Vec<&str> = Language::ALL.iter().map(|language| language.main_file()).collect();
+            return Err(format!("expected one of the files {}, found none", accepted.join(" ")));
+        }
+    };
+    let mut unused = Vec::new();
+    list(folder, "", language, &mut unused).map_err(|error| format!("the folder cannot be read: {error}"))?;
+    unused.sort();
+    let is_main = |path: &mut String| path == language.main_file();
+    let mut used: Vec<String> = unused.extract_if(.., is_main).collect();
+    if used.is_empty() {
+        return Err(format!(
+            "expected a plain file with exactly the name {}, found a link or another name",
+            language.main_file()
+        ));
+    }
+    let (mut sources, mut words) = (Vec::new(), BTreeSet::new());
+    while let Some(path) = used.get(sources.len()).cloned() {
+        let text = read_source(&folder.join(&path)).map_err(|error| format!("{path} cannot be read: {error}"))?;
+        for token in tokens(language, &text) {
+            match token.kind {
+                Kind::Name => drop(words.insert(token.text.to_owned())),
+                Kind::Text => words.extend(token.text.split(['/', '.']).map(str::to_owned)),
+                Kind::Number | Kind::Sign => {}
+            }
+        }
+        sources.push((path, text));
+        used.extend(unused.extract_if(.., |path| {
+            match language {
+                Language::Go => !path.contains('/') && !path.ends_with("_test.go"),
+                _ => path
+                    .split('/')
+                    .filter_map(|name| name.split('.').next())
+                    .all(|it| it == "__init__" || words.contains(it)),
+            }
+        }));
+    }
+    Ok((language, sources))
+}
+
+/// Reads a source whose comments may have any encoding.
+fn read_source(path: &Path) -> io::Result<String> {
+    if fs::metadata(path)?.len() > LARGEST_SOURCE {
+        return Err(io::Error::other(format!("expected at most {} MB", LARGEST_SOURCE >> 20)));
+    }
+    Ok(String::from_utf8_lossy(&fs::read(path)?).trim_start_matches('\u{feff}').replace("\r\n", "\n"))
+}
+
+/// Adds the paths of the sources in a subfolder. Links are left out, because they could lead to the teacher's files.
+fn list(root: &Path, within: &str, language: Language, paths: &mut Vec<String>) -> io::Result<()> {
+    for entry in fs::read_dir(root.join(within))? {
+        let entry = entry?;
+        let (name, kind) = (entry.file_name().to_string_lossy().into_owned(), entry.file_type()?);
+        let path = format!("{within}{name}");
+        if name.starts_with('.') || name == "node_modules" || path.eq_ignore_ascii_case(language.library().0) {
+            continue;
+        }
+        if kind.is_dir() && within.matches('/').count() < DEEPEST_FOLDER {
+            list(root, &format!("{path}/"), language, paths)?;
+        } else if kind.is_file() && Language::from_file(Path::new(&name)) == Some(language) {
+            paths.push(path);
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,111 @@
+//! Tests of the parts that need no interpreter.
+
+use super::folder::{Settings, program_sources};
+use super::inspection::inspect;
+use super::public_tests::public_tests;
+use super::starter::with_sections;
+use super::tokens::statements;
+use crate::assignments::{ALL, How, find};
+use crate::grading::write;
+use crate::lab::Hints;
+use pessimist_node::FactKind;
+use pessimist_program::Language::{self, Go, Java, JavaScript, Python};
+
+#[test]
+fn a_program_has_the_public_tests_of_the_crate() {
+    for assignment in ALL {
+        let tests = public_tests(assignment);
+        assert_eq!(tests.len(), assignment.tests.matches("#[test]").count(), "{}", assignment.name);
+        let sweeps = tests.iter().filter(|test| matches!(test.how, How::Sweep(_)));
+        assert_eq!(sweeps.count(), assignment.tests.matches("sweep!(").count(), "{}", assignment.name);
+    }
+    let tests = public_tests(find("raft-a").unwrap());
+    let ways: Vec<How> = tests.iter().map(|test| test.how).collect();
+    assert_eq!(ways, [How::Run, How::Run, How::Sweep(100), How::Sweep(100), How::Sweep(200), How::Explore]);
+    let (path, kinds) = tests[1].prediction.as_ref().unwrap();
+    assert_eq!((path.as_str(), kinds.len(), kinds.contains(&FactKind::Voted)), ("predictions/first.txt", 3, true));
+}
+
+#[test]
+fn sections_are_replaced_by_their_headings() {
+    let handout =
+        with_sections("# T\n\n## A\n\na\n\n## B\n\nb\n\n## C\n\nc\n", "## C\r\n\r\nz\r\n\r\n## A\r\n\r\nx\r\n");
+    assert_eq!(handout, "# T\n\n## A\n\nx\n\n## B\n\nb\n\n## C\n\nz\n");
+}
+
+#[test]
+fn settings_are_read_and_mistakes_reported() {
+    let settings = Settings::parse(&Settings::initial_text("gossip").replace("= 1", "=3 # all")).unwrap();
+    assert_eq!(settings, Settings { assignment: Some("gossip".to_owned()), hints: Hints::Why });
+    assert!(Settings::parse("\nhints = 4").unwrap_err().starts_with("line 2: expected assignment"));
+}
+
+#[test]
+fn files_the_network_and_processes_are_refused_with_their_line() {
+    let refused = [
+        (Python, "import json, os.path as p", "os"),
+        (Python, "from subprocess import run", "subprocess"),
+        (Python, "x = 1; import socket", "socket"),
+        (Python, "text = open('a').read()", "open()"),
+        (JavaScript, "import { readFileSync } from 'node:fs';", "node:fs"),
+        (JavaScript, "import 'left-pad';", "left-pad"),
+        (JavaScript, "await import(name);", "import()"),
+        (JavaScript, "fetch(address);", "fetch()"),
+        (Go, "import ( \"fmt\"; run \"os/exec\" )", "os/exec"),
+        (Go, "import `net/http`", "net/http"),
+        (Java, "import java.nio.file.*;", "java.nio.file"),
+        (Java, "new ProcessBuilder(words).start();", "ProcessBuilder()"),
+    ];
+    for (language, source, word) in refused {
+        let found = inspect(language, "a", &format!("\n{source}\n"));
+        assert!(found.is_refused && found.notes.len() == 1, "{source}: {found:?}");
+        assert!(found.notes[0].starts_with(&format!("a:2: {word}: a protocol does not need ")), "{found:?}");
+    }
+}
+
+#[test]
+fn comments_texts_and_own_names_are_accepted() {
+    let accepted = [
+        (
+            Python,
+            "'''import os'''\n# open(x)\nfrom typing import Any, os\nself.open(1)\nsignal = 'import os'\nyield from signal",
+        ),
+        (
+            JavaScript,
+            "import { run } from './pessimist.mjs'; /* fetch() */ class A { fetch(a) { this.fetch(process.name); } }",
+        ),
+        (Go, "import (\n\"fmt\"\n\"math/bits\"\n)\n// import \"os\"\nvar os = `\\`"),
+        (Java, "import java.util.*; import java.io.Serializable; // java.net\nclass Process { char quote = '\"'; }"),
+    ];
+    for (language, source) in accepted {
+        assert_eq!(inspect(language, "a", source).notes, Vec::<String>::new(), "{source}");
+    }
+}
+
+#[test]
+fn statements_that_can_be_removed_are_found() {
+    let python = "def f(self):\n  self.send(\n    self.g()\n  )\n  x = self.g()\n  self.known.add(x)  # y\nrun(A)\n";
+    assert_eq!(statements(Python, python), [2..=4, 6..=6]);
+    assert_eq!(statements(Java, "void f() {\n  sync();\n  if (a)\n    this.g(1); h();\n}\n"), [2..=2]);
+}
+
+#[test]
+fn only_the_sources_that_a_program_names_belong_to_it() {
+    let folder = std::env::temp_dir().join(format!("pessimist-program-sources-{}", std::process::id()));
+    let files = [
+        ("main.py", "\u{feff}from parts.log import Log\r\nimport pessimist\r\n"),
+        ("parts/__init__.py", ""),
+        ("parts/log.py", "import entry"),
+        ("entry.py", ""),
+        ("pessimist.py", "changed"),
+        ("upload.py", "import os"),
+    ];
+    files.iter().for_each(|(path, text)| write(&folder.join(path), text).unwrap());
+    let (language, sources): (Language, _) = program_sources(&folder).unwrap();
+    let paths: Vec<&str> = sources.iter().map(|(path, _)| path.as_str()).collect();
+    assert_eq!((language, paths), (Python, vec!["main.py", "parts/__init__.py", "parts/log.py", "entry.py"]));
+    assert_eq!(sources[0].1, "from parts.log import Log\nimport pessimist\n");
+    write(&folder.join("main.go"), "").unwrap();
+    assert_eq!(program_sources(&folder).unwrap_err(), "expected one program, found main.py and main.go");
+    std::fs::remove_dir_all(folder).unwrap();
+}
