@@ -1,0 +1,193 @@
+//! `grade` with programs of all kinds: each gets the marks for its behaviour.
+
+use crate::{Folder, assert_has, assert_no_rust, printed, read, without_terminal};
+use serde_json::Value;
+
+/// A line of the solution that runs when a client asks for a broadcast.
+const IN_A_HANDLER: &str = "self.sent += 1";
+
+/// Returns the solution of `gossip` with another statement in a handler.
+fn doing(statement: &str) -> String {
+    let solution = read("assignments/gossip/python/solution.py");
+    assert!(solution.contains(IN_A_HANDLER));
+    solution.replace(IN_A_HANDLER, &format!("{IN_A_HANDLER}\n        {statement}"))
+}
+
+/// A protocol that sends each message once, so it passes only tests without losses.
+const JAVASCRIPT: &str = "import { Node, run } from './pessimist.mjs';
+class Gossip extends Node {
+  do_Broadcast(op, { value }) {
+    this.fact('Broadcast', { value });
+    this.done(op);
+    for (const node of this.peers) this.send(node, 'Tell', { value });
+  }
+  on_Tell(from, { value }) { this.fact('Delivered', { from, value }); }
+}
+run(Gossip);
+";
+
+/// The same in Go and in Java.
+const GO: &str = r#"package main
+type Gossip struct{ Node }
+type Broadcast struct{ Value any }
+type Tell struct{ Value any }
+func (g *Gossip) DoBroadcast(op int, m Broadcast) {
+    g.Fact("Broadcast", Fields{"value": m.Value})
+    for _, node := range g.Peers() { g.Send(node, Tell{m.Value}) }
+}
+func (g *Gossip) OnTell(from string, m Tell) { g.Fact("Delivered", Fields{"from": from, "value": m.Value}) }
+func main() { Run(&Gossip{}) }
+"#;
+const JAVA: &str = r#"public class Main {
+    record Broadcast(Object value) {}
+    record Tell(Object value) {}
+    static class Gossip extends Pessimist.Node {
+        void doBroadcast(int op, Broadcast it) {
+            fact("Broadcast", "value", it.value());
+            for (String node : peers()) send(node, new Tell(it.value()));
+        }
+        void onTell(String from, Tell it) { fact("Delivered", "from", from, "value", it.value()); }
+    }
+    public static void main(String[] arguments) { Pessimist.run(Gossip.class); }
+}
+"#;
+
+/// Grades the folder `class` on a machine without cargo, and returns each submission's grade by its name.
+fn grade(folder: &Folder, more: &[&str]) -> impl Fn(&str) -> Value + use<> {
+    let words = [&["grade", "class", "--secret", "s", "--reports", "marks", "--work", "work"], more].concat();
+    printed(0, folder.command(&words).env("CARGO", "no-cargo").env("TMPDIR", &folder.0));
+    let left: Vec<_> = std::fs::read_dir(&folder.0).unwrap().map(|entry| entry.unwrap().file_name()).collect();
+    assert_eq!(left.len(), 2, "only the class and its marks remain: {left:?}");
+    let marks: Value = serde_json::from_str(&folder.read("marks/marks.json")).unwrap();
+    move |name| marks["submissions"].as_array().unwrap().iter().find(|it| it["submission"] == name).unwrap().clone()
+}
+
+fn first_finding(grade: &Value) -> &str {
+    grade["tests"][0]["found"].as_str().unwrap()
+}
+
+#[test]
+#[ignore = "needs python3 and node"]
+fn a_class_gets_marks_feedback_cases_and_questions() {
+    let folder = Folder::new("class");
+    for name in ["class/ann", "class/bob"] {
+        folder.expect(0, &["new", name, "--assignment", "gossip", "--language", "python"]);
+    }
+    folder.write("class/ann/main.py", &doing("pass"));
+    folder.write("class/ann/pessimist.py", "raise SystemExit");
+    folder.write("class/ann/upload.py", "import subprocess");
+    folder.write(
+        "class/ann/scenarios/mine.ron",
+        &folder.read("class/ann/scenarios/lossy.ron").replace("times: 5", "times: 1"),
+    );
+    folder.write("class/bob/main.py", &doing("import os").replace("known", "seen").replace("hear(", "accept("));
+    folder.write("class/cem/main.mjs", JAVASCRIPT);
+    assert_has(&folder.expect(0, &["grade", "class/bob", "--secret", "s", "--cases"]), &["1 case written"]);
+    folder.change("class/bob/CASE.md", "step: ?", "step: 1");
+
+    let grade = grade(&folder, &[]);
+    let (ann, bob, cem) = (grade("ann"), grade("bob"), grade("cem"));
+    assert!(ann["tests"].as_array().unwrap().iter().all(|test| test["state"] == "passed"), "{ann}");
+    assert_has(&ann.to_string(), &["of 5 planted mistakes: sends each rumour only once", "pessimist.py was changed"]);
+    assert_has(
+        &bob.to_string(),
+        &["os: a protocol does not need the operating system; it was not run", "step 1, correct"],
+    );
+    assert_eq!((&bob["tests"][0]["state"], &cem["tests"][0]["state"]), (&"not run".into(), &"passed".into()));
+    assert_has(&folder.read("marks/similar.txt"), &["1. ann and bob: ", "self.accept(rumour)"]);
+
+    // The feedback on a hidden test has a scenario that fails in the student's own folder.
+    assert_no_rust(&folder.read("marks/feedback/cem.md"));
+    let found = cem["tests"][4]["found"].as_str().unwrap();
+    let (_, saved) = found.split_once("save this scenario as found-nemesis.ron, next to main.mjs:\n").unwrap();
+    folder.write("class/cem/found-nemesis.ron", saved.split("pessimist view").next().unwrap());
+    printed(1, folder.command(&without_terminal(found)).current_dir(folder.0.join("class/cem")));
+
+    let viva = folder.expect(0, &["grade", "class/cem", "--assignment", "gossip", "--secret", "s", "--viva"]);
+    assert_has(&viva, &["What led to it?", "Remove main.mjs:"]);
+}
+
+#[test]
+#[ignore = "needs python3"]
+fn a_program_that_misbehaves_costs_only_its_own_marks() {
+    let folder = Folder::new("misbehaving");
+    // A misbehaving step costs seconds in each test, so all tests but the first get a plain error instead.
+    let first_test = |statement| {
+        doing(&format!("if value != 'one' or len(self.peers) != 3: raise Exception\n        {statement}"))
+    };
+    let programs = [
+        ("loops", first_test("while True: pass")),
+        ("exits", doing("import random; random._os._exit(0)")),
+        ("floods", first_test("import sys; sys.__stdout__.write('x' * 10**8)")),
+        ("reads", doing("import builtins; getattr(builtins, 'open')('../class/loops/main.py')")),
+        ("starts", doing("import random; random._os.system('true')")),
+        ("looks", doing("import random, sys; raise Exception(sorted(random._os.environ), sys.argv)")),
+        ("unfinished", "def (".to_owned()),
+    ];
+    programs.iter().for_each(|(name, text)| folder.write(&format!("class/{name}/main.py"), text));
+    let grade = grade(&folder, &["--assignment", "gossip", "--patience", "12"]);
+    programs.iter().for_each(|(name, _)| assert_eq!(grade(name)["points"], 0, "{name}"));
+    assert_has(first_finding(&grade("loops")), &["main.py failed at e"]);
+    assert_has(first_finding(&grade("exits")), &["expected an answer, but it ended"]);
+    assert_has(first_finding(&grade("floods")), &["expected an answer"]);
+    assert_has(first_finding(&grade("reads")), &["grading refuses open: a protocol does not need files", "main.py:"]);
+    assert_has(
+        first_finding(&grade("starts")),
+        &["grading refuses os.system: a protocol does not need other processes"],
+    );
+    let seen = grade("looks");
+    assert!(first_finding(&seen).contains("['main.py']") && !first_finding(&seen).contains("CARGO"), "{seen}");
+    assert_has(
+        grade("unfinished")["notes"][0].as_str().unwrap(),
+        &["main.py does not start", "File \"main.py\", line 1"],
+    );
+    #[cfg(target_os = "linux")]
+    assert_no_process_in(&folder);
+}
+
+/// Checks that no process has its working folder in this one. Signals take a moment.
+#[cfg(target_os = "linux")]
+#[expect(clippy::disallowed_methods, reason = "waits for other processes")]
+fn assert_no_process_in(folder: &Folder) {
+    let is_inside =
+        |entry: std::fs::DirEntry| entry.path().join("cwd").read_link().is_ok_and(|it| it.starts_with(&folder.0));
+    let are_gone = |_| {
+        std::thread::sleep(std::time::Duration::from_millis(100));
+        !std::fs::read_dir("/proc").unwrap().flatten().any(is_inside)
+    };
+    assert!((0..20).any(are_gone), "a process is left");
+}
+
+#[test]
+fn nobody_is_graded_without_the_interpreter() {
+    let folder = Folder::new("no interpreter");
+    for main in ["main.py", "main.mjs", "main.go", "Main.java"] {
+        folder.write(&format!("{main}/ann/{main}"), "");
+        let printed = printed(
+            3,
+            folder.command(&["grade", main, "--assignment", "gossip", "--secret", "s"]).env("PATH", &folder.0),
+        );
+        assert!(
+            printed.starts_with("error: no submission was graded, because not even our own program"),
+            "{printed}"
+        );
+    }
+}
+
+#[test]
+#[ignore = "needs go and java"]
+fn submissions_in_go_and_java_are_graded() {
+    let folder = Folder::new("compiled");
+    folder.write("class/go/main.go", GO);
+    folder.write("class/java/Main.java", JAVA);
+    folder.write("class/unfinished/main.go", "package main\nfunc (");
+    folder.write("class/reads/Main.java", "import java.nio.file.Files;");
+    let grade = grade(&folder, &["--assignment", "gossip", "--viva"]);
+    for (name, main) in [("go", "main.go"), ("java", "Main.java")] {
+        let grade = grade(name);
+        assert_eq!((&grade["tests"][0]["state"], &grade["tests"][1]["state"]), (&"passed".into(), &"failed".into()));
+        assert_has(&grade.to_string(), &["pessimist view scenarios/lossy.ron", &format!("Remove {main}:")]);
+    }
+    assert_has(&grade("unfinished").to_string(), &["main.go does not compile"]);
+    assert_has(&grade("reads").to_string(), &["Main.java:1: java.nio.file.Files: a protocol does not need files"]);
+}
