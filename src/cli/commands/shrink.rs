@@ -115,7 +115,7 @@ fn extent(extent: Extent) -> String {
 
 impl ShrinkReport<'_> {
     fn failure(&self) -> String {
-        self.goal.map_or("the protocol's code panics".to_owned(), |goal| goal.words(self.scenario))
+        self.goal.map_or("the protocol's code panics or fails".to_owned(), |goal| goal.words(self.scenario))
     }
 
     /// Describes what the correct protocol does in the small run.

@@ -26,6 +26,14 @@ fn the_first_event() {
 }
 
 #[test]
+fn a_run_that_ends_with_a_failure_shows_it() {
+    let frame = at(runs::failing(), LARGE, "e2");
+    for part in ["the protocol's code has failed", "! the protocol's own code panicked: no such entry", "runs.rs:"] {
+        assert!(frame.contains(part), "{frame}");
+    }
+}
+
+#[test]
 fn an_election() {
     assert_snapshot!("election_80", near(SMALL, false, |landmarks| landmarks.asks));
     assert_snapshot!("election_120", near(LARGE, false, |landmarks| landmarks.asks));

@@ -202,6 +202,34 @@ impl Node for Nameless {
     }
 }
 
+node_value! {
+    pub struct Failing {}
+}
+
+impl Node for Failing {
+    type Config = ();
+    type Msg = ();
+    type Timer = ();
+    type Disk = ();
+
+    fn boot(ctx: &mut Ctx<Self>, (): &(), (): &()) -> Self {
+        ctx.send(ctx.me(), ());
+        Failing {}
+    }
+
+    fn on_message(&mut self, _: &mut Ctx<Self>, _: NodeId, (): ()) {
+        panic!("no such entry");
+    }
+}
+
+/// Returns a run that ends at e2, because a handler panics.
+pub fn failing() -> Show<'static> {
+    let text = r#"Scenario(title: "Failing", protocol: Failing(), cluster: {"replica": ["n1"]}, until: "1s")"#;
+    let scenario = Scenario::parse("failing.ron", text, None).unwrap();
+    let runner = pessimist_scenario::Registry::empty().with::<Failing>("Failing").prepare(&scenario).unwrap();
+    Show::from_session(runner.open_to_panic(0, Lines::None, &mut |_, _| true).unwrap().session, "failing.ron")
+}
+
 /// Returns a run of two nodes whose only timer is a struct without content.
 pub fn two_generals() -> Show<'static> {
     show("start/two-generals", include_str!("../../../scenarios/start/two-generals.ron"))

@@ -9,6 +9,7 @@ use crate::questions::verdict;
 use crate::timeline::words::event_words;
 use crate::timeline::{clock, offset, reading};
 use crate::{pace, panes};
+use pessimist_node::internal::{ProgramFailure, describe_failure};
 use pessimist_node::{EventId, SimSpan, SimTime};
 use pessimist_trace::{Change, Influence, Instants, long_span, tree_of};
 use ratatui::layout::Rect;
@@ -114,6 +115,14 @@ fn about_event(canvas: &Canvas<'_>, model: &Model, scene: &Scene, roomy: bool) -
     for mark in model.violations_at(id) {
         lines.push((format!("! BROKEN {}", mark.headline), canvas.bad()));
         lines.extend(mark.lines.iter().map(|line| (format!("  {line}"), canvas.plain())));
+    }
+    if let Some(panic) = model.show.session.panic().filter(|panic| panic.event == id) {
+        let place = panic.place.as_ref().map_or(String::new(), |place| format!("\n  {place}"));
+        let text = match ProgramFailure::from_text(&panic.text) {
+            Some(failure) => failure.describe(None),
+            None => describe_failure(&panic.text) + &place,
+        };
+        lines.extend(format!("! {text}").lines().map(|line| (line.to_owned(), canvas.bad())));
     }
     if id == model.show.start.unwrap_or(EventId(0)) && !model.show.look.is_empty() {
         lines.push((format!("LOOK OUT FOR  {}", model.show.look), canvas.bold()));

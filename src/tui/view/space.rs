@@ -71,6 +71,7 @@ fn ending(canvas: &mut Canvas<'_>, model: &Model, scene: &Scene) {
     let text = match (model.quiz.waiting(), model.show.session.over()) {
         _ if !model.knows_time() => "The log ends here.",
         (Some(_), _) => "? A question waits here: press → to see it.",
+        _ if model.show.session.panic().is_some() => "The run ends here: the protocol's code has failed.",
         (None, StopReason::Until) => "The run ends here: its time is up.",
         (None, StopReason::Quiet) => "The run ends here: nothing more can happen.",
         (None, StopReason::Events) => "The run was stopped here: too many events.",
