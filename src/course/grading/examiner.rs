@@ -5,8 +5,8 @@
 
 use super::gradebook::Part;
 use crate::assignments::{self, Assignment, How};
-use crate::lab::Lab;
-use pessimist_explore::shrink::{Goal, goal_of, shrink};
+use crate::lab::{EFFORT, Lab, SLOWER};
+use pessimist_explore::shrink::{Goal, Stand, goal_of, shrink};
 use pessimist_node::{EventId, SortedMap};
 use pessimist_scenario::{Registry, Scenario};
 use pessimist_trace::{Digest, Lines};
@@ -113,10 +113,19 @@ const SEEDS: std::ops::Range<u64> = 0..20;
 /// Maximum number of runs to shorten a case; takes some seconds.
 const TRIES: u64 = 3000;
 
+/// The cost of a step of our solution, which decides how much work a case gets.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Steps {
+    /// The solution is in Rust.
+    Cheap,
+    /// It is a program. A case then gets the work of a failing test's story, and only for promises that a few steps can break.
+    Costly,
+}
+
 /// Runs the program that is built from an assignment's folder, with the arguments `scenarios ASSIGNMENT DIR`, or `case ASSIGNMENT N`.
 pub fn serve(examiner: Examiner) -> ExitCode {
     let words: Vec<String> = std::env::args().skip(1).collect();
-    match examiner.answer(&words) {
+    match examiner.answer(&words, Steps::Cheap) {
         Some(answer) => {
             println!("{answer}");
             ExitCode::SUCCESS
@@ -130,14 +139,14 @@ pub fn serve(examiner: Examiner) -> ExitCode {
 
 impl Examiner {
     /// Answers a question that has the form of the arguments of [`serve`], in JSON.
-    pub(super) fn answer(self, words: &[String]) -> Option<String> {
+    pub(super) fn answer(self, words: &[String], cost: Steps) -> Option<String> {
         let words: Vec<&str> = words.iter().map(String::as_str).collect();
         let answer = match words[..] {
             ["scenarios", name, folder] => assignments::find(name)
                 .map(|assignment| serde_json::to_string(&self.try_scenarios(assignment, Path::new(folder)))),
             ["case", name, index] => assignments::find(name)
                 .zip(index.parse().ok())
-                .map(|(assignment, index)| serde_json::to_string(&self.case(assignment, index))),
+                .map(|(assignment, index)| serde_json::to_string(&self.case_with(assignment, index, cost))),
             _ => None,
         };
         answer?.ok()
@@ -175,10 +184,14 @@ impl Examiner {
 
     /// Returns a minimal run that shows the mistake with this index, or the next mistake that has a run with a fixed schedule.
     pub fn case(self, assignment: &Assignment, index: usize) -> Option<Case> {
+        self.case_with(assignment, index, Steps::Cheap)
+    }
+
+    fn case_with(self, assignment: &Assignment, index: usize, cost: Steps) -> Option<Case> {
         let Examiner { solution, mistakes } = self;
         let mut indices = (index..index + mistakes.len()).map(|index| index % mistakes.len());
         let (made, (broken, minimal, steps)) =
-            indices.find_map(|index| Some((index, shown(assignment, &mistakes[index].1)?)))?;
+            indices.find_map(|index| Some((index, shown(assignment, &mistakes[index].1, cost)?)))?;
         // Returns the digest of a run after this number of steps, and the timers that are set then.
         let length = minimal.plan.schedule.as_ref()?.steps.len();
         let said = |registry: &Registry, steps: usize| {
@@ -227,7 +240,7 @@ fn is_copy(assignment: &Assignment, path: &Path) -> bool {
 
 /// Finds the first test of the exam whose failure can be reduced to a fixed schedule. Returns the broken promise, the run as a scenario,
 /// and its steps.
-fn shown(assignment: &Assignment, registry: &Registry) -> Option<(String, Scenario, Vec<String>)> {
+fn shown(assignment: &Assignment, registry: &Registry, cost: Steps) -> Option<(String, Scenario, Vec<String>)> {
     assignment.exam.iter().filter(|test| test.how != How::Explore).find_map(|test| {
         let mut scenario = Scenario::parse(test.scenario, assignment.scenario(test.scenario)?, None).ok()?;
         let runner = registry.prepare(&scenario).ok()?;
@@ -235,8 +248,13 @@ fn shown(assignment: &Assignment, registry: &Registry) -> Option<(String, Scenar
             goal @ Goal::Broken(_) => Some((seed, goal)),
             Goal::Missed(_) => None,
         })?;
+        if cost == Steps::Costly && matches!(goal, Goal::Broken(property) if property.is_liveness()) {
+            return None;
+        }
         scenario.set_seed(seed);
-        let shrunk = shrink(registry, &scenario, goal, &mut |stand| stand.tries < TRIES).ok()?;
+        let mut goes_on =
+            |stand: Stand| stand.tries < TRIES && (cost == Steps::Cheap || stand.work < EFFORT / SLOWER);
+        let shrunk = shrink(registry, &scenario, goal, &mut goes_on).ok()?;
         let minimal = Scenario::parse("the case", &shrunk.text, None).ok()?;
         minimal.plan.schedule.as_ref()?;
         Some((goal.words(&scenario), minimal, shrunk.steps))

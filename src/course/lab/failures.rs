@@ -238,7 +238,7 @@ impl Lab {
 
     /// Returns the finding for a step that a program could not carry out, with all that the program has said about it.
     fn program_failed(&self, called: &str, scenario: &Scenario, seed: u64, failure: &ProgramFailure) -> Finding {
-        let open = |runner: Box<dyn Runner>| runner.open(seed, Lines::None, &mut |_, _| true).ok();
+        let open = |runner: Box<dyn Runner>| runner.open_to_panic(seed, Lines::None, &mut |_, _| true).ok();
         let opened = self.registry.prepare(scenario).ok().and_then(open);
         let event = opened.as_ref().and_then(|opened| Some(opened.session.panic()?.event));
         let text = failure.describe(event);

@@ -2,7 +2,7 @@
 //! environment reveal anything.
 
 use crate::grading::exam::{Task, sit_in};
-use crate::grading::examiner::Examiner;
+use crate::grading::examiner::{Examiner, Steps};
 use crate::grading::sandbox::{Ended, leashed, run_with_leash};
 use crate::lab::Lab;
 use pessimist_program::Program;
@@ -65,7 +65,7 @@ pub fn serve() -> Result<(), String> {
             for (index, description) in mistakes.into_iter().enumerate() {
                 examiner.mistakes.push((description.leak(), registry(&["mistakes.py", &index.to_string()])?));
             }
-            println!("{}", examiner.answer(&question).ok_or("the question cannot be read")?);
+            println!("{}", examiner.answer(&question, Steps::Costly).ok_or("the question cannot be read")?);
         }
     }
     Ok(())
