@@ -31,6 +31,7 @@ const GO: &str = r#"package main
 type Gossip struct{ Node }
 type Broadcast struct{ Value any }
 type Tell struct{ Value any }
+func (g *Gossip) Boot() {}
 func (g *Gossip) DoBroadcast(op int, m Broadcast) {
     g.Fact("Broadcast", Fields{"value": m.Value})
     for _, node := range g.Peers() { g.Send(node, Tell{m.Value}) }

@@ -112,6 +112,8 @@ impl Case {
 const SEEDS: std::ops::Range<u64> = 0..20;
 /// Maximum number of runs to shorten a case; takes some seconds.
 const TRIES: u64 = 3000;
+/// Number of events of a program after which no further seed of a test is tried for a case: our choice, about a second.
+const COSTLY_EVENTS: u64 = 10_000;
 
 /// The cost of a step of our solution, which decides how much work a case gets.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -244,10 +246,17 @@ fn shown(assignment: &Assignment, registry: &Registry, cost: Steps) -> Option<(S
     assignment.exam.iter().filter(|test| test.how != How::Explore).find_map(|test| {
         let mut scenario = Scenario::parse(test.scenario, assignment.scenario(test.scenario)?, None).ok()?;
         let runner = registry.prepare(&scenario).ok()?;
-        let (seed, goal) = SEEDS.clone().find_map(|seed| match goal_of(&scenario, &runner.judge(seed).ok()?)? {
-            goal @ Goal::Broken(_) => Some((seed, goal)),
-            Goal::Missed(_) => None,
-        })?;
+        let (mut events, mut found) = (0, None);
+        for seed in SEEDS {
+            let Ok(judged) = runner.judge(seed) else { continue };
+            events += u64::from(judged.events);
+            found =
+                goal_of(&scenario, &judged).filter(|goal| matches!(goal, Goal::Broken(_))).map(|goal| (seed, goal));
+            if found.is_some() || cost == Steps::Costly && events > COSTLY_EVENTS {
+                break;
+            }
+        }
+        let (seed, goal) = found?;
         if cost == Steps::Costly && matches!(goal, Goal::Broken(property) if property.is_liveness()) {
             return None;
         }

@@ -53,7 +53,7 @@ def start(path: str) -> None:
         source = file.read()
     guard(os.path.dirname(path))
     sys.path.insert(0, os.path.dirname(path))
-    sys.argv = [path]
+    sys.argv = [os.path.basename(path)]
     main = sys.modules["__main__"] = types.ModuleType("__main__")
     main.__file__ = path
     try:
