@@ -1,6 +1,7 @@
 //! `grade` with programs of all kinds: each gets the marks for its behaviour.
 
 use crate::{Folder, assert_has, assert_no_rust, printed, read, without_terminal};
+use pessimist::program::Language;
 use serde_json::Value;
 
 /// A line of the solution that runs when a client asks for a broadcast.
@@ -26,7 +27,18 @@ class Gossip extends Node {
 run(Gossip);
 ";
 
-/// The same in Go and in Java.
+/// The same in Python, Go and Java.
+const PYTHON: &str = "from pessimist import Node, run
+class Gossip(Node):
+    def do_Broadcast(self, op, value):
+        self.fact('Broadcast', value=value)
+        self.done(op)
+        for node in self.peers:
+            self.send(node, 'Tell', value=value)
+    def on_Tell(self, sender, value):
+        self.fact('Delivered', from_=sender, value=value)
+run(Gossip)
+";
 const GO: &str = r#"package main
 type Gossip struct{ Node }
 type Broadcast struct{ Value any }
@@ -68,44 +80,57 @@ fn first_finding(grade: &Value) -> &str {
 }
 
 #[test]
-#[ignore = "needs python3 and node"]
-fn a_class_gets_marks_feedback_cases_and_questions() {
+#[ignore = "needs python3"]
+fn scenarios_cases_and_copies_count_as_in_a_crate() {
     let folder = Folder::new("class");
     for name in ["class/ann", "class/bob"] {
-        folder.expect(0, &["new", name, "--assignment", "gossip", "--language", "python"]);
+        folder.expect(0, &["new", name, "--assignment", "clocks", "--language", "python"]);
     }
-    folder.write("class/ann/main.py", &doing("pass"));
+    let solution = read("assignments/clocks/python/solution.py");
+    folder.write("class/ann/main.py", &solution);
     folder.write("class/ann/pessimist.py", "raise SystemExit");
     folder.write("class/ann/upload.py", "import subprocess");
     folder.write(
         "class/ann/scenarios/mine.ron",
-        &folder.read("class/ann/scenarios/lossy.ron").replace("times: 5", "times: 1"),
+        &folder.read("class/ann/scenarios/busy.ron").replace("times: 12", "times: 13"),
     );
-    folder.write("class/bob/main.py", &doing("import os").replace("known", "seen").replace("hear(", "accept("));
-    folder.write("class/cem/main.mjs", JAVASCRIPT);
+    folder.write(
+        "class/bob/main.py",
+        &format!("{}\nimport os\n", solution.replace("known", "seen").replace("step(", "tick(")),
+    );
     assert_has(&folder.expect(0, &["grade", "class/bob", "--secret", "s", "--cases"]), &["1 case written"]);
-    folder.change("class/bob/CASE.md", "step: ?", "step: 1");
+    folder.change("class/bob/CASE.md", "step: ?", "step: 99");
 
     let grade = grade(&folder, &[]);
-    let (ann, bob, cem) = (grade("ann"), grade("bob"), grade("cem"));
-    assert!(ann["tests"].as_array().unwrap().iter().all(|test| test["state"] == "passed"), "{ann}");
-    assert_has(&ann.to_string(), &["of 5 planted mistakes: sends each rumour only once", "pessimist.py was changed"]);
+    let (ann, bob) = (grade("ann"), grade("bob"));
+    assert_eq!((&ann["points"], &bob["points"]), (&104.into(), &0.into()), "{ann}");
+    assert_has(&ann.to_string(), &["2 of 9 planted mistakes: does not take the maximum", "pessimist.py was changed"]);
     assert_has(
         &bob.to_string(),
-        &["os: a protocol does not need the operating system; it was not run", "step 1, correct"],
+        &["os: a protocol does not need the operating system; it was not run", "step 99, correct: "],
     );
-    assert_eq!((&bob["tests"][0]["state"], &cem["tests"][0]["state"]), (&"not run".into(), &"passed".into()));
-    assert_has(&folder.read("marks/similar.txt"), &["1. ann and bob: ", "self.accept(rumour)"]);
+    assert_has(&folder.read("marks/similar.txt"), &["1. ann and bob: ", "self.seen"]);
+}
+
+#[test]
+#[ignore = "needs python3 and node"]
+fn the_same_protocol_gets_the_same_feedback_in_each_language() {
+    let folder = Folder::new("languages");
+    folder.write("class/ann/main.py", PYTHON);
+    folder.write("class/cem/main.mjs", JAVASCRIPT);
+    let grade = grade(&folder, &["--assignment", "gossip", "--viva"]);
+    let (ann, cem) = (grade("ann"), grade("cem"));
+    assert_eq!(ann["points"], 20);
+    assert_eq!(ann["tests"].to_string().replace("main.py", "main.mjs"), cem["tests"].to_string());
+    assert_has(&ann["questions"].to_string(), &["What led to it?", "Remove main.py:"]);
 
     // The feedback on a hidden test has a scenario that fails in the student's own folder.
     assert_no_rust(&folder.read("marks/feedback/cem.md"));
     let found = cem["tests"][4]["found"].as_str().unwrap();
     let (_, saved) = found.split_once("save this scenario as found-nemesis.ron, next to main.mjs:\n").unwrap();
+    folder.write("class/cem/pessimist.mjs", Language::JavaScript.library().1);
     folder.write("class/cem/found-nemesis.ron", saved.split("pessimist view").next().unwrap());
     printed(1, folder.command(&without_terminal(found)).current_dir(folder.0.join("class/cem")));
-
-    let viva = folder.expect(0, &["grade", "class/cem", "--assignment", "gossip", "--secret", "s", "--viva"]);
-    assert_has(&viva, &["What led to it?", "Remove main.mjs:"]);
 }
 
 #[test]

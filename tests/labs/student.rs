@@ -40,6 +40,13 @@ fn failures_are_explained_in_the_terms_of_python() {
     };
     assert_has(&test(1, "without faults"), &["Before you look further"]);
 
+    let forward = "for other in self.others: self.send(other, 'Tell', rumours=[rumour])\n        origin, _, value =";
+    folder.change("lab/main.py", "origin, _, value =", forward);
+    assert_has(
+        &test(1, "without faults"),
+        &["500,000 events by ", "does a message cause several like it?", "pessimist view"],
+    );
+
     let solution = read("assignments/gossip/python/solution.py");
     folder.write("lab/main.py", &solution);
     assert_has(&test(1, "prediction"), &["predictions/calm.txt", "line 1 is not predicted yet"]);

@@ -96,7 +96,7 @@ impl Lab {
 
     /// Returns whether a run ends without a verdict for the same reason as another.
     fn ends_like(&self, scenario: &Scenario, other: &Judged) -> bool {
-        let judged = self.registry.prepare(scenario).map(|runner| runner.judge(scenario.plan.seed));
+        let judged = self.prepare(scenario).map(|runner| runner.judge(scenario.plan.seed));
         match (judged, other) {
             (Ok(Err(Failure::Panicked(text))), Err(Failure::Panicked(other))) => {
                 text.lines().next() == other.lines().next()
@@ -108,7 +108,7 @@ impl Lab {
 
     /// Returns the scenario with a seed that is no secret and with which it fails: `open`, or another one.
     fn reseeded(&self, mut scenario: Scenario, open: Option<u64>) -> Option<Scenario> {
-        let runner = self.registry.prepare(&scenario).ok()?;
+        let runner = self.prepare(&scenario).ok()?;
         let fails = |seed: &u64| match runner.judge(*seed) {
             Ok(judged) => is_stopped(&judged) || failure_of(&scenario, &judged).is_some(),
             Err(_) => true,

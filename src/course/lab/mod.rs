@@ -14,7 +14,7 @@ use crate::assignments::Assignment;
 use failures::{differences, first_difference};
 use pessimist_explain::Standing;
 use pessimist_explore::{Options, SearchStrategy, Searched, limits_of, marks_in, search, unjudged};
-use pessimist_kernel::StopReason;
+use pessimist_kernel::{Plan, StopReason};
 use pessimist_program::Program;
 use pessimist_program::internal::with_program;
 use pessimist_scenario::{CheckedRun, RecordedRun, Registry, Runner, Scenario, step_told};
@@ -82,6 +82,10 @@ pub const EFFORT: u64 = 200_000;
 /// The factor by which a program gets more time than a crate, and by which it does less work to shorten a story. Our choice: a step in
 /// Python takes 50 to 100 microseconds unless its answer is remembered.
 pub(crate) const SLOWER: u64 = 4;
+
+/// Maximum number of events in a run of a program, unless its scenario has a limit of its own. Our choice: many times what an assignment
+/// needs. With the simulator's default, a student whose messages multiply would wait minutes for each test.
+const PROGRAM_EVENTS: u32 = 500_000;
 
 impl Lab {
     /// Creates a lab for the crate in this folder, with the hints that the environment sets.
@@ -165,7 +169,13 @@ impl Lab {
             );
             return Err(cannot_be_run(&scenario.name, &why));
         }
-        self.registry.prepare(scenario).map_err(|mistake| cannot_be_run(&scenario.name, &mistake.to_string()))
+        let runner = self.registry.prepare(scenario);
+        let runner = runner.map_err(|mistake| cannot_be_run(&scenario.name, &mistake.to_string()))?;
+        let has_default_budget = scenario.plan.max_events == Plan::new(scenario.plan.cluster.clone()).max_events;
+        if self.program.is_some() && has_default_budget {
+            return Ok(runner.replanned(Plan { max_events: PROGRAM_EVENTS, ..scenario.plan.clone() }));
+        }
+        Ok(runner)
     }
 
     /// Runs a scenario, then runs it again to check that both runs are equal.
