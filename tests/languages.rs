@@ -128,10 +128,10 @@ fn transactions_are_checked() {
     assert!(status == 1 && story.contains("BROKEN  Serializable"), "{story}");
 }
 
-/// A library must notice every change of a long list, although it gets and sends only parts of it.
+/// A library must notice every change of a large value, although it gets and sends only parts of it.
 #[test]
 #[ignore = "needs Python and Node.js"]
-fn long_lists_survive_changes_anywhere() {
+fn large_values_survive_changes_anywhere() {
     let folder = folder("lists");
     let scenario = r#"Scenario(title: "lists", protocol: Lists(), cluster: {"replica": ["n1", "n2"]},
         faults: [(every: "30ms", do: Crash(Random), lasting: "1ms")], until: "80ms")"#;

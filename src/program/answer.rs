@@ -3,14 +3,14 @@
 use crate::data::{Data, Read};
 use crate::declaration::kind_among;
 use crate::json::{self, refuse};
-use crate::list::List;
 use crate::node::ProgramNode;
 use crate::question::Question;
 use crate::record::{Kind, Name, Names, Record};
 use crate::text::cut;
-use crate::{client, facts};
+use crate::{changes, client, facts};
 use pessimist_node::{Badge, Effect, Fact, OperationId, Outcome, SortedMap, SortedSet};
 use serde_json::Value as Json;
+use std::cell::RefCell;
 use std::sync::Arc;
 
 #[derive(Clone, PartialEq, Eq)]
@@ -44,14 +44,18 @@ impl Answer {
         Answer::Failed(Arc::new(Fault { text, place: None }))
     }
 
-    pub fn read(json: &Json, question: &Question<'_>, names: &Names) -> Answer {
-        Reader { question, names }.answer(json).unwrap_or_else(Answer::failed)
+    /// Reads an answer. Also returns the number of values that it has copied from the question's state.
+    pub fn read(json: &Json, question: &Question<'_>, names: &Names) -> (Answer, usize) {
+        let values = RefCell::new(changes::Reader { cluster: question.cluster, copied: 0 });
+        let reader = Reader { question, names, values };
+        (reader.answer(json).unwrap_or_else(Answer::failed), reader.values.into_inner().copied)
     }
 }
 
 struct Reader<'a> {
     question: &'a Question<'a>,
     names: &'a Names,
+    values: RefCell<changes::Reader<'a>>,
 }
 
 const EFFECTS: &str = "send timer cancel write sync fact note reply redirect return refuse give_up";
@@ -100,29 +104,14 @@ impl Reader<'_> {
         Badge { role, term, leads: role == "leader" }
     }
 
-    /// Reads named values. A list among them can continue the list of the same name in `before`.
+    /// Reads named values. Each can be a change of the value with the same name in `before`.
     fn fields(&self, json: &Json, before: Option<&Record>) -> Read<SortedMap<Name, Data>> {
         let Json::Object(fields) = json else { return refuse("named values", json) };
         let field = |(name, value): (&String, &Json)| {
-            let data = match (value.get("$list"), before) {
-                (Some(change), Some(before)) => self.continued(before.field(name), change).map(Data::List),
-                _ => self.data(value),
-            };
+            let data = self.values.borrow_mut().read(value, before.and_then(|before| before.field(name)));
             Ok((self.names.get(name)?, data.map_err(|why| format!("{name}: {why}"))?))
         };
         fields.iter().map(field).collect()
-    }
-
-    fn continued(&self, before: Option<&Data>, change: &Json) -> Read<List> {
-        match (before, json::items(change)?) {
-            (Some(Data::List(list)), [kept, more]) if kept.as_u64().is_some_and(|kept| kept <= list.len() as u64) => {
-                let more = json::read_all(more, Some(self.question.cluster))?;
-                Ok(list.continued(kept.as_u64().unwrap_or(0) as usize, more))
-            }
-            _ => {
-                refuse("the number of items to keep of this list in the question's state, and further items", change)
-            }
-        }
     }
 
     fn data(&self, json: &Json) -> Read<Data> {

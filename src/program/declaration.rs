@@ -1,5 +1,6 @@
 //! A program's first answer, in which it declares its protocols.
 
+use crate::changes::Keeps;
 use crate::data::{Data, Read};
 use crate::json::{self, refuse};
 use crate::record::{Kind, Name, Names};
@@ -13,8 +14,7 @@ pub const UNNAMED: &str = "Program";
 
 pub struct Declaration {
     pub protocols: Vec<Protocol>,
-    /// Whether the program keeps long lists between questions, so that only their changes must be sent.
-    pub keeps_lists: bool,
+    pub keeps: Keeps,
     /// Advice in the terms of the program's language, for a step that has two different results.
     pub hint: Option<String>,
 }
@@ -44,7 +44,12 @@ impl Declaration {
             return refuse("at least one protocol", answer);
         }
         let hint = answer["hint"].as_str().map(str::to_owned);
-        Ok(Declaration { protocols, keeps_lists: answer["lists"] == true, hint })
+        let keeps = match (answer["changes"] == true, answer["lists"] == true) {
+            (true, _) => Keeps::All,
+            (_, true) => Keeps::Lists,
+            _ => Keeps::Nothing,
+        };
+        Ok(Declaration { protocols, keeps, hint })
     }
 }
 

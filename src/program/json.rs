@@ -1,5 +1,6 @@
 //! Values as JSON. An object whose only key is `$set`, `$tuple` or `$map` stands for a value that JSON does not have.
 
+use crate::changes::FORMS;
 use crate::data::{Data, Read};
 use crate::text::cut;
 use pessimist_node::Cluster;
@@ -33,7 +34,9 @@ pub fn read(json: &Json, cluster: Option<&Cluster>) -> Read<Data> {
                     return Ok(Data::Set(Arc::new(read_all(items, cluster)?.into_iter().collect())));
                 }
                 Some(("$tuple", items)) => return Ok(Data::Tuple(read_all(items, cluster)?.into_iter().collect())),
-                Some(("$list", _)) => return refuse("$list only for a field of the state or of a write", json),
+                Some((form, _)) if FORMS.contains(&form) => {
+                    return refuse("a change only in a state or a write", json);
+                }
                 Some(("$map", pairs)) => {
                     for pair in items(pairs)? {
                         let [key, value] = items(pair)? else { return refuse("a key and its value", pair) };

@@ -17,7 +17,7 @@ pub enum Language {
     Python,
     /// JavaScript, with Node.js 18 or later.
     JavaScript,
-    /// Go 1.21 or later.
+    /// Go 1.19 or later.
     Go,
     /// Java 17 or later.
     Java,
@@ -142,9 +142,12 @@ impl Launcher {
     fn compile_java(&mut self, file: &Path) -> Read<Vec<OsString>> {
         let (build, folder) = (self.build_folder()?, file.parent().unwrap_or(file));
         let mut javac = Command::new("javac");
-        javac.args(["-encoding", "UTF-8", "-parameters", "-proc:none", "-cp", ".", "-d"]).arg(&build);
+        javac
+            .args(["-J-XX:TieredStopAtLevel=1", "-encoding", "UTF-8", "-parameters", "-proc:none", "-cp", ".", "-d"])
+            .arg(&build);
         self.compile(javac.arg(Path::new(".").join(&self.name)).current_dir(folder))?;
-        let words = ["java", "-XX:+UseSerialGC", "-Xmx1g", "-ea", "-cp"].map(OsString::from);
+        let words =
+            ["java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx1g", "-ea", "-cp"].map(OsString::from);
         Ok(words.into_iter().chain([build.into(), file.file_stem().unwrap_or_default().to_owned()]).collect())
     }
 

@@ -1,6 +1,7 @@
 #![doc = include_str!("README.md")]
 
 // The values of a program.
+mod changes;
 mod data;
 mod json;
 mod list;

@@ -12,7 +12,7 @@ use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 /// Number of items in each chunk except the last: our choice.
-const CHUNK: usize = 16;
+pub const CHUNK: usize = 16;
 
 /// A list, as its last chunk.
 #[derive(Clone, Default)]
@@ -119,8 +119,14 @@ impl PartialOrd for List {
 
 impl Ord for List {
     fn cmp(&self, other: &List) -> Ordering {
-        let shared = self.shared_with(other);
-        self.from(shared).next().cmp(&other.from(shared).next())
+        match (self.0.as_deref(), other.0.as_deref()) {
+            // Most lists are short, such as the tuples in a set.
+            (Some(one), Some(two)) if one.len.max(two.len) <= CHUNK => one.items.cmp(&two.items),
+            _ => {
+                let shared = self.shared_with(other);
+                self.from(shared).next().cmp(&other.from(shared).next())
+            }
+        }
     }
 }
 

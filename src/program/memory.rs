@@ -3,6 +3,7 @@
 #![expect(clippy::disallowed_types, reason = "the map is never iterated")]
 
 use crate::answer::Answer;
+use crate::data::Data;
 use std::collections::HashMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
@@ -37,9 +38,9 @@ impl Memory {
         self.part(question).answers.get(&question).cloned()
     }
 
-    /// Remembers the answer that was read from `line`. A full part is emptied, which costs less than to track the answers that were used last.
-    pub fn keep(&self, question: u128, answer: Answer, line: &str) {
-        let (bytes, limit) = (estimated_size(line), self.limit / PARTS);
+    /// Remembers an answer of this size. A full part is emptied, which costs less than to track the answers that were used last.
+    pub fn keep(&self, question: u128, answer: Answer, bytes: usize) {
+        let limit = self.limit / PARTS;
         let mut part = self.part(question);
         if bytes > limit {
             return;
@@ -53,11 +54,11 @@ impl Memory {
 }
 
 /// Estimates the bytes that an answer takes, generously: an entry of the map, its texts, its values, and an allocation for each list and object.
-fn estimated_size(line: &str) -> usize {
+pub fn estimated_size(line: &str, copied_values: usize) -> usize {
     let size = |byte: u8| match byte {
         b',' | b':' => 64,
         b'[' | b'{' => 192,
         _ => 1,
     };
-    256 + line.bytes().map(size).sum::<usize>()
+    256 + 2 * size_of::<Data>() * copied_values + line.bytes().map(size).sum::<usize>()
 }

@@ -1,17 +1,14 @@
 //! The question for one step. It has everything on which the answer may depend.
 
+use crate::changes::{self, Keeps};
 use crate::data::Data;
 use crate::json::Line;
-use crate::list::List;
 use crate::node::Context;
 use crate::record::{Kind, Name, Record};
 use crate::text::cut;
 use pessimist_node::internal::value_in;
 use pessimist_node::{ClockReading, Cluster, Datum, NodeId, Op, Operation, Retry, SortedMap, fingerprint};
 use pessimist_trace::outline_of;
-
-/// Minimum length of a list of which only the changes are sent: our choice.
-const LONG: usize = 16;
 
 #[derive(Clone, Copy, Hash)]
 pub enum Input<'a> {
@@ -34,8 +31,8 @@ pub struct Question<'a> {
     pub clock: Option<ClockReading>,
 }
 
-/// The long lists that one process has received last, by the hash of the node's name and by the field of its state.
-pub type SentLists = SortedMap<(u64, Name), List>;
+/// The large values that one process has received last, by the hash of the node's name and by the field of its state.
+pub type Sent = SortedMap<(u64, Name), Data>;
 
 impl Question<'_> {
     /// Returns the fingerprint of everything except the clock.
@@ -43,8 +40,8 @@ impl Question<'_> {
         fingerprint(&(self.context.print, self.me, self.state, self.input, &self.chosen))
     }
 
-    /// Returns the question as a line. With `sent`, long lists refer to those that the process has received before.
-    pub fn line(&self, mut sent: Option<&mut SentLists>) -> String {
+    /// Returns the question as a line. Large values are changes of those that the process has received before.
+    pub fn line(&self, keeps: Keeps, sent: &mut Sent) -> String {
         let mut line = Line { text: String::from("{"), cluster: self.cluster };
         self.write_input(&mut line);
         line.field("me").data(&Data::Node(self.me)).item().raw(&self.context.fields);
@@ -59,14 +56,12 @@ impl Question<'_> {
         line.raw("{");
         for (name, value) in state.fields() {
             line.field(name.as_str());
-            match (value, &mut sent) {
-                (Data::List(list), Some(sent)) if list.len() >= LONG => {
-                    let before = sent.insert((self.me.name_hash(), *name), list.clone());
-                    let kept = before.map_or(0, |before| before.shared_with(list));
-                    line.raw(&format!(r#"{{"$list":[{kept},"#)).list(&mut list.from(kept)).raw("]}")
-                }
-                _ => line.data(value),
-            };
+            if keeps.covers(value) {
+                let before = sent.insert((self.me.name_hash(), *name), value.clone());
+                changes::write(&mut line, &before.unwrap_or(Data::Nothing), value);
+            } else {
+                line.data(value);
+            }
         }
         line.text + "}}"
     }

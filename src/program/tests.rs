@@ -7,7 +7,7 @@ use crate::list::List;
 use crate::memory::Memory;
 use crate::record::{Kind, Name, Record};
 use crate::settings::with_program;
-use crate::{Connection, Duty, Program, facts};
+use crate::{Connection, Duty, Program, changes, facts};
 use pessimist_node::internal::Wire;
 use pessimist_node::{Cluster, Fact, FactKind, SortedMap, Stamp, fingerprint};
 use pessimist_scenario::{Registry, Scenario};
@@ -95,6 +95,28 @@ fn a_list_behaves_like_a_vector() {
         (list, model) = (next, next_model);
     }
     assert!(model.len() > 1000);
+}
+
+#[test]
+fn a_change_turns_the_earlier_value_into_the_new_one() {
+    let cluster = cluster();
+    let value = |round: u32| {
+        let numbers =
+            |what: u8| (0..30u8).filter(|number| fingerprint(&(round, what, number)) % 4 > 0).collect::<Vec<_>>();
+        let entries: Vec<Json> =
+            numbers(0).into_iter().map(|key| json!([key, {"$set": numbers(1 + key % 2)}])).collect();
+        data(
+            json!({"list": numbers(3), "map": {"$map": entries}, "any": if round % 2 == 0 { json!([]) } else { json!(1) }}),
+        )
+    };
+    for round in 0..50 {
+        let (before, now, mut line) =
+            (value(round), value(round + 2), Line { text: String::new(), cluster: &cluster });
+        changes::write(&mut line, &before, &now);
+        let read = changes::Reader { cluster: &cluster, copied: 0 }
+            .read(&serde_json::from_str(&line.text).unwrap(), Some(&before));
+        assert!(read == Ok(now) && line.text.contains("$set_change"), "{}", line.text);
+    }
 }
 
 #[test]
@@ -259,9 +281,9 @@ fn the_client_asks_the_next_server_follows_a_redirect_and_stays() {
 
 #[test]
 fn a_full_memory_forgets_answers() {
-    let (memory, line) = (Memory::new(1 << 20), "x".repeat(744));
+    let memory = Memory::new(1 << 20);
     let questions: Vec<u128> = (0..10_000).map(|number| fingerprint(&number)).collect();
-    questions.iter().for_each(|question| memory.keep(*question, Answer::Clock, &line));
+    questions.iter().for_each(|question| memory.keep(*question, Answer::Clock, 1000));
     let kept = questions.iter().filter(|question| memory.get(**question).is_some()).count();
     assert!((200..=1048).contains(&kept), "{kept} answers of 1,000 bytes");
     assert!(memory.get(questions[9999]).is_some());

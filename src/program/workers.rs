@@ -8,7 +8,7 @@ use crate::answer::Answer;
 use crate::data::Read;
 use crate::declaration::Declaration;
 use crate::memory::{self, Memory};
-use crate::question::{Question, SentLists};
+use crate::question::{Question, Sent};
 use crate::record::Names;
 use crate::text::cut;
 use serde_json::Value as Json;
@@ -60,13 +60,15 @@ pub struct Workers {
 
 struct Worker {
     connection: Box<dyn Connection>,
-    lists: SentLists,
+    sent: Sent,
 }
 
 /// An answer as the program has sent it, and as it was understood.
 struct Received {
     line: String,
     answer: Answer,
+    /// The estimated memory of the answer.
+    bytes: usize,
 }
 
 impl Worker {
@@ -77,7 +79,7 @@ impl Worker {
             parse(&connection.exchange(&format!(r#"{{"on":"start","version":{FORMAT_VERSION}{check}}}"#))?)?;
         match declared["error"].as_str() {
             Some(error) => Err(error.to_owned()),
-            None => Ok((Worker { connection, lists: SentLists::new() }, declared)),
+            None => Ok((Worker { connection, sent: Sent::new() }, declared)),
         }
     }
 
@@ -120,7 +122,7 @@ impl Workers {
         if let Some(answer) = is_remembered.then(|| self.memory.get(print)).flatten() {
             return answer;
         }
-        let Received { line, mut answer } = self.ask(Duty::Step, question);
+        let Received { line, mut answer, bytes } = self.ask(Duty::Step, question);
         let is_repeated = self.asked.fetch_add(1, Ordering::Relaxed) < ALWAYS_REPEATED || print % SAMPLE == 0;
         if is_repeated && !matches!(answer, Answer::Failed(_)) {
             // The second repetition follows the same step in the same instance, so it sees what the first has left in global variables.
@@ -132,14 +134,14 @@ impl Workers {
             }
         }
         if is_remembered {
-            self.memory.keep(print, answer.clone(), &line);
+            self.memory.keep(print, answer.clone(), bytes);
         }
         answer
     }
 
     fn ask(&self, duty: Duty, question: &Question<'_>) -> Received {
         let exchanged = self.worker(duty).and_then(|mut worker| {
-            let asked = question.line(self.declaration.keeps_lists.then_some(&mut worker.lists));
+            let asked = question.line(self.declaration.keeps, &mut worker.sent);
             let received = worker.connection.exchange(&asked).and_then(|line| Ok((parse(&line)?, line)));
             match &received {
                 Ok((json, _)) if json["endless"] == true => {
@@ -151,8 +153,13 @@ impl Workers {
             received
         });
         match exchanged {
-            Ok((json, line)) => Received { answer: Answer::read(&json, question, &self.names), line },
-            Err(why) => Received { answer: Answer::failed(why.clone()), line: why },
+            Ok((json, line)) => {
+                let (answer, copied) = Answer::read(&json, question, &self.names);
+                Received { answer, bytes: memory::estimated_size(&line, copied), line }
+            }
+            Err(why) => {
+                Received { answer: Answer::failed(why.clone()), bytes: memory::estimated_size(&why, 0), line: why }
+            }
         }
     }
 

@@ -31,6 +31,9 @@ impl Node for Election {
     }
 
     fn on_timer(&mut self, ctx: &mut Ctx<Self>, timer: Timer) {
+        if (timer == Timer::Heartbeat) != (self.role == Role::Leader) {
+            return;
+        }
         if timer == Timer::Heartbeat {
             ctx.others().for_each(|node| ctx.send(node, Msg::Heartbeat { term: self.stable.term }));
             return ctx.set_timer(Timer::Heartbeat, LocalSpan::millis(50));
