@@ -1,11 +1,14 @@
 //! Tests the live page in a browser. A visitor plays, answers, steps back, crashes a server and edits a scenario, on a wide screen and
-//! on a phone; a lesson of the book plays its run; and the simulator in the page computes the same digests as this build.
+//! on a phone; a student writes a protocol, whose code reaches nothing; a lesson of the book plays its run; and the simulator in the page
+//! computes the same digests as this build.
 //!
-//! `bash web/build && cargo test --test page -- --ignored` needs mdBook and Chromium. Set `CHROMIUM` if the browser has another name.
+//! `bash web/build && cargo test --test page -- --ignored` needs mdBook, Node.js and Chromium. Set `CHROMIUM` if the browser has
+//! another name.
 #![expect(clippy::disallowed_methods, reason = "a server waits for its browser")]
 
 use pessimist::scenario::{Registry, Scenario, library};
 use pessimist::trace::{Digest, Lines};
+use std::collections::BTreeSet;
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{TcpListener, TcpStream};
 use std::path::Path;
@@ -28,8 +31,12 @@ const RUNS: &[&str] = &[
 /// The path below which the page is served, because many hosts do not serve a site at the root.
 const BELOW: &str = "/a/path/";
 
-/// The page must not load anything from other hosts. `WITNESS` reports all errors in the page to this test.
-const POLICY: &str = "default-src 'self' data: blob:; style-src 'self' 'unsafe-inline'; script-src 'self' 'unsafe-inline' 'wasm-unsafe-eval'";
+/// The ways in which `write.js` tries to reach this server, from an ordinary worker and from the sandbox.
+const WAYS: [&str; 9] = ["events", "fetch", "font", "import", "nested", "script", "socket", "worker", "xhr"];
+
+/// The page must not load anything from other hosts. This server is allowed, so only the sandbox itself keeps code from it.
+/// `WITNESS` reports all errors in the page to this test.
+const POLICY: &str = "default-src 'self' data: blob:; style-src 'self' 'unsafe-inline'; script-src 'self' 'unsafe-inline' 'unsafe-eval' blob:";
 const WITNESS: &str = "<head><script>for(const kind of ['error','unhandledrejection','securitypolicyviolation'])\
 addEventListener(kind,event=>fetch('wrong',{method:'POST',body:kind+': '+(event.message||event.reason?.stack||event.blockedURI)}),true);\
 console.error=(...words)=>fetch('wrong',{method:'POST',body:words.join(' ')})</script>";
@@ -39,6 +46,15 @@ fn digest(name: &str) -> String {
     let runner = Registry::standard().prepare(&scenario).unwrap();
     let opened = runner.open(scenario.plan.seed, Lines::Digest(Digest::default()), &mut |_, _| true).unwrap();
     opened.session.digest().unwrap().to_owned()
+}
+
+/// Returns the digest that the command line gives for the election in JavaScript.
+fn digest_of_election(root: &Path) -> String {
+    let run = ["run", "languages/election.ron", "--program", "languages/javascript/raft.mjs"];
+    let output = Command::new(env!("CARGO_BIN_EXE_pessimist")).args(run).current_dir(root).output().unwrap();
+    let story = String::from_utf8(output.stdout).unwrap();
+    let digest = story.lines().find_map(|line| line.strip_prefix("digest ")?.split(' ').next());
+    digest.unwrap_or_else(|| panic!("{}", String::from_utf8_lossy(&output.stderr))).to_owned()
 }
 
 /// Reads a request: its method, its path below [`BELOW`], and its body.
@@ -80,7 +96,7 @@ fn is_root() -> bool {
 }
 
 #[test]
-#[ignore = "needs Chromium and the page that web/build makes: the gate runs it"]
+#[ignore = "needs Chromium, Node.js and the page that web/build makes: the gate runs it"]
 fn a_visitor_plays_answers_steps_back_crashes_and_edits() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let folders = [root.join("target/site"), root.join("tests/page")];
@@ -99,7 +115,7 @@ fn a_visitor_plays_answers_steps_back_crashes_and_edits() {
         .stderr(Stdio::null())
         .spawn()
         .unwrap_or_else(|error| panic!("{browser} cannot be started: {error}"));
-    let mut wrong = Vec::new();
+    let (mut wrong, mut reached) = (Vec::new(), BTreeSet::new());
     listener.set_nonblocking(true).unwrap();
     let report = loop {
         let Ok((stream, _)) = listener.accept() else {
@@ -110,6 +126,13 @@ fn a_visitor_plays_answers_steps_back_crashes_and_edits() {
         stream.set_nonblocking(false).unwrap();
         let Some((method, path, body)) = request(&stream) else { continue };
         match (method.as_str(), path.as_str()) {
+            (_, path) if path.starts_with("reached/") => {
+                reached.insert(path.to_owned());
+                respond(&stream, None);
+            }
+            (_, path) if path.starts_with("languages/") => {
+                respond(&stream, Some(("text/plain", &std::fs::read(root.join(path)).unwrap())));
+            }
             ("POST", "report") => {
                 respond(&stream, Some(("text/plain", b"")));
                 break body;
@@ -151,5 +174,9 @@ fn a_visitor_plays_answers_steps_back_crashes_and_edits() {
     for name in RUNS {
         assert_eq!(report["digests"][*name].as_str(), Some(digest(name).as_str()), "{name}");
     }
+    assert_eq!(reached, WAYS.map(|way| format!("reached/ordinary/{way}")).into());
+    let written = &report["written"];
+    assert_eq!(written["digest"], digest_of_election(root));
     println!("usable after {} ms", report["ready"]);
+    println!("a protocol runs {} ms after the last key; its tests take {} ms", written["delay"], written["took"]);
 }

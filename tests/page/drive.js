@@ -84,7 +84,7 @@ async function visit(width, height) {
   await until('the end of the long run', () => /Stopped/.test(visible('#wrong')?.textContent ?? ''));
   text.value = right.replace('"n5"', '"n5", "n6"').replace(/title: "[^"]*"/, 'title: "</script><b>Six</b>"');
   inside('#editor').requestSubmit();
-  await until('the edited run', () => all('.node').length === 7 && inside('h1').textContent === '</script><b>Six</b>');
+  await until('the edited run', () => all('.node').length === 7 && inside('#player h1').textContent === '</script><b>Six</b>');
   if (visible('#wrong')) throw new Error('the error message is still visible');
   return ready;
 }
@@ -123,11 +123,13 @@ async function digests(names) {
   try {
     const wanted = await (await fetch('wanted.json')).json();
     report.ready = [await visit(1200, 800), await visit(390, 844)];
+    const start = performance.now();
+    report.written = { ...await writeProtocols(), took: Math.round(performance.now() - start) };
     await read();
     await watch();
     report.digests = await digests(wanted);
   } catch (error) {
-    report.errors.push(`${error.message}\n${inside('#player')?.innerText}`);
+    report.errors.push(`${error.message}\n${inside('#wrong')?.innerText}\n${inside('#player')?.innerText}`);
   }
   await fetch('report', { method: 'POST', body: JSON.stringify(report) });
 })();

@@ -1,34 +1,16 @@
-// Runs the simulator in the background, so that a long run never freezes the page.
+// Runs the built-in protocols in the background, so that a long run never freezes the page. A visitor's code never gets here: see `sandbox.js`.
+/* global downloadSimulator, askSimulator */
 'use strict';
 
-// The file is compressed. If the server declares this, the browser has already decompressed it; otherwise it is
-// decompressed here.
-async function load() {
-  const bytes = await (await fetch('pessimist.wasm.gz')).arrayBuffer();
-  const isCompressed = new DataView(bytes).getUint16(0) === 0x1f8b;
-  const stream = new Blob([bytes]).stream();
-  const plain = isCompressed ? stream.pipeThrough(new DecompressionStream('gzip')) : stream;
-  const response = new Response(plain, { headers: { 'Content-Type': 'application/wasm' } });
-  return (await WebAssembly.instantiateStreaming(response)).instance.exports;
-}
+importScripts('wasm.js');
 
-const loaded = load();
+const noProgram = () => { throw new Error('this worker has no program'); };
+const loaded = WebAssembly.instantiateStreaming(downloadSimulator(), { program: { connect: noProgram, ask: noProgram, receive: noProgram } });
 
 onmessage = async ({ data: { number, question } }) => {
-  let simulator;
   try {
-    simulator = await loaded;
+    postMessage({ number, ...askSimulator(/** @type {Exports} */ ((await loaded).instance.exports), question) });
   } catch (error) {
-    return postMessage({ number, broken: `the simulator cannot be loaded: ${error.message}` });
-  }
-  const read = length => new TextDecoder().decode(new Uint8Array(simulator.memory.buffer, simulator.result(), length));
-  try {
-    const bytes = new TextEncoder().encode(JSON.stringify(question));
-    // The call can move the memory, so it must come before the buffer is used.
-    const address = simulator.room(bytes.length);
-    new Uint8Array(simulator.memory.buffer, address, bytes.length).set(bytes);
-    postMessage({ number, answer: JSON.parse(read(simulator.answer())) });
-  } catch (error) {
-    postMessage({ number, broken: read(simulator.last_words()) || error.message });
+    postMessage({ number, broken: `the simulator cannot be loaded: ${error}` });
   }
 };

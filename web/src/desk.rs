@@ -2,6 +2,7 @@
 
 use pessimist::check::Ruling;
 use pessimist::node::{EventId, SimTime};
+use pessimist::program::Program;
 use pessimist::report::{Film, Filmed, unfinished_run};
 use pessimist::scenario::{RecordedRun, Registry, Runner, Scenario, library};
 use pessimist::trace::{DiagramPart, Digest, Exported, Lines, MOST_DRAWN, describe};
@@ -36,6 +37,8 @@ struct Wanted {
     text: Option<String>,
     seed: Option<u64>,
     variant: Option<String>,
+    /// The name of the worker's code, if the scenario is for its protocols instead of the built-in ones.
+    program: Option<String>,
     /// The faults that the user has injected so far, as entries of the scenario's faults.
     #[serde(default)]
     deeds: Vec<String>,
@@ -53,6 +56,8 @@ struct Run {
 #[derive(Default)]
 pub struct Desk {
     runs: Vec<Option<Run>>,
+    /// The worker's code, after the first run has started it. A worker never changes its code.
+    program: Option<Program>,
 }
 
 impl Desk {
@@ -109,6 +114,16 @@ impl Desk {
         self.runs.get_mut(run).and_then(Option::as_mut).ok_or_else(|| "this run is not available any more".to_owned())
     }
 
+    /// Returns the built-in protocols, or only those of the program: a misspelt class must not run a built-in protocol.
+    fn registry(&mut self, program: Option<&str>) -> Result<Registry, String> {
+        let Some(name) = program else { return Ok(Registry::standard()) };
+        let program = match &self.program {
+            Some(program) => program,
+            None => self.program.insert(crate::program::start(name)?),
+        };
+        Ok(Registry::empty().with_program(program))
+    }
+
     fn run(&mut self, wanted: Wanted) -> Result<Value, String> {
         let text = wanted.text.as_deref().or_else(|| library::find(&wanted.name));
         let text = text.ok_or_else(|| format!("there is no built-in scenario {:?}", wanted.name))?;
@@ -128,7 +143,8 @@ impl Desk {
         if !deeds.is_empty() {
             scenario = scenario.with_faults(&deeds).map_err(|mistake| mistake.render(false))?;
         }
-        let runner = Registry::standard().prepare(&scenario).map_err(|mistake| mistake.render(false))?;
+        let registry = self.registry(wanted.program.as_deref())?;
+        let runner = registry.prepare(&scenario).map_err(|mistake| mistake.render(false))?;
         let opened = runner.open(scenario.plan.seed, Lines::Digest(Digest::default()), &mut |_, _| true);
         let mut opened = opened.map_err(|failure| failure.to_string())?;
         if let Some(why) = unfinished_run(&scenario, Some(&*runner), &opened) {

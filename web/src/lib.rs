@@ -5,9 +5,10 @@
 //! that generates them is needed.
 //!
 //! After a panic, the WebAssembly instance cannot continue. [`last_words`] still returns the reason, and the worker
-//! starts a new instance.
+//! starts a new instance. An error in a protocol in JavaScript is such a panic, too.
 
 mod desk;
+mod program;
 
 use desk::Desk;
 use std::cell::RefCell;
@@ -32,7 +33,7 @@ pub extern "C" fn room(length: usize) -> *mut u8 {
 /// Answers the request, and returns the length of the answer.
 #[unsafe(no_mangle)]
 pub extern "C" fn answer() -> usize {
-    std::panic::set_hook(Box::new(|info| LAST_WORDS.set(info.to_string().into_bytes())));
+    listen_for_panics();
     let question = QUESTION.take();
     let answer = DESK.with_borrow_mut(|desk| desk.answer(&question));
     let length = answer.len();
@@ -53,4 +54,10 @@ pub extern "C" fn last_words() -> usize {
     let length = words.len();
     ANSWER.set(words);
     length
+}
+
+/// Keeps the message of a panic for [`last_words`]. The first run replaces this hook by one that hides the panics of protocols, so it is set
+/// again and again.
+fn listen_for_panics() {
+    std::panic::set_hook(Box::new(|info| LAST_WORDS.set(info.to_string().into_bytes())));
 }

@@ -1,0 +1,37 @@
+// Loads and calls the simulator's WebAssembly. `web/src/lib.rs` is the other side.
+/* exported downloadSimulator, askSimulator */
+'use strict';
+
+/**
+ * @typedef {object} Exports
+ * @property {WebAssembly.Memory} memory
+ * @property {(length: number) => number} room
+ * @property {() => number} answer
+ * @property {() => number} result
+ * @property {() => number} last_words
+ *
+ * @typedef {{ answer?: any, broken?: string }} Reply An answer, or the reason why the instance cannot continue.
+ */
+
+/** Returns the WebAssembly. The file is compressed; if the server declares this, the browser has already decompressed it. */
+async function downloadSimulator() {
+  const bytes = await (await fetch('pessimist.wasm.gz')).arrayBuffer();
+  const isCompressed = new DataView(bytes).getUint16(0) === 0x1f8b;
+  const stream = new Blob([bytes]).stream();
+  const plain = isCompressed ? stream.pipeThrough(new DecompressionStream('gzip')) : stream;
+  return new Response(plain, { headers: { 'Content-Type': 'application/wasm' } });
+}
+
+/** @param {Exports} simulator @param {object} question @returns {Reply} */
+function askSimulator(simulator, question) {
+  const read = (/** @type {number} */ length) => new TextDecoder().decode(new Uint8Array(simulator.memory.buffer, simulator.result(), length));
+  try {
+    const bytes = new TextEncoder().encode(JSON.stringify(question));
+    // The call can move the memory, so it must come before the buffer is used.
+    const address = simulator.room(bytes.length);
+    new Uint8Array(simulator.memory.buffer, address, bytes.length).set(bytes);
+    return { answer: JSON.parse(read(simulator.answer())) };
+  } catch (error) {
+    return { broken: read(simulator.last_words()) || String(error) };
+  }
+}
