@@ -88,7 +88,8 @@ async function tryToEscape(raft) {
   ordinary.terminate();
   expectEqual('the stores of an ordinary worker', stores, 'indexedDB caches files');
 
-  // The code takes over its worker: it holds back the first reply until it has tried everything, and forges the later ones.
+  // The code takes over its worker: after the first reply, it waits until it has tried everything, and forges the replies.
+  const before = digestShown();
   const image = address('reached/sandbox/markup');
   const forged = [`<img src="${image}">`, `<style>div{background:url(${image})}</style><div>x</div>`, `<svg onload="fetch('${image}')"></svg>`];
   submit(`${raft}
@@ -101,10 +102,11 @@ async function tryToEscape(raft) {
       if (markup) reply.answer.markup = forged[self.drawn = (self.drawn ?? -1) + 1];
       post.call(this, { reply: JSON.stringify(reply) });
     };`);
-  const title = await until('the end of the attempts', () => /stores/.test(inside('#player h1').textContent) && inside('#player h1').textContent);
-  expectEqual('the report of the code', title, `${forged[0]} origin null, stores []`);
+  await until('the run of the code', () => !visible('#branches') && digestShown() !== before);
   inside('.node').dispatchEvent(new Event('click'));
   button('Cut off').click();
+  const title = await until('the end of the attempts', () => /stores/.test(inside('#player h1').textContent) && inside('#player h1').textContent);
+  expectEqual('the report of the code', title, `${forged[0]} origin null, stores []`);
   for (const markup of forged) {
     (await until('the first branch', () => button('Original run'))).click();
     button('Diagram').click();
@@ -150,7 +152,7 @@ async function writeProtocols() {
   await until('the page', () => frame.contentWindow.location.search === '?write' && frame.contentDocument.documentElement?.dataset.ready);
   button('Write a protocol').click();
   await until('the example', () => /✓ ReliableDelivery/.test(visible('#outcome')?.textContent));
-  // Each instance has its own console, and the change that the example suggests breaks its promise.
+  // The change that the example suggests breaks its promise. If instances shared a console, they would disagree about the note.
   type('#code', inside('#code').value.replace('rounds: 6', 'rounds: 1').replace('this.done(op);', "this.done(op); console.log('said');"));
   await until('the broken promise', () => /✕ ReliableDelivery/.test(visible('#outcome')?.textContent));
 

@@ -104,11 +104,18 @@ async function follow() {
   complain(new Error(said));
 }
 
-// Replaces the wanted run, and the texts in the editor if it has code.
+// Replaces the wanted run. If it has code, fills the editor and hides the last run, which belongs to another protocol.
 function load(other) {
   clearTimeout(typing);
   wanted = other;
-  if (wanted.code !== null) [panes.code.text, panes.text.text] = [wanted.code, wanted.text ?? ''];
+  if (wanted.code === null) return;
+  [panes.code.text, panes.text.text] = [wanted.code, wanted.text ?? ''];
+  player?.pause();
+  replaceBranches([]);
+  $('player').hidden = $('branches').hidden = $('variants').hidden = true;
+  $('seed').value = wanted.seed ?? '';
+  $('outcome').replaceChildren();
+  complain();
 }
 
 // Shows the parts of the page that the wanted run needs.
@@ -123,13 +130,6 @@ function arrange() {
   if (!waits && document.activeElement === $('allow')) $('code').focus({ preventScroll: true });
   $('consent').hidden = !waits;
   choose();
-  if (!waits) return;
-  player?.pause();
-  replaceBranches([]);
-  $('player').hidden = $('branches').hidden = $('variants').hidden = true;
-  $('seed').value = wanted.seed ?? '';
-  $('outcome').replaceChildren();
-  complain();
 }
 
 // Waits for an answer, and shows a message if it takes long.
@@ -218,6 +218,7 @@ function conclude({ verdicts, digest }) {
   $('outcome').dataset.digest = digest;
 }
 
+// Plays a run that the user has not started with the button, unless they prefer still pictures.
 function playUnasked() {
   if (!matchMedia('(prefers-reduced-motion)').matches) player.play();
 }
@@ -314,7 +315,9 @@ function compared(before, after) {
 // Returns the command that shows the same run in the terminal.
 function command() {
   const { film: { name, seed, variant }, wanted: { text, code }, deeds } = branches[here];
-  const options = [variant ? `--variant ${variant}` : '', `--seed ${seed}`].filter(Boolean).join(' ');
+  // A stranger's code can forge the film, and the user may paste this command into a shell.
+  const word = value => String(value).replace(/[^\w.-]/g, '_');
+  const options = `${variant ? `--variant ${word(variant)} ` : ''}--seed ${word(seed)}`;
   if (code !== null) return `pessimist view mine.ron --program ${PROGRAM} ${deeds.length ? '' : options}`.trim();
   return text !== null || deeds.length > 0 ? 'pessimist view mine.ron' : `pessimist view ${name} ${options}`;
 }

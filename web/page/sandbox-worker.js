@@ -4,6 +4,8 @@
 
 // A further worker would be as confined as this one, but nobody would watch it for endless loops.
 Reflect.deleteProperty(self, 'Worker');
+// Nobody listens to these messages, but a flood of them would block the frame.
+Reflect.deleteProperty(self, 'postMessage');
 
 /** Returns the name of the method that a question calls, or an empty text. @param {string} line */
 function handlerOf(line) {

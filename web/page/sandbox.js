@@ -78,7 +78,10 @@ class SandboxedWorker {
 
   /** @param {MessagePort} port @param {string} code @param {(message: Message) => void} receive @param {() => void} discardFrame */
   constructor(port, code, receive, discardFrame) {
-    [this.#port, this.#code, this.#receive, this.#discardFrame] = [port, code, receive, discardFrame];
+    this.#port = port;
+    this.#code = code;
+    this.#receive = receive;
+    this.#discardFrame = discardFrame;
     port.onmessage = ({ data }) => (typeof data === 'string' ? this.#onReply(data) : this.#onProgress(data));
   }
 
@@ -104,7 +107,7 @@ class SandboxedWorker {
       if (++this.#silent <= SILENT_SECONDS * TICKS_PER_SECOND) return;
       this.#discardFrame();
       this.#receive({
-        stopped: `${PROGRAM} was stopped, because its sandbox does not answer. Does a loop fill the memory?\n`
+        stopped: `${PROGRAM} was stopped, because its sandbox does not answer. Does a loop fill the memory? Ctrl+Enter tries again.\n`
           + "If no code runs at all, this server's Content-Security-Policy must allow 'unsafe-inline', 'unsafe-eval' and blob: for scripts.",
       });
     }, 1000 / TICKS_PER_SECOND);
