@@ -87,7 +87,8 @@ fn scenarios_cases_and_copies_count_as_in_a_crate() {
         folder.expect(0, &["new", name, "--assignment", "clocks", "--language", "python"]);
     }
     let solution = read("assignments/clocks/python/solution.py");
-    folder.write("class/ann/main.py", &solution);
+    folder.write("class/ann/main.py", &solution.replace("from pessimist", "import helper\nfrom pessimist"));
+    folder.write("class/ann/helper.py", "import dataclasses, logging, platform, statistics, uuid");
     folder.write("class/ann/pessimist.py", "raise SystemExit");
     folder.write("class/ann/upload.py", "import subprocess");
     folder.write(

@@ -3,11 +3,9 @@
 Python reports such calls to an audit hook (PEP 578), however the program has reached them. This is no wall against a determined attacker.
 """
 
-from __future__ import annotations
-
 import sys
 
-del sys.path[0]  # The program's own files must not replace the modules below.
+sys.path.pop(0)  # The program's own files must not replace the modules below.
 
 import os
 import traceback
@@ -28,13 +26,16 @@ def guard(folder: str) -> None:
     watched = tuple(start for starts in events.values() for start in starts)
     # These modules do such things without reporting them.
     silent = ("_posixsubprocess", "_ctypes", "_dbm", "_gdbm", "_tkinter", "readline", "_test", "_xx", "_interp")
+    # Harmless modules of the library import subprocess, which needs this name.
+    sys.modules["_posixsubprocess"] = types.ModuleType("_posixsubprocess")
+    vars(sys.modules["_posixsubprocess"]).update(fork_exec=None)
 
     def is_code(path: object) -> bool:
         return type(path) is str and (path + separator).startswith(roots) and ".." not in path.split(separator)
 
     def check(event: str, arguments: tuple[object, ...]) -> None:
         if event == "import" and str(arguments[0]).startswith(silent):
-            raise PermissionError(f"grading refuses the module {arguments[0]}: a protocol does not need it")
+            raise ImportError(f"grading refuses the module {arguments[0]}: a protocol does not need it")
         if not event.startswith(watched) or event == "os.listdir" and is_code(arguments[0]):
             return
         if event == "open":
