@@ -44,7 +44,7 @@ fn failures_are_explained_in_the_terms_of_python() {
     folder.change("lab/main.py", "origin, _, value =", forward);
     assert_has(
         &test(1, "without faults"),
-        &["500,000 events by ", "does a message cause several like it?", "pessimist view"],
+        &["500,0", "the run does not end", "does a message cause several like it?", "pessimist view"],
     );
 
     let solution = read("assignments/gossip/python/solution.py");
