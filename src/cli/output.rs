@@ -56,7 +56,10 @@ fn program() -> String {
     }
     let through_cargo = std::env::var_os("CARGO").is_some() && std::env::var_os("CARGO_MANIFEST_DIR").is_some();
     if through_cargo {
-        let release = if cfg!(debug_assertions) { "" } else { "--release " };
+        // A student's crate builds this code without debug assertions in every profile, so only the program's folder shows the profile.
+        let path = std::env::current_exe().unwrap_or_default();
+        let release =
+            if path.ancestors().skip(1).take(2).any(|it| it.ends_with("release")) { "--release " } else { "" };
         return format!("cargo run {release}--");
     }
     let typed = std::env::args().next().unwrap_or_else(|| "pessimist".to_owned());

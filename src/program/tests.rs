@@ -106,7 +106,7 @@ fn a_change_turns_the_earlier_value_into_the_new_one() {
         let entries: Vec<Json> =
             numbers(0).into_iter().map(|key| json!([key, {"$set": numbers(1 + key % 2)}])).collect();
         data(
-            json!({"list": numbers(3), "map": {"$map": entries}, "any": if round % 2 == 0 { json!([]) } else { json!(1) }}),
+            json!({"list": numbers(3), "map": {"$map": entries}, "any": if round.is_multiple_of(3) { json!([]) } else { json!(1) }}),
         )
     };
     for round in 0..50 {

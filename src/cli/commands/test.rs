@@ -90,8 +90,12 @@ fn take_all<'a>(
                 running = Some(program);
             }
             Err(finding) => {
-                let path = test.prediction.as_ref().map(|(path, _)| format!(" ({path}; it costs no points)"));
-                print(&format!("FAILED  {}{}", test.name, path.unwrap_or_default()))?;
+                let remark = match &test.prediction {
+                    Some((path, _)) if finding.run.starts_with(path) => format!(" ({path}; it costs no points)"),
+                    Some(_) => format!(" (not compared yet: first {} must pass)", test.scenario),
+                    None => String::new(),
+                };
+                print(&format!("FAILED  {}{remark}", test.name))?;
                 failures.push((test, finding));
             }
         }
