@@ -58,8 +58,11 @@ fn program() -> String {
     if through_cargo {
         // A student's crate builds this code without debug assertions in every profile, so only the program's folder shows the profile.
         let path = std::env::current_exe().unwrap_or_default();
-        let release =
-            if path.ancestors().skip(1).take(2).any(|it| it.ends_with("release")) { "--release " } else { "" };
+        let release = if path.ancestors().skip(1).take(2).any(|it| it.file_name() == Some("release".as_ref())) {
+            "--release "
+        } else {
+            ""
+        };
         return format!("cargo run {release}--");
     }
     let typed = std::env::args().next().unwrap_or_else(|| "pessimist".to_owned());
