@@ -11,6 +11,7 @@ use crate::json::{self, Line, refuse};
 use crate::list::List;
 use pessimist_node::{Cluster, SortedMap, SortedSet};
 use serde_json::Value as Json;
+use std::mem::discriminant;
 use std::sync::Arc;
 
 pub const FORMS: [&str; 3] = ["$list", "$set_change", "$map_change"];
@@ -85,7 +86,7 @@ fn write_map(line: &mut Line<'_>, before: &SortedMap<Data, Data>, now: &SortedMa
         let old = before.get(key);
         if old != Some(value) {
             line.item().raw("[").data(key).item();
-            match old {
+            match old.filter(|old| discriminant(*old) == discriminant(value)) {
                 Some(old) => write(line, old, value),
                 None => _ = line.data(value),
             }
