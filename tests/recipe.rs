@@ -5,8 +5,7 @@ use std::path::Path;
 use std::process::Command;
 
 /// The files and folders from which the program is built. Cargo also wants the tests and benchmarks that the manifest names.
-const SOURCES: &str =
-    "Cargo.toml Cargo.lock build.rs rustfmt.toml LICENSE-APACHE LICENSE-MIT assignments benches scenarios src tests";
+const SOURCES: &str = "Cargo.toml Cargo.lock build.rs rustfmt.toml LICENSE-APACHE LICENSE-MIT assignments benches languages scenarios src tests";
 
 fn copy(from: &Path, to: &Path) {
     if from.is_file() {

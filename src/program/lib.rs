@@ -1,4 +1,5 @@
-#![doc = include_str!("README.md")]
+// The example in this text needs the crate `pessimist`, which tests it.
+#![cfg_attr(not(doctest), doc = include_str!("README.md"))]
 
 // The values of a program.
 mod changes;
