@@ -16,7 +16,7 @@ const VARIABLE: &str = "PESSIMIST_PROGRAM";
 /// The value of the option, if it is given.
 pub struct ProgramOption(Option<String>);
 
-/// What the command on this thread knows about its program.
+/// The program of the command that runs on this thread.
 #[derive(Default)]
 struct Current {
     option: Option<String>,

@@ -8,7 +8,7 @@ mod json;
 mod list;
 mod record;
 
-// What it says about itself, and one step.
+// The program's declaration, and the question and answer of one step.
 mod answer;
 mod declaration;
 mod facts;

@@ -1,4 +1,4 @@
-//! What `new` and `test` say to a student whose command or program is wrong.
+//! The messages of `new` and `test` for a mistake in a student's command or program.
 
 use crate::{Folder, assert_has, assert_no_rust, read};
 
