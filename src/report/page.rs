@@ -4,15 +4,18 @@ use super::Film;
 use pessimist_trace::{DiagramPart, escape_xml, within_script};
 use std::io::{self, Write};
 
-/// The player: a script that declares `Pessimist.Player`, and its style. `web/build` joins the same files in the same order.
+/// The player: a script that declares `Pessimist.Player`, and its style. `web/build` reads the names of the files from here.
 pub const PLAYER: (&str, &str) = (
     concat!(
         include_str!("page/elements.js"),
-        include_str!("page/state.js"),
-        include_str!("page/ring.js"),
+        include_str!("page/picture/state.js"),
+        include_str!("page/picture/layout.js"),
+        include_str!("page/picture/gauges.js"),
+        include_str!("page/picture/links.js"),
+        include_str!("page/picture/ring.js"),
         include_str!("page/player.js"),
     ),
-    include_str!("page/player.css"),
+    concat!(include_str!("page/player.css"), include_str!("page/picture/ring.css")),
 );
 
 /// The start of the message that replaces the diagram if there is none.
