@@ -272,8 +272,8 @@ fn ended(opened: &RecordedRun, label: &str) -> Option<EventId> {
 }
 
 /// Checks the run with each scenario's own seed. It must meet every expectation, and every rule must apply: one that never does waits for an
-/// event that never happens. Every question must be asked, explained and answered, and no question may come after the event that shows its
-/// answer.
+/// event that never happens. Every question must be asked, explained and answered by one of its choices, and no question may come after the
+/// event that shows its answer.
 #[test]
 fn every_expectation_is_met_every_rule_applies_and_every_question_comes_before_its_answer() {
     all().into_par_iter().for_each(|(name, variant)| {
@@ -297,6 +297,10 @@ fn every_expectation_is_met_every_rule_applies_and_every_question_comes_before_i
                 let told = opened.judge.answer(answer, (moment.time, moment.before));
                 assert!(told.is_some(), "{name} {variant:?} does not answer: {text}");
             }
+            let asked = &pessimist::report::questions(&scenario, &opened)
+                [opened.session.moments().iter().position(|moment| moment.question == number).unwrap()];
+            assert!(asked.options.len() >= 2, "{name} {variant:?} offers no choices: {text}");
+            assert!(asked.answer.as_deref() != Some("something else"), "{name} {variant:?}: {}", asked.because);
             let shown = shown(&opened, question);
             let is_late = shown.is_some_and(|event| event < moment.before);
             assert!(!is_late, "{name} {variant:?} asks at {}, after {shown:?}: {text}", moment.before);

@@ -48,5 +48,5 @@ pub mod internal {
     pub use crate::judge::mark_quiet;
     pub use crate::macros::shapes;
     pub use crate::recorded::pairing::read_counter;
-    pub use crate::verdict::{Miss, is_momentary, lack, miss, unseen};
+    pub use crate::verdict::{Miss, is_momentary, lack, miss, result_of_question, unseen};
 }

@@ -1,15 +1,20 @@
 //! The questions of a scenario: the time at which each is asked in a run, and its answer.
 
 use crate::verdicts::breached_at;
+use pessimist_check::internal::result_of_question;
 use pessimist_check::{Answer, Question};
 use pessimist_explain::Asked;
 use pessimist_explain::internal::{Frequency, Posed};
-use pessimist_node::{EventId, Fact};
+use pessimist_node::{EventId, Fact, SimTime, SortedSet};
+use pessimist_scenario::internal::{Choice, RightIf, choices};
 use pessimist_scenario::{CheckedRun, Moment, RecordedRun, Scenario};
 use rayon::prelude::*;
 
 /// The explanation of a question about something that never happened.
 const NO_ANSWER: &str = "It did not happen in this run.";
+
+/// The option that is added if no choice of the author is right, which can happen with another seed or more faults.
+const UNFORESEEN: &str = "something else";
 
 /// Returns the questions that were reached in a run, in order and without predictions.
 pub fn questions(scenario: &Scenario, opened: &RecordedRun) -> Vec<Asked> {
@@ -23,12 +28,9 @@ pub fn posed(scenario: &Scenario, opened: &RecordedRun) -> Vec<Posed> {
         let at = (moment.time, moment.before);
         let (options, answer, because) = match question {
             Question::Guess { answer, because, .. } => {
-                let (options, answer) = (opened.judge.options(answer, at), opened.judge.answer(answer, at));
-                // The explanation is about an answer that this run does not have.
-                let because = if answer.is_some() { because.clone() } else { Some(NO_ANSWER.to_owned()) };
-                (options, answer, because)
+                guess(opened, answer, at, choices(scenario, moment.question), because.as_deref().unwrap_or_default())
             }
-            Question::Judge { because, .. } => (judge_options(), None, because.clone()),
+            Question::Judge { because, .. } => (judge_options(), None, because.clone().unwrap_or_default()),
         };
         let runs = if let Question::Judge { seeds, .. } = question { Some(*seeds) } else { None };
         let asked = Asked {
@@ -39,11 +41,55 @@ pub fn posed(scenario: &Scenario, opened: &RecordedRun) -> Vec<Posed> {
             answered: None,
             answer,
             shown: answered_at(opened, question, moment.before),
-            because: because.unwrap_or_default(),
+            because,
         };
         Posed { asked, runs, sure: None }
     };
     opened.session.moments().iter().map(posed).collect()
+}
+
+/// Returns the options of a question about this run, the right one, and the explanation.
+fn guess(
+    opened: &RecordedRun,
+    answer: &Answer,
+    at: (SimTime, EventId),
+    choices: &[Choice],
+    because: &str,
+) -> (Vec<String>, Option<String>, String) {
+    let mut options: Vec<String> = match choices {
+        [] => opened.judge.options(answer, at),
+        _ => choices.iter().map(|choice| choice.words.clone()).collect(),
+    };
+    // The author's explanation is about a result that was foreseen, so it is left out for any other.
+    let Some((printed, result)) =
+        opened.judge.answer(answer, at).zip(result_of_question(&opened.judge, answer, at.1))
+    else {
+        return (options, None, NO_ANSWER.to_owned());
+    };
+    let (right, because) = match choices
+        .iter()
+        .find(|choice| choice.right_if.is_met(&result, &|label| effects(opened, label)))
+    {
+        Some(Choice { words, right_if: RightIf::Between(..) }) => {
+            (words.clone(), format!("In this run: {printed}. {because}").trim_end().to_owned())
+        }
+        Some(choice) => (choice.words.clone(), because.to_owned()),
+        None if choices.is_empty() => (printed, because.to_owned()),
+        None => {
+            options.push(UNFORESEEN.to_owned());
+            let is_about_effects = choices.iter().any(|choice| matches!(choice.right_if, RightIf::Effects(..)));
+            (UNFORESEEN.to_owned(), if is_about_effects { String::new() } else { format!("In this run: {printed}.") })
+        }
+    };
+    (options, Some(right), because)
+}
+
+/// Counts the effects of the operations with a label.
+fn effects(opened: &RecordedRun, label: &str) -> usize {
+    let trace = opened.session.trace();
+    let labelled = trace.operations().iter().filter(|record| record.label.as_deref() == Some(label));
+    let ids: SortedSet<_> = labelled.map(|record| record.operation.id).collect();
+    trace.facts().filter(|(.., fact)| matches!(fact, Fact::Effect { operation } if ids.contains(operation))).count()
 }
 
 /// Answers a question about many runs: `sometimes: in 63 of 200 seeds`. `judge` runs a seed. Returns `None` for a

@@ -46,8 +46,14 @@ pub mod internal {
     pub use crate::refusals::workload_entry;
     pub use crate::registry::settings::{Setting, readers, settings_of};
     pub use crate::registry::{Declared, Specialiser, with_declared};
+    pub use crate::resolve::choices::{Choice, RightIf};
     pub use crate::resolve::explore::ExploreText;
     pub use crate::run::needed::find_causes;
+
+    /// Returns the answers that a question offers in its author's words; none if the author wrote none.
+    pub fn choices(scenario: &crate::Scenario, question: usize) -> &[Choice] {
+        scenario.choices.get(question).map_or(&[], Vec::as_slice)
+    }
 }
 
 use diagnostic::Checked;
@@ -56,6 +62,7 @@ use pessimist_check::{Answer, Claim, Question};
 use pessimist_condition::Condition;
 use pessimist_kernel::{Action, Plan};
 use pessimist_trace::internal::{scenario_hash, with_line_feeds};
+use resolve::choices::Choice;
 use resolve::contacts::Contacts;
 use resolve::names::Names;
 use resolve::rules::KindNames;
@@ -104,6 +111,7 @@ pub struct Scenario {
     pub tree: Node,
     /// 16 hexadecimal digits of the content's BLAKE3 hash.
     pub hash: String,
+    choices: Vec<Vec<Choice>>,
     kinds: KindNames,
     prices: Option<Prices>,
     contacts: Option<Contacts>,
@@ -328,6 +336,7 @@ fn one(name: &str, text: &str, tree: &Node, variants: Vec<String>, variant: Opti
         content,
         tree,
         hash,
+        choices: resolved.choices,
         kinds: resolved.kinds,
         prices: resolved.prices,
         contacts: resolved.contacts,

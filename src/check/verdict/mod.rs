@@ -16,7 +16,7 @@ use crate::judge::consistency::Ordered;
 use crate::measures::short;
 use crate::measures::table::Unmeasured;
 use crate::property::{Observations, Property, declaration};
-use pessimist_node::{EventId, FactKind, SimTime};
+use pessimist_node::{Datum, EventId, FactKind, SimTime};
 
 /// The judge's verdict on a claim.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -214,24 +214,33 @@ impl Judge {
 /// The name of the group of clients, which never lead.
 const CLIENTS: &str = "client";
 
+/// Returns [`Judge::answer`] as a value. `next` is the first event after the question. A measure is rounded to a whole number.
+pub fn result_of_question(judge: &Judge, answer: &Answer, next: EventId) -> Option<Datum> {
+    let word = |word: &str| Datum::Text(word.into());
+    match answer {
+        Answer::NextLeader => {
+            let elected = judge.history.leaderships().find(|span| span.from.event >= next)?;
+            Some(word(judge.name(elected.node)))
+        }
+        Answer::Result(label) => match &judge.meant(label, next)?.ending {
+            Ending::Ok(value) => Some(value.clone()),
+            _ => None,
+        },
+        Answer::Outcome(label) => Some(word(judge.meant(label, next)?.ending.word())),
+        Answer::Count(measure) => Some(Datum::Int(judge.number(*measure).round() as i64)),
+        Answer::Whether(claim) => judge.is_true(claim).map(|holds| word(if holds { "yes" } else { "no" })),
+    }
+}
+
 impl Judge {
     /// Returns the run's answer to a question that was asked at `asked_at`: a time, and the next event after it. Call it
     /// when the run is over. `None` if the run does not determine the answer.
     pub fn answer(&self, answer: &Answer, asked_at: (SimTime, EventId)) -> Option<String> {
-        let (_, next) = asked_at;
-        match answer {
-            Answer::NextLeader => {
-                let elected = self.history.leaderships().find(|span| span.from.event >= next)?;
-                Some(self.name(elected.node).to_owned())
-            }
-            Answer::Result(label) => match &self.meant(label, next)?.ending {
-                Ending::Ok(value) => Some(value.to_string()),
-                _ => None,
-            },
-            Answer::Outcome(label) => Some(self.meant(label, next)?.ending.word().to_owned()),
-            Answer::Count(measure) => Some(short(self.number(*measure))),
-            Answer::Whether(claim) => self.is_true(claim).map(|holds| if holds { "yes" } else { "no" }.to_owned()),
-        }
+        Some(match (answer, result_of_question(self, answer, asked_at.1)?) {
+            (Answer::Count(measure), _) => short(self.number(*measure)),
+            (Answer::NextLeader | Answer::Outcome(_) | Answer::Whether(_), Datum::Text(word)) => word.to_string(),
+            (_, value) => value.to_string(),
+        })
     }
 
     /// Returns the possible answers to a question; empty if it takes any text.

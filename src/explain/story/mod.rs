@@ -184,7 +184,8 @@ fn question(run: &RunIndex<'_>, number: usize, posed: &Posed, moments: &mut Vec<
     let (asked, last) = (&posed.asked, EventId((run.trace.len() as u32).saturating_sub(1)));
     let mut text = plain(&posed.text());
     if !asked.options.is_empty() {
-        text += &format!(" {}", plain(&asked.options.join(" ")));
+        let between = if asked.options.iter().any(|option| option.contains(' ')) { " | " } else { " " };
+        text += &format!(" {}", plain(&asked.options.join(between)));
     }
     let before = EventId(asked.before.0.saturating_sub(1)).min(last);
     moments.push(Moment::new(before, 200, Class::Question(number), Says::Quoted(text)).untimed().mark('?'));

@@ -1,16 +1,17 @@
-//! The whole file: the fields of [`File`], and fields that later releases added. Those are not in `File`, because programs that build
-//! this type would no longer compile.
+//! The whole file: the fields of [`File`], and fields that later releases added. Those are not in `File` or its entries, because programs
+//! that build these types would no longer compile.
 
 use super::contacts::ContactsText;
 use super::decode::decode;
 use super::prices::PricesText;
-use super::schema::{At, File};
+use super::schema::{At, File, GuessEntry};
 use crate::text::diagnostic::{Checked, Mistake};
-use crate::text::syntax::Node;
+use crate::text::syntax::{Kind, Node};
 use serde::de::{self, DeserializeOwned, Visitor};
 use std::sync::LazyLock;
 
 const LATER: &[&str] = &["contacts", "prices"];
+const LATER_IN_GUESS: &[&str] = &["choices"];
 
 #[derive(Default)]
 pub struct LaterFields {
@@ -30,9 +31,18 @@ pub fn read(root: &Node) -> Checked<(File, LaterFields)> {
     let mut released = root.clone();
     if let Some(fields) = released.fields_mut() {
         fields.retain(|field| !LATER.contains(&field.name.as_str()));
+        fields.iter_mut().filter(|field| field.name == "ask").for_each(|ask| remove_from_guesses(&mut ask.value));
     }
     let file = decode(&released).map_err(with_later_fields)?;
     Ok((file, LaterFields { contacts: later(root, "contacts")?, prices: later(root, "prices")? }))
+}
+
+fn remove_from_guesses(ask: &mut Node) {
+    let Kind::List(entries) = &mut ask.kind else { return };
+    let guesses = entries.iter_mut().filter(|entry| matches!(&entry.kind, Kind::Word(word, _) if word == "Guess"));
+    for fields in guesses.filter_map(Node::fields_mut) {
+        fields.retain(|field| !LATER_IN_GUESS.contains(&field.name.as_str()));
+    }
 }
 
 fn later<T: DeserializeOwned>(root: &Node, name: &str) -> Checked<Option<T>> {
@@ -41,13 +51,15 @@ fn later<T: DeserializeOwned>(root: &Node, name: &str) -> Checked<Option<T>> {
 }
 
 fn with_later_fields(mistake: Box<Mistake>) -> Box<Mistake> {
-    if mistake.accepted != names_of::<File>().join(" ") {
+    let extended = [(names_of::<File>(), LATER), (names_of::<GuessEntry>(), LATER_IN_GUESS)];
+    let Some((released, later)) = extended.into_iter().find(|(names, _)| mistake.accepted == names.join(" ")) else {
         return mistake;
-    }
+    };
+    let all = [released, later].concat();
     let unknown = mistake.message.strip_prefix("there is no field ").and_then(|rest| rest.strip_suffix(" here"));
     match unknown.map(str::to_owned) {
-        Some(found) => mistake.one_of(&found, fields().iter().copied()),
-        None => mistake.accepted(fields().join(" ")),
+        Some(found) => mistake.one_of(&found, all),
+        None => mistake.accepted(all.join(" ")),
     }
 }
 

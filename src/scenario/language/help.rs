@@ -83,8 +83,7 @@ pub fn form(word: &str) -> Option<&'static str> {
 }
 
 const INTRODUCTION: &str = r#"A scenario is one RON file. Comments begin with //. A duration: "150ms".
-  Scenario(
-    title: "The leader crashes", look: "Who notices?",   // source: simplified:
+  Scenario(title: "A crash", look: "Who notices?",     // source: simplified:
     protocol: Raft(heartbeat: "50ms"),         // its fields: help Raft
     cluster: {"replica": ["n1", "n2", "n3"], "client": ["c1"]},
     network: (delay: Uniform("1ms", "5ms"), loss: 0.01, order: Fifo),
@@ -116,7 +115,8 @@ OTHER FIELDS, all optional
   contacts: {"client": Nearest} or {"c1": "n1"}   whom a client asks first
   workload: [( ... retry: Never (otherwise UntilTimeout), by: Each("client"),
     keys: Uniform(9) or Zipf(keys: 9, exponent: 1) or Hot(keys: 9, share: 0.5))]
-  ask: [Judge(on: ..., text: ..., claim: Durable("w"), seeds: 100)]
+  ask: [Judge(on: ..., text: ..., claim: Durable("w"), seeds: 100),
+    Guess(... choices: {"one": 1, "more": Between(2, 9), "no": OneOf([0, ""])})]
   prices: (currency: "EUR", date: "2026-10-28", source: "...", providers: {"P":
     (sites: ["a"], server: "37/month", between: "0.01/GB", out: "0.08/GB")})
   explore: (timeouts: 2, crashes: 1, drops: 0, duplicates: Any, ticks: 1,

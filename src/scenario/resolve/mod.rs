@@ -2,6 +2,7 @@
 
 #![allow(missing_docs, reason = "an item has a comment only if its name and type do not say enough")]
 
+pub(super) mod choices;
 pub(super) mod claims;
 pub(super) mod contacts;
 pub(super) mod explore;
@@ -17,6 +18,7 @@ use crate::language::file;
 use crate::language::schema::{Ask, At, Disk, File, SyncHoldsText, When};
 use crate::text::diagnostic::{Checked, Mistake, Span};
 use crate::text::syntax::Node;
+use choices::Choice;
 use claims::{Expectation, check_claim, check_label};
 use contacts::Contacts;
 use explore::Exploration;
@@ -33,6 +35,7 @@ pub struct Resolved {
     pub file: File,
     pub plan: Plan,
     pub questions: Vec<Question>,
+    pub choices: Vec<Vec<Choice>>,
     pub expect: Vec<Expectation>,
     pub kinds: KindNames,
     pub exploration: Exploration,
@@ -70,6 +73,11 @@ pub fn resolve(root: &Node) -> Checked<Resolved> {
     all_reached(&file, plan.until)?;
     names.keys = names::keys(&plan);
     let questions = file.ask.iter().map(|ask| question(&names, ask, root)).collect::<Checked<_>>()?;
+    let choices = file.ask.iter().zip(root.list("ask")).map(|(ask, entry)| match ask {
+        Ask::Guess(guess) => choices::resolve(&names, entry, &guess.answer.value),
+        Ask::Judge(_) => Ok(Vec::new()),
+    });
+    let choices = choices.collect::<Checked<_>>()?;
     let expect = expectations(&names, &file, root)?;
     let mut kinds = KindNames::from_file(&file);
     if let Some(text) = &file.schedule {
@@ -78,7 +86,7 @@ pub fn resolve(root: &Node) -> Checked<Resolved> {
     }
     let exploration = explore::resolve(&names, &plan, &file.explore, &expect, root)?;
     let prices = later.prices.map(|prices| prices::resolve(&plan, &prices)).transpose()?;
-    Ok(Resolved { file, plan, questions, expect, kinds, exploration, prices, contacts })
+    Ok(Resolved { file, plan, questions, choices, expect, kinds, exploration, prices, contacts })
 }
 
 fn cluster(file: &File) -> Checked<Cluster> {

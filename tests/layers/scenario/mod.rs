@@ -1,6 +1,7 @@
 //! Tests of the whole scenario layer: texts in, plans and error messages out.
 
 mod branches;
+mod choices;
 mod contacts;
 mod damage;
 mod examples;

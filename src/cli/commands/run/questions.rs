@@ -64,7 +64,11 @@ fn ask(asked: &Asked) -> Result<Option<Answer>, CliError> {
     print(&hung("         ?  ", &shown(&asked.text)).join("\n"))?;
     if !asked.options.is_empty() {
         let numbered = asked.options.iter().enumerate().map(|(index, option)| format!("{} {option}", index + 1));
-        print(&hung("            ", &shown(&numbered.collect::<Vec<_>>().join(",  "))).join("\n"))?;
+        let numbered: Vec<String> = numbered.collect();
+        let has_phrases = asked.options.iter().any(|option| option.contains(' '));
+        for line in if has_phrases { numbered } else { vec![numbered.join(",  ")] } {
+            print(&hung("            ", &shown(&line)).join("\n"))?;
+        }
     }
     let given = loop {
         let typed = read_line("            your answer (Enter skips): ")?;
