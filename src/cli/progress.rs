@@ -124,16 +124,42 @@ static IS_INTERRUPTIBLE: AtomicBool = AtomicBool::new(false);
 /// Installs the handler for Ctrl-C. Work inside [`interruptible`] is asked to stop; any other work, and a second Ctrl-C, ends the process at
 /// once.
 pub fn watch_for_interrupts() {
-    #[cfg(unix)]
+    #[cfg(any(unix, windows))]
     {
         static WATCH: std::sync::Once = std::sync::Once::new();
-        WATCH.call_once(|| {
-            let Ok(mut signals) = signal_hook::iterator::Signals::new([signal_hook::consts::SIGINT]) else { return };
-            let _ = std::thread::Builder::new().spawn(move || signals.forever().for_each(|_| on_interrupt()));
-        });
+        // Without the handler, Ctrl-C still ends the process.
+        WATCH.call_once(|| drop(start_watching()));
     }
-    #[cfg(windows)]
-    let _ = ctrlc::set_handler(on_interrupt);
+}
+
+#[cfg(unix)]
+fn start_watching() -> std::io::Result<()> {
+    let mut signals = signal_hook::iterator::Signals::new([signal_hook::consts::SIGINT])?;
+    std::thread::Builder::new().spawn(move || signals.forever().for_each(|_| on_interrupt()))?;
+    Ok(())
+}
+
+/// On Windows, `signal_hook` can only set a flag, so a thread polls it. Ctrl-Break counts as Ctrl-C.
+#[cfg(windows)]
+fn start_watching() -> std::io::Result<()> {
+    use signal_hook::consts::{SIGBREAK, SIGINT};
+    use std::sync::Arc;
+
+    /// Time between two readings of the flag: shorter than the time between two key presses.
+    const POLL: Duration = Duration::from_millis(10);
+    let pressed = Arc::new(AtomicBool::new(false));
+    let flag = Arc::clone(&pressed);
+    std::thread::Builder::new().spawn(move || {
+        loop {
+            std::thread::park_timeout(POLL);
+            if pressed.swap(false, Ordering::Relaxed) {
+                on_interrupt();
+            }
+        }
+    })?;
+    signal_hook::flag::register(SIGINT, Arc::clone(&flag))?;
+    signal_hook::flag::register(SIGBREAK, flag)?;
+    Ok(())
 }
 
 #[cfg(any(unix, windows))]
