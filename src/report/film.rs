@@ -7,28 +7,32 @@
 //!
 //! The format is private to the player in `page/` and changes together with it.
 
+mod broken;
+mod clocks;
+mod facts;
+mod gauges;
+mod messages;
+mod probes;
+mod statuses;
 #[cfg(test)]
 mod tests;
 
-use super::pace::Pace;
+use super::pace::{Pace, SAMPLES};
 use super::questions::{frequency, posed};
 use super::verdicts::breaches;
-use super::{setting, shown_violations, standings};
-use pessimist_check::internal::is_momentary;
+use super::{setting, standings};
+use broken::{Alarm, Broken};
+use clocks::ClockSetting;
+use gauges::{Gauge, Gauges, Shown};
+use messages::Message;
 use pessimist_check::{self as check, Ruling, Verdict};
-use pessimist_explain::internal::{CutLinks, Findings, History, Posed, RunIndex, Story};
+use pessimist_explain::internal::{Findings, History, Posed, RunIndex, Story};
 use pessimist_explain::{CausalStep, Scene, Standing, StoryInput};
-use pessimist_node::{Badge, EventId, LossReason, NodeId, SimTime, SortedMap, SortedSet};
+use pessimist_node::{EventId, SimTime, SortedMap};
 use pessimist_scenario::{CheckedRun, RecordedRun, Scenario};
-use pessimist_trace::{EventKind, Trace};
+use pessimist_trace::Trace;
 use serde::Serialize;
-
-/// Approximate number of messages that are shown in a quiet stretch. With more, a viewer could not distinguish them.
-const SHOWN_IN_SILENCE: usize = 150;
-
-/// Number of instants in a quiet stretch at which the film knows the state of each node. The player stops at no
-/// others.
-const SAMPLES: u64 = 16;
+use statuses::StatusChange;
 
 pub struct Filmed<'a> {
     pub scenario: &'a Scenario,
@@ -64,31 +68,27 @@ pub struct Film {
     /// Maximum time in flight of nearly all messages.
     flight: u64,
     messages: Vec<Message>,
-    /// Texts to which statuses refer by index.
+    /// Texts to which statuses and gauges refer by index.
     texts: Vec<String>,
     statuses: Vec<StatusChange>,
     /// Paused nodes, each with the start and the end of the pause.
     pauses: Vec<(usize, u64, u64)>,
-    /// The error of a node's wall clock in words, from a time on. Empty if all clocks are right.
-    clocks: Vec<(u64, usize, String)>,
-    /// From a time on, the pairs of nodes of which at least one cannot reach the other.
+    /// The wall clocks. Empty if all clocks are right, unless the scenario asks for them.
+    clocks: Vec<ClockSetting>,
+    /// Whether the scenario asks for the clocks of all nodes.
+    all_clocks: bool,
+    gauges: Vec<Gauge>,
+    /// Describes each value that the scenario asks for and that no node has.
+    missing: Vec<String>,
+    /// From a time on, the sender and the receiver of each link that is cut.
     cuts: Vec<(u64, Vec<(usize, usize)>)>,
     scenes: Vec<NarratedScene>,
     questions: Vec<Question>,
     /// `held`, `shown` or `broken`, and a description.
     verdicts: Vec<(&'static str, String)>,
     broken: Vec<Broken>,
+    alarms: Vec<Alarm>,
 }
-
-/// The event of the sending, its time, the time of the end, sender, receiver, kind, and the index of the outcome in
-/// [`OUTCOMES`].
-type Message = (u32, u64, u64, usize, usize, usize, usize);
-
-/// The outcomes of messages. Refused messages were lost at their receiver, and lost ones on the way.
-const OUTCOMES: [&str; 4] = ["arrived", "lost", "refused", "under way"];
-
-/// The time and the node; if the node is up, also its role, its term, whether it leads, and its knowledge.
-type StatusChange = (u64, usize, Option<(usize, Option<u64>, bool, Vec<usize>)>);
 
 #[derive(Clone, Debug, Serialize)]
 struct NarratedScene {
@@ -117,19 +117,6 @@ struct Question {
     many: bool,
 }
 
-#[derive(Clone, Debug, Serialize)]
-struct Broken {
-    event: u32,
-    /// The time at which the run shows it: that of the event, or the end.
-    time: u64,
-    name: String,
-    headline: String,
-    promised: String,
-    seen: Vec<String>,
-    picture: Vec<String>,
-    insight: Option<String>,
-}
-
 impl Film {
     pub fn new(run: Filmed<'_>) -> Self {
         let Filmed { scenario, opened, rulings, judge, explained, from } = run;
@@ -146,15 +133,19 @@ impl Film {
         let story: Vec<Scene> = Story::new(&RunIndex::from_trace(trace), &telling, &findings).scenes();
         let mut turns: Vec<SimTime> = story.iter().map(|scene| trace.record(scene.event).time()).collect();
         turns.extend(findings.questions.iter().map(|posed| posed.asked.time));
-        let broken = broken(scenario, opened);
+        let broken = broken::broken(scenario, opened);
         turns.extend(broken.iter().map(|broken| trace.record(EventId(broken.event)).time()));
         turns.sort_unstable();
         let pace = Pace::new(trace, &turns, (from, end));
         let mut why = |scene: &Scene| if explained { opened.session.why(scene.event) } else { Vec::new() };
         let whys: Vec<Vec<CausalStep>> = story.iter().map(&mut why).collect();
-        let (texts, statuses) = statuses(opened, &pace);
+        let mut texts = Texts::default();
+        let statuses = statuses::statuses(opened, &pace, &mut texts);
+        let history = History::from_trace(opened.session.trace());
+        let (gauges, missing) = measured(scenario, opened, &history, &pace, &mut texts);
+        let all_clocks = shown(scenario).contains(&Shown::Clocks);
         let trace = opened.session.trace();
-        let (messages, counts) = messages(trace, &pace);
+        let (messages, counts) = messages::messages(trace, &pace);
         let written = opened.session.moments().iter().map(|moment| &scenario.questions[moment.question]);
         let question = |(written, posed @ Posed { asked, .. }): (&check::Question, &Posed)| Question {
             many: posed.runs.is_some(),
@@ -169,7 +160,7 @@ impl Film {
             shown: asked.shown.map(|event| micros(trace.record(event).time())),
             because: asked.because.clone(),
         };
-        let (cluster, history) = (trace.cluster(), History::from_trace(trace));
+        let cluster = trace.cluster();
         Film {
             name: scenario.name.clone(),
             variant: scenario.variant.clone(),
@@ -189,15 +180,19 @@ impl Film {
             kinds: trace.names().to_vec(),
             flight: pace.flight().0 / 1000,
             messages,
-            texts,
+            texts: texts.all,
             statuses,
-            pauses: pauses(trace, &history, end),
-            clocks: clocks(trace),
-            cuts: cuts(trace, &history),
+            pauses: statuses::pauses(trace, &history, end),
+            clocks: clocks::clocks(trace, &scenario.plan, &pace, all_clocks),
+            all_clocks,
+            gauges,
+            missing,
+            cuts: messages::cuts(trace, &history),
             scenes: story.into_iter().zip(whys).map(|(scene, why)| narrated(trace, scene, why)).collect(),
             questions: written.zip(&findings.questions).map(question).collect(),
             verdicts: standings(rulings, opened, false).into_iter().map(|(how, text)| (word(how), text)).collect(),
             broken,
+            alarms: broken::alarms(scenario, opened, &findings.breaches, &pace),
         }
     }
 
@@ -216,6 +211,26 @@ impl Film {
     pub fn to_json(&self) -> String {
         serde_json::to_string(self).expect("a film is plain data")
     }
+}
+
+/// Returns the gauges of all nodes, and describes the values that the scenario asks for in vain.
+fn measured(
+    scenario: &Scenario,
+    opened: &mut RecordedRun,
+    history: &History,
+    pace: &Pace,
+    texts: &mut Texts,
+) -> (Vec<Gauge>, Vec<String>) {
+    let mut gauges = Gauges::new(pace, opened.session.trace().cluster().len());
+    facts::measure(opened.session.trace(), shown(scenario), &mut gauges);
+    probes::measure_fields(&mut *opened.session, shown(scenario), &mut gauges);
+    probes::measure_inboxes(&mut *opened.session, &scenario.plan, history, &mut gauges);
+    let missing = gauges.missing(shown(scenario));
+    (gauges.finish(texts), missing)
+}
+
+fn shown(_: &Scenario) -> &[Shown] {
+    &[]
 }
 
 fn micros(time: SimTime) -> u64 {
@@ -244,126 +259,6 @@ fn narrated(trace: &Trace, scene: Scene, why: Vec<CausalStep>) -> NarratedScene 
     }
 }
 
-fn broken(scenario: &Scenario, opened: &RecordedRun) -> Vec<Broken> {
-    let violations = shown_violations(scenario, &opened.judge).into_iter();
-    let reports = violations.map(|violation| Broken {
-        event: violation.event.0,
-        time: micros(if is_momentary(&opened.judge, &violation) { violation.time } else { opened.session.end() }),
-        name: violation.name(),
-        promised: violation.promise.promise().to_owned(),
-        headline: violation.headline,
-        seen: violation.seen,
-        picture: violation.picture,
-        insight: violation.insight,
-    });
-    reports.collect()
-}
-
-/// Returns the messages to show, and for each corner of the pace the number of messages sent in the piece that ends
-/// there.
-fn messages(trace: &Trace, pace: &Pace) -> (Vec<Message>, Vec<usize>) {
-    let corners = pace.corners();
-    let (begin, last) = (corners[0].0, corners[corners.len() - 1].0);
-    let mut counts = vec![0_usize; corners.len()];
-    for id in trace.ids().filter(|id| trace.record(*id).kind() == EventKind::Send) {
-        counts[pace.piece_at(trace.record(id).time())] += 1;
-    }
-    let mut passed = vec![0_usize; corners.len()];
-    let mut messages = Vec::new();
-    for id in trace.ids() {
-        let (send, ended) = match trace.record(id).kind() {
-            EventKind::Send => (id, trace.end_of(id)),
-            // The second copy of a duplicated message.
-            EventKind::Deliver => match trace.record(id).cause() {
-                Some(send) if trace.end_of(send) != Some(id) => (send, Some(id)),
-                _ => continue,
-            },
-            _ => continue,
-        };
-        let (Some(from), Some(to)) = (trace.node(send), trace.peer(send)) else { continue };
-        let sent = trace.record(send).time();
-        let end = ended.map_or(last, |end| trace.record(end).time());
-        if end < begin {
-            continue;
-        }
-        let piece = pace.piece_at(sent);
-        passed[piece] += 1;
-        let reaches_the_next = end > corners[piece].0 && piece + 1 < corners.len();
-        let is_sampled = passed[piece].is_multiple_of(counts[piece] / SHOWN_IN_SILENCE + 1);
-        if !corners[piece].2 && !reaches_the_next && !is_sampled {
-            continue;
-        }
-        let outcome = match ended.map(|end| trace.loss(end)) {
-            None => "under way",
-            Some(None) => "arrived",
-            Some(Some(LossReason::Down | LossReason::Full)) => "refused",
-            Some(Some(LossReason::Chance | LossReason::Dropped | LossReason::Cut)) => "lost",
-        };
-        let outcome = OUTCOMES.iter().position(|name| *name == outcome).unwrap_or(0);
-        let kind = trace.names().iter().position(|name| *name == trace.name(send)).unwrap_or(0);
-        messages.push((send.0, micros(sent), micros(end), from.index(), to.index(), kind, outcome));
-    }
-    messages.sort_by_key(|message| message.1);
-    (messages, counts)
-}
-
-/// Returns the changes of each node: all of them while the run is played slowly. In quiet stretches, only changes of
-/// role and the final state of each node.
-fn statuses(opened: &mut RecordedRun, pace: &Pace) -> (Vec<String>, Vec<StatusChange>) {
-    let trace = opened.session.trace();
-    let times: Vec<SimTime> = trace.ids().map(|id| trace.record(id).time()).collect();
-    let sampled = sampled(trace, pace);
-    let mut shown: Vec<Option<(Option<Badge>, Vec<String>)>> = vec![None; trace.cluster().len()];
-    let mut texts = Texts::default();
-    let mut changes: Vec<StatusChange> = Vec::new();
-    opened.session.follow(&mut |id, node, status| {
-        let (time, node) = (times[id.0 as usize], node.index());
-        let badge = status.map(|status| status.badge());
-        let is_shown = pace.corners()[pace.piece_at(time)].2 || sampled.contains(&id);
-        if !is_shown && shown[node].as_ref().is_some_and(|before| before.0 == badge) {
-            return;
-        }
-        let now = (badge, status.map_or_else(Vec::new, |status| status.knows()));
-        if shown[node].as_ref() == Some(&now) {
-            return;
-        }
-        let shown_status = now.0.as_ref().map(|badge| {
-            let knows = now.1.iter().map(|text| texts.index_of(text)).collect();
-            (texts.index_of(badge.role), badge.term, badge.leads, knows)
-        });
-        changes.push((micros(time), node, shown_status));
-        shown[node] = Some(now);
-    });
-    (texts.all, changes)
-}
-
-/// Returns the last handler of each node before each sampled instant and before each corner of the pace.
-fn sampled(trace: &Trace, pace: &Pace) -> SortedSet<EventId> {
-    let corners = pace.corners();
-    let mut instants = vec![micros(corners[0].0)];
-    for (from, (until, _, slow)) in corners.iter().map(|corner| micros(corner.0)).zip(&corners[1..]) {
-        let (passes, parts) = (micros(*until) - from, if *slow { 1 } else { SAMPLES });
-        instants.extend((1..=parts).map(|part| from + passes * part / parts));
-    }
-    let mut last = SortedSet::new();
-    for node in trace.cluster().ids() {
-        let mut events = trace.events_of(node).peekable();
-        // A completed disk write may run no handler, so the event before the instant counts as well.
-        let (mut handler, mut synced) = (None, None);
-        for instant in &instants {
-            while let Some(event) = events.next_if(|event| micros(trace.record(*event).time()) <= *instant) {
-                match trace.record(event).kind() {
-                    EventKind::Send | EventKind::Fact | EventKind::Lost => {}
-                    EventKind::SyncDone => synced = Some(event),
-                    _ => handler = Some(event),
-                }
-            }
-            last.extend(handler.into_iter().chain(synced));
-        }
-    }
-    last
-}
-
 /// A list of frequent texts, each stored once.
 #[derive(Default)]
 struct Texts {
@@ -380,47 +275,4 @@ impl Texts {
         self.indexes.insert(text.to_owned(), self.all.len() - 1);
         self.all.len() - 1
     }
-}
-
-/// Returns all pauses in the order of their ends. A pause that is never lifted lasts until `end`.
-fn pauses(trace: &Trace, history: &History, end: SimTime) -> Vec<(usize, u64, u64)> {
-    let time = |event: EventId| micros(trace.record(event).time());
-    let of_node = |node: NodeId| history.pauses(node).map(move |(from, until)| (node.index(), from, until));
-    let mut pauses: Vec<_> = trace.cluster().ids().flat_map(of_node).collect();
-    pauses.sort_by_key(|(.., until)| (until.is_none(), *until));
-    pauses.into_iter().map(|(node, from, until)| (node, time(from), until.map_or(micros(end), time))).collect()
-}
-
-/// Returns the error of each node's wall clock, whenever its description changes.
-fn clocks(trace: &Trace) -> Vec<(u64, usize, String)> {
-    let mut last = vec![String::new(); trace.cluster().len()];
-    let mut clocks = Vec::new();
-    for id in trace.ids() {
-        let (Some(node), record) = (trace.node(id), trace.record(id)) else { continue };
-        let words = off(record.local().0.saturating_sub_unsigned(record.time().0));
-        if last[node.index()] != words {
-            clocks.push((micros(record.time()), node.index(), words.clone()));
-            last[node.index()] = words;
-        }
-    }
-    clocks
-}
-
-/// Formats a clock error: `+15 ms`, `-5.0 s`; empty below a millisecond.
-fn off(nanos: i64) -> String {
-    let (sign, millis) = (if nanos < 0 { '-' } else { '+' }, nanos.unsigned_abs() / 1_000_000);
-    match millis {
-        0 => String::new(),
-        1..1000 => format!("{sign}{millis} ms"),
-        _ => format!("{sign}{}.{} s", millis / 1000, millis / 100 % 10),
-    }
-}
-
-/// Returns the pairs of nodes between which a link is cut, after each fault that changes them.
-fn cuts(trace: &Trace, history: &History) -> Vec<(u64, Vec<(usize, usize)>)> {
-    let pairs = |(event, cut): &(EventId, CutLinks)| {
-        let pairs: SortedSet<_> = cut.iter().map(|&(from, to)| (from.min(to), from.max(to))).collect();
-        (micros(trace.record(*event).time()), pairs.into_iter().collect())
-    };
-    history.cuts().iter().map(pairs).collect()
 }

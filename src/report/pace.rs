@@ -20,6 +20,9 @@ const LONGEST: Duration = Duration::from_secs(75);
 const SILENCE: Duration = Duration::from_millis(400);
 const DOUBLED: Duration = Duration::from_millis(150);
 
+/// Number of instants in a quiet period at which the film knows the state of each node. The player stops at no others.
+pub const SAMPLES: u64 = 16;
+
 /// A mapping from a run's time to the time on the screen.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Pace {
@@ -84,6 +87,21 @@ impl Pace {
     /// Returns the index of the corner that ends the piece with this time.
     pub fn piece_at(&self, time: SimTime) -> usize {
         self.corners.partition_point(|corner| corner.0 < time).min(self.corners.len() - 1)
+    }
+
+    /// Returns the first instant from `time` on at which the player can stop, in microseconds. Of several changes of a value with the
+    /// same stop, a viewer sees only the last.
+    pub fn stop_after(&self, time: SimTime) -> u64 {
+        let micros = time.0 / 1000;
+        let piece = self.piece_at(SimTime(micros * 1000));
+        let (from, until) = (self.corners[piece.saturating_sub(1)].0.0 / 1000, self.corners[piece].0.0 / 1000);
+        if self.corners[piece].2 {
+            return micros;
+        }
+        (1..=SAMPLES)
+            .map(|part| from + (until - from) * part / SAMPLES)
+            .find(|stop| *stop >= micros)
+            .unwrap_or(micros)
     }
 
     /// Returns the transit time that only the slowest tenth of messages exceed.

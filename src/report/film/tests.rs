@@ -1,6 +1,7 @@
 //! Compares films to the runs that they show.
 
-use super::{Film, Filmed, OUTCOMES, SAMPLES, Texts, micros};
+use super::messages::OUTCOMES;
+use super::{Film, Filmed, SAMPLES, Texts, micros};
 use pessimist_node::{Badge, EventId, SimTime, SortedMap, SortedSet};
 use pessimist_scenario::{RecordedRun, Scenario, library};
 use pessimist_trace::{Digest, EventKind, Lines};

@@ -1,158 +1,196 @@
-// Draws one moment of a run.
+// Draws one moment of a run: the nodes with their labels, what is between them, and a headline about broken promises and cuts.
 'use strict';
 Object.assign(Pessimist, (() => {
-const { after, shape } = Pessimist;
+const { LINE, Traffic, after, clock, drawCuts, drawLabel, entriesOf, layOut, partitionOf, shape, textWidth } = Pessimist;
 
-const OUTCOMES = ['arrived', 'lost', 'refused', 'under way'];
-// Each kind of message has a colour that is easy to distinguish on light and dark pages.
-const COLOURS = ['#2f7de1', '#d9730d', '#2e9b62', '#a05bd6', '#d64580', '#0b96a8', '#a08412', '#7d8590'];
+const REDUCED_MOTION = matchMedia('(prefers-reduced-motion: reduce)');
 
-// The drawing: nodes in a ring, and the messages in flight between them.
-class Ring {
-  constructor(film, nodes, choose) {
-    Object.assign(this, { film, nodes, chosen: -1 });
-    this.svg = shape('svg', { role: 'group', 'aria-label': 'the nodes and the messages between them' });
-    this.cuts = shape('g', { class: 'cuts' }, this.svg);
-    this.ways = shape('g', { class: 'ways' }, this.svg);
-    const circles = shape('g', {}, this.svg);
-    this.dots = shape('g', { class: 'dots' }, this.svg);
-    this.longest = film.messages.reduce((longest, message) => Math.max(longest, message[2] - message[1]), 0);
-    this.drawn = film.nodes.map(([name, group], node) => {
-      const whole = shape('g', { tabindex: 0, role: 'button' }, circles);
-      const body = shape(group === 'client' ? 'rect' : 'circle', {}, whole);
-      const label = shape('text', { class: 'name' }, whole, name);
-      const role = shape('text', { class: 'role' }, whole);
-      const knows = shape('text', { class: 'knows' }, whole);
-      whole.addEventListener('click', () => choose(node));
-      whole.addEventListener('keydown', event => {
-        if (event.key === 'Enter' || event.key === ' ') { event.preventDefault(); event.stopPropagation(); choose(node); }
-      });
-      return { whole, body, label, role, knows };
+/** One node: its body with its name, and its label. */
+class Figure {
+  /** @param {Film} film @param {number} node @param {SVGElement} parent @param {(node: number) => void} choose */
+  constructor(film, node, parent, choose) {
+    [this.name, this.group] = film.nodes[node];
+    this.whole = shape('g', { tabindex: 0, role: 'button' }, parent);
+    this.halo = shape('rect', { class: 'halo' }, this.whole);
+    this.body = shape('rect', { class: 'body' }, this.whole);
+    this.title = shape('text', { class: 'name' }, this.whole);
+    this.label = shape('g', { class: 'label' }, this.whole);
+    this.room = { width: 0, rows: 0, em: 0, above: false };
+    this.halfWidth = 0;
+    this.labelY = 0;
+    this.labelBox = { x: 0, y: 0, width: 0, height: 0 };
+    /** The entries that the label shows, as JSON. */
+    this.drawn = '';
+    this.whole.addEventListener('click', () => choose(node));
+    this.whole.addEventListener('keydown', event => {
+      if (event.key !== 'Enter' && event.key !== ' ') return;
+      event.preventDefault();
+      event.stopPropagation();
+      choose(node);
     });
   }
 
-  // Sets the position of each node. Clients are together at the bottom.
-  resize(width, height) {
-    const count = this.film.nodes.length;
-    const isClient = node => this.film.nodes[node][1] === 'client';
-    const order = this.film.nodes.map((_, node) => node);
-    order.sort((a, b) => isClient(a) - isClient(b) || a - b);
-    const clients = order.filter(isClient).length;
-    const servers = count - clients;
-    this.svg.setAttribute('viewBox', `0 0 ${width} ${height}`);
-    const rough = Math.min(2 * Math.PI * Math.min(width, height) * 0.36 / Math.max(count, 3), width / 3.2);
-    this.radius = Math.min(Math.max(rough * 0.27, 12), 34);
-    [this.roomy, this.spacious] = [rough >= 85, rough >= 120];
-    const below = this.roomy ? 40 : 20;
-    const across = Math.min(width / 2 - Math.max(this.radius, 60) - 6, count === 2 ? 240 : Infinity);
-    const down = (height - 2 * this.radius - below - 12) / 2;
-    const middle = [width / 2, this.radius + 6 + down];
-    // Two nodes face each other. Otherwise the clients are at the bottom, or the first node is at the top if there
-    // are no clients.
-    const turn = count === 2 ? Math.PI : clients ? Math.PI / 2 - 2 * Math.PI * (servers + (clients - 1) / 2) / count : -Math.PI / 2;
-    [this.places, this.below] = [[], []];
-    order.forEach((node, place) => {
-      const angle = turn + 2 * Math.PI * place / count;
-      this.places[node] = count === 1 ? middle : [middle[0] + across * Math.cos(angle), middle[1] + down * Math.sin(angle)];
-    });
-    // The number of letters that fit below a node, between its neighbours and the edge.
-    const letters = ([x]) => Math.max(8, Math.floor(Math.min(rough * 1.25, count > 3 ? across : width / 2.2, 2 * x, 2 * (width - x)) / 7));
-    this.letters = this.places.map(letters);
-    this.drawn.forEach(({ whole, body, label, role, knows }, node) => {
-      const r = this.radius;
-      whole.setAttribute('transform', `translate(${this.places[node].map(Math.round)})`);
-      const size = isClient(node) ? { x: -r, y: -r * 0.8, width: 2 * r, height: 1.6 * r, rx: r / 4 } : { r };
-      for (const key in size) body.setAttribute(key, size[key]);
-      // A name that is too long for its circle is drawn below it.
-      const size_of_name = Math.min(17, r * 0.8 + 2);
-      const fits = this.film.nodes[node][0].length * size_of_name * 0.66 < 2 * r;
-      label.setAttribute('y', fits ? 5 : r + 15);
-      label.classList.toggle('outside', !fits);
-      label.style.fontSize = `${fits ? size_of_name : 13}px`;
-      this.below[node] = r + (fits ? 16 : 30);
-      role.setAttribute('y', this.below[node]);
-    });
-  }
-
-  // Draws one moment. While time passes quickly, messages that ended after `since` are drawn as well.
-  draw(time, since, slow) {
-    this.drawn.forEach(({ whole, role, knows, label }, node) => {
-      const status = this.nodes.at(node, time);
-      const [name, group] = this.film.nodes[node];
-      const words = this.nodes.words(status);
-      const kind = [!status.up && 'down', status.paused && 'paused', status.leads && 'leads', /candidate/.test(status.role) && 'seeks'];
-      whole.setAttribute('class', ['node', group === 'client' && 'client', node === this.chosen && 'chosen', ...kind].filter(Boolean).join(' '));
-      whole.setAttribute('aria-label', [name, words, ...status.knows].filter(Boolean).join(', '));
-      whole.setAttribute('aria-pressed', node === this.chosen);
-      const telling = !status.up || status.paused || status.leads;
-      const clock = status.up ? this.nodes.clock(node, time) : '';
-      const all = [words === name ? '' : words, clock].filter(Boolean).join(', ');
-      // If there is not enough room, a wrong clock is more important than a role, and a role more important than its
-      // term.
-      const short = clock && !telling ? clock : this.nodes.words({ ...status, term: null });
-      const told = all.length > this.letters[node] ? short : all;
-      role.textContent = this.roomy || telling || clock ? this.cut(told, node) : '';
-      knows.setAttribute('y', this.below[node] + (role.textContent ? 15 : 0));
-      knows.textContent = this.spacious && status.up ? this.cut(status.knows[0] ?? '', node) : '';
-    });
-    this.drawCuts(time);
-    this.drawMessages(time, since, slow);
-  }
-
-  cut(text, node) { return text.length > this.letters[node] ? `${text.slice(0, this.letters[node] - 1)}…` : text; }
-
-  drawCuts(time) {
-    const place = after(this.film.cuts, time, cut => cut[0]);
-    if (place === this.cut_place) return;
-    this.cut_place = place;
-    const pairs = place ? this.film.cuts[place - 1][1] : [];
-    this.cuts.replaceChildren(...pairs.map(([a, b]) => {
-      const [[x1, y1], [x2, y2]] = [this.places[a], this.places[b]];
-      return shape('line', { x1, y1, x2, y2 });
-    }));
-  }
-
-  drawMessages(time, since, slow) {
-    const [ways, dots] = [[], []];
-    const { messages, flight, kinds } = this.film;
-    const labelled = new Set();
-    const linger = flight * 0.6;
-    let place = after(messages, time, message => message[1]);
-    const reach = Math.max(this.longest, flight) + linger;
-    for (place -= 1; place >= 0 && messages[place][1] >= since - reach; place -= 1) {
-      const [, sent, ended, from, to, kind, outcome] = messages[place];
-      const way = OUTCOMES[outcome];
-      // A lost message disappears half way. A message whose end is unknown never arrives.
-      const end = way === 'lost' ? sent + flight * 0.5 : way === 'under way' ? Infinity : Math.max(ended, sent + 1);
-      const gone = way === 'lost' || way === 'refused' ? end + linger : end;
-      if (gone < since || from === to) continue;
-      const colour = COLOURS[kind % COLOURS.length];
-      const [[ax, ay], [bx, by]] = [this.places[from], this.places[to]];
-      const length = Math.hypot(bx - ax, by - ay) || 1;
-      const [ux, uy] = [(bx - ax) / length, (by - ay) / length];
-      const room = length - 2 * this.radius;
-      let share = Math.min((time - sent) / (way === 'under way' ? flight * 2 : end - sent), way === 'under way' ? 0.5 : 1);
-      if (way === 'lost') share *= 0.5;
-      const reached = this.radius + room * share;
-      const [x, y] = [ax + ux * reached, ay + uy * reached];
-      if (!slow) {
-        ways.push(shape('line', { x1: ax, y1: ay, x2: bx, y2: by, stroke: colour }));
-        continue;
-      }
-      ways.push(shape('line', { x1: ax, y1: ay, x2: x, y2: y, stroke: colour }));
-      if (time >= end && way !== 'arrived') {
-        dots.push(shape('text', { x, y: y + 7, class: 'cross' }, null, '✕'));
-        continue;
-      }
-      dots.push(shape('circle', { cx: x, cy: y, r: this.roomy ? 6.5 : 5, fill: colour }));
-      const said = `${from} ${kind} ${sent}`;
-      if (!labelled.has(said) && labelled.size < 6 && share > 0.08 && share < 0.92) {
-        labelled.add(said);
-        dots.push(shape('text', { x, y: y - 11, class: 'kind' }, null, kinds[kind]));
-      }
+  /** Moves the node into its cell. A long name widens the body. @param {Layout} layout @param {number} node */
+  place({ em, radius, cells, places }, node) {
+    const cell = cells[node];
+    const widest = cell.width - 1.2 * em;
+    const size = Math.max(Math.min(1.05 * em, widest / textWidth(this.name, 1, true)), 0.75 * em);
+    let name = this.name;
+    while (name.length > 3 && textWidth(name, size, true) > widest + 0.5) name = `${name.slice(0, -2)}…`;
+    this.title.textContent = name;
+    this.title.setAttribute('font-size', String(size));
+    this.title.setAttribute('y', String(0.36 * size));
+    this.halfWidth = Math.max(radius, textWidth(name, size, true) / 2 + 0.4 * em);
+    for (const [box, margin] of /** @type {[SVGElement, number][]} */ ([[this.body, 0], [this.halo, 0.2 * em]])) {
+      const [across, down] = [this.halfWidth + margin, radius + margin];
+      const sizes = { x: -across, y: -down, width: 2 * across, height: 2 * down, rx: this.group === 'client' ? down / 4 : down };
+      for (const [key, value] of Object.entries(sizes)) box.setAttribute(key, String(value));
     }
-    this.ways.replaceChildren(...ways);
-    this.dots.replaceChildren(...dots);
+    this.whole.style.transform = `translate(${places[node][0]}px, ${places[node][1]}px)`;
+    this.labelY = (radius + 0.25 * em) * (cell.above ? -1 : 1);
+    this.label.setAttribute('transform', `translate(0 ${this.labelY})`);
+    const rows = Math.floor((cell.height - 2 * radius - 0.3 * em) / (LINE * em));
+    this.room = { width: cell.width - 0.6 * em, rows, em, above: cell.above };
+    this.drawn = '';
+  }
+
+  /** @param {NodeStatus} status @param {Entry[]} entries @param {boolean} isChosen @param {boolean} isInvolved */
+  show(status, entries, isChosen, isInvolved) {
+    const styles = {
+      node: true, client: this.group === 'client', chosen: isChosen, involved: isInvolved,
+      down: !status.up, paused: status.paused, leads: status.leads, seeks: status.role.endsWith('candidate'),
+    };
+    this.whole.setAttribute('class', Object.entries(styles).filter(([, applies]) => applies).map(([style]) => style).join(' '));
+    this.whole.setAttribute('aria-pressed', String(isChosen));
+    const told = entries.map(({ texts, dial }) => dial ? `clock ${texts[1]}` : texts[0]);
+    const spoken = new Set([this.name, ...told, ...status.knows, ...isInvolved ? ['involved in the broken promise'] : []]);
+    this.whole.setAttribute('aria-label', [...spoken].join(', '));
+    const wanted = JSON.stringify(entries);
+    if (wanted !== this.drawn) this.labelBox = drawLabel(this.label, entries, this.room);
+    this.drawn = wanted;
+  }
+
+  /** Returns the boxes of the body and of the label. @param {Point} place @param {number} radius @returns {Box[]} */
+  boxes([x, y], radius) {
+    const body = { x: x - this.halfWidth, y: y - radius, width: 2 * this.halfWidth, height: 2 * radius };
+    return [body, { ...this.labelBox, x: x + this.labelBox.x, y: y + this.labelY + this.labelBox.y }];
+  }
+}
+
+/**
+ * Returns the wordings of a headline about the cut links, the longest first.
+ * @param {Film} film @param {Link[]} links @param {Partition | null} partition
+ */
+function cutWords(film, links, partition) {
+  if (partition) return ['Partition: no message crosses the red line', 'Partition'];
+  const cut = new Set(links.map(String));
+  const words = links.filter(([from, to]) => from < to || !cut.has(`${to},${from}`))
+    .map(([from, to]) => `${film.nodes[from][0]} ${cut.has(`${to},${from}`) ? '↔' : '→'} ${film.nodes[to][0]}`);
+  const how = words.length === links.length ? ' one way' : '';
+  return words.length ? [`Cut${how}: ${words.join(', ')}`, `Links cut${how}: ${words.length}`] : [];
+}
+
+/** The picture. */
+class Ring {
+  /** @param {Film} film @param {Nodes} nodes @param {(node: number) => void} choose */
+  constructor(film, nodes, choose) {
+    this.film = film;
+    this.nodes = nodes;
+    this.chosen = -1;
+    this.svg = shape('svg', { class: 'picture', role: 'group', 'aria-label': 'the nodes and the messages between them' });
+    this.cuts = shape('g', { class: 'cuts' }, this.svg);
+    const ways = shape('g', { class: 'ways' }, this.svg);
+    this.traffic = new Traffic(film, ways, shape('g', { class: 'dots' }, this.svg));
+    const figures = shape('g', {}, this.svg);
+    this.headline = shape('g', {}, this.svg);
+    this.figures = film.nodes.map((_, node) => new Figure(film, node, figures, choose));
+    /** The position of each node; undefined until the picture has a size. @type {Point[] | undefined} */
+    this.places = undefined;
+    /** @type {Scenery | undefined} */
+    this.scenery = undefined;
+    this.size = { width: 0, height: 0, scale: 1 };
+    /** The cut links for which the nodes are laid out. @type {Link[] | undefined} */
+    this.links = undefined;
+    this.time = 0;
+  }
+
+  /** Sets the size in pixels. `scale` is 1 for text of 16 pixels. @param {number} width @param {number} height */
+  resize(width, height, scale = 1) {
+    this.size = { width: Math.max(width, 120), height: Math.max(height, 90), scale };
+    this.svg.setAttribute('viewBox', `0 0 ${this.size.width} ${this.size.height}`);
+    this.svg.classList.remove('gliding');
+    this.arrange(this.linksAt(this.time));
+  }
+
+  /** @param {number} time */
+  linksAt(time) { return this.film.cuts[after(this.film.cuts, time, cut => cut[0]) - 1]?.[1]; }
+
+  /** Returns the size of the headline's text. */
+  headlineSize() { return Math.min(Math.max(this.size.width / 40, 13 * this.size.scale), 17 * this.size.scale, this.size.height / 12); }
+
+  /** Lays out the nodes for these cut links, and draws the cuts. @param {Link[] | undefined} links */
+  arrange(links) {
+    const { width, height, scale } = this.size;
+    const top = 1.9 * this.headlineSize();
+    const frame = { x: 0, y: top, width, height: height - top };
+    const layout = layOut(this.film, frame, scale, partitionOf(this.film, links ?? []));
+    this.figures.forEach((figure, node) => figure.place(layout, node));
+    this.svg.style.fontSize = `${layout.em}px`;
+    this.scenery = { layout, frame, halfWidths: this.figures.map(figure => figure.halfWidth), taken: [] };
+    this.places = layout.places;
+    this.links = links;
+    drawCuts(this.cuts, this.scenery, links ?? []);
+  }
+
+  /**
+   * Draws one moment. While time passes quickly, messages that ended after `since` are drawn as well.
+   * @param {number} moment @param {number} since @param {boolean} slow
+   */
+  draw(moment, since, slow) {
+    // The conversion from the time on the screen can end a little before the microsecond of an event.
+    const time = moment + 1e-3;
+    if (this.scenery && this.linksAt(time) !== this.links) {
+      // Nodes glide to their sides while the film plays, and are there at once after a jump.
+      this.svg.classList.toggle('gliding', time > this.time && time - this.time < this.film.flight / 4);
+      this.arrange(this.linksAt(time));
+    }
+    this.time = time;
+    if (!this.scenery) return;
+    const { places, radius } = this.scenery.layout;
+    const involved = this.film.alarms.filter(alarm => alarm.time <= time && moment <= alarm.until).flatMap(alarm => alarm.nodes);
+    this.figures.forEach((figure, node) => {
+      figure.show(this.nodes.at(node, time), entriesOf(this.film, this.nodes, node, time), node === this.chosen, involved.includes(node));
+    });
+    this.scenery.taken = this.figures.flatMap((figure, node) => figure.boxes(places[node], radius));
+    this.drawHeadline(...this.headlineAt(time, moment));
+    this.traffic.draw(this.scenery, time, since, slow, REDUCED_MOTION.matches);
+  }
+
+  /**
+   * Returns the style and the wordings of the most urgent headline.
+   * @param {number} time @param {number} moment @returns {[string, string[]]}
+   */
+  headlineAt(time, moment) {
+    const past = this.film.alarms.filter(alarm => alarm.time <= time).sort((a, b) => b.time - a.time);
+    const fresh = past.filter(alarm => moment <= alarm.until).map(alarm => alarm.name);
+    if (fresh.length) return ['alarm', [`Broken: ${fresh.join(', ')}`, `Broken: ${fresh[0]}`, 'A promise is broken']];
+    if (this.film.missing.length) return ['notice', [`show: ${this.film.missing[0]}`, this.film.missing[0], 'show: a value is missing']];
+    if (this.links?.length) return ['notice', cutWords(this.film, this.links, this.scenery?.layout.partition ?? null)];
+    if (!past.length) return ['notice', []];
+    const when = clock(past[0].time, this.film.pace[this.film.pace.length - 1][0]);
+    return ['notice', [`Broken at ${when}: ${past[0].name}`, `A promise was broken at ${when}`]];
+  }
+
+  /** @param {string} style @param {string[]} wordings */
+  drawHeadline(style, wordings) {
+    const [size, middle] = [this.headlineSize(), this.size.width / 2];
+    const widthOf = (/** @type {string} */ text) => textWidth(text, size, style === 'alarm') + size;
+    const text = wordings.find(wording => widthOf(wording) <= this.size.width);
+    this.headline.replaceChildren();
+    this.headline.setAttribute('class', `headline ${style}`);
+    if (!text) return;
+    shape('rect', { x: middle - widthOf(text) / 2, y: 1, width: widthOf(text), height: 1.4 * size, rx: 0.3 * size }, this.headline);
+    shape('text', { x: middle, y: 1 + 1.05 * size, 'font-size': size }, this.headline, text);
   }
 }
 

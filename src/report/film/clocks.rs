@@ -1,0 +1,78 @@
+//! The wall clocks of a film. The trace has a clock's reading only at the events of its node. Between them, the player lets the clock
+//! run at its rate, so it never uses a reading from the future.
+
+use super::micros;
+use crate::pace::Pace;
+use pessimist_kernel::Plan;
+use pessimist_node::{ClockChange, Fault, SimTime};
+use pessimist_trace::Trace;
+
+/// From a time on, a node's clock: its lead over the true time in microseconds, and the error of its rate in parts per billion.
+pub type ClockSetting = (u64, usize, i64, i64);
+
+/// The error of the rate of a clock that stands still.
+const FROZEN: i64 = -1_000_000_000;
+
+/// Maximum difference between the film's clock and a reading, in nanoseconds: half of the last digit that the picture shows.
+const TOLERANCE: u64 = 50_000;
+
+/// Minimum error of a clock that counts as wrong, in nanoseconds.
+const WRONG: u64 = 1_000_000;
+
+#[derive(Clone, Copy, Default)]
+struct Clock {
+    since: SimTime,
+    lead: i64,
+    rate: i64,
+    is_frozen: bool,
+}
+
+impl Clock {
+    fn rate(&self) -> i64 {
+        if self.is_frozen { FROZEN } else { self.rate }
+    }
+
+    fn lead_at(&self, time: SimTime) -> i64 {
+        let drift = i128::from(time.since(self.since).0) * i128::from(self.rate()) / 1_000_000_000;
+        self.lead.saturating_add(drift as i64)
+    }
+
+    fn change(&mut self, change: ClockChange) {
+        match change {
+            ClockChange::Step(nanos) => self.lead = self.lead.saturating_add(nanos),
+            ClockChange::Rate(rate) => self.rate = rate,
+            ClockChange::Freeze => self.is_frozen = true,
+            ClockChange::Thaw => self.is_frozen = false,
+        }
+    }
+}
+
+/// Returns the settings of all clocks, node by node. Returns none if all clocks are right, unless they are `wanted`.
+pub fn clocks(trace: &Trace, plan: &Plan, pace: &Pace, wanted: bool) -> Vec<ClockSetting> {
+    let (mut settings, mut is_shown) = (Vec::<ClockSetting>::new(), wanted);
+    for node in trace.cluster().ids() {
+        let mut clock = Clock { rate: plan.clocks.get(&node).map_or(0, |plan| plan.rate_ppb), ..Clock::default() };
+        let mut last_stop = None;
+        for id in trace.events_of(node) {
+            let time = trace.record(id).time();
+            let lead = trace.record(id).local().0.saturating_sub_unsigned(time.0);
+            is_shown |= lead.unsigned_abs() >= WRONG;
+            let fault = trace.fault(id).map(|record| &record.fault);
+            if last_stop.is_some() && fault.is_none() && clock.lead_at(time).abs_diff(lead) <= TOLERANCE {
+                continue;
+            }
+            // The event of a fault has the reading before the fault.
+            (clock.since, clock.lead) = (time, lead);
+            if let Some(Fault::Clock(_, change)) = fault {
+                clock.change(*change);
+            }
+            is_shown |= clock.lead.unsigned_abs() >= WRONG || clock.is_frozen;
+            let stop = Some(pace.stop_after(time));
+            if std::mem::replace(&mut last_stop, stop) == stop {
+                settings.pop();
+            }
+            settings.push((micros(time), node.index(), clock.lead / 1000, clock.rate()));
+        }
+    }
+    if is_shown { settings } else { Vec::new() }
+}

@@ -1,0 +1,163 @@
+// The film of a run, as `film.rs` writes it, and the types that the files of the picture share. Times are in microseconds.
+
+interface Film {
+  name: string;
+  variant: string | null;
+  title: string;
+  look: string | null;
+  seed: number;
+  digest: string | null;
+  events: number;
+  setting: string;
+  nodes: [name: string, group: string][];
+  pace: [time: number, shown: number, slow: boolean, messages: number][];
+  samples: number;
+  kinds: string[];
+  flight: number;
+  messages: FilmMessage[];
+  texts: string[];
+  statuses: [time: number, node: number, status: FilmStatus | null][];
+  pauses: [node: number, from: number, until: number][];
+  clocks: [time: number, node: number, lead: number, rate: number][];
+  all_clocks: boolean;
+  gauges: FilmGauge[];
+  missing: string[];
+  cuts: [time: number, links: Link[]][];
+  scenes: FilmScene[];
+  questions: FilmQuestion[];
+  verdicts: [standing: 'held' | 'shown' | 'broken', text: string][];
+  broken: FilmBroken[];
+  alarms: { time: number; until: number; name: string; nodes: number[] }[];
+}
+
+type FilmMessage = [event: number, sent: number, ended: number, from: number, to: number, kind: number, outcome: number];
+type FilmStatus = [role: number, term: number | null, leads: boolean, knows: number[]];
+type Link = [from: number, to: number];
+type GaugeKind =
+  'decision' | 'lock' | 'effect' | 'queue' | 'value' | 'field' | 'bound' | 'estimate' | 'losses' | 'request' | 'total';
+
+interface FilmGauge {
+  node: number;
+  kind: GaugeKind;
+  limit: number;
+  readings: [time: number, text: number, amount: number][];
+}
+
+interface FilmScene {
+  event: number;
+  time: number;
+  part: string;
+  mark: string;
+  text: string;
+  more: string[];
+  spoken: string;
+  why: [event: number, time: number, words: string, note: string | null][];
+}
+
+interface FilmQuestion {
+  time: number;
+  text: string;
+  options: string[];
+  answer: [option: string, whole: string] | null;
+  shown: number | null;
+  because: string;
+  many: boolean;
+}
+
+interface FilmBroken {
+  event: number;
+  time: number;
+  name: string;
+  headline: string;
+  promised: string;
+  seen: string[];
+  picture: string[];
+  insight: string | null;
+}
+
+/** A point at which the speed of playing changes. `shown` is the time on the screen in milliseconds. */
+interface Corner { time: number; shown: number; slow: boolean; messages: number }
+
+interface Timeline {
+  corners: Corner[];
+  first: Corner;
+  last: Corner;
+  shown(time: number): number;
+  run(shown: number): number;
+  still(shown: number): number;
+  piece(shown: number): Corner & { from: number };
+}
+
+interface NodeStatus { up: boolean; paused: boolean; role: string; term: number | null; leads: boolean; knows: string[] }
+
+/** A gauge at one time. `past` has its readings until then. */
+interface Reading { kind: GaugeKind; text: string; amount: number; limit: number; past(): FilmGauge['readings'] }
+
+interface Nodes {
+  at(node: number, time: number): NodeStatus;
+  lead(node: number, time: number): number | null;
+  clock(node: number, time: number): string;
+  words(status: NodeStatus): string;
+  readings(node: number, time: number): Reading[];
+  longestQueue(time: number): number;
+}
+
+interface Ring {
+  svg: SVGElement;
+  chosen: number;
+  places: Point[] | undefined;
+  resize(width: number, height: number, scale?: number): void;
+  draw(time: number, since: number, slow: boolean): void;
+}
+
+type Point = [x: number, y: number];
+interface Box { x: number; y: number; width: number; height: number }
+
+/** The room of one node. Cells never overlap. The label is below the node's body unless `above` is set. */
+interface Cell extends Box { above: boolean }
+
+/** The groups of nodes that a partition separates, and the nodes that still reach all of them. */
+interface Partition { sides: number[][]; bridges: number[] }
+
+/** The positions of everything but messages. `em` is the size of text, and `radius` half the height of a node's body. */
+interface Layout { em: number; radius: number; cells: Cell[]; places: Point[]; sides: Box[]; partition: Partition | null }
+
+/** One statement in the label of a node. */
+interface Entry {
+  /** Its wordings, the longest first. */
+  texts: string[];
+  style: string;
+  /** If room is short, entries of a lower rank are kept. */
+  rank: number;
+  /** Whether words may be left out in the middle. */
+  elides?: boolean;
+  /** The filled share of a bar behind the text. */
+  bar?: number;
+  /** The true time and a clock's reading, for a dial. */
+  dial?: [time: number, reading: number];
+  /** The points of a curve below the text, each coordinate from 0 to 1. */
+  curve?: Point[];
+}
+
+/** Where the nodes are drawn: half the width of each body, and the boxes that the names of messages must avoid. */
+interface Scenery { layout: Layout; halfWidths: number[]; taken: Box[]; frame: Box }
+
+interface Traffic {
+  draw(scenery: Scenery, time: number, since: number, slow: boolean, still: boolean): void;
+}
+
+/** The parts of `Pessimist` that the files of the picture add. */
+interface PictureParts {
+  Timeline: new (film: Film) => Timeline;
+  Nodes: new (film: Film) => Nodes;
+  Ring: new (film: Film, nodes: Nodes, choose: (node: number) => void) => Ring;
+  Traffic: new (film: Film, ways: SVGElement, dots: SVGElement) => Traffic;
+  LINE: number;
+  fineSpan(micros: number): string;
+  partitionOf(film: Film, links: Link[]): Partition | null;
+  layOut(film: Film, frame: Box, scale: number, partition: Partition | null): Layout;
+  entriesOf(film: Film, nodes: Nodes, node: number, time: number): Entry[];
+  textWidth(text: string, size: number, bold: boolean): number;
+  drawLabel(group: SVGElement, entries: Entry[], room: { width: number; rows: number; em: number; above: boolean }): Box;
+  drawCuts(group: SVGElement, scenery: Scenery, links: Link[]): void;
+}
