@@ -23,12 +23,13 @@ use super::verdicts::breaches;
 use super::{setting, standings};
 use broken::{Alarm, Broken};
 use clocks::ClockSetting;
-use gauges::{Gauge, Gauges, Shown};
+use gauges::{Gauge, Gauges};
 use messages::Message;
 use pessimist_check::{self as check, Ruling, Verdict};
 use pessimist_explain::internal::{Findings, History, Posed, RunIndex, Story};
 use pessimist_explain::{CausalStep, Scene, Standing, StoryInput};
 use pessimist_node::{EventId, SimTime, SortedMap};
+use pessimist_scenario::internal::{Shown, shown};
 use pessimist_scenario::{CheckedRun, RecordedRun, Scenario};
 use pessimist_trace::Trace;
 use serde::Serialize;
@@ -143,7 +144,7 @@ impl Film {
         let statuses = statuses::statuses(opened, &pace, &mut texts);
         let history = History::from_trace(opened.session.trace());
         let (gauges, missing) = measured(scenario, opened, &history, &pace, &mut texts);
-        let all_clocks = shown(scenario).contains(&Shown::Clocks);
+        let all_clocks = shown(scenario).iter().any(|shown| matches!(shown, Shown::Clocks));
         let trace = opened.session.trace();
         let (messages, counts) = messages::messages(trace, &pace);
         let written = opened.session.moments().iter().map(|moment| &scenario.questions[moment.question]);
@@ -227,10 +228,6 @@ fn measured(
     probes::measure_inboxes(&mut *opened.session, &scenario.plan, history, &mut gauges);
     let missing = gauges.missing(shown(scenario));
     (gauges.finish(texts), missing)
-}
-
-fn shown(_: &Scenario) -> &[Shown] {
-    &[]
 }
 
 fn micros(time: SimTime) -> u64 {

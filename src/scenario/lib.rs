@@ -43,6 +43,7 @@ pub use text::{diagnostic, syntax};
 #[doc(hidden)]
 pub mod internal {
     pub use crate::language::file::names_of;
+    pub use crate::language::show::Shown;
     pub use crate::refusals::workload_entry;
     pub use crate::registry::settings::{Setting, readers, settings_of};
     pub use crate::registry::{Declared, Specialiser, with_declared};
@@ -53,6 +54,11 @@ pub mod internal {
     /// Returns the answers that a question offers in its author's words; none if the author wrote none.
     pub fn choices(scenario: &crate::Scenario, question: usize) -> &[Choice] {
         scenario.choices.get(question).map_or(&[], Vec::as_slice)
+    }
+
+    /// Returns the values that the scenario wants the picture to show.
+    pub fn shown(scenario: &crate::Scenario) -> &[Shown] {
+        &scenario.show
     }
 }
 
@@ -115,6 +121,7 @@ pub struct Scenario {
     kinds: KindNames,
     prices: Option<Prices>,
     contacts: Option<Contacts>,
+    show: Vec<internal::Shown>,
     text: Arc<str>,
 }
 
@@ -340,6 +347,7 @@ fn one(name: &str, text: &str, tree: &Node, variants: Vec<String>, variant: Opti
         kinds: resolved.kinds,
         prices: resolved.prices,
         contacts: resolved.contacts,
+        show: resolved.show,
         text: text.into(),
     })
 }

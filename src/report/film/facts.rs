@@ -1,7 +1,8 @@
 //! Fills the gauges that follow from the trace alone: decisions, locks, effects, values, estimates and the operations of clients.
 
-use super::gauges::{Gauges, Kind, Shown};
+use super::gauges::{Gauges, Kind};
 use pessimist_node::{Datum, EventId, Fact, LossReason, NodeId, OperationId, Outcome, SimTime};
+use pessimist_scenario::internal::Shown;
 use pessimist_trace::internal::{bare, side_by_side};
 use pessimist_trace::{EventKind, Trace, operation_words, outcome_words};
 
@@ -86,7 +87,7 @@ impl<'a> Reader<'a, '_> {
             Fact::Unlocked { key, .. } => gauges.set(at, Kind::Lock, key, String::new(), 0),
             Fact::Effect { operation } => self.effect(at, *operation),
             Fact::Stored { key, values }
-                if self.shown.iter().any(|it| matches!(it, Shown::Value(name) if **name == **key)) =>
+                if self.shown.iter().any(|it| matches!(it, Shown::Value(name) if *name.value == **key)) =>
             {
                 gauges.set(at, Kind::Value, key, format!("{key}: {}", values_in_short(values)), 0);
             }
@@ -127,7 +128,10 @@ impl<'a> Reader<'a, '_> {
         let tally = &mut self.tallies[at.1.index()];
         *count += 1;
         tally.effects += 1;
-        let verb = self.shown.iter().find_map(|it| if let Shown::Effects(verb) = it { Some(&**verb) } else { None });
+        let verb = self
+            .shown
+            .iter()
+            .find_map(|it| if let Shown::Effects(verb) = it { Some(verb.value.trim()) } else { None });
         let verb = verb.unwrap_or("done");
         if *count >= tally.most_effects {
             tally.most_effects = *count;

@@ -3,17 +3,8 @@
 use super::{Texts, micros};
 use crate::pace::Pace;
 use pessimist_node::{NodeId, SimTime};
+use pessimist_scenario::internal::Shown;
 use serde::Serialize;
-
-#[derive(PartialEq)]
-#[allow(dead_code)]
-pub enum Shown {
-    Clocks,
-    Value(String),
-    Effects(String),
-    Field(String),
-    Queue(String),
-}
 
 /// What a gauge measures. If room is short, the picture prefers the earlier kinds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -110,9 +101,15 @@ impl<'a> Gauges<'a> {
     pub fn missing(&self, shown: &[Shown]) -> Vec<String> {
         let lacks = |kind, name: &str| !self.by_node.iter().flatten().any(|it| it.kind == kind && it.name == name);
         let describe = |shown: &Shown| match shown {
-            Shown::Value(key) if lacks(Kind::Value, key) => Some(format!("no node reports a value of {key}")),
-            Shown::Field(name) if lacks(Kind::Field, name) => Some(format!("no node has a field {name}")),
-            Shown::Queue(name) if lacks(Kind::Queue, name) => Some(format!("no node has a list or map {name}")),
+            Shown::Value(key) if lacks(Kind::Value, &key.value) => {
+                Some(format!("no node reports a value of {}", key.value))
+            }
+            Shown::Field(name) if lacks(Kind::Field, &name.value) => {
+                Some(format!("no node has a field {}", name.value))
+            }
+            Shown::Queue(name) if lacks(Kind::Queue, &name.value) => {
+                Some(format!("no node has a list or map {}", name.value))
+            }
             _ => None,
         };
         shown.iter().filter_map(describe).collect()

@@ -1,11 +1,12 @@
 //! Fills the gauges that the trace does not have: fields of the nodes' states, and the inboxes of slow nodes. The session repeats the
 //! run for them, so they are read only after the events that a viewer can stop at.
 
-use super::gauges::{Gauges, Kind, Shown};
+use super::gauges::{Gauges, Kind};
 use crate::pace::Pace;
 use pessimist_explain::internal::History;
 use pessimist_kernel::Plan;
 use pessimist_node::{EventId, Fault, NodeId, SimSpan};
+use pessimist_scenario::internal::Shown;
 use pessimist_scenario::{Flight, Session};
 use pessimist_trace::{Trace, Tree};
 
@@ -17,8 +18,8 @@ pub fn measure_fields(session: &mut dyn Session, shown: &[Shown], gauges: &mut G
     let mut fields = vec![(QUEUE, Kind::Queue)];
     for shown in shown {
         match shown {
-            Shown::Field(name) => fields.push((name, Kind::Field)),
-            Shown::Queue(name) => fields.push((name, Kind::Queue)),
+            Shown::Field(name) => fields.push((&name.value, Kind::Field)),
+            Shown::Queue(name) => fields.push((&name.value, Kind::Queue)),
             _ => {}
         }
     }

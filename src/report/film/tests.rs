@@ -1,5 +1,7 @@
 //! Compares films to the runs that they show.
 
+mod picture;
+
 use super::messages::OUTCOMES;
 use super::{Film, Filmed, SAMPLES, Texts, micros};
 use pessimist_node::{Badge, EventId, SimTime, SortedMap, SortedSet};
@@ -7,11 +9,14 @@ use pessimist_scenario::{RecordedRun, Scenario, library};
 use pessimist_trace::{Digest, EventKind, Lines};
 
 fn filmed(name: &str) -> (RecordedRun, Film) {
-    let scenario = Scenario::parse(name, library::find(name).unwrap(), None).unwrap();
-    let runner = pessimist_registry::standard().prepare(&scenario).unwrap();
+    film_of(&Scenario::parse(name, library::find(name).unwrap(), None).unwrap())
+}
+
+fn film_of(scenario: &Scenario) -> (RecordedRun, Film) {
+    let runner = pessimist_registry::standard().prepare(scenario).unwrap();
     let mut opened = runner.open(scenario.plan.seed, Lines::Digest(Digest::default()), &mut |_, _| true).unwrap();
     let film = Film::new(Filmed {
-        scenario: &scenario,
+        scenario,
         opened: &mut opened,
         rulings: &[],
         judge: None,

@@ -5,12 +5,13 @@ use super::contacts::ContactsText;
 use super::decode::decode;
 use super::prices::PricesText;
 use super::schema::{At, File, GuessEntry};
+use super::show::Shown;
 use crate::text::diagnostic::{Checked, Mistake};
 use crate::text::syntax::{Kind, Node};
 use serde::de::{self, DeserializeOwned, Visitor};
 use std::sync::LazyLock;
 
-const LATER: &[&str] = &["contacts", "prices"];
+const LATER: &[&str] = &["contacts", "prices", "show"];
 const LATER_IN_GUESS: &[&str] = &["choices"];
 
 #[derive(Default)]
@@ -19,6 +20,8 @@ pub struct LaterFields {
     pub contacts: Option<At<ContactsText>>,
     /// The prices of servers and traffic.
     pub prices: Option<At<PricesText>>,
+    /// The values that the picture shows.
+    pub show: Vec<Shown>,
 }
 
 /// Returns the names of all fields that a scenario may have.
@@ -34,7 +37,14 @@ pub fn read(root: &Node) -> Checked<(File, LaterFields)> {
         fields.iter_mut().filter(|field| field.name == "ask").for_each(|ask| remove_from_guesses(&mut ask.value));
     }
     let file = decode(&released).map_err(with_later_fields)?;
-    Ok((file, LaterFields { contacts: later(root, "contacts")?, prices: later(root, "prices")? }))
+    Ok((
+        file,
+        LaterFields {
+            contacts: later(root, "contacts")?,
+            prices: later(root, "prices")?,
+            show: later(root, "show")?.unwrap_or_default(),
+        },
+    ))
 }
 
 fn remove_from_guesses(ask: &mut Node) {

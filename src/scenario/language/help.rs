@@ -101,7 +101,7 @@ WHEN: each fault, operation and question has one of these. No spaces in labels
   after: (event: 131)        a manual branch; optional expect: "n3 ..."
 VARIANTS replace whole fields, or change one setting or one labelled entry:
   {"long": (protocol: (heartbeat: "1s"), faults: {"silence": (lasting: "2s")})}
-OTHER FIELDS, all optional
+OTHER FIELDS, all optional  service: {"n1": "5ms"}  inbox: 1024  events: 1000000
   network: (delay: duplicate: reorder: on_cut: Drop or Hold,
     links: [(from: "n1", to: "n2", loss: 1.0), (between: ("n1", "n2"), ...)],
     sites: {"a": ["n1"], ...}, cables: {"optics": ("a", "b", "5ms"), ...})
@@ -111,7 +111,7 @@ OTHER FIELDS, all optional
     wander: (every: "10s", by: 5, within: 50)
     leap: (at: "10s", how: Repeat)   or Smear("20s") or Step
   disk: (sync: "1ms", mode: Loses)   disks: {"n1": (...)}    sync_holds: Node
-  service: {"n1": "5ms"}   inbox: 1024   events: 1000000
+  show: [Clocks, Value("x"), Field("f"), Queue("f"), Effects("paid")]  on a page
   contacts: {"client": Nearest} or {"c1": "n1"}   whom a client asks first
   workload: [( ... retry: Never (otherwise UntilTimeout), by: Each("client"),
     keys: Uniform(9) or Zipf(keys: 9, exponent: 1) or Hot(keys: 9, share: 0.5))]

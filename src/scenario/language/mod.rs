@@ -10,6 +10,7 @@ pub(super) mod file;
 pub mod help;
 pub mod prices;
 pub mod schema;
+pub(super) mod show;
 pub(super) mod values;
 pub(super) mod variant;
 pub(super) mod wording;

@@ -11,11 +11,13 @@ mod network;
 pub(super) mod prices;
 pub(super) mod rules;
 pub(super) mod schedule;
+mod show;
 pub(super) mod work;
 
 use crate::faults;
 use crate::language::file;
 use crate::language::schema::{Ask, At, Disk, File, SyncHoldsText, When};
+use crate::language::show::Shown;
 use crate::text::diagnostic::{Checked, Mistake, Span};
 use crate::text::syntax::Node;
 use choices::Choice;
@@ -41,6 +43,7 @@ pub struct Resolved {
     pub exploration: Exploration,
     pub prices: Option<Prices>,
     pub contacts: Option<Contacts>,
+    pub show: Vec<Shown>,
 }
 
 /// Resolves a whole scenario after its variant was applied.
@@ -86,7 +89,8 @@ pub fn resolve(root: &Node) -> Checked<Resolved> {
     }
     let exploration = explore::resolve(&names, &plan, &file.explore, &expect, root)?;
     let prices = later.prices.map(|prices| prices::resolve(&plan, &prices)).transpose()?;
-    Ok(Resolved { file, plan, questions, choices, expect, kinds, exploration, prices, contacts })
+    later.show.iter().try_for_each(|shown| show::check(&names, shown))?;
+    Ok(Resolved { file, plan, questions, choices, expect, kinds, exploration, prices, contacts, show: later.show })
 }
 
 fn cluster(file: &File) -> Checked<Cluster> {

@@ -1,0 +1,22 @@
+//! Checks the field `show`. The fields of a node's state are known only in a run, so the picture reports a name that no node has.
+
+use super::names::{Names, not_found};
+use crate::language::show::Shown;
+use crate::text::diagnostic::Checked;
+
+/// Maximum number of characters in the word for an effect, so that it fits next to a node. Our choice.
+const LONGEST_WORD: usize = 16;
+
+pub fn check(names: &Names, shown: &Shown) -> Checked<()> {
+    match (shown, &names.keys) {
+        (Shown::Value(key), Some(keys)) if !keys.contains(&key.value) => {
+            let message = format!("no operation uses the key {:?}", key.value);
+            Err(not_found(key, &message, keys.iter().map(String::as_str)))
+        }
+        (Shown::Effects(word), _) if !(1..=LONGEST_WORD).contains(&word.value.trim().chars().count()) => {
+            let mistake = word.mistake(format!("expected a word of 1 to {LONGEST_WORD} letters for an effect"));
+            Err(mistake.note("Effects(\"charged\") shows  charged 2 times"))
+        }
+        _ => Ok(()),
+    }
+}
