@@ -12,7 +12,9 @@ const SPEEDS = [['0.5', '½×'], ['1', '1×'], ['2', '2×'], ['4', '4×']];
 class Player {
   // `options.judge(number)` answers a question about many runs. `options.why(event)` explains why an event happened.
   // `options.diagram(panel)` draws the space-time diagram. `options.hands` lists the faults that the user can inject,
-  // and `options.act(time, fault, words)` injects one.
+  // and `options.act(time, fault, words)` injects one. `options.moved(time)` is called when the player comes to rest at
+  // a new time of the run. `options.words(text)` returns the nodes that show a text. `options.invite(number)` returns
+  // the address at which a student sees a question.
   constructor(place, film, options = {}) {
     this.place = place;
     this.options = options;
@@ -135,7 +137,7 @@ class Player {
         if (opens && !details.childElementCount) this.explain(details, moment);
         this.seek(this.timeline.shown(moment.time));
       },
-    }, html('time', {}, this.instant(moment.time)), html('span', {}, moment.text));
+    }, html('time', {}, this.instant(moment.time)), html('span', {}, ...this.words(moment.text)));
     entry.text = head.lastChild;
     entry.item = html('li', { class: moment.kind === 'scene' ? { '!': 'bad', '*': 'good' }[moment.mark] ?? '' : moment.kind, hidden: true }, head, details);
     return entry;
@@ -156,6 +158,27 @@ class Player {
       html('button', { type: 'button', onclick: () => { this.pause(); this.seek(this.timeline.shown(time)); } }, html('time', {}, this.instant(time)), html('span', {}, words)),
       note ? html('small', {}, note) : null);
     place.append(html('h3', {}, 'Why?'), html('ol', {}, ...why.map(step)));
+  }
+
+  // Returns the nodes that show a text of the story, the caption or a question.
+  words(text) {
+    return this.options.words?.(text) ?? [text];
+  }
+
+  // Returns the address at which a student sees a question of this run.
+  async invite(number) {
+    if (this.options.invite) return this.options.invite(number);
+    return new URL(`#question=${number}`, location.href).href;
+  }
+
+  // Goes to a question. Questions are numbered from 0, as in the film.
+  ask(number) {
+    const question = this.film.questions[number];
+    if (!question) return false;
+    this.pause();
+    this.answers[number] = null;
+    this.seek(this.timeline.shown(question.time));
+    return true;
   }
 
   // Formats an instant of this run.
@@ -322,6 +345,9 @@ class Player {
     this.drawStory();
     this.drawCaption(time, piece);
     this.drawKnown(time);
+    if (this.playing || !this.begun || time === this.rested) return;
+    this.rested = time;
+    this.options.moved?.(time);
   }
 
   drawStory() {
@@ -361,7 +387,8 @@ class Player {
     const told = asked ? undefined : moments.find(moment => moment.kind === 'question' && this.answers[moment.number] !== null
       && (moment.shown ?? -Infinity) <= time + 1 && time - moment.shown < 4 * film.flight);
     if (told) said = this.revealed(told);
-    this.caption.textContent = said;
+    if (said !== this.said || !this.caption.firstChild) this.caption.replaceChildren(...this.words(said));
+    this.said = said;
     this.caption.classList.toggle('bad', Boolean(isFresh && last.mark === '!' && !told && this.begun));
     this.drawAsked(asked);
   }
@@ -382,7 +409,7 @@ class Player {
       const option = text => html('button', { type: 'button', onclick: () => this.answer(asked, text) }, text);
       const field = html('input', { 'aria-label': 'your answer' });
       const free = html('form', { onsubmit: event => { event.preventDefault(); if (field.value.trim()) this.answer(asked, field.value.trim()); } }, field, html('button', {}, 'Answer'));
-      this.asked.append(html('strong', {}, asked.text), ...(asked.options.length ? asked.options.map(option) : [free]),
+      this.asked.append(html('strong', {}, ...this.words(asked.text)), ...(asked.options.length ? asked.options.map(option) : [free]),
         html('button', { type: 'button', class: 'skip', onclick: () => this.answer(asked, '') }, 'Skip'));
       this.aloud.textContent = `Question: ${asked.text}`;
     } else if (isOver) this.conclude();
