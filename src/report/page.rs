@@ -13,23 +13,36 @@ pub const PLAYER: (&str, &str) = (
         include_str!("page/picture/gauges.js"),
         include_str!("page/picture/links.js"),
         include_str!("page/picture/ring.js"),
+        include_str!("page/votes.js"),
+        include_str!("page/quiz.js"),
+        include_str!("page/poll.js"),
+        include_str!("page/panel.js"),
+        include_str!("page/story.js"),
+        include_str!("page/known.js"),
+        include_str!("page/controls.js"),
+        include_str!("page/screen.js"),
         include_str!("page/player.js"),
     ),
-    concat!(include_str!("page/player.css"), include_str!("page/picture/ring.css")),
+    concat!(
+        include_str!("page/player.css"),
+        include_str!("page/panel.css"),
+        include_str!("page/story.css"),
+        include_str!("page/picture/ring.css"),
+    ),
 );
 
 /// The start of the message that replaces the diagram if there is none.
 const NO_DIAGRAM: &str = "<p style=\"font:16px system-ui;padding:1em\">";
 
-/// Opens the film. Plays it immediately if the address ends with `#play`; `#t=0.993` starts at that second.
+/// Opens the film, and does what the address asks for: `#play`, `#t=0.993` or `#question=0`.
 const OPEN: &str = "\
 const read=id=>JSON.parse(document.getElementById(id).textContent);
 const diagram=panel=>{const root=panel.attachShadow({mode:'open'});root.append(document.getElementById('diagram').content.cloneNode(true));
   if(root.querySelector('svg'))markDiagram(root,read('dots'))};
 const player=new Pessimist.Player(document.getElementById('player'),read('film'),{diagram});
-const wish=new URLSearchParams(location.hash.slice(1));
-if(wish.has('t'))player.seek(player.timeline.shown(wish.get('t')*1e6));
-if(wish.has('play'))player.play();";
+const follow=()=>player.follow(new URLSearchParams(location.hash.slice(1)));
+addEventListener('hashchange',follow);
+follow();";
 
 /// Writes the page. `diagram` is the space-time diagram of the same run, or the reason why there is none.
 pub fn page(film: &Film, diagram: Result<DiagramPart, String>, out: &mut dyn Write) -> io::Result<()> {

@@ -1,0 +1,63 @@
+// The types that the files of the player share. `picture/film.d.ts` has those of the film and the picture.
+
+/** What the page around the player offers to it. Times are microseconds of the run, and questions count from 0. */
+interface PlayerOptions {
+  /** Answers a question about many seeds: the correct option, and the answer in full. */
+  judge?(number: number): Promise<[string, string] | null>;
+  /** Explains why an event happened. */
+  why?(event: number): Promise<Reason[]>;
+  /** Draws the space-time diagram. */
+  diagram?(panel: HTMLElement): void;
+  /** The faults that the user can inject into a node, by the node's state. */
+  hands?: Record<'up' | 'down' | 'paused', Hand[]>;
+  /** Injects a fault. */
+  act?(time: number, fault: string, words: string): void;
+  /** Returns the command that shows the same run in the terminal. */
+  command?(): string;
+  /** Is called when the player comes to rest at a new time. */
+  moved?(time: number): void;
+  /** Returns the nodes that show a text of the story, the caption or a question. */
+  words?(text: string): (Node | string)[];
+  /** Returns the address at which a student sees a question. The default is this page's, with `question=NUMBER` in its hash. */
+  invite?(number: number): string | Promise<string>;
+  /** Draws the QR code of an address. */
+  picture?(address: string): Promise<SVGElement>;
+}
+
+/** The label of a fault's button, the fault in the notation of scenarios, and its words. */
+type Hand = [string, (node: string) => string, string];
+
+/** A step that led to an event: its event, time and description, and its meaning for the rest. */
+type Reason = [number, number, string, string | null];
+
+/** A position on the screen at which the player waits. `rank` orders the stops at one position. */
+interface Stop {
+  kind: 'question' | 'result';
+  number: number;
+  at: number;
+  rank: number;
+}
+
+/** A line of the story. */
+interface Moment {
+  kind: 'scene' | 'question' | 'broken';
+  time: number;
+  text: string;
+  /** `!` for a fault or a broken promise, `*` for a success, `?` for a question. */
+  mark: string;
+  more: string[];
+  spoken: string;
+  part?: string;
+  event?: number;
+  why?: Reason[];
+  /** The number of a question. */
+  number?: number;
+  broken?: Film['broken'][number];
+}
+
+type Attributes = Record<string, string | number | boolean | undefined | ((event: Event) => void)>;
+
+type Player = InstanceType<typeof Pessimist.Player>;
+type Quiz = InstanceType<typeof Pessimist.Quiz>;
+type Story = InstanceType<typeof Pessimist.Story>;
+type Vote = InstanceType<typeof Pessimist.Vote>;

@@ -1,0 +1,71 @@
+// The vote of a class on one question, without a server.
+//
+// Each option has a short code, which follows from the run and the question alone. So a student's phone and the
+// lecturer's page compute the same codes, and students send them through any channel that the class already has.
+'use strict';
+/* global Pessimist */
+Pessimist.Vote = (() => {
+
+// A code has two letters and two digits. Without vowels it spells no word, and without 0 and 1 it is not misread.
+const LETTERS = 'BCDFGHJKLMNPQRSTVWXZ';
+const DIGITS = '23456789';
+const CODES = LETTERS.length ** 2 * DIGITS.length ** 2;
+/** The distance between the codes of two options. It has no factor in common with `CODES`, so no two options share a code. */
+const STRIDE = 7919;
+const CODE_IN_CHAT = new RegExp(`(?<![\\p{L}\\d])([${LETTERS}]{2})([ -]?)([${DIGITS}]{2})(?![\\p{L}\\d])`, 'gu');
+
+/**
+ * Returns the FNV-1a hash of a text.
+ * @param {string} text
+ */
+function hash(text) {
+  return new TextEncoder().encode(text).reduce((sum, byte) => Math.imul(sum ^ byte, 0x01000193) >>> 0, 0x811c9dc5);
+}
+
+/** @param {number} number */
+function spell(number) {
+  let rest = number % CODES;
+  return [LETTERS, LETTERS, DIGITS, DIGITS].map(signs => {
+    const sign = signs[rest % signs.length];
+    rest = Math.floor(rest / signs.length);
+    return sign;
+  }).join('');
+}
+
+return class Vote {
+  /**
+   * @param {Film} film
+   * @param {number} number
+   */
+  constructor(film, number) {
+    const { text, options } = film.questions[number];
+    const identity = hash(JSON.stringify([film.digest, film.seed, number, text, options]));
+    this.options = options;
+    this.codes = options.map((_, option) => spell(identity + option * STRIDE));
+    this.key = `vote ${identity}`;
+    const [chat, ...hands] = Pessimist.recall(this.key)?.split('\0') ?? [''];
+    /** The text that the lecturer has pasted. */
+    this.chat = chat;
+    /** The number of hands that the lecturer has counted for each option. */
+    this.hands = options.map((_, option) => Number(hands[option]) || 0);
+  }
+
+  /** Keeps the vote for a reload of the page. */
+  save() {
+    Pessimist.remember(this.key, [this.chat.replaceAll('\0', ' '), ...this.hands].join('\0'));
+  }
+
+  /** Returns the votes for each option, their sum, and the number of codes in the chat that are not this question's. */
+  tally() {
+    const counts = [...this.hands];
+    let foreign = 0;
+    for (const [, letters, gap, digits] of this.chat.toUpperCase().matchAll(CODE_IN_CHAT)) {
+      const option = this.codes.indexOf(letters + digits);
+      if (option >= 0) counts[option] += 1;
+      // With a gap it is more likely ordinary text, such as "PM 25".
+      else if (!gap) foreign += 1;
+    }
+    return { counts, total: counts.reduce((sum, count) => sum + count, 0), foreign };
+  }
+};
+})();
