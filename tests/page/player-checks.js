@@ -118,6 +118,8 @@ function fitsEveryScreen(visit) {
     visit.load({ text: LONG_QUESTION, options: LONG_OPTIONS, answer: [LONG_OPTIONS[1], LONG_OPTIONS[1]], because: LONG_REASON });
     visit.playOn();
     visit.expectSeen(`a long question at ${screen}`);
+    visit.click('Play');
+    visit.expectSeen(`a long question and its hint at ${screen}`);
     visit.player.quiz.votes[0].hands.fill(12);
     visit.click(LONG_OPTIONS[0]);
     visit.playOn();
@@ -229,7 +231,7 @@ async function votes(lecturer, student) {
     student.click(option);
     const code = student.text('.code');
     student.press(' ');
-    expect(code.length === 4 && !student.player.playing && !/It was|Correct/.test(student.text('body')), 'a short code and no result');
+    expect(code.length === 4 && !student.player.playing && !/It was|Correct|Diagram|Play/.test(student.text('body')), 'a short code, and no way to the result');
     student.click('Change my answer');
     return code;
   };

@@ -1,7 +1,8 @@
 // The slider, the buttons and the keys that move through a run.
 'use strict';
 /* global Pessimist */
-Pessimist.Controls = (() => {
+/* exported PessimistControls */
+const PessimistControls = (() => {
 const { button, html, sign } = Pessimist;
 
 const SPEEDS = [['0.5', '½×'], ['1', '1×'], ['2', '2×'], ['4', '4×']];

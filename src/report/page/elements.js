@@ -1,6 +1,7 @@
 // Functions that all parts of the player use: they create elements of the page, and search and print values.
 'use strict';
-window.Pessimist = (() => {
+/* exported Pessimist */
+var Pessimist = (() => {
 
 /**
  * Creates an element of the page with attributes, text and children. An attribute `onclick` adds a listener.
@@ -126,5 +127,6 @@ function recall(key) {
   }
 }
 
-return { after, button, clock, html, recall, remember, shape, sign, span };
+const elements = { after, button, clock, html, recall, remember, shape, sign, span };
+return /** @type {typeof elements & PictureParts} */ (elements);
 })();

@@ -1,7 +1,8 @@
 // The panel of the chosen node: what it knows, and the faults that the user can inject into it.
 'use strict';
 /* global Pessimist */
-Pessimist.Known = (() => {
+/* exported PessimistKnown */
+const PessimistKnown = (() => {
 const { button, html } = Pessimist;
 
 return class Known {

@@ -1,8 +1,9 @@
 // The panel below the picture: a question with its answers, a student's code, a result, and the verdicts at the end.
 'use strict';
-/* global Pessimist */
-Pessimist.Panel = (() => {
-const { Poll, button, html } = Pessimist;
+/* global Pessimist, PessimistPoll */
+/* exported PessimistPanel */
+const PessimistPanel = (() => {
+const { button, html } = Pessimist;
 
 /** Options with more letters than this get a line each. */
 const SHORT_OPTION = 14;
@@ -85,7 +86,7 @@ return class Panel {
     if (!options.length) return [this.field(number), skip];
     const { counts, total } = player.quiz.votes[number].tally();
     const choices = this.options(options, (label, option) =>
-      button(total ? Poll.bar(label, counts[option], total) : label, () => player.answer(number, label)));
+      button(total ? PessimistPoll.bar(label, counts[option], total) : label, () => player.answer(number, label)));
     return [choices, skip, button('Ask the class', () => player.poll(number), { class: 'quiet' })];
   }
 
@@ -134,7 +135,7 @@ return class Panel {
     const { text, because, isRight } = player.quiz.result(number);
     const { counts, total } = player.quiz.votes[number].tally();
     const bar = (/** @type {string} */ label, /** @type {number} */ option) =>
-      html('div', { class: label === answer?.[0] && 'right' }, Poll.bar(label === answer?.[0] ? `✓ ${label}` : label, counts[option], total));
+      html('div', { class: label === answer?.[0] && 'right' }, PessimistPoll.bar(label === answer?.[0] ? `✓ ${label}` : label, counts[option], total));
     const canJudge = many && !answer && player.options.judge && !player.quiz.judging.has(number);
     return [
       html('p', { class: `verdict ${isRight === undefined ? '' : isRight ? 'right' : 'wrong'}` }, text),

@@ -5,7 +5,7 @@ interface PlayerOptions {
   /** Answers a question about many seeds: the correct option, and the answer in full. */
   judge?(number: number): Promise<[string, string] | null>;
   /** Explains why an event happened. */
-  why?(event: number): Promise<Reason[]>;
+  why?(event: number): Promise<FilmScene['why']>;
   /** Draws the space-time diagram. */
   diagram?(panel: HTMLElement): void;
   /** The faults that the user can inject into a node, by the node's state. */
@@ -27,9 +27,6 @@ interface PlayerOptions {
 /** The label of a fault's button, the fault in the notation of scenarios, and its words. */
 type Hand = [string, (node: string) => string, string];
 
-/** A step that led to an event: its event, time and description, and its meaning for the rest. */
-type Reason = [number, number, string, string | null];
-
 /** A position on the screen at which the player waits. `rank` orders the stops at one position. */
 interface Stop {
   kind: 'question' | 'result';
@@ -49,15 +46,15 @@ interface Moment {
   spoken: string;
   part?: string;
   event?: number;
-  why?: Reason[];
+  why?: FilmScene['why'];
   /** The number of a question. */
   number?: number;
-  broken?: Film['broken'][number];
+  broken?: FilmBroken;
 }
 
 type Attributes = Record<string, string | number | boolean | undefined | ((event: Event) => void)>;
 
-type Player = InstanceType<typeof Pessimist.Player>;
-type Quiz = InstanceType<typeof Pessimist.Quiz>;
-type Story = InstanceType<typeof Pessimist.Story>;
-type Vote = InstanceType<typeof Pessimist.Vote>;
+type Player = InstanceType<typeof PessimistPlayer>;
+type Quiz = InstanceType<typeof PessimistQuiz>;
+type Story = InstanceType<typeof PessimistStory>;
+type Vote = InstanceType<typeof PessimistVote>;

@@ -6,9 +6,9 @@
 //
 // The player stops at a question until it is answered, and at a result for as long as it takes to read.
 'use strict';
-/* global Pessimist */
-Pessimist.Player = (() => {
-const { Controls, Known, Nodes, Panel, Poll, Quiz, Ring, Screen, Story, Timeline, after, button, clock, html } = Pessimist;
+/* global Pessimist, PessimistControls, PessimistKnown, PessimistPanel, PessimistPoll, PessimistQuiz, PessimistScreen, PessimistStory */
+const PessimistPlayer = (() => {
+const { Nodes, Ring, Timeline, after, button, clock, html } = Pessimist;
 
 /** Milliseconds on the screen between the initial position and the first question or fault. */
 const RUN_UP = 2600;
@@ -27,7 +27,7 @@ return class Player {
     this.film = film;
     this.timeline = new Timeline(film);
     this.nodes = new Nodes(film);
-    this.quiz = new Quiz(film, this.timeline);
+    this.quiz = new PessimistQuiz(film, this.timeline);
     /** The answers to each film, so that they are still there when the user returns from another branch. */
     this.quizzes = new WeakMap([[film, this.quiz]]);
     this.at = 0;
@@ -43,10 +43,10 @@ return class Player {
     /** The state at the last drawing. */
     this.drawn = { at: 0, rested: NaN, caption: '', size: '' };
     this.aloud = html('p', { class: 'aloud', 'aria-live': 'polite', 'aria-atomic': true });
-    this.panel = new Panel(this);
-    this.known = new Known(this);
-    this.controls = new Controls(this);
-    this.screen = new Screen(place, { asked: this.panel.asked, ending: this.panel.ending, bar: this.controls.bar }, () => this.fit());
+    this.panel = new PessimistPanel(this);
+    this.known = new PessimistKnown(this);
+    this.controls = new PessimistControls(this);
+    this.screen = new PessimistScreen(place, { asked: this.panel.asked, ending: this.panel.ending, bar: this.controls.bar }, () => this.fit());
     this.tabs = ['Watch', 'Diagram'].map((label, index) => button(label, () => this.showDiagram(index === 1), { role: 'tab' }));
     /** @type {Ring} */
     this.ring;
@@ -70,12 +70,12 @@ return class Player {
     const chosen = time === undefined ? -1 : this.ring?.chosen ?? -1;
     [this.playing, this.isVoter, this.begun] = [false, false, time !== undefined];
     [this.film, this.timeline, this.nodes] = [film, new Timeline(film), new Nodes(film)];
-    this.quiz = this.quizzes.get(film) ?? new Quiz(film, this.timeline);
+    this.quiz = this.quizzes.get(film) ?? new PessimistQuiz(film, this.timeline);
     this.quizzes.set(film, this.quiz);
     this.quiz.read.clear();
     this.ring = new Ring(film, this.nodes, node => this.choose(node));
     this.ring.chosen = chosen < film.nodes.length ? chosen : -1;
-    this.story = new Story(this);
+    this.story = new PessimistStory(this);
     const trouble = this.story.moments.find(moment => moment.kind === 'question' || moment.mark === '!');
     const begin = trouble ? Math.max(0, this.timeline.shown(trouble.time) - RUN_UP) : 0;
     this.at = this.timeline.still(time !== undefined && Number.isFinite(time) ? this.timeline.shown(time) : begin);
@@ -189,6 +189,7 @@ return class Player {
     if (stop?.kind === 'question') {
       this.draw();
       this.panel.point();
+      this.screen.squeeze();
       this.say(`Choose an answer first, or skip. ${this.spoken(stop)}`);
       return;
     }
@@ -436,7 +437,7 @@ return class Player {
       this.draw();
       this.panel.focus();
     };
-    new Poll(this.film.questions[number].text, this.quiz.votes[number], closed).open(this.place, () => this.invite(number), this.options.picture);
+    new PessimistPoll(this.film.questions[number].text, this.quiz.votes[number], closed).open(this.place, () => this.invite(number), this.options.picture);
   }
 
   // --- drawing
@@ -523,3 +524,5 @@ return class Player {
   }
 };
 })();
+
+Object.assign(Pessimist, { Player: PessimistPlayer });

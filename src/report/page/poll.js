@@ -1,7 +1,8 @@
 // The lecturer's view of a vote: the link for the class, the field for its codes, and the bars.
 'use strict';
 /* global Pessimist */
-Pessimist.Poll = (() => {
+/* exported PessimistPoll */
+const PessimistPoll = (() => {
 const { button, html } = Pessimist;
 
 /**

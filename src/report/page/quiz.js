@@ -1,7 +1,8 @@
 // The questions of a film: where the player stops for them and for their results, and what the user has answered.
 'use strict';
-/* global Pessimist */
-Pessimist.Quiz = (() => {
+/* global PessimistVote */
+/* exported PessimistQuiz */
+const PessimistQuiz = (() => {
 
 /** Positions on the screen that differ by fewer milliseconds than this are the same place. */
 const SAME_PLACE = 2;
@@ -41,7 +42,7 @@ return class Quiz {
     this.judging = new Set();
     /** The questions whose seeds finished after the user had gone on. Their results come at the end. @type {Set<number>} */
     this.late = new Set();
-    this.votes = film.questions.map((_, number) => new Pessimist.Vote(film, number));
+    this.votes = film.questions.map((_, number) => new PessimistVote(film, number));
   }
 
   /** Returns all stops in order. At one place, a result of an earlier question comes first, then questions, then their results. */

@@ -4,7 +4,8 @@
 // to a least height; after that the panel hides the title and makes its text smaller.
 'use strict';
 /* global Pessimist */
-Pessimist.Screen = (() => {
+/* exported PessimistScreen */
+const PessimistScreen = (() => {
 const { html, recall, remember } = Pessimist;
 
 /** The largest window with text of 16 px. In a larger one, the text grows with the window. */
@@ -32,7 +33,7 @@ return class Screen {
     this.place = place;
     this.asked = asked;
     this.scale = 1;
-    this.isLarge = new URLSearchParams(location.hash.slice(1)).has('large') || recall('large') === 'true';
+    this.isLarge = recall('large') ? recall('large') === 'true' : new URLSearchParams(location.hash.slice(1)).has('large');
     this.header = html('header');
     this.stage = html('div', { class: 'stage' });
     this.clock = html('span', { class: 'clock' });

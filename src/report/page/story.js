@@ -1,7 +1,8 @@
 // The story of a run: the list of its moments, their explanations, their marks on the slider, and the caption.
 'use strict';
 /* global Pessimist */
-Pessimist.Story = (() => {
+/* exported PessimistStory */
+const PessimistStory = (() => {
 const { button, html, span } = Pessimist;
 
 const RANKS = { scene: 0, question: 1, broken: 2 };

@@ -4,7 +4,8 @@
 // lecturer's page compute the same codes, and students send them through any channel that the class already has.
 'use strict';
 /* global Pessimist */
-Pessimist.Vote = (() => {
+/* exported PessimistVote */
+const PessimistVote = (() => {
 
 // A code has two letters and two digits. Without vowels it spells no word, and without 0 and 1 it is not misread.
 const LETTERS = 'BCDFGHJKLMNPQRSTVWXZ';
