@@ -139,7 +139,9 @@ function fitsEveryScreen(visit) {
 /** @param {Visit} visit */
 function asksAndTells(visit) {
   visit.load({});
-  visit.playOn();
+  visit.click('Play');
+  visit.player.tick(visit.player.quiz.stops()[0].at - visit.player.at - 1);
+  expect(visit.find('.asked strong') && visit.find('.node.down'), 'the crash in the picture, also if a frame ends just short of its question');
   expect(/CRASH.*Question: Who\?/is.test(visit.find('.aloud').textContent), 'the crash and then the question in the live region');
   expect(!/n2 LEADS/.test(visit.text('.story')) && visit.all('.marks .good:not([hidden])').length <= 1, 'no sign of the answer yet');
   visit.click('Play');

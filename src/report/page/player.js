@@ -159,9 +159,9 @@ return class Player {
 
   // --- time
 
-  /** Returns the time of the run at this position. */
+  /** Returns the time of the run at this position. Just short of a stop, it is the stop's time. */
   time() {
-    return Math.round(this.timeline.run(this.at));
+    return Math.round(this.timeline.run(Math.max(this.at, this.stop()?.at ?? 0)));
   }
 
   /** Returns the question or the result at which the player waits. @returns {Stop | undefined} */
@@ -229,6 +229,7 @@ return class Player {
       }
     }
     const stop = this.stop();
+    this.at = Math.max(this.at, stop?.at ?? 0);
     // A class discusses its vote for as long as it likes.
     const needsUser = stop && (stop.kind === 'question' || quiz.votes[stop.number].tally().total > 0);
     if (needsUser || this.isOver()) this.playing = false;
@@ -306,7 +307,7 @@ return class Player {
     const { timeline, story, quiz } = this;
     const all = [0, timeline.last.shown, ...positions, ...story.moments.map(moment => timeline.shown(moment.time)), ...quiz.stops().map(stop => stop.at)];
     const sorted = all.map(at => timeline.still(at)).sort((a, b) => a - b);
-    const beyond = after(sorted, this.time() + way / 2, at => timeline.run(at));
+    const beyond = after(sorted, timeline.run(this.at) + way / 2, at => timeline.run(at));
     const next = sorted[way > 0 ? beyond : beyond - 1];
     if (next !== undefined) this.seek(next);
   }

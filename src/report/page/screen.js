@@ -13,7 +13,9 @@ const LAPTOP = { width: 1366, height: 768 };
 /** The factor by which the switch enlarges the text. */
 const LARGE = 1.3;
 /** The least width for the story beside the picture, and for the panel beside the picture, in pixels at scale 1. */
-const WIDE = 860, FLAT = 560;
+const WIDE = 680, FLAT = 560;
+/** The least ratio of width to height for the story beside the picture. An upright tablet has less. */
+const UPRIGHT = 0.9;
 /** The least height for the panel below the picture, in pixels at scale 1. */
 const TALL = 460;
 /** The least share of the window that the page must leave. With less, the player takes a whole window, and the page scrolls. */
@@ -75,7 +77,7 @@ return class Screen {
     const room = Math.floor((left >= LEAST_SHARE * clientHeight ? left : clientHeight) - parseFloat(getComputedStyle(place).paddingBottom));
     const [width, height] = [place.clientWidth / this.scale, room / this.scale];
     place.style.setProperty('--room', `${room}px`);
-    place.dataset.layout = height < TALL && width >= FLAT ? 'flat' : width >= WIDE ? 'wide' : 'narrow';
+    place.dataset.layout = height < TALL && width >= FLAT ? 'flat' : width >= Math.max(WIDE, UPRIGHT * height) ? 'wide' : 'narrow';
     this.squeeze();
   }
 
@@ -95,13 +97,13 @@ return class Screen {
   }
 
   /**
-   * Scrolls as little as possible to show a part. Unlike `scrollIntoView`, it leaves a page around the player's frame alone.
+   * Scrolls a part to the bottom of the window, if it is not fully visible. Unlike `scrollIntoView`, it leaves a page around the player's frame alone.
    * @param {HTMLElement} [part]
    */
   reveal(part = this.main) {
     const { top, bottom } = part.getBoundingClientRect();
     const below = bottom - document.documentElement.clientHeight;
-    if (top < -1 || below > 1) scrollBy({ top: Math.min(top, Math.max(below, 0)), behavior: 'instant' });
+    if (top < -1 || below > 1) scrollBy({ top: Math.min(top, below), behavior: 'instant' });
   }
 };
 })();
