@@ -1,5 +1,6 @@
 // The label of a node: what it says at a time, and how that fits into the node's cell as text, bars, dials and curves.
 'use strict';
+/* global Pessimist */
 Object.assign(Pessimist, (() => {
 const { LINE, clock, fineSpan, shape } = Pessimist;
 
@@ -66,9 +67,12 @@ function entriesOf(film, nodes, node, time) {
   const entries = readings.map(reading => gaugeEntry(reading, nodes, time));
   if (status.up) entries.push(...clockEntries(film, nodes.lead(node, time), time));
   entries.sort((a, b) => a.rank - b.rank);
-  // These gauges take the place of the node's first phrase, and so do the requests of a client.
+  // These gauges take the place of the node's first phrase, and so do the requests of a client. A node's own queue leaves room for
+  // its second phrase.
   const isTold = film.nodes[node][1] === 'client' || readings.some(({ kind }) => ['value', 'field', 'queue'].includes(kind));
-  if (status.knows.length && !isTold) entries.push({ texts: [status.knows[0]], style: 'knows', rank: RANKS.knows });
+  const hasOwnQueue = readings.some(({ kind, limit }) => kind === 'queue' && !limit);
+  const phrase = hasOwnQueue ? status.knows[1] : isTold ? undefined : status.knows[0];
+  if (phrase) entries.push({ texts: [phrase], style: 'knows', rank: RANKS.knows });
   const words = nodes.words(status);
   if (words && words !== film.nodes[node][0]) {
     const isTelling = !status.up || status.paused || status.leads || status.role.endsWith('candidate');
@@ -144,7 +148,7 @@ function fitClock(entry, { width, em }, rows) {
   /** @type {[number, string[]][]} */
   const forms = [[2, [reading, error]], [2, [reading, shortError]], [1, [error]], [1, [shortError]]];
   // The size of a dial depends on the room and not on the text, so that the dials of a picture are alike.
-  if (width > 13 * em) forms.unshift([3, [reading, error]]);
+  if (width > 13 * em && rows >= 5) forms.unshift([3, [reading, error]]);
   const fitted = forms.map(([height, lines]) => {
     // All digits count as zeros, so that the dial stands still while they change.
     const widest = Math.max(...lines.map(line => textWidth(line.replace(/\d/g, '0'), em, true)));

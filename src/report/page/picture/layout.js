@@ -1,6 +1,7 @@
 // Gives each node a cell of the picture: in a ring, or side by side with its own group during a partition. Cells do not overlap, and
 // a node draws only within its cell, so no two labels can collide.
 'use strict';
+/* global Pessimist */
 Object.assign(Pessimist, (() => {
 
 // The height of a line of text and of a node's body, and the width of a comfortable label, in units of the text's size.
@@ -123,7 +124,7 @@ function arrange(film, members, shapes, box, wish, cells) {
  */
 function arrangeSides(film, { sides, bridges }, frame, wish, cells) {
   const [wall, margin] = [1.3 * wish.em, 0.3 * wish.em];
-  const below = bridges.length ? Math.min(0.8 * wish.height, frame.height * 0.28) : 0;
+  const below = bridges.length ? Math.min((BODY + 2 * LINE + 0.4) * wish.em, frame.height * 0.28) : 0;
   const weights = sides.map(side => Math.max(side.length, 1.4) ** 0.6);
   const unit = (frame.width - wall * (sides.length - 1)) / weights.reduce((sum, weight) => sum + weight);
   let x = frame.x;
@@ -168,9 +169,11 @@ function layOut(film, frame, scale, partition) {
   // Text is as large as leaves room for a whole label, but stays readable as long as a name and one line fit.
   const trial = attempt(14 * scale).cells;
   const least = Math.min(12 * scale + 4 * (scale - 1), fitting(trial, 4, 3.2));
-  const em = clamp(fitting(trial, film.clocks.length ? 11.5 : 9, BODY + Math.min(lines, 5) * LINE), least, 18 * scale);
+  // Bridges make do with less, so that they do not shrink the sides.
+  const main = (/** @type {Cell[]} */ cells) => cells.filter((_, node) => !partition?.bridges.includes(node));
+  const em = clamp(fitting(main(trial), film.clocks.length ? 11.5 : 9, BODY + Math.min(lines, 5) * LINE), least, Math.min(18 * scale, fitting(trial, 4, 3.2)));
   const { cells, sides } = attempt(em);
-  const lowest = Math.min(...cells.map(cell => cell.height));
+  const lowest = Math.min(...main(cells).map(cell => cell.height), ...cells.map(cell => cell.height + 2 * LINE * em));
   const radius = clamp((lowest - (Math.min(lines, 4) * LINE + 0.4) * em) / 2, 0.85 * em, BODY / 2 * em);
   /** @type {Point[]} */
   const places = cells.map(cell => [cell.x + cell.width / 2, cell.above ? cell.y + cell.height - radius : cell.y + radius]);

@@ -1,5 +1,6 @@
 // Draws what is between the nodes: messages, cut links, and the walls of a partition.
 'use strict';
+/* global Pessimist */
 Object.assign(Pessimist, (() => {
 const { after, shape, textWidth } = Pessimist;
 
@@ -160,7 +161,7 @@ class Traffic {
   draw(scenery, time, since, slow, still) {
     const { em } = scenery.layout;
     const [taken, named] = [[...scenery.taken], new Set()];
-    const [ways, dots] = /** @type {SVGElement[][]} */ ([[], []]);
+    const [ways, dots, names] = /** @type {SVGElement[][]} */ ([[], [], []]);
     // Ways that come and go quickly would flicker.
     for (const { sent, from, to, kind, share, isLost, hasFailed } of still && !slow ? [] : this.visible(since, time)) {
       const colour = COLOURS[kind % COLOURS.length];
@@ -177,10 +178,10 @@ class Traffic {
       const name = named.has(batch) || named.size >= MOST_NAMED ? null : nameAt(this.film.kinds[kind], [cx, cy], scenery, taken);
       if (!name) continue;
       named.add(batch);
-      dots.push(name);
+      names.push(name);
     }
     this.ways.replaceChildren(...ways);
-    this.dots.replaceChildren(...dots);
+    this.dots.replaceChildren(...dots, ...names);
   }
 }
 

@@ -1,5 +1,6 @@
 // Draws one moment of a run: the nodes with their labels, what is between them, and a headline about broken promises and cuts.
 'use strict';
+/* global Pessimist */
 Object.assign(Pessimist, (() => {
 const { LINE, Traffic, after, clock, drawCuts, drawLabel, entriesOf, layOut, partitionOf, shape, textWidth } = Pessimist;
 
@@ -9,7 +10,8 @@ const REDUCED_MOTION = matchMedia('(prefers-reduced-motion: reduce)');
 class Figure {
   /** @param {Film} film @param {number} node @param {SVGElement} parent @param {(node: number) => void} choose */
   constructor(film, node, parent, choose) {
-    [this.name, this.group] = film.nodes[node];
+    this.name = film.nodes[node][0];
+    this.group = film.nodes[node][1];
     this.whole = shape('g', { tabindex: 0, role: 'button' }, parent);
     this.halo = shape('rect', { class: 'halo' }, this.whole);
     this.body = shape('rect', { class: 'body' }, this.whole);
@@ -174,10 +176,12 @@ class Ring {
     const past = this.film.alarms.filter(alarm => alarm.time <= time).sort((a, b) => b.time - a.time);
     const fresh = past.filter(alarm => moment <= alarm.until).map(alarm => alarm.name);
     if (fresh.length) return ['alarm', [`Broken: ${fresh.join(', ')}`, `Broken: ${fresh[0]}`, 'A promise is broken']];
-    if (this.film.missing.length) return ['notice', [`show: ${this.film.missing[0]}`, this.film.missing[0], 'show: a value is missing']];
+    // Only the end shows that no node ever has a value.
+    const [[missing], end] = [this.film.missing, this.film.pace[this.film.pace.length - 1][0]];
+    if (missing && time >= end) return ['notice', [`show: ${missing}`, missing, 'show: a value is missing']];
     if (this.links?.length) return ['notice', cutWords(this.film, this.links, this.scenery?.layout.partition ?? null)];
     if (!past.length) return ['notice', []];
-    const when = clock(past[0].time, this.film.pace[this.film.pace.length - 1][0]);
+    const when = clock(past[0].time, end);
     return ['notice', [`Broken at ${when}: ${past[0].name}`, `A promise was broken at ${when}`]];
   }
 

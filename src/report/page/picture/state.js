@@ -1,5 +1,6 @@
 // The state of a recorded run at any time: the position on the screen, and the nodes.
 'use strict';
+/* global Pessimist */
 Object.assign(Pessimist, (() => {
 const { after, span } = Pessimist;
 
