@@ -28,7 +28,7 @@ use messages::Message;
 use pessimist_check::{self as check, Ruling, Verdict};
 use pessimist_explain::internal::{Findings, History, Posed, RunIndex, Story};
 use pessimist_explain::{CausalStep, Scene, Standing, StoryInput};
-use pessimist_node::{EventId, SimTime, SortedMap};
+use pessimist_node::{EventId, NodeId, SimTime, SortedMap};
 use pessimist_scenario::internal::{Shown, shown};
 use pessimist_scenario::{CheckedRun, RecordedRun, Scenario};
 use pessimist_trace::Trace;
@@ -228,6 +228,10 @@ fn measured(
     probes::measure_inboxes(&mut *opened.session, &scenario.plan, history, &mut gauges);
     let missing = gauges.missing(shown(scenario));
     (gauges.finish(texts), missing)
+}
+
+fn is_client(trace: &Trace, node: NodeId) -> bool {
+    trace.cluster().group_of(node).name == "client"
 }
 
 fn micros(time: SimTime) -> u64 {

@@ -173,7 +173,10 @@ impl Replica {
     pub fn knows(&self) -> Vec<String> {
         let values = |first: usize| self.disk.log[first..].iter().map(|record| words::value(&record.value));
         vec![
-            format!("log: {}", words::last_few(self.disk.log.len(), values)),
+            match self.disk.log.len() {
+                0 => "empty log".to_owned(),
+                length => format!("log: {}", words::last_few(length, values)),
+            },
             format!("committed to {}", self.disk.high),
         ]
     }

@@ -185,7 +185,11 @@ impl Node for TaskPool {
         match self {
             TaskPool::Master(master) => vec![
                 format!("{} waiting, {} running", master.queue.len(), master.running.len()),
-                format!("idle: {}", words::names(cluster, master.idle.iter())),
+                if master.idle.is_empty() {
+                    "no worker is idle".to_owned()
+                } else {
+                    format!("idle: {}", words::names(cluster, master.idle.iter()))
+                },
             ],
             TaskPool::Worker { task: Some((task, left)), .. } if *left > 0 => {
                 vec![format!("task {}, {left} pieces left", task.0)]

@@ -1,6 +1,7 @@
 //! Fills the gauges that follow from the trace alone: decisions, locks, effects, values, estimates and the operations of clients.
 
 use super::gauges::{Gauges, Kind};
+use super::is_client;
 use pessimist_node::{Datum, EventId, Fact, LossReason, NodeId, OperationId, Outcome, SimTime};
 use pessimist_scenario::internal::Shown;
 use pessimist_trace::internal::{bare, side_by_side};
@@ -118,7 +119,7 @@ impl<'a> Reader<'a, '_> {
 
     /// Shows an operation at a client. Other nodes that receive operations have more important things to show.
     fn request(&mut self, at: (SimTime, NodeId), text: String, has_failed: bool) {
-        if self.trace.cluster().group_of(at.1).name == "client" {
+        if is_client(self.trace, at.1) {
             self.gauges.set(at, Kind::Request, "", text, u64::from(has_failed));
         }
     }

@@ -2,6 +2,7 @@
 //! run for them, so they are read only after the events that a viewer can stop at.
 
 use super::gauges::{Gauges, Kind};
+use super::is_client;
 use crate::pace::Pace;
 use pessimist_explain::internal::History;
 use pessimist_kernel::Plan;
@@ -10,7 +11,7 @@ use pessimist_scenario::internal::Shown;
 use pessimist_scenario::{Flight, Session};
 use pessimist_trace::{Trace, Tree};
 
-/// The name of a field that is shown as a queue even if the scenario does not ask for it.
+/// The name of a field that is shown as a queue, except at clients, even if the scenario does not ask for it.
 const QUEUE: &str = "queue";
 
 /// Shows the fields that the scenario asks for, and queues.
@@ -25,7 +26,7 @@ pub fn measure_fields(session: &mut dyn Session, shown: &[Shown], gauges: &mut G
     }
     let nodes: Vec<NodeId> = session.trace().cluster().ids().collect();
     let mut has_queue = |node: &NodeId| {
-        let boot = session.trace().events_of(*node).next();
+        let boot = session.trace().events_of(*node).next().filter(|_| !is_client(session.trace(), *node));
         boot.and_then(|boot| session.state(boot, *node)).is_some_and(|state| find(&state, QUEUE).is_some())
     };
     let nodes: Vec<NodeId> = nodes.into_iter().filter(|node| fields.len() > 1 || has_queue(node)).collect();
@@ -33,7 +34,7 @@ pub fn measure_fields(session: &mut dyn Session, shown: &[Shown], gauges: &mut G
         let time = session.trace().record(event).time();
         for node in &nodes {
             let state = session.state(event, *node);
-            for (name, kind) in &fields {
+            for (name, kind) in &fields[usize::from(is_client(session.trace(), *node))..] {
                 let label = name.replace('_', " ");
                 let value = state.as_ref().and_then(|state| find(state, name));
                 match (value, value.and_then(|value| value.content().count())) {

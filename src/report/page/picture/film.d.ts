@@ -139,8 +139,8 @@ interface Entry {
   curve?: Point[];
 }
 
-/** Where the nodes are drawn: half the width of each body, and the boxes that the names of messages must avoid. */
-interface Scenery { layout: Layout; halfWidths: number[]; taken: Box[]; frame: Box }
+/** Where the nodes are drawn: half the width of each body, and the boxes that the names of messages must avoid. `cut` has links as `1,2`. */
+interface Scenery { layout: Layout; halfWidths: number[]; taken: Box[]; frame: Box; cut: Set<string> }
 
 interface Traffic {
   draw(scenery: Scenery, time: number, since: number, slow: boolean, still: boolean): void;

@@ -16,13 +16,19 @@ const LONGEST_LIMIT = 100;
 const CURVE = 40;
 const TURN = 60e6;
 
+/** Returns the length of a queue that fills its bar: 10, 30, 100, 300 and so on. @param {number} longest */
+function fullBar(longest) {
+  const power = 10 ** Math.ceil(Math.log10(Math.max(longest, 10)));
+  return power > 10 && longest <= 0.3 * power ? 0.3 * power : power;
+}
+
 /** @param {Reading} reading @param {Nodes} nodes @param {number} time @returns {Entry} */
 function gaugeEntry({ kind, text, amount, limit, past }, nodes, time) {
   const entry = { texts: [text], style: kind, rank: KINDS.indexOf(kind), elides: true };
   if (kind === 'queue') {
     const isLimited = limit > 0 && limit <= LONGEST_LIMIT;
     const texts = [...isLimited ? [`${text}: ${amount} of ${limit}`] : [], `${text}: ${amount}`, String(amount)];
-    const bar = Math.min(amount / (isLimited ? limit : Math.max(nodes.longestQueue(time), 10)), 1);
+    const bar = Math.min(amount / (isLimited ? limit : fullBar(nodes.longestQueue(time))), 1);
     return { ...entry, texts, bar, style: limit && amount >= limit ? 'queue alarming' : 'queue' };
   }
   if (kind === 'bound') {
@@ -99,7 +105,7 @@ function textWidth(text, size, bold) {
  * unit or with the word before it.
  * @param {string} text
  */
-const wordsOf = text => text.match(/(?:"[^"]{0,12}"|(?:term|token) (?=\d)|\d (?=m?s\b)|=(?!["[])|[^\s=])*=?\s*/g)?.filter(Boolean) ?? [];
+const wordsOf = text => text.match(/(?:"[^"]{0,12}"|(?:term|token) (?=\d)|\d (?=(?:m?s|times|more)\b)|=(?!["[])|[^\s=])*=?\s*/g)?.filter(Boolean) ?? [];
 
 /**
  * Breaks words into lines. Returns null if they need more than `rows`, or if a word is too wide.

@@ -82,7 +82,7 @@ function drawSides(group, layout) {
 function drawCuts(group, scenery, links) {
   group.replaceChildren();
   if (scenery.layout.partition) return drawSides(group, scenery.layout);
-  const [cut, { em }] = [new Set(links.map(String)), scenery.layout];
+  const { cut, layout: { em } } = scenery;
   for (const [from, to] of links) {
     const isOneWay = !cut.has(`${to},${from}`);
     if (from === to || (!isOneWay && from > to)) continue;
@@ -167,7 +167,9 @@ class Traffic {
       const colour = COLOURS[kind % COLOURS.length];
       const way = wayBetween(scenery, from, to);
       const whole = isLost ? lostAt(scenery.layout, way, from, to) : 1;
-      const reached = !slow || hasFailed ? whole : still ? Math.min(whole, 0.5) : share * whole;
+      // A message that a cut link holds back waits before the cut.
+      const limit = !isLost && scenery.cut.has(`${from},${to}`) ? 0.7 * lostAt(scenery.layout, way, from, to) : 1;
+      const reached = Math.min(!slow || hasFailed ? whole : still ? Math.min(whole, 0.7) : share * whole, limit);
       ways.push(shape('path', { d: stretch(way, 0, reached), stroke: colour }));
       if (!slow) continue;
       const [cx, cy] = way(reached);

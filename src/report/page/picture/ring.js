@@ -84,6 +84,11 @@ class Figure {
  * @param {Film} film @param {Link[]} links @param {Partition | null} partition
  */
 function cutWords(film, links, partition) {
+  if (partition?.bridges.length) {
+    const [names, sides] = [partition.bridges.map(node => film.nodes[node][0]), partition.sides.length > 2 ? 'all' : 'both'];
+    const verb = names.length > 1 ? 'reach' : 'reaches';
+    return [`Partition: only ${names.join(', ')} ${verb} ${sides} sides`, `Partition: the last row reaches ${sides} sides`, 'Partition'];
+  }
   if (partition) return ['Partition: no message crosses the red line', 'Partition'];
   const cut = new Set(links.map(String));
   const words = links.filter(([from, to]) => from < to || !cut.has(`${to},${from}`))
@@ -138,7 +143,8 @@ class Ring {
     const layout = layOut(this.film, frame, scale, partitionOf(this.film, links ?? []));
     this.figures.forEach((figure, node) => figure.place(layout, node));
     this.svg.style.fontSize = `${layout.em}px`;
-    this.scenery = { layout, frame, halfWidths: this.figures.map(figure => figure.halfWidth), taken: [] };
+    const halfWidths = this.figures.map(figure => figure.halfWidth);
+    this.scenery = { layout, frame, halfWidths, taken: [], cut: new Set(links?.map(String)) };
     this.places = layout.places;
     this.links = links;
     drawCuts(this.cuts, this.scenery, links ?? []);
