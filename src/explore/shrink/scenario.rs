@@ -49,7 +49,9 @@ pub fn shrink_unfinished(
 ) -> Node {
     let can_go = |path: &[String]| match path {
         [list, _] => ["workload", "faults"].contains(&list.as_str()),
-        [one] => ["faults", "look", "source", "simplified", "ask", "variants", "prices"].contains(&one.as_str()),
+        [one] => {
+            ["faults", "look", "source", "simplified", "ask", "variants", "prices", "show"].contains(&one.as_str())
+        }
         _ => false,
     };
     let still_fails = |tree: &Node| still_fails(&tree::scenario(tree)?).then_some(());

@@ -44,6 +44,7 @@ fn the_text_contains_every_word_of_the_language() {
         names_of::<WhoWord>(),
         names_of::<ContactWord>(),
         names_of::<Ask>(),
+        names_of::<pessimist_scenario::internal::Shown>(),
         names_of::<Claim>(),
         names_of::<StateWord>(),
         names_of::<Answer>(),
