@@ -38,7 +38,7 @@ async function serveProgram(program, port) {
     },
     receive: (/** @type {number} */ address) => new Uint8Array(simulator.memory.buffer).set(answer, address >>> 0),
   };
-  const simulator = /** @type {Exports} */ ((await WebAssembly.instantiate(program.module, { program: imports })).exports);
+  const simulator = /** @type {Exports} */ ((await WebAssembly.instantiate(program.module, { program: imports, page: { counted() {} } })).exports);
   port.onmessage = ({ data: { number, question } }) => port.postMessage({ reply: JSON.stringify({ number, ...askSimulator(simulator, question) }) });
 }
 

@@ -5,8 +5,8 @@
 // `sandbox-frame.js` runs in the frame; `wasm.js`, `sandbox-modules.js` and `sandbox-worker.js` run in the worker.
 //
 // The code can take over its worker. So the replies are only text, and the page must never use a part of them as markup or as an address.
-/* global downloadSimulator */
-/* exported Sandbox, PROGRAM, downloadText */
+/* global simulatorFile, downloadText */
+/* exported Sandbox, PROGRAM */
 'use strict';
 
 /** The name of the visitor's file, in messages and when it is saved. */
@@ -16,13 +16,6 @@ const SANDBOX_POLICY = "default-src 'none'; script-src 'unsafe-inline' 'unsafe-e
 
 /** Maximum time for one step of the code, and for a sign of life from the frame: our choice. Ticks are counted, so sleep does not count. */
 const [STEP_SECONDS, SILENT_SECONDS, TICKS_PER_SECOND] = [2, 5, 4];
-
-/** Returns a file of this site. @param {string} name */
-async function downloadText(name) {
-  const response = await fetch(name);
-  if (!response.ok) throw new Error(`${name} cannot be loaded: status ${response.status}`);
-  return response.text();
-}
 
 /** The frame. It compiles the simulator once, and starts a worker for each version of the code. */
 class Sandbox {
@@ -50,13 +43,13 @@ class Sandbox {
 
   async #createFrame() {
     const files = ['sandbox-frame.js', 'pessimist.mjs', 'wasm.js', 'sandbox-modules.js', 'sandbox-worker.js'].map(downloadText);
-    const [bytes, script, library, ...worker] = await Promise.all([downloadSimulator().then(response => response.arrayBuffer()), ...files]);
+    const [bytes, script, library, ...worker] = await Promise.all([simulatorFile.bytes(), ...files]);
     const frame = Object.assign(document.createElement('iframe'), { hidden: true, title: 'the sandbox of your code' });
     frame.setAttribute('sandbox', 'allow-scripts');
     frame.srcdoc = `<!DOCTYPE html><meta http-equiv="Content-Security-Policy" content="${SANDBOX_POLICY}"><script>${script}</script>`;
     await new Promise(resolve => document.body.append(Object.assign(frame, { onload: resolve })));
     // A compiled module cannot be passed to another origin.
-    frame.contentWindow?.postMessage({ bytes, library, source: worker.join('\n') }, '*', [bytes]);
+    frame.contentWindow?.postMessage({ bytes, library, source: worker.join('\n') }, '*');
     return frame;
   }
 }

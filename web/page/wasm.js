@@ -1,5 +1,5 @@
-// Loads and calls the simulator's WebAssembly. `web/src/lib.rs` is the other side.
-/* exported downloadSimulator, askSimulator */
+// Calls the simulator's WebAssembly. `web/src/lib.rs` is the other side.
+/* exported askSimulator */
 'use strict';
 
 /**
@@ -12,15 +12,6 @@
  *
  * @typedef {{ answer?: any, broken?: string }} Reply An answer, or the reason why the instance cannot continue.
  */
-
-/** Returns the WebAssembly. The file is compressed; if the server declares this, the browser has already decompressed it. */
-async function downloadSimulator() {
-  const bytes = await (await fetch('pessimist.wasm.gz')).arrayBuffer();
-  const isCompressed = new DataView(bytes).getUint16(0) === 0x1f8b;
-  const stream = new Blob([bytes]).stream();
-  const plain = isCompressed ? stream.pipeThrough(new DecompressionStream('gzip')) : stream;
-  return new Response(plain, { headers: { 'Content-Type': 'application/wasm' } });
-}
 
 /** @param {Exports} simulator @param {object} question @returns {Reply} */
 function askSimulator(simulator, question) {

@@ -1,16 +1,23 @@
 // Runs the built-in protocols in the background, so that a long run never freezes the page. A visitor's code never gets here: see `sandbox.js`.
-/* global downloadSimulator, askSimulator */
+// The first message has the compiled simulator, and all others are requests.
+/* global askSimulator */
 'use strict';
 
 importScripts('wasm.js');
 
 const noProgram = () => { throw new Error('this worker has no program'); };
-const loaded = WebAssembly.instantiateStreaming(downloadSimulator(), { program: { connect: noProgram, ask: noProgram, receive: noProgram } });
+const IMPORTS = {
+  program: { connect: noProgram, ask: noProgram, receive: noProgram },
+  page: { counted: (/** @type {number} */ done, /** @type {number} */ seeds) => postMessage({ counted: [done, seeds] }) },
+};
 
-onmessage = async ({ data: { number, question } }) => {
-  try {
-    postMessage({ number, ...askSimulator(/** @type {Exports} */ ((await loaded).instance.exports), question) });
-  } catch (error) {
-    postMessage({ number, broken: `the simulator cannot be loaded: ${error}` });
-  }
+onmessage = (/** @type {MessageEvent<{ module: WebAssembly.Module }>} */ first) => {
+  const loaded = WebAssembly.instantiate(first.data.module, IMPORTS);
+  onmessage = async ({ data: { number, question } }) => {
+    try {
+      postMessage({ number, ...askSimulator(/** @type {Exports} */ ((await loaded).exports), question) });
+    } catch (error) {
+      postMessage({ number, broken: `the simulator cannot be loaded: ${error}` });
+    }
+  };
 };

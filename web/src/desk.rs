@@ -1,7 +1,7 @@
 //! The requests that the page can send.
 
-use pessimist::check::Ruling;
-use pessimist::node::{EventId, SimTime};
+use pessimist::check::{self, Ruling};
+use pessimist::node::{EventId, Fact, SimTime};
 use pessimist::program::Program;
 use pessimist::report::{Film, Filmed, unfinished_run};
 use pessimist::scenario::{RecordedRun, Registry, Runner, Scenario, library};
@@ -11,6 +11,15 @@ use serde_json::{Value, json};
 
 /// Maximum number of runs that are kept, so that they can be explained and continued.
 const KEPT: usize = 8;
+
+/// The name and the text of the start page's challenge.
+const CHALLENGE: (&str, &str) = ("challenge", include_str!("../challenge.ron"));
+
+#[link(wasm_import_module = "page")]
+unsafe extern "C" {
+    /// Tells the page how many seeds of a question about many runs are done.
+    safe fn counted(done: u32, seeds: u32);
+}
 
 /// A request from the page.
 #[derive(Deserialize)]
@@ -87,8 +96,14 @@ impl Desk {
             Question::Judge { run, question } => {
                 let run = self.at(run)?;
                 let moment = run.opened.session.moments().get(question).ok_or("there is no such question")?;
-                let judge = |seed| run.runner.judge(seed).ok();
-                Ok(json!(Film::answer_from_seeds(&run.scenario.questions[moment.question], &judge)))
+                let question = &run.scenario.questions[moment.question];
+                let check::Question::Judge { seeds, .. } = question else { return Ok(Value::Null) };
+                let judge = |seed| {
+                    // A worker has one thread, so the seeds run in order.
+                    counted(seed as u32, *seeds);
+                    run.runner.judge(seed).ok()
+                };
+                Ok(json!(Film::answer_from_seeds(question, &judge)))
             }
             Question::Diagram { run } => {
                 let Run { scenario, opened, .. } = self.at(run)?;
@@ -126,6 +141,7 @@ impl Desk {
 
     fn run(&mut self, wanted: Wanted) -> Result<Value, String> {
         let text = wanted.text.as_deref().or_else(|| library::find(&wanted.name));
+        let text = text.or((wanted.name == CHALLENGE.0).then_some(CHALLENGE.1));
         let text = text.ok_or_else(|| format!("there is no built-in scenario {:?}", wanted.name))?;
         let scenario = Scenario::parse(&wanted.name, text, wanted.variant.as_deref());
         let mut scenario = scenario.map_err(|mistake| mistake.render(false))?;
@@ -161,6 +177,7 @@ impl Desk {
             explained: false,
             from: SimTime::ZERO,
         });
+        let effects = opened.session.trace().facts().filter(|(.., fact)| matches!(fact, Fact::Effect { .. })).count();
         let answer = json!({
             "run": self.runs.len(),
             "film": film,
@@ -169,6 +186,7 @@ impl Desk {
             "variants": scenario.variants,
             "deeds": deeds,
             "done": done,
+            "effects": effects,
         });
         if let Some(old) = self.runs.len().checked_sub(KEPT) {
             self.runs[old] = None;
@@ -182,7 +200,5 @@ impl Desk {
 fn listed(name: &str) -> Option<Value> {
     let scenario = Scenario::parse(name, library::find(name)?, None).ok()?;
     let is_search = name.contains("/search");
-    (!is_search).then(
-        || json!({ "name": name, "title": scenario.title, "look": scenario.look, "variants": scenario.variants }),
-    )
+    (!is_search).then(|| json!({ "name": name, "title": scenario.title, "variants": scenario.variants }))
 }

@@ -1,0 +1,160 @@
+// Connects the buttons and fields of the page to its state in `live.js`, and opens the page.
+/* global $, field, create, PROGRAM, complain, downloadText, drawQrCode, listScenarios, messageOf, notify, openEditor, page, panes, wishFor, withKeys,
+   writeAddress */
+'use strict';
+
+/** The pause in typing after which a protocol runs, and the time between two addresses of a run that plays, in milliseconds. */
+const [TYPING_PAUSE, PLAYING_PAUSE] = [300, 1000];
+
+const EDITED = ', edited';
+
+let typingTimer = 0;
+
+/** Returns whether a run may play although the visitor has not pressed Play. */
+const mayPlay = () => !matchMedia('(prefers-reduced-motion)').matches;
+
+/** Runs the wish that is shown with a change, and without injected faults. @param {Partial<Wish>} change @param {Position} position */
+function vary(change, position = {}) {
+  if (!page.wish) return;
+  const wish = { ...page.wish, deeds: [], ...change };
+  if (page.stage.shown) page.want(wish, position); else page.runCode(wish, position);
+}
+
+/** Runs the texts in the editor. A change of the code keeps the seed and the variant, so that the same case is tried again. */
+function runEdited() {
+  clearTimeout(typingTimer);
+  const [code, text, before] = [panes.code.text, panes.text.text, page.wish];
+  if (!before) return;
+  if (before.code === null) return vary({ text, name: before.text === null ? before.name + EDITED : before.name, seed: null, variant: null });
+  const variant = text.includes(`"${before.variant}"`) ? before.variant : null;
+  page.runCode({ ...before, deeds: [], code, text, variant, seed: text === before.text ? before.seed : null }, { plays: mayPlay() });
+}
+
+async function writeProtocol() {
+  try {
+    const example = async () => ({ ...wishFor('mine.ron'), code: await downloadText('example.mjs'), text: await downloadText('example.ron'), isAllowed: true });
+    page.edit(page.draft ?? await example(), { plays: mayPlay() }, 'push');
+    field('code').setSelectionRange(0, 0);
+    $('code').focus();
+  } catch (error) {
+    complain(messageOf(error));
+  }
+}
+
+/** Copies a link. Browsers allow that only on some pages, so the link is shown if it fails. @param {string} hash */
+async function copyLink(hash) {
+  const address = new URL(hash, location.href).href;
+  try {
+    await navigator.clipboard.writeText(address);
+    notify('The link is in the clipboard.');
+  } catch {
+    showLink(address);
+  }
+}
+
+/** Shows a link as text and as a QR code. @param {string} address */
+async function showLink(address) {
+  field('link').value = address;
+  $('link-picture').replaceChildren();
+  /** @type {HTMLDialogElement} */ ($('sharing')).showModal();
+  field('link').select();
+  $('link-picture').replaceChildren(await drawQrCode(address).catch(messageOf));
+}
+
+/** @param {string} name @param {string} text */
+function save(name, text) {
+  const anchor = create('a', { href: URL.createObjectURL(new Blob([text], { type: 'application/octet-stream' })), download: name });
+  anchor.click();
+  URL.revokeObjectURL(anchor.href);
+}
+
+/** Opens or closes the menu of a narrow screen. @param {boolean} isOpen */
+function openMenu(isOpen) {
+  $('more').ariaExpanded = String(isOpen);
+}
+
+function connectNavigation() {
+  $('scenario').onchange = () => {
+    clearTimeout(typingTimer);
+    page.want(wishFor(field('scenario').value));
+  };
+  $('variant').onchange = () => vary({ variant: field('variant').value || null });
+  $('seed').onchange = () => vary({ seed: Math.min(Math.abs(Math.trunc(+field('seed').value)) || 0, 1e15 - 1) });
+  $('another').onclick = () => vary({ seed: (page.stage.shown?.branch.film.seed ?? page.wish?.seed ?? 0) + 1 }, { plays: true });
+  $('share').onclick = async () => copyLink(page.link() ?? (page.wish ? await writeAddress(page.wish) : ''));
+  $('more').onclick = () => openMenu($('more').ariaExpanded !== 'true');
+  $('variant').addEventListener('change', () => openMenu(false));
+  document.addEventListener('click', ({ target }) => {
+    const element = /** @type {Element} */ (target);
+    if (!element.closest('#more, #tools label')) openMenu(false);
+    if (element.closest('[data-opens=words]')) page.stage.words.open();
+    if (element.closest('[data-opens=protocol]')) writeProtocol();
+    if (element instanceof HTMLDialogElement && element.matches('#words, #sharing')) element.close();
+  });
+  // These links keep the size of the text, and leave the position in the history.
+  for (const link of /** @type {NodeListOf<HTMLAnchorElement>} */ (document.querySelectorAll('#home, #next, #start a[href^="#"]'))) {
+    link.onclick = event => {
+      if (event.ctrlKey || event.metaKey || event.shiftKey) return;
+      event.preventDefault();
+      page.remember();
+      location.hash = withKeys(link.hash, { large: new URLSearchParams(location.hash.slice(1)).get('large') }).replace(/^&/, '');
+      scrollTo(0, 0);
+    };
+  }
+}
+
+function connectChallenge() {
+  $('again').onclick = () => {
+    const { shown } = page.stage;
+    if (shown) page.stage.showBranch(shown.runs.branches[0]);
+  };
+  // The friend sees the run from its beginning, so the link has no position.
+  $('send').onclick = () => showLink(new URL(`${page.stage.shown?.branch.address}&play`, location.href).href);
+  $('copy').onclick = () => navigator.clipboard.writeText(field('link').value).then(() => 'Copied', () => 'Copy it by hand').then(said => { $('copy').textContent = said; });
+  $('copy').hidden = !navigator.clipboard;
+  $('sharing').onclose = () => { $('copy').textContent = 'Copy'; };
+}
+
+function connectEditor() {
+  /** Returns the scenario of the run that is shown, if faults were injected into it. */
+  const withDeeds = () => (page.stage.shown?.branch.wish.deeds.length ? page.stage.shown.branch.written : null);
+  $('edit').onclick = () => {
+    openEditor($('editor').hidden);
+    if ($('editor').hidden) return complain();
+    panes.text.text = withDeeds() ?? page.stage.shown?.branch.text ?? '';
+    $('text').focus();
+  };
+  $('allow').onclick = () => {
+    if (!page.unrun) return;
+    const { wish, position } = page.unrun;
+    page.runCode({ ...wish, isAllowed: true }, { ...position, plays: position.time === undefined && position.question === undefined && mayPlay() });
+  };
+  $('editor').oninput = () => {
+    clearTimeout(typingTimer);
+    if (page.wish?.code !== null) typingTimer = setTimeout(runEdited, TYPING_PAUSE);
+  };
+  $('editor').onsubmit = event => {
+    event.preventDefault();
+    runEdited();
+  };
+  $('editor').onkeydown = event => { if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) runEdited(); };
+  $('undo').onclick = () => {
+    // Safari leaves the focus in the text, and a text that has the focus is not replaced.
+    $('text').blur();
+    if (page.wish) vary(wishFor(page.wish.name.replace(EDITED, '')));
+  };
+  $('save').onclick = () => save('mine.ron', panes.text.text);
+  $('save-scenario').onclick = () => save('mine.ron', (page.unrun ? null : withDeeds()) ?? panes.text.text);
+  $('save-code').onclick = () => save(PROGRAM, panes.code.text);
+}
+
+listScenarios();
+connectNavigation();
+connectChallenge();
+connectEditor();
+addEventListener('hashchange', () => {
+  clearTimeout(typingTimer);
+  page.onAddress();
+});
+setInterval(() => page.stage.shown?.player.playing && page.tick(), PLAYING_PAUSE);
+page.follow().then(() => { document.documentElement.dataset.ready = String(Math.round(performance.now())); });

@@ -1,0 +1,42 @@
+// The types of what the live page uses from scripts that it does not own: the player, the diagram, and `catalog.js`.
+
+/** The parts of a film that the page reads. `src/report/film.rs` writes it. */
+interface LiveFilm {
+  name: string;
+  title: string;
+  seed: number;
+  variant: string | null;
+  digest: string;
+  scenes: { time: number; text: string }[];
+  verdicts: [string, string][];
+  broken: { time: number }[];
+}
+
+/** A label, the fault in the notation of scenarios, and its words. */
+type LiveHand = [string, (node: string) => string, string];
+
+interface LivePlayer {
+  at: number;
+  begun: boolean;
+  playing: boolean;
+  place: HTMLElement;
+  timeline: { run(shown: number): number; shown(time: number): number; last: { shown: number } };
+  load(film: LiveFilm, time?: number): void;
+  seek(shown: number): void;
+  ask(question: number): boolean;
+  play(): void;
+  pause(): void;
+}
+
+declare const Pessimist: { Player: new (place: HTMLElement, film: LiveFilm, options?: object) => LivePlayer };
+declare function markDiagram(root: ShadowRoot, data: unknown): void;
+
+/** `web/record.mjs` writes this. */
+declare const CATALOG: {
+  /** The name and the title of each built-in scenario. */
+  scenarios: [string, string][];
+  /** The files in `runs/`, without `.json`. */
+  recorded: string[];
+  /** The size of the simulator in bytes. */
+  bytes: { packed: number; plain: number };
+};

@@ -1,0 +1,124 @@
+// Connects the player to the run that is shown: its faults, explanations, diagram, words and invitations.
+/* global $, WordList, PROGRAM, CHALLENGE, STOPPED, complain, drawQrCode, isChallenge, listBranches, messageOf, notify, readDrawing, withKeys */
+/* exported Stage */
+'use strict';
+
+/** @type {LiveHand} */
+const CRASH = ['Crash', node => `Crash("${node}")`, 'crashes'];
+
+/** @type {Record<string, LiveHand[]>} The faults that the visitor can inject into a node, by the node's state. */
+const HANDS = {
+  up: [
+    CRASH,
+    ['Pause', node => `Pause("${node}")`, 'is paused'],
+    ['Cut off', node => `Isolate("${node}")`, 'is cut off'],
+    ['Delay its messages', node => `Lag(Around("${node}"), "50ms")`, 'sends and receives everything 50 ms later'],
+    ['Set its clock forward', node => `Clock("${node}", Step("5s"))`, 'has a clock that is 5 s ahead'],
+    ['Heal all links', () => 'Heal(All)', 'and all others are connected again'],
+  ],
+  down: [['Restart', node => `Restart("${node}")`, 'restarts']],
+  paused: [['Resume', node => `Resume("${node}")`, 'resumes'], CRASH],
+};
+
+/** Returns the command that shows the same run in the terminal. @param {Branch} branch */
+function commandFor({ film: { name, seed, variant }, wish: { text, code, deeds } }) {
+  // A stranger's code can forge the film, and the visitor may paste this command into a shell.
+  const word = (/** @type {unknown} */ value) => String(value).replace(/[^\w.-]/g, '_');
+  const options = `${variant ? `--variant ${word(variant)} ` : ''}--seed ${word(seed)}`;
+  if (code !== null) return `pessimist view mine.ron --program ${PROGRAM} ${deeds.length ? '' : options}`.trim();
+  return text !== null || deeds.length > 0 || name === CHALLENGE ? 'pessimist view mine.ron' : `pessimist view ${name} ${options}`;
+}
+
+class Stage {
+  /** @type {{ runs: Runs, branch: Branch, player: LivePlayer } | null} */
+  shown = null;
+  words = new WordList(() => this.shown?.player.pause());
+  /** @type {LivePlayer | null} */
+  #player = null;
+  /** @type {Branch | null} The player asks about its film while it is still being created. */
+  #branch = null;
+  #hands = { ...HANDS };
+  #events;
+
+  /** @param {{ branched(): void, moved(): void }} events */
+  constructor(events) {
+    this.#events = events;
+  }
+
+  /** The player's position in the run, once the visitor has moved it. */
+  get time() {
+    const player = this.shown?.player;
+    return player?.begun ? player.timeline.run(player.at) : undefined;
+  }
+
+  /** @param {Runs} runs @param {Branch} branch @param {number} [time] */
+  show(runs, branch, time) {
+    if (runs !== this.shown?.runs) this.clear();
+    Object.assign(this.#hands, isChallenge(branch.wish) ? { up: [CRASH], down: [], paused: [] } : HANDS);
+    this.#branch = branch;
+    this.#player?.load(branch.film, time);
+    const player = this.#player ??= new Pessimist.Player($('player'), branch.film, this.#options());
+    this.shown = { runs, branch, player };
+    if (time !== undefined && !player.begun) player.seek(player.timeline.shown(time));
+    listBranches(runs.branches, branch, other => this.showBranch(other, player.timeline.run(player.at)));
+    return player;
+  }
+
+  /** Shows another branch of the same run. @param {Branch} branch @param {number} [time] */
+  showBranch(branch, time) {
+    if (this.shown) this.show(this.shown.runs, branch, time);
+    this.#events.branched();
+  }
+
+  clear() {
+    this.#player?.pause();
+    this.shown?.runs.close();
+    this.shown = null;
+  }
+
+  #options() {
+    const current = () => /** @type {Branch} */ (this.#branch);
+    return {
+      hands: this.#hands,
+      picture: drawQrCode,
+      moved: this.#events.moved,
+      words: (/** @type {string} */ text) => this.words.linked(text),
+      command: () => commandFor(current()),
+      invite: (/** @type {number} */ question) => new URL(withKeys(current().address, { question }), location.href).href,
+      why: (/** @type {number} */ event) => this.#attempt(({ runs, branch }) => runs.inquire(branch, { ask: 'why', event }, 'Asking why ..'), []),
+      judge: (/** @type {number} */ question) => this.#attempt(({ runs, branch }) => runs.judge(branch, question), null),
+      diagram: (/** @type {HTMLElement} */ panel) => this.shown && this.#drawDiagram(this.shown, panel.attachShadow({ mode: 'open' })),
+      act: (/** @type {number} */ time, /** @type {string} */ fault, /** @type {string} */ label) => this.#attempt(async ({ runs, branch, player }) => {
+        const injected = await runs.inject(branch, time, fault, label);
+        if (runs !== this.shown?.runs) return;
+        this.showBranch(injected, injected.done);
+        player.play();
+      }, undefined),
+    };
+  }
+
+  /**
+   * Does some work on the run that is shown. If it fails, tells the visitor and returns `otherwise`.
+   * @template T @param {(shown: NonNullable<Stage['shown']>) => Promise<T>} work @param {T} otherwise
+   */
+  async #attempt(work, otherwise) {
+    const { shown } = this;
+    try {
+      return shown ? await work(shown) : otherwise;
+    } catch (error) {
+      if (shown?.runs === this.shown?.runs) (messageOf(error) === STOPPED ? notify : complain)(messageOf(error));
+      return otherwise;
+    }
+  }
+
+  /** @param {NonNullable<Stage['shown']>} shown @param {ShadowRoot} root */
+  async #drawDiagram({ runs, branch }, root) {
+    try {
+      const { markup, data } = await runs.inquire(branch, { ask: 'diagram' }, 'Drawing ..');
+      root.append(readDrawing(markup));
+      markDiagram(root, JSON.parse(data));
+    } catch (error) {
+      root.textContent = messageOf(error);
+    }
+  }
+}

@@ -1,0 +1,83 @@
+// Shows the state of the page in its navigation, editor and messages. `live.js` owns that state.
+/* global $, field, create, Pane, PROGRAM, CHALLENGE, isChallenge */
+/* exported panes, listScenarios, arrange, drawControls, drawOutcome, complain, openEditor */
+'use strict';
+
+const panes = { code: new Pane(field('code')), text: new Pane(field('text')) };
+
+const START_TITLE = document.title;
+
+/** The links to the scenes of the first lecture, and to the challenge that ends it. */
+const LECTURE = [.../** @type {NodeListOf<HTMLAnchorElement>} */ (document.querySelectorAll('a[data-scene]'))];
+
+function listScenarios() {
+  /** @type {Map<string, HTMLOptGroupElement>} */
+  const chapters = new Map();
+  for (const [name, title] of CATALOG.scenarios) {
+    const label = name.split('/')[0];
+    const chapter = chapters.get(label) ?? create('optgroup', { label });
+    chapters.set(label, chapter);
+    chapter.append(new Option(title, name));
+  }
+  const unlisted = create('option', { hidden: true, value: '' }, 'Choose a scenario');
+  $('scenario').replaceChildren(unlisted, new Option('The challenge', CHALLENGE), ...chapters.values());
+}
+
+/** @param {boolean} isOpen */
+function openEditor(isOpen) {
+  $('editor').hidden = !isOpen;
+  $('edit').ariaExpanded = String(isOpen);
+}
+
+/**
+ * Shows the parts of the page that a wish needs, or the start page.
+ * @param {Wish | null} wish @param {Branch | null} shown There is none before a visitor's code has run for the first time.
+ */
+function arrange(wish, shown) {
+  const { classList } = document.body;
+  const writes = Boolean(wish && wish.code !== null), waits = writes && !wish?.isAllowed;
+  if (writes !== classList.contains('writes') || !wish) openEditor(writes);
+  classList.toggle('writes', writes);
+  classList.toggle('starts', !wish);
+  classList.toggle('challenges', Boolean(wish && isChallenge(wish)));
+  classList.remove('opens');
+  if (!waits && document.activeElement === $('allow')) $('code').focus({ preventScroll: true });
+  $('consent').hidden = !waits;
+  $('player').hidden = !shown;
+  if (!shown) $('branches').hidden = true;
+  document.title = shown ? `${shown.film.title}: Pessimist` : START_TITLE;
+}
+
+/** Sets the fields of the navigation. @param {Wish | null} wish @param {Branch | null} shown */
+function drawControls(wish, shown) {
+  const name = wish && wish.text === null && wish.code === null ? wish.name : '';
+  field('scenario').options[0].text = wish ? 'your own' : 'Choose a scenario';
+  field('scenario').value = name;
+  if (field('scenario').selectedIndex < 0) field('scenario').value = '';
+  field('seed').value = String(shown?.film.seed ?? wish?.seed ?? '');
+  const variants = shown?.variants ?? [];
+  $('variants').hidden = variants.length === 0;
+  $('variant').replaceChildren(new Option('as written', ''), ...variants.map(variant => new Option(variant, variant, false, variant === shown?.film.variant)));
+  const scene = LECTURE.findIndex(link => link.hash === `#s=${name}`);
+  const next = scene < 0 ? undefined : LECTURE[scene + 1];
+  $('next').hidden = !next;
+  if (next) Object.assign($('next'), { href: next.hash, textContent: `Next: ${next.dataset.scene}` });
+}
+
+/** Shows the verdicts, so that the author of a protocol need not wait for the end of the film. @param {LiveFilm} [film] */
+function drawOutcome(film) {
+  const line = (/** @type {string[]} */ [how, text]) => create('span', { className: how === 'broken' ? how : '' }, `${how === 'broken' ? '✕' : '✓'} ${text}`);
+  $('outcome').replaceChildren(...film?.verdicts.map(line) ?? []);
+  if (film) $('outcome').dataset.digest = film.digest;
+}
+
+/** Shows an error, or none, and marks its line in the scenario or in the code. @param {string} message */
+function complain(message = '') {
+  $('wrong').textContent = message;
+  $('wrong').hidden = !message;
+  const [, line = 0, column] = /--> .*:(\d+):(\d+)/.exec(message) ?? [];
+  if (line && !document.body.classList.contains('writes') && !$('editor').hidden) panes.text.goTo(+line, +column); else panes.text.mark(+line);
+  // The innermost call is the last one.
+  const call = message.split(`${PROGRAM}:`).slice(1).at(-1) ?? '';
+  panes.code.mark(line ? 0 : parseInt(call) || 0);
+}

@@ -1,0 +1,97 @@
+// Completes the page in a folder, so that it can play before its simulator has loaded:  node web/record.mjs FOLDER WASM
+//
+// It records the built-in scenarios with the page's own simulator into `runs/`, lists them in `catalog.js`, and copies the book's word list
+// and chapters into `index.html`.
+import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { Worker, isMainThread, workerData } from 'node:worker_threads';
+import { availableParallelism } from 'node:os';
+
+/** @typedef {(request: object) => any} Ask @typedef {{ name: string, variant?: string, isScene: boolean }} Recording */
+
+/** @param {string} path A path below `web/`. */
+const read = path => readFileSync(new URL(path, import.meta.url), 'utf8');
+
+/** @param {Recording} recording */
+const fileOf = ({ name, variant }) => (variant ? `${name}.${variant}` : name);
+
+/** Starts a simulator, which is called in the same way as in the page. @param {WebAssembly.Module} module @returns {Ask} */
+function startSimulator(module) {
+  const askSimulator = new Function(`${read('page/wasm.js')}; return askSimulator`)();
+  const nothing = () => {};
+  const { exports } = new WebAssembly.Instance(module, { program: { connect: nothing, ask: nothing, receive: nothing }, page: { counted: nothing } });
+  return request => {
+    const { answer, broken } = askSimulator(exports, request);
+    if (broken !== undefined || answer?.wrong !== undefined) throw new Error(`${JSON.stringify(request)}: ${broken ?? answer.wrong}`);
+    return answer;
+  };
+}
+
+/** Records a run. The scenes of the lecture also get the answers that need many seeds. @param {Ask} ask @param {Recording} recording @param {string} folder */
+function record(ask, recording, folder) {
+  const made = ask({ ask: 'run', name: recording.name, variant: recording.variant });
+  for (const [number, question] of made.film.questions.entries()) {
+    if (recording.isScene && question.many) question.answer = ask({ ask: 'judge', run: made.run, question: number });
+  }
+  const file = join(folder, 'runs', `${fileOf(recording)}.json`);
+  mkdirSync(dirname(file), { recursive: true });
+  writeFileSync(file, JSON.stringify({ ...made, run: 0 }));
+}
+
+/** @param {string} text */
+const escaped = text => text.replace(/[&<>"]/g, letter => `&#${letter.charCodeAt(0)};`);
+
+/** Returns the entries of the book's word list as markup. */
+function wordList() {
+  return read('../book/src/words.md').split(/^## /m).slice(1).map(entry => {
+    const [, word, forms, text] = /^([a-z ]+)\n\n(?:<!-- forms: ([a-z, ]+) -->\n)?([^<`*[]+)$/.exec(entry) ?? [];
+    if (!word) throw new Error(`book/src/words.md: expected a word in lower case, its forms and plain text, found:\n${entry}`);
+    const attributes = `tabindex="-1" data-anchor="${word.replaceAll(' ', '-')}" data-forms="${[word, ...forms?.split(', ') ?? []].join(',')}"`;
+    return `<div ${attributes}><dt>${word}</dt><dd>${escaped(text.trim().replace(/\s+/g, ' '))}</dd></div>`;
+  }).join('\n');
+}
+
+/** Returns a link to the first chapter of each part of the book. */
+function chapterList() {
+  const parts = [...read('../book/src/SUMMARY.md').matchAll(/^# (.+)\n\n- \[.+\]\((.+)\.md\)/gm)];
+  return parts.map(([, title, path]) => `<li><a href="book/${path}.html">${escaped(title)}</a></li>`).join('\n');
+}
+
+/** @param {string} folder @param {string} wasm */
+async function complete(folder, wasm) {
+  const html = read('page/index.html');
+  writeFileSync(join(folder, 'index.html'), html.replace('<!-- words -->', wordList).replace('<!-- chapters -->', chapterList));
+
+  const module = new WebAssembly.Module(readFileSync(wasm));
+  /** @type {{ name: string, title: string, variants: string[] }[]} */
+  const scenarios = startSimulator(module)({ ask: 'scenarios' });
+  const scenes = [...html.matchAll(/data-scene="[^"]*" href="#s=([^"]+)"/g)].map(found => found[1]);
+  const names = new Set([...scenes, ...scenarios.map(({ name }) => name)]);
+  const recordings = [...names].flatMap(name => {
+    const isScene = scenes.includes(name);
+    const variants = isScene ? scenarios.find(scenario => scenario.name === name)?.variants ?? [] : [];
+    return [undefined, ...variants].map(variant => ({ name, variant, isScene }));
+  });
+
+  rmSync(join(folder, 'runs'), { recursive: true, force: true });
+  const next = new Int32Array(new SharedArrayBuffer(4));
+  const work = () => new Promise((resolve, reject) => {
+    new Worker(new URL(import.meta.url), { workerData: { module, recordings, folder, next } }).on('exit', resolve).on('error', reject);
+  });
+  await Promise.all(Array.from({ length: Math.min(availableParallelism(), 4) }, work));
+
+  const catalog = {
+    scenarios: scenarios.map(({ name, title }) => [name, title]),
+    recorded: recordings.map(fileOf),
+    bytes: { packed: statSync(join(folder, 'pessimist.wasm.gz')).size, plain: statSync(wasm).size },
+  };
+  writeFileSync(join(folder, 'catalog.js'), `const CATALOG = ${JSON.stringify(catalog)};\n`);
+}
+
+if (isMainThread) {
+  await complete(process.argv[2], process.argv[3]);
+} else {
+  const { module, recordings, folder, next } = workerData;
+  const ask = startSimulator(module);
+  for (let recording; (recording = recordings[Atomics.add(next, 0, 1)]);) record(ask, recording, folder);
+}
