@@ -1,6 +1,6 @@
 //! Tests the live page in a browser. A visitor plays, answers, steps back, crashes a server and edits a scenario, on a wide screen and
-//! on a phone; a student writes a protocol, whose code reaches nothing; a lesson of the book plays its run; and the simulator in the page
-//! computes the same digests as this build.
+//! on a phone; a lecturer follows the teacher's guide, and a class votes; a student writes a protocol, whose code reaches nothing; a lesson of
+//! the book plays its run; and the simulator in the page computes the same digests as this build.
 //!
 //! `bash web/build && cargo test --test page -- --ignored` needs mdBook, Node.js and Chromium. Set `CHROMIUM` if the browser has
 //! another name.
@@ -30,6 +30,9 @@ const RUNS: &[&str] = &[
 
 /// The path below which the page is served, because many hosts do not serve a site at the root.
 const BELOW: &str = "/a/path/";
+
+/// Below this path, the download of the simulator stops halfway and never ends.
+const STALLED: &str = "stalled/";
 
 /// The ways in which `write.js` tries to reach this server, from an ordinary worker and from the sandbox.
 const WAYS: [&str; 9] = ["events", "fetch", "font", "import", "nested", "script", "socket", "worker", "xhr"];
@@ -91,6 +94,12 @@ fn respond(mut stream: &TcpStream, found: Option<(&str, &[u8])>) {
     let _ = stream.write_all(head.as_bytes()).and_then(|()| stream.write_all(body));
 }
 
+/// Sends half of a file. The caller keeps the connection open.
+fn respond_halfway(mut stream: &TcpStream, body: &[u8]) {
+    let head = format!("HTTP/1.1 200 OK\r\nContent-Length: {}\r\nCache-Control: no-store\r\n\r\n", body.len());
+    let _ = stream.write_all(head.as_bytes()).and_then(|()| stream.write_all(&body[..body.len() / 2]));
+}
+
 fn is_root() -> bool {
     Command::new("id").arg("-u").output().is_ok_and(|id| id.stdout == b"0\n")
 }
@@ -115,7 +124,7 @@ fn a_visitor_plays_answers_steps_back_crashes_and_edits() {
         .stderr(Stdio::null())
         .spawn()
         .unwrap_or_else(|error| panic!("{browser} cannot be started: {error}"));
-    let (mut wrong, mut reached) = (Vec::new(), BTreeSet::new());
+    let (mut wrong, mut reached, mut stalled) = (Vec::new(), BTreeSet::new(), Vec::new());
     listener.set_nonblocking(true).unwrap();
     let report = loop {
         let Ok((stream, _)) = listener.accept() else {
@@ -150,7 +159,12 @@ fn a_visitor_plays_answers_steps_back_crashes_and_edits() {
                 let page = Command::new(env!("CARGO_BIN_EXE_pessimist")).args(run).output().unwrap();
                 respond(&stream, Some(("text/html", &page.stdout)));
             }
+            (_, path) if path.strip_prefix(STALLED) == Some("pessimist.wasm.gz") => {
+                respond_halfway(&stream, &std::fs::read(folders[0].join("pessimist.wasm.gz")).unwrap());
+                stalled.push(stream);
+            }
             (_, path) => {
+                let path = path.strip_prefix(STALLED).unwrap_or(path);
                 let kind = match path.rsplit('.').next() {
                     Some("html") => "text/html",
                     Some("css") => "text/css",
@@ -172,11 +186,12 @@ fn a_visitor_plays_answers_steps_back_crashes_and_edits() {
     assert!(wrong.is_empty(), "the page complains:\n{}", wrong.join("\n"));
     assert!(report["errors"][0].is_null(), "{}", report["errors"][0].as_str().unwrap_or_default());
     for name in RUNS {
-        assert_eq!(report["digests"][*name].as_str(), Some(digest(name).as_str()), "{name}");
+        let expected = digest(name);
+        assert_eq!(report["digests"][*name], serde_json::json!({ "simulated": expected, "recorded": expected }), "{name}");
     }
     assert_eq!(reached, WAYS.map(|way| format!("reached/ordinary/{way}")).into());
     let written = &report["written"];
     assert_eq!(written["digest"], digest_of_election(root));
-    println!("usable after {} ms", report["ready"]);
-    println!("a protocol runs {} ms after the last key; its tests take {} ms", written["delay"], written["took"]);
+    println!("milliseconds for each part: {}", report["took"]);
+    println!("a protocol runs {} ms after the last key", written["delay"]);
 }

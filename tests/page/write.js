@@ -1,17 +1,12 @@
 // Writes a protocol in the live page like a student, and tries what a stranger's code can reach. `drive.js` calls it.
 /* exported writeProtocols */
-/* global frame, inside, all, button, until, visible */
+/* global frame, inside, all, button, until, visible, expectEqual, openPage, live, select */
 'use strict';
 
 const served = async (/** @type {string} */ name) => (await fetch(name)).text();
 const digestShown = () => inside('#outcome')?.dataset.digest;
 const markedLine = (/** @type {string} */ pane) => Number(inside(`${pane} .marked`)?.textContent);
 const lineWith = (/** @type {string} */ text, /** @type {string} */ part) => text.split('\n').findIndex(line => line.includes(part)) + 1;
-
-/** @param {string} what @param {unknown} found @param {unknown} expected */
-function expectEqual(what, found, expected) {
-  if (found !== expected) throw new Error(`${what}: expected ${expected}, found ${found}`);
-}
 
 /** Replaces the text of an editor, as typing does. @param {string} selector @param {string} text */
 function type(selector, text) {
@@ -117,8 +112,7 @@ async function tryToEscape(raft) {
 /** Checks that the code of a link runs only after the button, whether the link opens a page or changes its address. @param {string} code */
 async function openLink(code) {
   const [{ hash }, digest] = [frame.contentWindow.location, digestShown()];
-  frame.src = `index.html?stranger${hash}&play`;
-  await until('the page of the link', () => frame.contentWindow.location.search === '?stranger' && frame.contentDocument.documentElement?.dataset.ready);
+  await openPage(`${hash}&play`);
   expectEqual('the code of the link', visible('#code')?.value, code);
   // Nothing else counts as consent: neither an edit, nor another seed, nor a visit to a built-in scenario.
   await until('the list of scenarios', () => inside('#scenario option'));
@@ -126,8 +120,7 @@ async function openLink(code) {
   button('Another seed').click();
   inside('#seed').value = 1;
   inside('#seed').dispatchEvent(new Event('change'));
-  inside('#scenario').value = 'start/two-generals';
-  inside('#scenario').dispatchEvent(new Event('change'));
+  select('#scenario', 'start/two-generals');
   await until('the built-in run', () => visible('.node'));
   button('Write a protocol').click();
   await until('the question', () => visible('#allow'));
@@ -135,7 +128,7 @@ async function openLink(code) {
   if (inside('iframe') || visible('.node')) throw new Error('the code of a link has run before the button was pressed');
 
   frame.contentWindow.location.hash = `${hash}&again`;
-  await until('the link with its fault', () => frame.contentWindow.eval('wanted.deeds.length'));
+  await until('the link with its fault', () => live().wish.deeds.length);
   button('Run the code of this link').click();
   await until('the run of the link', () => visible('.node') && digestShown() === digest);
   frame.contentWindow.location.hash = `${hash}&play`;
@@ -147,9 +140,7 @@ async function openLink(code) {
 /** Returns the digest of the election, and the milliseconds from the last key to its run. */
 async function writeProtocols() {
   const [raft, election] = await Promise.all(['languages/javascript/raft.mjs', 'languages/election.ron'].map(served));
-  Object.assign(frame.style, { width: '1200px', height: '800px' });
-  frame.src = 'index.html?write';
-  await until('the page', () => frame.contentWindow.location.search === '?write' && frame.contentDocument.documentElement?.dataset.ready);
+  await openPage('', [1200, 800]);
   button('Write a protocol').click();
   await until('the example', () => /✓ ReliableDelivery/.test(visible('#outcome')?.textContent));
   // The change that the example suggests breaks its promise. If instances shared a console, they would disagree about the note.
@@ -162,6 +153,13 @@ async function writeProtocols() {
   await until('the election', () => /ElectionSafety/.test(inside('#outcome').textContent));
   const report = { digest: digestShown(), delay: Math.round(performance.now() - typed) };
   await makeMistakes(raft);
+  // The buttons work on the run that is shown, while the editor keeps the code that fails.
+  const seed = +inside('#seed').value;
+  button('Another seed').click();
+  await until('another seed of the last code that worked', () => live().stage.shown.branch.film.seed === seed + 1);
+  await complaint(/has not returned/);
+  select('#seed', String(seed));
+  await until('the first seed', () => live().stage.shown.branch.film.seed === seed);
   await useRun();
   submit(raft);
   await until('the end of the message', () => !visible('#wrong') && !visible('#branches'));

@@ -75,7 +75,7 @@ async function readAddress(hash) {
     throw damaged('a part of it cannot be read');
   }
   if (longParts(wish) < (numberIn(parts, 'parts') ?? 0)) throw damaged('a part of it is missing');
-  if (!['s', 'text', 'seed', 'variant', 'do', 't', 'play', 'question'].some(key => parts.has(key))) throw damaged('it names no scenario');
+  if (!['s', 'text', 'seed', 'variant', 'do', 't', 'play', 'question', 'large'].some(key => parts.has(key))) throw damaged('it names no scenario');
   const seconds = numberIn(parts, 't', /^\d+(\.\d*)?$/);
   /** @type {Position} */
   const position = { time: seconds === undefined ? undefined : Math.round(seconds * 1e6), question: numberIn(parts, 'question'), plays: parts.has('play') };
@@ -94,8 +94,8 @@ async function writeAddress(wish) {
   return `#${parts}`.replaceAll('%2F', '/');
 }
 
-/** Adds the keys that have a value to an address. @param {string} hash @param {Record<string, string | number | null | undefined>} keys */
+/** Adds the keys that have a value to an address. @param {string} hash @param {Record<string, string | number | undefined>} keys */
 function withKeys(hash, keys) {
-  const added = Object.entries(keys).filter(([, value]) => value !== undefined && value !== null);
-  return hash + added.map(([key, value]) => (value === '' ? `&${key}` : `&${key}=${encodeURIComponent(String(value))}`)).join('');
+  const added = Object.entries(keys).filter(([, value]) => value !== undefined);
+  return hash + added.map(([key, value]) => `&${key}=${value}`).join('');
 }

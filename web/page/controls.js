@@ -1,6 +1,5 @@
 // Connects the buttons and fields of the page to its state in `live.js`, and opens the page.
-/* global $, field, create, PROGRAM, complain, downloadText, drawQrCode, listScenarios, messageOf, notify, openEditor, page, panes, wishFor, withKeys,
-   writeAddress */
+/* global $, field, create, PROGRAM, complain, downloadText, drawQrCode, listScenarios, messageOf, openEditor, page, panes, wishFor, writeAddress */
 'use strict';
 
 /** The pause in typing after which a protocol runs, and the time between two addresses of a run that plays, in milliseconds. */
@@ -9,9 +8,6 @@ const [TYPING_PAUSE, PLAYING_PAUSE] = [300, 1000];
 const EDITED = ', edited';
 
 let typingTimer = 0;
-
-/** Returns whether a run may play although the visitor has not pressed Play. */
-const mayPlay = () => !matchMedia('(prefers-reduced-motion)').matches;
 
 /** Runs the wish that is shown with a change, and without injected faults. @param {Partial<Wish>} change @param {Position} position */
 function vary(change, position = {}) {
@@ -27,13 +23,13 @@ function runEdited() {
   if (!before) return;
   if (before.code === null) return vary({ text, name: before.text === null ? before.name + EDITED : before.name, seed: null, variant: null });
   const variant = text.includes(`"${before.variant}"`) ? before.variant : null;
-  page.runCode({ ...before, deeds: [], code, text, variant, seed: text === before.text ? before.seed : null }, { plays: mayPlay() });
+  page.runCode({ ...before, deeds: [], code, text, variant, seed: text === before.text ? before.seed : null }, { plays: true });
 }
 
 async function writeProtocol() {
   try {
     const example = async () => ({ ...wishFor('mine.ron'), code: await downloadText('example.mjs'), text: await downloadText('example.ron'), isAllowed: true });
-    page.edit(page.draft ?? await example(), { plays: mayPlay() }, 'push');
+    page.edit(page.draft ?? await example(), { plays: true }, 'push');
     field('code').setSelectionRange(0, 0);
     $('code').focus();
   } catch (error) {
@@ -41,23 +37,20 @@ async function writeProtocol() {
   }
 }
 
-/** Copies a link. Browsers allow that only on some pages, so the link is shown if it fails. @param {string} hash */
-async function copyLink(hash) {
-  const address = new URL(hash, location.href).href;
-  try {
-    await navigator.clipboard.writeText(address);
-    notify('The link is in the clipboard.');
-  } catch {
-    showLink(address);
-  }
+/** Copies the link that is shown. Browsers allow that only on some pages. */
+async function copyLink() {
+  field('link').select();
+  const isCopied = await navigator.clipboard?.writeText(field('link').value).then(() => true, () => false);
+  $('copied').textContent = isCopied ? 'The link is in the clipboard.' : 'The browser did not copy the link. Copy it from the field.';
 }
 
-/** Shows a link as text and as a QR code. @param {string} address */
-async function showLink(address) {
-  field('link').value = address;
-  $('link-picture').replaceChildren();
+/** Copies a link, and shows it as text and as a QR code. @param {string} hash */
+async function shareLink(hash) {
+  const address = field('link').value = new URL(hash, location.href).href;
+  for (const id of ['link-picture', 'copied']) $(id).replaceChildren();
+  page.stage.shown?.player.pause();
   /** @type {HTMLDialogElement} */ ($('sharing')).showModal();
-  field('link').select();
+  copyLink();
   $('link-picture').replaceChildren(await drawQrCode(address).catch(messageOf));
 }
 
@@ -81,7 +74,7 @@ function connectNavigation() {
   $('variant').onchange = () => vary({ variant: field('variant').value || null });
   $('seed').onchange = () => vary({ seed: Math.min(Math.abs(Math.trunc(+field('seed').value)) || 0, 1e15 - 1) });
   $('another').onclick = () => vary({ seed: (page.stage.shown?.branch.film.seed ?? page.wish?.seed ?? 0) + 1 }, { plays: true });
-  $('share').onclick = async () => copyLink(page.link() ?? (page.wish ? await writeAddress(page.wish) : ''));
+  $('share').onclick = async () => shareLink(page.link() ?? (page.wish ? await writeAddress(page.wish) : ''));
   $('more').onclick = () => openMenu($('more').ariaExpanded !== 'true');
   $('variant').addEventListener('change', () => openMenu(false));
   document.addEventListener('click', ({ target }) => {
@@ -91,16 +84,8 @@ function connectNavigation() {
     if (element.closest('[data-opens=protocol]')) writeProtocol();
     if (element instanceof HTMLDialogElement && element.matches('#words, #sharing')) element.close();
   });
-  // These links keep the size of the text, and leave the position in the history.
-  for (const link of /** @type {NodeListOf<HTMLAnchorElement>} */ (document.querySelectorAll('#home, #next, #start a[href^="#"]'))) {
-    link.onclick = event => {
-      if (event.ctrlKey || event.metaKey || event.shiftKey) return;
-      event.preventDefault();
-      page.remember();
-      location.hash = withKeys(link.hash, { large: new URLSearchParams(location.hash.slice(1)).get('large') }).replace(/^&/, '');
-      scrollTo(0, 0);
-    };
-  }
+  // The history gets the position of a run before a link leaves it.
+  for (const id of ['home', 'next']) $(id).onclick = () => page.remember();
 }
 
 function connectChallenge() {
@@ -109,10 +94,7 @@ function connectChallenge() {
     if (shown) page.stage.showBranch(shown.runs.branches[0]);
   };
   // The friend sees the run from its beginning, so the link has no position.
-  $('send').onclick = () => showLink(new URL(`${page.stage.shown?.branch.address}&play`, location.href).href);
-  $('copy').onclick = () => navigator.clipboard.writeText(field('link').value).then(() => 'Copied', () => 'Copy it by hand').then(said => { $('copy').textContent = said; });
-  $('copy').hidden = !navigator.clipboard;
-  $('sharing').onclose = () => { $('copy').textContent = 'Copy'; };
+  $('send').onclick = () => shareLink(`${page.stage.shown?.branch.address}&play`);
 }
 
 function connectEditor() {
@@ -127,7 +109,7 @@ function connectEditor() {
   $('allow').onclick = () => {
     if (!page.unrun) return;
     const { wish, position } = page.unrun;
-    page.runCode({ ...wish, isAllowed: true }, { ...position, plays: position.time === undefined && position.question === undefined && mayPlay() });
+    page.runCode({ ...wish, isAllowed: true }, { ...position, plays: position.time === undefined && position.question === undefined });
   };
   $('editor').oninput = () => {
     clearTimeout(typingTimer);
@@ -154,7 +136,7 @@ connectChallenge();
 connectEditor();
 addEventListener('hashchange', () => {
   clearTimeout(typingTimer);
-  page.onAddress();
+  page.follow();
 });
 setInterval(() => page.stage.shown?.player.playing && page.tick(), PLAYING_PAUSE);
 page.follow().then(() => { document.documentElement.dataset.ready = String(Math.round(performance.now())); });

@@ -19,6 +19,7 @@ interface LivePlayer {
   at: number;
   begun: boolean;
   playing: boolean;
+  isVoter: boolean;
   place: HTMLElement;
   timeline: { run(shown: number): number; shown(time: number): number; last: { shown: number } };
   load(film: LiveFilm, time?: number): void;

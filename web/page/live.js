@@ -7,9 +7,6 @@
 /* exported page */
 'use strict';
 
-/** The keys of the address that the player reads and writes. Only `large` outlasts a change of the run. */
-const PLAYER_KEYS = ['question', 'votes', 'large'];
-
 /** Minimum time between two changes of the address by the player, in milliseconds. Safari allows 100 in 30 s. */
 const ADDRESS_PAUSE = 350;
 
@@ -38,8 +35,9 @@ class Page {
   async follow() {
     const turn = this.#begin();
     [this.#hash, this.#isFollowing] = [location.hash, true];
-    if (/^#?(large=?\w*)?$/.test(location.hash)) return this.#showStart();
+    if (location.hash === '') return this.#showStart();
     document.body.classList.add('opens');
+    scrollTo(0, 0);
     try {
       const { wish, position } = await readAddress(location.hash);
       if (turn !== this.#turn) return;
@@ -106,22 +104,10 @@ class Page {
 
   /** Writes the run and its position into the address, so that a reload keeps them. */
   remember() {
-    const link = this.link(), now = new URLSearchParams(location.hash.slice(1));
-    if (!link || this.unrun || this.#isFollowing || !this.#isHere()) return;
-    const isSameRun = location.hash.startsWith(`${this.stage.shown?.branch.address}&`);
-    const kept = (isSameRun ? PLAYER_KEYS : ['large']).map(key => [key, now.get(key)]);
-    this.#setAddress(withKeys(link, Object.fromEntries(kept)), 'replace');
-  }
-
-  /** Follows a change of the address, unless only keys of the player have changed. */
-  onAddress() {
-    if (!this.#isHere() || !this.stage.shown) this.follow();
-  }
-
-  /** Returns whether the address is still the page's own, apart from the votes and the size of the text. */
-  #isHere() {
-    const plain = (/** @type {string} */ hash) => String([...new URLSearchParams(hash.slice(1))].filter(([key]) => key !== 'votes' && key !== 'large'));
-    return plain(location.hash) === plain(this.#hash);
+    const link = this.link();
+    if (!link || this.unrun || this.#isFollowing || location.hash !== this.#hash) return;
+    // A student who has not left the vote keeps its link.
+    if (!this.stage.shown?.player.isVoter) this.#setAddress(link, 'replace');
   }
 
   /** Stops the run that is being made, and returns the number of the next wish. */
@@ -150,7 +136,7 @@ class Page {
     if (wish.code === null && document.activeElement !== $('text')) panes.text.text = wish.deeds.length ? branch.written : branch.text;
     this.#onBranch();
     if (question !== undefined && !player.ask(question)) complain(`This link is damaged: the run has no question ${question}. Ask for the link again.`);
-    if (plays) player.play();
+    if (plays && question === undefined && !matchMedia('(prefers-reduced-motion)').matches) player.play();
     // A class that only answers a question would load the simulator for nothing, and all at once.
     if (question === undefined) simulatorFile.module().catch(() => {});
     return true;
