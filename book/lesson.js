@@ -1,5 +1,6 @@
 // Plays the run of a lesson below the heading "A run that goes wrong". Only `web/build` adds this script to the book.
 // It also records the first command below that heading, if that is a plain run.
+/* global path_to_root */
 'use strict';
 
 (() => {

@@ -184,7 +184,8 @@ fn a_visitor_plays_answers_steps_back_crashes_and_edits() {
     let _ = std::fs::remove_dir_all(profile);
     let report: serde_json::Value = serde_json::from_str(&report).unwrap();
     assert!(wrong.is_empty(), "the page complains:\n{}", wrong.join("\n"));
-    assert!(report["errors"][0].is_null(), "{}", report["errors"][0].as_str().unwrap_or_default());
+    let errors: Vec<String> = serde_json::from_value(report["errors"].clone()).unwrap();
+    assert!(errors.is_empty(), "{}", errors.join("\n\n"));
     for name in RUNS {
         let expected = digest(name);
         assert_eq!(report["digests"][*name], serde_json::json!({ "simulated": expected, "recorded": expected }), "{name}");

@@ -1,7 +1,7 @@
 // Completes the page in a folder, so that it can play before its simulator has loaded:  node web/record.mjs FOLDER WASM
 //
 // It records the built-in scenarios with the page's own simulator into `runs/`, lists them in `catalog.js`, and copies the book's word list
-// and chapters into `index.html`.
+// and chapters into the pages.
 import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { Worker, isMainThread, workerData } from 'node:worker_threads';
@@ -41,14 +41,17 @@ function record(ask, recording, folder) {
 /** @param {string} text */
 const escaped = text => text.replace(/[&<>"]/g, letter => `&#${letter.charCodeAt(0)};`);
 
-/** Returns the entries of the book's word list as markup. */
+/** Returns a dialog with the book's word list. */
 function wordList() {
-  return read('../book/src/words.md').split(/^## /m).slice(1).map(entry => {
+  const entries = read('../book/src/words.md').split(/^## /m).slice(1).map(entry => {
     const [, word, forms, text] = /^([a-z ]+)\n\n(?:<!-- forms: ([a-z, ]+) -->\n)?([^<`*[]+)$/.exec(entry) ?? [];
     if (!word) throw new Error(`book/src/words.md: expected a word in lower case, its forms and plain text, found:\n${entry}`);
     const attributes = `tabindex="-1" data-anchor="${word.replaceAll(' ', '-')}" data-forms="${[word, ...forms?.split(', ') ?? []].join(',')}"`;
     return `<div ${attributes}><dt>${word}</dt><dd>${escaped(text.trim().replace(/\s+/g, ' '))}</dd></div>`;
-  }).join('\n');
+  });
+  return `<dialog id="words" closedby="any" aria-labelledby="words-title">
+<form method="dialog"><h2 id="words-title">Words</h2> <button>Close</button></form>
+<dl>\n${entries.join('\n')}\n</dl></dialog>`;
 }
 
 /** Returns a link to the first chapter of each part of the book. */
@@ -59,13 +62,14 @@ function chapterList() {
 
 /** @param {string} folder @param {string} wasm */
 async function complete(folder, wasm) {
-  const html = read('page/index.html');
-  writeFileSync(join(folder, 'index.html'), html.replace('<!-- words -->', wordList).replace('<!-- chapters -->', chapterList));
+  for (const page of ['index.html', 'film.html']) {
+    writeFileSync(join(folder, page), read(`page/${page}`).replace('<!-- words -->', wordList).replace('<!-- chapters -->', chapterList));
+  }
 
   const module = new WebAssembly.Module(readFileSync(wasm));
   /** @type {{ name: string, title: string, variants: string[] }[]} */
   const scenarios = startSimulator(module)({ ask: 'scenarios' });
-  const scenes = [...html.matchAll(/data-scene="[^"]*" href="#s=([^"]+)"/g)].map(found => found[1]);
+  const scenes = [...read('page/index.html').matchAll(/data-scene="[^"]*" href="#s=([^"]+)"/g)].map(found => found[1]);
   const names = new Set([...scenes, ...scenarios.map(({ name }) => name)]);
   const recordings = [...names].flatMap(name => {
     const isScene = scenes.includes(name);

@@ -8,6 +8,8 @@ async function readLesson() {
   const lesson = () => inside('.film')?.contentDocument;
   (await until('the film in the lesson', () => lesson()?.querySelector('.play'))).click();
   await until('the question in the lesson', () => lesson().querySelector('.asked.question .options button'));
+  lesson().querySelector('.caption a.word').click();
+  await until('the word list in the lesson', () => lesson().querySelector('#words[open] .marked'));
 }
 
 /** Checks that a page with a recorded run plays by itself if its address says so. */

@@ -159,6 +159,7 @@ async function replayOnPhone(link) {
   await openPage(link, PHONE);
   expectEqual('the result before the replay', inside('#challenge').dataset.state, 'open');
   hurry();
+  frame.contentWindow.scrollTo(0, 200);
   await until('the solution', () => inside('#challenge').dataset.state === 'won');
   expectRoomForPlayer();
   expectSeen(button('Send to a friend'));

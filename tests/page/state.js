@@ -32,11 +32,13 @@ async function useAfterFailure(text, fail) {
   await failed();
   button('Another seed').click();
   await until('another seed of the run that is shown', () => film().seed === seed + 1 && film().name === 'start/two-generals');
+  expectEqual('the unfinished edit', inside('#text').value, text);
   await failed();
   select('#variant', 'four');
   await until('a variant of the run that is shown', () => film().variant === 'four');
   button('Undo the changes').click();
   await until('the scenario as it is built in', () => film().variant === null && film().seed === seed);
+  expectTrue('its text in the editor', inside('#text').value.includes('TwoGenerals'));
 }
 
 async function checkFailures() {
@@ -94,7 +96,7 @@ async function checkReload() {
 async function checkDamagedLinks(whole) {
   const start = whole.indexOf('&do=');
   const damaged = [
-    whole.slice(0, start), whole.slice(0, start + 30), whole.replace('event%3A+', 'event%3A+99'), '#s=raft/leader-cr', '#s', '#seeds',
+    whole.slice(0, start), whole.slice(0, start + 30), whole.replace('expect%3A+%5C%22', 'expect%3A+%5C%22no+'), '#s=raft/leader-cr', '#s', '#seeds',
     '#s=raft/split-vote&seed=x', '#s=raft/split-vote&t=soon', '#s=start/two-generals&variant=fo', '#s=mine&text=y0jNyc', '#s=start/two-generals&question=9',
   ];
   for (const hash of damaged) {

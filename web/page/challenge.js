@@ -33,6 +33,8 @@ function drawChallenge(branch, player) {
   const breach = branch.film.broken[0]?.time ?? Infinity;
   if (player.at >= player.timeline.last.shown || player.timeline.run(player.at) >= breach - 1) watchedAttempts.add(branch);
   const [state, words] = judgeAttempt(branch);
+  // On a phone, the visitor has scrolled down to the button Crash.
+  if (state !== 'open' && state !== $('challenge').dataset.state) scrollTo(0, 0);
   $('challenge').dataset.state = state;
   if ($('result').textContent !== words) $('result').textContent = words;
   $('again').hidden = branch.wish.deeds.length === 0;

@@ -1,5 +1,6 @@
 // Connects the buttons and fields of the page to its state in `live.js`, and opens the page.
-/* global $, field, create, PROGRAM, complain, downloadText, drawQrCode, listScenarios, messageOf, openEditor, page, panes, wishFor, writeAddress */
+/* global $, field, create, PROGRAM, complain, downloadText, drawQrCode, fillEditor, listScenarios, messageOf, openEditor, page, panes,
+   wishFor, writeAddress */
 'use strict';
 
 /** The pause in typing after which a protocol runs, and the time between two addresses of a run that plays, in milliseconds. */
@@ -82,7 +83,8 @@ function connectNavigation() {
     if (!element.closest('#more, #tools label')) openMenu(false);
     if (element.closest('[data-opens=words]')) page.stage.words.open();
     if (element.closest('[data-opens=protocol]')) writeProtocol();
-    if (element instanceof HTMLDialogElement && element.matches('#words, #sharing')) element.close();
+    // After a link has failed to open, the address is still the same, so the browser reports no change.
+    if (location.hash && /** @type {HTMLAnchorElement | null} */ (element.closest('#start a'))?.hash === location.hash) page.follow();
   });
   // The history gets the position of a run before a link leaves it.
   for (const id of ['home', 'next']) $(id).onclick = () => page.remember();
@@ -103,7 +105,7 @@ function connectEditor() {
   $('edit').onclick = () => {
     openEditor($('editor').hidden);
     if ($('editor').hidden) return complain();
-    panes.text.text = withDeeds() ?? page.stage.shown?.branch.text ?? '';
+    if (page.stage.shown) fillEditor(page.stage.shown.branch);
     $('text').focus();
   };
   $('allow').onclick = () => {
@@ -121,9 +123,10 @@ function connectEditor() {
   };
   $('editor').onkeydown = event => { if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) runEdited(); };
   $('undo').onclick = () => {
-    // Safari leaves the focus in the text, and a text that has the focus is not replaced.
-    $('text').blur();
-    if (page.wish) vary(wishFor(page.wish.name.replace(EDITED, '')));
+    const branch = page.stage.shown?.branch;
+    if (!branch) return;
+    fillEditor(branch);
+    vary(wishFor(branch.wish.name.replace(EDITED, '')));
   };
   $('save').onclick = () => save('mine.ron', panes.text.text);
   $('save-scenario').onclick = () => save('mine.ron', (page.unrun ? null : withDeeds()) ?? panes.text.text);

@@ -1,4 +1,5 @@
 // Loads the files of this site. The simulator is by far the largest, so it is loaded once, and reports its progress.
+/* global CATALOG */
 /* exported download, downloadText, simulatorFile */
 'use strict';
 

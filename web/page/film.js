@@ -1,7 +1,7 @@
 // Plays a run that `web/build` recorded for a lesson of the book: `film.html#raft-leader-crash` plays
 // `films/raft-leader-crash.js`. A film is a script and not JSON, so that the page also works when it is opened as a
 // local file.
-/* global $, create */
+/* global $, create, Pessimist, WordList, drawQrCode */
 'use strict';
 
 /** @param {LiveFilm} film */
@@ -9,7 +9,8 @@ function playFilm(film) {
   const { name, variant } = film;
   const run = `index.html#${new URLSearchParams({ s: name, ...(variant ? { variant } : {}) })}`;
   const invite = (/** @type {number} */ question) => new URL(`${run}&question=${question}`, location.href).href;
-  const player = new Pessimist.Player($('player'), film, { invite });
+  const list = new WordList(() => player.pause());
+  const player = new Pessimist.Player($('player'), film, { invite, picture: drawQrCode, words: (/** @type {string} */ text) => list.linked(text) });
   const change = create('a', { className: 'change', href: run, target: '_top' }, 'Change this run: try another seed, crash a node, or edit the text');
   player.place.querySelector('header')?.append(change);
 }

@@ -2,13 +2,16 @@
 //
 // A wish changes nothing until its run exists. So after an error or a cancelled run, the fields, the buttons and the address all belong to the
 // run that is shown. The exception is a visitor's code: the address keeps it even if it does not run, so that a reload loses no work.
-/* global $, CHALLENGE, Runs, STOPPED, Stage, arrange, complain, drawChallenge, drawControls, drawOutcome, isChallenge, messageOf, notify, panes,
-   readAddress, simulatorFile, withKeys, writeAddress */
+/* global $, CATALOG, CHALLENGE, REFUSED, Runs, STOPPED, Stage, arrange, complain, drawChallenge, drawControls, drawOutcome, fillEditor,
+   isChallenge, isEditorChanged, messageOf, notify, panes, readAddress, simulatorFile, withKeys, writeAddress */
 /* exported page */
 'use strict';
 
 /** Minimum time between two changes of the address by the player, in milliseconds. Safari allows 100 in 30 s. */
 const ADDRESS_PAUSE = 350;
+
+/** @param {number | undefined} time */
+const secondsOf = time => (time === undefined ? undefined : (time / 1e6).toFixed(6));
 
 class Page {
   stage = new Stage({ branched: () => this.#onBranch(), moved: () => this.#onMove() });
@@ -48,8 +51,8 @@ class Page {
     } catch (error) {
       if (turn !== this.#turn) return;
       this.#showStart();
-      const message = messageOf(error);
-      complain(message.startsWith('This link') ? message : `This link cannot be opened. It may be damaged, or from another version.\n${message}`);
+      const isRefused = error instanceof Error && error.cause === REFUSED;
+      complain((isRefused ? 'This link is damaged, or from another version. Ask for the link again.\n' : '') + messageOf(error));
     }
   }
 
@@ -69,7 +72,7 @@ class Page {
       this.remember();
       if (messageOf(error) === STOPPED) notify(this.stage.shown ? 'Stopped. You see the run from before.' : STOPPED);
       else complain(messageOf(error));
-      if (this.unrun) $('outcome').replaceChildren(this.stage.shown ? 'The run that you see is the last one that worked.' : '');
+      if (this.unrun) this.#noteOlderRun();
       return false;
     }
   }
@@ -92,14 +95,14 @@ class Page {
     this.#draw();
     const [hash, address] = [location.hash, await writeAddress(wish)];
     if (turn !== this.#turn || hash !== location.hash) return;
-    this.#setAddress(address, 'replace');
+    this.#setAddress(withKeys(address, { t: secondsOf(position.time), question: position.question }), 'replace');
     if (wish.isAllowed) await this.want(wish, position, 'replace');
   }
 
   /** Returns the address of the run that is shown, at the player's position. */
   link() {
     const { shown, time } = this.stage;
-    return shown && withKeys(shown.branch.address, { t: time === undefined ? undefined : (time / 1e6).toFixed(6) });
+    return shown && withKeys(shown.branch.address, { t: secondsOf(time) });
   }
 
   /** Writes the run and its position into the address, so that a reload keeps them. */
@@ -125,15 +128,17 @@ class Page {
       throw error;
     });
     if (runs !== this.#coming) return false;
-    const isNew = branch.address !== this.stage.shown?.branch.address;
+    const before = this.stage.shown?.branch;
     this.#coming = null;
     if (wish.code === null || wish === this.unrun?.wish) this.unrun = null;
     if (wish.code !== null && !this.unrun) this.draft = wish;
-    if (entry === 'push' && isNew) this.#setAddress(location.hash, entry);
+    if (entry === 'push' && branch.address !== before?.address) this.#setAddress(location.hash, entry);
     arrange(wish, branch);
     const player = this.stage.show(runs, branch, time);
     this.#isFollowing = false;
-    if (wish.code === null && document.activeElement !== $('text')) panes.text.text = wish.deeds.length ? branch.written : branch.text;
+    // Another seed or variant leaves the visitor's unfinished edit in the editor.
+    const isInWork = isEditorChanged() && (wish.text === panes.text.text || (before?.wish.name === wish.name && before.wish.text === wish.text));
+    if (wish.code === null && !isInWork) fillEditor(branch);
     this.#onBranch();
     if (question !== undefined && !player.ask(question)) complain(`This link is damaged: the run has no question ${question}. Ask for the link again.`);
     if (plays && question === undefined && !matchMedia('(prefers-reduced-motion)').matches) player.play();
@@ -160,14 +165,19 @@ class Page {
     this.#draw();
     this.remember();
     // An error in the editor's code stays until that code runs.
-    if (this.unrun) return;
+    if (this.unrun) return this.#noteOlderRun();
     complain();
     drawOutcome(this.stage.shown?.branch.film);
   }
 
+  #noteOlderRun() {
+    $('outcome').replaceChildren(this.stage.shown ? 'The run that you see is the last one that worked.' : '');
+  }
+
   /** Follows the player when it has come to rest. */
   #onMove() {
-    this.#moveTimer ||= setTimeout(() => {
+    if (this.#moveTimer) return;
+    this.#moveTimer = setTimeout(() => {
       this.#moveTimer = 0;
       this.tick();
     }, ADDRESS_PAUSE);

@@ -1,6 +1,6 @@
 // Makes the runs of one scenario: the original, and its branches with injected faults. A run comes from a recording if `web/record.mjs` has
 // made one, and otherwise from a simulator: `worker.js`, or `sandbox.js` if it has the visitor's own code.
-/* global Sandbox, Simulator, PROGRAM, startBuiltIn, awaited, download, writeAddress */
+/* global CATALOG, Sandbox, Simulator, PROGRAM, startBuiltIn, awaited, download, writeAddress */
 /* exported Runs, STOPPED */
 'use strict';
 

@@ -1,6 +1,6 @@
 // Sends requests to a simulator in a worker.
 /* global simulatorFile */
-/* exported Simulator, startBuiltIn */
+/* exported REFUSED, Simulator, startBuiltIn */
 'use strict';
 
 /**
@@ -9,6 +9,9 @@
  * @typedef {{ postMessage(request: { number: number, question: object }): void, terminate(): void }} Background
  * @typedef {(receive: (message: Message) => void) => Background} Start Starts a worker.
  */
+
+/** The cause of an error if the simulator works, but does not accept the request. */
+const REFUSED = 'refused';
 
 /** @type {Start} Starts a worker with the built-in protocols. Requests wait until the simulator has loaded. */
 function startBuiltIn(receive) {
@@ -70,6 +73,6 @@ class Simulator {
     if (broken !== undefined) return this.stop(`The simulator has a bug. Please report it with this text:\n${broken}`);
     const request = this.#waiting.get(number);
     this.#waiting.delete(number);
-    if (answer?.wrong !== undefined) request?.reject(new Error(answer.wrong)); else request?.resolve(answer);
+    if (answer?.wrong !== undefined) request?.reject(new Error(answer.wrong, { cause: REFUSED })); else request?.resolve(answer);
   }
 }

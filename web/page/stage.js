@@ -1,5 +1,6 @@
 // Connects the player to the run that is shown: its faults, explanations, diagram, words and invitations.
-/* global $, WordList, PROGRAM, CHALLENGE, STOPPED, complain, drawQrCode, isChallenge, listBranches, messageOf, notify, readDrawing, withKeys */
+/* global $, Pessimist, WordList, PROGRAM, CHALLENGE, STOPPED, complain, drawQrCode, isChallenge, listBranches, markDiagram, messageOf,
+   notify, readDrawing, withKeys */
 /* exported Stage */
 'use strict';
 

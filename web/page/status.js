@@ -53,7 +53,7 @@ function notify(text) {
   drawStatus();
 }
 
-simulatorFile.onProgress = share => {
+simulatorFile.onProgress = (/** @type {number | null} */ share) => {
   loadedShare = share;
   drawStatus();
 };

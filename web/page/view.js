@@ -1,9 +1,12 @@
 // Shows the state of the page in its navigation, editor and messages. `live.js` owns that state.
-/* global $, field, create, Pane, PROGRAM, CHALLENGE, isChallenge */
-/* exported panes, listScenarios, arrange, drawControls, drawOutcome, complain, openEditor */
+/* global $, field, create, Pane, CATALOG, PROGRAM, CHALLENGE, isChallenge */
+/* exported panes, listScenarios, arrange, drawControls, drawOutcome, complain, openEditor, fillEditor, isEditorChanged */
 'use strict';
 
 const panes = { code: new Pane(field('code')), text: new Pane(field('text')) };
+
+/** The scenario that the page has last put into the editor. */
+let filledText = '';
 
 const START_TITLE = document.title;
 
@@ -28,6 +31,14 @@ function openEditor(isOpen) {
   $('editor').hidden = !isOpen;
   $('edit').ariaExpanded = String(isOpen);
 }
+
+/** Puts the scenario of a run into the editor, with its injected faults. @param {Branch} branch */
+function fillEditor({ wish, text, written }) {
+  panes.text.text = wish.deeds.length ? written : text;
+  filledText = panes.text.text;
+}
+
+const isEditorChanged = () => panes.text.text !== filledText;
 
 /**
  * Shows the parts of the page that a wish needs, or the start page.

@@ -1,4 +1,4 @@
-// Links the words of a text to their lines in the word list. `web/record.mjs` copies the list from the book into `index.html`.
+// Links the words of a text to their lines in the word list. `web/record.mjs` copies the list from the book into the page.
 /* global $, create */
 /* exported WordList */
 'use strict';
