@@ -188,7 +188,11 @@ fn a_visitor_plays_answers_steps_back_crashes_and_edits() {
     assert!(errors.is_empty(), "{}", errors.join("\n\n"));
     for name in RUNS {
         let expected = digest(name);
-        assert_eq!(report["digests"][*name], serde_json::json!({ "simulated": expected, "recorded": expected }), "{name}");
+        assert_eq!(
+            report["digests"][*name],
+            serde_json::json!({ "simulated": expected, "recorded": expected }),
+            "{name}"
+        );
     }
     assert_eq!(reached, WAYS.map(|way| format!("reached/ordinary/{way}")).into());
     let written = &report["written"];
