@@ -1,10 +1,12 @@
 //! The end of a command: its exit code, and the error if it has no result.
 
 use crate::arguments::Color;
+use crate::output::message;
 use pessimist_explore::sweep::Trouble;
 use pessimist_report::unfinished;
 use pessimist_scenario::{Diagnostic, Failure, Scenario};
 use std::fmt::Display;
+use std::io::ErrorKind;
 use std::path::Path;
 use std::process::ExitCode;
 
@@ -54,11 +56,18 @@ impl CliError {
     }
 
     pub fn unreadable(name: impl Display, error: std::io::Error) -> Self {
-        CliError::wrong(format!("{name} cannot be read: {error}"))
+        CliError::wrong(match error.kind() {
+            ErrorKind::NotFound => format!("there is no file {name}"),
+            ErrorKind::IsADirectory => format!("{name} is a directory; expected a file"),
+            _ => format!("{name} cannot be read: {error}"),
+        })
     }
 
     pub fn unwritable(path: &Path, error: std::io::Error) -> Self {
-        CliError::wrong(format!("{} cannot be written: {error}", path.display()))
+        let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty() && !folder.exists());
+        let why =
+            folder.map_or_else(|| error.to_string(), |folder| format!("there is no folder {}", folder.display()));
+        CliError::wrong(format!("{} cannot be written: {why}", path.display()))
     }
 
     /// Returns the error for a command that the user interrupted; `how_far` describes the progress until then.
@@ -94,13 +103,13 @@ impl CliError {
     pub fn print(self, color: Color) -> Exit {
         match self {
             CliError::Mistake(diagnostic) => {
-                eprintln!("{}", diagnostic.render(color.is_used_on(&std::io::stderr())));
+                message!("{}", diagnostic.render(color.is_used_on(&std::io::stderr())));
                 Exit::Wrong
             }
             CliError::Message(exit, text) if text.is_empty() => exit,
             CliError::Message(exit, text) => {
                 let what = if exit == Exit::Interrupted { "" } else { "error: " };
-                eprintln!("{what}{text}");
+                message!("{what}{text}");
                 exit
             }
         }
@@ -117,7 +126,7 @@ impl From<std::io::Error> for CliError {
     /// Treats a closed pipe (`| head`) as success without a message.
     fn from(error: std::io::Error) -> Self {
         match error.kind() {
-            std::io::ErrorKind::BrokenPipe => CliError::Message(Exit::Met, String::new()),
+            ErrorKind::BrokenPipe => CliError::Message(Exit::Met, String::new()),
             _ => CliError::wrong(format!("writing failed: {error}")),
         }
     }

@@ -3,6 +3,8 @@
 //! Data goes to standard output, progress and messages to standard error. Output depends only on the input, not on locale, time zone,
 //! terminal width or number of threads. Every failure prints a command that reproduces it.
 
+#![warn(clippy::print_stderr, clippy::print_stdout, reason = "they panic if the stream is closed or full")]
+
 mod arguments;
 mod commands;
 mod error;
@@ -19,6 +21,7 @@ pub use error::Exit;
 use arguments::Additions;
 use commands::*;
 use error::CliError;
+use output::message;
 use pessimist_check::{Measure, Property};
 use pessimist_course::Sources;
 use pessimist_node::FactKind;
@@ -52,7 +55,7 @@ fn guarded_main(registry: &Registry, sources: Option<&Sources>) -> ExitCode {
     match std::panic::catch_unwind(AssertUnwindSafe(|| parse_and_execute(registry, sources, std::env::args_os()))) {
         Ok(exit) => exit.into(),
         Err(_) => {
-            eprintln!(
+            message!(
                 "\nThis is a bug in Pessimist, not in your scenario. Please report it with the command that you ran."
             );
             Exit::Bug.into()
@@ -66,6 +69,7 @@ fn parse_and_execute(
     arguments: impl IntoIterator<Item = OsString>,
 ) -> Exit {
     progress::watch_for_interrupts();
+    files::source::forget_inputs();
     let (cli, Additions { program, language, test }) = match arguments::parse(arguments) {
         Ok(parsed) => parsed,
         Err(error) => {

@@ -1,9 +1,9 @@
 //! Output on the terminal and to files, and commands in it that the user can paste into a shell.
 
 use crate::error::CliError;
+use crate::files::sink::write_file;
 use serde_json::Value;
-use std::fs::File;
-use std::io::{BufWriter, Write};
+use std::io::Write;
 use std::path::Path;
 
 /// Prints a text and a line feed to standard output.
@@ -14,15 +14,13 @@ pub fn print(text: &str) -> Result<(), CliError> {
     Ok(())
 }
 
-/// Opens the file that `--out` names, or else standard output.
-pub fn writer(out: Option<&Path>) -> Result<Box<dyn Write>, CliError> {
-    let Some(path) = out else { return Ok(Box::new(BufWriter::new(std::io::stdout()))) };
-    Ok(Box::new(BufWriter::new(File::create(path).map_err(|error| CliError::unwritable(path, error))?)))
+/// Prints a line to standard error. Unlike `eprintln!`, it does not panic if that is closed or full.
+macro_rules! message {
+    ($($arguments:tt)*) => {{
+        let _ = std::io::Write::write_fmt(&mut std::io::stderr(), format_args!("{}\n", format_args!($($arguments)*)));
+    }};
 }
-
-pub fn write_file(path: &Path, text: &str) -> Result<(), CliError> {
-    Ok(File::create(path).map_err(|error| CliError::unwritable(path, error))?.write_all(text.as_bytes())?)
-}
+pub(crate) use message;
 
 /// Writes a text and a line feed to the file that `--out` names, or else to standard output.
 pub fn print_to(out: Option<&Path>, text: &str) -> Result<(), CliError> {

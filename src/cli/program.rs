@@ -2,7 +2,7 @@
 
 use crate::arguments::Command;
 use crate::error::CliError;
-use crate::output::quoted;
+use crate::output::{message, quoted};
 use clap::{Arg, ArgMatches};
 use pessimist_program::internal::with_program;
 use pessimist_program::{Language, Program};
@@ -91,6 +91,6 @@ pub fn note_if_forgotten(scenario: &Scenario) {
     let Some(folder) = file.ancestors().skip(1).take(2).find(has_library) else { return };
     let folder =
         if folder.as_os_str().is_empty() { ".".to_owned() } else { quoted(&folder.to_string_lossy(), "/._-") };
-    eprintln!("note: this runs Pessimist's own {}; to run yours, add  --program {folder}", scenario.protocol.name);
+    message!("note: this runs Pessimist's own {}; to run yours, add  --program {folder}", scenario.protocol.name);
     CURRENT.with_borrow_mut(|current| current.is_settled = true);
 }

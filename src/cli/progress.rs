@@ -3,6 +3,7 @@
 #![expect(clippy::disallowed_types, reason = "progress is shown in real time")]
 
 use crate::error::{CliError, Exit};
+use crate::output::message;
 use std::io::{IsTerminal, Write};
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -167,7 +168,7 @@ fn on_interrupt() {
     if INTERRUPTED.swap(true, Ordering::Relaxed) || !IS_INTERRUPTIBLE.load(Ordering::Relaxed) {
         #[cfg(feature = "tui")]
         pessimist_tui::restore();
-        eprintln!("\ninterrupted");
+        message!("\ninterrupted");
         std::process::exit(Exit::Interrupted as i32);
     }
 }

@@ -9,6 +9,7 @@ pub mod coverage;
 pub mod diff;
 mod failure;
 pub mod hunt;
+mod new_file;
 mod parallel;
 mod released;
 mod search;
@@ -24,5 +25,6 @@ pub use verdict::{Searched, Verdict, limits_of, marks_in, marks_of};
 /// Names for the other layers. The crate `pessimist` hides them, so they can change.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::new_file::{NewFile, add_file, replace_file};
     pub use crate::parallel::in_parallel;
 }

@@ -3,7 +3,8 @@
 use crate::arguments::Plain;
 use crate::error::{CliError, Exit};
 use crate::files::input::load_by_name;
-use crate::output::{counted, invocation, print, scenario_command, with_variant, write_file};
+use crate::files::sink::write_file;
+use crate::output::{counted, invocation, message, print, scenario_command, with_variant};
 use crate::prepared_run::PreparedRun;
 use crate::progress::{Progress, interrupted};
 use clap::{Args, ValueEnum};
@@ -139,7 +140,7 @@ pub fn explore(registry: &Registry, explore: &Explore) -> Result<Exit, CliError>
         write_file(path, &output.as_scenario(found))?;
     }
     let seconds = bar.seconds();
-    eprintln!(
+    message!(
         "{seconds:.1} s, {:.0} states per second; {:.1} bytes per visited state; {:.1} MB for waiting states",
         report.states as f64 / seconds,
         report.bytes as f64 / report.states.max(1) as f64,

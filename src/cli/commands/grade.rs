@@ -3,7 +3,7 @@
 use super::test::FOR_GRADE;
 use crate::error::{CliError, Exit};
 use crate::files::folders::source_folder;
-use crate::output::{counted, print};
+use crate::output::{counted, message, print};
 use crate::progress::Progress;
 use clap::{Args, ValueEnum};
 use pessimist_course::assignments::Assignment;
@@ -103,10 +103,10 @@ pub fn grade(grade: &Grade, sources: Option<&Sources>) -> Result<Exit, CliError>
     grade.reports.as_deref().map_or(Ok(()), create_folder)?;
     let secret = grade.secret.clone().or_else(|| std::env::var("PESSIMIST_SECRET").ok()).unwrap_or_default();
     if secret.is_empty() {
-        eprintln!("note: without --secret, students can find out the hidden seeds");
+        message!("note: without --secret, students can find out the hidden seeds");
     }
     if cfg!(not(unix)) {
-        eprintln!("note: this system cannot limit the memory of a test, and a busy machine can influence grades");
+        message!("note: this system cannot limit the memory of a test, and a busy machine can influence grades");
     }
     let work = grade.work.clone().unwrap_or_else(|| std::env::temp_dir().join("pessimist-grade"));
     let work = std::path::absolute(work)?;
@@ -263,12 +263,12 @@ fn read_class(grade: &Grade, folders: &[String]) -> Result<Option<Class>, CliErr
     });
     let class = Class::new(Roster::read(&bytes).map_err(wrong)?, folders, rule).map_err(wrong)?;
     for note in &class.roster.notes {
-        eprintln!("note: {name}, {note}");
+        message!("note: {name}, {note}");
     }
     let unlisted: Vec<&str> =
         class.unlisted(folders.len()).into_iter().map(|index| folders[index].as_str()).collect();
     if !unlisted.is_empty() {
-        eprintln!("note: {name} has no row for these folders: {}", unlisted.join(", "));
+        message!("note: {name} has no row for these folders: {}", unlisted.join(", "));
     }
     Ok(Some(class))
 }

@@ -3,7 +3,8 @@
 use crate::arguments::Plain;
 use crate::error::{CliError, Exit};
 use crate::files::input::load_by_name;
-use crate::output::{counted, invocation, print, scenario_command, with_variant, write_file};
+use crate::files::sink::write_file;
+use crate::output::{counted, invocation, message, print, scenario_command, with_variant};
 use crate::progress::{Progress, interrupted, interruptible, pool};
 use clap::Args;
 use pessimist_explore::hunt;
@@ -74,7 +75,7 @@ pub fn hunt(registry: &Registry, hunt: &Hunt) -> Result<Exit, CliError> {
     if let (Some(found), Some(path)) = (&hunted.found, &hunt.out) {
         write_file(path, &report.as_scenario(found))?;
     }
-    eprintln!(
+    message!(
         "{seconds:.1} s, {:.0} runs a second, {} in parallel",
         hunted.runs as f64 / seconds,
         pool.current_num_threads()

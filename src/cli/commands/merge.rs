@@ -3,7 +3,8 @@
 use crate::arguments::Plain;
 use crate::commands::sweep::SweepReport;
 use crate::error::{CliError, Exit};
-use crate::output::write_file;
+use crate::files::sink::write_file;
+use crate::files::source;
 use clap::Args;
 use pessimist_explore::sweep;
 use pessimist_explore::sweep::Swept;
@@ -23,11 +24,7 @@ pub struct Merge {
 }
 
 pub fn merge(merge: &Merge) -> Result<Exit, CliError> {
-    let read = |path: &PathBuf| {
-        let called = path.display().to_string();
-        let text = std::fs::read(path).map_err(|error| CliError::unreadable(&called, error))?;
-        Ok((called, text))
-    };
+    let read = |path: &PathBuf| Ok((source::called(path), source::read(path, "the file of a sweep", 1024)?));
     let files = merge.files.iter().map(read).collect::<Result<Vec<_>, CliError>>()?;
     let help = "Nothing was merged. Give the files of all parts of one sweep, each of them complete.";
     let (header, blocks) = sweep::merge(files).map_err(|why| CliError::wrong(format!("{why}\n{help}")))?;

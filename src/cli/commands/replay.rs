@@ -3,7 +3,7 @@
 use crate::error::{CliError, Exit};
 use crate::files::input::read_trace;
 use crate::files::trace_file;
-use crate::output::print;
+use crate::output::{message, print};
 use crate::prepared_run::PreparedRun;
 use clap::Args;
 use pessimist_scenario::{Registry, Scenario, library, run_again};
@@ -52,17 +52,18 @@ pub fn replay(registry: &Registry, replay: &Replay) -> Result<Exit, CliError> {
 /// Prints notes about known differences since the trace was written.
 fn note_changes(header: &Header, scenario: &Scenario) {
     if header.pessimist != env!("CARGO_PKG_VERSION") {
-        eprintln!("note: recorded by Pessimist {}, run again by {}", header.pessimist, env!("CARGO_PKG_VERSION"));
+        message!("note: recorded by Pessimist {}, run again by {}", header.pessimist, env!("CARGO_PKG_VERSION"));
     }
     if scenario.hash != header.hash {
-        eprintln!(
+        message!(
             "note: the scenario in the header has the hash {}, but the header says {}",
-            scenario.hash, header.hash
+            scenario.hash,
+            header.hash
         );
     }
     let today = library::find(&header.scenario);
     let today = today.and_then(|text| Scenario::parse(&header.scenario, text, header.variant.as_deref()).ok());
     if today.is_some_and(|today| today.hash != header.hash) {
-        eprintln!("note: {} has changed since the recording; this runs the trace's own copy", header.scenario);
+        message!("note: {} has changed since the recording; this runs the trace's own copy", header.scenario);
     }
 }

@@ -3,7 +3,8 @@
 use crate::arguments::{Plain, Which};
 use crate::error::{CliError, Exit};
 use crate::files::input::load_by_name;
-use crate::output::{counted, invocation, print, seed_command, with_variant, write_file};
+use crate::files::sink::write_file;
+use crate::output::{counted, invocation, print, seed_command, with_variant};
 use crate::prepared_run::PreparedRun;
 use crate::progress::{Progress, interrupted, interruptible, pool};
 use clap::Args;

@@ -5,7 +5,7 @@ use crate::error::{CliError, Exit};
 use crate::files::input::{is_trace, read_trace};
 use crate::files::log_file::{LogOptions, read_log};
 use crate::files::trace_file;
-use crate::output::print;
+use crate::output::{message, print};
 use clap::Args;
 use pessimist_node::EventId;
 use pessimist_trace::{Cells, Execution, ForeignEvent, ForeignLog, Lines, Recorder, TraceFile, grouped};
@@ -67,10 +67,10 @@ fn trace_stats(stats: &Stats) -> Result<Exit, CliError> {
 
 fn note_forgotten(log: &ForeignLog) {
     for forgotten in log.forgotten.iter().take(3) {
-        eprintln!("note: {forgotten}; counted as written");
+        message!("note: {forgotten}; counted as written");
     }
     if log.forgotten.len() > 3 {
-        eprintln!("note: the same on {} more lines", log.forgotten.len() - 3);
+        message!("note: the same on {} more lines", log.forgotten.len() - 3);
     }
 }
 
@@ -115,7 +115,7 @@ fn as_json(execution: Option<&str>, log: &ForeignLog) -> String {
 
 /// Converts the node events of a trace into a log with vector clocks. Network events are left out, but counted.
 fn recorded_log(file: &TraceFile, name: &str) -> Result<ForeignLog, CliError> {
-    file.cut_short().iter().for_each(|cut| eprintln!("note: {}", cut.of_file(name)));
+    file.cut_short().iter().for_each(|cut| message!("note: {}", cut.of_file(name)));
     let scenario = trace_file::scenario(&file.header).or_else(|_| trace_file::bare_scenario(&file.header))?;
     let cluster = &scenario.plan.cluster;
     let mut recorder = Recorder::new(cluster.clone(), Lines::None);

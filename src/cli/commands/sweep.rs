@@ -3,7 +3,7 @@
 use crate::arguments::{Plain, seeds};
 use crate::error::{CliError, Exit};
 use crate::files::input::load_by_name;
-use crate::output::{counted, invocation, print, seed_command};
+use crate::output::{counted, invocation, message, print, seed_command};
 use crate::progress::{Progress, interrupted, interruptible, pool};
 use clap::Args;
 use pessimist_explore::coverage::Reached;
@@ -93,10 +93,10 @@ pub fn sweep(registry: &Registry, sweep: &Sweep) -> Result<Exit, CliError> {
     let report = SweepReport { header: &header, swept: &swept, in_file: sweep.out.is_some() };
     report.print(sweep.format)?;
     if before.0 > 0 {
-        eprintln!("{} were already in the file", counted(before.0, "seed"));
+        message!("{} were already in the file", counted(before.0, "seed"));
     }
     let speed = (swept.events - before.1) as f64 / seconds / 1e6;
-    eprintln!("{seconds:.1} s, {speed:.2} million events a second, {} in parallel", pool.current_num_threads());
+    message!("{seconds:.1} s, {speed:.2} million events a second, {} in parallel", pool.current_num_threads());
     if ended == Ended::Interrupted {
         let how_far = format!("{} of {} seeds are done", swept.seeds, asked.count());
         return Err(CliError::interrupted(&format!("{how_far}\nRESUME  {}", resume_command(sweep, &asked, &swept))));

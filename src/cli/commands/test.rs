@@ -1,7 +1,7 @@
 //! `test`: runs the tests of a protocol in Python, JavaScript, Go or Java.
 
 use crate::error::{CliError, Exit};
-use crate::output::{counted, invocation, print, quoted};
+use crate::output::{counted, invocation, message, print, quoted};
 use crate::progress::Progress;
 use clap::Args;
 use pessimist_course::internal::{
@@ -53,7 +53,7 @@ pub fn test(test: &Test, named: Option<&str>) -> Result<Exit, CliError> {
         started.map_err(|error| CliError::Message(Exit::Broken, error.to_string()))
     };
     for note in settings.assignment.iter().flat_map(|_| tester.refusals()) {
-        eprintln!("warning: {note}; grading would not run your program");
+        message!("warning: {note}; grading would not run your program");
     }
     let failures = take_all(&tester, &tests, &start)?;
     print(&format!("\n{} of {} passed", tests.len() - failures.len(), counted(tests.len() as u64, "test")))?;

@@ -1,15 +1,13 @@
 //! Reads the logs of other systems. One run can have several files.
 
 use crate::error::CliError;
-use crate::output::invocation;
+use crate::files::source;
+use crate::output::{invocation, message};
 use clap::Args;
+use pessimist_scenario::library;
 use pessimist_trace::internal::decoded_leniently;
 use pessimist_trace::{Execution, ForeignLog, JoinedLogs, LogFile, TraceFile, is_log_text, join_logs};
-use std::fs::File;
-use std::io::Read;
 use std::path::Path;
-
-const MAX_BYTES: u64 = 1 << 30;
 
 /// Number of bytes that are enough to recognize a log: TLC prints some pages before the first state.
 const BEGINNING: u64 = 64 << 10;
@@ -52,13 +50,7 @@ impl LogOptions {
 pub fn is_log(name: &str, options: &LogOptions) -> Result<bool, CliError> {
     let path = Path::new(name);
     let has_extension = |wanted: &str| path.extension().is_some_and(|extension| extension == wanted);
-    let mut bytes = Vec::new();
-    // Only a regular file can be read twice. If it cannot be read, the code that loads it reports that.
-    if path.is_file()
-        && let Ok(file) = File::open(path)
-    {
-        let _ = file.take(BEGINNING).read_to_end(&mut bytes);
-    }
+    let bytes = source::beginning(path, BEGINNING);
     let text = decoded_leniently(&bytes);
     let is_scenario = has_extension("ron") || (text.contains("Scenario(") && !is_log_text(&text));
     let is_ours = is_scenario || TraceFile::is_meant("", &bytes);
@@ -66,7 +58,7 @@ pub fn is_log(name: &str, options: &LogOptions) -> Result<bool, CliError> {
         return Ok(true);
     }
     match options.given().map(|[option, _]| option).next().or(options.more.first().map(|_| "a second file")) {
-        Some(what) if is_ours || !path.is_file() => {
+        Some(what) if is_ours || library::find(name).is_some() => {
             Err(CliError::usage(format!("{what} works only with logs of other systems; {name} is not one")))
         }
         Some(_) => Ok(true),
@@ -90,7 +82,7 @@ pub fn read_log(name: &str, options: &LogOptions) -> Result<Vec<Execution>, CliE
         };
         CliError::wrong(format!("{position}{}\n{}", mistake.text, mistake.accepted))
     })?;
-    notes.iter().for_each(|note| eprintln!("note: {note}"));
+    notes.iter().for_each(|note| message!("note: {note}"));
     if let Some(wanted) = &options.execution {
         let names: Vec<String> = executions.iter().map(|execution| execution.name.clone()).collect();
         executions.retain(|execution| execution.name == *wanted);
@@ -109,7 +101,7 @@ pub fn read_execution(name: &str, options: &LogOptions) -> Result<(String, Forei
     let several = executions.len() > 1;
     let Execution { name: execution, log } = executions.swap_remove(0);
     if several {
-        eprintln!("note: this is the execution {execution:?}; --execution NAME selects another");
+        message!("note: this is the execution {execution:?}; --execution NAME selects another");
     }
     let files = options.files(name).join(" ");
     let title = if several || options.execution.is_some() { format!("{files}, {execution}") } else { files };
@@ -122,14 +114,10 @@ pub fn log_command(command: &str, name: &str, options: &LogOptions, more: &[&str
 }
 
 fn read(name: &str) -> Result<String, CliError> {
-    let wrong = |error| CliError::unreadable(name, error);
-    if std::fs::metadata(name).map_err(wrong)?.len() > MAX_BYTES {
-        return Err(CliError::wrong(format!("{name} is too large: a log can have at most 1 GiB")));
-    }
-    let text = decoded_leniently(&std::fs::read(name).map_err(wrong)?);
+    let text = decoded_leniently(&source::read(Path::new(name), "a log", 1024)?);
     if let Some(unreadable) = text.find('\u{fffd}') {
         let line = 1 + text[..unreadable].matches('\n').count();
-        eprintln!("note: {name}:{line}: expected text in UTF-8 or UTF-16; other bytes are shown as \u{fffd}");
+        message!("note: {name}:{line}: expected text in UTF-8 or UTF-16; other bytes are shown as \u{fffd}");
     }
     Ok(text)
 }

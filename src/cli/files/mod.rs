@@ -7,4 +7,6 @@ pub mod input;
 pub mod log_file;
 #[cfg(feature = "tui")]
 pub mod score_file;
+pub mod sink;
+pub mod source;
 pub mod trace_file;

@@ -2,6 +2,7 @@
 
 use crate::error::CliError;
 use crate::files::folders::state_folder;
+use crate::output::message;
 use pessimist_tui::Score;
 use serde::{Deserialize, Serialize};
 use std::fs::OpenOptions;
@@ -86,8 +87,8 @@ impl ScoreWriter {
             return;
         }
         if let Err(why) = self.flush() {
-            eprintln!("these scores could not be saved: {why}");
-            self.waiting.iter().for_each(|line| eprintln!("{line}"));
+            message!("these scores could not be saved: {why}");
+            self.waiting.iter().for_each(|line| message!("{line}"));
         }
     }
 }

@@ -8,7 +8,7 @@ use crate::arguments::Which;
 use crate::error::CliError;
 use crate::files::input::{Input, input, trace};
 use crate::files::trace_file;
-use crate::output::{scenario_command, seed_command};
+use crate::output::{message, scenario_command, seed_command};
 use crate::progress::{interrupted, interruptible};
 use pessimist_check::Verdict;
 use pessimist_node::{SimSpan, SimTime};
@@ -52,7 +52,7 @@ impl PreparedRun {
             return PreparedRun::from_trace(registry, *file, name, until);
         }
         let what = if seed == file.header.seed { "the change".to_owned() } else { format!("seed {seed}") };
-        eprintln!(
+        message!(
             "note: {name} contains the run of seed {}; for {what}, this release runs its scenario again",
             file.header.seed
         );
@@ -66,7 +66,7 @@ impl PreparedRun {
         match trace(Path::new(name), which.variant.as_deref())? {
             Some(mut file) if which.seed.is_none_or(|seed| seed == file.header.seed) => {
                 if let Err(mistake) = file.check_digest() {
-                    eprintln!("note: {name}: {}", mistake.text);
+                    message!("note: {name}: {}", mistake.text);
                     file.accept_changes();
                 }
                 PreparedRun::from_trace(registry, *file, name, None)
@@ -188,7 +188,7 @@ impl PreparedRun {
             return Err(CliError::wrong(why));
         }
         for (was, is) in moved_branches(&self.scenario.plan, opened.session.trace()) {
-            eprintln!("note: the branch after {was} now continues after {is}, the only event that matches");
+            message!("note: the branch after {was} now continues after {is}, the only event that matches");
         }
         Ok(opened)
     }
@@ -202,13 +202,13 @@ impl PreparedRun {
         // Without differences, no note is needed next to the actual answer.
         let is_as_it_was = |record: &RecordedTrace| record.is_same() && record.cut_short().is_none();
         if !self.record().is_some_and(is_as_it_was) {
-            self.notes(opened).iter().for_each(|note| eprintln!("note: {note}"));
+            self.notes(opened).iter().for_each(|note| message!("note: {note}"));
         }
     }
 
     /// Prints on standard error that a trace was cut short.
     pub fn note_cut_short(&self) {
-        self.record().and_then(RecordedTrace::cut_short).iter().for_each(|cut| eprintln!("note: {cut}"));
+        self.record().and_then(RecordedTrace::cut_short).iter().for_each(|cut| message!("note: {cut}"));
     }
 
     /// Returns notes that explain a shown trace, once it is open; other runs have none.

@@ -4,6 +4,7 @@ mod transactions;
 
 use crate::arguments::Plain;
 use crate::error::{CliError, Exit};
+use crate::files::source;
 use crate::output::{print, quoted};
 use crate::progress::{interrupted, interruptible};
 use clap::{Args, ValueEnum};
@@ -15,15 +16,11 @@ use pessimist_node::{SimSpan, SortedSet};
 use pessimist_trace::internal::{count_of, decoded_leniently};
 use serde_json::json;
 use std::borrow::Cow;
-use std::io::Read;
 use std::path::PathBuf;
 use transactions::check_transactions;
 
 /// Maximum number of states to visit while trying another model. Our choice: about a second.
 const ADVICE_STATES: u64 = 200_000;
-
-/// Maximum size of a history.
-const MAX_BYTES: u64 = 1 << 28;
 
 #[derive(Args, Debug)]
 #[command(
@@ -315,23 +312,11 @@ fn wrong_file(check: &CheckHistory, mistake: Mistake) -> CliError {
 
 /// Reads the file, or standard input.
 fn read_file(check: &CheckHistory) -> Result<String, CliError> {
-    let file_name = file_name(check);
-    let wrong = |error| CliError::unreadable(&file_name, error);
-    let mut bytes = Vec::new();
-    let from: Box<dyn Read> = if check.file.as_os_str() == "-" {
-        Box::new(std::io::stdin())
-    } else {
-        Box::new(std::fs::File::open(&check.file).map_err(wrong)?)
-    };
-    from.take(MAX_BYTES + 1).read_to_end(&mut bytes).map_err(wrong)?;
-    if bytes.len() as u64 > MAX_BYTES {
-        return Err(CliError::wrong(format!("{file_name} is too large: a history can have at most 256 MiB")));
-    }
-    Ok(decoded_leniently(&bytes))
+    Ok(decoded_leniently(&source::read(&check.file, "a history", 256)?))
 }
 
 fn file_name(check: &CheckHistory) -> String {
-    if check.file.as_os_str() == "-" { "standard input".to_owned() } else { check.file.display().to_string() }
+    source::called(&check.file)
 }
 
 /// Returns the first line of the output. `clients` has the client of each operation or transaction.

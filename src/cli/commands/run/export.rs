@@ -3,7 +3,8 @@
 use super::{Format, Run};
 use crate::error::{CliError, Exit};
 use crate::files::log_file::{log_command, read_execution};
-use crate::output::{for_others, with_variant, writer};
+use crate::files::sink::write_to;
+use crate::output::{for_others, with_variant};
 use crate::prepared_run::PreparedRun;
 use clap::ValueEnum;
 use pessimist_check::client_history::of_run;
@@ -44,7 +45,7 @@ pub fn export(run: &Run, prepared: &PreparedRun, opened: &mut RecordedRun) -> Re
         Format::Perfetto => perfetto,
         _ => svg,
     };
-    Ok(write(&exported, &mut writer(run.out.as_deref())?)?)
+    write_to(run.out.as_deref(), |out| Ok(write(&exported, &mut out.clone())?))
 }
 
 /// Writes the page that plays the run, with a diagram unless the run has too many events.
@@ -73,7 +74,7 @@ fn export_page(run: &Run, prepared: &PreparedRun, opened: &mut RecordedRun) -> R
         explained,
         from,
     });
-    Ok(page(&film, diagram, &mut writer(run.out.as_deref())?)?)
+    write_to(run.out.as_deref(), |out| Ok(page(&film, diagram, &mut out.clone())?))
 }
 
 /// Returns the run to export, from the requested time on.
@@ -145,9 +146,7 @@ fn refuse_what_cannot_be_read(run: &Run, prepared: &PreparedRun, exported: &Expo
 /// Writes the clients' operations as a Jepsen history.
 pub fn export_edn(run: &Run, opened: &RecordedRun) -> Result<(), CliError> {
     let calls = of_run(opened.judge.history(), opened.judge.cluster());
-    let mut out = writer(run.out.as_deref())?;
-    out.write_all(write_edn(&calls).as_bytes())?;
-    Ok(out.flush()?)
+    write_to(run.out.as_deref(), |out| Ok(out.clone().write_all(write_edn(&calls).as_bytes())?))
 }
 
 /// Writes a picture of a log, or joins its files to one for ShiViz.
@@ -201,7 +200,7 @@ pub fn draw_log(run: &Run) -> Result<Exit, CliError> {
             command("run", &["--format", "svg"])
         )));
     }
-    write(&exported, &mut writer(run.out.as_deref())?)?;
+    write_to(run.out.as_deref(), |out| Ok(write(&exported, &mut out.clone())?))?;
     Ok(Exit::Met)
 }
 

@@ -7,8 +7,9 @@ use crate::arguments::Which;
 use crate::commands::diff::{ComparedRun, comparison_lines};
 use crate::error::{CliError, Exit};
 use crate::files::log_file::{LogOptions, is_log};
+use crate::files::sink::{Sink, try_writing, write_to};
 use crate::files::trace_file;
-use crate::output::{print, print_to, writer};
+use crate::output::{message, print_to};
 use crate::prepared_run::PreparedRun;
 use crate::prepared_run::changes::{Changed, RunWithHistory, changed};
 use clap::{Args, ValueEnum};
@@ -18,10 +19,9 @@ use pessimist_node::{SimSpan, SimTime};
 use pessimist_scenario::{RecordedRun, Registry, library};
 use pessimist_trace::{COLUMNS, Digest, Lines, wrap};
 use questions::print_and_ask;
-use std::fs::File;
 use std::io::{IsTerminal, Write};
 use std::mem::ManuallyDrop;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 #[derive(Args, Debug)]
 pub struct Run {
@@ -85,6 +85,7 @@ pub fn run(registry: &Registry, run: &Run) -> Result<Exit, CliError> {
     }
     let until = run.until.as_ref().map(|until| until.parse::<SimSpan>().map_err(CliError::usage)).transpose()?;
     let prepared = PreparedRun::select(registry, &run.which, until.map(|until| SimTime(until.0)))?;
+    try_writing(run.out.as_deref())?;
     if run.which.but.is_empty() {
         return print_run(&prepared, run);
     }
@@ -100,8 +101,8 @@ fn print_run(prepared: &PreparedRun, run: &Run) -> Result<Exit, CliError> {
     let out = run.out.as_deref();
     let opened = match run.format {
         Format::Story => return print_story(prepared, run),
-        Format::Log => prepared.open(Lines::Log(Digest::default(), writer(out)?))?,
-        Format::Jsonl => write_trace(prepared, out)?,
+        Format::Log => write_to(out, |out| prepared.open(Lines::Log(Digest::default(), Box::new(out.clone()))))?,
+        Format::Jsonl => write_to(out, |out| write_trace(prepared, out.clone()))?,
         Format::Edn => {
             let opened = prepared.open(Lines::None)?;
             export_edn(run, &opened)?;
@@ -118,7 +119,7 @@ fn print_run(prepared: &PreparedRun, run: &Run) -> Result<Exit, CliError> {
 
 fn print_story(prepared: &PreparedRun, run: &Run) -> Result<Exit, CliError> {
     if library::find(&prepared.called).is_none() {
-        prepared.scenario.left_out_by_variant().iter().for_each(|note| eprintln!("note: {note}"));
+        prepared.scenario.left_out_by_variant().iter().for_each(|note| message!("note: {note}"));
     }
     // The program ends after the story, so freeing a long trace would only cost time.
     let opened = ManuallyDrop::new(prepared.open_with_digest()?);
@@ -131,21 +132,17 @@ fn print_story(prepared: &PreparedRun, run: &Run) -> Result<Exit, CliError> {
     prepared.exit(&opened)
 }
 
-fn write_trace(prepared: &PreparedRun, path: Option<&Path>) -> Result<RecordedRun, CliError> {
-    let mut out = writer(path)?;
+fn write_trace(prepared: &PreparedRun, mut out: Sink) -> Result<RecordedRun, CliError> {
     if let Some(record) = prepared.record() {
         let opened = prepared.open(Lines::None)?;
         record.file.write(out)?;
         return Ok(opened);
     }
     writeln!(out, "{}", trace_file::header(&prepared.scenario))?;
-    let lines = trace_file::HashedLines::new(out);
+    let lines = trace_file::HashedLines::new(Box::new(out.clone()));
     let opened = prepared.open(Lines::Json(Digest::default(), Box::new(lines.clone())))?;
     let footer = trace_file::footer(opened.session.as_ref(), &lines, &prepared.rulings(&opened));
-    match path {
-        Some(path) => writeln!(File::options().append(true).open(path)?, "{footer}")?,
-        None => print(&footer)?,
-    }
+    writeln!(out, "{footer}")?;
     Ok(opened)
 }
 

@@ -3,7 +3,7 @@
 use crate::arguments::Plain;
 use crate::error::{CliError, Exit};
 use crate::files::score_file::{StoredAnswer, file, read};
-use crate::output::{counted, invocation, json_lines, print, seed_command};
+use crate::output::{counted, invocation, json_lines, message, print, seed_command};
 use clap::Args;
 use pessimist_node::SortedMap;
 use pessimist_trace::{COLUMNS, wrap};
@@ -40,7 +40,7 @@ pub fn scores(scores: &Scores) -> Result<Exit, CliError> {
         return Ok(Exit::Met);
     }
     for line in &damaged {
-        eprintln!("damaged and not counted: {line}");
+        message!("damaged and not counted: {line}");
     }
     match scores.format {
         Plain::Json if records.is_empty() => {}

@@ -1,0 +1,142 @@
+//! Opens the files that a command reads, and remembers them.
+//!
+//! A command looks at the beginning of a file to recognize its format, and may read a scenario again. A pipe gives its bytes only once, so
+//! it is opened once, and each reader gets the kept bytes before any further ones.
+
+use crate::error::CliError;
+use std::cell::RefCell;
+use std::fs::File;
+use std::io::{self, Read};
+use std::path::{Path, PathBuf};
+use std::rc::Rc;
+
+/// The name of standard input on the command line.
+const STANDARD_INPUT: &str = "-";
+
+thread_local! {
+    /// The inputs of the current command, each with its pipe unless it is a regular file.
+    static INPUTS: RefCell<Vec<(PathBuf, Option<Rc<RefCell<Pipe>>>)>> = const { RefCell::new(Vec::new()) };
+}
+
+struct Pipe {
+    kept: Vec<u8>,
+    /// `None` after the end, because a terminal would wait for more.
+    rest: Option<Box<dyn Read>>,
+}
+
+struct PipeReader {
+    pipe: Rc<RefCell<Pipe>>,
+    position: usize,
+}
+
+impl Read for PipeReader {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        let Pipe { kept, rest } = &mut *self.pipe.borrow_mut();
+        let count = match rest {
+            Some(reader) if self.position == kept.len() && !buffer.is_empty() => {
+                let count = reader.read(buffer)?;
+                kept.extend_from_slice(&buffer[..count]);
+                rest.take_if(|_| count == 0);
+                count
+            }
+            _ => (&kept[self.position..]).read(buffer)?,
+        };
+        self.position += count;
+        Ok(count)
+    }
+}
+
+/// Forgets the inputs of the previous command.
+pub fn forget_inputs() {
+    INPUTS.take();
+}
+
+/// Returns the name of an input in messages.
+pub fn called(path: &Path) -> String {
+    if path == Path::new(STANDARD_INPUT) { "standard input".to_owned() } else { path.display().to_string() }
+}
+
+/// Returns whether there is something to read under this name.
+pub fn exists(path: &Path) -> bool {
+    path == Path::new(STANDARD_INPUT) || path.exists()
+}
+
+/// Returns a reader at the beginning of a file, a pipe, or standard input.
+pub fn open(path: &Path) -> io::Result<Box<dyn Read>> {
+    let known = INPUTS.with_borrow(|inputs| inputs.iter().find(|(known, _)| known == path)?.1.clone());
+    if let Some(pipe) = known {
+        return Ok(Box::new(PipeReader { pipe, position: 0 }));
+    }
+    let reader: Box<dyn Read> = if path == Path::new(STANDARD_INPUT) {
+        Box::new(io::stdin())
+    } else if path.is_dir() {
+        return Err(io::ErrorKind::IsADirectory.into());
+    } else if path.is_file() {
+        protect(path);
+        return Ok(Box::new(File::open(path)?));
+    } else {
+        Box::new(File::open(path)?)
+    };
+    let pipe = Rc::new(RefCell::new(Pipe { kept: Vec::new(), rest: Some(reader) }));
+    INPUTS.with_borrow_mut(|inputs| inputs.push((path.to_owned(), Some(pipe.clone()))));
+    Ok(Box::new(PipeReader { pipe, position: 0 }))
+}
+
+/// Returns the first bytes of an input; none if it cannot be read, which [`read`] reports later.
+pub fn beginning(path: &Path, length: u64) -> Vec<u8> {
+    let mut bytes = Vec::new();
+    let _ = open(path).and_then(|reader| reader.take(length).read_to_end(&mut bytes));
+    bytes
+}
+
+/// Reads a whole input of at most `mebibytes`. `what` names its kind in the refusal: `a trace`.
+pub fn read(path: &Path, what: &str, mebibytes: u64) -> Result<Vec<u8>, CliError> {
+    let most = mebibytes << 20;
+    let too_large = || {
+        let limit = if mebibytes >= 1024 { format!("{} GiB", mebibytes >> 10) } else { format!("{mebibytes} MiB") };
+        CliError::wrong(format!("{} is too large: {what} can have at most {limit}", called(path)))
+    };
+    let size = std::fs::metadata(path).map_or(0, |about| about.len());
+    if size > most {
+        return Err(too_large());
+    }
+    let mut bytes = Vec::with_capacity(size as usize);
+    let read = open(path).and_then(|reader| reader.take(most + 1).read_to_end(&mut bytes));
+    read.map_err(|error| CliError::unreadable(called(path), error))?;
+    if bytes.len() as u64 > most { Err(too_large()) } else { Ok(bytes) }
+}
+
+/// Counts a file as an input although other code reads it, so that no output replaces it.
+pub fn protect(path: &Path) {
+    INPUTS.with_borrow_mut(|inputs| {
+        if inputs.iter().all(|(known, _)| known != path) {
+            inputs.push((path.to_owned(), None));
+        }
+    });
+}
+
+/// Refuses an output that is an input of this command under any name.
+pub fn refuse_input_as_output(out: &Path) -> Result<(), CliError> {
+    let Some(identity) = identity(out).filter(|_| out.is_file()) else { return Ok(()) };
+    let is_same = |path: &&PathBuf| self::identity(path).as_ref() == Some(&identity);
+    match INPUTS.with_borrow(|inputs| inputs.iter().map(|(path, _)| path).find(is_same).cloned()) {
+        None => Ok(()),
+        Some(input) => Err(CliError::usage(format!(
+            "the output {} would replace the input {}\nNothing was written. Choose another name for the output.",
+            out.display(),
+            called(&input)
+        ))),
+    }
+}
+
+#[cfg(unix)]
+fn identity(path: &Path) -> Option<(u64, u64)> {
+    use std::os::unix::fs::MetadataExt;
+    let path = if path == Path::new(STANDARD_INPUT) { Path::new("/dev/stdin") } else { path };
+    std::fs::metadata(path).ok().map(|about| (about.dev(), about.ino()))
+}
+
+#[cfg(not(unix))]
+fn identity(path: &Path) -> Option<PathBuf> {
+    std::fs::canonicalize(path).ok()
+}
