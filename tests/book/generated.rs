@@ -228,8 +228,7 @@ pub fn make(tool: &Tool, text: &str) -> Made {
     while let Some((number, line)) = lines.next() {
         made.text += line;
         made.text.push('\n');
-        // The forms of a word in the word list are for `web/record.mjs`.
-        if let Some(found) = comment.captures(line).filter(|found| &found[1] != "forms") {
+        if let Some(found) = comment.captures(line) {
             if !["show", "code", "draw"].contains(&&found[1]) {
                 made.mistakes.push(format!("{number}: expected show, code or draw, found {:?}", &found[1]));
             }
