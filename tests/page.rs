@@ -119,6 +119,8 @@ fn a_visitor_plays_answers_steps_back_crashes_and_edits() {
         // Chromium does not start as root without this option.
         .args(is_root().then_some("--no-sandbox"))
         .args(["--disable-component-update", "--disable-sync", "--window-size=1300,900"])
+        // The narrow frames stand for phones, whose scroll bars take no room.
+        .arg("--hide-scrollbars")
         .arg(format!("--user-data-dir={}", profile.display()))
         .arg(&address)
         .stderr(Stdio::null())
@@ -197,6 +199,7 @@ fn a_visitor_plays_answers_steps_back_crashes_and_edits() {
     assert_eq!(reached, WAYS.map(|way| format!("reached/ordinary/{way}")).into());
     let written = &report["written"];
     assert_eq!(written["digest"], digest_of_election(root));
+    println!("the first run can be played after {} ms", report["laptop"]);
     println!("milliseconds for each part: {}", report["took"]);
     println!("a protocol runs {} ms after the last key", written["delay"]);
 }

@@ -49,9 +49,10 @@ async function injectFaults() {
   expectEqual('the run of the link', film().digest, digest);
 }
 
-/** @param {number[]} size */
+/** Returns the milliseconds until the run could be played. @param {number[]} size */
 async function visit(size) {
   await openPage('#s=raft/leader-crash', size);
+  const ready = Number(frame.contentDocument.documentElement.dataset.ready);
   await answerAndStepBack();
   const { scrollWidth, clientWidth } = frame.contentDocument.documentElement;
   expectEqual('the width of the page', scrollWidth, clientWidth);
@@ -65,4 +66,5 @@ async function visit(size) {
   button('Edit').click();
   edit(inside('#text').value.replace('"n5"', '"n5", "n6"').replace(/title: "[^"]*"/, 'title: "</script><b>Six</b>"'));
   await until('the edited run', () => all('.node').length === 7 && inside('#player h1').textContent === '</script><b>Six</b>');
+  return ready;
 }
