@@ -8,6 +8,8 @@ use std::process::{Command, Output, Stdio};
 mod card;
 #[path = "command_line/differences.rs"]
 mod differences;
+#[path = "command_line/files.rs"]
+mod files;
 #[path = "command_line/grading.rs"]
 mod grading;
 #[path = "command_line/histories.rs"]

@@ -2,6 +2,7 @@
 
 use crate::arguments::Command;
 use crate::error::CliError;
+use crate::files::source;
 use crate::output::{message, quoted};
 use clap::{Arg, ArgMatches};
 use pessimist_program::internal::with_program;
@@ -9,7 +10,7 @@ use pessimist_program::{Language, Program};
 use pessimist_scenario::{Registry, Scenario};
 use std::borrow::Cow;
 use std::cell::RefCell;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 const VARIABLE: &str = "PESSIMIST_PROGRAM";
 
@@ -68,6 +69,9 @@ fn start(named: &str) -> Result<Program, CliError> {
     let path = Path::new(named);
     let is_path =
         path.exists() || !named.contains(' ') && (Language::from_file(path).is_some() || named.contains(['/', '\\']));
+    let main_files = Language::ALL.iter().map(|language| path.join(language.main_file()));
+    let words = named.split(' ').chain([named]).map(PathBuf::from);
+    words.chain(main_files).for_each(|file| source::protect(&file));
     let started = if is_path { Program::open(path) } else { Program::from_command(named) };
     started.map_err(|error| CliError::wrong(error.to_string()))
 }

@@ -67,7 +67,7 @@ use language::{decode, variant};
 use pessimist_check::{Answer, Claim, Question};
 use pessimist_condition::Condition;
 use pessimist_kernel::{Action, Plan};
-use pessimist_trace::internal::{scenario_hash, with_line_feeds};
+use pessimist_trace::internal::{decoded_leniently, scenario_hash, with_line_feeds};
 use resolve::choices::Choice;
 use resolve::contacts::Contacts;
 use resolve::names::Names;
@@ -195,12 +195,21 @@ impl Scenario {
         if bytes.len() > MAX_BYTES {
             return Err(refuse("", too_long(name)));
         }
+        let is_utf16 =
+            matches!(bytes[..], [0xff, 0xfe, ..] | [0xfe, 0xff, ..] | [1..=0x7f, 0, ..] | [0, 1..=0x7f, ..]);
         match std::str::from_utf8(&bytes) {
+            _ if is_utf16 => Scenario::parse(name, &decoded_leniently(&bytes), variant),
             Ok(text) => Scenario::parse(name, &with_line_feeds(text), variant),
             Err(error) => {
                 let at = error.valid_up_to();
-                let mistake = Mistake::says(format!("{name} is not UTF-8 text: byte {at} is {:#04x}", bytes[at]));
-                Err(refuse("", mistake.note("save it as UTF-8, and check that it is a scenario")))
+                let mistake =
+                    Mistake::says(format!("expected text in UTF-8 or UTF-16, found the byte {:#04x}", bytes[at]));
+                let mistake = mistake.at(at..at + char::REPLACEMENT_CHARACTER.len_utf8());
+                let text = String::from_utf8_lossy(&bytes);
+                Err(refuse(
+                    &with_line_feeds(&text),
+                    mistake.note("save it as UTF-8, and check that it is a scenario"),
+                ))
             }
         }
     }

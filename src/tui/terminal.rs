@@ -12,9 +12,10 @@ use crossterm::clipboard::CopyToClipboard;
 use crossterm::cursor::Show;
 use crossterm::event::{DisableMouseCapture, EnableMouseCapture, Event, MouseButton, MouseEvent, MouseEventKind};
 use crossterm::{event, execute};
+use pessimist_explore::internal::add_file;
 use ratatui::DefaultTerminal;
 use std::io;
-use std::io::{IsTerminal, Write};
+use std::io::IsTerminal;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
@@ -140,9 +141,7 @@ fn carry_out(guard: &mut Guard, out: &Out) -> io::Result<()> {
     match out {
         Out::Copy(text) => execute!(io::stdout(), CopyToClipboard::to_clipboard_from(text)),
         Out::Write { path, text } => {
-            let mut file =
-                std::fs::File::create_new(path).map_err(|why| io::Error::other(format!("{path}: {why}")))?;
-            file.write_all(text.as_bytes())
+            add_file(path.as_ref(), text).map_err(|why| io::Error::other(format!("{path}: {why}")))
         }
         Out::Suspend => suspend(guard),
     }

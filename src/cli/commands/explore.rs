@@ -3,7 +3,7 @@
 use crate::arguments::Plain;
 use crate::error::{CliError, Exit};
 use crate::files::input::load_by_name;
-use crate::files::sink::write_file;
+use crate::files::sink::{try_writing, write_file};
 use crate::output::{counted, invocation, message, print, scenario_command, with_variant};
 use crate::prepared_run::PreparedRun;
 use crate::progress::{Progress, interrupted};
@@ -77,6 +77,7 @@ pub enum Manner {
 
 pub fn explore(registry: &Registry, explore: &Explore) -> Result<Exit, CliError> {
     let scenario = load_by_name(&explore.scenario, explore.variant.as_deref())?;
+    try_writing(explore.out.as_deref())?;
     let runner = registry.prepare(&scenario)?;
     let wanted = &scenario.exploration.wanted;
     let has_conditions = !scenario.exploration.invariants.is_empty();

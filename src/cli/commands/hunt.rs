@@ -3,7 +3,7 @@
 use crate::arguments::Plain;
 use crate::error::{CliError, Exit};
 use crate::files::input::load_by_name;
-use crate::files::sink::write_file;
+use crate::files::sink::{try_writing, write_file};
 use crate::output::{counted, invocation, message, print, scenario_command, with_variant};
 use crate::progress::{Progress, interrupted, interruptible, pool};
 use clap::Args;
@@ -48,6 +48,7 @@ pub struct Hunt {
 
 pub fn hunt(registry: &Registry, hunt: &Hunt) -> Result<Exit, CliError> {
     let scenario = load_by_name(&hunt.scenario, hunt.variant.as_deref())?;
+    try_writing(hunt.out.as_deref())?;
     let runner = registry.prepare(&scenario)?;
     if scenario.plan.schedule.is_some() {
         let help = "Remove its field schedule, or search all orders of events with explore";

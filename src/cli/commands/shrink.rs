@@ -3,7 +3,7 @@
 use crate::arguments::{Plain, Which};
 use crate::error::{CliError, Exit};
 use crate::files::input::load_by_name;
-use crate::files::sink::write_file;
+use crate::files::sink::{try_writing, write_file};
 use crate::output::{counted, invocation, print, seed_command, with_variant};
 use crate::prepared_run::PreparedRun;
 use crate::progress::{Progress, interrupted, interruptible, pool};
@@ -43,6 +43,7 @@ pub struct Shrink {
 
 pub fn shrink(registry: &Registry, shrink: &Shrink) -> Result<Exit, CliError> {
     let mut scenario = load_by_name(&shrink.which.scenario, shrink.which.variant.as_deref())?;
+    try_writing(shrink.out.as_deref())?;
     scenario.set_seed(shrink.which.seed.unwrap_or(scenario.plan.seed));
     let keep = Keep::named(&scenario, &shrink.keep).map_err(CliError::usage)?;
     let again = command(shrink, &scenario, "run", &[]);

@@ -3,6 +3,7 @@
 use crate::arguments::{Plain, seeds};
 use crate::error::{CliError, Exit};
 use crate::files::input::load_by_name;
+use crate::files::source::refuse_input_as_output;
 use crate::output::{counted, invocation, message, print, seed_command};
 use crate::progress::{Progress, interrupted, interruptible, pool};
 use clap::Args;
@@ -23,7 +24,7 @@ pub struct Sweep {
     #[arg(long, value_name = "V")]
     pub variant: Option<String>,
     /// The seeds from A up to B, without B
-    #[arg(long, value_name = "A..B", value_parser = seeds)]
+    #[arg(long, value_name = "A..B", value_parser = seeds, default_value = "0..100")]
     pub seeds: Range<u64>,
     /// Run only part i of n, to share a sweep among n machines; see merge
     #[arg(long, value_name = "i/n", value_parser = part, requires = "out")]
@@ -106,6 +107,7 @@ pub fn sweep(registry: &Registry, sweep: &Sweep) -> Result<Exit, CliError> {
 
 /// Opens a sweep's file and loads the results that it already contains.
 fn resume(path: &Path, header: &Header, swept: &mut Swept) -> Result<Recording, CliError> {
+    refuse_input_as_output(path)?;
     let (recording, blocks) = Recording::open(path, header).map_err(|why| {
         let help = "The file is unchanged. Choose another file, or remove this one.";
         CliError::wrong(format!("{} cannot be continued by this sweep: {why}\n{help}", path.display()))

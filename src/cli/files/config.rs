@@ -4,6 +4,7 @@ use crate::error::CliError;
 use crate::files::folders::user_folder;
 use pessimist_scenario::syntax::{Body, Kind, Node, parse};
 use pessimist_scenario::{Diagnostic, Mistake};
+use pessimist_trace::internal::decoded_leniently;
 use pessimist_tui::Theme;
 
 const FIELDS: [&str; 3] = ["theme", "ascii", "ask"];
@@ -20,8 +21,8 @@ pub fn load() -> Result<Config, CliError> {
     let Some(path) = user_folder("XDG_CONFIG_HOME", ".config").map(|folder| folder.join("config.ron")) else {
         return Ok(Config::default());
     };
-    match std::fs::read_to_string(&path) {
-        Ok(text) => read(&path.display().to_string(), &text).map_err(CliError::from),
+    match std::fs::read(&path) {
+        Ok(bytes) => read(&path.display().to_string(), &decoded_leniently(&bytes)).map_err(CliError::from),
         Err(why) if why.kind() == std::io::ErrorKind::NotFound => Ok(Config::default()),
         Err(why) => Err(CliError::usage(format!("{}: {why}", path.display()))),
     }

@@ -4,39 +4,43 @@
 //! it is opened once, and each reader gets the kept bytes before any further ones.
 
 use crate::error::CliError;
-use std::cell::RefCell;
+use pessimist_node::{SortedMap, SortedSet};
 use std::fs::File;
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
-use std::rc::Rc;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 /// The name of standard input on the command line.
 const STANDARD_INPUT: &str = "-";
 
-thread_local! {
-    /// The inputs of the current command, each with its pipe unless it is a regular file.
-    static INPUTS: RefCell<Vec<(PathBuf, Option<Rc<RefCell<Pipe>>>)>> = const { RefCell::new(Vec::new()) };
-}
+/// The inputs of the current command.
+static FILES: Mutex<SortedSet<PathBuf>> = Mutex::new(SortedSet::new());
 
+/// The inputs that are no regular files. Each has its own lock, because `diff` reads two at the same time, and one can wait for the other.
+static PIPES: Mutex<SortedMap<PathBuf, Arc<Mutex<Pipe>>>> = Mutex::new(SortedMap::new());
+
+#[derive(Default)]
 struct Pipe {
+    /// `None` until it is opened.
+    reader: Option<Box<dyn Read + Send>>,
     kept: Vec<u8>,
-    /// `None` after the end, because a terminal would wait for more.
-    rest: Option<Box<dyn Read>>,
+    /// Whether the end was read. A terminal would wait for more after it.
+    has_ended: bool,
 }
 
 struct PipeReader {
-    pipe: Rc<RefCell<Pipe>>,
+    pipe: Arc<Mutex<Pipe>>,
     position: usize,
 }
 
 impl Read for PipeReader {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        let Pipe { kept, rest } = &mut *self.pipe.borrow_mut();
-        let count = match rest {
-            Some(reader) if self.position == kept.len() && !buffer.is_empty() => {
+        let Pipe { reader, kept, has_ended } = &mut *locked(&self.pipe);
+        let count = match reader {
+            Some(reader) if self.position == kept.len() && !*has_ended && !buffer.is_empty() => {
                 let count = reader.read(buffer)?;
                 kept.extend_from_slice(&buffer[..count]);
-                rest.take_if(|_| count == 0);
+                *has_ended = count == 0;
                 count
             }
             _ => (&kept[self.position..]).read(buffer)?,
@@ -46,9 +50,14 @@ impl Read for PipeReader {
     }
 }
 
+fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
 /// Forgets the inputs of the previous command.
 pub fn forget_inputs() {
-    INPUTS.take();
+    locked(&FILES).clear();
+    locked(&PIPES).clear();
 }
 
 /// Returns the name of an input in messages.
@@ -63,22 +72,18 @@ pub fn exists(path: &Path) -> bool {
 
 /// Returns a reader at the beginning of a file, a pipe, or standard input.
 pub fn open(path: &Path) -> io::Result<Box<dyn Read>> {
-    let known = INPUTS.with_borrow(|inputs| inputs.iter().find(|(known, _)| known == path)?.1.clone());
-    if let Some(pipe) = known {
-        return Ok(Box::new(PipeReader { pipe, position: 0 }));
-    }
-    let reader: Box<dyn Read> = if path == Path::new(STANDARD_INPUT) {
-        Box::new(io::stdin())
-    } else if path.is_dir() {
+    let is_standard_input = path == Path::new(STANDARD_INPUT);
+    protect(path);
+    if !is_standard_input && path.is_dir() {
         return Err(io::ErrorKind::IsADirectory.into());
-    } else if path.is_file() {
-        protect(path);
+    }
+    if !is_standard_input && path.is_file() {
         return Ok(Box::new(File::open(path)?));
-    } else {
-        Box::new(File::open(path)?)
-    };
-    let pipe = Rc::new(RefCell::new(Pipe { kept: Vec::new(), rest: Some(reader) }));
-    INPUTS.with_borrow_mut(|inputs| inputs.push((path.to_owned(), Some(pipe.clone()))));
+    }
+    let pipe = locked(&PIPES).entry(path.to_owned()).or_default().clone();
+    if let unopened @ None = &mut locked(&pipe).reader {
+        *unopened = Some(if is_standard_input { Box::new(io::stdin()) } else { Box::new(File::open(path)?) });
+    }
     Ok(Box::new(PipeReader { pipe, position: 0 }))
 }
 
@@ -108,23 +113,19 @@ pub fn read(path: &Path, what: &str, mebibytes: u64) -> Result<Vec<u8>, CliError
 
 /// Counts a file as an input although other code reads it, so that no output replaces it.
 pub fn protect(path: &Path) {
-    INPUTS.with_borrow_mut(|inputs| {
-        if inputs.iter().all(|(known, _)| known != path) {
-            inputs.push((path.to_owned(), None));
-        }
-    });
+    locked(&FILES).insert(path.to_owned());
 }
 
 /// Refuses an output that is an input of this command under any name.
 pub fn refuse_input_as_output(out: &Path) -> Result<(), CliError> {
     let Some(identity) = identity(out).filter(|_| out.is_file()) else { return Ok(()) };
     let is_same = |path: &&PathBuf| self::identity(path).as_ref() == Some(&identity);
-    match INPUTS.with_borrow(|inputs| inputs.iter().map(|(path, _)| path).find(is_same).cloned()) {
+    match locked(&FILES).iter().find(is_same) {
         None => Ok(()),
         Some(input) => Err(CliError::usage(format!(
             "the output {} would replace the input {}\nNothing was written. Choose another name for the output.",
             out.display(),
-            called(&input)
+            called(input)
         ))),
     }
 }

@@ -50,6 +50,14 @@ pub trait Futures {
     /// Stores the scenario automatically, so that it survives a crash of the terminal; returns the file's path.
     fn keep(&self, edits: &[Edit], name: &str) -> Result<String, String>;
 
+    /// Returns the branches of this scenario that are already kept, the latest first: their changes in words, and the command that opens each.
+    fn kept_before(&self) -> Vec<(String, String)> {
+        Vec::new()
+    }
+
+    /// Removes the copy that [`Futures::keep`] has stored, because the user has deleted its branch.
+    fn discard(&self, _file: &str) {}
+
     /// Returns whether the scenario's file is watched.
     fn watches(&self) -> bool;
 
@@ -167,6 +175,11 @@ impl Branches {
         }
         self.visit(parent);
         Some(parent)
+    }
+
+    /// Returns the kept copies of deleted branches, each of them once.
+    pub fn take_deleted_files(&mut self) -> Vec<String> {
+        self.all.iter_mut().filter(|branch| branch.is_gone).filter_map(|branch| branch.file.take()).collect()
     }
 
     /// Returns all branches that are not deleted, children after their parents, with the depth of each.

@@ -15,6 +15,7 @@ use crate::timeline::zoom::{Grain, Zoom};
 use mode::Mode;
 use pessimist_explain::internal::{History, is_repair};
 use pessimist_node::{EventId, Fault, NodeId, SimTime, SortedSet};
+use pessimist_trace::internal::count_of;
 use pessimist_trace::{EventKind, FaultRecord, Trace};
 use scene::{Kept, Scene};
 
@@ -64,6 +65,8 @@ pub struct Model<'a> {
     pub clocks: bool,
     /// On a first visit: the event at which the debugger opened, and the lines shown there.
     pub greeting: Option<(EventId, Vec<String>)>,
+    /// The branches that earlier sessions have kept, as [`crate::Futures::kept_before`] returns them.
+    pub earlier_branches: Vec<(String, String)>,
     /// The message from the last action.
     pub notice: Option<String>,
     /// The text of the last search.
@@ -168,6 +171,7 @@ impl<'a> Model<'a> {
         let last = EventId(show.session.trace().len() as u32 - 1);
         let violations = in_order(std::mem::take(&mut show.violations), last);
         let history = History::from_trace(show.session.trace());
+        let earlier_branches = show.futures.as_ref().map_or_else(Vec::new, |futures| futures.kept_before());
         let mut model = Model {
             size: (80, 24),
             cursor: show.start.unwrap_or(EventId(0)).min(last),
@@ -191,7 +195,13 @@ impl<'a> Model<'a> {
             cone: false,
             clocks: false,
             greeting: None,
-            notice: None,
+            notice: (!earlier_branches.is_empty()).then(|| {
+                format!(
+                    "o b lists {} of earlier sessions; ? help  q quit",
+                    count_of(earlier_branches.len(), "kept branch")
+                )
+            }),
+            earlier_branches,
             sought: String::new(),
             query: Query::default(),
             bookmarks: SortedSet::new(),

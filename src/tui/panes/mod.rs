@@ -162,6 +162,12 @@ pub fn branches(model: &Model) -> Vec<Said> {
     if let Some(file) = &branches.current().file {
         lines.push((format!("saved in {file}"), Tone::Faint));
     }
+    if !model.earlier_branches.is_empty() {
+        lines.push(("Kept from earlier sessions, the latest first:".to_owned(), Tone::Bold));
+    }
+    for (changes, command) in &model.earlier_branches {
+        lines.extend([(format!("  {changes}"), Tone::Plain), (format!("    {command}"), Tone::Faint)]);
+    }
     lines
 }
 

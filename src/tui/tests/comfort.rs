@@ -66,7 +66,11 @@ fn a_key_copies_the_command_for_the_current_event() {
     keys(&mut model, "y");
     let command = "pessimist view raft/leader-crash --seed 42 --at e40";
     assert_eq!(model.outbox, [Out::Copy(command.to_owned())]);
-    assert_eq!(model.notice, Some(format!("copied: {command}")));
+    assert!(frame(&model).contains("sent to the terminal"));
+    model.show.command_view = format!("pessimist view {}.ron --seed 42", "long/".repeat(30));
+    keys(&mut model, "y");
+    let shown: String = frame(&model).split_whitespace().collect();
+    assert!(shown.ends_with(&format!("{}--ate40", model.show.command_view.replace(' ', ""))), "{shown}");
 }
 
 #[test]

@@ -94,6 +94,8 @@ pub fn delete(model: &mut Model) -> Result<String, String> {
     run_again(model, parent)?;
     let name = model.branches.get(here).name.clone();
     model.branches.delete();
+    let futures = model.show.futures.as_ref().ok_or(FIXED)?;
+    model.branches.take_deleted_files().iter().for_each(|file| futures.discard(file));
     Ok(format!("{name} is deleted; now showing {}", model.branches.get(parent).name))
 }
 

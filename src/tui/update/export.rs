@@ -16,8 +16,11 @@ pub fn copy(model: &mut Model) {
         return model.notice = Some("there is no command that opens this run".to_owned());
     }
     let edits = &model.branches.current().edits;
-    let branch = if edits.is_empty() { "" } else { "; save the branch with b s to share it" };
-    model.notice = Some(format!("copied: {command}{branch}"));
+    let branch = if edits.is_empty() { "" } else { "\nsave the branch with b s to share it" };
+    // Many terminals ignore the request, and none says so.
+    model.notice = Some(format!(
+        "sent to the terminal for its clipboard; if pasting fails, copy it from here:\n{command}{branch}"
+    ));
     model.outbox.push(Out::Copy(command));
 }
 

@@ -121,8 +121,19 @@ fn draw_footer(canvas: &mut Canvas<'_>, model: &Model, scene: &Scene) {
         _ => model.notice.clone(),
     };
     match notice {
-        Some(notice) => drop(canvas.text(1, area.y, area.width, &notice, canvas.bold())),
+        Some(notice) => draw_notice(canvas, area, &notice),
         None => offers(canvas, area, model.mode.context()),
+    }
+}
+
+/// Draws a message that ends in the footer. A long one also covers lines above it.
+fn draw_notice(canvas: &mut Canvas<'_>, footer: Rect, notice: &str) {
+    let room = usize::from(footer.width) - 1;
+    let fitted = |line: &str| if width(line) <= room { vec![line.to_owned()] } else { wrap(line, room, 0) };
+    let lines: Vec<String> = notice.lines().flat_map(fitted).take(usize::from(footer.y)).collect();
+    for (y, line) in (1..=footer.y).rev().zip(lines.iter().rev()) {
+        canvas.fill(Rect { y, ..footer }, ' ', canvas.plain());
+        canvas.text(1, y, footer.width, line, canvas.bold());
     }
 }
 

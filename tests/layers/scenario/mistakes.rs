@@ -417,10 +417,11 @@ fn files() {
         let mut diagnostic = Scenario::load(path, None).unwrap_err();
         // Before lines are broken: the folder's name differs in length.
         diagnostic.mistake.message = diagnostic.mistake.message.replace(&folder.display().to_string(), "FOLDER");
+        diagnostic.file = diagnostic.file.replace(&folder.display().to_string(), "FOLDER");
         diagnostic.render(false)
     };
     let (latin, long) = (folder.join("latin1.ron"), folder.join("long.ron"));
-    std::fs::write(&latin, b"Scenario(title: \"caf\xe9\")").unwrap();
+    std::fs::write(&latin, b"Scenario(\n  title: \"caf\xe9\")").unwrap();
     std::fs::write(&long, vec![b' '; MAX_BYTES + 1]).unwrap();
     let reports = [shown(&folder.join("missing.ron")), shown(&folder), shown(&latin), shown(&long)];
     std::fs::remove_dir_all(&folder).unwrap();

@@ -12,6 +12,7 @@ mod table;
 use crate::arguments::seeds;
 use crate::error::{CliError, Exit};
 use crate::files::input::load_by_name;
+use crate::files::sink::try_writing;
 use crate::output::{invocation, json_lines, print_to, seed_command};
 use crate::progress::{Progress, interrupted, interruptible, pool};
 use clap::{Args, ValueEnum};
@@ -118,6 +119,7 @@ pub fn compare(registry: &Registry, compare: &Compare) -> Result<Exit, CliError>
         return Err(CliError::usage("--format html needs --card; for a picture of the table use --format svg"));
     }
     let scenarios = scenarios(compare)?;
+    try_writing(compare.out.as_deref())?;
     let runners = scenarios.iter().map(|(_, scenario)| Ok(registry.prepare(scenario)?));
     let runners: Vec<Box<dyn Runner>> = runners.collect::<Result<_, CliError>>()?;
     let text = match compare.by {

@@ -1,16 +1,21 @@
 //! Branches: runs that the user has changed in the debugger. Each comes from running the scenario again.
 #![expect(clippy::disallowed_types, reason = "a file's modification time is wall-clock time")]
 
+mod kept;
+
 use super::View;
 use super::screen::{mark, questions};
 use crate::error::CliError;
 use crate::output::invocation;
 use crate::prepared_run::PreparedRun;
 use crate::prepared_run::changes::prepare_with_changes;
+use kept::{CHANGE, HEADING, KeptBranch};
+use pessimist_explore::internal::add_file;
 use pessimist_report::shown_violations;
 use pessimist_scenario::{Registry, Scenario};
 use pessimist_trace::Lines;
 use pessimist_tui::{Edit, Future, Futures};
+use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
@@ -40,9 +45,9 @@ impl BranchRunner<'_> {
 
     fn text(&self, edits: &[Edit]) -> Result<String, String> {
         let comments: String =
-            edits.iter().map(|edit| format!("// By hand after {}: {}.\n", edit.after, edit.words)).collect();
+            edits.iter().map(|edit| format!("{CHANGE}{}: {}.\n", edit.after, edit.words)).collect();
         let prepared = self.prepare(edits)?;
-        Ok(format!("// A branch of {}\n{comments}{}", prepared.called(), prepared.scenario.written()))
+        Ok(format!("{HEADING}{}\n{comments}{}", prepared.called(), prepared.scenario.written()))
     }
 }
 
@@ -62,11 +67,11 @@ impl Futures for BranchRunner<'_> {
     }
 
     fn save(&self, edits: &[Edit], path: &str) -> Result<String, String> {
-        if Path::new(path).exists() {
-            return Err(format!("{path} already exists: nothing was saved; choose another name"));
-        }
         let text = self.text(edits)?;
-        std::fs::write(path, &text).map_err(|why| format!("{path}: {why}; nothing was saved"))?;
+        add_file(Path::new(path), &text).map_err(|why| match why.kind() {
+            ErrorKind::AlreadyExists => format!("{path} already exists: nothing was saved; choose another name"),
+            _ => format!("{path}: {why}; nothing was saved"),
+        })?;
         // Reads the written file and runs it, to check that it reproduces the same run.
         let saved = PreparedRun::from_text(self.registry, path, &text).map_err(error_text)?;
         let digest = |prepared: &PreparedRun| {
@@ -81,15 +86,21 @@ impl Futures for BranchRunner<'_> {
     }
 
     fn keep(&self, edits: &[Edit], name: &str) -> Result<String, String> {
-        let folder = self.folder.clone()?.join("branches");
-        std::fs::create_dir_all(&folder).map_err(|why| format!("{}: {why}", folder.display()))?;
-        let plain = |text: &str| text.replace(|letter: char| !letter.is_ascii_alphanumeric(), "-");
-        let stem = plain(self.view.which.scenario.trim_end_matches(".ron"));
-        // Files saved earlier, in this session or another, are never overwritten.
-        let free = (1u32..).map(|number| folder.join(format!("{stem}-{}-{number}.ron", plain(name))));
-        let path = free.into_iter().find(|path| !path.exists()).expect("there are enough numbers");
-        std::fs::write(&path, self.text(edits)?).map_err(|why| format!("{}: {why}", path.display()))?;
+        let path = kept::keep(&self.folder.clone()?, &self.view.which.scenario, name, &self.text(edits)?)?;
         Ok(path.display().to_string())
+    }
+
+    fn kept_before(&self) -> Vec<(String, String)> {
+        let branches = self.folder.iter().flat_map(|folder| kept::kept(folder, &self.view.which.scenario));
+        let offer = |branch: KeptBranch| {
+            (branch.changes.join("; "), invocation(&["view", &branch.path.display().to_string()]))
+        };
+        branches.map(offer).collect()
+    }
+
+    fn discard(&self, file: &str) {
+        // A copy that stays is only offered once more.
+        let _ = std::fs::remove_file(file);
     }
 
     fn watches(&self) -> bool {
@@ -195,6 +206,27 @@ mod tests {
             let (one, other) = (kept(), kept());
             assert_ne!(one, other);
             assert_eq!(std::fs::read_to_string(one).ok(), std::fs::read_to_string(other).ok());
+        });
+    }
+
+    #[test]
+    fn sessions_that_keep_a_branch_at_once_keep_all() {
+        with_branches(&["raft/leader-crash"], |branches, folder| {
+            let text = branches.text(&[crash()]).unwrap();
+            let session = || (0..10).for_each(|_| drop(kept::keep(folder, "raft/leader-crash", "branch 1", &text)));
+            std::thread::scope(|scope| (0..4).for_each(|_| drop(scope.spawn(session))));
+            assert_eq!(branches.kept_before().len(), 40);
+        });
+    }
+
+    #[test]
+    fn kept_branches_are_offered_for_their_scenario_until_they_are_discarded() {
+        with_branches(&["raft/leader-crash", "--seed", "7"], |branches, folder| {
+            let file = branches.keep(&[crash()], "branch 1").unwrap();
+            assert_eq!(branches.kept_before(), [("e3: n2 crashes".to_owned(), invocation(&["view", &file]))]);
+            assert!(kept::kept(folder, "raft/leader").is_empty());
+            branches.discard(&file);
+            assert_eq!(branches.kept_before(), []);
         });
     }
 
