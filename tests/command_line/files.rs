@@ -48,7 +48,7 @@ fn no_command_replaces_its_input() {
     for line in commands.into_iter().chain(["compare my.ron --seeds 0..2", "sweep my.ron"]) {
         for out in ["my.ron", "./same.ron"] {
             let (status, _, error) = run(&folder, &format!("{line} --out {out}"));
-            assert!(status == 2 && error.contains("would replace the input my.ron"), "{line}: {status} {error}");
+            assert!(status == 2 && error.contains("would replace the input (my.ron)"), "{line}: {status} {error}");
         }
     }
     assert_eq!(fs::read_to_string(folder.join("my.ron")).unwrap(), SCENARIO);
@@ -179,6 +179,18 @@ fn a_scenario_can_be_utf16() {
             fs::write(folder.join("my.ron"), text.encode_utf16().flat_map(bytes).collect::<Vec<u8>>()).unwrap();
             assert_eq!(run(&folder, "run my.ron"), expected);
         }
+    }
+}
+
+#[test]
+fn the_file_of_a_sweep_can_pass_through_an_editor() {
+    let folder = folder("edited");
+    assert_eq!(run(&folder, "sweep my.ron --out swept").0, 0);
+    let (text, expected) = (fs::read_to_string(folder.join("swept")).unwrap(), run(&folder, "merge swept"));
+    assert_eq!(expected.0, 0);
+    for edited in [text.trim_end().to_owned(), format!("\u{feff}{text}\n \n"), text.replace('\n', "\r")] {
+        fs::write(folder.join("swept"), edited).unwrap();
+        assert_eq!(run(&folder, "merge swept"), expected);
     }
 }
 

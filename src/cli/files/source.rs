@@ -123,7 +123,7 @@ pub fn refuse_input_as_output(out: &Path) -> Result<(), CliError> {
     match locked(&FILES).iter().find(is_same) {
         None => Ok(()),
         Some(input) => Err(CliError::usage(format!(
-            "the output {} would replace the input {}\nNothing was written. Choose another name for the output.",
+            "the output {} would replace the input ({})\nNothing was written. Choose another name for the output.",
             out.display(),
             called(input)
         ))),

@@ -7,6 +7,7 @@ use crate::coverage::{Reached, vocabulary};
 use pessimist_check::Feature;
 use pessimist_node::SortedMap;
 use pessimist_scenario::Scenario;
+use pessimist_trace::internal::decoded_leniently;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::fs::{File, OpenOptions};
@@ -189,6 +190,9 @@ pub fn read(text: &[u8]) -> Result<Option<(Header, Vec<Block>, usize)>, Refused>
     let (mut blocks, mut failing, mut position, mut kept) = (Vec::new(), Vec::new(), first.len(), first.len());
     for (number, line) in lines.enumerate() {
         position += line.len();
+        if line.trim_ascii().is_empty() {
+            continue;
+        }
         let damaged = || format!("its line {} is damaged", number + 2);
         match serde_json::from_slice(line).map_err(|_| damaged())? {
             Line::Failing { seed, failure } => failing.push(Failing { seed, what: failure }),
@@ -273,8 +277,9 @@ pub fn merge(files: Vec<(String, Vec<u8>)>) -> Result<(Header, Vec<Block>), Stri
     let mut first: Option<(String, Header)> = None;
     for (called, text) in files {
         let in_file = |why: &str| format!("{called}: {why}");
-        let (header, blocks, _) =
-            read(&text).map_err(|why| in_file(&why.to_string()))?.ok_or_else(|| in_file("it is empty"))?;
+        let (header, blocks, _) = read(as_written(&text).as_bytes())
+            .map_err(|why| in_file(&why.to_string()))?
+            .ok_or_else(|| in_file("it is empty"))?;
         let (other, whole) = first.get_or_insert_with(|| (called.clone(), header.clone()));
         let (part, of) = (header.asked().part, whole.asked().part.of);
         if let Some(difference) = whole.difference(&header) {
@@ -302,6 +307,13 @@ pub fn merge(files: Vec<(String, Vec<u8>)>) -> Result<(Header, Vec<Block>), Stri
     let next = |index: usize| parts[index % of as usize].next().expect("the parts are complete");
     let blocks = (0..header.asked().blocks(0).count()).map(next).collect();
     Ok((header, blocks))
+}
+
+/// Undoes what an editor or a shell can do to a file: another encoding, other line ends, none after the last line.
+fn as_written(bytes: &[u8]) -> String {
+    let text = decoded_leniently(bytes);
+    let last = text.rsplit('\n').next().unwrap_or_default();
+    if serde_json::from_str::<Line>(last).is_ok() { text + "\n" } else { text }
 }
 
 fn refuse_incomplete(file: &PartFile) -> Result<(), String> {

@@ -231,3 +231,16 @@ fn a_message_in_flight_can_be_delivered_now() {
     assert_eq!(model.trace().record(end).kind(), EventKind::Deliver);
     assert_eq!(model.trace().record(end).time().0, now.0 + 1);
 }
+
+#[test]
+fn a_later_session_offers_the_branches_that_were_not_deleted() {
+    let mut first = halfway();
+    keys(&mut first, "bcu");
+    go_to(&mut first, "0.6s");
+    keys(&mut first, "bcbD");
+    let mut second = model();
+    update(&mut second, Action::Resize(80, 24));
+    assert!(frame(&second).contains("o b lists 1 kept branch"), "{}", frame(&second));
+    keys(&mut second, "ob");
+    assert!(frame(&second).contains("pessimist view branch 1") && !frame(&second).contains("branch 2"));
+}

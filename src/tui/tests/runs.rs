@@ -63,6 +63,14 @@ impl Futures for Repeat {
         Ok(name.to_owned())
     }
 
+    fn kept_before(&self) -> Vec<(String, String)> {
+        KEPT.with_borrow(|kept| kept.iter().map(|name| (name.clone(), format!("pessimist view {name}"))).collect())
+    }
+
+    fn discard(&self, file: &str) {
+        KEPT.with_borrow_mut(|kept| kept.retain(|name| name != file));
+    }
+
     fn watches(&self) -> bool {
         true
     }

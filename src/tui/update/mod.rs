@@ -17,7 +17,7 @@ use prompt::{NO_TIMES, TYPED_AT_MOST, ask, in_prompt};
 
 /// Applies one action. Every action is valid in every state of the model.
 pub fn update(model: &mut Model, action: Action) {
-    if action != Action::Tick {
+    if !matches!(action, Action::Tick | Action::Resize(..)) {
         model.notice = None;
     }
     match action {
