@@ -12,6 +12,8 @@ mod differences;
 mod grading;
 #[path = "command_line/histories.rs"]
 mod histories;
+#[path = "command_line/history_files.rs"]
+mod history_files;
 #[path = "command_line/logs.rs"]
 mod logs;
 #[path = "command_line/sweeps.rs"]

@@ -1,6 +1,6 @@
 //! Compares the verdicts on random small files with a trial of all orders. The trial has its own objects, and shares no code with the judge.
 
-use super::pairing::read_counter;
+use super::Entries;
 use super::{Kind, read};
 use crate::client_history::counter::Counter;
 use crate::client_history::pages::of_conflict;
@@ -105,7 +105,7 @@ fn random(
 fn contradiction(object: Object, text: &str) -> Option<String> {
     let budget = &mut Budget { states: 1_000_000, go_on: &mut || true };
     let counter = Counter { initial: 0 };
-    let calls = object.map_or_else(|| read_counter(text), |kind| read(text, kind)).unwrap().calls;
+    let calls = object.map_or_else(|| Entries::read(text)?.counter_calls(), |kind| read(text, kind)).unwrap().calls;
     let judgement = match object {
         Some(kind) => linearizable(&calls, kind.meaning(), budget),
         None => counter.judge(&calls, budget),

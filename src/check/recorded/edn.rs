@@ -28,6 +28,17 @@ impl Edn {
         pairs.iter().find(|(key, _)| matches!(key, Edn::Keyword(word) if **word == *name)).map(|(_, value)| value)
     }
 
+    /// Returns the letters of a keyword, or of a string, which stands for a keyword in JSON.
+    pub fn name(&self) -> Option<&str> {
+        match self {
+            Edn::Keyword(word) => Some(word),
+            Edn::Text(text) => Some(text.strip_prefix(':').unwrap_or(text)),
+            Edn::Other(word) if matches!(&**word, "true" | "false" | "NaN" | "Infinity") => None,
+            Edn::Other(symbol) if symbol.starts_with(char::is_alphabetic) => Some(symbol),
+            _ => None,
+        }
+    }
+
     pub fn pair(&self) -> Option<(&Edn, &Edn)> {
         match self {
             Edn::Items(items) if items.len() == 2 => Some((&items[0], &items[1])),
@@ -74,12 +85,17 @@ pub struct Reader<'a> {
     line: u32,
     /// The bracket that ends the list which was entered.
     close: char,
+    is_json: bool,
 }
 
 impl<'a> Reader<'a> {
     /// Creates a reader for a text whose first line has this number.
     pub fn new(text: &'a str, line: u32) -> Self {
-        Reader { text, at: 0, line, close: ']' }
+        Reader { text, at: 0, line, close: ']', is_json: false }
+    }
+
+    pub fn for_json(text: &'a str) -> Self {
+        Reader { is_json: true, ..Reader::new(text, 1) }
     }
 
     /// Reads the next value; `None` at the end of the text.
@@ -130,15 +146,22 @@ impl<'a> Reader<'a> {
         self.line
     }
 
-    fn mistake(&self, text: impl Into<String>) -> Mistake {
-        Mistake::at(self.line, text.into(), "EDN, such as {:type :ok, :f :read}")
+    pub(super) fn mistake(&self, text: impl Into<String>) -> Mistake {
+        let accepted = match self.is_json {
+            true => "JSON, such as {\"type\": \"ok\", \"f\": \"read\"}",
+            false => "EDN, such as {:type :ok, :f :read}",
+        };
+        Mistake::at(self.line, text.into(), accepted)
     }
 
-    fn peek(&self) -> Option<char> {
-        self.text[self.at..].chars().next()
+    pub(super) fn peek(&self) -> Option<char> {
+        match *self.text.as_bytes().get(self.at)? {
+            byte @ 0..0x80 => Some(char::from(byte)),
+            _ => self.text[self.at..].chars().next(),
+        }
     }
 
-    fn bump(&mut self) -> Option<char> {
+    pub(super) fn bump(&mut self) -> Option<char> {
         let next = self.peek()?;
         self.at += next.len_utf8();
         self.line += u32::from(next == '\n');
@@ -147,15 +170,15 @@ impl<'a> Reader<'a> {
 
     /// Skips white space, which includes commas, comments, and values that are discarded with `#_`. Each `#_` discards one value, also
     /// if several of them come first.
-    fn skip(&mut self) -> Result<(), Mistake> {
+    pub(super) fn skip(&mut self) -> Result<(), Mistake> {
         let mut discarded = 0;
         loop {
             match self.peek() {
-                Some(';') => while self.bump().is_some_and(|next| next != '\n') {},
+                Some(';') if !self.is_json => while self.bump().is_some_and(|next| next != '\n') {},
                 Some(next) if next.is_whitespace() || next == ',' || next == '\u{feff}' => {
                     self.bump();
                 }
-                Some('#') if self.text[self.at..].starts_with("#_") => {
+                Some('#') if !self.is_json && self.text[self.at..].starts_with("#_") => {
                     self.at += 2;
                     discarded += 1;
                 }
@@ -168,9 +191,12 @@ impl<'a> Reader<'a> {
         }
     }
 
-    fn value(&mut self, depth: usize) -> Result<Edn, Mistake> {
+    pub(super) fn value(&mut self, depth: usize) -> Result<Edn, Mistake> {
         if depth > MAX_DEPTH {
             return Err(self.mistake(format!("brackets are nested more than {MAX_DEPTH} deep")));
+        }
+        if self.is_json {
+            return self.json_value(depth);
         }
         match self.peek() {
             Some('[') => self.items(']', depth).map(Edn::Items),
@@ -214,7 +240,7 @@ impl<'a> Reader<'a> {
         self.value(depth + 1)
     }
 
-    fn items(&mut self, close: char, depth: usize) -> Result<Vec<Edn>, Mistake> {
+    pub(super) fn items(&mut self, close: char, depth: usize) -> Result<Vec<Edn>, Mistake> {
         let opened = self.line;
         self.bump();
         let mut items = Vec::new();
@@ -244,14 +270,23 @@ impl<'a> Reader<'a> {
         while let Some(value) = items.pop() {
             pairs.extend(items.pop().map(|key| (key, value)));
         }
-        pairs.sort_by_cached_key(|(key, _)| key.to_string());
+        self.sorted_map(pairs)
+    }
+
+    pub(super) fn sorted_map(&self, mut pairs: Vec<(Edn, Edn)>) -> Result<Edn, Mistake> {
+        // Each entry of a history is a map of keywords, so this order is found without printing them.
+        if pairs.iter().all(|(key, _)| matches!(key, Edn::Keyword(_))) {
+            pairs.sort_unstable_by(|(one, _), (other, _)| one.name().cmp(&other.name()));
+        } else {
+            pairs.sort_by_cached_key(|(key, _)| key.to_string());
+        }
         if let Some(pair) = pairs.windows(2).find(|pair| pair[0].0 == pair[1].0) {
             return Err(self.mistake(format!("a map has the key {} twice", pair[0].0)));
         }
         Ok(Edn::Map(pairs))
     }
 
-    fn string(&mut self) -> Result<Arc<str>, Mistake> {
+    pub(super) fn string(&mut self) -> Result<Arc<str>, Mistake> {
         let opened = self.line;
         self.bump();
         let mut text = String::new();
@@ -272,7 +307,7 @@ impl<'a> Reader<'a> {
             Some('r') => Ok('\r'),
             Some('b') => Ok('\u{8}'),
             Some('f') => Ok('\u{c}'),
-            Some(same @ ('"' | '\\' | '\'')) => Ok(same),
+            Some(same @ ('"' | '\\' | '\'' | '/')) => Ok(same),
             Some('u') => {
                 let mut units = vec![self.unit()?];
                 // Two units of UTF-16 can stand for one character.
@@ -296,7 +331,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Reads the characters up to white space or a bracket.
-    fn word(&mut self) -> &'a str {
+    pub(super) fn word(&mut self) -> &'a str {
         let ends = |c: char| c.is_whitespace() || matches!(c, ',' | '[' | ']' | '(' | ')' | '{' | '}' | '"' | ';');
         let rest = &self.text[self.at..];
         let length = rest.find(ends).unwrap_or(rest.len());
@@ -305,15 +340,19 @@ impl<'a> Reader<'a> {
     }
 
     fn atom(&mut self) -> Result<Edn, Mistake> {
-        let word = self.word();
-        let digits = word.strip_prefix('+').unwrap_or(word);
-        let digits = digits.strip_suffix('N').unwrap_or(digits);
-        match word {
+        match self.word() {
             "nil" => Ok(Edn::Nil),
             "" => Err(self.mistake("expected a value")),
-            _ => Ok(digits.parse().map_or_else(|_| Edn::Other(plain(word)), Edn::Int)),
+            word => Ok(number(word)),
         }
     }
+}
+
+/// Converts a word to a whole number if it is one.
+pub fn number(word: &str) -> Edn {
+    let digits = word.strip_prefix('+').unwrap_or(word);
+    let digits = digits.strip_suffix('N').unwrap_or(digits);
+    digits.parse().map_or_else(|_| Edn::Other(plain(word)), Edn::Int)
 }
 
 /// Returns a word in its usual form: `1.50` and `15e-1` are the same number.

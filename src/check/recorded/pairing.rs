@@ -1,10 +1,10 @@
 //! Combines the entries of a history into calls, according to the type of data that the history is about.
 
 use super::edn::Edn;
-use super::{Entries, Mistake, Recorded, Said, Type, entries};
+use super::{Mistake, Process, Said, Type};
 use crate::client_history::{Call, Meaning, Model, Point};
 use crate::history::Ending;
-use pessimist_node::{Datum, Key, Op, SimTime};
+use pessimist_node::{Datum, Key, Op};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -17,7 +17,7 @@ pub(super) struct Pairing {
     has_lines: bool,
     calls: Vec<Call>,
     /// The open call of each process: its index, its line, the name of its operation.
-    open: BTreeMap<i64, (usize, u32, Arc<str>)>,
+    open: BTreeMap<Process, (usize, u32, Arc<str>)>,
     /// The calls that empty a queue.
     drains: Vec<usize>,
 }
@@ -25,18 +25,10 @@ pub(super) struct Pairing {
 impl Pairing {
     /// Prepares for the entries `said`.
     pub fn new(kind: Kind, said: &[Said], has_lines: bool) -> Self {
-        let mut invoked = said.iter().filter(|said| said.kind == Type::Invoke).peekable();
-        let is_tuple = |said: &Said| {
-            let is_cas = *said.operation == *"cas";
-            let inner = said.value.pair().map(|(_, inner)| inner);
-            let is_pair = inner.is_some_and(|inner| !is_cas || inner.pair().is_some());
-            said.key.is_none() && (is_pair || is_cas && said.value.triple().is_some())
-        };
-        let is_independent = invoked.peek().is_some() && invoked.all(is_tuple);
         Pairing {
             kind,
             is_counter: false,
-            is_independent,
+            is_independent: is_independent(said),
             has_lines,
             calls: vec![],
             open: BTreeMap::new(),
@@ -50,9 +42,8 @@ impl Pairing {
 
     /// Combines the beginning and the end of each operation into a call.
     pub fn pair(mut self, said: &[Said]) -> Result<Vec<Call>, Mistake> {
-        for (position, said) in said.iter().enumerate() {
-            let position = if self.has_lines { said.line } else { position as u32 + 1 };
-            let point = Point { place: position, time: said.time.map(SimTime) };
+        for said in said {
+            let point = said.point(self.has_lines);
             match said.kind {
                 Type::Invoke => self.invoke(point, said)?,
                 _ => self.complete(point, said)?,
@@ -78,9 +69,9 @@ impl Pairing {
         if *said.operation == *"drain" {
             self.drains.push(self.calls.len());
         }
-        self.open.insert(said.process, (self.calls.len(), said.line, said.operation.clone()));
+        self.open.insert(said.process.clone(), (self.calls.len(), said.line, said.operation.clone()));
         self.calls.push(Call {
-            client: format!("p{}", said.process).into(),
+            client: said.process.client(),
             label: None,
             op,
             invoked: at,
@@ -99,9 +90,16 @@ impl Pairing {
             let text = format!("process {} ends :{}, which it never began", said.process, said.operation);
             return wrong(text, ":invoke before :ok, :fail or :info of the same process");
         };
-        if name != said.operation {
+        if name != said.operation && !said.operation.is_empty() {
             let text = format!("process {} ends :{}, but began :{name} on line {line}", said.process, said.operation);
             return wrong(text, "the operation that the process began");
+        }
+        if let (Type::Ok, Op::Get(key), Some((other, _))) = (said.kind, &self.calls[call].op, said.value.pair())
+            && self.is_independent
+            && key_of(other) != *key
+        {
+            let text = format!("process {} ends a read of another key than it began on line {line}", said.process);
+            return wrong(text, "[key value] with the same key at the beginning and the end");
         }
         let returned = self.inner(&said.value);
         let endings = match (said.kind, &self.calls[call].op, returned) {
@@ -171,7 +169,10 @@ impl Pairing {
         let wrong = |text: String, accepted: &str| Mistake::at(said.line, text, accepted);
         if !kind.operations().contains(&&*said.operation) {
             let accepted: Vec<String> = kind.operations().iter().map(|name| format!(":{name}")).collect();
-            let text = format!("a {} has no operation :{}", name, said.operation);
+            let text = match &*said.operation {
+                "" => "the operation has no :f".to_owned(),
+                other => format!("a {name} has no operation :{}", other.escape_debug()),
+            };
             return Err(wrong(text, &format!("{}; or another --model", accepted.join(" "))));
         }
         // A compare-and-set may name its key first: `[key old new]`.
@@ -205,6 +206,18 @@ impl Pairing {
             }
         })
     }
+}
+
+/// Returns whether every operation begins with a pair of a key and a value.
+pub(super) fn is_independent(said: &[Said]) -> bool {
+    let mut invoked = said.iter().filter(|said| said.kind == Type::Invoke).peekable();
+    let is_tuple = |said: &Said| {
+        let is_cas = *said.operation == *"cas";
+        let inner = said.value.pair().map(|(_, inner)| inner);
+        let is_pair = inner.is_some_and(|inner| !is_cas || inner.pair().is_some());
+        said.key.is_none() && (is_pair || is_cas && said.value.triple().is_some())
+    };
+    invoked.peek().is_some() && invoked.all(is_tuple)
 }
 
 /// Converts a key. Keywords and strings with the same letters are the same key.
@@ -290,11 +303,4 @@ impl Kind {
             Kind::Lock | Kind::Mutex => &["acquire", "release"],
         }
     }
-}
-
-/// Reads a history of counters, whose operations have the names of a set's: `:add` and `:read`.
-pub fn read_counter(text: &str) -> Result<Recorded, Mistake> {
-    let Entries { form, said, has_lines } = entries(text)?;
-    let calls = Pairing::for_counter(&said, has_lines).pair(&said)?;
-    Ok(Recorded { calls, form, has_lines })
 }

@@ -71,7 +71,7 @@ fn malformed_histories_are_refused_with_the_line_of_the_error() {
         ("INFO jepsen.util - 0 :invoke :enqueue 3", Some(1), "a register has no operation :enqueue"),
         ("INFO jepsen.util - 0 :invoke :cas 3", Some(1), ":cas needs two values, found 3"),
         ("\n{:type :invoke, :process 0, :f :read", Some(2), "not closed"),
-        ("{:type :invoke, :f :read, :value nil}", Some(1), "no :process"),
+        ("{:type :invoke, :f :read}\n{:type :ok, :f :read, :process 0}", Some(1), "no :process"),
         ("{:type :started, :process 0, :f :read}", Some(1), "not a :type"),
         ("{:type :invoke, :process 0, :f}", Some(1), "a key without a value"),
         ("{:type :invoke, :process 0, :f :read, :value \"x}", Some(1), "no end"),

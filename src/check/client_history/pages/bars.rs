@@ -121,7 +121,11 @@ fn scale(bars: &[Bar], places: Places, width: usize) -> Scale {
     timed(&points, width).filter(|scale| is_faithful(bars, scale)).unwrap_or_else(|| {
         let steps = points.len().saturating_sub(1).max(1);
         let column = |(rank, point): (usize, &Point)| (point.place, rank * (width - 1) / steps);
-        let what = if places == Places::Events { "in the order of events" } else { "in the order of the file" };
+        let what = match places {
+            Places::Events => "in the order of events",
+            Places::Lines => "in the order of the file",
+            Places::Entries => "in the order of the entries",
+        };
         Scale {
             axis: format!("{what}, not to scale"),
             unit: "",

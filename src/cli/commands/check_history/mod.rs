@@ -1,19 +1,20 @@
 //! `check-history`: checks whether a history recorded by another system's test is linearizable. Transactions have a module of their own.
 
+mod history_file;
 mod transactions;
 
 use crate::arguments::Plain;
 use crate::error::{CliError, Exit};
-use crate::files::source;
 use crate::output::{print, quoted};
 use crate::progress::{interrupted, interruptible};
 use clap::{Args, ValueEnum};
-use pessimist_check::Property;
+use history_file::HistoryFile;
 use pessimist_check::client_history::{Budget, Call, Conflict, Judgement, Places, linearizable, pages};
-use pessimist_check::internal::{Counter, read_counter};
-use pessimist_check::recorded::{Initial, Kind, Mistake, Recorded, read};
-use pessimist_node::{SimSpan, SortedSet};
-use pessimist_trace::internal::{count_of, decoded_leniently};
+use pessimist_check::internal::Counter;
+use pessimist_check::recorded::{Initial, Kind, Mistake, Recorded};
+use pessimist_check::{Ending, Property};
+use pessimist_node::{Datum, Op, SimSpan};
+use pessimist_trace::internal::count_of;
 use serde_json::json;
 use std::borrow::Cow;
 use std::path::PathBuf;
@@ -25,7 +26,7 @@ const ADVICE_STATES: u64 = 200_000;
 #[derive(Args, Debug)]
 #[command(
     after_help = "Exit codes: 0 linearizable, or the isolation level holds; 1 not; 4 not decided; 3 the file is wrong.\n\n\
-    How Jepsen logs and EDN are read:\n\
+    How histories are read:\n\
     \x20 :ok     it took effect\n\
     \x20 :fail   it took no effect, for any reason: it constrains nothing\n\
     \x20 :info   it may take effect at any later time, or never\n\
@@ -33,7 +34,7 @@ const ADVICE_STATES: u64 = 200_000;
     \x20 nil     from a read: there was no value; from a dequeue: the queue was empty"
 )]
 pub struct CheckHistory {
-    /// A Jepsen log or an EDN history; - for standard input
+    /// A history in EDN, JSON or JSON lines, a Jepsen log, or a folder such as store/latest; - for standard input
     #[arg(value_name = "FILE")]
     pub file: PathBuf,
     /// The type of the object; each key is checked separately
@@ -77,6 +78,7 @@ pub enum Model {
     /// :acquire :release; any process can release it.
     Mutex,
     /// Transactions, as Elle reads them: [[:append :x 1] [:r :x [1]]] or [[:w :x 1] [:r :x 1]].
+    #[value(alias = "list-append", alias = "rw-register")]
     Txn,
     /// :add :read, of whole numbers; a read returns the sum.
     Counter,
@@ -108,7 +110,12 @@ pub fn check_history(check: &CheckHistory) -> Result<Exit, CliError> {
         return Err(CliError::usage("--isolation is for transactions: --model txn"));
     }
     let object = match check.model {
-        Model::Txn => return check_transactions(check, limit),
+        Model::Txn if check.initial.is_some() => {
+            return Err(CliError::usage(
+                "--initial is for register, kv and counter: the reads of transactions show the initial values",
+            ));
+        }
+        Model::Txn => return check_transactions(check, &HistoryFile::read(&check.file)?, limit),
         Model::Counter => Object::Counter(counter(check)?),
         Model::Register => Object::Other(Kind::Register),
         Model::Kv => Object::Other(Kind::KeyValue),
@@ -118,7 +125,29 @@ pub fn check_history(check: &CheckHistory) -> Result<Exit, CliError> {
         Model::Bag => Object::Other(Kind::Bag),
         Model::Mutex => Object::Other(Kind::Mutex),
     };
-    let (initial, recorded) = recorded(check, object)?;
+    let initial = initial(check, object)?;
+    let mut file = HistoryFile::read(&check.file)?;
+    if matches!(check.model, Model::Register | Model::Kv) && initial.is_none() && file.entries.has_transactions() {
+        let note = "the operations are transactions, so they are judged as with --model txn: \
+            for transactions, linearizable means strict-serializable";
+        file.entries.notes.push(note.to_owned());
+        return check_transactions(check, &file, limit);
+    }
+    check_calls(check, &file, object, initial, limit)
+}
+
+fn check_calls(
+    check: &CheckHistory,
+    file: &HistoryFile,
+    object: Object,
+    initial: Option<Initial>,
+    limit: SimSpan,
+) -> Result<Exit, CliError> {
+    let recorded = match object {
+        Object::Counter(_) => file.entries.counter_calls(),
+        Object::Other(kind) => file.entries.calls(kind),
+    };
+    let recorded = recorded.map_err(|mistake| file.wrong(mistake))?;
     let calls = match initial {
         Some(initial) => Cow::Owned(initial.before(&recorded.calls)),
         None => Cow::Borrowed(recorded.calls.as_slice()),
@@ -139,13 +168,14 @@ pub fn check_history(check: &CheckHistory) -> Result<Exit, CliError> {
             count_of(*keys, "key")
         )));
     }
-    let report = HistoryReport { check, object, recorded: &recorded, calls: &calls, advice, is_out_of_states };
+    let report = HistoryReport { check, file, object, recorded: &recorded, calls: &calls, advice, is_out_of_states };
     print(&match check.format {
         Plain::Text => report.as_text(&judgement),
         Plain::Json => report.as_json(&judgement),
     })?;
     Ok(match judgement {
         Judgement::Explained { .. } => Exit::Met,
+        Judgement::Unexplained(conflict) if report.doubt(&conflict).is_some() => Exit::Undecided,
         Judgement::Unexplained(_) => Exit::Broken,
         Judgement::Undecided { .. } => Exit::Undecided,
     })
@@ -157,18 +187,11 @@ fn counter(check: &CheckHistory) -> Result<Counter, CliError> {
     Ok(Counter { initial: text.parse().map_err(wrong)? })
 }
 
-/// Returns the value to write to each key before the first call, and the calls.
-fn recorded(check: &CheckHistory, object: Object) -> Result<(Option<Initial>, Recorded), CliError> {
+/// Returns the value to write to each key before the first call.
+fn initial(check: &CheckHistory, object: Object) -> Result<Option<Initial>, CliError> {
+    let (Some(text), Object::Other(kind)) = (&check.initial, object) else { return Ok(None) };
     let wrong = |mistake: Mistake| CliError::usage(format!("--initial: {}\n{}", mistake.text, mistake.accepted));
-    let (initial, recorded) = match object {
-        Object::Counter(_) => (None, read_counter(&read_file(check)?)),
-        Object::Other(kind) => {
-            let initial =
-                check.initial.as_deref().map(|text| Initial::read(text, kind)).transpose().map_err(wrong)?;
-            (initial, read(&read_file(check)?, kind))
-        }
-    };
-    Ok((initial, recorded.map_err(|mistake| wrong_file(check, mistake))?))
+    Initial::read(text, kind).map(Some).map_err(wrong)
 }
 
 /// An option that probably makes a history linearizable.
@@ -201,6 +224,7 @@ fn advice(calls: &[Call], judgement: &Judgement, object: Object, go_on: &mut dyn
 
 struct HistoryReport<'a> {
     check: &'a CheckHistory,
+    file: &'a HistoryFile,
     object: Object,
     recorded: &'a Recorded,
     /// The recorded calls, after those that write the initial values.
@@ -213,7 +237,7 @@ struct HistoryReport<'a> {
 impl HistoryReport<'_> {
     fn as_text(&self, judgement: &Judgement) -> String {
         let clients = self.recorded.calls.iter().map(|call| &*call.client).collect();
-        let head = heading(self.check, self.recorded.form, "operation", clients);
+        let head = self.file.heading(self.recorded.form, "operation", clients);
         let verdict = match judgement {
             Judgement::Explained { calls, keys } => {
                 let each = if *keys > 1 { ", for each key separately" } else { "" };
@@ -258,7 +282,32 @@ impl HistoryReport<'_> {
         }
     }
 
+    /// Describes a write that may resolve a conflict: it began with `nil` in place of its value, and never reported the value.
+    fn doubt(&self, conflict: &Conflict) -> Option<String> {
+        let lacks_value = |call: &&Call| matches!(call.op, Op::Put(_, Datum::Absent) | Op::Append(_, Datum::Absent));
+        let mut writes = self.recorded.calls.iter().filter(lacks_value);
+        // If such a write succeeded, `nil` is an ordinary value of this history.
+        if writes.clone().any(|write| matches!(write.ending, Ending::Ok(_))) {
+            return None;
+        }
+        let write = writes.find(|write| {
+            write.ending != Ending::Failed
+                && write.op.key() == Some(&conflict.key)
+                && conflict.shown.iter().any(|shown| !self.calls[*shown].is_before(write))
+        })?;
+        let unit = if self.recorded.has_lines { "line" } else { "entry" };
+        Some(format!(
+            "{}: no order explains the known values, but the write that began on {unit} {} never reported its value",
+            conflict.key, write.invoked.place
+        ))
+    }
+
     fn page(&self, conflict: &Conflict) -> String {
+        if let Some(doubt) = self.doubt(conflict) {
+            let advice =
+                pages::wrapped("TRY  ", "a history with the value of each write in its :invoke or its :info");
+            return [pages::wrapped("NOT DECIDED  ", &doubt), advice].concat().join("\n");
+        }
         let explanation = self.explanation(conflict);
         let mut lines = vec![format!("BROKEN  Linearizable({}): {}", conflict.key, explanation.headline)];
         lines.extend(pages::wrapped("  promised  ", Property::Linearizable.promise()));
@@ -275,11 +324,14 @@ impl HistoryReport<'_> {
             Judgement::Explained { calls, keys } => json!({
                 "verdict": "linearizable", "operations": self.recorded_count(*calls), "keys": keys,
             }),
+            Judgement::Unexplained(conflict) if self.doubt(conflict).is_some() => json!({
+                "verdict": "unknown", "key": &*conflict.key, "explanation": [self.doubt(conflict)],
+            }),
             Judgement::Unexplained(conflict) => {
                 let one = |index: &usize| {
                     let call = &calls[*index];
                     json!({
-                        "process": call.client.trim_start_matches('p'),
+                        "process": self.file.entries.process_of(&call.client),
                         "operation": call.op.to_string(),
                         "invoked": call.invoked.place,
                         "ended": call.ended.map(|end| end.place),
@@ -301,28 +353,8 @@ impl HistoryReport<'_> {
         if let Some(advice) = &self.advice {
             object["try"] = json!(advice.option);
         }
-        object.to_string()
+        self.file.with_notes(object)
     }
-}
-
-fn wrong_file(check: &CheckHistory, mistake: Mistake) -> CliError {
-    let line = mistake.line.map_or(String::new(), |line| format!(":{line}"));
-    CliError::wrong(format!("{}{line}: {}\n{}", file_name(check), mistake.text, mistake.accepted))
-}
-
-/// Reads the file, or standard input.
-fn read_file(check: &CheckHistory) -> Result<String, CliError> {
-    Ok(decoded_leniently(&source::read(&check.file, "a history", 256)?))
-}
-
-fn file_name(check: &CheckHistory) -> String {
-    source::called(&check.file)
-}
-
-/// Returns the first line of the output. `clients` has the client of each operation or transaction.
-fn heading(check: &CheckHistory, form: impl std::fmt::Display, items: &str, clients: Vec<&str>) -> String {
-    let processes = clients.iter().collect::<SortedSet<_>>().len();
-    format!("{}: {form}, {}, {}", file_name(check), count_of(clients.len(), items), count_of(processes, "process"))
 }
 
 /// Returns a function that returns whether `limit` has passed since this call.

@@ -1,25 +1,20 @@
 //! `check-history --model txn`: checks which isolation levels a history of transactions keeps.
 
-use super::{CheckHistory, Level, heading, read_file, timer, wrong_file};
+use super::{CheckHistory, HistoryFile, Level, timer};
 use crate::arguments::Plain;
 use crate::error::{CliError, Exit};
 use crate::output::print;
 use crate::progress::{interrupted, interruptible};
 use pessimist_check::client_history::Places;
 use pessimist_check::client_history::pages::wrapped;
-use pessimist_check::recorded::{RecordedTransactions, read_transactions};
+use pessimist_check::recorded::RecordedTransactions;
 use pessimist_check::transactions::{Anomaly, Doubt, Isolation, Judge, Outcome, Transaction, Verdict, story};
 use pessimist_node::SimSpan;
 use pessimist_trace::internal::count_of;
 use serde_json::{Map, Value, json};
 
-pub fn check_transactions(check: &CheckHistory, limit: SimSpan) -> Result<Exit, CliError> {
-    if check.initial.is_some() {
-        return Err(CliError::usage(
-            "--initial is for register, kv and counter: the reads of transactions show the initial values",
-        ));
-    }
-    let recorded = read_transactions(&read_file(check)?).map_err(|mistake| wrong_file(check, mistake))?;
+pub fn check_transactions(check: &CheckHistory, file: &HistoryFile, limit: SimSpan) -> Result<Exit, CliError> {
+    let recorded = file.entries.transactions().map_err(|mistake| file.wrong(mistake))?;
     let is_late = timer(limit);
     let mut go_on = || !interrupted() && !is_late();
     let verdicts = interruptible(|| {
@@ -32,10 +27,10 @@ pub fn check_transactions(check: &CheckHistory, limit: SimSpan) -> Result<Exit, 
     if interrupted() {
         return Err(CliError::interrupted(&count_of(recorded.transactions.len(), "transaction")));
     }
-    let report = HistoryReport { check, recorded: &recorded, verdicts: &verdicts, is_late: is_late() };
+    let report = HistoryReport { file, recorded: &recorded, verdicts: &verdicts, is_late: is_late() };
     print(&match check.format {
         Plain::Text => report.as_text(),
-        Plain::Json => report.as_json().to_string(),
+        Plain::Json => file.with_notes(report.as_json()),
     })?;
     // The strongest level comes last.
     Ok(match verdicts.last() {
@@ -56,7 +51,7 @@ fn isolation(level: Level) -> Isolation {
 
 /// The verdicts, and the history that they are about.
 struct HistoryReport<'a> {
-    check: &'a CheckHistory,
+    file: &'a HistoryFile,
     recorded: &'a RecordedTransactions,
     verdicts: &'a [(Isolation, Verdict)],
     /// Whether the time limit was reached.
@@ -66,7 +61,7 @@ struct HistoryReport<'a> {
 impl HistoryReport<'_> {
     fn as_text(&self) -> String {
         let clients = self.recorded.transactions.iter().map(|one| &*one.client).collect();
-        let mut lines = vec![heading(self.check, self.recorded.form, "transaction", clients)];
+        let mut lines = vec![self.file.heading(self.recorded.form, "transaction", clients)];
         if self.verdicts.len() > 1 {
             lines.extend(self.verdicts.iter().map(|(level, verdict)| format!("  {level:<19}  {}", word(verdict))));
         }
@@ -148,7 +143,7 @@ impl HistoryReport<'_> {
                         Outcome::Unknown => "unknown",
                     };
                     json!({
-                        "process": client.trim_start_matches('p'),
+                        "process": self.file.entries.process_of(client),
                         "invoked": invoked.place,
                         "ended": ended.map(|end| end.place),
                         "outcome": outcome,
