@@ -14,6 +14,8 @@ mod files;
 mod grading;
 #[path = "command_line/histories.rs"]
 mod histories;
+#[path = "command_line/history_files.rs"]
+mod history_files;
 #[path = "command_line/logs.rs"]
 mod logs;
 #[path = "command_line/sweeps.rs"]
