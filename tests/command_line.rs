@@ -16,6 +16,8 @@ mod grading;
 mod histories;
 #[path = "command_line/logs.rs"]
 mod logs;
+#[path = "command_line/services.rs"]
+mod services;
 #[path = "command_line/sweeps.rs"]
 mod sweeps;
 #[path = "command_line/why.rs"]

@@ -2,6 +2,7 @@
 //! help texts.
 
 use crate::commands::*;
+use crate::files::service_log::Choice;
 use crate::program::ProgramOption;
 use clap::{Args, CommandFactory, FromArgMatches, Parser, Subcommand, ValueEnum};
 use pessimist_program::Language;
@@ -33,12 +34,16 @@ pub fn grammar() -> clap::Command {
     // Commands with the same place are listed by name, so this one follows `new`.
     let place = released.find_subcommand("new").map_or(0, clap::Command::get_display_order);
     let test = test::Test::augment_args(clap::Command::new("test")).display_order(place);
+    let place = released.find_subcommand("check-history").map_or(0, clap::Command::get_display_order);
+    let judge = judge::Judge::augment_args(clap::Command::new("judge")).display_order(place);
     released
         .arg(ProgramOption::argument())
         .mut_subcommands(
             |command| if command.get_name() == "new" { command.arg(new::language_argument()) } else { command },
         )
         .subcommand(test.about("Run the tests of a protocol in Python, JavaScript, Go or Java"))
+        .subcommand(judge.about("Check promises on the log of a real service").after_help(judge::AFTER_HELP))
+        .mut_subcommands(Choice::with_arguments)
 }
 
 /// The parts of a command line that [`Cli`] has no place for.
@@ -48,6 +53,10 @@ pub struct Additions {
     pub language: Option<Language>,
     /// The command `test`, with the value of `--program`.
     pub test: Option<(test::Test, Option<String>)>,
+    /// The command `judge`.
+    pub judge: Option<judge::Judge>,
+    /// The options for the log of a service.
+    pub log: Choice,
 }
 
 pub fn parse(arguments: impl IntoIterator<Item = OsString>) -> Result<(Cli, Additions), clap::Error> {
@@ -57,8 +66,10 @@ pub fn parse(arguments: impl IntoIterator<Item = OsString>) -> Result<(Cli, Addi
         program: ProgramOption::from_matches(&matches),
         language: matches.subcommand_matches("new").and_then(new::chosen_language),
         test: test.map(|test| (test, matches.get_one::<String>("program").cloned())),
+        judge: matches.subcommand_matches("judge").map(judge::Judge::from_arg_matches).transpose()?,
+        log: Choice::from_matches(&matches),
     };
-    if additions.test.is_some() {
+    if additions.test.is_some() || additions.judge.is_some() {
         matches.remove_subcommand();
     }
     Ok((Cli::from_arg_matches(&matches)?, additions))

@@ -70,7 +70,7 @@ fn parse_and_execute(
 ) -> Exit {
     progress::watch_for_interrupts();
     files::source::forget_inputs();
-    let (cli, Additions { program, language, test }) = match arguments::parse(arguments) {
+    let (cli, Additions { program, language, test, judge, log }) = match arguments::parse(arguments) {
         Ok(parsed) => parsed,
         Err(error) => {
             let exit = if error.use_stderr() { Exit::Usage } else { Exit::Met };
@@ -79,12 +79,16 @@ fn parse_and_execute(
         }
     };
     let color = cli.color;
+    log.apply();
     if let Some((test, named)) = test {
         return test::test(&test, named.as_deref()).unwrap_or_else(|error| error.print(color));
     }
     let registry = program.added_to(registry, cli.command.as_ref());
     registry
-        .and_then(|registry| dispatch(&registry, sources, cli, language))
+        .and_then(|registry| match judge {
+            Some(judge) => judge::judge(&judge),
+            None => dispatch(&registry, sources, cli, language),
+        })
         .unwrap_or_else(|error| error.print(color))
 }
 

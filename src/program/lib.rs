@@ -26,6 +26,9 @@ mod process;
 mod text;
 mod workers;
 
+// The logs of real services, whose facts are written as those of programs.
+mod service_log;
+
 #[cfg(test)]
 mod tests;
 
@@ -36,6 +39,7 @@ pub use workers::{Connection, Duty};
 #[doc(hidden)]
 pub mod internal {
     pub use crate::language::Launcher;
+    pub use crate::service_log::{LogFiles, ServiceLog, is_event};
     pub use crate::settings::with_program;
 }
 

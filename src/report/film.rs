@@ -56,6 +56,9 @@ pub struct Film {
     title: String,
     look: Option<String>,
     seed: u64,
+    /// The command that opens the log of a service, which a name and a seed do not describe.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    command: Option<String>,
     digest: Option<String>,
     events: usize,
     setting: String,
@@ -168,6 +171,7 @@ impl Film {
             title: scenario.title.clone(),
             look: scenario.look.clone(),
             seed: scenario.plan.seed,
+            command: scenario.source.clone().filter(|_| pessimist_scenario::internal::is_logged(scenario)),
             digest: opened.session.digest().map(str::to_owned),
             events: trace.len(),
             setting: setting::in_words(scenario),

@@ -16,6 +16,9 @@ const LONG_LIST: usize = 3;
 
 /// Describes nodes, network and parameters: `n1..n5, client c1; delay 1-5 ms, no loss; election 150-300 ms`.
 pub fn in_words(scenario: &Scenario) -> String {
+    if pessimist_scenario::internal::is_logged(scenario) {
+        return format!("{}; times are those of the nodes' clocks", scenario.plan.cluster.names().join(" "));
+    }
     let plan = &scenario.plan;
     let groups: Vec<String> = plan.cluster.groups().iter().map(|group| group_words(plan, group)).collect();
     let mut parts = vec![groups.join(", "), link_words(plan, ", no loss")];

@@ -50,6 +50,7 @@ pub mod internal {
     pub use crate::resolve::choices::{Choice, RightIf};
     pub use crate::resolve::explore::ExploreText;
     pub use crate::run::needed::find_causes;
+    pub use crate::run::recorded_session::{is_logged, logged_run, logged_scenario};
 
     /// Returns the answers that a question offers in its author's words; none if the author wrote none.
     pub fn choices(scenario: &crate::Scenario, question: usize) -> &[Choice] {

@@ -6,6 +6,7 @@ pub mod diff;
 pub mod explore;
 pub mod grade;
 pub mod hunt;
+pub mod judge;
 pub mod list;
 pub mod merge;
 pub mod new;

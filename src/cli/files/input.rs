@@ -1,6 +1,7 @@
 //! Reads the files that commands take: scenarios and traces.
 
 use crate::error::CliError;
+use crate::files::service_log::is_service_log;
 use crate::files::{source, trace_file};
 use crate::output::invocation;
 use pessimist_node::{EventId, SimSpan, SimTime};
@@ -27,6 +28,12 @@ pub fn input(name: &str, variant: Option<&str>) -> Result<Input, CliError> {
     let scenario = |scenario| Ok(Input::Scenario(Box::new(scenario)));
     if let Some(text) = library::find(name) {
         return scenario(Scenario::parse(name, text, variant)?);
+    }
+    if is_service_log(name)? {
+        let judge = invocation(&["judge", name]);
+        return Err(CliError::usage(format!(
+            "{name} is the log of a service, which cannot be run again\n{judge}  checks it"
+        )));
     }
     let path = Path::new(name);
     if let Some(file) = trace(path, variant)? {

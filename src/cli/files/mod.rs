@@ -7,6 +7,7 @@ pub mod input;
 pub mod log_file;
 #[cfg(feature = "tui")]
 pub mod score_file;
+pub mod service_log;
 pub mod sink;
 pub mod source;
 pub mod trace_file;

@@ -1,12 +1,14 @@
-//! The run that the user selected, ready to be opened: a scenario's, or the one in a trace.
+//! The run that the user selected, ready to be opened: a scenario's, or the one in a trace or in the log of a service.
 
 pub mod changes;
+pub mod logged;
 pub mod recorded;
 mod story;
 
 use crate::arguments::Which;
 use crate::error::CliError;
 use crate::files::input::{Input, input, trace};
+use crate::files::service_log::{Choice, is_service_log};
 use crate::files::trace_file;
 use crate::output::{message, scenario_command, seed_command};
 use crate::progress::{interrupted, interruptible};
@@ -38,6 +40,18 @@ impl PreparedRun {
     /// A trace contains one run. For another seed or a change, this release runs the trace's scenario.
     pub fn select(registry: &Registry, which: &Which, until: Option<SimTime>) -> Result<PreparedRun, CliError> {
         let name = &which.scenario;
+        if is_service_log(name)? {
+            if which.seed.is_some() || which.variant.is_some() || !which.but.is_empty() || until.is_some() {
+                let options = "--seed, --variant, --but and --until";
+                return Err(CliError::usage(format!(
+                    "{name} is a log, which cannot be run again: leave out {options}"
+                )));
+            }
+            return PreparedRun::from_log(name);
+        }
+        if let Some(file) = Choice::current().more.first() {
+            return Err(CliError::usage(format!("{file}: a second file works only with logs; {name} is not one")));
+        }
         let run = |mut scenario: Scenario| {
             scenario.plan.seed = which.seed.unwrap_or(scenario.plan.seed);
             scenario.plan.until = until.unwrap_or(scenario.plan.until);
@@ -63,6 +77,9 @@ impl PreparedRun {
     /// edits.
     pub fn compared(registry: &Registry, which: &Which) -> Result<PreparedRun, CliError> {
         let name = &which.scenario;
+        if is_service_log(name)? {
+            return Err(logged::not_a_trace());
+        }
         match trace(Path::new(name), which.variant.as_deref())? {
             Some(mut file) if which.seed.is_none_or(|seed| seed == file.header.seed) => {
                 if let Err(mistake) = file.check_digest() {
@@ -137,7 +154,7 @@ impl PreparedRun {
     pub fn record(&self) -> Option<&RecordedTrace> {
         match &self.runner {
             Source::Trace(record) => Some(record),
-            Source::Runner(_) => None,
+            Source::Runner(_) | Source::Log(_) => None,
         }
     }
 
@@ -154,6 +171,9 @@ impl PreparedRun {
 
     /// Returns the command line that runs another command on this run.
     pub fn command(&self, command: &str, more: &[&str]) -> String {
+        if let Some(log) = self.log() {
+            return log.command(command, more);
+        }
         let changes = self.but.iter().flat_map(|change| ["--but", change.as_str()]);
         let more: Vec<&str> = changes.chain(more.iter().copied()).collect();
         match self.record() {
@@ -171,6 +191,7 @@ impl PreparedRun {
         };
         let runner = match &self.runner {
             Source::Runner(runner) => runner,
+            Source::Log(log) => return log.open(lines),
             Source::Trace(record) => return interruptible(|| record.open(&self.scenario, lines, &mut progress)),
         };
         let opened = interruptible(|| runner.open_to_panic(self.scenario.plan.seed, lines, &mut progress));
@@ -211,8 +232,11 @@ impl PreparedRun {
         self.record().and_then(RecordedTrace::cut_short).iter().for_each(|cut| message!("note: {cut}"));
     }
 
-    /// Returns notes that explain a shown trace, once it is open; other runs have none.
+    /// Returns notes that explain a shown trace or log, once it is open; other runs have none.
     pub fn notes(&self, opened: &RecordedRun) -> Vec<String> {
+        if let Some(log) = self.log() {
+            return log.notes(opened);
+        }
         let of_record = |record: &RecordedTrace| {
             let mut notes = record.notes();
             let judged: Vec<Verdict> = self.judged_rulings(opened).into_iter().map(|(_, verdict)| verdict).collect();

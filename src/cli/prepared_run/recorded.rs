@@ -1,5 +1,6 @@
 //! Recorded traces as input: `run`, `why`, `view` and `diff` show the run in a trace as it was recorded.
 
+use super::logged::LoggedRun;
 use crate::error::CliError;
 use crate::output::with_variant;
 use pessimist_check::{Claim, Measures, Meter, Ruling, Verdict};
@@ -12,6 +13,7 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 pub enum Source {
     Runner(Box<dyn Runner>),
     Trace(Box<RecordedTrace>),
+    Log(Box<LoggedRun>),
 }
 
 impl Source {
@@ -20,6 +22,7 @@ impl Source {
         match self {
             Source::Runner(runner) => Some(&**runner),
             Source::Trace(record) => record.same_runner().ok(),
+            Source::Log(_) => None,
         }
     }
 

@@ -23,6 +23,9 @@ const MIN_MEASURED: u64 = 20;
 /// Number of events from which on a run is too long to suggest a thousand of them.
 const LONG_RUN: usize = 100_000;
 
+/// Number of sentences before a narrated story: the scenario, its setting, and the meaning of times.
+const NARRATED_HEAD: usize = 3;
+
 impl PreparedRun {
     /// Returns the ruling on each expectation; for a trace, the recorded one.
     pub fn rulings(&self, opened: &RecordedRun) -> Vec<(Ruling, Verdict)> {
@@ -40,6 +43,9 @@ impl PreparedRun {
 
     /// Returns the exit code after this run. If a trace was cut short, the outcome is unknown and this is an error.
     pub fn exit(&self, opened: &RecordedRun) -> Result<Exit, CliError> {
+        if self.log().is_some() {
+            return Ok(super::logged::exit(&self.rulings(opened)));
+        }
         if let Some(cut) = self.record().and_then(RecordedTrace::cut_short) {
             return Err(CliError::wrong(cut));
         }
@@ -76,11 +82,11 @@ impl PreparedRun {
         if is_narrated {
             return [notes, self.narration(opened, verbose)].concat();
         }
-        const HEAD: &str = "RECORDED  ";
-        let width = COLUMNS - HEAD.len();
+        let head = if self.log().is_some() { "NOTES  " } else { "RECORDED  " };
+        let width = COLUMNS - head.len();
         let notes = notes.iter().flat_map(|note| note.lines()).flat_map(|line| wrap(line, width, width));
         let mut story = self.story(opened, verbose, None);
-        story.head.extend(headed(HEAD, notes));
+        story.head.extend(headed(head, notes));
         story.lines()
     }
 
@@ -99,6 +105,9 @@ impl PreparedRun {
         }
         let (input, findings) = self.story_input(opened, &shown, verbose, answered, brief.len());
         let mut story = Story::new(&index, &input, &findings).printed();
+        if let Some(log) = self.log() {
+            story.head = log.head().iter().flat_map(|line| wrap(line, COLUMNS, COLUMNS)).collect();
+        }
         story.body.extend(brief.into_iter().chain(whole));
         story
     }
@@ -117,7 +126,12 @@ impl PreparedRun {
         }
         let (mut input, findings) = self.story_input(opened, &shown, verbose, None, taken);
         input.name.extend(self.but.iter().map(|change| format!(", but {change}")));
-        Story::new(&RunIndex::from_trace(opened.session.trace()), &input, &findings).narrated(&broken)
+        let mut lines =
+            Story::new(&RunIndex::from_trace(opened.session.trace()), &input, &findings).narrated(&broken);
+        if let Some(log) = self.log() {
+            lines.splice(..NARRATED_HEAD, log.head());
+        }
+        lines
     }
 
     /// Describes the violation in a run that a search has found, and where to look.
@@ -278,7 +292,11 @@ impl PreparedRun {
         }];
         next.extend(why.map(|id| self.command("why", &[&id.to_string()])));
         // Other seeds are useful neither for a schedule, which fixes the order of events, nor for a changed or recorded run.
-        if self.scenario.plan.schedule.is_some() || !self.but.is_empty() || self.record().is_some() {
+        if self.scenario.plan.schedule.is_some()
+            || !self.but.is_empty()
+            || self.record().is_some()
+            || self.log().is_some()
+        {
             return next;
         }
         // A thousand runs of a long scenario would take minutes.

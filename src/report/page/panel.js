@@ -150,7 +150,8 @@ return class Panel {
   /** Creates the verdicts about the whole run. */
   verdicts() {
     const { film: { name, variant, seed, verdicts }, options } = this.player;
-    const command = options.command?.() ?? ['pessimist view', name, variant ? `--variant ${variant}` : '', `--seed ${seed}`].filter(Boolean).join(' ');
+    const command = options.command?.() ?? this.player.film.command
+      ?? ['pessimist view', name, variant ? `--variant ${variant}` : '', `--seed ${seed}`].filter(Boolean).join(' ');
     return [
       html('ul', { class: 'verdicts' }, ...verdicts.map(([how, text]) => html('li', { class: how }, `${SIGNS[how]} `, ...this.player.words(text)))),
       html('p', {}, 'Continue in the terminal: ', html('code', {}, command)),

@@ -3,20 +3,21 @@
 //!
 //! A trace contains events, but no states. To get the states, the scenario is run again and used as long as it gives
 //! the same events. There are no states after the first event that differs, and none at all if the protocol is not
-//! known here.
+//! known here. The log of a real service is shown in the same way, without a file of a trace.
 
 use super::labels::Labels;
 use super::runner::{Failure, Progress, RecordedRun, Runner};
 use super::session::{self, Flight, Follower, Moment, NodePicture, Picture, Session};
-use crate::Scenario;
-use pessimist_check::Judge;
+use crate::{Diagnostic, Scenario};
 use pessimist_check::internal::mark_quiet;
+use pessimist_check::{Judge, Property};
 use pessimist_explain::internal::{History, Role, Status, StatusChange, Transition};
 use pessimist_explain::{CausalStep, Replayer, STEPS, why};
 use pessimist_kernel::{RuleId, StopReason};
-use pessimist_node::{Badge, EventId, LocalTime, NodeId, SimTime};
+use pessimist_node::{Badge, Cluster, EventId, LocalTime, NodeId, SimTime};
 use pessimist_trace::{
-    Change, Comparison, Content, Departure, Digest, EventKind, Lines, Recorder, Trace, TraceFile, TraceMistake, Tree,
+    Change, Comparison, Content, Departure, Digest, Entry, EventKind, Lines, Recorder, Trace, TraceFile,
+    TraceMistake, Tree,
 };
 use std::sync::Arc;
 
@@ -126,7 +127,7 @@ fn recorded(
     let (mut recorder, mut judge) =
         (Recorder::new(cluster.clone(), Lines::None), Judge::new(cluster.clone()).following(&scenario.conditions()));
     let mut labels = Labels::new(&scenario.plan);
-    let mut complete = |id: EventId, entry: &mut pessimist_trace::Entry| {
+    let mut complete = |id: EventId, entry: &mut Entry| {
         let known = again.as_ref().map(|again| again.trace()).filter(|_| id.0 < same);
         if let (Content::TimerFired { kind }, Some(trace)) = (&mut entry.content, known) {
             *kind = trace.name(id);
@@ -154,9 +155,9 @@ fn recorded(
             Rerun::Impossible(_) => "not available: a trace holds no states".to_owned(),
         },
         over: file.footer().map_or(StopReason::Until, |footer| over(&footer.over)),
-        digest: file.run_digest(),
+        digest: Some(file.run_digest()),
         history: History::from_trace(&trace),
-        file: file.clone(),
+        file: Some(file.clone()),
         again,
         trace: Arc::new(trace),
         end,
@@ -165,6 +166,57 @@ fn recorded(
         mark_quiet(&mut judge);
     }
     Ok(RecordedRun { session: Box::new(session), judge })
+}
+
+/// The title of the scenario that stands for the log of a service. It is also the name of its protocol, which no text can give.
+const LOGGED: &str = "the log of a service";
+
+/// Returns the scenario that stands for the log of a service: its nodes, and the promises to check. It cannot be run.
+pub fn logged_scenario(
+    name: &str,
+    cluster: &Cluster,
+    promises: &[Property],
+    entries: &[Entry],
+) -> Result<Scenario, Diagnostic> {
+    let nodes: Vec<String> = (0..cluster.len()).map(|index| format!("n{index}")).collect();
+    let expect: Vec<String> = promises.iter().map(|promise| format!("Holds({promise})")).collect();
+    let text = format!(
+        "Scenario(title: {LOGGED:?}, protocol: Unknown, cluster: {{\"node\": {nodes:?}}}, expect: [{}])",
+        expect.join(", ")
+    );
+    let mut scenario = Scenario::parse(name, &text, None)?;
+    scenario.protocol.name = LOGGED.to_owned();
+    scenario.plan.cluster = cluster.clone();
+    scenario.plan.until = entries.last().map_or(SimTime::ZERO, |last| last.time);
+    Ok(scenario)
+}
+
+/// Returns whether a scenario stands for the log of a service. Then its seed and its network mean nothing.
+pub fn is_logged(scenario: &Scenario) -> bool {
+    scenario.protocol.name == LOGGED
+}
+
+/// Records and judges the events of a service. Their times count from `origin`.
+pub fn logged_run(cluster: &Cluster, entries: &[Entry], origin: LocalTime) -> RecordedRun {
+    let (mut recorder, mut judge) = (Recorder::new(cluster.clone(), Lines::None), Judge::new(cluster.clone()));
+    for (id, entry) in (0..).map(EventId).zip(entries) {
+        entry.report(id, None, &mut recorder);
+        // The judge compares timestamps with the node's clock as the service read it.
+        Entry { local: LocalTime(entry.local.0 + origin.0), ..entry.clone() }.report(id, None, &mut judge);
+    }
+    let session = RecordedSession {
+        file: None,
+        history: History::from_trace(&recorder.trace),
+        trace: Arc::new(recorder.trace),
+        over: StopReason::Until,
+        end: entries.last().map_or(SimTime::ZERO, |last| last.time),
+        digest: None,
+        moments: Vec::new(),
+        again: None,
+        states_until: 0,
+        no_state: "not available: a log holds no states".to_owned(),
+    };
+    RecordedRun { session: Box::new(session), judge }
 }
 
 /// Converts the word in a trace's footer to the reason why the run ended.
@@ -203,12 +255,13 @@ fn states_until(recorded: &Trace, now: &Trace, same: u32) -> u32 {
 }
 
 struct RecordedSession {
-    file: Arc<TraceFile>,
+    /// `None` for the log of a service.
+    file: Option<Arc<TraceFile>>,
     trace: Arc<Trace>,
     history: History,
     over: StopReason,
     end: SimTime,
-    digest: String,
+    digest: Option<String>,
     moments: Vec<Moment>,
     /// The same scenario, run by this release.
     again: Option<Box<dyn Session>>,
@@ -253,7 +306,7 @@ impl Session for RecordedSession {
     }
 
     fn digest(&self) -> Option<&str> {
-        Some(&self.digest)
+        self.digest.as_deref()
     }
 
     fn moments(&self) -> &[Moment] {
@@ -280,7 +333,7 @@ impl Session for RecordedSession {
         };
         let flight = |send: EventId| {
             let (from, to) = (self.trace.node(send)?, self.trace.peer(send)?);
-            Some(Flight { from, to, send, due: self.file.due(send) })
+            Some(Flight { from, to, send, due: self.file.as_ref().and_then(|file| file.due(send)) })
         };
         Picture {
             time: self.trace.record(at).time(),
@@ -311,7 +364,7 @@ impl Session for RecordedSession {
         // The contents of a lost message are recorded at its sending.
         let record = self.trace.record(at);
         let written = if record.kind() == EventKind::Lost { record.cause()? } else { at };
-        self.file.message(written, self.trace.cluster())
+        self.file.as_ref()?.message(written, self.trace.cluster())
     }
 
     fn why(&mut self, event: EventId) -> Vec<CausalStep> {

@@ -7,11 +7,13 @@ use crate::arguments::Which;
 use crate::commands::diff::{ComparedRun, comparison_lines};
 use crate::error::{CliError, Exit};
 use crate::files::log_file::{LogOptions, is_log};
+use crate::files::service_log::is_service_log;
 use crate::files::sink::{Sink, try_writing, write_to};
 use crate::files::trace_file;
 use crate::output::{message, print_to};
 use crate::prepared_run::PreparedRun;
 use crate::prepared_run::changes::{Changed, RunWithHistory, changed};
+use crate::prepared_run::logged::not_a_trace;
 use clap::{Args, ValueEnum};
 use export::{export, export_edn, refuse_from_without_picture};
 use pessimist_explain::internal::headed;
@@ -76,7 +78,7 @@ pub enum Format {
 }
 
 pub fn run(registry: &Registry, run: &Run) -> Result<Exit, CliError> {
-    if is_log(&run.which.scenario, &run.logs)? {
+    if !is_service_log(&run.which.scenario)? && is_log(&run.which.scenario, &run.logs)? {
         return export::draw_log(run);
     }
     refuse_from_without_picture(run)?;
@@ -114,6 +116,9 @@ fn print_run(prepared: &PreparedRun, run: &Run) -> Result<Exit, CliError> {
             opened
         }
     };
+    if prepared.log().is_some() {
+        prepared.note_record(&opened);
+    }
     prepared.exit(&opened)
 }
 
@@ -124,7 +129,7 @@ fn print_story(prepared: &PreparedRun, run: &Run) -> Result<Exit, CliError> {
     // The program ends after the story, so freeing a long trace would only cost time.
     let opened = ManuallyDrop::new(prepared.open_with_digest()?);
     let is_interactive = run.out.is_none() && std::io::stdin().is_terminal() && std::io::stdout().is_terminal();
-    if is_interactive && !run.no_ask && !run.narrate {
+    if is_interactive && prepared.log().is_none() && !run.no_ask && !run.narrate {
         print_and_ask(prepared, &opened, run.verbose)?;
     } else {
         print_to(run.out.as_deref(), &prepared.story_with_notes(&opened, run.verbose, run.narrate).join("\n"))?;
@@ -133,6 +138,9 @@ fn print_story(prepared: &PreparedRun, run: &Run) -> Result<Exit, CliError> {
 }
 
 fn write_trace(prepared: &PreparedRun, mut out: Sink) -> Result<RecordedRun, CliError> {
+    if prepared.log().is_some() {
+        return Err(not_a_trace());
+    }
     if let Some(record) = prepared.record() {
         let opened = prepared.open(Lines::None)?;
         record.file.write(out)?;

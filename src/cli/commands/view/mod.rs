@@ -9,6 +9,7 @@ use crate::arguments::{Color, Which};
 use crate::commands::list;
 use crate::error::{CliError, Exit};
 use crate::files::log_file::{LogOptions, is_log, log_command};
+use crate::files::service_log::{Choice, is_service_log};
 use crate::output::{invocation, print};
 use crate::progress::interruptible;
 use clap::Args;
@@ -60,11 +61,15 @@ pub fn browse(registry: &Registry, ascii: bool, color: Color) -> Result<Exit, Cl
 
 /// Opens a run in the debugger.
 pub fn view(registry: &Registry, view: &View, color: Color) -> Result<Exit, CliError> {
-    let is_log = is_log(&view.which.scenario, &view.logs)?;
+    let is_of_service = is_service_log(&view.which.scenario)?;
+    let is_log = !is_of_service && is_log(&view.which.scenario, &view.logs)?;
     if !on_a_terminal() {
         let name = &view.which.scenario;
         let (instead, what) = match is_log {
             true => (log_command("stats", name, &view.logs, &[]), "log"),
+            false if is_of_service => {
+                (invocation(&[vec!["judge", name], Choice::current().words("judge")].concat()), "log")
+            }
             false => (invocation(&["run", name]), "run"),
         };
         return Err(CliError::usage(format!(

@@ -6,6 +6,7 @@ interface Film {
   title: string;
   look: string | null;
   seed: number;
+  command?: string;
   digest: string | null;
   events: number;
   setting: string;

@@ -1,0 +1,69 @@
+//! `judge`: checks promises on the log of a real service.
+
+use crate::error::{CliError, Exit};
+use crate::output::print;
+use crate::prepared_run::PreparedRun;
+use clap::Args;
+use pessimist_check::Property;
+use pessimist_node::internal::Evidence;
+use pessimist_scenario::RecordedRun;
+use pessimist_trace::{Lines, hung};
+use std::mem::ManuallyDrop;
+
+pub const AFTER_HELP: &str = r#"Each line of a log is an event, with a fact of  pessimist help facts  or one of
+Sent, Received, Called, TimerFired, Started, Crashed and Wiped:
+  {"time":"2026-03-01T12:00:00Z","node":"n1","fact":"BecameLeader","term":1}
+Without --promise, lists the promises that the log's facts allow.
+Exit status: 0 if all promises held, 1 if one broke, 4 without a verdict."#;
+
+#[derive(Args, Debug)]
+pub struct Judge {
+    /// The log, as JSON lines, or - for standard input; at most 5,000,000 events
+    #[arg(value_name = "LOG")]
+    first: String,
+    /// More files of the same log, such as one for each node
+    #[arg(value_name = "MORE")]
+    more: Vec<String>,
+    /// Print all details: every verdict with its promise
+    #[arg(long)]
+    verbose: bool,
+    /// Print the story in full sentences, one per line, for screen readers
+    #[arg(long)]
+    narrate: bool,
+}
+
+pub fn judge(judge: &Judge) -> Result<Exit, CliError> {
+    // The program ends after the story, so freeing a long log would only cost time.
+    let prepared = ManuallyDrop::new(PreparedRun::from_log(&judge.first)?);
+    let opened = ManuallyDrop::new(prepared.open(Lines::None)?);
+    if prepared.scenario.expect.is_empty() {
+        prepared.note_record(&opened);
+        print(&offer(&prepared, &opened).join("\n"))?;
+        return Ok(Exit::Undecided);
+    }
+    print(&prepared.story_with_notes(&opened, judge.verbose, judge.narrate).join("\n"))?;
+    prepared.exit(&opened)
+}
+
+/// Lists the promises for which the log has something to judge.
+fn offer(prepared: &PreparedRun, opened: &RecordedRun) -> Vec<String> {
+    let has_transactions = opened.judge.history().operations().any(|call| call.op.transaction().is_some());
+    let has_reads = opened.judge.history().operations().any(|call| call.op.is_read());
+    let is_allowed = |promise: &&Property| {
+        let fits = match Evidence::from(**promise) {
+            Evidence::Transactions => has_transactions,
+            Evidence::Reads => has_reads,
+            _ => **promise != Property::ClockError,
+        };
+        fits && promise.parts().iter().all(|part| opened.judge.judged(*part) > 0)
+    };
+    let allowed: Vec<&Property> = Property::ALL.iter().filter(is_allowed).collect();
+    let Some(first) = allowed.first() else {
+        let help = "Name one with --promise to see which facts it needs;  pessimist help promises  lists them.";
+        return [vec!["The facts of this log allow no promise to be checked.".to_owned()], hung("", help)].concat();
+    };
+    let mut lines = vec!["Nothing was checked. The facts of this log allow these promises:".to_owned()];
+    lines.extend(allowed.iter().flat_map(|promise| hung(&format!("  {promise}  "), promise.promise())));
+    lines.push(format!("NEXT  {}", prepared.command("judge", &["--promise", first.name()])));
+    lines
+}

@@ -1,0 +1,122 @@
+//! Reads the log of a real service, and keeps the options that go with it. One log can have several files.
+
+use crate::error::CliError;
+use crate::files::source;
+use clap::{Arg, ArgAction, ArgMatches};
+use pessimist_check::Property;
+use pessimist_program::internal::{LogFiles, ServiceLog, is_event};
+use pessimist_scenario::{library, nearest};
+use pessimist_trace::TraceFile;
+use pessimist_trace::internal::decoded_leniently;
+use std::cell::RefCell;
+use std::path::Path;
+
+/// Number of bytes in which the first event is looked for: a service may log much else when it starts.
+const BEGINNING: u64 = 1 << 20;
+
+/// The heading of the options that apply only to such logs.
+const HEADING: &str = "Logs of services (see judge)";
+
+/// What the command line says about a log, besides its first file. The released commands have no fields for it.
+#[derive(Clone, Debug, Default)]
+pub struct Choice {
+    pub more: Vec<String>,
+    pub promises: Vec<Property>,
+}
+
+thread_local! {
+    static CHOICE: RefCell<Choice> = RefCell::default();
+}
+
+impl Choice {
+    /// Adds the options to a command that can open a log.
+    pub fn with_arguments(command: clap::Command) -> clap::Command {
+        let promise = Arg::new("promise").long("promise").value_name("PROMISE").value_parser(promise);
+        let promise = promise.action(ArgAction::Append).value_delimiter(',');
+        let promise = promise.help("A promise to check, such as ElectionSafety; may be repeated");
+        let log = Arg::new("log").long("log").value_name("LOG").action(ArgAction::Append).help_heading(HEADING);
+        match command.get_name() {
+            "judge" => command.arg(promise),
+            "run" | "view" => command.arg(promise.help_heading(HEADING)),
+            name if takes_files_by_option(name) => {
+                command.arg(promise.help_heading(HEADING)).arg(log.help("Another file of the log; may be repeated"))
+            }
+            _ => command,
+        }
+    }
+
+    pub fn from_matches(matches: &ArgMatches) -> Self {
+        fn all<T: Clone + Send + Sync + 'static>(matches: &ArgMatches, name: &str) -> Vec<T> {
+            matches.try_get_many(name).ok().flatten().into_iter().flatten().cloned().collect()
+        }
+        let Some((_, matches)) = matches.subcommand() else { return Choice::default() };
+        Choice { more: [all(matches, "more"), all(matches, "log")].concat(), promises: all(matches, "promise") }
+    }
+
+    /// Makes this the choice of the current command.
+    pub fn apply(self) {
+        CHOICE.set(self);
+    }
+
+    pub fn current() -> Self {
+        CHOICE.with_borrow(Choice::clone)
+    }
+
+    /// Returns the words that pass this choice to a command, after the first file.
+    pub fn words(&self, command: &str) -> Vec<&str> {
+        let option = takes_files_by_option(command).then_some("--log");
+        let files = self.more.iter().flat_map(|file| option.into_iter().chain([file.as_str()]));
+        files.chain(self.promises.iter().flat_map(|promise| ["--promise", promise.name()])).collect()
+    }
+}
+
+/// Returns whether a command has other words after its first file.
+fn takes_files_by_option(command: &str) -> bool {
+    matches!(command, "why" | "why-not")
+}
+
+fn promise(name: &str) -> Result<Property, String> {
+    match Property::ALL.iter().find(|promise| promise.name() == name) {
+        Some(Property::ClockError) => Err("this promise is about the true time, which no log has".to_owned()),
+        Some(promise) => Ok(*promise),
+        None => {
+            let near = nearest(name, Property::ALL.iter().map(|promise| promise.name()));
+            let near = near.map_or(String::new(), |near| format!("nearest: {near}\n"));
+            Err(format!("there is no such promise\n{near}pessimist help promises  lists them"))
+        }
+    }
+}
+
+/// Returns whether the input is the log of a service: because of its content, or because promises are named for it.
+pub fn is_service_log(name: &str) -> Result<bool, CliError> {
+    let Choice { more, promises } = Choice::current();
+    let beginning = |name: &str| source::beginning(Path::new(name), BEGINNING);
+    let is_scenario = library::find(name).is_some() || Path::new(name).extension().is_some_and(|it| it == "ron");
+    if is_scenario || TraceFile::is_meant("", &beginning(name)) {
+        return match promises.is_empty() {
+            true => Ok(false),
+            false => Err(CliError::usage(format!(
+                "--promise works only with the log of a service; {name} has its promises in the field expect"
+            ))),
+        };
+    }
+    let has_event = |name: &str| decoded_leniently(&beginning(name)).lines().any(is_event);
+    Ok(!promises.is_empty() || has_event(name) || more.iter().any(|name| has_event(name)))
+}
+
+pub fn read<'a>(names: impl Iterator<Item = &'a str>) -> Result<ServiceLog, CliError> {
+    let (mut files, mut seen) = (LogFiles::default(), Vec::new());
+    for path in names.map(Path::new) {
+        let name = source::called(path);
+        if seen.contains(&path) {
+            return Err(CliError::usage(format!("{name} is named twice; name each file once")));
+        }
+        seen.push(path);
+        let bytes = source::read(path, "a log", 1024)?;
+        if TraceFile::is_meant("", &bytes[..bytes.len().min(4 << 10)]) {
+            return Err(CliError::wrong(format!("{name} is a trace, not the log of a service: open it with run")));
+        }
+        files.add(&name, &decoded_leniently(&bytes)).map_err(CliError::wrong)?;
+    }
+    files.finish().map_err(CliError::wrong)
+}

@@ -1,0 +1,150 @@
+//! The log of a real service as input: `judge`, `run`, `why` and `view` show it as a run without a protocol.
+
+use super::PreparedRun;
+use super::recorded::Source;
+use crate::error::{CliError, Exit};
+use crate::files::service_log::{self, Choice};
+use crate::files::source;
+use crate::output::{for_others, invocation};
+use pessimist_check::{Property, Ruling, Verdict};
+use pessimist_explain::internal::distinct;
+use pessimist_program::internal::ServiceLog;
+use pessimist_scenario::RecordedRun;
+use pessimist_scenario::internal::{logged_run, logged_scenario};
+use pessimist_trace::internal::plain;
+use pessimist_trace::{Lines, recorded_log_line};
+use std::io::Write;
+use std::path::Path;
+
+/// A log, and how the user named it.
+pub struct LoggedRun {
+    log: ServiceLog,
+    first: String,
+    choice: Choice,
+}
+
+impl PreparedRun {
+    /// Reads the log whose first file is `name`.
+    pub fn from_log(name: &str) -> Result<Self, CliError> {
+        let choice = Choice::current();
+        let log = service_log::read(std::iter::once(name).chain(choice.more.iter().map(String::as_str)))?;
+        let logged = LoggedRun { log, first: name.to_owned(), choice };
+        let mut scenario =
+            logged_scenario(&logged.name(), &logged.log.cluster, &logged.promises(), &logged.log.entries)?;
+        // The page of a run shows this command.
+        scenario.source = Some(for_others(&logged.command("view", &[])));
+        Ok(PreparedRun::from_source(scenario, Source::Log(Box::new(logged)), name, None))
+    }
+
+    /// Returns the log, if this run comes from one.
+    pub fn log(&self) -> Option<&LoggedRun> {
+        match &self.runner {
+            Source::Log(log) => Some(log),
+            _ => None,
+        }
+    }
+}
+
+impl LoggedRun {
+    fn name(&self) -> String {
+        let first = plain(&source::called(Path::new(&self.first)));
+        match self.choice.more.len() {
+            0 => first,
+            more => format!("{first} and {more} more"),
+        }
+    }
+
+    /// Returns the promises to check. Each part of a promise stands alone, so that one with nothing to judge does not pass.
+    fn promises(&self) -> Vec<Property> {
+        distinct(self.choice.promises.iter().flat_map(|promise| promise.parts()).copied())
+    }
+
+    pub fn command(&self, command: &str, more: &[&str]) -> String {
+        invocation(&[&[command, &self.first], self.choice.words(command).as_slice(), more].concat())
+    }
+
+    pub fn open(&self, lines: Lines) -> Result<RecordedRun, CliError> {
+        let opened = logged_run(&self.log.cluster, &self.log.entries, self.log.origin);
+        let trace = opened.session.trace();
+        match lines {
+            Lines::None | Lines::Digest(_) => {}
+            Lines::Json(..) => return Err(not_a_trace()),
+            Lines::Log(_, mut out) => {
+                trace.ids().try_for_each(|id| writeln!(out, "{}", plain(&recorded_log_line(trace, id, None))))?;
+                out.flush()?;
+            }
+        }
+        Ok(opened)
+    }
+
+    /// Returns the sentences that begin a story.
+    pub fn head(&self) -> Vec<String> {
+        let cluster = &self.log.cluster;
+        let group = |group: &pessimist_node::Group| {
+            let names: Vec<&str> = group.members.iter().map(|node| cluster.name(*node)).collect();
+            format!("{}: {}", group.name, names.join(" "))
+        };
+        vec![
+            format!("{}: the log of a service", self.name()),
+            cluster.groups().iter().map(group).collect::<Vec<_>>().join("; "),
+            format!(
+                "Times are in seconds after {}, by the nodes' clocks. e31 is an event number.",
+                self.log.beginning()
+            ),
+        ]
+    }
+
+    /// Returns what the log leaves uncertain.
+    pub fn notes(&self, opened: &RecordedRun) -> Vec<String> {
+        let mut notes = self.log.notes.clone();
+        let gaps = opened.judge.contradictions().iter().take(1);
+        notes.extend(gaps.map(|text| format!("Facts are missing or wrong, so a verdict may be too: {text}.")));
+        let about = |is_meant: fn(Property) -> bool, what: &str| {
+            let names: Vec<&str> =
+                self.promises().into_iter().filter(|it| is_meant(*it)).map(Property::name).collect();
+            (!names.is_empty()).then(|| format!("{}: {what}", names.join(", ")))
+        };
+        notes.extend(about(
+            rests_on_clocks,
+            "the verdict rests on the nodes' clocks wherever no message orders two events.",
+        ));
+        notes.extend(about(rests_on_end, "the verdict takes the end of the log as the end of the run."));
+        if std::iter::once(&self.first).chain(&self.choice.more).any(|name| name == "-" || !Path::new(name).is_file())
+        {
+            notes.push("A pipe can be read only once: save the log to a file for further commands.".to_owned());
+        }
+        notes
+    }
+}
+
+pub fn not_a_trace() -> CliError {
+    CliError::usage("the log of a service cannot be written or compared as a trace: it has no scenario to run again")
+}
+
+/// Returns the exit code. A promise with nothing to judge neither passes nor counts as broken.
+pub fn exit(rulings: &[(Ruling, Verdict)]) -> Exit {
+    if rulings.iter().any(|(ruling, _)| *ruling == Ruling::Broken) {
+        Exit::Broken
+    } else if rulings.iter().all(|(ruling, _)| *ruling == Ruling::Held) {
+        Exit::Met
+    } else {
+        Exit::Undecided
+    }
+}
+
+/// Returns whether a verdict can depend on which of two events at different nodes came first. The exceptions compare only what each node
+/// did in its own order.
+fn rests_on_clocks(promise: Property) -> bool {
+    use Property::*;
+    let is_of_logs = matches!(promise, ElectionSafety | LeaderAppendOnly | LogMatching | LeaderCompleteness);
+    let is_of_deliveries =
+        matches!(promise, FifoDelivery | TotalOrder | ReliableDelivery | UniformAgreement | BroadcastValidity);
+    let is_of_values = matches!(promise, StateMachineSafety | Agreement | Convergence | MoneyConserved);
+    let is_of_calls = matches!(promise, SequentiallyConsistent | ReadCommitted | Serializable);
+    !(is_of_logs || is_of_deliveries || is_of_values || is_of_calls)
+}
+
+fn rests_on_end(promise: Property) -> bool {
+    promise.is_liveness()
+        || matches!(promise, Property::AcksDurable | Property::WritesKept | Property::MoneyConserved)
+}

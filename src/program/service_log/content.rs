@@ -1,0 +1,86 @@
+//! The facts and operations in lines, read as those of programs are.
+
+use super::line::{Line, NODE_FIELDS, identifier};
+use super::nodes::Nodes;
+use crate::data::{Data, Read};
+use crate::record::Names;
+use crate::text::cut;
+use crate::{facts, json};
+use pessimist_node::{Cluster, Fact, FactKind, Key, Op, OperationId, SortedMap, Transaction};
+use pessimist_scenario::nearest;
+use serde_json::Value as Json;
+use std::sync::Arc;
+
+/// The largest amount of money: the sum over the longest log then fits into 64 bits.
+const LARGEST_AMOUNT: u64 = 1_000_000_000_000;
+
+const OPERATIONS: [&str; 11] =
+    ["Get", "Put", "Append", "Cas", "Delete", "Take", "Acquire", "Release", "Broadcast", "Do", "Txn"];
+
+/// Reads a fact. `operation` is the number that stands for the name in its field `operation`.
+pub fn fact(line: &Line, kind: FactKind, operation: Option<OperationId>, nodes: &Nodes, names: &Names) -> Read<Fact> {
+    let mut given = SortedMap::new();
+    for (name, value) in &line.fields {
+        let data = match *name {
+            "operation" => Ok(operation.map_or(Data::Nothing, |id| Data::Int(id.0.into()))),
+            "amount" if value.as_i64().is_some_and(|amount| amount.unsigned_abs() > LARGEST_AMOUNT) => {
+                json::refuse("a number between -10^12 and 10^12", value)
+            }
+            // An entry is often a hash of 64 bits, which is too large for a number of a program.
+            "entry" => json::read(value, None).or_else(|_| Ok(Data::Text(value.to_string().into()))),
+            "key" | "log" if value.is_number() => Ok(Data::Text(value.to_string().into())),
+            name if NODE_FIELDS.contains(&name) => Ok(with_nodes(value, nodes)),
+            _ => json::read(value, None),
+        };
+        given.insert(names.get(name)?, data.map_err(|why| format!("{name} of the fact {}: {why}", kind.name()))?);
+    }
+    facts::read(kind.name(), &given, &nodes.cluster)
+}
+
+/// Converts a value that has indexes of hosts.
+fn with_nodes(value: &Json, nodes: &Nodes) -> Data {
+    match value {
+        Json::Array(items) => Data::List(items.iter().map(|item| with_nodes(item, nodes)).collect()),
+        Json::Object(fields) => {
+            let field = |(key, value): (&String, &Json)| (Data::from_text(key, None), with_nodes(value, nodes));
+            Data::Map(Arc::new(fields.iter().map(field).collect()))
+        }
+        other => other.as_u64().map_or(Data::Nothing, |host| Data::Node(nodes.ids[host as usize])),
+    }
+}
+
+/// Reads the request of a call.
+pub fn request(line: &Line, cluster: &Cluster) -> Read<Op> {
+    let word = |name| match line.needed(name)? {
+        Json::String(text) => Ok(Key::from(text.as_str())),
+        other => identifier(other).map(Key::from).map_err(|why| format!("{name}: {why}")),
+    };
+    let datum = |name| json::read(line.needed(name)?, None)?.datum(cluster).map_err(|why| format!("{name}: {why}"));
+    Ok(match &*word("kind")? {
+        "Get" => Op::Get(word("key")?),
+        "Put" => Op::Put(word("key")?, datum("value")?),
+        "Append" => Op::Append(word("key")?, datum("value")?),
+        "Cas" => Op::Cas { key: word("key")?, expected: datum("expected")?, new: datum("value")? },
+        "Delete" => Op::Delete(word("key")?),
+        "Take" => Op::Take(word("key")?),
+        "Acquire" => Op::Acquire(word("key")?),
+        "Release" => Op::Release(word("key")?),
+        "Broadcast" => Op::Broadcast(datum("value")?),
+        "Do" => Op::Do(word("task")?, line.field("value").map(|_| datum("value")).transpose()?.unwrap_or_default()),
+        "Txn" => {
+            let mut op = Transaction::new([]).to_op();
+            if let Op::Do(_, steps) = &mut op {
+                *steps = datum("steps")?;
+            }
+            if op.transaction().is_none() {
+                return json::refuse(r#"steps such as [["get","x"],["put","x",1]]"#, line.needed("steps")?);
+            }
+            op
+        }
+        other => {
+            let near = nearest(other, OPERATIONS).map_or(String::new(), |near| format!("nearest: {near}\n"));
+            let (other, accepted) = (cut(other, 60), OPERATIONS.join(" "));
+            return Err(format!("there is no operation {other:?}\n{near}accepted: {accepted}"));
+        }
+    })
+}
