@@ -161,6 +161,22 @@ fn a_promise_with_nothing_to_judge_does_not_pass() {
 }
 
 #[test]
+fn a_late_fact_is_not_told_as_the_effect_of_a_message() {
+    let lines = [r#"1 a Sent "id":1,"to":"b""#, r#"1.001 b Received "id":1"#, "3 b BecameLeader \"term\":1"];
+    check(&log("late.log", &lines), "ElectionSafety", 0, &["2.000 b LEADS term 1"]);
+}
+
+#[test]
+fn numbers_and_wrappers_of_loggers_are_read() {
+    let lines = [
+        r#"db-1  | {"time":1772366400,"node":1.0,"fact":"BecameLeader","term":"7","load":NaN,"msg":"\"NaN"}"#,
+        r#"{"log":"{\"node\":2,\"fact\":\"BecameLeader\",\"term\":7.0}\n","time":"2026-03-01T12:00:01Z"}"#,
+        r#"{"time":1772366402,"node":3,"fa"#,
+    ];
+    check(&write("wrapped.log", &lines.join("\r\n")), "ElectionSafety", 1, &["two leaders in term 7", "cut off"]);
+}
+
+#[test]
 fn a_restart_implies_a_crash() {
     let lines = ["1 n1 BecameLeader \"term\":1", "2 n2 BecameLeader \"term\":2", "3 n1 Started"];
     check(&log("killed.log", &lines), "SinglePrimary", 0, &["restart but no crash"]);
@@ -169,8 +185,8 @@ fn a_restart_implies_a_crash() {
 
 #[test]
 fn printed_commands_open_the_same_log() {
-    let first = log("east.log", &["1 db.east.example.org BecameLeader \"term\":1"]);
-    let second = log("west.log", &["2 db.west.example.org BecameLeader \"term\":1"]);
+    let first = log("first.log", &["1 db.east.example.org BecameLeader \"term\":1"]);
+    let second = log("second.log", &["2 db.west.example.org BecameLeader \"term\":1"]);
     let story = stdout(&["judge", &first, &second, "--promise", "ElectionSafety"]);
     assert!(story.contains("db.west.example.org") && !story.contains("seed"), "{story}");
     let why = story.lines().rev().find_map(|line| line.trim().strip_prefix("pessimist why ")).expect("it is offered");

@@ -303,7 +303,10 @@ impl<'a> Explainer<'a> {
             EventKind::Deliver | EventKind::Lost => trace.record(event).cause().map(|send| self.behind_message(send)),
             EventKind::Boot | EventKind::Send | EventKind::SyncDone => None,
         };
-        reason.filter(|reason| *reason < event).or_else(|| trace.record(event).cause())
+        // The log of a service can lack the handler of a send or a fact. Then the node's previous event is all that is known.
+        let is_effect = trace.is_timed() && matches!(trace.record(event).kind(), EventKind::Send | EventKind::Fact);
+        let previous = || trace.previous(event).filter(|_| is_effect);
+        reason.filter(|reason| *reason < event).or_else(|| trace.record(event).cause()).or_else(previous)
     }
 
     /// Returns the event that set a timer. If the timer is set again each time that it fires, returns the first setting.

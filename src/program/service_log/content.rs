@@ -1,6 +1,6 @@
 //! The facts and operations in lines, read as those of programs are.
 
-use super::line::{Line, NODE_FIELDS, identifier};
+use super::line::{Line, NODE_FIELDS, identifier, whole};
 use super::nodes::Nodes;
 use crate::data::{Data, Read};
 use crate::record::Names;
@@ -14,6 +14,9 @@ use std::sync::Arc;
 /// The largest amount of money: the sum over the longest log then fits into 64 bits.
 const LARGEST_AMOUNT: u64 = 1_000_000_000_000;
 
+/// The fields of facts that are always whole numbers.
+const NUMBER_FIELDS: [&str; 7] = ["term", "next_term", "index", "token", "offset", "amount", "change"];
+
 const OPERATIONS: [&str; 11] =
     ["Get", "Put", "Append", "Cas", "Delete", "Take", "Acquire", "Release", "Broadcast", "Do", "Txn"];
 
@@ -23,12 +26,13 @@ pub fn fact(line: &Line, kind: FactKind, operation: Option<OperationId>, nodes: 
     for (name, value) in &line.fields {
         let data = match *name {
             "operation" => Ok(operation.map_or(Data::Nothing, |id| Data::Int(id.0.into()))),
-            "amount" if value.as_i64().is_some_and(|amount| amount.unsigned_abs() > LARGEST_AMOUNT) => {
+            "amount" if whole(value).is_some_and(|amount| amount.unsigned_abs() > LARGEST_AMOUNT) => {
                 json::refuse("a number between -10^12 and 10^12", value)
             }
             // An entry is often a hash of 64 bits, which is too large for a number of a program.
             "entry" => json::read(value, None).or_else(|_| Ok(Data::Text(value.to_string().into()))),
             "key" | "log" if value.is_number() => Ok(Data::Text(value.to_string().into())),
+            name if NUMBER_FIELDS.contains(&name) => whole(value).map_or_else(|| json::read(value, None), |it| Ok(Data::Int(it))),
             name if NODE_FIELDS.contains(&name) => Ok(with_nodes(value, nodes)),
             _ => json::read(value, None),
         };

@@ -14,6 +14,8 @@ use std::collections::BTreeMap;
 pub const EXAMPLE: &str = r#"an event is one line such as
   {"time":"2026-03-01T12:00:00.250Z","node":"n1","fact":"BecameLeader","term":1}"#;
 
+const TO_LINES: &str = "jq -c . joins indented objects, and jq -c '.[]' splits a list";
+
 const FACT: &str = "fact";
 /// The end of that key, also within a text that holds JSON.
 const FACT_KEYS: [&str; 2] = ["\"fact\"", "\"fact\\\""];
@@ -83,8 +85,30 @@ pub fn identifier(json: &Json) -> Read<String> {
     match json {
         Json::String(text) if !text.trim().is_empty() => Ok(text.trim().to_owned()),
         Json::Number(number) if !number.is_f64() => Ok(number.to_string()),
-        other => refuse("a text or a whole number as a name", other),
+        other => whole(other).map_or_else(|| refuse("a text or a whole number as a name", other), |it| Ok(it.to_string())),
     }
+}
+
+/// Reads a whole number, also as `"7"` or `7.0`, which some loggers write.
+pub fn whole(json: &Json) -> Option<i64> {
+    // Above this, a number with a fraction has lost digits.
+    const EXACT: f64 = (1u64 << 53) as f64;
+    let real = || json.as_f64().filter(|real| real.fract() == 0.0 && real.abs() < EXACT).map(|real| real as i64);
+    json.as_i64().or_else(real).or_else(|| json.as_str()?.trim().parse().ok())
+}
+
+/// Puts quotes around the words that Python writes for numbers that JSON lacks.
+fn with_quoted_numbers(text: &str) -> String {
+    let (mut quoted, mut rest, mut is_in_text) = (String::new(), text, false);
+    while let Some(letter) = rest.chars().next() {
+        let word = ["NaN", "Infinity", "-Infinity"].into_iter().find(|word| !is_in_text && rest.starts_with(word));
+        let letters = if letter == '\\' { 2 } else { 1 };
+        let length = word.map_or_else(|| rest.chars().take(letters).map(char::len_utf8).sum(), str::len);
+        let quote = if word.is_some() { "\"" } else { "" };
+        quoted.extend([quote, &rest[..length], quote]);
+        (rest, is_in_text) = (&rest[length..], is_in_text != (letter == '"'));
+    }
+    quoted
 }
 
 /// Returns whether a line is meant as an event of a service.
@@ -98,7 +122,8 @@ fn mentions_fact(text: &str) -> bool {
 
 /// Reads the object in a line. Collectors of logs put a prefix before it, or wrap it into an object of their own.
 fn object(line: &str) -> serde_json::Result<Object> {
-    let mut outer: Object = serde_json::from_str(line[line.find('{').unwrap_or(0)..].trim_end())?;
+    let text = line[line.find('{').unwrap_or(0)..].trim_end();
+    let mut outer: Object = serde_json::from_str(text).or_else(|_| serde_json::from_str(&with_quoted_numbers(text)))?;
     if !outer.contains_key(FACT) {
         let inner = outer.values().find_map(|value| match value {
             Json::Object(inner) if inner.contains_key(FACT) => Some(Ok(inner.clone())),
@@ -126,17 +151,17 @@ impl Reader {
             Ok(object) => object,
             Err(error) if error.is_eof() && !line.ends_with('\n') => return Ok(Err(Oddity::Torn)),
             Err(_) if !mentions_fact(line) => return Ok(Err(Oddity::NoEvent)),
-            Err(_) => return Err(format!("this line names a fact, but is not one JSON object\n{EXAMPLE}")),
+            Err(_) => return Err(format!("this line names a fact, but is not one JSON object\n{EXAMPLE}\n{TO_LINES}")),
         };
         let Some(fact) = object.swap_remove(FACT) else {
             object.retain(|_, value| value.as_str().is_some_and(|name| rows().any(|row| row.1 == name)));
             return self.refuse_misspelt(&object, FACT).map(|()| Err(Oddity::NoEvent));
         };
-        let row = row(text(&fact).map_err(|why| format!("fact: {why}\n{EXAMPLE}"))?)?;
+        let row = row(text(&fact).map_err(|why| format!("fact: {why}\n{EXAMPLE}"))?.trim())?;
         let time = time::read(&self.take(&mut object, &TIMES)?)?;
         let node = self.take(&mut object, &["node"])?;
         let host = self.hosts.index(&node)?;
-        if let Some(group) = object.swap_remove("cluster") {
+        if let Some(group) = object.swap_remove("replica_group") {
             self.hosts.join(host, &group)?;
         }
         let mut line = Line { place, time, host, kind: row.0, name: "", fields: self.fields(object, row)? };

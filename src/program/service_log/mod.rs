@@ -23,6 +23,7 @@ const MOST_EVENTS: usize = 5_000_000;
 
 /// The events of a service, in an order in which they can have happened.
 pub struct ServiceLog {
+    /// The nodes, in groups that their lines suggest.
     pub cluster: Cluster,
     /// Their times count from `origin`.
     pub entries: Vec<Entry>,

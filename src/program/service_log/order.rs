@@ -15,8 +15,8 @@ use pessimist_trace::{Content, Entry};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap, VecDeque};
 
-/// Facts about a node's copy of the data that follow each other within this time are one change: our choice.
-const ONE_CHANGE_NANOS: i64 = 10_000_000;
+/// Lines of a node that follow each other within this time belong to one step: our choice.
+const ONE_STEP_NANOS: i64 = 10_000_000;
 
 /// The index of a line.
 type Index = usize;
@@ -29,6 +29,8 @@ pub fn entries(lines: Vec<Line>, nodes: &Nodes, origin: i64, notes: &mut Notes) 
     for (host, queue) in queues.iter().enumerate() {
         if queue.front().is_none_or(|first| lines[*first].kind != Kind::Started) {
             run.boot(host, origin, None);
+            // No line has this boot, so it explains none.
+            run.processes[host].handler = None;
         }
         ready.extend(queue.front().map(|first| Reverse((lines[*first].time, rank(&lines[*first]), *first))));
     }
@@ -44,11 +46,11 @@ pub fn entries(lines: Vec<Line>, nodes: &Nodes, origin: i64, notes: &mut Notes) 
         queues[line.host].pop_front();
         let Some(&index) = queues[line.host].front() else { continue };
         let next = &lines[index];
-        if next.kind == Kind::Started && run.processes[line.host].handler.is_some() {
+        if next.kind == Kind::Started && run.processes[line.host].is_up {
             notes.add(Oddity::SilentCrash, next.place);
             run.crash(line.host, line.time);
         }
-        let is_one_change = is_of_copy(line) && is_of_copy(next) && next.time - line.time <= ONE_CHANGE_NANOS;
+        let is_one_change = is_of_copy(line) && is_of_copy(next) && next.time - line.time <= ONE_STEP_NANOS;
         ready.push(Reverse((if is_one_change { i64::MIN } else { next.time }, rank(next), index)));
     }
     match waiting.iter().find_map(|(awaited, turns)| Some((*awaited, turns.first()?.0.2))) {
@@ -184,7 +186,10 @@ fn receiver(line: &Line) -> Read<usize> {
 #[derive(Clone, Copy, Default)]
 struct Process {
     boots: u32,
-    /// The last boot, receive, call or timer, which counts as the cause of what follows; `None` while the node is down.
+    is_up: bool,
+    /// The time of its last line.
+    time: i64,
+    /// The last boot, receive, call or timer, which counts as the cause of what follows; `None` after a pause.
     handler: Option<EventId>,
 }
 
@@ -232,11 +237,11 @@ impl<'a> Run<'a> {
     fn boot(&mut self, host: usize, time: i64, cause: Option<EventId>) {
         let incarnation = self.processes[host].boots;
         let boot = self.push(self.nodes.ids[host], time, cause, Content::Boot { incarnation });
-        self.processes[host] = Process { boots: incarnation + 1, handler: Some(boot) };
+        self.processes[host] = Process { boots: incarnation + 1, is_up: true, time, handler: Some(boot) };
     }
 
     fn crash(&mut self, host: usize, time: i64) {
-        if self.processes[host].handler.take().is_some() {
+        if std::mem::take(&mut self.processes[host].is_up) {
             self.fault(host, time, Fault::Crash);
         }
     }
@@ -249,22 +254,24 @@ impl<'a> Run<'a> {
 
     fn add(&mut self, index: Index) -> Read<()> {
         let line @ &Line { host, time, .. } = &self.lines[index];
-        match (line.kind, self.processes[host].handler) {
+        let process = self.processes[host];
+        match (line.kind, process.is_up) {
             (Kind::Started, _) => {
                 let restart = (self.processes[host].boots > 0).then(|| self.fault(host, time, Fault::Restart));
                 self.boot(host, time, restart);
             }
             (Kind::Crashed, _) => self.crash(host, time),
             (Kind::Wiped, _) => _ = self.fault(host, time, Fault::Wipe),
-            (_, None) => {
+            (_, false) => {
                 return Err("this node has crashed\nlog the fact Started when a node starts again".to_owned());
             }
-            (_, handler) => {
+            (_, true) => {
+                let handler = process.handler.filter(|_| time - process.time <= ONE_STEP_NANOS);
                 let (cause, content) = self.content(index, handler)?;
                 let is_effect = matches!(content, Content::Send { .. } | Content::Fact(_));
                 let event = Some(self.push(self.nodes.ids[host], time, cause, content));
                 self.events[index] = event;
-                self.processes[host].handler = if is_effect { handler } else { event };
+                self.processes[host] = Process { time, handler: if is_effect { cause } else { event }, ..process };
             }
         }
         Ok(())
@@ -286,14 +293,14 @@ impl<'a> Run<'a> {
                 (self.events[send], Content::Deliver { from: nodes.ids[host], kind: name })
             }
             (Kind::Received, None) => {
-                (handler, Content::Fact(Fact::Note("receives a message whose send is not in the log".into())))
+                (None, Content::Fact(Fact::Note("receives a message whose send is not in the log".into())))
             }
             (Kind::Called, _) => {
                 let id = self.operation(line)?.expect("a call has a key");
                 let op = content::request(line, &nodes.cluster)?;
                 (None, Content::Operation(Operation { id, op, timeout: None, retry: Retry::UntilTimeout }))
             }
-            _ => (handler, Content::TimerFired { kind: line.name }),
+            _ => (None, Content::TimerFired { kind: line.name }),
         })
     }
 }

@@ -263,6 +263,12 @@ fn weight(fact: &Fact) -> Option<u32> {
     }
 }
 
+/// Returns whether a send or a fact has no handler, or other nodes act between the two. Only the log of a service has such events.
+fn stands_alone(run: &RunIndex<'_>, id: EventId) -> bool {
+    let is_elsewhere = |other| run.trace.node(EventId(other)).is_some_and(|node| Some(node) != run.trace.node(id));
+    run.trace.record(id).cause().is_none_or(|handler| (handler.0..id.0).any(is_elsewhere))
+}
+
 /// Adds a moment for each handler, for a very short run.
 fn add_handlers(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
     let trace = run.trace;
@@ -274,7 +280,7 @@ fn add_handlers(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
                 continue;
             }
             // An effect is part of its handler's line.
-            EventKind::Send | EventKind::Fact => continue,
+            EventKind::Send | EventKind::Fact if !stands_alone(run, id) => continue,
             // The line of the loss says more.
             EventKind::Fault if matches!(trace.fault(id), Some(record) if matches!(record.fault, Fault::Drop(..))) => {
                 continue;
