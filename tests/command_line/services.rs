@@ -219,11 +219,13 @@ fn times_are_read_as_loggers_write_them() {
 #[test]
 fn mistakes_are_named_with_their_line() {
     let (send, receive) = (r#"1 a Sent "id":1,"to":"b""#, r#"1 b Received "id":1"#);
-    let cases: [(&[&str], &str); 9] = [
+    let cases: [(&[&str], &str); 11] = [
         (&["1 a BecameLeeder \"term\":1"], ":1: there is no fact \"BecameLeeder\" nearest: BecameLeader"),
         (&["1 a BecameLeader \"trem\":1"], ":1: an event has no field \"trem\" nearest: term"),
         (&[r#"1 a Applied "index":1,"entry":1,"operaton":1"#], "nearest: operation"),
         (&["1 a BecameLeader \"term\":1,"], ":1: this line names a fact, but is not one JSON object"),
+        (&[r#"1 a Inserted "text":"ab","letters":[1]"#], "an id for each of the 2 letters"),
+        (&[r#"1 a Inserted "text":"ab","letters":[1,1]"#], "shows the letter 1 already"),
         (&[send, send], "has the message \"1\" too"),
         (&[send, r#"1 c Received "id":1"#], "sends this message to another node, b"),
         (&[r#"1 a Received "id":2"#, send, receive, r#"1 b Sent "id":2,"to":"a""#], "form a cycle"),

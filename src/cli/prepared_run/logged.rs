@@ -8,11 +8,12 @@ use crate::files::source;
 use crate::output::{for_others, invocation};
 use pessimist_check::{Property, Ruling, Verdict};
 use pessimist_explain::internal::distinct;
+use pessimist_node::{FactKind, Fault, Group};
 use pessimist_program::internal::ServiceLog;
 use pessimist_scenario::RecordedRun;
 use pessimist_scenario::internal::{logged_run, logged_scenario};
 use pessimist_trace::internal::plain;
-use pessimist_trace::{Lines, recorded_log_line};
+use pessimist_trace::{Lines, Trace, recorded_log_line};
 use std::io::Write;
 use std::path::Path;
 
@@ -80,7 +81,7 @@ impl LoggedRun {
     /// Returns the sentences that begin a story.
     pub fn head(&self) -> Vec<String> {
         let cluster = &self.log.cluster;
-        let group = |group: &pessimist_node::Group| {
+        let group = |group: &Group| {
             let names: Vec<&str> = group.members.iter().map(|node| cluster.name(*node)).collect();
             format!("{}: {}", group.name, names.join(" "))
         };
@@ -99,6 +100,11 @@ impl LoggedRun {
         let mut notes = self.log.notes.clone();
         let gaps = opened.judge.contradictions().iter().take(1);
         notes.extend(gaps.map(|text| format!("Facts are missing or wrong, so a verdict may be too: {text}.")));
+        if forgets_disks(opened.session.trace()) {
+            notes.push(
+                "A node restarts, but none declares Restored or Recovered, so disks count as empty.".to_owned(),
+            );
+        }
         let about = |is_meant: fn(Property) -> bool, what: &str| {
             let names: Vec<&str> =
                 self.promises().into_iter().filter(|it| is_meant(*it)).map(Property::name).collect();
@@ -115,6 +121,13 @@ impl LoggedRun {
         }
         notes
     }
+}
+
+/// Returns whether nodes with replicated logs restart, and none says what its disk holds.
+fn forgets_disks(trace: &Trace) -> bool {
+    let declares = |kind: FactKind| trace.facts().any(|(.., fact)| fact.kind() == kind);
+    let restarts = trace.faults().iter().any(|record| matches!(record.fault, Fault::Restart(_)));
+    restarts && declares(FactKind::Appended) && !declares(FactKind::Restored) && !declares(FactKind::Recovered)
 }
 
 pub fn not_a_trace() -> CliError {

@@ -9,6 +9,7 @@ use crate::{facts, json};
 use pessimist_node::{Cluster, Fact, FactKind, Key, Op, OperationId, SortedMap, Transaction};
 use pessimist_scenario::nearest;
 use serde_json::Value as Json;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// The largest amount of money: the sum over the longest log then fits into 64 bits.
@@ -32,13 +33,33 @@ pub fn fact(line: &Line, kind: FactKind, operation: Option<OperationId>, nodes: 
             // An entry is often a hash of 64 bits, which is too large for a number of a program.
             "entry" => json::read(value, None).or_else(|_| Ok(Data::Text(value.to_string().into()))),
             "key" | "log" if value.is_number() => Ok(Data::Text(value.to_string().into())),
-            name if NUMBER_FIELDS.contains(&name) => whole(value).map_or_else(|| json::read(value, None), |it| Ok(Data::Int(it))),
+            name if NUMBER_FIELDS.contains(&name) => {
+                whole(value).map_or_else(|| json::read(value, None), |it| Ok(Data::Int(it)))
+            }
             name if NODE_FIELDS.contains(&name) => Ok(with_nodes(value, nodes)),
             _ => json::read(value, None),
         };
         given.insert(names.get(name)?, data.map_err(|why| format!("{name} of the fact {}: {why}", kind.name()))?);
     }
     facts::read(kind.name(), &given, &nodes.cluster)
+}
+
+/// Applies a fact to the letters that its node shows. The check of texts relies on one id for each letter.
+pub fn follow_letters(fact: &Fact, shown: &mut BTreeSet<u64>) -> Read<()> {
+    match fact {
+        Fact::Inserted { text, letters, .. } => {
+            let (expected, found) = (text.chars().count(), letters.len());
+            if expected != found {
+                return Err(format!("expected an id for each of the {expected} letters of the text, found {found}"));
+            }
+            if let Some(twice) = letters.iter().find(|letter| !shown.insert(**letter)) {
+                return Err(format!("this node shows the letter {twice} already; give each letter an id of its own"));
+            }
+        }
+        Fact::Erased { letters } => letters.iter().for_each(|letter| _ = shown.remove(letter)),
+        _ => {}
+    }
+    Ok(())
 }
 
 /// Converts a value that has indexes of hosts.

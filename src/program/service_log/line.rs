@@ -85,7 +85,9 @@ pub fn identifier(json: &Json) -> Read<String> {
     match json {
         Json::String(text) if !text.trim().is_empty() => Ok(text.trim().to_owned()),
         Json::Number(number) if !number.is_f64() => Ok(number.to_string()),
-        other => whole(other).map_or_else(|| refuse("a text or a whole number as a name", other), |it| Ok(it.to_string())),
+        other => {
+            whole(other).map_or_else(|| refuse("a text or a whole number as a name", other), |it| Ok(it.to_string()))
+        }
     }
 }
 
@@ -123,7 +125,8 @@ fn mentions_fact(text: &str) -> bool {
 /// Reads the object in a line. Collectors of logs put a prefix before it, or wrap it into an object of their own.
 fn object(line: &str) -> serde_json::Result<Object> {
     let text = line[line.find('{').unwrap_or(0)..].trim_end();
-    let mut outer: Object = serde_json::from_str(text).or_else(|_| serde_json::from_str(&with_quoted_numbers(text)))?;
+    let mut outer: Object =
+        serde_json::from_str(text).or_else(|_| serde_json::from_str(&with_quoted_numbers(text)))?;
     if !outer.contains_key(FACT) {
         let inner = outer.values().find_map(|value| match value {
             Json::Object(inner) if inner.contains_key(FACT) => Some(Ok(inner.clone())),
@@ -151,7 +154,9 @@ impl Reader {
             Ok(object) => object,
             Err(error) if error.is_eof() && !line.ends_with('\n') => return Ok(Err(Oddity::Torn)),
             Err(_) if !mentions_fact(line) => return Ok(Err(Oddity::NoEvent)),
-            Err(_) => return Err(format!("this line names a fact, but is not one JSON object\n{EXAMPLE}\n{TO_LINES}")),
+            Err(_) => {
+                return Err(format!("this line names a fact, but is not one JSON object\n{EXAMPLE}\n{TO_LINES}"));
+            }
         };
         let Some(fact) = object.swap_remove(FACT) else {
             object.retain(|_, value| value.as_str().is_some_and(|name| rows().any(|row| row.1 == name)));

@@ -50,7 +50,9 @@ impl Hosts {
         let group = cut(&plain(&identifier(group)?), 60);
         let known = self.groups.entry(host).or_insert_with(|| group.clone());
         if *known != group {
-            return Err(format!("this node is in the replica group {known:?} and in {group:?}; use a node name for each"));
+            return Err(format!(
+                "this node is in the replica group {known:?} and in {group:?}; use a node name for each"
+            ));
         }
         Ok(())
     }

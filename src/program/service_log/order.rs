@@ -13,7 +13,7 @@ use crate::text::cut;
 use pessimist_node::{EventId, Fact, FactKind, Fault, LocalTime, NodeId, Operation, OperationId, Retry, SimTime};
 use pessimist_trace::{Content, Entry};
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, BinaryHeap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, BinaryHeap, VecDeque};
 
 /// Lines of a node that follow each other within this time belong to one step: our choice.
 const ONE_STEP_NANOS: i64 = 10_000_000;
@@ -205,6 +205,8 @@ struct Run<'a> {
     events: Vec<Option<EventId>>,
     operations: BTreeMap<String, OperationId>,
     processes: Vec<Process>,
+    /// The letters that each host shows in a shared text.
+    letters: Vec<BTreeSet<u64>>,
 }
 
 impl<'a> Run<'a> {
@@ -218,6 +220,7 @@ impl<'a> Run<'a> {
             entries: Vec::with_capacity(lines.len() + nodes.ids.len()),
             events: vec![None; lines.len()],
             operations: BTreeMap::new(),
+            letters: vec![BTreeSet::new(); nodes.ids.len()],
             processes: vec![Process::default(); nodes.ids.len()],
         }
     }
@@ -235,6 +238,7 @@ impl<'a> Run<'a> {
     }
 
     fn boot(&mut self, host: usize, time: i64, cause: Option<EventId>) {
+        self.letters[host].clear();
         let incarnation = self.processes[host].boots;
         let boot = self.push(self.nodes.ids[host], time, cause, Content::Boot { incarnation });
         self.processes[host] = Process { boots: incarnation + 1, is_up: true, time, handler: Some(boot) };
@@ -283,7 +287,9 @@ impl<'a> Run<'a> {
         Ok(match (line.kind, self.links.after[index]) {
             (Kind::Declared(kind), _) => {
                 let operation = self.operation(line)?;
-                (handler, Content::Fact(content::fact(line, kind, operation, nodes, &self.names)?))
+                let fact = content::fact(line, kind, operation, nodes, &self.names)?;
+                content::follow_letters(&fact, &mut self.letters[line.host])?;
+                (handler, Content::Fact(fact))
             }
             (Kind::Sent, _) => {
                 (handler, Content::Send { to: nodes.ids[receiver(line)?], kind: line.name, due: None })
