@@ -115,6 +115,8 @@ fn logs_of_simulated_runs_get_the_verdicts_of_the_simulator() {
         ("broadcast/causal", false),
         ("order/lamport", false),
         ("order/snapshot", false),
+        ("replication/ring-broken", false),
+        ("local-first/plane", false),
     ];
     let mut verdicts = [0, 0];
     for (name, is_timeless) in scenarios {
@@ -164,6 +166,12 @@ fn a_promise_with_nothing_to_judge_does_not_pass() {
 fn a_late_fact_is_not_told_as_the_effect_of_a_message() {
     let lines = [r#"1 a Sent "id":1,"to":"b""#, r#"1.001 b Received "id":1"#, "3 b BecameLeader \"term\":1"];
     check(&log("late.log", &lines), "ElectionSafety", 0, &["2.000 b LEADS term 1"]);
+}
+
+#[test]
+fn a_delivery_without_a_message_is_explained_by_its_broadcast() {
+    let file = log("delivery.log", &["1 a Broadcast \"value\":1", r#"2 b Delivered "from":"a","value":1"#]);
+    assert!(stdout(&["why", &file, "e3"]).contains("a broadcasts 1"));
 }
 
 #[test]

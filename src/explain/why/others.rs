@@ -25,7 +25,8 @@ impl Explainer<'_> {
         let said = |fact: &Fact| matches!(fact, Fact::Broadcast { value: said } if said == value);
         let broadcast = self.last_fact(event, from, said)?;
         let sent = self.trace.handler_of(broadcast);
-        let leads_there = handler == sent || self.chain(handler).contains(&sent);
+        // In the log of a service, a delivery can be its own handler.
+        let leads_there = handler == sent || (handler != event && self.chain(handler).contains(&sent));
         (!leads_there).then_some(broadcast)
     }
 

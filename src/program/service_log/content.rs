@@ -6,7 +6,7 @@ use crate::data::{Data, Read};
 use crate::record::Names;
 use crate::text::cut;
 use crate::{facts, json};
-use pessimist_node::{Cluster, Fact, FactKind, Key, Op, OperationId, SortedMap, Transaction};
+use pessimist_node::{Cluster, Fact, FactKind, Key, Op, OperationId, SortedMap, Transaction, digest};
 use pessimist_scenario::nearest;
 use serde_json::Value as Json;
 use std::collections::BTreeSet;
@@ -16,7 +16,7 @@ use std::sync::Arc;
 const LARGEST_AMOUNT: u64 = 1_000_000_000_000;
 
 /// The fields of facts that are always whole numbers.
-const NUMBER_FIELDS: [&str; 7] = ["term", "next_term", "index", "token", "offset", "amount", "change"];
+const NUMBER_FIELDS: [&str; 6] = ["term", "next_term", "index", "token", "offset", "amount"];
 
 const OPERATIONS: [&str; 11] =
     ["Get", "Put", "Append", "Cas", "Delete", "Take", "Acquire", "Release", "Broadcast", "Do", "Txn"];
@@ -32,6 +32,7 @@ pub fn fact(line: &Line, kind: FactKind, operation: Option<OperationId>, nodes: 
             }
             // An entry is often a hash of 64 bits, which is too large for a number of a program.
             "entry" => json::read(value, None).or_else(|_| Ok(Data::Text(value.to_string().into()))),
+            "change" | "after" | "letters" => ids(value),
             "key" | "log" if value.is_number() => Ok(Data::Text(value.to_string().into())),
             name if NUMBER_FIELDS.contains(&name) => {
                 whole(value).map_or_else(|| json::read(value, None), |it| Ok(Data::Int(it)))
@@ -60,6 +61,16 @@ pub fn follow_letters(fact: &Fact, shown: &mut BTreeSet<u64>) -> Read<()> {
         _ => {}
     }
     Ok(())
+}
+
+/// Reads the ids of changes or letters. They are often hashes, which are too large for a number of a program, so those get a digest.
+fn ids(value: &Json) -> Read<Data> {
+    Ok(match (value, whole(value)) {
+        (Json::Null, _) => Data::Nothing,
+        (Json::Array(items), _) => Data::List(items.iter().map(ids).collect::<Read<Vec<_>>>()?.into_iter().collect()),
+        (_, Some(number @ 0..)) => Data::Int(number),
+        _ => Data::Int((digest(&identifier(value)?) >> 1) as i64),
+    })
 }
 
 /// Converts a value that has indexes of hosts.

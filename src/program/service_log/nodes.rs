@@ -81,12 +81,12 @@ enum Role {
 impl Nodes {
     /// Groups the hosts. Promises about all nodes mean those of one group, so clients and silent hosts have groups of their own.
     pub fn new(hosts: &Hosts, lines: &[Line]) -> Read<Self> {
-        use FactKind::{Asked, Note, Returned, TimedOut};
+        use FactKind::{Asked, Note, Replaces, Returned, Stamped, TimedOut};
         let mut roles = vec![Role::Silent; hosts.names.len()];
         for line in lines {
             roles[line.host] = roles[line.host].min(match line.kind {
                 Kind::Called => Role::Client,
-                Kind::Declared(Asked | Returned | TimedOut | Note) => Role::Unclear,
+                Kind::Declared(Asked | Returned | TimedOut | Replaces | Stamped | Note) => Role::Unclear,
                 Kind::Declared(_) => Role::Server,
                 _ => Role::Unclear,
             });
@@ -94,10 +94,11 @@ impl Nodes {
         let names = short_names(&hosts.names);
         let mut groups: BTreeMap<(Role, &str), Vec<&str>> = BTreeMap::new();
         for (host, role) in roles.iter().enumerate() {
-            let group = match role {
-                Role::Client => (*role, "client"),
-                Role::Silent => (*role, "unheard"),
-                _ => (Role::Server, hosts.groups.get(&host).map_or("server", String::as_str)),
+            let group = match (hosts.groups.get(&host), role) {
+                (Some(group), _) => (Role::Server, group.as_str()),
+                (None, Role::Client) => (*role, "client"),
+                (None, Role::Silent) => (*role, "unheard"),
+                (None, _) => (Role::Server, "server"),
             };
             groups.entry(group).or_default().push(&names[host]);
         }
