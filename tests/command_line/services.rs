@@ -115,7 +115,7 @@ fn logs_of_simulated_runs_get_the_verdicts_of_the_simulator() {
         ("broadcast/causal", false),
         ("order/lamport", false),
         ("order/snapshot", false),
-        ("replication/ring-broken", false),
+        ("replication/split-brain-merge", false),
         ("local-first/plane", false),
     ];
     let mut verdicts = [0, 0];
@@ -170,7 +170,7 @@ fn a_late_fact_is_not_told_as_the_effect_of_a_message() {
 
 #[test]
 fn a_delivery_without_a_message_is_explained_by_its_broadcast() {
-    let file = log("delivery.log", &["1 a Broadcast \"value\":1", r#"2 b Delivered "from":"a","value":1"#]);
+    let file = log("delivery.log", &["1 a Broadcast \"value\":1", r#"2 a Delivered "from":"a","value":1"#]);
     assert!(stdout(&["why", &file, "e3"]).contains("a broadcasts 1"));
 }
 
