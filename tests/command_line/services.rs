@@ -171,7 +171,7 @@ fn a_late_fact_is_not_told_as_the_effect_of_a_message() {
 #[test]
 fn a_delivery_without_a_message_is_explained_by_its_broadcast() {
     let file = log("delivery.log", &["1 a Broadcast \"value\":1", r#"2 a Delivered "from":"a","value":1"#]);
-    assert!(stdout(&["why", &file, "e3"]).contains("a broadcasts 1"));
+    assert!(stdout(&["why", &file, "e2"]).contains("a broadcasts 1"));
 }
 
 #[test]
