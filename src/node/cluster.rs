@@ -102,6 +102,14 @@ impl Cluster {
     pub fn new<G: Into<String>, M: AsRef<str>>(
         groups: impl IntoIterator<Item = (G, Vec<M>)>,
     ) -> Result<Self, ClusterError> {
+        Self::with_rule(groups, |name| (1..=12).contains(&name.chars().count()) && name.chars().all(Self::allows))
+    }
+
+    /// Creates a cluster whose names must pass `is_valid`.
+    fn with_rule<G: Into<String>, M: AsRef<str>>(
+        groups: impl IntoIterator<Item = (G, Vec<M>)>,
+        is_valid: fn(&str) -> bool,
+    ) -> Result<Self, ClusterError> {
         let mut inner =
             Inner { names: vec![], ids: vec![], groups: vec![], group_of: vec![], contacts: SortedMap::new() };
         for (name, members) in groups {
@@ -112,7 +120,7 @@ impl Cluster {
                 if inner.ids.iter().any(|other| other.name_hash() == id.name_hash()) {
                     return Err(ClusterError::Twice(member.to_owned()));
                 }
-                if !(1..=12).contains(&member.chars().count()) || !member.chars().all(Self::allows) {
+                if !is_valid(member) {
                     return Err(ClusterError::BadName(member.to_owned()));
                 }
                 inner.names.push(member.to_owned());
@@ -195,6 +203,14 @@ impl Cluster {
     pub fn contact(&self, client: NodeId, servers: &[NodeId]) -> Option<NodeId> {
         self.0.contacts.get(&client)?.iter().copied().find(|server| servers.contains(server))
     }
+}
+
+/// Creates the cluster of another system, whose hosts can have any names without control characters.
+pub fn cluster_of_hosts(names: Vec<String>) -> Result<Cluster, ClusterError> {
+    if names.len() > Cluster::MAX_NODES {
+        return Err(ClusterError::TooMany(names.len()));
+    }
+    Cluster::with_rule([("host", names)], |name| !name.is_empty() && !name.contains(char::is_control))
 }
 
 /// Sets the servers that clients prefer, the best first.

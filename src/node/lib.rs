@@ -32,7 +32,7 @@ pub use fault::{ClockChange, DiskMode, Fault, Links};
 #[doc(hidden)]
 pub mod internal {
     pub use crate::catalog::{Catalog, ConfigCheck, Evidence, Others, Role, Vocabulary};
-    pub use crate::cluster::{group_indexes, is_contact, with_contacts};
+    pub use crate::cluster::{cluster_of_hosts, group_indexes, is_contact, with_contacts};
     pub use crate::ctx::in_run;
     pub use crate::derived::{fault_heading, fault_links, fault_message};
     pub use crate::erased::{Erased, ErasedConfig};

@@ -1,7 +1,8 @@
 //! Logs of other systems: several files of one run, pictures, and encodings.
 
 use super::{pessimist, stdout, tempdir};
-use std::process::Output;
+use std::io::Write;
+use std::process::{Command, Output, Stdio};
 
 /// Writes the files that GoVector writes for two processes, to a folder of its own for each test. Returns their names.
 fn govector(test: &str) -> [String; 2] {
@@ -88,4 +89,96 @@ fn a_log_in_utf_16_is_read() {
     let bytes: Vec<u8> = "\u{feff}".encode_utf16().chain(text.encode_utf16()).flat_map(u16::to_le_bytes).collect();
     std::fs::write(&path, bytes).expect("the folder is there");
     assert_eq!(counts(path.to_str().expect("the path is UTF-8"))["hosts"], serde_json::json!({"alice": 2}));
+}
+
+fn saved(name: &str, text: &str) -> String {
+    let path = tempdir().join(name);
+    std::fs::write(&path, text).expect("a file can be written");
+    path.to_str().expect("the path is UTF-8").to_owned()
+}
+
+/// Returns the commands that print something about a log.
+fn commands(log: &str) -> Vec<Vec<&str>> {
+    let pictures = ["svg", "html", "mermaid", "shiviz"].map(|format| vec!["run", log, "--format", format]);
+    [vec!["stats", log], vec!["stats", log, "--format", "json"]].into_iter().chain(pictures).collect()
+}
+
+#[test]
+fn hosts_that_differ_in_one_sign_keep_their_names() {
+    let log = saved("signs.log", "db.prod {\"db.prod\":1}\nwrites\ndb-prod {\"db-prod\":1}\nreads\n");
+    for command in commands(&log) {
+        let printed = stdout(&command);
+        assert!(printed.contains("db.prod") && printed.contains("db-prod"), "{command:?}: {printed}");
+    }
+}
+
+#[test]
+fn escape_codes_are_shown_as_text() {
+    let event = "\u{1b}[2Ja\u{9b} {\"\\u001b[2Ja\u{9b}\":1}\nrings\u{7}\n";
+    let execution = |name| format!("=== \u{1b}[1m{name} ===\n{event}stray \u{1b}]0;title\u{7}\n");
+    let log = saved("escapes.log", &(execution("one") + &execution("two")));
+    let damaged = saved("escapes-damaged.log", &event.replace(":1", ":2"));
+    let unknown = vec!["stats", &log, "--execution", "three"];
+    for command in commands(&log).into_iter().chain([vec!["stats", &damaged], unknown]) {
+        let output = pessimist(&command);
+        let printed = String::from_utf8_lossy(&output.stdout).into_owned() + &errors(&output);
+        assert!(!printed.contains(|it: char| it.is_control() && it != '\n'), "{command:?}: {printed:?}");
+        assert!(printed.contains("1b}[") || printed.contains("001b["), "{command:?}: {printed}");
+    }
+}
+
+#[test]
+fn a_long_word_gives_short_output() {
+    let word = "x".repeat(200_000);
+    let log = saved("word.log", &format!("{word}\n{word} {{\"{word}\":1}}\n"));
+    let damaged = saved("word-damaged.log", &format!("{word} {{\"{word}\":2}}\nstarts\n"));
+    for (command, status) in
+        [(&["stats", &log][..], 0), (&["run", &log, "--format", "mermaid"], 0), (&["stats", &damaged], 3)]
+    {
+        let output = pessimist(command);
+        let printed = String::from_utf8_lossy(&output.stdout).into_owned() + &errors(&output);
+        assert_eq!(output.status.code(), Some(status));
+        assert!(printed.len() < 4_000 && printed.contains("characters left out"), "{command:?}");
+    }
+}
+
+/// Returns a line of OpenTelemetry's collector with one span, whose parent has the id before its own.
+fn span_line(service: &str, trace: &str, id: u8, kind: u8, [start, end]: [u32; 2]) -> String {
+    let span = serde_json::json!({
+        "traceId": trace, "spanId": format!("{id:016x}"), "parentSpanId": format!("{:016x}", id - 1), "name": "GET /",
+        "kind": kind, "startTimeUnixNano": start, "endTimeUnixNano": end,
+    });
+    let resource = serde_json::json!({"attributes": [{"key": "service.name", "value": {"stringValue": service}}]});
+    format!("{}\n", serde_json::json!({"resourceSpans": [{"resource": resource, "scopeSpans": [{"spans": [span]}]}]}))
+}
+
+#[test]
+fn spans_open_as_a_log_from_several_files() {
+    let shop =
+        saved("shop.jsonl", &(span_line("shop", "aa", 1, 3, [1, 9]) + &span_line("shop", "bb", 1, 1, [11, 12])));
+    let db = saved("db.json", &span_line("db.prod", "aa", 2, 2, [3, 4]));
+    for command in commands(&shop) {
+        assert!(stdout(&[&command[..], &[&db]].concat()).contains("db.prod"), "{command:?}");
+    }
+    assert!(errors(&pessimist(&["view", &db])).contains("read the log with"));
+    assert!(errors(&pessimist(&["stats", &db])).contains("the parent is missing"));
+    let one = stdout(&["stats", &shop, &db, "--execution", "aa", "--format", "json"]);
+    assert!(one.contains(r#""events":4,"hosts":{"shop":2,"db.prod":2},"ordered":6,"concurrent":0"#), "{one}");
+}
+
+#[test]
+fn logs_are_read_from_standard_input() {
+    for text in ["shop {\"shop\":1}\nstarts\n".to_owned(), span_line("shop", "aa", 1, 3, [1, 9])] {
+        for arguments in commands("-") {
+            let mut command = Command::new(env!("CARGO_BIN_EXE_pessimist"));
+            command.args(&arguments).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
+            let mut child = command.spawn().expect("the program can be started");
+            child.stdin.take().expect("it is piped").write_all(text.as_bytes()).expect("the program reads");
+            let output = child.wait_with_output().expect("it ends");
+            assert!(
+                output.status.success() && String::from_utf8_lossy(&output.stdout).contains("shop"),
+                "{output:?}"
+            );
+        }
+    }
 }

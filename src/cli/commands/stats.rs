@@ -3,18 +3,21 @@
 use crate::arguments::Plain;
 use crate::error::{CliError, Exit};
 use crate::files::input::{is_trace, read_trace};
-use crate::files::log_file::{LogOptions, read_log};
+use crate::files::log_file::{LogOptions, begins_like_log, printable, read_log, shown_hosts};
 use crate::files::trace_file;
 use crate::output::{message, print};
 use clap::Args;
 use pessimist_node::EventId;
-use pessimist_trace::{Cells, Execution, ForeignEvent, ForeignLog, Lines, Recorder, TraceFile, grouped};
+use pessimist_trace::{Cells, Execution, ForeignEvent, ForeignLog, Lines, Recorder, TraceFile, grouped, width};
 use serde_json::json;
 use std::path::Path;
 
+/// Maximum width of a host's name for which the counts stay in one column of an 80-column line.
+const WIDEST_ALIGNED: usize = 65;
+
 #[derive(Args, Debug)]
 pub struct Stats {
-    /// A trace, or a log of any system with vector clocks
+    /// A trace, a log of any system with vector clocks, or OpenTelemetry's JSON
     #[arg(value_name = "FILE")]
     pub log: String,
     #[command(flatten)]
@@ -27,7 +30,8 @@ pub struct Stats {
 /// Counts a log's events and hosts, and the pairs of ordered and of concurrent events.
 pub fn stats(stats: &Stats) -> Result<Exit, CliError> {
     let logs = &stats.logs;
-    if is_trace(Path::new(&stats.log), logs.regex.is_some() || logs.delimiter.is_some()) {
+    let may_be_a_log = logs.regex.is_some() || logs.delimiter.is_some() || begins_like_log(&stats.log);
+    if is_trace(Path::new(&stats.log), may_be_a_log) {
         return match logs.more.first() {
             None => trace_stats(stats),
             Some(other) => Err(CliError::usage(format!(
@@ -37,7 +41,7 @@ pub fn stats(stats: &Stats) -> Result<Exit, CliError> {
         };
     }
     let executions = read_log(&stats.log, logs)?;
-    let files = logs.files(&stats.log).join(" ");
+    let files = logs.called(&stats.log).join(" ");
     let several = executions.len() > 1;
     let mut reports = Vec::new();
     for Execution { name, log } in &executions {
@@ -67,7 +71,7 @@ fn trace_stats(stats: &Stats) -> Result<Exit, CliError> {
 
 fn note_forgotten(log: &ForeignLog) {
     for forgotten in log.forgotten.iter().take(3) {
-        message!("note: {forgotten}; counted as written");
+        message!("note: {}; counted as written", printable(&forgotten.to_string()));
     }
     if log.forgotten.len() > 3 {
         message!("note: the same on {} more lines", log.forgotten.len() - 3);
@@ -78,7 +82,7 @@ fn note_forgotten(log: &ForeignLog) {
 fn as_text(file: &str, execution: Option<&str>, log: &ForeignLog, others: &str) -> String {
     let pairs = log.pairs();
     let mut lines = vec![
-        execution.map_or_else(|| file.to_owned(), |name| format!("{file}, execution {name}")),
+        execution.map_or_else(|| file.to_owned(), |name| format!("{file}, execution {}", printable(name))),
         format!("events            {:>12}", grouped(log.events.len() as u64)),
         format!("hosts             {:>12}", grouped(log.hosts.len() as u64)),
         format!("pairs             {:>12}", grouped(pairs.ordered + pairs.concurrent)),
@@ -90,8 +94,10 @@ fn as_text(file: &str, execution: Option<&str>, log: &ForeignLog, others: &str) 
         lines.push(format!("{others:<17} {:>12}", grouped(log.passed_over as u64)));
     }
     lines.push("events of each host".to_owned());
-    let of_host = |(host, count): (&String, usize)| format!("  {:<15} {:>12}", Cells(host), grouped(count as u64));
-    lines.extend(log.hosts.iter().zip(log.counts()).map(of_host));
+    let hosts = shown_hosts(log);
+    let room = hosts.iter().map(|host| width(host)).filter(|cells| *cells <= WIDEST_ALIGNED).fold(15, usize::max);
+    let of_host = |(host, count): (&String, usize)| format!("  {:<room$} {:>12}", Cells(host), grouped(count as u64));
+    lines.extend(hosts.iter().zip(log.counts()).map(of_host));
     lines.join("\n")
 }
 
@@ -110,7 +116,14 @@ fn as_json(execution: Option<&str>, log: &ForeignLog) -> String {
     if let Some(name) = execution {
         object["execution"] = json!(name);
     }
-    object.to_string()
+    // JSON allows these control characters in strings, but terminals obey some of them.
+    let mut text = object.to_string();
+    for control in '\u{7f}'..='\u{9f}' {
+        if text.contains(control) {
+            text = text.replace(control, &format!("\\u{:04x}", u32::from(control)));
+        }
+    }
+    text
 }
 
 /// Converts the node events of a trace into a log with vector clocks. Network events are left out, but counted.

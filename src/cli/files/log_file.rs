@@ -5,8 +5,8 @@ use crate::files::source;
 use crate::output::{invocation, message};
 use clap::Args;
 use pessimist_scenario::library;
-use pessimist_trace::internal::decoded_leniently;
-use pessimist_trace::{Execution, ForeignLog, JoinedLogs, LogFile, TraceFile, is_log_text, join_logs};
+use pessimist_trace::internal::{Length, decoded_leniently, is_span_text, read_spans, shown_names, shown_text};
+use pessimist_trace::{Execution, ForeignLog, JoinedLogs, LogFile, LogMistake, TraceFile, is_log_text, join_logs};
 use std::path::Path;
 
 /// Number of bytes that are enough to recognize a log: TLC prints some pages before the first state.
@@ -27,7 +27,7 @@ pub struct LogOptions {
     /// Regular expression that separates the executions in a log; its group trace names them
     #[arg(long, help_heading = LOGS, value_name = "R")]
     pub delimiter: Option<String>,
-    /// Read only this execution, if a log has several
+    /// Read only this execution, if a log has several; for OpenTelemetry, the id of a trace
     #[arg(long, help_heading = LOGS, value_name = "NAME")]
     pub execution: Option<String>,
 }
@@ -37,6 +37,11 @@ impl LogOptions {
     fn given(&self) -> impl Iterator<Item = [&str; 2]> {
         let options = [("--regex", &self.regex), ("--delimiter", &self.delimiter), ("--execution", &self.execution)];
         options.into_iter().filter_map(|(option, value)| Some([option, value.as_deref()?]))
+    }
+
+    /// Returns the names of all files for messages and titles.
+    pub fn called(&self, name: &str) -> Vec<String> {
+        self.files(name).iter().map(|name| printable(&source::called(Path::new(name)))).collect()
     }
 
     /// Returns the names of all files of the log whose first file is `name`.
@@ -54,6 +59,9 @@ pub fn is_log(name: &str, options: &LogOptions) -> Result<bool, CliError> {
     let text = decoded_leniently(&bytes);
     let is_scenario = has_extension("ron") || (text.contains("Scenario(") && !is_log_text(&text));
     let is_ours = is_scenario || TraceFile::is_meant("", &bytes);
+    if options.regex.is_none() && has_facts(&text) {
+        return Ok(false);
+    }
     if has_extension("log") && !is_ours {
         return Ok(true);
     }
@@ -66,28 +74,47 @@ pub fn is_log(name: &str, options: &LogOptions) -> Result<bool, CliError> {
     }
 }
 
+/// Returns whether a file begins like a log, whatever its name is.
+pub fn begins_like_log(name: &str) -> bool {
+    is_log_text(&decoded_leniently(&source::beginning(Path::new(name), BEGINNING)))
+}
+
+/// Returns whether a text begins with the JSON line of a fact. Such a file is judged, and has no vector clocks.
+fn has_facts(text: &str) -> bool {
+    let first = serde_json::from_str::<serde_json::Value>(text.trim_start().lines().next().unwrap_or(""));
+    first.is_ok_and(|first| ["time", "node", "fact"].iter().all(|field| first.get(field).is_some()))
+}
+
+/// Returns text that quotes a log, in a form that is safe for a terminal.
+pub fn printable(text: &str) -> String {
+    text.split('\n').map(|line| shown_text(line, Length::Limited)).collect::<Vec<_>>().join("\n")
+}
+
 /// Reads the executions in a log, whose first file is `name`, and prints notes about lines that were not read as events. An error names
 /// the file and the wrong line.
 pub fn read_log(name: &str, options: &LogOptions) -> Result<Vec<Execution>, CliError> {
-    let names = options.files(name);
-    let texts = names.iter().map(|name| read(name)).collect::<Result<Vec<String>, CliError>>()?;
+    let texts = options.files(name).into_iter().map(read).collect::<Result<Vec<String>, CliError>>()?;
+    let names = options.called(name);
     let files: Vec<LogFile<'_>> = names.iter().zip(&texts).map(|(name, text)| LogFile { name, text }).collect();
-    let joined = join_logs(&files, options.regex.as_deref(), options.delimiter.as_deref());
-    let JoinedLogs { mut executions, notes } = joined.map_err(|mistake| {
-        let position = match (files.len(), mistake.line) {
-            (1, Some(line)) => format!("{name}:{line}: "),
-            (1, None) => format!("{name}: "),
+    let joined = match (options.regex.as_deref(), options.delimiter.as_deref(), options.execution.as_deref()) {
+        (None, None, trace @ Some(_)) if texts.iter().any(|text| is_span_text(text)) => read_spans(&files, trace),
+        (regex, delimiter, _) => join_logs(&files, regex, delimiter),
+    };
+    let JoinedLogs { mut executions, notes } = joined.map_err(|LogMistake { line, text, accepted }| {
+        let position = match (&names[..], line) {
+            ([name], Some(line)) => format!("{name}:{line}: "),
+            ([name], None) => format!("{name}: "),
             // The text names the file.
             _ => String::new(),
         };
-        CliError::wrong(format!("{position}{}\n{}", mistake.text, mistake.accepted))
+        CliError::wrong(format!("{position}{}\n{accepted}", printable(&text)))
     })?;
-    notes.iter().for_each(|note| message!("note: {note}"));
+    notes.iter().for_each(|note| message!("note: {}", printable(note)));
     if let Some(wanted) = &options.execution {
         let names: Vec<String> = executions.iter().map(|execution| execution.name.clone()).collect();
         executions.retain(|execution| execution.name == *wanted);
         if executions.is_empty() {
-            let accepted = names.join(", ");
+            let accepted = printable(&names.join(", "));
             let text = format!("this log has no execution called {wanted:?}\naccepted: {accepted}");
             return Err(CliError::usage(text));
         }
@@ -95,15 +122,28 @@ pub fn read_log(name: &str, options: &LogOptions) -> Result<Vec<Execution>, CliE
     Ok(executions)
 }
 
-/// Reads one execution of a log: the requested one, or the first. Also returns its title.
+/// Reads one execution of a log for display: like [`read_whole_execution`], but the hosts have the names under which they are shown.
+#[cfg(feature = "tui")]
 pub fn read_execution(name: &str, options: &LogOptions) -> Result<(String, ForeignLog), CliError> {
+    let (title, log) = read_whole_execution(name, options)?;
+    Ok((title, ForeignLog { hosts: shown_hosts(&log), ..log }))
+}
+
+/// Returns the names under which the hosts of a log are shown.
+pub fn shown_hosts(log: &ForeignLog) -> Vec<String> {
+    shown_names(&log.hosts, Length::Limited)
+}
+
+/// Reads one execution of a log: the requested one, or the first. Also returns its title.
+pub fn read_whole_execution(name: &str, options: &LogOptions) -> Result<(String, ForeignLog), CliError> {
     let mut executions = read_log(name, options)?;
     let several = executions.len() > 1;
     let Execution { name: execution, log } = executions.swap_remove(0);
+    let execution = shown_text(&execution, Length::Limited);
     if several {
-        message!("note: this is the execution {execution:?}; --execution NAME selects another");
+        message!("note: this is the execution \"{execution}\"; --execution NAME selects another");
     }
-    let files = options.files(name).join(" ");
+    let files = options.called(name).join(" ");
     let title = if several || options.execution.is_some() { format!("{files}, {execution}") } else { files };
     Ok((title, log))
 }
@@ -117,6 +157,7 @@ fn read(name: &str) -> Result<String, CliError> {
     let text = decoded_leniently(&source::read(Path::new(name), "a log", 1024)?);
     if let Some(unreadable) = text.find('\u{fffd}') {
         let line = 1 + text[..unreadable].matches('\n').count();
+        let name = source::called(Path::new(name));
         message!("note: {name}:{line}: expected text in UTF-8 or UTF-16; other bytes are shown as \u{fffd}");
     }
     Ok(text)

@@ -6,6 +6,7 @@
 use super::event_words;
 use super::{Exported, Trouble};
 use crate::record::EventKind;
+use crate::text::layout::fits;
 use crate::{fitting, width};
 use pessimist_node::{Datum, EventId, Fact, Outcome, SimTime, SortedMap};
 
@@ -23,6 +24,7 @@ pub const TOP: f64 = 92.0;
 pub const LINE_HEIGHT: f64 = 13.0;
 const LETTER: f64 = 6.8;
 const TITLE_LETTER: f64 = 10.5;
+const NAME_LETTER: f64 = 8.6;
 const LABEL_INSET: f64 = 12.0;
 /// Minimum height of a typical message's line.
 const FLIGHT: f64 = 40.0;
@@ -230,7 +232,12 @@ impl Columns {
             let gap = &mut gaps[moment.node.unwrap_or(nodes)];
             *gap = gap.max(letters as f64 * LETTER + 2.0 * LABEL_INSET);
         }
-        let mut positions = vec![AXIS];
+        // A name is centred above its lane.
+        let halves: Vec<f64> = run.names().map(|name| width(name) as f64 * NAME_LETTER / 2.0).collect();
+        for (index, half) in halves.iter().enumerate() {
+            gaps[index] = gaps[index].max(half + MARGIN + halves.get(index + 1).unwrap_or(&0.0));
+        }
+        let mut positions = vec![AXIS.max(MARGIN + halves[0])];
         for gap in gaps {
             positions.push(positions[positions.len() - 1] + gap);
         }
@@ -360,7 +367,7 @@ fn wrapped(text: &str, most: usize) -> Vec<String> {
         let mut word = word;
         loop {
             match lines.last_mut() {
-                Some(line) if width(line) + 1 + width(word) <= most => {
+                Some(line) if width(line) < most && fits(word, most - width(line) - 1) => {
                     line.push(' ');
                     line.push_str(word);
                 }

@@ -10,11 +10,19 @@ use std::io::{self, Write};
 /// The expression that finds the events of the log. It is the log's first line. The log of another system has no times.
 const PATTERN: &str = r"(?<id>e\d+) (?<time>\d+\.\d+) (?<event>.*)\n(?<host>\S+) (?<clock>{.*})";
 
+/// The expression for a log whose hosts have spaces in their names. No name contains a tab.
+const SPACED_PATTERN: &str = r"(?<event>.*)\n(?<host>.*)\t(?<clock>{.*})";
+
 /// Writes a log that ShiViz reads: the expression, an empty line (there is one execution), and two lines for each event. A node's
 /// clock continues after a restart, because it counts the events of the node and not of the process.
 pub fn shiviz(run: &Exported<'_>, out: &mut dyn Write) -> io::Result<()> {
     let is_timed = run.trace.is_timed();
-    writeln!(out, "{}\n", if is_timed { PATTERN } else { DEFAULT_PATTERN })?;
+    let (pattern, separator) = match is_timed {
+        true => (PATTERN, ' '),
+        false if run.names().any(|name| name.contains(' ')) => (SPACED_PATTERN, '\t'),
+        false => (DEFAULT_PATTERN, ' '),
+    };
+    writeln!(out, "{pattern}\n")?;
     let cluster = run.trace.cluster();
     for id in run.trace.ids() {
         let Some(node) = run.trace.node(id) else { continue };
@@ -22,7 +30,7 @@ pub fn shiviz(run: &Exported<'_>, out: &mut dyn Write) -> io::Result<()> {
         let (seconds, rest) = (time / 1_000_000_000, time % 1_000_000_000);
         let before = if is_timed { format!("{id} {seconds}.{rest:09} ") } else { String::new() };
         writeln!(out, "{before}{}", event_words(run.trace, id))?;
-        writeln!(out, "{} {}", cluster.name(node), clock(run, id))?;
+        writeln!(out, "{}{separator}{}", cluster.name(node), clock(run, id))?;
     }
     out.flush()
 }

@@ -8,7 +8,7 @@
 //! | others | host, clock and words on one line |
 
 use super::pattern::{Clock, Findings, Found, Header, Pattern, clock};
-use super::{DEFAULT_PATTERN, LogMistake};
+use super::{DEFAULT_PATTERN, LogMistake, spans};
 use std::cmp::Ordering;
 use std::collections::BTreeSet;
 
@@ -19,6 +19,20 @@ const TLC_PATTERN: &str =
     r#"^State \d+: <(?<event>[^ >]*).*>\n\/\\ Host = "?(?<host>[^"\n]*)"?\n\/\\ Clock = "(?<clock>.*)"$"#;
 
 const ONE_LINE_PATTERN: &str = r"^(?<host>\S+) (?<clock>{[^}]*}) (?<event>.*)$";
+
+/// Returns the expression with a group for hosts that also matches the names with spaces in this text. A group that matched any words would
+/// take an event's words before a brace for a host.
+fn with_spaced_hosts(pattern: &str, text: &str) -> String {
+    let with_clock = |line| clock_line(line).or_else(|| one_line_event(line));
+    let hosts = text.lines().filter_map(with_clock).map(|(host, _)| host);
+    let spaced: BTreeSet<String> = hosts.filter(|host| host.contains(char::is_whitespace)).collect();
+    let literal = |letter: char| match letter {
+        '\\' | '^' | '$' | '.' | '|' | '?' | '*' | '+' | '(' | ')' | '[' | ']' | '{' | '}' => format!("\\{letter}"),
+        _ => letter.to_string(),
+    };
+    let names: String = spaced.iter().map(|host| host.chars().map(literal).collect::<String>() + "|").collect();
+    pattern.replace(r"(?<host>\S", &format!(r"(?<host>{names}\S"))
+}
 
 /// The delimiter between the executions in one file that GoVector and ShiViz's examples use.
 pub(super) const DEFAULT_DELIMITER: &str = "^=== (?:Execution #)?(?<trace>.*?) *===$";
@@ -41,7 +55,7 @@ impl Form {
             Order::NoClocks if has_one_line_events(text) => ONE_LINE_PATTERN,
             _ => DEFAULT_PATTERN,
         };
-        let pattern = Pattern::new(pattern).map_err(LogMistake::of_pattern)?;
+        let pattern = Pattern::new(&with_spaced_hosts(pattern, text)).map_err(LogMistake::of_pattern)?;
         Ok(if matches!(order, Order::Unclear) { Form::Unclear(pattern) } else { Form::Expression(pattern) })
     }
 
@@ -63,7 +77,7 @@ impl Form {
 /// Reads a line with a host and its clock: `alice {"alice":2, "bob":1}`. The host may have spaces, and a time may be before it.
 fn clock_line(line: &str) -> Option<(String, Clock)> {
     let line = line.trim();
-    let (before, _) = line.split_once(" {").filter(|_| line.ends_with('}'))?;
+    let (before, _) = line.strip_suffix('}')?.split_once(" {")?;
     let clock = clock(&line[before.len() + 1..], 0).ok()?;
     let is_time = |text: &str| text.ends_with(' ') && text.trim_end().chars().all(|letter| letter.is_ascii_digit());
     let is_host = |host: &&String| {
@@ -73,8 +87,17 @@ fn clock_line(line: &str) -> Option<(String, Clock)> {
     Some((host, clock))
 }
 
-/// Returns whether the beginning of a text looks like a log with vector clocks: it has the expression for its events, or a known form.
+/// Returns whether the beginning of a text looks like a log: it has the expression for its events, a known form, or OpenTelemetry's spans.
 pub fn is_log_text(beginning: &str) -> bool {
+    has_clocks(beginning) || spans::has_marks(beginning)
+}
+
+/// Returns whether a text is in OpenTelemetry's JSON. A log with vector clocks that quotes such JSON is not.
+pub fn is_span_text(text: &str) -> bool {
+    spans::has_marks(text) && !has_clocks(text)
+}
+
+fn has_clocks(beginning: &str) -> bool {
     Header::from_text(beginning).is_some()
         || beginning.contains(TLC_CLOCK)
         || has_one_line_events(beginning)
@@ -83,9 +106,13 @@ pub fn is_log_text(beginning: &str) -> bool {
 
 /// Returns whether the first line with text has a host, its clock, and words.
 fn has_one_line_events(text: &str) -> bool {
-    let first = text.lines().find(|line| !line.trim().is_empty()).unwrap_or("");
-    let end = first.find("} ").filter(|end| !first[end + 1..].trim().is_empty());
-    end.is_some_and(|end| clock_line(&first[..=end]).is_some())
+    text.lines().find(|line| !line.trim().is_empty()).and_then(one_line_event).is_some()
+}
+
+/// Reads the host and the clock of a line that has words after them.
+fn one_line_event(line: &str) -> Option<(String, Clock)> {
+    let end = line.find('}').filter(|end| line[end + 1..].starts_with(' ') && !line[end + 1..].trim().is_empty())?;
+    clock_line(&line[..=end])
 }
 
 fn is_delimiter(line: &str) -> bool {

@@ -5,6 +5,8 @@
 //! `event`, its description. The clocks determine the order of all events, so the program can analyse and browse such a log like one
 //! of its own runs. Other data is unknown: true time, states, and the content of messages.
 //!
+//! Traces in OpenTelemetry's JSON have no vector clocks; [`spans`] computes them.
+//!
 //! A file may contain several executions, separated by a second expression. Each is a log by itself.
 //!
 //! The rules are ShiViz's (Beschastnikh and others, CACM 2016): a host's clock starts at 1 and counts each of its
@@ -12,19 +14,25 @@
 
 mod clocks;
 mod forms;
+mod groups;
 mod javascript;
+mod names;
 mod pattern;
 mod reading;
+mod spans;
 
 #[cfg(test)]
 mod tests;
 
-pub use forms::is_log_text;
+pub use forms::{is_log_text, is_span_text};
+pub use names::{Length, shown_names, shown_text};
 pub use pattern::DEFAULT_PATTERN;
 pub use reading::{JoinedLogs, LogFile, brings_expression, executions, join_logs};
+pub use spans::read_spans;
 
 use crate::record::{EventKind, Record, Trace};
-use pessimist_node::{Cluster, Fact};
+use pessimist_node::Fact;
+use pessimist_node::internal::cluster_of_hosts;
 use std::fmt;
 
 /// The log of another system, its clocks checked.
@@ -61,7 +69,8 @@ pub struct LogMistake {
     pub accepted: &'static str,
 }
 
-const ACCEPTED_PATTERN: &str = "accepted: logs of GoVector, ShiVector and TLC, and lines that an expression finds:  --regex R\n\
+const ACCEPTED_PATTERN: &str = "accepted: logs of GoVector, ShiVector and TLC, traces in OpenTelemetry's JSON,\n\
+    and lines that an expression finds:  --regex R\n\
     with the groups (?<host>..), (?<clock>..) and (?<event>..), in JavaScript's notation without look-ahead, look-behind\n\
     and back references";
 const ACCEPTED_CLOCKS: &str = "accepted: each host's own number is 1, 2, 3.., without a gap and none of them twice;\n\
@@ -130,11 +139,16 @@ impl ForeignLog {
     }
 
     /// Converts the log to a trace, so that all tools for traces can use it. Every event becomes a note of its host. All times are zero,
-    /// because none is known.
+    /// because none is known. Control characters become visible escapes, and very long names and words lose their middle.
     pub fn trace(&self) -> Result<Trace, LogMistake> {
-        let names = short_names(&self.hosts);
-        let mistake = |text| LogMistake { line: None, text, accepted: ACCEPTED_CLOCKS };
-        let cluster = Cluster::new([("host", names)]).map_err(|error| mistake(error.to_string()))?;
+        self.trace_with(Length::Limited)
+    }
+
+    fn trace_with(&self, length: Length) -> Result<Trace, LogMistake> {
+        let accepted = "accepted: stats counts a log with any number of hosts";
+        let mistake = |text| LogMistake { line: None, text, accepted };
+        let cluster =
+            cluster_of_hosts(shown_names(&self.hosts, length)).map_err(|error| mistake(error.to_string()))?;
         let mut trace = Trace::new(cluster);
         trace.is_timed = false;
         let mut known = vec![vec![0; self.hosts.len()]; self.hosts.len()];
@@ -151,7 +165,7 @@ impl ForeignLog {
             known[event.host].clone_from(&event.clock);
             trace.by_node[event.host].push(trace.records.len() as u32);
             trace.records.push(record);
-            trace.facts.push(Fact::note(super::words::plain(&event.text)));
+            trace.facts.push(Fact::note(shown_text(&event.text, length)));
         }
         trace.shrink();
         Ok(trace)
@@ -165,17 +179,7 @@ pub struct Execution {
     pub log: ForeignLog,
 }
 
-/// Converts hosts to short names for nodes. Characters other than letters, digits, `-` and `_` become `-`, long names keep only their
-/// end, and empty or duplicate results become `host-` with a number.
-fn short_names(hosts: &[String]) -> Vec<String> {
-    const LONGEST: usize = 12;
-    let plain = |c: char| if Cluster::allows(c) { c } else { '-' };
-    let mut names: Vec<String> = Vec::new();
-    for (index, host) in hosts.iter().enumerate() {
-        let letters: Vec<char> = host.chars().map(plain).collect();
-        let short: String = letters[letters.len().saturating_sub(LONGEST)..].iter().collect();
-        let taken = short.is_empty() || names.contains(&short);
-        names.push(if taken { format!("host-{}", index + 1) } else { short });
-    }
-    names
+/// Converts a log like [`ForeignLog::trace`], but shortens nothing.
+pub fn whole_trace(log: &ForeignLog) -> Result<Trace, LogMistake> {
+    log.trace_with(Length::Whole)
 }

@@ -1,6 +1,8 @@
 //! The expression that finds the events of a log, and its results: the events before their clocks are checked, and the lines that belong to none.
 
+use super::groups::groups;
 use super::javascript::translated;
+use super::reading::Files;
 use super::{ACCEPTED_JSON, LogMistake};
 use regex::{Regex, RegexBuilder};
 use std::collections::BTreeMap;
@@ -94,28 +96,24 @@ impl Pattern {
     pub fn find(&self, text: &str, skipped: usize) -> Result<Findings, LogMistake> {
         let mut findings = Findings::default();
         let (mut line, mut end) = (skipped + 1, 0);
-        for captures in self.regex.captures_iter(text) {
-            let whole = captures.get(0).expect("a match has a whole");
-            if whole.is_empty() {
-                continue;
-            }
-            let group = |name| captures.name(name).map_or("", |found| found.as_str());
-            let clock_at = captures.name("clock").map_or(whole.start(), |clock| clock.start());
+        for whole in self.regex.find_iter(text).filter(|whole| !whole.is_empty()) {
+            let groups = groups(&self.regex, text, whole.range());
+            let clock_at = groups[1].as_ref().map_or(whole.start(), |clock| clock.start);
+            let [host, written_clock, words] = groups.map(|group| group.map_or("", |group| &text[group]));
             let clock_line = line + line_feeds(&text[end..clock_at]);
-            let clock = clock(group("clock"), clock_line)?;
+            let clock = clock(written_clock, clock_line)?;
             // TLC prints the initial state with a clock of zeros, but it is no event.
-            if clock.is_empty() && group("clock").contains(':') {
+            if clock.is_empty() && written_clock.contains(':') {
                 continue;
             }
             let between = &text[end..whole.start()];
             findings.skipped.add(between, line);
             line += line_feeds(between);
-            let host = group("host").to_owned();
             if host.is_empty() {
                 let mistake = LogMistake::of_pattern("the event has no host");
                 return Err(LogMistake { line: Some(clock_line), ..mistake });
             }
-            findings.events.push(Found { host, clock, text: group("event").to_owned(), line: clock_line });
+            findings.events.push(Found { host: host.to_owned(), clock, text: words.to_owned(), line: clock_line });
             line += line_feeds(whole.as_str());
             end = whole.end();
         }
@@ -129,8 +127,8 @@ impl Pattern {
     }
 }
 
-fn line_feeds(text: &str) -> usize {
-    text.bytes().filter(|byte| *byte == b'\n').count()
+pub(super) fn line_feeds(text: &str) -> usize {
+    text.matches('\n').count()
 }
 
 fn last_line(text: &str) -> &str {
@@ -174,6 +172,19 @@ impl Skipped {
                 self.first.push((from + index, line.trim().chars().take(60).collect()));
             }
         }
+    }
+
+    /// Returns a note for each of the first lines, and one that counts the others.
+    pub fn notes(&self, files: &Files<'_>) -> Vec<String> {
+        let note = |(line, text): &(usize, String)| format!("{} belongs to no event: {text}", files.words(*line));
+        let mut notes: Vec<String> = self.first.iter().map(note).collect();
+        match self.count - self.first.len() {
+            0 => {}
+            _ if self.first.is_empty() => {}
+            1 => notes.push("1 more line belongs to no event".to_owned()),
+            more => notes.push(format!("{more} more lines belong to no event")),
+        }
+        notes
     }
 
     pub fn join(&mut self, other: Skipped) {

@@ -1,8 +1,8 @@
 //! Reads the executions in one or several files, and joins files of the same run.
 
-use super::forms::{DEFAULT_DELIMITER, Form};
+use super::forms::{DEFAULT_DELIMITER, Form, is_span_text};
 use super::pattern::{Findings, Header, Part, Pattern, Skipped, anchored, parts};
-use super::{ACCEPTED_TEXT, Execution, ForeignLog, LogMistake, clocks};
+use super::{ACCEPTED_TEXT, Execution, ForeignLog, LogMistake, clocks, read_spans};
 
 /// The executions in one or several files.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -36,12 +36,17 @@ pub fn executions(
 /// GoVector's and TLC's. If `delimiter` is `None`, uses the second line if the first one is an expression and the second one is not
 /// empty. The group `trace` of a delimiter names the execution after it.
 ///
+/// Without an expression and a delimiter, also recognizes traces in OpenTelemetry's JSON, which are one execution.
+///
 /// If the mistake is in one of several files, its text names the file and the line.
 pub fn join_logs(
     files: &[LogFile<'_>],
     expression: Option<&str>,
     delimiter: Option<&str>,
 ) -> Result<JoinedLogs, LogMistake> {
+    if expression.is_none() && delimiter.is_none() && files.iter().any(|file| is_span_text(file.text)) {
+        return read_spans(files, None);
+    }
     let texts = files.iter().map(|file| file.text.trim_start_matches(MARK).replace("\r\n", "\n")).collect::<Vec<_>>();
     let files = Files::new(files, &texts);
     for (text, before) in texts.iter().zip(&files.before) {
@@ -151,14 +156,7 @@ impl Logs<'_> {
             logs.executions.push(Execution { name, log: ForeignLog { hosts, events, passed_over, forgotten } });
             skipped.join(findings.skipped);
         }
-        let description =
-            |(line, text): &(usize, String)| format!("{} belongs to no event: {text}", self.files.words(*line));
-        logs.notes.extend(skipped.first.iter().map(description));
-        match skipped.count - skipped.first.len() {
-            0 => {}
-            1 => logs.notes.push("1 more line belongs to no event".to_owned()),
-            more => logs.notes.push(format!("{more} more lines belong to no event")),
-        }
+        logs.notes.extend(skipped.notes(&self.files));
         Ok(logs)
     }
 

@@ -3,6 +3,8 @@
 mod expressions;
 mod files;
 mod forms;
+mod names;
+mod spans;
 
 use super::*;
 use std::collections::BTreeMap;
@@ -133,12 +135,6 @@ fn expressions_use_the_notation_of_javascript() {
     let text = |expression: &str| read(expression).unwrap_err().to_string();
     assert_eq!(text("(?<host>a)(?<clock>b)"), "the expression \"(?<host>a)(?<clock>b)\" has no group (?<event>..)");
     assert!(text("(?<host>a").starts_with("the expression \"(?<host>a\" cannot be used: "), "{}", text("(?<host>a"));
-}
-
-#[test]
-fn names_of_hosts_become_valid_short_names() {
-    let hosts = ["a", "10.0.0.1:4001", "20.0.0.1:4001", "", "b c"].map(str::to_owned);
-    assert_eq!(short_names(&hosts), ["a", "0-0-0-1-4001", "host-3", "host-4", "b-c"]);
 }
 
 #[test]

@@ -30,7 +30,8 @@ impl fmt::Display for Cells<'_> {
 
 /// Returns the length in bytes of the longest prefix of a text that fits into `cells`. An accent stays with its letter.
 pub fn fitting(text: &str, cells: usize) -> usize {
-    if text.is_ascii() {
+    // Only the beginning is examined, because callers cut a long word into many lines.
+    if text.as_bytes()[..text.len().min(cells.saturating_add(1))].is_ascii() {
         return text.len().min(cells);
     }
     let (mut fits, mut last) = (0, JOINER);
@@ -48,9 +49,15 @@ pub fn fitting(text: &str, cells: usize) -> usize {
     if width(text) <= cells { text.len() } else { fits }
 }
 
+/// Returns whether a text fits into `cells`, without measuring all of a long one.
+pub fn fits(text: &str, cells: usize) -> bool {
+    const SHORT: usize = 256;
+    if text.len() <= SHORT { width(text) <= cells } else { fitting(text, cells) == text.len() }
+}
+
 /// Cuts a text to at most `cells`, and puts `mark` at its end if something is missing.
 pub fn cut(text: &str, cells: usize, mark: &str) -> String {
-    if width(text) <= cells {
+    if fits(text, cells) {
         return text.to_owned();
     }
     let mark = &mark[..fitting(mark, cells)];
@@ -127,7 +134,7 @@ pub fn wrap(text: &str, first: usize, rest: usize) -> Vec<String> {
             let line = lines.last_mut().expect("there is always a line");
             let gap = usize::from(!line.is_empty());
             let left = room.saturating_sub(width(line) + gap);
-            if width(word) <= left {
+            if fits(word, left) {
                 line.push_str(&" ".repeat(gap));
                 line.push_str(word);
                 break;
@@ -208,6 +215,12 @@ mod tests {
             let tagged = tagged("  0.100  !  ", text, "领导 e12");
             assert!(width(&tagged[0]) == RIGHT && tagged[0].ends_with(" 领导 e12"), "{tagged:?}");
         }
+    }
+
+    /// If the rest of the word were measured for each line, this would take hours.
+    #[test]
+    fn a_long_word_is_wrapped_in_linear_time() {
+        assert_eq!(wrap(&"é".repeat(200_000), 4, 4).concat().len(), 400_000);
     }
 
     /// A long answer of the user leaves no room next to the question.

@@ -2,7 +2,7 @@
 
 use super::{Format, Run};
 use crate::error::{CliError, Exit};
-use crate::files::log_file::{log_command, read_execution};
+use crate::files::log_file::{log_command, printable, read_whole_execution};
 use crate::files::sink::write_to;
 use crate::output::{for_others, with_variant};
 use crate::prepared_run::PreparedRun;
@@ -12,6 +12,7 @@ use pessimist_check::recorded::write_edn;
 use pessimist_node::{SimSpan, SimTime};
 use pessimist_report::{Film, Filmed, page};
 use pessimist_scenario::RecordedRun;
+use pessimist_trace::internal::whole_trace;
 use pessimist_trace::{
     DiagramPart, Exported, Instants, MERMAID_LIMIT, MOST_DRAWN, grouped, html, mermaid, mermaid_overflow, perfetto,
     shiviz, svg,
@@ -169,7 +170,7 @@ pub fn draw_log(run: &Run) -> Result<Exit, CliError> {
         }
     };
     refuse_options_for_log(run)?;
-    let (title, log) = read_execution(name, &run.logs)?;
+    let (title, log) = read_whole_execution(name, &run.logs)?;
     let events = log.events.len();
     if events > MOST_DRAWN && run.format != Format::Shiviz {
         return Err(CliError::usage(format!(
@@ -177,7 +178,8 @@ pub fn draw_log(run: &Run) -> Result<Exit, CliError> {
             command("view", &[])
         )));
     }
-    let trace = log.trace().map_err(|mistake| CliError::wrong(format!("{name}: {mistake}\n{}", mistake.accepted)))?;
+    let trace = if run.format == Format::Shiviz { whole_trace(&log) } else { log.trace() };
+    let trace = trace.map_err(|mistake| CliError::wrong(format!("{name}: {mistake}\n{}", mistake.accepted)))?;
     let again = command("run", &["--format", &name_of(run.format)]);
     let pairs = log.pairs();
     let [events, hosts, ordered, concurrent] =
@@ -187,7 +189,7 @@ pub fn draw_log(run: &Run) -> Result<Exit, CliError> {
         name: title.clone(),
         title,
         caption: vec![
-            for_others(&again),
+            printable(&for_others(&again)),
             format!("{events} events, {hosts} hosts, {ordered} ordered and {concurrent} concurrent pairs"),
         ],
         from: SimTime::ZERO,

@@ -1,0 +1,163 @@
+//! Reads the fields of a span, in the spellings of OTLP, of Protobuf's own JSON, and of the console exporter for Python.
+
+use super::{Instance, Kind, Span, SpanId};
+use serde_json::Value;
+
+/// The attributes that distinguish the instances of a service, the most readable first.
+pub(super) const IDENTITY: [&str; 8] = [
+    "service.namespace",
+    "k8s.pod.name",
+    "service.instance.id",
+    "host.name",
+    "host.id",
+    "container.id",
+    "faas.instance",
+    "process.pid",
+];
+
+/// Returns a field by its name in camel case, also if it is written in snake case. `null` counts as missing.
+pub(super) fn field<'a>(object: &'a Value, name: &str) -> Option<&'a Value> {
+    let is_same = |key: &str| {
+        let letters = key.bytes().filter(|letter| *letter != b'_').map(|letter| letter.to_ascii_lowercase());
+        letters.eq(name.bytes().map(|letter| letter.to_ascii_lowercase()))
+    };
+    let mut fields = object.as_object()?.iter();
+    fields.find(|(key, _)| key.len() >= name.len() && is_same(key)).map(|(_, value)| value).filter(|it| !it.is_null())
+}
+
+/// Returns the elements of a list. OTLP leaves out empty lists.
+pub(super) fn list<'a>(object: &'a Value, name: &str) -> Result<&'a [Value], String> {
+    match field(object, name) {
+        None => Ok(&[]),
+        Some(Value::Array(elements)) => Ok(elements),
+        Some(other) => Err(format!("expected a list in {name}, found {other}")),
+    }
+}
+
+fn text(value: Option<&Value>) -> String {
+    value.map_or_else(String::new, |value| value.as_str().map_or_else(|| value.to_string(), str::to_owned))
+}
+
+/// Returns an attribute of a span or resource as text; empty if it is missing.
+fn attribute(owner: &Value, key: &str) -> String {
+    text(match &owner["attributes"] {
+        Value::Array(pairs) => pairs.iter().find(|pair| pair["key"] == key).and_then(|pair| match &pair["value"] {
+            Value::Object(typed) => typed.values().find(|value| !value.is_null()),
+            bare => Some(bare),
+        }),
+        map => map.get(key),
+    })
+}
+
+/// Reads the instance from an object with the field `resource`.
+pub(super) fn instance(owner: &Value) -> Instance {
+    let resource = &owner["resource"];
+    let service = Some(attribute(resource, "service.name")).filter(|name| !name.is_empty());
+    let service = service.unwrap_or_else(|| "unknown_service".to_owned());
+    Instance { service, identity: IDENTITY.map(|key| attribute(resource, key)) }
+}
+
+pub(super) fn span(written: &Value, instance: Instance, line: usize) -> Result<Span, String> {
+    let name = text(field(written, "name"));
+    let read = || {
+        let id = id(written);
+        let parent = hexadecimal(&text(field(written, "parentSpanId").or_else(|| field(written, "parentId"))));
+        let event = |event: &Value| {
+            let time = time(event, ["timeUnixNano", "timestamp"])?.ok_or("one of its events has no timeUnixNano")?;
+            Ok((time, text(field(event, "name"))))
+        };
+        let has = |key| !attribute(written, key).is_empty();
+        let polls = |key| matches!(attribute(written, key).as_str(), "receive" | "poll");
+        Ok(Span {
+            parent: (!parent.is_empty()).then(|| SpanId { trace: id.trace.clone(), span: parent }),
+            id,
+            links: list(written, "links")?.iter().map(self::id).filter(|link| !link.span.is_empty()).collect(),
+            instance,
+            name: name.clone(),
+            kind: kind(&text(field(written, "kind")))?,
+            start: time(written, ["startTimeUnixNano", "startTime"])?.ok_or("it has no startTimeUnixNano")?,
+            end: time(written, ["endTimeUnixNano", "endTime"])?.filter(|end| *end > 0),
+            events: list(written, "events")?.iter().map(event).collect::<Result<_, String>>()?,
+            error: error(&written["status"]),
+            has_response: has("http.response.status_code") || has("http.status_code"),
+            is_polling: polls("messaging.operation.type") || polls("messaging.operation"),
+            line,
+        })
+    };
+    read().map_err(|why: String| format!("the span {name:?}: {why}"))
+}
+
+/// Reads the ids of a span or of a link's target.
+fn id(owner: &Value) -> SpanId {
+    let owner = field(owner, "context").unwrap_or(owner);
+    let [trace, span] = ["traceId", "spanId"].map(|name| hexadecimal(&text(field(owner, name))));
+    SpanId { trace, span }
+}
+
+/// Returns an id in lower-case hexadecimal digits; empty if it is zero, which means "none". Protobuf's own JSON has ids in Base64, where 8
+/// and 16 bytes both end in `=`.
+pub(super) fn hexadecimal(id: &str) -> String {
+    const BASE64: &str = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+    let decoded = |letters: &str| {
+        let (mut digits, mut bits, mut count) = (String::new(), 0, 0);
+        for letter in letters.trim_end_matches('=').replace('-', "+").replace('_', "/").chars() {
+            (bits, count) = ((bits & 0xff) << 6 | BASE64.find(letter)?, count + 6);
+            if count >= 8 {
+                count -= 8;
+                digits += &format!("{:02x}", (bits >> count) & 0xff);
+            }
+        }
+        Some(digits)
+    };
+    let digits = id.strip_suffix('=').and_then(decoded);
+    let digits = digits.unwrap_or_else(|| id.strip_prefix("0x").unwrap_or(id).to_ascii_lowercase());
+    if digits.bytes().all(|digit| digit == b'0') { String::new() } else { digits }
+}
+
+fn kind(written: &str) -> Result<Kind, String> {
+    match written.to_ascii_uppercase().rsplit(['_', '.']).next().unwrap_or("") {
+        "" | "0" | "1" | "UNSPECIFIED" | "INTERNAL" => Ok(Kind::Internal),
+        "2" | "SERVER" => Ok(Kind::Server),
+        "3" | "CLIENT" => Ok(Kind::Client),
+        "4" | "PRODUCER" => Ok(Kind::Producer),
+        "5" | "CONSUMER" => Ok(Kind::Consumer),
+        _ => Err(format!("expected a kind from 0 to 5, or a name such as SPAN_KIND_SERVER, found {written}")),
+    }
+}
+
+fn error(status: &Value) -> Option<String> {
+    let code = text(field(status, "code").or_else(|| field(status, "statusCode"))).to_ascii_uppercase();
+    let message = field(status, "message").or_else(|| field(status, "description"));
+    (code == "2" || code.ends_with("ERROR")).then(|| text(message))
+}
+
+/// Reads a time in nanoseconds from a field with one of two names.
+fn time(owner: &Value, names: [&str; 2]) -> Result<Option<u64>, String> {
+    let Some((name, value)) = names.iter().find_map(|name| Some((name, field(owner, name)?))) else {
+        return Ok(None);
+    };
+    let nanos = match value {
+        Value::String(text) => text.parse().ok().or_else(|| date(text)),
+        // Tools in JavaScript write large numbers with an exponent.
+        number => number.as_u64().or_else(|| number.as_f64().filter(|it| *it >= 1e15).map(|it| it as u64)),
+    };
+    nanos.map(Some).ok_or_else(|| format!("expected nanoseconds since 1970 in {name}, found {value}"))
+}
+
+/// Reads a date in UTC, `2024-05-01T12:00:00.000123Z`, as nanoseconds since 1970.
+fn date(text: &str) -> Option<u64> {
+    let text = text.strip_suffix('Z').or_else(|| text.strip_suffix("+00:00"))?;
+    let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
+    let parts = whole.split(['-', 'T', ':']).map(|part| part.parse::<u16>().ok().map(u64::from));
+    let [year @ 1970..=9999, month @ 1..=12, day @ 1..=31, hour, minute, second] =
+        parts.collect::<Option<Vec<_>>>()?[..]
+    else {
+        return None;
+    };
+    // Years begin in March here, so that a leap day is the last day of its year.
+    let (year, month) = if month > 2 { (year, month - 3) } else { (year - 1, month + 9) };
+    const DAYS_BEFORE_1970: u64 = 719_469;
+    let days = year * 365 + year / 4 - year / 100 + year / 400 + (153 * month + 2) / 5 + day - DAYS_BEFORE_1970;
+    let seconds = ((days * 24 + hour) * 60 + minute) * 60 + second;
+    seconds.checked_mul(1_000_000_000)?.checked_add(format!("{fraction:0<9}").get(..9)?.parse().ok()?)
+}
