@@ -4,8 +4,9 @@ use crate::arguments::Plain;
 use crate::error::{CliError, Exit};
 use crate::files::input::{is_trace, read_trace};
 use crate::files::log_file::{LogOptions, begins_like_log, printable, read_log, shown_hosts};
+use crate::files::service_log::is_service_log;
 use crate::files::trace_file;
-use crate::output::{message, print};
+use crate::output::{invocation, message, print};
 use clap::Args;
 use pessimist_node::EventId;
 use pessimist_trace::{Cells, Execution, ForeignEvent, ForeignLog, Lines, Recorder, TraceFile, grouped, width};
@@ -30,6 +31,13 @@ pub struct Stats {
 /// Counts a log's events and hosts, and the pairs of ordered and of concurrent events.
 pub fn stats(stats: &Stats) -> Result<Exit, CliError> {
     let logs = &stats.logs;
+    if logs.regex.is_none() && is_service_log(&stats.log)? {
+        let judge = invocation(&["judge", &stats.log]);
+        return Err(CliError::usage(format!(
+            "{} has facts of a service, and no vector clocks\nread it with:  {judge}",
+            stats.log
+        )));
+    }
     let may_be_a_log = logs.regex.is_some() || logs.delimiter.is_some() || begins_like_log(&stats.log);
     if is_trace(Path::new(&stats.log), may_be_a_log) {
         return match logs.more.first() {

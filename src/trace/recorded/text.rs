@@ -28,7 +28,7 @@ fn units(bytes: &[u8], unit: Unit) -> impl Iterator<Item = u16> + '_ {
 
 /// Returns the text with line feeds if its lines end with carriage returns alone, as old editors for the Mac write them.
 pub fn with_line_feeds(text: &str) -> Cow<'_, str> {
-    match text.contains('\r') && !text.contains('\n') {
+    match !text.contains('\n') && text.contains('\r') {
         true => text.replace('\r', "\n").into(),
         false => text.into(),
     }
@@ -52,7 +52,12 @@ pub fn decoded_leniently(bytes: &[u8]) -> String {
 }
 
 /// Decodes a file in UTF-8 or UTF-16, without its mark.
-pub fn decoded(mut bytes: Vec<u8>) -> Result<String, TraceMistake> {
+pub fn decoded(bytes: Vec<u8>) -> Result<String, TraceMistake> {
+    let text = with_any_line_ends(bytes)?;
+    Ok(if let Cow::Owned(changed) = with_line_feeds(&text) { changed } else { text })
+}
+
+fn with_any_line_ends(mut bytes: Vec<u8>) -> Result<String, TraceMistake> {
     if let Some((unit, mark)) = utf16(&bytes) {
         let text = String::from_utf16(&units(&bytes[mark..], unit).collect::<Vec<u16>>());
         return text.map_err(|_| TraceMistake::new(None, "the file is damaged: it is not valid UTF-16", MADE_BY));

@@ -166,6 +166,11 @@ impl<'a> Model<'a> {
         self.violations.partition_point(|mark| mark.event.0 < limit)
     }
 
+    /// Returns whether times come from the clocks of a real service. A simulated run has a seed.
+    pub fn has_logged_times(&self) -> bool {
+        self.knows_time() && self.show.seed.is_none()
+    }
+
     /// Creates the model of a run, which must have events, for a screen of 80 by 24.
     pub fn new(mut show: Show<'a>) -> Self {
         let last = EventId(show.session.trace().len() as u32 - 1);

@@ -247,7 +247,8 @@ fn about_node(canvas: &Canvas<'_>, model: &Model, scene: &Scene, roomy: bool) ->
         let timer = if timer.is_empty() { "its timer".to_owned() } else { format!("timer {timer}") };
         lines.push((format!("{timer} {when}"), canvas.plain()));
     }
-    let off = picture.local.map(|local| (local, local.0.saturating_sub(scene.picture.time.0 as i64)));
+    let local = picture.local.filter(|_| !model.has_logged_times());
+    let off = local.map(|local| (local, local.0.saturating_sub(scene.picture.time.0 as i64)));
     lines.push(match off {
         None => ("its clock and true time are unknown".to_owned(), canvas.faint()),
         Some((_, 0)) => ("its clock shows true time".to_owned(), canvas.faint()),

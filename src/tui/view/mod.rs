@@ -90,6 +90,7 @@ fn draw_header(canvas: &mut Canvas<'_>, model: &Model, scene: &Scene) {
     let x = canvas.text(0, area.y, room, &format!(" {}", model.show.name), canvas.bold());
     let which = match model.show.seed {
         Some(seed) => format!("  seed {seed}"),
+        None if model.has_logged_times() => "  a log".to_owned(),
         None => format!("  {} hosts  order only, no times", model.trace().cluster().len()),
     };
     let x = canvas.text(x, area.y, room.saturating_sub(x), &which, canvas.plain());

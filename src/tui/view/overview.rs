@@ -39,6 +39,7 @@ pub fn draw(canvas: &mut Canvas<'_>, model: &Model, scene: &Scene) {
     axis(canvas, model, scene, here);
     let label = match (shown < nodes && shown > 0, model.knows_time()) {
         (true, _) => format!("nodes {}-{} of {nodes}", first + 1, first + shown),
+        (false, true) if model.has_logged_times() => "logged time".to_owned(),
         (false, true) if model.trace().instants().are_seconds() => "true time, seconds".to_owned(),
         (false, true) => "true time".to_owned(),
         (false, false) => "events in order".to_owned(),

@@ -62,7 +62,12 @@ pub fn short_name(cluster: &Cluster, name: &str, room: usize) -> String {
         return begin.to_owned();
     }
     let mut ends = name.char_indices().map(|(index, _)| &name[index..]);
-    ends.find(|end| width(end) <= room).unwrap_or_default().to_owned()
+    let end = ends.find(|end| width(end) <= room).unwrap_or_default();
+    // Names of hosts can differ only in their middle.
+    let part = |(index, _): (usize, char)| &name[index..index + fitting(&name[index..], room)];
+    let is_own = |part: &&str| cluster.names().iter().filter(|other| other.contains(part)).count() == 1;
+    let middle = || name[..name.len() - end.len()].char_indices().rev().map(part).find(is_own);
+    Some(end).filter(is_own).or_else(middle).unwrap_or(end).to_owned()
 }
 
 /// Draws the line below the last row: a waiting question, or the reason why the run ends.

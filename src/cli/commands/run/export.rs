@@ -84,7 +84,12 @@ fn exported<'a>(run: &Run, prepared: &PreparedRun, opened: &'a RecordedRun) -> R
     let scenario = &prepared.scenario;
     let mut exported = Exported {
         trace: opened.session.trace(),
-        name: format!("{}, seed {}", with_variant(&scenario.name, scenario.variant.as_deref()), scenario.plan.seed),
+        name: match prepared.log() {
+            Some(_) => scenario.name.clone(),
+            None => {
+                format!("{}, seed {}", with_variant(&scenario.name, scenario.variant.as_deref()), scenario.plan.seed)
+            }
+        },
         title: scenario.title.clone(),
         caption: Vec::new(),
         from: SimTime(from.0),

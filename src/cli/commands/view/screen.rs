@@ -48,7 +48,9 @@ pub fn view(registry: &Registry, view: &View, color: Color) -> Result<Exit, CliE
     let questions = if no_ask { Vec::new() } else { questions(&prepared, &opened) };
     let violations = shown_violations(&prepared.scenario, &opened.judge).iter().map(mark).collect();
     let scenario = &prepared.scenario;
-    let is_free = scenario.plan.schedule.is_none() && prepared.record().is_none_or(RecordedTrace::is_same);
+    let is_simulated = prepared.log().is_none();
+    let is_free =
+        is_simulated && scenario.plan.schedule.is_none() && prepared.record().is_none_or(RecordedTrace::is_same);
     let watched = if view.watch { Some(watched(view)?) } else { None };
     let futures =
         BranchRunner { registry, scenario: scenario.clone(), view, no_ask, folder: state_folder(), watched };
@@ -68,7 +70,7 @@ pub fn view(registry: &Registry, view: &View, color: Color) -> Result<Exit, CliE
         name: scenario.name.clone(),
         title: scenario.title.clone(),
         look: [prepared.notes(&opened), scenario.look.iter().cloned().collect()].concat().join(" "),
-        seed: Some(scenario.plan.seed),
+        seed: is_simulated.then_some(scenario.plan.seed),
         questions,
         asking,
         violations,
