@@ -10,6 +10,9 @@ mod card;
 mod differences;
 #[path = "command_line/grading.rs"]
 mod grading;
+#[cfg(unix)]
+#[path = "command_line/handing_in.rs"]
+mod handing_in;
 #[path = "command_line/histories.rs"]
 mod histories;
 #[path = "command_line/logs.rs"]

@@ -20,7 +20,12 @@ pub use sources::{SourceFile, Sources};
 /// Names for the command line. The crate `pessimist` hides them, so they can change.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::grading::gradebook::add_unmarked;
+    pub use crate::grading::partial::PartialMarks;
     pub use crate::grading::programs::{ClassGrader, serve};
+    pub use crate::grading::roster::{GRADESCOPE_METADATA, add_gradescope};
+    pub use crate::grading::scratch::remove_temporary_folders;
+    pub use crate::grading::submissions::{Copies, HandedIn, Submission, Unmarked};
     pub use crate::lab::Command;
     pub use crate::programs::folder::{SETTINGS, Settings, is_program, program_sources};
     pub use crate::programs::public_tests::{PublicTest, Tester, own_tests, public_tests};

@@ -218,3 +218,38 @@ fn submissions_in_go_and_java_are_graded() {
     assert_has(&grade("unfinished").to_string(), &["main.go does not compile"]);
     assert_has(&grade("reads").to_string(), &["Main.java:1: java.nio.file.Files: a protocol does not need files"]);
 }
+
+#[test]
+#[ignore = "needs python3"]
+fn a_program_is_found_however_it_was_packed() {
+    let folder = Folder::new("packed");
+    folder.expect(0, &["new", "class/ann/skeleton", "--assignment", "gossip", "--language", "python"]);
+    folder.write("class/ann/lab/lab/Main.py", &format!("\u{feff}import helper\n{PYTHON}").replace('\n', "\r\n"));
+    folder.write("class/ann/lab/lab/helper.py", "");
+    folder.write("class/ann/lab/lab/tools/main.py", "import os");
+    folder.write("class/ann/__MACOSX/lab/lab/main.py", "\0");
+    std::os::unix::fs::symlink("nowhere", folder.0.join("class/ann/lab/lab/plot.py")).unwrap();
+    let ann = grade(&folder, &[])("ann");
+    assert_eq!(ann["points"], 20, "{ann}");
+    assert_has(&ann["notes"].to_string(), &["lab/lab/plot.py cannot be read", "not the other copy skeleton/main.py"]);
+}
+
+#[test]
+#[ignore = "needs python3"]
+#[expect(clippy::disallowed_methods, reason = "waits for another process")]
+fn an_interruption_leaves_no_solution_behind() {
+    let folder = Folder::new("interrupted");
+    folder.write("class/ann/main.py", "while True: pass");
+    folder.write("class/ann/CASE.md", "");
+    let mut command =
+        folder.command(&["grade", "class", "--assignment", "gossip", "--secret", "s", "--work", "work"]);
+    let mut grading = command.env("TMPDIR", &folder.0).spawn().unwrap();
+    let entries = || std::fs::read_dir(&folder.0).unwrap().flatten();
+    let has_solution = |_| {
+        std::thread::sleep(std::time::Duration::from_millis(10));
+        entries().any(|entry| entry.path().join("solution.py").exists())
+    };
+    assert!((0..6000).any(has_solution));
+    std::process::Command::new("sh").args(["-c", &format!("kill -s INT {}", grading.id())]).status().unwrap();
+    assert_eq!((grading.wait().unwrap().code(), entries().count()), (Some(130), 1));
+}

@@ -3,6 +3,7 @@
 use crate::error::{CliError, Exit};
 use crate::files::folders::{source_folder, user_folder};
 use crate::output::{invocation, print, quoted};
+use crate::progress::interruptible;
 use clap::builder::PossibleValuesParser;
 use clap::{Arg, ArgMatches, Args};
 use pessimist_course::assignments::Assignment;
@@ -12,8 +13,8 @@ use pessimist_course::starter_crate::{Source, crate_name, files, protocol_files}
 use pessimist_course::{Sources, assignments};
 use pessimist_program::Language;
 use pessimist_scenario::nearest;
-use std::io;
 use std::path::PathBuf;
+use std::{fs, io};
 
 #[derive(Args, Debug)]
 pub struct New {
@@ -173,20 +174,26 @@ fn create(new: &New, sources: Option<&Sources>, files: &dyn Fn(&Source) -> Files
 }
 
 fn check_is_new(new: &New) -> Result<(), CliError> {
-    if new.folder.exists() {
+    if new.folder.symlink_metadata().is_ok() {
         let help = "choose another folder, or move this one away";
         return Err(CliError::wrong(format!("{} already exists; nothing was written\n{help}", new.folder.display())));
     }
     Ok(())
 }
 
+/// Writes the folder beside its place and renames it, so that it is complete or missing, also after Ctrl-C or with a full disk.
 fn write_new(new: &New, files: Files) -> Result<(), CliError> {
     check_is_new(new)?;
-    for (path, text) in files {
-        let path = new.folder.join(path);
-        write(&path, &text).map_err(|error| CliError::unwritable(&path, error))?;
-    }
-    Ok(())
+    let place: PathBuf = new.folder.components().collect();
+    let partial = place.with_file_name(format!(".pessimist-{}-folder.partial", std::process::id()));
+    let failed = |error| CliError::wrong(format!("{} cannot be created: {error}", new.folder.display()));
+    interruptible(|| {
+        place.parent().map_or(Ok(()), fs::create_dir_all).and_then(|()| fs::create_dir(&partial)).map_err(failed)?;
+        let written = files.iter().try_for_each(|(path, text)| write(&partial.join(path), text));
+        // Renaming fails if another process has filled the place in the meantime.
+        let renamed = written.and_then(|()| fs::rename(&partial, &place));
+        renamed.inspect_err(|_| drop(fs::remove_dir_all(&partial))).map_err(failed)
+    })
 }
 
 fn source(new: &New, sources: Option<&Sources>) -> Result<Source, CliError> {

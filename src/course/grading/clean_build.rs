@@ -87,7 +87,7 @@ impl Grader<'_> {
             write(&folder.join(within), &text)?;
         }
         for (path, text) in self.assignment.tests_of_students() {
-            if fs::read_to_string(submission.join(path)).unwrap_or_default() != text {
+            if fs::read_to_string(submission.join(path)).is_ok_and(|found| found != text) {
                 notes.push(format!("{path} was changed; grading does not use it"));
             }
         }

@@ -222,6 +222,7 @@ pub fn own_scenarios(assignment: &Assignment, folder: &Path) -> Vec<String> {
     let Ok(entries) = std::fs::read_dir(folder.join("scenarios")) else { return Vec::new() };
     let names = entries.flatten().map(|entry| entry.file_name().to_string_lossy().into_owned());
     let mut own: Vec<String> = names
+        .filter(|name| !name.starts_with('.'))
         .filter(|name| name.ends_with(".ron") && assignment.scenarios.iter().all(|(known, _)| known != name))
         .map(|name| format!("scenarios/{name}"))
         .collect();

@@ -2,6 +2,7 @@
 
 use super::oral_exam::Question;
 use super::roster::{Moment, Roster, Student};
+use super::submissions::archive_stem;
 use crate::assignments::{Assignment, Test};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -57,7 +58,23 @@ pub struct Marked {
     pub questions: Vec<Question>,
 }
 
+/// The first note of a submission that has no grade, not even 0 points.
+const NOT_MARKED: &str = "not marked";
+
 impl Marked {
+    /// Returns the entry of a submission that could not be graded for this reason.
+    pub(super) fn withheld(name: &str, why: &str) -> Marked {
+        Marked { name: name.to_owned(), notes: vec![NOT_MARKED.to_owned(), why.to_owned()], ..Marked::default() }
+    }
+
+    /// Returns the reason if the submission has no grade.
+    pub(super) fn why_withheld(&self) -> Option<&str> {
+        match &self.notes[..] {
+            [first, why] if first == NOT_MARKED && self.outcomes.is_empty() => Some(why),
+            _ => None,
+        }
+    }
+
     pub fn points(&self, assignment: &Assignment) -> u32 {
         let passed = assignment.exam.iter().zip(&self.outcomes).filter(|(_, outcome)| **outcome == Outcome::Passed);
         passed.map(|(test, _)| test.points).sum::<u32>() + self.parts.iter().map(|part| part.points).sum::<u32>()
@@ -124,8 +141,9 @@ pub struct Class {
 
 impl Class {
     /// Assigns the submissions' folders to the students of a roster. Returns the reason if that needs a guess.
-    pub fn new(roster: Roster, folders: &[String], late_rule: Option<LateRule>) -> Result<Class, String> {
+    pub fn new(mut roster: Roster, folders: &[String], late_rule: Option<LateRule>) -> Result<Class, String> {
         let assigned = roster.folders(folders)?;
+        roster.add_times_from(folders, &assigned);
         let days_late = match late_rule {
             Some(rule) => days_late(&roster, rule)?,
             None => vec![None; roster.students.len()],
@@ -143,6 +161,17 @@ impl Class {
     /// Returns the indices of the submissions that belong to no student, out of this number.
     pub fn unlisted(&self, submissions: usize) -> Vec<usize> {
         (0..submissions).filter(|&index| !self.folders.contains(&Some(index))).collect()
+    }
+}
+
+/// Gives folders that are not marked to the students who have no other one, so that these do not get 0 points for handing in nothing.
+/// `folders` has the names of the class's submissions, and from the index `first` those that are not marked.
+pub fn add_unmarked(class: &mut Class, folders: &[String], first: usize) {
+    let stems: Vec<String> = folders.iter().map(|name| archive_stem(name).unwrap_or(name).to_owned()).collect();
+    for (index, students) in class.roster.candidates(&stems).into_iter().enumerate().skip(first) {
+        for student in students {
+            class.folders[student].get_or_insert(index);
+        }
     }
 }
 
@@ -212,6 +241,9 @@ impl<'a> Gradebook<'a> {
     /// Returns notes for the teacher about an entry, in addition to those about the submission.
     pub fn remarks(&self, entry: &Entry) -> Vec<&'static str> {
         let is_unlisted = self.has_roster && entry.student.is_none();
+        if entry.marked.why_withheld().is_some() {
+            return Vec::new();
+        }
         let has_no_time = self.late_rule.is_some() && entry.is_submitted && entry.days_late.is_none();
         let remarks = [
             (is_unlisted, "the roster has no row for this folder"),

@@ -51,6 +51,9 @@ pub const CASE: &str = "CASE.md";
 /// The name of the unchanged starter crate among the submissions' folders.
 const STARTER: &str = ".starter";
 
+/// The reason for a part without points, if our solution's process ended without an answer.
+pub(super) const NO_ANSWER: &str = "it takes too long or needs too much memory";
+
 /// Divisor of the time limit for further tests, if the first test did not end.
 const IMPATIENCE: u64 = 10;
 
@@ -298,7 +301,7 @@ impl Grader<'_> {
 
 /// Reads the output of the program that contains our solution.
 fn read_answer<T: DeserializeOwned>(printed: Result<String, String>) -> Result<T, String> {
-    serde_json::from_str(printed?.trim()).map_err(|_| "it takes too long or needs too much memory".to_owned())
+    serde_json::from_str(printed?.trim()).map_err(|_| NO_ANSWER.to_owned())
 }
 
 /// Returns the name of a submission: its folder's name.

@@ -5,6 +5,9 @@ use super::gradebook::Part;
 /// The memo's path in a student's crate.
 pub const FILE: &str = "MEMO.md";
 
+/// The name of its part of the grade.
+pub(super) const PART: &str = "a memo";
+
 pub const BLANK: &str = include_str!("../../../assignments/memo.md");
 
 /// Maximum number of words: about one page.
@@ -27,7 +30,7 @@ pub fn marked(text: Option<&str>, given: Option<Option<u32>>) -> Option<Part> {
         (words, Some(_)) => format!("{words} words"),
     };
     let points = if words < SOMETHING { 0 } else { given.unwrap_or_default().min(POINTS) };
-    Some(Part { name: "a memo", points, of: POINTS, said })
+    Some(Part { name: PART, points, of: POINTS, said })
 }
 
 /// Reads the teacher's points: one line per submission, with its name and a number.
@@ -35,7 +38,7 @@ pub fn read_points(text: &str) -> Result<std::collections::BTreeMap<String, u32>
     let lines = text.lines().enumerate().filter(|(_, line)| !line.trim().is_empty() && !line.starts_with('#'));
     lines
         .map(|(index, line)| {
-            let points = line.rsplit_once(char::is_whitespace).and_then(|(name, points)| {
+            let points = line.trim_end().rsplit_once(char::is_whitespace).and_then(|(name, points)| {
                 let points = points.parse().ok().filter(|points| *points <= POINTS)?;
                 Some((name.trim().to_owned(), points))
             });

@@ -149,7 +149,7 @@ impl Lab {
     pub(super) fn load(&self, file: &str, seed: Option<u64>) -> Result<Scenario, Box<Finding>> {
         let text = match self.carried.and_then(|assignment| assignment.scenario(file)) {
             Some(text) => Ok(text.to_owned()),
-            None => std::fs::read_to_string(self.folder.join(file)),
+            None => crate::programs::folder::read_text(&self.folder.join(file)),
         };
         let text = text.map_err(|error| cannot_be_run(file, &error.to_string()))?;
         let scenario = Scenario::parse(file, &text, None);

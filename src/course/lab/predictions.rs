@@ -1,6 +1,7 @@
 //! Compares a student's predictions with the facts of a run, one by one and in words.
 
 use super::{Finding, Ran};
+use crate::programs::folder::read_text;
 use pessimist_node::{EventId, FactKind};
 use pessimist_trace::fact_words;
 use std::path::Path;
@@ -25,16 +26,17 @@ pub fn facts(ran: &Ran, kinds: &[FactKind]) -> Kinds {
 /// Compares the facts with the prediction in `tests/snapshots/NAME.snap`. If there is no such file, insta reports that.
 pub fn compare(folder: &str, name: &str, ran: &Ran, facts: &Kinds) -> Result<(), Box<Finding>> {
     let path = format!("tests/snapshots/{name}.snap");
-    let Ok(text) = std::fs::read_to_string(Path::new(folder).join(&path)) else { return Ok(()) };
+    let Ok(text) = read_text(&Path::new(folder).join(&path)) else { return Ok(()) };
     compare_text(&path, &text, ran, facts)
 }
 
 /// Compares the facts with the prediction in `text`, which is the content of the file at `path`.
 pub(crate) fn compare_text(path: &str, text: &str, ran: &Ran, facts: &Kinds) -> Result<(), Box<Finding>> {
     let (head, body) = parts(text);
-    let predicted: Vec<&str> = body.lines().map(str::trim_end).collect();
-    // The line number as editors count it, including the head.
-    let line = |index: usize| head.lines().count() + index + 1;
+    // Each line with its number as editors count it, including the head. Empty lines and indentation predict nothing.
+    let lines = body.lines().map(str::trim).zip(head.lines().count() + 1..).filter(|(line, _)| !line.is_empty());
+    let (predicted, numbers): (Vec<&str>, Vec<usize>) = lines.unzip();
+    let line = |index: usize| numbers.get(index).copied().unwrap_or(head.lines().count() + body.lines().count() + 1);
     let boxed = |headline: String, details: Vec<String>| {
         Box::new(Finding { run: format!("{path}, of {}", ran.name), headline, details, ..Finding::default() })
     };
@@ -65,9 +67,26 @@ pub(crate) fn compare_text(path: &str, text: &str, ran: &Ran, facts: &Kinds) -> 
 
 /// Splits a snapshot into its head, including the line that ends it, and its body.
 pub(crate) fn parts(text: &str) -> (&str, &str) {
-    const END: &str = "\n---\n";
-    let end =
-        text.strip_prefix("---\n").and_then(|rest| rest.find(END)).map_or(0, |at| at + "---\n".len() + END.len());
+    const RULE: &str = "---";
+    let ends = text.split_inclusive('\n').scan(0, |end, line| {
+        *end += line.len();
+        Some((line.trim(), *end))
+    });
+    let mut lines = ends.filter(|(line, _)| !line.is_empty());
+    let has_head = lines.next().is_some_and(|(line, _)| line == RULE);
+    let end = lines.find(|(line, _)| has_head && *line == RULE).map_or(0, |(_, end)| end);
     let (head, body) = text.split_at(end);
     (head, body.trim_end())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::parts;
+
+    #[test]
+    fn the_head_is_found_with_any_line_ends_and_spaces() {
+        for text in ["---\nsource: a\n---\nb\n", "\n--- \r\nsource: a\r\n---\t\r\nb\r\n", "b"] {
+            assert_eq!(parts(text).1, "b", "{text:?}");
+        }
+    }
 }

@@ -4,6 +4,7 @@ use super::tokens::{Kind, tokens};
 use crate::lab::Hints;
 use crate::similarity::SourceText;
 use pessimist_program::Language;
+use pessimist_trace::internal::decoded_leniently;
 use std::collections::BTreeSet;
 use std::path::Path;
 use std::{fs, io};
@@ -63,10 +64,9 @@ impl Settings {
     }
 }
 
-/// Reads a text as editors save it: also with a byte order mark, and with the line ends of Windows.
-pub(super) fn read_text(path: &Path) -> io::Result<String> {
-    let text = String::from_utf8(fs::read(path)?).map_err(|_| io::Error::other("save it with the encoding UTF-8"))?;
-    Ok(text.trim_start_matches('\u{feff}').replace("\r\n", "\n"))
+/// Reads a text as editors save it: in UTF-8, UTF-16 or Latin-1, with a byte order mark, and with the line ends of any system.
+pub(crate) fn read_text(path: &Path) -> io::Result<String> {
+    Ok(decoded_leniently(&fs::read(path)?).replace("\r\n", "\n"))
 }
 
 /// Returns whether a folder is meant to contain a program, and no crate.
@@ -128,7 +128,7 @@ fn read_source(path: &Path) -> io::Result<String> {
     if fs::metadata(path)?.len() > LARGEST_SOURCE {
         return Err(io::Error::other(format!("expected at most {} MB", LARGEST_SOURCE >> 20)));
     }
-    Ok(String::from_utf8_lossy(&fs::read(path)?).trim_start_matches('\u{feff}').replace("\r\n", "\n"))
+    read_text(path)
 }
 
 /// Adds the paths of the sources in a subfolder. Links are left out, because they could lead to the teacher's files.

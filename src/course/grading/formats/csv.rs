@@ -1,6 +1,6 @@
 //! Grades as tables for spreadsheets and for the systems of universities.
 
-use crate::grading::gradebook::{Entry, Gradebook};
+use crate::grading::gradebook::{Entry, Gradebook, Part};
 
 enum Cell {
     /// A number that people compute with.
@@ -18,7 +18,7 @@ impl From<&str> for Cell {
 impl Gradebook<'_> {
     /// Formats the grades as a table: a row for each student, with the points for each test.
     pub fn as_csv(&self, separator: char) -> String {
-        let parts = self.entries.first().map_or(&[][..], |entry| &entry.marked.parts[..]);
+        let parts = self.parts();
         let mut headings = vec!["submission"];
         headings.extend(if self.has_roster { &["name", "number"][..] } else { &[] });
         headings.extend(["points", "of"]);
@@ -31,6 +31,12 @@ impl Gradebook<'_> {
         format!("\u{feff}{}", table(rows, separator, is_changed))
     }
 
+    /// Returns the parts that all grades have.
+    fn parts(&self) -> &[Part] {
+        let graded = self.entries.iter().find(|entry| entry.marked.why_withheld().is_none());
+        graded.map_or(&[], |entry| &entry.marked.parts)
+    }
+
     fn row(&self, entry: &Entry) -> Vec<Cell> {
         let marked = &entry.marked;
         let mut row = vec![Cell::from(&marked.name[..])];
@@ -38,6 +44,13 @@ impl Gradebook<'_> {
             let student = entry.student.as_ref();
             row.push(student.map_or("", |student| &student.name[..]).into());
             row.push(student.map_or("", |student| &student.number[..]).into());
+        }
+        if let Some(why) = marked.why_withheld() {
+            // An import leaves a student's grade alone if the cell is empty.
+            let late = if self.late_rule.is_some() { 2 } else { 0 };
+            row.extend((0..2 + late + self.assignment.exam.len() + self.parts().len()).map(|_| Cell::from("")));
+            row.push(Cell::Text(format!("not marked: {why}")));
+            return row;
         }
         row.extend([Cell::Number(self.points(entry)), Cell::Number(marked.max_points(self.assignment))]);
         if self.late_rule.is_some() {
@@ -82,7 +95,8 @@ impl Gradebook<'_> {
                 &student.submitted,
             ];
             let points = [self.points(entry), entry.marked.max_points(self.assignment)];
-            texts.into_iter().map(Cell::from).chain(points.map(Cell::Number)).collect()
+            let cell = |points| entry.marked.why_withheld().map_or(Cell::Number(points), |_| Cell::from(""));
+            texts.into_iter().map(Cell::from).chain(points.map(cell)).collect()
         };
         table(std::iter::once(HEADINGS.map(Cell::from).into()).chain(self.entries.iter().map(row)), ',', is_formula)
     }

@@ -26,6 +26,11 @@ impl Gradebook<'_> {
         let student = entry.student.as_ref().filter(|_| entry.is_submitted);
         let student = student.map_or(String::new(), |student| format!("   {} {}", student.name, student.number));
         let gap = wide - width(&name);
+        if let Some(why) = marked.why_withheld() {
+            let head = format!("{name}{:gap$}  not marked{}", "", shown(&student));
+            let _ = writeln!(text, "{}\n{:wide$}    note  {}", head.trim_end(), "", shown(why));
+            return;
+        }
         let head = format!("{name}{:gap$}  {points:>3} of {of}   {passed} of {tests} tests{}", "", shown(&student));
         let _ = writeln!(text, "{}", head.trim_end());
         // Submissions can print control characters, which terminals interpret as commands.
@@ -65,8 +70,9 @@ impl Gradebook<'_> {
             if self.has_roster { "---|" } else { "" },
         );
         for entry in &self.entries {
-            let (name, of) = (escape_markdown(&entry.marked.name), entry.marked.max_points(self.assignment));
-            let _ = write!(text, "| {name} | {} of {of} |", self.points(entry));
+            let points = format!("{} of {}", self.points(entry), entry.marked.max_points(self.assignment));
+            let points = entry.marked.why_withheld().map_or(&points[..], |_| "not marked");
+            let _ = write!(text, "| {} | {points} |", escape_markdown(&entry.marked.name));
             if self.has_roster {
                 let student = entry.student.as_ref().map(|student| format!("{} {}", student.name, student.number));
                 let _ = write!(text, " {} |", escape_markdown(student.unwrap_or_default().trim()));
@@ -91,6 +97,10 @@ impl Gradebook<'_> {
     /// Adds everything about a grade that its student can see: points, notes and findings.
     fn grade(&self, entry: &Entry, text: &mut String) {
         let marked = &entry.marked;
+        if let Some(why) = marked.why_withheld() {
+            let _ = writeln!(text, "\nNot marked: {}", escape_markdown(why));
+            return;
+        }
         *text += "\n| test | points |\n|---|---|\n";
         for taken @ Taken { test, .. } in marked.each(self.assignment) {
             let _ = writeln!(text, "| {} | {} of {} |", escape_markdown(test.name), taken.earned(), test.points);
@@ -118,7 +128,10 @@ impl Gradebook<'_> {
     /// Formats the grade of one student as Markdown. It contains no name, nothing about other students, and no answers for the examiner.
     pub fn feedback(&self, entry: &Entry) -> String {
         let (points, of) = (self.points(entry), entry.marked.max_points(self.assignment));
-        let mut text = format!("# {}\n\n{points} of {of} points\n", self.title());
+        let mut text = format!("# {}\n", self.title());
+        if entry.marked.why_withheld().is_none() {
+            let _ = writeln!(text, "\n{points} of {of} points");
+        }
         self.grade(entry, &mut text);
         let _ = writeln!(text);
         text

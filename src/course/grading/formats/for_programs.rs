@@ -29,10 +29,13 @@ impl Gradebook<'_> {
             "notes": marked.notes.iter().cloned().chain(remarks).collect::<Vec<_>>(),
             "questions": marked.questions,
         });
+        if marked.why_withheld().is_some() {
+            (value["points"], value["of"], value["tests"]) = (Value::Null, Value::Null, json!([]));
+        }
         if let Some(student) = &entry.student {
             value["student"] = json!({"name": student.name, "number": student.number, "login": student.login});
         }
-        if self.late_rule.is_some() {
+        if self.late_rule.is_some() && marked.why_withheld().is_none() {
             value["late"] = json!({
                 "submitted": entry.student.as_ref().map(|student| &student.submitted),
                 "days": entry.days_late,
@@ -48,6 +51,9 @@ impl Gradebook<'_> {
     ///
     /// Format: <https://gradescope-autograders.readthedocs.io/en/latest/specs/>
     pub fn as_gradescope(&self, entry: &Entry) -> Value {
+        if let Some(why) = entry.marked.why_withheld() {
+            return json!({"output": format!("not marked: {why}"), "output_format": "text"});
+        }
         let test = |taken: Taken| {
             let Taken { test, is_passed, state, found } = &taken;
             let is_hidden = test.scenario.starts_with("hidden/");
@@ -84,6 +90,12 @@ impl Gradebook<'_> {
     fn suite(&self, entry: &Entry, text: &mut String) {
         let (assignment, marked) = (self.assignment, &entry.marked);
         let name = escape_xml(entry.name());
+        if let Some(why) = marked.why_withheld() {
+            let case = format!("<testcase classname=\"{}.{name}\" name=\"not marked\">", assignment.name);
+            let _ = writeln!(text, "  <testsuite name=\"{name}\" tests=\"1\" errors=\"1\">");
+            let _ = writeln!(text, "    {case}<error>{}</error></testcase>\n  </testsuite>", escape_xml(why));
+            return;
+        }
         let failures = marked.each(assignment).filter(|taken| !taken.is_passed).count();
         let tests = assignment.exam.len();
         let _ = writeln!(text, "  <testsuite name=\"{name}\" tests=\"{tests}\" failures=\"{failures}\">");

@@ -4,16 +4,14 @@ use super::job::{Job, Server};
 use crate::grading::exam::Task;
 use crate::grading::grader::{Examinee, MainFile};
 use crate::grading::sandbox::Ended;
-use crate::grading::write;
+use crate::grading::scratch::Scratch;
 use crate::lab::SLOWER;
 use crate::programs::tokens::statements;
 use crate::similarity::SourceText;
 use pessimist_program::Language;
 use pessimist_program::internal::Launcher;
-use std::fs;
-use std::hash::{BuildHasher, RandomState};
 use std::ops::RangeInclusive;
-use std::path::{MAIN_SEPARATOR, PathBuf};
+use std::path::MAIN_SEPARATOR;
 use std::process::{Command, Stdio};
 
 const PYTHON_GUARD: &str = include_str!("guard.py");
@@ -66,30 +64,6 @@ pub(super) fn output(command: &mut Command) -> Result<String, String> {
     if output.status.success() { Ok(printed) } else { Err(format!("{name} failed ({}): {errors}", output.status)) }
 }
 
-/// A temporary folder whose name cannot be guessed. It is deleted when this is dropped.
-pub(super) struct Scratch(pub PathBuf);
-
-impl Scratch {
-    pub fn with_files(files: &[(&str, &str)]) -> Result<Scratch, String> {
-        let folder = std::env::temp_dir().join(format!("pessimist-{:016x}", RandomState::new().hash_one("folder")));
-        let failed = |error| format!("{} cannot be written: {error}", folder.display());
-        let builder = &mut fs::DirBuilder::new();
-        #[cfg(unix)]
-        std::os::unix::fs::DirBuilderExt::mode(builder, 0o700);
-        builder.create(&folder).map_err(failed)?;
-        // Interpreters resolve links in the paths that they report.
-        let scratch = Scratch(if cfg!(unix) { folder.canonicalize().map_err(failed)? } else { folder.clone() });
-        files.iter().try_for_each(|(path, text)| write(&scratch.0.join(path), text)).map_err(failed)?;
-        Ok(scratch)
-    }
-}
-
-impl Drop for Scratch {
-    fn drop(&mut self) {
-        let _ = fs::remove_dir_all(&self.0);
-    }
-}
-
 /// A program that is known to start.
 pub(super) struct CleanCopy<'a> {
     tools: &'a Tools,
@@ -114,12 +88,12 @@ impl<'a> CleanCopy<'a> {
             // Without the module `site`, the packages of this machine cannot be imported.
             Language::Python => [&tools.python, "-S", "-c", PYTHON_GUARD, main].map(str::to_owned).to_vec(),
             Language::JavaScript => {
-                let readable = format!("--allow-fs-read={}", folder.0.join("*").display());
+                let readable = format!("--allow-fs-read={}", folder.path().join("*").display());
                 let guard = tools.node_guard.into_iter().flat_map(|guard| [guard, &readable, "--no-warnings"]);
                 [tools.node.as_str()].into_iter().chain(guard).chain([main]).map(str::to_owned).collect()
             }
             _ => {
-                let command = compiled.insert(Launcher::from_path(&folder.0)?).command();
+                let command = compiled.insert(Launcher::from_path(folder.path())?).command();
                 [command.get_program()]
                     .into_iter()
                     .chain(command.get_args())
@@ -136,9 +110,9 @@ impl<'a> CleanCopy<'a> {
 
     fn ask(&self, task: Option<String>, patience: u64) -> Result<Ended, String> {
         let job = Job::Submission { name: self.language.main_file().to_owned(), words: self.words.clone(), task };
-        let mut ended = self.tools.server.run(&job, &self.folder.0, patience)?;
+        let mut ended = self.tools.server.run(&job, self.folder.path(), patience)?;
         // The folder's name differs each time, and grades must not.
-        let folder = serde_json::json!(format!("{}{MAIN_SEPARATOR}", self.folder.0.display())).to_string();
+        let folder = serde_json::json!(format!("{}{MAIN_SEPARATOR}", self.folder.path().display())).to_string();
         ended.printed = ended.printed.replace(folder.trim_matches('"'), "");
         Ok(ended)
     }

@@ -1,11 +1,12 @@
 //! Our solution in Python and its planted mistakes, for the own scenarios and the cases of students who write programs.
 
-use super::copy::{Scratch, Tools, output};
+use super::copy::{Tools, output};
 use super::job::{Job, Server};
 use crate::Sources;
 use crate::assignments::Assignment;
 use crate::grading::grader::Reference;
 use crate::grading::sandbox::BUSY;
+use crate::grading::scratch::Scratch;
 use crate::lab::SLOWER;
 use pessimist_program::Language;
 use std::process::Command;
@@ -31,7 +32,7 @@ impl PythonSolution {
             files.push((name, text.ok_or_else(|| format!("this program carries no {folder}/{name}"))?));
         }
         let folder = Scratch::with_files(&files)?;
-        let listed = output(Command::new(&tools.python).args(["-B", "mistakes.py"]).current_dir(&folder.0))?;
+        let listed = output(Command::new(&tools.python).args(["-B", "mistakes.py"]).current_dir(folder.path()))?;
         let mistakes: Vec<String> = serde_json::from_str(&listed).map_err(|error| format!("mistakes.py: {error}"))?;
         let cases = mistakes.iter().map(|_| OnceLock::new()).collect();
         Ok(PythonSolution { server: tools.server.clone(), python: tools.python.clone(), folder, mistakes, cases })
@@ -42,7 +43,7 @@ impl Reference for PythonSolution {
     fn ask(&self, question: &[&str]) -> Result<String, String> {
         let question = question.iter().map(|word| (*word).to_owned()).collect();
         let job = Job::Solution { python: self.python.clone(), mistakes: self.mistakes.clone(), question };
-        Ok(self.server.run(&job, &self.folder.0, self.server.patience.saturating_mul(BUSY * SLOWER))?.printed)
+        Ok(self.server.run(&job, self.folder.path(), self.server.patience.saturating_mul(BUSY * SLOWER))?.printed)
     }
 
     fn ask_for_case(&self, assignment: &Assignment, index: usize) -> Result<String, String> {

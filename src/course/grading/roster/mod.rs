@@ -1,10 +1,15 @@
 //! The list of a course's students, as a university exports it.
 
+mod gradescope;
+mod keys;
 mod moment;
 mod table;
 
+pub use gradescope::{GRADESCOPE_METADATA, add_gradescope};
+pub(crate) use keys::{is_from_platform, without_copy_suffix};
 pub use moment::Moment;
 
+use keys::Key;
 use moment::{FORM, Order};
 use table::{Column, Columns, Row, decoded, missing_headings, rows};
 
@@ -21,8 +26,8 @@ pub struct Student {
     pub line: usize,
     /// The folder, if the roster has a column for it.
     folder: String,
-    /// Other cells that can be the name of the folder, in small letters.
-    keys: Vec<String>,
+    /// The other keys by which a folder can name the student.
+    keys: Vec<Key>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -39,6 +44,9 @@ impl Roster {
     /// Reads a roster. Returns the reason if it cannot be read without guessing.
     pub fn read(bytes: &[u8]) -> Result<Roster, String> {
         let (text, is_windows) = decoded(bytes)?;
+        if gradescope::is_metadata(&text) {
+            return gradescope::read(&text);
+        }
         // Choose the separator that yields the most known headings.
         let readings = [',', ';', '\t'].map(|separator| (separator, rows(&text, separator)));
         let mut mistake = None;
@@ -61,9 +69,16 @@ impl Roster {
         }
         for row in &rows[columns.row + 1..] {
             let student = Student::read(&columns, row)?;
-            match student.keys.is_empty() && student.folder.is_empty() {
-                true => roster.notes.push(format!("line {}: left out, because it names no student", row.line)),
-                false => roster.students.push(student),
+            if student.is_maximum_row() {
+                continue;
+            }
+            let left_out = |why| format!("line {}: left out, because it {why}", row.line);
+            if student.keys.is_empty() && student.folder.is_empty() {
+                roster.notes.push(left_out("names no student"));
+            } else if student.is_preview_account(&columns, row) {
+                roster.notes.push(left_out("is the account for the teacher's preview"));
+            } else {
+                roster.students.push(student);
             }
         }
         if roster.students.is_empty() {
@@ -76,44 +91,64 @@ impl Roster {
     pub fn folders(&self, folders: &[String]) -> Result<Vec<Option<usize>>, String> {
         const HELP: &str = "Add a column \"folder\" that has the folder of each student.";
         let mut found: Vec<Option<usize>> = vec![None; self.students.len()];
-        let names = names(folders);
-        for (index, _) in folders.iter().enumerate() {
-            for student in self.owners(index, &folders[index], &names).map_err(|why| format!("{why}\n{HELP}"))? {
+        for (index, (students, is_named)) in self.owners(folders).into_iter().enumerate() {
+            if let ([first, second, ..], false) = (&students[..], is_named) {
+                let ([first, second], folder) = ([first, second].map(|&it| self.students[it].line), &folders[index]);
+                return Err(format!(
+                    "lines {first} and {second}: the folder {folder:?} can belong to both students\n{HELP}"
+                ));
+            }
+            for student in students {
                 if let Some(other) = found[student].replace(index) {
                     let line = self.students[student].line;
                     let (one, other) = (&folders[other], &folders[index]);
-                    return Err(format!("line {line}: this student has two folders, {one:?} and {other:?}\n{HELP}"));
+                    return Err(format!(
+                        "line {line}: this student has two folders, {one:?} and {other:?}\n\
+                         Move the one that does not count away, or name the other in a column \"folder\"."
+                    ));
                 }
             }
         }
         Ok(found)
     }
 
-    /// Returns the students to whom a folder belongs, given the `names` of all folders. Several students can name the same folder, if they worked
-    /// together.
-    fn owners(&self, index: usize, folder: &str, names: &[Vec<String>]) -> Result<Vec<usize>, String> {
-        let is_in = |names: &Vec<String>, student: &Student| names.contains(&student.folder.to_lowercase());
-        let all = || self.students.iter().enumerate();
-        let named = all().filter(|(_, student)| is_in(&names[index], student));
-        let named: Vec<usize> = named.map(|(student, _)| student).collect();
-        if !named.is_empty() {
-            return Ok(named);
-        }
-        // A student who names another folder does not have this one.
-        let others = all().filter(|(_, student)| !names.iter().any(|names| is_in(names, student)));
-        let others: Vec<(usize, &Student)> = others.collect();
-        for name in &names[index] {
-            let fits = others.iter().filter(|(_, student)| student.keys.contains(name));
-            let fits: Vec<usize> = fits.map(|(student, _)| *student).collect();
-            if let [first, second, ..] = fits[..] {
-                let [first, second] = [first, second].map(|student| self.students[student].line);
-                return Err(format!("lines {first} and {second}: the folder {folder:?} can belong to both students"));
+    /// Returns the students to whom each folder can belong.
+    pub(super) fn candidates(&self, folders: &[String]) -> Vec<Vec<usize>> {
+        self.owners(folders).into_iter().map(|(students, _)| students).collect()
+    }
+
+    /// Returns the students who fit each folder best, and whether the roster names it for them. Several students can name the same folder,
+    /// if they worked together.
+    fn owners(&self, folders: &[String]) -> Vec<(Vec<usize>, bool)> {
+        let keys = keys::of_folders(folders, &self.students);
+        // The folder that each student names, if it exists. Its whole name counts before a part of another name.
+        let named = |student: &Student| {
+            let key = Key::Text(student.folder.to_lowercase());
+            let exact = folders.iter().position(|folder| *folder == student.folder);
+            let whole = exact.or_else(|| keys.iter().position(|keys| keys[0] == key));
+            let fitting = (0..keys.len()).filter(|&index| !student.folder.is_empty() && keys[index].contains(&key));
+            whole.map_or_else(|| fitting.collect(), |index| vec![index])
+        };
+        let named: Vec<Vec<usize>> = self.students.iter().map(named).collect();
+        let all = || 0..self.students.len();
+        let owners = |(index, keys): (usize, &Vec<Key>)| {
+            let naming: Vec<usize> = all().filter(|&student| named[student].contains(&index)).collect();
+            if !naming.is_empty() {
+                return (naming, true);
             }
-            if !fits.is_empty() {
-                return Ok(fits);
-            }
+            // A student who names another folder does not have this one.
+            let fitting =
+                |key| all().filter(|&it| named[it].is_empty() && self.students[it].keys.contains(key)).collect();
+            (keys.iter().map(fitting).find(|students: &Vec<usize>| !students.is_empty()).unwrap_or_default(), false)
+        };
+        keys.iter().enumerate().map(owners).collect()
+    }
+
+    /// Gives students without a time the one in the name of their folder.
+    pub(super) fn add_times_from(&mut self, folders: &[String], assigned: &[Option<usize>]) {
+        for (student, folder) in self.students.iter_mut().zip(assigned).filter(|(it, _)| it.submitted.is_empty()) {
+            student.submitted = folder.and_then(|index| keys::time_in(&folders[index])).unwrap_or_default();
         }
-        Ok(Vec::new())
     }
 
     /// Reads the times at which the students handed in; `None` if the roster has no time.
@@ -168,49 +203,75 @@ impl Student {
                 row.line
             ));
         }
-        // Some programs write whole numbers with a decimal place.
-        let number = number.strip_suffix(".0").unwrap_or(number);
+        let number = whole(number);
         let names = [cell(Column::FirstName), cell(Column::LastName)];
         let name = match cell(Column::Name) {
             "" => names.join(" ").trim().to_owned(),
             // In German lists, the column "Name" next to "Vorname" has the family name.
             last if names[1].is_empty() => format!("{} {last}", names[0]).trim().to_owned(),
+            // In Spanish and Italian lists, it has the given name.
+            first if names[0].is_empty() && !first.contains(names[1]) => format!("{first} {}", names[1]),
             full => full.to_owned(),
         };
         let mail = cell(Column::Mail);
         let account = mail.split('@').next().unwrap_or_default();
-        let mut keys: Vec<String> = columns.identifying(row).map(str::to_lowercase).collect();
-        keys.extend([account, &name, number].into_iter().filter(|key| !key.is_empty()).map(str::to_lowercase));
+        let texts = columns.identifying(row).chain([account, &name, number]).filter(|text| !text.is_empty());
+        let mut keys: Vec<Key> = texts.map(|text| Key::Text(text.to_lowercase())).collect();
+        keys.extend(columns.numbers(row).filter_map(keys::participant).chain(keys::of_name(&name)));
+        keys.extend(
+            Some(whole(cell(Column::CanvasId))).filter(|id| !id.is_empty()).map(|id| Key::CanvasId(id.to_owned())),
+        );
+        let folder = match (cell(Column::Folder), whole(cell(Column::SubmissionId))) {
+            ("", id) if !id.is_empty() => format!("submission_{id}"),
+            (folder, _) => folder.to_owned(),
+        };
         Ok(Student {
             number: number.to_owned(),
             login: cell(Column::Login).to_owned(),
             submitted: cell(Column::Submitted).to_owned(),
             line: row.line,
-            folder: cell(Column::Folder).to_owned(),
+            folder,
             name,
             keys,
         })
     }
+
+    /// Returns whether this is Canvas's row with the maximum points.
+    fn is_maximum_row(&self) -> bool {
+        self.number.is_empty() && self.login.is_empty() && self.has_name_among(&MAXIMUM_ROWS)
+    }
+
+    /// Returns whether this is the account with which a teacher tries the course in Canvas or Blackboard.
+    fn is_preview_account(&self, columns: &Columns, row: &Row) -> bool {
+        /// The end of its login in Blackboard, and the length of the hash that is its login in Canvas.
+        const BLACKBOARD: &str = "_previewuser";
+        const HASH_DIGITS: usize = 40;
+        let is_hash = self.login.len() == HASH_DIGITS && self.login.bytes().all(|byte| byte.is_ascii_hexdigit());
+        let is_enrolled = !self.number.is_empty() && self.number != whole(columns.cell(Column::CanvasId, row));
+        let is_in_canvas = columns.has(Column::CanvasId) && (is_hash || self.has_name_among(&TEST_STUDENTS));
+        self.login.ends_with(BLACKBOARD) || is_in_canvas && !is_enrolled
+    }
+
+    fn has_name_among(&self, names: &[&str]) -> bool {
+        names.iter().filter_map(|name| keys::sorted_words(name)).any(|key| self.keys.contains(&key))
+    }
 }
 
-/// Returns the names that each folder's student can have in a roster, the most precise one first: the folder's name, and the name without a
-/// beginning that all folders have, because `gh classroom clone` calls them `gossip-ada` and `gossip-bob`.
-fn names(folders: &[String]) -> Vec<Vec<String>> {
-    let folders: Vec<String> = folders.iter().map(|folder| folder.to_lowercase()).collect();
-    let is_shared = |start: &str| folders.len() > 1 && folders.iter().all(|folder| folder.starts_with(start));
-    let names = |folder: &String| {
-        let mut names = vec![folder.clone()];
-        let ends = folder.match_indices('-').map(|(index, _)| index + 1);
-        names.extend(ends.take_while(|&end| is_shared(&folder[..end])).map(|end| folder[end..].to_owned()));
-        // Moodle calls a folder `Ada Lovelace_123_assignsubmission_file`, and the student "Participant 123".
-        if let Some((name, number)) =
-            folder.split_once("_assignsubmission").and_then(|(start, _)| start.rsplit_once('_'))
-        {
-            names.extend([format!("participant {number}"), name.to_owned()]);
-        }
-        names
-    };
-    folders.iter().map(names).collect()
+/// The names of Canvas's rows that are no students.
+const MAXIMUM_ROWS: [&str; 6] = [
+    "Points Possible",
+    "Mögliche Punkte",
+    "Points possibles",
+    "Puntos posibles",
+    "Punti possibili",
+    "Pontos possíveis",
+];
+const TEST_STUDENTS: [&str; 6] =
+    ["Test Student", "Teststudent", "Testteilnehmer", "Étudiant test", "Estudiante de prueba", "Studente di prova"];
+
+/// Returns a whole number without the decimal place that some programs write.
+fn whole(number: &str) -> &str {
+    number.strip_suffix(".0").unwrap_or(number)
 }
 
 #[cfg(test)]

@@ -24,30 +24,31 @@ pub(super) const FORM: &str = "write it as 2026-11-02 23:59, or 2026-11-02 23:59
 
 /// A date and a time of day. The year has four digits, so it is recognized in every order.
 static FORMS: LazyLock<[Regex; 4]> = LazyLock::new(|| {
-    const TIME: &str = r"(?:(?:,|\s|T|at|um)*(?P<hour>\d{1,2}):(?P<minute>\d\d)(?::(?P<second>\d\d)(?:[.,]\d+)?)?(?:\s*(?P<half>[AaPp])\.?[Mm]\.?)?(?:\s*(?:Uhr|(?P<zone>Z|UTC|GMT|[+-]\d\d:?\d\d)))?)?";
-    let form = |date: &str| Regex::new(&format!(r"^(?:\pL+\.?,?\s+)?{date}{TIME}$")).expect("the pattern is valid");
+    const TIME: &str = r"(?:(?:,|\s|T|at|um|om|à|às|alle|a las)*(?P<hour>\d{1,2}):(?P<minute>\d\d)(?::(?P<second>\d\d)(?:[.,]\d+)?)?(?:\s*(?P<half>[AaPp])\.?[Mm]\.?)?(?:\s*(?:Uhr|(?P<zone>Z|UTC|GMT|[+-]\d\d:?\d\d)))?)?";
+    let form =
+        |date: &str| Regex::new(&format!(r"^(?:[\pL-]+\.?,?\s+)?{date}{TIME}$")).expect("the pattern is valid");
     [
         form(r"(?P<year>\d{4})[-/.](?P<month>\d{1,2})[-/.](?P<day>\d{1,2})"),
         form(r"(?P<first>\d{1,2})(?P<sign>[-/.])(?P<other>\d{1,2})[-/.](?P<year>\d{4})"),
-        form(r"(?P<day>\d{1,2})\.?[\s-]+(?P<name>\pL{3,})\.?,?[\s-]+(?P<year>\d{4})"),
+        form(r"(?P<day>\d{1,2})(?:\.|er)?[\s-]+(?:de\s+)?(?P<name>\pL{3,})\.?,?[\s-]+(?:del?\s+)?(?P<year>\d{4})"),
         form(r"(?P<name>\pL{3,})\.?\s+(?P<day>\d{1,2}),?\s+(?P<year>\d{4})"),
     ]
 });
 
-/// The beginnings of the names of months in English and German.
+/// The beginnings of the names of months in English, German, French, Spanish, Italian, Portuguese and Dutch.
 const MONTHS: [&[&str]; 12] = [
-    &["jan", "jän"],
-    &["feb"],
-    &["mar", "mär"],
-    &["apr"],
-    &["may", "mai"],
-    &["jun"],
-    &["jul"],
-    &["aug"],
-    &["sep"],
-    &["oct", "okt"],
+    &["jan", "jän", "ene", "gen"],
+    &["feb", "fév", "fev"],
+    &["mar", "mär", "maa", "mrt"],
+    &["apr", "avr", "abr"],
+    &["may", "mai", "mag", "mei"],
+    &["jun", "juin", "giu"],
+    &["jul", "juil", "lug"],
+    &["aug", "aoû", "aou", "ago"],
+    &["sep", "set"],
+    &["oct", "okt", "ott", "out"],
     &["nov"],
-    &["dec", "dez"],
+    &["dec", "dez", "déc", "dic"],
 ];
 
 impl Moment {
@@ -114,6 +115,10 @@ mod tests {
             "2-Nov-2026 23:59",
             "2026-11-02 23:59:00.123 UTC",
             "02/11/2026 23:59",
+            "lundi 2 novembre 2026, 23:59",
+            "lunes, 2 de noviembre de 2026, 23:59",
+            "segunda-feira, 2 nov. 2026 às 23:59",
+            "lunedì, 2 novembre 2026, 23:59",
         ];
         for text in same {
             assert_eq!(Moment::read(text, Order::DayFirst).map(|moment| moment.seconds), Some(SECONDS), "{text}");

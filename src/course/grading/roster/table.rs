@@ -3,6 +3,7 @@
 //!
 //! We do not use a CSV library, because a quote that is never closed must be an error here: the rest of the class would be in one cell.
 
+use super::keys;
 use pessimist_node::SortedMap;
 use pessimist_trace::internal::{decoded_leniently, with_line_feeds};
 
@@ -95,11 +96,18 @@ pub(super) enum Column {
     FirstName,
     LastName,
     Submitted,
+    /// Gradescope's number of the submission.
+    SubmissionId,
+    /// Canvas's own number of the student, which is part of the folder's name.
+    CanvasId,
 }
 
-/// The headings of each column, in small letters and without other signs. If a roster has several of them, the first one counts.
-const HEADINGS: [(Column, &[&str]); 8] = [
-    (Column::Folder, &["folder", "submission", "repository", "studentrepositoryname", "ordner", "abgabe"]),
+/// The headings of each column, in small letters, without accents and other signs. If a roster has several of them, the first one counts.
+const HEADINGS: [(Column, &[&str]); 9] = [
+    (
+        Column::Folder,
+        &["folder", "submission", "repository", "studentrepositoryname", "ordner", "abgabe", "dossier", "carpeta"],
+    ),
     (
         Column::Login,
         &[
@@ -111,8 +119,15 @@ const HEADINGS: [(Column, &[&str]); 8] = [
             "sisloginid",
             "account",
             "benutzername",
+            "anmeldename",
             "kennung",
             "benutzerkennung",
+            "nomdutilisateur",
+            "nombredeusuario",
+            "nomeutente",
+            "nomedeusuario",
+            "nomedeutilizador",
+            "gebruikersnaam",
         ],
     ),
     (
@@ -128,17 +143,87 @@ const HEADINGS: [(Column, &[&str]); 8] = [
             "sid",
             "studentid",
             "idnumber",
+            "idnummer",
+            "teilnehmerid",
+            "numerodidentification",
+            "numeroetudiant",
+            "codeetudiant",
+            "numerodeid",
+            "iddeestudiante",
+            "iddelestudiante",
+            "matricola",
+            "codiceidentificativo",
+            "numerodeidentificacao",
+            "studentnummer",
             "rosteridentifier",
             "orgdefinedid",
             "identifier",
             "id",
             "nummer",
+            "identifiant",
+            "identificador",
+            "identificativo",
+            "identificatie",
         ],
     ),
-    (Column::Mail, &["email", "emailaddress", "mail", "emailadresse", "emailadress"]),
-    (Column::Name, &["name", "fullname", "studentname", "student", "vollständigername", "vollername"]),
-    (Column::FirstName, &["firstname", "givenname", "vorname", "forename"]),
-    (Column::LastName, &["lastname", "surname", "familyname", "nachname", "familienname"]),
+    (
+        Column::Mail,
+        &[
+            "email",
+            "emailaddress",
+            "mail",
+            "emailadresse",
+            "emailadress",
+            "emailadres",
+            "adressedecourriel",
+            "courriel",
+            "direcciondecorreo",
+            "correoelectronico",
+            "indirizzoemail",
+            "enderecodeemail",
+        ],
+    ),
+    (
+        Column::Name,
+        &[
+            "name",
+            "fullname",
+            "studentname",
+            "student",
+            "vollstandigername",
+            "vollername",
+            "nomcomplet",
+            "nombrecompleto",
+            "nomecompleto",
+            "volledigenaam",
+            "nom",
+            "nombre",
+            "nome",
+            "naam",
+            "etudiant",
+            "estudiante",
+            "studente",
+            "aluno",
+        ],
+    ),
+    (Column::FirstName, &["firstname", "givenname", "vorname", "forename", "prenom", "voornaam"]),
+    (
+        Column::LastName,
+        &[
+            "lastname",
+            "surname",
+            "familyname",
+            "nachname",
+            "familienname",
+            "nomdefamille",
+            "apellidos",
+            "apellido",
+            "cognome",
+            "sobrenome",
+            "apelido",
+            "achternaam",
+        ],
+    ),
     (
         Column::Submitted,
         &[
@@ -154,10 +239,22 @@ const HEADINGS: [(Column, &[&str]); 8] = [
             "abgegebenam",
             "abgabezeit",
             "abgabedatum",
-            "zuletztgeändertabgabe",
+            "zuletztgeandertabgabe",
+            "dernieremodificationtravailremis",
+            "ultimamodificacionentrega",
+            "ultimamodificacionenvio",
+            "ultimamodificaconsegna",
+            "ultimamodificacaoenvio",
+            "laatstewijziginginzending",
+            "laatstgewijzigdinzending",
         ],
     ),
+    (Column::SubmissionId, &["submissionid"]),
 ];
+
+/// The word in Canvas's headings for the university's own system, in all languages, and the words that mark the login among these headings.
+const CANVAS_WORD: &str = "sis";
+const LOGIN_WORDS: [&str; 6] = ["login", "anmelde", "connexion", "sesion", "accesso", "aanmeld"];
 
 /// Maximum number of rows above the headings, such as a title.
 const ABOVE: usize = 20;
@@ -169,6 +266,8 @@ pub(super) struct Columns {
     indices: SortedMap<Column, usize>,
     /// The columns whose cells can be the name of a student's folder.
     identifying: Vec<usize>,
+    /// The columns with a number of any system.
+    numbers: Vec<usize>,
 }
 
 impl Columns {
@@ -181,18 +280,41 @@ impl Columns {
     }
 
     fn read(row: usize, headings: &Row) -> Columns {
-        let words = |cell: &String| cell.to_lowercase().chars().filter(|letter| letter.is_alphanumeric()).collect();
-        let words: Vec<String> = headings.cells.iter().map(words).collect();
+        let split: Vec<Vec<String>> = headings.cells.iter().map(|cell| keys::words(cell)).collect();
+        let canvas_heading = |words: &Vec<String>| {
+            let is_login = LOGIN_WORDS.iter().any(|login| words.concat().contains(login));
+            words.iter().any(|word| word == CANVAS_WORD).then(|| if is_login { "sisloginid" } else { "sisuserid" })
+        };
+        let is_canvas = split.iter().any(|words| canvas_heading(words).is_some());
+        let words: Vec<String> =
+            split.iter().map(|it| canvas_heading(it).map_or_else(|| it.concat(), str::to_owned)).collect();
         let mut columns = Columns { row, ..Columns::default() };
         for (column, known) in HEADINGS {
             let mut indices =
                 known.iter().filter_map(|heading| words.iter().position(|word| word == heading)).peekable();
             columns.indices.extend(indices.peek().map(|&index| (column, index)));
+            if column == Column::Number {
+                columns.numbers.extend(indices.clone());
+            }
             if matches!(column, Column::Login | Column::Number | Column::Mail | Column::Name) {
                 columns.identifying.extend(indices);
             }
         }
+        if let Some(index) = words.iter().position(|word| word == "id").filter(|_| is_canvas) {
+            columns.indices.insert(Column::CanvasId, index);
+            // Canvas begins with the name, whatever its heading is.
+            if index == 1
+                && !columns.indices.contains_key(&Column::Name)
+                && !columns.indices.contains_key(&Column::LastName)
+            {
+                columns.indices.insert(Column::Name, 0);
+            }
+        }
         columns
+    }
+
+    pub(super) fn has(&self, column: Column) -> bool {
+        self.indices.contains_key(&column)
     }
 
     fn identifies(&self) -> bool {
@@ -203,22 +325,34 @@ impl Columns {
         self.indices.len()
     }
 
-    /// Returns a cell; empty if the row does not have it.
+    /// Returns a cell; empty if the row does not have it, or has a dash for it, as Moodle writes.
     pub(super) fn cell<'a>(&self, column: Column, row: &'a Row) -> &'a str {
-        self.indices.get(&column).and_then(|&index| row.cells.get(index)).map_or("", String::as_str)
+        self.indices
+            .get(&column)
+            .and_then(|&index| row.cells.get(index))
+            .filter(|cell| !is_blank(cell))
+            .map_or("", String::as_str)
+    }
+
+    pub(super) fn numbers<'a>(&self, row: &'a Row) -> impl Iterator<Item = &'a str> {
+        self.numbers.iter().filter_map(|&index| row.cells.get(index)).map(String::as_str)
     }
 
     /// Returns the cells of a row that can name the student's folder.
     pub(super) fn identifying<'a>(&self, row: &'a Row) -> impl Iterator<Item = &'a str> {
         let cells = self.identifying.iter().filter_map(|&index| row.cells.get(index));
-        cells.map(String::as_str).filter(|cell| !cell.is_empty()).collect::<Vec<_>>().into_iter()
+        cells.map(String::as_str).filter(|cell| !is_blank(cell)).collect::<Vec<_>>().into_iter()
     }
+}
+
+fn is_blank(cell: &str) -> bool {
+    ["", "-", "–", "—"].contains(&cell)
 }
 
 /// Returns the error for a file without known headings.
 pub(super) fn missing_headings() -> String {
     let first = |(_, names): &(Column, &[&'static str])| names[0];
-    let known: Vec<&str> = HEADINGS.iter().map(first).collect();
+    let known: Vec<&str> = HEADINGS.iter().filter(|(column, _)| *column != Column::SubmissionId).map(first).collect();
     format!("expected a table with headings in its first row, such as: {}", known.join(", "))
 }
 

@@ -1,0 +1,143 @@
+//! Reads everything that a grading needs before it starts: the submissions, the assignment, the roster and the points for memos.
+
+use super::Grade;
+use crate::error::CliError;
+use crate::files::source;
+use crate::output::message;
+use pessimist_course::assignments::{self, Assignment};
+use pessimist_course::grading::{Class, LateRule, Roster};
+use pessimist_course::internal::{GRADESCOPE_METADATA, HandedIn, Submission, Unmarked, add_gradescope, add_unmarked};
+use pessimist_course::{Sources, memo};
+use pessimist_trace::internal::decoded_leniently;
+use pessimist_trace::shown;
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+
+/// Maximum size of a list in MiB: our choice. Gradescope's has the results of all attempts.
+const LARGEST_LIST: u64 = 256;
+
+pub(super) struct Inputs {
+    /// The folder of the class.
+    pub folder: PathBuf,
+    pub assignment: &'static Assignment,
+    pub submissions: Vec<Submission>,
+    pub unmarked: Vec<Unmarked>,
+    /// The students; `None` without a roster.
+    pub class: Option<Class>,
+}
+
+impl Inputs {
+    pub fn read(grade: &Grade, sources: Option<&Sources>) -> Result<Inputs, CliError> {
+        let found = find(grade)?;
+        if found.is_empty() {
+            return Err(nothing_to_grade(&found.folder, &found.unmarked));
+        }
+        let (folder, assignment) = (found.folder.clone(), assignment(grade, &found)?);
+        let (submissions, unmarked) = found.read(assignment, sources);
+        if submissions.is_empty() {
+            return Err(nothing_to_grade(&folder, &unmarked));
+        }
+        for unmarked in &unmarked {
+            message!("warning: {}", describe(unmarked));
+        }
+        let mut inputs = Inputs { folder, assignment, submissions, unmarked, class: None };
+        inputs.class = inputs.read_class(grade)?;
+        Ok(inputs)
+    }
+
+    /// Returns the names of the submissions, and then those that are not marked.
+    pub fn names(&self) -> Vec<String> {
+        self.submissions.iter().map(|it| &it.name).chain(self.unmarked.iter().map(|it| &it.name)).cloned().collect()
+    }
+
+    fn read_class(&self, grade: &Grade) -> Result<Option<Class>, CliError> {
+        let metadata = Some(self.folder.join(GRADESCOPE_METADATA)).filter(|path| path.is_file());
+        let Some(path) = grade.roster.as_ref().or(metadata.as_ref()) else { return Ok(None) };
+        let name = source::called(path);
+        let wrong = |why: String| CliError::wrong(format!("{name}, {why}"));
+        let mut roster = read_roster(path)?;
+        if let Some(metadata) = metadata.as_ref().filter(|_| grade.roster.is_some()) {
+            add_gradescope(&mut roster, &read_roster(metadata)?).map_err(wrong)?;
+        }
+        for note in &roster.notes {
+            message!("note: {name}, {note}");
+        }
+        let names = self.names();
+        let folders = &names[..self.submissions.len()];
+        if roster.folders(folders).map_err(wrong)?.iter().all(Option::is_none) {
+            return Err(CliError::wrong(format!(
+                "no student of {name} has a submission, so no marks were written\n\
+                 The first student is {:?}, and the first folder is {:?}.\n\
+                 Check that this is the roster of this class, or add a column \"folder\" that has the folder of each student.",
+                roster.students[0].label(),
+                folders[0]
+            )));
+        }
+        let rule = grade.deadline.map(|deadline| LateRule {
+            deadline,
+            points_a_day: grade.late_points,
+            free_days: grade.free_days,
+            last_day: grade.last_day,
+        });
+        let mut class = Class::new(roster, folders, rule).map_err(wrong)?;
+        let unlisted: Vec<&str> =
+            class.unlisted(folders.len()).into_iter().map(|index| &folders[index][..]).collect();
+        if !unlisted.is_empty() {
+            message!("note: {name} has no row for these folders: {}", shown(&unlisted.join(", ")));
+        }
+        add_unmarked(&mut class, &names, folders.len());
+        Ok(Some(class))
+    }
+}
+
+fn find(grade: &Grade) -> Result<HandedIn, CliError> {
+    let name = grade.folder.display();
+    if !grade.folder.is_dir() {
+        return Err(CliError::wrong(match grade.folder.exists() {
+            true => {
+                format!("{name} is a file; expected a folder\nIf it is an archive, unpack it and name its folder.")
+            }
+            false => format!("there is no folder {name}"),
+        }));
+    }
+    let outputs = grade.reports.iter().chain(&grade.work).filter_map(|folder| folder.canonicalize().ok());
+    HandedIn::find(&grade.folder, &outputs.collect::<Vec<_>>()).map_err(|error| CliError::unreadable(name, error))
+}
+
+fn describe(unmarked: &Unmarked) -> String {
+    shown(&format!("{} is not marked: {}", unmarked.name, unmarked.why)).to_string()
+}
+
+fn nothing_to_grade(folder: &Path, unmarked: &[Unmarked]) -> CliError {
+    let reasons: String = unmarked.iter().map(|unmarked| format!("\n  {}", describe(unmarked))).collect();
+    CliError::wrong(format!(
+        "{} contains no submission that can be graded{reasons}\n\
+         expected a folder made by pessimist new (with src/lib.rs, main.py, main.mjs, main.go or Main.java), or a folder of such folders",
+        folder.display()
+    ))
+}
+
+/// Returns the assignment: from the option, or the one that most submissions name in their Cargo.toml or pessimist.toml.
+fn assignment(grade: &Grade, found: &HandedIn) -> Result<&'static Assignment, CliError> {
+    let known = || assignments::ALL.iter().map(|assignment| assignment.name).collect::<Vec<_>>().join(" ");
+    let named = found.named_assignments();
+    let majority = named.iter().find(|(_, count)| **count * 2 > named.values().sum()).map(|(name, _)| *name);
+    let name = grade.assignment.as_deref().or(majority).ok_or_else(|| {
+        let names: Vec<&str> = named.keys().copied().collect();
+        let why =
+            if names.is_empty() { String::new() } else { format!("the submissions name {}; ", names.join(" and ")) };
+        CliError::usage(format!("{why}choose an assignment with --assignment NAME\naccepted: {}", known()))
+    })?;
+    assignments::find(name)
+        .ok_or_else(|| CliError::usage(format!("there is no assignment {name:?}\naccepted: {}", known())))
+}
+
+fn read_roster(path: &Path) -> Result<Roster, CliError> {
+    let bytes = source::read(path, "a roster", LARGEST_LIST)?;
+    Roster::read(&bytes).map_err(|why| CliError::wrong(format!("{}, {why}", source::called(path))))
+}
+
+pub(super) fn read_memos(path: &Path) -> Result<BTreeMap<String, u32>, CliError> {
+    let text = decoded_leniently(&source::read(path, "a list of points", LARGEST_LIST)?);
+    memo::read_points(&text).map_err(|why| CliError::wrong(format!("{}, {why}", source::called(path))))
+}

@@ -1,0 +1,76 @@
+//! The folder that `--reports` names.
+
+use crate::error::CliError;
+use crate::files::sink::{try_writing, write_file};
+use crate::output::{counted, print};
+use pessimist_course::Sources;
+use pessimist_course::assignments::Assignment;
+use pessimist_course::grading::{Gradebook, Marked, name_of, rust_files};
+use pessimist_course::internal::{Starters, is_program, program_sources};
+use pessimist_course::similarity::{SourceText, compare};
+use pessimist_course::starter_crate::{self, Source};
+use std::fs;
+use std::path::{Path, PathBuf};
+
+const SIMILAR: &str = "similar.txt";
+
+/// Tries the place of each file before grading, so that a mistake in a path does not cost the time of a grading.
+pub(super) fn try_reports(folder: &Path, assignment: &Assignment, names: &[String]) -> Result<(), CliError> {
+    let blank = names.iter().map(|name| Marked { name: name.clone(), ..Marked::default() }).collect();
+    let paths = Gradebook::new(assignment, blank).reports(',').into_iter().map(|report| report.path);
+    paths.chain([SIMILAR.to_owned()]).try_for_each(|path| try_writing(Some(&with_folder(folder.join(path))?)))
+}
+
+/// Creates the folder of a file, and returns the file's path.
+fn with_folder(path: PathBuf) -> Result<PathBuf, CliError> {
+    let folder = path.parent().unwrap_or(&path);
+    fs::create_dir_all(folder)
+        .map_err(|error| CliError::wrong(format!("{} cannot be created: {error}", folder.display())))?;
+    Ok(path)
+}
+
+/// Writes the grades in all formats and the list of similar submissions, and lists the files.
+pub(super) fn write_reports(
+    folder: &Path,
+    book: &Gradebook<'_>,
+    separator: char,
+    submissions: &[PathBuf],
+    carried: Option<&Sources>,
+) -> Result<(), CliError> {
+    let write = |path: &str, text: &str| write_file(&with_folder(folder.join(path))?, text);
+    for report in book.reports(separator) {
+        write(&report.path, &report.text)?;
+    }
+    let starter = starter_crate::files(book.assignment, &Source::Version(String::new()));
+    let mut starter: Vec<SourceText> = starter.into_iter().filter(|(path, _)| path.ends_with(".rs")).collect();
+    starter.extend(carried.map_or(Vec::new(), |carried| Starters(carried).given_code(book.assignment)));
+    let sources: Vec<Vec<SourceText>> = submissions.iter().map(|submission| sources(submission)).collect();
+    let names: Vec<String> = submissions.iter().map(|submission| name_of(submission)).collect();
+    let similarity = compare(&starter, &sources);
+    write(SIMILAR, &similarity.as_text(&names, &sources))?;
+    let similar = counted((similarity.pairs.len() + similarity.others) as u64, "pair");
+    print(&format!(
+        "{} graded; in {}:\n\n\
+         marks.txt, .md     for people\n\
+         marks.csv          for spreadsheets\n\
+         marks.json, .xml   for programs and build servers\n\
+         feedback/          a page for each student, without anything about others\n\
+         gradescope/        results.json for each submission\n\
+         github-classroom.csv\n\
+         similar.txt        {similar} of similar submissions, for you to judge",
+        counted(submissions.len() as u64, "submission"),
+        folder.display()
+    ))
+}
+
+/// Returns the sources of a submission. Files that cannot be read do not count; grading reports them.
+fn sources(submission: &Path) -> Vec<SourceText> {
+    if is_program(submission) {
+        return program_sources(submission).map_or(Vec::new(), |(_, sources)| sources);
+    }
+    let read = |path: PathBuf| {
+        let within = path.strip_prefix(submission).unwrap_or(&path).display().to_string();
+        Some((within, String::from_utf8_lossy(&fs::read(&path).ok()?).into_owned()))
+    };
+    rust_files(&submission.join("src")).unwrap_or_default().into_iter().filter_map(read).collect()
+}

@@ -1,0 +1,133 @@
+//! Saves the marks of each submission as soon as they are known, so that an interrupted grading can continue.
+//!
+//! A file begins with a keyed hash of the submission and its marks. The key is derived from the secret, the assignment, the options and
+//! the program, and is stored nowhere. So a file counts only if none of these has changed, and writing one needs the secret.
+
+use super::examiner::{Case, Caught};
+use super::gradebook::{Marked, Outcome, Part};
+use super::grader::{Grader, NO_ANSWER};
+use super::memo;
+use super::oral_exam::Question;
+use super::scratch::private_folder;
+use super::submissions::Submission;
+use pessimist_explore::internal::replace_file;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use std::path::{Path, PathBuf};
+use std::{fs, io};
+
+pub struct PartialMarks<'a> {
+    grader: &'a Grader<'a>,
+    folder: PathBuf,
+    /// The folder of the class, so that two classes with the same names keep their own files.
+    class: String,
+    key: [u8; 32],
+}
+
+#[derive(Serialize, Deserialize)]
+struct Saved {
+    outcomes: Vec<SavedOutcome>,
+    /// The name, the points, the maximum and the reason of each part.
+    parts: Vec<(String, u32, u32, String)>,
+    notes: Vec<String>,
+    questions: Vec<Question>,
+}
+
+#[derive(Serialize, Deserialize)]
+enum SavedOutcome {
+    Passed,
+    Failed(String),
+    Endless(u64),
+}
+
+impl<'a> PartialMarks<'a> {
+    /// Fails if the running program cannot be read.
+    pub fn open(grader: &'a Grader<'a>, folder: PathBuf, class: &Path) -> io::Result<Self> {
+        let Grader { assignment, secret, patience, has_cases, is_viva, .. } = grader;
+        let cargo = std::env::var("CARGO").ok();
+        let mut hasher = blake3::Hasher::new_derive_key("pessimist partial marks 1");
+        hasher.update(json!([secret, assignment.name, patience, has_cases, is_viva, cargo]).to_string().as_bytes());
+        io::copy(
+            &mut io::BufReader::with_capacity(1 << 20, fs::File::open(std::env::current_exe()?)?),
+            &mut Writer(&mut hasher),
+        )?;
+        Ok(PartialMarks { grader, folder, class: class.display().to_string(), key: hasher.finalize().into() })
+    }
+
+    /// Returns the marks that an earlier grading has saved for exactly this submission.
+    pub fn load(&self, submission: &Submission) -> Option<Marked> {
+        let text = fs::read_to_string(self.path(submission)).ok()?;
+        let (seal, marks) = text.split_once('\n')?;
+        if blake3::Hash::from_hex(seal).ok()? != self.seal(submission, marks) {
+            return None;
+        }
+        let Saved { outcomes, parts, notes, questions } = serde_json::from_str(marks).ok()?;
+        let outcome = |outcome| match outcome {
+            SavedOutcome::Passed => Outcome::Passed,
+            SavedOutcome::Failed(found) => Outcome::Failed(found),
+            SavedOutcome::Endless(seconds) => Outcome::Endless(seconds),
+        };
+        let names = [Caught::default().marked().name, Case::part().name, memo::PART];
+        let part = |(name, points, of, said): (String, _, _, _)| {
+            Some(Part { name: names.into_iter().find(|known| *known == name)?, points, of, said })
+        };
+        Some(Marked {
+            name: submission.name.clone(),
+            outcomes: outcomes.into_iter().map(outcome).collect(),
+            parts: parts.into_iter().map(part).collect::<Option<_>>()?,
+            notes,
+            questions,
+        })
+    }
+
+    /// Saves marks. Marks with a failed build or a process without a result are not saved, because the cause can
+    /// be Ctrl-C or a full disk.
+    pub fn save(&self, submission: &Submission, marked: &Marked) -> io::Result<()> {
+        let outcome = |outcome: &Outcome| match outcome {
+            Outcome::Passed => Some(SavedOutcome::Passed),
+            Outcome::Failed(found) => Some(SavedOutcome::Failed(found.clone())),
+            Outcome::Endless(seconds) => Some(SavedOutcome::Endless(*seconds)),
+            Outcome::Void(_) => None,
+        };
+        let outcomes: Vec<_> = marked.outcomes.iter().map(outcome).collect::<Option<_>>().unwrap_or_default();
+        if outcomes.is_empty() || marked.parts.iter().any(|part| part.said == NO_ANSWER) {
+            return Ok(());
+        }
+        let parts = marked.parts.iter().map(|it| (it.name.to_owned(), it.points, it.of, it.said.clone())).collect();
+        let saved = Saved { outcomes, parts, notes: marked.notes.clone(), questions: marked.questions.clone() };
+        let marks = json!(saved).to_string();
+        private_folder().recursive(true).create(&self.folder)?;
+        replace_file(&self.path(submission), format!("{}\n{marks}", self.seal(submission, &marks)))
+    }
+
+    /// Deletes the files of these submissions, and the folder if it is then empty.
+    pub fn remove(&self, submissions: &[Submission]) {
+        for submission in submissions {
+            let _ = fs::remove_file(self.path(submission));
+        }
+        let _ = fs::remove_dir(&self.folder);
+    }
+
+    fn path(&self, submission: &Submission) -> PathBuf {
+        let name = json!([self.class, self.grader.assignment.name, submission.name]).to_string();
+        self.folder.join(&blake3::hash(name.as_bytes()).to_hex()[..32])
+    }
+
+    fn seal(&self, submission: &Submission, marks: &str) -> blake3::Hash {
+        let memo = self.grader.memos.as_ref().map(|points| [points.get(&submission.name)]);
+        blake3::keyed_hash(&self.key, json!([submission.name, submission.files, memo, marks]).to_string().as_bytes())
+    }
+}
+
+struct Writer<'a>(&'a mut blake3::Hasher);
+
+impl io::Write for Writer<'_> {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        self.0.update(bytes);
+        Ok(bytes.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
+    }
+}

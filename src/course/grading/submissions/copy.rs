@@ -1,0 +1,194 @@
+//! Finds the copies of an assignment in a student's folder, and reads the files that grading uses.
+
+use super::listing::{Listing, split, without_end};
+use crate::grading::{CASE, memo};
+use crate::programs::folder::SETTINGS;
+use pessimist_program::Language;
+use regex::Regex;
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
+use std::sync::LazyLock;
+
+const LIBRARY: &str = "src/lib.rs";
+const MANIFEST: &str = "Cargo.toml";
+
+static MODULE: LazyLock<Regex> = LazyLock::new(|| Regex::new(r"\bmod\s+(?:r#)?(\w+)").expect("the pattern is valid"));
+static IMPORT: LazyLock<Regex> =
+    LazyLock::new(|| Regex::new(r"(?m)^\s*(?:import|from)\b.*").expect("the pattern is valid"));
+static ASSIGNMENT: LazyLock<Regex> = LazyLock::new(|| {
+    Regex::new(r#"(?m)(?:^|[.{,])\s*["']?assignment["']?\s*=\s*["'“”„‘’]?\s*([\w-]+)"#).expect("the pattern is valid")
+});
+
+/// The place of a crate or a program in a student's folder.
+#[derive(Clone, Debug)]
+pub(super) struct Place {
+    /// Its folder, including the last `/`; empty for the student's folder itself.
+    pub root: String,
+    /// The path of `lib.rs` or of the main file.
+    pub main: String,
+    /// `None` for Rust.
+    language: Option<Language>,
+    /// Whether it has the layout that `new` writes. A main file alone can also be a script.
+    pub is_complete: bool,
+    /// The assignment that its Cargo.toml or pessimist.toml names.
+    pub assignment: Option<String>,
+}
+
+/// The files of a copy, under the paths that `new` gives them and with line feeds.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Content {
+    pub files: BTreeMap<String, String>,
+    pub notes: Vec<String>,
+}
+
+pub(super) fn places(listing: &Listing) -> Vec<Place> {
+    let all: Vec<Place> = listing.files.keys().filter_map(|path| Place::from_main_file(listing, path)).collect();
+    // A main file within a crate, or below another main file, is a script or a module.
+    let is_part = |place: &Place| {
+        let is_above = |outer: &Place| outer.root.len() < place.root.len() && place.root.starts_with(&outer.root);
+        let is_its_crate = |other: &Place| other.root == place.root && other.is_whole_crate();
+        !place.is_complete && all.iter().any(is_above) || !place.is_whole_crate() && all.iter().any(is_its_crate)
+    };
+    all.iter().filter(|place| !is_part(place)).cloned().collect()
+}
+
+impl Place {
+    fn from_main_file(listing: &Listing, path: &str) -> Option<Place> {
+        let (folder, name) = split(path);
+        let language = Language::ALL.iter().copied().find(|it| it.main_file().eq_ignore_ascii_case(name));
+        if language.is_none() && !name.eq_ignore_ascii_case(split(LIBRARY).1) {
+            return None;
+        }
+        let crate_root = without_end(path, LIBRARY).filter(|root| root.is_empty() || root.ends_with('/'));
+        let root = crate_root.unwrap_or(folder);
+        let settings = listing.find(&format!("{root}{}", if language.is_some() { SETTINGS } else { MANIFEST }));
+        let text = settings.and_then(|path| listing.text(path).ok()).unwrap_or_default();
+        let mut settings_lines = text.lines().filter(|line| !line.trim_start().starts_with('#'));
+        Some(Place {
+            root: root.to_owned(),
+            main: path.to_owned(),
+            language,
+            is_complete: crate_root.is_some() || settings.is_some(),
+            assignment: settings_lines.find_map(|line| Some(ASSIGNMENT.captures(line)?[1].to_owned())),
+        })
+    }
+
+    fn is_whole_crate(&self) -> bool {
+        self.language.is_none() && self.is_complete
+    }
+
+    /// Reads the copy. Fails if a file is unreadable without which it cannot run.
+    pub fn read(&self, listing: &Listing) -> Result<Content, String> {
+        let mut content = Content::default();
+        let main = listing.text(&self.main)?;
+        match self.language {
+            None => self.read_crate(listing, main, &mut content)?,
+            Some(language) => self.read_program(listing, language, main, &mut content)?,
+        }
+        for (path, within) in listing.below(&self.root) {
+            let (folder, name) = split(within);
+            // A system that takes single files loses the folders.
+            let is_flat = folder.is_empty() && self.language.is_none() && split(&self.main).0 == self.root;
+            if let Some(stem) =
+                without_end(name, ".ron").filter(|_| is_flat || folder.eq_ignore_ascii_case("scenarios/"))
+            {
+                content.add(listing, path, format!("scenarios/{stem}.ron"));
+            }
+        }
+        for name in [memo::FILE, CASE] {
+            let beside = listing.find(&format!("{}{name}", self.root));
+            if let Some(path) = beside.or_else(|| listing.find(name)) {
+                content.add(listing, path, name.to_owned());
+            }
+        }
+        Ok(content)
+    }
+
+    /// Reads `lib.rs` and its modules. Other files cannot be compiled, so they cost nothing.
+    fn read_crate(&self, listing: &Listing, main: String, content: &mut Content) -> Result<(), String> {
+        let sources = listing.below(split(&self.main).0).filter(|(path, _)| *path != self.main);
+        let mut unused: Vec<(&str, &str)> =
+            sources.filter_map(|(path, within)| Some((path, without_end(within, ".rs")?))).collect();
+        unused.retain(|(_, stem)| !["main", "lib"].iter().any(|name| stem.eq_ignore_ascii_case(name)));
+        let (mut modules, mut words) = (BTreeSet::from(["mod".to_owned()]), BTreeSet::new());
+        let mut waiting = vec![(LIBRARY.to_owned(), main)];
+        while let Some((path, text)) = waiting.pop() {
+            modules.extend(MODULE.captures_iter(&text).map(|found| found[1].to_owned()));
+            // A macro can declare a module, whose name is then only a word of the source.
+            words.extend(words_of(&text).map(str::to_owned));
+            content.files.insert(path, text);
+            for (path, stem) in std::mem::take(&mut unused) {
+                let declared = module_path(stem, &modules);
+                let name = declared
+                    .clone()
+                    .or_else(|| stem.split('/').all(|it| words.contains(it)).then(|| stem.to_owned()));
+                let is_shadowed = |name: &String| {
+                    name != stem && listing.files.contains_key(&format!("{}{name}.rs", split(&self.main).0))
+                };
+                match name.filter(|name| !is_shadowed(name)).map(|name| (name, listing.text(path))) {
+                    Some((name, Ok(text))) => waiting.push((format!("src/{name}.rs"), text)),
+                    Some((_, Err(why))) if declared.is_some() => return Err(why),
+                    _ => unused.push((path, stem)),
+                }
+            }
+        }
+        let ignored = |(path, _): &(&str, &str)| format!("{path} is no module of the crate; grading does not use it");
+        content.notes.extend(unused.iter().map(ignored));
+        for name in ["tests/public.rs", "build.rs"] {
+            if let Some(path) = listing.find(&format!("{}{name}", self.root)) {
+                content.add(listing, path, name.to_owned());
+            }
+        }
+        Ok(())
+    }
+
+    fn read_program(
+        &self,
+        listing: &Listing,
+        language: Language,
+        main: String,
+        content: &mut Content,
+    ) -> Result<(), String> {
+        let imported: BTreeSet<&str> = IMPORT.find_iter(&main).flat_map(|line| words_of(line.as_str())).collect();
+        for (path, within) in listing.below(&self.root) {
+            let is_main = Language::ALL.iter().any(|it| it.main_file().eq_ignore_ascii_case(within));
+            if is_main || Language::from_file(Path::new(within)) != Some(language) {
+                continue;
+            }
+            let stem = split(within).1.split('.').next().unwrap_or_default();
+            if imported.contains(stem) && within != language.library().0 {
+                listing.text(path)?;
+            }
+            content.add(listing, path, within.to_owned());
+        }
+        content.files.insert(language.main_file().to_owned(), main);
+        Ok(())
+    }
+
+    /// Returns whether the main file is the skeleton of an assignment, so that the student's work must be elsewhere.
+    pub fn is_untouched(&self, content: &Content, skeletons: &[String]) -> bool {
+        let main = &content.files[self.language.map_or(LIBRARY, |language| language.main_file())];
+        skeletons.iter().any(|skeleton| skeleton.trim() == main.trim())
+    }
+}
+
+impl Content {
+    /// Adds a file that the copy can do without.
+    fn add(&mut self, listing: &Listing, path: &str, name: String) {
+        match listing.text(path) {
+            Ok(text) => drop(self.files.insert(name, text)),
+            Err(why) => self.notes.push(format!("{why}; the rest is graded without it")),
+        }
+    }
+}
+
+/// Returns a path in the spelling of the modules that it consists of; `None` if a name is no module.
+fn module_path(stem: &str, modules: &BTreeSet<String>) -> Option<String> {
+    let spelled = |name: &str| modules.get(name).or_else(|| modules.iter().find(|it| it.eq_ignore_ascii_case(name)));
+    let names: Option<Vec<&str>> = stem.split('/').map(|name| spelled(name).map(String::as_str)).collect();
+    Some(names?.join("/"))
+}
+
+fn words_of(text: &str) -> impl Iterator<Item = &str> {
+    text.split(|letter: char| !letter.is_alphanumeric() && letter != '_')
+}

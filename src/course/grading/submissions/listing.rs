@@ -1,0 +1,115 @@
+//! Lists the files that a student handed in, without those that systems and tools have added.
+
+use crate::programs::folder::read_text;
+use std::collections::{BTreeMap, VecDeque};
+use std::fs;
+use std::path::{Path, PathBuf};
+
+/// Maximum depth of a folder, number of files, and size of a file in bytes: our choice.
+const DEEPEST_FOLDER: usize = 12;
+const MOST_FILES: usize = 50_000;
+const LARGEST_FILE: u64 = 1 << 20;
+
+/// Folders that archivers, file systems and interpreters create.
+const ADDED: [&str; 4] = ["__MACOSX", "__pycache__", "node_modules", "$RECYCLE.BIN"];
+/// Files that mark their folder as the output of cargo, or as an environment of Python.
+const MARKERS: [&str; 3] = ["CACHEDIR.TAG", ".rustc_info.json", "pyvenv.cfg"];
+
+const ARCHIVES: [&str; 9] = [".zip", ".tar.gz", ".tar.xz", ".tar.bz2", ".tgz", ".tar", ".7z", ".rar", ".gz"];
+
+pub(super) struct Listing {
+    pub folder: PathBuf,
+    /// Each file by its path within the folder, with `/` between the names.
+    pub files: BTreeMap<String, PathBuf>,
+    /// A note for each subfolder that was not listed.
+    pub notes: Vec<String>,
+}
+
+impl Listing {
+    pub fn read(folder: &Path) -> Result<Listing, String> {
+        let folder = folder.canonicalize().map_err(|error| format!("it cannot be read: {error}"))?;
+        let mut listing = Listing { folder: folder.clone(), files: BTreeMap::new(), notes: Vec::new() };
+        let mut waiting = VecDeque::from([(String::new(), folder)]);
+        while let Some((within, folder)) = waiting.pop_front() {
+            let entries = match entries(&folder) {
+                Ok(entries) => entries,
+                Err(error) if within.is_empty() => return Err(format!("it cannot be read: {error}")),
+                Err(error) => {
+                    listing.notes.push(format!("{within} cannot be read: {error}"));
+                    continue;
+                }
+            };
+            for (name, path) in entries {
+                // Some archivers of Windows write `lab\src\lib.rs`, which other systems unpack as one name.
+                let name = format!("{within}{}", name.replace('\\', "/"));
+                if name.split('/').any(is_added) {
+                    continue;
+                } else if path.is_symlink() || !path.is_dir() {
+                    listing.files.insert(name, path);
+                } else if name.matches('/').count() >= DEEPEST_FOLDER {
+                    listing.notes.push(format!("{name}/ is not read: it is more than {DEEPEST_FOLDER} folders deep"));
+                } else if !MARKERS.iter().any(|marker| path.join(marker).exists()) {
+                    waiting.push_back((format!("{name}/"), path));
+                }
+            }
+            if listing.files.len() > MOST_FILES {
+                return Err(format!("it has more than {MOST_FILES} files; remove those that are no sources"));
+            }
+        }
+        Ok(listing)
+    }
+
+    /// Returns the path of a file in any case of letters, because Windows and macOS ignore the case. The exact spelling comes first.
+    pub fn find(&self, path: &str) -> Option<&str> {
+        let exact = self.files.get_key_value(path).map(|(path, _)| path);
+        exact.or_else(|| self.files.keys().find(|known| known.eq_ignore_ascii_case(path))).map(String::as_str)
+    }
+
+    /// Iterates over the files below a folder, each with its whole path and the part after `folder`.
+    pub fn below<'a>(&'a self, folder: &'a str) -> impl Iterator<Item = (&'a str, &'a str)> {
+        self.files.keys().filter_map(move |path| Some((path.as_str(), path.strip_prefix(folder)?)))
+    }
+
+    /// Reads a listed file. A link must stay in the student's folder, because it could lead to the teacher's files.
+    pub fn text(&self, path: &str) -> Result<String, String> {
+        let failed = |why: String| format!("{path} cannot be read: {why}");
+        let file = self.files[path].canonicalize().map_err(|error| failed(error.to_string()))?;
+        let about = fs::metadata(&file).map_err(|error| failed(error.to_string()))?;
+        if !file.starts_with(&self.folder) {
+            Err(failed("it is a link to a file outside the submission".to_owned()))
+        } else if !about.is_file() || about.len() > LARGEST_FILE {
+            Err(failed(format!("expected a plain file of at most {} MB", LARGEST_FILE >> 20)))
+        } else {
+            read_text(&file).map_err(|error| failed(error.to_string()))
+        }
+    }
+}
+
+/// Returns the names and paths in a folder, in order.
+pub(super) fn entries(folder: &Path) -> std::io::Result<Vec<(String, PathBuf)>> {
+    let named = |entry: fs::DirEntry| (entry.file_name().to_string_lossy().into_owned(), entry.path());
+    let mut entries = fs::read_dir(folder)?.map(|entry| entry.map(named)).collect::<Result<Vec<_>, _>>()?;
+    entries.sort();
+    Ok(entries)
+}
+
+/// Returns whether a name is no student's work, such as `.git` or the file `._lib.rs` that a Mac adds to an archive.
+pub(super) fn is_added(name: &str) -> bool {
+    name.starts_with('.') || ADDED.contains(&name)
+}
+
+/// Returns the name of an archive without its extension; `None` for other files.
+pub(crate) fn archive_stem(name: &str) -> Option<&str> {
+    ARCHIVES.iter().find_map(|extension| without_end(name, extension))
+}
+
+/// Removes the end of a path, in any case of letters.
+pub(super) fn without_end<'a>(path: &'a str, end: &str) -> Option<&'a str> {
+    let (start, found) = path.split_at_checked(path.len().checked_sub(end.len())?)?;
+    found.eq_ignore_ascii_case(end).then_some(start)
+}
+
+/// Splits a path into its folder, including the last `/`, and its name.
+pub(super) fn split(path: &str) -> (&str, &str) {
+    path.split_at(path.rfind('/').map_or(0, |index| index + 1))
+}

@@ -1,0 +1,267 @@
+//! Finds the submissions in a folder, however they were packed.
+//!
+//! Each submission is read once. Grading sees only a copy with the layout that `new` writes, so the marks belong to exactly the files that
+//! were read. If a folder has no submission or several different ones, it gets a reason instead of 0 points.
+
+mod copy;
+mod listing;
+
+use super::gradebook::Marked;
+use super::roster::{GRADESCOPE_METADATA, is_from_platform, without_copy_suffix};
+use super::scratch::Scratch;
+use super::{CASE, name_of, write};
+use crate::Sources;
+use crate::assignments::Assignment;
+use crate::programs::folder::SETTINGS;
+use crate::programs::starter::Starters;
+use copy::{Content, Place, places};
+pub(super) use listing::archive_stem;
+use listing::{Listing, entries, is_added};
+use pessimist_program::Language;
+use std::collections::{BTreeMap, BTreeSet};
+use std::io;
+use std::path::{Path, PathBuf};
+
+const MAIN_FILES: &str = "src/lib.rs, main.py, main.mjs, main.go or Main.java";
+
+/// A submission that can be graded.
+#[derive(Clone, Debug)]
+pub struct Submission {
+    /// The name of the student's folder.
+    pub name: String,
+    /// The folder with the crate or the program, which can be deeper.
+    pub folder: PathBuf,
+    pub(super) files: BTreeMap<String, String>,
+    /// Notes about files and copies that grading does not use.
+    pub notes: Vec<String>,
+}
+
+/// A folder or an archive that is not marked.
+#[derive(Clone, Debug)]
+pub struct Unmarked {
+    pub name: String,
+    /// The reason, and what to do.
+    pub why: String,
+}
+
+/// Everything that was handed in.
+pub struct HandedIn {
+    /// The folder of the class.
+    pub folder: PathBuf,
+    students: Vec<StudentFolder>,
+    pub unmarked: Vec<Unmarked>,
+}
+
+struct StudentFolder {
+    name: String,
+    listing: Listing,
+    places: Vec<Place>,
+}
+
+impl HandedIn {
+    /// Searches a submission, or a folder of submissions. The `outputs` of grading are no submissions.
+    pub fn find(folder: &Path, outputs: &[PathBuf]) -> io::Result<HandedIn> {
+        let folder = folder.canonicalize()?;
+        let mut all = entries(&folder)?;
+        all.retain(|(name, path)| !is_added(name) && !outputs.contains(path));
+        let mut found = HandedIn { folder: folder.clone(), students: Vec::new(), unmarked: Vec::new() };
+        if is_submission(&all) {
+            found.add(name_of(&folder), &folder);
+            return Ok(found);
+        }
+        let folders: Vec<&(String, PathBuf)> = all.iter().filter(|(_, path)| path.is_dir()).collect();
+        if let [(name, only)] = folders[..]
+            && is_download(name, only)
+        {
+            return HandedIn::find(only, outputs);
+        }
+        for (name, path) in &all {
+            if path.is_dir() || !path.exists() {
+                found.add(name.clone(), path);
+            } else if let Some(why) = why_file_is_unmarked(name, &folders) {
+                found.unmarked.push(Unmarked { name: name.clone(), why });
+            }
+        }
+        // A main file next to submissions is a script of the teacher.
+        let is_main = |name: &String| Language::ALL.iter().any(|it| it.main_file().eq_ignore_ascii_case(name));
+        if found.students.is_empty() && all.iter().any(|(name, _)| is_main(name)) {
+            found.unmarked.clear();
+            found.add(name_of(&folder), &folder);
+        }
+        Ok(found)
+    }
+
+    fn add(&mut self, name: String, folder: &Path) {
+        match Listing::read(folder).map(|listing| (places(&listing), listing)) {
+            Ok((places, listing)) if places.is_empty() => {
+                self.unmarked.push(Unmarked { name, why: why_empty(&listing) })
+            }
+            Ok((places, listing)) => self.students.push(StudentFolder { name, listing, places }),
+            Err(why) => self.unmarked.push(Unmarked { name, why }),
+        }
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.students.is_empty()
+    }
+
+    /// Returns each assignment that submissions name, with the number of students who name it.
+    pub fn named_assignments(&self) -> BTreeMap<&str, usize> {
+        let mut counts = BTreeMap::new();
+        for student in &self.students {
+            let named: BTreeSet<&str> =
+                student.places.iter().filter_map(|place| place.assignment.as_deref()).collect();
+            named.into_iter().for_each(|name| *counts.entry(name).or_default() += 1);
+        }
+        counts
+    }
+
+    /// Reads each student's submission for an assignment.
+    pub fn read(self, assignment: &Assignment, sources: Option<&Sources>) -> (Vec<Submission>, Vec<Unmarked>) {
+        let in_python =
+            sources.and_then(|sources| Starters(sources).assignment_files(assignment)).unwrap_or_default();
+        let in_python = in_python.into_iter().filter(|(path, _)| path == Language::Python.main_file());
+        let skeletons: Vec<String> =
+            in_python.map(|(_, text)| text).chain([assignment.skeleton.to_owned()]).collect();
+        let (mut submissions, mut unmarked): (Vec<Submission>, _) = (Vec::new(), self.unmarked);
+        for student in &self.students {
+            let name = student.name.clone();
+            let original = submissions.iter().find(|it| Some(it.name.as_str()) == without_copy_suffix(&name));
+            match (student.read(assignment, &skeletons), original) {
+                (Ok(copy), Some(original)) if copy.files == original.files => {
+                    unmarked.push(Unmarked { name, why: format!("it is an identical copy of {}", original.name) })
+                }
+                (Ok(submission), _) => submissions.push(submission),
+                (Err(why), _) => unmarked.push(Unmarked { name, why }),
+            }
+        }
+        unmarked.sort_by(|one, other| one.name.cmp(&other.name));
+        (submissions, unmarked)
+    }
+}
+
+impl StudentFolder {
+    fn read(&self, assignment: &Assignment, skeletons: &[String]) -> Result<Submission, String> {
+        let (place, content) = self.choose(assignment, skeletons)?;
+        let mut notes = [self.listing.notes.clone(), content.notes].concat();
+        for other in self.places.iter().filter(|other| other.main != place.main) {
+            notes.push(format!("{} is graded, and not the other copy {}", place.main, other.main));
+        }
+        if let Some(named) = place.assignment.as_ref().filter(|named| *named != assignment.name) {
+            notes.push(format!("it names the assignment {named}, and is graded as {}", assignment.name));
+        }
+        let folder = Some(self.listing.folder.join(&place.root)).filter(|folder| folder.is_dir());
+        let folder = folder.unwrap_or_else(|| self.listing.folder.clone());
+        Ok(Submission { name: self.name.clone(), folder, files: content.files, notes })
+    }
+
+    /// Returns the copy to grade, or the reason if that needs a guess.
+    fn choose(&self, assignment: &Assignment, skeletons: &[String]) -> Result<(&Place, Content), String> {
+        let mut copies: Vec<_> = self.places.iter().map(|place| (place, place.read(&self.listing))).collect();
+        let is_untouched = |place: &Place, content: &Result<Content, String>| {
+            content.as_ref().is_ok_and(|content| place.is_untouched(content, skeletons))
+        };
+        prefer(&mut copies, |(place, _)| place.assignment.as_ref().is_none_or(|name| name == assignment.name));
+        prefer(&mut copies, |(place, content)| !is_untouched(place, content));
+        // The handout asks for the student's folder itself, so a copy inside it is a backup.
+        prefer(&mut copies, |(place, _)| place.root.is_empty() && place.is_complete);
+        let mains: Vec<&str> = copies.iter().map(|(place, _)| place.main.as_str()).collect();
+        let (place, content) = copies.remove(0);
+        if let Some(why) = why_packed(&self.listing).filter(|_| is_untouched(place, &content)) {
+            return Err(format!("{} is the unchanged skeleton, and {why}", place.main));
+        }
+        let content = content.map_err(|why| format!("{why}; repair the file, and grade again"))?;
+        if copies.iter().all(|(_, other)| other.as_ref().is_ok_and(|other| other.files == content.files)) {
+            return Ok((place, content));
+        }
+        let help = "keep one, and grade again; if these are several students, grade this folder by itself";
+        Err(format!("it has {} different copies, {}; {help}", mains.len(), mains.join(" and ")))
+    }
+}
+
+/// Keeps only the items that have a property, if any has it.
+fn prefer<T>(items: &mut Vec<T>, has_it: impl Fn(&T) -> bool) {
+    if items.iter().any(&has_it) {
+        items.retain(has_it);
+    }
+}
+
+/// Returns whether the entries of a folder are those of one submission.
+fn is_submission(all: &[(String, PathBuf)]) -> bool {
+    let has_library =
+        |path| entries(path).is_ok_and(|it| it.iter().any(|(name, _)| name.eq_ignore_ascii_case("lib.rs")));
+    all.iter().any(|(name, path)| {
+        name.eq_ignore_ascii_case(SETTINGS) || name.eq_ignore_ascii_case("src") && has_library(path)
+    })
+}
+
+/// Returns whether a folder is a platform's download of the whole class.
+fn is_download(name: &str, folder: &Path) -> bool {
+    /// The end of the folder that `gh classroom clone` creates.
+    const CLONED: &str = "-submissions";
+    let is_exported = |(name, _): &(String, PathBuf)| name == GRADESCOPE_METADATA || is_from_platform(name);
+    !is_from_platform(name)
+        && (name.ends_with(CLONED) || entries(folder).is_ok_and(|all| all.iter().any(is_exported)))
+}
+
+/// Returns the reason for a student's file next to the folders; `None` for other files, and for archives that have been unpacked.
+fn why_file_is_unmarked(name: &str, folders: &[&(String, PathBuf)]) -> Option<String> {
+    if let Some(stem) = archive_stem(name) {
+        let why = format!("it is an archive; unpack it into a folder {stem} next to it, and grade again");
+        return folders.iter().all(|(folder, _)| folder != stem).then_some(why);
+    }
+    let is_source = name.ends_with(".rs") || Language::from_file(Path::new(name)).is_some();
+    let why = format!("it is a single file; move it into a folder of the same name, as {MAIN_FILES}");
+    (is_source && is_from_platform(name)).then_some(why)
+}
+
+fn why_packed(listing: &Listing) -> Option<String> {
+    let archive = listing.files.keys().find(|path| archive_stem(path).is_some())?;
+    Some(format!("{archive} is an archive; unpack it in its folder, and grade again"))
+}
+
+fn why_empty(listing: &Listing) -> String {
+    why_packed(listing).or_else(|| listing.notes.first().cloned()).unwrap_or_else(|| {
+        match listing.files.keys().next() {
+            None => "it is empty".to_owned(),
+            Some(first) => format!("expected {MAIN_FILES}, found only other files, such as {first}"),
+        }
+    })
+}
+
+impl Submission {
+    pub fn has_case(&self) -> bool {
+        self.files.contains_key(CASE)
+    }
+}
+
+impl Unmarked {
+    /// Returns its entry among the marks, which has no points.
+    pub fn entry(&self) -> Marked {
+        Marked::withheld(&self.name, &self.why)
+    }
+}
+
+/// The copies that grading reads. They are deleted when this is dropped.
+pub struct Copies {
+    /// The copy of each submission, which has the submission's name.
+    pub folders: Vec<PathBuf>,
+    _scratch: Scratch,
+}
+
+impl Copies {
+    pub fn write(submissions: &[Submission]) -> Result<Copies, String> {
+        let scratch = Scratch::with_files(&[])?;
+        let mut folders = Vec::new();
+        for (index, submission) in submissions.iter().enumerate() {
+            // Two names can be the same on this file system.
+            let folder = scratch.path().join(index.to_string()).join(&submission.name);
+            for (path, text) in &submission.files {
+                let path = folder.join(path);
+                write(&path, text).map_err(|error| format!("{} cannot be written: {error}", path.display()))?;
+            }
+            folders.push(folder);
+        }
+        Ok(Copies { folders, _scratch: scratch })
+    }
+}
