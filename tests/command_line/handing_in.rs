@@ -269,6 +269,7 @@ fn gradescope_names_the_students_beside_the_folders() {
         :history:\n  - :created_at: 2026-10-01 10:00:00.000000000 Z\n    :submitters:\n    - :name: Eva\n";
     course.write("class/export/submission_metadata.yml", metadata);
     assert_eq!(course.marks(&[]), "submission_123|Ada|100|\nsubmission_123|Ben O'Kri|100|\n");
+    assert_has(&course.grade(Some(0), &[]).0, &["\nAda         100 of 110   8 of 8 tests   01 submission_123\n"]);
     course.write("roster", "name,number,email\nA,01,\nB,02,b@example.org\nE,03,\n");
     let marks = course.marks(&["--roster", "roster", "--deadline", "2026-11-02 12:00 Z", "--late-points", "10"]);
     assert_eq!(marks, "submission_123|A|90|\nsubmission_123|B|90|\n|E|0|nothing was handed in\n");

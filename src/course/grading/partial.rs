@@ -41,17 +41,13 @@ enum SavedOutcome {
 }
 
 impl<'a> PartialMarks<'a> {
-    /// Fails if the running program cannot be read.
+    /// Fails if the running program cannot be found.
     pub fn open(grader: &'a Grader<'a>, folder: PathBuf, class: &Path) -> io::Result<Self> {
         let Grader { assignment, secret, patience, has_cases, is_viva, .. } = grader;
         let cargo = std::env::var("CARGO").ok();
-        let mut hasher = blake3::Hasher::new_derive_key("pessimist partial marks 1");
-        hasher.update(json!([secret, assignment.name, patience, has_cases, is_viva, cargo]).to_string().as_bytes());
-        io::copy(
-            &mut io::BufReader::with_capacity(1 << 20, fs::File::open(std::env::current_exe()?)?),
-            &mut Writer(&mut hasher),
-        )?;
-        Ok(PartialMarks { grader, folder, class: class.display().to_string(), key: hasher.finalize().into() })
+        let settings = json!([secret, assignment.name, patience, has_cases, is_viva, cargo, program_identity()?]);
+        let key = blake3::derive_key("pessimist partial marks 1", settings.to_string().as_bytes());
+        Ok(PartialMarks { grader, folder, class: class.display().to_string(), key })
     }
 
     /// Returns the marks that an earlier grading has saved for exactly this submission.
@@ -119,15 +115,9 @@ impl<'a> PartialMarks<'a> {
     }
 }
 
-struct Writer<'a>(&'a mut blake3::Hasher);
-
-impl io::Write for Writer<'_> {
-    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        self.0.update(bytes);
-        Ok(bytes.len())
-    }
-
-    fn flush(&mut self) -> io::Result<()> {
-        Ok(())
-    }
+/// Describes the file of the running program, as build tools do: each build or installation changes its time.
+fn program_identity() -> io::Result<String> {
+    let path = std::env::current_exe()?;
+    let about = fs::metadata(&path)?;
+    Ok(format!("{} {path:?} {} {:?}", env!("CARGO_PKG_VERSION"), about.len(), about.modified()?))
 }

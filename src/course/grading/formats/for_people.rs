@@ -2,12 +2,27 @@
 
 use crate::grading::gradebook::{Entry, Gradebook, Outcome, Part, Taken};
 use crate::grading::oral_exam::Question;
+use crate::grading::roster::is_from_platform;
 use pessimist_trace::{escape_markdown, markdown_block, shown, width};
 use std::fmt::Write;
 
+impl Entry {
+    /// Returns the texts before and after the points. The folder is first, unless a platform has given it a name that is hard to read.
+    fn heading(&self) -> (&str, String) {
+        let folder = self.name();
+        match self.student.as_ref().filter(|_| self.is_submitted) {
+            Some(student) if is_from_platform(folder) => {
+                (student.label(), format!("{} {folder}", student.number).trim().to_owned())
+            }
+            Some(student) => (folder, format!("{} {}", student.name, student.number)),
+            None => (folder, String::new()),
+        }
+    }
+}
+
 impl Gradebook<'_> {
     pub fn as_text(&self) -> String {
-        let wide = self.entries.iter().map(|entry| width(&shown(entry.name()))).max().unwrap_or(0).max(10);
+        let wide = self.entries.iter().map(|entry| width(&shown(entry.heading().0))).max().unwrap_or(0).max(10);
         let mut text = format!("{}\n\n", self.title());
         self.entries.iter().for_each(|entry| self.entry_as_text(entry, wide, &mut text));
         text
@@ -22,9 +37,8 @@ impl Gradebook<'_> {
         let (points, of) = (self.points(entry), marked.max_points(assignment));
         let passed = marked.outcomes.iter().filter(|outcome| **outcome == Outcome::Passed).count();
         let tests = assignment.exam.len();
-        let name = shown(entry.name());
-        let student = entry.student.as_ref().filter(|_| entry.is_submitted);
-        let student = student.map_or(String::new(), |student| format!("   {} {}", student.name, student.number));
+        let (name, student) = entry.heading();
+        let (name, student) = (shown(name), format!("   {student}"));
         let gap = wide - width(&name);
         if let Some(why) = marked.why_withheld() {
             let head = format!("{name}{:gap$}  not marked{}", "", shown(&student));

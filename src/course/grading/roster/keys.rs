@@ -29,15 +29,16 @@ static MOODLE: LazyLock<Regex> = LazyLock::new(|| pattern(r"^(.*)_(\d+)_assignsu
 /// `Lab 1_ada_attempt_2026-11-02-23-59-00_lab`: the assignment with the login, a word in the teacher's language, and the time.
 static BLACKBOARD: LazyLock<Regex> =
     LazyLock::new(|| pattern(r"^(.+_.+?)_\pL+_(\d{4}-\d\d-\d\d)-(\d\d)-(\d\d)-(\d\d)"));
+static GRADESCOPE: LazyLock<Regex> = LazyLock::new(|| pattern(r"^submission_\d+$"));
 /// `Participant 71` or `Teilnehmer/in71`, in Moodle's worksheet.
 static PARTICIPANT: LazyLock<Regex> = LazyLock::new(|| pattern(r"^(?:\pL[\pL/:*() ]{7,}|[^\x00-\x7f]+ ?)(\d+)$"));
 /// The endings that browsers and file managers add to a second copy.
 static COPY: LazyLock<Regex> =
     LazyLock::new(|| pattern(r"(?i)^(.+?)(?: ?\(\d+\)| [2-9]|(?: -)? (?:copy|kopie|copie|copia)(?: \(?\d+\)?)?)$"));
 
-/// Returns whether Canvas, Moodle or Blackboard has named a folder or a file.
+/// Returns whether Canvas, Moodle, Blackboard or Gradescope has named a folder or a file.
 pub(crate) fn is_from_platform(name: &str) -> bool {
-    [&CANVAS, &MOODLE, &BLACKBOARD].iter().any(|form| form.is_match(name))
+    [&CANVAS, &MOODLE, &BLACKBOARD, &GRADESCOPE].iter().any(|form| form.is_match(name))
 }
 
 /// Returns `ada` for `ada (1)` and `ada - Copy`.
