@@ -81,6 +81,8 @@ pub(super) fn rows(text: &str, separator: char) -> Result<Vec<Row>, String> {
 
 /// Returns the text of a cell without spaces at its ends, and without the formula `="0012"`, which keeps a spreadsheet from changing a number.
 fn plain(cell: &str) -> String {
+    // Web pages leave no-break spaces, and fixed-width exports zero bytes.
+    let cell = cell.replace('\u{a0}', " ").replace(['\0', '\u{200b}'], "");
     let cell = cell.trim();
     cell.strip_prefix("=\"").and_then(|text| text.strip_suffix('"')).unwrap_or(cell).trim().to_owned()
 }
@@ -325,7 +327,7 @@ impl Columns {
         self.indices.len()
     }
 
-    /// Returns a cell; empty if the row does not have it, or has a dash for it, as Moodle writes.
+    /// Returns a cell; empty if the row does not have it, or has only signs, such as Moodle's dash.
     pub(super) fn cell<'a>(&self, column: Column, row: &'a Row) -> &'a str {
         self.indices
             .get(&column)
@@ -346,7 +348,7 @@ impl Columns {
 }
 
 fn is_blank(cell: &str) -> bool {
-    ["", "-", "–", "—"].contains(&cell)
+    !cell.chars().any(char::is_alphanumeric)
 }
 
 /// Returns the error for a file without known headings.
@@ -371,6 +373,11 @@ mod tests {
         assert_eq!(found[1].cells, ["Lee; \"Bo\"\r\nthe second", "0012"]);
         assert_eq!((found[2].line, &found[2].cells[0][..]), (6, "Ada \"A\" King"));
         assert!(rows("a,b\n\"Lee,7\nKim,8\n", ',').unwrap_err().starts_with("line 2: expected a second quote"));
+    }
+
+    #[test]
+    fn invisible_characters_are_not_part_of_a_cell() {
+        assert_eq!(cells("Ada\u{a0}King,ada\0", ','), [["Ada King", "ada"]]);
     }
 
     #[test]

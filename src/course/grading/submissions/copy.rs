@@ -69,7 +69,7 @@ impl Place {
             main: path.to_owned(),
             language,
             is_complete: crate_root.is_some() || settings.is_some(),
-            assignment: settings_lines.find_map(|line| Some(ASSIGNMENT.captures(line)?[1].to_owned())),
+            assignment: settings_lines.find_map(|line| Some(ASSIGNMENT.captures(line)?[1].to_lowercase())),
         })
     }
 

@@ -199,7 +199,8 @@ fn is_submission(all: &[(String, PathBuf)]) -> bool {
 fn is_download(name: &str, folder: &Path) -> bool {
     /// The end of the folder that `gh classroom clone` creates.
     const CLONED: &str = "-submissions";
-    let is_exported = |(name, _): &(String, PathBuf)| name == GRADESCOPE_METADATA || is_from_platform(name);
+    let is_exported =
+        |(name, path): &(String, PathBuf)| name == GRADESCOPE_METADATA || is_from_platform(name) && path.is_dir();
     !is_from_platform(name)
         && (name.ends_with(CLONED) || entries(folder).is_ok_and(|all| all.iter().any(is_exported)))
 }
