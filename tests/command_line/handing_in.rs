@@ -205,7 +205,7 @@ fn canvas_has_its_own_ids_and_rows_that_are_no_students() {
             "Student,ID,SIS User ID,SIS Login ID,Section\n    Points Possible,,,,\n{rows}\"Student, Test\",104,,f3a9,S\n"
         )[..],
         &format!(
-            "Studierende,ID,SIS-Benutzer-ID,SIS-Anmelde-ID,Abschnitt\n Mögliche Punkte,,,,\n{rows}Teststudent,104,,f3,S\n"
+            "Studierende,ID,SIS-Benutzer-ID,SIS-Anmelde-ID,Abschnitt\n Mögliche Punkte,,,,\n{rows}Teststudent,104,,f3,S\nSumme,,,,\n"
         ),
         "name\nAda Lovelace\nBen Okri\nEva Lovelace\n",
     ];

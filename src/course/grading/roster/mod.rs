@@ -73,7 +73,11 @@ impl Roster {
                 continue;
             }
             let left_out = |why| format!("line {}: left out, because it {why}", row.line);
-            if student.keys.is_empty() && student.folder.is_empty() {
+            // Each student in Canvas has a number, so a row with only a name is a sum or a heading.
+            let has_only_name =
+                columns.has(Column::CanvasId) && student.number.is_empty() && student.login.is_empty();
+            let is_sum = has_only_name && columns.cell(Column::CanvasId, row).is_empty();
+            if (student.keys.is_empty() || is_sum) && student.folder.is_empty() {
                 roster.notes.push(left_out("names no student"));
             } else if student.is_preview_account(&columns, row) {
                 roster.notes.push(left_out("is the account for the teacher's preview"));
