@@ -12,6 +12,9 @@ mod differences;
 mod files;
 #[path = "command_line/grading.rs"]
 mod grading;
+#[cfg(unix)]
+#[path = "command_line/handing_in.rs"]
+mod handing_in;
 #[path = "command_line/histories.rs"]
 mod histories;
 #[path = "command_line/history_files.rs"]
