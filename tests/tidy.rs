@@ -108,7 +108,6 @@ const READERS: &[(&str, &str)] = &[
     ("program/process.rs", "reads the error output of a program"),
     ("cli/files/", "reads files and their names"),
     ("cli/source_documentation.rs", "reads Rust source"),
-    ("cli/commands/grade.rs", "reads a manifest"),
     ("course/skeletons/", "reads Rust source"),
     ("course/sources.rs", "reads manifests"),
     ("course/lab/mod.rs", "reads the status of the process"),

@@ -221,7 +221,7 @@ impl<'a> Model<'a> {
             done: false,
             show,
         };
-        model.clocks = model.overview.clocks_differ();
+        model.clocks = model.overview.clocks_differ() && !model.has_logged_times();
         model.asking.begin(&mut model.quiz, model.show.session.as_ref(), model.cursor);
         model.refresh();
         model

@@ -74,7 +74,7 @@ pub fn short_name(cluster: &Cluster, name: &str, room: usize) -> String {
 fn ending(canvas: &mut Canvas<'_>, model: &Model, scene: &Scene) {
     let y = scene.layout.space.y + scene.rows.len() as u16;
     let text = match (model.quiz.waiting(), model.show.session.over()) {
-        _ if !model.knows_time() => "The log ends here.",
+        _ if !model.knows_time() || model.has_logged_times() => "The log ends here.",
         (Some(_), _) => "? A question waits here: press → to see it.",
         _ if model.show.session.panic().is_some() => "The run ends here: the protocol's code has failed.",
         (None, StopReason::Until) => "The run ends here: its time is up.",
