@@ -59,9 +59,6 @@ pub fn is_log(name: &str, options: &LogOptions) -> Result<bool, CliError> {
     let text = decoded_leniently(&bytes);
     let is_scenario = has_extension("ron") || (text.contains("Scenario(") && !is_log_text(&text));
     let is_ours = is_scenario || TraceFile::is_meant("", &bytes);
-    if options.regex.is_none() && has_facts(&text) {
-        return Ok(false);
-    }
     if has_extension("log") && !is_ours {
         return Ok(true);
     }
@@ -77,12 +74,6 @@ pub fn is_log(name: &str, options: &LogOptions) -> Result<bool, CliError> {
 /// Returns whether a file begins like a log, whatever its name is.
 pub fn begins_like_log(name: &str) -> bool {
     is_log_text(&decoded_leniently(&source::beginning(Path::new(name), BEGINNING)))
-}
-
-/// Returns whether a text begins with the JSON line of a fact. Such a file is judged, and has no vector clocks.
-fn has_facts(text: &str) -> bool {
-    let first = serde_json::from_str::<serde_json::Value>(text.trim_start().lines().next().unwrap_or(""));
-    first.is_ok_and(|first| ["time", "node", "fact"].iter().all(|field| first.get(field).is_some()))
 }
 
 /// Returns text that quotes a log, in a form that is safe for a terminal.

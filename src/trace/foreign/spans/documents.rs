@@ -6,6 +6,7 @@ use crate::foreign::LogMistake;
 use crate::foreign::pattern::{Skipped, line_feeds};
 use crate::foreign::reading::Files;
 use serde_json::{Deserializer, Value};
+use std::borrow::Cow;
 
 /// The names of a resource's list of scopes. The second is from before OTLP 0.15.
 const SCOPES: [&str; 2] = ["scopeSpans", "instrumentationLibrarySpans"];
@@ -13,7 +14,7 @@ const SCOPES: [&str; 2] = ["scopeSpans", "instrumentationLibrarySpans"];
 /// The fields that lead to resources: OTLP's own, and those that Tempo and Jaeger put around it.
 const WRAPPERS: [&str; 4] = ["resourceSpans", "batches", "trace", "result"];
 
-/// Returns whether a text has the field names of OTLP or of the console exporter.
+/// Returns whether a text has the field names of OTLP or of a console exporter.
 pub(in crate::foreign) fn has_marks(text: &str) -> bool {
     const OTLP: [&str; 7] = [
         "resourceSpans",
@@ -24,10 +25,11 @@ pub(in crate::foreign) fn has_marks(text: &str) -> bool {
         "resourceMetrics",
         "resourceLogs",
     ];
-    let mut missing = vec!["context", "span_id", "parent_id", "start_time"];
+    let mut missing =
+        [vec!["context", "span_id", "parent_id", "start_time"], vec!["SpanContext", "SpanID", "Parent", "StartTime"]];
     text.split('"').any(|word| {
-        missing.retain(|name| *name != word);
-        missing.is_empty() || OTLP.contains(&word)
+        missing.iter_mut().for_each(|names| names.retain(|name| *name != word));
+        missing.iter().any(Vec::is_empty) || OTLP.contains(&word)
     })
 }
 
@@ -46,10 +48,12 @@ pub(super) fn read(files: &Files<'_>, texts: &[String]) -> Result<Contents, LogM
         if !text.trim().is_empty() && !has_marks(text) {
             return Err(mistake(Some(before + 1), "expected spans, as in the other files; found another format"));
         }
-        contents.read_file(text, before + 1, files)?;
+        contents.read_file(&with_quoted_floats(text), before + 1, files)?;
     }
     if contents.spans.is_empty() {
-        return Err(mistake(None, "expected spans, found none; metrics and log records have no causal order"));
+        let first = contents.skipped.first.first();
+        let found = first.map_or_else(|| "none".to_owned(), |(_, text)| format!("only other lines, such as: {text}"));
+        return Err(mistake(first.map(|(line, _)| *line), format!("expected spans, found {found}")));
     }
     Ok(contents)
 }
@@ -104,12 +108,34 @@ impl Contents {
             }
             return Ok(true);
         }
-        let is_console_span = field(&document["context"], "spanId").is_some() && document.get("start_time").is_some();
+        let is_console_span = fields::is_console_span(document);
         if is_console_span {
             self.spans.push(fields::span(document, fields::instance(document), line)?);
         }
         Ok(is_console_span)
     }
+}
+
+/// Puts quotes around the floats that Python writes although JSON has no form for them.
+fn with_quoted_floats(text: &str) -> Cow<'_, str> {
+    const FLOATS: [&str; 3] = ["NaN", "Infinity", "-Infinity"];
+    if !FLOATS[..2].iter().any(|float| text.contains(float)) {
+        return text.into();
+    }
+    let mut quoted = String::with_capacity(text.len());
+    let (mut in_string, mut is_escaped) = (false, false);
+    for piece in text.split_inclusive([':', ',', '[', ']', '}', '\n']) {
+        let value = piece.trim_end_matches([',', ']', '}']).trim();
+        match !in_string && FLOATS.contains(&value) {
+            true => quoted += &piece.replace(value, &format!("\"{value}\"")),
+            false => quoted += piece,
+        }
+        for byte in piece.bytes() {
+            in_string = byte != b'\n' && in_string != (byte == b'"' && !is_escaped);
+            is_escaped = byte == b'\\' && !is_escaped;
+        }
+    }
+    quoted.into()
 }
 
 /// Returns whether a text begins with an object or a list of objects, unlike `[INFO] ready` or `{'a': 1}`.

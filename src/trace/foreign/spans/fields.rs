@@ -1,4 +1,4 @@
-//! Reads the fields of a span, in the spellings of OTLP, of Protobuf's own JSON, and of the console exporter for Python.
+//! Reads the fields of a span, in the spellings of OTLP, of Protobuf's own JSON, and of the console exporters for Python and Go.
 
 use super::{Instance, Kind, Span, SpanId};
 use serde_json::Value;
@@ -15,7 +15,10 @@ pub(super) const IDENTITY: [&str; 8] = [
     "process.pid",
 ];
 
-/// Returns a field by its name in camel case, also if it is written in snake case. `null` counts as missing.
+/// The names of the field in which a console exporter has the ids.
+const CONTEXT: [&str; 2] = ["context", "spanContext"];
+
+/// Returns a field by its name in camel case, also if it is written in snake case or with other capitals. `null` counts as missing.
 pub(super) fn field<'a>(object: &'a Value, name: &str) -> Option<&'a Value> {
     let is_same = |key: &str| {
         let letters = key.bytes().filter(|letter| *letter != b'_').map(|letter| letter.to_ascii_lowercase());
@@ -34,24 +37,43 @@ pub(super) fn list<'a>(object: &'a Value, name: &str) -> Result<&'a [Value], Str
     }
 }
 
-fn text(value: Option<&Value>) -> String {
-    value.map_or_else(String::new, |value| value.as_str().map_or_else(|| value.to_string(), str::to_owned))
+/// Returns the first of these fields that an object has.
+fn any_field<'a>(object: &'a Value, names: &[&str]) -> Option<&'a Value> {
+    names.iter().find_map(|name| field(object, name))
 }
 
-/// Returns an attribute of a span or resource as text; empty if it is missing.
+/// Returns a value as text; empty if it is missing. A whole number has no point, although some tools write `2.0`.
+fn text(value: Option<&Value>) -> String {
+    match value {
+        None | Some(Value::Null) => String::new(),
+        Some(Value::String(text)) => text.clone(),
+        Some(Value::Number(number)) => number.to_string().trim_end_matches(".0").to_owned(),
+        Some(other) => other.to_string(),
+    }
+}
+
+/// Returns an attribute of a span or resource as text; empty if it is missing. In Go, a resource is itself the list of attributes.
 fn attribute(owner: &Value, key: &str) -> String {
-    text(match &owner["attributes"] {
-        Value::Array(pairs) => pairs.iter().find(|pair| pair["key"] == key).and_then(|pair| match &pair["value"] {
-            Value::Object(typed) => typed.values().find(|value| !value.is_null()),
-            bare => Some(bare),
-        }),
-        map => map.get(key),
-    })
+    match field(owner, "attributes").unwrap_or(owner) {
+        Value::Array(pairs) => {
+            let pair = pairs.iter().find(|pair| field(pair, "key").is_some_and(|name| name == key));
+            let value = pair.and_then(|pair| field(pair, "value"));
+            let typed = |value| any_field(value, &["stringValue", "intValue", "doubleValue", "value"]);
+            text(value.and_then(typed).or(value.filter(|value| !value.is_object())))
+        }
+        map => text(map.get(key)),
+    }
+}
+
+/// Returns whether an object is a span of a console exporter, which has its resource within it.
+pub(super) fn is_console_span(object: &Value) -> bool {
+    let context = any_field(object, &CONTEXT);
+    context.is_some_and(|context| field(context, "spanId").is_some()) && field(object, "startTime").is_some()
 }
 
 /// Reads the instance from an object with the field `resource`.
 pub(super) fn instance(owner: &Value) -> Instance {
-    let resource = &owner["resource"];
+    let resource = field(owner, "resource").unwrap_or(&Value::Null);
     let service = Some(attribute(resource, "service.name")).filter(|name| !name.is_empty());
     let service = service.unwrap_or_else(|| "unknown_service".to_owned());
     Instance { service, identity: IDENTITY.map(|key| attribute(resource, key)) }
@@ -61,9 +83,11 @@ pub(super) fn span(written: &Value, instance: Instance, line: usize) -> Result<S
     let name = text(field(written, "name"));
     let read = || {
         let id = id(written);
-        let parent = hexadecimal(&text(field(written, "parentSpanId").or_else(|| field(written, "parentId"))));
+        let parent = any_field(written, &["parentSpanId", "parentId"]);
+        let parent = hexadecimal(&text(parent.or_else(|| field(field(written, "parent")?, "spanId"))));
         let event = |event: &Value| {
-            let time = time(event, ["timeUnixNano", "timestamp"])?.ok_or("one of its events has no timeUnixNano")?;
+            let time = time(event, &["timeUnixNano", "timestamp", "time"])?
+                .ok_or("one of its events has no timeUnixNano")?;
             Ok((time, text(field(event, "name"))))
         };
         let has = |key| !attribute(written, key).is_empty();
@@ -74,11 +98,11 @@ pub(super) fn span(written: &Value, instance: Instance, line: usize) -> Result<S
             links: list(written, "links")?.iter().map(self::id).filter(|link| !link.span.is_empty()).collect(),
             instance,
             name: name.clone(),
-            kind: kind(&text(field(written, "kind")))?,
-            start: time(written, ["startTimeUnixNano", "startTime"])?.ok_or("it has no startTimeUnixNano")?,
-            end: time(written, ["endTimeUnixNano", "endTime"])?.filter(|end| *end > 0),
+            kind: kind(&text(any_field(written, &["kind", "spanKind"])))?,
+            start: time(written, &["startTimeUnixNano", "startTime"])?.ok_or("it has no startTimeUnixNano")?,
+            end: time(written, &["endTimeUnixNano", "endTime"])?.filter(|end| *end > 0),
             events: list(written, "events")?.iter().map(event).collect::<Result<_, String>>()?,
-            error: error(&written["status"]),
+            error: field(written, "status").and_then(error),
             has_response: has("http.response.status_code") || has("http.status_code"),
             is_polling: polls("messaging.operation.type") || polls("messaging.operation"),
             line,
@@ -89,7 +113,7 @@ pub(super) fn span(written: &Value, instance: Instance, line: usize) -> Result<S
 
 /// Reads the ids of a span or of a link's target.
 fn id(owner: &Value) -> SpanId {
-    let owner = field(owner, "context").unwrap_or(owner);
+    let owner = any_field(owner, &CONTEXT).unwrap_or(owner);
     let [trace, span] = ["traceId", "spanId"].map(|name| hexadecimal(&text(field(owner, name))));
     SpanId { trace, span }
 }
@@ -115,7 +139,7 @@ pub(super) fn hexadecimal(id: &str) -> String {
 }
 
 fn kind(written: &str) -> Result<Kind, String> {
-    match written.to_ascii_uppercase().rsplit(['_', '.']).next().unwrap_or("") {
+    match written.to_ascii_uppercase().trim_start_matches("SPAN_KIND_").trim_start_matches("SPANKIND.") {
         "" | "0" | "1" | "UNSPECIFIED" | "INTERNAL" => Ok(Kind::Internal),
         "2" | "SERVER" => Ok(Kind::Server),
         "3" | "CLIENT" => Ok(Kind::Client),
@@ -126,13 +150,13 @@ fn kind(written: &str) -> Result<Kind, String> {
 }
 
 fn error(status: &Value) -> Option<String> {
-    let code = text(field(status, "code").or_else(|| field(status, "statusCode"))).to_ascii_uppercase();
-    let message = field(status, "message").or_else(|| field(status, "description"));
+    let code = text(any_field(status, &["code", "statusCode"])).to_ascii_uppercase();
+    let message = any_field(status, &["message", "description"]);
     (code == "2" || code.ends_with("ERROR")).then(|| text(message))
 }
 
-/// Reads a time in nanoseconds from a field with one of two names.
-fn time(owner: &Value, names: [&str; 2]) -> Result<Option<u64>, String> {
+/// Reads a time in nanoseconds from a field with one of these names.
+fn time(owner: &Value, names: &[&str]) -> Result<Option<u64>, String> {
     let Some((name, value)) = names.iter().find_map(|name| Some((name, field(owner, name)?))) else {
         return Ok(None);
     };
@@ -144,9 +168,20 @@ fn time(owner: &Value, names: [&str; 2]) -> Result<Option<u64>, String> {
     nanos.map(Some).ok_or_else(|| format!("expected nanoseconds since 1970 in {name}, found {value}"))
 }
 
-/// Reads a date in UTC, `2024-05-01T12:00:00.000123Z`, as nanoseconds since 1970.
+/// Splits a date from its offset to UTC in seconds.
+fn split_zone(text: &str) -> Option<(&str, i64)> {
+    if let Some(date) = text.strip_suffix('Z') {
+        return Some((date, 0));
+    }
+    let (date, zone) = text.split_at(text.rfind(['+', '-'])?);
+    let (hours, minutes) = zone[1..].split_once(':')?;
+    let seconds = (i64::from(hours.parse::<u8>().ok()?) * 60 + i64::from(minutes.parse::<u8>().ok()?)) * 60;
+    Some((date, if zone.starts_with('-') { -seconds } else { seconds }))
+}
+
+/// Reads a date of RFC 3339, such as `2024-05-01T12:00:00.000123+02:00`, as nanoseconds since 1970.
 fn date(text: &str) -> Option<u64> {
-    let text = text.strip_suffix('Z').or_else(|| text.strip_suffix("+00:00"))?;
+    let (text, offset) = split_zone(text)?;
     let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
     let parts = whole.split(['-', 'T', ':']).map(|part| part.parse::<u16>().ok().map(u64::from));
     let [year @ 1970..=9999, month @ 1..=12, day @ 1..=31, hour, minute, second] =
@@ -158,6 +193,6 @@ fn date(text: &str) -> Option<u64> {
     let (year, month) = if month > 2 { (year, month - 3) } else { (year - 1, month + 9) };
     const DAYS_BEFORE_1970: u64 = 719_469;
     let days = year * 365 + year / 4 - year / 100 + year / 400 + (153 * month + 2) / 5 + day - DAYS_BEFORE_1970;
-    let seconds = ((days * 24 + hour) * 60 + minute) * 60 + second;
+    let seconds = (((days * 24 + hour) * 60 + minute) * 60 + second).checked_add_signed(-offset)?;
     seconds.checked_mul(1_000_000_000)?.checked_add(format!("{fraction:0<9}").get(..9)?.parse().ok()?)
 }

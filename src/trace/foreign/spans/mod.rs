@@ -28,7 +28,7 @@ use std::collections::{BTreeMap, BTreeSet};
 pub(super) use documents::has_marks;
 
 const ACCEPTED: &str = "accepted: spans in OpenTelemetry's JSON: OTLP as one document or one on each line, or the output of\n\
-    the console exporter for Python";
+    the console exporters for Python and Go, with no text before a document on its line";
 
 /// Maximum number of counters in all vector clocks together, which then take 1 GiB.
 const MOST_COUNTERS: usize = 1 << 28;

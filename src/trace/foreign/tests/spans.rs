@@ -79,7 +79,21 @@ fn every_spelling_gives_the_same_log() {
         })
     };
     let server = console("db", 2, Some("0x0000000000000001"), "SpanKind.SERVER", [2, 3]);
+    let go = |host: &str, id: u8, kind: u8, [start, end]: [u8; 2]| {
+        let time = |micros| format!("1970-01-01T01:30:00.00000{micros}+01:30");
+        let context = |id: u8| json!({"TraceID": TRACE, "SpanID": format!("{id:016x}")});
+        let pair = |key, value| json!({"Key": key, "Value": {"Type": "STRING", "Value": value}});
+        json!({
+            "Name": format!("s{id}"), "SpanContext": context(id), "Parent": context(id - 1), "SpanKind": kind,
+            "StartTime": time(start), "EndTime": time(end), "Links": null, "Status": {"Code": "Unset"},
+            "Resource": [pair("service.name", host), pair("service.instance.id", "1")],
+        })
+    };
     let texts = [
+        call().replace("\"kind\"", r#""floats": [NaN, "a\", NaN, b", -Infinity], "limit": Infinity, "kind""#),
+        format!("{:#}\n{}", go("db", 2, SERVER, [2, 3]), go("shop", 1, CLIENT, [1, 9])),
+        format!("{}\n{server}", go("shop", 1, CLIENT, [1, 9])),
+        call().replace("\"kind\":2", "\"kind\":2.0"),
         call(),
         format!("\u{feff}{}", call().replace('\n', "\r\n\r\n")),
         format!("{:#}", json!({"resourceSpans": resources})),
@@ -186,7 +200,7 @@ fn mistakes_name_their_cause() {
         (call().replace("\"1000\"", "\"noon\""), "line 2: the span \"s1\": expected nanoseconds since 1970"),
         (call().replace("\"kind\":3", "\"kind\":,"), "line 2: this is not valid JSON: expected value at column"),
         (call()[..50].to_owned(), "line 1: the document that begins here is cut off"),
-        ("{\"resourceMetrics\":[]}".to_owned(), "expected spans, found none"),
+        ("{\"resourceMetrics\":[]}".to_owned(), "line 1: expected spans, found only other lines"),
     ];
     for (text, expected) in table {
         assert!(mistake(&text).starts_with(expected), "{}", mistake(&text));
