@@ -5,8 +5,8 @@
 use crate::error::{CliError, Exit};
 use crate::output::message;
 use std::io::{IsTerminal, Write};
-use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::{Arc, LazyLock, Mutex};
 use std::time::{Duration, Instant};
 
 /// Creates the thread pool for parallel runs; without a number of jobs, it has one thread per core.
@@ -119,7 +119,8 @@ fn overwrite(text: &str) {
     let _ = std::io::stderr().write_all(line.as_bytes());
 }
 
-static INTERRUPTED: AtomicBool = AtomicBool::new(false);
+/// The signal handler itself sets this. Ctrl-C also ends child processes, and their failure must not be noticed before its cause.
+static INTERRUPTED: LazyLock<Arc<AtomicBool>> = LazyLock::new(Arc::default);
 static IS_INTERRUPTIBLE: AtomicBool = AtomicBool::new(false);
 
 /// Installs the handler for Ctrl-C. Work inside [`interruptible`] is asked to stop; any other work, and a second Ctrl-C, ends the process at
@@ -137,6 +138,7 @@ pub fn watch_for_interrupts() {
 fn start_watching() -> std::io::Result<()> {
     let mut signals = signal_hook::iterator::Signals::new([signal_hook::consts::SIGINT])?;
     std::thread::Builder::new().spawn(move || signals.forever().for_each(|_| on_interrupt()))?;
+    signal_hook::flag::register(signal_hook::consts::SIGINT, Arc::clone(&INTERRUPTED))?;
     Ok(())
 }
 
@@ -144,7 +146,6 @@ fn start_watching() -> std::io::Result<()> {
 #[cfg(windows)]
 fn start_watching() -> std::io::Result<()> {
     use signal_hook::consts::{SIGBREAK, SIGINT};
-    use std::sync::Arc;
 
     /// Time between two readings of the flag: shorter than the time between two key presses.
     const POLL: Duration = Duration::from_millis(10);
@@ -158,14 +159,17 @@ fn start_watching() -> std::io::Result<()> {
             }
         }
     })?;
-    signal_hook::flag::register(SIGINT, Arc::clone(&flag))?;
-    signal_hook::flag::register(SIGBREAK, flag)?;
+    for signal in [SIGINT, SIGBREAK] {
+        signal_hook::flag::register(signal, Arc::clone(&flag))?;
+        signal_hook::flag::register(signal, Arc::clone(&INTERRUPTED))?;
+    }
     Ok(())
 }
 
 #[cfg(any(unix, windows))]
 fn on_interrupt() {
-    if INTERRUPTED.swap(true, Ordering::Relaxed) || !IS_INTERRUPTIBLE.load(Ordering::Relaxed) {
+    static WAS_PRESSED: AtomicBool = AtomicBool::new(false);
+    if WAS_PRESSED.swap(true, Ordering::Relaxed) || !IS_INTERRUPTIBLE.load(Ordering::Relaxed) {
         #[cfg(feature = "tui")]
         pessimist_tui::restore();
         message!("\ninterrupted");

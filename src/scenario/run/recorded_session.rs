@@ -305,6 +305,10 @@ impl Session for RecordedSession {
         self.end
     }
 
+    fn has_logged_times(&self) -> bool {
+        self.file.is_none()
+    }
+
     fn digest(&self) -> Option<&str> {
         self.digest.as_deref()
     }

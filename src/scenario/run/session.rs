@@ -28,6 +28,11 @@ pub trait Session: Send {
         true
     }
 
+    /// Returns whether the times are those that a real service has logged, by its own clocks.
+    fn has_logged_times(&self) -> bool {
+        false
+    }
+
     /// Returns the digest of the run's events, if it was computed.
     fn digest(&self) -> Option<&str>;
 

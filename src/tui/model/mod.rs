@@ -166,9 +166,9 @@ impl<'a> Model<'a> {
         self.violations.partition_point(|mark| mark.event.0 < limit)
     }
 
-    /// Returns whether times come from the clocks of a real service. A simulated run has a seed.
+    /// Returns whether times come from the clocks of a real service.
     pub fn has_logged_times(&self) -> bool {
-        self.knows_time() && self.show.seed.is_none()
+        self.show.session.has_logged_times()
     }
 
     /// Creates the model of a run, which must have events, for a screen of 80 by 24.

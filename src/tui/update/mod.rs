@@ -165,7 +165,7 @@ fn toggle_cone(model: &mut Model) {
 }
 
 fn toggle_clocks(model: &mut Model) {
-    if !model.knows_time() {
+    if !model.knows_time() || model.has_logged_times() {
         return model.notice = Some("the log of another system has no clocks".to_owned());
     }
     model.clocks = !model.clocks;

@@ -86,6 +86,8 @@ impl<'a> Marking<'a> {
             let submission = &self.submissions[index];
             let mut marked = self.resumed[index].clone().unwrap_or_else(|| {
                 let marked = grader.mark(&folders[index]);
+                // Another thread receives Ctrl-C, perhaps after this one has seen a build or a test die of it.
+                std::thread::park_timeout(POLL);
                 exit_if_interrupted();
                 if let Err(error) = self.partial.save(submission, &marked) {
                     let help = "choose another folder with --work DIR";

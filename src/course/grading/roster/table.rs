@@ -285,7 +285,7 @@ impl Columns {
         let split: Vec<Vec<String>> = headings.cells.iter().map(|cell| keys::words(cell)).collect();
         let canvas_heading = |words: &Vec<String>| {
             let is_login = LOGIN_WORDS.iter().any(|login| words.concat().contains(login));
-            words.iter().any(|word| word == CANVAS_WORD).then(|| if is_login { "sisloginid" } else { "sisuserid" })
+            words.iter().any(|word| word == CANVAS_WORD).then_some(if is_login { "sisloginid" } else { "sisuserid" })
         };
         let is_canvas = split.iter().any(|words| canvas_heading(words).is_some());
         let words: Vec<String> =
