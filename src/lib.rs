@@ -97,8 +97,15 @@ pub mod kernel {
 #[doc(inline)]
 pub use pessimist_protocols as protocols;
 
-#[doc(inline)]
-pub use pessimist_condition as condition;
+pub mod condition {
+    //! Conditions: a small language for statements about one moment of a run, such as `anna + ben = 100`.
+    //!
+    //! ```text
+    #![doc = include_str!("condition/help.txt")]
+    //! ```
+    pub use pessimist_condition::*;
+    mod internal {}
+}
 
 pub mod trace {
     #![doc = include_str!("trace/README.md")]

@@ -36,6 +36,8 @@ pub fn grammar() -> clap::Command {
     let test = test::Test::augment_args(clap::Command::new("test")).display_order(place);
     let place = released.find_subcommand("check-history").map_or(0, clap::Command::get_display_order);
     let judge = judge::Judge::augment_args(clap::Command::new("judge")).display_order(place);
+    let place = released.find_subcommand("explore").map_or(0, clap::Command::get_display_order);
+    let prove = prove::Prove::augment_args(clap::Command::new("prove")).display_order(place);
     released
         .arg(ProgramOption::argument())
         .mut_subcommands(
@@ -43,6 +45,11 @@ pub fn grammar() -> clap::Command {
         )
         .subcommand(test.about("Run the tests of a protocol in Python, JavaScript, Go or Java"))
         .subcommand(judge.about("Check promises on the log of a real service").after_help(judge::AFTER_HELP))
+        .subcommand(
+            prove
+                .about("Prove that conditions are true for ever, or show the step that breaks them")
+                .after_help(prove::AFTER_HELP),
+        )
         .mut_subcommands(Choice::with_arguments)
 }
 
@@ -55,6 +62,8 @@ pub struct Additions {
     pub test: Option<(test::Test, Option<String>)>,
     /// The command `judge`.
     pub judge: Option<judge::Judge>,
+    /// The command `prove`.
+    pub prove: Option<prove::Prove>,
     /// The options for the log of a service.
     pub log: Choice,
 }
@@ -67,9 +76,10 @@ pub fn parse(arguments: impl IntoIterator<Item = OsString>) -> Result<(Cli, Addi
         language: matches.subcommand_matches("new").and_then(new::chosen_language),
         test: test.map(|test| (test, matches.get_one::<String>("program").cloned())),
         judge: matches.subcommand_matches("judge").map(judge::Judge::from_arg_matches).transpose()?,
+        prove: matches.subcommand_matches("prove").map(prove::Prove::from_arg_matches).transpose()?,
         log: Choice::from_matches(&matches),
     };
-    if additions.test.is_some() || additions.judge.is_some() {
+    if additions.test.is_some() || additions.judge.is_some() || additions.prove.is_some() {
         matches.remove_subcommand();
     }
     Ok((Cli::from_arg_matches(&matches)?, additions))

@@ -70,7 +70,7 @@ fn parse_and_execute(
 ) -> Exit {
     progress::watch_for_interrupts();
     files::source::forget_inputs();
-    let (cli, Additions { program, language, test, judge, log }) = match arguments::parse(arguments) {
+    let (cli, Additions { program, language, test, judge, prove, log }) = match arguments::parse(arguments) {
         Ok(parsed) => parsed,
         Err(error) => {
             let exit = if error.use_stderr() { Exit::Usage } else { Exit::Met };
@@ -85,9 +85,10 @@ fn parse_and_execute(
     }
     let registry = program.added_to(registry, cli.command.as_ref());
     registry
-        .and_then(|registry| match judge {
-            Some(judge) => judge::judge(&judge),
-            None => dispatch(&registry, sources, cli, language),
+        .and_then(|registry| match (judge, prove) {
+            (Some(judge), _) => judge::judge(&judge),
+            (_, Some(prove)) => prove::prove(&registry, &prove),
+            (None, None) => dispatch(&registry, sources, cli, language),
         })
         .unwrap_or_else(|error| error.print(color))
 }
@@ -150,7 +151,8 @@ fn man(command: Option<&str>) -> Result<Exit, CliError> {
 }
 
 /// The topics of `help` that are neither commands nor protocols.
-const TOPICS: [&str; 7] = ["scenario", "operations", "conditions", "promises", "measures", "facts", "protocols"];
+const TOPICS: [&str; 8] =
+    ["scenario", "operations", "conditions", "invariants", "promises", "measures", "facts", "protocols"];
 
 /// Lists words of the scenario language, each with its meaning.
 fn explained<T: Copy + Display, M: AsRef<str>>(heading: &str, words: &[T], meaning: impl Fn(T) -> M) -> String {
@@ -172,6 +174,7 @@ fn help(registry: &Registry, sources: Option<&Sources>, topic: Option<&str>) -> 
         "scenario" => Some(pessimist_scenario::help::text()),
         "operations" => Some(pessimist_scenario::help::OPERATIONS.to_owned()),
         "conditions" => Some(pessimist_condition::HELP.to_owned()),
+        "invariants" => Some(pessimist_condition::internal::INVARIANTS.to_owned()),
         "promises" => Some(explained("PROMISES, for Holds(..) and Violated(..)", Property::ALL, Property::promise)),
         "measures" => {
             Some(explained("MEASURES, for AtLeast(.., 1) and AtMost(.., 1)", Measure::ALL, Measure::meaning))

@@ -10,6 +10,7 @@
 #![allow(missing_docs, reason = "users write conditions as text")]
 
 mod follow;
+mod formula;
 mod known;
 mod logic;
 mod parser;
@@ -21,6 +22,15 @@ pub use follow::{Followed, Source, Step, Steps};
 pub use logic::Value;
 pub use logic::{Combined, Logic, Relation};
 pub use parser::{Names, Problem};
+
+/// Names for the other layers. The crate `pessimist` hides them, so they can change.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::formula::{Data, Formula, Gates, Known, Message, Possible, Truth, World};
+
+    /// The language of formulas on one page, for `pessimist help invariants`.
+    pub const INVARIANTS: &str = include_str!("invariants.txt");
+}
 
 use pessimist_node::{Cluster, FactKind, Key, NodeId};
 use std::fmt;

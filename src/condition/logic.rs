@@ -146,7 +146,7 @@ pub enum Value {
 const SHORT: usize = 6;
 
 /// The number 1.
-const ONE: i128 = 1_000_000_000;
+pub(super) const ONE: i128 = 1_000_000_000;
 
 impl Value {
     pub fn whole(number: impl Into<i128>) -> Value {

@@ -50,7 +50,7 @@ impl Problem {
         self
     }
 
-    fn unknown(
+    pub(super) fn unknown(
         what: &str,
         name: &str,
         span: Range<usize>,
@@ -74,7 +74,7 @@ impl Problem {
 }
 
 pub fn parse(text: &str, names: &Names<'_>) -> Result<Condition, Box<Problem>> {
-    let mut parser = Parser { text, names, tokens: tokens(text)?, next: 0, changes: Vec::new() };
+    let mut parser = Parser { text, names, tokens: tokens(text, Colon::IsLetter)?, next: 0, changes: Vec::new() };
     let logic = parser.any()?;
     if let Some(token) = parser.tokens.get(parser.next) {
         return Err(Problem::new(format!("{:?} does not fit here", &text[token.span.clone()]), token.span.clone())
@@ -370,7 +370,7 @@ pub enum TokenKind<'a> {
     /// A number or duration, in billionths or seconds.
     Number(i128),
     Relation(Relation),
-    /// One of `( ) , . + - !`.
+    /// One of `( ) , . + - ! :`.
     Sign(char),
 }
 
@@ -379,13 +379,23 @@ fn continues(letter: char) -> bool {
     letter.is_alphanumeric() || "_-:/@#".contains(letter)
 }
 
-pub fn tokens(text: &str) -> Result<Vec<Token<'_>>, Box<Problem>> {
+/// The meaning of `:`. Keys can contain it, and formulas need it after their variables.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Colon {
+    IsLetter,
+    IsSign,
+}
+
+pub fn tokens(text: &str, colon: Colon) -> Result<Vec<Token<'_>>, Box<Problem>> {
     let mut tokens: Vec<Token<'_>> = Vec::new();
     let mut at = 0;
     while let Some(letter) = text[at..].chars().next() {
         let rest = &text[at..];
-        let word =
-            |more: &str| rest.find(|letter: char| !continues(letter) && !more.contains(letter)).unwrap_or(rest.len());
+        let is_colon = |letter: char| letter == ':' && colon == Colon::IsSign;
+        let word = |more: &str| {
+            rest.find(|letter: char| is_colon(letter) || !continues(letter) && !more.contains(letter))
+                .unwrap_or(rest.len())
+        };
         let (kind, length) = match letter {
             letter if letter.is_whitespace() => {
                 at += letter.len_utf8();
@@ -413,7 +423,7 @@ pub fn tokens(text: &str) -> Result<Vec<Token<'_>>, Box<Problem>> {
             }
             _ => match Relation::ALL.iter().find(|(sign, _)| rest.starts_with(sign)) {
                 Some((sign, relation)) => (TokenKind::Relation(*relation), sign.len()),
-                None if "(),.+-!".contains(letter) => (TokenKind::Sign(letter), 1),
+                None if "(),.+-!".contains(letter) || is_colon(letter) => (TokenKind::Sign(letter), 1),
                 None => {
                     let problem = Problem::new(format!("{letter:?} has no meaning here"), at..at + letter.len_utf8());
                     return Err(problem.accepted(super::FORMS));

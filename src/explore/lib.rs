@@ -11,6 +11,7 @@ mod failure;
 pub mod hunt;
 mod new_file;
 mod parallel;
+mod proof;
 mod released;
 mod search;
 pub mod shrink;
@@ -27,4 +28,8 @@ pub use verdict::{Searched, Verdict, limits_of, marks_in, marks_of};
 pub mod internal {
     pub use crate::new_file::{NewFile, add_file, replace_file};
     pub use crate::parallel::in_parallel;
+
+    pub mod proof {
+        pub use crate::proof::*;
+    }
 }

@@ -45,6 +45,7 @@ pub mod store;
 pub mod stream;
 pub mod task_pool;
 pub mod text;
+pub mod textbook;
 pub mod timeouts;
 pub mod transactions;
 pub mod two_generals;
@@ -86,4 +87,5 @@ pub fn list(catalog: &mut impl Catalog) {
     replication::leaderless::list(catalog);
     replication::chain::list(catalog);
     replication::single_leader::list(catalog);
+    textbook::list(catalog);
 }

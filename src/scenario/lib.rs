@@ -49,8 +49,16 @@ pub mod internal {
     pub use crate::registry::{Declared, Specialiser, with_declared};
     pub use crate::resolve::choices::{Choice, RightIf};
     pub use crate::resolve::explore::ExploreText;
+    pub use crate::resolve::invariant::{conditions_in, with_another_node};
+    pub use crate::run::model::Model;
     pub use crate::run::needed::find_causes;
     pub use crate::run::recorded_session::{is_logged, logged_run, logged_scenario};
+    pub use crate::run::states::NodeState;
+
+    /// Returns the conditions in the field `prove`.
+    pub fn invariant(scenario: &crate::Scenario) -> &[super::Formula] {
+        &scenario.invariant
+    }
 
     /// Returns the answers that a question offers in its author's words; none if the author wrote none.
     pub fn choices(scenario: &crate::Scenario, question: usize) -> &[Choice] {
@@ -67,6 +75,7 @@ use diagnostic::Checked;
 use language::{decode, variant};
 use pessimist_check::{Answer, Claim, Question};
 use pessimist_condition::Condition;
+use pessimist_condition::internal::Formula;
 use pessimist_kernel::{Action, Plan};
 use pessimist_trace::internal::{decoded_leniently, scenario_hash, with_line_feeds};
 use resolve::choices::Choice;
@@ -119,6 +128,7 @@ pub struct Scenario {
     /// 16 hexadecimal digits of the content's BLAKE3 hash.
     pub hash: String,
     choices: Vec<Vec<Choice>>,
+    invariant: Vec<Formula>,
     kinds: KindNames,
     prices: Option<Prices>,
     contacts: Option<Contacts>,
@@ -354,6 +364,7 @@ fn one(name: &str, text: &str, tree: &Node, variants: Vec<String>, variant: Opti
         tree,
         hash,
         choices: resolved.choices,
+        invariant: resolved.invariant,
         kinds: resolved.kinds,
         prices: resolved.prices,
         contacts: resolved.contacts,

@@ -10,6 +10,7 @@ pub mod judge;
 pub mod list;
 pub mod merge;
 pub mod new;
+pub mod prove;
 pub mod replay;
 pub mod run;
 #[cfg(feature = "tui")]

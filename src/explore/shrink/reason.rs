@@ -181,7 +181,7 @@ impl<'a> Reason<'a> {
         let names: Vec<&str> = path.iter().map(String::as_str).collect();
         let faults = self.frees_faults();
         match names[..] {
-            ["look" | "source" | "simplified" | "ask" | "explore" | "variants" | "prices" | "show"] => true,
+            ["look" | "source" | "simplified" | "ask" | "explore" | "variants" | "prices" | "show" | "prove"] => true,
             ["cluster", _] | ["cluster", _, _] => self.frees_operations(),
             ["workload"] => is_free,
             ["workload", _] => is_free || self.operation_can_go(scenario, path),

@@ -195,7 +195,7 @@ impl<N: Node, W: Watcher> Expander<'_, N, W> {
     /// Adds the successors for an event at one machine.
     fn act(&mut self, state: &[Id], base: Print, node: usize, code: Code, aside: Aside) {
         let machine = state[MACHINES + node];
-        let outcomes = self.desk.find_branches(machine, code).unwrap_or_else(|| self.work_out(machine, code));
+        let outcomes = self.outcomes(machine, code);
         let sender = (code.kind() == Kind::Deliver).then(|| self.desk.message(code.which()).from.index());
         let is_counted = matches!(aside.spent, Some(TallyChange::Asked(_)));
         for branch in 0..self.desk.branches(outcomes).len() {
@@ -303,6 +303,12 @@ impl<N: Node, W: Watcher> Expander<'_, N, W> {
         let line = self.desk.keep_line(Line { from, to, messages });
         self.next.words[flying + index] = line;
         print.wrapping_sub(self.desk.line_print(before, None)).wrapping_add(self.desk.line_print(line, None))
+    }
+
+    /// Returns the number of the outcomes of an event at a machine.
+    #[inline]
+    pub fn outcomes(&mut self, machine: Id, code: Code) -> Id {
+        self.desk.find_branches(machine, code).unwrap_or_else(|| self.work_out(machine, code))
     }
 
     /// Calculates the outcomes of an event at a machine. Does it twice, to check that the handler is deterministic.

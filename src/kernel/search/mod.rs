@@ -35,8 +35,9 @@ mod bounds;
 mod expand;
 mod flaw;
 mod machine;
+pub(crate) mod parts;
 mod path;
-mod space;
+pub(crate) mod space;
 mod symmetry;
 mod tables;
 

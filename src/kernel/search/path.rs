@@ -42,7 +42,7 @@ impl<N: Node, W: Watcher> Machines<N, W> {
     }
 
     /// Combines a thread's own tables with the shared ones.
-    fn desk_with<'a>(&'a self, own: &'a mut Tables<N, W>) -> tables::Desk<'a, N, W> {
+    pub(super) fn desk_with<'a>(&'a self, own: &'a mut Tables<N, W>) -> tables::Desk<'a, N, W> {
         tables::Desk { shared: &self.tables, own, renamings: &self.renamings }
     }
 

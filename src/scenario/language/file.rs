@@ -11,7 +11,7 @@ use crate::text::syntax::{Kind, Node};
 use serde::de::{self, DeserializeOwned, Visitor};
 use std::sync::LazyLock;
 
-const LATER: &[&str] = &["contacts", "prices", "show"];
+const LATER: &[&str] = &["contacts", "prices", "show", "prove"];
 const LATER_IN_GUESS: &[&str] = &["choices"];
 
 #[derive(Default)]
@@ -22,6 +22,8 @@ pub struct LaterFields {
     pub prices: Option<At<PricesText>>,
     /// The values that the picture shows.
     pub show: Vec<Shown>,
+    /// The conditions of an inductive invariant.
+    pub prove: Vec<At<String>>,
 }
 
 /// Returns the names of all fields that a scenario may have.
@@ -43,6 +45,7 @@ pub fn read(root: &Node) -> Checked<(File, LaterFields)> {
             contacts: later(root, "contacts")?,
             prices: later(root, "prices")?,
             show: later(root, "show")?.unwrap_or_default(),
+            prove: later(root, "prove")?.unwrap_or_default(),
         },
     ))
 }

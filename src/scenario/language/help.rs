@@ -122,7 +122,7 @@ OTHER FIELDS, all optional  service: {"n1": "5ms"}  inbox: 1024  events: 1000000
   explore: (timeouts: 2, crashes: 1, drops: 0, duplicates: Any, ticks: 1,
     tick: "1s", network: Ordered or Duplicating, syncs: AtOnce, depth: 20,
     states: 100000, always: [RaftSafety], sometimes: [HasLeader],
-    eventually: [Ok("w")], expect: [Holds(RaftSafety)])   schedule: (steps: [])
+    eventually: [Ok("w")], expect: [..])   schedule: (steps: [])   prove: [".."]
 "#;
 
 /// Explains each operation, the steps of a transaction, and the values and keys in them.

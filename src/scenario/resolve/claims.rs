@@ -74,7 +74,7 @@ pub fn check_condition(names: &Names, root: &Node, within: &Span, text: &str) ->
 }
 
 /// Converts a problem in a condition to a mistake in the file. `quoted` is the position of the condition with its quotes.
-fn underlined(problem: &Problem, text: &str, quoted: Span) -> Box<Mistake> {
+pub fn underlined(problem: &Problem, text: &str, quoted: Span) -> Box<Mistake> {
     // A text with escapes is longer in the file, so positions in it are unknown.
     let span = match quoted.len() == text.len() + 2 {
         true => quoted.start + 1 + problem.span.start..quoted.start + 1 + problem.span.end,

@@ -6,6 +6,7 @@ pub(super) mod choices;
 pub(super) mod claims;
 pub(super) mod contacts;
 pub(super) mod explore;
+pub(super) mod invariant;
 pub(super) mod names;
 mod network;
 pub(super) mod prices;
@@ -26,6 +27,7 @@ use contacts::Contacts;
 use explore::Exploration;
 use names::{Does, Names, RuleName, checked_name};
 use pessimist_check::{Answer, Claim, Question};
+use pessimist_condition::internal::Formula;
 use pessimist_kernel::{Action, DiskPlan, Keys, Plan, Rule, RuleId, SyncHolds, Topology, UNNAMED};
 use pessimist_node::internal::with_contacts;
 use pessimist_node::{Cluster, ClusterError, SimSpan, SimTime};
@@ -39,6 +41,7 @@ pub struct Resolved {
     pub questions: Vec<Question>,
     pub choices: Vec<Vec<Choice>>,
     pub expect: Vec<Expectation>,
+    pub invariant: Vec<Formula>,
     pub kinds: KindNames,
     pub exploration: Exploration,
     pub prices: Option<Prices>,
@@ -90,7 +93,20 @@ pub fn resolve(root: &Node) -> Checked<Resolved> {
     let exploration = explore::resolve(&names, &plan, &file.explore, &expect, root)?;
     let prices = later.prices.map(|prices| prices::resolve(&plan, &prices)).transpose()?;
     later.show.iter().try_for_each(|shown| show::check(&names, shown))?;
-    Ok(Resolved { file, plan, questions, choices, expect, kinds, exploration, prices, contacts, show: later.show })
+    let invariant = invariant::resolve(&plan.cluster, &later.prove)?;
+    Ok(Resolved {
+        invariant,
+        file,
+        plan,
+        questions,
+        choices,
+        expect,
+        kinds,
+        exploration,
+        prices,
+        contacts,
+        show: later.show,
+    })
 }
 
 fn cluster(file: &File) -> Checked<Cluster> {

@@ -14,6 +14,9 @@ pub(super) mod prepared;
 
 pub(super) mod needed;
 
+pub(super) mod model;
+pub(super) mod states;
+
 mod labels;
 pub(super) mod recorded_session;
 

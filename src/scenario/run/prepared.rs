@@ -1,6 +1,7 @@
 //! Runs a scenario with one type of node.
 
 use super::branches;
+use super::model::Model;
 use super::runner::{CheckedRun, Failure, Progress, RecordedRun, Runner, caught};
 use super::session::Session;
 use super::simulated_session::Run;
@@ -8,6 +9,7 @@ use pessimist_check::internal::mark_quiet;
 use pessimist_check::watch::{Wanted, Watch};
 use pessimist_check::{Coverage, Feature, Judge, Measures, Meter, Traffic};
 use pessimist_condition::Condition;
+use pessimist_kernel::internal::Parts;
 use pessimist_kernel::search::{Bounds, Machines, NoSpace, Space};
 use pessimist_kernel::{Act, Plan, Script, StopReason, Taken, World};
 use pessimist_node::internal::{Erased, ErasedConfig};
@@ -182,6 +184,13 @@ impl<N: Node> Runner for Prepared<N> {
         let watch = Watch::new(&self.plan.cluster, wanted.clone());
         let watch = watch.with_invariants(&self.plan.cluster, &self.claims.invariants);
         Ok(Box::new(Machines::<N, Watch>::new(&self.plan, self.config.clone(), bounds.clone(), watch)?))
+    }
+
+    fn model(&self, bounds: &Bounds) -> Option<Result<Box<dyn Model>, NoSpace>> {
+        Some(
+            Parts::<N>::new(&self.plan, self.config.clone(), bounds.clone())
+                .map(|parts| Box::new(parts) as Box<dyn Model>),
+        )
     }
 
     fn replanned(&self, plan: Plan) -> Box<dyn Runner> {

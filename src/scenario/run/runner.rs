@@ -2,6 +2,7 @@
 //!
 //! A panic of a protocol's code, which may be a student's, is such a result. It is caught, and not printed when it happens.
 
+use super::model::Model;
 use super::session::Session;
 use pessimist_check::watch::Wanted;
 use pessimist_check::{Feature, Judge, Measures, Traffic};
@@ -34,6 +35,12 @@ pub trait Runner: Send + Sync {
     /// Returns the space of all orders in which events can happen in the scenario's small model, and watches for
     /// `wanted`.
     fn space(&self, bounds: &Bounds, wanted: &Wanted) -> Result<Box<dyn Space>, NoSpace>;
+
+    /// Returns the steps of single nodes, for proofs. Runners of earlier releases have none.
+    #[doc(hidden)]
+    fn model(&self, _bounds: &Bounds) -> Option<Result<Box<dyn Model>, NoSpace>> {
+        None
+    }
 
     /// Returns a runner for the same protocol and configuration with another plan.
     fn replanned(&self, plan: Plan) -> Box<dyn Runner>;

@@ -1,0 +1,177 @@
+//! `prove`: judges whether conditions are an inductive invariant of a scenario.
+
+mod dialogue;
+mod text;
+
+use crate::error::{CliError, Exit};
+use crate::files::input::load_by_name;
+use crate::files::sink::{try_writing, write_file};
+use crate::files::source;
+use crate::output::{invocation, print, scenario_command};
+use clap::Args;
+use pessimist_condition::Problem;
+use pessimist_condition::internal::Formula;
+use pessimist_explore::internal::proof::{MOST_STATES, Prover, Refusal, Verdict};
+use pessimist_scenario::internal::{conditions_in, invariant, with_another_node};
+use pessimist_scenario::{Registry, Scenario, nearest};
+use pessimist_trace::internal::decoded_leniently;
+use std::path::PathBuf;
+
+pub const AFTER_HELP: &str = "Without conditions, proves those in the scenario's field prove. Its field explore
+lists the faults. For the language, see  pessimist help invariants
+Exit status: 0 if proved, 1 if false or not inductive, 4 if undecided.";
+
+#[derive(Args, Debug)]
+pub struct Prove {
+    /// A scenario file, or a built-in scenario such as proof/token
+    #[arg(value_name = "SCENARIO")]
+    scenario: String,
+    /// Conditions to prove instead of the scenario's, each in quotes
+    #[arg(value_name = "CONDITION")]
+    conditions: Vec<String>,
+    /// Read conditions from this file too, one on a line; # begins a comment
+    #[arg(long, value_name = "FILE")]
+    file: Option<PathBuf>,
+    /// One of the scenario's variants
+    #[arg(long, value_name = "V")]
+    variant: Option<String>,
+    /// Begin with the scenario's first condition, or with yours, and ask for one more after each answer
+    #[arg(long, conflicts_with = "out")]
+    ask: bool,
+    /// Name facts about the impossible state that are never true together
+    #[arg(long)]
+    hint: bool,
+    /// Add a node to this group of the cluster; may be repeated
+    #[arg(long, value_name = "GROUP")]
+    add: Vec<String>,
+    /// Search at most this many of the states that can happen
+    #[arg(long, value_name = "N", default_value_t = MOST_STATES)]
+    max_states: usize,
+    /// Write the run that breaks a false condition to this file, as a scenario for run, view and why
+    #[arg(long, value_name = "FILE")]
+    out: Option<PathBuf>,
+}
+
+/// A scenario, and the work on it so far.
+struct Attempt<'a> {
+    options: &'a Prove,
+    scenario: Scenario,
+    prover: Prover,
+    conditions: Vec<Formula>,
+}
+
+pub fn prove(registry: &Registry, options: &Prove) -> Result<Exit, CliError> {
+    let mut scenario = load_by_name(&options.scenario, options.variant.as_deref())?;
+    for group in &options.add {
+        scenario = with_another_node(&scenario, group)?;
+    }
+    let conditions = conditions(options, &scenario)?;
+    try_writing(options.out.as_deref())?;
+    let runner = registry.prepare(&scenario)?;
+    let prover = Prover::new(&scenario, runner.as_ref(), options.max_states);
+    let prover = prover.map_err(|refusal| refused(&scenario, &conditions, refusal))?;
+    let mut attempt = Attempt { options, scenario, prover, conditions };
+    print(&attempt.heading())?;
+    let verdict = if options.ask { dialogue::converse(&mut attempt)? } else { attempt.answer()? };
+    if let (Verdict::False(refutation), Some(path)) = (&verdict, &options.out) {
+        let run = attempt.scenario.scheduled(&refutation.schedule, &[]);
+        write_file(path, &format!("// Found by prove: a run that breaks a condition.\n{run}"))?;
+    }
+    attempt.next(&verdict).map_or(Ok(()), |next| print(&format!("\n{next}")))?;
+    Ok(match verdict {
+        Verdict::Proved => Exit::Met,
+        Verdict::False(_) | Verdict::NotInductive(_) => Exit::Broken,
+        Verdict::Undecided(_) => Exit::Undecided,
+    })
+}
+
+fn conditions(options: &Prove, scenario: &Scenario) -> Result<Vec<Formula>, CliError> {
+    let mut conditions = Vec::new();
+    if let Some(path) = &options.file {
+        for (line, text) in conditions_in(&decoded_leniently(&source::read(path, "a file of conditions", 1)?)) {
+            let place = format!("{}:{line}: ", source::called(path));
+            conditions.push(parsed(&text, scenario).map_err(|why| CliError::wrong(place + &why))?);
+        }
+    }
+    for text in &options.conditions {
+        conditions.push(parsed(text, scenario).map_err(CliError::usage)?);
+    }
+    if conditions.is_empty() && options.file.is_none() {
+        conditions.extend(invariant(scenario).iter().take(if options.ask { 1 } else { usize::MAX }).cloned());
+    }
+    if conditions.is_empty() {
+        let example = invocation(&["prove", &options.scenario, "never a, b: a.role = leader and b.role = leader"]);
+        return Err(CliError::usage(format!("expected conditions to prove, found none\nfor example:  {example}")));
+    }
+    Ok(conditions)
+}
+
+fn parsed(text: &str, scenario: &Scenario) -> Result<Formula, String> {
+    Formula::parse(text, &scenario.plan.cluster).map_err(|problem| underlined(*problem, text))
+}
+
+fn underlined(mut problem: Problem, text: &str) -> String {
+    let near = problem.unknown.as_ref().and_then(|(name, known)| nearest(name, known.iter().map(String::as_str)));
+    if let Some(near) = near {
+        problem.label = format!("nearest: {near}");
+    }
+    problem.underlined(text)
+}
+
+fn refused(scenario: &Scenario, conditions: &[Formula], refusal: Refusal) -> CliError {
+    match refusal {
+        Refusal::Condition(index, problem) => CliError::wrong(underlined(*problem, conditions[index].text())),
+        Refusal::Scenario(why) => CliError::wrong(format!("{}: {why}", scenario.name)),
+        Refusal::Flaw(flaw) => {
+            CliError::Message(Exit::Broken, format!("{}: {}", scenario.name, flaw.words(&scenario.plan.cluster)))
+        }
+    }
+}
+
+impl Attempt<'_> {
+    /// Judges the conditions, and prints the verdict.
+    fn answer(&mut self) -> Result<Verdict, CliError> {
+        let verdict = self
+            .prover
+            .prove(&self.conditions)
+            .map_err(|refusal| refused(&self.scenario, &self.conditions, refusal))?;
+        print(&self.verdict_lines(&verdict).join("\n"))?;
+        if let (Verdict::NotInductive(counterexample), true) = (&verdict, self.options.hint) {
+            print(&self.hint_lines(counterexample).join("\n"))?;
+        }
+        Ok(verdict)
+    }
+
+    /// Returns the advice after a verdict.
+    fn next(&self, verdict: &Verdict) -> Option<String> {
+        match (verdict, &self.options.out) {
+            (Verdict::Proved, _) => {
+                let group = self.scenario.plan.cluster.groups().iter().max_by_key(|group| group.members.len())?;
+                Some(format!("NEXT  one node more:  {}", self.command(&["--add", &group.name])))
+            }
+            (Verdict::False(_), Some(path)) => {
+                Some(format!("NEXT  {}", invocation(&["view", &path.display().to_string()])))
+            }
+            (Verdict::False(_), None) => {
+                Some("NEXT  add  --out run.ron  to walk through this run with view".to_owned())
+            }
+            (Verdict::NotInductive(_), _) if !self.options.hint && !self.options.ask => {
+                Some("NEXT  add a condition; --hint helps, and --ask makes it a dialogue".to_owned())
+            }
+            _ => None,
+        }
+    }
+
+    /// Returns the command for the same conditions, with `more` words.
+    fn command(&self, more: &[&str]) -> String {
+        let Prove { scenario, variant, file, conditions, add, ask, .. } = self.options;
+        let file = file.as_ref().filter(|_| !ask).map(|file| file.display().to_string());
+        let mut words: Vec<&str> = match ask {
+            true => self.conditions.iter().map(Formula::text).collect(),
+            false => conditions.iter().map(String::as_str).collect(),
+        };
+        words.extend(file.iter().flat_map(|file| ["--file", file]));
+        words.extend(add.iter().flat_map(|group| ["--add", group]));
+        scenario_command("prove", scenario, variant.as_deref(), &[&words, more].concat())
+    }
+}

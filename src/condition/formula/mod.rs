@@ -1,0 +1,130 @@
+//! Formulas: conditions about the states of nodes and about messages, with quantifiers.
+//!
+//! One evaluation serves single states and proofs. A [`World`] lists for each node the states that it may have, each with the [`Truth`] that
+//! it has this one. In a single state all of these are constants, and so is the result. In a proof they are the inputs of a circuit.
+
+mod data;
+mod evaluation;
+mod names;
+mod parser;
+
+#[cfg(test)]
+mod tests;
+
+pub use data::{Data, Message};
+pub use evaluation::{Gates, Known, Possible, Truth, World};
+
+use crate::{Problem, Relation};
+use pessimist_node::{Cluster, NodeId};
+use std::ops::Range;
+use std::sync::Arc;
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Formula {
+    text: Arc<str>,
+    statement: Statement,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+enum Statement {
+    /// All are true. An empty list is true.
+    All(Vec<Statement>),
+    Any(Vec<Statement>),
+    Not(Box<Statement>),
+    Compare(Term, Relation, Term),
+    /// The first value is an element of the second, or one of its keys.
+    In(Term, Term),
+    /// The variables of one quantifier stand for different nodes or messages.
+    Quantified(Quantifier, Vec<Variable>, Box<Statement>),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Quantifier {
+    Each,
+    Never,
+    Some,
+    /// More than half.
+    Most,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Variable {
+    name: Arc<str>,
+    over: Over,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+enum Over {
+    Nodes(Arc<[NodeId]>),
+    OnTheirWay(Name),
+    Sent(Name),
+}
+
+/// A name with its position in the text.
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Name {
+    text: Arc<str>,
+    span: Range<usize>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+enum Term {
+    Fixed(Data, Range<usize>),
+    /// A variable, by its position among all variables around the term.
+    Variable(usize),
+    Field(Box<Term>, Name),
+    /// The value in a map for the node that a variable stands for.
+    Entry(Box<Term>, usize),
+    Length(Box<Term>),
+    Plus(Box<Term>, i128),
+}
+
+impl Formula {
+    pub fn parse(text: &str, cluster: &Cluster) -> Result<Formula, Box<Problem>> {
+        Ok(Formula { text: text.into(), statement: parser::parse(text, cluster)? })
+    }
+
+    pub fn text(&self) -> &str {
+        &self.text
+    }
+
+    /// Returns how many copies of one message the formula can tell apart: the most variables for messages in one quantifier.
+    pub fn copies_told_apart(&self) -> usize {
+        let mut most = 0;
+        self.statement.each_quantifier(&mut |variables| {
+            most = most.max(variables.iter().filter(|variable| !matches!(variable.over, Over::Nodes(_))).count());
+        });
+        most
+    }
+
+    /// Returns the position of the first part that is about messages which were ever sent.
+    pub fn about_sent(&self) -> Option<Range<usize>> {
+        let mut first = None;
+        self.statement.each_quantifier(&mut |variables| {
+            for variable in variables {
+                if let Over::Sent(kind) = &variable.over {
+                    first.get_or_insert(kind.span.clone());
+                }
+            }
+        });
+        first
+    }
+}
+
+impl Statement {
+    fn not(self) -> Statement {
+        Statement::Not(Box::new(self))
+    }
+
+    fn each_quantifier(&self, tell: &mut dyn FnMut(&[Variable])) {
+        match self {
+            Statement::All(parts) | Statement::Any(parts) => parts.iter().for_each(|part| part.each_quantifier(tell)),
+            Statement::Not(part) => part.each_quantifier(tell),
+            Statement::Quantified(_, variables, body) => {
+                tell(variables);
+                body.each_quantifier(tell);
+            }
+            Statement::Compare(..) | Statement::In(..) => {}
+        }
+    }
+}

@@ -1,0 +1,98 @@
+use super::*;
+
+fn cluster() -> Cluster {
+    Cluster::new([("replica", vec!["n1", "n2", "n3"]), ("client", vec!["c1"])]).unwrap()
+}
+
+/// Returns a state in which n1 leads term 2 with the vote of n2, and two copies of that vote are on their way.
+fn state(cluster: &Cluster) -> World<'_> {
+    let node = |index| Data::Node(cluster.id(index));
+    let replica = |role: &str, term, voted, votes: &[usize]| {
+        let fields = [
+            ("role", Data::Word(role.into())),
+            ("term", Data::Number(term)),
+            ("voted", voted),
+            ("votes", Data::List(votes.iter().copied().map(node).collect())),
+            ("next", Data::Map(votes.iter().map(|index| (node(*index), Data::Number(*index as i128))).collect())),
+            ("down", Data::flag(false)),
+        ];
+        Data::Record("Replica".into(), fields.map(|(name, value)| (name.into(), value)).into())
+    };
+    let nodes = [
+        replica("Leader", 2, node(0), &[0, 1]),
+        replica("Follower", 2, node(0), &[]),
+        replica("Candidate", 1, Data::None, &[2]),
+        Data::Record("Client".into(), [].into()),
+    ];
+    let fields = [("term".into(), Data::Number(2))].into();
+    let vote = Message { kind: "Vote".into(), from: cluster.id(1), to: cluster.id(0), fields };
+    World::from_state(cluster, &nodes, &[vote.clone(), vote])
+}
+
+fn checked(text: &str, cluster: &Cluster) -> Result<Formula, String> {
+    let formula = Formula::parse(text, cluster).map_err(|problem| problem.underlined(text))?;
+    formula.check_names(&state(cluster), &["Ask"]).map_err(|problem| problem.underlined(text))?;
+    Ok(formula)
+}
+
+#[test]
+fn formulas_mean_what_they_say() {
+    let cluster = cluster();
+    for (text, expected) in [
+        ("never a, b: a.role = leader and b.role = leader", true),
+        ("never a: some b: a.role = leader and b.role = leader", false),
+        ("each a: a.term >= 1", false),
+        ("each replica a: a.term >= 1", true),
+        ("each a: a.term != 7", false),
+        ("most replica a: a in n1.votes", true),
+        ("most a: a in n1.votes", false),
+        ("each replica a: if a.role = leader then most replica b: b in a.votes", true),
+        ("each replica a: a.role = leader or follower", false),
+        ("each replica a: a.role = leader or follower or a.term = 1", true),
+        ("n2.role != leader or follower", false),
+        ("n3.voted = none and n3.voted < n2.voted and n2.voted.role = leader", true),
+        ("each Vote m: m.from.voted = m.to and m.term = m.to.term", true),
+        ("each Ask m: n1.down", true),
+        ("never Vote m, Vote n", false),
+        ("never Vote m, Vote n, Vote o", true),
+        ("sent(Vote, from: n2, term: n3.term + 1) and not sent(Vote, from: n3)", true),
+        ("some sent Vote m: m.term - 2 = 0", true),
+        ("length(n1.votes) = 2 and n3 not in n1.votes and not n1.down", true),
+        ("each a: if a in n1.next then n1.next.a <= 1 and n1.next.n2 = 1", true),
+    ] {
+        let formula = checked(text, &cluster).unwrap_or_else(|why| panic!("{why}"));
+        assert_eq!(formula.holds(&mut state(&cluster)), expected, "{text}");
+    }
+}
+
+#[test]
+fn a_false_formula_names_its_witnesses() {
+    let cluster = cluster();
+    let formula = checked("each replica a: never Vote m: m.from = a", &cluster).unwrap();
+    assert_eq!(formula.witnesses(&mut state(&cluster)), ["a = n2", "m = Vote (term 2) from n2 to n1"]);
+}
+
+#[test]
+fn mistakes_are_underlined() {
+    let cluster = cluster();
+    let mistakes = [
+        "each a a.term = 1",
+        "each a: b.term = 1",
+        "each n1: n1.term = 1",
+        "each replika a: a.term = 1",
+        "each Vote: n1.term = 1",
+        "each Vot m: m.term = 1",
+        "each Vote m: m.trem = 1",
+        "each a: a.role = leeder",
+        "each a: if a.term = 1 a.down",
+        "each a: a in a.voted",
+        "each a: a.role",
+        "most a, b: a.term = 1",
+        "count(Decided) <= 1",
+        "Elections <= 1",
+        "n1.term since cut = 0",
+        "some a, b, c, d, e, f, g",
+    ];
+    insta::assert_snapshot!(mistakes.map(|text| checked(text, &cluster).unwrap_err()).join("\n\n"));
+    assert!(checked(&"(".repeat(100_000), &cluster).unwrap_err().starts_with("a condition has at most 400"));
+}

@@ -1,0 +1,183 @@
+//! Two-phase commit of one transaction (Gray and Lamport, *Consensus on transaction commit*, 2006, section 3).
+//!
+//! Each participant prepares and votes [`Msg::Yes`], or refuses and aborts. The manager commits if all have voted yes. Until then it may give up
+//! and abort. Participants obey its decision.
+//!
+//! # Guarantees
+//!
+//! No participant commits while another one aborts, whatever messages are lost, delayed or repeated, and however often nodes crash. A
+//! participant that has prepared and hears no decision waits for ever.
+
+use pessimist_node::{Badge, Ctx, Datum, Disk, Fact, LocalSpan, Node, NodeId, SortedSet, node_value};
+use serde::{Deserialize, Serialize};
+
+pub const MANAGER: &str = "manager";
+pub const PARTICIPANTS: &str = "participant";
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+pub struct Config {
+    /// Time after which the manager gives up. A participant prepares or refuses at a random time before that.
+    pub patience: LocalSpan,
+}
+
+impl Default for Config {
+    fn default() -> Self {
+        Config { patience: LocalSpan::millis(100) }
+    }
+}
+
+node_value! {
+    pub enum TwoPhaseCommit {
+        Manager {
+            decision: Option<Decision>,
+            /// The participants that have voted yes. A crash deletes them.
+            yes: SortedSet<NodeId>,
+        },
+        Participant {
+            state: State,
+        },
+    }
+
+    #[derive(Copy)]
+    #[serde(rename_all = "lowercase")]
+    pub enum Decision {
+        Commit,
+        Abort,
+    }
+
+    #[derive(Copy, Default)]
+    #[serde(rename_all = "lowercase")]
+    pub enum State {
+        #[default]
+        Working,
+        /// It has promised to commit if the manager says so.
+        Prepared,
+        Committed,
+        Aborted,
+    }
+
+    /// The data on a node's disk.
+    #[derive(Copy, Default)]
+    pub enum Stored {
+        #[default]
+        Nothing,
+        Manager { decision: Option<Decision> },
+        Participant { state: State },
+    }
+
+    #[derive(Copy)]
+    pub enum Msg {
+        Yes,
+        Commit,
+        Abort,
+    }
+
+    #[derive(Copy)]
+    pub enum Timer {
+        /// A participant's work is done.
+        Prepare,
+        /// A participant cannot do its work.
+        Refuse,
+        /// The manager stops waiting for votes.
+        GiveUp,
+    }
+}
+
+impl Disk for Stored {
+    type Write = Stored;
+
+    fn apply(&mut self, stored: Stored) {
+        *self = stored;
+    }
+}
+
+impl Node for TwoPhaseCommit {
+    type Config = Config;
+    type Msg = Msg;
+    type Timer = Timer;
+    type Disk = Stored;
+
+    fn boot(ctx: &mut Ctx<Self>, config: &Config, disk: &Stored) -> Self {
+        let is_manager = ctx.cluster().group(MANAGER).contains(&ctx.me());
+        let node = match *disk {
+            Stored::Manager { decision } => Self::Manager { decision, yes: SortedSet::new() },
+            Stored::Participant { state } => Self::Participant { state },
+            Stored::Nothing if is_manager => Self::Manager { decision: None, yes: SortedSet::new() }.stored(ctx),
+            Stored::Nothing => Self::Participant { state: State::Working }.stored(ctx),
+        };
+        match node {
+            Self::Manager { decision: None, .. } => ctx.set_timer(Timer::GiveUp, config.patience),
+            Self::Participant { state: State::Working } => {
+                ctx.set_timer_between(Timer::Prepare, LocalSpan::ZERO..=LocalSpan(config.patience.0 / 4));
+                ctx.set_timer_between(Timer::Refuse, LocalSpan::ZERO..=config.patience);
+            }
+            _ => {}
+        }
+        node
+    }
+
+    fn on_message(&mut self, ctx: &mut Ctx<Self>, from: NodeId, msg: Msg) {
+        match (&mut *self, msg) {
+            (Self::Manager { decision: None, yes }, Msg::Yes) => {
+                yes.insert(from);
+                if yes.len() == ctx.cluster().group(PARTICIPANTS).len() {
+                    self.decide(ctx, Decision::Commit);
+                }
+            }
+            (Self::Participant { .. }, Msg::Commit) => self.enter(ctx, State::Committed),
+            (Self::Participant { .. }, Msg::Abort) => self.enter(ctx, State::Aborted),
+            _ => {}
+        }
+    }
+
+    fn on_timer(&mut self, ctx: &mut Ctx<Self>, timer: Timer) {
+        match timer {
+            Timer::GiveUp => self.decide(ctx, Decision::Abort),
+            Timer::Refuse => self.enter(ctx, State::Aborted),
+            Timer::Prepare => {
+                self.enter(ctx, State::Prepared);
+                ctx.send(ctx.cluster().group(MANAGER)[0], Msg::Yes);
+            }
+        }
+    }
+
+    fn badge(&self) -> Badge {
+        Badge::role(if matches!(self, Self::Manager { .. }) { MANAGER } else { PARTICIPANTS })
+    }
+}
+
+impl TwoPhaseCommit {
+    /// Makes the node's decision or state durable before anything that follows.
+    fn stored(self, ctx: &mut Ctx<Self>) -> Self {
+        ctx.write(match self {
+            Self::Manager { decision, .. } => Stored::Manager { decision },
+            Self::Participant { state } => Stored::Participant { state },
+        });
+        ctx.sync();
+        self
+    }
+
+    fn decide(&mut self, ctx: &mut Ctx<Self>, decision: Decision) {
+        let Self::Manager { yes, .. } = self else { return };
+        *self = Self::Manager { decision: Some(decision), yes: std::mem::take(yes) }.stored(ctx);
+        ctx.cancel_timer(Timer::GiveUp);
+        for participant in ctx.cluster().group(PARTICIPANTS) {
+            ctx.send(*participant, if decision == Decision::Commit { Msg::Commit } else { Msg::Abort });
+        }
+    }
+
+    fn enter(&mut self, ctx: &mut Ctx<Self>, state: State) {
+        if *self == (Self::Participant { state }) {
+            return;
+        }
+        ctx.cancel_timer(Timer::Prepare);
+        ctx.cancel_timer(Timer::Refuse);
+        *self = Self::Participant { state }.stored(ctx);
+        match state {
+            State::Committed => ctx.observe(Fact::Decided { value: Datum::Text("commit".into()) }),
+            State::Aborted => ctx.observe(Fact::Decided { value: Datum::Text("abort".into()) }),
+            State::Working | State::Prepared => {}
+        }
+    }
+}

@@ -1,0 +1,49 @@
+//! Four protocols as textbooks print them, small enough to prove.
+//!
+//! Each has finitely many states at a node and finitely many messages: terms and ballots have a limit, and there is one transaction. Each has
+//! only the fields that its safety depends on, so that an invariant fits on a page. The scenarios in `proof/` have the invariants.
+//!
+//! They leave out what progress needs, such as repeated messages. [`raft`](super::raft), [`paxos`](super::paxos) and
+//! [`transactions`](super::transactions) are the complete protocols.
+
+pub mod commit;
+pub mod election;
+pub mod mutants;
+pub mod synod;
+pub mod token;
+
+use mutants::{CommitBug, ElectionBug, SynodBug, TokenBug};
+
+/// Adds these protocols to those that scenarios can name.
+pub(crate) fn list(catalog: &mut impl crate::Catalog) {
+    use crate::catalog::*;
+    use crate::mutant::Mutant;
+    const TOKEN: &Vocabulary = &Vocabulary { facts: &[Acquired, Released], ..PEERS };
+    catalog.add::<token::TokenRing>("TokenRing", TOKEN, any);
+    catalog.add::<Mutant<TokenBug>>("TokenRingMutant", TOKEN, any);
+    catalog.mutant_of("TokenRingMutant", "TokenRing");
+
+    const COMMIT: &Vocabulary = &Vocabulary {
+        groups: &[one(commit::MANAGER), required(commit::PARTICIPANTS)],
+        facts: &[Decided],
+        ..ONLY_GROUPS
+    };
+    catalog.add::<commit::TwoPhaseCommit>("TwoPhaseCommit", COMMIT, any);
+    catalog.add::<Mutant<CommitBug>>("TwoPhaseCommitMutant", COMMIT, any);
+    catalog.mutant_of("TwoPhaseCommitMutant", "TwoPhaseCommit");
+
+    const SYNOD: &Vocabulary = &Vocabulary {
+        groups: &[required(synod::PROPOSERS), required(synod::ACCEPTORS)],
+        facts: &[Decided],
+        ..ONLY_GROUPS
+    };
+    catalog.add::<synod::Synod>("Synod", SYNOD, any);
+    catalog.add::<Mutant<SynodBug>>("SynodMutant", SYNOD, any);
+    catalog.mutant_of("SynodMutant", "Synod");
+
+    const ELECTION: &Vocabulary =
+        &Vocabulary { facts: &[BecameCandidate, BecameLeader, BecameFollower, Voted], ..PEERS };
+    catalog.add::<election::Election>("RaftElection", ELECTION, any);
+    catalog.add::<Mutant<ElectionBug>>("RaftElectionMutant", ELECTION, any);
+    catalog.mutant_of("RaftElectionMutant", "RaftElection");
+}

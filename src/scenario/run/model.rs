@@ -1,0 +1,53 @@
+//! A protocol as a proof sees it: the steps of single nodes, with their states and messages as values.
+
+use super::runner::caught;
+use super::states::{self, NodeState};
+use pessimist_condition::internal::Message;
+use pessimist_kernel::Schedule;
+use pessimist_kernel::internal::{How, Local, LocalStep, Parts};
+use pessimist_kernel::search::Flaw;
+use pessimist_node::{Cluster, Node};
+
+/// The functions of [`Parts`], for any protocol.
+pub trait Model {
+    fn start(&self) -> Result<(Vec<Local>, Vec<u32>), Flaw>;
+    fn steps(&mut self, local: Local, message: Option<u32>) -> Result<Vec<LocalStep>, Flaw>;
+    fn loss(&self, local: Local, message: u32) -> LocalStep;
+    fn state(&mut self, local: Local, cluster: &Cluster) -> NodeState;
+    fn message(&mut self, message: u32, cluster: &Cluster) -> Message;
+    fn schedule(&mut self, steps: &[(&LocalStep, How)]) -> Schedule;
+    fn has_read_clocks(&self) -> bool;
+}
+
+impl<N: Node> Model for Parts<N> {
+    fn start(&self) -> Result<(Vec<Local>, Vec<u32>), Flaw> {
+        Parts::start(self)
+    }
+
+    fn steps(&mut self, local: Local, message: Option<u32>) -> Result<Vec<LocalStep>, Flaw> {
+        // A panic of a handler is an outcome, and `caught` keeps it from being printed.
+        caught(|| Parts::steps(self, local, message)).unwrap_or_else(|failure| panic!("{failure}"))
+    }
+
+    fn loss(&self, local: Local, message: u32) -> LocalStep {
+        Parts::<N>::loss(local, message)
+    }
+
+    fn state(&mut self, local: Local, cluster: &Cluster) -> NodeState {
+        let (state, disk, timers) = self.machine(local);
+        states::node_state::<N>(state.as_ref(), &disk, &timers, cluster)
+    }
+
+    fn message(&mut self, message: u32, cluster: &Cluster) -> Message {
+        let (from, to, msg) = Parts::message(self, message);
+        states::message::<N>(from, to, &msg, cluster)
+    }
+
+    fn schedule(&mut self, steps: &[(&LocalStep, How)]) -> Schedule {
+        Parts::schedule(self, steps)
+    }
+
+    fn has_read_clocks(&self) -> bool {
+        Parts::has_read_clocks(self)
+    }
+}
