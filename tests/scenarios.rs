@@ -11,6 +11,8 @@ mod durability;
 mod isolation;
 #[path = "scenarios/names.rs"]
 mod names;
+#[path = "scenarios/proofs.rs"]
+mod proofs;
 #[path = "scenarios/shrinking.rs"]
 mod shrinking;
 
@@ -104,8 +106,10 @@ const MUTANTS: &[(&str, &str, u64, Property)] = &[
     ("overload/nemesis", "confirms-on-arrival", 0, Property::EffectOnce),
 ];
 
+/// Returns whether a variant has a planted bug. Those in `proof/` are found by `prove`, and need no seed.
 fn is_mutant(name: &str, variant: Option<&str>) -> bool {
-    MUTANTS.iter().any(|mutant| (mutant.0, Some(mutant.1)) == (name, variant))
+    name.starts_with("proof/") && variant.is_some()
+        || MUTANTS.iter().any(|mutant| (mutant.0, Some(mutant.1)) == (name, variant))
 }
 
 fn text_of(name: &str) -> &'static str {
