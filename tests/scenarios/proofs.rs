@@ -51,11 +51,22 @@ fn the_invariants_also_hold_for_more_nodes_terms_and_ballots() {
     });
 }
 
+#[test]
+fn each_planted_mistake_is_refuted() {
+    scenarios(true).par_iter().for_each(|scenario| {
+        let verdict = prover(scenario, 20_000).prove(invariant(scenario)).unwrap();
+        assert!(matches!(verdict, Verdict::False(_)), "{:?}: {verdict:?}", scenario.variant);
+    });
+}
+
 /// The run that `prove` finds is played by the simulator, and judged by the checker of the promise, which knows nothing of states.
 #[test]
 fn each_planted_mistake_breaks_the_promise_in_a_real_run() {
-    let is_quick = |scenario: &&Scenario| !cfg!(debug_assertions) || scenario.name != "proof/paxos";
-    scenarios(true).par_iter().filter(is_quick).for_each(|scenario| {
+    scenarios(true).par_iter().for_each(|whole| {
+        // With three acceptors, two choices take more steps than a short search reaches.
+        let scenario =
+            &Scenario::parse(&whole.name, &whole.text().replace(r#", "a2", "a3""#, ""), whole.variant.as_deref())
+                .unwrap();
         let verdict = prover(scenario, MOST_STATES).prove(&invariant(scenario)[..1]).unwrap();
         let Verdict::False(refutation) = verdict else { panic!("{:?}: {verdict:?}", scenario.variant) };
         assert!(matches!(refutation.failure, Failure::Condition(0, _)));
