@@ -160,13 +160,20 @@ impl Prover {
             return Err(Refusal::Condition(index, Box::new(Problem { message, span, label, ..Problem::default() })));
         }
         self.reachable.search(&mut self.parts, FIRST_STATES.min(self.most_states))?;
-        if !self.is_searched() {
-            if let Ok(Some(verdict @ (Verdict::Proved | Verdict::False(_)))) = self.attempt(conditions) {
-                return Ok(verdict);
+        let verdict = match self.attempt(conditions)? {
+            Some(Verdict::Proved) => Verdict::Proved,
+            Some(verdict) if self.is_searched() => verdict,
+            Some(verdict @ Verdict::False(_)) if self.check_names(conditions).is_ok() => verdict,
+            _ => {
+                self.reachable.search(&mut self.parts, self.most_states)?;
+                self.attempt(conditions)?.expect("the search has ended")
             }
-            self.reachable.search(&mut self.parts, self.most_states)?;
+        };
+        // A name is certainly wrong only if the pools have all parts that can happen.
+        if verdict == Verdict::Proved || self.reachable.is_complete() {
+            self.check_names(conditions)?;
         }
-        Ok(self.attempt(conditions)?.expect("the search has ended"))
+        Ok(verdict)
     }
 
     pub fn effort(&self) -> Effort {
@@ -195,7 +202,7 @@ impl Prover {
         let told_apart = conditions.iter().map(Formula::copies_told_apart).max().unwrap_or(0);
         let copies = if self.parts.keeps_messages() { 1 } else { told_apart + 1 };
         self.pools = self.reachable.pools.clone();
-        if let Some(refutation) = self.refutation(conditions, copies)? {
+        if let Some(refutation) = self.refutation(conditions, copies) {
             return Ok(Some(Verdict::False(refutation)));
         }
         for _ in 0..MOST_ROUNDS {
@@ -225,14 +232,18 @@ impl Prover {
         Ok(Some(Verdict::Undecided(Limit::Parts)))
     }
 
-    /// Checks the names in the conditions, and returns the shortest run that breaks one or panics.
-    fn refutation(&mut self, conditions: &[Formula], copies: usize) -> Result<Option<Refutation>, Refusal> {
+    fn check_names(&self, conditions: &[Formula]) -> Result<(), Refusal> {
+        let world = Wires::inputs(&mut Circuit::new(), &self.parts, &self.pools, 1).world(&self.parts);
+        let check = |(index, condition): (usize, &Formula)| {
+            condition.check_names(&world, &self.kinds).map_err(|problem| Refusal::Condition(index, problem))
+        };
+        conditions.iter().enumerate().try_for_each(check)
+    }
+
+    /// Returns the shortest run that breaks a condition or panics.
+    fn refutation(&mut self, conditions: &[Formula], copies: usize) -> Option<Refutation> {
         let mut circuit = Circuit::new();
         let wires = Wires::inputs(&mut circuit, &self.parts, &self.pools, copies);
-        let world = wires.world(&self.parts);
-        for (index, condition) in conditions.iter().enumerate() {
-            condition.check_names(&world, &self.kinds).map_err(|problem| Refusal::Condition(index, problem))?;
-        }
         let broken: Vec<_> =
             wires.truths(&mut circuit, &self.parts, conditions).into_iter().map(|holds| !holds).collect();
         let first_bit = |bits: &[u64]| {
@@ -245,10 +256,10 @@ impl Prover {
                 (state, self.failure(conditions, condition, &self.reachable.states[state]), None)
             }
             (None, Some((state, step))) => (state, self.panic(step), Some(step)),
-            (None, None) => return Ok(None),
+            (None, None) => return None,
         };
         let steps = self.reachable.steps_to(state);
-        Ok(Some(Refutation {
+        Some(Refutation {
             schedule: self.parts.schedule(&steps),
             steps: steps
                 .iter()
@@ -257,7 +268,7 @@ impl Prover {
                 .collect(),
             end: Picture::new(&self.parts, &self.pools, &self.reachable.states[state]),
             failure,
-        }))
+        })
     }
 
     fn counterexample(&self, conditions: &[Formula], failure: usize, found: (State, usize)) -> Counterexample {
