@@ -61,7 +61,7 @@ library! {
     "overload": [
         "retry-storm", "two-pizzas", "old-requests", "newsletter", "cold-cache", "dynamodb-2015", "nemesis",
     ],
-    "proof": ["token", "two-phase-commit", "election", "paxos"],
+    "proof": ["token", "two-phase-commit", "election", "paxos", "bank-transfer"],
 }
 
 /// Returns the text of a built-in scenario.

@@ -27,7 +27,7 @@ fn changed(name: &str, from: &str, to: &str) -> Scenario {
 
 #[test]
 fn each_invariant_is_proved_and_its_promise_alone_is_not() {
-    assert_eq!(scenarios(false).len(), 4);
+    assert_eq!(scenarios(false).len(), 5);
     scenarios(false).par_iter().for_each(|scenario| {
         let (mut prover, conditions) = (prover(scenario, 1000), invariant(scenario));
         assert_eq!(prover.prove(conditions).unwrap(), Verdict::Proved, "{}", scenario.name);
