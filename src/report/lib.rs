@@ -2,6 +2,7 @@
 #![allow(missing_docs, reason = "protocols and scenarios are not written against this crate")]
 
 mod budget;
+mod counterexample;
 mod film;
 mod pace;
 mod page;
@@ -18,6 +19,7 @@ pub use verdicts::{shown_violations, standings, unjudged};
 /// Names for the other layers. The crate `pessimist` hides them, so they can change.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::counterexample::{Captions, Span, Tone, TwoStates};
     pub use crate::page::page_head;
     pub use crate::questions::posed;
     pub use crate::setting::{from_start, in_words};

@@ -18,6 +18,7 @@
 //! | `panes` | the lines of each panel below the events |
 //! | `view` | drawing |
 //! | `update` | changes of the model, one file for each group of actions |
+//! | `sheet` | a picture that is no run, such as a counterexample to a proof |
 //! | `terminal` | the event loop, and signals that end the process |
 
 #![allow(missing_docs, reason = "protocols and scenarios are not written against this crate")]
@@ -32,6 +33,7 @@ mod panes;
 mod questions;
 mod released;
 mod search;
+mod sheet;
 mod show;
 mod terminal;
 mod theme;
@@ -49,6 +51,14 @@ pub use released::*;
 pub use show::{Mark, Show};
 pub use terminal::restore;
 pub use theme::Theme;
+
+/// Names for the other layers. They can change.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::sheet::{Layout, SheetLine};
+    pub use crate::terminal::view_sheet;
+    pub use crate::theme::Role;
+}
 
 use crate::input::Action;
 use crate::model::Model;

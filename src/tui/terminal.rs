@@ -4,6 +4,8 @@
 
 use super::browser::{Browser, Place};
 use super::model::{Model, Out};
+use super::sheet::{Layout, Sheet};
+use super::theme::Theme;
 use super::update::update;
 use super::{input, pace, view};
 use crate::input::{Action, Context};
@@ -74,7 +76,7 @@ impl Drop for Guard {
     }
 }
 
-/// A program that the terminal's event loop can run: the debugger or the list of scenarios.
+/// A program that the terminal's event loop can run: the debugger, the list of scenarios or a sheet.
 trait Program {
     fn act(&mut self, action: Action);
     fn context(&self) -> Context;
@@ -98,6 +100,11 @@ pub fn browse(mut browser: Browser, place: &mut Place) -> io::Result<Option<Stri
     show(&mut browser)?;
     *place = browser.left();
     Ok(browser.done.flatten())
+}
+
+/// Shows lines that scroll until the user quits.
+pub fn view_sheet(layout: Layout<'_>, theme: Theme, with_hint: bool) -> io::Result<()> {
+    show(&mut Sheet::new(layout, theme, with_hint))
 }
 
 /// Runs the event loop: draws a frame after each input and sleeps in between.
@@ -260,6 +267,35 @@ impl Program for Browser {
 
     fn is_done(&self) -> bool {
         self.done.is_some()
+    }
+}
+
+impl Program for Sheet<'_> {
+    fn take_outbox(&mut self) -> Vec<Out> {
+        Vec::new()
+    }
+
+    fn on_result(&mut self, _: io::Result<()>) {}
+
+    fn act(&mut self, action: Action) {
+        self.update(action);
+    }
+
+    /// A sheet scrolls with the keys of a run.
+    fn context(&self) -> Context {
+        Context::Run
+    }
+
+    fn draw(&self, buffer: &mut ratatui::buffer::Buffer) {
+        Sheet::draw(self, buffer);
+    }
+
+    fn tick(&self) -> Option<Duration> {
+        None
+    }
+
+    fn is_done(&self) -> bool {
+        self.done
     }
 }
 

@@ -6,7 +6,7 @@ use crate::output::{message, print};
 use pessimist_explore::internal::proof::Verdict;
 use std::io::Write;
 
-const PROMPT: &str = "\nAdd a condition, or type hint, undo or quit:\n> ";
+const PROMPT: &str = "\nAdd a condition, or type hint, view, undo or quit:\n> ";
 
 /// Returns the last verdict on conditions that were kept.
 pub fn converse(attempt: &mut Attempt<'_>) -> Result<Verdict, CliError> {
@@ -22,6 +22,10 @@ pub fn converse(attempt: &mut Attempt<'_>) -> Result<Verdict, CliError> {
                 print(&attempt.hint_lines(counterexample).join("\n"))?
             }
             (Some("hint"), _) => print("There is no counterexample to give a hint about.")?,
+            (Some("view"), Verdict::NotInductive(counterexample)) => {
+                attempt.show(&attempt.picture(counterexample))?
+            }
+            (Some("view"), _) => print("There is no counterexample to draw.")?,
             (Some("undo"), _) if attempt.conditions.len() == given => print("You have added nothing yet.")?,
             (Some("undo"), _) => {
                 attempt.conditions.pop();

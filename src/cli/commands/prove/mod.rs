@@ -1,21 +1,22 @@
 //! `prove`: judges whether conditions are an inductive invariant of a scenario.
 
 mod dialogue;
+mod picture;
 mod text;
 
 use crate::error::{CliError, Exit};
 use crate::files::input::load_by_name;
 use crate::files::sink::{try_writing, write_file};
 use crate::files::source;
-use crate::output::{invocation, print, scenario_command};
-use clap::Args;
+use crate::output::{invocation, message, print, scenario_command};
+use clap::{Args, ValueEnum};
 use pessimist_condition::Problem;
 use pessimist_condition::internal::Formula;
 use pessimist_explore::internal::proof::{MOST_STATES, Prover, Refusal, Verdict};
 use pessimist_scenario::internal::{conditions_in, invariant, with_another_node};
 use pessimist_scenario::{Registry, Scenario, nearest};
 use pessimist_trace::internal::decoded_leniently;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 pub const AFTER_HELP: &str = "Without conditions, proves those in the scenario's field prove. Its field explore
 lists the faults. For the language, see  pessimist help invariants
@@ -36,7 +37,7 @@ pub struct Prove {
     #[arg(long, value_name = "V")]
     variant: Option<String>,
     /// Begin with the scenario's first condition, or with yours, and ask for one more after each answer
-    #[arg(long, conflicts_with = "out")]
+    #[arg(long, conflicts_with_all = ["out", "view"])]
     ask: bool,
     /// Name facts about the impossible state that are never true together
     #[arg(long)]
@@ -47,9 +48,38 @@ pub struct Prove {
     /// Search at most this many of the states that can happen
     #[arg(long, value_name = "N", default_value_t = MOST_STATES)]
     max_states: usize,
-    /// Write the run that breaks a false condition to this file, as a scenario for run, view and why
-    #[arg(long, value_name = "FILE")]
+    /// Write the run that breaks a false condition to this file, as a scenario for run, view and why; or the page of --format html
+    #[arg(long, value_name = "FILE", required_if_eq("format", "html"))]
     out: Option<PathBuf>,
+    /// The content of the file that --out names
+    #[arg(long, value_name = "F", value_enum, default_value_t = Format::Ron)]
+    format: Format,
+    /// If the conditions are not inductive, draw the states before and after the step in the terminal
+    #[arg(long)]
+    view: bool,
+    #[cfg(feature = "tui")]
+    #[arg(from_global)]
+    color: crate::arguments::Color,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+enum Format {
+    /// The run that breaks a false condition
+    Ron,
+    /// A page with the two states, if the conditions are not inductive
+    Html,
+}
+
+impl Prove {
+    /// Returns the file for the picture of two states.
+    fn page(&self) -> Option<&Path> {
+        self.out.as_deref().filter(|_| self.format == Format::Html)
+    }
+
+    /// Returns the file for the run that breaks a false condition.
+    fn run(&self) -> Option<&Path> {
+        self.out.as_deref().filter(|_| self.format == Format::Ron)
+    }
 }
 
 /// A scenario, and the work on it so far.
@@ -73,10 +103,13 @@ pub fn prove(registry: &Registry, options: &Prove) -> Result<Exit, CliError> {
     let mut attempt = Attempt { options, scenario, prover, conditions };
     print(&attempt.heading())?;
     let verdict = if options.ask { dialogue::converse(&mut attempt)? } else { attempt.answer()? };
-    if let (Verdict::False(refutation), Some(path)) = (&verdict, &options.out) {
+    if let (Verdict::False(refutation), Some(path)) = (&verdict, options.run()) {
         let run = attempt.scenario.scheduled(&refutation.schedule, &[]);
         write_file(path, &format!("// Found by prove: a run that breaks a condition.\n{run}"))?;
+    } else if let Some(path) = options.run() {
+        message!("{} was not written: no run was found that breaks a condition", path.display());
     }
+    attempt.draw(&verdict)?;
     attempt.next(&verdict).map_or(Ok(()), |next| print(&format!("\n{next}")))?;
     Ok(match verdict {
         Verdict::Proved => Exit::Met,
@@ -144,7 +177,7 @@ impl Attempt<'_> {
 
     /// Returns the advice after a verdict.
     fn next(&self, verdict: &Verdict) -> Option<String> {
-        match (verdict, &self.options.out) {
+        match (verdict, self.options.run()) {
             (Verdict::Proved, _) => {
                 let group = self.scenario.plan.cluster.groups().iter().max_by_key(|group| group.members.len())?;
                 Some(format!("NEXT  one node more:  {}", self.command(&["--add", &group.name])))
@@ -152,14 +185,27 @@ impl Attempt<'_> {
             (Verdict::False(_), Some(path)) => {
                 Some(format!("NEXT  {}", invocation(&["view", &path.display().to_string()])))
             }
+            (Verdict::False(_), None) if self.options.page().is_some() => {
+                Some("NEXT  use  --out run.ron  without --format, to walk through this run with view".to_owned())
+            }
             (Verdict::False(_), None) => {
                 Some("NEXT  add  --out run.ron  to walk through this run with view".to_owned())
             }
-            (Verdict::NotInductive(_), _) if !self.options.hint && !self.options.ask => {
-                Some("NEXT  add a condition; --hint helps, and --ask makes it a dialogue".to_owned())
-            }
+            (Verdict::NotInductive(_), _) if !self.options.ask => self.next_after_counterexample(),
             _ => None,
         }
+    }
+
+    fn next_after_counterexample(&self) -> Option<String> {
+        let add =
+            (!self.options.hint).then(|| "add a condition; --hint helps, and --ask makes it a dialogue".to_owned());
+        let see = match self.options.page() {
+            Some(path) => Some(format!("open {} in a browser", path.display())),
+            None if self.options.view => None,
+            None => Some("see both states with  --view  or  --format html --out states.html".to_owned()),
+        };
+        let lines: Vec<String> = add.into_iter().chain(see).collect();
+        (!lines.is_empty()).then(|| format!("NEXT  {}", lines.join("\n      ")))
     }
 
     /// Returns the command for the same conditions, with `more` words.

@@ -8,8 +8,13 @@ use pessimist_node::NodeId;
 use pessimist_trace::{grouped, hung, shown};
 
 impl Attempt<'_> {
+    /// Returns the scenario's name and title.
+    pub(super) fn name(&self) -> String {
+        format!("{}: {}", with_variant(&self.options.scenario, self.scenario.variant.as_deref()), self.scenario.title)
+    }
+
     pub(super) fn heading(&self) -> String {
-        let (scenario, bounds) = (&self.scenario, &self.scenario.exploration.bounds);
+        let bounds = &self.scenario.exploration.bounds;
         let stays = bounds.network == Network::Duplicating;
         let faults = [
             (true, "messages overtake each other"),
@@ -19,8 +24,7 @@ impl Attempt<'_> {
         let messages: Vec<&str> = faults.iter().filter(|fault| fault.0).map(|fault| fault.1).collect();
         let crashes = if bounds.crashes == Some(0) { "no node crashes" } else { "nodes crash and restart" };
         let syncs = if bounds.syncs_at_once { "disks sync at once" } else { "disks sync late" };
-        let name = with_variant(&self.options.scenario, scenario.variant.as_deref());
-        let mut lines = hung("prove ", &shown(&format!("{name}: {}", scenario.title)));
+        let mut lines = hung("prove ", &shown(&self.name()));
         lines.extend(hung(
             "MAY HAPPEN  ",
             &format!("{}; timers fire at any time; {crashes}; {syncs}", messages.join(", ")),
@@ -43,7 +47,8 @@ impl Attempt<'_> {
         lines
     }
 
-    pub(super) fn hint_lines(&self, counterexample: &Counterexample) -> Vec<String> {
+    /// Returns the sentence that introduces the hint, and its facts.
+    pub(super) fn hint(&self, counterexample: &Counterexample) -> (String, Vec<String>) {
         let (facts, states) = (self.prover.hint(counterexample), searched(&self.prover.effort()));
         let introduction = match facts.len() {
             0 => format!(
@@ -52,6 +57,11 @@ impl Attempt<'_> {
             1 => format!("In {states}, this is never true:"),
             _ => format!("In {states}, these are never true together:"),
         };
+        (introduction, facts)
+    }
+
+    pub(super) fn hint_lines(&self, counterexample: &Counterexample) -> Vec<String> {
+        let (introduction, facts) = self.hint(counterexample);
         let facts = facts.iter().flat_map(|fact| hung("        ", &shown(fact)));
         [String::new()].into_iter().chain(hung("HINT  ", &introduction)).chain(facts).collect()
     }
@@ -104,20 +114,7 @@ impl Attempt<'_> {
         let cluster = &self.scenario.plan.cluster;
         lines.extend(step.sends.iter().flat_map(|message| hung("    it sends: ", &shown(&message.words(cluster)))));
         lines.extend(self.failure(failure));
-        let question = match (effort.is_complete, failure) {
-            (true, Failure::Panic(_)) => {
-                "The code itself says that the first state cannot happen. Why not? Say it in a condition.".to_owned()
-            }
-            (true, _) => format!(
-                "The first state is none of {}. Why not? Say it in a condition, and add it.",
-                searched(effort)
-            ),
-            (false, _) => format!(
-                "The conditions hold in {}. If the first state can happen too, they are false. If it cannot, say why in a condition.",
-                searched(effort)
-            ),
-        };
-        lines.extend(hung("  ", &question));
+        lines.extend(hung("  ", &question(failure, effort)));
         lines
     }
 
@@ -142,14 +139,33 @@ impl Attempt<'_> {
     }
 
     fn failure(&self, failure: &Failure) -> Vec<String> {
-        let text = match failure {
-            Failure::Panic(text) => format!("The handler panics: {text}"),
-            Failure::Condition(index, values) if values.is_empty() => format!("That breaks condition {}.", index + 1),
-            Failure::Condition(index, values) => {
-                format!("That breaks condition {}, with {}.", index + 1, values.join(", "))
-            }
-        };
-        hung("  ", &shown(&text))
+        hung("  ", &shown(&failure_sentence(failure)))
+    }
+}
+
+pub(super) fn failure_sentence(failure: &Failure) -> String {
+    match failure {
+        Failure::Panic(text) => format!("The handler panics: {text}"),
+        Failure::Condition(index, values) if values.is_empty() => format!("That breaks condition {}.", index + 1),
+        Failure::Condition(index, values) => {
+            format!("That breaks condition {}, with {}.", index + 1, values.join(", "))
+        }
+    }
+}
+
+/// Returns the question that a counterexample puts to the user.
+pub(super) fn question(failure: &Failure, effort: &Effort) -> String {
+    match (effort.is_complete, failure) {
+        (true, Failure::Panic(_)) => {
+            "The code itself says that the first state cannot happen. Why not? Say it in a condition.".to_owned()
+        }
+        (true, _) => {
+            format!("The first state is none of {}. Why not? Say it in a condition, and add it.", searched(effort))
+        }
+        (false, _) => format!(
+            "The conditions hold in {}. If the first state can happen too, they are false. If it cannot, say why in a condition.",
+            searched(effort)
+        ),
     }
 }
 
