@@ -6,6 +6,7 @@ use crate::judge::Judge;
 use crate::measures::table::COUNTED;
 use crate::replicas::holdings;
 use crate::verdict::{Finding, Miss};
+use pessimist_condition::internal::{Observed, formula_of};
 use pessimist_condition::{Condition, Followed, Names, Problem, Source, Step, Steps};
 use pessimist_node::{Cluster, Event, EventId, Fact, Node, NodeId, SimTime, What};
 use pessimist_trace::Instants;
@@ -26,6 +27,18 @@ pub(super) struct Conditions {
     steps: Steps,
     /// The node of the last facts, and the event that caused them.
     handler: (Option<NodeId>, Option<EventId>),
+    observed: Vec<Observed>,
+}
+
+/// Gives a judge the results for the conditions that are formulas. It cannot judge them itself, because it sees no states.
+pub fn set_observed(judge: &mut Judge, observed: Vec<Observed>) {
+    if let Some(conditions) = &mut judge.conditions {
+        conditions.observed = observed;
+    }
+}
+
+pub fn observed(judge: &Judge) -> &[Observed] {
+    judge.conditions.as_ref().map_or(&[], |conditions| &conditions.observed)
 }
 
 /// The values of measures at one moment.
@@ -51,6 +64,7 @@ impl Conditions {
             followed: Followed::new(cluster, conditions),
             steps: Steps::new(conditions.len()),
             handler: (None, None),
+            observed: Vec::new(),
         }
     }
 
@@ -117,9 +131,28 @@ impl Judge {
     fn condition_steps(&self, text: &str, end: SimTime) -> Option<Vec<Step>> {
         let Conditions { followed, steps, .. } = &**self.conditions.as_ref()?;
         let index = followed.conditions().iter().position(|known| known.text() == text.trim())?;
+        if let Some(steps) = self.formula_steps(text) {
+            return steps.ok().map(<[Step]>::to_vec);
+        }
         let (now, history) = (self.history.now(), &self.history);
         let time = end.max(now.time);
         Some(steps.until(followed, index, now.event, time, &mut Counts { history, time }))
+    }
+
+    /// Returns the steps of a formula, or the reason why it cannot be judged; `None` for other conditions.
+    fn formula_steps(&self, text: &str) -> Option<Result<&[Step], &str>> {
+        let conditions = self.conditions.as_ref()?.followed.conditions();
+        formula_of(conditions.iter().find(|known| known.text() == text.trim())?)?;
+        Some(match observed(self).iter().find(|observed| observed.text.trim() == text.trim()) {
+            Some(observed) => observed.steps.as_deref().map_err(String::as_str),
+            None => Err("it needs the states of nodes, and a trace has none unless its run can be repeated"),
+        })
+    }
+
+    /// Returns the finding for a formula that cannot be judged.
+    pub(crate) fn unjudged_formula(&self, text: &str) -> Option<Finding> {
+        let why = self.formula_steps(text)?.err()?;
+        Some(Finding::undecided(format!("{text}: cannot be judged: {why}")))
     }
 
     /// Returns the reason why a value in a condition is unknown since some event, if nodes disagree about it.
@@ -140,6 +173,9 @@ impl Judge {
     /// Judges a condition that must never be false.
     pub(super) fn find_always(&self, invariant: &Invariant, end: SimTime) -> Finding {
         let Invariant { that, after } = invariant;
+        if let Some(finding) = self.unjudged_formula(that) {
+            return finding;
+        }
         let from = match after {
             None => Moment::START,
             Some(since) => match self.history.moments(since).first() {
@@ -156,7 +192,8 @@ impl Judge {
         let clock = |step: &Step| Instants::until(end).clock(step.time.max(from.time)).trim_start().to_owned();
         if let Some(broken) = steps.iter().find(|step| step.holds == Some(false)) {
             let event = broken.event.max(from.event);
-            let text = format!("{that} is false at {} ({event}): {}", clock(broken), broken.values);
+            let colon = if broken.values.is_empty() { "" } else { ": " };
+            let text = format!("{that} is false at {} ({event}){colon}{}", clock(broken), broken.values);
             return Finding::missed(Miss::False(event), text, Some(event));
         }
         if let Some(dispute) = self.dispute_about(that) {

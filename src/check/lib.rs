@@ -45,6 +45,7 @@ pub use violation::Violation;
 #[doc(hidden)]
 pub mod internal {
     pub use crate::client_history::counter::Counter;
+    pub use crate::conditions::{observed, set_observed};
     pub use crate::judge::mark_quiet;
     pub use crate::macros::shapes;
     pub use crate::recorded::Entries;

@@ -78,7 +78,8 @@ impl Followed {
 
     /// Returns whether a condition, given by its index, is true now; `None` if it is unknown.
     pub fn holds(&self, index: usize, source: &mut dyn Source) -> Option<bool> {
-        self.conditions[index].logic.holds(&mut |comparison| self.compares(index, comparison, source))
+        let Condition { logic, formula: None, .. } = &*self.conditions[index] else { return None };
+        logic.holds(&mut |comparison| self.compares(index, comparison, source))
     }
 
     /// Returns the values of everything in a condition, each as it is written with its value.

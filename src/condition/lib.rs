@@ -1,8 +1,8 @@
 //! Conditions: a small language for statements about one moment of a run, such as `anna + ben = 100`.
 //!
 //! Scenarios use it for invariants and goals, the debugger to run until something is true, and `why-not` to find what is missing. Like
-//! the judge, a condition sees only facts and operations, so it means the same for every protocol. Only the debugger also knows the
-//! fields of a node's state.
+//! the judge, a condition sees only facts and operations, so it means the same for every protocol. A condition can also be a formula about
+//! states and messages. Then it is unknown to those who see only facts, and an observer of states must judge it.
 //!
 //! ```text
 #![doc = include_str!("help.txt")]
@@ -26,7 +26,19 @@ pub use parser::{Names, Problem};
 /// Names for the other layers. The crate `pessimist` hides them, so they can change.
 #[doc(hidden)]
 pub mod internal {
-    pub use crate::formula::{Data, Formula, Gates, Known, Message, Possible, Truth, World};
+    pub use crate::formula::{Data, Formula, Gates, Known, Message, Observed, Possible, Truth, Vocabulary, World};
+    use crate::{Condition, Logic, Problem};
+    use pessimist_node::Cluster;
+
+    /// Parses a condition in the language of formulas, also if it could be an ordinary one.
+    pub fn parse_as_formula(text: &str, cluster: &Cluster) -> Result<Condition, Box<Problem>> {
+        let formula = Some(Formula::parse(text, cluster)?);
+        Ok(Condition { text: text.trim().into(), logic: Logic::All(Vec::new()), changes: Vec::new(), formula })
+    }
+
+    pub fn formula_of(condition: &Condition) -> Option<&Formula> {
+        condition.formula.as_ref()
+    }
 
     /// The language of formulas on one page, for `pessimist help invariants`.
     pub const INVARIANTS: &str = include_str!("invariants.txt");
@@ -48,6 +60,8 @@ pub struct Condition {
     logic: Logic<Comparison>,
     /// The labels after `since`, each with the value whose change counts.
     changes: Vec<(Arc<str>, Subject)>,
+    /// The whole condition, if it is a formula. Then `logic` is empty.
+    formula: Option<formula::Formula>,
 }
 
 /// A comparison, or a value that must be true by itself.
@@ -120,7 +134,10 @@ const FIELDS: [&str; 5] = ["role", "term", "down", "paused", "clock"];
 
 impl Condition {
     pub fn parse(text: &str, names: &Names<'_>) -> Result<Condition, Box<Problem>> {
-        parser::parse(text, names)
+        match parser::parse(text, names) {
+            Err(_) if formula::has_own_words(text) => internal::parse_as_formula(text, names.cluster),
+            parsed => parsed,
+        }
     }
 
     pub fn text(&self) -> &str {

@@ -81,7 +81,7 @@ pub fn parse(text: &str, names: &Names<'_>) -> Result<Condition, Box<Problem>> {
             .label("expected and, or, or the end")
             .accepted(FORMS));
     }
-    Ok(Condition { text: text.trim().into(), logic, changes: parser.changes })
+    Ok(Condition { text: text.trim().into(), logic, changes: parser.changes, formula: None })
 }
 
 impl Combined for Parser<'_> {

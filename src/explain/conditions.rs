@@ -1,6 +1,7 @@
 //! Conditions on a recorded run.
 
 use crate::lists::sorted_distinct;
+use pessimist_condition::internal::formula_of;
 use pessimist_condition::{Condition, Followed, Names, Problem};
 use pessimist_node::{EventId, Fact, Op};
 use pessimist_trace::{EventKind, Trace};
@@ -19,7 +20,7 @@ pub fn condition_in(trace: &Trace, text: &str, has_states: bool) -> Result<Condi
     };
     let faults = trace.faults().iter().filter_map(|record| record.label.as_deref());
     let labels = faults.chain(trace.operations().iter().filter_map(|record| record.label.as_deref()));
-    Condition::parse(
+    let condition = Condition::parse(
         text,
         &Names {
             cluster: trace.cluster(),
@@ -28,7 +29,13 @@ pub fn condition_in(trace: &Trace, text: &str, has_states: bool) -> Result<Condi
             measures: Vec::new(),
             has_states,
         },
-    )
+    )?;
+    if formula_of(&condition).is_some() && !has_states {
+        let message = "this condition needs the states of nodes, and here only facts are known".to_owned();
+        let label = "use it after r in the debugger, or in  expect: [Eventually(that: ..)]".to_owned();
+        return Err(Box::new(Problem { message, span: 0..text.len(), label, ..Problem::default() }));
+    }
+    Ok(condition)
 }
 
 /// Passes an event of a trace to conditions. Returns whether it can change them.

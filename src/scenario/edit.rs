@@ -1,9 +1,11 @@
 //! Changes a scenario and prints it again: with more faults, with a fixed order of events, or after its variant was
 //! applied.
 
+use crate::resolve::explore::keeps_messages;
 use crate::resolve::schedule;
 use crate::syntax::{Field, Kind, Node, parse};
 use crate::{Diagnostic, Scenario};
+use pessimist_condition::internal::formula_of;
 use pessimist_kernel::Schedule;
 use pessimist_node::Cluster;
 
@@ -52,7 +54,12 @@ impl Scenario {
         let mut tree = self.tree.clone();
         // The network decides which server is the nearest.
         let needs_network = tree.field("contacts").is_some();
-        let is_needed = |name: &str| !WITHOUT.contains(&name) || (needs_network && name == "network");
+        // The field `explore` decides whether formulas see a message that has arrived.
+        let has_formulas = self.exploration.invariants.iter().any(|condition| formula_of(condition).is_some());
+        let needs_explore = has_formulas && keeps_messages(&self.exploration.bounds);
+        let is_needed = |name: &str| {
+            !WITHOUT.contains(&name) || (needs_network && name == "network") || (needs_explore && name == "explore")
+        };
         if let Some(fields) = tree.fields_mut() {
             fields.retain(|field| is_needed(&field.name));
         }

@@ -232,7 +232,7 @@ impl Scenario {
             Question::Guess { .. } => None,
         });
         let expected = self.expect.iter().chain(&self.exploration.expect).map(|expectation| &expectation.claim);
-        resolve::claims::conditions(&self.plan.cluster, expected.chain(asked))
+        resolve::claims::conditions(&self.plan, expected.chain(asked))
     }
 
     /// Replaces the seed.

@@ -16,6 +16,11 @@ impl Judge {
         within: Option<SimSpan>,
         end: SimTime,
     ) -> Finding {
+        if let State::Meets(condition) = that
+            && let Some(finding) = self.unjudged_formula(condition)
+        {
+            return finding;
+        }
         let mut moments = after.map_or_else(|| vec![Moment::START], |since| self.due_moments(since, end));
         let mut from = after.map(|since| format!(" after {}", self.beginning(since))).unwrap_or_default();
         let mut outages = Vec::new();

@@ -136,6 +136,9 @@ pub fn explore(registry: &Registry, explore: &Explore) -> Result<Exit, CliError>
     let invalid = "The search stopped, because its results would be invalid.";
     let describe = |flaw: Flaw| format!("{}: {}\n{invalid}", scenario.name, flaw.words(&scenario.plan.cluster));
     let report = report.map_err(|flaw| CliError::Message(Exit::Broken, describe(flaw)))?;
+    if let Some(mistake) = space.unknown_name().filter(|_| report.ended != Ended::Interrupted) {
+        return Err(CliError::wrong(format!("{}: {mistake}", scenario.name)));
+    }
     let output = SearchReport { scenario: &scenario, explore, report: &report, alike };
     if let (Some(found), Some(path)) = (&report.found, &explore.out) {
         write_file(path, &output.as_scenario(found))?;

@@ -7,14 +7,17 @@ mod data;
 mod evaluation;
 mod names;
 mod parser;
+mod vocabulary;
 
 #[cfg(test)]
 mod tests;
 
 pub use data::{Data, Message};
 pub use evaluation::{Gates, Known, Possible, Truth, World};
+pub use vocabulary::Vocabulary;
 
-use crate::{Problem, Relation};
+use crate::parser::{Colon, Token, TokenKind, tokens};
+use crate::{Problem, Relation, Step};
 use pessimist_node::{Cluster, NodeId};
 use std::ops::Range;
 use std::sync::Arc;
@@ -79,6 +82,30 @@ enum Term {
     Plus(Box<Term>, i128),
 }
 
+/// The result of judging a formula after each step of a run.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Observed {
+    pub text: Arc<str>,
+    /// The moments at which it becomes true or false, or the description of a misspelt name in it.
+    pub steps: Result<Vec<Step>, String>,
+}
+
+/// Returns whether a text has a quantifier, `if`, `in`, `sent(` or a field of a field, which only formulas have.
+pub(crate) fn has_own_words(text: &str) -> bool {
+    use TokenKind::{Quoted, Sign, Word};
+    let tokens = tokens(text, Colon::IsSign).unwrap_or_default();
+    let is_nested = |three: &[Token<'_>]| three[0].kind == Sign('.') && three[2].kind == Sign('.');
+    tokens.windows(3).any(is_nested)
+        || tokens.windows(2).any(|pair| {
+            matches!(
+                (&pair[0].kind, &pair[1].kind),
+                (Word("each" | "never" | "some" | "most" | "if"), Word(_) | Quoted(_))
+                    | (Word("if" | "sent"), Sign('('))
+                    | (Word(_) | Quoted(_) | TokenKind::Number(_), Word("in"))
+            )
+        })
+}
+
 impl Formula {
     pub fn parse(text: &str, cluster: &Cluster) -> Result<Formula, Box<Problem>> {
         Ok(Formula { text: text.into(), statement: parser::parse(text, cluster)? })
@@ -95,6 +122,19 @@ impl Formula {
             most = most.max(variables.iter().filter(|variable| !matches!(variable.over, Over::Nodes(_))).count());
         });
         most
+    }
+
+    /// Returns the kind of each variable for messages, and whether it stands for all that were ever sent.
+    pub fn kinds(&self) -> Vec<(Arc<str>, bool)> {
+        let mut kinds = Vec::new();
+        self.statement.each_quantifier(&mut |variables| {
+            kinds.extend(variables.iter().filter_map(|variable| match &variable.over {
+                Over::Nodes(_) => None,
+                Over::OnTheirWay(kind) => Some((kind.text.clone(), false)),
+                Over::Sent(kind) => Some((kind.text.clone(), true)),
+            }));
+        });
+        kinds
     }
 
     /// Returns the position of the first part that is about messages which were ever sent.

@@ -32,6 +32,7 @@
 //! A [`Space`] calculates the successors of a state. Its caller decides which states to visit, and in which order.
 
 mod bounds;
+pub(crate) mod contents;
 mod expand;
 mod flaw;
 mod machine;

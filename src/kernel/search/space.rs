@@ -157,6 +157,12 @@ pub trait Space: Send + Sync {
 
     /// Returns the numbers of different machines, messages and watchers, and the number of calculated outcomes.
     fn sizes(&self) -> [u64; 4];
+
+    /// Describes a name in a condition that none of the states so far has, because it is probably misspelt.
+    #[doc(hidden)]
+    fn unknown_name(&self) -> Option<String> {
+        None
+    }
 }
 
 /// A conversion of a state from the numbers of one desk to shared numbers.

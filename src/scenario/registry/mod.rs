@@ -107,6 +107,7 @@ impl Protocol {
         let claims = Claims {
             conditions: scenario.conditions(),
             invariants: scenario.exploration.invariants.clone(),
+            keeps_messages: crate::resolve::explore::keeps_messages(&scenario.exploration.bounds),
             measures_bytes: scenario.content.contains(Measure::BytesPerOperation.name()),
         };
         Ok(erased(scenario.plan.clone(), config, messages, self.quick, claims))

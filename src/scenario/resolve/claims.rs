@@ -1,11 +1,13 @@
 //! Claims that a scenario expects to be true, and the check that the names in them exist.
 
-use super::names::Names;
+use super::names::{Names, keys};
 use crate::language::schema::At;
 use crate::text::diagnostic::{Checked, Mistake, Span};
 use crate::text::syntax::Node;
 use pessimist_check::{self as check, COUNTED, Claim, Invariant, State};
+use pessimist_condition::internal::{formula_of, parse_as_formula};
 use pessimist_condition::{self as condition, Condition, Problem};
+use pessimist_kernel::Plan;
 use pessimist_node::Cluster;
 use std::sync::Arc;
 
@@ -63,14 +65,29 @@ pub fn check_label(names: &Names, root: &Node, within: &Span, label: Option<&str
 
 pub fn check_condition(names: &Names, root: &Node, within: &Span, text: &str) -> Checked<Condition> {
     let labels = names.rules.iter().filter_map(|rule| rule.label.clone()).collect();
-    let known = condition::Names {
-        cluster: &names.cluster,
-        keys: names.keys.clone(),
-        labels: Some(labels),
-        measures: COUNTED.iter().map(|measure| measure.name()).collect(),
-        has_states: false,
-    };
-    Condition::parse(text, &known).map_err(|problem| underlined(&problem, text, placed(root, within, text).span))
+    parse(text, &names.cluster, names.keys.clone(), Some(labels))
+        .map_err(|problem| underlined(&problem, text, placed(root, within, text).span))
+}
+
+/// Parses a condition. `n1.NAME` makes it a formula about a field of a state, unless the name is a key or nearly one.
+fn parse(
+    text: &str,
+    cluster: &Cluster,
+    keys: Option<Vec<String>>,
+    labels: Option<Vec<String>>,
+) -> Result<Condition, Box<Problem>> {
+    let measures = COUNTED.iter().map(|measure| measure.name()).collect();
+    let names = condition::Names { cluster, keys, labels, measures, has_states: false };
+    Condition::parse(text, &names).or_else(|problem| match &problem.unknown {
+        Some((name, known))
+            if text[..problem.span.start].ends_with('.')
+                && crate::nearest(name, known.iter().map(String::as_str)).is_none() =>
+        {
+            parse_as_formula(text, cluster).map_err(|_| problem)
+        }
+        None if names.keys.is_none() => parse_as_formula(text, cluster).map_err(|_| problem),
+        _ => Err(problem),
+    })
 }
 
 /// Converts a problem in a condition to a mistake in the file. `quoted` is the position of the condition with its quotes.
@@ -88,7 +105,7 @@ pub fn underlined(problem: &Problem, text: &str, quoted: Span) -> Box<Mistake> {
 }
 
 /// Returns the conditions in claims, for a judge that must follow them. The conditions are already checked, so all of them can be parsed.
-pub fn conditions<'a>(cluster: &Cluster, claims: impl Iterator<Item = &'a Claim>) -> Vec<Arc<Condition>> {
+pub fn conditions<'a>(plan: &Plan, claims: impl Iterator<Item = &'a Claim>) -> Vec<Arc<Condition>> {
     let text = |claim: &'a Claim| match without_not(claim) {
         Claim::Always(Invariant { that, .. }) | Claim::Eventually { that: State::Meets(that), .. } => {
             Some(that.as_str())
@@ -98,7 +115,13 @@ pub fn conditions<'a>(cluster: &Cluster, claims: impl Iterator<Item = &'a Claim>
     let mut texts: Vec<&str> = claims.filter_map(text).collect();
     texts.sort_unstable();
     texts.dedup();
-    texts.into_iter().filter_map(|text| check::condition(text, cluster).ok()).map(Arc::new).collect()
+    let condition = |text: &str| {
+        // A schedule that a search has found must give a condition the meaning that it had in the search.
+        let keys = keys(&Plan { schedule: None, ..plan.clone() });
+        let formula = parse(text, &plan.cluster, keys, None).ok().filter(|it| formula_of(it).is_some());
+        formula.or_else(|| check::condition(text, &plan.cluster).ok())
+    };
+    texts.into_iter().filter_map(condition).map(Arc::new).collect()
 }
 
 /// Finds the position of a label in the text of a claim, because claims do not keep positions.

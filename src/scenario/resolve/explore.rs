@@ -9,6 +9,7 @@ use pessimist_check::internal::shapes;
 use pessimist_check::watch::{Goal, JUDGED, Wanted};
 use pessimist_check::{Claim, Invariant, Property, State};
 use pessimist_condition::Condition;
+use pessimist_condition::internal::{Formula, formula_of};
 use pessimist_kernel::Plan;
 use pessimist_kernel::search::{Bounds, Budget, Network};
 use pessimist_node::{LocalSpan, OperationId, SimSpan};
@@ -143,6 +144,11 @@ impl Exploration {
     }
 }
 
+/// Returns whether every message stays on its way for ever. Formulas then see the runs of the scenario in the same way.
+pub fn keeps_messages(bounds: &Bounds) -> bool {
+    bounds.network == Network::Duplicating && bounds.drops == Some(0)
+}
+
 /// Default maximum number of states that a search visits. Our choice: about a minute.
 pub const STATES: u64 = 20_000_000;
 
@@ -212,29 +218,38 @@ fn properties(wanted: &[At<AlwaysText>]) -> Checked<Vec<Property>> {
 fn invariants<'a>(
     names: &Names,
     root: &Node,
-    text: &ExploreText,
+    explore: &ExploreText,
     claims: impl Iterator<Item = &'a Expectation>,
 ) -> Checked<Vec<Arc<Condition>>> {
-    if let Some(wanted) = &text.always {
+    if let Some(wanted) = &explore.always {
         let conditions = wanted.iter().filter_map(|at| match &at.value {
             AlwaysText::Condition(text) => Some((text, &at.span)),
             AlwaysText::Property(_) => None,
         });
-        return conditions.map(|(text, span)| searchable(names, root, span, text).map(Arc::new)).collect();
+        return conditions.map(|(text, span)| searchable(names, root, explore, span, text).map(Arc::new)).collect();
     }
     let mut found: Vec<Arc<Condition>> = Vec::new();
     for Expectation { claim, span, .. } in claims {
         let claim = without_not(claim);
         let Claim::Always(invariant) = claim else { continue };
-        let condition = searchable(names, root, span, &invariant.that).ok().filter(|_| invariant.after.is_none());
+        let condition =
+            searchable(names, root, explore, span, &invariant.that).ok().filter(|_| invariant.after.is_none());
         found.extend(condition.filter(|new| found.iter().all(|known| known.text() != new.text())).map(Arc::new));
     }
     Ok(found)
 }
 
 /// Parses a condition. Rejects conditions that need a whole run, because a search cannot check them.
-fn searchable(names: &Names, root: &Node, span: &Span, text: &str) -> Checked<Condition> {
+fn searchable(names: &Names, root: &Node, explore: &ExploreText, span: &Span, text: &str) -> Checked<Condition> {
     let condition = check_condition(names, root, span, text)?;
+    let forgets = !matches!(explore.network, NetworkText::Duplicating) || explore.drops.0 != Some(0);
+    if forgets && formula_of(&condition).and_then(Formula::about_sent).is_some() {
+        let mistake = Mistake::says(
+            "a search cannot check sent, because this network forgets a message when it arrives or is lost",
+        );
+        let note = "speak of messages on their way, or use  explore: (network: Duplicating)  without drops";
+        return Err(mistake.at(span.clone()).note(note));
+    }
     match condition.beyond_searches() {
         None => Ok(condition),
         Some(part) => {
@@ -290,7 +305,7 @@ fn expectations(names: &Names, text: &ExploreText, root: &Node, node: Option<&No
             Claim::Holds(property) | Claim::Violated(property) => {
                 drop(judged(*property, &at.span)?);
             }
-            Claim::Always(Invariant { that, after: None }) => drop(searchable(names, root, &at.span, that)?),
+            Claim::Always(Invariant { that, after: None }) => drop(searchable(names, root, text, &at.span, that)?),
             _ => {
                 let mistake = at.mistake("a search can check only promises and conditions");
                 return Err(

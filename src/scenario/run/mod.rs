@@ -14,6 +14,7 @@ pub(super) mod prepared;
 
 pub(super) mod needed;
 
+mod formulas;
 pub(super) mod model;
 pub(super) mod states;
 

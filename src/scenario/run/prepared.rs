@@ -1,14 +1,16 @@
 //! Runs a scenario with one type of node.
 
 use super::branches;
+use super::formulas::{NameCheck, Observer, WithFormulas};
 use super::model::Model;
 use super::runner::{CheckedRun, Failure, Progress, RecordedRun, Runner, caught};
 use super::session::Session;
 use super::simulated_session::Run;
-use pessimist_check::internal::mark_quiet;
+use pessimist_check::internal::{mark_quiet, set_observed};
 use pessimist_check::watch::{Wanted, Watch};
 use pessimist_check::{Coverage, Feature, Judge, Measures, Meter, Traffic};
 use pessimist_condition::Condition;
+use pessimist_condition::internal::formula_of;
 use pessimist_kernel::internal::Parts;
 use pessimist_kernel::search::{Bounds, Machines, NoSpace, Space};
 use pessimist_kernel::{Act, Plan, Script, StopReason, Taken, World};
@@ -17,6 +19,7 @@ use pessimist_node::{
     ClockReading, Ctx, Effect, Event, EventId, Fact, Kinds, LocalTime, Node, NodeId, SimSpan, SimTime, Sink, What,
 };
 use pessimist_trace::{Lines, Tree, tree_of};
+use std::cell::RefCell;
 use std::sync::Arc;
 
 /// A plan and a configuration for one node type.
@@ -26,6 +29,7 @@ struct Prepared<N: Node> {
     messages: Vec<&'static str>,
     quick: Option<(Quick, ErasedConfig)>,
     claims: Claims,
+    names: NameCheck,
 }
 
 /// The parts of a scenario's claims that observers must know before a run.
@@ -36,6 +40,8 @@ pub struct Claims {
     pub invariants: Vec<Arc<Condition>>,
     /// Whether a claim is about the size of messages.
     pub measures_bytes: bool,
+    /// Whether formulas see every message that was sent as still on its way.
+    pub keeps_messages: bool,
 }
 
 /// The function [`ended`] for one protocol.
@@ -62,7 +68,8 @@ fn ended<N: Node>(plan: Arc<Plan>, config: &N::Config, watch: &mut Witness) -> R
 
 pub fn runner<N: Node>(plan: &Plan, config: N::Config) -> Box<dyn Runner> {
     let (plan, messages) = (plan.clone(), N::Msg::kinds());
-    Box::new(Prepared::<N> { plan, config, messages, quick: None, claims: Claims::default() })
+    let names = NameCheck::new(messages.clone());
+    Box::new(Prepared::<N> { plan, config, messages, quick: None, claims: Claims::default(), names })
 }
 
 /// Returns a runner for a protocol whose type is erased. This function is not generic, so that the simulator is
@@ -75,7 +82,8 @@ pub fn erased(
     claims: Claims,
 ) -> Box<dyn Runner> {
     let quick = quick.map(|quick| (quick, config.clone()));
-    Box::new(Prepared::<Erased> { plan, config, messages, quick, claims })
+    let names = NameCheck::new(messages.clone());
+    Box::new(Prepared::<Erased> { plan, config, messages, quick, claims, names })
 }
 
 /// The observers of a run: always a judge, and sometimes a second one. One type covers all cases, so that the code of
@@ -100,6 +108,15 @@ impl<N: Node> Sink<N> for Beside {
     }
 }
 
+/// An observer that receives events, and looks at the world between them.
+struct Shared<'a>(&'a RefCell<Observer>);
+
+impl<N: Node> Sink<N> for Shared<'_> {
+    fn event(&mut self, event: &Event<'_, N>) {
+        self.0.borrow_mut().event(event);
+    }
+}
+
 impl<N: Node> Prepared<N> {
     fn plan(&self, seed: u64) -> Arc<Plan> {
         Arc::new(Plan { seed, ..self.plan.clone() })
@@ -108,6 +125,12 @@ impl<N: Node> Prepared<N> {
     fn watch(&self, beside: Beside) -> Witness {
         let judge = Judge::new(self.plan.cluster.clone()).following(&self.claims.conditions);
         (if self.claims.measures_bytes { judge.measuring_bytes() } else { judge }, beside)
+    }
+
+    /// Returns an observer for the formulas in claims; `None` if there are none.
+    fn observer(&self) -> Option<Observer> {
+        let formulas: Vec<_> = self.claims.conditions.iter().filter_map(|it| formula_of(it)).cloned().collect();
+        (!formulas.is_empty()).then(|| Observer::new(&self.plan.cluster, formulas, self.claims.keeps_messages))
     }
 
     fn session(
@@ -124,7 +147,11 @@ impl<N: Node> Prepared<N> {
         };
         let plan = branches::placed(self.plan(seed), &mut trace)?;
         let run = Run::<N>::to_panic(plan, config, lines, watch, progress)?;
-        let session = Box::new(run.ok_or(Failure::Interrupted)?);
+        let mut session = Box::new(run.ok_or(Failure::Interrupted)?);
+        (session.names, session.keeps_messages) = (Some(self.names.clone()), self.claims.keeps_messages);
+        if let Some(observer) = self.observer() {
+            set_observed(&mut watch.0, session.observed_by(observer));
+        }
         read_disks(session.last(), &self.config, &mut watch.0);
         if session.over() == StopReason::Quiet {
             mark_quiet(&mut watch.0);
@@ -142,12 +169,22 @@ impl<N: Node> Prepared<N> {
     ) -> Result<(World<N>, Witness, Taken), Failure> {
         let mut watch = self.watch(Beside::Nobody);
         let mut world = World::<N>::new(Plan { seed, ..script.plan(&self.plan) }, self.config.clone());
-        let taken = caught(|| world.rehearse(&script.cues, &mut (&mut watch as &mut dyn Sink<N>), look))?;
+        let Some(observer) = self.observer().map(RefCell::new) else {
+            let taken = caught(|| world.rehearse(&script.cues, &mut (&mut watch as &mut dyn Sink<N>), look))?;
+            return Ok((world, watch, taken));
+        };
+        let mut both = (&mut watch, Shared(&observer));
+        let mut look = |world: &World<N>| {
+            observer.borrow_mut().look(world);
+            look(world);
+        };
+        let taken = caught(|| world.rehearse(&script.cues, &mut (&mut both as &mut dyn Sink<N>), &mut look))?;
+        set_observed(&mut watch.0, observer.borrow().results(&self.names, &world, &self.config));
         Ok((world, watch, taken))
     }
 
     fn watched(&self, seed: u64, mut watch: Witness) -> Result<(CheckedRun, Beside), Failure> {
-        let (over, end, events) = if branches::expects_events(&self.plan) {
+        let (over, end, events) = if branches::expects_events(&self.plan) || self.observer().is_some() {
             let session = self.session(seed, Lines::None, &mut watch, &mut |_, _| true)?;
             let panic = session.panic().map(|panic| Failure::Panicked(panic.text.clone()));
             panic.map_or(Ok(()), Err)?;
@@ -183,7 +220,8 @@ impl<N: Node> Runner for Prepared<N> {
     fn space(&self, bounds: &Bounds, wanted: &Wanted) -> Result<Box<dyn Space>, NoSpace> {
         let watch = Watch::new(&self.plan.cluster, wanted.clone());
         let watch = watch.with_invariants(&self.plan.cluster, &self.claims.invariants);
-        Ok(Box::new(Machines::<N, Watch>::new(&self.plan, self.config.clone(), bounds.clone(), watch)?))
+        let space = Machines::<N, Watch>::new(&self.plan, self.config.clone(), bounds.clone(), watch)?;
+        Ok(WithFormulas::around(space, &self.claims.invariants, (&self.plan, &self.config), &self.names))
     }
 
     fn model(&self, bounds: &Bounds) -> Option<Result<Box<dyn Model>, NoSpace>> {
@@ -195,7 +233,14 @@ impl<N: Node> Runner for Prepared<N> {
 
     fn replanned(&self, plan: Plan) -> Box<dyn Runner> {
         let (config, messages, quick) = (self.config.clone(), self.messages.clone(), self.quick.clone());
-        Box::new(Prepared::<N> { plan, config, messages, quick, claims: self.claims.clone() })
+        Box::new(Prepared::<N> {
+            plan,
+            config,
+            messages,
+            quick,
+            claims: self.claims.clone(),
+            names: self.names.clone(),
+        })
     }
 
     fn script(&self, seed: u64) -> Result<Script, Failure> {

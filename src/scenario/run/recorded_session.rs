@@ -10,7 +10,9 @@ use super::runner::{Failure, Progress, RecordedRun, Runner};
 use super::session::{self, Flight, Follower, Moment, NodePicture, Picture, Session};
 use crate::{Diagnostic, Scenario};
 use pessimist_check::internal::mark_quiet;
+use pessimist_check::internal::{observed, set_observed};
 use pessimist_check::{Judge, Property};
+use pessimist_condition::internal::{Formula, Observed};
 use pessimist_explain::internal::{History, Role, Status, StatusChange, Transition};
 use pessimist_explain::{CausalStep, Replayer, STEPS, why};
 use pessimist_kernel::{RuleId, StopReason};
@@ -118,6 +120,8 @@ fn recorded(
     rerun: &Rerun,
 ) -> Result<RecordedRun, TraceMistake> {
     let cluster = &scenario.plan.cluster;
+    let repeated = again.as_ref().filter(|_| matches!(rerun, Rerun::Same));
+    let formulas = repeated.map(|opened| observed(&opened.judge).to_vec()).unwrap_or_default();
     let again = again.map(|opened| opened.session);
     let same = match rerun {
         Rerun::Same => file.events() as u32,
@@ -141,6 +145,7 @@ fn recorded(
         known.unwrap_or(guess)
     };
     file.play(cluster, &mut complete, &mut (&mut recorder, &mut judge))?;
+    set_observed(&mut judge, formulas);
     let mut trace = recorder.trace;
     trace.shrink();
     let end = file.footer().map(|footer| SimTime(footer.end));
@@ -315,6 +320,10 @@ impl Session for RecordedSession {
 
     fn moments(&self) -> &[Moment] {
         &self.moments
+    }
+
+    fn observe(&mut self, formula: &Formula) -> Option<Observed> {
+        self.again(self.trace.ids().next_back()?)?.observe(formula)
     }
 
     fn applied(&self, _: RuleId) -> u32 {

@@ -1,5 +1,6 @@
 //! The interface to a finished run, independent of its protocol: the only type-erased access to a simulated world.
 
+use pessimist_condition::internal::{Formula, Observed};
 use pessimist_explain::CausalStep;
 use pessimist_kernel::{RuleId, StopReason, Stuck};
 use pessimist_node::{Badge, EventId, LocalTime, Move, NodeId, SimTime};
@@ -78,6 +79,13 @@ pub trait Session: Send {
     /// Replays the run and reports each node's state after each handler and each crash, in order. A session that does
     /// not know the states of nodes reports nothing.
     fn follow(&mut self, _follower: &mut Follower<'_>) {}
+
+    /// Replays the run and judges a formula after each step. Each change has the first event of its step. Returns
+    /// `None` if the states of nodes are not known.
+    #[doc(hidden)]
+    fn observe(&mut self, _formula: &Formula) -> Option<Observed> {
+        None
+    }
 
     /// Estimates the memory in bytes of the trace, the record of random draws and the tables of the checkpoints.
     fn bytes(&self) -> usize;

@@ -5,10 +5,12 @@
 //! This takes a millisecond or two. In a run of millions of events, in which checkpoints are further apart, it takes
 //! about ten.
 
+use super::formulas::{NameCheck, Observer};
 use super::needed::{Findings, causes_behind};
 use super::prepared::runner;
 use super::runner::{Failure, caught, last_location};
 use super::session::{Flight, Follower, Moment, NodePicture, Panic, Picture, Session, Status};
+use pessimist_condition::internal::{Formula, Observed};
 use pessimist_explain::internal::Causes;
 use pessimist_explain::{CausalStep, NeededFault, Replayer, STEPS, why};
 use pessimist_kernel::{InFlight, OutcomeLog, Plan, RuleId, StopReason, Stuck, World};
@@ -49,6 +51,10 @@ pub struct Run<N: Node> {
     inspected: usize,
     /// The violations of the run, once an explanation has needed them. The inner option is `None` if the run is too long.
     findings: Option<Option<Findings>>,
+    /// The check for names in formulas, if the runner has one.
+    pub(super) names: Option<NameCheck>,
+    /// Whether formulas see every message that was sent as still on its way.
+    pub(super) keeps_messages: bool,
 }
 
 impl<N: Node> Run<N> {
@@ -151,6 +157,8 @@ impl<N: Node> Run<N> {
             before: checkpoints[0].clone(),
             inspected: usize::MAX,
             findings: None,
+            names: None,
+            keeps_messages: false,
             last: world.checkpoint(),
             checkpoints,
             every,
@@ -161,6 +169,23 @@ impl<N: Node> Run<N> {
 
     pub(super) fn last(&self) -> &World<N> {
         &self.last
+    }
+
+    /// Repeats the run for an observer of formulas, and returns its results.
+    pub(super) fn observed_by(&self, mut observer: Observer) -> Vec<Observed> {
+        let mut world = self.checkpoints[0].clone();
+        world.resume(&self.record);
+        while world.events() < self.whole_events() {
+            world.step(&mut (&mut observer as &mut dyn Sink<N>));
+            observer.look(&world);
+        }
+        let names = self.names.clone().unwrap_or_else(|| NameCheck::new(N::Msg::kinds()));
+        observer.results(&names, &world, &self.config)
+    }
+
+    /// Returns the number of events without those of a step that panicked.
+    fn whole_events(&self) -> u32 {
+        self.panic.as_ref().map_or(self.trace.len() as u32, |panic| self.steps[self.step_of(panic.event)])
     }
 
     fn step_of(&self, id: EventId) -> usize {
@@ -302,10 +327,18 @@ impl<N: Node> Session for Run<N> {
         let mut following = Following { cluster: self.trace.cluster().clone(), follower };
         let mut world = self.checkpoints[0].clone();
         world.resume(&self.record);
-        let last = self.panic.as_ref().map_or(self.trace.len() as u32, |panic| self.steps[self.step_of(panic.event)]);
-        while world.events() < last {
+        while world.events() < self.whole_events() {
             world.step(&mut (&mut following as &mut dyn Sink<N>));
         }
+    }
+
+    fn observe(&mut self, formula: &Formula) -> Option<Observed> {
+        let observer = Observer::new(self.trace.cluster(), vec![formula.clone()], self.keeps_messages);
+        let mut observed = self.observed_by(observer).pop()?;
+        for change in observed.steps.iter_mut().flatten() {
+            change.event = EventId(self.steps[self.step_of(change.event)]);
+        }
+        Some(observed)
     }
 
     fn bytes(&self) -> usize {

@@ -3,6 +3,7 @@
 mod conditions;
 mod ends;
 mod flaws;
+mod formulas;
 mod manners;
 mod shortcuts;
 

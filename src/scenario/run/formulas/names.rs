@@ -1,0 +1,83 @@
+//! Tells a misspelt name from one that a run merely did not reach.
+
+use crate::nearest;
+use crate::run::model::Model;
+use crate::run::runner::caught;
+use pessimist_condition::internal::{Formula, Vocabulary};
+use pessimist_kernel::Plan;
+use pessimist_kernel::internal::Parts;
+use pessimist_kernel::search::Bounds;
+use pessimist_node::{Cluster, Node, SortedSet};
+use std::sync::{Arc, OnceLock};
+
+/// Maximum number of pairs of a state and an event that are tried for more names. Our choice: a fraction of a second.
+const MOST_TRIALS: usize = 10_000;
+
+/// Checks names for one protocol with one configuration. Its clones share the examples that it has found.
+#[derive(Clone)]
+pub struct NameCheck {
+    kinds: Vec<&'static str>,
+    examples: Arc<OnceLock<Vocabulary>>,
+}
+
+impl NameCheck {
+    pub fn new(kinds: Vec<&'static str>) -> Self {
+        NameCheck { kinds, examples: Arc::default() }
+    }
+
+    /// Describes a name in the formula that is neither in what was `seen`, nor in other states that the nodes can have.
+    pub fn mistake<N: Node>(
+        &self,
+        formula: &Formula,
+        seen: &Vocabulary,
+        plan: &Plan,
+        config: &N::Config,
+    ) -> Option<String> {
+        seen.check(formula, &plan.cluster, &self.kinds).err()?;
+        let mut all = seen.clone();
+        all.add_all(self.examples.get_or_init(|| {
+            let bounds = Bounds { crashes: None, syncs_at_once: true, ..Bounds::default() };
+            let parts = caught(|| Parts::<N>::new(plan, config.clone(), bounds)).ok().and_then(Result::ok);
+            parts.map(|mut parts| examples(&mut parts, &plan.cluster)).unwrap_or_default()
+        }));
+        let problem = all.check(formula, &plan.cluster, &self.kinds).err()?;
+        let Some((name, known)) = &problem.unknown else {
+            return Some(format!("{}; {}", problem.message, problem.label));
+        };
+        let hint = match nearest(name, known.iter().map(String::as_str)) {
+            Some(near) => format!("nearest: {near}"),
+            None => format!("found: {}", problem.accepted),
+        };
+        Some(format!("{} in the states that were seen; {hint}", problem.message))
+    }
+}
+
+/// Gives each state of a node every message that was sent to it, whether or not a run could, and collects the results.
+fn examples(model: &mut dyn Model, cluster: &Cluster) -> Vocabulary {
+    let mut vocabulary = Vocabulary::default();
+    let Ok((mut new_states, mut new_messages)) = model.start() else { return vocabulary };
+    let (mut states, mut messages) = (SortedSet::new(), SortedSet::new());
+    let mut tried = SortedSet::new();
+    while !(new_states.is_empty() && new_messages.is_empty()) {
+        for state in new_states.drain(..).filter(|state| states.insert(*state)) {
+            vocabulary.add_state(state.node, &model.state(state, cluster).record);
+        }
+        for number in new_messages.drain(..) {
+            let message = model.message(number, cluster);
+            vocabulary.add_message(&message);
+            messages.insert((message.to, number));
+        }
+        let trials = states.iter().flat_map(|state| {
+            let arrivals = messages.range((state.node, 0)..=(state.node, u32::MAX)).map(|(_, number)| Some(*number));
+            [None].into_iter().chain(arrivals).map(|message| (*state, message))
+        });
+        let left = MOST_TRIALS - tried.len();
+        for (state, message) in trials.filter(|trial| tried.insert(*trial)).take(left) {
+            for (after, sent) in model.steps(state, message).into_iter().flatten().flat_map(|step| step.outcome) {
+                new_states.push(after);
+                new_messages.extend(sent);
+            }
+        }
+    }
+    vocabulary
+}

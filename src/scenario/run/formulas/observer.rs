@@ -1,0 +1,122 @@
+//! Judges formulas after each step of a run.
+
+use super::NameCheck;
+use crate::run::states::{message, node_state};
+use pessimist_condition::Step;
+use pessimist_condition::internal::{self as formula, Data, Formula, Message, Observed, Possible, Truth, Vocabulary};
+use pessimist_kernel::World;
+use pessimist_node::{Cluster, Event, EventId, Kinds, Node, Sink, SortedMap, SortedSet, What};
+use std::sync::Arc;
+
+pub struct Observer {
+    cluster: Cluster,
+    formulas: Vec<(Formula, Vec<Step>)>,
+    /// Whether a message stays on its way after it has arrived, as in the scenario's searches and proofs.
+    keeps_messages: bool,
+    /// The kinds of messages that the formulas name, each with whether those that have arrived matter.
+    kinds: SortedMap<Arc<str>, bool>,
+    sent: SortedSet<Message>,
+    /// The state of each node; `None` if it may have changed.
+    nodes: Vec<Option<Data>>,
+    /// The number of nodes that have not booted yet.
+    unborn: usize,
+    /// Whether something has happened since the last look. The first boots of all nodes count as one step.
+    is_due: bool,
+    vocabulary: Vocabulary,
+}
+
+impl Observer {
+    pub fn new(cluster: &Cluster, formulas: Vec<Formula>, keeps_messages: bool) -> Self {
+        let mut kinds = SortedMap::new();
+        for (kind, is_sent) in formulas.iter().flat_map(Formula::kinds) {
+            *kinds.entry(kind).or_insert(keeps_messages) |= is_sent;
+        }
+        Observer {
+            cluster: cluster.clone(),
+            formulas: formulas.into_iter().map(|formula| (formula, Vec::new())).collect(),
+            keeps_messages,
+            kinds,
+            sent: SortedSet::new(),
+            nodes: vec![None; cluster.len()],
+            unborn: cluster.len(),
+            is_due: false,
+            vocabulary: Vocabulary::default(),
+        }
+    }
+
+    /// Judges the formulas in the world whose events it has received.
+    pub fn look<N: Node>(&mut self, world: &World<N>) {
+        if !std::mem::take(&mut self.is_due) {
+            return;
+        }
+        let messages = self.messages(world);
+        let nodes = self.cluster.ids().zip(&mut self.nodes).map(|(node, known)| {
+            let record = known.get_or_insert_with(|| {
+                let timers: Vec<&str> = world.timers(node).into_iter().map(|(timer, _)| timer.kind()).collect();
+                let state = node_state::<N>(world.node(node), world.platter(node), &timers, &self.cluster);
+                self.vocabulary.add_state(node, &state.record);
+                state.record
+            });
+            vec![(Truth::TRUE, record.clone())]
+        });
+        let mut state = formula::World::new(&self.cluster, nodes.collect(), messages);
+        for (formula, steps) in &mut self.formulas {
+            let holds = Some(formula.holds(&mut state));
+            if steps.last().is_none_or(|last| last.holds != holds) {
+                let values = formula.witnesses(&mut state).join(", ").into();
+                steps.push(Step { event: EventId(world.events() - 1), time: world.now(), holds, values });
+            }
+        }
+    }
+
+    /// Returns each copy on its way, and each other message that was sent. Equal messages were sent only once, as far as formulas know.
+    fn messages<N: Node>(&self, world: &World<N>) -> Vec<Possible> {
+        let possible = |message, is_on_its_way, was_sent| Possible {
+            message,
+            is_on_its_way: Truth::constant(is_on_its_way),
+            was_sent: Truth::constant(was_sent),
+        };
+        let (mut all, mut flying) = (Vec::new(), SortedSet::new());
+        if !self.keeps_messages && !self.kinds.is_empty() {
+            for flight in world.in_flight().into_iter().filter(|flight| self.kinds.contains_key(flight.msg.kind())) {
+                let message = message::<N>(flight.from, flight.to, flight.msg, &self.cluster);
+                all.push(possible(message.clone(), true, flying.insert(message)));
+            }
+        }
+        all.extend(self.sent.difference(&flying).map(|message| possible(message.clone(), self.keeps_messages, true)));
+        all
+    }
+
+    /// Returns the result for each formula, in their order.
+    pub fn results<N: Node>(&self, names: &NameCheck, world: &World<N>, config: &N::Config) -> Vec<Observed> {
+        let result = |(formula, steps): &(Formula, Vec<Step>)| Observed {
+            text: formula.text().into(),
+            steps: names.mistake::<N>(formula, &self.vocabulary, world.plan(), config).map_or(Ok(steps.clone()), Err),
+        };
+        self.formulas.iter().map(result).collect()
+    }
+}
+
+impl<N: Node> Sink<N> for Observer {
+    fn event(&mut self, event: &Event<'_, N>) {
+        match (&event.what, event.node) {
+            (What::Send { to, msg, .. }, Some(from)) => {
+                if let Some(is_kept) = self.kinds.get(msg.kind()) {
+                    let message = message::<N>(from, *to, msg, &self.cluster);
+                    self.vocabulary.add_message(&message);
+                    self.sent.extend(is_kept.then_some(message));
+                }
+            }
+            (What::Boot { incarnation: 0, .. }, _) => self.unborn = self.unborn.saturating_sub(1),
+            (What::Fault { .. }, _) => self.nodes.fill(None),
+            (What::Deliver { .. } | What::TimerFired { .. } | What::SyncDone | What::Operation { .. }, _) => {
+                self.is_due = true;
+            }
+            _ => {}
+        }
+        self.is_due |= self.unborn == 0 || event.time.0 > 0;
+        if let Some(node) = event.node {
+            self.nodes[node.index()] = None;
+        }
+    }
+}

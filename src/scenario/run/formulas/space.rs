@@ -1,0 +1,165 @@
+//! Judges formulas in each state of a search.
+
+use super::NameCheck;
+use crate::Exploration;
+use crate::run::states::{message, node_state};
+use pessimist_check::watch::Watch;
+use pessimist_condition::Condition;
+use pessimist_condition::internal::{Data, Formula, Message, Vocabulary, World, formula_of};
+use pessimist_kernel::internal::Contents;
+use pessimist_kernel::search::{Action, Arrivals, Desk, Flaw, Machines, Print, Renumber, Space, Successors};
+use pessimist_kernel::{Plan, Schedule};
+use pessimist_node::{Node, SortedMap};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+/// Maximum number of states whose marks a worker remembers, because many steps lead to the same state. Our choice: a few megabytes.
+const REMEMBERED: usize = 1 << 16;
+
+/// A space that also sets the mark of each formula that is false in a state.
+pub struct WithFormulas<N: Node> {
+    space: Machines<N, Watch>,
+    plan: Plan,
+    config: N::Config,
+    formulas: Vec<(u32, Formula)>,
+    names: NameCheck,
+    vocabulary: Mutex<Vocabulary>,
+}
+
+/// A worker's desk, with the values for its numbers.
+struct Own {
+    desk: Desk,
+    machines: SortedMap<(usize, u32), Data>,
+    messages: SortedMap<u32, Message>,
+    marks: SortedMap<Print, u64>,
+}
+
+const FOREIGN: &str = "the desk belongs to this space";
+
+fn own(desk: &mut Desk) -> &mut Own {
+    desk.downcast_mut().expect(FOREIGN)
+}
+
+fn inner(desk: &Desk) -> &Desk {
+    &desk.downcast_ref::<Own>().expect(FOREIGN).desk
+}
+
+impl<N: Node> WithFormulas<N> {
+    /// Returns the space itself if none of the invariants is a formula.
+    pub fn around(
+        space: Machines<N, Watch>,
+        invariants: &[Arc<Condition>],
+        (plan, config): (&Plan, &N::Config),
+        names: &NameCheck,
+    ) -> Box<dyn Space> {
+        let marked = |(index, condition): (usize, &Arc<Condition>)| {
+            Some((Exploration::invariant(index), formula_of(condition)?.clone()))
+        };
+        let formulas: Vec<_> = invariants.iter().enumerate().filter_map(marked).collect();
+        if formulas.is_empty() {
+            return Box::new(space);
+        }
+        let (plan, config, names) = (plan.clone(), config.clone(), names.clone());
+        Box::new(WithFormulas { space, plan, config, formulas, names, vocabulary: Mutex::default() })
+    }
+
+    fn vocabulary(&self) -> MutexGuard<'_, Vocabulary> {
+        self.vocabulary.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn marks(&self, own: &mut Own, state: &[u32], print: Print) -> u64 {
+        if let Some(marks) = own.marks.get(&print) {
+            return *marks;
+        }
+        let (contents, cluster) = (Contents::new(&self.space, &mut own.desk), &self.plan.cluster);
+        let (machines, messages) = contents.numbers(state);
+        let nodes = cluster.ids().zip(machines).map(|(node, number)| {
+            let convert = || {
+                let (state, disk, timers) = contents.machine(*number);
+                let record = node_state::<N>(state, disk, &timers, cluster).record;
+                self.vocabulary().add_state(node, &record);
+                record
+            };
+            own.machines.entry((node.index(), *number)).or_insert_with(convert).clone()
+        });
+        let messages = messages.into_iter().map(|number| {
+            let convert = || {
+                let (from, to, msg) = contents.message(number);
+                let message = message::<N>(from, to, msg, cluster);
+                self.vocabulary().add_message(&message);
+                message
+            };
+            own.messages.entry(number).or_insert_with(convert).clone()
+        });
+        let mut world = World::from_state(cluster, &nodes.collect::<Vec<_>>(), &messages.collect::<Vec<_>>());
+        let broken = self.formulas.iter().filter(|(_, formula)| !formula.holds(&mut world));
+        let marks = broken.fold(0, |marks, (mark, _)| marks | 1 << mark);
+        if own.marks.len() == REMEMBERED {
+            own.marks.clear();
+        }
+        own.marks.insert(print, marks);
+        marks
+    }
+}
+
+impl<N: Node> Space for WithFormulas<N> {
+    fn start(&self) -> (Vec<u32>, Print, u64) {
+        let (state, print, marks) = self.space.start();
+        let mut desk = self.desk();
+        // A panic at a boot leaves no whole state.
+        let more = if self.flaw(&desk).is_some() { 0 } else { self.marks(own(&mut desk), &state, print) };
+        (state, print, marks | more)
+    }
+
+    fn desk(&self) -> Desk {
+        let desk = self.space.desk();
+        Box::new(Own { desk, machines: SortedMap::new(), messages: SortedMap::new(), marks: SortedMap::new() })
+    }
+
+    fn expand(&self, desk: &mut Desk, state: &[u32], arrivals: Arrivals, next: &mut Successors) {
+        let (own, first) = (own(desk), next.len());
+        self.space.expand(&mut own.desk, state, arrivals, next);
+        for index in first..next.len() {
+            let marks = self.marks(own, next.state(index), next.prints[index]);
+            next.marks[index] |= marks;
+        }
+    }
+
+    fn canonical(&self, desk: &mut Desk, state: &[u32]) -> Print {
+        self.space.canonical(&mut own(desk).desk, state)
+    }
+
+    fn alike(&self) -> Vec<String> {
+        self.space.alike()
+    }
+
+    fn settle(&mut self, desks: Vec<Desk>) -> Vec<Renumber> {
+        self.space.settle(desks.into_iter().map(|desk| desk.downcast::<Own>().expect(FOREIGN).desk).collect())
+    }
+
+    fn schedule(&self, path: &[(Vec<u32>, Action)], desk: &mut Desk) -> Schedule {
+        self.space.schedule(path, &mut own(desk).desk)
+    }
+
+    fn achieved(&self, desk: &Desk, state: &[u32]) -> u64 {
+        self.space.achieved(inner(desk), state)
+    }
+
+    fn flaw<'a>(&'a self, desk: &'a Desk) -> Option<&'a Flaw> {
+        self.space.flaw(inner(desk))
+    }
+
+    fn looked_at_clocks(&self) -> u64 {
+        self.space.looked_at_clocks()
+    }
+
+    fn sizes(&self) -> [u64; 4] {
+        self.space.sizes()
+    }
+
+    fn unknown_name(&self) -> Option<String> {
+        self.formulas.iter().find_map(|(_, formula)| {
+            let mistake = self.names.mistake::<N>(formula, &self.vocabulary(), &self.plan, &self.config)?;
+            Some(format!("{}: {mistake}", formula.text()))
+        })
+    }
+}
