@@ -3,7 +3,8 @@
 
 pub mod query;
 
-use pessimist_condition::{Followed, Source, Value};
+use pessimist_condition::internal::formula_of;
+use pessimist_condition::{Followed, Source, Step, Value};
 use pessimist_explain::{condition_in, follow, goes_on};
 use pessimist_node::{EventId, NodeId, SimTime};
 use pessimist_scenario::{NodePicture, Picture, Session, nearest};
@@ -43,6 +44,8 @@ pub struct Until {
     followed: Box<Followed>,
     /// The next event to pass to the condition.
     unread: u32,
+    /// For a formula, the events at which it becomes true or false.
+    changes: Option<Vec<Step>>,
     pub next: u32,
 }
 
@@ -63,12 +66,26 @@ impl Until {
             text: text.trim().to_owned(),
             followed: Box::new(Followed::new(trace.cluster(), &[Arc::new(condition)])),
             unread: 0,
+            changes: None,
             next: cursor.0 + 1,
         })
     }
 
+    /// Judges the whole run if the condition is a formula, because only all states together show a misspelt name.
+    pub fn prepare(&mut self, session: &mut dyn Session) -> Result<(), String> {
+        let Some(formula) = formula_of(&self.followed.conditions()[0]) else { return Ok(()) };
+        let observed =
+            session.observe(formula).ok_or("this condition needs the states of nodes, and this trace has none")?;
+        self.changes = Some(observed.steps?);
+        Ok(())
+    }
+
     /// Returns whether the condition holds after an event and the other effects of its handler.
     pub fn holds(&mut self, session: &mut dyn Session, at: EventId) -> bool {
+        if let Some(changes) = &self.changes {
+            let past = &changes[..changes.partition_point(|change| change.event <= at)];
+            return past.last().is_some_and(|change| change.holds == Some(true));
+        }
         let trace = session.trace();
         while self.unread <= at.0 || goes_on(trace, EventId(self.unread - 1)) {
             follow(trace, EventId(self.unread), &mut self.followed);

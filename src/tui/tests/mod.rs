@@ -3,6 +3,7 @@
 mod asking;
 mod branches;
 mod comfort;
+mod formulas;
 mod frames;
 mod keyboard;
 mod moves;

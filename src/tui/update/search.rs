@@ -73,7 +73,8 @@ const UNTIL_SLICE: u32 = 200;
 
 /// Starts to look for the next event after which the condition holds.
 pub fn begin_until(model: &mut Model, text: &str) -> Result<(), String> {
-    let until = Until::parse(text, model.trace(), model.cursor)?;
+    let mut until = Until::parse(text, model.trace(), model.cursor)?;
+    until.prepare(model.show.session.as_mut())?;
     continue_until(model, until);
     Ok(())
 }
