@@ -49,7 +49,7 @@ fn formulas_mean_what_they_say() {
         ("each replica a: if a.role = leader then most replica b: b in a.votes", true),
         ("each replica a: a.role = leader or follower", false),
         ("each replica a: a.role = leader or follower or a.term = 1", true),
-        ("n2.role != leader or follower", false),
+        ("some replica a: a = n2 and a.role != leader or follower", false),
         ("n3.voted = none and n3.voted < n2.voted and n2.voted.role = leader", true),
         ("each Vote m: m.from.voted = m.to and m.term = m.to.term", true),
         ("each Ask m: n1.down", true),
