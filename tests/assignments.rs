@@ -15,6 +15,8 @@ use std::process::Command;
 mod feedback;
 #[path = "assignments/handouts.rs"]
 mod handouts;
+#[path = "assignments/invariant.rs"]
+mod invariant;
 /// The protocol with which a crate for a protocol of one's own begins.
 #[path = "../assignments/own-protocol/lib.rs"]
 mod own_protocol;
@@ -115,6 +117,7 @@ assignments! {
     event_log "event-log",
     shared_list "shared-list",
     two_phase_commit "two-phase-commit",
+    invariant "invariant",
 }
 
 /// The first public seed.
@@ -123,7 +126,7 @@ const PUBLIC_SEEDS: u64 = 0;
 /// The first hidden seed.
 const HIDDEN_SEEDS: u64 = 50_000;
 
-/// A temporary folder with all scenarios of an assignment, including the hidden ones.
+/// A temporary folder with all scenarios of an assignment, including the hidden ones, and with the conditions if it is about a proof.
 struct Folder(PathBuf);
 
 impl Folder {
@@ -132,6 +135,13 @@ impl Folder {
         for (folder, files) in [("scenarios", assignment.scenarios), ("hidden", assignment.hidden)] {
             fs::create_dir_all(path.join(folder)).unwrap();
             files.iter().for_each(|(name, text)| fs::write(path.join(folder).join(name), text).unwrap());
+        }
+        if assignment.name == "invariant" {
+            let starter = files(assignment, &Source::Version("1".to_owned()));
+            let (_, first) = starter.iter().find(|(path, _)| path == invariant::FILE).unwrap();
+            fs::create_dir_all(path.join("src")).unwrap();
+            fs::write(path.join(invariant::FILE), if what == "skeleton" { first } else { invariant::SOLUTION })
+                .unwrap();
         }
         Folder(path)
     }

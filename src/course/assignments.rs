@@ -55,9 +55,9 @@ pub struct Test {
 pub enum How {
     /// Twice with the scenario's own seed; both runs must be equal.
     Run,
-    /// With this number of seeds.
+    /// With this number of seeds. If the scenario has a field `prove`, the student's conditions must also be true.
     Sweep(u64),
-    /// In every order of events, up to the scenario's limits.
+    /// In every order of events, up to the scenario's limits. If it has a field `prove`, the student's conditions must prove that instead.
     Explore,
 }
 
@@ -380,6 +380,16 @@ pub const ALL: &[Assignment] = &[
             (10, "hidden/late", Sweep(100), "a late message has no effect"),
             (10, "hidden/small", Explore, "every order of events in a small run with a crash"),
             (10, "hidden/modest", Sweep(20), "few messages, and only the accounts of a transaction are locked"),
+        ]
+    },
+    assignment! {
+        15 "invariant": "Find the invariant: why a lock server is safe",
+        scenarios: ["two", "three"], snapshots: ["two"], hidden: ["five"],
+        exam: [
+            (10, "scenarios/three", Sweep(20), "the conditions are true"),
+            (25, "scenarios/two", Explore, "the promise is proved for two clients"),
+            (25, "scenarios/three", Explore, "the promise is proved for three clients"),
+            (40, "hidden/five", Explore, "the promise is proved for a larger cluster"),
         ]
     },
 ];

@@ -2,6 +2,7 @@
 
 use super::assignments::Assignment;
 use super::grading::memo;
+use super::lab::proofs::{CONDITIONS, first_conditions};
 use super::skeletons::{solution, solution_modules};
 use std::path::Path;
 
@@ -101,6 +102,7 @@ fn all_files(assignment: &Assignment, name: &str, source: &Source) -> Vec<(Strin
         own("src/lib.rs", assignment.skeleton),
     ]);
     files.extend(assignment.given.iter().map(|file| within("src", file)));
+    files.extend(first_conditions(assignment).map(|text| own(CONDITIONS, &text)));
     files.extend(assignment.scenarios.iter().map(|file| within("scenarios", file)));
     files
 }

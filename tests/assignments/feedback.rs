@@ -27,7 +27,10 @@ pub fn can_be_used(name: &str, solution: fn() -> Registry, mut mistakes: Vec<(&'
         assert!(!report.contains("hidden/") && !report.contains("73190"), "{report}");
         let Some((file, text)) = saved(&finding) else { continue };
         fs::write(folder.0.join(&file), text).unwrap();
-        if test.how == How::Explore {
+        if name == "invariant" {
+            assert_eq!(exam.prove(&file).unwrap_err().headline, finding.headline);
+            assert_eq!(Lab::new(solution(), &folder.0).prove(&file), Ok(()));
+        } else if test.how == How::Explore {
             assert!(exam.explore(&file).is_err(), "{file} does not fail again:\n{report}");
             assert!(Lab::new(solution(), &folder.0).explore(&file).is_ok(), "the solution fails {file}:\n{report}");
         } else {

@@ -70,7 +70,7 @@ fn run(solution: &Registry, folder: &Folder, words: &[&str], command: &str) {
         "view" => "run".to_owned(),
         // In a debug build, a few seeds are enough to see that the command works.
         "0..100" | "0..200" if cfg!(debug_assertions) => "0..10".to_owned(),
-        word if word.ends_with(".ron") => folder.0.join(word).display().to_string(),
+        word if word.ends_with(".ron") || word.ends_with(".txt") => folder.0.join(word).display().to_string(),
         word => word.to_owned(),
     };
     let mut arguments: Vec<String> = std::iter::once("lab".to_owned()).chain(words.iter().map(argument)).collect();

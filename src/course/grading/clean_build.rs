@@ -4,6 +4,7 @@ use super::exam::Task;
 use super::grader::{Examinee, Grader, MainFile, name_of};
 use super::inspection::{inspect, statements};
 use super::sandbox::{Ended, run};
+use crate::lab::proofs::{CONDITIONS, first_conditions};
 use crate::starter_crate::{Source, exam_files};
 use std::env::consts::EXE_SUFFIX;
 use std::fs;
@@ -73,6 +74,14 @@ impl Grader<'_> {
         let source = Source::Folder(self.checkout.display().to_string());
         for (path, text) in exam_files(self.assignment, &self.crate_name(&name_of(submission)), &source) {
             write(&folder.join(path), &text)?;
+        }
+        if first_conditions(self.assignment).is_some() {
+            // A proof must be about our protocol, so none of the student's code is used.
+            match fs::read(submission.join(CONDITIONS)) {
+                Ok(conditions) => fs::write(folder.join(CONDITIONS), conditions)?,
+                Err(_) => notes.push(format!("expected the conditions in {CONDITIONS}, found no such file")),
+            }
+            return Ok(false);
         }
         let mut is_refused = false;
         for path in rust_files(&submission.join("src"))? {

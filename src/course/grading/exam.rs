@@ -15,7 +15,11 @@ use std::process::ExitCode;
 pub fn take(lab: &Lab, test: &Test, first_seed: u64) -> Result<(), Box<Finding>> {
     match test.how {
         How::Run => lab.run(test.scenario, None).map(drop),
-        How::Sweep(seeds) => lab.sweep(test.scenario, first_seed..first_seed.saturating_add(seeds)),
+        How::Sweep(seeds) => {
+            lab.sweep(test.scenario, first_seed..first_seed.saturating_add(seeds))?;
+            if lab.has_promise(test.scenario) { lab.check_conditions(test.scenario) } else { Ok(()) }
+        }
+        How::Explore if lab.has_promise(test.scenario) => lab.prove(test.scenario),
         How::Explore => lab.explore(test.scenario).map(drop),
     }
 }

@@ -3,6 +3,7 @@
 pub(super) mod failures;
 mod feedback;
 pub(super) mod predictions;
+pub(super) mod proofs;
 
 #[cfg(test)]
 mod tests;

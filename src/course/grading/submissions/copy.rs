@@ -2,8 +2,10 @@
 
 use super::listing::{Listing, split, without_end};
 use crate::grading::{CASE, memo};
+use crate::lab::proofs::CONDITIONS;
 use crate::programs::folder::SETTINGS;
 use pessimist_program::Language;
+use pessimist_scenario::internal::conditions_in;
 use regex::Regex;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -134,6 +136,9 @@ impl Place {
         }
         let ignored = |(path, _): &(&str, &str)| format!("{path} is no module of the crate; grading does not use it");
         content.notes.extend(unused.iter().map(ignored));
+        if let Some(path) = listing.find(&format!("{}{}", split(&self.main).0, split(CONDITIONS).1)) {
+            content.add(listing, path, CONDITIONS.to_owned());
+        }
         for name in ["tests/public.rs", "build.rs"] {
             if let Some(path) = listing.find(&format!("{}{name}", self.root)) {
                 content.add(listing, path, name.to_owned());
@@ -168,7 +173,9 @@ impl Place {
     /// Returns whether the main file is the skeleton of an assignment, so that the student's work must be elsewhere.
     pub fn is_untouched(&self, content: &Content, skeletons: &[String]) -> bool {
         let main = &content.files[self.language.map_or(LIBRARY, |language| language.main_file())];
-        skeletons.iter().any(|skeleton| skeleton.trim() == main.trim())
+        // The first condition is the promise, which the student was given.
+        let has_conditions = content.files.get(CONDITIONS).is_some_and(|text| conditions_in(text).len() > 1);
+        !has_conditions && skeletons.iter().any(|skeleton| skeleton.trim() == main.trim())
     }
 }
 
