@@ -27,6 +27,7 @@ pub mod internal {
     pub use crate::grading::scratch::remove_temporary_folders;
     pub use crate::grading::submissions::{Copies, HandedIn, Submission, Unmarked};
     pub use crate::lab::Command;
+    pub use crate::lab::proofs::{CONDITIONS, first_conditions};
     pub use crate::programs::folder::{SETTINGS, Settings, is_program, program_sources};
     pub use crate::programs::public_tests::{PublicTest, Tester, own_tests, public_tests};
     pub use crate::programs::starter::{Starters, is_in_python};

@@ -8,7 +8,7 @@ use clap::builder::PossibleValuesParser;
 use clap::{Arg, ArgMatches, Args};
 use pessimist_course::assignments::Assignment;
 use pessimist_course::grading::write;
-use pessimist_course::internal::{Starters, is_in_python};
+use pessimist_course::internal::{CONDITIONS, Starters, first_conditions, is_in_python};
 use pessimist_course::starter_crate::{Source, crate_name, files, protocol_files};
 use pessimist_course::{Sources, assignments};
 use pessimist_program::Language;
@@ -85,8 +85,12 @@ fn for_assignment(new: &New, name: &str, sources: Option<&Sources>) -> Result<Ex
     let source = create(new, sources, &|source| files(assignment, source))?;
     let folder = new.folder.display();
     let given = |(name, _): &(&str, &str)| format!("  {:<18} provided: do not change it\n", format!("src/{name}"));
+    let work = match first_conditions(assignment) {
+        Some(_) => format!("the protocol: read it, and do not change it\n  {CONDITIONS:<18} your conditions"),
+        None => "your protocol".to_owned(),
+    };
     print(&format!(
-        "{folder}  assignment {}: {}\n\n  HANDOUT.md         what to build, and in which steps\n  src/lib.rs         your protocol\n\
+        "{folder}  assignment {}: {}\n\n  HANDOUT.md         what to build, and in which steps\n  src/lib.rs         {work}\n\
          {}  tests/public.rs    the public tests\n  scenarios/         the runs of the public tests\n\n\
          {}NEXT  cd {folder}\n      cargo test\n      cargo run -- view {}",
         assignment.number,
