@@ -4,6 +4,7 @@ mod conditions;
 mod ends;
 mod flaws;
 mod manners;
+mod proofs;
 mod shortcuts;
 
 use pessimist::explore::{Limits, Looked, Marks, Options, Report, SearchStrategy, marks_of, search};
