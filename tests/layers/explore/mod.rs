@@ -5,6 +5,7 @@ mod ends;
 mod flaws;
 mod formulas;
 mod manners;
+mod proofs;
 mod shortcuts;
 
 use pessimist::explore::{Limits, Looked, Marks, Options, Report, SearchStrategy, marks_of, search};
