@@ -259,6 +259,11 @@ impl Lab {
                 finding.words(cluster).lines().map(str::to_owned).collect(),
             )
         })?;
+        if let Some(mistake) = space.unknown_name() {
+            return Err(
+                found_wrong("cannot be searched".to_owned(), mistake.lines().map(str::to_owned).collect()).into()
+            );
+        }
         let searched = Searched { exploration, report: &report };
         if searched.is_as_expected() {
             return Ok(Explored { states: report.states });

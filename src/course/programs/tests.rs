@@ -8,12 +8,14 @@ use super::tokens::statements;
 use crate::assignments::{ALL, How, find};
 use crate::grading::write;
 use crate::lab::Hints;
+use crate::lab::proofs::first_conditions;
 use pessimist_node::FactKind;
 use pessimist_program::Language::{self, Go, Java, JavaScript, Python};
 
 #[test]
 fn a_program_has_the_public_tests_of_the_crate() {
-    for assignment in ALL {
+    // The answer to an assignment about a proof is a text, not a program.
+    for assignment in ALL.iter().filter(|assignment| first_conditions(assignment).is_none()) {
         let tests = public_tests(assignment);
         assert_eq!(tests.len(), assignment.tests.matches("#[test]").count(), "{}", assignment.name);
         let sweeps = tests.iter().filter(|test| matches!(test.how, How::Sweep(_)));
