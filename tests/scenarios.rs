@@ -222,6 +222,8 @@ fn every_search_meets_its_expectations() {
     let problems: Vec<String> = all()
         .into_par_iter()
         .filter(|(name, _)| text_of(name).contains("  explore: ("))
+        // There, `explore` names the faults that a proof allows. The module `proofs` checks those scenarios.
+        .filter(|(name, _)| !name.starts_with("proof/"))
         .filter_map(|(name, variant)| {
             let (scenario, runner) = read(name, variant.as_deref());
             let exploration = &scenario.exploration;
