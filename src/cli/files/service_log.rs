@@ -17,7 +17,7 @@ const BEGINNING: u64 = 1 << 20;
 /// The heading of the options that apply only to such logs.
 const HEADING: &str = "Logs of services (see judge)";
 
-/// What the command line says about a log, besides its first file. The released commands have no fields for it.
+/// The further files of a log, and the promises to check. They are kept here because the released command types cannot gain fields.
 #[derive(Clone, Debug, Default)]
 pub struct Choice {
     pub more: Vec<String>,

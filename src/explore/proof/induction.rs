@@ -232,7 +232,7 @@ impl Induction {
                 + lacking(state, &found)
         };
         let nearest = reachable.iter().min_by_key(distance).expect("the start can happen");
-        // What both have in common comes first, so the distance cannot grow.
+        // First keep the parts that both states share, so that the distance cannot grow.
         let (mut wishes, has) = (self.before.describing(nearest), self.before.describing(&found));
         wishes.sort_by_key(|wish| !has.contains(wish));
         wishes.into_iter().try_for_each(|wish| self.prefer(wish).map(drop))

@@ -26,7 +26,7 @@ pub const NODE_FIELDS: [&str; 6] = ["to", "candidate", "server", "from", "nodes"
 
 type Object = Map<String, Json>;
 
-/// What a line reports: a fact that protocols declare, or something that a simulator would know by itself.
+/// The kind of a line: a fact that protocols declare, or an event that the simulator normally records, such as a sent message.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Kind {
     Declared(FactKind),

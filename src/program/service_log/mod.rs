@@ -29,7 +29,7 @@ pub struct ServiceLog {
     pub entries: Vec<Entry>,
     /// The earliest time in the log, in nanoseconds since 1970.
     pub origin: LocalTime,
-    /// What the reader of a verdict should know about this log.
+    /// Remarks about the log, which are shown with the verdicts.
     pub notes: Vec<String>,
 }
 

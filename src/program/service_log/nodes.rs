@@ -68,7 +68,7 @@ pub struct Nodes {
     renamed: Vec<String>,
 }
 
-/// What the lines of a host show about it. Groups are listed in this order.
+/// The role of a host, derived from its lines. Groups are listed in this order.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Role {
     Server,

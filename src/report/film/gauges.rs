@@ -6,7 +6,7 @@ use pessimist_node::{NodeId, SimTime};
 use pessimist_scenario::internal::Shown;
 use serde::Serialize;
 
-/// What a gauge measures. If room is short, the picture prefers the earlier kinds.
+/// The kind of a gauge. If not all gauges fit, the picture shows those whose kinds are listed first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
     /// The last decision. The amount is 1 while the node is in doubt.

@@ -43,7 +43,7 @@ struct Step {
     sends: Vec<usize>,
 }
 
-/// What the steps from some combinations do: the conditions that one of them leaves false, and the parts that they lead to.
+/// The effect of a set of steps: the conditions that are false after any step, and the parts that the steps lead to.
 #[derive(Clone, Copy, Default)]
 struct Effect {
     broken: usize,

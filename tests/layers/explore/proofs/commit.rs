@@ -76,7 +76,7 @@ impl Model for Commit {
             !was_sent(Aborted) || decision == Aborted,
             manager.yes & !voters().fold(0, |all, voter| all | 1 << voter) == 0,
             decision != Working || voters().all(|voter| nodes[voter].state == Prepared),
-            // That of `MORE`.
+            // The false condition in `MORE`.
             !nodes[1..].iter().any(|node| node.down && node.state == Committed),
         ]
     }

@@ -81,7 +81,7 @@ impl Model for Election {
                 holds[1] &= node.votes >> b & 1 == 0
                     || letters.contains(&Letter { from: b, to: a, msg: Msg::Vote(node.term) });
             }
-            // That of `MORE`.
+            // The false condition in `MORE`.
             holds[4] &= node.role != Role::Leader;
         }
         for &Letter { from, to, msg } in letters {
