@@ -2,6 +2,7 @@
 #![allow(missing_docs, reason = "an item has a comment only if its name and type do not say enough")]
 
 mod clocks;
+mod countdown;
 mod disk;
 mod environment;
 mod network;
@@ -33,6 +34,7 @@ pub use world::{MAX_EVENTS_AT_ONCE, StopReason, World};
 /// Names for the other layers. The crate `pessimist` hides them, so they can change.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::countdown::{lease_period, running_timers};
     pub use crate::outside::{next_time, set_timer_at};
     pub use crate::plan::rules::{FRESH, MINUS_FRESH, has_drawn_key, may_mean};
     pub use crate::rules::faults::{breaks, can_end, causes, undoes};

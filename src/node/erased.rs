@@ -4,6 +4,7 @@
 //! without a pointer, so a run of an [`Erased`] node has the same events as a run of the node behind it.
 
 use super::{Badge, Cluster, Ctx, Disk, Effect, Kinds, Move, Node, NodeId, Operation, Value, kind_of};
+use crate::time::LeaseEnd;
 use crate::wire::Wire;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::any::Any;
@@ -99,6 +100,7 @@ pub trait AnyNode: AnyValue {
     fn operation(&mut self, ctx: &mut Ctx<Erased>, operation: Operation);
     fn label(&self) -> Badge;
     fn phrases(&self, cluster: &Cluster) -> Vec<String>;
+    fn lease_end(&self, cluster: &Cluster) -> Option<LeaseEnd>;
     fn offers(&self, me: NodeId, cluster: &Cluster) -> Vec<Move>;
     fn copy(&self) -> Arc<dyn AnyNode>;
 }
@@ -122,6 +124,10 @@ impl<N: Node> AnyNode for N {
 
     fn phrases(&self, cluster: &Cluster) -> Vec<String> {
         self.knows(cluster)
+    }
+
+    fn lease_end(&self, cluster: &Cluster) -> Option<LeaseEnd> {
+        self.lease(cluster)
     }
 
     fn offers(&self, me: NodeId, cluster: &Cluster) -> Vec<Move> {
@@ -351,6 +357,10 @@ impl Node for Erased {
 
     fn knows(&self, cluster: &Cluster) -> Vec<String> {
         self.0.phrases(cluster)
+    }
+
+    fn lease(&self, cluster: &Cluster) -> Option<LeaseEnd> {
+        self.0.lease_end(cluster)
     }
 
     fn moves(&self, me: NodeId, cluster: &Cluster) -> Vec<Move> {

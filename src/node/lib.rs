@@ -41,6 +41,7 @@ pub mod internal {
     pub use crate::fault::describe_fault;
     pub use crate::fault::fault_table;
     pub use crate::operation::{quoted, value_in, value_in_mut};
+    pub use crate::time::LeaseEnd;
     pub use crate::transaction::{read_keys, rename_keys, steps_in_short, with_changed_steps};
     pub use crate::wire::Wire;
     pub use crate::wording::Sentence;
@@ -149,6 +150,12 @@ pub trait Node: Value {
     /// first, because a picture of the cluster shows only that one. Without phrases, people see the fields of the state.
     fn knows(&self, _cluster: &Cluster) -> Vec<String> {
         Vec::new()
+    }
+
+    /// Returns the lease that this node holds or has granted, so that a picture can show the time that is left.
+    #[doc(hidden)]
+    fn lease(&self, _cluster: &Cluster) -> Option<internal::LeaseEnd> {
+        None
     }
 
     /// Returns the operations that make sense for this node now. `me` is its id. In the debugger, a person can act as the node and choose

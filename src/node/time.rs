@@ -255,6 +255,26 @@ impl fmt::Display for Stamp {
     }
 }
 
+/// The end of a lease, by the clock of the node that knows it.
+#[derive(Clone, Debug)]
+pub struct LeaseEnd {
+    /// The words for it in a picture: `lease of c1`.
+    pub name: String,
+    /// The reading of the clock at which the lease ends.
+    pub end: LocalTime,
+    /// Whether that clock is the wall clock; otherwise it is the monotonic one.
+    pub is_by_wall_clock: bool,
+    /// The whole length of the lease, by the same clock.
+    pub length: LocalSpan,
+}
+
+impl LeaseEnd {
+    /// Creates the end of the node's own lease, by its monotonic clock.
+    pub fn from_uptime(end: LocalSpan, length: LocalSpan) -> Self {
+        LeaseEnd { name: "its lease".to_owned(), end: LocalTime(end.0 as i64), is_by_wall_clock: false, length }
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

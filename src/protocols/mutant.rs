@@ -7,6 +7,7 @@
 //! A correct variant that only reorders effects can be written in the same way: see
 //! [`raft::overlapped`](super::raft::overlapped).
 
+use pessimist_node::internal::LeaseEnd;
 use pessimist_node::{Badge, Cluster, Ctx, Effect, Move, Node, NodeId, Operation, Transaction, Value};
 use serde::{Serialize, de::DeserializeOwned};
 
@@ -120,6 +121,10 @@ impl<M: Mutation> Node for Mutant<M> {
 
     fn knows(&self, cluster: &Cluster) -> Vec<String> {
         self.node.knows(cluster)
+    }
+
+    fn lease(&self, cluster: &Cluster) -> Option<LeaseEnd> {
+        self.node.lease(cluster)
     }
 
     fn moves(&self, me: NodeId, cluster: &Cluster) -> Vec<Move> {

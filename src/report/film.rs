@@ -9,10 +9,8 @@
 
 mod broken;
 mod clocks;
-mod facts;
 mod gauges;
 mod messages;
-mod probes;
 mod statuses;
 #[cfg(test)]
 mod tests;
@@ -21,15 +19,15 @@ use super::pace::{Pace, SAMPLES};
 use super::questions::{frequency, posed};
 use super::verdicts::breaches;
 use super::{setting, standings};
+use crate::gauges::Gauges;
 use broken::{Alarm, Broken};
 use clocks::ClockSetting;
-use gauges::{Gauge, Gauges};
+use gauges::Series;
 use messages::Message;
 use pessimist_check::{self as check, Ruling, Verdict};
 use pessimist_explain::internal::{Findings, History, Posed, RunIndex, Story};
 use pessimist_explain::{CausalStep, Scene, Standing, StoryInput};
-use pessimist_node::{EventId, NodeId, SimTime, SortedMap};
-use pessimist_scenario::internal::{Shown, shown};
+use pessimist_node::{EventId, SimTime, SortedMap};
 use pessimist_scenario::{CheckedRun, RecordedRun, Scenario};
 use pessimist_trace::Trace;
 use serde::Serialize;
@@ -72,16 +70,16 @@ pub struct Film {
     /// Maximum time in flight of nearly all messages.
     flight: u64,
     messages: Vec<Message>,
+    /// The timestamps that messages carry: the event of the sending, and the index of a text.
+    stamps: Vec<(u32, usize)>,
     /// Texts to which statuses and gauges refer by index.
     texts: Vec<String>,
     statuses: Vec<StatusChange>,
     /// Paused nodes, each with the start and the end of the pause.
     pauses: Vec<(usize, u64, u64)>,
-    /// The wall clocks. Empty if all clocks are right, unless the scenario asks for them.
+    /// The wall clocks of the nodes that show theirs.
     clocks: Vec<ClockSetting>,
-    /// Whether the scenario asks for the clocks of all nodes.
-    all_clocks: bool,
-    gauges: Vec<Gauge>,
+    gauges: Vec<Series>,
     /// Describes each value that the scenario asks for and that no node has.
     missing: Vec<String>,
     /// From a time on, the sender and the receiver of each link that is cut.
@@ -146,10 +144,11 @@ impl Film {
         let mut texts = Texts::default();
         let statuses = statuses::statuses(opened, &pace, &mut texts);
         let history = History::from_trace(opened.session.trace());
-        let (gauges, missing) = measured(scenario, opened, &history, &pace, &mut texts);
-        let all_clocks = shown(scenario).iter().any(|shown| matches!(shown, Shown::Clocks));
+        let gauges = Gauges::new(&mut *opened.session, Some(scenario));
+        let series = gauges::record(&mut *opened.session, &gauges, &history, &pace, &mut texts);
+        let (messages, counts) = messages::messages(opened.session.trace(), &pace);
+        let stamps = messages::stamps(&mut *opened.session, &messages, &mut texts);
         let trace = opened.session.trace();
-        let (messages, counts) = messages::messages(trace, &pace);
         let written = opened.session.moments().iter().map(|moment| &scenario.questions[moment.question]);
         let question = |(written, posed @ Posed { asked, .. }): (&check::Question, &Posed)| Question {
             many: posed.runs.is_some(),
@@ -185,13 +184,13 @@ impl Film {
             kinds: trace.names().to_vec(),
             flight: pace.flight().0 / 1000,
             messages,
+            stamps,
             texts: texts.all,
             statuses,
             pauses: statuses::pauses(trace, &history, end),
-            clocks: clocks::clocks(trace, &scenario.plan, &pace, all_clocks),
-            all_clocks,
-            gauges,
-            missing,
+            clocks: clocks::clocks(trace, &scenario.plan, &pace, &gauges),
+            missing: gauges.missing(&|kind, name| series.iter().any(|it| it.kind == kind && it.name == name)),
+            gauges: series,
             cuts: messages::cuts(trace, &history),
             scenes: story.into_iter().zip(whys).map(|(scene, why)| narrated(trace, scene, why)).collect(),
             questions: written.zip(&findings.questions).map(question).collect(),
@@ -216,26 +215,6 @@ impl Film {
     pub fn to_json(&self) -> String {
         serde_json::to_string(self).expect("a film is plain data")
     }
-}
-
-/// Returns the gauges of all nodes, and describes the values that the scenario asks for in vain.
-fn measured(
-    scenario: &Scenario,
-    opened: &mut RecordedRun,
-    history: &History,
-    pace: &Pace,
-    texts: &mut Texts,
-) -> (Vec<Gauge>, Vec<String>) {
-    let mut gauges = Gauges::new(pace, opened.session.trace().cluster().len());
-    facts::measure(opened.session.trace(), shown(scenario), &mut gauges);
-    probes::measure_fields(&mut *opened.session, shown(scenario), &mut gauges);
-    probes::measure_inboxes(&mut *opened.session, &scenario.plan, history, &mut gauges);
-    let missing = gauges.missing(shown(scenario));
-    (gauges.finish(texts), missing)
-}
-
-fn is_client(trace: &Trace, node: NodeId) -> bool {
-    trace.cluster().group_of(node).name == "client"
 }
 
 fn micros(time: SimTime) -> u64 {

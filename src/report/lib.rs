@@ -4,6 +4,7 @@
 mod budget;
 mod counterexample;
 mod film;
+mod gauges;
 mod pace;
 mod page;
 mod questions;
@@ -20,6 +21,8 @@ pub use verdicts::{shown_violations, standings, unjudged};
 #[doc(hidden)]
 pub mod internal {
     pub use crate::counterexample::{Captions, Span, Tone, TwoStates};
+    pub use crate::gauges::words::{content_words, field_words, stamp_words, value_words};
+    pub use crate::gauges::{Detail, Gauge, Gauges, Kind, LogEnd, LogEntry, WRONG_CLOCK, is_client};
     pub use crate::page::page_head;
     pub use crate::questions::posed;
     pub use crate::setting::{from_start, in_words};

@@ -57,7 +57,9 @@ pub mod internal {
     pub use crate::run::needed::guess::guess_causes;
     pub use crate::run::recorded_session::{is_logged, logged_run, logged_scenario};
     pub use crate::run::runner::caught;
+    pub use crate::run::session::{Countdown, Inside};
     pub use crate::run::states::NodeState;
+    pub use crate::run::work::Work;
 
     /// Returns the conditions in the field `prove`.
     pub fn invariant(scenario: &crate::Scenario) -> &[super::Formula] {

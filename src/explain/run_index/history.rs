@@ -14,6 +14,7 @@ const FLIGHTS_EVERY: usize = 4096;
 ///
 /// It does not borrow the trace, so that the owner of a trace can keep both. Every method that takes a trace expects the one from
 /// which the history was built. The parts that grow with the run are built when they are first needed.
+#[derive(Clone)]
 pub struct History {
     /// The changes of each node's status, in order.
     statuses: Vec<Vec<StatusChange>>,
@@ -85,7 +86,7 @@ pub enum End {
     GaveUp,
 }
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 struct LogChanges {
     /// The boots and facts that change a node's log.
     events: Vec<EventId>,
@@ -222,6 +223,11 @@ impl History {
 }
 
 impl Status {
+    /// Returns whether the node has crashed and not restarted since. A node that has not booted yet is neither up nor down.
+    pub fn has_crashed(&self) -> bool {
+        !self.is_up && self.silent_since.is_some()
+    }
+
     /// Returns the term that the node leads, and the event in which it became leader.
     pub fn leads(&self) -> Option<(u64, EventId)> {
         self.role.filter(|(role, ..)| *role == Role::Leader).map(|(_, term, since)| (term, since))

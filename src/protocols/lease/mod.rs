@@ -40,6 +40,7 @@
 use crate::clocks::own::Clock;
 use crate::timeouts::Patient;
 use crate::words;
+use pessimist_node::internal::LeaseEnd;
 use pessimist_node::{
     Badge, Cluster, Ctx, Datum, Fact, Key, LocalSpan, LocalTime, Node, NodeId, Op, Operation, OperationId, Outcome,
     SortedMap, SortedSet, digest, node_value,
@@ -221,6 +222,23 @@ impl Node for Lease {
             Lease::Lock(lock) => lock.knows(cluster),
             Lease::Storage(storage) => storage.knows(),
             Lease::Client(client) => client.knows(cluster),
+        }
+    }
+
+    #[doc(hidden)]
+    fn lease(&self, cluster: &Cluster) -> Option<LeaseEnd> {
+        match self {
+            Lease::Lock(lock) => lock.lent.map(|(holder, end)| LeaseEnd {
+                name: format!("lease of {}", cluster.name(holder)),
+                end,
+                is_by_wall_clock: lock.expiry == Clock::Wall,
+                length: lock.lease,
+            }),
+            Lease::Storage(_) => None,
+            Lease::Client(client) => {
+                let task = client.task.as_ref().filter(|task| task.holds)?;
+                Some(LeaseEnd::from_uptime(task.asked + client.lease, client.lease))
+            }
         }
     }
 }

@@ -14,6 +14,7 @@ use super::replica::{Leader, Progress, Replica, Role};
 use super::storage::{Persistent, Write};
 use super::{CLIENTS, Config as RaftConfig, REPLICAS, Raft, Timer};
 use crate::mutant;
+use pessimist_node::internal::LeaseEnd;
 use pessimist_node::{Badge, Cluster, Ctx, Effect, Fact, Move, Node, NodeId, Operation, node_value};
 use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
@@ -134,6 +135,10 @@ impl Node for Extended {
 
     fn knows(&self, cluster: &Cluster) -> Vec<String> {
         self.0.knows(cluster)
+    }
+
+    fn lease(&self, cluster: &Cluster) -> Option<LeaseEnd> {
+        self.0.lease(cluster)
     }
 
     fn moves(&self, me: NodeId, cluster: &Cluster) -> Vec<Move> {

@@ -15,6 +15,7 @@
 
 use super::Ctx;
 use super::replica::{Replica, Role};
+use pessimist_node::internal::LeaseEnd;
 use pessimist_node::{LocalSpan, node_value};
 use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
@@ -84,6 +85,12 @@ impl Replica {
     pub(super) fn has_lease(&self, ctx: &Ctx) -> bool {
         let (Some(leader), Some(lease)) = (self.leader(), &self.lease.0) else { return false };
         !lease.is_over && leader.term_start <= self.volatile.commit_index && ctx.uptime() < lease.end
+    }
+
+    /// Returns the end of this leader's lease, once it has had one.
+    pub(super) fn lease_end(&self) -> Option<LeaseEnd> {
+        let lease = self.leader().and(self.lease.0.as_ref())?;
+        (!lease.is_over && lease.end > LocalSpan::ZERO).then(|| LeaseEnd::from_uptime(lease.end, lease.length))
     }
 
     /// Uses no lease for the rest of this term.

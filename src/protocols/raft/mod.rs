@@ -94,6 +94,7 @@ pub use mutants::{Bug, Mutant};
 pub use overlapped::{Overlapped, OverlappedMutant};
 pub use replica::Replica;
 
+use pessimist_node::internal::LeaseEnd;
 use pessimist_node::{Badge, Cluster, Fact, Node, NodeId, Operation, OperationId, node_value};
 use storage::Persistent;
 
@@ -183,6 +184,12 @@ impl Node for Raft {
             Raft::Replica(replica) => replica.knows(cluster),
             Raft::Client(client) => client.knows(cluster),
         }
+    }
+
+    #[doc(hidden)]
+    fn lease(&self, _: &Cluster) -> Option<LeaseEnd> {
+        let Raft::Replica(replica) = self else { return None };
+        replica.lease_end()
     }
 }
 

@@ -2,6 +2,7 @@
 //! run at its rate, so it never uses a reading from the future.
 
 use super::micros;
+use crate::gauges::Gauges;
 use crate::pace::Pace;
 use pessimist_kernel::Plan;
 use pessimist_node::{ClockChange, Fault, SimTime};
@@ -15,9 +16,6 @@ const FROZEN: i64 = -1_000_000_000;
 
 /// Maximum difference between the film's clock and a reading, in nanoseconds: half of the last digit that the picture shows.
 const TOLERANCE: u64 = 50_000;
-
-/// Minimum error of a clock that counts as wrong, in nanoseconds.
-const WRONG: u64 = 1_000_000;
 
 #[derive(Clone, Copy, Default)]
 struct Clock {
@@ -47,16 +45,15 @@ impl Clock {
     }
 }
 
-/// Returns the settings of all clocks, node by node. Returns none if all clocks are right, unless they are `wanted`.
-pub fn clocks(trace: &Trace, plan: &Plan, pace: &Pace, wanted: bool) -> Vec<ClockSetting> {
-    let (mut settings, mut is_shown) = (Vec::<ClockSetting>::new(), wanted);
-    for node in trace.cluster().ids() {
+/// Returns the settings of the clocks that are shown, node by node.
+pub fn clocks(trace: &Trace, plan: &Plan, pace: &Pace, gauges: &Gauges) -> Vec<ClockSetting> {
+    let mut settings = Vec::<ClockSetting>::new();
+    for node in trace.cluster().ids().filter(|node| gauges.has_clock(*node)) {
         let mut clock = Clock { rate: plan.clocks.get(&node).map_or(0, |plan| plan.rate_ppb), ..Clock::default() };
         let mut last_stop = None;
         for id in trace.events_of(node) {
             let time = trace.record(id).time();
             let lead = trace.record(id).local().0.saturating_sub_unsigned(time.0);
-            is_shown |= lead.unsigned_abs() >= WRONG;
             let fault = trace.fault(id).map(|record| &record.fault);
             if last_stop.is_some() && fault.is_none() && clock.lead_at(time).abs_diff(lead) <= TOLERANCE {
                 continue;
@@ -66,7 +63,6 @@ pub fn clocks(trace: &Trace, plan: &Plan, pace: &Pace, wanted: bool) -> Vec<Cloc
             if let Some(Fault::Clock(_, change)) = fault {
                 clock.change(*change);
             }
-            is_shown |= clock.lead.unsigned_abs() >= WRONG || clock.is_frozen;
             let stop = Some(pace.stop_after(time));
             if std::mem::replace(&mut last_stop, stop) == stop {
                 settings.pop();
@@ -74,5 +70,5 @@ pub fn clocks(trace: &Trace, plan: &Plan, pace: &Pace, wanted: bool) -> Vec<Cloc
             settings.push((micros(time), node.index(), clock.lead / 1000, clock.rate()));
         }
     }
-    if is_shown { settings } else { Vec::new() }
+    settings
 }

@@ -1,143 +1,114 @@
-//! Gauges: the values that the picture shows next to a node, such as its decision or the length of its queue.
+//! Records the gauges of all nodes for the player, at the instants at which it can stop.
 
 use super::{Texts, micros};
+use crate::gauges::{Detail, Gauge, Gauges, Kind};
 use crate::pace::Pace;
-use pessimist_node::{NodeId, SimTime};
-use pessimist_scenario::internal::Shown;
+use pessimist_explain::internal::History;
+use pessimist_node::{EventId, NodeId};
+use pessimist_scenario::Session;
+use pessimist_trace::Trace;
 use serde::Serialize;
 
-/// The kind of a gauge. If not all gauges fit, the picture shows those whose kinds are listed first.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Kind {
-    /// The last decision. The amount is 1 while the node is in doubt.
-    Decision,
-    Lock,
-    /// The operation that has had the most effects. The amount is their number, at all nodes together.
-    Effect,
-    /// The length of a queue. The text is its name.
-    Queue,
-    /// The value of a key that the scenario asks for.
-    Value,
-    /// A field of the state that the scenario asks for.
-    Field,
-    /// The error that a node states for its estimate of the time. The amount is in microseconds.
-    Bound,
-    /// The true error of that estimate.
-    Estimate,
-    /// The number of operations that a client has given up, or of messages that a full inbox has refused.
-    Losses,
-    /// A client's latest operation, or its outcome. The amount is 1 if it failed or timed out.
-    Request,
-    /// The number of all effects at a node.
-    Total,
-}
-
-/// The kinds as the player names them, in the order of [`Kind`].
-const KINDS: [&str; 11] =
-    ["decision", "lock", "effect", "queue", "value", "field", "bound", "estimate", "losses", "request", "total"];
-
-/// One value of one node in the course of a run.
+/// One gauge of one node in the course of a run.
 #[derive(Clone, Debug, Serialize)]
-pub struct Gauge {
+pub struct Series {
     pub node: usize,
-    pub kind: &'static str,
+    pub kind: Kind,
+    #[serde(skip)]
+    pub name: String,
     /// The largest possible amount, or 0 if there is none.
     pub limit: u64,
-    /// From a time on, the index of a text and an amount. An empty text hides the gauge.
-    pub readings: Vec<(u64, usize, u64)>,
+    pub readings: Vec<Reading>,
 }
 
-/// Collects readings in the order of time, and keeps those that a viewer can see.
-pub struct Gauges<'a> {
-    pub pace: &'a Pace,
-    by_node: Vec<Vec<Series>>,
+/// From a time on, the index of a text, an amount and a detail. The text is `None` while the gauge is hidden.
+pub type Reading = (u64, Option<usize>, u64, Option<Recorded>);
+
+/// A [`Detail`] in the film.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[serde(untagged)]
+pub enum Recorded {
+    Countdown {
+        from: u64,
+        until: u64,
+        own: u64,
+    },
+    /// `operations` has the index of a text for each of the `terms`, or is empty.
+    Log {
+        last: u64,
+        committed: Option<u64>,
+        snapshot: u64,
+        terms: Vec<u64>,
+        operations: Vec<usize>,
+    },
 }
 
-pub struct Series {
-    kind: Kind,
-    /// Distinguishes the gauges of one kind at one node.
-    name: String,
-    pub limit: u64,
-    readings: Vec<(SimTime, String, u64)>,
+pub fn record(
+    session: &mut dyn Session,
+    gauges: &Gauges,
+    history: &History,
+    pace: &Pace,
+    texts: &mut Texts,
+) -> Vec<Series> {
+    let nodes: Vec<NodeId> = session.trace().cluster().ids().collect();
+    let mut by_node: Vec<Vec<Series>> = vec![Vec::new(); nodes.len()];
+    let mut first = EventId(0);
+    for stop in stops(session.trace(), pace) {
+        let trace = session.trace();
+        let time = micros(trace.record(stop).time());
+        let mut has_changed: Vec<bool> = nodes.iter().map(|node| gauges.depends_on_others(*node)).collect();
+        for node in (first.0..=stop.0).filter_map(|id| trace.node(EventId(id))) {
+            has_changed[node.index()] = true;
+        }
+        for node in nodes.iter().filter(|node| has_changed[node.index()]) {
+            let now = gauges.read(session, history, stop, *node);
+            update(&mut by_node[node.index()], *node, time, &now, texts);
+        }
+        first = EventId(stop.0 + 1);
+    }
+    by_node.concat()
 }
 
-impl<'a> Gauges<'a> {
-    pub fn new(pace: &'a Pace, nodes: usize) -> Self {
-        Gauges { pace, by_node: (0..nodes).map(|_| Vec::new()).collect() }
-    }
-
-    /// Returns a gauge of a node, and creates it if necessary.
-    pub fn series(&mut self, node: NodeId, kind: Kind, name: &str) -> &mut Series {
-        let all = &mut self.by_node[node.index()];
-        let index = all.iter().position(|series| series.kind == kind && series.name == name).unwrap_or_else(|| {
-            all.push(Series { kind, name: name.to_owned(), limit: 0, readings: Vec::new() });
-            all.len() - 1
-        });
-        &mut all[index]
-    }
-
-    pub fn set(&mut self, (time, node): (SimTime, NodeId), kind: Kind, name: &str, text: String, amount: u64) {
-        let pace = self.pace;
-        self.series(node, kind, name).set(pace, time, text, amount);
-    }
-
-    /// Hides a gauge, if it exists.
-    pub fn hide(&mut self, (time, node): (SimTime, NodeId), kind: Kind, name: &str) {
-        for series in self.by_node[node.index()].iter_mut().filter(|it| it.kind == kind && it.name == name) {
-            series.set(self.pace, time, String::new(), 0);
+/// Adds a reading to each series of a node whose gauge has changed.
+fn update(all: &mut Vec<Series>, node: NodeId, time: u64, now: &[Gauge], texts: &mut Texts) {
+    for Gauge { kind, name, limit, .. } in now {
+        if !all.iter().any(|series| series.kind == *kind && series.name == *name) {
+            let name = name.clone();
+            all.push(Series { node: node.index(), kind: *kind, name, limit: *limit, readings: Vec::new() });
         }
     }
-
-    /// Hides the gauges of a node that show the content of its memory.
-    pub fn forget(&mut self, time: SimTime, node: NodeId) {
-        for series in &mut self.by_node[node.index()] {
-            if !matches!(series.kind, Kind::Decision | Kind::Effect | Kind::Total | Kind::Losses) {
-                series.set(self.pace, time, String::new(), 0);
-            }
+    for series in all {
+        let gauge = now.iter().find(|gauge| gauge.kind == series.kind && gauge.name == series.name);
+        let text = gauge.map(|gauge| texts.index_of(&gauge.text));
+        let amount = gauge.map_or(0, |gauge| gauge.amount);
+        let detail = gauge.and_then(|gauge| gauge.detail.as_ref()).map(|detail| recorded(detail, texts));
+        if series.readings.last().is_none_or(|last| (last.1, last.2, &last.3) != (text, amount, &detail)) {
+            series.readings.push((time, text, amount, detail));
         }
-    }
-
-    /// Describes each value in `shown` for which no node has a gauge.
-    pub fn missing(&self, shown: &[Shown]) -> Vec<String> {
-        let lacks = |kind, name: &str| !self.by_node.iter().flatten().any(|it| it.kind == kind && it.name == name);
-        let describe = |shown: &Shown| match shown {
-            Shown::Value(key) if lacks(Kind::Value, &key.value) => {
-                Some(format!("no node reports a value of {}", key.value))
-            }
-            Shown::Field(name) if lacks(Kind::Field, &name.value) => {
-                Some(format!("no node has a field {}", name.value))
-            }
-            Shown::Queue(name) if lacks(Kind::Queue, &name.value) => {
-                Some(format!("no node has a list or map {}", name.value))
-            }
-            _ => None,
-        };
-        shown.iter().filter_map(describe).collect()
-    }
-
-    pub fn finish(self, texts: &mut Texts) -> Vec<Gauge> {
-        let mut gauges = Vec::new();
-        for (node, all) in self.by_node.iter().enumerate() {
-            for Series { kind, limit, readings, .. } in all {
-                let readings =
-                    readings.iter().map(|(time, text, amount)| (micros(*time), texts.index_of(text), *amount));
-                gauges.push(Gauge { node, kind: KINDS[*kind as usize], limit: *limit, readings: readings.collect() });
-            }
-        }
-        gauges
     }
 }
 
-impl Series {
-    fn set(&mut self, pace: &Pace, time: SimTime, text: String, amount: u64) {
-        if let Some(last) = self.readings.last() {
-            if last.1 == text && last.2 == amount {
-                return;
-            }
-            if pace.stop_after(last.0) == pace.stop_after(time) {
-                self.readings.pop();
+fn recorded(detail: &Detail, texts: &mut Texts) -> Recorded {
+    match detail {
+        Detail::Countdown { from, until, own } => {
+            Recorded::Countdown { from: micros(*from), until: micros(*until), own: own.0 / 1000 }
+        }
+        Detail::Log(log) => {
+            let has_operations = log.entries.iter().any(|entry| !entry.operation.is_empty());
+            let named = log.entries.iter().filter(|_| has_operations);
+            Recorded::Log {
+                last: log.last,
+                committed: log.committed,
+                snapshot: log.snapshot,
+                terms: log.entries.iter().map(|entry| entry.term).collect(),
+                operations: named.map(|entry| texts.index_of(&entry.operation)).collect(),
             }
         }
-        self.readings.push((time, text, amount));
     }
+}
+
+/// Returns the last event before each instant at which the player can stop.
+fn stops(trace: &Trace, pace: &Pace) -> Vec<EventId> {
+    let stop = |id: EventId| trace.get(id).map(|record| pace.stop_after(record.time()));
+    trace.ids().filter(|id| stop(*id) != stop(EventId(id.0 + 1))).collect()
 }

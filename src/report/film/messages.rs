@@ -1,9 +1,11 @@
 //! The messages of a film, and the links that are cut.
 
-use super::micros;
+use super::{Texts, micros};
+use crate::gauges::words::stamp_words;
 use crate::pace::Pace;
 use pessimist_explain::internal::{CutLinks, History};
-use pessimist_node::{EventId, LossReason};
+use pessimist_node::{EventId, LossReason, SortedMap};
+use pessimist_scenario::Session;
 use pessimist_trace::{EventKind, Trace};
 
 /// Approximate number of messages that are shown in a quiet stretch. With more, a viewer could not distinguish them.
@@ -62,6 +64,21 @@ pub fn messages(trace: &Trace, pace: &Pace) -> (Vec<Message>, Vec<usize>) {
     }
     messages.sort_by_key(|message| message.1);
     (messages, counts)
+}
+
+/// Returns the timestamps that the messages carry, each with the event of the sending.
+pub fn stamps(session: &mut dyn Session, messages: &[Message], texts: &mut Texts) -> Vec<(u32, usize)> {
+    // To read a message takes a step of the run, so a kind is not read again if its first message has no stamp.
+    let mut is_stamped: SortedMap<usize, bool> = SortedMap::new();
+    let mut stamps = Vec::new();
+    for &(send, _, _, _, _, kind, _) in messages {
+        if is_stamped.get(&kind) != Some(&false) {
+            let stamp = session.message(EventId(send)).as_ref().and_then(stamp_words);
+            is_stamped.entry(kind).or_insert(stamp.is_some());
+            stamps.extend(stamp.map(|stamp| (send, texts.index_of(&stamp))));
+        }
+    }
+    stamps
 }
 
 /// Returns the sender and the receiver of each link that is cut, after each fault that changes them.

@@ -2,18 +2,20 @@
 //! messages.
 
 use super::session::{Moment, NodePicture, Picture, Session};
+use super::work::Work;
 use pessimist_explain::{CausalStep, STEPS, why};
 use pessimist_kernel::{RuleId, StopReason};
 use pessimist_node::{Badge, EventId, NodeId, SimTime};
 use pessimist_trace::{Change, ForeignLog, LogMistake, Trace, Tree};
+use std::sync::Arc;
 
 /// A log that can be inspected like a run.
-pub struct LogSession(Trace);
+pub struct LogSession(Arc<Trace>);
 
 impl LogSession {
     /// Creates the session of a log. Rejects logs with more hosts than a trace can number.
     pub fn new(log: &ForeignLog) -> Result<Self, LogMistake> {
-        log.trace().map(LogSession)
+        log.trace().map(|trace| LogSession(Arc::new(trace)))
     }
 }
 
@@ -71,6 +73,10 @@ impl Session for LogSession {
 
     fn why(&mut self, event: EventId) -> Vec<CausalStep> {
         why(&self.0, event, STEPS, &mut ())
+    }
+
+    fn fork(&self, _: &Arc<Work>) -> Option<Box<dyn Session>> {
+        Some(Box::new(LogSession(self.0.clone())))
     }
 
     fn bytes(&self) -> usize {

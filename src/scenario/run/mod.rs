@@ -5,6 +5,7 @@
 
 pub(super) mod runner;
 pub(super) mod session;
+pub(super) mod work;
 
 pub(super) mod simulated_session;
 

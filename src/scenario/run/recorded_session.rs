@@ -7,7 +7,8 @@
 
 use super::labels::Labels;
 use super::runner::{Failure, Progress, RecordedRun, Runner};
-use super::session::{self, Flight, Follower, Moment, NodePicture, Picture, Session};
+use super::session::{self, Flight, Follower, Inside, Moment, NodePicture, Picture, Session};
+use super::work::Work;
 use crate::{Diagnostic, Scenario};
 use pessimist_check::internal::mark_quiet;
 use pessimist_check::internal::{observed, set_observed};
@@ -402,6 +403,30 @@ impl Session for RecordedSession {
         for (node, StatusChange { event, status, .. }) in later {
             follower(*event, node, status.is_up.then_some(status as &dyn session::Status));
         }
+    }
+
+    fn inside(&mut self, at: EventId, node: NodeId) -> Option<Inside> {
+        self.again(at)?.inside(at, node)
+    }
+
+    fn contents(&mut self, at: EventId, sends: &[EventId]) -> Vec<Option<Tree>> {
+        match self.again(at) {
+            Some(again) => again.contents(at, sends),
+            None => sends.iter().map(|send| self.file.as_ref()?.message(*send, self.trace.cluster())).collect(),
+        }
+    }
+
+    fn fork(&self, work: &Arc<Work>) -> Option<Box<dyn Session>> {
+        Some(Box::new(RecordedSession {
+            file: self.file.clone(),
+            trace: self.trace.clone(),
+            history: self.history.clone(),
+            digest: self.digest.clone(),
+            moments: self.moments.clone(),
+            again: self.again.as_ref().and_then(|again| again.fork(work)),
+            no_state: self.no_state.clone(),
+            ..*self
+        }))
     }
 
     fn bytes(&self) -> usize {

@@ -19,7 +19,7 @@ use std::sync::Once;
 pub trait Runner: Send + Sync {
     /// Runs the scenario and keeps the whole run for inspection.
     ///
-    /// `progress` is called every few thousand events with the number of events and the true time. If it returns
+    /// `progress` is called every few events with the number of events and the true time. If it returns
     /// false, the run is interrupted.
     fn open(&self, seed: u64, lines: Lines, progress: &mut Progress<'_>) -> Result<RecordedRun, Failure>;
 

@@ -1,10 +1,12 @@
 //! The interface to a finished run, independent of its protocol: the only type-erased access to a simulated world.
 
+use super::work::Work;
 use pessimist_condition::internal::{Formula, Observed};
 use pessimist_explain::CausalStep;
 use pessimist_kernel::{RuleId, StopReason, Stuck};
-use pessimist_node::{Badge, EventId, LocalTime, Move, NodeId, SimTime};
+use pessimist_node::{Badge, EventId, LocalSpan, LocalTime, Move, NodeId, SimTime};
 use pessimist_trace::{Change, Trace, Tree};
+use std::sync::Arc;
 
 /// A finished run that can be inspected.
 pub trait Session: Send {
@@ -87,6 +89,25 @@ pub trait Session: Send {
         None
     }
 
+    /// Returns the parts of a node that its picture shows, after an event and its effects. Returns `None` while the node is down, or if
+    /// its state is not known.
+    #[doc(hidden)]
+    fn inside(&mut self, _at: EventId, _node: NodeId) -> Option<Inside> {
+        None
+    }
+
+    /// Returns outlines of messages that are in flight after an event and its effects, each named by its sending.
+    #[doc(hidden)]
+    fn contents(&mut self, _at: EventId, sends: &[EventId]) -> Vec<Option<Tree>> {
+        sends.iter().map(|send| self.message(*send)).collect()
+    }
+
+    /// Returns a second session of this run for another thread. Its [`Session::why`] and [`Session::observe`] report to `work`.
+    #[doc(hidden)]
+    fn fork(&self, _work: &Arc<Work>) -> Option<Box<dyn Session>> {
+        None
+    }
+
     /// Estimates the memory in bytes of the trace, the record of random draws and the tables of the checkpoints.
     fn bytes(&self) -> usize;
 }
@@ -152,4 +173,24 @@ pub struct Flight {
     pub send: EventId,
     /// The time of its arrival; `None` if it is held back.
     pub due: Option<SimTime>,
+}
+
+/// The parts of a running node that only its state and its process have, and not the trace.
+#[derive(Clone, Debug)]
+pub struct Inside {
+    pub badge: Badge,
+    /// The protocol's own phrases: see [`Node::knows`](pessimist_node::Node::knows).
+    pub phrases: Vec<String>,
+    /// The running timers, by their kinds. Empty at a client, which can have thousands.
+    pub timers: Vec<Countdown>,
+    /// The node's lease, and its length by the node's clock.
+    pub lease: Option<(Countdown, LocalSpan)>,
+}
+
+/// A period of true time that runs out, unless something changes it.
+#[derive(Clone, Debug)]
+pub struct Countdown {
+    pub name: String,
+    pub from: SimTime,
+    pub until: SimTime,
 }

@@ -9,11 +9,13 @@ use super::formulas::{NameCheck, Observer};
 use super::needed::{Findings, causes_behind};
 use super::prepared::runner;
 use super::runner::{Failure, caught, last_location};
-use super::session::{Flight, Follower, Moment, NodePicture, Panic, Picture, Session, Status};
+use super::session::{Countdown, Flight, Follower, Inside, Moment, NodePicture, Panic, Picture, Session, Status};
+use super::work::Work;
 use pessimist_condition::internal::{Formula, Observed};
 use pessimist_explain::internal::Causes;
 use pessimist_explain::{CausalStep, NeededFault, Replayer, STEPS, why};
-use pessimist_kernel::{InFlight, OutcomeLog, Plan, RuleId, StopReason, Stuck, World};
+use pessimist_kernel::internal::{lease_period, running_timers};
+use pessimist_kernel::{CLIENTS, InFlight, OutcomeLog, Plan, RuleId, StopReason, Stuck, World};
 use pessimist_node::{Badge, Cluster, Event, EventId, Kinds, Move, Node, NodeId, SimTime, Sink, What};
 use pessimist_trace::{Change, Lines, Recorder, Trace, Tree, changes, outline_of};
 use serde::Serialize;
@@ -27,6 +29,9 @@ const CHECKPOINT_EVERY: u32 = 4096;
 /// Tests have a small limit, which their short runs reach.
 const CHECKPOINTS: usize = if cfg!(test) { 2 } else { 512 };
 
+/// Number of events between two reports of progress: our choice, so that even a slow program is stopped soon.
+const REPORT_EVERY: u32 = 32;
+
 pub struct Run<N: Node> {
     trace: Arc<Trace>,
     /// The protocol's configuration, to run it again with another plan.
@@ -38,9 +43,9 @@ pub struct Run<N: Node> {
     message_bytes: Option<u64>,
     last: World<N>,
     /// The first event of each step.
-    steps: Vec<u32>,
+    steps: Arc<[u32]>,
     /// The worlds at the start of some steps, in order. The first is the initial world.
-    checkpoints: Vec<World<N>>,
+    checkpoints: Arc<[World<N>]>,
     /// The number of events between two checkpoints.
     every: u32,
     record: Arc<OutcomeLog>,
@@ -55,12 +60,14 @@ pub struct Run<N: Node> {
     pub(super) names: Option<NameCheck>,
     /// Whether formulas see every message that was sent as still on its way.
     pub(super) keeps_messages: bool,
+    /// Receives the progress of explanations and of formulas.
+    work: Arc<Work>,
 }
 
 impl<N: Node> Run<N> {
     /// Runs a plan to its end. `also` observes the run together with the recorder.
     ///
-    /// `progress` is called every few thousand events with the number of events and the true time. If it returns
+    /// `progress` is called every few events with the number of events and the true time. If it returns
     /// false, the run is interrupted and `None` is returned.
     pub fn new(
         plan: Arc<Plan>,
@@ -101,7 +108,7 @@ impl<N: Node> Run<N> {
         let (mut every, mut reported) = (CHECKPOINT_EVERY, 0);
         let over = loop {
             let first = world.events();
-            if first - reported >= CHECKPOINT_EVERY {
+            if first - reported >= REPORT_EVERY {
                 reported = first;
                 if !progress(first, world.now()) {
                     return Ok(None);
@@ -141,7 +148,6 @@ impl<N: Node> Run<N> {
             text: if let Failure::Panicked(text) = failure { text } else { failure.to_string() },
             place: last_location(),
         });
-        steps.shrink_to_fit();
         let record = Arc::new(world.take_record());
         let mut run = Run {
             trace: Arc::new(trace),
@@ -151,7 +157,7 @@ impl<N: Node> Run<N> {
             panic,
             digest,
             message_bytes,
-            steps,
+            steps: steps.into(),
             record,
             here: checkpoints[0].clone(),
             before: checkpoints[0].clone(),
@@ -159,8 +165,9 @@ impl<N: Node> Run<N> {
             findings: None,
             names: None,
             keeps_messages: false,
+            work: Arc::default(),
             last: world.checkpoint(),
-            checkpoints,
+            checkpoints: checkpoints.into(),
             every,
         };
         run.here.resume(&run.record);
@@ -175,7 +182,7 @@ impl<N: Node> Run<N> {
     pub(super) fn observed_by(&self, mut observer: Observer) -> Vec<Observed> {
         let mut world = self.checkpoints[0].clone();
         world.resume(&self.record);
-        while world.events() < self.whole_events() {
+        while world.events() < self.whole_events() && self.work.reach(world.events()) {
             world.step(&mut (&mut observer as &mut dyn Sink<N>));
             observer.look(&world);
         }
@@ -341,8 +348,60 @@ impl<N: Node> Session for Run<N> {
         Some(observed)
     }
 
+    fn inside(&mut self, at: EventId, node: NodeId) -> Option<Inside> {
+        self.seek(at, &mut ());
+        let world = &self.here;
+        let state = world.node(node)?;
+        let timer = |(timer, set, until): (&N::Timer, EventId, SimTime)| Countdown {
+            name: timer.kind().to_owned(),
+            from: self.trace.record(set).time(),
+            until,
+        };
+        let is_client = world.cluster().group_of(node).name == CLIENTS;
+        let lease = state.lease(world.cluster()).and_then(|lease| {
+            let (from, until) = lease_period(world, node, &lease)?;
+            Some((Countdown { name: lease.name, from, until }, lease.length))
+        });
+        Some(Inside {
+            badge: state.badge(),
+            phrases: state.knows(world.cluster()),
+            timers: if is_client { Vec::new() } else { running_timers(world, node).map(timer).collect() },
+            lease,
+        })
+    }
+
+    fn contents(&mut self, at: EventId, sends: &[EventId]) -> Vec<Option<Tree>> {
+        self.seek(at, &mut ());
+        let flying = self.here.in_flight();
+        let content = |send: &EventId| {
+            let index = flying.binary_search_by_key(send, |flight| flight.send).ok()?;
+            Some(outline_of(flying[index].msg, self.here.cluster()))
+        };
+        sends.iter().map(content).collect()
+    }
+
+    fn fork(&self, work: &Arc<Work>) -> Option<Box<dyn Session>> {
+        Some(Box::new(Run {
+            trace: self.trace.clone(),
+            config: self.config.clone(),
+            moments: self.moments.clone(),
+            panic: self.panic.clone(),
+            digest: self.digest.clone(),
+            last: self.last.clone(),
+            steps: self.steps.clone(),
+            checkpoints: self.checkpoints.clone(),
+            record: self.record.clone(),
+            here: self.here.clone(),
+            before: self.before.clone(),
+            findings: None,
+            names: self.names.clone(),
+            work: work.clone(),
+            ..*self
+        }))
+    }
+
     fn bytes(&self) -> usize {
-        self.trace.bytes() + self.record.bytes() + self.steps.capacity() * 4
+        self.trace.bytes() + self.record.bytes() + self.steps.len() * 4
     }
 }
 
@@ -420,7 +479,7 @@ impl<N: Node> Replayer for Run<N> {
         let (plan, trace) = (self.last.plan(), &*self.trace);
         let runner = runner::<N>(plan, self.config.clone());
         let findings = self.findings.get_or_insert_with(|| Findings::from_run(&*runner, plan, trace));
-        causes_behind(&*runner, plan, trace, findings.as_ref(), event)
+        causes_behind(&*runner, plan, trace, findings.as_ref(), event, &self.work)
     }
 }
 

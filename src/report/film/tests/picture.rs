@@ -10,9 +10,12 @@ fn node(film: &Film, name: &str) -> usize {
 
 /// Returns the readings of a node's gauges of one kind: time, text and amount.
 fn readings<'a>(film: &'a Film, name: &str, kind: &str) -> Vec<(u64, &'a str, u64)> {
-    let gauges = film.gauges.iter().filter(|gauge| gauge.node == node(film, name) && gauge.kind == kind);
+    let gauges = film
+        .gauges
+        .iter()
+        .filter(|gauge| gauge.node == node(film, name) && format!("{:?}", gauge.kind).to_lowercase() == kind);
     let readings = gauges.flat_map(|gauge| &gauge.readings);
-    readings.map(|(time, text, amount)| (*time, film.texts[*text].as_str(), *amount)).collect()
+    readings.map(|(time, text, amount, _)| (*time, text.map_or("", |text| &film.texts[text]), *amount)).collect()
 }
 
 fn texts<'a>(film: &'a Film, name: &str, kind: &str) -> Vec<&'a str> {

@@ -16,11 +16,11 @@ interface Film {
   kinds: string[];
   flight: number;
   messages: FilmMessage[];
+  stamps: [event: number, text: number][];
   texts: string[];
   statuses: [time: number, node: number, status: FilmStatus | null][];
   pauses: [node: number, from: number, until: number][];
   clocks: [time: number, node: number, lead: number, rate: number][];
-  all_clocks: boolean;
   gauges: FilmGauge[];
   missing: string[];
   cuts: [time: number, links: Link[]][];

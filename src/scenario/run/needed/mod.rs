@@ -14,6 +14,7 @@ mod parts;
 mod trials;
 
 use super::runner::Runner;
+use super::work::Work;
 use outcome::{Broken, Outcome};
 use parts::Part;
 use pessimist_check::{Judge, Property, Violation};
@@ -71,7 +72,7 @@ pub fn find_causes(runner: &dyn Runner, plan: &Plan, trace: &Trace, effect: Effe
             None => return Some(guess(trace, event)),
         },
     };
-    Some(search(runner, plan, trace, &outcome))
+    Some(search(runner, plan, trace, &outcome, &Work::default()))
 }
 
 /// The violations of a run, which the explanations of all its events share.
@@ -101,6 +102,7 @@ pub(super) fn causes_behind(
     trace: &Trace,
     findings: Option<&Findings>,
     event: EventId,
+    work: &Work,
 ) -> Option<Causes> {
     let broken = |findings: &Findings| {
         let property = findings.violations.iter().find(|it| it.event == event)?.promise;
@@ -112,7 +114,7 @@ pub(super) fn causes_behind(
         Some(broken) => Outcome::Broken(Box::new(broken)),
         None => Outcome::from_event(trace, event)?,
     };
-    let causes = (!is_fixed(plan)).then(|| search(runner, plan, trace, &outcome));
+    let causes = (!is_fixed(plan)).then(|| search(runner, plan, trace, &outcome, work));
     let Outcome::Broken(broken) = &outcome else { return causes };
     // The chain of an event shows neither what happened later, nor the other events of the same operation.
     let Violation { culprits, picture, .. } = &broken.violation;
@@ -153,9 +155,9 @@ fn guess(trace: &Trace, event: EventId) -> Causes {
     Causes { needed: bearing_faults(trace, event), certainty: Certainty::Guessed, ..Causes::default() }
 }
 
-fn search(runner: &dyn Runner, plan: &Plan, trace: &Trace, outcome: &Outcome) -> Causes {
+fn search(runner: &dyn Runner, plan: &Plan, trace: &Trace, outcome: &Outcome, work: &Work) -> Causes {
     let budget = if matches!(outcome, Outcome::Broken(_)) { most_events(runner) } else { RECORDED_EVENTS };
-    let Some((trials, parts)) = Trials::new(runner, plan, trace, outcome, budget) else {
+    let Some((trials, parts)) = Trials::new(runner, plan, trace, outcome, budget, work) else {
         return guess(trace, outcome.event());
     };
     let all: Vec<&Part> = parts.iter().collect();

@@ -5,6 +5,7 @@ use super::occurrences::{Occurrences, separate};
 use super::outcome::Outcome;
 use super::parts::{Part, settings};
 use crate::run::runner::Runner;
+use crate::run::work::Work;
 use pessimist_kernel::internal::breaks;
 use pessimist_kernel::{Action, Plan, RuleId, Trigger};
 use pessimist_node::{SimSpan, SimTime};
@@ -28,6 +29,7 @@ pub fn events_until(trace: &Trace, time: SimTime) -> usize {
 /// The run to repeat, and the outcome to look for.
 pub struct Trials<'a> {
     runner: &'a dyn Runner,
+    work: &'a Work,
     /// The plan of the run, with a rule for each fault. It ends soon after the outcome, unless later events can change that.
     pub plan: Plan,
     pub trace: &'a Trace,
@@ -52,6 +54,7 @@ impl<'a> Trials<'a> {
         trace: &'a Trace,
         outcome: &'a Outcome,
         budget: usize,
+        work: &'a Work,
     ) -> Option<(Self, Vec<Part>)> {
         let last = if outcome.is_final() { trace.get(outcome.event())?.time() } else { plan.until };
         let until = horizon(plan, last);
@@ -70,6 +73,7 @@ impl<'a> Trials<'a> {
         let parts = [settings(&plan), parts].concat();
         let trials = Trials {
             runner,
+            work,
             plan,
             trace,
             outcome,
@@ -102,6 +106,10 @@ impl<'a> Trials<'a> {
 
     /// Returns whether the outcome happens in a run of another plan.
     pub fn happens(&self, plan: Plan) -> bool {
+        if !self.work.advance() {
+            self.events_left.set(0);
+            return false;
+        }
         let (happens, events) = self.outcome.happens_in(
             &*self.runner.replanned(plan),
             self.plan.seed,

@@ -1,0 +1,160 @@
+//! The gauges that only the state of a node has: its phrases or its fields, its queues, its timers and its lease.
+
+use super::words::{field_words, fields};
+use super::{Detail, Gauge, Kind, is_client};
+use pessimist_node::{EventId, NodeId, SimSpan, SortedMap, SortedSet};
+use pessimist_scenario::Session;
+use pessimist_scenario::internal::{Countdown, Inside, Shown};
+use pessimist_trace::Tree;
+use pessimist_trace::internal::spaced;
+
+/// The name of a field that is shown as a queue, except at clients, even if the scenario does not ask for it.
+const QUEUE: &str = "queue";
+
+/// A timer is shown if its name has one of these words, because a node then concludes that another one has failed.
+const TIMERS: [&str; 3] = ["election", "lease", "suspect"];
+
+/// Number of moments at which states are compared, to find the fields that change. Our choice, like the next limit.
+const SAMPLES: usize = 24;
+/// The same number for a run with more events than the second number, in which each sample takes milliseconds.
+const LONG_RUN: (usize, usize) = (6, 20_000);
+
+/// Maximum number of fields that a node without phrases shows.
+const MOST_FIELDS: usize = 6;
+
+pub struct StateReader {
+    /// The fields that the scenario asks for.
+    named: Vec<(String, Kind)>,
+    nodes: Vec<Habits>,
+}
+
+/// The properties of a node's state that hold for the whole run.
+#[derive(Clone, Default)]
+struct Habits {
+    has_queue: bool,
+    /// The fields that change at some node of its group; empty if the protocol has phrases of its own.
+    changing: SortedSet<&'static str>,
+}
+
+impl StateReader {
+    pub fn new(session: &mut dyn Session, shown: &[Shown]) -> Self {
+        let named = |shown: &Shown| match shown {
+            Shown::Field(name) => Some((name.value.clone(), Kind::Field)),
+            Shown::Queue(name) => Some((name.value.clone(), Kind::Queue)),
+            _ => None,
+        };
+        let cluster = session.trace().cluster().clone();
+        let mut nodes = vec![Habits::default(); cluster.len()];
+        let mut wordless = Vec::new();
+        for node in cluster.ids() {
+            let Some(boot) = session.trace().events_of(node).next() else { continue };
+            let has_queue = session.state(boot, node).is_some_and(|state| find(&state, QUEUE).is_some());
+            nodes[node.index()].has_queue = has_queue && !is_client(session.trace(), node);
+            wordless.extend(session.inside(boot, node).filter(|inside| inside.phrases.is_empty()).map(|_| node));
+        }
+        for (node, field) in changing_fields(session, &wordless) {
+            for member in &cluster.group_of(node).members {
+                nodes[member.index()].changing.insert(field);
+            }
+        }
+        StateReader { named: shown.iter().filter_map(named).collect(), nodes }
+    }
+
+    /// Adds the gauges of a running node to those that it already has.
+    pub fn read(&self, session: &mut dyn Session, at: EventId, node: NodeId, gauges: &mut Vec<Gauge>) {
+        let Some(inside) = session.inside(at, node) else { return };
+        let habits = &self.nodes[node.index()];
+        let needs_state = habits.has_queue || !self.named.is_empty() || inside.phrases.is_empty();
+        let state = needs_state.then(|| session.state(at, node)).flatten();
+        // These gauges take the place of the node's first phrase, and so do the requests of a client.
+        let is_said = is_client(session.trace(), node)
+            || habits.has_queue
+            || gauges.iter().any(|gauge| matches!(gauge.kind, Kind::Value | Kind::Text));
+        let mut phrases = inside.phrases.get(usize::from(is_said)..).unwrap_or_default().to_vec();
+        if let Some(state) = &state {
+            let before = gauges.len();
+            gauges.extend(self.named.iter().filter_map(|(name, kind)| field_gauge(state, name, *kind)));
+            if inside.phrases.is_empty() && gauges.len() == before {
+                phrases = field_phrases(state, &habits.changing, &inside);
+            }
+            if habits.has_queue && self.named.iter().all(|(name, _)| name != QUEUE) {
+                gauges.extend(field_gauge(state, QUEUE, Kind::Queue));
+            }
+        }
+        for (index, phrase) in phrases.into_iter().enumerate() {
+            let is_main = index == 0 && (!is_said || habits.has_queue);
+            gauges.push(Gauge::new(if is_main { Kind::Phrase } else { Kind::Remark }, &index.to_string(), phrase));
+        }
+        gauges.extend(timer_gauge(&inside.timers));
+        gauges.extend(inside.lease.map(|(lease, own)| lease_gauge(lease, SimSpan(own.0))));
+    }
+}
+
+/// Returns the fields of these nodes that have different values at different moments of the run.
+fn changing_fields(session: &mut dyn Session, nodes: &[NodeId]) -> Vec<(NodeId, &'static str)> {
+    let events = session.trace().len();
+    let samples = if events > LONG_RUN.1 { LONG_RUN.0 } else { SAMPLES };
+    let boots = nodes.iter().filter_map(|node| session.trace().events_of(*node).next());
+    let mut moments: SortedSet<EventId> = boots.collect();
+    moments.extend((1..=samples).map(|sample| EventId((events.saturating_sub(1) * sample / samples) as u32)));
+    let mut first: SortedMap<(NodeId, &'static str), Tree> = SortedMap::new();
+    let mut changing = Vec::new();
+    for at in moments {
+        for node in nodes {
+            let Some(state) = session.state(at, *node) else { continue };
+            let is_first = !first.keys().any(|(known, _)| known == node);
+            for (name, value) in fields(&state) {
+                let is_new = !is_first && !first.contains_key(&(*node, name));
+                if *first.entry((*node, name)).or_insert_with(|| value.clone()) != value || is_new {
+                    changing.push((*node, name));
+                }
+            }
+        }
+    }
+    changing
+}
+
+/// Describes the fields that change, without those that the node's badge shows.
+fn field_phrases(state: &Tree, changing: &SortedSet<&str>, inside: &Inside) -> Vec<String> {
+    let is_in_badge = |name: &str| match name {
+        "role" => !inside.badge.role.is_empty(),
+        "term" | "current_term" => inside.badge.term.is_some(),
+        _ => false,
+    };
+    // If no sample has found a change, any field may be the one that matters.
+    let is_wanted = |name: &str| (changing.is_empty() || changing.contains(name)) && !is_in_badge(name);
+    let wanted = fields(state).into_iter().filter(|(name, _)| is_wanted(name));
+    wanted.take(MOST_FIELDS).map(|(name, value)| field_words(name, &value)).collect()
+}
+
+fn field_gauge(state: &Tree, name: &str, kind: Kind) -> Option<Gauge> {
+    let value = find(state, name)?;
+    if kind == Kind::Field {
+        return Some(Gauge::new(kind, name, field_words(name, value)));
+    }
+    Some(Gauge { amount: value.content().count()? as u64, ..Gauge::new(kind, name, name.replace('_', " ")) })
+}
+
+/// Returns the gauge of the next timer that is worth showing.
+fn timer_gauge(timers: &[Countdown]) -> Option<Gauge> {
+    let is_shown = |timer: &&Countdown| TIMERS.iter().any(|word| timer.name.to_lowercase().contains(word));
+    let Countdown { name, from, until } = timers.iter().filter(is_shown).min_by_key(|timer| timer.until)?;
+    let words = spaced(name).replace('_', " ").to_lowercase();
+    let is_called_timer = words.rsplit(' ').next().is_some_and(|last| ["timer", "timeout"].contains(&last));
+    let text = if is_called_timer { words } else { format!("{words} timer") };
+    let detail = Detail::Countdown { from: *from, until: *until, own: until.since(*from) };
+    Some(Gauge { detail: Some(detail), ..Gauge::new(Kind::Timer, "", text) })
+}
+
+fn lease_gauge(Countdown { name, from, until }: Countdown, own: SimSpan) -> Gauge {
+    if from == until {
+        return Gauge::new(Kind::Lease, "", format!("{name} is over"));
+    }
+    Gauge { detail: Some(Detail::Countdown { from, until, own }), ..Gauge::new(Kind::Lease, "", name) }
+}
+
+/// Finds a field by its name. A field of the state itself hides those of its parts.
+fn find<'a>(state: &'a Tree, name: &str) -> Option<&'a Tree> {
+    let Tree::Struct(_, fields) = state.content() else { return None };
+    state.field(name).or_else(|| fields.iter().find_map(|(_, part)| find(part, name)))
+}

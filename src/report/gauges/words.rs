@@ -1,0 +1,91 @@
+//! States and messages in words for people, without the braces and wrappers of their types.
+
+use pessimist_trace::{Tree, cut, width};
+
+/// Maximum width of a value. Our choice.
+const WIDEST: usize = 40;
+
+/// The names of the fields that carry a timestamp, the most specific first.
+const STAMPS: [&str; 7] = ["stamp", "timestamp", "lamport", "vector", "clock", "written", "time"];
+
+/// Lists the fields of a value. The fields of its parts are listed by their own names, and a part that is a variant by that variant.
+pub fn fields(value: &Tree) -> Vec<(&'static str, Tree)> {
+    let Tree::Struct(_, own) = value.content() else { return Vec::new() };
+    let mut all = Vec::new();
+    for (name, value) in own {
+        match (value, value.content()) {
+            (Tree::Named(variant, _), Tree::Struct(..)) => all.push((*name, Tree::Word((*variant).to_owned()))),
+            (_, Tree::Struct(..)) => {}
+            _ => all.push((*name, value.clone())),
+        }
+        all.extend(fields(value));
+    }
+    all
+}
+
+/// Describes a field: `voted for: n2`.
+pub fn field_words(name: &str, value: &Tree) -> String {
+    format!("{}: {}", name.replace('_', " "), value_words(value))
+}
+
+/// Describes a value in a few words: `7`, `[n1 n2]`, `x=1 y=2`. Of a long list it shows the end and the length.
+pub fn value_words(value: &Tree) -> String {
+    let words = whole(value);
+    match (value.content(), value.content().counted()) {
+        _ if width(&words) <= WIDEST => words,
+        (Tree::Sequence(items), Some(count)) => {
+            let last = items.last().map(whole).unwrap_or_default();
+            format!("[.. {}] ({count})", cut(&last, WIDEST / 2, ".."))
+        }
+        (Tree::Map(entries), Some(count)) if entries.len() > 1 => {
+            format!("{} ({count})", cut(&words, WIDEST * 2 / 3, ".."))
+        }
+        _ => cut(&words, WIDEST, ".."),
+    }
+}
+
+fn whole(value: &Tree) -> String {
+    match value {
+        Tree::Map(entries) if entries.is_empty() => "empty".to_owned(),
+        Tree::Map(entries) => {
+            let entry = |(key, value): &(Tree, Tree)| match (key, value) {
+                (_, Tree::LeftOut(_)) => value.to_string(),
+                (Tree::Text(key), _) => format!("{key}={}", whole(value)),
+                _ => format!("{}={}", whole(key), whole(value)),
+            };
+            entries.iter().map(entry).collect::<Vec<_>>().join(" ")
+        }
+        Tree::Sequence(items) => format!("[{}]", items.iter().map(whole).collect::<Vec<_>>().join(" ")),
+        Tree::Struct(_, fields) => format!("({})", listed(fields)),
+        // These variants only say which type a stored value has.
+        Tree::Named("Int" | "Text" | "List" | "Number" | "Vector", content) => whole(content),
+        Tree::Named(name, content) => match &**content {
+            Tree::Struct(_, fields) if fields.is_empty() => (*name).to_owned(),
+            content => format!("{name} {}", whole(content)),
+        },
+        Tree::Word(_) | Tree::Text(_) | Tree::Log(_) | Tree::LeftOut(_) => value.to_string(),
+    }
+}
+
+fn listed(fields: &[(&str, Tree)]) -> String {
+    let field = |(name, value): &(&str, Tree)| format!("{} {}", name.replace('_', " "), value_words(value));
+    fields.iter().map(field).collect::<Vec<_>>().join(", ")
+}
+
+/// Describes the content of a message or a timer, without its kind: `term 2, granted true`. Empty if it has none.
+pub fn content_words(message: &Tree) -> String {
+    match (message, message.content()) {
+        (_, Tree::Struct(_, fields)) => listed(fields),
+        (_, Tree::Sequence(parts)) => parts.iter().map(value_words).collect::<Vec<_>>().join(", "),
+        // A variant without content is only its name.
+        (Tree::Word(word), _) if word.starts_with(char::is_alphabetic) || word == "()" => String::new(),
+        (_, content) => value_words(content),
+    }
+}
+
+/// Returns the timestamp that a message carries, if it has a field for one.
+pub fn stamp_words(message: &Tree) -> Option<String> {
+    let fields = fields(message);
+    let stamp = STAMPS.iter().find_map(|stamp| fields.iter().find(|(name, _)| name == stamp));
+    stamp.map(|(_, value)| value_words(value))
+}
