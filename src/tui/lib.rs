@@ -55,8 +55,9 @@ pub use theme::Theme;
 /// Names for the other layers. They can change.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::browser::{Finder, Listing, Run};
     pub use crate::sheet::{Layout, SheetLine};
-    pub use crate::terminal::view_sheet;
+    pub use crate::terminal::{browse_course, view_sheet};
     pub use crate::theme::Role;
 }
 
@@ -102,8 +103,8 @@ pub fn browse(entries: Vec<Entry>, ascii: bool, theme: Theme) -> io::Result<Opti
 
 /// Like [`browse`], but starts at `place`, where the user last left the list, and updates it.
 pub fn browse_from(entries: Vec<Entry>, ascii: bool, theme: Theme, place: &mut Place) -> io::Result<Option<String>> {
-    terminal::require("to see the scenarios without one: pessimist list")?;
-    terminal::browse(browser::Browser::new(entries, ascii, theme).at(place), place)
+    let browser = browser::Browser::new(entries.clone(), ascii, theme).at(place);
+    Ok(terminal::browse(browser, place)?.map(|run| entries[run.entry].name.clone()))
 }
 
 /// Sends keys to the debugger without a terminal, on a screen of `size` (columns, lines). A search runs to its end before the next

@@ -2,7 +2,7 @@
 
 #![expect(clippy::disallowed_types, reason = "while a run is played, real time decides when the next event is shown")]
 
-use super::browser::{Browser, Place};
+use super::browser::{Browser, Entry, Finder, Place, Run};
 use super::model::{Model, Out};
 use super::sheet::{Layout, Sheet};
 use super::theme::Theme;
@@ -96,10 +96,23 @@ pub fn run(mut model: Model) -> io::Result<()> {
 }
 
 /// Shows the list of scenarios until the user has chosen one or quits.
-pub fn browse(mut browser: Browser, place: &mut Place) -> io::Result<Option<String>> {
+pub fn browse(mut browser: Browser, place: &mut Place) -> io::Result<Option<Run>> {
+    require("to see the scenarios without one: pessimist list")?;
     show(&mut browser)?;
     *place = browser.left();
     Ok(browser.done.flatten())
+}
+
+/// Like [`crate::browse_from`], for the scenarios of a course: searches with `finder`, marks the `visited` ones and points to the next.
+pub fn browse_course(
+    entries: Vec<Entry>,
+    finder: Finder<'_>,
+    visited: &[String],
+    ascii: bool,
+    theme: Theme,
+    place: &mut Place,
+) -> io::Result<Option<Run>> {
+    browse(Browser::new(entries, ascii, theme).with_course(finder, visited).at(place), place)
 }
 
 /// Shows lines that scroll until the user quits.
@@ -242,7 +255,7 @@ impl Program for Model<'_> {
     }
 }
 
-impl Program for Browser {
+impl Program for Browser<'_> {
     fn take_outbox(&mut self) -> Vec<Out> {
         Vec::new()
     }

@@ -1,7 +1,6 @@
 //! Snapshots of whole frames.
 
 use super::*;
-use crate::browser::Browser;
 use insta::assert_snapshot;
 use pessimist_node::EventId;
 
@@ -217,7 +216,7 @@ fn every_screen_can_be_drawn_in_ascii() {
 }
 
 /// Checks that each glyph has a replacement in ASCII.
-fn same_in_ascii(plain: &Buffer, drawn: &Buffer) {
+pub fn same_in_ascii(plain: &Buffer, drawn: &Buffer) {
     for (plain, drawn) in plain.content.iter().zip(&drawn.content) {
         match drawn.symbol().is_ascii() {
             true => assert_eq!(plain.symbol(), drawn.symbol()),
@@ -243,53 +242,4 @@ fn the_theme_none_draws_no_colours() {
     };
     assert!(crate::Theme::ALL[..4].iter().all(|theme| coloured(*theme)));
     assert!(!coloured(crate::Theme::None));
-}
-
-#[test]
-fn the_list_of_scenarios() {
-    let entry = |name: &str, title: &str, look: &str| crate::Entry {
-        name: name.to_owned(),
-        title: title.to_owned(),
-        look: look.to_owned(),
-    };
-    let entries = vec![
-        entry("start/no-now", "There is no shared now", "Which of the two was first?"),
-        entry("start/silence", "Silence means unknown", "Did the message arrive?"),
-        entry("raft/happy", "All goes well", "How many messages does a write take?"),
-        entry("raft/leader-crash", "The leader falls silent", "Who notices, and when?"),
-    ];
-    let mut browser = Browser::new(entries, false, crate::Theme::None);
-    let buffer = |browser: &Browser, (width, height)| {
-        let mut buffer = Buffer::empty(ratatui::layout::Rect::new(0, 0, width, height));
-        view::draw_browser(browser, &mut buffer);
-        buffer
-    };
-    let frame = |browser: &Browser| as_text(&buffer(browser, (80, 16)));
-    let act = |browser: &mut Browser, code| {
-        let event = KeyEvent::new(code, KeyModifiers::NONE);
-        browser.update(input::action(browser.context(), event).unwrap());
-    };
-    act(&mut browser, KeyCode::Down);
-    assert_snapshot!("browser", frame(&browser));
-    act(&mut browser, KeyCode::Char('q'));
-    assert_eq!(browser.done, Some(None), "without a filter q quits");
-    browser.done = None;
-    "/crash".chars().for_each(|letter| act(&mut browser, KeyCode::Char(letter)));
-    assert_snapshot!("browser_filtered", frame(&browser));
-    for (size, filter) in [((80, 16), "/crash"), ((80, 16), "/nothing"), ((20, 5), "")] {
-        let drawn = |ascii: bool| {
-            let mut browser = Browser::new(browser.entries.clone(), ascii, crate::Theme::None);
-            filter.chars().for_each(|letter| act(&mut browser, KeyCode::Char(letter)));
-            buffer(&browser, size)
-        };
-        same_in_ascii(&drawn(true), &drawn(false));
-    }
-    act(&mut browser, KeyCode::Enter);
-    assert_eq!(browser.done, Some(Some("raft/leader-crash".to_owned())));
-    // The list reopens with the same filter and selection. After the filter is cleared, the same scenario is selected.
-    let again = Browser::new(browser.entries.clone(), false, crate::Theme::None);
-    let mut again = again.at(&browser.left());
-    assert_eq!((again.filter.as_str(), again.selected), ("crash", 0));
-    act(&mut again, KeyCode::Esc);
-    assert_eq!((again.chosen(), again.selected), (browser.chosen(), 3));
 }

@@ -2,6 +2,7 @@
 
 mod asking;
 mod branches;
+mod browser;
 mod comfort;
 mod formulas;
 mod frames;

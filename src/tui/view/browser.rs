@@ -2,7 +2,8 @@
 
 use super::paint::{Canvas, wrap};
 use super::{offers, paint};
-use crate::browser::{Browser, Item};
+use crate::browser::{Browser, Item, Run};
+use pessimist_trace::width;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
@@ -11,6 +12,15 @@ const LEAST: (u16, u16) = (30, 8);
 
 /// Number of lines for the hint about the selected scenario.
 const LOOK_LINES: u16 = 2;
+
+/// Column at which the names begin, after the marks for "seen" and "selected".
+const NAME_COLUMN: u16 = 5;
+
+/// Minimum width of the column of names. It grows if a longer name is listed and the screen has room.
+const NAME_WIDTH: u16 = 29;
+
+/// Width that the titles need before the column of names may grow.
+const TITLE_WIDTH: u16 = 60;
 
 pub fn draw(browser: &Browser, buffer: &mut Buffer) {
     let mut canvas = Canvas::new(buffer, browser.theme);
@@ -34,6 +44,11 @@ fn header(canvas: &mut Canvas<'_>, browser: &Browser) {
     canvas.text(1, 0, width, title, canvas.bold());
     if browser.typing {
         canvas.text_right(width - 1, 0, &format!("filter: {}█", browser.filter), canvas.plain());
+    } else if let Some(progress) = browser.progress.as_ref().filter(|progress| progress.seen_count() > 0) {
+        let seen = format!("✓ {} of {} seen", progress.seen_count(), browser.entries.len());
+        if usize::from(width) >= title.len() + seen.len() + 2 {
+            canvas.text_right(width - 1, 0, &seen, canvas.plain());
+        }
     }
     canvas.restyle(Rect::new(0, 0, width, 1), canvas.reversed());
 }
@@ -41,31 +56,61 @@ fn header(canvas: &mut Canvas<'_>, browser: &Browser) {
 fn list(canvas: &mut Canvas<'_>, browser: &Browser, area: Rect) {
     let items = browser.items();
     if items.is_empty() {
-        canvas.text(2, area.y + 1, area.width, "No scenario matches this filter. Esc clears it.", canvas.plain());
+        let advice = "No scenario matches this filter. Try fewer or shorter words, or press Esc.";
+        canvas.text(2, area.y + 1, area.width, advice, canvas.plain());
     }
-    let chosen = browser.listed().get(browser.selected).copied();
-    let at = items.iter().position(|item| chosen.is_some_and(|chosen| *item == Item::Entry(chosen))).unwrap_or(0);
+    let chosen = browser.chosen_run();
+    let at = items.iter().position(|item| chosen.is_some_and(|chosen| *item == Item::Run(chosen))).unwrap_or(0);
     let height = usize::from(area.height);
     let first = at.saturating_sub(height / 2).min(items.len().saturating_sub(height));
+    let longest = browser.listed.iter().map(|run| width(&label(browser, *run)) as u16).max().unwrap_or(0);
+    let spare = area.width.saturating_sub(NAME_COLUMN + TITLE_WIDTH);
+    // A variant stands after its scenario's name, where it must not be cut off.
+    let has_variants = browser.listed.iter().any(|run| run.variant.is_some());
+    let name_width = if has_variants { longest } else { longest.min(spare) };
+    let name_width = name_width.max(NAME_WIDTH).min(area.width / 2);
     for (y, item) in (area.y..area.bottom()).zip(items.iter().skip(first)) {
         match item {
             Item::Chapter(chapter) => {
                 canvas.text(1, y, area.width, &chapter.to_uppercase(), canvas.bold());
             }
-            Item::Entry(index) => {
-                let entry = &browser.entries[*index];
-                let (mark, style) =
-                    if Some(*index) == chosen { ('›', canvas.reversed()) } else { (' ', canvas.plain()) };
-                let room = (area.width / 2).min(32);
-                canvas.text(2, y, room, &format!("{mark} {} ", entry.name), style);
-                canvas.text(room + 3, y, area.width, &entry.title, canvas.plain());
+            Item::Run(run) => row(canvas, browser, *run, y, name_width),
+            Item::Pointer => {
+                let is_new = browser.progress.as_ref().is_none_or(|progress| progress.seen_count() == 0);
+                let pointer = if is_new { "↑ start here" } else { "↑ next: continue here" };
+                canvas.text(NAME_COLUMN, y, area.width, pointer, canvas.bold().patch(canvas.good()));
             }
         }
     }
 }
 
+fn row(canvas: &mut Canvas<'_>, browser: &Browser, run: Run, y: u16, name_width: u16) {
+    if browser.progress.as_ref().is_some_and(|progress| progress.seen[run.entry]) {
+        canvas.put(1, y, '✓', canvas.good());
+    }
+    let end = canvas.text(NAME_COLUMN, y, name_width, &label(browser, run), canvas.plain());
+    if browser.chosen_run() == Some(run) {
+        canvas.put(NAME_COLUMN - 2, y, '›', canvas.plain());
+        canvas.restyle(Rect::new(NAME_COLUMN - 2, y, end - NAME_COLUMN + 3, 1), canvas.reversed());
+    }
+    let title = &browser.entries[run.entry].title;
+    canvas.text(NAME_COLUMN + name_width + 1, y, canvas.size().0, title, canvas.plain());
+}
+
+/// Returns the name of a run: `order/lamport (vector)`.
+fn label(browser: &Browser, run: Run) -> String {
+    let name = &browser.entries[run.entry].name;
+    run.variant.map_or_else(|| name.clone(), |variant| format!("{name} ({variant})"))
+}
+
 fn look(canvas: &mut Canvas<'_>, browser: &Browser, area: Rect) {
     canvas.fill(Rect { height: 1, ..area }, '─', canvas.faint());
+    // The list cuts long names, so this line has the whole name, as commands take it.
+    if let Some(run) = browser.chosen_run() {
+        let variant = run.variant.map(|variant| format!("--variant {variant} ")).unwrap_or_default();
+        let name = format!(" {} {variant}", browser.entries[run.entry].name);
+        canvas.text(1, area.y, area.width, &name, canvas.bold());
+    }
     let look = browser.chosen().map_or("", |entry| &entry.look);
     for (y, line) in (area.y + 1..area.bottom()).zip(wrap(look, usize::from(area.width - 3), 0)) {
         canvas.text(2, y, area.width, &line, canvas.plain());
