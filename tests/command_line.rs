@@ -21,6 +21,8 @@ mod histories;
 mod history_files;
 #[path = "command_line/logs.rs"]
 mod logs;
+#[path = "command_line/names.rs"]
+mod names;
 #[path = "command_line/proofs.rs"]
 mod proofs;
 #[path = "command_line/services.rs"]

@@ -122,7 +122,7 @@ impl Color {
 /// The commands.
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// List the built-in scenarios, by chapter
+    /// List the built-in scenarios, or search them
     List(list::List),
     /// Run a scenario once and print its story
     Run(run::Run),
@@ -179,7 +179,8 @@ pub enum Command {
 /// The scenario, variant and seed that select a run.
 #[derive(Args, Clone, Debug, Default)]
 pub struct Which {
-    /// A scenario file, a trace, - for standard input, or a built-in scenario such as raft/leader-crash
+    /// A scenario file, a trace, - for standard input, a built-in scenario such as raft/leader-crash, or a chapter of the book such as
+    /// order/vector-clocks
     #[arg(value_name = "SCENARIO")]
     pub scenario: String,
     /// The seed of all random decisions [default: the scenario's seed]

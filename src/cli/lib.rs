@@ -7,6 +7,7 @@
 
 mod arguments;
 mod bin;
+mod catalog;
 mod commands;
 mod error;
 mod files;
@@ -21,6 +22,7 @@ pub use error::Exit;
 
 use arguments::Additions;
 use bin::OpenBin;
+use catalog::chapters;
 use commands::*;
 use error::CliError;
 use output::message;
@@ -72,7 +74,7 @@ fn parse_and_execute(
 ) -> Exit {
     progress::watch_for_interrupts();
     files::source::forget_inputs();
-    let (cli, Additions { program, language, test, judge, prove, maelstrom, bin, log }) =
+    let (mut cli, Additions { program, language, test, judge, mut prove, maelstrom, bin, log }) =
         match arguments::parse(arguments) {
             Ok(parsed) => parsed,
             Err(error) => {
@@ -83,6 +85,12 @@ fn parse_and_execute(
         };
     let color = cli.color;
     log.apply();
+    if let Some(command) = &mut cli.command {
+        chapters::resolve_in(command);
+    }
+    if let Some(prove) = &mut prove {
+        chapters::resolve(&mut prove.scenario, &mut prove.variant);
+    }
     if let Some((test, named)) = test {
         return test::test(&test, named.as_deref()).unwrap_or_else(|error| error.print(color));
     }

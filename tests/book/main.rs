@@ -4,6 +4,7 @@
 //! `PESSIMIST_REGENERATE=1 cargo test --test book` updates the generated parts. `generated.rs` describes their syntax.
 
 mod built;
+mod catalog;
 mod generated;
 mod prose;
 

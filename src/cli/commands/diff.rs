@@ -1,6 +1,7 @@
 //! `diff`: shows where two runs first differ, what followed from that, and what stayed the same.
 
 use crate::arguments::{Plain, Which};
+use crate::catalog::chapters;
 use crate::error::{CliError, Exit};
 use crate::output::print;
 use crate::prepared_run::PreparedRun;
@@ -35,10 +36,10 @@ pub struct Diff {
 }
 
 pub fn diff(registry: &Registry, diff: &Diff) -> Result<Exit, CliError> {
-    let first = parse_run(&diff.a)?;
+    let first = named_run(&diff.a)?;
     let with_seed = |seed| Which { seed: Some(seed), ..first.clone() };
     let (first, second) = match (&diff.b, diff.seeds.as_slice()) {
-        (Some(b), _) => (first, parse_run(b)?),
+        (Some(b), _) => (first, named_run(b)?),
         (None, &[one, other]) if first.seed.is_none() => (with_seed(one), with_seed(other)),
         (None, [_, _]) => return Err(CliError::usage(format!("{} already names a seed: leave out --seeds", diff.a))),
         (None, _) => return Err(CliError::usage("--seeds expects two seeds, such as 3,7")),
@@ -50,6 +51,13 @@ pub fn diff(registry: &Registry, diff: &Diff) -> Result<Exit, CliError> {
         Plain::Json => print(&as_json(&a, &b).to_string())?,
     }
     Ok(if a.lines_digest == b.lines_digest { Exit::Met } else { Exit::Broken })
+}
+
+/// Returns the run that an argument names.
+fn named_run(text: &str) -> Result<Which, CliError> {
+    let mut which = parse_run(text)?;
+    chapters::resolve(&mut which.scenario, &mut which.variant);
+    Ok(which)
 }
 
 /// Parses `SCENARIO`, `SCENARIO@SEED`, `SCENARIO:VARIANT` or `SCENARIO:VARIANT@SEED`. If a scenario or file has the complete text as

@@ -1,75 +1,79 @@
-//! `list`: the built-in scenarios, by chapter.
+//! `list`: the built-in scenarios, by the parts of the book.
 
 use crate::arguments::Plain;
+use crate::catalog::{Found, Index, Outline, best, outlines};
 use crate::error::{CliError, Exit};
-use crate::output::{invocation, json_lines, print};
+use crate::output::{invocation, json_lines, print, scenario_command};
 use clap::Args;
-use pessimist_scenario::{Scenario, library};
 use serde_json::{Value, json};
 
 #[derive(Args, Debug)]
 pub struct List {
-    /// List only scenarios whose name, title or description contains this text
+    /// List only scenarios that have all of these words, such as 'vector clocks', in their name, title, description, variants or
+    /// protocols, or in their chapters and topics in the book
     pub filter: Option<String>,
     /// Output format
     #[arg(long, default_value = "text")]
     pub format: Plain,
 }
 
-pub struct Entry {
-    /// Its name, which begins with the chapter.
-    pub name: &'static str,
-    pub title: String,
-    /// The question that its run answers.
-    pub look: String,
-    pub variants: Vec<String>,
-}
-
-/// Returns all built-in scenarios.
-pub fn entries() -> Result<Vec<Entry>, CliError> {
-    let entry = |name: &'static str| {
-        let text = library::find(name).expect("a name of the library has a text");
-        let scenario = Scenario::parse(name, text, None)?;
-        let Scenario { title, look, variants, .. } = scenario;
-        Ok(Entry { name, title, look: look.unwrap_or_default(), variants })
-    };
-    library::names().map(entry).collect()
-}
+/// Width of the column of names. Longer names push their title to the right.
+const NAME_COLUMNS: usize = 29;
 
 pub fn list(list: &List) -> Result<Exit, CliError> {
-    let mut entries = entries()?;
-    if let Some(filter) = &list.filter {
-        let filter = filter.to_lowercase();
-        let matches = |text: &str| text.to_lowercase().contains(&filter);
-        entries.retain(|entry| matches(entry.name) || matches(&entry.title) || matches(&entry.look));
-    }
-    let text = match list.format {
-        Plain::Json => json_lines(entries.iter().map(as_json)),
-        Plain::Text if entries.is_empty() => return Err(CliError::usage("no built-in scenario contains this text")),
-        Plain::Text => as_text(&entries),
+    let query = list.filter.as_deref().unwrap_or_default();
+    let outlines = outlines();
+    let index = Index::new(&outlines);
+    let found = index.search(query);
+    let text = match (list.format, best(&found)) {
+        (Plain::Json, _) => json_lines(found.iter().map(|found| as_json(&outlines[found.index]))),
+        (Plain::Text, None) => return Err(nothing_found(query, &index)),
+        (Plain::Text, Some(best)) => as_text(&outlines, &found, found[best]),
     };
     print(&text)?;
     Ok(Exit::Met)
 }
 
-fn as_json(entry: &Entry) -> Value {
-    let Entry { name, title, look, variants } = entry;
+/// Says that nothing matches, and suggests the query's most specific word that finds something.
+fn nothing_found(query: &str, index: &Index) -> CliError {
+    let counts = query.split([' ', '-', '/']).filter(|word| !word.is_empty());
+    let counts = counts.map(|word| (word, index.search(word).len()));
+    let advice = match counts.filter(|(_, count)| *count > 0).min_by_key(|(_, count)| *count) {
+        Some((word, _)) => format!("try fewer words:  {}", invocation(&["list", word])),
+        None => format!("try the beginning of a word, or a topic:  {}", invocation(&["list", "quorum"])),
+    };
+    let all = invocation(&["list"]);
+    CliError::usage(format!("no built-in scenario matches {query:?}\n{advice}\n{all}  lists all of them"))
+}
+
+fn as_json(outline: &Outline) -> Value {
+    let Outline { name, title, look, .. } = outline;
+    let variants: Vec<&str> = outline.variants.iter().map(|variant| variant.name).collect();
     json!({"name": name, "title": title, "look": look, "variants": variants})
 }
 
-/// Lists the scenarios by chapter, and suggests the next commands.
-pub fn as_text(entries: &[Entry]) -> String {
+/// Lists the scenarios under their parts of the book, and suggests commands for the best match.
+fn as_text(outlines: &[Outline], found: &[Found], best: Found) -> String {
     let mut text = String::new();
-    let mut chapter = "";
-    for entry in entries {
-        let this = entry.name.split('/').next().unwrap_or_default();
-        if this != chapter {
-            text += &format!("{}{}\n", if chapter.is_empty() { "" } else { "\n" }, this.to_uppercase());
-            chapter = this;
+    let mut part = "";
+    for found in found {
+        let outline = &outlines[found.index];
+        let this = outline.name.split('/').next().unwrap_or_default();
+        if this != part {
+            text += &format!("{}{}\n", if part.is_empty() { "" } else { "\n" }, this.to_uppercase());
+            part = this;
         }
-        text += &format!("  {:<29} {}\n", entry.name, entry.title);
+        text += &line(outline.name, &outline.title);
+        if let Some(variant) = outline.variants.iter().find(|variant| Some(variant.name) == found.variant) {
+            let other_protocol = variant.protocol.filter(|protocol| *protocol != outline.protocol);
+            let about = variant.title.as_deref().or(other_protocol).unwrap_or_default();
+            text += &line(&format!("  --variant {}", variant.name), about);
+        }
     }
-    let first = entries.first().map_or("start/two-generals", |entry| entry.name);
-    text += &format!("\nNEXT  {}\n      {}", invocation(&["run", first]), invocation(&["view", first]));
-    text
+    let command = |command| scenario_command(command, outlines[best.index].name, best.variant, &[]);
+    text + &format!("\nNEXT  {}\n      {}", command("run"), command("view"))
+}
+
+fn line(name: &str, title: &str) -> String {
+    format!("  {name:<NAME_COLUMNS$} {title}").trim_end().to_owned() + "\n"
 }

@@ -1,5 +1,6 @@
 //! Reads the files that commands take: scenarios and traces.
 
+use crate::catalog::chapters;
 use crate::error::CliError;
 use crate::files::service_log::is_service_log;
 use crate::files::{source, trace_file};
@@ -45,8 +46,9 @@ pub fn input(name: &str, variant: Option<&str>) -> Result<Input, CliError> {
         Err(_) if path.exists() || path.extension().is_some() => return scenario(Scenario::load(path, variant)?),
         Err(_) => {}
     }
-    let without_chapter = library::names().find(|built_in| built_in.rsplit('/').next() == Some(name));
-    let nearest = match without_chapter.or_else(|| pessimist_scenario::nearest(name, library::names())) {
+    let known = || library::names().chain(chapters::names());
+    let without_folder = known().find(|known| known.rsplit('/').next() == Some(name));
+    let nearest = match without_folder.or_else(|| pessimist_scenario::nearest(name, known())) {
         Some(nearest) => format!("\nnearest: {nearest}"),
         None => String::new(),
     };

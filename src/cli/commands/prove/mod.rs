@@ -26,7 +26,7 @@ Exit status: 0 if proved, 1 if false or not inductive, 4 if undecided.";
 pub struct Prove {
     /// A scenario file, or a built-in scenario such as proof/token
     #[arg(value_name = "SCENARIO")]
-    scenario: String,
+    pub scenario: String,
     /// Conditions to prove instead of the scenario's, each in quotes
     #[arg(value_name = "CONDITION")]
     conditions: Vec<String>,
@@ -35,7 +35,7 @@ pub struct Prove {
     file: Option<PathBuf>,
     /// One of the scenario's variants
     #[arg(long, value_name = "V")]
-    variant: Option<String>,
+    pub variant: Option<String>,
     /// Begin with the scenario's first condition, or with yours, and ask for one more after each answer
     #[arg(long, conflicts_with_all = ["out", "view"])]
     ask: bool,

@@ -4,13 +4,15 @@
 mod branches;
 #[cfg(feature = "tui")]
 mod screen;
+#[cfg(feature = "tui")]
+mod visits;
 
-use crate::arguments::{Color, Which};
+use crate::arguments::{Color, Plain, Which};
 use crate::commands::list;
 use crate::error::{CliError, Exit};
 use crate::files::log_file::{LogOptions, is_log, log_command};
 use crate::files::service_log::{Choice, is_service_log};
-use crate::output::{invocation, print};
+use crate::output::{invocation, scenario_command};
 use crate::progress::interruptible;
 use clap::Args;
 use pessimist_scenario::Registry;
@@ -53,8 +55,7 @@ fn on_a_terminal() -> bool {
 /// Opens the scenario browser; without a terminal, prints the list of scenarios.
 pub fn browse(registry: &Registry, ascii: bool, color: Color) -> Result<Exit, CliError> {
     if !on_a_terminal() {
-        print(&list::as_text(&list::entries()?))?;
-        return Ok(Exit::Met);
+        return list::list(&list::List { filter: None, format: Plain::Text });
     }
     interruptible(|| screen::browse(registry, ascii, color))
 }
@@ -70,7 +71,7 @@ pub fn view(registry: &Registry, view: &View, color: Color) -> Result<Exit, CliE
             false if is_of_service => {
                 (invocation(&[vec!["judge", name], Choice::current().words("judge")].concat()), "log")
             }
-            false => (invocation(&["run", name]), "run"),
+            false => (run_command(&view.which), "run"),
         };
         return Err(CliError::usage(format!(
             "view needs a terminal\nwithout a terminal, read the {what} with:  {instead}"
@@ -78,6 +79,15 @@ pub fn view(registry: &Registry, view: &View, color: Color) -> Result<Exit, CliE
     }
     // The debugger must restore the terminal when it ends, and it handles Ctrl-C as a key.
     interruptible(|| if is_log { screen::view_log(view, color) } else { screen::view(registry, view, color) })
+}
+
+/// Returns the command that prints the story of a run.
+fn run_command(which: &Which) -> String {
+    let seed = which.seed.map(|seed| seed.to_string());
+    let seed = seed.iter().flat_map(|seed| ["--seed", seed]);
+    let changes = which.but.iter().flat_map(|change| ["--but", change]);
+    let options: Vec<&str> = seed.chain(changes).collect();
+    scenario_command("run", &which.scenario, which.variant.as_deref(), &options)
 }
 
 #[cfg(not(feature = "tui"))]

@@ -1,16 +1,16 @@
 //! Opens the debugger with a run or with another system's log, and with the texts that it shows next to a run: the lesson, its
 //! questions, the promises and the violations.
 
-use super::View;
 use super::branches::{BranchRunner, watched};
+use super::{View, visits};
 use crate::arguments::{Color, Which};
-use crate::commands::list;
+use crate::catalog::{Index, Outline, best, outlines};
 use crate::error::{CliError, Exit};
 use crate::files::config;
 use crate::files::folders::state_folder;
 use crate::files::input::{parse_event, parse_moment};
 use crate::files::log_file::{log_command, read_execution};
-use crate::files::score_file::{ScoreWriter, append};
+use crate::files::score_file::ScoreWriter;
 use crate::prepared_run::PreparedRun;
 use crate::prepared_run::changes::prepare_with_changes;
 use crate::prepared_run::recorded::RecordedTrace;
@@ -20,21 +20,35 @@ use pessimist_node::EventId;
 use pessimist_report::shown_violations;
 use pessimist_scenario::{LogSession, RecordedRun, Registry, Scenario, Session as _};
 use pessimist_trace::Lines;
+use pessimist_tui::internal::{Listing, Run, browse_course};
 use pessimist_tui::{Asking, Entry, Futures, Mark, Place, Question, Score, Show, Theme, Topic};
-use std::fs;
-use std::path::PathBuf;
+use std::cell::LazyCell;
 
 pub fn browse(registry: &Registry, ascii: bool, color: Color) -> Result<Exit, CliError> {
     let config = config::load()?;
     let (theme, ascii) = (theme(None, config, color), ascii || config.ascii);
     let mut place = Place::default();
+    let outlines = outlines();
+    let entry = |outline: &Outline| Entry {
+        name: outline.name.to_owned(),
+        title: outline.title.clone(),
+        look: outline.look.clone(),
+    };
+    // The first frame needs no index, so it does not wait for one.
+    let index = LazyCell::new(|| Index::new(&outlines));
+    let search = |filter: &str| {
+        let found = index.search(filter);
+        let runs = found.iter().map(|found| Run { entry: found.index, variant: found.variant });
+        Listing { runs: runs.collect(), best: best(&found).unwrap_or(0) }
+    };
     loop {
-        let entry = |entry: list::Entry| Entry { name: entry.name.to_owned(), title: entry.title, look: entry.look };
-        let entries = list::entries()?.into_iter().map(entry).collect();
-        let Some(scenario) = pessimist_tui::browse_from(entries, ascii, theme, &mut place)? else {
+        let entries = outlines.iter().map(entry).collect();
+        let visited = state_folder().map(|folder| visits::read(&folder)).unwrap_or_default();
+        let Some(run) = browse_course(entries, &search, &visited, ascii, theme, &mut place)? else {
             return Ok(Exit::Met);
         };
-        let which = Which { scenario, ..Which::default() };
+        let scenario = outlines[run.entry].name.to_owned();
+        let which = Which { scenario, variant: run.variant.map(str::to_owned), ..Which::default() };
         view(registry, &View { which, ascii, ..View::default() }, color)?;
     }
 }
@@ -64,8 +78,10 @@ pub fn view(registry: &Registry, view: &View, color: Color) -> Result<Exit, CliE
             writer.keep(Score { by_hand, ..score })
         }),
     );
-    // `--at` names another position, and `--quiz` asks from the beginning.
-    let is_first = start.is_none() && !view.quiz && is_first_visit(state_folder(), &view.which.scenario);
+    let is_first = start.is_none();
+    if let Ok(folder) = state_folder() {
+        visits::record(&folder, &view.which.scenario);
+    }
     let show = Show {
         name: scenario.name.clone(),
         title: scenario.title.clone(),
@@ -182,57 +198,5 @@ pub fn mark(violation: &Violation) -> Mark {
         event: violation.event,
         headline: Mark::headline_about(violation.promise.name(), &violation.headline),
         lines: std::iter::once(promised).chain(violation.seen.clone()).chain(violation.insight.clone()).collect(),
-    }
-}
-
-/// Records a visit to a scenario in a file of the state folder, one name per line, and returns whether it is the first.
-fn is_first_visit(folder: Result<PathBuf, String>, scenario: &str) -> bool {
-    let Ok(folder) = folder else { return true };
-    let (file, name) = (folder.join("visited"), visit_name(scenario));
-    let known = fs::read(&file).unwrap_or_default();
-    if String::from_utf8_lossy(&known).lines().any(|line| line == name) {
-        return false;
-    }
-    // A failure only means that the next visit counts as the first again.
-    let _ = append(&file, &[name]);
-    true
-}
-
-/// Returns the name of a built-in scenario, or the absolute path of a file.
-fn visit_name(scenario: &str) -> String {
-    let path = fs::canonicalize(scenario).ok().filter(|path| path.is_file());
-    path.map_or_else(|| scenario.to_owned(), |path| path.display().to_string()).replace('\n', " ")
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::files::folders::test_folder;
-
-    #[test]
-    fn only_the_first_visit_to_a_scenario_counts_as_first() {
-        let folder = test_folder();
-        let first = |scenario: &str| is_first_visit(Ok(folder.join("state")), scenario);
-        assert!(first("raft/leader-crash") && !first("raft/leader-crash"));
-        assert!(first("raft/stale-read") && !first("raft/stale-read") && !first("raft/leader-crash"));
-        // Different paths to a file count as the same file.
-        let file = folder.join("mine.ron");
-        fs::write(&file, "").expect("the folder is there");
-        assert!(first(&file.display().to_string()));
-        assert!(!first(&folder.join("state/../mine.ron").display().to_string()));
-        fs::remove_dir_all(&folder).expect("it is ours");
-    }
-
-    #[test]
-    fn without_a_state_folder_every_visit_counts_as_first() {
-        let folder = test_folder();
-        let file = folder.join("file");
-        fs::write(&file, "").expect("it can be written");
-        for folder in [Err("neither is set".to_owned()), Ok(file.join("state"))] {
-            assert!(
-                is_first_visit(folder.clone(), "raft/leader-crash") && is_first_visit(folder, "raft/leader-crash")
-            );
-        }
-        fs::remove_dir_all(&folder).expect("it is ours");
     }
 }

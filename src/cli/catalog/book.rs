@@ -1,0 +1,32 @@
+//! The book's chapters and topics, each with its scenario.
+//!
+//! An installed program has no book, so `tests/book/catalog.rs` generates the table `book.tsv` from it, and describes its columns.
+
+const TABLE: &str = include_str!("book.tsv");
+
+/// A run, and the words that the book has for it.
+pub struct Row {
+    pub scenario: &'static str,
+    pub variant: Option<&'static str>,
+    /// The value of `--but`.
+    pub change: Option<&'static str>,
+    /// The name of the chapter that begins with this run, such as `order/vector-clocks`.
+    pub chapter: Option<&'static str>,
+    /// That chapter's title, or the topic of a lesson that uses the run.
+    pub text: &'static str,
+}
+
+pub fn rows() -> impl Iterator<Item = Row> {
+    TABLE.lines().filter(|line| !line.starts_with('#')).map(row)
+}
+
+fn row(line: &'static str) -> Row {
+    let mut cells = line.split('\t').map(|cell| Some(cell).filter(|cell| *cell != "-"));
+    Row {
+        scenario: cells.next().flatten().unwrap_or_default(),
+        variant: cells.next().flatten(),
+        change: cells.next().flatten(),
+        chapter: cells.next().flatten(),
+        text: cells.next().flatten().unwrap_or_default(),
+    }
+}

@@ -1,0 +1,11 @@
+//! The built-in scenarios as users look for them: by name, by a chapter of the book, or by a few words.
+
+mod book;
+pub mod chapters;
+mod outline;
+mod search;
+#[cfg(test)]
+mod tests;
+
+pub use outline::{Outline, outlines};
+pub use search::{Found, Index, best};
