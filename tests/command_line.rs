@@ -492,13 +492,15 @@ fn viewed(state: &std::path::Path, beside: &str, keys: &str) -> Option<std::proc
 fn the_view_runs_on_a_terminal_and_restores_it() {
     let state = tempdir().join("state");
     let _ = std::fs::remove_dir_all(&state);
-    for is_first in [true, false] {
+    for _ in 0..2 {
         let Some(output) = viewed(&state, ":", "llh?qqq") else { return };
         let screen = String::from_utf8_lossy(&output.stdout);
         let (enters, leaves) = (screen.find("\u{1b}[?1049h"), screen.rfind("\u{1b}[?1049l"));
         assert!(enters.is_some() && leaves > enters, "the alternate screen is entered and left");
         assert!(screen.contains("raft/forgotten-vote"), "the header names the scenario");
-        assert_eq!(screen.contains("RING"), is_first, "only a first visit starts with the ring");
+        assert!(screen.contains("RING"), "every visit starts with the ring");
+        let visited = std::fs::read_to_string(state.join("pessimist/visited")).expect("the visit is recorded");
+        assert_eq!(visited, "raft/forgotten-vote\n");
         assert!(output.status.success(), "it exits successfully: {:?}", output.status);
     }
 }
