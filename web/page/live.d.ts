@@ -30,7 +30,7 @@ interface LivePlayer {
 }
 
 declare const Pessimist: { Player: new (place: HTMLElement, film: LiveFilm, options?: object) => LivePlayer };
-declare function markDiagram(root: ShadowRoot, data: unknown): void;
+declare function markDiagram(root: ShadowRoot, data: unknown): (time: number, label: string) => void;
 
 /** `web/record.mjs` writes this. */
 declare const CATALOG: {

@@ -112,14 +112,15 @@ class Stage {
     }
   }
 
-  /** @param {NonNullable<Stage['shown']>} shown @param {ShadowRoot} root */
+  /** Returns the function that marks a moment in the diagram. @param {NonNullable<Stage['shown']>} shown @param {ShadowRoot} root */
   async #drawDiagram({ runs, branch }, root) {
     try {
       const { markup, data } = await runs.inquire(branch, { ask: 'diagram' }, 'Drawing ..');
       root.append(readDrawing(markup));
-      markDiagram(root, JSON.parse(data));
+      return markDiagram(root, JSON.parse(data));
     } catch (error) {
       root.textContent = messageOf(error);
+      return undefined;
     }
   }
 }

@@ -7,7 +7,7 @@ interface PlayerOptions {
   /** Explains why an event happened. */
   why?(event: number): Promise<FilmScene['why']>;
   /** Draws the space-time diagram. */
-  diagram?(panel: HTMLElement): void;
+  diagram?(panel: HTMLElement): Marker | Promise<Marker>;
   /** The faults that the user can inject into a node, by the node's state. */
   hands?: Record<'up' | 'down' | 'paused', Hand[]>;
   /** Injects a fault. */
@@ -23,6 +23,9 @@ interface PlayerOptions {
   /** Draws the QR code of an address. */
   picture?(address: string): Promise<SVGElement>;
 }
+
+/** Marks a time in the diagram with a label, and scrolls there. Undefined if the run has no diagram. */
+type Marker = ((time: number, label: string) => void) | undefined;
 
 /** The label of a fault's button, the fault in the notation of scenarios, and its words. */
 type Hand = [string, (node: string) => string, string];

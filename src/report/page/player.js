@@ -48,6 +48,8 @@ return class Player {
     this.controls = new PessimistControls(this);
     this.screen = new PessimistScreen(place, { asked: this.panel.asked, ending: this.panel.ending, bar: this.controls.bar }, () => this.fit());
     this.tabs = ['Watch', 'Diagram'].map((label, index) => button(label, () => this.showDiagram(index === 1), { role: 'tab' }));
+    /** Marks a moment in the diagram, once that has been opened. @type {Marker | Promise<Marker>} */
+    this.marker = undefined;
     /** @type {Ring} */
     this.ring;
     /** @type {Story} */
@@ -110,8 +112,17 @@ return class Player {
     this.pause();
     this.tabs.forEach((tab, index) => tab.setAttribute('aria-selected', String(isShown === (index === 1))));
     watch.classList.toggle('drawing', isShown);
-    if (isShown && !diagram.shadowRoot) this.options.diagram?.(diagram);
+    if (isShown && !diagram.shadowRoot) this.marker = this.options.diagram?.(diagram);
     this.fit();
+    if (isShown) this.markMoment();
+  }
+
+  /** Scrolls the diagram to this position and marks it, as soon as the diagram is drawn. */
+  async markMoment() {
+    const { diagram } = this.screen;
+    const mark = await this.marker;
+    // Meanwhile the user may have gone to another film.
+    if (diagram === this.screen.diagram) mark?.(this.time(), `now ${this.instant(this.time())}`);
   }
 
   /**
@@ -123,6 +134,7 @@ return class Player {
     if (wish.has('question') && this.ask(number)) return;
     this.isVoter = false;
     if (Number.isFinite(time)) this.goTo(time * 1e6); else this.draw();
+    if (this.screen.watch.classList.contains('drawing')) this.markMoment();
     if (wish.has('question')) this.screen.caption.textContent = 'The link names a question that this run does not have. Ask for the link again.';
     else if (wish.has('play') && !matchMedia('(prefers-reduced-motion)').matches) this.play();
   }

@@ -98,7 +98,7 @@ pub struct Way {
 #[derive(Clone, Debug)]
 pub struct Scale {
     /// Times in nanoseconds with their positions. The scale is linear between two of them.
-    points: Vec<(u64, f64)>,
+    pub(super) points: Vec<(u64, f64)>,
     /// The shortened quiet periods: the position of the middle, and the duration.
     pub breaks: Vec<(f64, u64)>,
 }

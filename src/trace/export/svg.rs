@@ -224,12 +224,15 @@ fn seconds(time: SimTime) -> String {
 }
 
 /// The past is blue, the future is orange with rings, and other events fade. The difference is also visible without colours.
+/// `#names` has the place of the names above the lanes, which ends 12 pixels above [`TOP`].
 const PAGE_STYLE: &str = "\
 #told{position:fixed;right:8px;bottom:8px;max-width:46em;color:CanvasText;font-family:ui-monospace,Menlo,Consolas,monospace;
 background:Canvas;border:1px solid;padding:6px 10px;white-space:pre-wrap;font-size:12px;pointer-events:none}
 .chosen .events,.chosen .message{opacity:.18}.chosen .past,.chosen .future,.chosen .here{opacity:1}
 .past .dot{fill:#1b6fd1;stroke:#1b6fd1}.future .dot{fill:#fff;stroke:#d9730d;stroke-width:3}.here .dot{stroke-width:7}
-.events{cursor:pointer}@media print{#told{display:none}}";
+.events{cursor:pointer}@media print{#told{display:none}}
+svg{display:block}#names{position:sticky;top:0;z-index:1;margin:54px 0 -80px}
+#line{stroke:#1b6fd1;stroke-width:9;opacity:.25}#now rect{fill:#1b6fd1}#now text{fill:#fff;font-weight:bold}";
 
 /// Declares `markDiagram`.
 const SCRIPT: &str = include_str!("diagram.js");
@@ -243,7 +246,7 @@ pub struct DiagramPart {
 }
 
 impl DiagramPart {
-    /// Declares the function that makes the diagram react to the pointer.
+    /// Declares the function that makes the diagram react to the pointer. It returns a function that marks a moment.
     pub const SCRIPT: &'static str = SCRIPT;
 
     pub fn new(run: &Exported<'_>) -> Self {
@@ -259,11 +262,12 @@ impl DiagramPart {
             })
         };
         let dots: Vec<_> = diagram.dots.iter().map(dot).collect();
+        let scale: Vec<_> = diagram.scale.points.iter().map(|(time, y)| json!([time / 1000, *y as u32])).collect();
         let hint = "Point at an event: its past turns blue, its future is ringed, the rest fades.";
         let picture = picture(run, &diagram, false);
         DiagramPart {
             markup: format!("<style>{PAGE_STYLE}</style>\n{picture}<div id=\"told\">{hint}</div>"),
-            data: within_script(&serde_json::Value::from(dots).to_string()),
+            data: within_script(&json!({ "dots": dots, "scale": scale }).to_string()),
         }
     }
 }
