@@ -7,13 +7,15 @@ use pessimist_explain::internal::History;
 use pessimist_node::{EventId, NodeId};
 use pessimist_scenario::Session;
 use pessimist_trace::Trace;
-use serde::Serialize;
+use serde::{Serialize, Serializer};
 
 /// One gauge of one node in the course of a run.
 #[derive(Clone, Debug, Serialize)]
 pub struct Series {
     pub node: usize,
     pub kind: Kind,
+    /// The place of the kind in the order of importance.
+    pub rank: u8,
     #[serde(skip)]
     pub name: String,
     /// The largest possible amount, or 0 if there is none.
@@ -21,26 +23,39 @@ pub struct Series {
     pub readings: Vec<Reading>,
 }
 
-/// From a time on, the index of a text, an amount and a detail. The text is `None` while the gauge is hidden.
-pub type Reading = (u64, Option<usize>, u64, Option<Recorded>);
+/// The state of a gauge from a time on.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Reading {
+    pub time: u64,
+    /// The index of a text; `None` while the gauge is hidden.
+    pub text: Option<usize>,
+    pub amount: u64,
+    pub detail: Option<Recorded>,
+    pub is_alarming: bool,
+}
+
+/// Readings are the largest part of many films, so each is a list that ends after its last unusual field.
+impl Serialize for Reading {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let Reading { time, text, amount, detail, is_alarming } = self;
+        match (amount, detail, is_alarming) {
+            (0, None, false) => (time, text).serialize(serializer),
+            (_, None, false) => (time, text, amount).serialize(serializer),
+            (_, _, false) => (time, text, amount, detail).serialize(serializer),
+            _ => (time, text, amount, detail, is_alarming).serialize(serializer),
+        }
+    }
+}
 
 /// A [`Detail`] in the film.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(untagged)]
 pub enum Recorded {
-    Countdown {
-        from: u64,
-        until: u64,
-        own: u64,
-    },
-    /// `operations` has the index of a text for each of the `terms`, or is empty.
-    Log {
-        last: u64,
-        committed: Option<u64>,
-        snapshot: u64,
-        terms: Vec<u64>,
-        operations: Vec<usize>,
-    },
+    /// The start, the length in true time, and the length by the node's clock.
+    Countdown(u64, u64, u64),
+    /// The last index, the last committed one, the last one in a snapshot, the terms of the last entries, and the index of a text for the
+    /// operation of each. Equal terms in a row are one pair of the term and their number. Without operations, their list is empty.
+    Log(u64, Option<u64>, u64, Vec<(u64, usize)>, Vec<usize>),
 }
 
 pub fn record(
@@ -74,7 +89,8 @@ fn update(all: &mut Vec<Series>, node: NodeId, time: u64, now: &[Gauge], texts: 
     for Gauge { kind, name, limit, .. } in now {
         if !all.iter().any(|series| series.kind == *kind && series.name == *name) {
             let name = name.clone();
-            all.push(Series { node: node.index(), kind: *kind, name, limit: *limit, readings: Vec::new() });
+            let rank = *kind as u8;
+            all.push(Series { node: node.index(), kind: *kind, rank, name, limit: *limit, readings: Vec::new() });
         }
     }
     for series in all {
@@ -82,8 +98,10 @@ fn update(all: &mut Vec<Series>, node: NodeId, time: u64, now: &[Gauge], texts: 
         let text = gauge.map(|gauge| texts.index_of(&gauge.text));
         let amount = gauge.map_or(0, |gauge| gauge.amount);
         let detail = gauge.and_then(|gauge| gauge.detail.as_ref()).map(|detail| recorded(detail, texts));
-        if series.readings.last().is_none_or(|last| (last.1, last.2, &last.3) != (text, amount, &detail)) {
-            series.readings.push((time, text, amount, detail));
+        let is_alarming = gauge.is_some_and(Gauge::is_alarming);
+        if series.readings.last().is_none_or(|last| (last.text, last.amount, &last.detail) != (text, amount, &detail))
+        {
+            series.readings.push(Reading { time, text, amount, detail, is_alarming });
         }
     }
 }
@@ -91,18 +109,14 @@ fn update(all: &mut Vec<Series>, node: NodeId, time: u64, now: &[Gauge], texts: 
 fn recorded(detail: &Detail, texts: &mut Texts) -> Recorded {
     match detail {
         Detail::Countdown { from, until, own } => {
-            Recorded::Countdown { from: micros(*from), until: micros(*until), own: own.0 / 1000 }
+            Recorded::Countdown(micros(*from), micros(*until).saturating_sub(micros(*from)), own.0 / 1000)
         }
         Detail::Log(log) => {
+            let terms = log.entries.chunk_by(|a, b| a.term == b.term).map(|equal| (equal[0].term, equal.len()));
             let has_operations = log.entries.iter().any(|entry| !entry.operation.is_empty());
             let named = log.entries.iter().filter(|_| has_operations);
-            Recorded::Log {
-                last: log.last,
-                committed: log.committed,
-                snapshot: log.snapshot,
-                terms: log.entries.iter().map(|entry| entry.term).collect(),
-                operations: named.map(|entry| texts.index_of(&entry.operation)).collect(),
-            }
+            let operations = named.map(|entry| texts.index_of(&entry.operation)).collect();
+            Recorded::Log(log.last, log.committed, log.snapshot, terms.collect(), operations)
         }
     }
 }

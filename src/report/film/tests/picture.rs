@@ -1,6 +1,8 @@
-//! The data of the picture: gauges, clocks, cuts and alarms, and the field `show`.
+//! The data of the picture: gauges, stamps, clocks, cuts and alarms, and the field `show`.
 
 use super::{Film, film_of, filmed, instants, micros, shown};
+use crate::film::gauges::{Reading, Recorded};
+use crate::gauges::Kind;
 use pessimist_node::{EventId, SortedSet};
 use pessimist_scenario::{Diagnostic, Scenario, library};
 
@@ -15,11 +17,17 @@ fn readings<'a>(film: &'a Film, name: &str, kind: &str) -> Vec<(u64, &'a str, u6
         .iter()
         .filter(|gauge| gauge.node == node(film, name) && format!("{:?}", gauge.kind).to_lowercase() == kind);
     let readings = gauges.flat_map(|gauge| &gauge.readings);
-    readings.map(|(time, text, amount, _)| (*time, text.map_or("", |text| &film.texts[text]), *amount)).collect()
+    readings.map(|it| (it.time, it.text.map_or("", |text| &film.texts[text]), it.amount)).collect()
 }
 
 fn texts<'a>(film: &'a Film, name: &str, kind: &str) -> Vec<&'a str> {
     readings(film, name, kind).into_iter().map(|reading| reading.1).collect()
+}
+
+/// Returns the detail that a node's gauge has at a time.
+fn detail<'a>(film: &'a Film, name: &str, kind: Kind, time: u64) -> Option<&'a Recorded> {
+    let gauge = film.gauges.iter().find(|gauge| gauge.node == node(film, name) && gauge.kind == kind)?;
+    gauge.readings.iter().rfind(|reading| reading.time <= time)?.detail.as_ref()
 }
 
 /// Parses two clients of a quorum with more fields.
@@ -118,6 +126,60 @@ fn clocks_show_the_readings_of_the_run() {
             assert!(reading.abs_diff(state.local.unwrap().0 / 1000) <= 52, "node {node} at {time}: {reading}");
         }
     }
+}
+
+#[test]
+fn the_timer_that_ends_first_starts_the_election() {
+    let (_, film) = filmed("raft/leader-crash");
+    let time = film.questions[1].time;
+    let end = |name: &str| match detail(&film, name, Kind::Timer, time)? {
+        Recorded::Countdown(from, length, _) => Some((from + length, node(&film, name))),
+        Recorded::Log(..) => None,
+    };
+    let ends: Vec<(u64, usize)> = film.nodes.iter().filter_map(|(name, _)| end(name)).collect();
+    let is_candidate = |(role, ..): &(usize, _, _, _)| film.texts[*role] == "candidate";
+    let election = film.statuses.iter().find(|it| it.0 > time && it.2.as_ref().is_some_and(is_candidate)).unwrap();
+    assert_eq!(ends.len(), 4);
+    assert_eq!(ends.iter().min(), Some(&(election.0, election.1)));
+}
+
+#[test]
+fn logs_have_terms_and_operations_and_outlast_a_crash() {
+    let (_, film) = filmed("raft/figure-8");
+    let log = |name: &str| match detail(&film, name, Kind::Log, film.questions[0].time) {
+        Some(Recorded::Log(last, _, _, terms, operations)) => (*last, terms.clone(), operations.clone()),
+        other => panic!("{other:?}"),
+    };
+    let (last, terms, operations) = log("s1");
+    assert_eq!((last, terms), (4, vec![(1, 1), (2, 2), (4, 1)]));
+    assert_eq!(film.texts[operations[2]], "x=2");
+    assert_eq!(log("s5").1, [(1, 1), (3, 1)]);
+}
+
+#[test]
+fn a_lease_lasts_longer_on_a_slow_clock() {
+    let (_, film) = filmed("raft/lease");
+    let lease = detail(&film, "n1", Kind::Lease, 900_000);
+    assert!(matches!(lease, Some(Recorded::Countdown(_, 800_000, 400_000))), "{lease:?}");
+}
+
+#[test]
+fn a_message_has_its_stamp() {
+    let (_, film) = filmed("order/lamport");
+    let (event, text) = film.stamps[0];
+    assert_eq!((event, film.texts[text].as_str()), (film.messages[0].0, "2"));
+    assert!(filmed("raft/figure-8").1.stamps.is_empty());
+}
+
+#[test]
+fn a_reading_leaves_out_its_usual_fields() {
+    let json = |amount, detail, is_alarming| {
+        serde_json::to_string(&Reading { time: 5, text: Some(1), amount, detail, is_alarming }).unwrap()
+    };
+    assert_eq!(json(0, None, false), "[5,1]");
+    assert_eq!(json(2, None, false), "[5,1,2]");
+    assert_eq!(json(0, Some(Recorded::Countdown(4, 9, 8)), false), "[5,1,0,[4,9,8]]");
+    assert_eq!(json(0, None, true), "[5,1,0,null,true]");
 }
 
 #[test]
