@@ -10,7 +10,12 @@ pub const PLAYER: (&str, &str) = (
         include_str!("page/elements.js"),
         include_str!("page/picture/state.js"),
         include_str!("page/picture/layout.js"),
+        include_str!("page/picture/division.js"),
+        include_str!("page/picture/texts.js"),
+        include_str!("page/picture/countdowns.js"),
+        include_str!("page/picture/logs.js"),
         include_str!("page/picture/gauges.js"),
+        include_str!("page/picture/legend.js"),
         include_str!("page/picture/links.js"),
         include_str!("page/picture/ring.js"),
         include_str!("page/votes.js"),
@@ -38,7 +43,7 @@ const NO_DIAGRAM: &str = "<p style=\"font:16px system-ui;padding:1em\">";
 const OPEN: &str = "\
 const read=id=>JSON.parse(document.getElementById(id).textContent);
 const diagram=panel=>{const root=panel.attachShadow({mode:'open'});root.append(document.getElementById('diagram').content.cloneNode(true));
-  if(root.querySelector('svg'))markDiagram(root,read('dots'))};
+  if(root.querySelector('svg'))return markDiagram(root,read('dots'))};
 const player=new Pessimist.Player(document.getElementById('player'),read('film'),{diagram});
 const follow=()=>player.follow(new URLSearchParams(location.hash.slice(1)));
 addEventListener('hashchange',follow);

@@ -35,14 +35,24 @@ type FilmMessage = [event: number, sent: number, ended: number, from: number, to
 type FilmStatus = [role: number, term: number | null, leads: boolean, knows: number[]];
 type Link = [from: number, to: number];
 type GaugeKind =
-  'decision' | 'lock' | 'effect' | 'queue' | 'value' | 'field' | 'bound' | 'estimate' | 'losses' | 'request' | 'total';
+  'decision' | 'lock' | 'effect' | 'log' | 'queue' | 'text' | 'value' | 'field' | 'lease' | 'clock' | 'bound' | 'estimate' | 'timer'
+  | 'request' | 'phrase' | 'differs' | 'losses' | 'total' | 'remark';
 
+/** One gauge of one node. `gauges/mod.rs` describes the kinds. The text of a reading is null while the gauge is hidden. */
 interface FilmGauge {
   node: number;
   kind: GaugeKind;
+  rank: number;
   limit: number;
-  readings: [time: number, text: number, amount: number][];
+  readings: [time: number, text: number | null, amount?: number, detail?: FilmCountdown | FilmLog | null, isAlarming?: boolean][];
 }
+
+/** A period of true time that runs out. `own` is its length by the node's clock. */
+type FilmCountdown = [from: number, length: number, own: number];
+type FilmLog = [last: number, committed: number | null, snapshot: number, terms: [term: number, count: number][], operations: number[]];
+
+/** The end of a log. `terms` ends with the entry at `last`; `operations` has the index of a text for each of them, or is empty. */
+interface LogEnd { last: number; committed: number | null; snapshot: number; terms: number[]; operations: number[] }
 
 interface FilmScene {
   event: number;
@@ -86,13 +96,24 @@ interface Timeline {
   shown(time: number): number;
   run(shown: number): number;
   still(shown: number): number;
+  knownAround(time: number): number[];
   piece(shown: number): Corner & { from: number };
 }
 
 interface NodeStatus { up: boolean; paused: boolean; role: string; term: number | null; leads: boolean; knows: string[] }
 
-/** A gauge at one time. `past` has its readings until then. */
-interface Reading { kind: GaugeKind; text: string; amount: number; limit: number; past(): FilmGauge['readings'] }
+/** A gauge at one time. A countdown has run until `time`. `past` has the readings until then. */
+interface Reading {
+  kind: GaugeKind;
+  rank: number;
+  text: string;
+  amount: number;
+  limit: number;
+  detail: FilmCountdown | FilmLog | null;
+  isAlarming: boolean;
+  time: number;
+  past(): FilmGauge['readings'];
+}
 
 interface Nodes {
   at(node: number, time: number): NodeStatus;
@@ -147,18 +168,60 @@ interface Traffic {
   draw(scenery: Scenery, time: number, since: number, slow: boolean, still: boolean): void;
 }
 
+/** The room of a node's label: its width in pixels, and its height in rows. */
+interface LabelRoom { width: number; rows: number; em: number; above: boolean }
+
+/** A part of the picture, and the size of its text. */
+interface Room { box: Box; em: number }
+
+/** The smallest and the most comfortable size of one form of the grid of logs, in units of its text. `isWhole` if the latter holds every entry. */
+type GridNeeds = Record<'least' | 'best', { width: number; height: number }> & { isWhole: boolean };
+
+interface LogGrid {
+  hasTerms: boolean;
+  hasCommits: boolean;
+  hasSnapshots: boolean;
+  needs(): GridNeeds[];
+  place(room: Room | null): void;
+  draw(readings: (Reading | undefined)[], statuses: NodeStatus[]): void;
+}
+
+interface Legend {
+  timers: string[];
+  height(width: number, hasGrid: boolean): number;
+  draw(room: Room | null, hasGrid: boolean): void;
+}
+
+interface TimerArc {
+  place(halfWidth: number, radius: number, thickness: number): void;
+  show(share: number | undefined): void;
+}
+
 /** The parts of `Pessimist` that the files of the picture add. */
 interface PictureParts {
   Timeline: new (film: Film) => Timeline;
   Nodes: new (film: Film) => Nodes;
   Ring: new (film: Film, nodes: Nodes, choose: (node: number) => void) => Ring;
   Traffic: new (film: Film, ways: SVGElement, dots: SVGElement) => Traffic;
+  LogGrid: new (film: Film, parent: SVGElement) => LogGrid;
+  Legend: new (film: Film, grid: LogGrid, parent: SVGElement) => Legend;
+  TimerArc: new (parent: SVGElement) => TimerArc;
   LINE: number;
+  BODY: number;
+  LABEL: number;
+  clamp(value: number, least: number, most: number): number;
   fineSpan(micros: number): string;
   partitionOf(film: Film, links: Link[]): Partition | null;
   layOut(film: Film, frame: Box, scale: number, partition: Partition | null): Layout;
-  entriesOf(film: Film, nodes: Nodes, node: number, time: number): Entry[];
+  divide(film: Film, frame: Box, scale: number, needs: GridNeeds[], legend: Legend): { nodes: Box; grid: Room | null; legend: Room | null };
+  timeLeft(reading: Reading): { share: number; left: number; own: number } | null;
+  leaseEntries(reading: Reading): Entry[];
+  logWords(reading: Reading): string[];
+  entriesOf(film: Film, nodes: Nodes, node: number, time: number, readings: Reading[]): Entry[];
   textWidth(text: string, size: number, bold: boolean): number;
-  drawLabel(group: SVGElement, entries: Entry[], room: { width: number; rows: number; em: number; above: boolean }): Box;
+  shortName(name: string, size: number, width: number): string;
+  linesOf(entry: Entry, fits: (text: string) => boolean, rows: number): string[] | null;
+  linesOfText(text: string, fits: (text: string) => boolean, rows: number): string[] | null;
+  drawLabel(group: SVGElement, entries: Entry[], room: LabelRoom): Box;
   drawCuts(group: SVGElement, scenery: Scenery, links: Link[]): void;
 }

@@ -2,16 +2,18 @@
 'use strict';
 /* global Pessimist */
 Object.assign(Pessimist, (() => {
-const { LINE, clock, fineSpan, shape } = Pessimist;
+const { LINE, clock, fineSpan, leaseEntries, linesOf, linesOfText, logWords, shape, span, textWidth, timeLeft } = Pessimist;
 
-/** The kinds of gauges, the most important first. @type {GaugeKind[]} */
-const KINDS = ['decision', 'lock', 'effect', 'queue', 'value', 'field', 'bound', 'estimate', 'request', 'losses', 'total'];
-// The ranks of entries that are not gauges. A gauge's rank is its index in KINDS.
-const RANKS = { state: -2, clock: 5.5, knows: 20, term: 21, rightClock: 22, role: 23 };
-// In a larger cluster, only wrong clocks are drawn, unless the scenario asks for all.
-const MOST_WITH_CLOCKS = 4;
+// The ranks of a node's role: if it is remarkable, if it has a term, and otherwise. The ranks of gauges lie between the first two.
+const RANKS = { state: -1, term: 100, role: 101 };
+// Other entries do not shorten themselves for these.
+const MINOR = /^(request|phrase|differs|losses|total|role)/;
+// Remarks are added only while a label has fewer rows than this.
+const CALM = 4;
 // A queue that may be longer than this is drawn relative to the longest one so far.
 const LONGEST_LIMIT = 100;
+// Maximum number of rows of a shared text.
+const LONGEST_TEXT = 6;
 // The number of readings in a curve, and the time of one turn of a dial's hand.
 const CURVE = 40;
 const TURN = 60e6;
@@ -23,13 +25,13 @@ function fullBar(longest) {
 }
 
 /** @param {Reading} reading @param {Nodes} nodes @param {number} time @returns {Entry} */
-function gaugeEntry({ kind, text, amount, limit, past }, nodes, time) {
-  const entry = { texts: [text], style: kind, rank: KINDS.indexOf(kind), elides: true };
+function gaugeEntry(reading, nodes, time) {
+  const { kind, rank, text, amount, limit, isAlarming, past } = reading;
+  const entry = { texts: [text], style: isAlarming ? `${kind} alarming` : kind, rank, elides: true };
   if (kind === 'queue') {
     const isLimited = limit > 0 && limit <= LONGEST_LIMIT;
     const texts = [...isLimited ? [`${text}: ${amount} of ${limit}`] : [], `${text}: ${amount}`, String(amount)];
-    const bar = Math.min(amount / (isLimited ? limit : fullBar(nodes.longestQueue(time))), 1);
-    return { ...entry, texts, bar, style: limit && amount >= limit ? 'queue alarming' : 'queue' };
+    return { ...entry, texts, bar: Math.min(amount / (isLimited ? limit : fullBar(nodes.longestQueue(time))), 1) };
   }
   if (kind === 'bound') {
     // A bound is rounded up, so that it never looks smaller than it is.
@@ -37,23 +39,24 @@ function gaugeEntry({ kind, text, amount, limit, past }, nodes, time) {
     return { ...entry, texts: [`${text} ${bound}`, bound], curve: curveOf(past().slice(-CURVE)) };
   }
   if (kind === 'estimate') return { ...entry, texts: [`${text} ${fineSpan(amount)}`] };
-  const isAlarming = kind === 'effect' ? amount > 1 : kind === 'losses' || amount > 0;
-  return { ...entry, style: isAlarming ? `${kind} alarming` : kind };
+  if (kind === 'decision' && amount > 0) return { ...entry, style: 'decision doubt' };
+  if (kind === 'differs') return { ...entry, texts: [`≠ ${text}`, '≠ differs', '≠'], elides: false };
+  if (kind === 'timer') return { ...entry, texts: [`${text}: ${span(timeLeft(reading)?.left ?? 0)}`, text], elides: false };
+  if (kind === 'log') return { ...entry, texts: logWords(reading), elides: false };
+  return { ...entry, elides: kind !== 'remark' && kind !== 'phrase' };
 }
 
 /** @param {FilmGauge['readings']} readings @returns {Point[] | undefined} */
 function curveOf(readings) {
   const [first, last] = [readings[0][0], readings[readings.length - 1][0]];
-  const highest = Math.max(1, ...readings.map(reading => reading[2]));
-  return last > first ? readings.map(([time, , amount]) => [(time - first) / (last - first), amount / highest]) : undefined;
+  const highest = Math.max(1, ...readings.map(reading => reading[2] ?? 0));
+  return last > first ? readings.map(([time, , amount = 0]) => [(time - first) / (last - first), amount / highest]) : undefined;
 }
 
-/** @param {Film} film @param {number | null} lead @param {number} time @returns {Entry[]} */
-function clockEntries(film, lead, time) {
-  if (lead === null) return [];
-  const isWanted = film.all_clocks || film.nodes.length <= MOST_WITH_CLOCKS;
-  const isWrong = Math.abs(lead) >= (isWanted ? 50 : 1000);
-  if (!isWrong && !isWanted) return [];
+/** @param {Film} film @param {number} rank @param {number} lead @param {number} time @returns {Entry} */
+function clockEntry(film, rank, lead, time) {
+  // A smaller error would be printed as 0.0 ms.
+  const isWrong = Math.abs(lead) >= 50;
   const end = film.pace[film.pace.length - 1][0];
   const [reading, error] = [time + lead, fineSpan(Math.abs(lead))];
   const texts = [
@@ -61,24 +64,18 @@ function clockEntries(film, lead, time) {
     isWrong ? `${error} ${lead < 0 ? 'behind' : 'ahead'}` : 'on time',
     isWrong ? `${lead < 0 ? '−' : '+'}${error}` : 'on time',
   ];
-  const rank = isWrong || film.all_clocks ? RANKS.clock : RANKS.rightClock;
-  return [{ texts, style: isWrong ? 'timepiece wrong' : 'timepiece', rank, dial: [time, reading] }];
+  return { texts, style: isWrong ? 'timepiece wrong' : 'timepiece', rank, dial: [time, reading] };
 }
 
-/** Returns the entries of a node's label, from top to bottom. @type {PictureParts['entriesOf']} */
-function entriesOf(film, nodes, node, time) {
+/** Returns the entries for a node's role and its gauges, from top to bottom. @type {PictureParts['entriesOf']} */
+function entriesOf(film, nodes, node, time, readings) {
   const status = nodes.at(node, time);
-  // Effects have happened outside of the node, so a crash does not undo them.
-  const readings = nodes.readings(node, time).filter(({ kind }) => status.up || kind === 'effect' || kind === 'total');
-  const entries = readings.map(reading => gaugeEntry(reading, nodes, time));
-  if (status.up) entries.push(...clockEntries(film, nodes.lead(node, time), time));
+  const entries = readings.flatMap(reading => {
+    if (reading.kind === 'lease') return leaseEntries(reading);
+    if (reading.kind === 'clock') return [clockEntry(film, reading.rank, nodes.lead(node, time) ?? 0, time)];
+    return [gaugeEntry(reading, nodes, time)];
+  });
   entries.sort((a, b) => a.rank - b.rank);
-  // These gauges take the place of the node's first phrase, and so do the requests of a client. A node's own queue leaves room for
-  // its second phrase.
-  const isTold = film.nodes[node][1] === 'client' || readings.some(({ kind }) => ['value', 'field', 'queue'].includes(kind));
-  const hasOwnQueue = readings.some(({ kind, limit }) => kind === 'queue' && !limit);
-  const phrase = hasOwnQueue ? status.knows[1] : isTold ? undefined : status.knows[0];
-  if (phrase) entries.push({ texts: [phrase], style: 'knows', rank: RANKS.knows });
   const words = nodes.words(status);
   if (words && words !== film.nodes[node][0]) {
     const isTelling = !status.up || status.paused || status.leads || status.role.endsWith('candidate');
@@ -89,57 +86,6 @@ function entriesOf(film, nodes, node, time) {
   return entries;
 }
 
-/** @type {CanvasRenderingContext2D | null | undefined} */
-let ruler;
-
-/** Measures a text in the font that `ring.css` sets. @type {PictureParts['textWidth']} */
-function textWidth(text, size, bold) {
-  ruler ??= document.createElement('canvas').getContext('2d');
-  if (!ruler) return text.length * size * 0.65;
-  ruler.font = `${bold ? 700 : 400} 100px system-ui, "DejaVu Sans", sans-serif`;
-  return ruler.measureText(text).width * size / 100;
-}
-
-/**
- * Splits a text after spaces, and before a list or a quotation. A short quotation stays in one piece, and so does a number with its
- * unit or with the word before it.
- * @param {string} text
- */
-const wordsOf = text => text.match(/(?:"[^"]{0,12}"|(?:term|token) (?=\d)|\d (?=(?:m?s|times|more)\b)|=(?!["[])|[^\s=])*=?\s*/g)?.filter(Boolean) ?? [];
-
-/**
- * Breaks words into lines. Returns null if they need more than `rows`, or if a word is too wide.
- * @param {string[]} words @param {(text: string) => boolean} fits @param {number} rows
- */
-function wrap(words, fits, rows) {
-  const lines = [''];
-  for (const word of words) {
-    if (fits((lines[lines.length - 1] + word).trim())) lines[lines.length - 1] += word;
-    else if (lines.push(word) > rows || !fits(word.trim())) return null;
-  }
-  return lines.map(line => line.trim());
-}
-
-/**
- * Returns the lines of the first wording that fits. Leaves out whole words if the entry allows it, and never parts of a word.
- * @param {Entry} entry @param {(text: string) => boolean} fits @param {number} rows
- */
-function linesOf({ texts, elides, style }, fits, rows) {
-  for (const text of texts) {
-    const lines = wrap(wordsOf(text), fits, rows);
-    if (lines) return lines;
-  }
-  const words = elides ? wordsOf(texts[0]) : [];
-  for (let kept = words.length - 1; kept >= 2; kept -= 1) {
-    // An effect begins with its count. Other texts begin with a name and end with the latest value.
-    const start = style.startsWith('effect') ? kept : 1;
-    const lines = wrap([...words.slice(0, start), '… ', ...words.slice(words.length - kept + start)], fits, rows);
-    if (lines) return lines;
-  }
-  return null;
-}
-
-/** @typedef {{ width: number, rows: number, em: number, above: boolean }} Room */
 /** @typedef {{ entry: Entry, lines: string[], rows: number, width: number }} Fitted An entry with the room that it takes. */
 
 /** @param {Entry} entry */
@@ -147,7 +93,7 @@ const isBold = ({ style, rank }) => rank === RANKS.state || /decision|lock|effec
 
 /**
  * Fits a dial with its reading and its error. In a single row, only the error is written.
- * @param {Entry} entry @param {Room} room @param {number} rows @returns {Fitted | null}
+ * @param {Entry} entry @param {LabelRoom} room @param {number} rows @returns {Fitted | null}
  */
 function fitClock(entry, { width, em }, rows) {
   const [reading, error, shortError] = entry.texts;
@@ -163,33 +109,49 @@ function fitClock(entry, { width, em }, rows) {
   return fitted.find(form => form.rows <= rows && form.width <= width) ?? null;
 }
 
-/** @param {Entry} entry @param {Room} room @param {number} rows @returns {Fitted | null} */
+/** Fits a shared text into a sheet. @param {Entry} entry @param {LabelRoom} room @param {number} rows @returns {Fitted | null} */
+function fitText(entry, { width, em }, rows) {
+  const padding = 0.8 * em;
+  const lines = linesOfText(entry.texts[0], line => textWidth(line, em, false) <= width - padding, Math.min(rows, LONGEST_TEXT));
+  const widest = Math.max(2 * em, ...lines?.map(line => textWidth(line, em, false)) ?? []);
+  return lines && { entry, lines, rows: lines.length, width: widest + padding };
+}
+
+/** @param {Entry} entry @param {LabelRoom} room @param {number} rows @returns {Fitted | null} */
 function fitEntry(entry, room, rows) {
   if (entry.dial) return fitClock(entry, room, rows);
-  const measure = (/** @type {string} */ text) => textWidth(text, room.em, isBold(entry));
-  const isOneLine = entry.bar !== undefined || entry.curve || (entry.style === 'role' && (entry.rank > 0 || rows < 3));
+  if (entry.style === 'text') return fitText(entry, room, rows);
+  const measure = (/** @type {string} */ text) => textWidth(entry.bar === undefined ? text : text.replace(/\d/g, '0'), room.em, isBold(entry));
+  const isOneLine = entry.bar !== undefined || entry.curve || entry.style === 'differs' || (entry.style === 'role' && (entry.rank > 0 || rows < 3));
   const lines = linesOf(entry, text => measure(text) <= room.width, isOneLine ? 1 : Math.min(rows, 4));
   if (!lines) return null;
   const chart = entry.curve && rows > 2 ? Math.min(rows - 1, 3) : 0;
-  const least = entry.bar !== undefined || chart ? Math.min(room.width, 10 * room.em) : 0;
-  return { entry, lines, rows: lines.length + chart, width: Math.max(least, ...lines.map(measure)) };
+  const least = entry.bar !== undefined || chart ? Math.min(room.width, (entry.style.startsWith('lease') ? 13 : 10) * room.em) : 0;
+  return { entry, lines, rows: lines.length + chart, width: Math.min(Math.max(least, ...lines.map(line => measure(line) + (least && 0.5 * room.em))), room.width) };
 }
 
 /**
- * Shares the rows among the entries by rank. An entry leaves a row for each later gauge if it can.
- * @param {Entry[]} entries @param {Room} room
+ * Shares the rows among the entries by rank. An entry leaves a row for each later gauge if it can. Remarks take single rows that are left over.
+ * @param {Entry[]} entries @param {LabelRoom} room
  */
 function fitAll(entries, room) {
-  const ranked = [...entries].sort((a, b) => a.rank - b.rank);
+  const ranked = entries.filter(({ style }) => style !== 'remark').sort((a, b) => a.rank - b.rank);
   let free = room.rows;
   const fitted = ranked.flatMap((entry, place) => {
-    const later = ranked.slice(place + 1).filter(({ rank }) => rank < KINDS.indexOf('request')).length;
+    const later = ranked.slice(place + 1).filter(({ style }) => !MINOR.test(style)).length;
     const isWordy = entry.elides && entry.bar === undefined && !entry.curve;
     const modest = free > 0 && !isWordy ? fitEntry(entry, room, Math.max(free - later * 2, 1)) : null;
     const found = modest ?? (free > 0 ? fitEntry(entry, room, free) : null);
     free -= found?.rows ?? 0;
     return found ? [found] : [];
   });
+  for (const entry of entries.filter(({ style }) => style === 'remark')) {
+    // One row stays free, as a margin to the next node.
+    const found = free > 1 && room.rows - free < CALM ? fitEntry(entry, { ...room, width: Math.min(room.width, 16 * room.em) }, 1) : null;
+    if (!found) break;
+    fitted.push(found);
+    free -= 1;
+  }
   return entries.flatMap(entry => fitted.filter(found => found.entry === entry));
 }
 
@@ -228,6 +190,9 @@ function drawEntry(label, { entry, lines, rows, width }, top, em) {
     const [floor, height] = [top + (rows - 0.15) * line, (rows - lines.length - 0.3) * line];
     const points = entry.curve.map(([across, up]) => `${left + across * width} ${floor - up * height}`);
     shape('path', { class: 'curve', d: `M${left} ${floor}L${points.join('L')}V${floor}z` }, group);
+  } else if (entry.style === 'text') {
+    shape('rect', { class: 'sheet', x: left, y: top + 0.5, width, height: rows * line - 1, rx: 0.15 * em }, group);
+    x = left + 0.4 * em;
   } else if (/decision|lock|effect/.test(entry.style)) {
     shape('rect', { class: 'tag', x: left - 0.25 * em, y: top + 0.5, width: width + 0.5 * em, height: rows * line - 1, rx: 0.3 * em }, group);
   }
@@ -249,5 +214,5 @@ function drawLabel(group, entries, room) {
   return { x: -width / 2, y, width, height };
 }
 
-return { drawLabel, entriesOf, textWidth };
+return { drawLabel, entriesOf };
 })());

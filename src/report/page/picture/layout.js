@@ -146,9 +146,9 @@ function arrangeSides(film, { sides, bridges }, frame, wish, cells) {
  */
 function linesWanted(film) {
   /** @type {Partial<Record<GaugeKind, number>>} */
-  const tall = { bound: 4, effect: 2, value: 2 };
-  const lines = film.nodes.map(() => film.clocks.length ? 5 : 3);
-  for (const { node, kind } of film.gauges) lines[node] += kind === 'request' ? 0 : (tall[kind] ?? 1) - 0.5;
+  const added = { bound: 3.5, clock: 2, effect: 1.5, value: 1.5, text: 2, lease: 1, request: 0, phrase: 0, remark: 0, log: 0, timer: 0 };
+  const lines = film.nodes.map(() => 3);
+  for (const { node, kind } of film.gauges) lines[node] += added[kind] ?? 0.5;
   return Math.min(Math.ceil(Math.max(...lines)), 9);
 }
 
@@ -174,11 +174,13 @@ function layOut(film, frame, scale, partition) {
   const em = clamp(fitting(main(trial), film.clocks.length ? 11.5 : 9, BODY + Math.min(lines, 5) * LINE), least, Math.min(18 * scale, fitting(trial, 4, 3.2)));
   const { cells, sides } = attempt(em);
   const lowest = Math.min(...main(cells).map(cell => cell.height), ...cells.map(cell => cell.height + 2 * LINE * em));
-  const radius = clamp((lowest - (Math.min(lines, 4) * LINE + 0.4) * em) / 2, 0.85 * em, BODY / 2 * em);
+  // The arc of a timer needs room around the name.
+  const smallest = film.gauges.some(gauge => gauge.kind === 'timer') ? 1.1 : 0.85;
+  const radius = clamp((lowest - (Math.min(lines, 4) * LINE + 0.4) * em) / 2, smallest * em, BODY / 2 * em);
   /** @type {Point[]} */
   const places = cells.map(cell => [cell.x + cell.width / 2, cell.above ? cell.y + cell.height - radius : cell.y + radius]);
   return { em, radius, cells, places, sides, partition };
 }
 
-return { LINE, layOut, partitionOf };
+return { BODY, LABEL, LINE, clamp, layOut, partitionOf };
 })());

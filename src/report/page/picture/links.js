@@ -21,6 +21,9 @@ const distance = (a, b) => Math.hypot(b[0] - a[0], b[1] - a[1]);
 /** @param {Box} a @param {Box} b */
 const overlap = (a, b) => a.x < b.x + b.width && b.x < a.x + a.width && a.y < b.y + b.height && b.y < a.y + a.height;
 
+/** @param {Box} a @param {Box} b */
+const isWithin = (a, b) => a.x >= b.x && a.y >= b.y && a.x + a.width <= b.x + b.width + 0.5 && a.y + a.height <= b.y + b.height;
+
 /**
  * Returns the way between two nodes. It bends around a node or a label that lies between them.
  * @param {Scenery} scenery @param {number} from @param {number} to @returns {Way}
@@ -111,18 +114,22 @@ function lostAt(layout, way, from, to) {
 }
 
 /**
- * Writes the kind of a message next to it, where it covers nothing. Adds its box to `taken`.
- * @param {string} kind @param {Point} point @param {Scenery} scenery @param {Box[]} taken
+ * Writes the kind of a message and its stamp next to it, where they cover nothing. Adds their box to `taken`.
+ * @param {string} kind @param {string} stamp @param {Point} point @param {Scenery} scenery @param {Box[]} taken
  */
-function nameAt(kind, [x, y], { layout, frame }, taken) {
+function nameAt(kind, stamp, [x, y], { layout, frame }, taken) {
   const size = Math.max(0.85 * layout.em, Math.min(layout.em, 12));
-  const [width, height] = [textWidth(kind, size, false) + 0.6 * size, 1.3 * size];
+  const [width, height] = [textWidth(kind, size, false) + textWidth(stamp, size, true) + 0.6 * size, 1.3 * size];
   const left = Math.max(frame.x, Math.min(x - width / 2, frame.x + frame.width - width));
   const boxes = [y - height - 0.45 * size, y + 0.45 * size].map(top => ({ x: left, y: top, width, height }));
-  const box = boxes.find(box => box.y >= frame.y && !taken.some(other => overlap(box, other)));
+  // A stamp is what its lesson is about, so it also tries the sides.
+  if (stamp) boxes.push(...[x + 0.45 * size, x - width - 0.45 * size].map(side => ({ x: side, y: y - height / 2, width, height })));
+  const box = boxes.find(box => isWithin(box, frame) && !taken.some(other => overlap(box, other)));
   if (!box) return null;
   taken.push(box);
-  return shape('text', { x: left + width / 2, y: box.y + size, class: 'kind', 'font-size': size }, null, kind);
+  const name = shape('text', { x: box.x + width / 2, y: box.y + size, class: 'kind', 'font-size': size }, null, kind);
+  if (stamp) shape('tspan', { class: 'stamp bold' }, name, stamp);
+  return name;
 }
 
 /** The messages in flight. */
@@ -132,6 +139,7 @@ class Traffic {
     this.film = film;
     this.ways = ways;
     this.dots = dots;
+    this.stamps = new Map(film.stamps.map(([event, text]) => [event, film.texts[text]]));
     this.longest = film.messages.reduce((longest, message) => Math.max(longest, message[2] - message[1]), film.flight);
   }
 
@@ -144,13 +152,14 @@ class Traffic {
     const linger = flight * 0.6;
     const sentBy = (/** @type {number} */ instant) => after(messages, instant, message => message[1]);
     return messages.slice(sentBy(since - this.longest - linger), sentBy(time)).reverse().flatMap(message => {
-      const [, sent, ended, from, to, kind] = message;
+      const [event, sent, ended, from, to, kind] = message;
       const outcome = OUTCOMES[message[6]];
       // A message whose end is unknown never arrives.
       const end = outcome === 'lost' ? sent + flight * 0.5 : outcome === 'under way' ? Infinity : Math.max(ended, sent + 1);
       if ((outcome === 'arrived' ? end : end + linger) < since || from === to) return [];
       const share = end === Infinity ? Math.min((time - sent) / (flight * 2), 0.5) : Math.min((time - sent) / (end - sent), 1);
-      return [{ sent, from, to, kind, share, isLost: outcome === 'lost', hasFailed: time >= end && outcome !== 'arrived' }];
+      const stamp = this.stamps.get(event) ?? '';
+      return [{ sent, from, to, kind, stamp, share, isLost: outcome === 'lost', hasFailed: time >= end && outcome !== 'arrived' }];
     });
   }
 
@@ -163,7 +172,7 @@ class Traffic {
     const [taken, named] = [[...scenery.taken], new Set()];
     const [ways, dots, names] = /** @type {SVGElement[][]} */ ([[], [], []]);
     // Ways that come and go quickly would flicker.
-    for (const { sent, from, to, kind, share, isLost, hasFailed } of still && !slow ? [] : this.visible(since, time)) {
+    for (const { sent, from, to, kind, stamp, share, isLost, hasFailed } of still && !slow ? [] : this.visible(since, time)) {
       const colour = COLOURS[kind % COLOURS.length];
       const way = wayBetween(scenery, from, to);
       const whole = isLost ? lostAt(scenery.layout, way, from, to) : 1;
@@ -176,8 +185,10 @@ class Traffic {
       if (hasFailed) dots.push(cross([cx, cy], 0.35 * em));
       else if (still) dots.push(shape('path', { class: 'tip', d: arrowTip(way, reached, 0.7 * em), stroke: colour }));
       else dots.push(shape('circle', { cx, cy, r: 0.4 * em, fill: colour }));
-      const batch = `${from} ${kind} ${sent}`;
-      const name = named.has(batch) || named.size >= MOST_NAMED ? null : nameAt(this.film.kinds[kind], [cx, cy], scenery, taken);
+      const batch = `${from} ${kind} ${sent} ${stamp}`;
+      if (named.has(batch) || named.size >= MOST_NAMED) continue;
+      const words = stamp ? `${this.film.kinds[kind]} ` : this.film.kinds[kind];
+      const name = nameAt(words, stamp, [cx, cy], scenery, taken) ?? (stamp ? nameAt('', stamp, [cx, cy], scenery, taken) : null);
       if (!name) continue;
       named.add(batch);
       names.push(name);

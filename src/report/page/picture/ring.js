@@ -1,12 +1,13 @@
-// Draws one moment of a run: the nodes with their labels, what is between them, and a headline about broken promises and cuts.
+// Draws one moment of a run: the nodes with their labels, what is between them, their logs, and a headline about broken promises and cuts.
 'use strict';
 /* global Pessimist */
 Object.assign(Pessimist, (() => {
-const { LINE, Traffic, after, clock, drawCuts, drawLabel, entriesOf, layOut, partitionOf, shape, textWidth } = Pessimist;
+const { LINE, Legend, LogGrid, TimerArc, Traffic, after, clock, divide, drawCuts, drawLabel, entriesOf, layOut, partitionOf } = Pessimist;
+const { shape, shortName, textWidth, timeLeft } = Pessimist;
 
 const REDUCED_MOTION = matchMedia('(prefers-reduced-motion: reduce)');
 
-/** One node: its body with its name, and its label. */
+/** One node: its body with its name, the arc of its timer, and its label. */
 class Figure {
   /** @param {Film} film @param {number} node @param {SVGElement} parent @param {(node: number) => void} choose */
   constructor(film, node, parent, choose) {
@@ -15,6 +16,7 @@ class Figure {
     this.whole = shape('g', { tabindex: 0, role: 'button' }, parent);
     this.halo = shape('rect', { class: 'halo' }, this.whole);
     this.body = shape('rect', { class: 'body' }, this.whole);
+    this.timer = film.gauges.some(gauge => gauge.node === node && gauge.kind === 'timer') ? new TimerArc(this.whole) : null;
     this.title = shape('text', { class: 'name' }, this.whole);
     this.label = shape('g', { class: 'label' }, this.whole);
     this.room = { width: 0, rows: 0, em: 0, above: false };
@@ -37,13 +39,15 @@ class Figure {
     const cell = cells[node];
     const widest = cell.width - 1.2 * em;
     const size = Math.max(Math.min(1.05 * em, widest / textWidth(this.name, 1, true)), 0.75 * em);
-    let name = this.name;
-    while (name.length > 3 && textWidth(name, size, true) > widest + 0.5) name = `${name.slice(0, -2)}…`;
+    const name = shortName(this.name, size, widest + 0.5);
     this.title.textContent = name;
     this.title.setAttribute('font-size', String(size));
     this.title.setAttribute('y', String(0.36 * size));
-    this.halfWidth = Math.max(radius, textWidth(name, size, true) / 2 + 0.4 * em);
-    for (const [box, margin] of /** @type {[SVGElement, number][]} */ ([[this.body, 0], [this.halo, 0.2 * em]])) {
+    // The arc of a timer takes the rim of the body.
+    const rim = this.timer ? 0.26 * radius : 0;
+    this.halfWidth = Math.max(radius, textWidth(name, size, true) / 2 + Math.max(0.4 * em, rim + 0.25 * em));
+    this.timer?.place(this.halfWidth, radius, 0.7 * rim);
+    for (const [box, margin] of /** @type {[SVGElement, number][]} */ ([[this.body, -rim], [this.halo, 0.2 * em]])) {
       const [across, down] = [this.halfWidth + margin, radius + margin];
       const sizes = { x: -across, y: -down, width: 2 * across, height: 2 * down, rx: this.group === 'client' ? down / 4 : down };
       for (const [key, value] of Object.entries(sizes)) box.setAttribute(key, String(value));
@@ -56,8 +60,11 @@ class Figure {
     this.drawn = '';
   }
 
-  /** @param {NodeStatus} status @param {Entry[]} entries @param {boolean} isChosen @param {boolean} isInvolved */
-  show(status, entries, isChosen, isInvolved) {
+  /**
+   * @param {NodeStatus} status @param {Entry[]} entries @param {string[]} elsewhere the styles of the entries that are not for the label
+   * @param {boolean} isChosen @param {boolean} isInvolved
+   */
+  show(status, entries, elsewhere, isChosen, isInvolved) {
     const styles = {
       node: true, client: this.group === 'client', chosen: isChosen, involved: isInvolved,
       down: !status.up, paused: status.paused, leads: status.leads, seeks: status.role.endsWith('candidate'),
@@ -67,8 +74,9 @@ class Figure {
     const told = entries.map(({ texts, dial }) => dial ? `clock ${texts[1]}` : texts[0]);
     const spoken = new Set([this.name, ...told, ...status.knows, ...isInvolved ? ['involved in the broken promise'] : []]);
     this.whole.setAttribute('aria-label', [...spoken].join(', '));
-    const wanted = JSON.stringify(entries);
-    if (wanted !== this.drawn) this.labelBox = drawLabel(this.label, entries, this.room);
+    const written = entries.filter(({ style }) => !elsewhere.includes(style));
+    const wanted = JSON.stringify(written);
+    if (wanted !== this.drawn) this.labelBox = drawLabel(this.label, written, this.room);
     this.drawn = wanted;
   }
 
@@ -109,6 +117,8 @@ class Ring {
     const ways = shape('g', { class: 'ways' }, this.svg);
     this.traffic = new Traffic(film, ways, shape('g', { class: 'dots' }, this.svg));
     const figures = shape('g', {}, this.svg);
+    this.grid = new LogGrid(film, this.svg);
+    this.legend = new Legend(film, this.grid, this.svg);
     this.headline = shape('g', {}, this.svg);
     this.figures = film.nodes.map((_, node) => new Figure(film, node, figures, choose));
     /** The position of each node; undefined until the picture has a size. @type {Point[] | undefined} */
@@ -116,6 +126,10 @@ class Ring {
     /** @type {Scenery | undefined} */
     this.scenery = undefined;
     this.size = { width: 0, height: 0, scale: 1 };
+    /** The part of the picture that the nodes have. @type {Box} */
+    this.frame = { x: 0, y: 0, width: 0, height: 0 };
+    /** The kinds of gauges that the grid and the legend take from the labels. @type {GaugeKind[]} */
+    this.elsewhere = [];
     /** The cut links for which the nodes are laid out. @type {Link[] | undefined} */
     this.links = undefined;
     this.time = 0;
@@ -126,6 +140,15 @@ class Ring {
     this.size = { width: Math.max(width, 120), height: Math.max(height, 90), scale };
     this.svg.setAttribute('viewBox', `0 0 ${this.size.width} ${this.size.height}`);
     this.svg.classList.remove('gliding');
+    const top = 1.9 * this.headlineSize();
+    const whole = { x: 0, y: top, width: this.size.width, height: this.size.height - top };
+    const { nodes, grid, legend } = divide(this.film, whole, scale, this.grid.needs(), this.legend);
+    this.frame = nodes;
+    this.grid.place(grid);
+    this.legend.draw(legend, grid !== null);
+    // If timers have different names, each label says which one runs.
+    this.elsewhere = this.legend.timers.length > 1 ? [] : ['timer'];
+    if (grid) this.elsewhere.push('log');
     this.arrange(this.linksAt(this.time));
   }
 
@@ -137,9 +160,7 @@ class Ring {
 
   /** Lays out the nodes for these cut links, and draws the cuts. @param {Link[] | undefined} links */
   arrange(links) {
-    const { width, height, scale } = this.size;
-    const top = 1.9 * this.headlineSize();
-    const frame = { x: 0, y: top, width, height: height - top };
+    const { frame, size: { scale } } = this;
     const layout = layOut(this.film, frame, scale, partitionOf(this.film, links ?? []));
     this.figures.forEach((figure, node) => figure.place(layout, node));
     this.svg.style.fontSize = `${layout.em}px`;
@@ -166,9 +187,15 @@ class Ring {
     if (!this.scenery) return;
     const { places, radius } = this.scenery.layout;
     const involved = this.film.alarms.filter(alarm => alarm.time <= time && moment <= alarm.until).flatMap(alarm => alarm.nodes);
+    const statuses = this.figures.map((_, node) => this.nodes.at(node, time));
+    const readings = this.figures.map((_, node) => this.nodes.readings(node, time));
     this.figures.forEach((figure, node) => {
-      figure.show(this.nodes.at(node, time), entriesOf(this.film, this.nodes, node, time), node === this.chosen, involved.includes(node));
+      const entries = entriesOf(this.film, this.nodes, node, time, readings[node]);
+      figure.show(statuses[node], entries, this.elsewhere, node === this.chosen, involved.includes(node));
+      const timer = readings[node].find(({ kind }) => kind === 'timer');
+      figure.timer?.show(timer && timeLeft(timer)?.share);
     });
+    this.grid.draw(readings.map(all => all.find(({ kind }) => kind === 'log')), statuses);
     this.scenery.taken = this.figures.flatMap((figure, node) => figure.boxes(places[node], radius));
     this.drawHeadline(...this.headlineAt(time, moment));
     this.traffic.draw(this.scenery, time, since, slow, REDUCED_MOTION.matches);

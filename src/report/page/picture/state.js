@@ -40,6 +40,18 @@ class Timeline {
   }
 
   /**
+   * Returns the instants around a time at which the film knows the state of each node. In a slow piece, both are that time.
+   * @param {number} time
+   */
+  knownAround(time) {
+    const { from, time: until, slow } = this.piece(this.shown(time));
+    if (slow) return [time, time];
+    const instants = Array.from({ length: this.samples + 1 }, (_, part) => from + Math.floor((until - from) * part / this.samples));
+    const next = after(instants, time, instant => instant);
+    return [instants[next - 1] ?? time, instants[next] ?? time];
+  }
+
+  /**
    * Returns the piece that is played at a time on the screen.
    * @param {number} shown
    */
@@ -60,12 +72,13 @@ class Nodes {
   /** @param {Film} film */
   constructor(film) {
     this.film = film;
+    this.timeline = new Timeline(film);
     this.histories = film.nodes.map((_, node) => film.statuses.filter(status => status[1] === node));
     this.clocks = film.nodes.map((_, node) => film.clocks.filter(clock => clock[1] === node));
     this.gauges = film.nodes.map((_, node) => film.gauges.filter(gauge => gauge.node === node));
     const lengths = film.gauges.filter(gauge => gauge.kind === 'queue').flatMap(gauge => gauge.readings);
     let longest = 0;
-    this.longest = lengths.sort((a, b) => a[0] - b[0]).map(([time, , length]) => [time, longest = Math.max(longest, length)]);
+    this.longest = lengths.sort((a, b) => a[0] - b[0]).map(([time, , length = 0]) => [time, longest = Math.max(longest, length)]);
   }
 
   /** @param {number} node @param {number} time @returns {NodeStatus} */
@@ -81,7 +94,7 @@ class Nodes {
   }
 
   /**
-   * Returns how far a node's wall clock is ahead of the true time; null if the film has no clocks.
+   * Returns how far a node's wall clock is ahead of the true time; null if the node does not show its clock.
    * @param {number} node @param {number} time
    */
   lead(node, time) {
@@ -115,10 +128,15 @@ class Nodes {
    * @param {number} node @param {number} time @returns {Reading[]}
    */
   readings(node, time) {
-    return this.gauges[node].flatMap(({ kind, limit, readings }) => {
+    const [before, next] = this.timeline.knownAround(time);
+    return this.gauges[node].flatMap(({ kind, rank, limit, readings }) => {
       const count = after(readings, time, reading => reading[0]);
-      const text = count ? this.film.texts[readings[count - 1][1]] : '';
-      return text ? [{ kind, limit, text, amount: readings[count - 1][2], past: () => readings.slice(0, count) }] : [];
+      if (count === 0) return [];
+      const [since, text, amount = 0, detail = null, isAlarming = false] = readings[count - 1];
+      if (text === null) return [];
+      // A quiet piece lacks the readings between two samples. A timer that is set again in between must not seem to run out.
+      const read = count < readings.length && readings[count][0] <= next ? Math.max(before, since) : time;
+      return [{ kind, rank, limit, text: this.film.texts[text], amount, detail, isAlarming, time: read, past: () => readings.slice(0, count) }];
     });
   }
 
