@@ -1,6 +1,6 @@
 //! Tests the live page in a browser. A visitor plays, answers, steps back, crashes a server and edits a scenario, on a wide screen and
 //! on a phone; a lecturer follows the teacher's guide, and a class votes; a student writes a protocol, whose code reaches nothing; a lesson of
-//! the book plays its run; and the simulator in the page computes the same digests as this build.
+//! the book plays its run; the picture shows timers, logs and stamps; and the simulator in the page computes the same digests as this build.
 //!
 //! `bash web/build && cargo test --test page -- --ignored` needs mdBook, Node.js and Chromium. Set `CHROMIUM` if the browser has
 //! another name.
@@ -8,7 +8,7 @@
 
 use pessimist::scenario::{Registry, Scenario, library};
 use pessimist::trace::{Digest, Lines};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{TcpListener, TcpStream};
 use std::path::Path;
@@ -58,6 +58,10 @@ fn digest_of_election(root: &Path) -> String {
     let story = String::from_utf8(output.stdout).unwrap();
     let digest = story.lines().find_map(|line| line.strip_prefix("digest ")?.split(' ').next());
     digest.unwrap_or_else(|| panic!("{}", String::from_utf8_lossy(&output.stderr))).to_owned()
+}
+
+fn recorded_page(name: &str) -> Vec<u8> {
+    Command::new(env!("CARGO_BIN_EXE_pessimist")).args(["run", name, "--format", "html"]).output().unwrap().stdout
 }
 
 /// Reads a request: its method, its path below [`BELOW`], and its body.
@@ -127,6 +131,7 @@ fn a_visitor_plays_answers_steps_back_crashes_and_edits() {
         .spawn()
         .unwrap_or_else(|error| panic!("{browser} cannot be started: {error}"));
     let (mut wrong, mut reached, mut stalled) = (Vec::new(), BTreeSet::new(), Vec::new());
+    let mut pages = BTreeMap::new();
     listener.set_nonblocking(true).unwrap();
     let report = loop {
         let Ok((stream, _)) = listener.accept() else {
@@ -156,10 +161,10 @@ fn a_visitor_plays_answers_steps_back_crashes_and_edits() {
                 let names = serde_json::to_vec(RUNS).unwrap();
                 respond(&stream, Some(("application/json", &names)));
             }
-            (_, "recorded.html") => {
-                let run = ["run", "raft/leader-crash", "--format", "html"];
-                let page = Command::new(env!("CARGO_BIN_EXE_pessimist")).args(run).output().unwrap();
-                respond(&stream, Some(("text/html", &page.stdout)));
+            (_, path) if path == "recorded.html" || path.starts_with("recorded/") => {
+                let name = path.strip_prefix("recorded/").unwrap_or("raft/leader-crash");
+                let page = pages.entry(name.to_owned()).or_insert_with(|| recorded_page(name));
+                respond(&stream, Some(("text/html", page)));
             }
             (_, path) if path.strip_prefix(STALLED) == Some("pessimist.wasm.gz") => {
                 respond_halfway(&stream, &std::fs::read(folders[0].join("pessimist.wasm.gz")).unwrap());

@@ -1,5 +1,5 @@
 // Runs all checks of the live page and the book, and reports the result to the test in `tests/page.rs`.
-/* global frame, inside, until, openPage, checkStart, visit, checkState, giveLecture, writeProtocols, checkPlayer, LAPTOP, PHONE */
+/* global frame, inside, until, openPage, checkStart, visit, checkState, giveLecture, writeProtocols, checkPlayer, checkPicture, LAPTOP, PHONE */
 'use strict';
 
 /** Checks that a lesson of the book plays its run. */
@@ -34,7 +34,7 @@ async function digests() {
 /** The parts by the name of their result. `drive.html#state,lecture` runs only some. */
 const PARTS = {
   start: checkStart, laptop: () => visit(LAPTOP), phone: () => visit(PHONE), state: checkState, lecture: giveLecture, written: writeProtocols,
-  lesson: readLesson, recorded: watchRecorded, digests, player: checkPlayer,
+  lesson: readLesson, recorded: watchRecorded, digests, player: checkPlayer, picture: checkPicture,
 };
 
 (async () => {

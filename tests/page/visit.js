@@ -1,6 +1,6 @@
 // Plays, answers, steps back, injects faults and edits a scenario, like a visitor.
 /* exported visit, edit */
-/* global frame, inside, all, button, visible, player, film, until, expectTrue, expectEqual, openPage, pressKey, chooseNode, hurry */
+/* global frame, inside, all, button, visible, player, film, until, expectTrue, expectEqual, expectMomentInDiagram, openPage, pressKey, chooseNode, hurry */
 'use strict';
 
 /** Replaces the scenario in the editor, and runs it. @param {string} text */
@@ -57,9 +57,8 @@ async function visit(size) {
   const { scrollWidth, clientWidth } = frame.contentDocument.documentElement;
   expectEqual('the width of the page', scrollWidth, clientWidth);
 
-  button('Diagram').click();
-  await until('the diagram', () => inside('.diagram')?.shadowRoot?.querySelector('svg .events'));
-  button('Watch').click();
+  await expectMomentInDiagram(player());
+  expectTrue('events in the diagram', inside('.diagram').shadowRoot.querySelector('svg .events'));
   await injectFaults();
 
   button('Original run').click();
