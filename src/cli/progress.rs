@@ -81,6 +81,13 @@ impl Progress {
         }
     }
 
+    /// Erases the line, but writes nothing if it was never drawn.
+    pub fn clear_if_drawn(&self) {
+        if self.shown.as_ref().is_some_and(|shown| shown.lock().is_ok_and(|shown| shown.1.is_some())) {
+            self.clear();
+        }
+    }
+
     fn draw(&self, new_message: Option<String>) {
         let Some(Ok(mut shown)) = self.shown.as_ref().map(Mutex::lock) else { return };
         let (message, drawn) = &mut *shown;

@@ -6,6 +6,7 @@ use crate::look_aside::LookAside;
 use crate::mutant::Mutant;
 use crate::siblings::Cart;
 use crate::task_pool::TaskPool;
+use pessimist_node::internal::LeaseEnd;
 use pessimist_node::{
     Badge, Cluster, Ctx, Effect, Fact, Kinds, Move, Node, NodeId, Operation, OperationId, SortedSet,
 };
@@ -131,6 +132,10 @@ impl<N: Patient> Node for WithTimeouts<N> {
 
     fn knows(&self, cluster: &Cluster) -> Vec<String> {
         self.node.knows(cluster)
+    }
+
+    fn lease(&self, cluster: &Cluster) -> Option<LeaseEnd> {
+        self.node.lease(cluster)
     }
 
     fn moves(&self, me: NodeId, cluster: &Cluster) -> Vec<Move> {

@@ -6,15 +6,15 @@ use pessimist_node::{Cluster, Datum, LocalSpan, LocalTime, NodeId};
 use std::fmt::Display;
 
 /// Maximum number of items to list from the start of a collection. Our choice, like the next two limits.
-const FIRST: usize = 4;
+const FIRST: usize = 5;
 
 /// Maximum number of items to list from the end of a collection.
 const LAST: usize = 3;
 
 /// Maximum number of characters in a list of items. The first item is listed even if it is longer.
-const WIDTH: usize = 24;
+const WIDTH: usize = 40;
 
-/// Lists the first items and counts the rest: `w=1 x=2 y=3 z=4, 9 more`.
+/// Lists the first items and counts the rest: `v=0 w=1 x=2 y=3 z=4, 9 more`.
 pub fn first_few<T: Display>(things: impl ExactSizeIterator<Item = T>) -> String {
     let count = things.len();
     let mut named: Vec<String> = things.take(FIRST).map(|thing| thing.to_string()).collect();
@@ -82,20 +82,16 @@ pub fn waits_for<T: Display>(mut operations: impl ExactSizeIterator<Item = T>) -
     }
 }
 
-/// Describes the operations that a client waits for and the values that it has seen. The values come first if it waits for nothing.
+/// Describes the operations that a client waits for and the values that it has seen.
 pub fn waits_and_has_seen<T: Display>(
     operations: impl ExactSizeIterator<Item = T>,
     seen: impl ExactSizeIterator<Item = String>,
 ) -> Vec<String> {
-    let is_idle = operations.len() == 0;
     let mut phrases = vec![waits_for(operations)];
     match seen.len() {
         0 => {}
         keys if keys > FIRST => phrases.push(format!("has seen {keys} keys")),
         _ => phrases.push(format!("has seen {}", first_few(seen))),
-    }
-    if is_idle {
-        phrases.reverse();
     }
     phrases
 }
@@ -120,10 +116,14 @@ mod tests {
     #[test]
     fn long_phrases_are_shortened() {
         let numbers: Vec<Datum> = (1..=12).map(Datum::Int).collect();
-        assert_eq!(first_few(numbers.iter()), "1 2 3 4, 8 more");
-        assert_eq!(first_few(["x=123456789", "y=123456789", "z=1"].iter()), "x=123456789 y=123456789, 1 more");
+        assert_eq!(first_few(numbers.iter()), "1 2 3 4 5, 7 more");
+        let long = "x=12345678901234567";
+        assert_eq!(first_few([long, long, "z=1"].iter()), format!("{long} {long}, 1 more"));
         assert_eq!(last_few(12, |first| numbers[first..].iter()), ".. 10 11 12");
-        assert_eq!(last_few(2, |first| ["a very long text that has no end", "b"][first..].iter()), ".. b");
+        assert_eq!(
+            last_few(2, |first| ["a very long text that goes on and has no end", "b"][first..].iter()),
+            ".. b"
+        );
         assert_eq!(side_by_side("x", numbers.iter()), "x: 1 | 2 .. 12 (12 values)");
         assert_eq!(side_by_side("x", [Datum::List(numbers.into())].iter()), "x=[.. 10 11 12]");
         assert_eq!(waits_for(["x=1", "x=2"].iter()), "waits for x=1, 1 more");

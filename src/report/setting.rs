@@ -48,13 +48,32 @@ pub fn in_words(scenario: &Scenario) -> String {
     text
 }
 
+/// Introduces the nodes and the network: `Nodes: n1..n5 (replica), c1 (client). Network: delay 1-5 ms, no loss.`
+pub fn introduction(scenario: &Scenario) -> String {
+    let plan = &scenario.plan;
+    if pessimist_scenario::internal::is_logged(scenario) {
+        return format!("Nodes: {}.", in_words(scenario));
+    }
+    let group = |group: &Group| match member_words(plan, group) {
+        names if names == group.name => names,
+        names => format!("{names} ({})", group.name),
+    };
+    let groups: Vec<String> = plan.cluster.groups().iter().filter(|it| !it.members.is_empty()).map(group).collect();
+    let network: Vec<String> = [link_words(plan, ", no loss")].into_iter().chain(odd_links(plan)).collect();
+    format!("Nodes: {}. Network: {}.", groups.join(", "), network.join("; "))
+}
+
 fn group_words(plan: &Plan, group: &Group) -> String {
+    let names = member_words(plan, group);
+    if group.name == "replica" { names } else { format!("{} {names}", group.name) }
+}
+
+fn member_words(plan: &Plan, group: &Group) -> String {
     let names: Vec<&str> = group.members.iter().map(|&id| plan.cluster.name(id)).collect();
-    let names = match names.as_slice() {
+    match names.as_slice() {
         [first, .., last] if names.len() > 2 && is_row(&names) => format!("{first}..{last}"),
         names => names.join(" "),
-    };
-    if group.name == "replica" { names } else { format!("{} {names}", group.name) }
+    }
 }
 
 /// Returns whether names are numbered consecutively: `n1`, `n2`, `n3`.

@@ -5,13 +5,15 @@
 //! about the run comes from a [`Session`](pessimist_scenario::Session): nothing here simulates anything.
 //!
 //! The time to draw a frame does not depend on the length of the run, because a frame reads only the events around the cursor, and
-//! the overview is computed once.
+//! the overview is computed once. Work that does depend on it is a job on another thread, which shows its progress and stops at Esc.
 //!
 //! A part imports only parts above it:
 //!
 //! | part | content |
 //! |---|---|
-//! | `timeline`, `questions`, `search`, `branches` | the types and rules of each topic, which do not know the model |
+//! | `text`, `background` | lines that fit a width; jobs on other threads |
+//! | `timeline`, `picture`, `questions`, `search`, `branches` | the types and rules of each topic, which do not know the model |
+//! | `lesson` | the debugger's input for the run of a scenario |
 //! | `input` | keys and actions |
 //! | `model` | the state, and the data for the next frame |
 //! | `pace` | the speed of playing |
@@ -23,19 +25,24 @@
 
 #![allow(missing_docs, reason = "protocols and scenarios are not written against this crate")]
 
+mod background;
 mod branches;
 mod browser;
 mod input;
+mod lesson;
 mod model;
+mod opening;
 mod pace;
 mod pane;
 mod panes;
+mod picture;
 mod questions;
 mod released;
 mod search;
 mod sheet;
 mod show;
 mod terminal;
+mod text;
 mod theme;
 mod timeline;
 mod update;
@@ -55,43 +62,32 @@ pub use theme::Theme;
 /// Names for the other layers. They can change.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::background::Task;
+    pub use crate::branches::Running;
     pub use crate::browser::{Finder, Listing, Run};
+    pub use crate::lesson::{Lesson, Staged};
+    pub use crate::opening::{picture_of_lesson, rehearse_lesson, view_lesson};
     pub use crate::sheet::{Layout, SheetLine};
     pub use crate::terminal::{browse_course, view_sheet};
     pub use crate::theme::Role;
 }
 
-use crate::input::Action;
+use crate::lesson::Lesson;
 use crate::model::Model;
-use crate::model::mode::Mode;
-use crate::update::update;
-use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
+use crate::pane::Pane;
 use ratatui::buffer::Buffer;
-use ratatui::layout::Rect;
 use std::io;
 
 /// Opens the debugger on a run and returns when the user quits.
 ///
 /// Fails if there is no terminal; the error names the command that prints the run without one.
 pub fn view(show: Show<'_>) -> io::Result<()> {
-    require(&show)?;
-    terminal::run(Model::new(show))
+    opening::open(show, Lesson::default(), Pane::Event)
 }
 
-/// Like [`view`], for a user who opens the scenario for the first time: shows the cluster as a large ring and opens just before
-/// the first fault, unless [`Show::start`] names another event.
+/// Like [`view`], but opens with the picture of the cluster after its boot, unless [`Show::start`] names another event.
 pub fn view_first(show: Show<'_>) -> io::Result<()> {
-    require(&show)?;
-    terminal::run(model::first_visit(show))
-}
-
-/// Fails if there is no terminal, or if the run has no events.
-fn require(show: &Show<'_>) -> io::Result<()> {
-    terminal::require(&format!("to see the run without one: {}", show.command_run))?;
-    if show.session.trace().is_empty() {
-        return Err(io::Error::new(io::ErrorKind::InvalidInput, "this run has no events: there is nothing to show"));
-    }
-    Ok(())
+    opening::open(show, Lesson::default(), Pane::Picture)
 }
 
 /// Lets the user choose a scenario; returns `None` if they quit without choosing one.
@@ -107,49 +103,11 @@ pub fn browse_from(entries: Vec<Entry>, ascii: bool, theme: Theme, place: &mut P
     Ok(terminal::browse(browser, place)?.map(|run| entries[run.entry].name.clone()))
 }
 
-/// Sends keys to the debugger without a terminal, on a screen of `size` (columns, lines). A search runs to its end before the next
+/// Sends keys to the debugger without a terminal, on a screen of `size` (columns, lines). Long work runs to its end before the next
 /// key is sent. Calls `look` with the frame after each key.
 ///
 /// In `keys`, a line feed is Enter, an escape character is Esc and a tab is Tab; `→ ← ↑ ↓` are the arrow keys, `⇞ ⇟` are page up and
-/// page down, and every other character is typed as it is.
+/// page down, `⌫` is Backspace, and every other character is typed as it is.
 pub fn rehearse(show: Show<'_>, size: (u16, u16), keys: &str, look: &mut dyn FnMut(&Buffer)) {
-    let mut model = Model::new(show);
-    update(&mut model, Action::Resize(size.0, size.1));
-    let mut buffer = Buffer::empty(Rect::new(0, 0, size.0, size.1));
-    for key in keys.chars() {
-        press(&mut model, rehearsed(key));
-        draw(&model, &mut buffer, look);
-        while matches!(model.mode, Mode::Search(_) | Mode::Until(_)) {
-            update(&mut model, Action::Tick);
-            draw(&model, &mut buffer, look);
-        }
-    }
-}
-
-fn press(model: &mut Model<'_>, code: KeyCode) {
-    if let Some(action) = input::action(model.mode.context(), KeyEvent::new(code, KeyModifiers::NONE)) {
-        update(model, action);
-    }
-}
-
-fn draw(model: &Model<'_>, buffer: &mut Buffer, look: &mut dyn FnMut(&Buffer)) {
-    buffer.reset();
-    view::draw(model, buffer);
-    look(buffer);
-}
-
-/// Returns the key that a character passed to [`rehearse`] stands for.
-fn rehearsed(letter: char) -> KeyCode {
-    match letter {
-        '\n' => KeyCode::Enter,
-        '\u{1b}' => KeyCode::Esc,
-        '\t' => KeyCode::Tab,
-        '→' => KeyCode::Right,
-        '←' => KeyCode::Left,
-        '↑' => KeyCode::Up,
-        '↓' => KeyCode::Down,
-        '⇞' => KeyCode::PageUp,
-        '⇟' => KeyCode::PageDown,
-        letter => KeyCode::Char(letter),
-    }
+    opening::rehearse(Model::new(show), size, keys, look);
 }

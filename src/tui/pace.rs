@@ -1,6 +1,6 @@
 //! The pace of playing: fast through quiet parts of the run, with a pause at each turning point.
 //!
-//! A run is played event by event. With the ring on the screen it is played by time instead, so that messages are visible between
+//! A run is played event by event. With the picture on the screen it is played by time instead, so that messages are visible between
 //! events: time passes evenly while messages travel, and quickly while there are none.
 
 use crate::model::{Model, SPEEDS, USUAL};
@@ -19,7 +19,7 @@ const NEAR: u32 = 12;
 
 /// Returns whether the run is played by time rather than event by event.
 pub fn is_film(model: &Model) -> bool {
-    let is_shown = model.pane == Pane::Ring && model.inspector != Inspector::Away;
+    let is_shown = model.pane == Pane::Picture && model.inspector != Inspector::Away;
     is_shown && model.zoom.grain == Grain::Every && model.knows_time()
 }
 

@@ -14,8 +14,8 @@ pub enum Pane {
     /// The event at the cursor and the selected node.
     #[default]
     Event,
-    /// The nodes in a ring, with the messages between them.
-    Ring,
+    /// The nodes with what they know, and the messages between them.
+    Picture,
     Cluster,
     /// The knowledge of each node, in its own words.
     Knowledge,
@@ -38,7 +38,7 @@ impl Pane {
     /// All panes, in the order in which a key switches through them.
     pub const ALL: [Pane; 15] = [
         Pane::Event,
-        Pane::Ring,
+        Pane::Picture,
         Pane::Cluster,
         Pane::Knowledge,
         Pane::Log,
@@ -63,7 +63,7 @@ impl Pane {
     pub fn title(self) -> &'static str {
         match self {
             Pane::Event => "EVENT",
-            Pane::Ring => "RING",
+            Pane::Picture => "PICTURE",
             Pane::Cluster => "CLUSTER",
             Pane::Knowledge => "WHAT EACH NODE KNOWS",
             Pane::Log => "LOGS",
@@ -88,7 +88,14 @@ pub enum Tone {
     Bold,
     Faint,
     Good,
+    Doubtful,
     Bad,
+    /// A message in flight, or a timer that runs.
+    Moving,
+    /// The selected one of several.
+    Marked,
+    /// A log entry of this term. Neighbouring terms have different colours.
+    Term(u64),
 }
 
 pub type Said = (String, Tone);

@@ -24,6 +24,12 @@ use std::time::{Duration, Instant};
 /// Interval at which a watched file is checked for changes: our choice.
 const LOOK_EVERY: Duration = Duration::from_millis(500);
 
+/// Interval at which the progress of jobs is drawn, and their results are collected: our choice.
+const POLL_EVERY: Duration = Duration::from_millis(40);
+
+/// Time for which a search goes on between two frames: our choice.
+const SEARCH_FOR: Duration = Duration::from_millis(30);
+
 /// Fails if the input or the output is not a terminal; the error contains `hint`, which suggests an alternative.
 pub fn require(hint: &str) -> io::Result<()> {
     match io::stdin().is_terminal() && io::stdout().is_terminal() {
@@ -83,6 +89,10 @@ trait Program {
     fn draw(&self, buffer: &mut ratatui::buffer::Buffer);
     /// Returns the interval between ticks; `None` if nothing needs them: no playing, no search and no watched file.
     fn tick(&self) -> Option<Duration>;
+    /// Returns whether work goes on in the background.
+    fn has_jobs(&self) -> bool {
+        false
+    }
     fn is_done(&self) -> bool;
     /// Returns the requests to the terminal and clears them.
     fn take_outbox(&mut self) -> Vec<Out>;
@@ -128,9 +138,7 @@ fn show(program: &mut dyn Program) -> io::Result<()> {
     let mut last_tick = Instant::now();
     while !program.is_done() {
         guard.0.draw(|frame| program.draw(frame.buffer_mut()))?;
-        if !await_input(program, &mut last_tick)? {
-            program.act(Action::Tick);
-        }
+        await_input(program, &mut last_tick)?;
         for out in program.take_outbox() {
             let result = carry_out(&mut guard, &out);
             program.on_result(result);
@@ -143,18 +151,26 @@ fn show(program: &mut dyn Program) -> io::Result<()> {
     Ok(())
 }
 
-/// Waits for input; returns false if it is time for a tick instead.
-fn await_input(program: &mut dyn Program, last_tick: &mut Instant) -> io::Result<bool> {
-    if let Some(every) = program.tick() {
-        if !event::poll(every.saturating_sub(last_tick.elapsed()))? {
-            *last_tick = Instant::now();
-            return Ok(false);
+/// Waits for input, for the next tick, or until it is time to look at the jobs. Then applies the action.
+fn await_input(program: &mut dyn Program, last_tick: &mut Instant) -> io::Result<()> {
+    let until_tick = program.tick().map(|every| every.saturating_sub(last_tick.elapsed()));
+    let patience = until_tick.into_iter().chain(program.has_jobs().then_some(POLL_EVERY)).min();
+    if patience.map_or(Ok(true), event::poll)? {
+        take(program, &event::read()?);
+    } else if patience == until_tick {
+        *last_tick = Instant::now();
+        program.act(Action::Tick);
+        while program.tick() == Some(Duration::ZERO) && last_tick.elapsed() < SEARCH_FOR {
+            program.act(Action::Tick);
         }
-    } else {
+    }
+    if until_tick.is_none() {
         *last_tick = Instant::now();
     }
-    take(program, &event::read()?);
-    Ok(true)
+    if program.has_jobs() {
+        program.act(Action::Poll);
+    }
+    Ok(())
 }
 
 fn carry_out(guard: &mut Guard, out: &Out) -> io::Result<()> {
@@ -248,6 +264,10 @@ impl Program for Model<'_> {
             _ if self.playing => Some(Duration::from_millis(u64::from(1000 / pace::ticks(self)))),
             _ => self.show.futures.as_ref().filter(|futures| futures.watches()).map(|_| LOOK_EVERY),
         }
+    }
+
+    fn has_jobs(&self) -> bool {
+        !self.jobs.is_empty()
     }
 
     fn is_done(&self) -> bool {

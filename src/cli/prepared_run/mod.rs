@@ -24,6 +24,9 @@ use std::cell::OnceCell;
 use std::io::Write;
 use std::path::Path;
 
+/// Time after which a run shows its progress: our choice.
+const UNNOTICED_SECONDS: f64 = 0.5;
+
 /// A scenario that is ready to be run, and how the user named it.
 pub struct PreparedRun {
     pub scenario: Scenario,
@@ -157,6 +160,12 @@ impl PreparedRun {
         }
     }
 
+    /// Returns the runner, unless this is a log or a trace that this release does not reproduce.
+    #[cfg(feature = "tui")]
+    pub fn runner(&self) -> Option<&dyn pessimist_scenario::Runner> {
+        self.runner.runner()
+    }
+
     /// Returns the recorded trace, if this run comes from one.
     pub fn record(&self) -> Option<&RecordedTrace> {
         match &self.runner {
@@ -192,19 +201,28 @@ impl PreparedRun {
 
     pub fn open(&self, lines: Lines) -> Result<RecordedRun, CliError> {
         let mut reached = (0, SimTime::ZERO);
-        let bar = self.runner.runner().filter(|runner| runner.starts_processes()).map(|_| Progress::open_ended());
+        let bar = Progress::open_ended();
+        // Lines of the run may go to the same terminal.
+        let is_quiet = matches!(lines, Lines::None | Lines::Digest(_));
+        let is_slow = self.runner.runner().is_some_and(|runner| runner.starts_processes());
         let mut progress = |events: u32, time: SimTime| {
             reached = (events, time);
-            bar.iter().for_each(|bar| bar.set_message(format!("{} events, at {time} s", grouped(events.into()))));
+            if is_slow || is_quiet && bar.seconds() >= UNNOTICED_SECONDS {
+                bar.set_message(format!("{} events, at {time} s", grouped(events.into())));
+            }
             !interrupted()
         };
         let runner = match &self.runner {
             Source::Runner(runner) => runner,
             Source::Log(log) => return log.open(lines),
-            Source::Trace(record) => return interruptible(|| record.open(&self.scenario, lines, &mut progress)),
+            Source::Trace(record) => {
+                let opened = interruptible(|| record.open(&self.scenario, lines, &mut progress));
+                bar.clear_if_drawn();
+                return opened;
+            }
         };
         let opened = interruptible(|| runner.open_to_panic(self.scenario.plan.seed, lines, &mut progress));
-        bar.iter().for_each(Progress::clear);
+        bar.clear_if_drawn();
         let opened = opened.map_err(|failure| match failure {
             Failure::Interrupted => {
                 let (events, until) = (grouped(reached.0.into()), self.scenario.plan.until);

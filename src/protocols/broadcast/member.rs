@@ -64,11 +64,9 @@ impl<B: Broadcast> Node for Member<B> {
     fn knows(&self, cluster: &Cluster) -> Vec<String> {
         let delivered = match self.delivered.len() {
             0 => "delivered nothing".to_owned(),
-            count => words::last_few(count, |first| self.delivered.iter_from(first)),
+            count => format!("delivered {}", words::last_few(count, |first| self.delivered.iter_from(first))),
         };
-        let mut phrases = self.broadcast.knows(cluster);
-        phrases.extend([delivered, format!("messages delivered: {}", self.delivered.len())]);
-        phrases
+        [vec![delivered], self.broadcast.knows(cluster)].concat()
     }
 }
 

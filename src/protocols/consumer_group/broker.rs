@@ -185,7 +185,7 @@ impl Broker {
             .logs
             .partitions
             .iter()
-            .map(|(name, log)| format!("{name}: {}/{}", self.logs.committed(name), log.end()));
+            .map(|(name, log)| format!("{name}: {} of {} committed", self.logs.committed(name), log.end()));
         vec![
             if self.logs.partitions.is_empty() { "no records".to_owned() } else { words::first_few(partitions) },
             format!("generation {}: {}", self.logs.generation, words::names(cluster, self.members.iter())),

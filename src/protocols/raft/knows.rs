@@ -15,8 +15,8 @@ const LAST: Index = 6;
 const NAMED: usize = 2;
 
 impl Replica {
-    /// Describes a candidate's votes, the log, the progress of a leader's followers, the own vote, and the state
-    /// machine.
+    /// Describes a candidate's votes, the last commands, the progress of a leader's followers, the own vote, and the state machine.
+    /// A picture shows the terms of the log and its commit index itself, so these come last.
     pub(super) fn knows(&self, cluster: &Cluster) -> Vec<String> {
         let (last_index, commit_index) = (self.persistent.last_index(), self.volatile.commit_index);
         let voters = match &self.members.0 {
@@ -30,24 +30,28 @@ impl Replica {
             Role::Follower(_) | Role::Leader(_) => {}
         }
         phrases.extend(self.members.0.as_ref().map(|members| members.configuration.in_short(cluster)));
-        if last_index > 0 {
-            phrases.extend([self.end_of_log(), format!("{commit_index} of {last_index} entries committed")]);
+        phrases.extend(self.last_commands());
+        if let Role::Leader(leader) = &self.role {
+            phrases.extend(leader.reads());
+        }
+        if !matches!(self.role, Role::Candidate(_)) {
+            let vote = self.persistent.voted_for.map(|candidate| format!("voted for {}", cluster.name(candidate)));
+            phrases.push(vote.unwrap_or_else(|| "has not voted".to_owned()));
         }
         if let Role::Leader(leader) = &self.role {
-            phrases.extend(leader.knows(cluster, last_index));
+            phrases.extend(leader.followers_behind(cluster, last_index));
         }
-        phrases.extend(self.persistent.voted_for.map(|candidate| format!("voted for {}", cluster.name(candidate))));
-        phrases.push(match last_index {
-            0 => "empty log".to_owned(),
-            _ => format!("state machine {}", self.volatile.machine.values().in_short()),
-        });
+        if last_index > 0 {
+            phrases.push(format!("state machine {}", self.volatile.machine.values().in_short()));
+            phrases.push(format!("{commit_index} of {last_index} entries committed"));
+        }
         phrases.truncate(5);
         phrases
     }
 
     /// Describes the last commands of the log. Commands that this server does not know to be committed are
     /// "uncommitted".
-    fn end_of_log(&self) -> String {
+    fn last_commands(&self) -> Option<String> {
         let snapshot_index = self.persistent.snapshot_index();
         let first = self.persistent.last_index().saturating_sub(LAST).max(snapshot_index) + 1;
         let entries = self.persistent.log.iter_from((first - snapshot_index - 1) as usize);
@@ -59,15 +63,14 @@ impl Replica {
             .iter()
             .partition(|(index, _)| *index <= self.volatile.commit_index);
         let [committed, others] = [committed, others].map(|commands| spaced(commands.iter().map(|(_, op)| op)));
-        match (committed.as_str(), others.as_str()) {
-            ("", "") if entries.is_empty() => format!("snapshot of {snapshot_index} entries"),
+        Some(match (committed.as_str(), others.as_str()) {
+            ("", "") if entries.is_empty() && snapshot_index > 0 => format!("snapshot of {snapshot_index} entries"),
             // A leader begins its term with an entry that holds no command.
-            ("", "") if entries.len() == 1 => "no writes yet".to_owned(),
-            ("", "") => format!("log terms: {before}{}", spaced(entries.iter().map(|(_, entry)| entry.term))),
+            ("", "") => return None,
             (_, "") => format!("log {before}{committed}"),
             ("", _) => format!("uncommitted {others}"),
             _ => format!("{committed}, uncommitted {others}"),
-        }
+        })
     }
 }
 
@@ -93,19 +96,18 @@ impl Votes {
 }
 
 impl Leader {
-    /// Describes the waiting reads, and the followers that have not confirmed the whole log.
-    fn knows(&self, cluster: &Cluster, last_index: Index) -> Vec<String> {
-        let mut phrases = Vec::new();
-        if !self.reads.is_empty() {
-            let keys = self.reads.iter().map(|read| &read.key);
-            phrases.push(format!("reads that wait for a majority: {}", words::first_few(keys)));
-        }
+    fn reads(&self) -> Option<String> {
+        let keys = self.reads.iter().map(|read| &read.key);
+        (!self.reads.is_empty()).then(|| format!("reads that wait for a majority: {}", words::first_few(keys)))
+    }
+
+    /// Describes the followers that have not confirmed the whole log.
+    fn followers_behind(&self, cluster: &Cluster, last_index: Index) -> Vec<String> {
         let behind = self.progress.iter().filter(|(_, progress)| progress.match_index < last_index);
-        phrases.extend(behind.take(3).map(|(follower, progress)| {
-            let (name, confirmed) = (cluster.name(*follower), progress.match_index);
-            format!("{name} has confirmed {confirmed} of {last_index} entries")
-        }));
-        phrases
+        let describe = |follower: NodeId, confirmed: Index| {
+            format!("{} has confirmed {confirmed} of {last_index} entries", cluster.name(follower))
+        };
+        behind.take(2).map(|(follower, progress)| describe(*follower, progress.match_index)).collect()
     }
 }
 

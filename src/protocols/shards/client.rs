@@ -1,10 +1,11 @@
 //! A client: keeps a map that may be old, and asks the server that it names.
 
 use super::config::{Config, Name, map_service};
+use super::map::shares;
 use super::{Ctx, Msg, Place, Timer};
 use crate::requests::Requests;
 use crate::store::Store;
-use pessimist_node::{Fact, Operation, OperationId, SortedMap, SortedSet, node_value};
+use pessimist_node::{Cluster, Fact, Operation, OperationId, SortedMap, SortedSet, node_value};
 use std::sync::Arc;
 
 node_value! {
@@ -91,7 +92,11 @@ impl Client {
         });
     }
 
-    pub fn knows(&self) -> Vec<String> {
-        self.requests.knows()
+    pub fn knows(&self, cluster: &Cluster) -> Vec<String> {
+        let map = match self.places.values().map(|place| place.version).max() {
+            Some(version) => format!("believes map {version}: {}", shares(self.places.values(), cluster)),
+            None => "has no map".to_owned(),
+        };
+        [self.requests.knows(), vec![map]].concat()
     }
 }

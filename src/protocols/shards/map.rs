@@ -4,7 +4,6 @@ use super::config::{Config, Keys, Name};
 use super::storage::{Kept, Plan, Transfer, Write};
 use super::{Ctx, Msg, Place, SERVERS, Timer};
 use crate::requests::Requests;
-use crate::words;
 use pessimist_node::{
     Badge, Cluster, Datum, Fact, Key, LocalSpan, Move, NodeId, Op, Operation, OperationId, SortedMap, node_value,
 };
@@ -182,9 +181,7 @@ impl MapService {
     }
 
     pub fn knows(&self, cluster: &Cluster) -> Vec<String> {
-        let count = |server: &NodeId| self.plan.places.values().filter(|place| place.server == *server).count();
-        let servers = self.plan.members.iter().map(|server| format!("{}: {}", cluster.name(*server), count(server)));
-        let mut phrases = vec![format!("shards: {}", words::first_few(servers))];
+        let mut phrases = vec![format!("shards: {}", shares(self.plan.places.values(), cluster))];
         if !self.plan.open.is_empty() {
             phrases.push(format!("moves that are not finished: {}", self.plan.open.len()));
         }
@@ -235,4 +232,13 @@ fn server(cluster: &Cluster, name: &Datum) -> Result<NodeId, String> {
     let found = text(name).and_then(|name| cluster.find(&name));
     let is_server = |node: &NodeId| cluster.group(SERVERS).contains(node);
     found.filter(is_server).ok_or_else(|| format!("{name} is not a server"))
+}
+
+/// Counts the shards of each server: `12 on s1, 11 on s2`.
+pub fn shares<'a>(places: impl Iterator<Item = &'a Place>, cluster: &Cluster) -> String {
+    let mut counts: SortedMap<NodeId, usize> = SortedMap::new();
+    places.for_each(|place| *counts.entry(place.server).or_default() += 1);
+    let shares: Vec<String> =
+        counts.iter().map(|(server, count)| format!("{count} on {}", cluster.name(*server))).collect();
+    shares.join(", ")
 }

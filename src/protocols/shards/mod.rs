@@ -208,7 +208,7 @@ impl Node for Shards {
         match self {
             Shards::Map(map) => map.knows(cluster),
             Shards::Server(server) => server.knows(cluster),
-            Shards::Client(client) => client.knows(),
+            Shards::Client(client) => client.knows(cluster),
         }
     }
 

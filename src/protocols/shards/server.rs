@@ -8,6 +8,9 @@ use crate::words;
 use pessimist_node::{Cluster, Fact, Key, LocalSpan, NodeId, SortedMap, node_value};
 use std::sync::Arc;
 
+/// Maximum number of keys whose values people see next to a server. Of more keys they see the number.
+const NAMED_KEYS: usize = 3;
+
 node_value! {
     pub struct Server {
         #[serde(skip)]
@@ -252,6 +255,24 @@ impl Server {
     // For people, and for planted bugs.
 
     /// Describes the keys that this server answers for, and those that are leaving.
+    /// Describes the shards of this server: their ranges of keys, or their number if they are hashes.
+    fn shards_in_words(&self) -> String {
+        let own = self.entries.iter().filter(|(_, entry)| matches!(entry, Entry::Here { .. }));
+        let own: Vec<&Name> = own.map(|(name, _)| name).collect();
+        let Keys::Ranges(bounds) = &self.config.keys else {
+            return format!("owns {} of the shards", own.len());
+        };
+        let range = |first: &&Name| {
+            let starts = bounds.iter().map(String::as_str).chain(self.entries.keys().map(|name| &**name));
+            format!("{first}..{}", starts.filter(|start| **start > ***first).min().unwrap_or_default())
+        };
+        if own.is_empty() {
+            "owns no keys".to_owned()
+        } else {
+            format!("owns keys {}", words::first_few(own.iter().map(range)))
+        }
+    }
+
     pub fn knows(&self, cluster: &Cluster) -> Vec<String> {
         let here = self.entries.values().filter_map(|entry| match entry {
             Entry::Here { shard, .. } => Some(shard),
@@ -260,8 +281,14 @@ impl Server {
         let keys: Vec<(&Key, &Shard)> =
             here.flat_map(|shard| shard.values.keys().map(move |key| (key, shard))).collect();
         let value = |(key, shard): &(&Key, &Shard)| format!("{key}={}", words::value(&shard.values.get(key)));
-        let mut phrases = vec![words::held(keys.iter().map(value))];
+        let content = if keys.len() > NAMED_KEYS {
+            format!("{} keys", keys.len())
+        } else {
+            words::held(keys.iter().map(value))
+        };
+        let mut phrases = vec![content];
         phrases.extend(self.memory.as_ref().map(Memory::knows));
+        phrases.push(self.shards_in_words());
         let leaving = self.entries.values().find_map(|entry| match entry {
             Entry::Leaving { to, .. } => Some(format!("sends a shard to {}", cluster.name(to.server))),
             _ => None,

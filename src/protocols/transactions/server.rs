@@ -364,7 +364,10 @@ impl Server {
     pub fn knows(&self) -> Vec<String> {
         let values = self.storage.values().map(|(key, value)| format!("{key}={}", words::value(value)));
         let mut phrases = vec![words::held(values)];
-        if !self.storage.promised.is_empty() {
+        let waits = self.waiting.iter().filter_map(|waiting| Some((waiting.txn, *self.blockers(waiting).first()?)));
+        phrases.extend(waits.take(2).map(|(txn, other)| format!("{} waits for {}", name(txn), name(other))));
+        // A picture shows the oldest transaction in doubt itself.
+        if self.storage.promised.len() > 1 {
             phrases
                 .push(format!("in doubt: {}", words::first_few(self.storage.promised.keys().map(|txn| name(*txn)))));
         }

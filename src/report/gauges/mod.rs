@@ -26,12 +26,12 @@ pub use logs::{LogEnd, LogEntry};
 
 use facts::FactIndex;
 use inboxes::Inboxes;
-use pessimist_explain::internal::History;
+use pessimist_explain::internal::{History, Transition};
 use pessimist_kernel::CLIENTS;
-use pessimist_node::{EventId, NodeId, SimSpan, SimTime};
+use pessimist_node::{EventId, Fault, NodeId, SimSpan, SimTime};
 use pessimist_scenario::internal::{Shown, shown};
 use pessimist_scenario::{Scenario, Session};
-use pessimist_trace::{EventKind, Trace};
+use pessimist_trace::Trace;
 use serde::Serialize;
 use states::StateReader;
 use values::ValueIndex;
@@ -120,7 +120,8 @@ impl Gauge {
     }
 }
 
-/// Maximum number of nodes of which all clocks are shown if one of them is wrong. A larger cluster shows only the wrong ones.
+/// Maximum number of nodes of which all clocks are shown if one of them is wrong. A larger cluster shows only the wrong ones,
+/// and so does a cluster with logs.
 const MOST_WITH_CLOCKS: usize = 4;
 
 /// Minimum error of a clock that counts as wrong, in nanoseconds.
@@ -133,8 +134,8 @@ pub struct Gauges {
     values: ValueIndex,
     states: StateReader,
     inboxes: Inboxes,
-    /// Whether the clock of each node is shown.
-    clocks: Vec<bool>,
+    /// For each node, the first event from which on it shows its clock.
+    clocks: Vec<Option<EventId>>,
 }
 
 impl Gauges {
@@ -143,11 +144,12 @@ impl Gauges {
         let shown = scenario.map_or(&[][..], shown).to_vec();
         let states = StateReader::new(session, &shown);
         let trace = session.trace();
+        let facts = FactIndex::from_trace(trace);
         Gauges {
-            facts: FactIndex::from_trace(trace),
             values: ValueIndex::from_trace(trace, &shown),
             inboxes: Inboxes::new(trace, scenario.map(|scenario| &scenario.plan)),
-            clocks: shown_clocks(session, &shown),
+            clocks: shown_clocks(session, &shown, facts.has_logs()),
+            facts,
             states,
             shown,
         }
@@ -160,7 +162,8 @@ impl Gauges {
         gauges.extend(logs::read(trace, history, self.facts.has_commits(), at, node));
         if history.status(node, at).is_up {
             gauges.extend(self.values.read(trace, history, at, node));
-            gauges.extend(self.clocks[node.index()].then(|| Gauge::new(Kind::Clock, "", "clock".to_owned())));
+            let has_clock = self.clocks[node.index()].is_some_and(|from| from <= at);
+            gauges.extend(has_clock.then(|| Gauge::new(Kind::Clock, "", "clock".to_owned())));
             gauges.extend(self.inboxes.read(session, history, at, node));
             self.states.read(session, at, node, &mut gauges);
         }
@@ -183,9 +186,9 @@ impl Gauges {
         self.facts.has_stamps()
     }
 
-    /// Returns whether a node shows its clock while it is up.
+    /// Returns whether a node ever shows its clock.
     pub fn has_clock(&self, node: NodeId) -> bool {
-        self.clocks[node.index()]
+        self.clocks[node.index()].is_some()
     }
 
     /// Describes each value that the scenario asks for and that no node has. `has` says whether a node ever had a gauge of a kind and name.
@@ -203,25 +206,22 @@ impl Gauges {
     }
 }
 
-/// Returns for each node whether its clock is shown. This holds for the whole run, so that a clock is on the picture before it jumps.
-fn shown_clocks(session: &dyn Session, shown: &[Shown]) -> Vec<bool> {
+/// Returns for each node the event from which on it shows its clock. If there is room, all clocks are there before one goes wrong.
+fn shown_clocks(session: &dyn Session, shown: &[Shown], has_logs: bool) -> Vec<Option<EventId>> {
     let trace = session.trace();
     let nodes = trace.cluster().len();
     if !session.knows_time() || session.has_logged_times() {
-        return vec![false; nodes];
+        return vec![None; nodes];
     }
-    let is_off = |id: EventId| {
-        let record = trace.record(id);
-        record.kind() != EventKind::Fault && record.local().0.abs_diff(record.time().0 as i64) >= WRONG_CLOCK
+    let goes_wrong = |id: &EventId| match trace.fault(*id) {
+        Some(record) => matches!(record.fault, Fault::Clock(..)),
+        None => trace.record(*id).local().0.abs_diff(trace.record(*id).time().0 as i64) >= WRONG_CLOCK,
     };
-    let mut wrong: Vec<bool> = trace.cluster().ids().map(|node| trace.events_of(node).any(is_off)).collect();
-    for record in trace.faults() {
-        if let pessimist_node::Fault::Clock(node, _) = record.fault {
-            wrong[node.index()] = true;
-        }
-    }
+    let wrong: Vec<Option<EventId>> =
+        trace.cluster().ids().map(|node| trace.events_of(node).find(goes_wrong)).collect();
     let is_asked_for = shown.iter().any(|shown| matches!(shown, Shown::Clocks));
-    if is_asked_for || nodes <= MOST_WITH_CLOCKS && wrong.contains(&true) { vec![true; nodes] } else { wrong }
+    let has_room = nodes <= MOST_WITH_CLOCKS && !has_logs;
+    if is_asked_for || has_room && wrong.iter().any(Option::is_some) { vec![Some(EventId(0)); nodes] } else { wrong }
 }
 
 pub fn is_client(trace: &Trace, node: NodeId) -> bool {
@@ -232,6 +232,6 @@ pub fn is_client(trace: &Trace, node: NodeId) -> bool {
 fn last_boot(history: &History, node: NodeId, at: EventId) -> EventId {
     let changes = history.status_changes(node);
     let so_far = &changes[..changes.partition_point(|change| change.event <= at)];
-    let boot = so_far.iter().rfind(|change| change.transition == pessimist_explain::internal::Transition::Boot);
+    let boot = so_far.iter().rfind(|change| change.transition == Transition::Boot);
     boot.map_or(EventId(0), |change| change.event)
 }

@@ -8,7 +8,7 @@ use pessimist_scenario::internal::{Countdown, Inside, Shown};
 use pessimist_trace::Tree;
 use pessimist_trace::internal::spaced;
 
-/// The name of a field that is shown as a queue, except at clients, even if the scenario does not ask for it.
+/// The name of a list that is shown as a queue, except at clients, even if the scenario does not ask for it.
 const QUEUE: &str = "queue";
 
 /// A timer is shown if its name has one of these words, because a node then concludes that another one has failed.
@@ -21,6 +21,9 @@ const LONG_RUN: (usize, usize) = (6, 20_000);
 
 /// Maximum number of fields that a node without phrases shows.
 const MOST_FIELDS: usize = 6;
+
+/// Maximum number of the protocol's phrases next to a log, which says much itself.
+const BESIDE_LOG: usize = 2;
 
 pub struct StateReader {
     /// The fields that the scenario asks for.
@@ -48,7 +51,7 @@ impl StateReader {
         let mut wordless = Vec::new();
         for node in cluster.ids() {
             let Some(boot) = session.trace().events_of(node).next() else { continue };
-            let has_queue = session.state(boot, node).is_some_and(|state| find(&state, QUEUE).is_some());
+            let has_queue = session.state(boot, node).is_some_and(|state| is_list(find(&state, QUEUE)));
             nodes[node.index()].has_queue = has_queue && !is_client(session.trace(), node);
             wordless.extend(session.inside(boot, node).filter(|inside| inside.phrases.is_empty()).map(|_| node));
         }
@@ -66,11 +69,12 @@ impl StateReader {
         let habits = &self.nodes[node.index()];
         let needs_state = habits.has_queue || !self.named.is_empty() || inside.phrases.is_empty();
         let state = needs_state.then(|| session.state(at, node)).flatten();
-        // These gauges take the place of the node's first phrase, and so do the requests of a client.
-        let is_said = is_client(session.trace(), node)
-            || habits.has_queue
-            || gauges.iter().any(|gauge| matches!(gauge.kind, Kind::Value | Kind::Text));
-        let mut phrases = inside.phrases.get(usize::from(is_said)..).unwrap_or_default().to_vec();
+        // These gauges take the place of the first of the protocol's phrases.
+        let has = |kinds: &[Kind]| gauges.iter().any(|gauge| kinds.contains(&gauge.kind));
+        let is_said =
+            !inside.phrases.is_empty() && (habits.has_queue || has(&[Kind::Request, Kind::Value, Kind::Text]));
+        let most = if has(&[Kind::Log]) && !inside.phrases.is_empty() { BESIDE_LOG } else { usize::MAX };
+        let mut phrases: Vec<String> = inside.phrases.iter().skip(usize::from(is_said)).take(most).cloned().collect();
         if let Some(state) = &state {
             let before = gauges.len();
             gauges.extend(self.named.iter().filter_map(|(name, kind)| field_gauge(state, name, *kind)));
@@ -151,6 +155,10 @@ fn lease_gauge(Countdown { name, from, until }: Countdown, own: SimSpan) -> Gaug
         return Gauge::new(Kind::Lease, "", format!("{name} is over"));
     }
     Gauge { detail: Some(Detail::Countdown { from, until, own }), ..Gauge::new(Kind::Lease, "", name) }
+}
+
+fn is_list(field: Option<&Tree>) -> bool {
+    matches!(field.map(Tree::content), Some(Tree::Sequence(_) | Tree::Log(_)))
 }
 
 /// Finds a field by its name. A field of the state itself hides those of its parts.

@@ -152,13 +152,15 @@ impl Moment<'_> {
         values.filter(|_| self.history.status(node, self.at).is_up)
     }
 
-    /// Returns the owners of a key. If none are declared, these are all nodes in the group of `node`: see [`Fact::Owners`].
+    /// Returns the owners of a key. If none are declared, these are the nodes in the group of `node` that have a value of it: the key may
+    /// belong to another shard.
     fn replicas(&self, key: &Key, node: NodeId) -> Vec<NodeId> {
         let Some(stores) = self.index.keys.get(key) else { return Vec::new() };
         if let Some(Fact::Owners { nodes, .. }) = self.last(&stores.owners).and_then(|event| self.trace.fact(event)) {
             return nodes.to_vec();
         }
-        self.trace.cluster().group_of(node).members.to_vec()
+        let has_value = |other: &NodeId| self.values(key, *other).is_some_and(|values| !values.is_empty());
+        self.trace.cluster().group_of(node).members.iter().copied().filter(has_value).collect()
     }
 }
 

@@ -5,8 +5,12 @@ use pessimist_trace::{Tree, cut, width};
 /// Maximum width of a value. Our choice.
 const WIDEST: usize = 40;
 
-/// The names of the fields that carry a timestamp, the most specific first.
-const STAMPS: [&str; 7] = ["stamp", "timestamp", "lamport", "vector", "clock", "written", "time"];
+/// The names of the fields that a message's label shows, the most important first: timestamps, then values.
+const LABELLED: [&str; 9] =
+    ["stamp", "timestamp", "lamport", "vector", "clock", "written", "time", "value", "amount"];
+
+/// Maximum width of that field's value.
+const WIDEST_LABEL: usize = 16;
 
 /// Lists the fields of a value. The fields of its parts are listed by their own names, and a part that is a variant by that variant.
 pub fn fields(value: &Tree) -> Vec<(&'static str, Tree)> {
@@ -61,10 +65,19 @@ fn whole(value: &Tree) -> String {
         Tree::Named("Int" | "Text" | "List" | "Number" | "Vector", content) => whole(content),
         Tree::Named(name, content) => match &**content {
             Tree::Struct(_, fields) if fields.is_empty() => (*name).to_owned(),
+            Tree::Sequence(parts) => format!("{name} {}", parts.iter().map(whole).collect::<Vec<_>>().join(" ")),
             content => format!("{name} {}", whole(content)),
         },
-        Tree::Word(_) | Tree::Text(_) | Tree::Log(_) | Tree::LeftOut(_) => value.to_string(),
+        Tree::Word(word) if word == "Absent" => "nothing".to_owned(),
+        Tree::Word(word) => in_milliseconds(word).unwrap_or_else(|| word.clone()),
+        Tree::Text(_) | Tree::Log(_) | Tree::LeftOut(_) => value.to_string(),
     }
+}
+
+/// Shortens the reading of a clock to the digits that pictures and stories have: `2.000` for `2.000417 s`.
+fn in_milliseconds(word: &str) -> Option<String> {
+    let (seconds, fraction) = word.strip_suffix(" s")?.split_once('.')?;
+    (fraction.len() == 6 && fraction.is_ascii()).then(|| format!("{seconds}.{}", &fraction[..3]))
 }
 
 fn listed(fields: &[(&str, Tree)]) -> String {
@@ -72,10 +85,20 @@ fn listed(fields: &[(&str, Tree)]) -> String {
     fields.iter().map(field).collect::<Vec<_>>().join(", ")
 }
 
+/// Lists the fields of a message with those of its parts, unless two would then have the same name. A client's operation comes first.
+fn message_fields(own: &[(&'static str, Tree)]) -> Vec<(&'static str, Tree)> {
+    let mut all = fields(&Tree::Struct("", own.to_vec()));
+    if all.iter().enumerate().any(|(index, (name, _))| all[..index].iter().any(|(other, _)| other == name)) {
+        all = own.to_vec();
+    }
+    all.sort_by_key(|(name, _)| *name != "op");
+    all
+}
+
 /// Describes the content of a message or a timer, without its kind: `term 2, granted true`. Empty if it has none.
 pub fn content_words(message: &Tree) -> String {
     match (message, message.content()) {
-        (_, Tree::Struct(_, fields)) => listed(fields),
+        (_, Tree::Struct(_, own)) => listed(&message_fields(own)),
         (_, Tree::Sequence(parts)) => parts.iter().map(value_words).collect::<Vec<_>>().join(", "),
         // A variant without content is only its name.
         (Tree::Word(word), _) if word.starts_with(char::is_alphabetic) || word == "()" => String::new(),
@@ -83,9 +106,9 @@ pub fn content_words(message: &Tree) -> String {
     }
 }
 
-/// Returns the timestamp that a message carries, if it has a field for one.
+/// Returns the timestamp that a message carries, or else its value, if it has a short field for one.
 pub fn stamp_words(message: &Tree) -> Option<String> {
     let fields = fields(message);
-    let stamp = STAMPS.iter().find_map(|stamp| fields.iter().find(|(name, _)| name == stamp));
-    stamp.map(|(_, value)| value_words(value))
+    let stamp = LABELLED.iter().find_map(|stamp| fields.iter().find(|(name, _)| name == stamp));
+    stamp.map(|(_, value)| value_words(value)).filter(|words| width(words) <= WIDEST_LABEL)
 }

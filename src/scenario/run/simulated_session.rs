@@ -1,6 +1,6 @@
 //! A session of a simulated run.
 //!
-//! A [`Run`] keeps the run's trace, and checkpoints of its world every few thousand events. To show a node's
+//! A [`Run`] keeps the run's trace, and checkpoints of its world every few hundred or thousand events. To show a node's
 //! state, the contents of a message or the changes at any event, it runs again from the checkpoint before that event.
 //! This takes a millisecond or two. In a run of millions of events, in which checkpoints are further apart, it takes
 //! about ten.
@@ -21,8 +21,12 @@ use pessimist_trace::{Change, Lines, Recorder, Trace, Tree, changes, outline_of}
 use serde::Serialize;
 use std::sync::Arc;
 
-/// Number of events between two checkpoints of a short run: our choice, about two milliseconds of running.
+/// Number of events between two checkpoints of a long run: our choice, about two milliseconds of running.
 const CHECKPOINT_EVERY: u32 = 4096;
+
+/// The same number at the start of a run, so that a step back in a lesson is quick without optimisation too. It doubles whenever there are
+/// as many checkpoints as the second number.
+const AT_FIRST: (u32, usize) = (512, 64);
 
 /// Maximum number of checkpoints. At this number every other one is dropped and the distance between them doubles.
 /// Each holds the pointers of all logs, so without a limit the memory would grow with the square of the run's length.
@@ -105,7 +109,7 @@ impl<N: Node> Run<N> {
         let mut steps = Vec::new();
         let mut checkpoints = vec![world.checkpoint()];
         let mut panic = None;
-        let (mut every, mut reported) = (CHECKPOINT_EVERY, 0);
+        let (mut every, mut reported) = (AT_FIRST.0, 0);
         let over = loop {
             let first = world.events();
             if first - reported >= REPORT_EVERY {
@@ -115,7 +119,8 @@ impl<N: Node> Run<N> {
                 }
             }
             if first - checkpoints.last().map_or(0, World::events) >= every {
-                if checkpoints.len() == CHECKPOINTS {
+                let most = if every < CHECKPOINT_EVERY { AT_FIRST.1.min(CHECKPOINTS) } else { CHECKPOINTS };
+                if checkpoints.len() == most {
                     let mut index = 0;
                     checkpoints.retain(|_| {
                         index += 1;

@@ -1,12 +1,12 @@
 //! Changes that the user makes to a run by hand, at the cursor's event: faults, and operations while acting as a node.
 
 use super::{Edit, Entry};
-use pessimist_explain::internal::name_or_unknown;
+use pessimist_explain::internal::{History, name_or_unknown};
 use pessimist_explore::counterfactual::{Counterfactual, MessageWord, sending};
 use pessimist_kernel::CLIENTS;
 use pessimist_node::internal::{quoted, value_in};
-use pessimist_node::{Datum, EventId, Key, Move, NodeId, Op, SimSpan};
-use pessimist_scenario::{Session, operation_written};
+use pessimist_node::{Datum, DiskMode, EventId, Fault, Key, Move, NodeId, Op, SimSpan};
+use pessimist_scenario::{Picture, Session, operation_written};
 use pessimist_trace::{EventKind, OperationRecord, Trace, describe};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -49,6 +49,66 @@ impl Target<'_> {
     fn trace(&self) -> &Trace {
         self.session.trace()
     }
+}
+
+/// The state of the run at the cursor, which decides the changes that are possible there.
+pub struct Situation<'a> {
+    pub trace: &'a Trace,
+    pub history: &'a History,
+    pub picture: &'a Picture,
+    pub cursor: EventId,
+    pub focus: NodeId,
+    pub here: NodeId,
+}
+
+impl Situation<'_> {
+    pub fn allows(&self, action: ManualAction) -> bool {
+        use ManualAction as A;
+        let Situation { trace, cursor, focus, picture, .. } = *self;
+        let node = &picture.nodes[focus.index()];
+        let is_up = node.badge.is_some();
+        let cut = self.history.cut_at(cursor);
+        let is_linked =
+            |other: NodeId| other != focus && cut.is_none_or(|cut| !cut.contains(&(focus.index(), other.index())));
+        let kind = trace.record(cursor).kind();
+        let has_timer =
+            |node: &&pessimist_scenario::NodePicture| node.timers.iter().any(|(name, _)| !name.is_empty());
+        match action {
+            A::Crash | A::ClockBack | A::ClockForward | A::ClockFast => is_up,
+            A::Restart => !is_up,
+            A::Pause => is_up && !node.paused,
+            A::Resume => is_up && node.paused,
+            A::Isolate => trace.cluster().ids().any(is_linked),
+            A::Cut => other_end(trace, cursor, self.here, focus).is_some_and(is_linked),
+            A::Heal => cut.is_some(),
+            A::Drop | A::Delay | A::Duplicate => matches!(kind, EventKind::Send | EventKind::Deliver),
+            A::Deliver => kind == EventKind::Send || picture.messages.iter().any(|flight| flight.to == focus),
+            A::Expire => has_timer(&node),
+            A::Align => picture.nodes.iter().filter(has_timer).count() > 1,
+            A::DiskFull | A::DiskSlow => is_up && self.disk() == DiskMode::Loses && self.uses_disk(),
+            A::DiskLoses => self.disk() != DiskMode::Loses,
+        }
+    }
+
+    /// Returns the mode that the last fault has given to the selected node's disk.
+    fn disk(&self) -> DiskMode {
+        let so_far = self.trace.faults().iter().rev().filter(|record| record.event <= self.cursor);
+        let mut modes = so_far.filter_map(|record| match record.fault {
+            Fault::Disk(node, mode) if node == self.focus => Some(mode),
+            _ => None,
+        });
+        modes.next().unwrap_or(DiskMode::Loses)
+    }
+
+    fn uses_disk(&self) -> bool {
+        let mut events = self.trace.events_of(self.focus).take(LOOKED_AT);
+        events.any(|id| self.trace.record(id).kind() == EventKind::SyncDone)
+    }
+}
+
+/// Returns the node whose link to the selected one is cut: the other end of the cursor's message, or the cursor's node.
+fn other_end(trace: &Trace, cursor: EventId, here: NodeId, selected: NodeId) -> Option<NodeId> {
+    [trace.peer(cursor), Some(here)].into_iter().flatten().find(|other| *other != selected)
 }
 
 /// The delay of a message, the change of a clock's time and rate, and the sync time of a slow disk: our choices.
@@ -106,8 +166,7 @@ pub fn refusal(action: ManualAction, node: &str) -> String {
 /// Cuts the link between the selected node and the node of the cursor's event.
 fn cut(target: &Target<'_>, node: NodeId) -> Result<(String, String), String> {
     let trace = target.trace();
-    let ends = [trace.peer(target.cursor), Some(target.here)];
-    let other = ends.into_iter().flatten().find(|other| *other != node);
+    let other = other_end(trace, target.cursor, target.here, node);
     let other = other.ok_or("select another node with Tab: its link to the node of this event is cut")?;
     let [one, other] = [node, other].map(|node| trace.cluster().name(node));
     Ok((format!("Cut(Between({one:?}, {other:?}))"), format!("the link between {one} and {other} is cut")))
@@ -193,7 +252,7 @@ fn timers(target: &mut Target<'_>) -> Vec<(NodeId, String)> {
 /// Maximum number of operations to repeat from the run. Our choice: each has a digit as its key.
 const REPEATED: usize = 9;
 
-/// Maximum number of the run's operations to look at. Our choice.
+/// Maximum number of the run's operations, or of a node's events, to look at. Our choice.
 const LOOKED_AT: usize = 1000;
 
 /// The value to write if the user types none, and the run writes texts.

@@ -6,12 +6,17 @@
 
 pub mod manual_actions;
 
+use crate::background::Task;
+use crate::lesson::Staged;
 use crate::questions::Question;
 use crate::show::Mark;
 use crate::timeline::words::event_words;
 use pessimist_node::{EventId, SortedMap};
 use pessimist_scenario::Session;
 use pessimist_trace::{Trace, describe};
+
+/// The error for a run that cannot be changed.
+pub const FIXED: &str = "this run cannot be changed: it is a log, or its schedule is fixed";
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Entry {
@@ -63,6 +68,32 @@ pub trait Futures {
 
     /// Returns the new run if the scenario's file has changed; `None` if it has not changed or is not watched.
     fn reloaded(&mut self) -> Option<Result<Future, String>>;
+
+    /// Returns the work of [`Futures::future`] for another thread.
+    #[doc(hidden)]
+    fn running(&self, edits: &[Edit]) -> Result<Running, String> {
+        self.future(edits).map(done)
+    }
+
+    /// Returns the work of [`Futures::save`] for another thread.
+    #[doc(hidden)]
+    fn saving(&self, edits: &[Edit], path: &str) -> Result<Task<Result<String, String>>, String> {
+        let message = self.save(edits, path)?;
+        Ok(Box::new(|_| Ok(message)))
+    }
+
+    /// Returns the work of [`Futures::reloaded`] for another thread.
+    #[doc(hidden)]
+    fn reloading(&mut self) -> Option<Result<Running, String>> {
+        Some(self.reloaded()?.map(done))
+    }
+}
+
+/// The work of running a scenario.
+pub type Running = Task<Result<Staged, String>>;
+
+fn done(future: Future) -> Running {
+    Box::new(|_| Ok(future.into()))
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -1,23 +1,38 @@
 //! The debugger's state, and how a run is opened in it.
 
+pub mod dock;
+pub mod index;
+pub mod layout;
 pub mod mode;
 pub mod scene;
+pub mod story;
 
+use crate::background::{Job, Purpose};
+use crate::branches::manual_actions::Situation;
 use crate::branches::{Branches, Comparison, Future};
+use crate::lesson::{Lesson, Staged};
 use crate::pane::{Inspector, Pane, Said};
-use crate::questions::{Asking, Quiz, Standing};
+use crate::picture::plan::Needs;
+use crate::questions::{Asking, Quiz};
 use crate::search::query::Query;
 use crate::show::{Mark, Show};
 use crate::timeline::clock;
 use crate::timeline::overview::Overview;
 use crate::timeline::row::Rows;
 use crate::timeline::zoom::{Grain, Zoom};
+use index::{Index, Loaded};
 use mode::Mode;
-use pessimist_explain::internal::{History, is_repair};
-use pessimist_node::{EventId, Fault, NodeId, SimTime, SortedSet};
+use pessimist_explain::internal::History;
+use pessimist_node::{EventId, NodeId, SimTime, SortedSet};
+use pessimist_report::internal::{Gauges, is_client};
+use pessimist_scenario::Picture;
 use pessimist_trace::internal::count_of;
-use pessimist_trace::{EventKind, FaultRecord, Trace};
+use pessimist_trace::{EventKind, Trace};
 use scene::{Kept, Scene};
+use story::StoryLine;
+
+/// The change of the model with which a job ends.
+pub type Finish = Box<dyn FnOnce(&mut Model) + Send>;
 
 pub const SPEEDS: [u32; 8] = [1, 2, 5, 10, 20, 50, 100, 200];
 
@@ -26,6 +41,7 @@ pub const USUAL: usize = 2;
 
 pub struct Model<'a> {
     pub show: Show<'a>,
+    pub lesson: Lesson,
     /// Columns and lines of the screen.
     pub size: (u16, u16),
     pub cursor: EventId,
@@ -37,13 +53,17 @@ pub struct Model<'a> {
     pub rest: u32,
     /// Whether playing resumes after the question on the screen.
     pub resumes: bool,
-    /// An event and the nanoseconds that have passed since it, because the ring also shows moments between events.
+    /// An event and the nanoseconds that have passed since it, because the picture also shows moments between events.
     pub since: (EventId, u64),
     /// The index of the current speed in [`SPEEDS`].
     pub speed: usize,
     pub inspector: Inspector,
     /// The content of the panel below the events.
     pub pane: Pane,
+    /// The pane to which Esc returns: the picture or the event, whichever was shown last.
+    pub home: Pane,
+    /// Whether states and facts are shown with all their fields, instead of in words.
+    pub is_raw: bool,
     pub branches: Branches,
     /// The comparison of this run with its parent, once it has been computed.
     pub comparison: Option<Comparison>,
@@ -63,8 +83,6 @@ pub struct Model<'a> {
     pub cone: bool,
     /// Whether the nodes' clocks are shown next to the time line.
     pub clocks: bool,
-    /// On a first visit: the event at which the debugger opened, and the lines shown there.
-    pub greeting: Option<(EventId, Vec<String>)>,
     /// The branches that earlier sessions have kept, as [`crate::Futures::kept_before`] returns them.
     pub earlier_branches: Vec<(String, String)>,
     /// The message from the last action.
@@ -76,10 +94,22 @@ pub struct Model<'a> {
     pub bookmarks: SortedSet<EventId>,
     pub outbox: Vec<Out>,
     pub quiz: Quiz,
+    /// The number of the question whose answer is on the screen.
+    pub answer: Option<usize>,
     pub asking: Asking<'a>,
+    pub jobs: Vec<Job<Finish>>,
+    /// The lines of the story; `None` until a job has made them.
+    pub story: Option<Vec<StoryLine>>,
+    /// The direction of a movement that waits for the story: whether it is forwards.
+    pub awaits_story: Option<bool>,
     pub violations: Vec<Mark>,
     pub overview: Overview,
     pub history: History,
+    pub gauges: Gauges,
+    /// The room that the nodes need in the picture; `None` until that is first shown.
+    pub needs: Option<Needs>,
+    /// The last event of the cluster's first boot.
+    pub booted: EventId,
     pub kept: Kept,
     /// `None` if the screen is too small.
     pub scene: Option<Scene>,
@@ -127,9 +157,48 @@ impl<'a> Model<'a> {
         self.trace().len() as u32
     }
 
-    /// Returns the first hidden event: the events after an unanswered question are hidden, because they would show the answer.
+    pub fn last_event(&self) -> EventId {
+        EventId(self.events() - 1)
+    }
+
+    /// Returns the first hidden event. The events after an unanswered question are hidden, and so is the event that will show an answer.
     pub fn limit(&self) -> u32 {
-        self.quiz.waiting().map_or(u32::MAX, |(_, before)| before.0).min(self.events())
+        let question = self.quiz.waiting().map(|(_, before)| before.0);
+        let answer = self.quiz.unrevealed(self.last_event()).map(|(_, due)| due.0.max(self.cursor.0 + 1));
+        question.into_iter().chain(answer).fold(self.events(), u32::min)
+    }
+
+    /// Returns whether a question or its answer is still to come.
+    pub fn hides_events(&self) -> bool {
+        self.quiz.waiting().is_some() || self.quiz.unrevealed(self.last_event()).is_some()
+    }
+
+    /// Returns whether the cluster has only booted so far.
+    pub fn is_at_beginning(&self) -> bool {
+        self.cursor <= self.booted && !self.playing && self.now() == self.trace().record(self.cursor).time()
+    }
+
+    pub fn job(&self, purpose: Purpose) -> Option<&Job<Finish>> {
+        self.jobs.iter().find(|job| job.purpose == purpose)
+    }
+
+    /// Returns the job whose progress is on the screen: the one that the user waits for, or else the runs for an answer.
+    pub fn shown_job(&self) -> Option<&Job<Finish>> {
+        let story = self.awaits_story.and(self.job(Purpose::Story));
+        let answer = || self.jobs.iter().find(|job| matches!(job.purpose, Purpose::Answer(_)));
+        self.job(Purpose::Key).or(story).or_else(answer)
+    }
+
+    /// Returns the facts that decide which changes are possible at the cursor.
+    pub fn situation<'s>(&'s self, picture: &'s Picture) -> Situation<'s> {
+        let (trace, history) = (self.trace(), &self.history);
+        Situation { trace, history, picture, cursor: self.cursor, focus: self.focus(), here: self.node_here() }
+    }
+
+    /// Returns whether some node takes operations.
+    pub fn has_moves(&self) -> bool {
+        let trace = self.trace();
+        !trace.operations().is_empty() || trace.cluster().ids().any(|node| is_client(trace, node))
     }
 
     pub fn rows(&self) -> Rows<'_> {
@@ -147,8 +216,10 @@ impl<'a> Model<'a> {
         trace.node(id).or_else(fault).or_else(receiver).unwrap_or_else(|| trace.cluster().id(0))
     }
 
+    /// Returns the selected node. The picture begins with the first node, and not with the one that happens to boot last.
     pub fn focus(&self) -> NodeId {
-        self.pinned.unwrap_or_else(|| self.node_here())
+        let is_first = self.pane == Pane::Picture && self.cursor == self.booted;
+        self.pinned.unwrap_or_else(|| if is_first { self.trace().cluster().id(0) } else { self.node_here() })
     }
 
     /// Selects a node, which stays selected when the cursor moves.
@@ -162,7 +233,8 @@ impl<'a> Model<'a> {
     }
 
     pub fn violations_seen(&self) -> usize {
-        let limit = self.limit();
+        // A violation can answer a question long before the event at which that answer appears.
+        let limit = if self.hides_events() { self.cursor.0 + 1 } else { self.limit() };
         self.violations.partition_point(|mark| mark.event.0 < limit)
     }
 
@@ -171,15 +243,29 @@ impl<'a> Model<'a> {
         self.show.session.has_logged_times()
     }
 
-    /// Creates the model of a run, which must have events, for a screen of 80 by 24.
-    pub fn new(mut show: Show<'a>) -> Self {
+    /// Creates the model of a run, which must have events, for a screen of 80 by 24. It shows the events.
+    pub fn new(show: Show<'a>) -> Self {
+        Model::open(show, Lesson::default(), Pane::Event)
+    }
+
+    /// Like [`Model::new`], with a lesson and either the events or the picture. The picture opens after the cluster's boot.
+    pub fn open(mut show: Show<'a>, mut lesson: Lesson, pane: Pane) -> Self {
+        let marks = std::mem::take(&mut show.violations);
+        let Index { violations, history, overview, zoom, gauges, booted } =
+            Index::new(show.session.as_mut(), &lesson, marks);
         let last = EventId(show.session.trace().len() as u32 - 1);
-        let violations = in_order(std::mem::take(&mut show.violations), last);
-        let history = History::from_trace(show.session.trace());
+        let is_picture = pane == Pane::Picture;
+        let cursor = show.start.unwrap_or(if is_picture { booted } else { EventId(0) }).min(last);
+        let mut questions = std::mem::take(&mut show.questions);
+        // A question about the very beginning waits until all nodes are there.
+        for question in questions.iter_mut().filter(|_| show.start.is_none()) {
+            question.before = question.before.max(EventId(cursor.0 + 1));
+        }
+        let quiz = Quiz::new(questions, std::mem::take(&mut lesson.seeds), cursor);
         let earlier_branches = show.futures.as_ref().map_or_else(Vec::new, |futures| futures.kept_before());
         let mut model = Model {
             size: (80, 24),
-            cursor: show.start.unwrap_or(EventId(0)).min(last),
+            cursor,
             pinned: None,
             mode: Mode::Run,
             playing: false,
@@ -187,19 +273,20 @@ impl<'a> Model<'a> {
             resumes: false,
             since: (EventId(0), 0),
             speed: USUAL,
-            inspector: Inspector::Small,
-            pane: Pane::Event,
+            inspector: if is_picture { Inspector::Large } else { Inspector::Small },
+            pane,
+            home: pane,
+            is_raw: false,
             branches: Branches::default(),
             comparison: None,
             why: None,
             mistake: None,
             scroll: 0,
-            zoom: Zoom::new(show.session.trace(), &violations),
+            zoom,
             by_sides: true,
             count: None,
             cone: false,
             clocks: false,
-            greeting: None,
             notice: (!earlier_branches.is_empty()).then(|| {
                 format!(
                     "o b lists {} of earlier sessions; ? help  q quit",
@@ -211,9 +298,17 @@ impl<'a> Model<'a> {
             query: Query::default(),
             bookmarks: SortedSet::new(),
             outbox: Vec::new(),
-            quiz: Quiz::new(std::mem::take(&mut show.questions), show.start.unwrap_or(EventId(0))),
+            quiz,
+            answer: None,
+            jobs: Vec::new(),
+            story: None,
+            awaits_story: None,
             asking: std::mem::take(&mut show.asking),
-            overview: Overview::new(show.session.as_ref(), &history, &violations),
+            overview,
+            gauges,
+            needs: None,
+            booted,
+            lesson,
             history,
             violations,
             kept: Kept::default(),
@@ -228,34 +323,48 @@ impl<'a> Model<'a> {
     }
 
     /// Switches to another run and keeps the cursor's event, or moves to the last event if the other run is shorter.
-    pub fn show_run(&mut self, future: Future) {
-        let Future { session, questions, violations, source } = future;
-        let last = EventId((session.trace().len() as u32).max(1) - 1);
-        let violations = in_order(violations, last);
-        (self.show.session, self.show.source) = (session, source);
-        self.cursor = self.cursor.min(last);
-        (self.since, self.greeting) = ((EventId(0), 0), None);
-        // The user has already seen everything before the cursor, so only later questions are asked.
-        self.quiz = Quiz::new(questions, self.cursor);
-        self.asking.forget();
-        self.history = History::from_trace(self.trace());
-        self.overview = Overview::new(self.show.session.as_ref(), &self.history, &violations);
-        (self.why, self.comparison) = (None, None);
-        // `keep` rejects a grain that would hide every event of this run.
+    pub fn show_run(&mut self, Loaded { staged, index, needs, own }: Loaded) {
+        let Staged { future: Future { session, questions, source, .. }, mut lesson } = staged;
         let grain = self.zoom.grain;
-        self.zoom = Zoom::new(self.trace(), &violations);
+        self.show.session = session;
+        self.show.source = source;
+        Index {
+            violations: self.violations,
+            history: self.history,
+            overview: self.overview,
+            zoom: self.zoom,
+            gauges: self.gauges,
+            booted: self.booted,
+        } = index;
+        // `keep` rejects a grain that would hide every event of this run.
         self.zoom.keep(grain);
-        (self.violations, self.kept, self.scroll) = (violations, Kept::default(), 0);
+        self.needs = Some(needs);
+        self.cursor = self.cursor.min(self.last_event());
+        // The user has already seen everything before the cursor, so only later questions are asked.
+        self.quiz = Quiz::new(questions, std::mem::take(&mut lesson.seeds), self.cursor);
+        self.lesson = lesson;
+        self.forget_run();
         self.stand_on_a_row(self.cursor);
+        own.into_iter().for_each(|own| self.asking.set_own(own));
         self.asking.begin(&mut self.quiz, self.show.session.as_ref(), self.cursor);
     }
-}
 
-/// Returns the violations up to the last event, in the order of their events.
-fn in_order(mut violations: Vec<Mark>, last: EventId) -> Vec<Mark> {
-    violations.retain(|mark| mark.event <= last);
-    violations.sort_by_key(|mark| mark.event);
-    violations
+    /// Discards everything that belongs to the previous run, and stops the jobs that work on it.
+    fn forget_run(&mut self) {
+        self.jobs.clear();
+        self.asking.forget();
+        if matches!(self.mode, Mode::Question(_) | Mode::Acting(_) | Mode::Search(_) | Mode::Until(_)) {
+            self.mode = Mode::Run;
+        }
+        self.since = (EventId(0), 0);
+        self.answer = None;
+        self.story = None;
+        self.awaits_story = None;
+        self.why = None;
+        self.comparison = None;
+        self.kept = Kept::default();
+        self.scroll = 0;
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -267,52 +376,4 @@ pub enum Out {
     },
     /// Suspend the program to the background, on Ctrl-Z.
     Suspend,
-}
-
-/// Number of events between the start and the first fault, so that a user who steps by hand first sees the cluster work, and is not
-/// asked a question at once.
-const BEFORE: u32 = 8;
-
-/// Creates the model for a user who opens the scenario for the first time.
-pub fn first_visit(mut show: Show<'_>) -> Model<'_> {
-    let trouble = first_trouble(show.session.trace());
-    let start = trouble.map_or(EventId(0), |trouble| just_before(show.session.trace(), trouble));
-    // Questions before the start are skipped, as with any other start.
-    let start = *show.start.get_or_insert(start);
-    let mut model = Model::new(show);
-    let seen = match trouble {
-        Some(_) => "The first fault is about to happen: press Space to watch.",
-        None => "This is the cluster at the beginning: press Space to watch.",
-    };
-    let passed = model.quiz.put().filter(|(_, standing)| *standing == Standing::Skipped).count();
-    let passed = match passed {
-        0 => None,
-        1 => Some("A question about the beginning was skipped: o x shows it.".to_owned()),
-        _ => Some(format!("{passed} questions about the beginning were skipped: o x shows them.")),
-    };
-    let look = Some(model.show.look.clone()).filter(|look| !look.is_empty());
-    let greeting = std::iter::once(seen.to_owned()).chain(passed).chain(look).collect();
-    (model.pane, model.inspector, model.greeting) = (Pane::Ring, Inspector::Large, Some((start, greeting)));
-    model.refresh();
-    model
-}
-
-/// Returns the first fault, or the first lost message if there is no fault. A violation does not count, because the events before
-/// it show how it happens.
-fn first_trouble(trace: &Trace) -> Option<EventId> {
-    let breaks = |record: &&FaultRecord| {
-        // Named moments, and timers that the scenario expires, only prepare the situation.
-        let is_scene = matches!(record.fault, Fault::Mark | Fault::Expire(..));
-        !is_scene && !is_repair(record)
-    };
-    let fault = trace.faults().iter().find(breaks).map(|record| record.event);
-    fault.or_else(|| trace.ids().find(|id| trace.record(*id).kind() == EventKind::Lost))
-}
-
-/// Returns the start for a fault: the last event of an instant, because a fault can happen between the effects of one handler.
-fn just_before(trace: &Trace, fault: EventId) -> EventId {
-    let event = EventId(fault.0.saturating_sub(BEFORE));
-    let instant = trace.record(event).time();
-    let earlier = (0..event.0).rev().map(EventId).find(|id| trace.record(*id).time() < instant);
-    earlier.unwrap_or(EventId(0))
 }

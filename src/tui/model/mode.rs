@@ -28,6 +28,10 @@ pub enum Mode {
 }
 
 impl Mode {
+    pub fn is_run(&self) -> bool {
+        *self == Mode::Run
+    }
+
     /// Returns the context whose keys are active in this mode.
     pub fn context(&self) -> Context {
         match self {
@@ -118,12 +122,14 @@ pub fn destination(text: &str, asks: Asks) -> Result<Destination, String> {
     span.map(|span| Destination::Time(SimTime(span.0))).map_err(|_| refusal())
 }
 
-/// A question that is shown over the run.
+/// A question that waits for the user's prediction.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Panel {
     pub number: usize,
+    /// The chosen option. Once there is one, the list has the confidences.
     pub choice: Option<usize>,
-    pub is_revealed: bool,
+    /// The selected row of the list.
+    pub selected: usize,
     /// The event to which the user was moving when the question came up.
     pub target: u32,
 }

@@ -1,15 +1,20 @@
 //! The data for the next frame, so that drawing needs no session. It is collected after every change of the model.
 
 use super::Model;
+use super::dock::{Dock, dock};
+use super::index::{end_of_handler, needs};
+use super::layout::{LEAST, Layout, dock_width};
 use crate::pane::{Inspector, Pane};
+use crate::picture::plan::Plan;
 use crate::timeline::lanes::{Columns, Rail};
 use crate::timeline::overview::{Cell, RowState};
 use crate::timeline::row::{Row, Rows};
 use crate::timeline::zoom::Grain;
 use crate::timeline::{lanes, overview};
 use pessimist_explain::internal::sorted_distinct;
-use pessimist_node::{EventId, NodeId};
-use pessimist_scenario::Picture;
+use pessimist_node::{Badge, EventId, NodeId};
+use pessimist_report::internal::Gauge;
+use pessimist_scenario::{Picture, Status};
 use pessimist_trace::{Change, Cone, Influence, Trace, Tree};
 use ratatui::layout::Rect;
 use std::iter::successors;
@@ -91,6 +96,20 @@ pub struct Scene {
     pub knowledge: Vec<Vec<String>>,
     /// The leader's state if the logs are shown, because it contains the progress of the other nodes.
     pub leader: Option<Tree>,
+    /// The gauges of each node that is shown with them.
+    pub gauges: Vec<Vec<Gauge>>,
+    /// The contents of the latest messages in flight, by their sending, if they are shown.
+    pub contents: Vec<(EventId, Tree)>,
+    /// The form of the picture, if that is shown.
+    pub plan: Option<Plan>,
+    pub dock: Option<Dock>,
+}
+
+impl Scene {
+    /// Returns the content of a message in flight, if it was read.
+    pub fn content(&self, send: EventId) -> Option<&Tree> {
+        self.contents.iter().find(|(known, _)| *known == send).map(|(_, content)| content)
+    }
 }
 
 /// Cached parts that seldom change from one scene to the next.
@@ -99,6 +118,8 @@ pub struct Kept {
     pub base: Option<(u32, Picture)>,
     /// The strips, with the number of columns and of events for which they were computed.
     pub strips: Option<((usize, u32), Strips)>,
+    /// The form of the picture, with the area for which it was chosen.
+    pub plan: Option<(Rect, Plan)>,
 }
 
 /// Width of the names and roles in the overview.
@@ -107,78 +128,8 @@ pub const LABEL_WIDTH: u16 = 20;
 /// Width of the nodes' clocks in the overview: a reading and its offset from true time.
 const CLOCKS_WIDTH: u16 = 20;
 
-/// Minimum size of the screen: columns and lines.
-pub const LEAST: (u16, u16) = (60, 18);
-
-/// The panels from top to bottom.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Layout {
-    pub header: Rect,
-    pub overview: Rect,
-    pub axis: Rect,
-    pub names: Rect,
-    /// Empty, like the names, while the ring is large.
-    pub space: Rect,
-    pub inspector: Option<Rect>,
-    pub footer: Rect,
-}
-
-/// Minimum height of a screen with room for several panels.
-const ROOMY: u16 = 30;
-
-const SPACE_AT_LEAST: u16 = 4;
-
-impl Layout {
-    /// Divides the screen among the panels; returns `None` if the screen is too small. If a run has few events, the inspector gets the
-    /// unused lines. The ring also shows the state of each node, so on a low screen it takes the lines of the overview, and a large
-    /// ring takes the space-time view's as well.
-    pub fn new(
-        (width, height): (u16, u16),
-        nodes: usize,
-        events: usize,
-        (inspector, pane): (Inspector, Pane),
-    ) -> Option<Self> {
-        if width < LEAST.0 || height < LEAST.1 {
-            return None;
-        }
-        let nodes = u16::try_from(nodes).unwrap_or(u16::MAX);
-        let ring = (pane == Pane::Ring).then_some(inspector);
-        let overview = match ring {
-            Some(Inspector::Large) => 0,
-            Some(Inspector::Small) if height < ROOMY => 0,
-            _ => nodes.min((height / 4).max(3)),
-        };
-        // Three lines are for the header, the axis and the footer, and one for the names above the lanes.
-        let names = u16::from(ring != Some(Inspector::Large));
-        let free = height - overview - 3 - names;
-        let wanted = match inspector {
-            Inspector::Away => 0,
-            Inspector::Large if pane == Pane::Ring => free,
-            Inspector::Small if pane == Pane::Ring => height * 3 / 5,
-            Inspector::Small if pane != Pane::Event => height / 2,
-            Inspector::Small if height < ROOMY => 5,
-            Inspector::Small => height / 3,
-            Inspector::Large => height * 3 / 5,
-        };
-        let unused = free.saturating_sub(u16::try_from(events + 2).unwrap_or(free));
-        let wanted = if wanted > 0 { wanted.max(unused) } else { 0 };
-        let inspector = wanted.min(free - names * SPACE_AT_LEAST);
-        let mut top = 0;
-        let mut take = |lines: u16| {
-            top += lines;
-            Rect::new(0, top - lines, width, lines)
-        };
-        Some(Layout {
-            header: take(1),
-            overview: take(overview),
-            axis: take(1),
-            names: take(names),
-            space: take(free - inspector),
-            inspector: Some(take(inspector)).filter(|area| area.height > 0),
-            footer: take(1),
-        })
-    }
-}
+/// Maximum number of messages in flight whose contents are read for a frame. Our choice: more than a screen can list.
+pub const MOST_MESSAGES: usize = 48;
 
 /// Number of later events among which the effects of an event are searched.
 const EFFECTS_WITHIN: u32 = 512;
@@ -193,7 +144,21 @@ impl Model<'_> {
 /// Collects the scene; returns `None` if the screen is too small.
 fn gather(model: &mut Model) -> Option<Scene> {
     let nodes = model.trace().cluster().len();
-    let layout = Layout::new(model.size, nodes, model.trace().len(), (model.inspector, model.pane))?;
+    if model.size.0 < LEAST.0 || model.size.1 < LEAST.1 {
+        return None;
+    }
+    let panel = (model.inspector, model.pane);
+    let picture = picture(model);
+    let dock = dock(model, &picture, usize::from(dock_width(model.size.0, panel)) - 2);
+    let mut layout =
+        Layout::new(model.size, (nodes, model.trace().len()), panel, dock.as_ref().map_or(0, Dock::height));
+    if dock.as_ref().is_some_and(|dock| dock.is_first) && !layout.story.is_empty() {
+        layout.dock = layout.dock.union(std::mem::take(&mut layout.story));
+    }
+    let plan = (!layout.picture.is_empty()).then(|| plan(model, layout));
+    let gauges = gauges(model, plan.is_some());
+    let contents =
+        if plan.is_some() || model.pane == Pane::Messages { contents(model, &picture) } else { Vec::new() };
     let here = model.node_here();
     let trace = model.trace();
     let end = Some(model.overview.end()).filter(|_| model.knows_time());
@@ -201,16 +166,15 @@ fn gather(model: &mut Model) -> Option<Scene> {
     let limit = model.limit();
     let (rows, at) = window(&model.rows(), model.cursor, usize::from(layout.space.height).max(1));
     let (first, last) = (rows[0].first, rows[rows.len() - 1].last);
-    let rails = rails(model, (first, last), &columns);
+    let rails = if layout.space.is_empty() { Vec::new() } else { rails(model, (first, last), &columns) };
     let backdrops = backdrops(model, &rows);
     let clocks = if model.clocks && layout.overview.height > 0 { CLOCKS_WIDTH } else { 0 };
-    let strips = strips(model, usize::from(layout.overview.width - LABEL_WIDTH - clocks), limit);
+    let strips = strips(model, usize::from(layout.axis.width - LABEL_WIDTH - clocks), limit);
     let cones = Cones::new(model.trace(), model.cursor, limit);
     let (cursor, focus) = (model.cursor, model.focus());
-    let picture = model.show.session.picture(cursor);
     let details = details(model, cursor, focus, limit);
     let knowledge = match model.pane {
-        Pane::Knowledge => model.show.session.knowledge(cursor),
+        Pane::Knowledge | Pane::Event => model.show.session.knowledge(cursor),
         _ => Vec::new(),
     };
     let leader = (model.pane == Pane::Log).then(|| leader(model, &picture, cursor)).flatten();
@@ -228,7 +192,55 @@ fn gather(model: &mut Model) -> Option<Scene> {
         details,
         knowledge,
         leader,
+        gauges,
+        contents,
+        plan,
+        dock,
     })
+}
+
+/// Returns the cluster at the cursor, in which a node is down exactly if it has crashed.
+///
+/// The session has no state of a node before its boot. It also shows the end of the cursor's step, which can include a later crash.
+fn picture(model: &mut Model) -> Picture {
+    let mut picture = model.show.session.picture(model.cursor);
+    for (node, shown) in model.trace().cluster().ids().zip(&mut picture.nodes) {
+        let status = model.history.status(node, model.cursor);
+        let without_state = if status.is_up { status.badge() } else { Badge::role("starting") };
+        shown.badge = Some(shown.badge.take().unwrap_or(without_state)).filter(|_| !status.has_crashed());
+    }
+    picture
+}
+
+fn plan(model: &mut Model, layout: Layout) -> Plan {
+    let session = model.show.session.as_mut();
+    let needs = model.needs.get_or_insert_with(|| needs(session, &model.gauges, &model.history));
+    // The last line of the picture is for the event at the cursor.
+    let mut area = layout.picture;
+    area.height -= 1;
+    match &model.kept.plan {
+        Some((kept, plan)) if *kept == layout.picture => plan.clone(),
+        _ => model.kept.plan.insert((layout.picture, Plan::new(area, session.trace().cluster(), needs))).1.clone(),
+    }
+}
+
+/// Returns the gauges of all nodes for the picture, or of the selected node for the event's panel.
+fn gauges(model: &mut Model, of_all: bool) -> Vec<Vec<Gauge>> {
+    // States are those at the end of a handler, so its facts count as well.
+    let at = end_of_handler(model.trace(), model.cursor, model.limit());
+    let selected = Some(model.focus()).filter(|_| model.pane == Pane::Event && model.inspector != Inspector::Away);
+    let cluster = model.trace().cluster().clone();
+    let of_node = |node: NodeId| match of_all || Some(node) == selected {
+        true => model.gauges.read(model.show.session.as_mut(), &model.history, at, node),
+        false => Vec::new(),
+    };
+    cluster.ids().map(of_node).collect()
+}
+
+fn contents(model: &mut Model, picture: &Picture) -> Vec<(EventId, Tree)> {
+    let sends: Vec<EventId> = picture.messages.iter().rev().take(MOST_MESSAGES).map(|flight| flight.send).collect();
+    let contents = model.show.session.contents(model.cursor, &sends);
+    sends.into_iter().zip(contents).filter_map(|(send, content)| Some((send, content?))).collect()
 }
 
 /// Returns the state of the leader with the highest term.
@@ -325,7 +337,9 @@ fn details(model: &mut Model, cursor: EventId, focus: NodeId, limit: u32) -> Det
     if let Some(tree) = &tree {
         flatten("", tree, &mut fields);
     }
-    let changes = session.changes(cursor);
+    // Before its first boot a node was not down, as the session's change says: it did not exist.
+    let is_first_boot = session.trace().incarnation(session.trace().handler_of(cursor)) == Some(0);
+    let changes = if is_first_boot { Vec::new() } else { session.changes(cursor) };
     let message = session.message(cursor);
     let trace = session.trace();
     let causes = trace.causes(cursor).collect();

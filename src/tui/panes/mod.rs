@@ -1,25 +1,28 @@
 //! The contents of the panel below the events. Each is a pure function from the model to lines.
 
-mod ring;
 mod tables;
+mod traffic;
 
-pub use ring::{Signal, caption, signals};
+pub use traffic::{Signal, cut_links, message_lines, signals};
 
 use super::model::Model;
 use super::pane::{Pane, Said, Tone};
+use crate::background::Purpose;
 use crate::branches::Event;
 use crate::model::scene::Scene;
-use crate::questions::{Standing, verdict};
-use crate::timeline::words::event_words;
+use crate::questions::Standing;
+use crate::text::Line;
+use crate::timeline::words::{Weight, event_words, weight};
 use pessimist_explain::{CausalStep, sentence};
-use pessimist_node::{EventId, Fact, Outcome};
+use pessimist_node::{EventId, Fact, Fault, Outcome};
+use pessimist_report::internal::content_words;
 use pessimist_scenario::syntax;
-use pessimist_trace::{cut, fact_words, width as cells};
+use pessimist_trace::{EventKind, cut, fact_words, width as cells};
 
-/// Returns the lines of the current pane for a width in columns. The event pane and the ring are drawn elsewhere.
+/// Returns the lines of the current pane for a width in columns. The event pane and the picture are drawn elsewhere.
 pub fn lines(model: &Model, scene: &Scene, width: usize) -> Vec<Said> {
     match model.pane {
-        Pane::Event | Pane::Ring => Vec::new(),
+        Pane::Event | Pane::Picture => Vec::new(),
         Pane::Cluster => tables::table(model, scene),
         Pane::Knowledge => tables::knowledge(model, scene),
         Pane::Log => tables::logs(model, scene, width),
@@ -34,6 +37,25 @@ pub fn lines(model: &Model, scene: &Scene, width: usize) -> Vec<Said> {
         Pane::Why => why(model),
         Pane::Narration => narration(model, scene),
     }
+}
+
+/// Describes the event at the cursor in one line, with the fields of its message.
+pub fn event_line(model: &Model, scene: &Scene) -> Line {
+    let (trace, id) = (model.trace(), model.cursor);
+    let number = (format!("{id} "), Tone::Faint);
+    if id == model.booted && id.0 > 0 && trace.cluster().ids().all(|node| model.history.status(node, id).is_up) {
+        return vec![number, ("all nodes have started".to_owned(), Tone::Plain)];
+    }
+    let is_named_moment = trace.fault(id).is_some_and(|record| record.fault == Fault::Mark);
+    let tone = if weight(trace, id) == Weight::Alarm && !is_named_moment { Tone::Bad } else { Tone::Bold };
+    let content = message_words(model, scene).map_or(String::new(), |words| format!(": {words}"));
+    vec![number, (event_words(trace, id), tone), (content, Tone::Plain)]
+}
+
+/// Describes the content of the message that the cursor's event sends, delivers or loses, unless it has none.
+pub fn message_words(model: &Model, scene: &Scene) -> Option<String> {
+    let is_timer = model.trace().record(model.cursor).kind() == EventKind::TimerFired;
+    scene.details.message.as_ref().filter(|_| !is_timer).map(content_words).filter(|words| !words.is_empty())
 }
 
 /// Returns the state of each checked property at the cursor, with later violations that are not hidden.
@@ -75,7 +97,7 @@ pub fn source(model: &Model) -> Vec<Said> {
 /// or by its instant if it has no label. Returns `None` if it is not certain.
 pub fn next_line(model: &Model) -> Option<usize> {
     let trace = model.trace();
-    if model.quiz.waiting().is_some() {
+    if model.hides_events() {
         return None;
     }
     let fault = trace.faults().iter().find(|record| record.event > model.cursor && !record.ends);
@@ -107,11 +129,14 @@ pub fn lesson(model: &Model) -> Vec<Said> {
     for (index, text) in model.show.lesson.iter().enumerate() {
         lines.push((text.clone(), if index == 0 { Tone::Bold } else { Tone::Plain }));
     }
-    for (question, standing) in model.quiz.put() {
-        if let Some(verdict) = verdict(question, standing) {
+    for item in model.quiz.items() {
+        let question = &item.question;
+        if let Some(verdict) = item.verdict() {
             lines.push((format!("? {} {verdict}", question.text), Tone::Bold));
             lines.push((format!("  {}", question.because), Tone::Plain));
-        } else if standing == Standing::Skipped {
+        } else if let Some(said) = item.prediction() {
+            lines.push((format!("? {} {said}.", question.text), Tone::Bold));
+        } else if item.standing == Standing::Skipped {
             lines.push((format!("? {} (skipped)", question.text), Tone::Faint));
         }
     }
@@ -125,7 +150,7 @@ pub fn lesson(model: &Model) -> Vec<Said> {
 pub fn why(model: &Model) -> Vec<Said> {
     let Some((event, answer)) = &model.why else {
         let answer = "w explains why the event at the cursor happened, W why something has not.";
-        return vec![(answer.to_owned(), Tone::Plain)];
+        return vec![(model.job(Purpose::Key).map_or(answer.to_owned(), |job| job.progress()), Tone::Plain)];
     };
     let mut lines = answer.clone();
     if *event != model.cursor {
@@ -134,7 +159,7 @@ pub fn why(model: &Model) -> Vec<Said> {
     lines
 }
 
-pub fn story(event: EventId, steps: &[CausalStep]) -> Vec<Said> {
+pub fn why_lines(event: EventId, steps: &[CausalStep]) -> Vec<Said> {
     let mut lines = vec![(format!("WHY {event}"), Tone::Bold)];
     for step in steps {
         let note = step.note.as_ref().map_or(String::new(), |note| format!("   ({note})"));

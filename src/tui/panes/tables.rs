@@ -6,6 +6,7 @@ use crate::pane::{Said, Tone};
 use crate::timeline::{clock, offset, reading};
 use pessimist_explain::internal::{End, name_or_unknown};
 use pessimist_node::{EventId, NodeId};
+use pessimist_report::internal::content_words;
 use pessimist_scenario::NodePicture;
 use pessimist_trace::internal::NodeLog;
 use pessimist_trace::internal::result_words;
@@ -231,21 +232,25 @@ pub fn messages(model: &Model, scene: &Scene) -> Vec<Said> {
         flights.sort_by_key(|flight| (flight.due.is_none(), flight.due, flight.send));
     }
     let now = scene.picture.time;
-    let mut lines = vec![(format!(" {:<8}{:<20}{:<14}{:<12}due", "sent", "message", "from > to", "age"), Tone::Bold)];
+    let mut lines = vec![(
+        format!(" {:<7}{:<16}{:<10}{:<10}{:<12}content", "sent", "message", "from > to", "age", "due"),
+        Tone::Bold,
+    )];
     for flight in flights {
         let due = match flight.due {
             Some(due) if tells => format!("in {:.1} ms", due.since(now).0 as f64 / 1e6),
-            Some(_) => "hidden until the question".to_owned(),
-            None => "when it is released".to_owned(),
+            Some(_) => "hidden".to_owned(),
+            None => "held".to_owned(),
         };
         let way = format!("{} > {}", name(flight.from), name(flight.to));
         let sent = now.since(trace.record(flight.send).time()).0 as f64 / 1e6;
         let line = format!(
-            " {:<8}{:<20}{:<14}{:<12}{due}",
+            " {:<7}{:<15} {:<9} {:<10}{due:<12}{}",
             flight.send.to_string(),
             trace.name(flight.send),
             Cells(&way),
-            format!("{sent:.1} ms")
+            format!("{sent:.1} ms"),
+            scene.content(flight.send).map(content_words).unwrap_or_default()
         );
         let concerns = [flight.from, flight.to].contains(&model.focus());
         lines.push((line, bold_if(concerns)));

@@ -18,8 +18,8 @@ pub struct Search {
     pub next: u32,
 }
 
-/// Number of events to search between two frames: about ten milliseconds, because the text of each event must be generated.
-pub const SLICE: u32 = 2_500;
+/// Number of events to search at once: about ten milliseconds without optimisation, because the text of each event must be generated.
+pub const SLICE: u32 = 500;
 
 impl Search {
     pub fn slice(self, limit: u32) -> std::ops::Range<u32> {
@@ -69,6 +69,11 @@ impl Until {
             changes: None,
             next: cursor.0 + 1,
         })
+    }
+
+    /// Looks from another event on.
+    pub fn starting_after(self, cursor: EventId) -> Until {
+        Until { next: cursor.0 + 1, ..self }
     }
 
     /// Judges the whole run if the condition is a formula, because only all states together show a misspelt name.

@@ -205,23 +205,23 @@ fn a_key_asks_the_next_question() {
     keys(&mut model, "Q");
     let Mode::Question(panel) = model.mode.clone() else { panic!("{:?}", model.notice) };
     insta::assert_snapshot!("own_question_80", frame(&model));
-    let question = model.quiz.get(panel.number).clone();
+    let question = model.quiz.item(panel.number).question.clone();
     assert_eq!((question.topic, model.limit()), (Topic::Leader, question.before.0));
     keys(&mut model, "15");
-    insta::assert_snapshot!("own_question_told_80", frame(&model));
     assert_eq!(model.notice.as_deref(), Some("the score could not be saved yet: the disk is full"));
     let score = scores.borrow()[0].clone();
     assert_eq!((score.said.as_str(), score.answer.as_str(), score.right), ("n1", "n3", false));
     assert_eq!((score.sure, score.topic, score.by_hand), (Some(100), Topic::Leader, false));
-    // The cursor moves to the event that shows the answer.
-    press(&mut model, KeyCode::Enter);
+    // A jump stops at the event that shows the answer.
+    press(&mut model, KeyCode::End);
+    insta::assert_snapshot!("own_question_told_80", frame(&model));
     assert_eq!((&model.mode, Some(model.cursor)), (&Mode::Run, question.shown));
     keys(&mut model, "Q");
     let Mode::Question(panel) = model.mode.clone() else { panic!("{:?}", model.notice) };
-    assert!(model.quiz.get(panel.number).before > question.before);
+    assert!(model.quiz.item(panel.number).question.before > question.before);
     // A skipped question is not asked again.
     press(&mut model, KeyCode::Esc);
-    assert_eq!(model.quiz.standing(panel.number), Standing::Skipped);
+    assert_eq!(model.quiz.item(panel.number).standing, Standing::Skipped);
     press(&mut model, KeyCode::End);
     keys(&mut model, "Q");
     assert!(notice(&model).contains("no questions from here on"));

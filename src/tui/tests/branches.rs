@@ -52,7 +52,7 @@ fn a_branch_differs_from_the_run_only_after_its_event() {
 fn every_change_in_the_menu_takes_effect() {
     let crashed = |model: &Model| model.trace().faults().iter().any(|record| matches!(record.fault, Fault::Crash(_)));
     assert!(crashed(&model()), "the scenario itself crashes a node");
-    for binding in input::TABLE.iter().filter(|binding| binding.context == Context::Edits) {
+    for binding in input::bindings(Context::Edits) {
         let input::Does::Act(Action::Do(hand)) = binding.does else { continue };
         let mut model = halfway();
         // Find a message from a node that is not selected.
@@ -76,6 +76,23 @@ fn every_change_in_the_menu_takes_effect() {
         let mends = matches!(hand, ManualAction::Resume | ManualAction::Heal | ManualAction::DiskLoses);
         assert!(!mends || notice.contains("nothing else changes"), "{hand:?}: {notice}");
     }
+}
+
+#[test]
+fn the_menu_offers_what_can_be_done_now_and_marks_the_node() {
+    let mut model = runs::lesson("raft/leader-crash", None);
+    let mut menu = |pressed: &str, offered: &[&str], left_out: &[&str]| {
+        keys(&mut model, pressed);
+        let frame = frame(&model);
+        offered.iter().for_each(|text| assert!(frame.contains(text), "{text:?} after {pressed:?}\n{frame}"));
+        left_out.iter().for_each(|text| assert!(!frame.contains(text), "{text:?} after {pressed:?}\n{frame}"));
+    };
+    menu("b", &["›n1", "BREAK n1", "crash", "pause"], &["restart", "resume", "heal", "drop", "repair", "branch"]);
+    menu("\t", &["›n2", "BREAK n2"], &["›n1"]);
+    menu("i→b", &["heal", "save", "branch"], &["cut all"]);
+    menu("p→b", &["resume"], &["p pause"]);
+    menu("c→b", &["restart"], &["crash the", "resume", "clock"]);
+    menu("q/sends\nb", &["drop the message"], &[]);
 }
 
 /// Makes two changes at the same event, with the cursor on that event or on the first change. The gate tries both for each pair.
@@ -178,7 +195,7 @@ fn an_impossible_change_shows_an_error() {
 #[test]
 fn every_action_can_be_found_by_name() {
     let offered = input::palette("");
-    for binding in input::TABLE {
+    for binding in input::all_bindings() {
         let input::Does::Act(action) = binding.does else { continue };
         let is_in_run = matches!(binding.context, Context::Run | Context::Edits | Context::Panes);
         if is_in_run && !matches!(action, Action::Close | Action::Palette) {

@@ -123,16 +123,42 @@ fn a_violation_at_the_start_is_listed_before_the_hint() {
 }
 
 #[test]
-fn a_question_is_asked_answered_and_remembered() {
-    let mut model = Model::new(runs::with_question());
-    press(&mut model, KeyCode::End);
-    assert_snapshot!("question_80", frame(&model));
-    keys(&mut model, "2");
-    assert_snapshot!("question_sure_80", frame(&model));
-    keys(&mut model, "3");
-    assert_snapshot!("question_told_80", frame(&model));
-    press(&mut model, KeyCode::Enter);
-    assert_snapshot!("end_80", frame(&model));
+fn the_last_event() {
+    assert_snapshot!("end_80", frame(&after_keys(runs::leader_crash(), "G")));
+}
+
+#[test]
+fn states_are_in_words_and_one_key_shows_their_fields() {
+    let mut model = sized(runs::lesson("local-first/two-lists", None), LARGE);
+    keys(&mut model, "G\u{1b}\u{1b}1\n");
+    let words = frame(&model);
+    assert!(words.contains("keys") && words.contains("d: raw") && !words.contains('{'), "{words}");
+    keys(&mut model, "d");
+    assert!(frame(&model).contains("letters"), "{}", frame(&model));
+    keys(&mut model, "d");
+    assert_eq!(frame(&model), words);
+}
+
+#[test]
+fn a_protocol_with_stamps_has_the_only_logical_clock() {
+    let mut model = sized(runs::lesson("order/lamport", None), LARGE);
+    keys(&mut model, "\u{1b}:e16\n\u{1b}");
+    for _ in ["in words", "raw"] {
+        let frame = frame(&model).replace("Lamport clocks", "");
+        assert!(frame.contains("b stamps 4") && !frame.contains("Lamport") && !frame.contains("vector"), "{frame}");
+        keys(&mut model, "d");
+    }
+    let mut model = opened_at(runs::tiny(), LARGE, "e1");
+    keys(&mut model, "d");
+    assert!(frame(&model).contains("Lamport 1; vector b:1"), "{}", frame(&model));
+}
+
+#[test]
+fn a_node_that_has_not_booted_is_not_down() {
+    for pressed in ["", "R", "oc", "ok", "on", "\t"] {
+        let frame = frame(&after_keys(runs::leader_crash(), pressed));
+        assert!(!frame.replace("·: down", "").to_lowercase().contains("down"), "{frame}");
+    }
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! Tests of the keys.
 
 use super::*;
-use crate::input::{Context, Does, Key, TABLE};
+use crate::input::{Context, Does, Key, all_bindings};
 use crate::questions::Standing;
 use crate::search::{SLICE, Search};
 use crossterm::event::KeyEventKind;
@@ -30,9 +30,10 @@ fn event(key: Key) -> KeyEvent {
 
 #[test]
 fn the_help_lists_exactly_the_keys_that_have_an_action() {
-    let help = view::help_text();
-    for binding in TABLE {
-        let line = format!("{}  {}\n", input::names(binding), binding.help);
+    let lines = view::help_lines(200).into_iter().flatten();
+    let help: String = lines.map(|(text, _)| text.trim().to_owned() + "|").collect();
+    for binding in all_bindings() {
+        let line = format!("|{}||{}|", input::names(binding), binding.help);
         assert!(help.contains(&line), "{line}");
     }
     // Every key that has an action in a context has exactly one line in the table.
@@ -43,12 +44,12 @@ fn the_help_lists_exactly_the_keys_that_have_an_action() {
             let press = KeyEvent::new(code, KeyModifiers::NONE);
             let exact =
                 |binding: &&input::Binding| binding.context == context && binding.keys.contains(&Key::Code(code));
-            assert!(TABLE.iter().filter(exact).count() <= 1, "{code:?} is bound twice {context:?}");
+            assert!(all_bindings().filter(exact).count() <= 1, "{code:?} is bound twice {context:?}");
             let family = matches!(code, KeyCode::Char(_))
                 && matches!(context, Context::Prompt | Context::Browser | Context::Filter | Context::Value);
             let digit = matches!(code, KeyCode::Char('1'..='9'))
                 && matches!(context, Context::Run | Context::Question | Context::Acting);
-            let listed = TABLE.iter().any(|binding| exact(&binding)) || family || digit;
+            let listed = all_bindings().any(|binding| exact(&binding)) || family || digit;
             assert_eq!(input::action(context, press).is_some(), listed, "{code:?} {context:?}");
         }
     }
@@ -56,7 +57,7 @@ fn the_help_lists_exactly_the_keys_that_have_an_action() {
 
 #[test]
 fn every_key_triggers_the_action_in_the_table() {
-    for binding in TABLE {
+    for binding in all_bindings() {
         for &key in binding.keys {
             let contexts = CONTEXTS
                 .into_iter()
@@ -77,6 +78,14 @@ fn every_key_triggers_the_action_in_the_table() {
 fn the_footer_starts_with_help_and_quit() {
     let offers: Vec<_> = input::footer(Context::Run).map(|(key, _)| key).collect();
     assert_eq!(offers[..2], ["?", "q"]);
+}
+
+#[test]
+fn the_help_starts_with_the_eight_keys_of_the_first_hour() {
+    let first: Vec<String> = input::GROUPS[0].bindings.iter().map(|binding| binding.keys[0].name()).collect();
+    assert_eq!(first, ["?", "q", "Enter", "→", "←", "Space", "b", "w"]);
+    let model = after_keys(runs::tiny(), "?");
+    assert!(frame(&model).lines().nth(1).unwrap().contains("THE FIRST HOUR") && !frame(&model).contains('…'));
 }
 
 #[test]
@@ -252,10 +261,13 @@ fn a_search_finds_text_in_rows() {
     keys(&mut model, "/leads\n");
     assert_eq!(model.cursor, landmarks.leads);
     keys(&mut model, "s");
+    finish_search(&mut model);
     assert!(model.cursor > landmarks.crash);
     keys(&mut model, "S");
+    finish_search(&mut model);
     assert_eq!(model.cursor, landmarks.leads);
     keys(&mut model, "/no such thing\n");
+    finish_search(&mut model);
     assert_eq!(model.cursor, landmarks.leads);
     assert!(model.notice.is_some());
     // An empty search finds nothing.
@@ -335,7 +347,7 @@ fn a_question_hides_all_later_events() {
     assert!(!frame(&model).contains('↻'), "the time line does not show the restart");
     keys(&mut model, "f");
     press(&mut model, KeyCode::Esc);
-    assert_eq!(model.quiz.standing(0), Standing::Skipped);
+    assert_eq!(model.quiz.item(0).standing, Standing::Skipped);
     assert!(model.cursor.0 > crash.0 + 1, "the requested fault");
 }
 
@@ -367,13 +379,14 @@ fn a_question_after_the_last_event_is_asked_at_the_end() {
     let mut model = Model::new(show);
     press(&mut model, KeyCode::Right);
     assert!(matches!(model.mode, Mode::Question(_)));
-    keys(&mut model, "15\n");
+    keys(&mut model, "15→");
     assert_eq!((model.cursor, &model.mode), (EventId(1), &Mode::Run));
-    press(&mut model, KeyCode::End);
+    // The first key leads to the answer.
+    keys(&mut model, "GG");
     assert!(matches!(model.mode, Mode::Question(_)));
     keys(&mut model, "2\n\n");
     assert_eq!((model.cursor, &model.mode), (EventId(2), &Mode::Run));
-    assert_eq!(model.quiz.standing(1), Standing::Answered(Some(1), None));
+    assert_eq!(model.quiz.item(1).standing, Standing::Answered(Some(1), None));
 }
 
 #[test]
@@ -419,7 +432,7 @@ fn playing_is_fast_in_quiet_parts_and_pauses_at_turning_points() {
 
 #[test]
 fn escape_closes_every_panel() {
-    for binding in TABLE.iter().filter(|binding| binding.context == Context::Panes) {
+    for binding in all_bindings().filter(|binding| binding.context == Context::Panes) {
         let (Does::Act(Action::Show(_)), Key::Code(code)) = (binding.does, binding.keys[0]) else { continue };
         let mut model = after_keys(runs::troubles(), "o");
         press(&mut model, code);

@@ -6,26 +6,46 @@ mod browser;
 mod comfort;
 mod formulas;
 mod frames;
+mod jobs;
 mod keyboard;
 mod moves;
 mod panes;
+mod picture;
 mod pieces;
+mod predicting;
 mod query;
 mod random;
-mod ring;
 mod runs;
+mod walk;
 mod zoom;
 
 use super::model::Model;
-use super::update::update;
 use crate::input::Action;
 use crate::model::mode::Mode;
+use crate::opening::rehearsed;
 use crate::update::export::as_text;
-use crate::{Show, input, press, rehearsed, view};
+use crate::{Show, input, opening, view};
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 use ratatui::Terminal;
 use ratatui::backend::TestBackend;
 use ratatui::buffer::Buffer;
+
+/// Applies an action, and waits for the jobs that it starts.
+fn update(model: &mut Model, action: Action) {
+    crate::update::update(model, action);
+    crate::update::settle(model);
+}
+
+/// Presses a key, and waits for the jobs that it starts.
+fn press(model: &mut Model, code: KeyCode) {
+    opening::press(model, code);
+    crate::update::settle(model);
+}
+
+/// Opens a run with the picture, as `view_first` does.
+fn pictured(show: Show<'_>) -> Model<'_> {
+    Model::open(show, Default::default(), crate::pane::Pane::Picture)
+}
 
 fn buffer(model: &Model) -> Buffer {
     let mut terminal = Terminal::new(TestBackend::new(model.size.0, model.size.1)).unwrap();

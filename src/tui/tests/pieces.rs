@@ -99,7 +99,7 @@ fn a_timer_without_content_is_shown_by_its_name() {
 
 #[test]
 fn texts_are_cut_and_wrapped_to_a_width() {
-    use view::{cut, wrap};
+    use crate::text::{cut, wrap};
     assert_eq!(cut("abcdef", 6), "abcdef");
     assert_eq!(cut("abcdef", 5), "abcd…");
     assert_eq!(cut("日本語", 5), "日本…");

@@ -36,7 +36,7 @@ fn check(model: &Model) {
         assert_eq!(scene.layout.footer.bottom(), model.size.1);
     }
     if let Mode::Question(panel) = &model.mode {
-        assert_eq!(panel.is_revealed, model.quiz.standing(panel.number) != Standing::Waiting);
+        assert_eq!(model.quiz.item(panel.number).standing, Standing::Waiting);
         assert!(!model.playing);
     }
 }
@@ -72,12 +72,12 @@ fn random_keys_on_a_lesson() {
 }
 
 #[test]
-fn random_keys_on_a_first_visit() {
-    let mut model = crate::model::first_visit(runs::with_question());
+fn random_keys_on_the_picture() {
+    let mut model = runs::lesson("raft/split-vote", None);
     let mut dice = Dice(6);
     for _ in 0..many() / 3 {
         act(&mut dice, &mut model);
-        // Time passes while the ring is played.
+        // Time passes while the picture is played.
         (0..dice.roll(4)).for_each(|_| update(&mut model, Action::Tick));
         model.done = false;
         check(&model);

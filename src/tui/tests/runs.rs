@@ -1,9 +1,12 @@
 //! Runs for the debugger's tests.
 
+use crate::lesson::Staged;
+use crate::model::Model;
+use crate::pane::Pane;
 use crate::{Edit, Future, Futures, Mark, Question, Show};
 use pessimist_kernel::Plan;
 use pessimist_node::{Cluster, Ctx, EventId, Fact, LocalSpan, Node, NodeId, SimTime, node_value};
-use pessimist_scenario::{RecordedRun, Run, Scenario};
+use pessimist_scenario::{RecordedRun, Run, Scenario, library};
 use pessimist_trace::{EventKind, Lines, Trace};
 use std::cell::RefCell;
 use std::sync::Arc;
@@ -15,6 +18,16 @@ pub fn run(text: &str) -> (Scenario, RecordedRun) {
     let runner = pessimist_registry::standard().prepare(&scenario).unwrap_or_else(|error| panic!("{error}"));
     let opened = runner.open(scenario.plan.seed, Lines::None, &mut |_, _| true).unwrap();
     (scenario, opened)
+}
+
+/// Opens a built-in scenario as the command `view` does.
+pub fn lesson(name: &str, variant: Option<&str>) -> Model<'static> {
+    let text = library::find(name).unwrap();
+    let scenario = Scenario::parse(name, text, variant).unwrap();
+    let runner = pessimist_registry::standard().prepare(&scenario).unwrap();
+    let opened = runner.open(scenario.plan.seed, Lines::None, &mut |_, _| true).unwrap();
+    let (show, lesson) = Staged::new(&scenario, opened, Some(&*runner), true).into_show(&scenario);
+    Model::open(Show { futures: Some(Box::new(Repeat(text.to_owned()))), ..show }, lesson, Pane::Picture)
 }
 
 /// Returns the show of a scenario's run, without questions.

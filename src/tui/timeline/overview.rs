@@ -152,8 +152,7 @@ impl Overview {
         match status.role {
             Some((Role::Leader, ..)) => Cell::Leads,
             Some((Role::Candidate, ..)) => Cell::Stands,
-            // The log of another system does not record whether its hosts were down.
-            None if !status.is_up && self.timed => Cell::Down,
+            None if status.has_crashed() => Cell::Down,
             _ => Cell::Up,
         }
     }
@@ -187,4 +186,11 @@ pub fn sides(nodes: usize, cut: &CutLinks) -> Vec<Option<usize>> {
     sizes.sort_by_key(|&(size, number)| (std::cmp::Reverse(size), number));
     let rank = |number: usize| sizes.iter().position(|&(_, other)| other == number);
     side.into_iter().map(|number| number.and_then(rank)).collect()
+}
+
+/// Returns whether there are several sides, and all links between them are cut in both directions.
+pub fn is_partition(sides: &[Option<usize>], cut: &CutLinks) -> bool {
+    let all = || sides.iter().enumerate().filter_map(|(node, side)| Some((node, (*side)?)));
+    let is_parted = all().all(|(from, one)| all().all(|(to, other)| (one != other) == cut.contains(&(from, to))));
+    is_parted && all().any(|(_, side)| side > 0)
 }

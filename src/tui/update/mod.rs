@@ -2,25 +2,31 @@
 
 mod branches;
 pub mod export;
+pub mod jobs;
 mod movement;
 mod prompt;
 mod questions;
 mod search;
+mod story;
 
+use crate::background::{Label, Purpose};
 use crate::input::{Action, Does};
+use crate::model::layout::is_picture;
 use crate::model::mode::{Asks, Mode};
 use crate::model::{Model, Out, SPEEDS};
 use crate::pane::{Inspector, Pane};
 use crate::{input, pace, panes};
 use movement::{bookmark, go, target, travel, zoom};
 use prompt::{NO_TIMES, TYPED_AT_MOST, ask, in_prompt};
+use std::time::Duration;
 
 /// Applies one action. Every action is valid in every state of the model.
 pub fn update(model: &mut Model, action: Action) {
-    if !matches!(action, Action::Tick | Action::Resize(..)) {
+    if !matches!(action, Action::Tick | Action::Poll | Action::Resize(..)) {
         model.notice = None;
     }
     match action {
+        Action::Poll => jobs::collect(model, Duration::ZERO),
         Action::Resize(width, height) => model.size = (width, height),
         Action::Quit => model.done = true,
         Action::Suspend => model.outbox.push(Out::Suspend),
@@ -39,14 +45,44 @@ pub fn update(model: &mut Model, action: Action) {
             Mode::Question(panel) => questions::at_question(model, action, panel.clone()),
         },
     }
-    model.refresh();
+    questions::reveal(model);
+    if is_picture((model.inspector, model.pane)) && !model.is_at_beginning() {
+        story::request(model);
+    }
+    // A search changes nothing but the footer until it ends.
+    if action != Action::Tick || !matches!(model.mode, Mode::Search(_) | Mode::Until(_)) {
+        model.refresh();
+    }
+}
+
+/// Waits for all jobs and applies their results, as if the user had waited before the next key.
+#[cfg(test)]
+pub fn settle(model: &mut Model) {
+    while !model.jobs.is_empty() {
+        jobs::collect(model, Duration::from_secs(1));
+        update(model, Action::Poll);
+    }
 }
 
 fn in_run(model: &mut Model, action: Action) {
     let count = model.count.take_if(|_| action != Action::Tick);
+    if action == Action::Follow && jobs::stop(model) {
+        return;
+    }
+    if action != Action::Tick {
+        model.awaits_story = None;
+        // Any key closes an answer. Esc does nothing else, and neither does Enter if the next answer is due at the same event.
+        let is_due = model.quiz.unrevealed(model.last_event()).is_some_and(|(_, due)| due <= model.cursor);
+        if model.answer.take().is_some() && (action == Action::Follow || action == Action::Enter && is_due) {
+            return;
+        }
+    }
     match action {
         Action::Digit(digit) => digit_typed(model, count, digit as u32),
-        Action::Enter => select(model, count),
+        Action::Enter if count.is_some() => select(model, count),
+        Action::Enter => story::turn(model, true),
+        Action::PreviousLine => story::turn(model, false),
+        Action::Raw => toggle_raw(model),
         Action::PlayOrPause => (model.playing, model.rest) = (!model.playing, 0),
         Action::Faster => change_speed(model, true),
         Action::Slower => change_speed(model, false),
@@ -133,12 +169,22 @@ fn close(model: &mut Model) {
     }
     match model.pane {
         Pane::Event => model.pinned = None,
-        Pane::Ring => {
-            // Show the events that the ring hid.
-            (model.pane, model.scroll, model.inspector) = (Pane::Event, 0, Inspector::Small);
-            model.notice = Some("every event has a row here; R shows the ring again".to_owned());
+        Pane::Picture => {
+            show(model, Pane::Event);
+            model.notice = Some("every event has a row here; R shows the picture again".to_owned());
         }
-        _ => (model.pane, model.scroll) = (Pane::Event, 0),
+        _ => show(model, model.home),
+    }
+}
+
+/// Switches between states in words and their raw fields. Both are in the event's panel.
+fn toggle_raw(model: &mut Model) {
+    model.is_raw = !model.is_raw || model.pane != Pane::Event;
+    show(model, Pane::Event);
+    if model.is_raw {
+        model.inspector = Inspector::Large;
+    } else if model.inspector == Inspector::Large {
+        model.inspector = Inspector::Small;
     }
 }
 
@@ -227,9 +273,11 @@ fn tick(model: &mut Model) {
 
 // Panels.
 
-/// Closes the menu and applies the chosen action to the run.
+/// Applies the chosen action to the run. The menu stays open only while the user selects a node.
 fn in_menu(model: &mut Model, action: Action) {
-    model.mode = Mode::Run;
+    if !matches!(action, Action::NextNode | Action::PreviousNode | Action::Tick) {
+        model.mode = Mode::Run;
+    }
     if action != Action::Close {
         in_run(model, action);
     }
@@ -263,25 +311,40 @@ fn in_palette(model: &mut Model, action: Action, mut text: String, mut chosen: u
 }
 
 /// Shows content in the panel below, and opens the panel if it is hidden.
-fn show(model: &mut Model, pane: Pane) {
+fn open_pane(model: &mut Model, pane: Pane) {
     if model.inspector == Inspector::Away {
         model.inspector = Inspector::Small;
     }
-    // The ring fills the screen; every other pane shares it with the events.
+    // The picture fills the screen; every other pane shares it with the events.
     match (model.pane, pane) {
-        (_, Pane::Ring) => model.inspector = Inspector::Large,
-        (Pane::Ring, _) => model.inspector = Inspector::Small,
+        (_, Pane::Picture) => model.inspector = Inspector::Large,
+        (Pane::Picture, _) => model.inspector = Inspector::Small,
         _ => {}
     }
     (model.pane, model.scroll) = (pane, 0);
+}
+
+/// Opens a pane, and starts the work that its content needs.
+fn show(model: &mut Model, pane: Pane) {
+    open_pane(model, pane);
     match pane {
         Pane::Compare => with_notice(model, branches::compare),
-        Pane::Why => {
-            let steps = model.show.session.why(model.cursor);
-            model.why = Some((model.cursor, panes::story(model.cursor, &steps)));
-        }
+        Pane::Why => with_notice(model, explain),
+        Pane::Event | Pane::Picture => model.home = pane,
         _ => {}
     }
+}
+
+/// Finds out why the event at the cursor happened, which can take many runs.
+fn explain(model: &mut Model) -> Result<String, String> {
+    jobs::require_idle(model)?;
+    let event = model.cursor;
+    model.why = None;
+    jobs::start_on_run(model, Purpose::Key, Label::new(format!("explaining {event}"), "runs"), move |session| {
+        let lines = panes::why_lines(event, &session.why(event));
+        jobs::finish(move |model| model.why = Some((event, lines)))
+    });
+    Ok(String::new())
 }
 
 fn next_pane(model: &mut Model) {
@@ -298,9 +361,11 @@ fn in_help(model: &mut Model, action: Action, scroll: usize) {
     };
 }
 
-/// Stops playing, calls `act` and shows its message or its error as the notice.
+/// Stops playing, calls `act` and shows its message or its error as the notice, unless that is empty.
 pub fn with_notice(model: &mut Model, act: impl FnOnce(&mut Model) -> Result<String, String>) {
     model.playing = false;
     let (Ok(notice) | Err(notice)) = act(model);
-    model.notice = Some(notice).filter(|notice| !notice.is_empty());
+    if !notice.is_empty() {
+        model.notice = Some(notice);
+    }
 }

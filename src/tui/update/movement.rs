@@ -22,7 +22,7 @@ pub fn travel(model: &mut Model, action: Action, count: Option<u32>) {
             Ok(target) => go(model, target),
             Err(notice) => model.notice = Some(notice),
         }
-        if model.mode != Mode::Run || model.cursor == before {
+        if model.mode != Mode::Run || model.cursor == before || is_at_answer(model) {
             return;
         }
     }
@@ -37,7 +37,7 @@ pub fn target(model: &Model, action: Action) -> Result<u32, String> {
     let found = |id: Option<EventId>, otherwise: &str| id.map(|id| id.0).ok_or_else(|| otherwise.to_owned());
     // Before an unanswered question, do not reveal that there is no further fault or violation.
     let unless_hidden = |id: Option<EventId>, otherwise: &str| match id {
-        None if model.quiz.waiting().is_some() => end(),
+        None if model.hides_events() => end(),
         _ => found(id, otherwise),
     };
     let next_where = |wanted: &dyn Fn(EventId) -> bool| {
@@ -101,7 +101,7 @@ fn faults(model: &Model) -> impl DoubleEndedIterator<Item = EventId> {
     model.trace().faults().iter().filter(|record| record.fault != Fault::Mark).map(|record| record.event)
 }
 
-/// Number of rows in a page while the ring hides the rows.
+/// Number of rows in a page while the picture hides the rows.
 const PAGE: usize = 10;
 
 fn page(model: &Model, next: impl Fn(Row) -> Option<Row>) -> u32 {
@@ -112,17 +112,38 @@ fn page(model: &Model, next: impl Fn(Row) -> Option<Row>) -> u32 {
     rows.take(height.max(2)).last().map_or(0, |row| row.first.0)
 }
 
-/// Moves the cursor to an event, or stops at a question that is asked before it.
+fn is_at_answer(model: &Model) -> bool {
+    model.quiz.unrevealed(model.last_event()).is_some_and(|(_, due)| due <= model.cursor)
+}
+
+/// Like [`go`], but zooms in if the event has no row.
+pub fn go_exactly(model: &mut Model, target: u32) {
+    if !model.zoom.shows(EventId(target).min(model.last_event())) {
+        model.zoom.grain = Grain::Every;
+    }
+    go(model, target);
+}
+
+/// Moves the cursor to an event. Stops earlier at a question, or at the event that shows the answer to one.
 pub fn go(model: &mut Model, target: u32) {
     let before = model.cursor;
-    if let Some((number, limit)) = model.quiz.waiting()
-        && target >= limit.0
-    {
+    let question = model.quiz.waiting().filter(|(_, limit)| target >= limit.0);
+    let answer = model.quiz.unrevealed(model.last_event()).map(|(_, due)| due);
+    if let Some(due) = answer.filter(|due| target >= due.0 && question.is_none_or(|(_, limit)| *due < limit)) {
+        if !model.zoom.shows(due) {
+            model.zoom.grain = Grain::Every;
+        }
+        model.cursor = due;
+        model.scroll = 0;
+        model.playing = false;
+        return;
+    }
+    if let Some((number, limit)) = question {
         model.stand_on_a_row(EventId(limit.0.min(model.events()) - 1));
-        // Playing in the ring resumes by itself after a question.
+        // Playing in the picture resumes by itself after a question.
         model.resumes = model.playing && pace::is_film(model);
         model.playing = false;
-        model.mode = Mode::Question(Panel { number, choice: None, is_revealed: false, target });
+        model.mode = Mode::Question(Panel { number, choice: None, selected: 0, target });
         return;
     }
     if target >= model.events() {
@@ -167,13 +188,13 @@ pub fn zoom(model: &mut Model, coarser: bool) {
 }
 
 /// Handles a press or a drag of the mouse button. On the time line it moves the cursor to that time, on a row to the row's event; on
-/// a node's name or its place in the ring it selects the node.
+/// a node's name or its place in the picture it selects the node.
 pub fn press(model: &mut Model, (x, y): (u16, u16)) {
     let Some(scene) = &model.scene else { return };
     let layout = scene.layout;
     let cluster = model.trace().cluster();
     let nodes = scene.strips.len();
-    if let Some(node) = node_at(model, scene, (x, y)) {
+    if let Some(node) = node_at(cluster, scene, (x, y)) {
         return model.pin(node);
     }
     if layout.overview.contains((x, y).into()) || layout.axis.contains((x, y).into()) {

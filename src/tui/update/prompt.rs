@@ -1,11 +1,13 @@
 //! Prompts: the user types a text, such as an event, a search or a file name.
 
+use super::jobs::{self, finish};
 use super::movement::go;
-use super::{branches, export, search, with_notice};
+use super::{branches, export, open_pane, search, with_notice};
+use crate::background::{Label, Purpose};
 use crate::input::Action;
 use crate::model::Model;
 use crate::model::mode::{Asks, Destination, Mode, Prompt, destination};
-use crate::pane::{Inspector, Pane, Tone};
+use crate::pane::{Pane, Tone};
 use crate::search::query;
 use crate::search::query::Query;
 use pessimist_explain::{Wanted, why_not_lines};
@@ -39,7 +41,7 @@ pub fn in_prompt(model: &mut Model, action: Action, mut prompt: Prompt) {
 }
 
 /// Keeps the prompt open and shows the error.
-fn refuse(model: &mut Model, prompt: &Prompt, refusal: String) {
+pub fn refuse(model: &mut Model, prompt: &Prompt, refusal: String) {
     model.mode = Mode::Prompt(prompt.clone());
     model.notice = Some(refusal.lines().map(str::trim).collect::<Vec<_>>().join("; "));
 }
@@ -48,13 +50,15 @@ fn refuse(model: &mut Model, prompt: &Prompt, refusal: String) {
 fn why_not(model: &mut Model, text: &str) -> Result<(), String> {
     let words: Vec<String> = text.split_whitespace().map(str::to_owned).collect();
     let wanted = Wanted::parse_at(&words, model.trace(), model.cursor)?;
-    let absence = pessimist_explain::why_not(model.trace(), &wanted, model.cursor);
-    let lines = why_not_lines(model.trace(), &wanted, model.cursor, &absence);
-    model.why = Some((model.cursor, lines.into_iter().map(|line| (line, Tone::Plain)).collect()));
-    if model.inspector == Inspector::Away {
-        model.inspector = Inspector::Small;
-    }
-    (model.pane, model.scroll) = (Pane::Why, 0);
+    jobs::require_idle(model)?;
+    let event = model.cursor;
+    model.why = None;
+    open_pane(model, Pane::Why);
+    jobs::start_on_run(model, Purpose::Key, Label::new("looking for the reason", "events"), move |session| {
+        let absence = pessimist_explain::why_not(session.trace(), &wanted, event);
+        let lines = why_not_lines(session.trace(), &wanted, event, &absence);
+        finish(move |model| model.why = Some((event, lines.into_iter().map(|line| (line, Tone::Plain)).collect())))
+    });
     Ok(())
 }
 

@@ -1,8 +1,11 @@
 //! Searches for an event or a state, a slice of the run at a time, so that the screen never freezes.
 
+use super::jobs::{self, finish};
 use super::movement::go;
+use super::prompt::refuse;
+use crate::background::{Label, Purpose};
 use crate::model::Model;
-use crate::model::mode::Mode;
+use crate::model::mode::{Asks, Mode, Prompt};
 use crate::search::{Search, Until};
 use pessimist_node::EventId;
 use pessimist_trace::EventKind;
@@ -16,9 +19,9 @@ pub fn begin_search(model: &mut Model, forwards: bool) {
     }
 }
 
-/// Maximum number of messages whose contents are read between two frames, forwards and backwards. Forwards, each takes one step of
+/// Maximum number of messages whose contents are read in one slice, forwards and backwards. Forwards, each takes one step of
 /// the run; backwards, part of the run must be repeated, which takes up to about two milliseconds.
-const ASKED_AT_MOST: (usize, usize) = (200, 6);
+const ASKED_AT_MOST: (usize, usize) = (50, 1);
 
 /// Searches the next slice of events, and moves the cursor to the first match.
 pub fn continue_search(model: &mut Model, search: Search) {
@@ -62,20 +65,30 @@ pub fn stop_search(model: &mut Model, search: Search) {
 fn unfound(model: &Model, forwards: bool) -> String {
     let sought = &model.sought;
     match forwards {
-        true if model.quiz.waiting().is_some() => format!("no {sought:?} from here to the next question"),
+        true if model.hides_events() => format!("no {sought:?} from here to the next question or answer"),
         true => format!("no {sought:?} after this; S searches backwards"),
         false => format!("no {sought:?} before this; s searches forwards"),
     }
 }
 
-/// Number of events to check between two frames: our choice, a few milliseconds.
-const UNTIL_SLICE: u32 = 200;
+/// Number of events to check in one slice: our choice, about ten milliseconds without optimisation.
+const UNTIL_SLICE: u32 = 50;
 
 /// Starts to look for the next event after which the condition holds.
 pub fn begin_until(model: &mut Model, text: &str) -> Result<(), String> {
     let mut until = Until::parse(text, model.trace(), model.cursor)?;
-    until.prepare(model.show.session.as_mut())?;
-    continue_until(model, until);
+    jobs::require_idle(model)?;
+    let prompt = Prompt { asks: Asks::Until, text: text.to_owned() };
+    let label = Label::new(format!("judging {}", until.text), "events");
+    jobs::start_on_run(model, Purpose::Key, label, |session| {
+        let prepared = until.prepare(session);
+        finish(move |model| match prepared {
+            // The user has begun something else meanwhile.
+            _ if model.mode != Mode::Run => {}
+            Ok(()) => continue_until(model, until.starting_after(model.cursor)),
+            Err(refusal) => refuse(model, &prompt, refusal),
+        })
+    });
     Ok(())
 }
 
@@ -98,7 +111,7 @@ pub fn continue_until(model: &mut Model, mut until: Until) {
     }
     if until.next < limit {
         model.mode = Mode::Until(until);
-    } else if model.quiz.waiting().is_some() {
+    } else if model.hides_events() {
         go(model, limit);
     } else {
         model.notice = Some(format!("{} does not hold at any later event", until.text));

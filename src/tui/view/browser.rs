@@ -1,8 +1,9 @@
 //! The list of scenarios.
 
-use super::paint::{Canvas, wrap};
+use super::paint::Canvas;
 use super::{offers, paint};
 use crate::browser::{Browser, Item, Run};
+use crate::text::wrap;
 use pessimist_trace::width;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;

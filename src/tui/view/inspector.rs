@@ -1,16 +1,19 @@
 //! The panel below the events: on the left the event at the cursor, on the right the selected node after that event.
 
-use super::paint::{Canvas, cut, within, wrap};
-use super::ring;
+use super::paint::Canvas;
 use crate::model::Model;
+use crate::model::layout::within;
 use crate::model::scene::Scene;
 use crate::pane::{Pane, Tone};
-use crate::questions::verdict;
+use crate::picture::pieces::{BETWEEN, Moment, pieces};
+use crate::text::{cut, wrap};
 use crate::timeline::words::event_words;
 use crate::timeline::{clock, offset, reading};
 use crate::{pace, panes};
 use pessimist_node::internal::{ProgramFailure, describe_failure};
 use pessimist_node::{EventId, SimSpan, SimTime};
+use pessimist_report::internal::Kind;
+use pessimist_trace::internal::count_of;
 use pessimist_trace::{Change, Influence, Instants, long_span, tree_of};
 use ratatui::layout::Rect;
 use ratatui::style::Style;
@@ -45,6 +48,10 @@ pub fn draw(canvas: &mut Canvas<'_>, model: &Model, scene: &Scene) {
     let name = model.trace().cluster().name(model.focus());
     let heading = format!(" {name} after {}{pinned} ", model.cursor);
     canvas.text(left, area.y, area.width - left - 1, &heading, canvas.bold());
+    let offer = if model.is_raw { " d: in words " } else { " d: raw " };
+    if usize::from(area.width - left) > heading.chars().count() + offer.len() + 1 {
+        canvas.text_right(area.right() - 1, area.y, offer, canvas.faint());
+    }
     let event = Rect::new(1, area.y + 1, left - 2, area.height - 1);
     let node = Rect::new(left + 1, area.y + 1, area.width - left - 1, area.height - 1);
     let roomy = area.height >= ROOMY;
@@ -65,14 +72,15 @@ fn draw_pane(canvas: &mut Canvas<'_>, model: &Model, scene: &Scene, area: Rect) 
     let title = format!(" {} at {at} ", model.pane.title());
     canvas.text(1, area.y, area.width - 2, &title, canvas.bold());
     let offers = match model.pane {
-        Pane::Ring if model.playing => " Space pauses ",
-        Pane::Ring => " Space plays, Esc closes ",
+        Pane::Picture if model.playing => " Space pauses ",
+        Pane::Picture => " Space plays, Esc closes ",
+        _ if model.home == Pane::Picture => " Esc: back to the picture ",
         _ => " o opens another ",
     };
     canvas.text_right(area.right() - 1, area.y, offers, canvas.faint());
     let area = within(area);
-    if model.pane == Pane::Ring {
-        return ring::draw(canvas, model, scene, area);
+    if model.pane == Pane::Picture {
+        return;
     }
     let room = usize::from(area.width);
     let fit =
@@ -127,10 +135,8 @@ fn about_event(canvas: &Canvas<'_>, model: &Model, scene: &Scene, roomy: bool) -
     if id == model.show.start.unwrap_or(EventId(0)) && !model.show.look.is_empty() {
         lines.push((format!("LOOK OUT FOR  {}", model.show.look), canvas.bold()));
     }
-    for (question, standing) in model.quiz.after(id) {
-        if let Some(verdict) = verdict(question, standing) {
-            lines.push((format!("? {} {verdict}", question.text), canvas.plain()));
-        }
+    for item in model.quiz.items().iter().filter(|item| item.due(model.last_event()) == id) {
+        lines.extend(item.verdict().map(|verdict| (format!("? {} {verdict}", item.question.text), canvas.plain())));
     }
     if !roomy {
         lines.push((links(scene), canvas.plain()));
@@ -139,15 +145,28 @@ fn about_event(canvas: &Canvas<'_>, model: &Model, scene: &Scene, roomy: bool) -
         lines.push((influence(scene), canvas.bold()));
     }
     let room = if roomy { 200 } else { BRIEF };
-    lines.extend(details.changes.iter().map(|change| (describe_change(change, room), canvas.bold())));
-    if let Some(fact) = trace.fact(id) {
+    // A change whose values have parts is unreadable without the raw state.
+    let is_simple =
+        |change: &&Change| [&change.before, &change.after].into_iter().flatten().all(|value| !value.contains('{'));
+    let changes: Vec<&Change> = details.changes.iter().filter(|change| model.is_raw || is_simple(change)).collect();
+    if let Some(words) = panes::message_words(model, scene).filter(|_| !model.is_raw) {
+        lines.push((format!("{}: {words}", trace.name(id)), canvas.moving()));
+    }
+    lines.extend(changes.iter().map(|change| (describe_change(change, room), canvas.bold())));
+    if let hidden @ 1.. = details.changes.len() - changes.len() {
+        lines.push((format!("{} in the raw state", count_of(hidden, "further change")), canvas.faint()));
+    }
+    if let Some(fact) = trace.fact(id).filter(|_| model.is_raw) {
         lines.push((format!("fact {}", tree_of(fact, trace.cluster())), canvas.plain()));
     }
     lines.extend(says(model, scene, roomy).into_iter().map(|line| (line, canvas.plain())));
     if roomy {
         lines.extend(linked(model, scene).into_iter().map(|line| (line, canvas.plain())));
     }
-    lines.push((stamps(model), canvas.faint()));
+    // The debugger counts events in its own way, which would contradict a protocol that has timestamps itself.
+    if !model.gauges.has_stamps() && (model.is_raw || !model.knows_time()) {
+        lines.push((stamps(model), canvas.faint()));
+    }
     if !model.cone {
         lines.push((influence(scene), canvas.faint()));
     }
@@ -165,9 +184,9 @@ fn describe_change(change: &Change, room: usize) -> String {
     }
 }
 
-/// Returns the content of the message or the timer, unless it is only a name.
+/// Returns the raw content of the message or the timer, unless it is only a name.
 fn says(model: &Model, scene: &Scene, roomy: bool) -> Vec<String> {
-    let Some(message) = &scene.details.message else { return Vec::new() };
+    let Some(message) = scene.details.message.as_ref().filter(|_| model.is_raw) else { return Vec::new() };
     let said = message.to_string();
     if said == NOTHING || said == model.trace().name(model.cursor) {
         return Vec::new();
@@ -224,34 +243,43 @@ fn influence(scene: &Scene) -> String {
 
 fn about_node(canvas: &Canvas<'_>, model: &Model, scene: &Scene, roomy: bool) -> Lines {
     let picture = &scene.picture.nodes[model.focus().index()];
-    let Some(state) = &scene.details.state else {
-        return vec![("It is down: only its disk remembers.".to_owned(), canvas.plain())];
+    let Some(state) = scene.details.state.as_ref().filter(|_| picture.badge.is_some()) else {
+        let has_started = model.history.status(model.focus(), model.cursor).is_up;
+        let text = match &picture.badge {
+            None => "It is down: only its disk remembers.",
+            Some(_) if has_started => "It crashes before this step ends.",
+            Some(_) => "It has not started yet.",
+        };
+        return vec![(text.to_owned(), canvas.plain())];
     };
     let mut lines = Lines::new();
     if picture.paused {
         lines.push(("It is paused and does not know it.".to_owned(), canvas.bold()));
     }
-    if roomy {
+    let words = in_words(model, scene);
+    if !model.is_raw && !words.is_empty() {
+        let words = if roomy { words } else { vec![words.join(BETWEEN)] };
+        lines.extend(words.into_iter().map(|line| (line, canvas.plain())));
+    } else if roomy {
         lines.extend(state.iter().map(|line| (line.clone(), canvas.plain())));
     } else {
         let fields = scene.details.fields.iter().map(|field| cut(field, BRIEF * 2)).collect::<Vec<_>>();
         lines.push((fields.join("; "), canvas.plain()));
     }
     for (timer, due) in &picture.timers {
-        // The times at which timers fire would reveal the answers to some questions.
-        let when = match (due, model.quiz.waiting()) {
-            (Some(due), None) => format!("fires in {}", span(due.since(scene.picture.time).0)),
-            _ => "is set".to_owned(),
-        };
+        let when =
+            due.map_or("is set".to_owned(), |due| format!("fires in {}", span(due.since(scene.picture.time).0)));
         // The only kind of timer of a protocol can be without a name.
         let timer = if timer.is_empty() { "its timer".to_owned() } else { format!("timer {timer}") };
         lines.push((format!("{timer} {when}"), canvas.plain()));
     }
+    let not_durable = |writes| (format!("{writes} writes are not durable yet"), canvas.plain());
+    lines.extend(Some(picture.unsynced).filter(|writes| *writes > 0).map(not_durable));
     let local = picture.local.filter(|_| !model.has_logged_times());
     let off = local.map(|local| (local, local.0.saturating_sub(scene.picture.time.0 as i64)));
     lines.push(match off {
         None => ("its clock and true time are unknown".to_owned(), canvas.faint()),
-        Some((_, 0)) => ("its clock shows true time".to_owned(), canvas.faint()),
+        Some((_, 0)) => return lines,
         Some((local, off)) => {
             let instants = model.trace().instants();
             let text = format!(
@@ -262,10 +290,17 @@ fn about_node(canvas: &Canvas<'_>, model: &Model, scene: &Scene, roomy: bool) ->
             (text, canvas.plain())
         }
     });
-    if picture.unsynced > 0 {
-        lines.push((format!("{} writes are not durable yet", picture.unsynced), canvas.plain()));
-    }
     lines
+}
+
+/// Describes the selected node as the picture does. Its timers and its clock have lines of their own.
+fn in_words(model: &Model, scene: &Scene) -> Vec<String> {
+    let node = model.focus().index();
+    let pieces = pieces(&scene.gauges[node], Moment::new(model.trace(), &scene.picture, node));
+    let shown = pieces.into_iter().filter(|piece| !matches!(piece.kind, Kind::Timer | Kind::Clock));
+    let words: Vec<String> = shown.map(|piece| piece.line.into_iter().map(|(text, _)| text).collect()).collect();
+    // A client that has asked for nothing has no gauge yet.
+    if words.is_empty() { scene.knowledge.get(node).cloned().unwrap_or_default() } else { words }
 }
 
 /// Formats a span in milliseconds, or in larger units if it is long.

@@ -1,25 +1,26 @@
 //! Drawing: one function per panel, each of which reads the model and changes nothing.
 
 mod browser;
+mod help;
 mod inspector;
 mod overlays;
 mod overview;
 mod paint;
-mod ring;
+mod picture;
 mod space;
+mod story;
 
 pub use browser::draw as draw_browser;
 #[cfg(test)]
-pub use overlays::help_text;
-#[cfg(test)]
-pub use paint::cut;
-pub use paint::wrap;
-pub use ring::node_at;
+pub use help::lines as help_lines;
+pub use picture::node_at;
 
 use super::model::{Model, SPEEDS};
 use crate::input::Context;
+use crate::model::layout::LEAST;
 use crate::model::mode::Mode;
-use crate::model::scene::{LEAST, Scene};
+use crate::model::scene::Scene;
+use crate::text::wrap;
 use crate::{input, pace};
 use paint::Canvas;
 use pessimist_trace::width;
@@ -35,17 +36,23 @@ pub fn draw(model: &Model, buffer: &mut Buffer) {
             overview::draw(&mut canvas, model, scene);
             space::draw(&mut canvas, model, scene);
             inspector::draw(&mut canvas, model, scene);
+            picture::draw(&mut canvas, model, scene);
+            story::draw(&mut canvas, model, scene);
             draw_footer(&mut canvas, model, scene);
             if let Some(mistake) = &model.mistake {
                 overlays::draw_mistake(&mut canvas, mistake);
             }
             match &model.mode {
-                Mode::Help { scroll } => overlays::draw_help(&mut canvas, *scroll),
-                Mode::Question(panel) => overlays::draw_question(&mut canvas, model, panel),
-                Mode::Menu(context) => overlays::draw_menu(&mut canvas, model, *context),
+                Mode::Help { scroll } => help::draw(&mut canvas, *scroll),
+                Mode::Menu(Context::Panes) => overlays::draw_panes(&mut canvas, model),
                 Mode::Acting(acting) => overlays::draw_acting(&mut canvas, model, acting),
                 Mode::Palette { text, chosen } => overlays::draw_palette(&mut canvas, text, *chosen),
-                Mode::Run | Mode::Prompt(_) | Mode::Search(_) | Mode::Until(_) => {}
+                Mode::Run
+                | Mode::Question(_)
+                | Mode::Menu(_)
+                | Mode::Prompt(_)
+                | Mode::Search(_)
+                | Mode::Until(_) => {}
             }
         }
     }
@@ -66,7 +73,6 @@ fn too_small(canvas: &mut Canvas<'_>) {
 /// Draws the header: the run, the position in it, and the number of violations.
 fn draw_header(canvas: &mut Canvas<'_>, model: &Model, scene: &Scene) {
     let area = scene.layout.header;
-    let record = model.trace().record(model.cursor);
     let playing = match (model.playing, pace::is_film(model)) {
         (true, true) if model.speed == crate::model::USUAL => "playing".to_owned(),
         (true, true) => format!("playing {}", pace::times(model)),
@@ -82,7 +88,7 @@ fn draw_header(canvas: &mut Canvas<'_>, model: &Model, scene: &Scene) {
     };
     let position = format!("{} of {}", model.cursor, model.events() - 1);
     let right = match model.knows_time() {
-        true => format!("{}  {position}  {playing}{zoom}  {broken} ", model.instant(record.time())),
+        true => format!("{}  {position}  {playing}{zoom}  {broken} ", model.instant(model.now())),
         // The log of another system has neither times nor properties to check.
         false => format!("{position}  {playing}{zoom} "),
     };
@@ -119,12 +125,13 @@ fn draw_footer(canvas: &mut Canvas<'_>, model: &Model, scene: &Scene) {
     let notice = match &model.mode {
         Mode::Search(search) => Some(search.describe_progress(&model.sought, model.cursor, model.limit())),
         Mode::Until(until) => Some(until.describe_progress()),
+        Mode::Run => model.notice.clone().or(model.shown_job().map(|job| format!("{}; Esc stops", job.progress()))),
         _ => model.notice.clone(),
     };
-    match notice {
-        Some(notice) => draw_notice(canvas, area, &notice),
-        None => offers(canvas, area, model.mode.context()),
+    if let Some(notice) = notice {
+        return draw_notice(canvas, area, &notice);
     }
+    offers(canvas, area, model.mode.context());
 }
 
 /// Draws a message that ends in the footer. A long one also covers lines above it.

@@ -3,9 +3,11 @@
 use super::paint::Canvas;
 use crate::model::Model;
 use crate::model::scene::{LABEL_WIDTH, Scene};
+use crate::pane::Pane;
+use crate::picture::plan::role_and_term;
 use crate::timeline::overview::Cell;
 use crate::timeline::{offset, reading};
-use pessimist_node::{Badge, EventId, NodeId, SimTime};
+use pessimist_node::{EventId, NodeId, SimTime};
 use pessimist_trace::Cells;
 use ratatui::style::Style;
 
@@ -39,6 +41,7 @@ pub fn draw(canvas: &mut Canvas<'_>, model: &Model, scene: &Scene) {
     axis(canvas, model, scene, here);
     let label = match (shown < nodes && shown > 0, model.knows_time()) {
         (true, _) => format!("nodes {}-{} of {nodes}", first + 1, first + shown),
+        _ if area.height == 0 && model.pane == Pane::Picture => "Esc: all events".to_owned(),
         (false, true) if model.has_logged_times() => "logged time".to_owned(),
         (false, true) if model.trace().instants().are_seconds() => "true time, seconds".to_owned(),
         (false, true) => "true time".to_owned(),
@@ -102,13 +105,6 @@ fn label(model: &Model, scene: &Scene, node: NodeId) -> String {
         Some(badge) => role_and_term(badge),
     };
     format!("{:<4} {role}", Cells(name))
-}
-
-/// Describes a role with its term, in capitals if the node leads: `LEADER 3`.
-pub fn role_and_term(badge: &Badge) -> String {
-    let term = badge.term.map_or(String::new(), |term| format!(" {term}"));
-    let role = if badge.leads { badge.role.to_uppercase() } else { badge.role.to_owned() };
-    format!("{role}{term}")
 }
 
 pub fn glyph(canvas: &Canvas<'_>, cell: Cell) -> (char, Style) {

@@ -1,8 +1,8 @@
 //! Basic drawing: colours, texts cut to their width, boxes, and the replacement of other glyphs by ASCII.
 
-use crate::pane::Tone;
+use crate::pane::{Said, Tone};
+use crate::text::{Line, cut, cut_line};
 use crate::theme::{Role, Theme};
-use pessimist_trace as trace;
 use pessimist_trace::width;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
@@ -81,7 +81,14 @@ impl<'a> Canvas<'a> {
             Tone::Bold => self.bold(),
             Tone::Faint => self.faint(),
             Tone::Good => self.good(),
+            Tone::Doubtful => self.doubtful(),
             Tone::Bad => self.bad(),
+            Tone::Moving => self.moving(),
+            Tone::Marked => self.reversed(),
+            Tone::Term(term) => {
+                let roles = [Role::Doubtful, Role::Moving, Role::Future, Role::Good];
+                self.theme.style(roles[(term % roles.len() as u64) as usize])
+            }
         }
     }
 
@@ -95,6 +102,21 @@ impl<'a> Canvas<'a> {
         }
         let room = usize::from(room.min(width - x));
         self.buffer.set_stringn(x, y, cut(text, room), room, style).0
+    }
+
+    /// Writes a line that starts at a column, cut with an ellipsis if it is wider than `room`.
+    pub fn line(&mut self, x: u16, y: u16, room: u16, line: &[Said]) {
+        let mut next = x;
+        for (text, tone) in cut_line(line, usize::from(room)) {
+            next = self.text(next, y, (x + room).saturating_sub(next), &text, self.toned(tone));
+        }
+    }
+
+    /// Writes as many lines as fit into an area.
+    pub fn lines(&mut self, area: Rect, lines: &[Line]) {
+        for (y, line) in (area.y..area.bottom()).zip(lines) {
+            self.line(area.x, y, area.width, line);
+        }
     }
 
     /// Writes a text that ends before a column.
@@ -148,28 +170,6 @@ impl<'a> Canvas<'a> {
     }
 }
 
-/// Returns the area of a panel below its title.
-pub fn within(panel: Rect) -> Rect {
-    Rect::new(1, panel.y + 1, panel.width - 2, panel.height - 1)
-}
-
-/// Cuts a text to a width in columns, with an ellipsis if part of it is missing.
-pub fn cut(text: &str, room: usize) -> String {
-    trace::cut(text, room, "…")
-}
-
-/// Wraps a text into lines of a width in columns, at blanks if possible. Lines after the first are indented.
-pub fn wrap(text: &str, room: usize, indent: usize) -> Vec<String> {
-    if width(text) <= room {
-        return vec![text.to_owned()];
-    }
-    let own = text.len() - text.trim_start_matches(' ').len();
-    let (own, indent) = (own.min(room / 2), (indent + own).min(room / 2));
-    let lines = trace::wrap(text, room - own, room - indent);
-    let start = |index| " ".repeat(if index == 0 { own } else { indent });
-    lines.iter().enumerate().map(|(index, line)| start(index) + line).collect()
-}
-
 /// Replaces every glyph that is not ASCII.
 pub fn to_ascii(buffer: &mut Buffer) {
     for cell in &mut buffer.content {
@@ -197,7 +197,9 @@ fn ascii(glyph: char) -> char {
         '◆' => 'C',
         '═' => '=',
         '·' => '.',
-        '░' => '#',
+        '░' | '■' => '#',
+        '±' => '~',
+        '↵' => '/',
         '✖' => 'X',
         '✗' | '×' => 'x',
         '✓' => '+',

@@ -1,5 +1,4 @@
-//! Opens the debugger with a run or with another system's log, and with the texts that it shows next to a run: the lesson, its
-//! questions, the promises and the violations.
+//! Opens the debugger with a run or with another system's log.
 
 use super::branches::{BranchRunner, watched};
 use super::{View, visits};
@@ -11,17 +10,13 @@ use crate::files::folders::state_folder;
 use crate::files::input::{parse_event, parse_moment};
 use crate::files::log_file::{log_command, read_execution};
 use crate::files::score_file::ScoreWriter;
-use crate::prepared_run::PreparedRun;
 use crate::prepared_run::changes::prepare_with_changes;
 use crate::prepared_run::recorded::RecordedTrace;
-use pessimist_check::{Claim, Violation};
-use pessimist_explain::internal::distinct;
 use pessimist_node::EventId;
-use pessimist_report::shown_violations;
-use pessimist_scenario::{LogSession, RecordedRun, Registry, Scenario, Session as _};
+use pessimist_scenario::{LogSession, Registry, Session as _};
 use pessimist_trace::Lines;
-use pessimist_tui::internal::{Listing, Run, browse_course};
-use pessimist_tui::{Asking, Entry, Futures, Mark, Place, Question, Score, Show, Theme, Topic};
+use pessimist_tui::internal::{Listing, Run, Staged, browse_course, view_lesson};
+use pessimist_tui::{Asking, Entry, Futures, Place, Score, Show, Theme};
 use std::cell::LazyCell;
 
 pub fn browse(registry: &Registry, ascii: bool, color: Color) -> Result<Exit, CliError> {
@@ -59,8 +54,6 @@ pub fn view(registry: &Registry, view: &View, color: Color) -> Result<Exit, CliE
     let prepared = prepare_with_changes(registry, &view.which)?;
     let opened = prepared.open(Lines::None)?;
     let start = view.at.as_deref().map(|text| parse_moment(text, opened.session.trace())).transpose()?;
-    let questions = if no_ask { Vec::new() } else { questions(&prepared, &opened) };
-    let violations = shown_violations(&prepared.scenario, &opened.judge).iter().map(mark).collect();
     let scenario = &prepared.scenario;
     let is_simulated = prepared.log().is_none();
     let is_free =
@@ -78,30 +71,24 @@ pub fn view(registry: &Registry, view: &View, color: Color) -> Result<Exit, CliE
             writer.keep(Score { by_hand, ..score })
         }),
     );
-    let is_first = start.is_none();
     if let Ok(folder) = state_folder() {
         visits::record(&folder, &view.which.scenario);
     }
+    let notes = prepared.notes(&opened);
+    let (show, lesson) = Staged::new(scenario, opened, prepared.runner(), !no_ask).into_show(scenario);
     let show = Show {
-        name: scenario.name.clone(),
-        title: scenario.title.clone(),
-        look: [prepared.notes(&opened), scenario.look.iter().cloned().collect()].concat().join(" "),
-        seed: is_simulated.then_some(scenario.plan.seed),
-        questions,
+        look: [notes, scenario.look.iter().cloned().collect()].concat().join(" "),
+        seed: show.seed.filter(|_| is_simulated),
         asking,
-        violations,
         start,
         ascii: view.ascii || config.ascii,
         theme: theme(view.theme, config, color),
         command_run: prepared.command("run", &[]),
         command_view: prepared.command("view", &[]),
-        source: scenario.text().to_owned(),
-        lesson: lesson(scenario),
-        promises: promises(scenario),
         futures: is_free.then(|| Box::new(futures) as Box<dyn Futures + '_>),
-        session: opened.session,
+        ..show
     };
-    let viewed = if is_first { pessimist_tui::view_first(show) } else { pessimist_tui::view(show) };
+    let viewed = view_lesson(show, lesson);
     writer.finish();
     viewed?;
     Ok(Exit::Met)
@@ -151,52 +138,4 @@ fn start(text: &str, session: &LogSession) -> Result<EventId, CliError> {
     Err(CliError::usage(format!(
         "expected an event such as e131, found {text:?}: logs of other systems have no times"
     )))
-}
-
-/// Returns a lesson's text: title, description, source, simplifications and questions.
-fn lesson(scenario: &Scenario) -> Vec<String> {
-    let paragraphs = [
-        Some(scenario.title.clone()),
-        scenario.look.clone(),
-        scenario.source.as_ref().map(|source| format!("From: {source}.")),
-        scenario.simplified.as_ref().map(|simplified| format!("Simplified: {simplified}")),
-    ];
-    let questions = scenario.questions.iter().map(|question| format!("? {}", question.text()));
-    paragraphs.into_iter().flatten().chain(questions).collect()
-}
-
-/// Returns the promises that the scenario expects to hold or to be broken, each with its description.
-fn promises(scenario: &Scenario) -> Vec<(String, String)> {
-    let named = scenario.expect.iter().flat_map(|expectation| match &expectation.claim {
-        Claim::Holds(property) | Claim::Violated(property) => property.parts(),
-        _ => &[],
-    });
-    distinct(named.map(|property| (property.name().to_owned(), property.promise().to_owned())))
-}
-
-/// Returns the questions that came up in the run, including the answers to questions about many seeds.
-pub fn questions(prepared: &PreparedRun, opened: &RecordedRun) -> Vec<Question> {
-    let moments = opened.session.moments();
-    let asked = pessimist_report::questions(&prepared.scenario, opened).into_iter().zip(moments);
-    let question = |(asked, moment): (pessimist_explain::Asked, &pessimist_scenario::Moment)| Question {
-        answer: asked
-            .answer
-            .or_else(|| prepared.answer_from_many_runs(&prepared.scenario.questions[moment.question])),
-        topic: Topic::Lesson,
-        shown: asked.shown,
-        text: asked.text,
-        options: asked.options,
-        because: asked.because,
-        before: asked.before,
-    };
-    asked.map(question).collect()
-}
-
-pub fn mark(violation: &Violation) -> Mark {
-    let promised = format!("promised: {}", violation.promise.promise());
-    Mark {
-        event: violation.event,
-        headline: Mark::headline_about(violation.promise.name(), &violation.headline),
-        lines: std::iter::once(promised).chain(violation.seen.clone()).chain(violation.insight.clone()).collect(),
-    }
 }

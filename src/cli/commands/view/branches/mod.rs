@@ -4,16 +4,17 @@
 mod kept;
 
 use super::View;
-use super::screen::{mark, questions};
 use crate::error::CliError;
 use crate::output::invocation;
 use crate::prepared_run::PreparedRun;
 use crate::prepared_run::changes::prepare_with_changes;
 use kept::{CHANGE, HEADING, KeptBranch};
 use pessimist_explore::internal::add_file;
-use pessimist_report::shown_violations;
-use pessimist_scenario::{Registry, Scenario};
-use pessimist_trace::Lines;
+use pessimist_report::unfinished_run;
+use pessimist_scenario::internal::Work;
+use pessimist_scenario::{RecordedRun, Registry, Scenario};
+use pessimist_trace::{Digest, Lines};
+use pessimist_tui::internal::{Running, Staged, Task};
 use pessimist_tui::{Edit, Future, Futures};
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
@@ -51,38 +52,62 @@ impl BranchRunner<'_> {
     }
 }
 
+/// Runs a scenario on any thread. Unlike [`PreparedRun::open`] it prints nothing, because the debugger has the screen.
+fn open(prepared: &PreparedRun, lines: Lines, work: &Work) -> Result<RecordedRun, String> {
+    let runner = prepared.runner().ok_or("this run cannot be repeated")?;
+    let opened = runner.open_to_panic(prepared.scenario.plan.seed, lines, &mut |events, _| work.reach(events));
+    let opened = opened.map_err(|failure| failure.to_string())?;
+    match unfinished_run(&prepared.scenario, Some(runner), &opened) {
+        Some(why) => Err(why),
+        None if opened.session.trace().is_empty() => Err("this run has no events".to_owned()),
+        None => Ok(opened),
+    }
+}
+
 impl Futures for BranchRunner<'_> {
     fn future(&self, edits: &[Edit]) -> Result<Future, String> {
+        Ok(self.running(edits)?(&Work::default())?.future)
+    }
+
+    fn running(&self, edits: &[Edit]) -> Result<Running, String> {
         let prepared = self.prepare(edits)?;
-        let opened = prepared.open(Lines::None).map_err(error_text)?;
-        if opened.session.trace().is_empty() {
-            return Err("this run has no events".to_owned());
-        }
-        Ok(Future {
-            questions: if self.no_ask { Vec::new() } else { questions(&prepared, &opened) },
-            violations: shown_violations(&prepared.scenario, &opened.judge).iter().map(mark).collect(),
-            source: if edits.is_empty() { prepared.scenario.text().to_owned() } else { prepared.scenario.written() },
-            session: opened.session,
-        })
+        let asks = !self.no_ask;
+        let is_changed = !edits.is_empty();
+        Ok(Box::new(move |work| {
+            let opened = open(&prepared, Lines::None, work)?;
+            let mut staged = Staged::new(&prepared.scenario, opened, prepared.runner(), asks);
+            if is_changed {
+                staged.future.source = prepared.scenario.written();
+            }
+            Ok(staged)
+        }))
     }
 
     fn save(&self, edits: &[Edit], path: &str) -> Result<String, String> {
+        self.saving(edits, path)?(&Work::default())
+    }
+
+    fn saving(&self, edits: &[Edit], path: &str) -> Result<Task<Result<String, String>>, String> {
         let text = self.text(edits)?;
         add_file(Path::new(path), &text).map_err(|why| match why.kind() {
             ErrorKind::AlreadyExists => format!("{path} already exists: nothing was saved; choose another name"),
             _ => format!("{path}: {why}; nothing was saved"),
         })?;
-        // Reads the written file and runs it, to check that it reproduces the same run.
-        let saved = PreparedRun::from_text(self.registry, path, &text).map_err(error_text)?;
-        let digest = |prepared: &PreparedRun| {
-            let opened = prepared.open_with_digest().map_err(error_text)?;
-            Ok::<_, String>(opened.session.digest().unwrap_or_default().to_owned())
-        };
-        let (here, there) = (digest(&self.prepare(edits)?)?, digest(&saved)?);
-        match here == there {
-            true => Ok(format!("saved, digest {there}:  {}", invocation(&["run", path]))),
-            false => Err(format!("{path} was saved, but its run differs: digest {there} instead of {here}")),
-        }
+        // The written file is read and run, to check that it reproduces the same run.
+        let runs = [self.prepare(edits)?, PreparedRun::from_text(self.registry, path, &text).map_err(error_text)?];
+        let command = invocation(&["run", path]);
+        let path = path.to_owned();
+        Ok(Box::new(move |work| {
+            let digest = |prepared: &PreparedRun| {
+                let opened = open(prepared, Lines::Digest(Digest::default()), work)?;
+                Ok::<_, String>(opened.session.digest().unwrap_or_default().to_owned())
+            };
+            let (here, there) = (digest(&runs[0])?, digest(&runs[1])?);
+            match here == there {
+                true => Ok(format!("saved, digest {there}:  {command}")),
+                false => Err(format!("{path} was saved, but its run differs: digest {there} instead of {here}")),
+            }
+        }))
     }
 
     fn keep(&self, edits: &[Edit], name: &str) -> Result<String, String> {
@@ -108,6 +133,10 @@ impl Futures for BranchRunner<'_> {
     }
 
     fn reloaded(&mut self) -> Option<Result<Future, String>> {
+        Some(self.reloading()?.and_then(|running| Ok(running(&Work::default())?.future)))
+    }
+
+    fn reloading(&mut self) -> Option<Result<Running, String>> {
         let (path, before) = self.watched.as_mut()?;
         let now = written(path);
         if now == *before {
@@ -119,7 +148,7 @@ impl Futures for BranchRunner<'_> {
             Err(error) => return Some(Err(error_text(error))),
         };
         self.scenario = prepared.scenario;
-        Some(self.future(&[]))
+        Some(self.running(&[]))
     }
 }
 

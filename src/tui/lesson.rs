@@ -1,0 +1,146 @@
+//! Turns the run of a scenario into the debugger's input: its introduction, its questions, its promises and its violations.
+
+use crate::branches::Future;
+use crate::questions::{Question, Seeds, Topic};
+use crate::show::{Mark, Show};
+use pessimist_check::{self as check, Claim, Violation};
+use pessimist_explain::StoryInput;
+use pessimist_explain::internal::{Findings, Posed, distinct};
+use pessimist_node::EventId;
+use pessimist_report::internal::{breaches, from_start, introduction, posed};
+use pessimist_report::{judged, shown_violations};
+use pessimist_scenario::internal::Work;
+use pessimist_scenario::{RecordedRun, Runner, Scenario};
+use std::sync::Arc;
+
+/// The parts of a scenario's run for which the released types [`Show`] and [`Future`] have no field.
+#[derive(Default)]
+pub struct Lesson {
+    pub(crate) scenario: Option<Scenario>,
+    /// The nodes and the network in words.
+    pub(crate) introduction: String,
+    /// The input of the story; `None` if the trace is all that is known.
+    pub(crate) story: Option<(StoryInput, Findings)>,
+    /// For each of the run's questions, the runs that answer it if it is about many.
+    pub(crate) seeds: Vec<Option<Seeds>>,
+}
+
+/// A run with its lesson.
+pub struct Staged {
+    pub future: Future,
+    pub lesson: Lesson,
+}
+
+impl From<Future> for Staged {
+    fn from(future: Future) -> Self {
+        Staged { future, lesson: Lesson::default() }
+    }
+}
+
+impl Staged {
+    /// Prepares the run of a scenario. `runner` runs other seeds later, once the user answers a question about many runs.
+    pub fn new(scenario: &Scenario, opened: RecordedRun, runner: Option<&dyn Runner>, asks: bool) -> Self {
+        let violations = shown_violations(scenario, &opened.judge);
+        let end = opened.session.end();
+        let rulings: Vec<_> = scenario.expect.iter().map(|it| opened.judge.ruling(&it.claim, end)).collect();
+        let findings = Findings {
+            questions: posed(scenario, &opened),
+            breaches: breaches(&rulings, &opened.judge, &violations),
+            ..Findings::default()
+        };
+        let input = StoryInput {
+            end,
+            from_start: from_start(&scenario.plan),
+            lost: opened.judge.lost_operations(),
+            ..StoryInput::default()
+        };
+        let written = opened.session.moments().iter().map(|moment| &scenario.questions[moment.question]);
+        let asked = written.zip(&findings.questions).filter(|_| asks);
+        let (questions, seeds) = asked
+            .map(|(written, posed)| (question(written, posed, &opened), seeds(written, scenario, runner)))
+            .unzip();
+        let lesson = Lesson {
+            scenario: Some(scenario.clone()),
+            introduction: introduction(scenario),
+            story: Some((input, findings)),
+            seeds,
+        };
+        let violations = violations.iter().map(mark).collect();
+        let source = scenario.text().to_owned();
+        Staged { future: Future { session: opened.session, questions, violations, source }, lesson }
+    }
+
+    /// Returns the debugger's input for the run of this scenario.
+    pub fn into_show<'a>(self, scenario: &Scenario) -> (Show<'a>, Lesson) {
+        let Future { session, questions, violations, source } = self.future;
+        let show = Show {
+            title: scenario.title.clone(),
+            look: scenario.look.clone().unwrap_or_default(),
+            seed: Some(scenario.plan.seed),
+            lesson: paragraphs(scenario),
+            promises: promises(scenario),
+            questions,
+            violations,
+            source,
+            ..Show::from_session(session, &scenario.name)
+        };
+        (show, self.lesson)
+    }
+}
+
+fn question(written: &check::Question, posed: &Posed, opened: &RecordedRun) -> Question {
+    let asked = posed.asked.clone();
+    Question {
+        topic: Topic::Lesson,
+        text: posed.text(),
+        options: asked.options,
+        answer: asked.answer,
+        because: asked.because,
+        before: asked.before,
+        shown: asked.shown.or_else(|| example(written, opened)).filter(|event| *event >= asked.before),
+    }
+}
+
+/// Returns the event at which this run shows an example of what a question about many runs asks.
+fn example(written: &check::Question, opened: &RecordedRun) -> Option<EventId> {
+    let check::Question::Judge { claim: claim @ Claim::Noted(_), .. } = written else { return None };
+    opened.judge.verdict(claim, opened.session.end()).event
+}
+
+fn seeds(written: &check::Question, scenario: &Scenario, runner: Option<&dyn Runner>) -> Option<Seeds> {
+    let check::Question::Judge { seeds, .. } = written else { return None };
+    let runner = runner?.replanned(scenario.plan.clone());
+    let question = written.clone();
+    let answer = move |work: &Work| judged(&question, &|seed| work.advance().then(|| runner.judge(seed).ok())?);
+    Some(Seeds { runs: *seeds, answer: Arc::new(answer) })
+}
+
+fn mark(violation: &Violation) -> Mark {
+    let promised = format!("promised: {}", violation.promise.promise());
+    Mark {
+        event: violation.event,
+        headline: Mark::headline_about(violation.promise.name(), &violation.headline),
+        lines: std::iter::once(promised).chain(violation.seen.clone()).chain(violation.insight.clone()).collect(),
+    }
+}
+
+/// Returns a lesson's text: title, description, source, simplifications and questions.
+fn paragraphs(scenario: &Scenario) -> Vec<String> {
+    let paragraphs = [
+        Some(scenario.title.clone()),
+        scenario.look.clone(),
+        scenario.source.as_ref().map(|source| format!("From: {source}.")),
+        scenario.simplified.as_ref().map(|simplified| format!("Simplified: {simplified}")),
+    ];
+    let questions = scenario.questions.iter().map(|question| format!("? {}", question.text()));
+    paragraphs.into_iter().flatten().chain(questions).collect()
+}
+
+/// Returns the promises that the scenario expects to hold or to be broken, each with its description.
+fn promises(scenario: &Scenario) -> Vec<(String, String)> {
+    let named = scenario.expect.iter().flat_map(|expectation| match &expectation.claim {
+        Claim::Holds(property) | Claim::Violated(property) => property.parts(),
+        _ => &[],
+    });
+    distinct(named.map(|property| (property.name().to_owned(), property.promise().to_owned())))
+}

@@ -1,0 +1,96 @@
+//! The content of the dock: the introduction, a question, an answer, or the changes that the user can make now.
+
+use super::Model;
+use super::layout::is_picture;
+use super::mode::Mode;
+use crate::background::Purpose;
+use crate::branches::FIXED;
+use crate::branches::manual_actions::Situation;
+use crate::input::{self, Action, Binding, Context, Does};
+use crate::pane::{Pane, Tone};
+use crate::questions::card::{answer_lines, question_lines};
+use crate::text::{Line, in_columns, line, paragraph};
+use pessimist_scenario::Picture;
+
+pub struct Dock {
+    pub title: String,
+    pub lines: Vec<Line>,
+    /// Whether this is the introduction, before which there is no story to show.
+    pub is_first: bool,
+}
+
+impl Dock {
+    /// Returns the number of lines that it needs with its title.
+    pub fn height(&self) -> u16 {
+        u16::try_from(self.lines.len() + 1).unwrap_or(u16::MAX)
+    }
+}
+
+/// The words in place of an answer whose runs the user has stopped.
+pub const STOPPED: &str = "The runs for the answer were stopped: Q starts them again.";
+
+/// Returns the dock for a width in columns; `None` if there is nothing to show in it.
+pub fn dock(model: &Model, picture: &Picture, room: usize) -> Option<Dock> {
+    let (title, lines) = match (&model.mode, model.answer) {
+        (Mode::Question(panel), _) => {
+            let question = &model.quiz.item(panel.number).question;
+            ("PREDICT".to_owned(), question_lines(question, panel.choice, panel.selected, room))
+        }
+        (Mode::Menu(Context::Edits), _) if model.show.futures.is_none() => {
+            ("BREAK".to_owned(), paragraph(FIXED, Tone::Plain, room))
+        }
+        (Mode::Menu(Context::Edits), _) => {
+            let name = model.trace().cluster().name(model.focus());
+            (format!("BREAK {name}, after {}", model.cursor), changes(model, picture, room))
+        }
+        (_, Some(number)) => {
+            let meanwhile = model.job(Purpose::Answer(number)).map_or(STOPPED.to_owned(), |job| job.progress());
+            ("THE ANSWER".to_owned(), answer_lines(model.quiz.item(number), &meanwhile, room))
+        }
+        _ if model.is_at_beginning() && is_picture((model.inspector, model.pane)) => {
+            return Some(introduction(model, room));
+        }
+        _ => return None,
+    };
+    Some(Dock { title, lines, is_first: false })
+}
+
+fn introduction(model: &Model, room: usize) -> Dock {
+    let show = &model.show;
+    let lines = [
+        paragraph(&model.lesson.introduction, Tone::Plain, room),
+        paragraph(&show.look, Tone::Bold, room),
+        paragraph("Press Enter for the next line of the story, or Space to watch.", Tone::Moving, room),
+    ];
+    // Beside the picture there is room for blank lines between the paragraphs.
+    let gap = vec![Line::new(); usize::from(room + 2 < usize::from(model.size.0))];
+    let title = if show.title.is_empty() { &show.name } else { &show.title };
+    Dock { title: title.clone(), lines: lines.join(&gap[..]), is_first: true }
+}
+
+/// Number of rows from which on the menu of changes uses several columns.
+const MENU_ROWS: usize = 6;
+
+fn changes(model: &Model, picture: &Picture, room: usize) -> Vec<Line> {
+    let situation = model.situation(picture);
+    let offered = input::bindings(Context::Edits).filter(|binding| is_offered(model, &situation, binding));
+    let cell = |binding: &Binding| {
+        [line(format!("{} ", input::names(binding)), Tone::Bold), line(binding.help, Tone::Plain)].concat()
+    };
+    in_columns(&offered.map(cell).collect::<Vec<_>>(), room, MENU_ROWS)
+}
+
+/// Returns whether the menu of changes lists a key. The footer has those that select a node or close the menu.
+fn is_offered(model: &Model, situation: &Situation, binding: &Binding) -> bool {
+    let is_branch = model.branches.here() > 0;
+    let has_branches = model.branches.tree().len() > 1;
+    match binding.does {
+        _ if !binding.short.is_empty() => false,
+        Does::Act(Action::Do(action)) => situation.allows(action),
+        Does::Act(Action::Act) => model.has_moves(),
+        Does::Act(Action::Show(Pane::Branches)) => has_branches || !model.earlier_branches.is_empty(),
+        Does::Act(Action::Show(_) | Action::AskFile | Action::AskName | Action::Delete) => is_branch,
+        Does::WithDigit(_) => has_branches,
+        _ => false,
+    }
+}

@@ -1,0 +1,106 @@
+//! The things that are found out about a run once, so that no frame has to read all of it.
+
+use crate::lesson::{Lesson, Staged};
+use crate::picture::pieces::Moment;
+use crate::picture::plan::Needs;
+use crate::questions::{Question, generator};
+use crate::show::Mark;
+use crate::timeline::overview::Overview;
+use crate::timeline::zoom::Zoom;
+use pessimist_explain::goes_on;
+use pessimist_explain::internal::History;
+use pessimist_node::{EventId, SimTime, SortedSet};
+use pessimist_report::internal::Gauges;
+use pessimist_scenario::Session;
+use pessimist_trace::{EventKind, Trace};
+
+pub struct Index {
+    /// The violations in the order of their events.
+    pub violations: Vec<Mark>,
+    pub history: History,
+    pub overview: Overview,
+    pub zoom: Zoom,
+    pub gauges: Gauges,
+    /// The last event of the cluster's first boot.
+    pub booted: EventId,
+}
+
+impl Index {
+    /// Reads a run, which must have events.
+    pub fn new(session: &mut dyn Session, lesson: &Lesson, mut violations: Vec<Mark>) -> Self {
+        let gauges = Gauges::new(session, lesson.scenario.as_ref());
+        let trace = session.trace();
+        violations.retain(|mark| trace.get(mark.event).is_some());
+        violations.sort_by_key(|mark| mark.event);
+        let history = History::from_trace(trace);
+        Index {
+            overview: Overview::new(session, &history, &violations),
+            zoom: Zoom::new(trace, &violations),
+            booted: booted(trace),
+            violations,
+            history,
+            gauges,
+        }
+    }
+}
+
+/// Another run for the debugger, made ready on another thread.
+pub struct Loaded {
+    pub staged: Staged,
+    pub index: Index,
+    pub needs: Needs,
+    /// The tool's own questions, if they are asked without a request.
+    pub own: Option<Vec<Question>>,
+}
+
+impl Loaded {
+    pub fn new(mut staged: Staged, is_quiz: bool) -> Self {
+        let future = &mut staged.future;
+        let session = future.session.as_mut();
+        let index = Index::new(session, &staged.lesson, std::mem::take(&mut future.violations));
+        let own = is_quiz.then(|| generator::questions(session.trace(), session.knows_time(), &future.questions));
+        Loaded { needs: needs(session, &index.gauges, &index.history), index, own, staged }
+    }
+}
+
+/// Returns the last event of the handler that an event belongs to, or the event before `limit`.
+pub fn end_of_handler(trace: &Trace, mut event: EventId, limit: u32) -> EventId {
+    while event.0 + 1 < limit && goes_on(trace, event) {
+        event = EventId(event.0 + 1);
+    }
+    event
+}
+
+fn booted(trace: &Trace) -> EventId {
+    let at_start = trace.ids().take_while(|id| trace.record(*id).time() == SimTime::ZERO);
+    let boots =
+        at_start.filter(|id| trace.record(*id).kind() == EventKind::Boot && trace.incarnation(*id) == Some(0));
+    boots.last().map_or(EventId(0), |boot| end_of_handler(trace, boot, u32::MAX))
+}
+
+/// Number of moments at which the gauges are sampled, evenly spread, and at most as many after faults. Our choice.
+const SAMPLES: usize = 12;
+/// The same number for a run with more events than the second number, in which each sample takes milliseconds.
+const LONG_RUN: (usize, usize) = (2, 8000);
+
+/// Finds the room that the nodes need in the picture.
+pub fn needs(session: &mut dyn Session, gauges: &Gauges, history: &History) -> Needs {
+    let trace = session.trace();
+    let cluster = trace.cluster().clone();
+    let samples = if trace.len() > LONG_RUN.1 { LONG_RUN.0 } else { SAMPLES };
+    let spread = (1..=samples).map(|sample| EventId(((trace.len() - 1) * sample / samples) as u32));
+    let faults = trace.faults().iter().map(|record| record.event).take(samples);
+    let questions = session.moments().iter().map(|moment| EventId(moment.before.0.saturating_sub(1)));
+    let moments = spread.chain(faults).chain(questions).chain([booted(trace)]).filter(|id| trace.get(*id).is_some());
+    let moments: SortedSet<EventId> = moments.map(|event| end_of_handler(trace, event, u32::MAX)).collect();
+    let mut needs = Needs::new(cluster.len());
+    for at in moments {
+        let picture = session.picture(at);
+        for node in cluster.ids() {
+            let shown = gauges.read(session, history, at, node);
+            let moment = Moment::new(session.trace(), &picture, node.index());
+            needs.add(node.index(), picture.nodes[node.index()].badge.as_ref(), &shown, moment);
+        }
+    }
+    needs
+}

@@ -1,0 +1,77 @@
+//! The story of the run: the lines that `run` prints, with the user's predictions and their answers.
+
+use super::Model;
+use super::dock::STOPPED;
+use crate::background::Purpose;
+use crate::pane::Tone;
+use crate::questions::Standing;
+use pessimist_explain::internal::{Findings, RunIndex, Story, is_repair};
+use pessimist_explain::{Scene, StoryInput};
+use pessimist_node::EventId;
+use pessimist_scenario::Session;
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct StoryLine {
+    pub event: EventId,
+    pub text: String,
+    pub tone: Tone,
+    /// Further lines about the same event.
+    pub more: Vec<String>,
+}
+
+/// Makes the story of a run, which takes long if the run does.
+pub fn tell(session: &dyn Session, input: Option<(StoryInput, Findings)>) -> Vec<StoryLine> {
+    let (input, findings) =
+        input.unwrap_or_else(|| (StoryInput { end: session.end(), ..StoryInput::default() }, Findings::default()));
+    let trace = session.trace();
+    let line = |Scene { event, mark, text, more, .. }: Scene| {
+        let tone = match mark {
+            '!' if trace.fault(event).is_some_and(is_repair) => Tone::Good,
+            '!' => Tone::Bad,
+            _ => Tone::Plain,
+        };
+        StoryLine { event, text, tone, more }
+    };
+    Story::new(&RunIndex::from_trace(trace), &input, &findings).scenes().into_iter().map(line).collect()
+}
+
+impl Model<'_> {
+    /// Returns the lines of the whole story in the order of their events, also those after the cursor.
+    pub fn story_lines(&self) -> Vec<StoryLine> {
+        let mut lines = self.story.clone().unwrap_or_default();
+        let plain = |event, text, tone| StoryLine { event, text, tone, more: Vec::new() };
+        for mark in &self.violations {
+            if !lines.iter().any(|line| line.event == mark.event && line.tone == Tone::Bad) {
+                lines.push(plain(mark.event, format!("BROKEN {}", mark.headline), Tone::Bad));
+            }
+        }
+        let last = self.last_event();
+        let end = if self.show.session.panic().is_some() {
+            "The protocol's code fails here."
+        } else {
+            "The run ends here."
+        };
+        lines.push(plain(last, end.to_owned(), Tone::Plain));
+        for (number, item) in self.quiz.items().iter().enumerate() {
+            let question = &item.question;
+            if let Standing::Answered(..) = item.standing {
+                let said = item.prediction().map_or(String::new(), |said| format!(" {said}."));
+                let asked = EventId(question.before.0 - 1).min(last);
+                lines.push(plain(asked, format!("{}{said}", question.text), Tone::Moving));
+            }
+            if item.is_revealed {
+                let meanwhile = || self.job(Purpose::Answer(number)).map_or(STOPPED.to_owned(), |job| job.progress());
+                let tone = if item.is_right() { Tone::Good } else { Tone::Moving };
+                let more = item.verdict().map(|_| question.because.clone()).into_iter().collect();
+                lines.push(StoryLine {
+                    event: item.due(last),
+                    text: item.verdict().unwrap_or_else(meanwhile),
+                    tone,
+                    more,
+                });
+            }
+        }
+        lines.sort_by_key(|line| line.event);
+        lines
+    }
+}

@@ -1,0 +1,271 @@
+//! Chooses the form of the picture: a ring of cards if there is room for what the nodes show, and otherwise a row for each node.
+//!
+//! The choice depends on the size of the panel and on samples of the whole run, never on the moment, so that no node moves while a run is
+//! played.
+
+use super::logs::log_of;
+use super::pieces::{BAR, BETWEEN, Moment, is_essential, lines_needed, pieces};
+use super::places::Places;
+use crate::text::line_width;
+use pessimist_node::{Badge, Cluster, SimSpan};
+use pessimist_report::internal::{Detail, Gauge, Kind};
+use pessimist_trace::width;
+use ratatui::layout::Rect;
+
+/// The room that the nodes of a run need, found in samples.
+#[derive(Clone, Debug, Default)]
+pub struct Needs {
+    pub nodes: Vec<NodeNeeds>,
+    /// The width of the widest role with its term.
+    role: usize,
+    /// The name of the timer that the first node with a timer shows.
+    pub timer: Option<String>,
+    pub longest_timer: SimSpan,
+    longest_log: u64,
+}
+
+#[derive(Clone, Debug, Default)]
+pub struct NodeNeeds {
+    /// For each sample, the kinds and widths of the node's pieces, without its log.
+    samples: Vec<Vec<(Kind, usize)>>,
+    pub has_log: bool,
+    pub has_timer: bool,
+}
+
+/// Minimum width of a role that has a term, because samples seldom catch a candidate: `candidate 9`.
+const ROLE_WITH_TERM: usize = 11;
+/// Width of `PAUSED`.
+const LEAST_ROLE: usize = 6;
+/// Maximum width of a name; longer names are cut.
+pub const NAME_AT_MOST: usize = 12;
+
+/// Describes a role with its term, in capitals if the node leads: `LEADER 3`.
+pub fn role_and_term(badge: &Badge) -> String {
+    let term = badge.term.map_or(String::new(), |term| format!(" {term}"));
+    let role = if badge.leads { badge.role.to_uppercase() } else { badge.role.to_owned() };
+    format!("{role}{term}")
+}
+
+impl Needs {
+    pub fn new(nodes: usize) -> Self {
+        Needs { nodes: vec![NodeNeeds::default(); nodes], role: LEAST_ROLE, ..Needs::default() }
+    }
+
+    /// Adds a sample of a node.
+    pub fn add(&mut self, node: usize, badge: Option<&Badge>, gauges: &[Gauge], moment: Moment) {
+        if let Some(badge) = badge {
+            let least = if badge.term.is_some() { ROLE_WITH_TERM } else { 0 };
+            self.role = self.role.max(width(&role_and_term(badge))).max(least);
+        }
+        let timer = gauges.iter().find(|gauge| gauge.kind == Kind::Timer);
+        self.timer = self.timer.take().or(timer.map(|timer| timer.text.clone()));
+        if let Some(Detail::Countdown { from, until, .. }) = timer.and_then(|timer| timer.detail.as_ref()) {
+            self.longest_timer = self.longest_timer.max(until.since(*from));
+        }
+        self.longest_log = self.longest_log.max(log_of(gauges).map_or(0, |log| log.last));
+        let needs = &mut self.nodes[node];
+        needs.has_timer |= timer.is_some_and(|timer| Some(&timer.text) == self.timer.as_ref());
+        needs.has_log |= log_of(gauges).is_some();
+        let pieces = pieces(gauges, moment).into_iter().filter(|piece| piece.kind != Kind::Log);
+        needs.samples.push(pieces.map(|piece| (piece.kind, line_width(&piece.line))).collect());
+    }
+
+    pub fn logs(&self) -> usize {
+        self.nodes.iter().filter(|node| node.has_log).count()
+    }
+}
+
+impl NodeNeeds {
+    /// Returns the largest result of a measure over all samples. It gets the widths of the pieces that are `wanted`.
+    fn most(&self, wanted: impl Fn(Kind) -> bool, measure: impl Fn(&[usize]) -> usize) -> usize {
+        let of_sample = |sample: &Vec<(Kind, usize)>| {
+            measure(&sample.iter().filter(|(kind, _)| wanted(*kind)).map(|(_, width)| *width).collect::<Vec<_>>())
+        };
+        self.samples.iter().map(of_sample).max().unwrap_or(0)
+    }
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub enum Plan {
+    /// Cards in a ring, and below them an area for the logs.
+    Ring(Places, Rect),
+    Rows(Table),
+    /// The nodes are too many for the panel.
+    Crowded,
+}
+
+/// A table with the nodes from top to bottom, and the messages below it.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Table {
+    /// The line for the headings of the timers and the logs; empty if there are none.
+    pub heading: Rect,
+    pub nodes: Vec<Rect>,
+    /// The first node that shares its line with others. Such nodes have no columns.
+    pub packed_from: usize,
+    pub columns: Columns,
+    pub below: Rect,
+}
+
+/// The widths of a table's columns, each with the blank after it.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Columns {
+    pub name: usize,
+    pub role: usize,
+    pub timer: usize,
+    pub log: usize,
+}
+
+/// Lines of the logs below a ring, in addition to the logs themselves: a blank line, the indexes and the legend.
+const AROUND_LOGS: usize = 3;
+/// The width of the text in a card: at least, at most for remarks, and at most for essential pieces.
+const CARD_WIDTHS: (usize, usize, usize) = (20, 28, 44);
+/// Maximum number of lines of one node.
+const MOST_LINES: usize = 8;
+/// Number of lines below a table that remarks do not take away from the messages.
+const FOR_MESSAGES: usize = 2;
+/// The smallest and the largest width of long logs in a table.
+const LOG_WIDTHS: (usize, usize) = (24, 64);
+/// Maximum number of entries of a log that is always shown whole, with three columns for each.
+const SHORT_LOG: usize = 14;
+/// Minimum width of a node that shares its line with others.
+const PACKED_WIDTH: usize = 8;
+
+impl Plan {
+    pub fn new(area: Rect, cluster: &Cluster, needs: &Needs) -> Plan {
+        ring(area, cluster, needs).or_else(|| table(area, cluster, needs).map(Plan::Rows)).unwrap_or(Plan::Crowded)
+    }
+
+    /// Returns the area of each node.
+    pub fn nodes(&self) -> &[Rect] {
+        match self {
+            Plan::Ring(places, _) => &places.nodes,
+            Plan::Rows(table) => &table.nodes,
+            Plan::Crowded => &[],
+        }
+    }
+}
+
+fn name_width(cluster: &Cluster) -> usize {
+    cluster.names().iter().map(|name| width(name)).max().unwrap_or(1).min(NAME_AT_MOST)
+}
+
+fn ring(area: Rect, cluster: &Cluster, needs: &Needs) -> Option<Plan> {
+    let logs = if needs.logs() > 0 { needs.logs() + AROUND_LOGS } else { 0 };
+    let ring = Rect { height: area.height.checked_sub(u16::try_from(logs).ok()?)?, ..area };
+    let (widest, highest) = Places::largest_text(ring, cluster.len())?;
+    let most = |measure: &dyn Fn(&NodeNeeds) -> usize| needs.nodes.iter().map(measure).max().unwrap_or(0);
+    let longest = |wanted: fn(Kind) -> bool| {
+        most(&|node| node.most(wanted, |widths| widths.iter().copied().max().unwrap_or(0)))
+    };
+    let wanted = longest(|_| true).min(CARD_WIDTHS.1).max(longest(is_essential).min(CARD_WIDTHS.2));
+    // The name and the role stand in the upper edge, between four more cells.
+    let least = CARD_WIDTHS.0.max(name_width(cluster) + needs.role + 4);
+    let room = wanted.max(least).min(widest);
+    let stacked = |widths: &[usize]| widths.iter().map(|width| width.div_ceil(room.max(1))).sum();
+    let needed = most(&|node| node.most(is_essential, stacked));
+    let height = most(&|node| node.most(|_| true, stacked)).min(MOST_LINES).max(needed).max(1).min(highest);
+    let below = Rect { y: ring.bottom(), height: logs as u16, ..area };
+    (room >= least && height >= needed.max(1))
+        .then(|| Plan::Ring(Places::new(ring, cluster.len(), (room, height)), below))
+}
+
+fn table(area: Rect, cluster: &Cluster, needs: &Needs) -> Option<Table> {
+    let mut columns = columns(area, cluster, needs);
+    let mut heading = Rect { height: u16::from(columns.timer + columns.log > 0).min(area.height), ..area };
+    let lines = usize::from(area.height - heading.height);
+    // If possible, one line stays free for the legend of the logs, and one for cut links or a message.
+    let with_rows = [lines.saturating_sub(usize::from(columns.log > 0) + 1), lines].into_iter().find_map(|free| {
+        let packing = packing(cluster, free, usize::from(area.width)).filter(|(first, _)| *first > 0)?;
+        Some((free, packing))
+    });
+    let (free, (packed_from, in_line)) = match with_rows {
+        Some(found) => found,
+        None => {
+            columns = Columns { timer: 0, log: 0, ..columns };
+            heading.height = 0;
+            let free = usize::from(area.height).saturating_sub(1).max(1);
+            (free, packing(cluster, free, usize::from(area.width))?)
+        }
+    };
+    let packed_lines = (cluster.len() - packed_from).div_ceil(in_line);
+    let heights = heights(&needs.nodes[..packed_from], columns, usize::from(area.width), free - packed_lines);
+    let mut nodes = Vec::new();
+    let mut y = heading.bottom();
+    for height in heights {
+        nodes.push(Rect { y, height: height as u16, ..area });
+        y += height as u16;
+    }
+    let share = area.width / in_line as u16;
+    for index in 0..cluster.len() - packed_from {
+        nodes.push(Rect::new(area.x + (index % in_line) as u16 * share, y + (index / in_line) as u16, share - 1, 1));
+    }
+    y += packed_lines as u16;
+    let below = Rect { y, height: area.bottom().saturating_sub(y), ..area };
+    Some(Table { heading, nodes, packed_from, columns, below })
+}
+
+fn columns(area: Rect, cluster: &Cluster, needs: &Needs) -> Columns {
+    // A name has a mark before it.
+    let name = name_width(cluster) + 2;
+    let role = needs.role + 1;
+    // Timers of other nodes than those with logs would only push the logs aside.
+    let is_beside_log = |node: &NodeNeeds| node.has_timer && (node.has_log || needs.logs() == 0);
+    let timer = if needs.nodes.iter().any(is_beside_log) { BAR + 1 } else { 0 };
+    let left = usize::from(area.width).saturating_sub(name + role + timer);
+    let on_one_line = |widths: &[usize]| widths.iter().map(|width| width + BETWEEN.chars().count()).sum();
+    let with_logs = needs.nodes.iter().filter(|node| node.has_log);
+    let rest = with_logs.map(|node| node.most(|kind| is_essential(kind) && kind != Kind::Timer, on_one_line)).max();
+    let entries = needs.longest_log as usize;
+    let least = if entries <= SHORT_LOG { 3 * entries.max(SHORT_LOG / 3) + 1 } else { LOG_WIDTHS.0 };
+    let log = rest.map_or(0, |rest| left.saturating_sub(rest).clamp(least, LOG_WIDTHS.1).min(left));
+    Columns { name, role, timer, log }
+}
+
+/// Returns the first node that has to share its line, and the number of nodes in such a line. The last groups share first.
+fn packing(cluster: &Cluster, lines: usize, columns: usize) -> Option<(usize, usize)> {
+    let firsts = cluster.groups().iter().filter_map(|group| group.members.first()).map(|node| node.index());
+    let starts: Vec<usize> = firsts.chain([cluster.len()]).rev().collect();
+    let fits = |(start, in_line): &(usize, usize)| start + (cluster.len() - start).div_ceil(*in_line) <= lines;
+    let roomy = starts.iter().flat_map(|start| [(*start, 2), (*start, 3)]);
+    roomy.chain((4..=columns / PACKED_WIDTH).map(|in_line| (0, in_line))).find(fits)
+}
+
+impl Columns {
+    /// Returns the columns at which a node's pieces begin, in its first line and in further lines.
+    pub fn starts(&self, node: &NodeNeeds) -> (usize, usize) {
+        let further = self.name + self.role;
+        let own = if node.has_log {
+            self.timer + self.log
+        } else if node.has_timer {
+            self.timer
+        } else {
+            0
+        };
+        (further + own, further)
+    }
+}
+
+/// Shares the lines of a table: one for each node, then further ones for essential pieces, and last for remarks.
+fn heights(nodes: &[NodeNeeds], columns: Columns, width: usize, lines: usize) -> Vec<usize> {
+    let mut heights = vec![1; nodes.len()];
+    for (with_remarks, lines) in [(false, lines), (true, lines.saturating_sub(FOR_MESSAGES))] {
+        let needed = |node: &NodeNeeds| {
+            let (first, further) = columns.starts(node);
+            let is_wanted = |kind| {
+                (with_remarks || is_essential(kind)) && !(kind == Kind::Timer && node.has_timer && columns.timer > 0)
+            };
+            let count =
+                |widths: &[usize]| lines_needed(widths, width.saturating_sub(first), width.saturating_sub(further));
+            node.most(is_wanted, count)
+        };
+        let needed: Vec<usize> = nodes.iter().map(needed).collect();
+        for height in 2..=MOST_LINES {
+            for node in 0..nodes.len() {
+                if needed[node] >= height && heights[node] < height && heights.iter().sum::<usize>() < lines {
+                    heights[node] += 1;
+                }
+            }
+        }
+    }
+    heights
+}

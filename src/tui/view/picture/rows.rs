@@ -1,0 +1,111 @@
+//! Draws the picture as a table: a row for each node, with timers and logs in columns, and the messages in flight below.
+
+use super::{Nodes, State};
+use crate::pane::Tone;
+use crate::panes::{cut_links, message_lines};
+use crate::picture::logs::{Grid, log_of};
+use crate::picture::pieces::{self, flowing};
+use crate::picture::plan::{Columns, NodeNeeds, Table};
+use crate::text::{Line, cut_line, line, line_width, pad};
+use crate::view::paint::Canvas;
+use pessimist_report::internal::{Detail, Kind};
+use pessimist_trace::width;
+use ratatui::layout::Rect;
+
+pub fn draw(canvas: &mut Canvas<'_>, nodes: &Nodes<'_>, table: &Table) {
+    let Some(needs) = &nodes.model.needs else { return };
+    let columns = table.columns;
+    let logs: Vec<_> = nodes.logs().into_iter().map(|(_, log)| log).collect();
+    let grid = Grid::new(&logs, columns.log.saturating_sub(1));
+    canvas.lines(table.heading, &[heading(columns, needs.timer.as_deref().filter(|_| columns.timer > 0), &grid)]);
+    for (node, area) in table.nodes.iter().enumerate() {
+        let lines = match node < table.packed_from {
+            true => row(nodes, node, &needs.nodes[node], (columns, &grid), *area),
+            false => vec![packed(nodes, node, usize::from(area.width))],
+        };
+        canvas.lines(*area, &lines);
+    }
+    let mut below = Vec::new();
+    if columns.log > 0 {
+        let legend = grid.legend();
+        let indent = (columns.name + columns.role + columns.timer)
+            .min(usize::from(table.below.width).saturating_sub(width(&legend)));
+        below.push(line(" ".repeat(indent) + &legend, Tone::Faint));
+    }
+    below.extend(cut_links(nodes.model).map(|words| line(format!(" ░ {words}"), Tone::Doubtful)));
+    let free = usize::from(table.below.height).saturating_sub(below.len());
+    let messages = message_lines(nodes.model, nodes.scene, free);
+    // A blank line sets the messages apart, if they leave room for one.
+    below.extend((messages.len() < free && below.is_empty()).then(Line::new));
+    canvas.lines(table.below, &[below, messages].concat());
+}
+
+/// Returns the name of the timers, which ends with their column, and the indexes of the logs.
+fn heading(columns: Columns, timer: Option<&str>, grid: &Grid) -> Line {
+    let timers_end = columns.name + columns.role + columns.timer;
+    let label = match (timer, columns.log) {
+        (None, 0) => String::new(),
+        (Some(timer), 0) => format!("{timer} "),
+        (Some(timer), _) => format!("{timer}  log "),
+        (None, _) => "log ".to_owned(),
+    };
+    [line(format!("{label:>timers_end$}"), Tone::Faint), grid.heading()].concat()
+}
+
+fn head(nodes: &Nodes<'_>, node: usize) -> Line {
+    vec![(if nodes.is_marked(node) { "›" } else { " " }.to_owned(), Tone::Bold), nodes.name(node)]
+}
+
+fn row(
+    nodes: &Nodes<'_>,
+    node: usize,
+    needs: &NodeNeeds,
+    (columns, grid): (Columns, &Grid),
+    area: Rect,
+) -> Vec<Line> {
+    let gauges = &nodes.scene.gauges[node];
+    let mut pieces = nodes.pieces(node);
+    let mut first = cut_line(&head(nodes, node), columns.name - 1);
+    pad(&mut first, columns.name);
+    first.extend(cut_line(&[nodes.role(node)], columns.role - 1));
+    pad(&mut first, columns.name + columns.role);
+    let in_column = nodes
+        .model
+        .needs
+        .as_ref()
+        .and_then(|needs| needs.timer.as_ref())
+        .filter(|_| needs.has_timer && columns.timer > 0);
+    let timer = gauges.iter().find(|gauge| gauge.kind == Kind::Timer && Some(&gauge.text) == in_column);
+    if let Some(Detail::Countdown { from, until, .. }) = timer.and_then(|timer| timer.detail.as_ref()) {
+        first.extend(pieces::timer(*from, *until, nodes.moment(node)));
+        pieces.retain(|piece| piece.kind != Kind::Timer);
+    }
+    if let Some(log) = log_of(gauges).filter(|_| needs.has_log) {
+        pad(&mut first, columns.name + columns.role + columns.timer);
+        first.extend(grid.cells(log, nodes.state(node) == State::Down));
+    }
+    let (start, further) = columns.starts(needs);
+    pad(&mut first, start);
+    let room = |start: usize| usize::from(area.width).saturating_sub(start);
+    let mut lines = flowing(&pieces, room(start), room(further), usize::from(area.height));
+    for (index, line) in lines.iter_mut().enumerate() {
+        let before = if index == 0 { first.clone() } else { vec![(" ".repeat(further), Tone::Plain)] };
+        line.splice(..0, before);
+    }
+    lines
+}
+
+/// Returns a node that shares its line with others: its name, its role if that stands out, and what else fits.
+fn packed(nodes: &Nodes<'_>, node: usize, room: usize) -> Line {
+    let mut line = head(nodes, node);
+    let mut pieces = nodes.pieces(node);
+    // There is no room for the name of a timer, which comes before its bar.
+    pieces.iter_mut().filter(|piece| piece.kind == Kind::Timer).for_each(|timer| drop(timer.line.remove(0)));
+    if nodes.state(node) != State::Up || pieces.is_empty() {
+        line.extend([(" ".to_owned(), Tone::Plain), nodes.role(node)]);
+    }
+    line.push((" ".to_owned(), Tone::Plain));
+    let left = room.saturating_sub(line_width(&line));
+    line.extend(flowing(&pieces, left, left, 1).concat());
+    line
+}

@@ -1,0 +1,73 @@
+//! Draws the story up to the cursor, and the dock.
+
+use super::paint::Canvas;
+use crate::model::Model;
+use crate::model::layout::within;
+use crate::model::scene::Scene;
+use crate::model::story::StoryLine;
+use crate::pane::Tone;
+use crate::text::{Line, line, paragraph, wrap};
+use ratatui::layout::Rect;
+
+pub fn draw(canvas: &mut Canvas<'_>, model: &Model, scene: &Scene) {
+    let layout = &scene.layout;
+    if !layout.story.is_empty() {
+        title(canvas, layout.story, "STORY");
+        let area = within(layout.story);
+        canvas.lines(area, &story(model, usize::from(area.width), usize::from(area.height)));
+    }
+    if let Some(dock) = scene.dock.as_ref().filter(|_| !layout.dock.is_empty()) {
+        title(canvas, layout.dock, &dock.title);
+        let area = within(layout.dock);
+        // If the screen is too low for all lines, the selected one stays visible.
+        let selected = dock.lines.iter().position(|line| line.iter().any(|(_, tone)| *tone == Tone::Marked));
+        let first = selected.map_or(0, |selected| (selected + 1).saturating_sub(usize::from(area.height)));
+        canvas.lines(area, &dock.lines[first..]);
+    }
+}
+
+fn title(canvas: &mut Canvas<'_>, area: Rect, title: &str) {
+    canvas.fill(Rect { height: 1, ..area }, '─', canvas.faint());
+    canvas.text(area.x + 1, area.y, area.width - 2, &format!(" {title} "), canvas.bold());
+}
+
+/// Returns the end of the story so far. If its last entry alone is too long, returns the beginning of that.
+fn story(model: &Model, room: usize, height: usize) -> Vec<Line> {
+    let mut entries = model.story_lines();
+    entries.retain(|entry| entry.event <= model.cursor);
+    let mut lines = Vec::new();
+    if !model.playing
+        && model.quiz.waiting().is_some_and(|(_, before)| before.0 == model.cursor.0 + 1)
+        && model.answer.is_none()
+        && model.mode.is_run()
+    {
+        lines = paragraph("A question waits here: Enter shows it.", Tone::Moving, room);
+    }
+    for (index, entry) in entries.iter().rev().enumerate() {
+        let own = entry_lines(model, entry, room);
+        if index > 0 && own.len() + lines.len() > height {
+            break;
+        }
+        lines.splice(..0, own);
+    }
+    if lines.is_empty() && !model.is_at_beginning() && model.mode.is_run() {
+        lines = paragraph("Enter goes to the next line of the story.", Tone::Faint, room);
+    }
+    lines
+}
+
+/// Returns an entry with its time. The entries of the cursor's event are marked.
+fn entry_lines(model: &Model, entry: &StoryLine, room: usize) -> Vec<Line> {
+    let trace = model.trace();
+    let is_here = entry.event == model.cursor;
+    let time = if model.knows_time() { trace.clock(entry.event) } else { entry.event.to_string() };
+    let head = format!("{time} {} ", if is_here { '›' } else { ' ' });
+    let indent = head.chars().count();
+    let tone = if is_here && entry.tone == Tone::Plain { Tone::Bold } else { entry.tone };
+    let texts = std::iter::once((&entry.text, tone)).chain(entry.more.iter().map(|more| (more, Tone::Plain)));
+    let wrapped =
+        texts.flat_map(|(text, tone)| wrap(text, room - indent, 0).into_iter().map(move |text| (text, tone)));
+    let mut heads = std::iter::once(head).chain(std::iter::repeat(" ".repeat(indent)));
+    let with_head = |said| [line(heads.next().unwrap_or_default(), Tone::Faint), vec![said]].concat();
+    wrapped.filter(|(text, _)| !text.is_empty()).map(with_head).collect()
+}
