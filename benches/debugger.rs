@@ -3,11 +3,18 @@
 //! `cargo bench --bench debugger` plays a session of keys on a screen of 120 by 40: movements, jumps, every panel, and searches
 //! through the whole run, followed by 10,000 steps forwards and back. The time of a key is measured from the press to the drawn frame.
 //! A long search draws many frames, each of which counts. The baseline is a simulation of the same run without a trace.
+//!
+//! `cargo bench --profile dev --bench debugger` measures the build of the README instead. It opens lessons in the real program, and presses
+//! the keys of a first hour. The time of a key is measured until the screen changes; long work then shows its progress. The baseline is
+//! `pessimist run` of the same lesson.
 
 #![expect(clippy::disallowed_types, reason = "a benchmark measures by the wall clock")]
 
 #[path = "workloads/mod.rs"]
 mod workloads;
+
+#[path = "terminal/mod.rs"]
+mod terminal;
 
 use pessimist::kernel::World;
 use pessimist::protocols::raft::Raft;
@@ -24,7 +31,34 @@ const SIZE: (u16, u16) = (120, 40);
 const SESSION: &str = ":e0\n→→→→→→→→→→↓↓↓↓⇟⇟⇟⇞←←←←:e900000\n→→→→←←←←↓↓↑↑⇟⇞G⇞⇞←←:e500000\n1\n→→2\n→→nnnNNN0ccee\
     pp→→p:e123456\nocOll→→←←om→→oo→→op→ot→→os→ox→ob→ow→→oeiii→z→→↓↓z→→↓⇟⇞z→→⇟⇞nz→→⇟⇞z→←z→←ZZZZZZZ/no such thing\n/votes\nssSS\u{1b}fFvV?jjj\u{1b}xcrash\u{1b}";
 
+const ENTER: &str = "\r";
+const ESC: &str = "\x1b";
+const LEFT: &str = "\x1b[D";
+const BACKSPACE: &str = "\x7f";
+
+/// A crash by hand and its undoing, the story, predictions, an explanation, the end, and steps back.
+const FIRST_HOUR: &[&str] = &[
+    "b", "c", "u", ENTER, ENTER, ENTER, "G", "1", "1", "G", "1", "1", "G", ENTER, "w", ESC, "G", "G", LEFT, LEFT,
+    BACKSPACE, BACKSPACE, "b", "i", "?", ESC, "d", LEFT, "R",
+];
+
 fn main() {
+    if cfg!(debug_assertions) { lessons() } else { million_events() }
+}
+
+fn lessons() {
+    for scenario in ["raft/leader-crash", "raft/nemesis"] {
+        let baseline = terminal::run(scenario);
+        let (opened, mut times) = terminal::view(scenario, FIRST_HOUR);
+        times.sort();
+        let (median, most) = (times[times.len() / 2], times[times.len() - 1]);
+        println!("{scenario}: run (baseline) {baseline:.0?}");
+        println!("  opened   {opened:.0?}, {:.2} times the baseline", ratio(opened, baseline));
+        println!("  a key    p50 {median:.0?}  most {most:.0?}, {:.2} times the baseline", ratio(most, baseline));
+    }
+}
+
+fn million_events() {
     let (plan, config) = workloads::long_logs();
     let before = resident();
     let started = Instant::now();

@@ -106,6 +106,7 @@ const READERS: &[(&str, &str)] = &[
     ("trace/recorded/", "reads trace files"),
     ("explore/diff/history.rs", "reads the JSON lines of a trace"),
     ("program/stderr.rs", "reads the error output of a program"),
+    ("cli/catalog/outline.rs", "reads the files of built-in scenarios"),
     ("cli/files/", "reads files and their names"),
     ("cli/source_documentation.rs", "reads Rust source"),
     ("course/skeletons/", "reads Rust source"),

@@ -147,7 +147,7 @@ pub trait Node: Value {
     }
 
     /// Describes the state to people in at most five short phrases, such as `log: x=1 y=7`. Put the most important one
-    /// first, because a picture of the cluster shows only that one. Without phrases, people see the fields of the state.
+    /// first, because a picture of the cluster may have no room for the others. Without phrases, it shows the fields that change.
     fn knows(&self, _cluster: &Cluster) -> Vec<String> {
         Vec::new()
     }

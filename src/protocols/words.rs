@@ -5,38 +5,68 @@
 use pessimist_node::{Cluster, Datum, LocalSpan, LocalTime, NodeId};
 use std::fmt::Display;
 
-/// Maximum number of items to list from the start of a collection. Our choice, like the next two limits.
-const FIRST: usize = 5;
+/// How much of a collection a text lists. The numbers are our choice.
+#[derive(Clone, Copy)]
+struct Limits {
+    /// Maximum number of items to list from the start.
+    first: usize,
+    /// Maximum number of items to list from the end.
+    last: usize,
+    /// Maximum number of characters. The first item is listed even if it is longer.
+    width: usize,
+}
 
-/// Maximum number of items to list from the end of a collection.
-const LAST: usize = 3;
+/// The limits of a phrase in the debugger's picture.
+const PHRASE: Limits = Limits { first: 5, last: 3, width: 40 };
 
-/// Maximum number of characters in a list of items. The first item is listed even if it is longer.
-const WIDTH: usize = 40;
+/// The limits of a note. A note is an event of the trace, so a change of these changes the digests of stored runs.
+const NOTE: Limits = Limits { first: 4, last: 3, width: 24 };
+
+impl Limits {
+    fn first_few<T: Display>(self, things: impl ExactSizeIterator<Item = T>) -> String {
+        let count = things.len();
+        let mut named: Vec<String> = things.take(self.first).map(|thing| thing.to_string()).collect();
+        named.truncate(self.fitting(named.iter()));
+        let more = count - named.len();
+        if more == 0 { named.join(" ") } else { format!("{}, {more} more", named.join(" ")) }
+    }
+
+    fn last_few<T: Display, I: Iterator<Item = T>>(self, count: usize, from: impl FnOnce(usize) -> I) -> String {
+        let named: Vec<String> = from(count.saturating_sub(self.last)).map(|thing| thing.to_string()).collect();
+        let named = &named[named.len().saturating_sub(self.fitting(named.iter().rev()))..];
+        if named.len() == count { named.join(" ") } else { format!(".. {}", named.join(" ")) }
+    }
+
+    fn value(self, value: &Datum) -> String {
+        match value {
+            Datum::List(items) => format!("[{}]", self.last_few(items.len(), |first| items[first..].iter())),
+            value => value.to_string(),
+        }
+    }
+
+    /// Returns the number of items that fit into the width, but at least 1.
+    fn fitting<'a>(self, things: impl Iterator<Item = &'a String>) -> usize {
+        let ends = things.scan(0, |width, thing| {
+            *width += thing.chars().count() + 1;
+            Some(*width - 1)
+        });
+        ends.take_while(|end| *end <= self.width).count().max(1)
+    }
+}
 
 /// Lists the first items and counts the rest: `v=0 w=1 x=2 y=3 z=4, 9 more`.
 pub fn first_few<T: Display>(things: impl ExactSizeIterator<Item = T>) -> String {
-    let count = things.len();
-    let mut named: Vec<String> = things.take(FIRST).map(|thing| thing.to_string()).collect();
-    named.truncate(fitting(named.iter()));
-    let more = count - named.len();
-    if more == 0 { named.join(" ") } else { format!("{}, {more} more", named.join(" ")) }
+    PHRASE.first_few(things)
+}
+
+/// Like [`first_few`], for the text of a note or of a message.
+pub fn first_few_in_note<T: Display>(things: impl ExactSizeIterator<Item = T>) -> String {
+    NOTE.first_few(things)
 }
 
 /// Lists the last of `count` items: `.. 7 8 9`. `from` returns the items from a position on.
 pub fn last_few<T: Display, I: Iterator<Item = T>>(count: usize, from: impl FnOnce(usize) -> I) -> String {
-    let named: Vec<String> = from(count.saturating_sub(LAST)).map(|thing| thing.to_string()).collect();
-    let named = &named[named.len().saturating_sub(fitting(named.iter().rev()))..];
-    if named.len() == count { named.join(" ") } else { format!(".. {}", named.join(" ")) }
-}
-
-/// Returns the number of items that fit into [`WIDTH`], but at least 1.
-fn fitting<'a>(things: impl Iterator<Item = &'a String>) -> usize {
-    let ends = things.scan(0, |width, thing| {
-        *width += thing.chars().count() + 1;
-        Some(*width - 1)
-    });
-    ends.take_while(|end| *end <= WIDTH).count().max(1)
+    PHRASE.last_few(count, from)
 }
 
 /// Lists the names of nodes: `n1 n2`.
@@ -46,7 +76,7 @@ pub fn names<'a>(cluster: &Cluster, nodes: impl ExactSizeIterator<Item = &'a Nod
 
 /// Describes the content of a store, given its keys with their values.
 pub fn held(pairs: impl ExactSizeIterator<Item = String>) -> String {
-    if pairs.len() == 0 { "holds nothing".to_owned() } else { first_few(pairs) }
+    if pairs.len() == 0 { "stores nothing".to_owned() } else { first_few(pairs) }
 }
 
 /// Describes a key and its value, or its concurrent values: `x=1`, `x: 1 | 2`. Of many values it lists the first two and the last.
@@ -55,7 +85,7 @@ pub fn side_by_side<'a>(
     mut values: impl ExactSizeIterator<Item = &'a Datum> + DoubleEndedIterator,
 ) -> String {
     let count = values.len();
-    let first = values.by_ref().take(if count > FIRST { 2 } else { FIRST }).map(value);
+    let first = values.by_ref().take(if count > PHRASE.first { 2 } else { PHRASE.first }).map(value);
     let first = first.collect::<Vec<_>>().join(" | ");
     match (values.next_back(), count) {
         (Some(last), _) => format!("{key}: {first} .. {} ({count} values)", value(last)),
@@ -67,10 +97,12 @@ pub fn side_by_side<'a>(
 
 /// Formats a value. Of a long list it shows only the end: `[.. 7 8 9]`.
 pub fn value(value: &Datum) -> String {
-    match value {
-        Datum::List(items) => format!("[{}]", last_few(items.len(), |first| items[first..].iter())),
-        value => value.to_string(),
-    }
+    PHRASE.value(value)
+}
+
+/// Like [`value`], for the text of a note.
+pub fn value_in_note(value: &Datum) -> String {
+    NOTE.value(value)
 }
 
 /// Describes the operations that a client waits for: `waits for x=1, 2 more`.
@@ -90,7 +122,7 @@ pub fn waits_and_has_seen<T: Display>(
     let mut phrases = vec![waits_for(operations)];
     match seen.len() {
         0 => {}
-        keys if keys > FIRST => phrases.push(format!("has seen {keys} keys")),
+        keys if keys > PHRASE.first => phrases.push(format!("has seen {keys} keys")),
         _ => phrases.push(format!("has seen {}", first_few(seen))),
     }
     phrases
@@ -127,5 +159,13 @@ mod tests {
         assert_eq!(side_by_side("x", numbers.iter()), "x: 1 | 2 .. 12 (12 values)");
         assert_eq!(side_by_side("x", [Datum::List(numbers.into())].iter()), "x=[.. 10 11 12]");
         assert_eq!(waits_for(["x=1", "x=2"].iter()), "waits for x=1, 1 more");
+    }
+
+    #[test]
+    fn notes_keep_the_limits_of_stored_traces() {
+        assert_eq!(first_few_in_note(1..13), "1 2 3 4, 8 more");
+        assert_eq!(first_few_in_note(["x=1234567890", "y=1234567890"].iter()), "x=1234567890, 1 more");
+        let long = vec![Datum::Int(1_000_000_000); 3];
+        assert_eq!(value_in_note(&Datum::List(long.into())), "[.. 1000000000 1000000000]");
     }
 }

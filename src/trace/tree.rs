@@ -62,7 +62,7 @@ fn differences(path: &str, before: Option<&Tree>, after: Option<&Tree>, changes:
         (Some(Tree::Map(old)), Some(Tree::Map(new))) => compare_maps(path, old, new, changes),
         (Some(Tree::Sequence(old)), Some(Tree::Sequence(new))) if !small(old, new) => {
             let start = changes.len();
-            compare_items(path, 0, old, new, changes);
+            compare_sequences(path, old, new, changes);
             shorten(path, start, changes);
         }
         (Some(Tree::Log(old)), Some(Tree::Log(new))) => compare_logs(path, old, new, changes),
@@ -111,6 +111,20 @@ fn compare_maps(path: &str, old: &[(Tree, Tree)], new: &[(Tree, Tree)], changes:
         }
     }
     shorten(path, start, changes);
+}
+
+/// Compares two sequences. If items were only added or removed at one place, the items after it have moved and not changed.
+fn compare_sequences(path: &str, old: &[Tree], new: &[Tree], changes: &mut Vec<Change>) {
+    let same_start = old.iter().zip(new).take_while(|(old, new)| old == new).count();
+    let (old_rest, new_rest) = (&old[same_start..], &new[same_start..]);
+    let same_end = old_rest.len().min(new_rest.len());
+    match old_rest[old_rest.len() - same_end..] == new_rest[new_rest.len() - same_end..] {
+        true => {
+            let (removed, added) = (&old_rest[..old_rest.len() - same_end], &new_rest[..new_rest.len() - same_end]);
+            compare_items(path, same_start, removed, added, changes);
+        }
+        false => compare_items(path, 0, old, new, changes),
+    }
 }
 
 fn compare_items(path: &str, first: usize, old: &[Tree], new: &[Tree], changes: &mut Vec<Change>) {

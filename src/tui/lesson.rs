@@ -3,6 +3,7 @@
 use crate::branches::Future;
 use crate::questions::{Question, Seeds, Topic};
 use crate::show::{Mark, Show};
+use pessimist_check::internal::is_momentary;
 use pessimist_check::{self as check, Claim, Violation};
 use pessimist_explain::StoryInput;
 use pessimist_explain::internal::{Findings, Posed, distinct};
@@ -40,7 +41,9 @@ impl From<Future> for Staged {
 impl Staged {
     /// Prepares the run of a scenario. `runner` runs other seeds later, once the user answers a question about many runs.
     pub fn new(scenario: &Scenario, opened: RecordedRun, runner: Option<&dyn Runner>, asks: bool) -> Self {
-        let violations = shown_violations(scenario, &opened.judge);
+        let mut violations = shown_violations(scenario, &opened.judge);
+        // If the protocol's code fails, the run ends early. Promises about its end then fail for that reason alone.
+        violations.retain(|violation| opened.session.panic().is_none() || is_momentary(&opened.judge, violation));
         let end = opened.session.end();
         let rulings: Vec<_> = scenario.expect.iter().map(|it| opened.judge.ruling(&it.claim, end)).collect();
         let findings = Findings {

@@ -10,6 +10,7 @@
 //!   attributes, without hidden methods. `#` can also be followed by a selection as above, in which `...` is omitted; `#doc-example` is the first example in a
 //!   Markdown file. `<!-- code: new --protocol Quorum#Cargo.toml -->` is a file that `pessimist new` writes with this option.
 //! - `<!-- draw: run raft/leader-crash --format svg --from 1s -->`: the next line shows the picture that this command draws.
+//! - `<!-- screen: raft/figure-8 80x24 G -->`: the next line shows the debugger on a screen of this size, after these keys. `⏎` is Enter.
 
 use pessimist::course::starter_crate::{Source, crate_name, protocol_files};
 use regex::Regex;
@@ -233,8 +234,8 @@ pub fn make(tool: &Tool, text: &str) -> Made {
         made.text += line;
         made.text.push('\n');
         if let Some(found) = comment.captures(line) {
-            if !["show", "code", "draw"].contains(&&found[1]) {
-                made.mistakes.push(format!("{number}: expected show, code or draw, found {:?}", &found[1]));
+            if !["show", "code", "draw", "screen"].contains(&&found[1]) {
+                made.mistakes.push(format!("{number}: expected show, code, draw or screen, found {:?}", &found[1]));
             }
             said = Some((found[1].to_owned(), found[2].to_owned()));
         } else if let Some(language) = line.strip_prefix("```") {
@@ -263,7 +264,13 @@ pub fn make(tool: &Tool, text: &str) -> Made {
                     Ok(Answer { printed, .. }) => made.mistakes.push(format!("{number}: {printed}")),
                     Err(error) => made.mistakes.push(format!("{number}: {error}")),
                 },
-                _ => made.mistakes.push(format!("{number}: expected a comment `draw` before the picture")),
+                Some((word, place)) if word == "screen" => match super::screen::picture(&place) {
+                    Ok(picture) => made.pictures.push((found[1].to_owned(), picture)),
+                    Err(error) => made.mistakes.push(format!("{number}: {error}")),
+                },
+                _ => {
+                    made.mistakes.push(format!("{number}: expected a comment `draw` or `screen` before the picture"))
+                }
             }
         } else if let Some((word, _)) = said.take() {
             made.mistakes.push(format!("{number}: expected a block or a picture after {word:?}"));

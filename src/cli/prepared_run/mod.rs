@@ -208,7 +208,7 @@ impl PreparedRun {
         let mut progress = |events: u32, time: SimTime| {
             reached = (events, time);
             if is_slow || is_quiet && bar.seconds() >= UNNOTICED_SECONDS {
-                bar.set_message(format!("{} events, at {time} s", grouped(events.into())));
+                bar.set_message(format!("{} events, at {time} s; Ctrl-C stops", grouped(events.into())));
             }
             !interrupted()
         };

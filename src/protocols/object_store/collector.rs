@@ -67,7 +67,7 @@ impl Collector {
         let unlisted: SortedSet<Name> = names.iter().filter(|name| !is_listed(name)).cloned().collect();
         let garbage: Vec<Name> = unlisted.intersection(&self.marked).cloned().collect();
         if !garbage.is_empty() {
-            let files = words::first_few(garbage.iter());
+            let files = words::first_few_in_note(garbage.iter());
             ctx.observe(Fact::note(format!("deletes {files}: not in the manifest")));
         }
         garbage.into_iter().for_each(|name| tell_bucket(ctx, Msg::Delete(name)));

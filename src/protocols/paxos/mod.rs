@@ -203,7 +203,7 @@ impl Notes {
             ctx.write(self.clone());
             ctx.sync();
             let last_vote = match &self.vote {
-                Some(vote) => format!("it voted for {}", words::value(&vote.value)),
+                Some(vote) => format!("it voted for {}", words::value_in_note(&vote.value)),
                 None => "it has not voted".to_owned(),
             };
             ctx.observe(Fact::note(format!("promises {}: {last_vote}", ballot.describe(ctx.cluster()))));
@@ -220,7 +220,7 @@ impl Notes {
         if self.vote.as_ref() != Some(&vote) {
             ctx.observe(Fact::note(format!(
                 "votes for {} in {}",
-                words::value(&vote.value),
+                words::value_in_note(&vote.value),
                 ballot.describe(ctx.cluster())
             )));
             (self.ballot, self.vote) = (Some(ballot), Some(vote));

@@ -99,7 +99,7 @@ impl Node for Postcards {
     }
 
     fn badge(&self) -> Badge {
-        Badge::role(if self.to_write > 0 { "writer" } else { "reader" })
+        Badge::role("person")
     }
 
     fn knows(&self, _: &Cluster) -> Vec<String> {

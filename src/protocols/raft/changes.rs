@@ -262,7 +262,7 @@ impl Replica {
         let Some(Task { command, goal, .. }) = members.task.take() else { return };
         let mut awaited = goal.awaited();
         awaited.retain(|server| !matches!(goal, Goal::Members(_)) || !members.configuration.contains(*server));
-        let names = words::names(ctx.cluster(), awaited.iter());
+        let names = words::first_few_in_note(awaited.iter().map(|server| ctx.cluster().name(*server)));
         match goal {
             Goal::Members(_) => self.refuse_change(ctx, command, format!("{names} did not catch up in time")),
             Goal::Lead(_) | Goal::Asked(_) => ctx.observe(Fact::note(format!("leads on, because {names} does not"))),

@@ -183,7 +183,7 @@ impl MapService {
     pub fn knows(&self, cluster: &Cluster) -> Vec<String> {
         let mut phrases = vec![format!("shards: {}", shares(self.plan.places.values(), cluster))];
         if !self.plan.open.is_empty() {
-            phrases.push(format!("moves that are not finished: {}", self.plan.open.len()));
+            phrases.push(format!("transfers between servers that are not finished: {}", self.plan.open.len()));
         }
         phrases
     }

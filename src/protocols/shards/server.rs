@@ -204,7 +204,8 @@ impl Server {
             if let Some(memory) = &mut self.memory {
                 memory.add_keys(&keys);
             }
-            let what = if keys.is_empty() { "no keys yet".to_owned() } else { words::first_few(keys.into_iter()) };
+            let what =
+                if keys.is_empty() { "no keys yet".to_owned() } else { words::first_few_in_note(keys.into_iter()) };
             let here = |(name, shard): (&Name, &Shard)| (name.clone(), Entry::Here { version, shard: shard.clone() });
             self.save(ctx, new.iter().map(here).collect());
             ctx.sync();

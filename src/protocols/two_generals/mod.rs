@@ -95,8 +95,7 @@ impl Node for General {
             0 | 1 => "knows the plan",
             _ => "knows that the other knows",
         };
-        let decision = if self.received >= self.last_expected() { "would attack now" } else { "would stay now" };
-        let mut phrases = vec![known.to_owned(), decision.to_owned()];
+        let mut phrases = vec![known.to_owned()];
         if self.sent > self.received {
             phrases.push(format!("cannot tell whether messenger {} arrived", self.sent));
         }

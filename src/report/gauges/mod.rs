@@ -67,7 +67,7 @@ pub enum Kind {
     Timer,
     /// A client's latest operation, or its outcome. The amount is 1 if it failed or timed out.
     Request,
-    /// The most important thing that the node knows, in its protocol's words.
+    /// The most important thing that the node knows, in its protocol's words. Without such words, a field that changes.
     Phrase,
     /// The keys for which this replica has other values than most of the others.
     Differs,

@@ -20,7 +20,7 @@ const SAMPLES: usize = 24;
 const LONG_RUN: (usize, usize) = (6, 20_000);
 
 /// Maximum number of fields that a node without phrases shows.
-const MOST_FIELDS: usize = 6;
+const MOST_FIELDS: usize = 8;
 
 /// Maximum number of the protocol's phrases next to a log, which says much itself.
 const BESIDE_LOG: usize = 2;
@@ -75,19 +75,20 @@ impl StateReader {
             !inside.phrases.is_empty() && (habits.has_queue || has(&[Kind::Request, Kind::Value, Kind::Text]));
         let most = if has(&[Kind::Log]) && !inside.phrases.is_empty() { BESIDE_LOG } else { usize::MAX };
         let mut phrases: Vec<String> = inside.phrases.iter().skip(usize::from(is_said)).take(most).cloned().collect();
+        let mut important = usize::from(!is_said || habits.has_queue);
         if let Some(state) = &state {
             let before = gauges.len();
             gauges.extend(self.named.iter().filter_map(|(name, kind)| field_gauge(state, name, *kind)));
             if inside.phrases.is_empty() && gauges.len() == before {
-                phrases = field_phrases(state, &habits.changing, &inside);
+                (phrases, important) = field_phrases(state, &habits.changing, &inside);
             }
             if habits.has_queue && self.named.iter().all(|(name, _)| name != QUEUE) {
                 gauges.extend(field_gauge(state, QUEUE, Kind::Queue));
             }
         }
         for (index, phrase) in phrases.into_iter().enumerate() {
-            let is_main = index == 0 && (!is_said || habits.has_queue);
-            gauges.push(Gauge::new(if is_main { Kind::Phrase } else { Kind::Remark }, &index.to_string(), phrase));
+            let kind = if index < important { Kind::Phrase } else { Kind::Remark };
+            gauges.push(Gauge::new(kind, &index.to_string(), phrase));
         }
         gauges.extend(timer_gauge(&inside.timers));
         gauges.extend(inside.lease.map(|(lease, own)| lease_gauge(lease, SimSpan(own.0))));
@@ -118,17 +119,19 @@ fn changing_fields(session: &mut dyn Session, nodes: &[NodeId]) -> Vec<(NodeId, 
     changing
 }
 
-/// Describes the fields that change, without those that the node's badge shows.
-fn field_phrases(state: &Tree, changing: &SortedSet<&str>, inside: &Inside) -> Vec<String> {
+/// Describes the fields of a state, without those that the node's badge shows. Returns those that change first, and their number.
+fn field_phrases(state: &Tree, changing: &SortedSet<&str>, inside: &Inside) -> (Vec<String>, usize) {
     let is_in_badge = |name: &str| match name {
         "role" => !inside.badge.role.is_empty(),
         "term" | "current_term" => inside.badge.term.is_some(),
         _ => false,
     };
-    // If no sample has found a change, any field may be the one that matters.
-    let is_wanted = |name: &str| (changing.is_empty() || changing.contains(name)) && !is_in_badge(name);
-    let wanted = fields(state).into_iter().filter(|(name, _)| is_wanted(name));
-    wanted.take(MOST_FIELDS).map(|(name, value)| field_words(name, &value)).collect()
+    let mut fields = fields(state);
+    fields.retain(|(name, _)| !is_in_badge(name));
+    fields.sort_by_key(|(name, _)| !changing.contains(name));
+    fields.truncate(MOST_FIELDS);
+    let important = fields.iter().filter(|(name, _)| changing.contains(name)).count();
+    (fields.iter().map(|(name, value)| field_words(name, value)).collect(), important)
 }
 
 fn field_gauge(state: &Tree, name: &str, kind: Kind) -> Option<Gauge> {

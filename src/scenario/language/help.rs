@@ -89,7 +89,7 @@ const INTRODUCTION: &str = r#"A scenario is one RON file. Comments begin with //
     workload: [(every: "100ms", by: "c1", op: Put("x", Fresh), timeout: "1s")],
     faults: [(label: "silence", at: "1s", lasting: "1s", do: Crash(Leader))],
     ask: [Guess(on: Fired("silence"), text: "Who leads next?",
-      answer: NextLeader, because: "No earlier event tells you.")],
+      answer: NextLeader, because: "Its timeout expired first.")],
     expect: [Holds(RaftSafety)], until: "3s", seed: 42,
     variants: {"lossy": (network: (loss: 0.2))})    // run: --variant lossy
 WHEN: each fault, operation and question has one of these. No spaces in labels
@@ -110,7 +110,7 @@ OTHER FIELDS, all optional  service: {"n1": "5ms"}  inbox: 1024  events: 1000000
     wander: (every: "10s", by: 5, within: 50)
     leap: (at: "10s", how: Repeat)   or Smear("20s") or Step
   disk: (sync: "1ms", mode: Loses)   disks: {"n1": (...)}    sync_holds: Node
-  show: [Clocks, Value("x"), Field("f"), Queue("f"), Effects("paid")]  on a page
+  show: [Clocks, Value("x"), Field("f"), Queue("f"), Effects("paid")]  pictures
   contacts: {"client": Nearest} or {"c1": "n1"}   whom a client asks first
   workload: [( ... retry: Never (otherwise UntilTimeout), by: Each("client"),
     keys: Uniform(9) or Zipf(keys: 9, exponent: 1) or Hot(keys: 9, share: 0.5))]

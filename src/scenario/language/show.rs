@@ -1,9 +1,9 @@
-//! The field `show`: the values that the picture of the web page shows next to the nodes. It has no influence on the run.
+//! The field `show`: the values that the picture of a run shows next to the nodes. It has no influence on the run.
 
 use super::values::At;
 use serde::Deserialize;
 
-/// A value that the picture shows. Decisions, locks, effects, inboxes and wrong clocks are shown without being named.
+/// A value that the picture shows. Many others are shown without being named: see `report/gauges`.
 #[derive(Clone, Debug, Deserialize)]
 pub enum Shown {
     /// The wall clock of every node, even if it is right.

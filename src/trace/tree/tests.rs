@@ -122,3 +122,16 @@ fn the_first_entry_of_a_log_is_one_change() {
     let changes = changes(&state(0).log, &state(1).log, &cluster());
     assert_eq!(changes, [Change { path: "[0]".to_owned(), before: None, after: Some("0".to_owned()) }]);
 }
+
+/// A sorted set puts a new item between the others.
+#[test]
+fn an_item_that_is_added_or_removed_does_not_change_those_after_it() {
+    let cluster = Cluster::new([("node", vec!["a"])]).unwrap();
+    let (short, long) = (vec![("b", 1)], vec![("a", 2), ("b", 1)]);
+    let item = Some(r#"["a" 2]"#.to_owned());
+    assert_eq!(
+        changes(&short, &long, &cluster),
+        [Change { path: "[0]".to_owned(), before: None, after: item.clone() }]
+    );
+    assert_eq!(changes(&long, &short, &cluster), [Change { path: "[0]".to_owned(), before: item, after: None }]);
+}

@@ -249,11 +249,18 @@ pub fn palette(typed: &str) -> Vec<&'static Binding> {
     GROUPS.iter().flat_map(|group| group.bindings.iter().filter(|binding| is_offered(group, binding))).collect()
 }
 
-/// Returns the footer's entries in a context: each key and a short description of its action.
-pub fn footer(context: Context) -> impl Iterator<Item = (String, &'static str)> {
-    bindings(context)
-        .filter(|binding| !binding.short.is_empty())
-        .map(|binding| (binding.keys[0].name(), binding.short))
+/// Returns the footer's entries in a context: each key and a short description of its action. Keys with the same description share an
+/// entry.
+pub fn footer(context: Context, is_useless: impl Fn(Action) -> bool) -> Vec<(String, &'static str)> {
+    let mut entries: Vec<(String, &str)> = Vec::new();
+    for binding in bindings(context).filter(|binding| !binding.short.is_empty()) {
+        match (binding.does, entries.last_mut()) {
+            (Does::Act(action), _) if is_useless(action) => {}
+            (_, Some((keys, short))) if *short == binding.short => keys.insert_str(0, &binding.keys[0].name()),
+            _ => entries.push((binding.keys[0].name(), binding.short)),
+        }
+    }
+    entries
 }
 
 /// Returns the names of a binding's keys, separated by spaces.

@@ -53,7 +53,7 @@ pub const GROUPS: &[Group] = &[
             line(Run, &[c('q')], A::Quit, "quit", "quit"),
             line(Run, &[k(Enter)], A::Enter, "story", "next line of the story"),
             line(Run, &[k(Right), c('l')], A::Next, "step", "next event"),
-            line(Run, &[k(Left), c('h')], A::Previous, "back", "previous event"),
+            line(Run, &[k(Left), c('h')], A::Previous, "step", "previous event"),
             line(Run, &[c(' ')], A::PlayOrPause, "play", "play or pause"),
             line(Run, &[c('b')], A::Menu(Edits), "break", "break it by hand"),
             line(Run, &[c('w')], A::Show(P::Why), "why", "why this event happened"),
@@ -62,7 +62,7 @@ pub const GROUPS: &[Group] = &[
     Group {
         heading: "LOOK",
         bindings: &[
-            line(Run, &[c('R')], A::Show(P::Picture), "", "the picture of the cluster"),
+            line(Run, &[c('R')], A::Show(P::Picture), "picture", "the picture of the cluster"),
             line(Run, &[k(Esc)], A::Follow, "", "stop, or close the panel"),
             line(Run, &[k(Tab)], A::NextNode, "node", "select the next node"),
             line(Run, &[k(BackTab)], A::PreviousNode, "", "select the previous node"),
@@ -143,8 +143,8 @@ pub const GROUPS: &[Group] = &[
     Group {
         heading: "AT A QUESTION",
         bindings: &[
-            line(Question, &[k(Down), c('j')], A::Next, "next", "select the next answer"),
-            line(Question, &[k(Up), c('k')], A::Previous, "previous", "select the previous answer"),
+            line(Question, &[k(Down), c('j')], A::Next, "select", "select the next answer"),
+            line(Question, &[k(Up), c('k')], A::Previous, "select", "select the previous answer"),
             line(Question, &[k(Enter)], A::Enter, "choose", "choose the selected answer"),
             digits(Question, &[Key::Digit], A::Choose, "", "choose by its number"),
             line(Question, &[k(Esc)], A::Close, "skip", "skip the question"),

@@ -1,4 +1,5 @@
-//! The content of the dock: the introduction, a question, an answer, or the changes that the user can make now.
+//! The content of the dock: the introduction, a question, an answer, the changes that the user can make now, or the
+//! failure of the protocol's code.
 
 use super::Model;
 use super::layout::is_picture;
@@ -10,6 +11,7 @@ use crate::input::{self, Action, Binding, Context, Does};
 use crate::pane::{Pane, Tone};
 use crate::questions::card::{answer_lines, question_lines};
 use crate::text::{Line, in_columns, line, paragraph};
+use pessimist_node::internal::{ProgramFailure, describe_failure};
 use pessimist_scenario::Picture;
 
 pub struct Dock {
@@ -47,12 +49,26 @@ pub fn dock(model: &Model, picture: &Picture, room: usize) -> Option<Dock> {
             let meanwhile = model.job(Purpose::Answer(number)).map_or(STOPPED.to_owned(), |job| job.progress());
             ("THE ANSWER".to_owned(), answer_lines(model.quiz.item(number), &meanwhile, room))
         }
+        _ if model.pane == Pane::Picture && model.cursor == model.last_event() && failure(model).is_some() => {
+            let lines = failure(model)?.lines().flat_map(|text| paragraph(text, Tone::Bad, room)).collect();
+            ("THE PROTOCOL'S CODE HAS FAILED".to_owned(), lines)
+        }
         _ if model.is_at_beginning() && is_picture((model.inspector, model.pane)) => {
             return Some(introduction(model, room));
         }
         _ => return None,
     };
     Some(Dock { title, lines, is_first: false })
+}
+
+/// Describes the failure of the protocol's code, if the run has ended with one.
+pub fn failure(model: &Model) -> Option<String> {
+    let panic = model.show.session.panic()?;
+    let place = panic.place.as_ref().map_or(String::new(), |place| format!("\n  {place}"));
+    Some(match ProgramFailure::from_text(&panic.text) {
+        Some(failure) => failure.describe(None),
+        None => describe_failure(&panic.text) + &place,
+    })
 }
 
 fn introduction(model: &Model, room: usize) -> Dock {

@@ -100,6 +100,9 @@ pub struct Model<'a> {
     pub jobs: Vec<Job<Finish>>,
     /// The lines of the story; `None` until a job has made them.
     pub story: Option<Vec<StoryLine>>,
+    /// The lines that the user has read before making this branch, and the last event that it shares with that run. They stay, although
+    /// the story of the branch may choose other lines.
+    pub story_before_branch: Option<(Vec<StoryLine>, EventId)>,
     /// The direction of a movement that waits for the story: whether it is forwards.
     pub awaits_story: Option<bool>,
     pub violations: Vec<Mark>,
@@ -302,6 +305,7 @@ impl<'a> Model<'a> {
             answer: None,
             jobs: Vec::new(),
             story: None,
+            story_before_branch: None,
             awaits_story: None,
             asking: std::mem::take(&mut show.asking),
             overview,
@@ -359,6 +363,7 @@ impl<'a> Model<'a> {
         self.since = (EventId(0), 0);
         self.answer = None;
         self.story = None;
+        self.story_before_branch = None;
         self.awaits_story = None;
         self.why = None;
         self.comparison = None;

@@ -36,16 +36,31 @@ pub fn tell(session: &dyn Session, input: Option<(StoryInput, Findings)>) -> Vec
 }
 
 impl Model<'_> {
+    /// Returns the lines of the story up to an event, without questions and answers.
+    pub fn story_until(&self, event: EventId) -> Option<Vec<StoryLine>> {
+        self.story.as_ref()?;
+        Some(self.told().into_iter().filter(|line| line.event <= event).collect())
+    }
+
+    fn told(&self) -> Vec<StoryLine> {
+        let (read, parted) = self.story_before_branch.clone().unzip();
+        let mut lines = read.unwrap_or_default();
+        lines.extend(self.story.iter().flatten().filter(|line| Some(line.event) > parted).cloned());
+        lines
+    }
+
     /// Returns the lines of the whole story in the order of their events, also those after the cursor.
     pub fn story_lines(&self) -> Vec<StoryLine> {
-        let mut lines = self.story.clone().unwrap_or_default();
+        let mut lines = self.told();
         let plain = |event, text, tone| StoryLine { event, text, tone, more: Vec::new() };
+        let last = self.last_event();
         for mark in &self.violations {
             if !lines.iter().any(|line| line.event == mark.event && line.tone == Tone::Bad) {
-                lines.push(plain(mark.event, format!("BROKEN {}", mark.headline), Tone::Bad));
+                // A lesson's story has each violation that one moment shows. The others are certain only at the end.
+                let event = if self.lesson.scenario.is_some() { last } else { mark.event };
+                lines.push(plain(event, format!("BROKEN {}", mark.headline), Tone::Bad));
             }
         }
-        let last = self.last_event();
         let end = if self.show.session.panic().is_some() {
             "The protocol's code fails here."
         } else {

@@ -81,6 +81,9 @@ impl Grid {
 
     /// Returns the indexes, above their columns.
     pub fn heading(&self) -> Line {
+        if self.columns.is_empty() {
+            return line("empty logs", Tone::Faint);
+        }
         line(
             self.columns
                 .iter()
@@ -109,6 +112,6 @@ impl Grid {
     pub fn legend(&self) -> String {
         let commits = if self.has_commits { "; [ ] known to be committed, ( ) not yet" } else { "" };
         let snapshots = if self.has_snapshots { "; # snapshot" } else { "" };
-        if self.columns.is_empty() { String::new() } else { format!("each entry's term{commits}{snapshots}") }
+        if self.columns.is_empty() { String::new() } else { format!("logs, by term{commits}{snapshots}") }
     }
 }

@@ -43,6 +43,9 @@ pub fn is_essential(kind: Kind) -> bool {
 /// Width of a bar.
 pub const BAR: usize = 8;
 
+/// Width of a timer without its name: the bar and `141 ms`.
+pub const TIMER: usize = BAR + 7;
+
 /// The length of a queue that fills a bar, unless the queue has a smaller limit. The bar then grows with the logarithm of the length.
 const LONGEST_QUEUE: u64 = 255;
 
@@ -94,9 +97,11 @@ fn bar(part: u64, whole: u64, tone: Tone) -> Line {
     vec![("■".repeat(filled), tone), ("·".repeat(BAR - filled), Tone::Faint)]
 }
 
-/// Draws the time left of a timer.
+/// Draws the time left of a timer, as a bar and as a number.
 pub fn timer(from: SimTime, until: SimTime, moment: Moment) -> Line {
-    countdown(until.0.saturating_sub(moment.now.0), until.since(from).max(moment.longest_timer).0)
+    let left = until.0.saturating_sub(moment.now.0);
+    let filled = countdown(left, until.since(from).max(moment.longest_timer).0);
+    [filled, line(format!(" {}", span(SimSpan(left))), Tone::Faint)].concat()
 }
 
 fn countdown(left: u64, whole: u64) -> Line {
@@ -143,7 +148,7 @@ pub fn span(span: SimSpan) -> String {
     let rounded = |unit: u64| (span.0 + unit / 2) / unit;
     long_span(span, 1_000_000_000).unwrap_or_else(|| match span.0 {
         ..9_950_000 => format!("{}.{} ms", rounded(100_000) / 10, rounded(100_000) % 10),
-        ..999_500_000 => format!("{} ms", rounded(1_000_000)),
+        9_950_000..999_500_000 => format!("{} ms", rounded(1_000_000)),
         _ => format!("{}.{} s", rounded(100_000_000) / 10, rounded(100_000_000) % 10),
     })
 }

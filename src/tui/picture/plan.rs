@@ -4,10 +4,10 @@
 //! played.
 
 use super::logs::log_of;
-use super::pieces::{BAR, BETWEEN, Moment, is_essential, lines_needed, pieces};
+use super::pieces::{BAR, BETWEEN, Moment, TIMER, is_essential, lines_needed, pieces};
 use super::places::Places;
 use crate::text::line_width;
-use pessimist_node::{Badge, Cluster, SimSpan};
+use pessimist_node::{Badge, Cluster, Group, SimSpan};
 use pessimist_report::internal::{Detail, Gauge, Kind};
 use pessimist_trace::width;
 use ratatui::layout::Rect;
@@ -18,6 +18,7 @@ pub struct Needs {
     pub nodes: Vec<NodeNeeds>,
     /// The width of the widest role with its term.
     role: usize,
+    pub has_terms: bool,
     /// The name of the timer that the first node with a timer shows.
     pub timer: Option<String>,
     pub longest_timer: SimSpan,
@@ -54,6 +55,7 @@ impl Needs {
     /// Adds a sample of a node.
     pub fn add(&mut self, node: usize, badge: Option<&Badge>, gauges: &[Gauge], moment: Moment) {
         if let Some(badge) = badge {
+            self.has_terms |= badge.term.is_some();
             let least = if badge.term.is_some() { ROLE_WITH_TERM } else { 0 };
             self.role = self.role.max(width(&role_and_term(badge))).max(least);
         }
@@ -115,6 +117,15 @@ pub struct Columns {
     pub log: usize,
 }
 
+/// The pieces for which a node claims lines of a table, in the order in which the claims are met.
+#[derive(Clone, Copy)]
+enum Claim {
+    /// The essential pieces, except a phrase beside a log, which mostly repeats the log.
+    Urgent,
+    Essential,
+    All,
+}
+
 /// Lines of the logs below a ring, in addition to the logs themselves: a blank line, the indexes and the legend.
 const AROUND_LOGS: usize = 3;
 /// The width of the text in a card: at least, at most for remarks, and at most for essential pieces.
@@ -169,8 +180,19 @@ fn ring(area: Rect, cluster: &Cluster, needs: &Needs) -> Option<Plan> {
         .then(|| Plan::Ring(Places::new(ring, cluster.len(), (room, height)), below))
 }
 
+/// Returns a table whose timers have numbers, unless these would take the room of something essential.
 fn table(area: Rect, cluster: &Cluster, needs: &Needs) -> Option<Table> {
-    let mut columns = columns(area, cluster, needs);
+    let has_room = |table: &Table| {
+        let mut rows = needs.nodes.iter().zip(&table.nodes[..table.packed_from]);
+        rows.all(|(node, row)| {
+            table.columns.lines(node, usize::from(row.width), Claim::Essential) <= usize::from(row.height)
+        })
+    };
+    table_with(area, cluster, needs, TIMER).filter(has_room).or_else(|| table_with(area, cluster, needs, BAR))
+}
+
+fn table_with(area: Rect, cluster: &Cluster, needs: &Needs, timer: usize) -> Option<Table> {
+    let mut columns = columns(area, cluster, needs, timer);
     let mut heading = Rect { height: u16::from(columns.timer + columns.log > 0).min(area.height), ..area };
     let lines = usize::from(area.height - heading.height);
     // If possible, one line stays free for the legend of the logs, and one for cut links or a message.
@@ -188,7 +210,8 @@ fn table(area: Rect, cluster: &Cluster, needs: &Needs) -> Option<Table> {
         }
     };
     let packed_lines = (cluster.len() - packed_from).div_ceil(in_line);
-    let heights = heights(&needs.nodes[..packed_from], columns, usize::from(area.width), free - packed_lines);
+    let heights =
+        heights(cluster, &needs.nodes[..packed_from], columns, usize::from(area.width), free - packed_lines);
     let mut nodes = Vec::new();
     let mut y = heading.bottom();
     for height in heights {
@@ -204,13 +227,13 @@ fn table(area: Rect, cluster: &Cluster, needs: &Needs) -> Option<Table> {
     Some(Table { heading, nodes, packed_from, columns, below })
 }
 
-fn columns(area: Rect, cluster: &Cluster, needs: &Needs) -> Columns {
+fn columns(area: Rect, cluster: &Cluster, needs: &Needs, timer: usize) -> Columns {
     // A name has a mark before it.
     let name = name_width(cluster) + 2;
     let role = needs.role + 1;
     // Timers of other nodes than those with logs would only push the logs aside.
     let is_beside_log = |node: &NodeNeeds| node.has_timer && (node.has_log || needs.logs() == 0);
-    let timer = if needs.nodes.iter().any(is_beside_log) { BAR + 1 } else { 0 };
+    let timer = if needs.nodes.iter().any(is_beside_log) { timer + 1 } else { 0 };
     let left = usize::from(area.width).saturating_sub(name + role + timer);
     let on_one_line = |widths: &[usize]| widths.iter().map(|width| width + BETWEEN.chars().count()).sum();
     let with_logs = needs.nodes.iter().filter(|node| node.has_log);
@@ -243,29 +266,45 @@ impl Columns {
         };
         (further + own, further)
     }
+
+    /// Returns the number of lines that a node needs in a table of the given width.
+    fn lines(&self, node: &NodeNeeds, width: usize, claim: Claim) -> usize {
+        let (first, further) = self.starts(node);
+        let has_own_column = |kind| kind == Kind::Timer && node.has_timer && self.timer > 0;
+        let is_claimed = |kind| match claim {
+            Claim::Urgent => is_essential(kind) && !(kind == Kind::Phrase && node.has_log),
+            Claim::Essential => is_essential(kind),
+            Claim::All => true,
+        };
+        let is_wanted = |kind| is_claimed(kind) && !has_own_column(kind);
+        node.most(is_wanted, |widths| {
+            lines_needed(widths, width.saturating_sub(first), width.saturating_sub(further))
+        })
+    }
 }
 
-/// Shares the lines of a table: one for each node, then further ones for essential pieces, and last for remarks.
-fn heights(nodes: &[NodeNeeds], columns: Columns, width: usize, lines: usize) -> Vec<usize> {
+/// Shares the lines of a table: one for each node, then further ones for each [`Claim`].
+///
+/// All members of a group get a line for remarks, or none does. Uneven gaps would look like a fault, and give away who will lead.
+fn heights(cluster: &Cluster, nodes: &[NodeNeeds], columns: Columns, width: usize, lines: usize) -> Vec<usize> {
     let mut heights = vec![1; nodes.len()];
-    for (with_remarks, lines) in [(false, lines), (true, lines.saturating_sub(FOR_MESSAGES))] {
-        let needed = |node: &NodeNeeds| {
-            let (first, further) = columns.starts(node);
-            let is_wanted = |kind| {
-                (with_remarks || is_essential(kind)) && !(kind == Kind::Timer && node.has_timer && columns.timer > 0)
-            };
-            let count =
-                |widths: &[usize]| lines_needed(widths, width.saturating_sub(first), width.saturating_sub(further));
-            node.most(is_wanted, count)
-        };
-        let needed: Vec<usize> = nodes.iter().map(needed).collect();
+    let mut share = |teams: Vec<Vec<usize>>, claim: Claim, lines: usize| {
+        let most = |team: &Vec<usize>| team.iter().map(|node| columns.lines(&nodes[*node], width, claim)).max();
+        let most: Vec<Option<usize>> = teams.iter().map(most).collect();
         for height in 2..=MOST_LINES {
-            for node in 0..nodes.len() {
-                if needed[node] >= height && heights[node] < height && heights.iter().sum::<usize>() < lines {
-                    heights[node] += 1;
+            for (team, _) in teams.iter().zip(&most).filter(|(_, most)| **most >= Some(height)) {
+                let more: usize = team.iter().map(|node| height.saturating_sub(heights[*node])).sum();
+                if heights.iter().sum::<usize>() + more <= lines {
+                    team.iter().for_each(|node| heights[*node] = heights[*node].max(height));
                 }
             }
         }
+    };
+    for claim in [Claim::Urgent, Claim::Essential] {
+        share((0..nodes.len()).map(|node| vec![node]).collect(), claim, lines);
     }
+    let members =
+        |group: &Group| group.members.iter().map(|node| node.index()).filter(|node| *node < nodes.len()).collect();
+    share(cluster.groups().iter().map(members).collect(), Claim::All, lines.saturating_sub(FOR_MESSAGES));
     heights
 }

@@ -89,10 +89,21 @@ fn the_menu_offers_what_can_be_done_now_and_marks_the_node() {
     };
     menu("b", &["›n1", "BREAK n1", "crash", "pause"], &["restart", "resume", "heal", "drop", "repair", "branch"]);
     menu("\t", &["›n2", "BREAK n2"], &["›n1"]);
-    menu("i→b", &["heal", "save", "branch"], &["cut all"]);
-    menu("p→b", &["resume"], &["p pause"]);
-    menu("c→b", &["restart"], &["crash the", "resume", "clock"]);
+    menu("ib", &["heal", "save", "branch"], &["cut all"]);
+    menu("pb", &["resume"], &["p pause"]);
+    menu("cb", &["restart"], &["crash the", "resume", "clock"]);
     menu("q/sends\nb", &["drop the message"], &[]);
+}
+
+#[test]
+fn the_picture_shows_a_change_at_once_and_keeps_the_story_so_far() {
+    let mut model = sized(runs::lesson("raft/leader-crash", None), (140, 45));
+    keys(&mut model, "\n\n\n\n");
+    let read = model.story_until(model.cursor).unwrap();
+    keys(&mut model, "bc");
+    assert!(frame(&model).contains("DOWN") && read.len() == 4, "{}", frame(&model));
+    assert_eq!(model.story_lines()[..4], read);
+    assert!(model.story_lines()[4].text.contains("CRASHES"));
 }
 
 /// Makes two changes at the same event, with the cursor on that event or on the first change. The gate tries both for each pair.

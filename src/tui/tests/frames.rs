@@ -27,6 +27,9 @@ fn the_first_event() {
 #[test]
 fn a_run_that_ends_with_a_failure_shows_it() {
     let frame = at(runs::failing(), LARGE, "e2");
+    let mut pictured = pictured(runs::failing());
+    keys(&mut pictured, "G");
+    assert!(super::frame(&pictured).contains("no such entry") && super::frame(&pictured).contains("runs.rs:"));
     for part in ["the protocol's code has failed", "! the protocol's own code panicked: no such entry", "runs.rs:"] {
         assert!(frame.contains(part), "{frame}");
     }

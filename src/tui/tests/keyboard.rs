@@ -76,7 +76,7 @@ fn every_key_triggers_the_action_in_the_table() {
 
 #[test]
 fn the_footer_starts_with_help_and_quit() {
-    let offers: Vec<_> = input::footer(Context::Run).map(|(key, _)| key).collect();
+    let offers: Vec<_> = input::footer(Context::Run, |_| false).into_iter().map(|(key, _)| key).collect();
     assert_eq!(offers[..2], ["?", "q"]);
 }
 

@@ -86,8 +86,13 @@ fn a_question_about_many_seeds_is_answered_where_this_run_shows_an_example() {
 #[test]
 fn playing_resumes_after_a_question_and_stops_at_its_answer() {
     let mut model = runs::lesson("raft/split-vote", None);
-    let play =
-        |model: &mut Model| (0..2000).for_each(|_| model.playing.then(|| update(model, Action::Tick)).unwrap_or(()));
+    let play = |model: &mut Model| {
+        for _ in 0..2000 {
+            if model.playing {
+                update(model, Action::Tick);
+            }
+        }
+    };
     keys(&mut model, " ");
     play(&mut model);
     assert!(matches!(model.mode, Mode::Question(_)) && !model.playing);

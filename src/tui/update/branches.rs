@@ -98,12 +98,24 @@ fn branch(
         Ok((loaded, edit, alone))
     };
     in_background(model, work, move |model, (loaded, edit, alone)| {
+        let after = edit.after;
+        let read = model.story_until(after).filter(|_| parent == model.branches.here());
         let number = model.branches.add(parent, edit);
         let name = model.branches.get(number).name.clone();
         let kept = futures(model)?.keep(&edits, &name);
         let failed = kept.as_ref().err().map_or(String::new(), |why| format!("; no copy was saved: {why}"));
         model.branches.keep(number, kept.ok());
         model.show_run(loaded);
+        model.story_before_branch = read.zip(Some(after));
+        // The picture has no row for the next event, so it moves there to show the change.
+        let change = EventId(after.0 + 1);
+        if model.pane == Pane::Picture
+            && model.cursor == after
+            && change.0 < model.limit()
+            && model.trace().fault(change).is_some()
+        {
+            model.stand_on_a_row(change);
+        }
         Ok(then(model, Branched { name, alone, failed }))
     })
 }

@@ -49,7 +49,8 @@ pub fn as_svg(buffer: &Buffer, theme: Theme) -> String {
     let (paper, ink) = if theme == Theme::Light { ("#ffffff", "#202020") } else { ("#161616", "#e0e0e0") };
     let (width, height) = (u32::from(buffer.area.width) * CELL.0, u32::from(buffer.area.height) * CELL.1);
     let mut svg = format!(
-        "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width} {height}\" font-family=\"monospace\" font-size=\"15\">\n\
+        "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width} {height}\" font-family=\"monospace\" font-size=\"15\" \
+         shape-rendering=\"crispEdges\">\n\
          <rect width=\"{width}\" height=\"{height}\" fill=\"{paper}\"/>\n"
     );
     for y in 0..buffer.area.height {

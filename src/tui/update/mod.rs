@@ -77,6 +77,12 @@ fn in_run(model: &mut Model, action: Action) {
             return;
         }
     }
+    // These keys change only the list of events, so they show it.
+    let is_of_list =
+        matches!(action, Action::Coarser | Action::Finer | Action::Cone | Action::Clocks | Action::Lanes);
+    if is_of_list && is_picture((model.inspector, model.pane)) {
+        show(model, Pane::Event);
+    }
     match action {
         Action::Digit(digit) => digit_typed(model, count, digit as u32),
         Action::Enter if count.is_some() => select(model, count),

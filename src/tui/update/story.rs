@@ -42,4 +42,7 @@ pub fn turn(model: &mut Model, forwards: bool) {
         false => events.rfind(|event| *event < cursor).max(Some(model.booted.min(cursor))).map_or(0, |event| event.0),
     };
     go_exactly(model, target);
+    if forwards && model.cursor == cursor && model.mode == Mode::Run {
+        model.notice = Some("The story ends here. Home goes back to its beginning, and q leaves.".to_owned());
+    }
 }

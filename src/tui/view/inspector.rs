@@ -2,6 +2,7 @@
 
 use super::paint::Canvas;
 use crate::model::Model;
+use crate::model::dock::failure;
 use crate::model::layout::within;
 use crate::model::scene::Scene;
 use crate::pane::{Pane, Tone};
@@ -10,7 +11,6 @@ use crate::text::{cut, wrap};
 use crate::timeline::words::event_words;
 use crate::timeline::{clock, offset, reading};
 use crate::{pace, panes};
-use pessimist_node::internal::{ProgramFailure, describe_failure};
 use pessimist_node::{EventId, SimSpan, SimTime};
 use pessimist_report::internal::Kind;
 use pessimist_trace::internal::count_of;
@@ -124,12 +124,7 @@ fn about_event(canvas: &Canvas<'_>, model: &Model, scene: &Scene, roomy: bool) -
         lines.push((format!("! BROKEN {}", mark.headline), canvas.bad()));
         lines.extend(mark.lines.iter().map(|line| (format!("  {line}"), canvas.plain())));
     }
-    if let Some(panic) = model.show.session.panic().filter(|panic| panic.event == id) {
-        let place = panic.place.as_ref().map_or(String::new(), |place| format!("\n  {place}"));
-        let text = match ProgramFailure::from_text(&panic.text) {
-            Some(failure) => failure.describe(None),
-            None => describe_failure(&panic.text) + &place,
-        };
+    if let Some(text) = failure(model).filter(|_| id == model.last_event()) {
         lines.extend(format!("! {text}").lines().map(|line| (line.to_owned(), canvas.bad())));
     }
     if id == model.show.start.unwrap_or(EventId(0)) && !model.show.look.is_empty() {

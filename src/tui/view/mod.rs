@@ -16,10 +16,11 @@ pub use help::lines as help_lines;
 pub use picture::node_at;
 
 use super::model::{Model, SPEEDS};
-use crate::input::Context;
+use crate::input::{Action, Context};
 use crate::model::layout::LEAST;
 use crate::model::mode::Mode;
 use crate::model::scene::Scene;
+use crate::pane::Pane;
 use crate::text::wrap;
 use crate::{input, pace};
 use paint::Canvas;
@@ -82,6 +83,7 @@ fn draw_header(canvas: &mut Canvas<'_>, model: &Model, scene: &Scene) {
     let zoom = Some(model.zoom.grain.short()).filter(|zoom| !zoom.is_empty());
     let zoom = zoom.map_or(String::new(), |zoom| format!("  {zoom}"));
     let broken = match model.violations_seen() {
+        0 if model.show.session.panic().is_some() => "! THE CODE FAILS".to_owned(),
         0 => "no violation".to_owned(),
         1 => "! 1 VIOLATION".to_owned(),
         count => format!("! {count} VIOLATIONS"),
@@ -131,7 +133,8 @@ fn draw_footer(canvas: &mut Canvas<'_>, model: &Model, scene: &Scene) {
     if let Some(notice) = notice {
         return draw_notice(canvas, area, &notice);
     }
-    offers(canvas, area, model.mode.context());
+    let is_useless = |action| action == Action::Show(Pane::Picture) && model.pane == Pane::Picture;
+    draw_keys(canvas, area, input::footer(model.mode.context(), is_useless));
 }
 
 /// Draws a message that ends in the footer. A long one also covers lines above it.
@@ -147,8 +150,12 @@ fn draw_notice(canvas: &mut Canvas<'_>, footer: Rect, notice: &str) {
 
 /// Draws as many keys of a context as fit into the footer.
 pub fn offers(canvas: &mut Canvas<'_>, area: Rect, context: Context) {
+    draw_keys(canvas, area, input::footer(context, |_| false));
+}
+
+fn draw_keys(canvas: &mut Canvas<'_>, area: Rect, keys: Vec<(String, &str)>) {
     let mut x = area.x + 1;
-    for (key, short) in input::footer(context) {
+    for (key, short) in keys {
         let wide = (width(&key) + width(short) + 1) as u16;
         if x + wide > area.right() {
             continue;

@@ -148,12 +148,11 @@ fn axis(canvas: &mut Canvas<'_>, model: &Model, scene: &Scene, here: usize) {
     }
     canvas.text(LABEL_WIDTH, area.y, 2, "0 ", canvas.faint());
     let text = if model.knows_time() { model.clock(end) } else { format!("e{}", model.events() - 1) };
-    canvas.text_right(
-        right,
-        area.y,
-        &format!(" {}", text.trim_end_matches(".0000").trim_end_matches(".000")),
-        canvas.faint(),
-    );
+    let text = format!(" {}", text.trim_end_matches(".0000").trim_end_matches(".000"));
+    // The cursor's mark would replace one of the digits.
+    if here + text.len() <= width {
+        canvas.text_right(right, area.y, &text, canvas.faint());
+    }
     if model.clocks && scene.layout.overview.height > 0 {
         canvas.text_right(area.right() - OFFSET_WIDTH, area.y, &model.clock(scene.picture.time), canvas.bold());
         canvas.text_right(area.right() - 1, area.y, "is true", canvas.bold());

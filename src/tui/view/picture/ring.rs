@@ -33,7 +33,13 @@ fn log_lines(nodes: &Nodes<'_>, room: usize) -> Vec<Line> {
         pad(&mut label, names + 2);
         [label, rest].concat()
     };
-    let mut lines = vec![Line::new(), row(line("log", Tone::Faint), grid.heading())];
+    let mut lines = vec![
+        Line::new(),
+        row(
+            line("log", Tone::Faint),
+            if logs.iter().all(|(_, log)| log.last == 0) { Line::new() } else { grid.heading() },
+        ),
+    ];
     for (node, log) in logs {
         let cells = if log.last == 0 {
             line("empty", Tone::Faint)

@@ -5,7 +5,7 @@ use crate::pane::Tone;
 use crate::panes::{cut_links, message_lines};
 use crate::picture::logs::{Grid, log_of};
 use crate::picture::pieces::{self, flowing};
-use crate::picture::plan::{Columns, NodeNeeds, Table};
+use crate::picture::plan::{Columns, Needs, NodeNeeds, Table};
 use crate::text::{Line, cut_line, line, line_width, pad};
 use crate::view::paint::Canvas;
 use pessimist_report::internal::{Detail, Kind};
@@ -17,7 +17,7 @@ pub fn draw(canvas: &mut Canvas<'_>, nodes: &Nodes<'_>, table: &Table) {
     let columns = table.columns;
     let logs: Vec<_> = nodes.logs().into_iter().map(|(_, log)| log).collect();
     let grid = Grid::new(&logs, columns.log.saturating_sub(1));
-    canvas.lines(table.heading, &[heading(columns, needs.timer.as_deref().filter(|_| columns.timer > 0), &grid)]);
+    canvas.lines(table.heading, &[heading(columns, needs, &grid)]);
     for (node, area) in table.nodes.iter().enumerate() {
         let lines = match node < table.packed_from {
             true => row(nodes, node, &needs.nodes[node], (columns, &grid), *area),
@@ -40,16 +40,16 @@ pub fn draw(canvas: &mut Canvas<'_>, nodes: &Nodes<'_>, table: &Table) {
     canvas.lines(table.below, &[below, messages].concat());
 }
 
-/// Returns the name of the timers, which ends with their column, and the indexes of the logs.
-fn heading(columns: Columns, timer: Option<&str>, grid: &Grid) -> Line {
-    let timers_end = columns.name + columns.role + columns.timer;
-    let label = match (timer, columns.log) {
-        (None, 0) => String::new(),
-        (Some(timer), 0) => format!("{timer} "),
-        (Some(timer), _) => format!("{timer}  log "),
-        (None, _) => "log ".to_owned(),
+/// Returns the headings of the roles and the timers, and the indexes of the logs.
+fn heading(columns: Columns, needs: &Needs, grid: &Grid) -> Line {
+    let Columns { name, role, timer, .. } = columns;
+    let roles = if needs.has_terms { "role, term" } else { "role" };
+    let timers = match &needs.timer {
+        Some(name) if width(name) < timer => name,
+        _ if timer > 0 => "timer",
+        _ => "",
     };
-    [line(format!("{label:>timers_end$}"), Tone::Faint), grid.heading()].concat()
+    [line(format!("{:name$}{roles:<role$}{timers:<timer$}", ""), Tone::Faint), grid.heading()].concat()
 }
 
 fn head(nodes: &Nodes<'_>, node: usize) -> Line {
@@ -67,7 +67,10 @@ fn row(
     let mut pieces = nodes.pieces(node);
     let mut first = cut_line(&head(nodes, node), columns.name - 1);
     pad(&mut first, columns.name);
-    first.extend(cut_line(&[nodes.role(node)], columns.role - 1));
+    // An ordinary role is faint, so that it is not read as the first word of what the node knows.
+    let (role, tone) = nodes.role(node);
+    let is_ordinary = tone == Tone::Plain && !needs.has_log;
+    first.extend(cut_line(&[(role, if is_ordinary { Tone::Faint } else { tone })], columns.role - 1));
     pad(&mut first, columns.name + columns.role);
     let in_column = nodes
         .model
@@ -77,7 +80,12 @@ fn row(
         .filter(|_| needs.has_timer && columns.timer > 0);
     let timer = gauges.iter().find(|gauge| gauge.kind == Kind::Timer && Some(&gauge.text) == in_column);
     if let Some(Detail::Countdown { from, until, .. }) = timer.and_then(|timer| timer.detail.as_ref()) {
-        first.extend(pieces::timer(*from, *until, nodes.moment(node)));
+        let mut timer = pieces::timer(*from, *until, nodes.moment(node));
+        if columns.timer <= pieces::TIMER {
+            // A narrow column has room for the bar, but not for the number.
+            timer.pop();
+        }
+        first.extend(timer);
         pieces.retain(|piece| piece.kind != Kind::Timer);
     }
     if let Some(log) = log_of(gauges).filter(|_| needs.has_log) {
