@@ -139,10 +139,13 @@ impl Tally<'_> {
 impl<'a> Indexer<'a> {
     fn event(&mut self, id: EventId) {
         let trace = self.trace;
-        match (trace.record(id).kind(), trace.node(id)) {
-            (EventKind::Fact, Some(node)) => trace.fact(id).into_iter().for_each(|fact| self.fact(id, node, fact)),
-            (EventKind::Operation, Some(node)) => self.request(id, node, false),
-            (EventKind::Lost, _) if trace.loss(id) == Some(LossReason::Full) => {
+        match trace.record(id).kind() {
+            EventKind::Fact => {
+                let (Some(node), Some(fact)) = (trace.node(id), trace.fact(id)) else { return };
+                self.fact(id, node, fact);
+            }
+            EventKind::Operation => trace.node(id).into_iter().for_each(|node| self.request(id, node, false)),
+            EventKind::Lost if trace.loss(id) == Some(LossReason::Full) => {
                 let Some(receiver) = trace.record(id).cause().and_then(|send| trace.peer(send)) else { return };
                 self.tallies[receiver.index()].refused += 1;
                 let amount = self.tallies[receiver.index()].refused;

@@ -49,11 +49,15 @@ impl StateReader {
         let cluster = session.trace().cluster().clone();
         let mut nodes = vec![Habits::default(); cluster.len()];
         let mut wordless = Vec::new();
+        // A long run is read at its end, because a boot with a long log is slow to repeat.
+        let events = session.trace().len();
+        let end = (events > LONG_RUN.1).then(|| EventId(events as u32 - 1));
         for node in cluster.ids() {
             let Some(boot) = session.trace().events_of(node).next() else { continue };
-            let has_queue = session.state(boot, node).is_some_and(|state| is_list(find(&state, QUEUE)));
+            let at = end.filter(|end| session.inside(*end, node).is_some()).unwrap_or(boot);
+            let has_queue = session.state(at, node).is_some_and(|state| is_list(find(&state, QUEUE)));
             nodes[node.index()].has_queue = has_queue && !is_client(session.trace(), node);
-            wordless.extend(session.inside(boot, node).filter(|inside| inside.phrases.is_empty()).map(|_| node));
+            wordless.extend(session.inside(at, node).filter(|inside| inside.phrases.is_empty()).map(|_| node));
         }
         for (node, field) in changing_fields(session, &wordless) {
             for member in &cluster.group_of(node).members {
