@@ -12,7 +12,7 @@ pub struct Row {
     pub change: Option<&'static str>,
     /// The name of the chapter that begins with this run, such as `order/vector-clocks`.
     pub chapter: Option<&'static str>,
-    /// That chapter's title, or the topic of a lesson that uses the run.
+    /// The title of the chapter, or the topic of a lesson that uses the run.
     pub text: &'static str,
 }
 

@@ -134,7 +134,7 @@ const CARD_WIDTHS: (usize, usize, usize) = (20, 28, 44);
 const MOST_LINES: usize = 8;
 /// Number of lines below a table that remarks do not take away from the messages.
 const FOR_MESSAGES: usize = 2;
-/// The smallest and the largest width of long logs in a table.
+/// Minimum and maximum width of a long log in a table.
 const LOG_WIDTHS: (usize, usize) = (24, 64);
 /// Maximum number of entries of a log that is always shown whole, with three columns for each.
 const SHORT_LOG: usize = 14;
