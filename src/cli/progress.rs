@@ -188,7 +188,8 @@ fn on_interrupt() {
 pub fn interruptible<R>(work: impl FnOnce() -> R) -> R {
     let before = IS_INTERRUPTIBLE.swap(true, Ordering::Relaxed);
     let result = work();
-    IS_INTERRUPTIBLE.store(before, Ordering::Relaxed);
+    // The work can stop before the watching thread has seen the same key press. That thread must not end the program before its report.
+    IS_INTERRUPTIBLE.store(before || interrupted(), Ordering::Relaxed);
     result
 }
 
