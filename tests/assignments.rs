@@ -22,6 +22,8 @@ mod invariant;
 mod own_protocol;
 #[path = "assignments/shown.rs"]
 mod shown;
+#[path = "scenarios/spare_faults.rs"]
+mod spare_faults;
 
 /// The solution, the mistakes and the skeleton of each assignment, which `build.rs` lists.
 #[allow(clippy::duplicate_mod, reason = "assignments share modules")]

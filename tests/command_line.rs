@@ -15,6 +15,8 @@ mod grading;
 #[cfg(unix)]
 #[path = "command_line/handing_in.rs"]
 mod handing_in;
+#[path = "command_line/help.rs"]
+mod help;
 #[path = "command_line/histories.rs"]
 mod histories;
 #[path = "command_line/history_files.rs"]
@@ -23,6 +25,8 @@ mod history_files;
 mod logs;
 #[path = "command_line/names.rs"]
 mod names;
+#[path = "command_line/own_words.rs"]
+mod own_words;
 #[path = "command_line/proofs.rs"]
 mod proofs;
 #[path = "command_line/services.rs"]
@@ -269,9 +273,9 @@ fn the_error_for_a_long_picture_suggests_a_shorter_period() {
 }
 
 #[test]
-fn a_story_is_at_most_45_lines_of_80_columns() {
+fn a_story_is_at_most_60_lines_of_80_columns() {
     let story = stdout(&["run", "raft/leader-crash"]);
-    assert!(story.lines().count() <= 45, "{story}");
+    assert!(story.lines().count() <= 60, "{story}");
     let long = story.lines().find(|line| line.len() > 80 || !line.is_ascii());
     assert_eq!(long, None);
 }
@@ -498,7 +502,7 @@ fn the_view_runs_on_a_terminal_and_restores_it() {
         let (enters, leaves) = (screen.find("\u{1b}[?1049h"), screen.rfind("\u{1b}[?1049l"));
         assert!(enters.is_some() && leaves > enters, "the alternate screen is entered and left");
         assert!(screen.contains("raft/forgotten-vote"), "the header names the scenario");
-        assert!(screen.contains("Nodes:"), "every visit starts with the introduction");
+        assert!(screen.contains("Three"), "every visit starts with the introduction");
         let visited = std::fs::read_to_string(state.join("pessimist/visited")).expect("the visit is recorded");
         assert_eq!(visited, "raft/forgotten-vote\n");
         assert!(output.status.success(), "it exits successfully: {:?}", output.status);

@@ -113,7 +113,7 @@ fn a_trace_is_replayed_with_its_program_and_shown_without_it() {
     pessimist(&["run", ELECTION, "--format", "jsonl", "--out", &trace, "--program", PYTHON]);
     line_with(&pessimist(&["replay", &trace, "--program", PYTHON]).1, "the same: 153 events");
     let (status, story) = pessimist(&["run", &trace]);
-    assert!(status == 0 && story.contains("3 heartbeat rounds"), "{story}");
+    assert!(status == 0 && story.contains("the timer heartbeat fired 3 times"), "{story}");
 }
 
 #[test]

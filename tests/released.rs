@@ -126,8 +126,15 @@ fn a_trace_is_shown_even_if_this_release_behaves_differently() {
         assert_eq!(exit, 0, "{story}");
         let story = unwrapped(&story);
         assert!(story.contains(why) && story.contains("states are not available"), "{story}");
+        // Only a scenario that can be read shows the network.
+        let is_unread = to == "titel: ";
+        let (_, page) = pessimist(&["run", &path, "--format", "html"]);
+        for text in [&story, &page] {
+            assert_eq!(text.contains("the network and the settings are not known"), is_unread, "{why}");
+            assert!(!text.contains("1-5 ms"), "the default delay is shown: {why}");
+        }
         assert!(
-            story.contains("n3+n2 = 2 votes of 3: n3 LEADS term 1") && story.contains("8e8811fa47e69757"),
+            story.contains("n3 LEADS term 1, with 2 of 3 votes: n3 and n2") && story.contains("8e8811fa47e69757"),
             "{story}"
         );
         assert_eq!(pessimist(&["run", &path, "--format", "log"]), (0, original.clone()));

@@ -5,6 +5,8 @@
 //!
 //! A debug build runs only the scenario's own seed, and no long runs. The gate also runs these tests in a release build.
 
+#[path = "scenarios/deciding.rs"]
+mod deciding;
 #[path = "scenarios/durability.rs"]
 mod durability;
 #[path = "scenarios/isolation.rs"]
@@ -15,6 +17,8 @@ mod names;
 mod proofs;
 #[path = "scenarios/shrinking.rs"]
 mod shrinking;
+#[path = "scenarios/spare_faults.rs"]
+mod spare_faults;
 
 use pessimist::check::{Answer, Claim, Judge, Property, Question};
 use pessimist::explore::{Ended, Limits, Looked, Options, SearchStrategy, Searched, limits_of, marks_in, search};
@@ -427,9 +431,15 @@ fn empty_sections(story: &str) -> Vec<&str> {
 /// Returns the lines of a story without the full explanation of a violation, which does not count towards the limit.
 fn page_of(story: &str) -> Vec<&str> {
     let (mut page, mut within) = (Vec::new(), false);
-    let whole = |at: usize| story.lines().skip(at).take(4).any(|line| line.starts_with("  promised"));
+    let whole = |at: usize| {
+        // The headline can take several lines.
+        let after = story.lines().skip(at + 1).find(|line| !line.starts_with("        "));
+        after.is_some_and(|line| line.starts_with("  promised"))
+    };
     for (at, line) in story.lines().enumerate() {
-        within = (within || line.starts_with("BROKEN") && whole(at)) && !line.starts_with("NEXT");
+        within = (within || line.starts_with("BROKEN") && whole(at))
+            && !line.starts_with("NEXT")
+            && !line.starts_with("WHAT THIS SHOWS");
         if !within {
             page.push(line);
         }
@@ -437,13 +447,29 @@ fn page_of(story: &str) -> Vec<&str> {
     page
 }
 
-/// Checks that each story has at most 45 lines without the explanation of a violation, at most 80 columns, and only ASCII. Only a release
+#[test]
+fn every_entry_of_a_scenarios_words_has_its_subject() {
+    let unused = |name| {
+        let scenario = Scenario::parse(name, library::find(name).expect("it is built in"), None);
+        pessimist_scenario::internal::unused_words(&scenario.expect("it is valid"))
+    };
+    let notes: Vec<(&str, Vec<String>)> = library::names().map(|name| (name, unused(name))).collect();
+    assert!(
+        notes.iter().all(|(_, notes)| notes.is_empty()),
+        "{:?}",
+        notes.iter().filter(|it| !it.1.is_empty()).collect::<Vec<_>>()
+    );
+}
+
+/// Checks that each story has at most `LINES` lines without the explanation of a violation, at most 80 columns, and only ASCII. Only a release
 /// build reads the stories of variants, and only the gate reads more than a quarter of the others.
 #[test]
 fn every_story_fits_on_a_page() {
     let is_read = |variant: &Option<String>| variant.is_none() || !cfg!(debug_assertions);
     let is_whole = !cfg!(debug_assertions) || std::env::var_os("PESSIMIST_ALL_CASES").is_some();
     let stories: Vec<_> = all().into_iter().filter(|(_, variant)| is_read(variant)).collect();
+    let notation = r"\nNodes: |\w>\w|\w\+=|HAS AN EFFECT|held .*\d expected|held .*: ok\b";
+    let notation = regex::Regex::new(notation).expect("the pattern is valid");
     let problems: Vec<String> = stories
         .into_par_iter()
         .step_by(if is_whole { 1 } else { 4 })
@@ -458,7 +484,7 @@ fn every_story_fits_on_a_page() {
                 problems.push(format!("ended with {}: {}", output.status, String::from_utf8_lossy(&output.stderr)));
             }
             let lines = page_of(&story).len();
-            if lines > 45 {
+            if lines > pessimist::trace::LINES {
                 problems.push(format!("{lines} lines"));
             }
             // Commands are never wrapped, so that users can copy them.
@@ -468,7 +494,11 @@ fn every_story_fits_on_a_page() {
             for word in ["untold", "that is all", "RON", "Holds(", "Eventually(", "AtLeast("] {
                 problems.extend(story.contains(word).then(|| format!("says {word}")));
             }
-            for last in ["VERDICTS, this run only", "digest ", "NEXT  "] {
+            // A lesson has its own introduction in place of the settings, and its story has neither notation nor our own tests.
+            let told = story.split("\ndigest ").next().unwrap_or_default();
+            problems.extend(notation.find(told).map(|found| format!("says {:?}", found.as_str())));
+            let lesson = expected.map(|_| "WHAT THIS SHOWS  ");
+            for last in ["digest ", "NEXT  "].into_iter().chain(lesson) {
                 problems.extend((!story.contains(&format!("\n{last}"))).then(|| format!("lacks {last}")));
             }
             problems.extend(story.lines().filter(bad).map(|line| format!("too wide or not ASCII: {line}")));

@@ -122,8 +122,10 @@ const READERS: &[(&str, &str)] = &[
 ];
 
 /// The files that search text which our own code has printed, because a released format has no field for it.
-const SEARCHERS: &[(&str, &str)] =
-    &[("explain/why/causes.rs", "reads a protocol's note about an abort, which is part of its traces")];
+const SEARCHERS: &[(&str, &str)] = &[
+    ("explain/why/causes.rs", "reads a protocol's note about an abort, which is part of its traces"),
+    ("trace/sentences/faults.rs", "reads the kind of a cut's carrier, which is part of traces"),
+];
 
 /// Data is passed as data and printed last: code that searches a printed sentence for its words breaks silently when the sentence is
 /// reworded. This finds words that are written into the call, but not those in a constant.

@@ -1,7 +1,7 @@
 // Completes the page in a folder, so that it can play before its simulator has loaded:  node web/record.mjs FOLDER WASM
 //
-// It records the built-in scenarios with the page's own simulator into `runs/`, lists them in `catalog.js`, and copies the book's word list
-// and chapters into the pages.
+// It copies the built-in scenarios into `scenarios/`, records them with the page's own simulator into `runs/`, lists them in `catalog.js`,
+// and copies the book's word list and chapters into the pages.
 import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { Worker, isMainThread, workerData } from 'node:worker_threads';
@@ -11,6 +11,21 @@ import { availableParallelism } from 'node:os';
 
 /** @param {string} path A path below `web/`. */
 const read = path => readFileSync(new URL(path, import.meta.url), 'utf8');
+
+/** @param {string} name A built-in scenario, or the challenge. */
+const textOf = name => read(name === 'challenge' ? 'challenge.ron' : `../scenarios/${name}.ron`);
+
+/** Returns the names of the built-in scenarios, in the order of the course. */
+function builtInNames() {
+  const chapters = [...read('../src/scenario/library.rs').matchAll(/^ {4}"([a-z-]+)": \[([^\]]+)\]/gm)];
+  return chapters.flatMap(([, chapter, names]) => [...names.matchAll(/"([^"]+)"/g)].map(([, name]) => `${chapter}/${name}`));
+}
+
+/** Writes a file, and creates its folder first. @param {string} file @param {string} text */
+function write(file, text) {
+  mkdirSync(dirname(file), { recursive: true });
+  writeFileSync(file, text);
+}
 
 /** @param {Recording} recording */
 const fileOf = ({ name, variant }) => (variant ? `${name}.${variant}` : name);
@@ -29,13 +44,11 @@ function startSimulator(module) {
 
 /** Records a run. The scenes of the lecture also get the answers that need many seeds. @param {Ask} ask @param {Recording} recording @param {string} folder */
 function record(ask, recording, folder) {
-  const made = ask({ ask: 'run', name: recording.name, variant: recording.variant });
+  const made = ask({ ask: 'run', name: recording.name, text: textOf(recording.name), variant: recording.variant });
   for (const [number, question] of made.film.questions.entries()) {
     if (recording.isScene && question.many) question.answer = ask({ ask: 'judge', run: made.run, question: number });
   }
-  const file = join(folder, 'runs', `${fileOf(recording)}.json`);
-  mkdirSync(dirname(file), { recursive: true });
-  writeFileSync(file, JSON.stringify({ ...made, run: 0 }));
+  write(join(folder, 'runs', `${fileOf(recording)}.json`), JSON.stringify({ ...made, run: 0 }));
 }
 
 /** @param {string} text */
@@ -67,8 +80,13 @@ async function complete(folder, wasm) {
   }
 
   const module = new WebAssembly.Module(readFileSync(wasm));
+  const ask = startSimulator(module);
+  const builtIn = builtInNames();
+  const texts = [...builtIn, 'challenge'];
+  for (const name of texts) write(join(folder, 'scenarios', `${name}.ron`), textOf(name));
+  // A search has no run that could be played, so the list leaves it out.
   /** @type {{ name: string, title: string, variants: string[] }[]} */
-  const scenarios = startSimulator(module)({ ask: 'scenarios' });
+  const scenarios = builtIn.filter(name => !name.includes('/search')).map(name => ask({ ask: 'outline', name, text: textOf(name) }));
   const scenes = [...read('page/index.html').matchAll(/data-scene="[^"]*" href="#s=([^"]+)"/g)].map(found => found[1]);
   const names = new Set([...scenes, ...scenarios.map(({ name }) => name)]);
   const recordings = [...names].flatMap(name => {
@@ -86,6 +104,7 @@ async function complete(folder, wasm) {
 
   const catalog = {
     scenarios: scenarios.map(({ name, title }) => [name, title]),
+    texts,
     recorded: recordings.map(fileOf),
     bytes: { packed: statSync(join(folder, 'pessimist.wasm.gz')).size, plain: statSync(wasm).size },
   };

@@ -5,6 +5,7 @@ use pessimist_node::{
     Cluster, Datum, EventId, Fault, Log, NodeId, Op, Operation, OperationId, Outcome, SimSpan, SimTime, SortedMap,
     SortedSet,
 };
+use pessimist_trace::internal::{called, name_of, with_owner};
 use std::sync::Arc;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -170,7 +171,7 @@ impl History {
     /// Describes the operation of an entry: `c1's x=1`, or that there is none.
     pub(super) fn tell_operation(&self, cluster: &Cluster, operation: Option<OperationId>) -> String {
         match operation.and_then(|id| self.operation(id)) {
-            Some(operation) => format!("{}'s {}", cluster.name(operation.client), operation.op),
+            Some(it) => with_owner(called(cluster, it.client), &name_of(cluster, it.id, it.label.as_deref(), &it.op)),
             None => "an entry without an operation".to_owned(),
         }
     }

@@ -45,10 +45,12 @@ pub use violation::Violation;
 #[doc(hidden)]
 pub mod internal {
     pub use crate::client_history::counter::Counter;
+    pub use crate::client_history::pages::headline::of_count as headline_above_picture;
     pub use crate::conditions::{observed, set_observed};
     pub use crate::judge::mark_quiet;
     pub use crate::judge::workloads::final_reads::RECOVERY;
     pub use crate::macros::shapes;
+    pub use crate::property::deciders;
     pub use crate::recorded::Entries;
     pub use crate::verdict::{Miss, is_momentary, lack, miss, result_of_question, unseen};
 }

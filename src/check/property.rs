@@ -11,6 +11,7 @@ use Observations::{Computed, Facts};
 use Property::*;
 use pessimist_node::FactKind::{self, *};
 use pessimist_node::internal::Evidence;
+use pessimist_trace::internal::Decider;
 
 /// How a property is checked, and how verdicts describe it.
 pub(crate) struct Definition {
@@ -29,6 +30,8 @@ pub(crate) struct Definition {
     pub observations: Observations,
     /// Describes in a few words why the property holds.
     pub kept: fn(&Judge) -> String,
+    /// The kinds of event that the explanation of a violation must contain. Empty if the property consists of others.
+    decided_by: &'static [Decider],
 }
 
 /// The source of a property's violations.
@@ -63,6 +66,7 @@ const PLAIN: Definition = Definition {
     check: Check::Reported,
     observations: Observations::Reported,
     kept: |_| "kept".into(),
+    decided_by: &[],
 };
 
 /// A consistency model that asks for one order of all calls.
@@ -72,12 +76,14 @@ const ORDER: Definition = Definition {
     lacks: "no operation was answered",
     check: Check::Order,
     observations: Computed(|judge, _| answered(judge).count() as u64),
+    decided_by: &[Decider::Calls, Decider::Answer, Decider::Repetition, Decider::Loss],
     ..PLAIN
 };
 
 const fn isolation(level: Isolation) -> Definition {
     let (evidence, check) = (Some(Evidence::Transactions), Check::Isolation(level));
-    Definition { evidence, lacks: "no transaction committed", check, ..ORDER }
+    let decided_by = &[Decider::Calls, Decider::Promise];
+    Definition { evidence, lacks: "no transaction committed", check, decided_by, ..ORDER }
 }
 
 /// A guarantee for the calls of each client.
@@ -85,6 +91,7 @@ const SESSION: Definition = Definition {
     needs: &[Returned],
     evidence: Some(Evidence::Reads),
     observations: Computed(Judge::count_session_calls),
+    decided_by: &[Decider::Answer],
     ..PLAIN
 };
 
@@ -94,6 +101,7 @@ const DELIVERY: Definition = Definition {
     is_liveness: true,
     check: AtEnd(|judge, property| Ok(judge.broadcasts.undelivered(&judge.cluster, property))),
     observations: Computed(|judge, property| judge.broadcasts.due(&judge.cluster, property).count() as u64),
+    decided_by: &[Decider::Undelivered],
     ..PLAIN
 };
 
@@ -103,12 +111,14 @@ const AUTHORITY: Definition = Definition {
     lacks: "no running device shows a change",
     check: AtEnd(|judge, property| Ok(judge.authority.violation(property, &judge.history, &judge.cluster))),
     observations: Computed(|judge, property| judge.authority.observations(property, &judge.history)),
+    decided_by: &[Decider::Removal],
     ..PLAIN
 };
 
 /// A property of the operation `Do` with this name.
 const fn task(name: &'static str, lacks: &'static str) -> Definition {
-    Definition { needs: &[Returned], evidence: Some(Evidence::Task(name)), lacks, ..PLAIN }
+    let evidence = Some(Evidence::Task(name));
+    Definition { needs: &[Returned], evidence, lacks, decided_by: &[Decider::Answer], ..PLAIN }
 }
 
 /// A property of the reads after the nodes have had time to become consistent.
@@ -128,12 +138,14 @@ table! {
         lacks: "no node led",
         observations: Facts(&[BecameLeader]),
         kept: |judge| judge.raft.describe_leaders(&judge.cluster),
+        decided_by: &[Decider::Votes, Decider::Witness],
         ..PLAIN
     },
     LeaderAppendOnly = "a leader never changes or removes entries of its log, it only appends (Raft, Figure 3)" => Definition {
         needs: &[BecameLeader, Appended],
         lacks: "no leader added an entry to its log",
         kept: |_| "no leader changed or removed entries of its log".into(),
+        decided_by: &[Decider::Trigger],
         ..PLAIN
     },
     LogMatching = "two logs that share an entry's index and term are equal up to it (Raft, Figure 3)" => Definition {
@@ -141,6 +153,7 @@ table! {
         lacks: "no log has an entry",
         observations: Facts(&[Appended, Restored]),
         kept: |_| "logs that share an entry agree up to it".into(),
+        decided_by: &[Decider::Entries],
         ..PLAIN
     },
     LeaderCompleteness = "entries committed in a term are in the log of every later leader (Raft, Figure 3)" => Definition {
@@ -148,6 +161,7 @@ table! {
         evidence: Some(Evidence::Fact(Appended)),
         lacks: "no leader knew an entry to be committed",
         kept: |_| "every leader held all entries committed before".into(),
+        decided_by: &[Decider::Overlap],
         ..PLAIN
     },
     StateMachineSafety = "no two nodes apply different entries at the same index (Raft, Figure 3)" => Definition {
@@ -156,6 +170,7 @@ table! {
         instead: Some((Delivered, "Holds(TotalOrder) compares what nodes deliver")),
         observations: Facts(&[Applied]),
         kept: |judge| format!("all applied the same, up to entry {}", judge.raft.last_applied()),
+        decided_by: &[Decider::Entries, Decider::Trigger],
         ..PLAIN
     },
     RaftSafety = "all five promises of Raft (Raft, Figure 3)" => Definition {
@@ -173,6 +188,7 @@ table! {
         instead: Some((Acquired, "Holds(MutualExclusion) judges who holds a lock")),
         observations: Facts(&[BecameLeader]),
         kept: |_| "never two leaders at once".into(),
+        decided_by: &[Decider::UnheardLeader],
         ..PLAIN
     },
     AcksDurable = "no acknowledged write is missing at the end of the run (ours)" => Definition {
@@ -182,6 +198,7 @@ table! {
         check: AtEnd(|judge, _| Ok(judge.lost_acknowledgement())),
         observations: Computed(|judge, _| if judge.history.applies.contains(&true) { writes(judge) } else { 0 }),
         kept: |judge| describe_writes(judge, "missing"),
+        decided_by: &[Decider::Loss],
         ..PLAIN
     },
     Linearizable = "each operation takes effect at one moment between call and return (Herlihy and Wing, 1990)" => ORDER,
@@ -203,12 +220,14 @@ table! {
         lacks: "no message that was broadcast was delivered",
         instead: Some((Returned, "Holds(CausallyConsistent) judges the answers that clients get")),
         kept: |_| "no message came before one that it may depend on".into(),
+        decided_by: &[Decider::Dependency],
         ..PLAIN
     },
     FifoDelivery = "messages of one sender are delivered in the order sent (Hadzilacos and Toueg, 1994)" => Definition {
         needs: &[Broadcast, Delivered],
         lacks: "no message that was broadcast was delivered",
         kept: |_| "each sender's messages came in order".into(),
+        decided_by: &[Decider::Dependency],
         ..PLAIN
     },
     TotalOrder = "no two nodes deliver two messages in different orders (Hadzilacos and Toueg, 1994)" => Definition {
@@ -216,6 +235,7 @@ table! {
         lacks: "no two nodes delivered the same message",
         instead: Some((Applied, "Holds(StateMachineSafety) compares what nodes apply")),
         kept: |_| "all delivered in one order".into(),
+        decided_by: &[Decider::Orders],
         ..PLAIN
     },
     ReliableDelivery = "if a correct node delivers a message, all correct nodes do (Hadzilacos and Toueg, 1994)" => Definition {
@@ -229,6 +249,7 @@ table! {
         instead: Some((Applied, "Holds(StateMachineSafety) compares what nodes apply")),
         observations: Facts(&[Decided, Settled]),
         kept: |judge| judge.agreement.describe(),
+        decided_by: &[Decider::Trigger, Decider::Promise, Decider::Witness],
         ..PLAIN
     },
     MutualExclusion = "two nodes never hold the lock at the same time (Dijkstra, 1965)" => Definition {
@@ -236,6 +257,7 @@ table! {
         lacks: "no lock was acquired",
         instead: Some((BecameLeader, "Holds(SinglePrimary) judges who leads")),
         observations: Facts(&[Acquired, Locked]),
+        decided_by: &[Decider::Expiry, Decider::Witness],
         ..PLAIN
     },
     Convergence = "nodes that have seen the same updates are equal (Shapiro and others, 2011)" => Definition {
@@ -246,29 +268,34 @@ table! {
         check: AtEnd(|judge, _| Ok(judge.unequal_replicas())),
         observations: Computed(|judge, _| judge.compared_keys().count() as u64),
         kept: |_| "all running replicas hold the same values".into(),
+        decided_by: &[Decider::LastValues],
         ..PLAIN
     },
     ClockCondition = "a cause has a smaller timestamp than its effect (Lamport, 1978)" => Definition {
         needs: &[Stamped],
         lacks: "no event with a timestamp has a cause with a timestamp",
         kept: |_| "each cause has a smaller timestamp than its effect".into(),
+        decided_by: &[Decider::Trigger, Decider::ClockChange],
         ..PLAIN
     },
     TimestampBound = "a timestamp stays near its node's own clock (Kulkarni and others, 2014)" => Definition {
         needs: &[Stamped],
         lacks: "no timestamp declares how far it may be from its node's clock",
+        decided_by: &[Decider::Trigger, Decider::ClockChange],
         ..PLAIN
     },
     ClockError = "the true time lies within the error that a node states (Cristian, 1989)" => Definition {
         needs: &[ClockEstimated],
         lacks: "no node estimated the time",
         observations: Facts(&[ClockEstimated]),
+        decided_by: &[Decider::Trigger, Decider::ClockChange],
         ..PLAIN
     },
     ExternalConsistency = "an operation that begins after another returned has a larger timestamp (Corbett and others, 2012)" => Definition {
         needs: &[Stamped],
         lacks: "there are no two operations with timestamps to compare",
         instead: Some((Returned, "Holds(Linearizable) judges the answers that clients get")),
+        decided_by: &[Decider::RealTimeOrder, Decider::ClockChange],
         ..PLAIN
     },
     BroadcastValidity = "if a correct node broadcasts a message, all correct nodes deliver it (Cachin and others, 2011)" => Definition {
@@ -283,12 +310,14 @@ table! {
         lacks: "no message was delivered",
         observations: Facts(&[Delivered]),
         kept: |_| "each message delivered once, none invented".into(),
+        decided_by: &[Decider::Trigger, Decider::Repetition],
         ..PLAIN
     },
     StrongClockCondition = "a's timestamp is smaller than b's if and only if a happened before b (Mattern, 1989)" => Definition {
         needs: &[Stamped],
         lacks: "there are no two timestamps to compare",
         kept: |_| "timestamps separate cause and effect from concurrency".into(),
+        decided_by: &[Decider::Trigger],
         ..PLAIN
     },
     ConsistentCut = "a snapshot that shows a message as received also shows it as sent (Chandy and Lamport, 1985)" => Definition {
@@ -297,6 +326,7 @@ table! {
         check: AtEnd(|judge, _| Ok(judge.snapshot.inconsistent_cut(&judge.cluster))),
         observations: Computed(|judge, _| judge.snapshot.parts().saturating_sub(1)),
         kept: |_| "no effect without its cause".into(),
+        decided_by: &[Decider::Crossing],
         ..PLAIN
     },
     MoneyConserved = "the money in a snapshot adds up to the money that was deposited (Chandy and Lamport, 1985)" => Definition {
@@ -305,6 +335,7 @@ table! {
         check: AtEnd(|judge, _| Ok(judge.snapshot.missing_money())),
         observations: Computed(|judge, _| judge.snapshot.parts()),
         kept: |judge| format!("all {} accounted for", judge.snapshot.deposited),
+        decided_by: &[Decider::Crossing],
         ..PLAIN
     },
     UniformAgreement = "if any node delivers a message, even one that crashes, all correct nodes do (Cachin and others, 2011)" => Definition {
@@ -318,6 +349,7 @@ table! {
         check: AtEnd(|judge, _| Ok(judge.writes.lost_write(&judge.history, &judge.cluster, &judge.lost_writes()))),
         observations: Computed(|judge, _| if judge.knows_stores() { writes(judge) } else { 0 }),
         kept: |judge| describe_writes(judge, "gone"),
+        decided_by: &[Decider::Loss],
         ..PLAIN
     },
     MonotonicWrites = "a client's writes take effect everywhere in their order (Terry and others, 1994)" => Definition {
@@ -325,6 +357,7 @@ table! {
         lacks: "no client wrote again after one of its writes was acknowledged",
         check: AtEnd(|judge, property| judge.check_order_of_writes(property, sessions::monotonic_writes)),
         kept: |_| "each client's writes arrived in their order".into(),
+        decided_by: &[Decider::Trigger],
         ..SESSION
     },
     WritesFollowReads = "a client that sees a write also sees what its writer had read (Terry and others, 1994)" => Definition {
@@ -332,6 +365,7 @@ table! {
         lacks: "no client wrote after it had read a value",
         check: AtEnd(|judge, property| judge.check_order_of_writes(property, sessions::writes_follow_reads)),
         kept: |_| "no write arrived before one that its writer had read".into(),
+        decided_by: &[Decider::Trigger],
         ..SESSION
     },
     CausallyConsistent = "a client that sees a write also sees all that it may depend on (Ahamad and others, 1995)" => Definition {
@@ -346,6 +380,7 @@ table! {
         lacks: "no node replaced or deleted a value that it had stored",
         check: AtEnd(|judge, _| Ok(judge.resurrected(&judge.calls())?.0)),
         kept: |_| "no replaced or deleted value came back".into(),
+        decided_by: &[Decider::Trigger, Decider::OldCopy],
         ..PLAIN
     },
     FencingOrder = "a resource refuses a write whose token is older than one it has seen (Kleppmann, 2016)" => Definition {
@@ -353,12 +388,14 @@ table! {
         evidence: Some(Evidence::Fact(Acquired)),
         lacks: "no applied write was made with a lock's token",
         kept: |_| "no accepted write had an older token than the one before".into(),
+        decided_by: &[Decider::Trigger, Decider::Tokens],
         ..PLAIN
     },
     SiblingsConcurrent = "if a node holds several values of a key, no writer had seen another's (Preguica and others, 2010)" => Definition {
         needs: &[Replaces, Stored],
         evidence: Some(Evidence::Fact(Replaces)),
         lacks: "no stored value has a writer that declares which values it had seen",
+        decided_by: &[Decider::Trigger, Decider::Seen],
         ..PLAIN
     },
     ReadCommitted = "transactions read only what others have committed (Adya and others, 2000)"
@@ -373,6 +410,7 @@ table! {
         needs: &[Consumed],
         lacks: "no record was consumed",
         observations: Facts(&[Consumed]),
+        decided_by: &[Decider::Trigger, Decider::Repetition],
         ..PLAIN
     },
     EffectOnce = "each acknowledged operation has its effect once, neither never nor twice (ours)" => Definition {
@@ -384,11 +422,13 @@ table! {
             let twice = judge.violations.get(property).cloned();
             Ok(twice.or_else(|| judge.consumption.missing_effect(&judge.history, &judge.cluster)))
         }),
+        decided_by: &[Decider::Repetition, Decider::DeadEnd],
         ..PLAIN
     },
     Intent = "each letter stays next to the letters where it was typed (Sun and others, 1998)" => Definition {
         needs: &[Inserted],
         lacks: "no node showed a letter that was typed at another one",
+        decided_by: &[Decider::Trigger],
         ..PLAIN
     },
     StrongConvergence = "nodes with the same changes have the same content, at every moment (Shapiro and others, 2011)" => Definition {
@@ -398,6 +438,7 @@ table! {
         observations: Computed(|judge, property| {
             judge.evidence.observations(property) + u64::from(judge.strong_convergence.compares())
         }),
+        decided_by: &[Decider::Trigger, Decider::Repetition],
         ..PLAIN
     },
     Authorised = "a device shows a change only if the past that it names gives its author the right (ours)" => Definition {
@@ -428,6 +469,7 @@ table! {
         check: AtEnd(|judge, _| Ok(judge.repeated_id())),
         observations: Computed(|judge, _| judge.count_answered("generate")),
         kept: |judge| format!("all {} ids differ", judge.count_answered("generate")),
+        decided_by: &[Decider::Calls, Decider::Witness],
         ..task("generate", "no id was generated")
     },
     ElementsKept = "10 s after the last write and fault, reads return every acknowledged element (Maelstrom, broadcast and g-set)" => Definition {
@@ -467,6 +509,11 @@ impl Property {
     pub const fn judged_by(self) -> &'static [FactKind] {
         self.definition().needs
     }
+}
+
+/// Returns the kinds of event that decide whether a property is violated.
+pub const fn deciders(property: Property) -> &'static [Decider] {
+    property.definition().decided_by
 }
 
 impl From<Property> for Evidence {

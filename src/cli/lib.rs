@@ -170,8 +170,8 @@ fn man(command: Option<&str>) -> Result<Exit, CliError> {
 }
 
 /// The topics of `help` that are neither commands nor protocols.
-const TOPICS: [&str; 8] =
-    ["scenario", "operations", "conditions", "invariants", "promises", "measures", "facts", "protocols"];
+const TOPICS: [&str; 9] =
+    ["scenario", "words", "operations", "conditions", "invariants", "promises", "measures", "facts", "protocols"];
 
 /// Lists words of the scenario language, each with its meaning.
 fn explained<T: Copy + Display, M: AsRef<str>>(heading: &str, words: &[T], meaning: impl Fn(T) -> M) -> String {
@@ -191,6 +191,7 @@ fn help(registry: &Registry, sources: Option<&Sources>, topic: Option<&str>) -> 
     }
     let text = match topic {
         "scenario" => Some(pessimist_scenario::help::text()),
+        "words" => Some(pessimist_scenario::internal::WORDS_HELP.to_owned()),
         "operations" => Some(pessimist_scenario::help::OPERATIONS.to_owned()),
         "conditions" => Some(pessimist_condition::HELP.to_owned()),
         "invariants" => Some(pessimist_condition::internal::INVARIANTS.to_owned()),

@@ -17,13 +17,15 @@ struct Part {
 }
 
 impl Documentation for SourceDocumentation<'_> {
-    /// Returns the first paragraph of the module. Settings can have a module of their own within that of their protocol.
     fn protocol(&self, config: &str) -> Option<String> {
-        let (module, _) = module_and_name(config)?;
-        let source = self.source(module.strip_suffix("/config").unwrap_or(&module))?;
-        let lines = source.lines().map_while(|line| line.strip_prefix("//!")).map(str::trim);
-        let first: Vec<&str> = lines.take_while(|line| !line.is_empty()).collect();
-        (!first.is_empty()).then(|| plain(&first.join(" ")))
+        self.summary(&protocol_module(config)?)
+    }
+
+    /// Describes a protocol by the module of its settings, unless it has none or takes them from another protocol.
+    fn protocol_of_node(&self, config: &str, node: &str) -> Option<String> {
+        let Some((own, _)) = module_and_name(innermost(node)) else { return self.protocol(config) };
+        let home = protocol_module(config).filter(|module| Path::new(&own).starts_with(module));
+        self.summary(&home.unwrap_or(own))
     }
 
     fn setting(&self, config: &str, setting: &str) -> Vec<String> {
@@ -40,9 +42,15 @@ impl Documentation for SourceDocumentation<'_> {
         [field.text].into_iter().filter(|text| !text.is_empty()).chain(choices).collect()
     }
 
-    fn messages(&self, config: &str) -> Vec<(String, String)> {
-        let messages = module_and_name(config).and_then(|(module, _)| self.choices(&module, "Msg"));
-        messages.into_iter().flatten().map(|message| (message.name, message.text)).collect()
+    fn messages_of_type(&self, _: &str, message: &str) -> Vec<(String, String)> {
+        let kinds = module_and_name(message).and_then(|(module, name)| {
+            let source = self.source(&module)?;
+            match parts(source, &format!("pub enum {name} {{")) {
+                Some(variants) => Some(self.innermost_variants(&module, variants)),
+                None => Some(vec![structure(source, name)?]),
+            }
+        });
+        kinds.into_iter().flatten().map(|kind| (kind.name, kind.text)).collect()
     }
 }
 
@@ -50,6 +58,26 @@ impl SourceDocumentation<'_> {
     pub fn fact(&self, name: &str) -> Option<String> {
         let facts = parts(self.source("node/fact")?, "pub enum Fact {")?;
         facts.into_iter().find(|fact| fact.name == name).map(|fact| fact.text)
+    }
+
+    /// Returns the first paragraph of a module's comment.
+    fn summary(&self, module: &str) -> Option<String> {
+        let lines = self.source(module)?.lines().map_while(|line| line.strip_prefix("//!")).map(str::trim);
+        let first: Vec<&str> = lines.take_while(|line| !line.is_empty()).collect();
+        (!first.is_empty()).then(|| plain(&first.join(" ")))
+    }
+
+    /// Replaces each variant that wraps another module's enum by the variants of that enum, as the kinds of messages do.
+    fn innermost_variants(&self, module: &str, variants: Vec<Part>) -> Vec<Part> {
+        let inner = |variant: &Part| {
+            let (path, name) = variant.rest.strip_prefix('(')?.strip_suffix("),")?.rsplit_once("::")?;
+            let home = match path {
+                "super" => module.rsplit_once('/')?.0.to_owned(),
+                _ => format!("protocols/{}", path.trim_start_matches("crate::").replace("::", "/")),
+            };
+            self.choices(&home, name)
+        };
+        variants.into_iter().flat_map(|variant| inner(&variant).unwrap_or_else(|| vec![variant])).collect()
     }
 
     /// Returns the source of a module, which is a file or a folder.
@@ -79,11 +107,35 @@ fn module_and_name(path: &str) -> Option<(String, &str)> {
     (!path.contains('<')).then(|| (module.replace("::", "/"), name))
 }
 
+/// Returns the module of the protocol that a configuration belongs to. Settings can have a module of their own within it.
+fn protocol_module(config: &str) -> Option<String> {
+    let (module, _) = module_and_name(config)?;
+    Some(module.strip_suffix("/config").unwrap_or(&module).to_owned())
+}
+
+/// Returns the type within wrappers: `Fifo` for `Timeouts<Member<Fifo>>`.
+fn innermost(path: &str) -> &str {
+    let start = path.rfind('<').map_or(0, |bracket| bracket + 1);
+    path[start..].split([',', '>']).next().unwrap_or(path)
+}
+
+/// Returns a struct with its comment.
+fn structure(source: &str, name: &str) -> Option<Part> {
+    let head = format!("pub struct {name}");
+    let lines: Vec<&str> = source.lines().map(str::trim).filter(|line| !line.starts_with("#[")).collect();
+    let is_it = |line: &&str| line.strip_prefix(&head).is_some_and(|rest| rest.starts_with([' ', ';', '(']));
+    let before = &lines[..lines.iter().position(is_it)?];
+    let mut text: Vec<&str> = before.iter().rev().map_while(|line| line.strip_prefix("///")).map(str::trim).collect();
+    text.reverse();
+    Some(Part { name: name.to_owned(), rest: String::new(), text: plain(&text.join(" ")) })
+}
+
 /// Returns the fields or variants of the type whose definition begins with this line. The sources are formatted, so each has its own line.
 fn parts(source: &str, head: &str) -> Option<Vec<Part>> {
     let mut lines = source.lines().map(str::trim).skip_while(|line| *line != head);
     lines.next()?;
     let (mut parts, mut text, mut depth) = (Vec::new(), Vec::new(), 0);
+    let mut is_skipped = false;
     for line in lines {
         if let Some(comment) = line.strip_prefix("///") {
             text.push(comment.trim());
@@ -93,8 +145,11 @@ fn parts(source: &str, head: &str) -> Option<Vec<Part>> {
             }
             depth -= 1;
             text.clear();
-        } else if !line.starts_with("#[") {
-            if depth == 0 {
+        } else if line.starts_with("#[") {
+            // A scenario cannot name a part that serde skips.
+            is_skipped |= matches!(line, "#[serde(skip)]" | "#[serde(skip_deserializing)]");
+        } else {
+            if !std::mem::take(&mut is_skipped) && depth == 0 {
                 let line = line.trim_start_matches("pub ");
                 let end = line.find(|letter: char| !letter.is_alphanumeric() && letter != '_').unwrap_or(line.len());
                 let (name, rest) = (line[..end].to_owned(), line[end..].to_owned());
@@ -120,10 +175,10 @@ mod tests {
     use super::*;
 
     const SOURCE: &str = "//! Pigeons: [mail](https://example.org) by air.\n//! Slow.\n//!\n//! # More\n\n\
-        /// The settings.\npub struct Config {\n    /// How a pigeon flies (\u{a7}2). See [`Config::wind`].\n    #[serde(skip)]\n    \
+        /// The settings.\npub struct Config {\n    /// How a pigeon flies (\u{a7}2). See [`Config::wind`].\n    #[serde(default)]\n    \
         pub way: Option<Way>,\n    /// The wind.\n    pub wind: u32,\n}\n";
     const WAYS: &str = "pub enum Way {\n    /// Over the hill.\n    High {\n        /// The height.\n        metres: u32,\n    },\n    \
-        Low,\n    /// Along the river,\n    /// slowly.\n    River(u8),\n}\n";
+        Low,\n    /// Along the river,\n    /// slowly.\n    River(u8),\n    /// Not for scenarios.\n    #[serde(skip)]\n    Lost,\n}\n";
 
     #[test]
     fn a_protocol_has_its_own_messages_and_not_those_of_its_neighbour() {
@@ -133,7 +188,9 @@ mod tests {
             ("src/protocols/mail/pigeon/mod.rs", "pub enum Msg {\n    Note,\n}\n".as_bytes()),
         ];
         let sources = Sources { library: library.leak(), solutions: &[] };
-        let messages = SourceDocumentation(&sources).messages("pessimist_protocols::mail::pigeon::config::Config");
+        let config = "pessimist_protocols::mail::pigeon::config::Config";
+        let messages =
+            SourceDocumentation(&sources).messages_of_type(config, "pessimist_protocols::mail::pigeon::Msg");
         assert_eq!(messages, [("Note".to_owned(), String::new())]);
     }
 

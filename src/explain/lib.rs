@@ -31,6 +31,6 @@ pub mod internal {
     pub use crate::story::{
         Breach, Findings, Frequency, Judgement, Posed, Printed, Story, Subject, UNJUDGED_HEAD, VERDICT_HEADS,
     };
-    pub use crate::why::{Causes, Certainty, bearing_faults, missed_write};
+    pub use crate::why::{Blame, Causes, Certainty, Report, bearing_faults, message_fields, missed_write};
     pub use crate::words::{alternatives, exact_span, headed, listed, name_or_unknown};
 }

@@ -6,10 +6,7 @@ use pessimist_trace::internal::plain;
 /// The notation of events and the signs, with their spoken forms, applied in this order. A test takes the notation from a real run, so
 /// that it cannot change unnoticed.
 const PHRASES: &[(&str, &str)] = &[
-    (": candidate, term ", ", and it starts an election for term "),
     (": UNKNOWN", ", and the outcome is unknown"),
-    ("CUT: ", "a cut parts "),
-    ("CUT ", "a cut parts "),
     ("? (", "? "),
     ("...", " and so on"),
     ("..", " to "),
@@ -39,8 +36,11 @@ const PHRASES: &[(&str, &str)] = &[
 /// Returns the spoken form of a text: `n3 LEADS term 2 (e31)` becomes `n3 leads term 2, event 31`.
 pub fn aloud(text: &str) -> String {
     let mut text = plain(text);
-    // The sign separates the two sides of a cut, and elsewhere sibling values.
-    text = text.replace(" | ", if text.contains("CUT ") { " from " } else { " beside " }).replace('|', " ");
+    // In short forms, the sign separates the two sides of a cut, and elsewhere sibling values.
+    if let Some(links) = text.strip_prefix("CUT") {
+        text = format!("a cut parts {}", links.trim_start_matches(':').replace(" | ", " from "));
+    }
+    text = text.replace(" | ", " beside ").replace('|', " ");
     text = ways(&text);
     for (sign, words) in PHRASES {
         text = text.replace(sign, words);
@@ -152,10 +152,6 @@ mod tests {
     fn signs_units_and_event_numbers_are_spoken_as_words() {
         let said = [
             ("n3+n1 = 2 of 3: n3 LEADS term 1 (e31)", "n3 and n1 equals 2 of 3: n3 leads term 1, event 31"),
-            (
-                "n4's timeout expires first: candidate, term 1",
-                "n4's timeout expires first, and it starts an election for term 1",
-            ),
             ("delay 1-5 ms, no loss; 1.50%", "delay 1 to 5 milliseconds, no loss; 1.50 percent"),
             ("CUT n1 n2 | n3 n4", "a cut parts n1 n2 from n3 n4"),
             ("c1 gives up on y=7: UNKNOWN", "c1 gives up on y equals 7, and the outcome is unknown"),

@@ -1,19 +1,19 @@
 //! Helpers for the sentences of explanations.
 
 use pessimist_node::{NodeId, Op, SimSpan};
+pub use pessimist_trace::internal::{alternatives, listed};
 use pessimist_trace::{Trace, long_span, spaced_units, width};
-use std::borrow::Borrow;
 
-/// Returns the kind of an operation as a noun that can follow a number: `put`.
+/// Returns the kind of an operation as a noun that can follow a number: `write`.
 pub fn op_kind(op: &Op) -> &'static str {
     match op {
-        Op::Get(_) => "get",
-        Op::Put(..) => "put",
+        Op::Get(_) => "read",
+        Op::Put(..) => "write",
         Op::Append(..) => "append",
         Op::Take(_) => "take",
-        Op::Cas { .. } => "conditional put",
-        Op::Delete(_) => "delete",
-        Op::Acquire(_) => "acquire",
+        Op::Cas { .. } => "conditional write",
+        Op::Delete(_) => "deletion",
+        Op::Acquire(_) => "lock request",
         Op::Release(_) => "release",
         Op::Broadcast(_) => "broadcast",
         Op::Do(..) if op.transaction().is_some() => "transaction",
@@ -29,23 +29,6 @@ pub fn names(trace: &Trace, nodes: impl IntoIterator<Item = NodeId>) -> String {
 /// Returns the name of a node, or `?` if there is none.
 pub fn name_or_unknown(trace: &Trace, node: Option<NodeId>) -> &str {
     node.map_or("?", |node| trace.cluster().name(node))
-}
-
-/// Joins items for use in a sentence: `n1`, `n1 and n2`, `n1, n2 and n4`.
-pub fn listed(items: &[impl Borrow<str>]) -> String {
-    joined(items, "and")
-}
-
-/// Joins items of which one applies: `n1, n2 or n4`.
-pub fn alternatives(items: &[impl Borrow<str>]) -> String {
-    joined(items, "or")
-}
-
-fn joined(items: &[impl Borrow<str>], conjunction: &str) -> String {
-    match items {
-        [first @ .., last] if !first.is_empty() => format!("{} {conjunction} {}", first.join(", "), last.borrow()),
-        _ => items.concat(),
-    }
 }
 
 /// Puts `head` before the first line, and as many spaces before the others.

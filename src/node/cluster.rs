@@ -1,6 +1,7 @@
 //! The nodes of a run, their names, and the groups that define their roles.
 
 use super::stable_hash::digest;
+use super::words::Words;
 use crate::SortedMap;
 use serde::{Serialize, Serializer};
 use std::fmt;
@@ -58,7 +59,7 @@ impl Serialize for NodeId {
 #[derive(Clone, Debug)]
 pub struct Cluster(Arc<Inner>);
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 struct Inner {
     names: Vec<String>,
     ids: Vec<NodeId>,
@@ -66,6 +67,7 @@ struct Inner {
     group_of: Vec<usize>,
     /// For each client whose server the scenario chooses: the servers that it prefers, the best first.
     contacts: SortedMap<NodeId, Vec<NodeId>>,
+    words: Words,
 }
 
 /// Nodes that play one role, such as `replica` or `client`.
@@ -110,8 +112,7 @@ impl Cluster {
         groups: impl IntoIterator<Item = (G, Vec<M>)>,
         is_valid: fn(&str) -> bool,
     ) -> Result<Self, ClusterError> {
-        let mut inner =
-            Inner { names: vec![], ids: vec![], groups: vec![], group_of: vec![], contacts: SortedMap::new() };
+        let mut inner = Inner::default();
         for (name, members) in groups {
             let mut group = Group { name: name.into(), members: vec![] };
             for member in members {
@@ -216,6 +217,16 @@ pub fn cluster_of_hosts(names: Vec<String>) -> Result<Cluster, ClusterError> {
 /// Sets the servers that clients prefer, the best first.
 pub fn with_contacts(cluster: &Cluster, contacts: SortedMap<NodeId, Vec<NodeId>>) -> Cluster {
     Cluster(Arc::new(Inner { contacts, ..Inner::clone(&cluster.0) }))
+}
+
+/// Returns the cluster with a scenario's own words.
+pub fn with_words(cluster: &Cluster, words: Words) -> Cluster {
+    Cluster(Arc::new(Inner { words, ..Inner::clone(&cluster.0) }))
+}
+
+/// Returns the scenario's own words.
+pub fn words_of(cluster: &Cluster) -> &Words {
+    &cluster.0.words
 }
 
 /// Returns whether any client prefers this server to others, or others to it.

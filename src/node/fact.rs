@@ -1,6 +1,6 @@
 //! The facts that a protocol declares about itself, for checks and for people. All protocols share one vocabulary.
 //!
-//! A kind of fact is a variant of [`Fact`], a row of the table after it, and a sentence in [`describe_fact`]. The comment of the variant is
+//! A kind of fact is a variant of [`Fact`], a row of the table after it, and a short form in [`describe_fact`]. The comment of the variant is
 //! its help text.
 
 use super::operation::quoted;
@@ -371,9 +371,11 @@ macro_rules! __fact_table {
 }
 pub use __fact_table as fact_table;
 
-/// Describes a fact for a story: `n3 votes for n1 in term 2`. `who` is the name of the node that declares it.
+/// Describes a fact in its short form: `n3 votes for n1 in term 2`. `who` is the name of the node that declares it.
+///
+/// Students' snapshots contain these words, so they must not change. Stories have their own sentences, in the crate `trace`.
 pub fn describe_fact(fact: &Fact, who: &str, run: &Wording<'_>) -> Sentence {
-    let name = |node: NodeId| run.cluster.name(node);
+    let name = run.node;
     let whom = |node: NodeId| if name(node) == who { "itself" } else { name(node) };
     let op = |id: &OperationId| (run.operation)(*id);
     let what = |id: &Option<OperationId>| id.map(|id| format!(" ({})", op(&id))).unwrap_or_default();

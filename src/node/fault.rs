@@ -1,6 +1,6 @@
 //! Faults of concrete nodes and links.
 //!
-//! A kind of fault is a variant of [`Fault`], a row of the table after it, and a sentence in `describe_fault`.
+//! A kind of fault is a variant of [`Fault`], a row of the table after it, and a short form in `describe_fault`.
 
 use super::wording::Sentence::{self, Does, Owns, Whole};
 use super::{Cluster, NodeId, SimSpan};
@@ -54,7 +54,7 @@ pub enum Fault {
     Mark,
 }
 
-/// Passes the kinds of [`Fault`] to a macro, each with its fields and its heading in stories.
+/// Passes the kinds of [`Fault`] to a macro, each with its fields and the noun by which stories count it.
 ///
 /// This table yields the reader of recorded faults. The names of the fields say what a fault affects: a `node`, `links`, or the message
 /// between `from` and `to`.
@@ -169,13 +169,13 @@ impl Fault {
         )
     }
 
-    /// Describes the fault for a story: `n3 CRASHES`.
+    /// Describes the fault in a few words: `n3 CRASHES`.
     pub fn describe(&self, cluster: &Cluster) -> String {
         describe_fault(self, cluster).about(self.node().map_or("", |node| cluster.name(node)))
     }
 }
 
-/// Describes a fault for a story. The sentence is about the node of the fault, if it has one.
+/// Describes a fault in its short form, which saved branches contain. The sentence is about the node of the fault, if it has one.
 pub fn describe_fault(fault: &Fault, cluster: &Cluster) -> Sentence {
     let name = |id: &NodeId| cluster.name(*id);
     let links = |links: &Links| describe_links(links, cluster);

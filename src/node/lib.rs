@@ -21,6 +21,7 @@ mod time;
 mod transaction;
 mod wire;
 mod wording;
+mod words;
 
 pub use cluster::{Cluster, ClusterError, Group, NodeId};
 pub use ctx::{ClockReading, Ctx, Effect};
@@ -32,7 +33,7 @@ pub use fault::{ClockChange, DiskMode, Fault, Links};
 #[doc(hidden)]
 pub mod internal {
     pub use crate::catalog::{Catalog, ConfigCheck, Evidence, Others, Role, Vocabulary};
-    pub use crate::cluster::{cluster_of_hosts, group_indexes, is_contact, with_contacts};
+    pub use crate::cluster::{cluster_of_hosts, group_indexes, is_contact, with_contacts, with_words, words_of};
     pub use crate::ctx::in_run;
     pub use crate::derived::{fault_heading, fault_links, fault_message};
     pub use crate::erased::{Erased, ErasedConfig};
@@ -45,7 +46,8 @@ pub mod internal {
     pub use crate::transaction::{read_keys, rename_keys, steps_in_short, with_changed_steps};
     pub use crate::wire::Wire;
     pub use crate::wording::Sentence;
-    pub use crate::wording::{Wording, bare, clock_words, side_by_side};
+    pub use crate::wording::{Wording, bare, clock_words, fine_millis, side_by_side};
+    pub use crate::words::{OperationWords, Piece, Words, operation_kind, pieces};
 }
 #[doc(hidden)]
 pub use kind::{__Plain, __Wrapped};

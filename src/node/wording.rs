@@ -1,11 +1,11 @@
 //! The words for values in stories.
 
-use super::{Cluster, Datum, OperationId, Outcome};
+use super::{Datum, NodeId, OperationId, Outcome};
 
 /// The words for the nodes and operations of one run. A fact has only their numbers.
 pub struct Wording<'a> {
-    /// The names of the nodes.
-    pub cluster: &'a Cluster,
+    /// Names a node.
+    pub node: &'a dyn Fn(NodeId) -> &'a str,
     /// Names an operation: `x=1`.
     pub operation: &'a dyn Fn(OperationId) -> String,
     /// Describes how an operation ended: `x=1 ok`.

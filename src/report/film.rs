@@ -17,8 +17,8 @@ mod tests;
 
 use super::pace::{Pace, SAMPLES};
 use super::questions::{frequency, posed};
-use super::verdicts::breaches;
-use super::{setting, standings};
+use super::verdicts::{breaches, is_allowed, judgements, lesson};
+use super::{setting, shown_violations};
 use crate::gauges::Gauges;
 use broken::{Alarm, Broken};
 use clocks::ClockSetting;
@@ -52,6 +52,8 @@ pub struct Film {
     name: String,
     variant: Option<String>,
     title: String,
+    /// The scenario's own introduction.
+    intro: Option<String>,
     look: Option<String>,
     seed: u64,
     /// The command that opens the log of a service, which a name and a seed do not describe.
@@ -86,7 +88,7 @@ pub struct Film {
     cuts: Vec<(u64, Vec<(usize, usize)>)>,
     scenes: Vec<NarratedScene>,
     questions: Vec<Question>,
-    /// `held`, `shown` or `broken`, and a description.
+    /// `held`, `shown` or `broken`, and a description. The last one can be the `lesson`.
     verdicts: Vec<(&'static str, String)>,
     broken: Vec<Broken>,
     alarms: Vec<Alarm>,
@@ -123,7 +125,9 @@ impl Film {
     pub fn new(run: Filmed<'_>) -> Self {
         let Filmed { scenario, opened, rulings, judge, explained, from } = run;
         // The player has its own entries for broken promises.
-        let breaches = breaches(rulings, &opened.judge, &[]);
+        let mut allowed = shown_violations(scenario, &opened.judge);
+        allowed.retain(|violation| is_allowed(scenario, violation));
+        let breaches = breaches(scenario, rulings, &opened.judge, &allowed);
         let findings = Findings { questions: posed(scenario, opened), breaches, ..Findings::default() };
         let (trace, end) = (opened.session.trace(), opened.session.end());
         let telling = StoryInput {
@@ -164,10 +168,14 @@ impl Film {
             because: asked.because.clone(),
         };
         let cluster = trace.cluster();
+        let verdicts =
+            judgements(scenario, rulings, opened, false).into_iter().map(|it| (word(it.standing), it.text()));
+        let verdicts = verdicts.chain(lesson(scenario, opened, rulings).map(|text| ("lesson", text))).collect();
         Film {
             name: scenario.name.clone(),
             variant: scenario.variant.clone(),
             title: scenario.title.clone(),
+            intro: setting::own_introduction(scenario),
             look: scenario.look.clone(),
             seed: scenario.plan.seed,
             command: scenario.source.clone().filter(|_| pessimist_scenario::internal::is_logged(scenario)),
@@ -194,7 +202,7 @@ impl Film {
             cuts: messages::cuts(trace, &history),
             scenes: story.into_iter().zip(whys).map(|(scene, why)| narrated(trace, scene, why)).collect(),
             questions: written.zip(&findings.questions).map(question).collect(),
-            verdicts: standings(rulings, opened, false).into_iter().map(|(how, text)| (word(how), text)).collect(),
+            verdicts,
             broken,
             alarms: broken::alarms(scenario, opened, &findings.breaches, &pace),
         }

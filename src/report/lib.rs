@@ -25,6 +25,6 @@ pub mod internal {
     pub use crate::gauges::{Detail, Gauge, Gauges, Kind, LogEnd, LogEntry, WRONG_CLOCK, is_client};
     pub use crate::page::page_head;
     pub use crate::questions::posed;
-    pub use crate::setting::{from_start, in_words, introduction};
-    pub use crate::verdicts::{breaches, judgements};
+    pub use crate::setting::{from_start, in_words, introduction, own_introduction};
+    pub use crate::verdicts::{breaches, is_allowed, judgements, lesson, own_tests};
 }

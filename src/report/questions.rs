@@ -8,7 +8,9 @@ use pessimist_explain::internal::{Frequency, Posed};
 use pessimist_node::{EventId, Fact, SimTime, SortedSet};
 use pessimist_scenario::internal::{Choice, RightIf, choices};
 use pessimist_scenario::{CheckedRun, Moment, RecordedRun, Scenario};
+use pessimist_trace::internal::called;
 use rayon::prelude::*;
+use std::cell::LazyCell;
 
 /// The explanation of a question about something that never happened.
 const NO_ANSWER: &str = "It did not happen in this run.";
@@ -23,12 +25,17 @@ pub fn questions(scenario: &Scenario, opened: &RecordedRun) -> Vec<Asked> {
 
 /// Returns the [`questions`] as typed parts.
 pub fn posed(scenario: &Scenario, opened: &RecordedRun) -> Vec<Posed> {
+    // The author has explained the run that the scenario expects. Of another run, such as one with a fault by hand, that can be false.
+    let is_expected = LazyCell::new(|| {
+        scenario.expect.iter().all(|expectation| opened.judge.verdict(&expectation.claim, opened.session.end()).holds)
+    });
     let posed = |moment: &Moment| {
         let question = &scenario.questions[moment.question];
         let at = (moment.time, moment.before);
         let (options, answer, because) = match question {
             Question::Guess { answer, because, .. } => {
-                guess(opened, answer, at, choices(scenario, moment.question), because.as_deref().unwrap_or_default())
+                let because = because.as_deref().filter(|_| *is_expected).unwrap_or_default();
+                guess(opened, answer, at, choices(scenario, moment.question), because)
             }
             Question::Judge { because, .. } => (judge_options(), None, because.clone().unwrap_or_default()),
         };
@@ -60,6 +67,14 @@ fn guess(
         [] => opened.judge.options(answer, at),
         _ => choices.iter().map(|choice| choice.words.clone()).collect(),
     };
+    // Stories call nodes by the scenario's own nouns.
+    let cluster = opened.session.trace().cluster();
+    let noun =
+        |name: String| match cluster.find(&name).filter(|_| *answer == Answer::NextLeader && choices.is_empty()) {
+            Some(node) => called(cluster, node).to_owned(),
+            None => name,
+        };
+    options = options.into_iter().map(noun).collect();
     // The author's explanation is about a result that was foreseen, so it is left out for any other.
     let Some((printed, result)) =
         opened.judge.answer(answer, at).zip(result_of_question(&opened.judge, answer, at.1))
@@ -74,7 +89,7 @@ fn guess(
             (words.clone(), format!("In this run: {printed}. {because}").trim_end().to_owned())
         }
         Some(choice) => (choice.words.clone(), because.to_owned()),
-        None if choices.is_empty() => (printed, because.to_owned()),
+        None if choices.is_empty() => (noun(printed), because.to_owned()),
         None => {
             options.push(UNFORESEEN.to_owned());
             let is_about_effects = choices.iter().any(|choice| matches!(choice.right_if, RightIf::Effects(..)));

@@ -5,53 +5,30 @@ use pessimist_explain::internal::exact_span;
 use pessimist_kernel::{Cable, Law, Link, Plan};
 use pessimist_node::{ClockChange, DiskMode, Fault, Group, NodeId, SimSpan};
 use pessimist_scenario::Scenario;
-use pessimist_scenario::syntax::{self, Body, Kind, Node};
-use pessimist_trace::internal::{count_of, spaced};
-use pessimist_trace::{COLUMNS, spaced_units};
+use pessimist_scenario::internal::{intro, is_logged, is_unread};
+use pessimist_scenario::syntax;
+use pessimist_trace::internal::{called, count_of, listed};
 
-/// Maximum length of a description: two lines of a story.
-const LONGEST: usize = 158;
-/// Maximum length of lists and maps whose contents are shown. For longer ones the text only mentions them.
+/// Maximum length of the protocol's settings: a line and a half of a story.
+const LONGEST: usize = 120;
+/// Maximum number of links or cables that are described. If there are more, the text only counts them.
 const LONG_LIST: usize = 3;
 
-/// Describes nodes, network and parameters: `n1..n5, client c1; delay 1-5 ms, no loss; election 150-300 ms`.
+/// Describes nodes, network and protocol. The protocol is written as in the scenario, because its settings are not English words.
 pub fn in_words(scenario: &Scenario) -> String {
-    if pessimist_scenario::internal::is_logged(scenario) {
+    if is_unread(scenario) {
+        return format!("{}; the network and the settings are not known", scenario.plan.cluster.names().join(" "));
+    }
+    if is_logged(scenario) {
         return format!("{}; times are those of the nodes' clocks", scenario.plan.cluster.names().join(" "));
     }
-    let plan = &scenario.plan;
-    let groups: Vec<String> = plan.cluster.groups().iter().map(|group| group_words(plan, group)).collect();
-    let mut parts = vec![groups.join(", "), link_words(plan, ", no loss")];
-    parts.extend(odd_links(plan));
-    let cables = parts.len();
-    parts.extend(cable_words(plan));
-    parts.push(protocol_words(scenario, Detail::Whole));
-    if parts.join("; ").len() > COLUMNS {
-        // If the text does not fit on one line, leave out the default.
-        parts[1] = link_words(plan, "");
-    }
-    let topology = &plan.topology;
-    if parts.join("; ").len() > LONGEST && !topology.cables().is_empty() {
-        parts[cables] = format!("{} cables between {} sites", topology.cables().len(), topology.sites().len());
-    }
-    let length = parts.join("; ").len();
-    if let Some(protocol) = parts.last_mut().filter(|_| length > LONGEST) {
-        *protocol = protocol_words(scenario, Detail::Heads);
-    }
-    while parts.len() > 2 && parts.join("; ").len() > LONGEST {
-        parts.remove(2);
-    }
-    let mut text = parts.join("; ");
-    if text.len() > LONGEST {
-        text = text.chars().take(LONGEST - 4).collect::<String>() + " ...";
-    }
-    text
+    format!("{} Protocol: {}.", introduction(scenario), protocol_text(scenario))
 }
 
 /// Introduces the nodes and the network: `Nodes: n1..n5 (replica), c1 (client). Network: delay 1-5 ms, no loss.`
 pub fn introduction(scenario: &Scenario) -> String {
     let plan = &scenario.plan;
-    if pessimist_scenario::internal::is_logged(scenario) {
+    if is_logged(scenario) || is_unread(scenario) {
         return format!("Nodes: {}.", in_words(scenario));
     }
     let group = |group: &Group| match member_words(plan, group) {
@@ -59,13 +36,19 @@ pub fn introduction(scenario: &Scenario) -> String {
         names => format!("{names} ({})", group.name),
     };
     let groups: Vec<String> = plan.cluster.groups().iter().filter(|it| !it.members.is_empty()).map(group).collect();
-    let network: Vec<String> = [link_words(plan, ", no loss")].into_iter().chain(odd_links(plan)).collect();
+    let network: Vec<String> =
+        [link_words(plan)].into_iter().chain(odd_links(plan)).chain(cable_words(plan)).collect();
     format!("Nodes: {}. Network: {}.", groups.join(", "), network.join("; "))
 }
 
-fn group_words(plan: &Plan, group: &Group) -> String {
-    let names = member_words(plan, group);
-    if group.name == "replica" { names } else { format!("{} {names}", group.name) }
+/// Returns the scenario's own introduction, if it has one. Pictures and commands use the names of nodes, so it ends with each name that
+/// the story's noun does not contain: `Here c1 is the customer.`
+pub fn own_introduction(scenario: &Scenario) -> Option<String> {
+    let (intro, cluster) = (intro(scenario)?, &scenario.plan.cluster);
+    let renamed = cluster.ids().map(|node| (called(cluster, node), cluster.name(node)));
+    let renamed = renamed.filter(|(noun, name)| !noun.to_lowercase().contains(&name.to_lowercase()));
+    let pairs: Vec<String> = renamed.map(|(noun, name)| format!("{name} is {noun}")).collect();
+    Some(if pairs.is_empty() { intro.to_owned() } else { format!("{intro} Here {}.", listed(&pairs)) })
 }
 
 fn member_words(plan: &Plan, group: &Group) -> String {
@@ -84,13 +67,13 @@ fn is_row(names: &[&str]) -> bool {
     numbers.is_some_and(|numbers| numbers.windows(2).all(|pair| pair[0] + 1 == pair[1]))
 }
 
-/// Describes the usual link. `no_loss` is the end of the text if it loses nothing.
-fn link_words(plan: &Plan, no_loss: &str) -> String {
+/// Describes the usual link.
+fn link_words(plan: &Plan) -> String {
     if let Some(schedule) = &plan.schedule {
         return format!("a fixed order, {} of 1 ms", count_of(schedule.steps.len(), "step"));
     }
     let link = &plan.link;
-    let loss = if link.loss_ppm == 0 { no_loss.to_owned() } else { loss_words(link) };
+    let loss = if link.loss_ppm == 0 { ", no loss".to_owned() } else { loss_words(link) };
     let within = if plan.topology.sites().is_empty() { "" } else { " within a site" };
     format!("delay {}{within}{loss}", law_words(&link.delay))
 }
@@ -121,14 +104,18 @@ fn law_words(law: &Law) -> String {
     }
 }
 
-/// Describes the cables between sites: `optics dc-hub 500 us, transit hub-pacific 29-31 ms`.
+/// Describes the cables between sites: `optics (dc to hub) 500 us`.
 fn cable_words(plan: &Plan) -> Option<String> {
     let name = |site: usize| &plan.topology.sites()[site].name;
     let cable = |cable: &Cable| {
-        format!("{} {}-{} {}", cable.name, name(cable.ends.0), name(cable.ends.1), law_words(&cable.delay))
+        format!("{} ({} to {}) {}", cable.name, name(cable.ends.0), name(cable.ends.1), law_words(&cable.delay))
     };
     let cables: Vec<String> = plan.topology.cables().iter().map(cable).collect();
-    (!cables.is_empty()).then(|| format!("cables {}", cables.join(", ")))
+    match cables.len() {
+        0 => None,
+        1..=LONG_LIST => Some(format!("cables {}", cables.join(", "))),
+        count => Some(format!("{count} cables between {} sites", plan.topology.sites().len())),
+    }
 }
 
 /// Describes the links that differ from the others, each pair of nodes once.
@@ -143,10 +130,10 @@ fn odd_links(plan: &Plan) -> Option<String> {
         if back == Some(link) && to < from {
             continue;
         }
-        let arrow = if back == Some(link) { "-" } else { ">" };
+        let (from_word, to_word) = if back == Some(link) { ("between", "and") } else { ("from", "to") };
         let loss = if link.loss_ppm == plan.link.loss_ppm { String::new() } else { loss_words(link) };
         let (from, to) = (plan.cluster.name(from), plan.cluster.name(to));
-        descriptions.push(format!("{from}{arrow}{to} {}{loss}", law_words(&link.delay)));
+        descriptions.push(format!("{from_word} {from} {to_word} {to} {}{loss}", law_words(&link.delay)));
     }
     match descriptions.len() {
         0 => None,
@@ -163,62 +150,14 @@ fn between(least: &str, most: &str) -> String {
     }
 }
 
-/// Describes the protocol's parameters: `election 150-300 ms, heartbeat 50 ms`. Returns the protocol's name if all
-/// have defaults.
-fn protocol_words(scenario: &Scenario, detail: Detail) -> String {
-    let parts = syntax::parse(&scenario.protocol.text()).map_or(Vec::new(), |node| parameters(&node, detail));
-    if parts.is_empty() { words(&scenario.protocol.name) } else { parts.join(", ") }
-}
-
-/// The level of detail for a parameter that is a word with fields.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Detail {
-    /// The word and its fields: `failover majority (of monitor, suspect 500 ms)`.
-    Whole,
-    /// Only the word: `failover majority`.
-    Heads,
-}
-
-fn parameters(node: &Node, detail: Detail) -> Vec<String> {
-    let mut parts = Vec::new();
-    for field in node.fields() {
-        let name = words(&field.name);
-        match &field.value.kind {
-            Kind::Record(Body::Fields(_)) => parts.extend(parameters(&field.value, detail)),
-            Kind::Word(word, None) if word == "true" => parts.push(name),
-            Kind::Word(word, None) if word == "false" => parts.push(format!("no {name}")),
-            _ => parts.push(format!("{name} {}", value_words(&field.value, detail))),
-        }
+/// Returns the protocol as the scenario writes it, on one line; only its name if that is too long.
+fn protocol_text(scenario: &Scenario) -> String {
+    let pretty = syntax::parse(&scenario.protocol.text()).map_or_else(|_| String::new(), |node| node.pretty());
+    let lines = pretty.lines().map(str::trim).collect::<Vec<_>>().join(" ");
+    match lines.replace("( ", "(").replace(", )", ")").trim_end_matches("()") {
+        text if (1..=LONGEST).contains(&text.len()) => text.to_owned(),
+        _ => scenario.protocol.name.clone(),
     }
-    parts
-}
-
-fn value_words(node: &Node, detail: Detail) -> String {
-    let several =
-        |values: &[Node]| values.iter().map(|value| value_words(value, detail)).collect::<Vec<_>>().join(" ");
-
-    match &node.kind {
-        Kind::Text(text) => spaced_units(text),
-        Kind::Number(number) => number.clone(),
-        Kind::Word(word, None) => words(word),
-        Kind::Word(word, Some(Body::Values(values))) if values.len() <= LONG_LIST => {
-            format!("{} {}", words(word), several(values)).trim_end().to_owned()
-        }
-        Kind::Word(word, Some(Body::Fields(_))) => match (parameters(node, detail), detail) {
-            (fields, Detail::Whole) if !fields.is_empty() => format!("{} ({})", words(word), fields.join(", ")),
-            _ => words(word),
-        },
-        Kind::Record(Body::Values(values)) if values.len() == 2 => {
-            between(&value_words(&values[0], detail), &value_words(&values[1], detail))
-        }
-        Kind::List(values) if values.len() <= LONG_LIST => several(values),
-        _ => "given".to_owned(),
-    }
-}
-
-/// Converts names such as `max_batch` and `CommitsOldTerm` to lower-case words.
-fn words(name: &str) -> String {
-    name.split(['_', ' ']).map(spaced).collect::<Vec<_>>().join(" ")
 }
 
 /// Returns the faults that exist from the start: unreliable disks, wrong clocks and slow nodes.

@@ -4,21 +4,33 @@
 mod tests;
 
 use pessimist_check::internal::{Miss, is_momentary, miss};
-use pessimist_check::{Claim, Judge, Property, Ruling, Verdict, Violation};
+use pessimist_check::{Claim, Judge, Property, Ruling, State, Verdict, Violation};
 use pessimist_explain::Standing;
 use pessimist_explain::internal::{Breach, Judgement, Subject, distinct};
 use pessimist_explore::unexpected;
 use pessimist_node::EventId;
-use pessimist_scenario::{RecordedRun, Scenario};
+use pessimist_scenario::{Expectation, RecordedRun, Scenario, internal};
+use pessimist_trace::internal::count_of;
 
 /// Describes each expectation that was judged, and its result. With `verbose`, promises that consist of several are
 /// listed one by one.
 pub fn standings(rulings: &[(Ruling, Verdict)], opened: &RecordedRun, verbose: bool) -> Vec<(Standing, String)> {
-    judgements(rulings, opened, verbose).iter().map(|judgement| (judgement.standing, judgement.text())).collect()
+    described(rulings, opened, verbose).iter().map(|judgement| (judgement.standing, judgement.text())).collect()
 }
 
-/// Returns the [`standings`] as typed parts.
-pub fn judgements(rulings: &[(Ruling, Verdict)], opened: &RecordedRun, verbose: bool) -> Vec<Judgement> {
+/// Returns the [`standings`] for the reader of a story, as typed parts. Without `verbose`, the scenario's own tests appear only if they fail.
+pub fn judgements(
+    scenario: &Scenario,
+    rulings: &[(Ruling, Verdict)],
+    opened: &RecordedRun,
+    verbose: bool,
+) -> Vec<Judgement> {
+    let mut results = rulings.to_vec();
+    results.retain(|(_, verdict)| verbose || !verdict.holds || !is_own_test(scenario, &verdict.claim));
+    described(&results, opened, verbose)
+}
+
+fn described(rulings: &[(Ruling, Verdict)], opened: &RecordedRun, verbose: bool) -> Vec<Judgement> {
     let mut all = Vec::new();
     for (ruling, verdict) in rulings {
         match verdict.claim {
@@ -28,15 +40,51 @@ pub fn judgements(rulings: &[(Ruling, Verdict)], opened: &RecordedRun, verbose: 
             }
             Claim::Violated(property @ Property::SinglePrimary) if verdict.holds => {
                 // This violation has no report of its own.
-                let mut judgement = judgement(verdict);
                 let seen = opened.judge.violation(property).into_iter().flat_map(|violation| violation.seen);
-                seen.for_each(|seen| judgement.reason += &format!("; {seen}"));
-                all.push(judgement);
+                let reason = seen.fold(verdict.text.clone(), |reason, seen| format!("{reason}; {seen}"));
+                all.push(Judgement::new(Standing::Shown, Subject::Allowed, reason));
             }
             _ => all.push(judgement(verdict)),
         }
     }
     all
+}
+
+/// Returns whether a claim only tests that the scenario runs as its author has planned. It speaks of labels and limits that the reader
+/// of a story has never seen.
+fn is_own_test(scenario: &Scenario, claim: &Claim) -> bool {
+    match affirmed(claim) {
+        Claim::Holds(_) | Claim::Violated(_) | Claim::Always(_) => false,
+        Claim::Eventually { that: State::Meets(_), .. } => false,
+        Claim::Eventually { that, after, .. } => that.label().is_some() || after.is_some(),
+        // A lesson's story tells the values that matter. Elsewhere this line can be the only one that has the value.
+        Claim::Got(..) => internal::intro(scenario).is_some(),
+        _ => true,
+    }
+}
+
+/// Returns a line that counts the expectations which [`judgements`] leaves out, for the author of a scenario.
+pub fn own_tests(scenario: &Scenario, rulings: &[(Ruling, Verdict)]) -> Option<Judgement> {
+    let count = rulings
+        .iter()
+        .filter(|(ruling, verdict)| *ruling == Ruling::Held && is_own_test(scenario, &verdict.claim))
+        .count();
+    let reason = format!("{} of the scenario", count_of(count, "expectation"));
+    (count > 0).then(|| Judgement::new(Standing::Held, Subject::Unlisted, reason))
+}
+
+/// Returns the scenario's sentences on what it shows, if this run has met every expectation and so shows it.
+pub fn lesson(scenario: &Scenario, opened: &RecordedRun, rulings: &[(Ruling, Verdict)]) -> Option<String> {
+    let is_met = rulings.iter().all(|(ruling, _)| *ruling == Ruling::Held)
+        && unexpected(scenario, &opened.judge).next().is_none()
+        && opened.session.panic().is_none();
+    internal::lesson(scenario).filter(|_| is_met).map(str::to_owned)
+}
+
+/// Returns whether a violation is of something that the protocol does not promise: an old leader may go on until it hears of the new one.
+pub fn is_allowed(scenario: &Scenario, violation: &Violation) -> bool {
+    let is_promised = |expectation: &Expectation| expectation.claim == Claim::Holds(Property::SinglePrimary);
+    violation.promise == Property::SinglePrimary && !scenario.expect.iter().any(is_promised)
 }
 
 /// Returns the verdicts about a promise that consists of several and was kept.
@@ -97,12 +145,17 @@ fn judgement(verdict: &Verdict) -> Judgement {
 }
 
 /// Returns the verdicts that are about one moment: those of these violations, and of the conditions that were false.
-pub fn breaches(rulings: &[(Ruling, Verdict)], judge: &Judge, violations: &[Violation]) -> Vec<Breach> {
+pub fn breaches(
+    scenario: &Scenario,
+    rulings: &[(Ruling, Verdict)],
+    judge: &Judge,
+    violations: &[Violation],
+) -> Vec<Breach> {
     let promises = violations.iter().filter(|violation| is_momentary(judge, violation)).map(|violation| {
-        // These headlines point at the calls of a picture.
-        let needs_picture = matches!(violation.promise, Property::Linearizable | Property::SequentiallyConsistent);
-        let headline = (!needs_picture).then(|| violation.headline.clone());
-        Breach::Promise { at: violation.event, name: violation.name(), headline }
+        if is_allowed(scenario, violation) {
+            return Breach::Allowed { at: violation.event, headline: violation.headline.clone() };
+        }
+        Breach::Promise { at: violation.event, name: violation.name(), headline: violation.headline.clone() }
     });
     let conditions = rulings.iter().filter_map(|(_, verdict)| match affirmed(&verdict.claim) {
         Claim::Always(invariant) => Some(Breach::Condition { at: verdict.event?, text: invariant.that.clone() }),
@@ -136,23 +189,15 @@ fn affirmed(claim: &Claim) -> &Claim {
 pub fn shown_violations(scenario: &Scenario, judge: &Judge) -> Vec<Violation> {
     let failures = unexpected(scenario, judge).cloned();
     let mut shown: Vec<Violation> = failures.collect();
-    let named = Property::ALL.iter().filter(|property| property.parts().len() == 1 && mentions(scenario, **property));
+    // The author names the point of the scenario first.
+    let named = scenario.expect.iter().flat_map(|expectation| match affirmed(&expectation.claim) {
+        Claim::Holds(property) | Claim::Violated(property) => property.parts(),
+        _ => &[],
+    });
     for violation in named.filter_map(|property| judge.violation(*property)) {
         if shown.iter().all(|other| other.promise != violation.promise) {
             shown.push(violation);
         }
     }
     shown
-}
-
-/// Returns whether the scenario expects the promise to be broken, or one of its claims is about the promise.
-fn mentions(scenario: &Scenario, property: Property) -> bool {
-    fn about(claim: &Claim, property: Property) -> bool {
-        match claim {
-            Claim::Holds(named) | Claim::Violated(named) => named.parts().contains(&property),
-            Claim::Not(claim) => about(claim, property),
-            _ => false,
-        }
-    }
-    scenario.expect.iter().any(|expectation| about(&expectation.claim, property))
 }

@@ -11,7 +11,8 @@ use pessimist_node::Cluster;
 
 /// Fields of a scenario that have no effect if the order of events is fixed. The seed remains, because nodes make
 /// random choices when they boot. Clocks remain too, because they keep their settings.
-const WITHOUT: &[&str] = &["faults", "network", "explore", "schedule", "expect", "ask", "until", "look", "prices"];
+const WITHOUT: &[&str] =
+    &["faults", "network", "explore", "schedule", "expect", "ask", "until", "look", "prices", "intro", "lesson"];
 
 impl Scenario {
     /// Returns the scenario with additional entries at the end of its faults, with the same seed and end, as if the
@@ -25,6 +26,7 @@ impl Scenario {
         let entries = entries.iter().map(|text| parse_input(text)).collect::<Result<Vec<Node>, _>>()?;
         let mut tree = self.tree.clone();
         set(&mut tree, list, Kind::List([self.tree.list(list), &entries].concat()));
+        remove_lesson(&mut tree);
         let mut changed = Scenario::parse(&self.name, &tree.pretty(), None)?;
         changed.variant = self.variant.clone();
         (changed.plan.seed, changed.plan.until) = (self.plan.seed, self.plan.until);
@@ -43,6 +45,7 @@ impl Scenario {
         let claim = parse_input(claim)?;
         let mut tree = self.tree.clone();
         set(&mut tree, "expect", Kind::List(vec![claim]));
+        remove_lesson(&mut tree);
         let mut changed = Scenario::parse(&self.name, &tree.pretty(), None)?;
         changed.set_seed(self.plan.seed);
         Ok(changed)
@@ -75,6 +78,13 @@ impl Scenario {
 
 fn parse_input(text: &str) -> Result<Node, Diagnostic> {
     parse(text).map_err(|mistake| Diagnostic { file: "your input".to_owned(), source: text.into(), mistake })
+}
+
+/// Removes the lesson, because its author has written it for other faults or claims.
+fn remove_lesson(tree: &mut Node) {
+    if let Some(fields) = tree.fields_mut() {
+        fields.retain(|field| field.name != "lesson");
+    }
 }
 
 /// Sets a field of a scenario, and adds it at the end if there is none.

@@ -44,6 +44,7 @@ pub use text::{diagnostic, syntax};
 pub mod internal {
     pub use crate::language::decode::decode_body;
     pub use crate::language::file::names_of;
+    pub use crate::language::own_words::HELP as WORDS_HELP;
     pub use crate::language::show::Shown;
     pub use crate::refusals::workload_entry;
     pub use crate::registry::settings::{Setting, readers, settings_of};
@@ -51,11 +52,12 @@ pub mod internal {
     pub use crate::resolve::choices::{Choice, RightIf};
     pub use crate::resolve::explore::ExploreText;
     pub use crate::resolve::invariant::{conditions_in, with_another_node};
+    pub use crate::resolve::own_words::unused_words;
     pub use crate::resolve::rules::ANY_KIND;
     pub use crate::run::model::Model;
-    pub use crate::run::needed::find_causes;
     pub use crate::run::needed::guess::guess_causes;
-    pub use crate::run::recorded_session::{is_logged, logged_run, logged_scenario};
+    pub use crate::run::needed::{blame_of, find_causes};
+    pub use crate::run::recorded_session::{is_logged, is_unread, logged_run, logged_scenario, mark_unread};
     pub use crate::run::runner::caught;
     pub use crate::run::session::{Countdown, Inside};
     pub use crate::run::states::NodeState;
@@ -74,6 +76,16 @@ pub mod internal {
     /// Returns the values that the scenario wants the picture to show.
     pub fn shown(scenario: &crate::Scenario) -> &[Shown] {
         &scenario.show
+    }
+
+    /// Returns the sentences that introduce the scenario, if it has some.
+    pub fn intro(scenario: &crate::Scenario) -> Option<&str> {
+        scenario.intro.as_deref()
+    }
+
+    /// Returns the sentences on what the scenario shows, if it has some. They are true only of a run that meets its expectations.
+    pub fn lesson(scenario: &crate::Scenario) -> Option<&str> {
+        scenario.lesson.as_deref()
     }
 }
 
@@ -139,6 +151,8 @@ pub struct Scenario {
     prices: Option<Prices>,
     contacts: Option<Contacts>,
     show: Vec<internal::Shown>,
+    intro: Option<String>,
+    lesson: Option<String>,
     text: Arc<str>,
 }
 
@@ -375,6 +389,8 @@ fn one(name: &str, text: &str, tree: &Node, variants: Vec<String>, variant: Opti
         prices: resolved.prices,
         contacts: resolved.contacts,
         show: resolved.show,
+        intro: resolved.intro,
+        lesson: resolved.lesson,
         text: text.into(),
     })
 }

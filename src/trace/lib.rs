@@ -1,6 +1,7 @@
 #![doc = include_str!("README.md")]
 #![allow(missing_docs, reason = "an item has a comment only if its name and type do not say enough")]
 
+mod decider;
 mod digest;
 mod export;
 mod foreign;
@@ -10,6 +11,7 @@ mod order;
 mod record;
 mod recorded;
 mod recorder;
+mod sentences;
 mod stamps;
 mod text;
 mod tree;
@@ -42,14 +44,18 @@ pub use words::{fact_words, fault_words, grouped, operation_words, outcome_words
 /// Names for the other layers. The crate `pessimist` hides them, so they can change.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::decider::Decider;
     pub use crate::export::{diagram, event_words};
     pub use crate::foreign::{Length, is_span_text, read_spans, shown_names, shown_text, whole_trace};
     pub use crate::log::{Entry, Logged, NodeLog, Places, Room};
     pub use crate::recorded::{decoded_leniently, lasting, scenario_hash, with_line_feeds};
-    pub use crate::text::layout;
-    pub use crate::words::{
-        count_of, event_sentence, fault_clause, fault_remark, fault_sentence, of_fact, plain, result_words, spaced,
-        wish_words, with_date,
+    pub use crate::sentences::{
+        NAMED, alternatives, answer_clause, as_sentence, called, event_sentence, event_text, fault_clause,
+        fault_remark, fault_sentence, fault_text, has_words_for_applying, listed, message_text, name_of, node_text,
+        nodes_text, operation_name, own_fault_words, own_operation_name, request_clause, value_text, way, with_owner,
+        without_article,
     };
+    pub use crate::text::layout;
+    pub use crate::words::{count_of, plain, result_words, spaced};
     pub use pessimist_node::internal::{bare, clock_words, side_by_side};
 }

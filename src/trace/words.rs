@@ -1,6 +1,9 @@
-//! Short descriptions of events, faults and operations, and helpers for such texts.
+//! The short forms of events, faults and operations, and helpers for texts.
+//!
+//! Students' snapshots contain the short forms, so they must not change. Stories use [`sentences`](super::sentences) instead.
 
 use super::record::{EventKind, OperationRecord, Trace};
+use super::sentences::fault_remark;
 use pessimist_node::internal::Sentence::{self, Does, Owns, Whole};
 use pessimist_node::internal::{Wording, clock_words, describe_fact, describe_fault, steps_in_short};
 use pessimist_node::{
@@ -17,7 +20,7 @@ fn actor(trace: &Trace, id: EventId) -> &str {
 }
 
 /// Describes an event as a sentence about its node.
-pub fn event_sentence(trace: &Trace, id: EventId) -> Sentence {
+fn event_sentence(trace: &Trace, id: EventId) -> Sentence {
     let who = actor(trace, id);
     let peer = trace.peer(id).map_or("?", |peer| trace.cluster().name(peer));
     let name = trace.name(id);
@@ -48,7 +51,7 @@ pub fn event_sentence(trace: &Trace, id: EventId) -> Sentence {
 }
 
 /// Returns an operation as it follows "asks" or "is asked": `to get x`, `for x=1`.
-pub fn wish_words(operation: Option<&Operation>) -> String {
+fn wish_words(operation: Option<&Operation>) -> String {
     if let Some(transaction) = operation.and_then(|operation| operation.op.transaction()) {
         return format!("for T{}: {}", operation.map_or(0, |operation| operation.id.0), steps_in_short(&transaction));
     }
@@ -61,22 +64,13 @@ pub fn wish_words(operation: Option<&Operation>) -> String {
     format!("{joint} {}", op.map(Op::to_string).unwrap_or_default())
 }
 
-/// Describes a fault. A crash adds that nobody is told, because this is what makes crashes difficult.
+/// Describes a fault in a few words: `CUT n1 | n2 n3`.
 pub fn fault_words(trace: &Trace, fault: &Fault) -> String {
-    fault_clause(trace, fault) + fault_remark(fault)
+    let who = fault.node().map_or("", |node| trace.cluster().name(node));
+    fault_sentence(trace, fault).about(who) + fault_remark(fault)
 }
 
-/// Returns the end of [`fault_words`] that follows its clause.
-pub fn fault_remark(fault: &Fault) -> &'static str {
-    if matches!(fault, Fault::Crash(_)) { ". Nobody is told." } else { "" }
-}
-
-/// Describes a fault so that the sentence can go on: `n3 CRASHES`.
-pub fn fault_clause(trace: &Trace, fault: &Fault) -> String {
-    fault_sentence(trace, fault).about(fault.node().map_or("", |node| trace.cluster().name(node)))
-}
-
-/// Returns [`fault_clause`] as a sentence about the node of the fault.
+/// Describes a fault as a sentence about its node.
 pub fn fault_sentence(trace: &Trace, fault: &Fault) -> Sentence {
     match fault {
         Fault::Cut(links) if is_all(trace, links) => Whole("CUT: every link".to_owned()),
@@ -94,7 +88,7 @@ pub fn fault_sentence(trace: &Trace, fault: &Fault) -> Sentence {
 }
 
 /// Rounds a clock step to a readable precision: seconds to milliseconds, milliseconds to microseconds.
-fn rounded(ns: i64) -> i64 {
+pub fn rounded(ns: i64) -> i64 {
     let unit = match ns.unsigned_abs() {
         1_000_000_000.. => 1_000_000,
         1_000_000.. => 1_000,
@@ -104,7 +98,7 @@ fn rounded(ns: i64) -> i64 {
 }
 
 /// Formats a share given in parts per billion: `5 %`, `200 ppm`.
-fn share_words(ppb: u64) -> String {
+pub fn share_words(ppb: u64) -> String {
     let (number, thousandths, unit) = match ppb {
         1_000_000.. => (ppb / 10_000_000, ppb / 10_000 % 1000, "%"),
         _ => (ppb / 1000, ppb % 1000, "ppm"),
@@ -136,41 +130,35 @@ fn is_all(trace: &Trace, links: &[(NodeId, NodeId)]) -> bool {
     links.len() == nodes * (nodes - 1)
 }
 
-/// Returns a fact in words, with `who` as the name of the node that declares it.
-pub fn of_fact(trace: &Trace, who: &str, fact: &Fact) -> String {
-    fact_sentence(trace, who, fact).about(who)
-}
-
 fn fact_sentence(trace: &Trace, who: &str, fact: &Fact) -> Sentence {
     let wording = Wording {
-        cluster: trace.cluster(),
+        node: &|node| trace.cluster().name(node),
         operation: &|id| operation_words(trace, id),
         outcome: &|id, outcome| outcome_words(trace, id, outcome),
     };
     describe_fact(fact, who, &wording)
 }
 
-/// Largest difference between the true time of a change and the time that it claims, for which the text leaves out the latter. Our choice.
+/// Largest difference between the true time of a change and the time that it claims, for which texts leave out the latter. Our choice.
 const SAME_TIME: u64 = 10_000_000;
+
+/// Returns the time that the change of an event claims, if that is not its true time.
+pub fn false_date(trace: &Trace, id: EventId) -> Option<i64> {
+    let Fact::Changed { time: Some(LocalTime(claimed)), .. } = trace.fact(id)? else { return None };
+    (claimed.abs_diff(trace.record(id).time().0 as i64) > SAME_TIME).then_some(*claimed)
+}
 
 /// Describes a change with the time at which it was made and the time that it claims: `ben makes a change at 2.100, dated 0.900`. Returns
 /// `None` if these times do not differ, or the event is no change.
-pub fn with_date(trace: &Trace, id: EventId, who: &str) -> Option<String> {
-    Some(dated_change(trace, id, who)?.about(who))
-}
-
 fn dated_change(trace: &Trace, id: EventId, who: &str) -> Option<Sentence> {
-    let fact @ Fact::Changed { time: Some(LocalTime(claimed)), .. } = trace.fact(id)? else { return None };
+    let (fact, claimed) = (trace.fact(id)?, false_date(trace, id)?);
     let made = trace.record(id).time().0 as i64;
-    if claimed.abs_diff(made) <= SAME_TIME {
-        return None;
-    }
     // The operation follows the dates.
     let mut change = fact.clone();
     let operation =
         if let Fact::Changed { operation, rights: None, .. } = &mut change { operation.take() } else { None };
     let operation = operation.map_or_else(String::new, |id| format!(" ({})", operation_words(trace, id)));
-    let dates = format!("at {}, dated {}{operation}", clock_words(made), clock_words(*claimed));
+    let dates = format!("at {}, dated {}{operation}", clock_words(made), clock_words(claimed));
     Some(fact_sentence(trace, who, &change).map(&|change| format!("{change} {dates}")))
 }
 
@@ -195,7 +183,7 @@ pub fn result_words(trace: &Trace, id: OperationId, outcome: &Outcome) -> (Strin
     }
 }
 
-/// Names an operation as stories do: `x=1`, or `T7` if it is a transaction.
+/// Names an operation briefly: `x=1`, or `T7` if it is a transaction.
 pub fn operation_words(trace: &Trace, id: OperationId) -> String {
     trace.operation_by_id(id).map_or_else(|| format!("operation {}", id.0), asked_words)
 }

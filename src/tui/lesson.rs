@@ -8,7 +8,7 @@ use pessimist_check::{self as check, Claim, Violation};
 use pessimist_explain::StoryInput;
 use pessimist_explain::internal::{Findings, Posed, distinct};
 use pessimist_node::EventId;
-use pessimist_report::internal::{breaches, from_start, introduction, posed};
+use pessimist_report::internal::{breaches, from_start, introduction, is_allowed, lesson, own_introduction, posed};
 use pessimist_report::{judged, shown_violations};
 use pessimist_scenario::internal::Work;
 use pessimist_scenario::{RecordedRun, Runner, Scenario};
@@ -18,8 +18,10 @@ use std::sync::Arc;
 #[derive(Default)]
 pub struct Lesson {
     pub(crate) scenario: Option<Scenario>,
-    /// The nodes and the network in words.
+    /// The scenario's own introduction, or else the nodes and the network in words.
     pub(crate) introduction: String,
+    /// The scenario's own sentences on what this run shows.
+    pub(crate) conclusion: Option<String>,
     /// The input of the story; `None` if the trace is all that is known.
     pub(crate) story: Option<(StoryInput, Findings)>,
     /// For each of the run's questions, the runs that answer it if it is about many.
@@ -48,7 +50,7 @@ impl Staged {
         let rulings: Vec<_> = scenario.expect.iter().map(|it| opened.judge.ruling(&it.claim, end)).collect();
         let findings = Findings {
             questions: posed(scenario, &opened),
-            breaches: breaches(&rulings, &opened.judge, &violations),
+            breaches: breaches(scenario, &rulings, &opened.judge, &violations),
             ..Findings::default()
         };
         let input = StoryInput {
@@ -64,11 +66,12 @@ impl Staged {
             .unzip();
         let lesson = Lesson {
             scenario: Some(scenario.clone()),
-            introduction: introduction(scenario),
+            introduction: own_introduction(scenario).unwrap_or_else(|| introduction(scenario)),
+            conclusion: lesson(scenario, &opened, &rulings),
             story: Some((input, findings)),
             seeds,
         };
-        let violations = violations.iter().map(mark).collect();
+        let violations = violations.iter().filter(|violation| !is_allowed(scenario, violation)).map(mark).collect();
         let source = scenario.text().to_owned();
         Staged { future: Future { session: opened.session, questions, violations, source }, lesson }
     }
@@ -131,6 +134,8 @@ fn mark(violation: &Violation) -> Mark {
 fn paragraphs(scenario: &Scenario) -> Vec<String> {
     let paragraphs = [
         Some(scenario.title.clone()),
+        own_introduction(scenario),
+        Some(introduction(scenario)),
         scenario.look.clone(),
         scenario.source.as_ref().map(|source| format!("From: {source}.")),
         scenario.simplified.as_ref().map(|simplified| format!("Simplified: {simplified}")),

@@ -1,11 +1,13 @@
-//! Checks that the solution passes the shrunk runs that students see for their bugs.
+//! Checks that the solution passes the shrunk runs that students see for their bugs, and that these runs have no spare fault.
 
+use crate::spare_faults::spare_fault;
 use crate::{Folder, HIDDEN_SEEDS, assignment};
+use pessimist::check::Claim;
 use pessimist::course::assignments::{How, Test};
 use pessimist::course::exam::take;
 use pessimist::course::{EFFORT, Hints, Lab};
 use pessimist::explore::shrink::Shrunk;
-use pessimist::scenario::{Failure, Registry, Scenario};
+use pessimist::scenario::{Expectation, Failure, Registry, Scenario};
 
 /// Runs the solution on a shrunk run; returns its failure, or `None` if it passes.
 fn fails_too(solution: &Registry, small: &Shrunk) -> Option<String> {
@@ -23,13 +25,22 @@ fn fails_too(solution: &Registry, small: &Shrunk) -> Option<String> {
     }
 }
 
+/// Describes a fault of a shrunk run that the bug does not need.
+fn needless(bug: &Registry, solution: &Registry, small: &Shrunk) -> Option<String> {
+    let scenario = Scenario::parse("the small run", &small.text, None).unwrap();
+    let [wrong, correct] = [bug, solution].map(|registry| registry.prepare(&scenario).unwrap());
+    // Without a correct protocol, shrinking cannot know whether a missing event needs a fault.
+    let is_broken = |expected: &Expectation| matches!(expected.claim, Claim::Violated(_));
+    spare_fault(&scenario, wrong.as_ref(), Some(correct.as_ref())).filter(|_| scenario.expect.iter().all(is_broken))
+}
+
 /// Returns the shrunk runs that a student with this bug sees, each with its test; only the first one if `is_sample`.
-fn small_runs(name: &str, index: usize, registry: Registry, is_sample: bool) -> Vec<(&'static Test, Shrunk)> {
+fn small_runs(name: &str, index: usize, registry: &Registry, is_sample: bool) -> Vec<(&'static Test, Shrunk)> {
     // The solution must also pass a run that is not fully shrunk, and less shrinking is faster.
     let (most, effort) = if is_sample { (1, EFFORT / 10) } else { (usize::MAX, EFFORT) };
     let assignment = assignment(name);
     let folder = Folder::with_scenarios(assignment, &format!("shown-{index}"));
-    let lab = Lab::new(registry, &folder.0).with_hints(Hints::Story).without_shrinking();
+    let lab = Lab::new((**registry).clone(), &folder.0).with_hints(Hints::Story).without_shrinking();
     let tests = assignment.exam.iter().filter(|test| test.how != How::Explore);
     let failing = tests.filter_map(|test| Some((test, take(&lab, test, HIDDEN_SEEDS).err()?.run)));
     let failing: Vec<(&Test, String)> = failing.take(most).collect();
@@ -50,12 +61,14 @@ pub fn passes(name: &str, solution: fn() -> Registry, mistakes: Vec<(&'static st
         if is_sample && index != sample {
             continue;
         }
-        for (test, small) in small_runs(name, index, registry, is_sample) {
+        for (test, small) in small_runs(name, index, &registry, is_sample) {
             tried += 1;
             let wrong = fails_too(&solution(), &small);
             let report = format!("{mistake}: {}\n{}{}", test.scenario, small.text, small.steps.join("\n"));
             println!("\n{report}\nsolution: {}", wrong.as_deref().unwrap_or("passes"));
             failed.extend(wrong.map(|why| format!("the solution fails too, {why}\n{report}")));
+            let spare = needless(&registry, &solution(), &small);
+            failed.extend(spare.map(|fault| format!("{fault} plays no part\n{report}")));
         }
     }
     println!("{name}: {tried} small runs, the solution passes {}", tried - failed.len());

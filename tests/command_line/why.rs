@@ -1,4 +1,4 @@
-//! Checks that the first line of an explanation names the fault that caused the outcome, for every kind of fault and many outcomes.
+//! Checks that the first fault of an explanation is the one that caused the outcome, for every kind of fault and many outcomes.
 //! Unrelated faults must not be named.
 
 use std::path::PathBuf;
@@ -48,55 +48,55 @@ const TRUE_TIME: &str = r#"protocol: TrueTime(), network: (delay: "2ms"), until:
     workload: [(at: "1s", by: "c1", op: Put("x", 1), timeout: "300ms"),
       (at: "1050ms", by: "c2", op: Put("x", 2), timeout: "300ms")]"#;
 
-/// The scenario, the violated property, the faults, and the expected words in the first line of the explanation.
+/// The scenario, the violated property, the faults, and the expected words in the first fault of the explanation.
 const BROKEN: &[(&str, &str, &str, &str)] = &[
     (
         REPLICA,
         "ReadYourWrites",
         r#"faults: [(at: "500ms", do: Lag(Link("primary", "replica"), "2s"))]"#,
-        "primary>replica LAGS by 2 s",
+        "from primary to replica are DELAYED by 2 s",
     ),
     (
         REPLICA,
         "ReadYourWrites",
         r#"faults: [(at: "500ms", do: Cut(Link("primary", "replica")))]"#,
-        "CUT primary>replica",
+        "replica CANNOT HEAR primary",
     ),
     (
         REPLICA,
         "ReadYourWrites",
         r#"faults: [(at: "500ms", lasting: "2s", do: Cut(Between("primary", "replica")))]"#,
-        "CUT primary | replica, until 2.500",
+        "primary is CUT OFF from replica, until 2.500",
     ),
     (
         REPLICA,
         "ReadYourWrites",
         r#"faults: [(at: "500ms", lasting: "2s", do: Hold(Link("primary", "replica")))]"#,
-        "HELD primary>replica",
+        "HOLDS BACK all messages from primary to replica",
     ),
     (
         REPLICA,
         "ReadYourWrites",
         r#"faults: [(at: "500ms", lasting: "2s", do: Loss(Link("primary", "replica"), 1.0))]"#,
-        "primary>replica LOSES",
+        "LOSES all messages from primary to replica",
     ),
     (
         REPLICA,
         "ReadYourWrites",
         r#"faults: [(on: Message(kind: "Ship", from: "primary"), times: 9999, do: Drop)]"#,
-        "DROPPED primary>",
+        "DROPS the message",
     ),
     (
         REPLICA,
         "ReadYourWrites",
         r#"faults: [(on: Message(kind: "Ship", to: "replica"), times: 100, do: Delay("2s"))]"#,
-        "DELAYED primary>replica",
+        "from primary to replica is DELAYED",
     ),
     (
         REPLICA,
         "ReadYourWrites",
         r#"network: (links: [(from: "primary", to: "replica", delay: "2s")])"#,
-        "primary>replica LAGS by 2 s, from the start",
+        "from primary to replica are DELAYED by 2 s, from the start",
     ),
     (LAST_WRITE_WINS, "WritesKept", r#"clocks: {"n1": (offset: "2s")}"#, "n1's clock is 2 s ahead, from the start"),
     (LAST_WRITE_WINS, "WritesKept", r#"clocks: {"n1": (rate: 300000)}"#, "n1's clock runs FAST"),
@@ -104,7 +104,7 @@ const BROKEN: &[(&str, &str, &str, &str)] = &[
         LAST_WRITE_WINS,
         "WritesKept",
         r#"faults: [(at: "5s", do: Clock("n1", Step("2s")))]"#,
-        "n1's clock STEPS on 2 s",
+        "n1's clock STEPS forward by 2 s",
     ),
     (LAST_WRITE_WINS, "WritesKept", r#"faults: [(at: "5s", do: Clock("n2", Freeze))]"#, "n2's clock STOPS"),
     (
@@ -118,10 +118,10 @@ const BROKEN: &[(&str, &str, &str, &str)] = &[
         LEASE,
         "MutualExclusion",
         r#"faults: [(at: "1500ms", do: Lag(Between("w1", "s1"), "12s"))]"#,
-        "w1 | s1 LAGS by 12 s",
+        "between s1 and w1 are DELAYED by 12 s",
     ),
     (LEASE, "MutualExclusion", r#"faults: [(at: "1500ms", do: Slow("s1", "12s"))]"#, "s1 SLOWS"),
-    (RAFT, "SinglePrimary", r#"faults: [(at: "1s", do: Isolate(Leader))]"#, "CUT n3 |"),
+    (RAFT, "SinglePrimary", r#"faults: [(at: "1s", do: Isolate(Leader))]"#, "n3 is CUT OFF"),
     (RAFT, "SinglePrimary", r#"faults: [(at: "1s", lasting: "1s", do: Pause(Leader))]"#, "n3 PAUSES"),
     (
         RAFT,
@@ -134,7 +134,7 @@ const BROKEN: &[(&str, &str, &str, &str)] = &[
         "AcksDurable",
         r#"disk: (mode: Lies), faults: [(at: "3500ms", lasting: "100ms", do: Crash("n1")),
         (at: "3500ms", lasting: "100ms", do: Crash("n2")), (at: "3500ms", lasting: "100ms", do: Crash("n3"))]"#,
-        "disk LIES, from the start",
+        "disk LIES about what it has saved, from the start",
     ),
     (
         RAFT,
@@ -147,26 +147,46 @@ const BROKEN: &[(&str, &str, &str, &str)] = &[
         BROADCAST,
         "FifoDelivery",
         r#"faults: [(on: Message(from: "a", to: "c"), do: Delay("40ms"))]"#,
-        "DELAYED a>c by 40 ms",
+        "from a to c is DELAYED by 40 ms",
     ),
     (
         BROADCAST,
         "FifoDelivery",
         r#"faults: [(on: Message(from: "a", to: "c"), do: Arrive("40ms"))]"#,
-        "ARRIVES a>c after 40 ms",
+        "from a to c takes exactly 40 ms",
     ),
-    (BROADCAST, "CausalDelivery", r#"faults: [(at: "1ms", do: Lag(Link("a", "c"), "40ms"))]"#, "a>c LAGS by 40 ms"),
-    (BROADCAST, "TotalOrder", r#"faults: [(at: "1ms", do: Lag(Link("a", "c"), "40ms"))]"#, "a>c LAGS by 40 ms"),
-    (BROADCAST, "ReliableDelivery", r#"faults: [(on: Message(from: "a", to: "c"), do: Drop)]"#, "DROPPED a>c"),
-    (BROADCAST, "ReliableDelivery", r#"faults: [(at: "1ms", do: Cut(Link("a", "c")))]"#, "CUT a>c"),
-    (BROADCAST, "Integrity", r#"faults: [(on: Message(from: "a", to: "c"), do: Duplicate)]"#, "DOUBLED a>c"),
-    (BROADCAST, "Integrity", r#"network: (duplicate: 0.9)"#, "every link DOUBLES"),
+    (
+        BROADCAST,
+        "CausalDelivery",
+        r#"faults: [(at: "1ms", do: Lag(Link("a", "c"), "40ms"))]"#,
+        "from a to c are DELAYED by 40 ms",
+    ),
+    (
+        BROADCAST,
+        "TotalOrder",
+        r#"faults: [(at: "1ms", do: Lag(Link("a", "c"), "40ms"))]"#,
+        "from a to c are DELAYED by 40 ms",
+    ),
+    (
+        BROADCAST,
+        "ReliableDelivery",
+        r#"faults: [(on: Message(from: "a", to: "c"), do: Drop)]"#,
+        "DROPS a message from a to c",
+    ),
+    (BROADCAST, "ReliableDelivery", r#"faults: [(at: "1ms", do: Cut(Link("a", "c")))]"#, "c CANNOT HEAR a"),
+    (
+        BROADCAST,
+        "Integrity",
+        r#"faults: [(on: Message(from: "a", to: "c"), do: Duplicate)]"#,
+        "DUPLICATES a message from a to c",
+    ),
+    (BROADCAST, "Integrity", r#"network: (duplicate: 0.9)"#, "DUPLICATES or reorders messages on all links"),
     (LEADERS, "Convergence", r#"faults: [(at: "500ms", do: Cut(Sides([["n1"], ["n2"], ["n3"]])))]"#, "CUT"),
     (
         QUORUM,
         "Linearizable",
         r#"faults: [(at: "900ms", do: Lag(Sides([["c1"], ["n1", "n3"]]), "200ms"))]"#,
-        "c1 | n1 n3 LAGS",
+        "from c1 to n1 and n3 and back are DELAYED",
     ),
     (TRUE_TIME, "ExternalConsistency", r#"clocks: {"n1": (offset: "1s", error: "1ms")}"#, "n1's clock is 1 s ahead"),
     // These scenarios also have unrelated faults.
@@ -175,7 +195,7 @@ const BROKEN: &[(&str, &str, &str, &str)] = &[
         "ReadYourWrites",
         r#"clocks: {"third": (offset: "5s")}, faults: [(at: "100ms", do: Crash("third")),
         (at: "500ms", do: Lag(Link("primary", "replica"), "2s")), (at: "600ms", lasting: "100ms", do: Pause("c1"))]"#,
-        "primary>replica LAGS by 2 s",
+        "from primary to replica are DELAYED by 2 s",
     ),
     (
         LAST_WRITE_WINS,
@@ -195,13 +215,13 @@ const BROKEN: &[(&str, &str, &str, &str)] = &[
 
 /// Faults that make the client of a single server give up, with the expected words in the explanation.
 const GIVES_UP: &[(&str, &str)] = &[
-    (r#"(at: "1s", lasting: "1s", do: Cut(Between("c1", "s")))"#, "CUT: every link, until 2.000"),
+    (r#"(at: "1s", lasting: "1s", do: Cut(Between("c1", "s")))"#, "s is CUT OFF from c1, until 2.000"),
     (r#"(at: "1s", lasting: "1s", do: Crash("s"))"#, "s CRASHES"),
     (r#"(at: "1s", lasting: "1s", do: Pause("s"))"#, "s PAUSES"),
     (r#"(at: "1s", lasting: "1s", do: Slow("s", "200ms"))"#, "s SLOWS"),
     (
         r#"(at: "500ms", lasting: "1ms", do: Pause("s")), (at: "1s", lasting: "1s", do: Loss(Link("c1", "s"), 1.0))"#,
-        "c1>s LOSES",
+        "LOSES all messages from c1 to s",
     ),
 ];
 
@@ -227,8 +247,15 @@ fn faults<'a>(lines: &[&'a str]) -> Vec<&'a str> {
     lines.iter().copied().filter(|line| line.contains("  fault ")).collect()
 }
 
+fn is_first_fault(lines: &[&str], words: &str) -> bool {
+    let Some(first) = lines.iter().position(|line| line.contains("  fault ")) else { return false };
+    // A long step goes on in the next line.
+    let rest = lines.get(first + 1).filter(|line| line.starts_with("   ")).unwrap_or(&"");
+    format!("{} {}", lines[first].split("  fault ").next().unwrap().trim_end(), rest.trim()).contains(words)
+}
+
 #[test]
-fn the_explanation_of_a_violation_starts_with_the_fault_that_caused_it() {
+fn the_first_fault_in_the_explanation_of_a_violation_is_the_one_that_caused_it() {
     let mut wrong = Vec::new();
     for (index, (setting, property, amiss, words)) in BROKEN.iter().enumerate() {
         let protocol = match *property {
@@ -244,8 +271,8 @@ fn the_explanation_of_a_violation_starts_with_the_fault_that_caused_it() {
             wrong.push(format!("{property}, {amiss}: no reason\n{run}"));
             continue;
         };
-        if !lines[0].contains(words) {
-            wrong.push(format!("{property}, {amiss}: {words:?} is not the first line\n{}", lines.join("\n")));
+        if !is_first_fault(&lines, words) {
+            wrong.push(format!("{property}, {amiss}: {words:?} is not the first fault\n{}", lines.join("\n")));
         }
         let innocent = amiss.matches("at: ").count() > 1 && index >= BROKEN.len() - 3;
         if innocent && faults(&lines).len() != 1 {
@@ -254,7 +281,7 @@ fn the_explanation_of_a_violation_starts_with_the_fault_that_caused_it() {
         // Linearizability needs a search, which only `run` performs.
         let why = pessimist(&["why"], &name, &scenario, &[event]);
         let (_, lines) = reason(&why).expect("every event has a reason");
-        if !lines[0].contains(words) {
+        if !is_first_fault(&lines, words) {
             wrong.push(format!("why {event} of {property}, {amiss}: {words:?} is not first\n{}", lines.join("\n")));
         }
     }
@@ -276,7 +303,7 @@ fn the_explanation_of_a_client_timeout_names_its_fault() {
         let event = format!("e{line}");
         let why = pessimist(&["why"], &name, &scenario, &[&event]);
         let (_, lines) = reason(&why).expect("every event has a reason");
-        assert!(lines[0].contains(words) && faults(&lines).len() == 1, "{amiss}: {why}");
+        assert!(is_first_fault(&lines, words) && faults(&lines).len() == 1, "{amiss}: {why}");
     }
 }
 
@@ -299,6 +326,6 @@ fn refused_pre_votes_are_named_with_their_reason() {
     let printed = pessimist(&["why-not"], "pre-vote", scenario, &["leader", "n3"]);
     assert!(printed.contains("asked 9 times") && printed.contains("whether it would win term 2"), "{printed}");
     assert!(printed.contains("REFUSED, 9 times: it had heard from n1, leader of term 1"), "{printed}");
-    assert!(printed.contains("LOST: CUT n1 | n3"), "{printed}");
+    assert!(printed.contains("PreVote left n3") && printed.contains("LOST: "), "{printed}");
     assert!(!printed.contains("never sought"), "{printed}");
 }

@@ -25,7 +25,8 @@ async function digests() {
   /** @type {Record<string, object>} */
   const found = {};
   for (const name of await (await fetch('wanted.json')).json()) {
-    const [simulated, recorded] = [await simulator.ask({ ask: 'run', name }), await (await fetch(`runs/${name}.json`)).json()];
+    const text = await (await fetch(`scenarios/${name}.ron`)).text();
+    const [simulated, recorded] = [await simulator.ask({ ask: 'run', name, text }), await (await fetch(`runs/${name}.json`)).json()];
     found[name] = { simulated: simulated.film.digest, recorded: recorded.film.digest };
   }
   return found;

@@ -151,7 +151,7 @@ function asksAndTells(visit) {
   visit.playOn();
   const { at } = visit.player;
   visit.player.tick(3000);
-  expect(/Who\?\s+You said n1\. It was n2\.\s+It was first\./.test(visit.text('.asked')) && visit.player.at === at, 'the result to stay');
+  expect(/Who\?\s+You said n1\. The answer is: n2\.\s+It was first\./.test(visit.text('.asked')) && visit.player.at === at, 'the result to stay');
   visit.player.tick(20000);
   visit.player.tick(100);
   expect(visit.player.at > at && !visit.text('.asked'), 'the run to go on after the result');
@@ -233,7 +233,7 @@ async function votes(lecturer, student) {
     student.click(option);
     const code = student.text('.code');
     student.press(' ');
-    expect(code.length === 4 && !student.player.playing && !/It was|Correct|Diagram|Play/.test(student.text('body')), 'a short code, and no way to the result');
+    expect(code.length === 4 && !student.player.playing && !/The answer is|Correct|Diagram|Play/.test(student.text('body')), 'a short code, and no way to the result');
     student.click('Change my answer');
     return code;
   };

@@ -25,7 +25,7 @@ async function useAfterFailure(text, fail) {
   expectTrue('a link without the failed text', !/text=|edited/.test(await copiedLink() + frame.contentWindow.location.hash));
   chooseNode('alpha');
   button('Crash').click();
-  await until('the crash in the run that is shown', () => film().scenes.some((/** @type {any} */ scene) => /alpha.* CRASHES/.test(scene.text)));
+  await until('the crash in the run that is shown', () => film().scenes.some((/** @type {any} */ scene) => /Alpha.* CRASHES/.test(scene.text)));
   expectTrue('no error beside a new run', !visible('#wrong'));
   const { seed } = film();
   button('Original run').click();

@@ -1,5 +1,6 @@
 //! Checks that the failures of planted bugs, each thousands of events long, shrink to a short story of that bug.
 
+use super::spare_faults::spare_fault;
 use super::{MUTANTS, all, missed, read, text_of};
 use pessimist::check::{Claim, Property};
 use pessimist::explore::shrink::{Goal, Keep, Shrunk, shrink_checked};
@@ -59,6 +60,11 @@ fn every_mutant_shrinks_to_a_story_that_the_correct_protocol_passes() {
             Some(false) => "passes",
             None => "cannot take a step",
         };
+        let [wrong, right] = [&small, &correct].map(|scenario| Registry::standard().prepare(scenario).unwrap());
+        let spare = spare_fault(&small, wrong.as_ref(), Some(right.as_ref()));
+        assert_eq!(spare, None, "{name} {variant} has a spare fault:\n{}", shrunk.text);
+        let last = shrunk.steps.last();
+        assert!(last.is_none_or(|step| step.contains("BROKEN")), "steps follow the verdict:\n{}", shrunk.text);
         let Shrunk { from, to, steps, .. } = shrunk;
         let line = format!(
             "{name} {variant}: {} -> {} events, {} faults, {} steps; the correct protocol {with_correct}",

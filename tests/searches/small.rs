@@ -68,6 +68,47 @@ fn shrinking_keeps_appends_and_duplicated_messages() {
     assert!(small.contains("Append(") && !small.contains("Put(") && small.contains("deduplicate: false"), "{small}");
 }
 
+/// In the timed run, only the crash keeps the write from a replica. In a schedule, the message need not arrive.
+#[test]
+fn a_crash_that_only_loses_a_message_is_not_in_a_schedule() {
+    let text = r#"Scenario(
+        title: "One copy is too few", protocol: Leaderless(n: 3, w: 1, r: 1, read_repair: false),
+        cluster: {"replica": ["r1", "r2", "r3"], "client": ["ann", "bob"]},
+        network: (delay: "2ms"),
+        workload: [
+            (at: "10ms", by: "ann", op: Put("seat", "free")),
+            (at: "200ms", by: "ann", op: Put("seat", "taken")),
+            (at: "400ms", by: "bob", op: Get("seat")),
+        ],
+        faults: [(at: "50ms", lasting: "20ms", do: Crash("r2")), (at: "150ms", lasting: "150ms", do: Crash("r1"))],
+        expect: [Holds(Linearizable)], until: "1s", seed: 1,
+    )"#;
+    let small = small(text, &[]);
+    assert!(small.contains("schedule:") && !small.contains("Crash"), "{small}");
+}
+
+/// The crash makes the run shorter, because the node no longer sends heartbeats. But the claim is missed without it too.
+#[test]
+fn a_crash_that_only_silences_a_node_is_not_in_a_timed_scenario() {
+    let text = r#"Scenario(
+        title: "Too slow", protocol: Raft, cluster: {"replica": ["n1", "n2", "n3"], "client": ["c1"]},
+        workload: [(label: "w", at: "3s", by: "c1", op: Put("x", 1))],
+        faults: [(at: "1ms", do: Crash("n3"))],
+        expect: [AtMost(Committed, 0)], until: "4s", seed: 1,
+    )"#;
+    let small = small(text, &[]);
+    assert!(!small.contains("schedule:") && !small.contains("Crash"), "{small}");
+}
+
+#[test]
+fn a_fault_that_only_marks_a_moment_loses_its_effect() {
+    let text = PAUSED
+        .replace(r#"faults: ["#, r#"faults: [(label: "start", at: "1s", lasting: "1ms", do: Crash("s1")), "#)
+        .replace(r#"at: "2s", by"#, r#"on: Fired("start"), after: "1s", by"#);
+    let small = small(&text, &[]);
+    assert!(small.contains("Pause") && !small.contains("Crash"), "{small}");
+}
+
 fn operations(text: &str) -> usize {
     text.matches(" op: ").count()
 }

@@ -24,7 +24,7 @@ function listBranches(branches, shown, choose) {
 
 /** Creates a table with two stories side by side. Lines that both have in common share a row. @param {Branch} before @param {Branch} after */
 function compared(before, after) {
-  const lines = (/** @type {Branch} */ { film }) => [...film.scenes, ...film.verdicts.map(([how, text]) => ({ time: Infinity, text: `${how}: ${text}` }))];
+  const lines = (/** @type {Branch} */ { film }) => [...film.scenes, ...film.verdicts.filter(([how]) => how !== 'lesson').map(([how, text]) => ({ time: Infinity, text: `${how}: ${text}` }))];
   /** @type {{ time: number, left?: LiveFilm['scenes'][0], right?: LiveFilm['scenes'][0] }[]} */
   const rows = lines(before).map(line => ({ time: line.time, left: line }));
   for (const line of lines(after)) {

@@ -36,6 +36,8 @@ declare function markDiagram(root: ShadowRoot, data: unknown): (time: number, la
 declare const CATALOG: {
   /** The name and the title of each built-in scenario. */
   scenarios: [string, string][];
+  /** The files in `scenarios/`, without `.ron`. */
+  texts: string[];
   /** The files in `runs/`, without `.json`. */
   recorded: string[];
   /** The size of the simulator in bytes. */

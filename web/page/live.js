@@ -2,7 +2,7 @@
 //
 // A wish changes nothing until its run exists. So after an error or a cancelled run, the fields, the buttons and the address all belong to the
 // run that is shown. The exception is a visitor's code: the address keeps it even if it does not run, so that a reload loses no work.
-/* global $, CATALOG, CHALLENGE, REFUSED, Runs, STOPPED, Stage, arrange, complain, drawChallenge, drawControls, drawOutcome, fillEditor,
+/* global $, CATALOG, REFUSED, Runs, STOPPED, Stage, arrange, complain, drawChallenge, drawControls, drawOutcome, fillEditor,
    isChallenge, isEditorChanged, messageOf, notify, panes, readAddress, simulatorFile, withKeys, writeAddress */
 /* exported page */
 'use strict';
@@ -45,7 +45,7 @@ class Page {
       const { wish, position } = await readAddress(location.hash);
       if (turn !== this.#turn) return;
       if (wish.code !== null) return await this.edit(wish, position, 'replace');
-      const isKnown = wish.text !== null || wish.name === CHALLENGE || wish.name.includes('/search') || CATALOG.scenarios.some(([name]) => name === wish.name);
+      const isKnown = wish.text !== null || CATALOG.texts.includes(wish.name);
       if (!isKnown) throw new Error(`This link is damaged: there is no scenario "${wish.name}". Ask for the link again, or choose a scenario.`);
       await this.#open(wish, position, 'replace');
     } catch (error) {

@@ -26,8 +26,8 @@ const KEPT_RUNS = 8;
 
 const sandbox = new Sandbox();
 
-/** @param {Wish} wish @param {[number, number, string]} [now] The run, the time and the fault to inject. */
-function runRequest({ name, text, seed, variant, code, deeds }, now) {
+/** @param {Wish} wish @param {string} text The scenario. @param {[number, number, string]} [now] The run, the time and the fault to inject. */
+function runRequest({ name, seed, variant, code, deeds }, text, now) {
   return { ask: 'run', name, text, seed, variant, program: code === null ? null : PROGRAM, deeds: deeds.map(({ entry }) => entry), now };
 }
 
@@ -104,7 +104,7 @@ class Runs {
     counter.onCounted = (done, seeds) => { task.doing = `Running seed ${done + 1} of ${seeds} ..`; };
     this.#counters.add(counter);
     try {
-      return await awaited(task, counter.ask(runRequest(branch.wish)).then(({ run }) => counter.ask({ ask: 'judge', run, question })));
+      return await awaited(task, counter.ask(runRequest(branch.wish, branch.text)).then(({ run }) => counter.ask({ ask: 'judge', run, question })));
     } finally {
       counter.stop(STOPPED);
       this.#counters.delete(counter);
@@ -131,10 +131,19 @@ class Runs {
 
   /** @param {Wish} wish @param {[number, number, string]} [now] */
   async #run(wish, now) {
+    const text = wish.text ?? this.branches[0]?.text ?? await this.#builtInText(wish.name);
     /** @type {Made} */
-    const made = await this.#simulator.ask(runRequest(wish, now));
+    const made = await this.#simulator.ask(runRequest(wish, text, now));
     this.#newestRun = made.run;
     return { ...made, generation: this.#simulator.generation };
+  }
+
+  /** @param {string} name */
+  async #builtInText(name) {
+    const { signal } = this.#downloads;
+    const text = await (await download(`scenarios/${name}.ron`, { signal })).text();
+    signal.throwIfAborted();
+    return text;
   }
 
   /** Returns the number of a branch's run. If the simulator does not have the run, it is repeated first. @param {Branch} branch */

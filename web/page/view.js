@@ -78,7 +78,7 @@ function drawControls(wish, shown) {
 /** Shows the verdicts, so that the author of a protocol need not wait for the end of the film. @param {LiveFilm} [film] */
 function drawOutcome(film) {
   const line = (/** @type {string[]} */ [how, text]) => create('span', { className: how === 'broken' ? how : '' }, `${how === 'broken' ? '✕' : '✓'} ${text}`);
-  $('outcome').replaceChildren(...film?.verdicts.map(line) ?? []);
+  $('outcome').replaceChildren(...film?.verdicts.filter(([how]) => how !== 'lesson').map(line) ?? []);
   if (film) $('outcome').dataset.digest = film.digest;
 }
 

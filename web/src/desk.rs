@@ -4,16 +4,13 @@ use pessimist::check::{self, Ruling};
 use pessimist::node::{EventId, Fact, SimTime};
 use pessimist::program::Program;
 use pessimist::report::{Film, Filmed, unfinished_run};
-use pessimist::scenario::{RecordedRun, Registry, Runner, Scenario, library};
+use pessimist::scenario::{RecordedRun, Registry, Runner, Scenario};
 use pessimist::trace::{DiagramPart, Digest, Exported, Lines, MOST_DRAWN, describe};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
 /// Maximum number of runs that are kept, so that they can be explained and continued.
 const KEPT: usize = 8;
-
-/// The name and the text of the start page's challenge.
-const CHALLENGE: (&str, &str) = ("challenge", include_str!("../challenge.ron"));
 
 #[link(wasm_import_module = "page")]
 unsafe extern "C" {
@@ -25,8 +22,8 @@ unsafe extern "C" {
 #[derive(Deserialize)]
 #[serde(tag = "ask", rename_all = "snake_case")]
 enum Question {
-    /// Returns the list of built-in scenarios.
-    Scenarios,
+    /// Returns the title and the variants of a scenario.
+    Outline { name: String, text: String },
     /// Runs a scenario.
     Run(Wanted),
     /// Explains why an event of a run happened.
@@ -40,10 +37,9 @@ enum Question {
 /// The run that is requested.
 #[derive(Deserialize)]
 struct Wanted {
-    /// The name of the built-in scenario, or of the text.
     name: String,
-    /// The scenario's text. The default is the text of the built-in scenario.
-    text: Option<String>,
+    /// The scenario's text. The simulator has no built-in scenarios, because every visitor would have to load all of them.
+    text: String,
     seed: Option<u64>,
     variant: Option<String>,
     /// The name of the worker's code, if the scenario is for its protocols instead of the built-in ones.
@@ -81,7 +77,10 @@ impl Desk {
 
     fn answered(&mut self, question: Question) -> Result<Value, String> {
         match question {
-            Question::Scenarios => Ok(library::names().filter_map(listed).collect()),
+            Question::Outline { name, text } => {
+                let scenario = Scenario::parse(&name, &text, None).map_err(|mistake| mistake.render(false))?;
+                Ok(json!({ "name": name, "title": scenario.title, "variants": scenario.variants }))
+            }
             Question::Run(wanted) => self.run(wanted),
             Question::Why { run, event } => {
                 let session = &mut self.at(run)?.opened.session;
@@ -140,10 +139,7 @@ impl Desk {
     }
 
     fn run(&mut self, wanted: Wanted) -> Result<Value, String> {
-        let text = wanted.text.as_deref().or_else(|| library::find(&wanted.name));
-        let text = text.or((wanted.name == CHALLENGE.0).then_some(CHALLENGE.1));
-        let text = text.ok_or_else(|| format!("there is no built-in scenario {:?}", wanted.name))?;
-        let scenario = Scenario::parse(&wanted.name, text, wanted.variant.as_deref());
+        let scenario = Scenario::parse(&wanted.name, &wanted.text, wanted.variant.as_deref());
         let mut scenario = scenario.map_err(|mistake| mistake.render(false))?;
         if let Some(seed) = wanted.seed {
             scenario.set_seed(seed);
@@ -181,7 +177,7 @@ impl Desk {
         let answer = json!({
             "run": self.runs.len(),
             "film": film,
-            "text": text,
+            "text": wanted.text,
             "written": scenario.written(),
             "variants": scenario.variants,
             "deeds": deeds,
@@ -194,11 +190,4 @@ impl Desk {
         self.runs.push(Some(Run { scenario, runner, opened }));
         Ok(answer)
     }
-}
-
-/// Returns a scenario's entry in the list. Searches are left out, because they have no run that could be played.
-fn listed(name: &str) -> Option<Value> {
-    let scenario = Scenario::parse(name, library::find(name)?, None).ok()?;
-    let is_search = name.contains("/search");
-    (!is_search).then(|| json!({ "name": name, "title": scenario.title, "variants": scenario.variants }))
 }

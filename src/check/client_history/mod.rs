@@ -13,10 +13,13 @@ mod shown;
 pub mod staleness;
 
 #[cfg(test)]
+mod excerpt_tests;
+#[cfg(test)]
 mod long_tests;
 #[cfg(test)]
 mod tests;
 
+pub(super) use order::deciding::deciding_call;
 pub use order::entries::Meaning;
 pub use order::minimize::Conflict;
 pub(super) use order::models::KnownResult;
@@ -30,7 +33,8 @@ pub use shown::Breach;
 pub(super) use shown::{KnownWrites, Shown};
 
 use super::history::{Ending, History, Moment, OperationHistory};
-use pessimist_node::{EventId, Op, SimTime};
+use pessimist_node::{Cluster, EventId, NodeId, Op, SimTime};
+use pessimist_trace::internal::called;
 use std::sync::Arc;
 
 /// One operation, as its client saw it.
@@ -96,7 +100,20 @@ impl Call {
 }
 
 /// Returns the calls of a run, in the order in which they began.
-pub fn of_run(history: &History, cluster: &pessimist_node::Cluster) -> Vec<Call> {
-    let names: Vec<Arc<str>> = cluster.ids().map(|id| cluster.name(id).into()).collect();
+pub fn of_run(history: &History, cluster: &Cluster) -> Vec<Call> {
+    with_clients(history, cluster.ids().map(|id| cluster.name(id).into()).collect())
+}
+
+/// Returns the calls of a run with the nouns that sentences have for their clients. No two nodes have the same noun.
+pub(crate) fn with_nouns(history: &History, cluster: &Cluster) -> Vec<Call> {
+    with_clients(history, cluster.ids().map(|id| called(cluster, id).into()).collect())
+}
+
+/// Returns the client of a call of [`with_nouns`].
+pub(crate) fn client_of(call: &Call, cluster: &Cluster) -> NodeId {
+    cluster.ids().find(|id| called(cluster, *id) == &*call.client).expect("a client is a node of the run")
+}
+
+fn with_clients(history: &History, names: Vec<Arc<str>>) -> Vec<Call> {
     history.operations().map(|operation| Call::of_run(operation, names[operation.client.index()].clone())).collect()
 }

@@ -29,9 +29,14 @@ pub fn read_your_writes(calls: &[Call]) -> Result<Option<Breach>, String> {
     let missed = |(read, reading): (usize, &Reading)| {
         let write = shown.missing(read, reading, known.own(read).iter().copied())?;
         let (me, key) = (shown.client(read), shown.key(read)?);
-        let headline = format!("{me} wrote {}, then read {}", shown.calls[write].op, shown.tell_read(read));
+        let headline = format!(
+            "{me} {} {}, then read {}",
+            verb(&shown.calls[write].op),
+            shown.operation(write),
+            shown.tell_read(read)
+        );
         let breach = Breach::new(read, headline)
-            .saw(format!("{me} was told ok for {}", shown.calls[write].op), shown.calls[write].ended)
+            .saw(format!("{me} was told ok for {}", shown.operation(write)), shown.calls[write].ended)
             .saw(format!("then it started to read {key}"), Some(shown.calls[read].invoked))
             .saw(shown.tell_older(read, reading, write), shown.calls[read].ended);
         Some(breach.with([write]))
@@ -49,7 +54,7 @@ pub fn monotonic_reads(calls: &[Call]) -> Result<Option<Breach>, String> {
         let write = lost.or_else(|| shown.left_behind(reading, seen))?;
         let earlier = seen.iter().find(|(one, _)| *one == write)?.1;
         let (me, before, now) = (shown.client(read), shown.tell_read(earlier), shown.tell_read(read));
-        let breach = Breach::new(read, format!("{me} read {before}, then {now}: its reads went back in time"))
+        let breach = Breach::new(read, format!("{me} read {before}, then {now}: the reads went back in time"))
             .saw(format!("{me} had read {before}"), shown.calls[earlier].ended)
             .saw(shown.tell_older(read, reading, write), shown.calls[read].ended);
         Some(breach.with([write, earlier]))
@@ -64,9 +69,9 @@ pub fn monotonic_writes(calls: &[Call]) -> Result<Option<Breach>, String> {
     let known = KnownWrites::new(&shown, true);
     let due = |write: usize, from: usize| known.own(write)[from..].to_vec();
     let tell = |(read, early, missing, how): (usize, usize, usize, &str)| {
-        let [early_op, missing_op] = [early, missing].map(|write| &shown.calls[write].op);
+        let [early_op, missing_op] = [early, missing].map(|write| shown.operation(write));
         let (me, writer) = (shown.client(read), shown.client(early));
-        let headline = format!("{me} read {}: {writer}'s {early_op} {how} its {missing_op}", shown.tell_read(read));
+        let headline = format!("{me} read {}: {} {how} {missing_op}", shown.tell_read(read), shown.tell(early));
         let breach = Breach::new(read, headline)
             .saw(format!("{writer} was told ok for {missing_op}"), shown.calls[missing].ended)
             .saw(format!("then it started {early_op}"), Some(shown.calls[early].invoked));
@@ -82,16 +87,20 @@ pub fn writes_follow_reads(calls: &[Call]) -> Result<Option<Breach>, String> {
     let known = KnownWrites::new(&shown, true);
     let due = |write: usize, from: usize| known.seen(write)[from..].iter().map(|(seen, _)| *seen).collect();
     let tell = |(read, early, missing, how): (usize, usize, usize, &str)| {
-        let (me, writer, early_op) = (shown.client(read), shown.client(early), &shown.calls[early].op);
+        let (me, writer, early_op) = (shown.client(read), shown.client(early), shown.operation(early));
         let read_it = known.seen(early).iter().find(|(seen, _)| *seen == missing).map_or(read, |(_, at)| *at);
         let (what, earlier) = (shown.tell(missing), shown.tell_read(read_it));
-        let headline = format!("{me} read {}: {writer}'s {early_op} {how} {what}", shown.tell_read(read));
+        let headline = format!("{me} read {}: {} {how} {what}", shown.tell_read(read), shown.tell(early));
         let breach = Breach::new(read, headline)
             .saw(format!("{writer} had read {earlier}, with {what}"), shown.calls[read_it].ended)
             .saw(format!("then it started {early_op}"), Some(shown.calls[early].invoked));
         breach.with([early, missing, read_it])
     };
     Ok(first(shown.out_of_order(due).map(tell), &shown))
+}
+
+fn verb(write: &Op) -> &'static str {
+    if matches!(write, Op::Put(..)) { "wrote" } else { "completed" }
 }
 
 /// Returns the breach that becomes visible first.

@@ -16,6 +16,7 @@
 
 use super::{Call, Ending, Point};
 use pessimist_node::{Datum, Key, Op};
+use pessimist_trace::internal::with_owner;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -232,8 +233,17 @@ impl<'a> Shown<'a> {
 
     /// Describes a call: `c1's x=1`.
     pub fn tell(&self, index: usize) -> String {
-        let call = &self.calls[index];
-        format!("{}'s {}", call.client, call.op)
+        with_owner(self.client(index), &self.operation(index))
+    }
+
+    /// Names the operation of a call: `x=1`, `the deletion of x`.
+    pub fn operation(&self, index: usize) -> String {
+        match &self.calls[index].op {
+            Op::Get(key) => format!("the read of {key}"),
+            Op::Append(key, value) => format!("the append of {value} to {key}"),
+            Op::Delete(key) => format!("the deletion of {key}"),
+            other => other.to_string(),
+        }
     }
 
     /// Describes a read by its result: `x=1`.

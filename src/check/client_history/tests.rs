@@ -14,7 +14,7 @@ use std::collections::BTreeSet;
 
 /// Parses a history with one call per line: `c1 0 40 put 1`. An end of `-` means an unknown outcome. The result of a read comes
 /// last. `drain 1 2` stands for takes that return 1, 2 and nothing.
-fn history(text: &str) -> Vec<Call> {
+pub(super) fn history(text: &str) -> Vec<Call> {
     let calls_of = |line: &str| match line.split_once(" drain") {
         Some((head, values)) => {
             values.split_whitespace().chain(["nil"]).map(|value| call(&format!("{head} take {value}"))).collect()
@@ -34,6 +34,7 @@ fn call(line: &str) -> Call {
     let (op, result) = match words[3] {
         "get" => (Op::Get(key), value(4)),
         "put" => (Op::Put(key, value(4)), Datum::Absent),
+        "delete" => (Op::Delete(key), Datum::Absent),
         "add" => (Op::Append(key, value(4)), Datum::Absent),
         "take" => (Op::Take(key), value(4)),
         "lock" => (Op::Acquire(key), Datum::Absent),
@@ -51,7 +52,7 @@ fn call(line: &str) -> Call {
     calls::call(words[0], op, words[1].parse().unwrap(), ended, ending)
 }
 
-const FILE: Meaning = Meaning { model: Model::Store, failed_cas_is_mismatch: true };
+pub(super) const FILE: Meaning = Meaning { model: Model::Store, failed_cas_is_mismatch: true };
 
 /// Maximum number of states for each search.
 const STATES: u64 = 1_000_000;
@@ -122,9 +123,10 @@ fn the_quorum_read_is_explained_in_three_calls() {
         "  w  c1 |-------------------- put 1 ---------------------| ok",
         "  r1 c2              |--| got 1",
         "  r2 c3                     |--| got nothing",
-        "  r1 ended before r2 began  so r1 before r2",
-        "  r1 got 1                  so w before r1",
-        "  Hence r2 must see 1. It saw nothing. Drop either read: the rest fit.",
+        "  r1 ended before r2 began, so r1 comes before r2.",
+        "  r1 got 1, so w comes before r1.",
+        "  Hence r2 must see 1. It saw nothing.",
+        "  If you leave out r1 or r2, the other calls in the picture have an order.",
         "  lines   w 0-41, r1 11-14, r2 17-20",
     ];
     assert_eq!(page_text(text, FILE).lines().collect::<Vec<_>>(), expected);
@@ -135,25 +137,64 @@ fn a_stale_read_is_explained_by_what_overwrote_it() {
     let mut text = String::from("a 0 1 put 3 \n a 2 3 put 4 \n a 4 5 put 3 \n b 6 7 get 3\n");
     text += "a 10 12 put 4 \n b 13 15 get 3 \n c 14 20 put 5 \n b 30 31 get 5";
     let page = page_text(&text, FILE);
-    assert!(page.contains("Hence r must see 4. It saw 3."), "{page}");
+    assert!(page.contains("Hence r must see 4 or a newer value. It saw 3."), "{page}");
     assert!(page.contains("One more write of a value that was read had ended before w1 began."), "{page}");
 }
 
 #[test]
 fn common_mistakes_are_explained_in_a_sentence() {
     let cases = [
-        (Model::Store, "a 0 1 add 1 \n b 2 3 take 1 \n c 2 3 take 1", "t1 and t2 both got 1, which was added once."),
+        (
+            Model::Store,
+            "a 0 1 add 1 \n b 2 3 take 1 \n c 2 3 take 1",
+            "t1 and t2 both got 1, which had been added only once.",
+        ),
         (Model::Store, "a 0 1 add 1 \n b 2 3 take nil", "cannot have been empty during t, which found nothing."),
         (Model::Store, "a 0 1 add 1 \n a 2 3 add 2 \n b 4 9 drain 2 1", "1 was added before 2, so it must be taken"),
         (Model::Store, "a 0 1 add 1 \n b 2 3 get [1,1]", "No order of the writes gives [1 1], which r found."),
         (Model::Set, "a 0 1 add 1 \n b 2 3 get [1,1]", "r shows 1 twice. A set has each value once."),
         (Model::Lock, "a 0 - lock \n b 2 3 unlock", "b cannot have acquired it before u."),
-        (Model::Store, "a 0 1 cas 7 8", "Nobody had begun to write 7, which c found."),
+        (Model::Store, "a 0 1 cas 7 8", "Nobody had begun to write 7, which cas found."),
+        (
+            Model::Store,
+            "a 0 1 put 7 failed \n b 2 3 get 7",
+            "r found 7, but each call that had tried to write it failed.",
+        ),
+        (
+            Model::Set,
+            "a 0 1 add 7 failed \n b 2 3 get [7]",
+            "r found 7, but each call that had tried to add it failed.",
+        ),
     ];
     for (model, text, expected) in cases {
         let page = page_text(text, Meaning { model, ..FILE });
         assert!(page.contains(expected), "{text}\n{page}");
     }
+}
+
+#[test]
+fn the_sentences_that_stand_without_the_picture_use_none_of_its_names() {
+    let mut calls = history("c1 0 41 put 1 \n c2 11 14 get 1 \n c3 17 20 get nil");
+    calls[0].label = Some("new".into());
+    calls[2].label = Some("r1".into());
+    let Judgement::Unexplained(conflict) = judged(&calls, FILE, STATES) else { panic!("it has an order") };
+    let explanation = of_conflict(&calls, &conflict, FILE, Places::Lines);
+    assert_eq!(explanation.headline, "no order explains that c3 read nothing after c2 read 1");
+    assert_eq!(explanation.hence, "c3's read must see 1. It saw nothing.");
+    // A word is no name, and a made-up name differs from the labels.
+    let names: Vec<&str> = explanation.lines[1..4].iter().filter_map(|line| line.split_whitespace().next()).collect();
+    assert_eq!(names, ["w", "r2", "r1"]);
+}
+
+#[test]
+fn a_conflict_is_decided_by_the_first_end_after_which_no_order_is_left() {
+    let deciding = |text: &str| {
+        let calls = history(text);
+        let Judgement::Unexplained(conflict) = judged(&calls, FILE, STATES) else { panic!("it has an order") };
+        super::deciding_call(&calls, &conflict, FILE, &mut || true)
+    };
+    assert_eq!(deciding("c1 0 41 put 1 \n c2 11 14 get 1 \n c3 17 20 get nil"), Some(2));
+    assert_eq!(deciding("c1 0 41 put 1 failed \n c2 11 14 get 1"), Some(0));
 }
 
 #[test]
@@ -366,6 +407,8 @@ fn sequential_consistency_ignores_time_but_not_the_order_of_a_client() {
     assert_eq!(judged("a 0 1 put 1 \n b 2 3 get nil"), None);
     let disorder = judged("a 0 1 put 1 \n a 2 3 get nil \n b 4 5 get 1").unwrap();
     assert_eq!(disorder.shown, [0, 1]);
+    // Appends that no read shows play no part.
+    assert_eq!(judged("b 0 1 add 7 \n a 2 3 add 1 \n a 4 5 get nil \n b 6 7 add 8").unwrap().shown, [1, 2]);
     // Two readers that see two writes in different orders.
     let text = "a 0 1 put 1 \n b 0 1 put 2 \n c 2 3 get 1 \n c 4 5 get 2 \n d 2 3 get 2 \n d 4 5 get 1";
     assert_eq!(judged(text).unwrap().shown.len(), 6);

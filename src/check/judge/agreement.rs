@@ -8,7 +8,7 @@ use crate::model::{First, Firsts};
 use crate::property::Property;
 use crate::violation::{Context, Violation};
 use pessimist_node::{Datum, EventId, Fact, NodeId, SimSpan, SortedMap};
-use pessimist_trace::internal::bare;
+use pessimist_trace::internal::{bare, called, value_text};
 use serde::Serialize;
 
 /// A store of the first value for each subject. Equality is transitive, so it is enough to compare each later value with the first.
@@ -84,9 +84,9 @@ impl Agreement<(NodeId, EventId)> {
         context.violations.report(Property::Agreement, || {
             let (decided, (decider, event)) = first;
             let on = about.map(|about| format!(" on {}", bare(about))).unwrap_or_default();
-            Violation::new(Property::Agreement, at, node, format!("two decisions{on} that differ"))
-                .saw(format!("{} decides {decided} in {event}", cluster.name(decider)))
-                .saw(format!("{} decides {value} in {}", cluster.name(node), at.event))
+            Violation::new(Property::Agreement, at, node, format!("two decisions{on} differ"))
+                .saw(format!("{} decides {} in {event}", called(cluster, decider), value_text(cluster, &decided)))
+                .saw(format!("{} decides {} in {}", called(cluster, node), value_text(cluster, value), at.event))
                 .blame([event])
         });
     }

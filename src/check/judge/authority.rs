@@ -10,6 +10,7 @@ use crate::history::{History, Moment};
 use crate::property::Property;
 use crate::violation::Violation;
 use pessimist_node::{Cluster, NodeId, OperationId, Rights, SortedMap, SortedSet};
+use pessimist_trace::internal::called;
 use std::sync::Arc;
 
 /// The changes that a device has: whether it shows each, and since when.
@@ -95,22 +96,23 @@ impl Authority {
                 if self.had_right(device, made, &past) {
                     return None;
                 }
-                let headline = format!("{} shows {}, who had no right to it", cluster.name(device), tell(made));
+                let headline =
+                    format!("{} shows {}, whose author had no right to it", called(cluster, device), tell(made));
                 let removal = self.removal(device, made, &past);
                 let why = match removal {
                     Some(removal) => {
                         format!("the change names its author's removal ({}) as its past", removal.at.event)
                     }
-                    None => format!("nobody had made {} a member", cluster.name(made.by)),
+                    None => format!("nobody had made {} a member", called(cluster, made.by)),
                 };
                 Some((Violation::new(property, at, device, headline).saw(why), made, removal))
             }),
             Property::NoBackdating => self.shown(history).find_map(|(device, at, _, made)| {
                 let removal = self.removal(device, made, &made.heard)?;
-                let author = cluster.name(made.by);
-                let headline = format!("{} shows {}, made after the removal", cluster.name(device), tell(made));
+                let author = called(cluster, made.by);
+                let headline = format!("{} shows {}, made after the removal", called(cluster, device), tell(made));
                 let violation = Violation::new(property, at, device, headline)
-                    .saw(format!("{} removed {author} in {}", cluster.name(removal.by), removal.at.event))
+                    .saw(format!("{} removed {author} in {}", called(cluster, removal.by), removal.at.event))
                     .saw(format!("{author} had heard of it, and then made the change in {}", made.at.event));
                 Some((violation, made, Some(removal)))
             }),
@@ -219,7 +221,8 @@ impl Authority {
             let (shows, hides) = if *is_shown { (one, other) } else { (other, one) };
             let made = self.changes.get(change);
             let what = history.tell_operation(cluster, made.and_then(|made| made.operation));
-            let headline = format!("{} shows {what}, and {} hides it", cluster.name(shows), cluster.name(hides));
+            let headline =
+                format!("{} shows {what}, and {} hides it", called(cluster, shows), called(cluster, hides));
             let count = has.len();
             let violation = Violation::new(Property::SameVerdict, *at.max(later), one, headline)
                 .saw(format!("both have the same {count} changes, so they will never agree"));

@@ -8,6 +8,7 @@ use crate::history::Moment;
 use crate::property::Property;
 use crate::violation::{Context, Violation};
 use pessimist_node::{Cluster, Datum, EventId, NodeId, SortedMap, SortedSet};
+use pessimist_trace::internal::called;
 
 type Message = (NodeId, Datum);
 
@@ -93,7 +94,7 @@ impl Broadcasts {
             return;
         }
         context.violations.report(Property::Integrity, || {
-            let (me, description) = (cluster.name(node), describe(cluster, message));
+            let (me, description) = (called(cluster, node), describe(cluster, message));
             let what = if earlier.is_some() { "twice" } else { "which nobody broadcast" };
             let seen = match earlier {
                 Some(event) => format!("{me} delivered it in {event} and again in {}", at.event),
@@ -119,7 +120,7 @@ impl Broadcasts {
         for (property, earlier) in found.into_iter().filter_map(|(property, earlier)| Some((property, earlier?))) {
             context.violations.report(property, || {
                 let (me, description, before) =
-                    (cluster.name(node), describe(cluster, message), describe(cluster, &earlier));
+                    (called(cluster, node), describe(cluster, message), describe(cluster, &earlier));
                 let headline = format!("{me} delivers {description} before {before}");
                 let violation = Violation::new(property, at, node, headline)
                     .saw(format!("{} in {}", describe_sent(cluster, &earlier), self.sent_event(&earlier)))
@@ -143,7 +144,7 @@ impl Broadcasts {
             let last = self.common.get(&(here, there)).cloned();
             if let Some((_, earlier)) = last.as_ref().filter(|(position, _)| *position > theirs) {
                 context.violations.report(Property::TotalOrder, || {
-                    let (me, them) = (cluster.name(node), cluster.name(other));
+                    let (me, them) = (called(cluster, node), called(cluster, other));
                     let (one, two) = (describe(cluster, earlier), describe(cluster, message));
                     Violation::new(
                         Property::TotalOrder,
@@ -173,7 +174,7 @@ impl Broadcasts {
     pub fn undelivered(&self, cluster: &Cluster, property: Property) -> Option<Violation> {
         self.due(cluster, property).find_map(|Due { message, correct, event, why }| {
             let missing = correct.iter().find(|id| self.delivery(**id, message).is_none())?;
-            let (me, description) = (cluster.name(*missing), describe(cluster, message));
+            let (me, description) = (called(cluster, *missing), describe(cluster, message));
             let sent = self.sent[message].at;
             let violation = Violation::new(property, sent, message.0, format!("{me} never delivers {description}"));
             Some(violation.saw(format!("{why} in {event}; {me} had not delivered it by the end")).blame([event]))
@@ -199,12 +200,12 @@ impl Broadcasts {
                 }
                 Property::UniformAgreement => self.first.get(message).map(|(node, event)| {
                     let then = if is_correct(*node) { "" } else { ", which crashed," };
-                    (*event, format!("{}{then} delivered it", cluster.name(*node)))
+                    (*event, format!("{}{then} delivered it", called(cluster, *node)))
                 }),
                 _ => correct
                     .iter()
                     .find_map(delivered)
-                    .map(|(id, event)| (event, format!("{} delivered it", cluster.name(id)))),
+                    .map(|(id, event)| (event, format!("{} delivered it", called(cluster, id)))),
             }?;
             (!correct.is_empty()).then_some(Due { message, correct, event, why })
         })
@@ -225,9 +226,9 @@ impl Broadcasts {
 }
 
 fn describe(cluster: &Cluster, (from, value): &Message) -> String {
-    format!("{value} from {}", cluster.name(*from))
+    format!("{value} from {}", called(cluster, *from))
 }
 
 fn describe_sent(cluster: &Cluster, (from, value): &Message) -> String {
-    format!("{} broadcast {value}", cluster.name(*from))
+    format!("{} broadcast {value}", called(cluster, *from))
 }

@@ -10,6 +10,7 @@
 use crate::property::Property;
 use crate::violation::{Context, Violation};
 use pessimist_node::{Event, EventId, LocalSpan, LocalTime, Node, NodeId, OperationId, SortedMap, Stamp, What};
+use pessimist_trace::internal::called;
 
 #[derive(Clone, Debug, Default)]
 pub struct Causality {
@@ -101,7 +102,7 @@ impl Causality {
         judged.iter().filter(|(_, count)| *count > 0).for_each(|(property, _)| context.evidence.judged(*property));
         for (property, other, is_cause) in broken {
             context.violations.report(property, || {
-                let (me, them) = (cluster.name(node), cluster.name(other.node));
+                let (me, them) = (called(cluster, node), called(cluster, other.node));
                 let how = if is_cause {
                     "is a cause, but its timestamp is not smaller"
                 } else {
@@ -189,7 +190,7 @@ fn judge_bound(context: &mut Context, local: LocalTime, time: LocalTime, bound: 
     let off = time.0.abs_diff(local.0);
     if off > bound.0 {
         context.violations.report(Property::TimestampBound, || {
-            let headline = format!("a timestamp is {} away from {}'s clock", millis(off), cluster.name(node));
+            let headline = format!("a timestamp is {} away from {}'s clock", millis(off), called(cluster, node));
             Violation::new(Property::TimestampBound, at, node, headline)
                 .saw(format!("{} is stamped {time}; the clock shows {local}", at.event))
                 .saw(format!("the promised limit is {}", millis(bound.0)))
@@ -204,7 +205,7 @@ pub fn judge_clock_error(context: &mut Context, time: i64, error: LocalSpan) {
     if off > error.0 {
         context.violations.report(Property::ClockError, || {
             let headline =
-                format!("{} is {} off but states at most {}", cluster.name(node), millis(off), millis(error.0));
+                format!("{} is {} off but states at most {}", called(cluster, node), millis(off), millis(error.0));
             let line = format!("it estimates the time as {}; it is {}", LocalTime(time), at.time);
             Violation::new(Property::ClockError, at, node, headline).saw(line)
         });

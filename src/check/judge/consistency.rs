@@ -2,8 +2,8 @@
 
 use super::Judge;
 use crate::client_history::{
-    Breach, Budget, Call, Judgement, KnownWrites, Meaning, Places, Shown, Undecided, linearizable, of_run, pages,
-    sessions,
+    Breach, Budget, Call, Judgement, KnownWrites, Meaning, Places, Shown, Undecided, client_of, deciding_call,
+    linearizable, pages, sessions, with_nouns,
 };
 use crate::empty_reads::{normalize_calls, normalize_transactions};
 use crate::history::History;
@@ -80,7 +80,7 @@ fn until(mut states: Option<u64>) -> impl FnMut() -> bool {
 }
 
 fn judge_linearizable(history: &History, cluster: &Cluster, most_states: Option<u64>) -> Ordered {
-    let calls = normalize_calls(of_run(history, cluster));
+    let calls = normalize_calls(with_nouns(history, cluster));
     let mut budget = Budget { states: most_states.unwrap_or(STATES), go_on: &mut until(most_states) };
     match linearizable(&calls, Meaning::RUN, &mut budget) {
         Judgement::Explained { calls: 0, .. } => Ordered::Kept("no client learned anything".to_owned()),
@@ -91,38 +91,42 @@ fn judge_linearizable(history: &History, cluster: &Cluster, most_states: Option<
         Judgement::Undecided { states, .. } => Ordered::Unknown(format!("undecided after {states} states")),
         Judgement::Unexplained(conflict) => {
             let explanation = pages::of_conflict(&calls, &conflict, Meaning::RUN, Places::Events);
-            broken(cluster, Property::Linearizable, &calls, &conflict.shown, explanation)
+            let deciding = deciding_call(&calls, &conflict, Meaning::RUN, budget.go_on);
+            broken(cluster, Property::Linearizable, &calls, &conflict.shown, deciding, explanation)
         }
     }
 }
 
 fn judge_sequential(history: &History, cluster: &Cluster, most_states: Option<u64>) -> Ordered {
-    let calls = normalize_calls(of_run(history, cluster));
+    let calls = normalize_calls(with_nouns(history, cluster));
     let mut budget = Budget { states: most_states.unwrap_or(STATES), go_on: &mut until(most_states) };
     match crate::client_history::sequential(&calls, Meaning::RUN, &mut budget) {
         Ok(None) => Ordered::Kept("one order explains all calls, but not in real time".to_owned()),
         Err(Undecided) => Ordered::Unknown(format!("undecided after {STATES} states")),
         Ok(Some(disorder)) => {
             let explanation = pages::of_disorder(&calls, &disorder, Meaning::RUN, Places::Events);
-            broken(cluster, Property::SequentiallyConsistent, &calls, &disorder.shown, explanation)
+            broken(cluster, Property::SequentiallyConsistent, &calls, &disorder.shown, None, explanation)
         }
     }
 }
 
+/// Returns the violation at the end of the call `deciding`, or else of the shown call that ends last.
 fn broken(
     cluster: &Cluster,
     property: Property,
     calls: &[Call],
     shown: &[usize],
+    deciding: Option<usize>,
     explanation: pages::Explanation,
 ) -> Ordered {
     let shown: Vec<&Call> = shown.iter().map(|index| &calls[*index]).collect();
     let end = |call: &&&Call| call.certain_end().map(|end| end.place).unwrap_or(call.invoked.place);
     let last = shown.iter().max_by_key(end).expect("a conflict has calls");
+    let last = deciding.map_or(*last, |index| &calls[index]);
     let at = last.certain_end().unwrap_or(last.invoked).moment();
-    let node = cluster.ids().find(|id| cluster.name(*id) == &*last.client).or(cluster.ids().next());
-    let node = node.expect("a cluster has nodes");
+    let node = client_of(last, cluster);
     let events = shown.iter().flat_map(|call| [Some(call.invoked), call.certain_end()]).flatten();
+    let events = events.filter(|point| point.place <= at.event.0);
     let violation = Violation::new(property, at, node, explanation.headline)
         .saw(explanation.hence)
         .blame(events.map(|point| EventId(point.place)).collect::<Vec<_>>())
@@ -234,7 +238,7 @@ impl Judge {
     /// Turns a breach that calls prove into a violation, at the event that reveals it.
     fn violation_of(&self, property: Property, calls: &[Call], breach: Breach) -> Violation {
         let shows = &calls[breach.shows];
-        let node = self.cluster.find(&shows.client).expect("a client is a node of the run");
+        let node = client_of(shows, &self.cluster);
         let mut violation =
             Violation::new(property, shows.ended.unwrap_or(shows.invoked).moment(), node, breach.headline);
         for (line, at) in breach.seen {

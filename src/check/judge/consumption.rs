@@ -4,6 +4,7 @@ use crate::history::{Ending, History};
 use crate::property::Property;
 use crate::violation::{Context, Violation};
 use pessimist_node::{Cluster, EventId, Key, Op, OperationId, SortedMap};
+use pessimist_trace::internal::called;
 use serde::Serialize;
 
 /// The state machine of *EffectOnce*: the first effect of each operation.
@@ -50,7 +51,8 @@ impl Consumption {
         let asked = invocation(context.history, repeated);
         context.violations.report(Property::OffsetsInOrder, || {
             let headline = match before {
-                Some((last, _)) if offset <= last => format!("{log} goes back from record {last} to {offset}"),
+                Some((last, _)) if offset == last => format!("record {offset} of {log} is taken twice"),
+                Some((last, _)) if offset < last => format!("{log} goes back from record {last} to {offset}"),
                 Some((last, _)) => {
                     format!("{log} goes on from record {last} to {offset} and skips {}", offset - last - 1)
                 }
@@ -59,7 +61,7 @@ impl Consumption {
             let describe = |(last, event): (u64, EventId)| format!("record {last} was taken in {event}");
             let violation = Violation::new(Property::OffsetsInOrder, at, node, headline);
             let violation = before.map(describe).into_iter().fold(violation, Violation::saw);
-            let violation = violation.saw(format!("{} takes record {offset} in {}", cluster.name(node), at.event));
+            let violation = violation.saw(format!("{} takes record {offset} in {}", called(cluster, node), at.event));
             violation.blame(before.map(|(_, event)| event)).blame(asked)
         });
     }

@@ -11,6 +11,7 @@ use crate::history::{Ending, OperationHistory};
 use crate::property::Property;
 use crate::violation::{Context, Violation};
 use pessimist_node::{EventId, Fact, Key, NodeId, OperationId, SortedMap};
+use pessimist_trace::internal::called;
 use serde::Serialize;
 
 /// The state machine of *MutualExclusion*: the nodes that hold each lock. The lock of [`Fact::Acquired`] has no name.
@@ -91,8 +92,8 @@ impl Locks {
         context.violations.report(Property::MutualExclusion, || {
             let lock = key.as_ref().map(|key| format!(" {key}")).unwrap_or_default();
             Violation::new(Property::MutualExclusion, at, node, format!("two nodes hold the lock{lock}"))
-                .saw(format!("{} has held it since {since}, token {held}", cluster.name(holder)))
-                .saw(format!("{} has held it since {}, token {token}", cluster.name(node), at.event))
+                .saw(format!("{} has held it since {since}, token {held}", called(cluster, holder)))
+                .saw(format!("{} has held it since {}, token {token}", called(cluster, node), at.event))
                 .blame([*since])
         });
     }
@@ -118,7 +119,7 @@ impl Locks {
                 let history = &*context.history;
                 context.violations.report(Property::FencingOrder, || {
                     let tell = |operation| history.tell_operation(cluster, Some(operation));
-                    let (me, what, first) = (cluster.name(node), tell(operation), tell(before));
+                    let (me, what, first) = (called(cluster, node), tell(operation), tell(before));
                     let headline = format!("{me} accepts {what} with token {token} after token {newest}");
                     Violation::new(Property::FencingOrder, at, node, headline)
                         .saw(format!("{me} accepted {first} with token {newest} in {event}"))

@@ -13,7 +13,7 @@ use crate::property::Property;
 use crate::violation::{Context, Violation};
 use pessimist_node::internal::quoted;
 use pessimist_node::{EventId, Fact, NodeId, SortedMap};
-use pessimist_trace::internal::count_of;
+use pessimist_trace::internal::{called, count_of};
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -40,7 +40,7 @@ impl Intent {
         let Some(misplaced) = misplaced else { return };
         context.violations.report(Property::Intent, || {
             let glyph = |id: u64| self.texts.letter(id).map_or_else(String::new, |it| quoted(&it.glyph.to_string()));
-            let author = |id: u64| self.texts.letter(id).map_or("somebody", |it| cluster.name(it.by));
+            let author = |id: u64| self.texts.letter(id).map_or("somebody", |it| called(cluster, it.by));
             let (headline, letters) = match misplaced {
                 Misplaced::Before(letter, left) => {
                     let (it, who, left_glyph) = (glyph(letter), author(letter), glyph(left));
@@ -63,13 +63,13 @@ impl Intent {
                 }
                 Misplaced::Miscounted { letters, identifiers } => {
                     let (letters, identifiers) = (count_of(letters, "letter"), count_of(identifiers, "identifier"));
-                    let who = cluster.name(node);
+                    let who = called(cluster, node);
                     let rule = "each Unicode code point needs one";
                     (format!("{who} declares Inserted with {letters} and {identifiers}: {rule}"), vec![])
                 }
             };
             Violation::new(Property::Intent, at, node, headline)
-                .saw(format!("{} shows {} in {}", cluster.name(node), quoted(&self.texts.read(node)), at.event))
+                .saw(format!("{} shows {} in {}", called(cluster, node), quoted(&self.texts.read(node)), at.event))
                 .blame(letters.iter().filter_map(|letter| self.typed.get(letter).copied()))
         });
     }

@@ -38,6 +38,7 @@ use intent::Intent;
 use pessimist_node::{
     Cluster, Event, EventId, Fact, FactKind, Fault, LocalTime, Node, NodeId, OperationId, Sink, What, wire_size,
 };
+use pessimist_trace::internal::called;
 use raft::Raft;
 use siblings::Writes;
 use snapshot::Snapshot;
@@ -206,8 +207,9 @@ impl Judge {
         self.raft.group_index(node)
     }
 
+    /// Returns the noun for a node in a sentence.
     pub(super) fn name(&self, node: NodeId) -> &str {
-        self.cluster.name(node)
+        called(&self.cluster, node)
     }
 
     /// Describes the operation of an entry: `c1's x=1`, or that there is none.

@@ -32,6 +32,7 @@ use crate::property::Property;
 use crate::replicas::holdings::shows;
 use crate::violation::{Context, Violation};
 use pessimist_node::{Cluster, Datum, Key, Log, NodeId, Op, OperationId, SortedMap, SortedSet};
+use pessimist_trace::internal::called;
 use std::sync::Arc;
 
 type Value = (Key, Datum);
@@ -111,7 +112,7 @@ impl Writes {
         let mut stale = pairs.filter(|(later, earlier)| self.has_seen(key, later, earlier));
         if let Some((later, earlier)) = stale.next() {
             context.violations.report(Property::SiblingsConcurrent, || {
-                let me = cluster.name(node);
+                let me = called(cluster, node);
                 let headline = format!("{me} holds {key}={earlier} next to {later}, which replaced it");
                 Violation::new(Property::SiblingsConcurrent, at, node, headline)
                     .saw(format!("the writer of {later} had seen {earlier}"))
@@ -134,7 +135,7 @@ impl Writes {
         let (acknowledged, what) = (first.ended?, history.tell_operation(cluster, Some(first.id)));
         let headline = match lost.len() {
             1 => format!("{what} was acknowledged and is gone"),
-            count => format!("{count} acknowledged writes are gone, the first {what}"),
+            count => format!("{count} acknowledged writes are gone; the first is {what}"),
         };
         let why = match &first.op {
             Op::Append(..) => "no node has it in its list at the end",
@@ -147,11 +148,11 @@ impl Writes {
             _ => "no node holds it at the end, nor any later write",
         };
         let mut violation = Violation::new(Property::WritesKept, acknowledged, first.client, headline)
-            .saw(format!("{} was told ok in {}", cluster.name(first.client), acknowledged.event))
+            .saw(format!("{} was told ok in {}", called(cluster, first.client), acknowledged.event))
             .saw(why.to_owned())
             .blame([first.invoked.event]);
         if let Some((node, since, until)) = self.last_holder(history, first) {
-            let line = format!("{} held it from {} until {}", cluster.name(node), since.event, until.event);
+            let line = format!("{} held it from {} until {}", called(cluster, node), since.event, until.event);
             violation = violation.saw(line).blame([since.event, until.event]);
         }
         Some(violation)

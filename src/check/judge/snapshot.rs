@@ -4,6 +4,7 @@ use crate::history::Moment;
 use crate::property::Property;
 use crate::violation::Violation;
 use pessimist_node::{Cluster, NodeId, SortedMap};
+use pessimist_trace::internal::called;
 
 /// The first snapshot of a run, as far as it has been recorded.
 #[derive(Clone, Debug, Default)]
@@ -45,7 +46,7 @@ impl Snapshot {
         let broken = pairs.filter(|((_, mine), (other, theirs))| mine.cut[other.index()] > theirs.cut[other.index()]);
         let ((node, mine), (other, theirs)) =
             broken.min_by_key(|((_, mine), (_, theirs))| mine.at.event.max(theirs.at.event))?;
-        let (me, them) = (cluster.name(*node), cluster.name(*other));
+        let (me, them) = (called(cluster, *node), called(cluster, *other));
         let (at, last) = if mine.at.event > theirs.at.event { (mine.at, *node) } else { (theirs.at, *other) };
         let headline = format!("{me}'s part depends on what {them} did after recording its own");
         let violation = Violation::new(Property::ConsistentCut, at, last, headline)

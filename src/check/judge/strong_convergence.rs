@@ -9,7 +9,7 @@ use crate::violation::{Evidence, Violation, Violations};
 use pessimist_node::{
     Cluster, Datum, Event, EventId, Fact, Key, Node, NodeId, OperationId, SortedMap, SortedSet, What, digest,
 };
-use pessimist_trace::internal::side_by_side;
+use pessimist_trace::internal::{called, side_by_side};
 use serde::Serialize;
 use std::sync::{Arc, OnceLock};
 
@@ -109,7 +109,7 @@ impl StrongConvergence {
     fn tell(&self, cluster: &Cluster, handler: Handler, other: NodeId) -> Violation {
         let mut nodes = [handler.node, other];
         nodes.sort();
-        let [one, two] = nodes.map(|node| cluster.name(node));
+        let [one, two] = nodes.map(|node| called(cluster, node));
         let count = match self.copies.count(other) {
             1 => "the same change".to_owned(),
             count => format!("the same {count} changes"),

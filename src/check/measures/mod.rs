@@ -33,7 +33,7 @@ pub use figures::{FIGURES, Figure, Summary, short, summaries};
 pub use interval::{Bounds, Interval, mean, share};
 
 use crate::claim::Measure;
-use crate::client_history::{Call, staleness};
+use crate::client_history::{Call, of_run, staleness};
 use crate::history::Ending;
 use crate::judge::Judge;
 use pessimist_node::{Event, Node, NodeId, Op, OperationId, SimSpan, SimTime, Sink, SortedMap, What, wire_size};
@@ -130,7 +130,7 @@ impl Measures {
 
     /// Computes the measures of a run that ended at `end`, from its judge and its meter.
     pub fn of_run(judge: &Judge, meter: &Meter, end: SimTime) -> Self {
-        let calls = judge.calls();
+        let calls = of_run(&judge.history, &judge.cluster);
         let reads = staleness::staleness(&calls).unwrap_or_default();
         let stale = reads.iter().filter(|read| read.versions_behind > 0).count();
         Measures {
@@ -233,7 +233,7 @@ impl Measures {
         count: usize,
         part_of: &dyn Fn(&Call) -> Option<usize>,
     ) -> Vec<Measures> {
-        let calls = judge.calls();
+        let calls = of_run(&judge.history, &judge.cluster);
         let reads = staleness::staleness(&calls).unwrap_or_default();
         let lost = judge.lost_operations();
         // In the order of the calls.

@@ -154,16 +154,28 @@ fn long_histories_of_correct_counters_and_locks_pass() {
 #[test]
 fn contradictions_are_explained_by_their_cause() {
     for (object, calls, expected) in [
-        (None, "add 2, add -3, read 2", "make it -1. Hence r must get -1. It got 2."),
-        (None, "add 2, ~add 3, ~add -1, read 6", "r must get 1 to 5. It got 6."),
+        (None, "add 2, add -3, read 2", "make it -1. Hence p2's read must get -1. It got 2."),
+        (None, "add 2, ~add 3, ~add -1, read 6", "p3's read must get 1 to 5. It got 6."),
         (None, "~add 5, read 3", "No order of the open adds leads to 3"),
-        (None, "~add 5, read 5, read nil", "r2 must get at least 5. It got 0."),
+        (None, "~add 5, read 5, read nil", "p2's read must get at least 5. It got 0."),
         (None, "~add 2, ~add 3, read 2, read 3", "No order of the other adds gives each of these reads its number."),
         (None, "add 9223372036854775807, add 1, read 0", "must get 9223372036854775808."),
-        (Some(Kind::Set), "add 4, read #{4 7}, add 7", "r found 7, but nobody had begun to add it when r ended."),
+        (
+            Some(Kind::Set),
+            "add 4, read #{4 7}, add 7",
+            "p1's read found 7, but nobody had begun to add it when p1's read ended.",
+        ),
         (Some(Kind::Lock), "acquire nil, acquire nil", "and no release by its holder can have come between them."),
-        (Some(Kind::Mutex), "acquire nil, release nil, acquire nil, acquire nil", "l1 and l2 both got the lock"),
-        (Some(Kind::Mutex), "acquire nil, release nil, release nil", "u1 and u2 both released the lock"),
+        (
+            Some(Kind::Mutex),
+            "acquire nil, release nil, acquire nil, acquire nil",
+            "p2's request and p3's request both got the lock",
+        ),
+        (
+            Some(Kind::Mutex),
+            "acquire nil, release nil, release nil",
+            "p1's release and p2's release both released the lock",
+        ),
     ] {
         let lines = |(process, call): (usize, &str)| {
             let (ending, call) = call.strip_prefix('~').map_or(("ok", call), |call| ("info", call));

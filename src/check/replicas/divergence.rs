@@ -271,7 +271,7 @@ impl Judge {
 
     fn append_of<'a>(&'a self, key: &Key, item: &'a Datum) -> Write<'a> {
         let appends = |op: &Op| matches!(op, Op::Append(of, value) if of == key && value == item);
-        self.write(item, format!("{key}+={item}"), |it| appends(&it.op))
+        self.write(item, format!("the append of {item} to {key}"), |it| appends(&it.op))
     }
 
     fn write<'a>(

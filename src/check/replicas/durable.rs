@@ -115,7 +115,7 @@ impl Judge {
         let what = self.tell_operation(Some(first.id));
         let headline = match lost.count() {
             0 => format!("{what} was acknowledged and is missing"),
-            more => format!("{} acknowledged writes are missing, the first {what}", more + 1),
+            more => format!("{} acknowledged writes are missing; the first is {what}", more + 1),
         };
         let mut violation = Violation::new(Property::AcksDurable, acknowledged, first.client, headline).saw(format!(
             "{} was told ok in {}",

@@ -138,17 +138,29 @@ impl Judge {
         let returns = self.returns(&shown);
         let count = returns.iter().map(|back| back.write).collect::<SortedSet<usize>>().len() as u64;
         let Some(back) = returns.into_iter().next() else { return Ok((None, 0)) };
-        let (me, write, newer) = (self.name(back.node), &calls[back.write], &calls[back.newer]);
+        let me = self.name(back.node);
+        let newer = &calls[back.newer];
         let headline = format!("{} comes back on {me}, after {}", shown.tell(back.write), shown.tell(back.newer));
         let mut violation = Violation::new(Property::NoResurrection, back.at, back.node, headline)
-            .saw(format!("{} began after {} had taken effect", newer.op, write.op))
-            .saw(format!("{me} dropped {} in {}", write.op, back.given_up.event))
+            .saw(format!(
+                "{} began after {} had taken effect",
+                shown.operation(back.newer),
+                shown.operation(back.write)
+            ))
+            .saw(format!("{me} dropped {} in {}", shown.operation(back.write), back.given_up.event))
             .blame([back.given_up.event]);
         if let Some(acknowledged) = newer.ended {
-            violation =
-                violation.saw(format!("{} was told ok for {} in e{}", newer.client, newer.op, acknowledged.place));
+            violation = violation.saw(format!(
+                "{} was told ok for {} in e{}",
+                newer.client,
+                shown.operation(back.newer),
+                acknowledged.place
+            ));
         }
-        Ok((Some(violation.saw(format!("{me} stored {} again in {}", write.op, back.at.event))), count))
+        Ok((
+            Some(violation.saw(format!("{me} stored {} again in {}", shown.operation(back.write), back.at.event))),
+            count,
+        ))
     }
 
     fn returns(&self, shown: &Shown<'_>) -> Vec<Return> {
@@ -242,12 +254,12 @@ impl Judge {
 
     fn tell_early(&self, property: Property, shown: &Shown<'_>, early: &Early) -> Violation {
         let (me, writer) = (self.name(early.node), shown.client(early.write));
-        let [write, cause] = [early.write, early.cause].map(|call| shown.calls[call].op.to_string());
+        let [write, cause] = [early.write, early.cause].map(|call| shown.operation(call));
         let why = match property {
             Property::MonotonicWrites => format!("{writer} had been told ok for {cause}"),
             _ => format!("{writer} had seen {}", shown.tell(early.cause)),
         };
-        let headline = format!("{me} stored {writer}'s {write} before {}", shown.tell(early.cause));
+        let headline = format!("{me} stored {} before {}", shown.tell(early.write), shown.tell(early.cause));
         let violation = Violation::new(property, early.at, early.node, headline)
             .saw(format!("{why} when it started {write} in e{}", shown.calls[early.write].invoked.place))
             .saw(format!("{me} stored {write} in {}, and {cause} in {}", early.at.event, early.late.event))
@@ -278,8 +290,9 @@ impl Judge {
         arrivals
     }
 
+    /// Returns the calls of the run for explanations, which use the scenario's nouns for clients.
     pub(crate) fn calls(&self) -> Vec<Call> {
-        client_history::of_run(&self.history, &self.cluster)
+        client_history::with_nouns(&self.history, &self.cluster)
     }
 }
 

@@ -31,7 +31,10 @@ fn two_writes_cross() {
 #[test]
 fn a_write_and_a_deletion_cross() {
     let crossed = why("c1 puts #0 1 \n c2 deletes #1 \n n1 holds 1 \n n2 holds \n n1 holds \n n2 holds 1");
-    assert_eq!(crossed, "c1's x=1 and c2's delete x crossed: n1 stored 1, then nothing, and n2 nothing, then 1.");
+    assert_eq!(
+        crossed,
+        "c1's x=1 and c2's deletion of x crossed: n1 stored 1, then nothing, and n2 nothing, then 1."
+    );
 }
 
 #[test]
@@ -43,11 +46,11 @@ fn a_replica_misses_a_write() {
         "n2 never applied c1's x=1. n1 never applied c2's x=2."
     );
     let deleted = "c1 puts #0 1 \n n1 holds 1 \n n2 holds 1 \n c2 deletes #1 \n n1 holds";
-    assert_eq!(why(deleted), "n2 never applied c2's delete x.");
+    assert_eq!(why(deleted), "n2 never applied c2's deletion of x.");
     // Both have deleted the key before, so they have held "nothing" before.
     let again =
         format!("{deleted} \n n2 holds \n c1 puts #2 2 \n n1 holds 2 \n n2 holds 2 \n c1 deletes #3 \n n1 holds");
-    assert_eq!(why(&again), "n2 never applied c1's delete x.");
+    assert_eq!(why(&again), "n2 never applied c1's deletion of x.");
 }
 
 #[test]
@@ -74,9 +77,9 @@ fn a_replica_goes_back_or_loses_a_value() {
 fn lists_differ_in_an_element_or_in_their_order() {
     let two = "c1 adds #0 1 \n c2 adds #1 2 \n";
     let crossed = why(&format!("{two} n1 lists 1 2 \n n2 lists 2 1"));
-    assert_eq!(crossed, "c1's x+=1 and c2's x+=2 crossed: n1 applied 1 first, and n2 2.");
-    assert_eq!(why(&format!("{two} n1 lists 1 2 \n n2 lists 1")), "n2 never applied c2's x+=2.");
-    assert_eq!(why(&format!("{two} n1 lists 1 2 \n n2 lists 1 2 2")), "n2 applied c2's x+=2 2 times.");
+    assert_eq!(crossed, "c1's append of 1 to x and c2's append of 2 to x crossed: n1 applied 1 first, and n2 2.");
+    assert_eq!(why(&format!("{two} n1 lists 1 2 \n n2 lists 1")), "n2 never applied c2's append of 2 to x.");
+    assert_eq!(why(&format!("{two} n1 lists 1 2 \n n2 lists 1 2 2")), "n2 applied c2's append of 2 to x 2 times.");
 }
 
 #[test]

@@ -172,3 +172,10 @@ fn a_write_to_a_store_is_durable_if_a_node_still_holds_it() {
     assert!(!durable("c1 puts #0 w \n n1 holds 1 \n c1 ok #0 \n n1 boots"));
     assert!(!durable("c1 puts #0 w \n n1 holds 2 \n c1 gives-up #0"));
 }
+
+#[test]
+fn every_property_names_the_events_that_decide_it() {
+    for property in Property::ALL.iter().flat_map(|property| property.parts()) {
+        assert!(!crate::property::deciders(*property).is_empty(), "{property}");
+    }
+}

@@ -88,7 +88,7 @@ fn read_your_writes_among_siblings_and_in_lists() {
     broken(read_your_writes, "c1 0-1 x=1 \n c2 2-3 x=2 \n c3 2-3 x=3 \n c3 4-5 x?[1]");
     assert_eq!(
         broken(read_your_writes, "c1 0-1 x+=1 \n c2 0-1 x+=2 \n c1 2-3 x?[2]"),
-        "c1 wrote x+=1, then read x=[2]"
+        "c1 completed the append of 1 to x, then read x=[2]"
     );
     kept(&ALL, "c1 0-1 x+=1 \n c2 0-1 x+=2 \n c1 2-3 x?[2,1]");
     broken(read_your_writes, "c1 0-1 x+=1 \n c1 2-3 x?-");
@@ -97,7 +97,7 @@ fn read_your_writes_among_siblings_and_in_lists() {
 #[test]
 fn monotonic_reads_in_registers() {
     let back = broken(monotonic_reads, "c1 0-1 x=1 \n c2 2-3 x?1 \n c2 4-5 x?-");
-    assert_eq!(back, "c2 read x=1, then x=nothing: its reads went back in time");
+    assert_eq!(back, "c2 read x=1, then x=nothing: the reads went back in time");
     broken(monotonic_reads, "c1 0-1 x=1 \n c1 2-3 x=2 \n c2 4-5 x?2 \n c2 6-7 x?1");
     // The order of the two writes is unknown, but it cannot change between reads.
     let two = "c1 0-9 x=1 \n c2 0-9 x=2 \n c3 1-2 x?1 \n c3 3-4 x?2 \n";
@@ -127,9 +127,9 @@ fn monotonic_reads_of_lists() {
 fn monotonic_writes_in_lists() {
     let two = "c1 0-1 x+=1 \n c1 2-3 x+=2 \n";
     let without = broken(monotonic_writes, &format!("{two} c2 4-5 x?[2]"));
-    assert_eq!(without, "c2 read x=[2]: c1's x+=2 without its x+=1");
+    assert_eq!(without, "c2 read x=[2]: c1's append of 2 to x without the append of 1 to x");
     let before = broken(monotonic_writes, &format!("{two} c2 4-5 x?[2,1] \n c3 6-7 x?[2,1,3] \n c4 0-9 x+=3"));
-    assert_eq!(before, "c2 read x=[2 1]: c1's x+=2 before its x+=1");
+    assert_eq!(before, "c2 read x=[2 1]: c1's append of 2 to x before the append of 1 to x");
     kept(&ALL, &format!("{two} c2 4-5 x?[1,2] \n c3 4-5 x?[1]"));
     kept(&ALL, "c1 0- x+=1 \n c1 2-3 x+=2 \n c2 4-5 x?[2,1]");
 }
@@ -138,7 +138,7 @@ fn monotonic_writes_in_lists() {
 fn writes_follow_reads_in_lists() {
     let answer = "c1 0-1 x+=1 \n c2 2-3 x?[1] \n c2 4-5 x+=2 \n";
     let without = broken(writes_follow_reads, &format!("{answer} c3 6-7 x?[2]"));
-    assert_eq!(without, "c3 read x=[2]: c2's x+=2 without c1's x+=1");
+    assert_eq!(without, "c3 read x=[2]: c2's append of 2 to x without c1's append of 1 to x");
     broken(writes_follow_reads, &format!("{answer} c3 6-7 x?[2,1]"));
     kept(&ALL, &format!("{answer} c3 6-7 x?[1,2]"));
     // c2 had not seen the first append.

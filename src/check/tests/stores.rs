@@ -25,7 +25,7 @@ const TWO: &str = "c1 puts #0 1 \n c1 ok #0 \n c2 puts #1 2 \n c2 ok #1 \n";
 #[test]
 fn session_guarantees_are_judged_from_the_calls_of_a_run() {
     let back = broken(MonotonicReads, &format!("{TWO} c1 gets #2 \n c1 ok #2 2 \n c1 gets #3 \n c1 ok #3 1"));
-    assert_eq!(back.headline, "c1 read x=2, then x=1: its reads went back in time");
+    assert_eq!(back.headline, "c1 read x=2, then x=1: the reads went back in time");
     assert_eq!((back.event.0, back.seen[0].as_str()), (10, "c1 had read x=2 (e8)"));
     broken(ReadYourWrites, &format!("{TWO} c2 gets #2 \n c2 ok #2 1"));
     kept(CausallyConsistent, &format!("{TWO} c2 gets #2 \n c2 ok #2 2"));
@@ -66,7 +66,7 @@ fn no_resurrection() {
     let deleted = "c1 puts #0 1 \n n1 holds 1 \n n2 holds 1 \n c1 ok #0 \n c2 deletes #1 \n n1 holds \n c2 ok #1 \n";
     kept(NoResurrection, deleted);
     let back = broken(NoResurrection, &format!("{deleted} n1 holds 1"));
-    assert_eq!(back.headline, "c1's x=1 comes back on n1, after c2's delete x");
+    assert_eq!(back.headline, "c1's x=1 comes back on n1, after c2's deletion of x");
     assert_eq!(judge(&format!("{deleted} n1 holds 1")).count(Measure::ResurrectedWrites), 1);
     // A late delivery is not a resurrection, because the node had not dropped the value; nor is a boot from an old disk.
     kept(NoResurrection, &format!("{deleted} n3 holds 1 \n n3 holds \n n2 holds"));

@@ -18,7 +18,7 @@ fn decisions_on_different_subjects_may_differ() {
     assert_eq!(judge("n1 settles 4 1 \n n2 settles 5 0 \n n2 settles 4 1").violation(Property::Agreement), None);
     let split = judge("n1 settles 4 1 \n n2 settles 5 0 \n n2 settles 4 0");
     let violation = split.violation(Property::Agreement).unwrap();
-    assert_eq!(violation.headline, "two decisions on 4 that differ");
+    assert_eq!(violation.headline, "two decisions on 4 differ");
     assert_eq!(violation.seen, ["n1 decides 1 in e3", "n2 decides 0 in e5"]);
 }
 
@@ -35,7 +35,7 @@ fn locks_with_different_names_exclude_nobody() {
 fn records_are_consumed_in_order() {
     assert_eq!(judge("n1 consumes 0 \n n2 consumes 1").violation(Property::OffsetsInOrder), None);
     let headline = |history: &str| judge(history).violation(Property::OffsetsInOrder).unwrap().headline;
-    assert_eq!(headline("n1 consumes 0 \n n2 consumes 0"), "x goes back from record 0 to 0");
+    assert_eq!(headline("n1 consumes 0 \n n2 consumes 0"), "record 0 of x is taken twice");
     assert_eq!(headline("n1 consumes 0 \n n2 consumes 2"), "x goes on from record 0 to 2 and skips 1");
     assert_eq!(headline("n1 consumes 1"), "x begins with record 1 and skips 1");
 }
@@ -45,13 +45,13 @@ fn an_effect_happens_neither_twice_nor_never() {
     let acknowledged = "c1 adds #0 1 \n c1 ok #0 \n c1 adds #1 2 \n n1 pays #0";
     assert_eq!(judge(acknowledged).violation(Property::EffectOnce), None, "#1 was not acknowledged");
     let headline = |history: &str| judge(history).violation(Property::EffectOnce).unwrap().headline;
-    assert_eq!(headline(&format!("{acknowledged} \n n1 pays #0")), "c1's x+=1 has its effect twice");
+    assert_eq!(headline(&format!("{acknowledged} \n n1 pays #0")), "c1's append of 1 to x has its effect twice");
     assert_eq!(
         headline(&format!("{acknowledged} \n c1 ok #1")),
-        "c1's x+=2 was acknowledged and never has its effect"
+        "c1's append of 2 to x was acknowledged and never has its effect"
     );
     let other = format!("{acknowledged} \n c1 txn #2 x 1 \n c1 read #2");
-    assert_eq!(headline(&other), "c1's txn: x=1 was acknowledged and never has its effect");
+    assert_eq!(headline(&other), "c1's T2 was acknowledged and never has its effect");
     assert_eq!(
         judge(&format!("n1 consumes 0 #0 \n {other}")).violation(Property::EffectOnce),
         None,

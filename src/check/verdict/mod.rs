@@ -220,7 +220,7 @@ pub fn result_of_question(judge: &Judge, answer: &Answer, next: EventId) -> Opti
     match answer {
         Answer::NextLeader => {
             let elected = judge.history.leaderships().find(|span| span.from.event >= next)?;
-            Some(word(judge.name(elected.node)))
+            Some(word(judge.cluster.name(elected.node)))
         }
         Answer::Result(label) => match &judge.meant(label, next)?.ending {
             Ending::Ok(value) => Some(value.clone()),
@@ -251,7 +251,7 @@ impl Judge {
                 let groups = self.cluster.groups().iter().filter(|group| group.name != CLIENTS);
                 let servers = groups.flat_map(|group| &group.members);
                 let running = servers.filter(|node| self.history.ran_before(**node, next));
-                running.map(|node| self.name(*node).to_owned()).collect()
+                running.map(|node| self.cluster.name(*node).to_owned()).collect()
             }
             Answer::Whether(_) => ["yes", "no"].map(str::to_owned).to_vec(),
             Answer::Outcome(_) => ["ok", "failed", "unknown"].map(str::to_owned).to_vec(),

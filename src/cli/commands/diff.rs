@@ -12,8 +12,8 @@ use pessimist_explain::internal::headed;
 use pessimist_explore::diff::{Difference, Ended, History, NONE, Side, compare, operations, weight};
 use pessimist_node::{EventId, SimTime};
 use pessimist_scenario::{RecordedRun, Registry, library};
-use pessimist_trace::internal::count_of;
-use pessimist_trace::{COLUMNS, EventKind, fact_words, grouped, hung, wrap};
+use pessimist_trace::internal::{count_of, event_text};
+use pessimist_trace::{COLUMNS, EventKind, grouped, hung, wrap};
 use serde_json::{Value, json};
 use std::path::Path;
 
@@ -131,7 +131,7 @@ impl ComparedRun {
     }
 
     fn words(&self, event: u32) -> String {
-        fact_words(self.opened.session.trace(), EventId(event))
+        event_text(self.opened.session.trace(), EventId(event))
     }
 
     fn time(&self, event: u32) -> SimTime {

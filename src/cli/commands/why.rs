@@ -50,12 +50,13 @@ pub fn why(registry: &Registry, why: &Why) -> Result<Exit, CliError> {
     let id = parse_event(&why.event, opened.session.trace().len())?;
     let steps = opened.session.why(id);
     let trace = opened.session.trace();
-    let faults = &steps[..steps.iter().take_while(|step| step.event != id && is_fault(trace, step.event)).count()];
+    let faults: Vec<CausalStep> =
+        steps.iter().filter(|step| step.event != id && is_fault(trace, step)).cloned().collect();
     let past = why.all.then(|| whole_past(trace, id));
     let with_command = |lines: Vec<String>| format!("{}\nAT  {}", lines.join("\n"), at(&prepared, &id.to_string()));
     print(&match (why.format, past) {
         (Plain::Text, None) => with_command([why_lines(id, &steps), conclusions(&prepared, &opened, id)].concat()),
-        (Plain::Text, Some(past)) => with_command(past_lines_after(trace, &past, faults)),
+        (Plain::Text, Some(past)) => with_command(past_lines_after(trace, &past, &faults)),
         (Plain::Json, None) => {
             json!({"event": id.0, "steps": steps.iter().map(step).collect::<Vec<_>>()}).to_string()
         }
@@ -77,9 +78,10 @@ fn conclusions(prepared: &PreparedRun, opened: &RecordedRun, id: EventId) -> Vec
     violations.filter_map(|it| it.insight).flat_map(|text| wrap(&text, COLUMNS, COLUMNS)).collect()
 }
 
-/// Returns whether a step is a fault. The first boot of a node stands for a fault that exists from the start.
-fn is_fault(trace: &Trace, event: EventId) -> bool {
-    trace.fault(event).is_some_and(|record| !record.fault.mends()) || trace.incarnation(event) == Some(0)
+/// Returns whether a step is a fault. The first boot of a node stands for a fault that exists from the start, if it has a fault's note.
+fn is_fault(trace: &Trace, step: &CausalStep) -> bool {
+    let is_setting = trace.incarnation(step.event) == Some(0) && step.note.is_some();
+    is_setting || trace.fault(step.event).is_some_and(|record| !record.fault.mends())
 }
 
 fn step(step: &CausalStep) -> serde_json::Value {

@@ -3,6 +3,7 @@
 use pessimist_check::{Ruling, Verdict};
 use pessimist_kernel::StopReason;
 use pessimist_node::SimTime;
+use pessimist_scenario::internal::mark_unread;
 use pessimist_scenario::syntax;
 use pessimist_scenario::{Diagnostic, Scenario, Session};
 use pessimist_trace::{Digest, Footer, Header, RecordedVerdict, TRACE_FORMAT, TRACE_VERSION};
@@ -103,7 +104,9 @@ pub fn bare_scenario(header: &Header) -> Result<Scenario, Diagnostic> {
     };
     let of_tree = |name, other: String| written(name).unwrap_or(other);
     let protocol = of_tree("protocol", "Unknown".to_owned());
-    bare(&protocol, &of_tree("cluster", all())).or_else(|_| bare("Unknown", &all()))
+    let mut scenario = bare(&protocol, &of_tree("cluster", all())).or_else(|_| bare("Unknown", &all()))?;
+    mark_unread(&mut scenario);
+    Ok(scenario)
 }
 
 fn as_run(header: &Header, content: &str) -> Result<Scenario, Diagnostic> {

@@ -8,7 +8,8 @@ use pessimist_explore::counterfactual::{Counterfactual, nth, sending};
 use pessimist_explore::diff::{History, Reader};
 use pessimist_node::SimSpan;
 use pessimist_scenario::{RecordedRun, Registry};
-use pessimist_trace::{Digest, Lines, Trace, fact_words};
+use pessimist_trace::internal::event_text;
+use pessimist_trace::{Digest, Lines, Trace};
 
 /// Returns the selected run, with the changes of `--but`.
 pub fn prepare_with_changes(registry: &Registry, which: &Which) -> Result<PreparedRun, CliError> {
@@ -59,7 +60,7 @@ fn in_words(change: &Counterfactual, text: &str, trace: &Trace) -> String {
             Ok(send) => format!(
                 "{}: {}, {} of its kind on that link",
                 text.trim(),
-                fact_words(trace, send),
+                event_text(trace, send),
                 ordinal(nth(trace, send))
             ),
             Err(_) => text.trim().to_owned(),

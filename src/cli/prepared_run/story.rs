@@ -6,17 +6,21 @@ use crate::output::{scenario_command, seed_command, with_variant};
 use crate::prepared_run::PreparedRun;
 use crate::prepared_run::recorded::RecordedTrace;
 use pessimist_check::{Claim, Measure, Measures, Meter, Property, Question, Ruling, Verdict, Violation};
-use pessimist_explain::StoryInput;
-use pessimist_explain::internal::{Certainty, Findings, Posed, Printed, RunIndex, Story, headed};
+use pessimist_explain::internal::{Certainty, Findings, Posed, Printed, Report, RunIndex, Story, headed};
+use pessimist_explain::{Replayer, StoryInput};
 use pessimist_explore::unexpected;
 use pessimist_node::internal::ProgramFailure;
 use pessimist_node::{EventId, Fact};
 use pessimist_program::internal::maelstrom::Settings;
-use pessimist_report::internal::{breaches, from_start, in_words, judgements, posed};
+use pessimist_report::internal::{
+    breaches, from_start, in_words, judgements, lesson, own_introduction, own_tests, posed,
+};
 use pessimist_report::{shown_violations, unjudged};
-use pessimist_scenario::internal::{find_causes, guess_causes};
-use pessimist_scenario::{Effect, Panic, RecordedRun};
-use pessimist_trace::{COLUMNS, describe, wrap};
+use pessimist_scenario::internal::{blame_of, find_causes, guess_causes};
+use pessimist_scenario::{Effect, Panic, RecordedRun, Session};
+use pessimist_trace::internal::as_sentence;
+use pessimist_trace::{COLUMNS, Change, Tree, describe, wrap};
+use std::sync::Arc;
 
 /// Minimum number of operations for measures to be meaningful; verbose stories always have them.
 const MIN_MEASURED: u64 = 20;
@@ -26,6 +30,19 @@ const LONG_RUN: usize = 100_000;
 
 /// Number of sentences before a narrated story: the scenario, its setting, and the meaning of times.
 const NARRATED_HEAD: usize = 3;
+
+/// Provides the messages of a run for the report of a violation, which shows no states.
+struct Messages(Option<Box<dyn Session>>);
+
+impl Replayer for Messages {
+    fn changes(&mut self, _: EventId) -> Vec<Change> {
+        Vec::new()
+    }
+
+    fn message(&mut self, event: EventId) -> Option<Tree> {
+        self.0.as_mut()?.message(event)
+    }
+}
 
 impl PreparedRun {
     /// Returns the ruling on each expectation; for a trace, the recorded one.
@@ -99,7 +116,7 @@ impl PreparedRun {
         let (mut whole, mut brief) = (Vec::new(), Vec::new());
         for (violation, is_main) in self.described(&shown, verbose) {
             let (lines, report) = match is_main {
-                true => (&mut whole, self.describe_violation(&index, &self.for_story(opened, violation))),
+                true => (&mut whole, self.describe_violation(&self.report(&index, opened, violation, true))),
                 false => (&mut brief, self.describe_briefly(violation)),
             };
             lines.extend(report.into_iter().chain([String::new()]));
@@ -116,19 +133,19 @@ impl PreparedRun {
     /// Returns the story in full sentences, for screen readers. For secondary violations, it omits the events that caused them.
     fn narration(&self, opened: &RecordedRun, verbose: bool) -> Vec<String> {
         let shown = shown_violations(&self.scenario, &opened.judge);
+        let index = RunIndex::from_trace(opened.session.trace());
         let (mut broken, mut taken) = (Vec::new(), 0);
         for (violation, is_main) in self.described(&shown, verbose) {
-            let mut for_story = self.for_story(opened, violation);
-            if !is_main {
+            if is_main {
+                broken.push(self.report(&index, opened, violation, true));
+            } else {
                 taken += self.describe_briefly(violation).len() + 1;
-                for_story.culprits.clear();
+                broken.push(Report::without_steps(self.for_story(opened, violation)));
             }
-            broken.push(for_story);
         }
         let (mut input, findings) = self.story_input(opened, &shown, verbose, None, taken);
         input.name.extend(self.but.iter().map(|change| format!(", but {change}")));
-        let mut lines =
-            Story::new(&RunIndex::from_trace(opened.session.trace()), &input, &findings).narrated(&broken);
+        let mut lines = Story::new(&index, &input, &findings).narrated(&broken);
         if let Some(log) = self.log() {
             lines.splice(..NARRATED_HEAD, log.head());
         }
@@ -144,9 +161,7 @@ impl PreparedRun {
     pub fn first_violation(&self, opened: &RecordedRun, has_file: bool) -> Vec<String> {
         let shown = shown_violations(&self.scenario, &opened.judge);
         let Some(first) = shown.first() else { return Vec::new() };
-        let mut violation = self.for_story(opened, first);
-        violation.next.retain(|_| has_file);
-        self.describe_violation(&RunIndex::from_trace(opened.session.trace()), &violation)
+        self.describe_violation(&self.report(&RunIndex::from_trace(opened.session.trace()), opened, first, has_file))
     }
 
     /// Returns the violations that the story describes, each with whether it is a main one, which is described in full. A secondary
@@ -176,8 +191,27 @@ impl PreparedRun {
     }
 
     /// Describes a violation in full, and where to look.
-    fn describe_violation(&self, index: &RunIndex, violation: &pessimist_explain::Violation) -> Vec<String> {
-        [index.explain_violation(violation), self.other_variants()].concat()
+    fn describe_violation(&self, report: &Report) -> Vec<String> {
+        [report.lines(), self.other_variants()].concat()
+    }
+
+    /// Explains a violation. `has_file`: the scenario is in a file, so a command can show the violation.
+    fn report(&self, index: &RunIndex, opened: &RecordedRun, violation: &Violation, has_file: bool) -> Report {
+        let (plan, trace) = (&self.scenario.plan, opened.session.trace());
+        let effect = Effect::Broken(violation.promise, violation.event);
+        let runner = self.runner.runner();
+        let guess = || guess_causes(trace, &violation.culprits, violation.event);
+        let causes = runner.map(|runner| find_causes(runner, plan, trace, effect).unwrap_or_else(guess));
+        // Tests of Maelstrom nodes are often too long to repeat, or have run in real time.
+        let is_guessed = causes.as_ref().is_none_or(|causes| causes.certainty == Certainty::Guessed);
+        let causes = match is_guessed && Settings::from_scenario(&self.scenario).is_some() {
+            true => guess(),
+            false => causes.unwrap_or_default(),
+        };
+        let mut texts = self.for_story(opened, violation);
+        texts.next.retain(|_| has_file);
+        let mut messages = Messages(opened.session.fork(&Arc::default()));
+        Report::new(index, texts, &blame_of(violation), &causes, &mut messages)
     }
 
     fn for_story(&self, opened: &RecordedRun, violation: &Violation) -> pessimist_explain::Violation {
@@ -185,8 +219,7 @@ impl PreparedRun {
         // The explanation names the nodes that voted twice, which is also the judge's conclusion.
         let is_vote = |event: &EventId| matches!(opened.session.trace().fact(*event), Some(Fact::Voted { .. }));
         let is_repeated = violation.promise == Property::ElectionSafety && violation.culprits.iter().any(is_vote);
-        let (plan, effect) = (&self.scenario.plan, Effect::Broken(violation.promise, violation.event));
-        let mut report = pessimist_explain::Violation {
+        pessimist_explain::Violation {
             name: violation.name(),
             at: Some(violation.event),
             headline: violation.headline.clone(),
@@ -194,20 +227,15 @@ impl PreparedRun {
             seen: violation.seen.clone(),
             picture: violation.picture.clone(),
             culprits: violation.culprits.clone(),
-            insight: violation.insight.iter().filter(|_| !is_repeated).cloned().collect(),
-            from_start: from_start(plan),
+            insight: violation
+                .insight
+                .iter()
+                .filter(|_| !is_repeated)
+                .map(|text| as_sentence(&self.scenario.plan.cluster, text))
+                .collect(),
+            from_start: from_start(&self.scenario.plan),
             next: vec![self.command("view", &["--at", &at])],
-        };
-        let causes =
-            self.runner.runner().and_then(|runner| find_causes(runner, plan, opened.session.trace(), effect));
-        // Tests of Maelstrom nodes are often too long to repeat, or have run in real time.
-        let is_guessed = causes.as_ref().is_none_or(|causes| causes.certainty == Certainty::Guessed);
-        let causes = match is_guessed && Settings::from_scenario(&self.scenario).is_some() {
-            true => Some(guess_causes(opened.session.trace(), &violation.culprits, violation.event)),
-            false => causes,
-        };
-        causes.iter().for_each(|causes| causes.add_to(&mut report));
-        report
+        }
     }
 
     /// Returns commands that run the other variants, to show which setting the promise depends on.
@@ -230,11 +258,17 @@ impl PreparedRun {
     ) -> (StoryInput, Findings) {
         let questions = answered.map_or_else(|| self.questions(opened), <[Posed]>::to_vec);
         let rulings = self.rulings(opened);
+        let intro = own_introduction(&self.scenario);
+        let mut verdicts = judgements(&self.scenario, &rulings, opened, verbose);
+        // A scenario without an introduction is probably read by its author, who wants to know that its expectations were judged.
+        verdicts.extend(own_tests(&self.scenario, &rulings).filter(|_| intro.is_none() && !verbose));
         let findings = Findings {
             questions,
-            verdicts: judgements(&rulings, opened, verbose),
+            verdicts,
             unjudged: unjudged(&rulings),
-            breaches: breaches(&rulings, &opened.judge, shown),
+            breaches: breaches(&self.scenario, &rulings, &opened.judge, shown),
+            intro,
+            lesson: lesson(&self.scenario, opened, &rulings),
         };
         let is_about_many_runs =
             self.scenario.questions.iter().any(|question| matches!(question, Question::Judge { .. }));
@@ -287,8 +321,8 @@ impl PreparedRun {
         let at = trace.faults().first().map(|record| record.event.to_string());
         let broken = rulings.iter().filter(|(ruling, _)| *ruling == Ruling::Broken);
         let last = |wanted: fn(&Fact) -> bool| trace.facts().filter(|(.., fact)| wanted(fact)).last().map(|it| it.0);
-        // If the scenario expects a claim to be false, the event that made it false is worth a look.
-        let shown = rulings.iter().filter(|(_, verdict)| matches!(verdict.claim, Claim::Not(_)));
+        // If the scenario expects a claim to be false or a promise to break, the event that made it false is worth a look.
+        let shown = rulings.iter().filter(|(_, verdict)| matches!(verdict.claim, Claim::Not(_) | Claim::Violated(_)));
         let why = broken.chain(shown).filter_map(|(_, verdict)| verdict.event).next();
         let why = why.or_else(|| last(|fact| matches!(fact, Fact::BecameLeader { .. })));
         let why = why.or_else(|| last(|fact| matches!(fact, Fact::Returned { .. } | Fact::TimedOut { .. })));

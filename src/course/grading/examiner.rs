@@ -230,11 +230,15 @@ pub fn own_scenarios(assignment: &Assignment, folder: &Path) -> Vec<String> {
     own
 }
 
-/// Returns whether a scenario differs from a public one at most in comments, its title, its hint and its seed.
+/// Returns whether a scenario differs from a public one at most in comments, its title, its texts and its seed.
 fn is_copy(assignment: &Assignment, path: &Path) -> bool {
     let content = |text: &str| {
         let scenario = Scenario::parse("a scenario", text, None).ok()?;
-        let fields = scenario.tree.fields().iter().filter(|field| !["title", "look", "seed"].contains(&&*field.name));
+        let fields = scenario
+            .tree
+            .fields()
+            .iter()
+            .filter(|field| !["title", "look", "intro", "lesson", "words", "seed"].contains(&&*field.name));
         Some(fields.map(|field| (field.name.clone(), field.value.canonical())).collect::<SortedMap<_, _>>())
     };
     let own = std::fs::read_to_string(path).ok().and_then(|text| content(&text));

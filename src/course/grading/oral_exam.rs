@@ -14,7 +14,8 @@ use pessimist_explore::counterfactual::{Counterfactual, MessageWord};
 use pessimist_explore::diff::{History, NONE, Reader, compare};
 use pessimist_node::{EventId, NodeId};
 use pessimist_scenario::{RecordedRun, Scenario};
-use pessimist_trace::{Digest, EventKind, Lines, fact_words};
+use pessimist_trace::internal::event_text;
+use pessimist_trace::{Digest, EventKind, Lines};
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -48,7 +49,7 @@ fn about_scenario(lab: &Lab, file: &str, draw: u64) -> Option<Vec<Question>> {
         (steps.len() >= STEPS).then_some((*event, steps))
     })?;
     let trace = opened.session.trace();
-    let (time, words) = (trace.record(event).time(), fact_words(trace, event));
+    let (time, words) = (trace.record(event).time(), event_text(trace, event));
     let run = format!("{file}, seed {}", scenario.plan.seed);
     let why = Question {
         asked: vec![
@@ -94,7 +95,7 @@ fn if_lost(
     // The question already says that the message is lost.
     let is_answer = |id: &EventId| ![EventKind::Fault, EventKind::Lost].contains(&changed.record(*id).kind());
     let only = after.telling.iter().map(|id| EventId(*id)).filter(is_answer);
-    let only = only.map(|id| format!("{} s  {}", changed.record(id).time(), fact_words(changed, id)));
+    let only = only.map(|id| format!("{} s  {}", changed.record(id).time(), event_text(changed, id)));
     let name = |node: Option<NodeId>| node.map_or("?", |node| trace.cluster().name(node));
     let (kind, from, to) = (trace.name(sent), name(trace.node(sent)), name(trace.peer(sent)));
     let question = Question {

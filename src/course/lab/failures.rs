@@ -8,7 +8,8 @@ use pessimist_kernel::StopReason;
 use pessimist_node::internal::ProgramFailure;
 use pessimist_node::{EventId, Fact, FactKind, Fault};
 use pessimist_scenario::{CheckedRun, Failure, RecordedRun, Runner, Scenario};
-use pessimist_trace::{EventKind, Lines, Trace, describe, fact_words, grouped};
+use pessimist_trace::internal::event_text;
+use pessimist_trace::{EventKind, Lines, Trace, describe, grouped};
 use std::fmt;
 
 /// How much a failing test explains. The teacher sets it for an assignment with the environment variable `PESSIMIST_HINTS` in
@@ -294,7 +295,7 @@ fn add_turns(trace: &Trace, has_losses: bool, finding: &mut Finding) {
     let turns: Vec<EventId> = trace.ids().filter(|id| is_turn(trace, *id) || has_losses && is_lost(id)).collect();
     let line = |id: &EventId| {
         let words = match trace.fact(*id) {
-            Some(_) => fact_words(trace, *id),
+            Some(_) => event_text(trace, *id),
             None => describe(trace, *id),
         };
         format!("{} s  {words}", trace.record(*id).time())

@@ -13,6 +13,10 @@ pub struct Findings {
     /// The expectations that are neither met nor broken, each with the reason.
     pub unjudged: Vec<String>,
     pub breaches: Vec<Breach>,
+    /// The scenario's own introduction.
+    pub intro: Option<String>,
+    /// The scenario's own sentences on what this run shows.
+    pub lesson: Option<String>,
 }
 
 impl Findings {
@@ -60,8 +64,10 @@ pub enum Subject {
     Promise(&'static str),
     /// The promise of this name, which the scenario expects to be broken, but which is not.
     Unbroken(&'static str),
-    /// Promises that the reason only counts.
+    /// Promises or expectations that the reason only counts.
     Unlisted,
+    /// Something that happened as the scenario expects, and that the protocol does not promise to prevent.
+    Allowed,
 }
 
 impl Judgement {
@@ -73,13 +79,13 @@ impl Judgement {
     pub fn text(&self) -> String {
         let reason = &self.reason;
         match self.subject {
-            Subject::Claim => reason.clone(),
+            Subject::Claim | Subject::Unlisted => reason.clone(),
+            Subject::Allowed => format!("{reason}; the protocol does not promise otherwise"),
             Subject::Promise(name) if self.standing == Standing::Shown => {
                 format!("{name} broken, as expected: {reason}")
             }
             Subject::Promise(name) => format!("{name}: {reason}"),
             Subject::Unbroken(name) => format!("{name} should be broken, but was not: {reason}"),
-            Subject::Unlisted => format!("{reason} (--verbose)"),
         }
     }
 }
@@ -87,15 +93,17 @@ impl Judgement {
 /// A verdict about one moment, which gets a line at that moment.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Breach {
-    /// The promise of this name is broken. It has no headline if that makes sense only above its picture.
-    Promise { at: EventId, name: String, headline: Option<String> },
+    /// The promise of this name is broken.
+    Promise { at: EventId, name: String, headline: String },
+    /// The scenario shows something that its protocol does not promise to prevent, such as two leaders in different terms.
+    Allowed { at: EventId, headline: String },
     /// A condition that the scenario watches is false for the first time.
     Condition { at: EventId, text: String },
 }
 
 impl Breach {
     pub fn at(&self) -> EventId {
-        let (Breach::Promise { at, .. } | Breach::Condition { at, .. }) = self;
+        let (Breach::Promise { at, .. } | Breach::Allowed { at, .. } | Breach::Condition { at, .. }) = self;
         *at
     }
 }
@@ -136,15 +144,16 @@ impl Posed {
     /// Returns the correct answer with its explanation, and compares it with the prediction. `question` precedes it if there is no prediction.
     pub(super) fn reveal(&self, question: &str) -> String {
         let Asked { answered, answer, because, options, .. } = &self.asked;
-        plain(&match (answered, answer) {
+        let text = match (answered, answer) {
             (Some(said), Some(answer)) => {
                 let is_right = said == answer || options.is_empty() && is_same_answer(said, answer) == Some(true);
-                let verdict = if is_right { "correct".to_owned() } else { format!("it was {answer}") };
-                format!("you said {said}: {verdict}. {because}")
+                let verdict = if is_right { "Correct".to_owned() } else { format!("The answer is: {answer}") };
+                format!("You said: {said}. {verdict}. {because}")
             }
-            (None, Some(answer)) => format!("{question} {answer}. {because}").trim().to_owned(),
-            (_, None) => format!("{question} {because}").trim().to_owned(),
-        })
+            (None, Some(answer)) => format!("{question} The answer is: {answer}. {because}"),
+            (_, None) => format!("{question} {because}"),
+        };
+        plain(text.trim())
     }
 }
 
@@ -170,13 +179,20 @@ impl Frequency {
     }
 
     pub fn numbers(self) -> String {
-        format!("in {} of {} seeds", self.count, self.of)
+        match self.count {
+            0 => format!("in none of {} runs", self.of),
+            count if count == self.of => format!("in all {count} runs"),
+            count => format!("in {count} of {} runs", self.of),
+        }
     }
 
-    /// Reads an answer that a caller passes as text. This is the inverse of `to_string`, whatever its words are.
+    /// Reads an answer that a caller passes as text: that of `to_string`, or `never: in 0 of 20 seeds` as earlier releases wrote it.
     pub fn read(text: &str) -> Option<Self> {
-        let mut numbers = text.split(' ').filter_map(|word| word.parse().ok());
-        Some(Frequency { count: numbers.next()?, of: numbers.next()? }).filter(|it| it.to_string() == text)
+        let (option, rest) = text.split_once(": in ")?;
+        let numbers: Vec<usize> = rest.split(' ').filter_map(|word| word.parse().ok()).collect();
+        let of = *numbers.last()?;
+        let count = if rest.starts_with("none") { 0 } else { numbers[0] };
+        Some(Frequency { count, of }).filter(|it| it.option() == option && rest.ends_with('s'))
     }
 }
 

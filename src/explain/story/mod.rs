@@ -29,22 +29,26 @@ pub use narration::Scene;
 pub use printed::{Printed, UNJUDGED_HEAD, VERDICT_HEADS};
 
 use crate::run_index::RunIndex;
-use crate::why::Violation;
+use crate::why::{Report, Violation};
+use crate::words::alternatives;
 use moments::{Class, Moment};
 use page::{Page, Section, choices, fill};
 use pessimist_node::{EventId, Fault, OperationId, SimTime, SortedMap, SortedSet};
 use pessimist_trace::Trace;
-use pessimist_trace::internal::{count_of, plain};
+use pessimist_trace::internal::{as_sentence, count_of, plain};
 use says::{Says, Trouble};
 use std::cell::OnceCell;
 use std::collections::BTreeSet;
 use std::ops::Range;
 use summaries::{Often, fold};
 
-/// Maximum number of lines of a story, unless it is verbose.
-pub const LINES: usize = 45;
+/// Maximum number of lines of a story, unless it is verbose: about one printed page.
+pub const LINES: usize = 60;
 /// Maximum number of lines of a verbose story.
 const LINES_VERBOSE: usize = 400;
+
+/// Maximum number of operations for which a lesson needs no totals. Our choice.
+const FEW_OPERATIONS: usize = 12;
 
 /// The input of a story, in addition to the trace.
 #[derive(Clone, Debug, Default)]
@@ -103,7 +107,7 @@ pub enum Standing {
     Held,
 }
 
-/// Tells a run as a story: lines of at most 80 columns of plain ASCII, at most 45 of them unless `verbose`.
+/// Tells a run as a story: lines of at most 80 columns of plain ASCII, at most [`LINES`] of them unless `verbose`.
 ///
 /// If not all turning points fit, the story has fewer sections, because headings take lines as well.
 pub fn tell(trace: &Trace, input: &StoryInput) -> Vec<String> {
@@ -120,7 +124,9 @@ pub fn tell_asking(trace: &Trace, input: &StoryInput) -> (Vec<String>, Vec<Range
 /// Narrates a run for a screen reader: the moments that [`tell`] chooses, each on one line in whole sentences, and the
 /// violations. No line is wrapped or empty. Each command has its own line.
 pub fn narrate(trace: &Trace, input: &StoryInput, broken: &[Violation]) -> Vec<String> {
-    Story::new(&RunIndex::from_trace(trace), input, &Findings::from_input(input)).narrated(broken)
+    let run = RunIndex::from_trace(trace);
+    let reports: Vec<Report> = broken.iter().map(|violation| Report::from_violation(&run, violation)).collect();
+    Story::new(&run, input, &Findings::from_input(input)).narrated(&reports)
 }
 
 /// Returns the moments that [`tell`] chooses, in order, without questions and their answers: see [`StoryInput::questions`].
@@ -183,13 +189,17 @@ fn causes(moments: &[Moment]) -> Vec<Vec<usize>> {
 fn question(run: &RunIndex<'_>, number: usize, posed: &Posed, moments: &mut Vec<Moment>) {
     let (asked, last) = (&posed.asked, EventId((run.trace.len() as u32).saturating_sub(1)));
     let mut text = plain(&posed.text());
-    if !asked.options.is_empty() {
-        let between = if asked.options.iter().any(|option| option.contains(' ')) { " | " } else { " " };
-        text += &format!(" {}", plain(&asked.options.join(between)));
+    match asked.options.as_slice() {
+        [] => {}
+        options if options.iter().any(|option| option.contains(' ')) => {
+            text += &format!(" ({})", plain(&options.join(" | ")))
+        }
+        options => text += &format!(" {}", as_sentence(run.trace.cluster(), &plain(&(alternatives(options) + "?")))),
     }
     let before = EventId(asked.before.0.saturating_sub(1)).min(last);
     moments.push(Moment::new(before, 200, Class::Question(number), Says::Quoted(text)).untimed().mark('?'));
     if let (Some(_), Some(shown)) = (&asked.answer, asked.shown) {
+        moments::decisive(run.trace, shown, false, moments);
         moments.push(Moment::new(shown, 199, Class::Answer, Says::Quoted(posed.reveal(""))).untimed().mark('?'));
     }
 }
@@ -246,9 +256,13 @@ impl<'a> Teller<'a> {
     fn counts(&self, section: &Section, page: &Page, how: &str) -> Vec<String> {
         let shown =
             self.chosen_in(section, page).into_iter().flat_map(|index| &self.moments[index].ends).copied().collect();
-        let mut parts = fold(self.run, &self.often, section.from, section.to, &shown);
         let omitted =
             self.within(section).filter(|index| !page.chosen.contains(index)).map(|index| &self.moments[index]);
+        if self.run.trace.len() < moments::SMALL && omitted.clone().next().is_none() {
+            // Every event has its line.
+            return Vec::new();
+        }
+        let mut parts = fold(self.run, &self.often, section.from, section.to, &shown);
         let elections = omitted.clone().filter(|moment| moment.class == Class::Election).count();
         parts.extend((elections > 0).then(|| count_of(elections, "more election")));
         let lines: usize = omitted.map(|moment| self.lines_of(moment).len()).sum();
@@ -272,6 +286,36 @@ impl<'a> Teller<'a> {
             }
         }
         Some(closed)
+    }
+
+    /// Returns a moment as it stands below its heading in a page or in speech, if that differs from the moment alone.
+    fn in_section(&self, moment: &Moment, section: &Section, page: &Page) -> Option<Moment> {
+        let fits = |closed: &Moment| self.lines_of(closed).len() <= self.lines_of(moment).len();
+        let closed = self.with_end(moment, page).filter(fits);
+        let trace = self.run.trace;
+        if !moment.is_cause() || !trace.fault(moment.at).is_some_and(|fault| section.is_titled_by(trace, fault)) {
+            return closed;
+        }
+        let mut titled = Moment { lines: OnceCell::new(), ..closed.unwrap_or_else(|| moment.clone()) };
+        match titled.says.first_mut()? {
+            Says::Trouble(Trouble::Strikes { is_titled, .. }) => *is_titled = true,
+            first @ Says::Step(_) => {
+                *first = Trouble::Strikes { event: moment.at, leads: None, until: None, is_titled: true }.into();
+            }
+            _ => {}
+        }
+        Some(titled)
+    }
+
+    /// Returns whether the story has the totals of its operations. A lesson with few operations has told each of them.
+    fn has_totals(&self) -> bool {
+        self.findings.intro.is_none() || self.input.verbose || self.run.trace.operations().len() > FEW_OPERATIONS
+    }
+
+    /// Returns the setting, unless the scenario's introduction stands in its place.
+    fn setting(&self) -> Option<&str> {
+        let is_shown = self.findings.intro.is_none() || self.input.verbose;
+        Some(self.input.setting.as_str()).filter(|setting| is_shown && !setting.is_empty())
     }
 
     /// Returns the questions whose answers have no line in the sections: those about the whole run, and about many runs.

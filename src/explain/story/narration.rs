@@ -6,15 +6,15 @@ use super::page::{Page, Section};
 use super::summaries::tallies;
 use super::{Standing, Story, Teller, VERDICT_HEADS};
 use crate::speech::{aloud, capital, event_aloud, sentence, with_full_stop};
-use crate::why::Violation;
-use crate::words::{alternatives, listed};
+use crate::why::Report;
+use crate::words::alternatives;
 use pessimist_node::EventId;
 use pessimist_trace::grouped;
 use pessimist_trace::internal::{count_of, plain};
 
 impl Story<'_> {
     /// Returns the story for a screen reader: see [`narrate`](super::narrate).
-    pub fn narrated(&self, broken: &[Violation]) -> Vec<String> {
+    pub fn narrated(&self, broken: &[Report]) -> Vec<String> {
         let Story { teller, page } = self;
         let mut lines = teller.head_aloud();
         for section in &page.sections {
@@ -22,7 +22,8 @@ impl Story<'_> {
         }
         teller.answers_aloud(&mut lines);
         teller.verdicts_aloud(&mut lines);
-        lines.extend(broken.iter().flat_map(|violation| teller.run.narrate_violation(violation)));
+        lines.extend(broken.iter().flat_map(Report::narrated));
+        lines.extend(teller.findings.lesson.iter().map(|lesson| format!("What this shows: {}", sentence(lesson))));
         teller.end_aloud(&mut lines);
         lines
     }
@@ -44,7 +45,7 @@ impl Story<'_> {
                     event: moment.at,
                     mark: moment.mark,
                     text: plain(&moment.words(trace)),
-                    more: more.map(|says| plain(&says.words(trace, moment.at))).collect(),
+                    more: more.map(|says| plain(&says.sentence(trace, moment.at))).collect(),
                     spoken: teller.moment_aloud(moment, with_aside),
                 });
             }
@@ -58,9 +59,8 @@ impl Teller<'_> {
         let input = self.input;
         let title = sentence(&input.title);
         let mut lines = vec![format!("Scenario {}, seed {}. {title}", plain(&input.name), input.seed)];
-        if !input.setting.is_empty() {
-            lines.push(sentence(&format!("Its setting: {}", input.setting)));
-        }
+        lines.extend(self.findings.intro.as_deref().map(sentence));
+        lines.extend(self.setting().map(sentence));
         lines.push(self.about_times());
         lines
     }
@@ -69,7 +69,7 @@ impl Teller<'_> {
         lines.push(format!("Next part: {}", sentence(&section.heading().to_lowercase())));
         for index in self.chosen_in(section, page) {
             let moment = &self.moments[index];
-            let closed = self.with_end(moment, page);
+            let closed = self.in_section(moment, section, page);
             lines.push(self.moment_aloud(closed.as_ref().unwrap_or(moment), page.asides.contains(&index)));
         }
         let how = if self.input.verbose { ", view shows them" } else { "" };
@@ -85,7 +85,7 @@ impl Teller<'_> {
         if let Some(number) = moment.asks() {
             return question(&self.findings.questions[number]);
         }
-        let mut text = aloud(&moment.spoken(self.run.trace));
+        let mut text = aloud(&moment.words(self.run.trace));
         if moment.named {
             let number = format!(" ({})", event_aloud(moment.at));
             // The number belongs to the first sentence, which says what happened.
@@ -93,13 +93,12 @@ impl Teller<'_> {
             text.insert_str(end, &number);
         }
         let mut line = with_full_stop(match moment.timed {
-            true => format!("At {} {text}", self.run.trace.aloud(moment.at)),
-            false if moment.class == Class::Answer => format!("Answer: {text}"),
+            true => format!("At {}: {text}", self.run.trace.aloud(moment.at)),
             false => capital(text),
         });
         let aside = moment.aside.iter().filter(|_| with_aside);
         for more in moment.below.iter().chain(aside) {
-            line += &format!(" {}", sentence(&more.spoken(self.run.trace, moment.at)));
+            line += &format!(" {}", sentence(&more.sentence(self.run.trace, moment.at)));
         }
         line
     }
@@ -125,12 +124,8 @@ impl Teller<'_> {
         for (standing, _) in VERDICT_HEADS {
             lines.extend(self.findings.verdicts.iter().filter(|it| it.standing == standing).map(verdict));
         }
-        for (kind, tally) in tallies(self.run, self.input.lost.as_ref()) {
-            let count = |(count, fates): (String, Vec<String>)| {
-                if fates.is_empty() { count } else { format!("{count}, of which {}", fates.join(", ")) }
-            };
-            let counts: Vec<String> = tally.counts("ok but lost").into_iter().map(count).collect();
-            lines.push(sentence(&format!("Of {}: {}", count_of(tally.all(), kind), listed(&counts))));
+        for (kind, tally) in tallies(self.run, self.input.lost.as_ref()).into_iter().filter(|_| self.has_totals()) {
+            lines.push(sentence(&format!("Of {}: {}", count_of(tally.all(), kind), tally.counts().join("; "))));
         }
         if !self.input.measures.is_empty() {
             lines.push(sentence(&format!("The measures: {}", self.input.measures)));
@@ -182,9 +177,9 @@ pub struct Scene {
     /// The heading of its section: `BEFORE THE FIRST FAULT`.
     pub part: String,
     pub event: EventId,
-    /// `*` progress, `!` a fault, otherwise a space.
+    /// `*` progress or a repair, `!` a fault, otherwise a space.
     pub mark: char,
-    /// The text: `n4, leader of term 1, CRASHES. Nobody is told.`
+    /// The text: `n4, the leader of term 1, CRASHES. Nobody is told.`
     pub text: String,
     /// Further lines about it.
     pub more: Vec<String>,

@@ -3,11 +3,12 @@
 use super::Teller;
 use super::findings::Stretches;
 use super::moments::FEW;
+use crate::events::is_repair;
 use crate::lists::by_frequency;
 use crate::run_index::RunIndex;
 use pessimist_node::internal::fault_heading as class;
 use pessimist_node::{EventId, Fault, SortedMap, SortedSet};
-use pessimist_trace::internal::count_of;
+use pessimist_trace::internal::{count_of, own_fault_words};
 use pessimist_trace::{FaultRecord, Trace, grouped};
 use std::cmp::Reverse;
 
@@ -50,7 +51,7 @@ pub(super) fn fill(teller: &Teller<'_>, sections: Vec<Section>, limit: usize) ->
     loop {
         choose(teller, &mut page, limit);
         match page.thin(teller).filter(|_| page.sections.len() > 1) {
-            Some(index) => merge(teller, &mut page.sections, index),
+            Some(index) => merge(teller, &mut page, index),
             None => return page,
         }
     }
@@ -78,6 +79,12 @@ fn choose(teller: &Teller<'_>, page: &mut Page, limit: usize) {
             break;
         }
     }
+    // The counts can also grow by a line, because their words depend on the choice. Then the least important moment goes again.
+    while teller.printed(page).lines().len() > limit
+        && let Some(&index) = ranking.iter().rev().find(|index| is_dispensable(teller, page, **index))
+    {
+        page.chosen.remove(&index);
+    }
     let mut room = room(page);
     for &index in ranking.iter().filter(|index| page.chosen.contains(index)) {
         let cost = teller.below(&teller.moments[index], &teller.moments[index].aside).len();
@@ -86,6 +93,13 @@ fn choose(teller: &Teller<'_>, page: &mut Page, limit: usize) {
             page.asides.insert(index);
         }
     }
+}
+
+/// Returns whether a moment is chosen, and is neither a question nor the cause of another chosen one.
+fn is_dispensable(teller: &Teller<'_>, page: &Page, index: usize) -> bool {
+    page.chosen.contains(&index)
+        && teller.moments[index].asks().is_none()
+        && page.chosen.iter().all(|other| !teller.causes[*other].contains(&index))
 }
 
 /// Returns all moments by priority: moments that the story needs, turning points, the rest. Within each class the sections take turns.
@@ -124,10 +138,11 @@ enum Title {
     Before,
     /// The time before the first fault, and that fault.
     Beginning,
-    /// The fault of this name begins, or ends.
+    /// The fault of this name begins or ends.
     Fault {
         name: String,
         ends: bool,
+        heading: String,
     },
     /// All faults, with the number of each kind.
     Faults(Vec<String>),
@@ -137,9 +152,9 @@ enum Title {
 }
 
 impl Title {
-    /// Returns whether another title is that of the end of this fault, or its label begins with this one.
-    fn is_ended_by(&self, next: &Title) -> bool {
-        matches!((self, next), (Title::Fault { name, ends: false }, Title::Fault { name: same, .. }) if same.starts_with(name.as_str()))
+    /// Returns whether two titles are about the same change of the same fault.
+    fn is_like(&self, other: &Title) -> bool {
+        matches!((self, other), (Title::Fault { name, ends, .. }, Title::Fault { name: same, ends: also, .. }) if (name, ends) == (same, also))
     }
 }
 
@@ -152,11 +167,16 @@ impl Section {
         match &self.title {
             Title::Before => "BEFORE THE FIRST FAULT".to_owned(),
             Title::Beginning => "THE BEGINNING".to_owned(),
-            Title::Fault { name, ends } => format!("{name}{}", if *ends { " ENDS" } else { "" }),
+            Title::Fault { heading, .. } => heading.clone(),
             Title::Faults(counts) => counted("THE FAULTS", counts),
             Title::After => "AFTER THE LAST FAULT".to_owned(),
             Title::Run(counts) => counted("THE RUN", counts),
         }
+    }
+
+    /// Returns whether the heading says what the scenario says about this fault.
+    pub fn is_titled_by(&self, trace: &Trace, fault: &FaultRecord) -> bool {
+        own_fault_words(trace, fault).is_some_and(|own| own.to_uppercase() == self.heading())
     }
 
     pub fn events(&self) -> usize {
@@ -177,7 +197,7 @@ pub(super) fn choices(run: &RunIndex<'_>, stretches: &Stretches) -> Vec<Vec<Sect
         Some(last) if stretches.are_same(from, last.event) => counts(faults),
         _ => Vec::new(),
     };
-    let kinds = Some(counted(EventId(0))).filter(|kinds| kinds.len() > 1 && faults.len() > FEW);
+    let kinds = Some(counted(EventId(0))).filter(|_| faults.len() > FEW);
     let whole = vec![Section { title: Title::Run(kinds.unwrap_or_default()), from: EventId(0), to: EventId(all) }];
     if faults.iter().all(|record| matches!(record.fault, Fault::Mark)) {
         return vec![whole];
@@ -193,19 +213,19 @@ pub(super) fn choices(run: &RunIndex<'_>, stretches: &Stretches) -> Vec<Vec<Sect
     ways.chain([whole]).collect()
 }
 
-/// Merges a section that is too small into the next one. The next one keeps its title, unless it is only the end of the same
-/// fault, or would name a later fault above a question. The last section merges into the one before it.
-fn merge(teller: &Teller<'_>, sections: &mut Vec<Section>, thin: usize) {
-    let section = sections.remove(thin);
-    let asks = teller.moments[teller.within(&section)].iter().any(|moment| moment.asks().is_some());
-    match sections.get_mut(thin) {
+/// Merges a section that is too small into the next one. If it has lines, its title stays, because a heading must not name a later fault
+/// than the lines below it. The last section merges into the one before it.
+fn merge(teller: &Teller<'_>, page: &mut Page, thin: usize) {
+    let section = page.sections.remove(thin);
+    let has_lines = page.chosen.range(teller.within(&section)).next().is_some();
+    match page.sections.get_mut(thin) {
         Some(next) => {
             next.from = section.from;
-            if asks || section.title.is_ended_by(&next.title) {
+            if has_lines {
                 next.title = if section.title == Title::Before { Title::Beginning } else { section.title };
             }
         }
-        None => sections[thin - 1].to = section.to,
+        None => page.sections[thin - 1].to = section.to,
     }
 }
 
@@ -213,9 +233,9 @@ fn merge(teller: &Teller<'_>, sections: &mut Vec<Section>, thin: usize) {
 fn one_each(trace: &Trace, faults: &[FaultRecord]) -> Vec<(EventId, Title)> {
     let mut starts: Vec<(EventId, Title)> = Vec::new();
     for record in faults.iter().filter(|record| !matches!(record.fault, Fault::Mark)) {
-        let title = title(record);
+        let title = title(trace, record);
         let same = |last: &(EventId, Title)| {
-            last.1 == title || trace.record(last.0).time() == trace.record(record.event).time()
+            last.1.is_like(&title) || trace.record(last.0).time() == trace.record(record.event).time()
         };
         if !starts.last().is_some_and(same) {
             starts.push((record.event, title));
@@ -224,9 +244,39 @@ fn one_each(trace: &Trace, faults: &[FaultRecord]) -> Vec<(EventId, Title)> {
     starts
 }
 
-fn title(record: &FaultRecord) -> Title {
+fn title(trace: &Trace, record: &FaultRecord) -> Title {
     let name = record.label.clone().unwrap_or_else(|| class(&record.fault).to_owned());
-    Title::Fault { name: name.replace(['_', '-'], " ").to_uppercase(), ends: record.ends }
+    let heading = own_fault_words(trace, record).unwrap_or_else(|| default_heading(&record.fault)).to_uppercase();
+    Title::Fault { name, ends: record.ends, heading }
+}
+
+/// Returns the heading for a fault without words of its own. Its label is no heading, because it need not be English.
+fn default_heading(fault: &Fault) -> &'static str {
+    match (fault, fault.mends()) {
+        (Fault::Crash(_), _) => "a crash",
+        (Fault::Restart(_), _) => "a restart",
+        (Fault::Pause(_), _) => "a pause",
+        (Fault::Resume(_), _) => "the pause is over",
+        (Fault::Slow(..), false) => "a slow node",
+        (Fault::Slow(..), true) => "the node is quick again",
+        (Fault::Expire(..), _) => "a forced timeout",
+        (Fault::Cut(_), _) => "the network is cut",
+        (Fault::Heal(_), _) => "the cut is repaired",
+        (Fault::Loss(..), false) => "the network loses messages",
+        (Fault::Lag(..), false) => "the network is slow",
+        (Fault::Hold(_), _) => "the network holds back messages",
+        (Fault::Loss(..) | Fault::Lag(..) | Fault::Release(_), _) => "the network is repaired",
+        (Fault::Drop(..), _) => "a lost message",
+        (Fault::Delay(..), _) => "a late message",
+        (Fault::Arrive(..), _) => "a message with a fixed delay",
+        (Fault::Duplicate(..), _) => "a duplicated message",
+        (Fault::Disk(..), false) => "a faulty disk",
+        (Fault::Disk(..), true) => "the disk is repaired",
+        (Fault::Wipe(_), _) => "a wiped disk",
+        (Fault::Clock(..), false) => "a clock changes",
+        (Fault::Clock(..), true) => "the clock is repaired",
+        (Fault::Mark, _) => "a named moment",
+    }
 }
 
 /// Returns one heading for all faults, with their counts, and one for the time after the last fault.
@@ -240,9 +290,9 @@ fn one_storm(trace: &Trace, faults: &[FaultRecord], counts: Vec<String>) -> Vec<
     starts
 }
 
-/// Counts the faults of each kind, the most frequent first.
+/// Counts the faults of each kind without their repairs, the most frequent first.
 fn counts(faults: &[FaultRecord]) -> Vec<String> {
-    let faults = faults.iter().filter(|record| !matches!(record.fault, Fault::Mark));
+    let faults = faults.iter().filter(|record| !matches!(record.fault, Fault::Mark) && !is_repair(record));
     by_frequency(faults.map(|record| class(&record.fault)))
         .into_iter()
         .map(|(class, count)| plural(count, class))

@@ -1,7 +1,7 @@
 //! The story as lines for a terminal.
 
-use super::findings::{Judgement, Posed};
-use super::moments::Moment;
+use super::findings::{Judgement, Posed, Subject};
+use super::moments::{Moment, SMALL};
 use super::page::{Page, Section};
 use super::says::Says;
 use super::summaries::tallies;
@@ -32,7 +32,7 @@ pub struct Printed {
     pub head: Vec<String>,
     /// The sections, the answers and the verdicts.
     pub body: Vec<String>,
-    /// The commands to run next.
+    /// The lesson, and the commands to run next.
     pub next: Vec<String>,
     /// The lines of each question, counted from the start of the head.
     pub questions: Vec<Range<usize>>,
@@ -54,7 +54,7 @@ impl Teller<'_> {
             body.extend(wrap(&plain(&section.heading()), COLUMNS, COLUMNS));
             for index in self.chosen_in(section, page) {
                 let start = head.len() + body.len();
-                body.extend(self.chosen_lines(index, page));
+                body.extend(self.chosen_lines(index, section, page));
                 if let Some(number) = self.moments[index].asks() {
                     questions[number] = start..head.len() + body.len();
                 }
@@ -63,7 +63,10 @@ impl Teller<'_> {
         }
         self.answers(&mut body);
         body.extend_from_slice(self.end.get_or_init(|| self.closing_lines()));
-        let next = headed("NEXT  ", self.input.next.iter().map(|command| plain(command)));
+        let commands = headed("NEXT  ", self.input.next.iter().map(|command| plain(command)));
+        let lesson = self.findings.lesson.iter().flat_map(|lesson| hung("WHAT THIS SHOWS  ", &plain(lesson)));
+        let gap = (self.findings.lesson.is_some() && !commands.is_empty()).then(String::new);
+        let next: Vec<String> = lesson.chain(gap).chain(commands).collect();
         body.extend((!next.is_empty()).then(String::new));
         Printed { head, body, next, questions }
     }
@@ -72,14 +75,15 @@ impl Teller<'_> {
         let seed = format!("seed {}", self.input.seed);
         let (name, title) = (plain(&self.input.name), plain(&self.input.title));
         let both = format!("{name}   {title}");
-        let mut lines = if layout::tagged("", &both, &seed).len() == 1 {
+        let mut lines = if width(&both) + width(&seed) + 2 <= COLUMNS {
             // Wrapping would reduce the three spaces between name and title to one.
-            vec![format!("{:<1$} {seed}", Cells(&both), 71usize.saturating_sub(width(&seed)))]
+            vec![format!("{:<1$} {seed}", Cells(&both), (COLUMNS - 1).saturating_sub(width(&seed)))]
         } else {
             // If the name is long, for example a path, the title moves to the next line.
             [layout::tagged("", &name, &seed), wrap(&title, COLUMNS, COLUMNS)].concat()
         };
-        lines.extend(hung("", &glued(&plain(&self.input.setting))));
+        lines.extend(self.findings.intro.iter().flat_map(|intro| hung("", &plain(intro))));
+        lines.extend(self.setting().into_iter().flat_map(|setting| hung("", &plain(setting))));
         lines.push(format!("{} e31 is an event number.", self.about_times()));
         lines.retain(|line| !line.is_empty());
         lines
@@ -87,16 +91,22 @@ impl Teller<'_> {
 
     fn count_lines(&self, section: &Section, page: &Page) -> Vec<String> {
         let how = if self.input.verbose { " (`view` shows them)" } else { " (--verbose)" };
-        let counts = glued(&self.counts(section, page, how).join(", "));
+        let counts = self.counts(section, page, how);
+        if counts.is_empty() && self.run.trace.len() < SMALL {
+            return Vec::new();
+        }
+        let text = if counts.is_empty() {
+            "No message was sent.".to_owned()
+        } else {
+            format!("Also: {}.", counts.join(", "))
+        };
         let events = format!("[{}]", count_of(section.events(), "event"));
-        layout::line(self.run.trace.instants(), None, ':', &counts, &events)
+        layout::line(self.run.trace.instants(), None, ':', &text, &events)
     }
 
-    fn chosen_lines(&self, index: usize, page: &Page) -> Vec<String> {
+    fn chosen_lines(&self, index: usize, section: &Section, page: &Page) -> Vec<String> {
         let moment = &self.moments[index];
-        let own = self.lines_of(moment);
-        let with_end = self.with_end(moment, page).map(|closed| self.laid_out(&closed));
-        let mut lines = with_end.filter(|lines| lines.len() == own.len()).unwrap_or_else(|| own.to_vec());
+        let mut lines = self.lines_of(self.in_section(moment, section, page).as_ref().unwrap_or(moment)).to_vec();
         if page.asides.contains(&index) {
             lines.extend(self.below(moment, &moment.aside));
         }
@@ -120,7 +130,7 @@ impl Teller<'_> {
     }
 
     pub(super) fn below(&self, moment: &Moment, says: &[Says]) -> Vec<String> {
-        let words = says.iter().map(|says| plain(&says.words(self.run.trace, moment.at)));
+        let words = says.iter().map(|says| plain(&says.sentence(self.run.trace, moment.at)));
         let instants = self.run.trace.instants();
         words.flat_map(|text| layout::line(instants, None, ' ', &text, "")).collect()
     }
@@ -152,19 +162,16 @@ impl Teller<'_> {
     /// Returns the verdicts, the outcomes of all operations, and the measures.
     fn closing_lines(&self) -> Vec<String> {
         let (run, input) = (self.run, self.input);
-        let mut lines = vec![String::new(), "VERDICTS, this run only".to_owned()];
-        lines.extend(unjudged(&self.findings.unjudged, input.verbose));
+        let mut lines = unjudged(&self.findings.unjudged, input.verbose);
         for (standing, head) in VERDICT_HEADS {
             let own = self.findings.verdicts.iter().filter(|verdict| verdict.standing == standing);
             lines.extend(verdicts(head, own.collect(), input.verbose));
         }
-        for (kind, tally) in tallies(run, input.lost.as_ref()) {
-            let count = |(count, fates): (String, Vec<String>)| {
-                if fates.is_empty() { count } else { format!("{count} ({})", fates.join(", ")) }
-            };
-            let counts: Vec<String> = tally.counts("ok-but-lost").into_iter().map(count).collect();
-            lines.extend(hung(&format!("  {kind}s  "), &counts.join("; ")));
+        for (kind, tally) in tallies(run, input.lost.as_ref()).into_iter().filter(|_| self.has_totals()) {
+            lines.extend(hung(&format!("  {kind}s  "), &tally.counts().join("; ")));
         }
+        let heading = (!lines.is_empty()).then(|| "VERDICTS, this run only".to_owned());
+        lines.splice(..0, std::iter::once(String::new()).chain(heading));
         if !input.measures.is_empty() {
             lines.extend(hung("MEASURES  ", &glued(&plain(&input.measures))));
         }
@@ -217,7 +224,8 @@ fn verdicts(head: &str, mut verdicts: Vec<&Judgement>, verbose: bool) -> Vec<Str
 fn shared(verdicts: &[&Judgement], room: usize, verbose: bool) -> Vec<(String, usize)> {
     let mut lines: Vec<(String, usize)> = Vec::new();
     let many = verdicts.len() > ROOMY && !verbose;
-    for text in verdicts.iter().map(|verdict| verdict.text()) {
+    for verdict in verdicts {
+        let text = verdict.text() + if verdict.subject == Subject::Unlisted { " (--verbose)" } else { "" };
         match lines.last_mut().filter(|last| many && width(&last.0) + width(&text) + 2 <= room) {
             Some((last, claims)) => (*last, *claims) = (format!("{last}; {text}"), *claims + 1),
             None => lines.push((text, 1)),

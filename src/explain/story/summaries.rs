@@ -3,9 +3,9 @@
 use super::fates::{Fate, applies_writes, fates};
 use crate::events::adjacent_effects;
 use crate::run_index::{End, RunIndex};
-use crate::words::op_kind;
+use crate::words::{listed, op_kind};
 use pessimist_node::{EventId, Fact, LossReason, OperationId, SortedMap, SortedSet};
-use pessimist_trace::internal::{count_of, spaced};
+use pessimist_trace::internal::count_of;
 use pessimist_trace::{EventKind, Trace};
 use std::collections::BTreeSet;
 
@@ -59,38 +59,45 @@ pub(super) fn fold(
         }
     }
     let ended = operations(run, between(&often.ends, from, to), shown);
-    let mut parts: Vec<String> = rounds.iter().map(|(name, count)| round(name, *count)).collect();
-    let mut operations: Vec<String> = ended.ok.iter().map(|(kind, count)| count_of(*count, kind)).collect();
-    if let Some(last) = operations.last_mut() {
-        *last += if ended.all_ok { ", all ok" } else { " ok" };
-    }
-    parts.extend(operations);
-    let others = [(ended.failed, "refused"), (ended.unknown, "unknown")];
-    parts.extend(others.iter().filter(|it| it.0 > 0).map(|(count, how)| format!("{count} {how}")));
+    let mut parts: Vec<String> = timers(&rounds).into_iter().collect();
+    let succeeded: Vec<String> = ended.ok.iter().map(|(kind, count)| count_of(*count, kind)).collect();
+    parts.extend((!succeeded.is_empty()).then(|| format!("{} succeeded", listed(&succeeded))));
+    let others = [(ended.failed, "failed"), (ended.unknown, "got no answer")];
+    parts.extend(
+        others.iter().filter(|it| it.0 > 0).map(|(count, how)| format!("{} {how}", count_of(*count, "request"))),
+    );
     parts.extend(losses.iter().map(|(reason, count)| lost(*reason, *count)));
     if parts.is_empty() {
         let is_sent = |id: &u32| run.trace.record(EventId(*id)).kind() == EventKind::Send;
         let messages = (from.0..to.0).filter(is_sent).count();
-        parts.extend((messages > 0).then(|| count_of(messages, "message")));
+        parts.extend((messages > 0).then(|| format!("the nodes sent {}", count_of(messages, "message"))));
     }
     parts
 }
 
-fn round(name: &str, count: usize) -> String {
-    match spaced(name).as_str() {
-        "round" => count_of(count, "round"),
-        name => count_of(count, &format!("{name} round")),
-    }
+/// Counts the timers that only sent messages. Several kinds are counted together.
+fn timers(rounds: &SortedMap<&str, usize>) -> Option<String> {
+    let times = match rounds.values().sum::<usize>() {
+        0 => return None,
+        1 => "once".to_owned(),
+        count => count_of(count, "time"),
+    };
+    Some(match rounds.keys().collect::<Vec<_>>().as_slice() {
+        [name] if name.starts_with(char::is_alphabetic) => format!("the timer {name} fired {times}"),
+        _ => format!("timers fired {times}"),
+    })
 }
 
 fn lost(reason: LossReason, count: usize) -> String {
     let what = count_of(count, "message");
+    let were = if count == 1 { "was" } else { "were" };
     match reason {
-        LossReason::Chance => format!("{what} lost by chance"),
-        LossReason::Dropped => format!("{what} dropped"),
-        LossReason::Cut => format!("{what} lost to the cut"),
-        LossReason::Down => format!("{what} sent to crashed nodes"),
-        LossReason::Full => format!("{what} lost at full inboxes"),
+        LossReason::Chance => format!("{what} {were} lost on unreliable links"),
+        LossReason::Dropped => format!("{what} {were} dropped"),
+        LossReason::Cut => format!("{what} {were} lost on cut links"),
+        LossReason::Down if count == 1 => format!("{what} went to a crashed node"),
+        LossReason::Down => format!("{what} went to crashed nodes"),
+        LossReason::Full => format!("{what} {were} lost at full inboxes"),
     }
 }
 
@@ -113,16 +120,13 @@ struct Ended {
     ok: SortedMap<&'static str, usize>,
     failed: usize,
     unknown: usize,
-    /// Whether every operation that ended in this part succeeded, including those that have a line.
-    all_ok: bool,
 }
 
 fn operations(run: &RunIndex<'_>, ends: &[(EventId, usize)], shown: &SortedSet<OperationId>) -> Ended {
-    let mut ended = Ended { ok: SortedMap::new(), failed: 0, unknown: 0, all_ok: true };
+    let mut ended = Ended { ok: SortedMap::new(), failed: 0, unknown: 0 };
     for &(_, position) in ends {
         let record = &run.trace.operations()[position];
         let Some((_, end)) = &run.lives[position].end else { continue };
-        ended.all_ok &= matches!(end, End::Ok);
         if shown.contains(&record.operation.id) {
             continue;
         }
@@ -152,18 +156,23 @@ impl Tally {
         self.ok + self.failed + self.unknown + self.pending
     }
 
-    /// Returns the counts in words, each with the fates that it is divided into. `lost` is the name for lost writes.
-    pub fn counts(&self, lost: &str) -> Vec<(String, Vec<String>)> {
+    /// Returns the count of each outcome in words.
+    pub fn counts(&self) -> Vec<String> {
         let some = |count: usize, what: &str| (count > 0).then(|| format!("{count} {what}"));
-        let fates = self.fates.iter().map(|(fate, count)| format!("{count} {}", fate.words())).collect();
+        let lost = match self.lost {
+            None => String::new(),
+            Some(0) => " (none of them lost)".to_owned(),
+            Some(count) => format!(" ({count} of them LOST afterwards)"),
+        };
+        let fates: Vec<String> = self.fates.iter().map(|(fate, count)| format!("{count} {}", fate.words())).collect();
+        let fates = if fates.is_empty() { String::new() } else { format!(" ({})", fates.join(", ")) };
         let counts = [
-            (Some(format!("{} ok", self.ok)), Vec::new()),
-            (some(self.failed, "failed"), Vec::new()),
-            (some(self.unknown, "unknown"), fates),
-            (self.lost.map(|count| format!("{count} {lost}")), Vec::new()),
-            (some(self.pending, "open"), Vec::new()),
+            Some(format!("{} succeeded{lost}", self.ok)),
+            some(self.failed, "failed"),
+            some(self.unknown, &format!("unknown{fates}")),
+            some(self.pending, "still open"),
         ];
-        counts.into_iter().filter_map(|(count, fates)| Some((count?, fates))).collect()
+        counts.into_iter().flatten().collect()
     }
 }
 

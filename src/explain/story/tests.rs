@@ -171,7 +171,7 @@ fn a_story_shows_the_event_at_which_a_condition_is_false() {
     let findings = Findings { breaches, ..Findings::default() };
     let lines = Story::new(&RunIndex::from_trace(run.trace()), &calm, &findings).printed().lines();
     let own: Vec<&String> = lines.iter().filter(|line| line.ends_with(&format!(" {hidden}"))).collect();
-    assert!(own.len() == 2 && own[0].contains("is told") && own[1].contains("is FALSE"), "{}", lines.join("\n"));
+    assert!(own.len() == 2 && own[0].contains("learns that") && own[1].contains("is FALSE"), "{}", lines.join("\n"));
 }
 
 /// Each question has its own lines, in any script, and an answer changes no line before them.
@@ -312,7 +312,11 @@ fn well_formed(lines: &[String], trace: &Trace) {
         assert!(line.bytes().all(|byte| (b' '..=b'~').contains(&byte)), "not plain: {line:?}");
         assert_eq!(line.trim_end(), line);
     }
-    assert_eq!(bracketed(lines), trace.len(), "{story}");
+    // In a short run each handler has a line, so only a section that leaves one out has counts.
+    match trace.len() < moments::SMALL {
+        true => assert_eq!(bracketed(lines) > 0, story.contains(" more line"), "{story}"),
+        false => assert_eq!(bracketed(lines), trace.len(), "{story}"),
+    }
 }
 
 #[test]
@@ -368,9 +372,9 @@ fn turning_points_of_every_section_come_before_other_moments() {
     let story = story_of(leader_crash(42), Vec::new());
     let sections: Vec<&str> = story.split("\n\n").filter(|part| part.contains("[")).collect();
     assert_eq!(sections.len(), 3, "{story}");
-    says(sections[0], &["n4 LEADS term 1", "c1 asks for y=7"]);
-    says(sections[1], &["n4, leader of term 1, CRASHES", "c1 has given up on x=10 to x=12", "n2 LEADS term 2"]);
-    says(sections[2], &["n4 restarts", "n4 follows n2 in term 2, has copied entries 10-18"]);
+    says(sections[0], &["n4 LEADS term 1", "c1 asks to write y=7"]);
+    says(sections[1], &["n4, the leader of term 1, CRASHES", "c1 has given up on 3 writes", "n2 LEADS term 2"]);
+    says(sections[2], &["n4 restarts", "n4 follows n2 in term 2, and has copied entries 10 to 18"]);
     assert!(!story.contains("untold") && !story.contains("that is all"), "{story}");
 }
 
@@ -420,9 +424,12 @@ fn marks_and_faults_of_disks_clocks_and_nodes_have_lines() {
     let fast = Fault::Clock(node("n4"), ClockChange::Rate(200_000));
     let behind = Fault::Clock(node("n5"), ClockChange::Step(-5_000_000_000));
     let story = story_of(plan.clone(), amiss.into_iter().chain([fast, behind]).collect());
-    says(&story, &["n1's disk LIES", "n2 SLOWS: 4 ms a message", "n1's clock runs SLOW by 50 %"]);
-    says(&story, &["this moment is \"here\"", "n1 n2 n3: disk TEARS at a crash, from the start"]);
-    says(&story, &["n4's clock runs FAST by 200 ppm, from the start", "n5's clock is 5 s behind, from the start"]);
+    says(
+        &story,
+        &["n1's disk LIES", "n2 SLOWS DOWN and needs 4 ms for each message", "n1's clock runs SLOW by 50 %"],
+    );
+    says(&story, &["calls this moment \"here\"", "From the start, at n1, n2 and n3, the disk TEARS"]);
+    says(&story, &["From the start, n4's clock runs FAST by 200 ppm", "From the start, n5's clock is 5 s behind"]);
 }
 
 #[test]
@@ -433,15 +440,15 @@ fn an_operation_that_is_open_at_the_end_has_a_line() {
         *timeout = None;
     }
     plan.rules.push(rule("lost", at(1050), None, endless));
-    says(&story_of(plan, Vec::new()), &["c1 still waits for z=1 when the run ends: UNKNOWN"]);
+    says(&story_of(plan, Vec::new()), &["c1 has no answer for z=1 when the run ends"]);
 }
 
 #[test]
 fn a_leaders_crash_lists_operations_that_only_its_own_log_holds() {
     let stories = (0..40).map(|seed| story_of(leader_crash(seed), Vec::new()));
-    let stories: Vec<String> = stories.filter(|story| story.contains("y=7, so far only on")).collect();
+    let stories: Vec<String> = stories.filter(|story| story.contains("y=7 (so far only on")).collect();
     assert!(!stories.is_empty(), "some seed crashes the leader between its log and its followers'");
-    says(&stories[0], &["logged, not committed: y=7, so far only on n"]);
+    says(&stories[0], &["logged, but not committed, y=7 (so far only on n"]);
 }
 
 #[test]
@@ -450,8 +457,8 @@ fn a_forced_candidacy_and_its_fault_share_one_line() {
     let expire = Action::Node(NodeAction::Expire("Election".to_owned()), on(&plan, "n2"));
     plan.rules = vec![rule("stand", at(10), None, expire)];
     let story = story_of(plan, Vec::new());
-    assert_eq!(story.matches("forced to expire").count(), 1, "{story}");
-    assert!(!story.contains("timer ends now"), "{story}");
+    assert_eq!(story.matches("forced to time out").count(), 1, "{story}");
+    assert!(!story.contains("forced to fire"), "{story}");
 }
 
 #[test]
@@ -461,7 +468,7 @@ fn two_faults_of_one_instant_share_a_line() {
     for name in ["n1", "n2"] {
         plan.rules.push(rule("", at(1500), None, Action::Node(NodeAction::Pause, on(&plan, name))));
     }
-    says(&story_of(plan, Vec::new()), &["n1 PAUSES; n2 PAUSES"]);
+    says(&story_of(plan, Vec::new()), &["n1 PAUSES. n2 PAUSES."]);
 }
 
 #[test]
@@ -481,10 +488,14 @@ fn figure_8_has_a_line_for_each_step() {
     let lines = tell(run.trace(), &input("figure-8", &run));
     well_formed(&lines, run.trace());
     let story = lines.join("\n");
-    let counts = ["CUT ", " CRASHES", " restarts; disk", " LEADS "].map(|word| story.matches(word).count());
-    assert_eq!(counts, [4, 3, 2, 4], "{story}");
-    says(&story, &["s1 logs x=2 as entry 3", "logged, not committed: x=2, so far also on s2 s3"]);
-    says(&story, &["s3 drops its uncommitted entries 2-3 (x=2)", "x=2 was overwritten: it never happened"]);
+    let counts = ["CUT OFF", "CANNOT HEAR", " CRASHES", " restarts. Its disk", " LEADS "]
+        .map(|word| story.matches(word).count());
+    assert_eq!(counts, [3, 1, 3, 2, 4], "{story}");
+    says(&story, &["s1 logs x=2 as entry 3", "logged, but not committed, x=2 (so far also on s2 and s3)"]);
+    says(
+        &story,
+        &["s3 drops its uncommitted entries 2 to 3 (x=2)", "x=2 never happened: another entry was committed"],
+    );
     assert!(!story.contains("undecided"), "{story}");
 }
 
@@ -501,7 +512,7 @@ fn a_disk_with_only_a_snapshot_is_not_called_empty() {
     )"#;
     let (_, run) = scenario::<raft::Raft>("snapshot", text);
     let story = tell(run.trace(), &input("snapshot", &run)).join("\n");
-    assert!(story.contains("n1 restarts; disk: term 1, log to "), "{story}");
+    assert!(story.contains("n1 restarts. Its disk has term 1 and a log up to entry "), "{story}");
 }
 
 #[test]
@@ -535,7 +546,7 @@ fn a_prediction_of_a_caller_can_end_with_a_confidence() {
 fn the_notation_of_a_real_run_is_spoken_in_words() {
     let run = run(partition(5));
     let spoken = narrate(run.trace(), &StoryInput { verbose: true, ..input("any", &run) }, &[]).join("\n");
-    says(&spoken, &["a cut parts n", ", and it starts an election for term 1"]);
+    says(&spoken, &["n1 and n2 are cut off from n3", "asks to write x equals 1 (event 6)"]);
     let (gives_up, ..) = run.trace().facts().find(|(.., fact)| fact.kind() == FactKind::TimedOut).unwrap();
     says(&crate::aloud(&pessimist_trace::fact_words(run.trace(), gives_up)), &[", and the outcome is unknown"]);
 }

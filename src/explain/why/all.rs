@@ -4,8 +4,8 @@ use super::{COLUMNS, CausalStep, step_lines};
 use crate::lists::by_frequency;
 use crate::words::headed;
 use pessimist_node::{EventId, SortedMap, SortedSet};
-use pessimist_trace::internal::{count_of, plain, spaced};
-use pessimist_trace::{EventKind, Trace, cut, fact_words, wrap};
+use pessimist_trace::internal::{count_of, event_text, plain, spaced};
+use pessimist_trace::{EventKind, Trace, cut, wrap};
 
 /// Maximum number of events of a past that have their own lines. The most frequent kinds are only counted.
 pub const TOLD: usize = 40;
@@ -36,7 +36,7 @@ pub fn past_lines(trace: &Trace, past: &Past) -> Vec<String> {
     past_lines_after(trace, past, &[])
 }
 
-/// Like [`past_lines`], but begins with the faults from the event's explanation: see [`leading_faults`](super::leading_faults).
+/// Like [`past_lines`], but begins with the faults from the event's explanation.
 pub fn past_lines_after(trace: &Trace, past: &Past, faults: &[CausalStep]) -> Vec<String> {
     let before = count_of(past.events.len(), "event");
     let mut lines = vec![
@@ -55,7 +55,7 @@ pub fn past_lines_after(trace: &Trace, past: &Past, faults: &[CausalStep]) -> Ve
         }
         lines.extend(fold_lines(&std::mem::take(&mut folded)));
         let time = trace.clock(id);
-        let line = format!("  {time:>8}  {:<width$}  {}", id.to_string(), plain(&fact_words(trace, id)));
+        let line = format!("  {time:>8}  {:<width$}  {}", id.to_string(), plain(&event_text(trace, id)));
         lines.push(cut(&line, COLUMNS, ""));
     }
     lines

@@ -9,6 +9,17 @@ use crate::run_index::{arrival_behind, silence};
 use pessimist_node::{Datum, EventId, Fact, NodeId, OperationId, Outcome, Rights, Stamp};
 use pessimist_trace::EventKind;
 
+/// Returns the name by which facts refer to a transaction.
+pub(super) fn transaction_name(operation: OperationId) -> Datum {
+    Datum::Text(format!("T{}", operation.0).into())
+}
+
+/// Returns whether a node says in this fact why it aborts a transaction.
+pub(super) fn is_reason_to_abort(fact: &Fact, transaction: &Datum) -> bool {
+    let (Fact::Note(text), Datum::Text(name)) = (fact, transaction) else { return false };
+    text.strip_prefix(&**name).is_some_and(|rest| rest.starts_with(" must abort"))
+}
+
 impl Explainer<'_> {
     pub(super) fn behind_fact(&self, event: EventId, fact: &Fact, node: NodeId) -> Option<EventId> {
         let trace = self.trace;
@@ -191,11 +202,9 @@ impl Explainer<'_> {
             Some(Fact::Committed { index, .. }) => self.copies(event, *index),
             Some(Fact::TimedOut { operation }) => self.in_vain(*operation, event),
             Some(Fact::Returned { operation, outcome: Outcome::Failed }) => {
-                self.reason_to_abort(event, &format!("T{}", operation.0)).into_iter().collect()
+                self.reason_to_abort(event, &transaction_name(*operation)).into_iter().collect()
             }
-            Some(Fact::Settled { about: Datum::Text(name), .. }) => {
-                self.reason_to_abort(event, name).into_iter().collect()
-            }
+            Some(Fact::Settled { about, .. }) => self.reason_to_abort(event, about).into_iter().collect(),
             Some(Fact::Returned { .. }) => {
                 let missed = missed_write(trace, event).map(|missed| [missed.asked, missed.acknowledged]);
                 missed.into_iter().flatten().chain(half_seen(trace, event)).collect()
@@ -222,12 +231,8 @@ impl Explainer<'_> {
     }
 
     /// Returns the last event before another one in which a node said why it aborts a transaction, such as `T5`.
-    fn reason_to_abort(&self, event: EventId, name: &str) -> Option<EventId> {
-        let is_reason = |fact: &Fact| match fact {
-            Fact::Note(text) => text.strip_prefix(name).is_some_and(|rest| rest.starts_with(" must abort")),
-            _ => false,
-        };
-        self.last_fact_of_any(event, is_reason)
+    pub(super) fn reason_to_abort(&self, event: EventId, name: &Datum) -> Option<EventId> {
+        self.last_fact_of_any(event, |fact| is_reason_to_abort(fact, name))
     }
 
     /// Returns how the last leader before an election lost its term, if a third node's candidacy ended it: the candidacy, and the moment at

@@ -4,10 +4,10 @@ use super::attempts::origin;
 use super::{CausalStep, Explainer, NeededFault, STEPS};
 use crate::events::{adjacent_effects, elapsed, faults_before, is_repair, is_sent_to, last_fault, next_fault};
 use crate::run_index::RunIndex;
-use crate::words::{millis, shortened};
+use crate::words::millis;
 use pessimist_node::{ClockChange, DiskMode, EventId, Fact, Fault, LossReason, NodeId, OperationId, SimSpan};
-use pessimist_trace::internal::clock_words;
-use pessimist_trace::{EventKind, FaultRecord, Trace, fact_words, fault_words, spaced_units};
+use pessimist_trace::internal::{called, clock_words, event_text, fault_clause, fault_remark, fault_text, way};
+use pessimist_trace::{EventKind, FaultRecord, Trace, spaced_units};
 use std::mem::discriminant;
 
 impl Explainer<'_> {
@@ -105,14 +105,14 @@ impl Explainer<'_> {
         })
     }
 
-    /// Describes a needed fault: `primary>replica LAGS by 3 m, until 330.000`.
+    /// Describes a needed fault: `n1 is CUT OFF from n2, until 3.000`.
     pub(super) fn needed_words(&self, needed: &NeededFault) -> String {
         let trace = self.trace;
         if let Some(fault) = &needed.from_start {
             return format!("{}, from the start", setting_words(trace, fault));
         }
-        let Some(record) = trace.fault(needed.event) else { return fact_words(trace, needed.event) };
-        let words = fault_words(trace, &record.fault);
+        let Some(record) = trace.fault(needed.event) else { return event_text(trace, needed.event) };
+        let words = fault_clause(trace, &record.fault, Some(needed.event)) + fault_remark(&record.fault);
         match self.end_of_fault(needed.event) {
             Some(end) if !matches!(record.fault, Fault::Crash(_)) => format!("{words}, until {}", trace.clock(end)),
             _ => words,
@@ -247,15 +247,15 @@ impl Explainer<'_> {
     }
 
     /// Returns the loss of a message, or its send if it had not arrived by `last`; `None` if it arrived in time.
-    fn disturbance(&self, send: EventId, last: EventId) -> Option<CausalStep> {
+    pub(super) fn disturbance(&self, send: EventId, last: EventId) -> Option<CausalStep> {
         let trace = self.trace;
         if trace.get(send)?.kind() != EventKind::Send {
             return None;
         }
-        let words = fact_words(trace, send);
+        let words = event_text(trace, send);
         match trace.end_of(send) {
             Some(end) if trace.record(end).kind() == EventKind::Lost && end < last => {
-                Some(CausalStep { event: end, words: fact_words(trace, end), note: None })
+                Some(CausalStep { event: end, words: event_text(trace, end), note: None })
             }
             Some(end) if end > last && trace.record(end).kind() == EventKind::Deliver => {
                 let note = Some(format!("arrives {} later, {end}", millis(elapsed(trace, send, end))));
@@ -281,7 +281,7 @@ impl Explainer<'_> {
         let step = |event: EventId| {
             let record = trace.record(event);
             let note = Some(format!("clock {}, true {}", clock_words(record.local().0), record.time()));
-            CausalStep { event, words: fact_words(trace, event), note }
+            CausalStep { event, words: event_text(trace, event), note }
         };
         let rival = rival.map(|(id, ..)| id).filter(|_| stamped.is_some());
         stamped.or_else(|| back().next()).into_iter().chain(rival).map(step).collect()
@@ -306,18 +306,11 @@ fn setting_words(trace: &Trace, fault: &Fault) -> String {
         Fault::Clock(node, ClockChange::Step(ns)) => {
             let side = if *ns < 0 { "behind" } else { "ahead" };
             let span = spaced_units(&SimSpan(ns.unsigned_abs()).to_string());
-            format!("{}'s clock is {span} {side}", trace.cluster().name(*node))
+            format!("{}'s clock is {span} {side}", called(trace.cluster(), *node))
         }
-        Fault::Loss(links, ppm) => {
-            let is_all = links.len() == trace.cluster().len() * (trace.cluster().len() - 1);
-            let name = |node: NodeId| trace.cluster().name(node);
-            let each = links.iter().map(|(from, to)| format!("{}>{}", name(*from), name(*to))).collect();
-            let which = if is_all { "every link".to_owned() } else { shortened(each).join(", ") };
-            match ppm {
-                Some(0) | None => format!("{which} DOUBLES or reorders messages"),
-                Some(ppm) => format!("{which} LOSES {}.{:02} % of its messages", ppm / 10_000, ppm / 100 % 100),
-            }
+        Fault::Loss(links, Some(0) | None) => {
+            format!("the network DUPLICATES or reorders messages {}", way(trace.cluster(), links))
         }
-        _ => fault_words(trace, fault),
+        _ => fault_text(trace, fault),
     }
 }

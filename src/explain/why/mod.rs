@@ -4,11 +4,16 @@
 //! next one: a node leads because its timer expired, the timer expired because the node heard nothing, and it heard nothing because
 //! the old leader crashed. The chain ends at a root: a boot, a client's operation or a fault. If there is room, the explanation also
 //! contains other events that were needed: the votes that were counted, the copies that were acknowledged.
+//!
+//! Two kinds of step are added to the chain whatever its length: the faults that the event needs (`needed.rs`), and the events that
+//! decide it (`deciding/`). All steps are in the order of the run.
 
 mod all;
 mod attempts;
 mod causes;
+mod deciding;
 mod faults;
+mod fields;
 mod needed;
 mod not;
 mod others;
@@ -19,18 +24,21 @@ mod violation;
 mod tests;
 
 pub use all::{Past, TOLD, past_lines, past_lines_after, whole_past};
+pub use deciding::Blame;
 pub use faults::bearing_faults;
+pub use fields::message_fields;
 pub use needed::{Causes, Certainty, NeededFault, leading_faults};
 pub use not::{Absence, Row, Wanted, why_not, why_not_lines};
 pub use stale::missed_write;
-pub use violation::{Violation, explain_violation, narrate_violation};
+pub use violation::{Report, Violation, explain_violation, narrate_violation};
 
 use crate::run_index::{RunIndex, is_minority, silence};
 use crate::words::{headed, millis, names};
-use others::{change_note, message_note};
+use deciding::merge;
+use others::change_note;
 use pessimist_node::{EventId, Fact, Fault};
-use pessimist_trace::internal::{count_of, plain};
-use pessimist_trace::{COLUMNS, Cells, Change, EventKind, Trace, Tree, cut, fact_words, width, wrap};
+use pessimist_trace::internal::{called, count_of, event_text, plain};
+use pessimist_trace::{COLUMNS, Cells, Change, EventKind, Trace, Tree, cut, width, wrap};
 use stale::half_seen;
 
 /// Default for the maximum number of steps in an explanation.
@@ -59,6 +67,12 @@ pub trait Replayer {
     fn causes(&mut self, event: EventId) -> Option<Causes> {
         self.needed_faults(event).map(Causes::from_needed)
     }
+
+    /// Returns the violations that checkers find at an event.
+    #[doc(hidden)]
+    fn blames(&mut self, _event: EventId) -> Vec<Blame> {
+        Vec::new()
+    }
 }
 
 /// For traces that cannot be replayed.
@@ -80,11 +94,12 @@ pub struct CausalStep {
     pub note: Option<String>,
 }
 
-/// Returns the steps that led to an event, the oldest first and the event itself last. `most` is the maximum number of steps; values
+/// Returns the steps that led to an event, in the order of the run. `most` is the maximum number of steps in its chain of causes; values
 /// below three count as three.
 ///
-/// The oldest step is a root: an event that nothing in the run caused. The list is empty if the trace has no such event. If the event
-/// needs faults, they come before these steps. If it acknowledges a write that is lost later, the steps of the loss follow it.
+/// The chain begins at a root: an event that nothing in the run caused. The faults that the event needs and the events that decide it are
+/// added to the chain. The event itself is the last step, unless later events show that it breaks a promise: the loss of a write follows
+/// its acknowledgement. The list is empty if the trace has no such event.
 ///
 /// A trace does not contain the content of messages and the changes in nodes' states. `replayer` provides them, if it can.
 pub fn why(trace: &Trace, event: EventId, most: usize, replayer: &mut dyn Replayer) -> Vec<CausalStep> {
@@ -93,34 +108,32 @@ pub fn why(trace: &Trace, event: EventId, most: usize, replayer: &mut dyn Replay
     }
     let (run, most) = (RunIndex::from_trace(trace), most.max(3));
     let mut explainer = Explainer::new(&run);
-    if explainer.is_election(event) {
-        if explainer.leads_to_fault(event) {
-            return explainer.steps(event, most, replayer);
+    let blames = replayer.blames(event);
+    let mut steps = match explainer.promise_before(event) {
+        _ if !blames.is_empty() => {
+            let causes = replayer.causes(event).unwrap_or_default();
+            explainer.steps_of_violations(&blames, &causes, most, replayer)
         }
-        let causes = replayer.causes(event).unwrap_or_default();
-        explainer.since = causes.faults().iter().find(|it| it.from_start.is_none()).map(|fault| fault.event);
-        return explainer.lead(explainer.steps(event, most, replayer), &causes, event);
-    }
-    if let Some(promised) = explainer.promise_before(event) {
-        return explainer.steps_since_promise(promised, event, most - 2, replayer);
-    }
-    let causes = replayer.causes(event).unwrap_or_default();
-    let mut steps = match causes.culprits.is_empty() {
-        true => explainer.steps(event, most, replayer),
-        false => explainer.steps_of_all(&[&causes.culprits[..], &causes.messages].concat(), Some(event), &[]),
+        Some(promised) => explainer.steps_since_promise(promised, event, most - 2, replayer),
+        None if explainer.is_election(event) && explainer.leads_to_fault(event) => {
+            explainer.steps(event, most, replayer)
+        }
+        None => {
+            let causes = replayer.causes(event);
+            let mut steps =
+                explainer.steps_with(event, causes.as_ref().unwrap_or(&Causes::default()), most, replayer);
+            if causes.is_none() {
+                let changes = explainer.clock_steps_among(&steps);
+                merge(&mut steps, changes);
+            }
+            explainer.lead(steps, &causes.unwrap_or_default(), event, &[])
+        }
     };
-    if !causes.culprits.is_empty() {
-        explainer.add_notes(&mut steps, replayer);
-    }
-    for &message in &causes.messages {
-        if let Err(index) = steps.binary_search_by_key(&message, |step| step.event) {
-            steps.insert(index, explainer.step(message));
-        }
-    }
-    explainer.lead(steps, &causes, event)
+    explainer.add_notes(&mut steps, replayer);
+    steps
 }
 
-/// Returns an explanation as text: `WHY e41`, then one line for each step.
+/// Returns an explanation as text: `WHY e41`, then the steps.
 pub fn why_lines(event: EventId, steps: &[CausalStep]) -> Vec<String> {
     let mut lines = vec![format!("WHY {event}")];
     lines.extend(step_lines(steps));
@@ -129,24 +142,28 @@ pub fn why_lines(event: EventId, steps: &[CausalStep]) -> Vec<String> {
 
 fn step_lines(steps: &[CausalStep]) -> Vec<String> {
     let width = steps.iter().map(|step| step.event.to_string().len()).max().unwrap_or(0);
-    steps.iter().map(|step| step_line(step, width)).collect()
+    steps.iter().flat_map(|step| lines_of_step(step, width)).collect()
 }
 
-/// Returns a step as one line of at most 80 columns. Long words are cut to leave room for a short note. A long note is cut itself.
-fn step_line(step: &CausalStep, number: usize) -> String {
-    let mut line = format!("  {:<number$}  {}", step.event.to_string(), plain(&step.words));
+/// Returns a step in lines of at most 80 columns. Long words go on in a second line, to leave room for a short note. A long note
+/// stands below the words if there is no room beside them.
+fn lines_of_step(step: &CausalStep, number: usize) -> Vec<String> {
+    let head = format!("  {:<number$}  ", step.event.to_string());
     let kept = step.note.as_deref().map(width).filter(|note| *note <= SHORT_NOTE);
-    line = cut(&line, COLUMNS - kept.map_or(0, |note| note.max(8) + 2), "...");
-    if let Some(note) = &step.note {
-        let note = plain(note);
-        let used = width(&line);
-        let column = NOTES.max(used + 2).min((COLUMNS.saturating_sub(width(&note))).max(used + 2));
-        let room = COLUMNS.saturating_sub(column);
-        if room >= 8 {
-            line = format!("{:<column$}{}", Cells(&line), cut(&note, room, ""));
+    let room = COLUMNS - head.len() - kept.map_or(0, |note| note.max(8) + 2);
+    let parts = wrap(&plain(&step.words), room, room);
+    let rest = (parts.len() > 1).then(|| cut(&parts[1..].join(" "), COLUMNS - head.len(), "..."));
+    let mut lines = vec![format!("{head}{}", parts[0])];
+    lines.extend(rest.map(|rest| " ".repeat(head.len()) + &rest));
+    if let Some(note) = step.note.as_deref().map(plain) {
+        let note = cut(&note, COLUMNS - head.len() - 2, "...");
+        let column = NOTES.min(COLUMNS - width(&note));
+        match column.max(width(&lines[0]) + 2) {
+            beside if beside + width(&note) <= COLUMNS => lines[0] = format!("{:<beside$}{note}", Cells(&lines[0])),
+            _ => lines.push(" ".repeat(column) + &note),
         }
     }
-    line.trim_end().to_owned()
+    lines.iter().map(|line| line.trim_end().to_owned()).collect()
 }
 
 /// Wraps a text after a heading. The further lines are indented by the width of the heading.
@@ -167,6 +184,23 @@ struct Explainer<'a> {
 impl<'a> Explainer<'a> {
     fn new(run: &'a RunIndex<'a>) -> Self {
         Explainer { run, trace: run.trace, from_start: &[], since: None }
+    }
+
+    /// Returns the chain of an event, with the steps that decide it and the messages that are known to matter.
+    fn steps_with(
+        &mut self,
+        event: EventId,
+        causes: &Causes,
+        most: usize,
+        replayer: &mut dyn Replayer,
+    ) -> Vec<CausalStep> {
+        if self.is_election(event) {
+            self.since = causes.faults().iter().find(|it| it.from_start.is_none()).map(|fault| fault.event);
+        }
+        let mut steps = self.steps(event, most, replayer);
+        merge(&mut steps, self.reasons(event));
+        merge(&mut steps, causes.messages.iter().map(|message| self.step(*message)));
+        steps
     }
 
     /// Returns the chain back to a root and, if there is room, other events that were needed.
@@ -222,7 +256,6 @@ impl<'a> Explainer<'a> {
         if let Some(step) = steps.iter_mut().find(|step| Some(step.event) == half_seen) {
             step.note = Some("read only in part".to_owned());
         }
-        self.add_notes(&mut steps, replayer);
         steps
     }
 
@@ -243,18 +276,29 @@ impl<'a> Explainer<'a> {
             .any(|link| self.trace.fault(*link).is_some_and(|record| !record.fault.mends()))
     }
 
-    /// Adds notes to steps that have none: for protocols without terms a change in the node's state, otherwise, or if there is none,
-    /// the content of the message.
+    /// Adds the fields of messages to the notes of steps. For protocols without terms, a step without a note also gets a change in its
+    /// node's state.
     fn add_notes(&self, steps: &mut [CausalStep], replayer: &mut dyn Replayer) {
-        for step in steps.iter_mut().filter(|step| step.note.is_none()) {
+        let number = steps.last().map_or(0, |step| step.event.to_string().len());
+        for step in steps {
             let kind = self.trace.record(step.event).kind();
-            if matches!(kind, EventKind::Deliver | EventKind::TimerFired) && !self.speaks_of_terms() {
-                step.note = change_note(&replayer.changes(step.event), COLUMNS - NOTES);
-            }
-            if step.note.is_none() && matches!(kind, EventKind::Deliver | EventKind::Send | EventKind::Lost) {
-                let room = COLUMNS.saturating_sub(width(&step.words) + LEAD);
-                step.note = replayer.message(step.event).and_then(|message| message_note(&message, room));
-            }
+            let is_handler = matches!(kind, EventKind::Deliver | EventKind::TimerFired);
+            let shows_change = is_handler && step.note.is_none() && !self.speaks_of_terms();
+            let change = shows_change.then(|| change_note(&replayer.changes(step.event), COLUMNS - NOTES)).flatten();
+            let has_message = matches!(kind, EventKind::Deliver | EventKind::Send | EventKind::Lost);
+            let message = has_message.then(|| replayer.message(step.event)).flatten();
+            let fields = |beside: Option<&String>| {
+                let used = GAPS + number + width(&step.words) + beside.map_or(0, |note| width(note) + "; ".len());
+                message_fields(message.as_ref()?, COLUMNS.saturating_sub(used))
+            };
+            let parts = match (&step.note, fields(change.as_ref())) {
+                (Some(note), _) => [Some(note.clone()), fields(Some(note))],
+                // The change gives way if it leaves less room for the fields than they need.
+                (None, short) if short == fields(None) => [short, change],
+                (None, _) => [fields(None), None],
+            };
+            let parts: Vec<String> = parts.into_iter().flatten().collect();
+            step.note = (!parts.is_empty()).then(|| parts.join("; "));
         }
     }
 
@@ -335,7 +379,7 @@ impl<'a> Explainer<'a> {
         (matches!(last, Fact::Prepared { .. }) && self.run.is_struck(promised, event)).then_some(promised)
     }
 
-    /// Returns the steps from the promise to the end of the doubt, after the faults that made it long.
+    /// Returns the steps from the promise to the end of the doubt, with the faults that made it long.
     fn steps_since_promise(
         &self,
         promised: EventId,
@@ -347,14 +391,14 @@ impl<'a> Explainer<'a> {
         steps.retain(|step| step.event > promised);
         steps.insert(0, self.step(promised));
         let guessed = Causes { certainty: Certainty::Guessed, ..Causes::from_needed(self.bearing(event)) };
-        self.lead(steps, &replayer.causes(event).unwrap_or(guessed), event)
+        self.lead(steps, &replayer.causes(event).unwrap_or(guessed), event, &[])
     }
 
     /// Describes a step, with more context than the fact itself has.
     fn step(&self, event: EventId) -> CausalStep {
         let trace = self.trace;
-        let name = trace.node(event).map_or("", |node| trace.cluster().name(node));
-        let plain = || fact_words(trace, event);
+        let name = trace.node(event).map_or("", |node| called(trace.cluster(), node));
+        let plain = || event_text(trace, event);
         let words = match (trace.fact(event), trace.node(event)) {
             (Some(Fact::BecameLeader { term }), Some(node)) => {
                 let said = self.run.term(node, *term);
@@ -410,5 +454,5 @@ impl<'a> Explainer<'a> {
     }
 }
 
-/// The width before a step's words plus the gap before its note, for an event number of six digits.
-const LEAD: usize = 13;
+/// The width of the three gaps in a step's line: before its number, its words and its note.
+const GAPS: usize = 6;

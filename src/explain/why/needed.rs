@@ -1,6 +1,6 @@
-//! The faults at the beginning of an explanation: those that the outcome needs, and how certain that is.
+//! The faults in an explanation: those that the outcome needs, and how certain that is.
 
-use super::{CausalStep, Explainer, Violation};
+use super::{CausalStep, Explainer};
 use crate::words::listed;
 use pessimist_node::{EventId, Fault};
 use pessimist_trace::internal::count_of;
@@ -8,8 +8,8 @@ use pessimist_trace::internal::count_of;
 /// The beginning of a fault's note.
 const FAULT: &str = "fault ";
 
-/// Maximum number of steps for the faults at the beginning of an explanation.
-const LEADING: usize = 5;
+/// Maximum number of steps for the faults of an explanation, unless more of them decide it.
+const SHOWN: usize = 5;
 
 /// A fault without which the outcome would have been different.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -29,8 +29,6 @@ pub struct Causes {
     pub replaceable: Vec<NeededFault>,
     /// Losses and deliveries of messages. If one of these messages has the opposite fate, the outcome does not happen.
     pub messages: Vec<EventId>,
-    /// The events that a checker blames, if the chain of the outcome's event does not show them.
-    pub culprits: Vec<EventId>,
     pub certainty: Certainty,
 }
 
@@ -64,22 +62,22 @@ impl Causes {
         faults
     }
 
-    /// Adds these causes to the report of a violation.
-    pub fn add_to(&self, violation: &mut Violation) {
-        let faults = self.faults();
-        violation.culprits.extend(faults.iter().map(|fault| fault.event).chain(self.messages.iter().copied()));
-        if !faults.is_empty() {
-            violation.from_start = faults.iter().filter_map(|fault| fault.from_start.clone()).collect();
-        }
-        violation.insight.extend(self.remark());
+    /// Returns whether the fault of an event is named.
+    pub(super) fn names(&self, event: EventId) -> bool {
+        self.needed.iter().chain(&self.replaceable).any(|fault| fault.event == event)
+    }
+
+    /// Returns whether the outcome can need the fault of an event: it is named, or the named faults are only a guess.
+    pub(super) fn may_need(&self, event: EventId) -> bool {
+        self.certainty == Certainty::Guessed || self.names(event)
     }
 
     /// Returns a sentence about the limits of the named faults, if there are any.
-    fn remark(&self) -> Option<String> {
+    pub(super) fn remark(&self) -> Option<String> {
         let events =
             |faults: &[NeededFault]| listed(&faults.iter().map(|it| it.event.to_string()).collect::<Vec<_>>());
         match self.certainty {
-            Certainty::NeedsNone => Some("It also happens without the faults of this run.".to_owned()),
+            Certainty::NeedsNone => Some("It also happens without any fault.".to_owned()),
             Certainty::Guessed if self.needed.is_empty() && self.replaceable.is_empty() => {
                 Some("Which faults it needs is not known: the run could not be repeated without each.".to_owned())
             }
@@ -97,7 +95,7 @@ impl Causes {
     }
 }
 
-/// Returns the steps at the beginning of an explanation that are faults.
+/// Returns the steps at the beginning of an explanation that are faults. Steps are in the order of the run, so more faults can follow.
 pub fn leading_faults(steps: &[CausalStep]) -> &[CausalStep] {
     let is_fault = |step: &&CausalStep| step.note.as_ref().is_some_and(|note| note.starts_with(FAULT));
     &steps[..steps.iter().take_while(is_fault).count()]
@@ -109,16 +107,19 @@ pub(super) fn fault_note(number: usize) -> String {
 }
 
 impl Explainer<'_> {
-    /// Puts the faults before the steps that led to an event, and the effects of these faults among the steps. If there are many faults, the
-    /// earliest ones share a step.
-    pub(super) fn lead(&self, mut steps: Vec<CausalStep>, causes: &Causes, last: EventId) -> Vec<CausalStep> {
-        let mut faults = causes.faults();
-        steps.retain(|step| step.event == last || faults.iter().all(|fault| fault.event != step.event));
-        let settings = faults.iter().filter(|fault| fault.from_start.is_some()).count().min(LEADING - 3);
-        let surplus = if faults.len() > LEADING { faults.len() - LEADING + 1 } else { 0 };
-        let earlier: Vec<&NeededFault> = faults.drain(settings..settings + surplus).collect();
+    /// Adds the faults and their effects to the steps that led to an event. If there are many faults, the earliest ones share a step,
+    /// except for those in `deciding`.
+    pub(super) fn lead(
+        &self,
+        mut steps: Vec<CausalStep>,
+        causes: &Causes,
+        last: EventId,
+        deciding: &[EventId],
+    ) -> Vec<CausalStep> {
+        steps.retain(|step| !causes.names(step.event));
+        let (faults, folded) = fold(causes.faults(), deciding);
         let since = self.work_began(&steps);
-        let mut leading: Vec<CausalStep> = Vec::new();
+        let mut named: Vec<CausalStep> = Vec::new();
         for (index, fault) in faults.iter().enumerate() {
             let detail = match causes.certainty {
                 Certainty::Guessed => ", a guess".to_owned(),
@@ -126,25 +127,45 @@ impl Explainer<'_> {
                 _ => self.note(fault.event).map(|note| format!(": {note}")).unwrap_or_default(),
             };
             let note = Some(fault_note(index + 1) + &detail);
-            leading.push(CausalStep { event: fault.event, words: self.needed_words(fault), note });
+            named.push(CausalStep { event: fault.event, words: self.needed_words(fault), note });
             let effects = self.effects(fault, &steps, since, last);
-            for effect in effects.into_iter().filter(|effect| faults.iter().all(|it| it.event != effect.event)) {
+            for effect in effects.into_iter().filter(|effect| !causes.names(effect.event)) {
                 match steps.iter_mut().find(|step| step.event == effect.event) {
                     Some(step) => step.note = effect.note.or(step.note.take()),
                     None => steps.insert(steps.partition_point(|step| step.event < effect.event), effect),
                 }
             }
         }
-        if let Some(first) = earlier.first() {
-            let events: Vec<String> = earlier.iter().map(|fault| fault.event.to_string()).collect();
-            let words = format!("and {}: {}", count_of(surplus, "earlier fault"), events.join(" "));
-            let note = Some(format!("{} to {}", fault_note(faults.len() + 1), faults.len() + surplus));
-            leading.push(CausalStep { event: first.event, words, note });
-        }
-        if let (Certainty::Untried(count), Some(last)) = (causes.certainty, leading.last_mut()) {
+        if let (Certainty::Untried(count), Some(last)) = (causes.certainty, named.last_mut()) {
             last.note.iter_mut().for_each(|note| *note += &format!("; {count} not tried"));
         }
-        leading.extend(steps);
-        leading
+        if let Some(first) = folded.first() {
+            let events: Vec<String> = folded.iter().map(|fault| fault.event.to_string()).collect();
+            let words = format!("{} from here on: {}", count_of(folded.len(), "more fault"), events.join(" "));
+            named.push(CausalStep { event: first.event, words, note: None });
+        }
+        named.extend(steps);
+        named.sort_by_key(|step| step.event);
+        named
+    }
+}
+
+/// Divides faults into those with a step of their own and those that share one. The former are the deciding faults, the first two that
+/// exist from the start, and the latest ones.
+fn fold<'a>(faults: Vec<&'a NeededFault>, deciding: &[EventId]) -> (Vec<&'a NeededFault>, Vec<&'a NeededFault>) {
+    if faults.len() <= SHOWN {
+        return (faults, Vec::new());
+    }
+    let decisive = faults.iter().copied().filter(|fault| deciding.contains(&fault.event));
+    let mut shown: Vec<&NeededFault> = decisive.collect();
+    let settings = faults.iter().filter(|fault| fault.from_start.is_some()).take(2);
+    for fault in settings.chain(faults.iter().rev()) {
+        if shown.len() < SHOWN - 1 && !shown.contains(fault) {
+            shown.push(fault);
+        }
+    }
+    match faults.len() - shown.len() {
+        1 => (faults, Vec::new()),
+        _ => faults.into_iter().partition(|fault| shown.contains(fault)),
     }
 }

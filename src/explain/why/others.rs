@@ -3,7 +3,7 @@
 use super::{Explainer, Replayer};
 use crate::events::{last_fault, next_fault};
 use pessimist_node::{Datum, EventId, Fact, Fault, NodeId, SortedSet};
-use pessimist_trace::{Change, EventKind, Tree, width};
+use pessimist_trace::{Change, EventKind, width};
 
 /// Maximum number of handlers of a node to search for an earlier change of the same field. Our choice.
 const LOOK_BACK: usize = 60;
@@ -143,23 +143,4 @@ pub(super) fn change_note(changes: &[Change], room: usize) -> Option<String> {
         }
     };
     kept.map(said).find(|text| width(text) <= room)
-}
-
-/// Returns the content of a message, as much as fits: `term: 2, granted: true`.
-pub(super) fn message_note(message: &Tree, room: usize) -> Option<String> {
-    let said: Vec<String> = match message.content() {
-        Tree::Struct(_, fields) => fields.iter().map(|(name, value)| format!("{name}: {value}")).collect(),
-        Tree::Word(_) | Tree::Text(_) => vec![message.content().to_string()],
-        // Values without names are hard to understand.
-        _ => return None,
-    };
-    let mut note = String::new();
-    for part in &said {
-        let separator = if note.is_empty() { "" } else { ", " };
-        if width(&note) + separator.len() + width(part) <= room {
-            note += separator;
-            note += part;
-        }
-    }
-    (!note.is_empty()).then_some(note)
 }

@@ -141,7 +141,7 @@ fn the_explanation_names_a_disk_that_lies_about_a_vote() {
     let index = RunIndex::from_trace(run.trace());
     let explainer = Explainer { from_start: &from_start, ..Explainer::new(&index) };
     let doubles = explainer.double_votes(&culprits);
-    let steps = explainer.steps_of_all(&culprits, None, &doubles);
+    let steps = explainer.steps_of_all(&culprits, None, &doubles, true);
     let step = steps.iter().find(|step| step.event == first).unwrap();
     assert!(step.words.ends_with(", syncs; its disk LIES \"done\""), "{step:?}");
     assert!(step.note.as_ref().is_some_and(|note| note.starts_with("fault ")), "{step:?}");

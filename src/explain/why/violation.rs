@@ -1,18 +1,18 @@
 //! The report of a violation: the promise, the observation, the explanation, and the commands to examine it.
 //!
-//! The explanation joins the chains of all events that the checker blames. It also shows double votes: two votes of one node in one
-//! term, which make a second leader possible.
+//! The explanation joins the chains of all events that the checker blames, and the events that decide the promise. It also shows
+//! double votes: two votes of one node in one term, which make a second leader possible.
 
 use super::needed::fault_note;
-use super::{CausalStep, Causes, Explainer, NeededFault, STEPS, why_lines, wrapped};
+use super::{Blame, CausalStep, Causes, Explainer, NeededFault, Replayer, STEPS, merge, why_lines, wrapped};
 use crate::events::{adjacent_effects, disk_before, is_sent_to};
 use crate::lists::sorted_distinct;
 use crate::run_index::RunIndex;
 use crate::speech::sentence;
-use crate::words::{headed, name_or_unknown};
+use crate::words::headed;
 use pessimist_node::{DiskMode, EventId, Fact, Fault, NodeId, OperationId, SortedMap};
-use pessimist_trace::internal::plain;
-use pessimist_trace::{EventKind, Trace, fact_words};
+use pessimist_trace::internal::{called, event_text, plain};
+use pessimist_trace::{EventKind, Trace};
 
 /// A violation with the texts of its report, which the checker supplies.
 #[derive(Clone, Debug, Default)]
@@ -27,9 +27,9 @@ pub struct Violation {
     pub promised: String,
     /// The observations that contradict it.
     pub seen: Vec<String>,
-    /// A picture with its own explanation. If there is one, it replaces `seen` and the steps.
+    /// A picture with its own explanation. If there is one, it replaces `seen`.
     pub picture: Vec<String>,
-    /// The events that together break the promise. The explanation begins with the faults among them. The first boot of a node stands
+    /// The events that together break the promise. The explanation numbers the faults among them. The first boot of a node stands
     /// for its faults that exist from the start.
     pub culprits: Vec<EventId>,
     pub insight: Vec<String>,
@@ -71,77 +71,102 @@ fn concerns(fault: &Fault, node: Option<NodeId>) -> bool {
 
 /// Returns the report of a violation: the promise, the observation, the explanation, and the commands to examine it.
 pub fn explain_violation(trace: &Trace, violation: &Violation) -> Vec<String> {
-    match violation.picture.is_empty() || !violation.needed_faults(trace).is_empty() {
-        true => RunIndex::from_trace(trace).explain_violation(violation),
-        false => pictured(violation, Vec::new()),
-    }
+    Report::from_violation(&RunIndex::from_trace(trace), violation).lines()
 }
 
 /// Returns the report for a screen reader: one sentence per line, and each command on its own line. The observations replace the
 /// picture.
 pub fn narrate_violation(trace: &Trace, violation: &Violation) -> Vec<String> {
-    RunIndex::from_trace(trace).narrate_violation(violation)
+    Report::from_violation(&RunIndex::from_trace(trace), violation).narrated()
 }
 
-/// The explanation of a violation, for both forms of its report.
-struct Explanation {
+/// A violation with its explanation, for both forms of its report.
+pub struct Report {
+    violation: Violation,
     /// A sentence for each node that voted twice.
     double_voters: Vec<String>,
     steps: Vec<CausalStep>,
-    /// The lesson of a double vote, if there is one.
-    lesson: Option<String>,
 }
 
-impl RunIndex<'_> {
-    /// Like [`explain_violation`], for a caller that needs the index for more than this report.
-    pub fn explain_violation(&self, violation: &Violation) -> Vec<String> {
-        if !violation.picture.is_empty() {
-            let (explainer, needed) = (Explainer::new(self), violation.needed_faults(self.trace));
-            let at = violation.at.filter(|_| !needed.is_empty());
-            let faults = at.map(|at| {
-                let losses = violation
-                    .culprits
-                    .iter()
-                    .copied()
-                    .filter(|it| self.trace.get(*it).and(self.trace.loss(*it)).is_some());
-                let steps = sorted_distinct(losses.chain([at])).into_iter().map(|event| explainer.step(event));
-                why_lines(at, &explainer.lead(steps.collect(), &Causes::from_needed(needed), at))
-            });
-            return pictured(violation, faults.unwrap_or_default());
+impl Report {
+    /// Explains a violation of which only the culprits are known. The faults among them count as needed.
+    pub fn from_violation(run: &RunIndex, violation: &Violation) -> Report {
+        let trace = run.trace;
+        let causes = Causes::from_needed(violation.needed_faults(trace));
+        let culprits = sorted_distinct(violation.events(trace).into_iter().filter(|it| trace.get(*it).is_some()));
+        let at = violation.at.filter(|at| trace.get(*at).is_some()).or(culprits.last().copied());
+        let has_picture = !violation.picture.is_empty();
+        let has_steps = if has_picture { !causes.needed.is_empty() } else { !violation.culprits.is_empty() };
+        match at.filter(|_| has_steps) {
+            Some(at) => {
+                let blame = Blame { at, culprits, deciders: &[], has_picture };
+                Report::new(run, violation.clone(), &blame, &causes, &mut ())
+            }
+            None => Report::without_steps(violation.clone()),
         }
-        let at = violation.at.map(|at| format!(" at {at}")).unwrap_or_default();
+    }
+
+    pub fn without_steps(violation: Violation) -> Report {
+        Report { violation, double_voters: Vec::new(), steps: Vec::new() }
+    }
+
+    /// Explains a violation with the causes that were found for it. `replayer` provides the fields of messages.
+    pub fn new(
+        run: &RunIndex,
+        mut violation: Violation,
+        blame: &Blame,
+        causes: &Causes,
+        replayer: &mut dyn Replayer,
+    ) -> Report {
+        violation.insight.extend(causes.remark());
+        let explainer = Explainer { from_start: &violation.from_start, ..Explainer::new(run) };
+        let doubles = explainer.double_votes(&blame.culprits);
+        let steps = explainer.blamed_steps(blame, &doubles, causes);
+        let mut steps = explainer.with_causes(steps, std::slice::from_ref(blame), causes);
+        explainer.add_notes(&mut steps, replayer);
+        let voters = doubles.iter().map(|double| called(run.trace.cluster(), double.voter));
+        let double_voters = voters.map(|voter| format!("{voter} is in both majorities: it voted twice.")).collect();
+        Report { violation, double_voters, steps }
+    }
+
+    /// Returns the report for a terminal.
+    pub fn lines(&self) -> Vec<String> {
+        let Report { violation, double_voters, steps } = self;
+        let at = violation.at.filter(|_| violation.picture.is_empty());
+        let at = at.map(|at| format!(" at {at}")).unwrap_or_default();
         let mut lines = wrapped("BROKEN  ", &format!("{}{at}: {}", violation.name, violation.headline));
         lines.extend(wrapped("  promised  ", &violation.promised));
-        for (index, seen) in violation.seen.iter().enumerate() {
+        lines.extend(violation.picture.iter().cloned());
+        for (index, seen) in violation.seen.iter().enumerate().filter(|_| violation.picture.is_empty()) {
             lines.extend(wrapped(if index == 0 { "  seen      " } else { "            " }, seen));
         }
-        let Explanation { double_voters, steps, lesson } = self.explanation(violation);
         lines.extend(double_voters.iter().map(|text| format!("  {text}")));
-        if let Some(last) = violation.at.or_else(|| violation.culprits.iter().max().copied()) {
-            lines.extend(why_lines(last, &steps));
+        if let Some(last) = steps.last() {
+            lines.extend(why_lines(violation.at.unwrap_or(last.event), steps));
         }
-        lines.extend(lesson);
+        lines.extend(self.lesson());
         violation.insight.iter().for_each(|text| lines.extend(wrapped("", text)));
         lines.extend(commands(violation));
         lines
     }
 
-    pub(crate) fn narrate_violation(&self, violation: &Violation) -> Vec<String> {
+    /// Returns the report for a screen reader.
+    pub(crate) fn narrated(&self) -> Vec<String> {
+        let Report { violation, double_voters, steps } = self;
         let at = violation.at.map(|at| format!(" at {at}")).unwrap_or_default();
         let mut lines =
             vec![sentence(&format!("The promise {} was broken{at}: {}", violation.name, violation.headline))];
         lines.push(sentence(&format!("The promise: {}", violation.promised)));
         lines.extend(violation.seen.iter().map(|seen| sentence(&format!("Seen instead: {seen}"))));
-        let Explanation { double_voters, steps, lesson } = self.explanation(violation);
-        lines.extend(double_voters);
+        lines.extend(double_voters.iter().cloned());
         if !steps.is_empty() {
             lines.push("How it happened, step by step.".to_owned());
         }
-        for step in &steps {
+        for step in steps {
             let note = step.note.as_ref().map_or(String::new(), |note| format!(", {note}"));
             lines.push(sentence(&format!("{}: {}{note}", step.event, step.words.trim_end_matches('.'))));
         }
-        lines.extend(lesson);
+        lines.extend(self.lesson());
         lines.extend(violation.insight.iter().map(|text| sentence(text)));
         if !violation.next.is_empty() {
             lines.push("To examine it, run:".to_owned());
@@ -150,38 +175,10 @@ impl RunIndex<'_> {
         lines
     }
 
-    fn explanation(&self, violation: &Violation) -> Explanation {
-        let trace = self.trace;
-        let explainer = Explainer { from_start: &violation.from_start, ..Explainer::new(self) };
-        let doubles = explainer.double_votes(&violation.culprits);
-        let voters = doubles.iter().map(|double| trace.cluster().name(double.voter));
-        let mut steps = explainer.steps_of_all(&violation.events(trace), violation.at, &doubles);
-        let causes = Causes::from_needed(violation.needed_faults(trace));
-        if !causes.needed.is_empty() {
-            // A chain can lead to a fault that the violation does not need.
-            steps.retain(|step| {
-                trace.fault(step.event).is_none_or(|record| record.fault.mends()) || !doubles.is_empty()
-            });
-        }
-        if let Some(last) = steps.last().map(|step| step.event) {
-            steps = explainer.lead(steps, &causes, last);
-        }
-        Explanation {
-            double_voters: voters.map(|voter| format!("{voter} is in both majorities: it voted twice.")).collect(),
-            steps,
-            lesson: (!doubles.is_empty()).then(|| MAJORITIES.to_owned()),
-        }
+    /// Returns the lesson of a double vote, if there is one.
+    fn lesson(&self) -> Option<String> {
+        (!self.double_voters.is_empty()).then(|| MAJORITIES.to_owned())
     }
-}
-
-/// Returns the report of a violation that has a picture. The lines about its faults follow the picture.
-fn pictured(violation: &Violation, faults: Vec<String>) -> Vec<String> {
-    let mut lines = wrapped("BROKEN  ", &format!("{}: {}", violation.name, violation.headline));
-    lines.extend(wrapped("  promised  ", &violation.promised));
-    lines.extend(violation.picture.iter().cloned().chain(faults));
-    violation.insight.iter().for_each(|text| lines.extend(wrapped("", text)));
-    lines.extend(commands(violation));
-    lines
 }
 
 fn commands(violation: &Violation) -> Vec<String> {
@@ -208,12 +205,67 @@ struct Extra {
 }
 
 impl Explainer<'_> {
-    /// Returns one explanation for several events, with the double votes among them. `at` is the event of the violation.
+    /// Returns the explanation of an event at which promises are broken. The first violation determines the chain.
+    pub(super) fn steps_of_violations(
+        &mut self,
+        blames: &[Blame],
+        causes: &Causes,
+        most: usize,
+        replayer: &mut dyn Replayer,
+    ) -> Vec<CausalStep> {
+        let (trace, first) = (self.trace, &blames[0]);
+        let doubles = self.double_votes(&first.culprits);
+        // The chain of an event shows neither what happened later, nor the other events of the same operation.
+        let is_beyond_chain = |it: &EventId| *it > first.at || trace.record(*it).kind() == EventKind::Operation;
+        let mut steps = match !first.has_picture
+            && (first.culprits.iter().any(is_beyond_chain) || !doubles.is_empty())
+        {
+            true => {
+                let from_start: Vec<Fault> = causes.faults().iter().filter_map(|it| it.from_start.clone()).collect();
+                Explainer { from_start: &from_start, ..*self }.blamed_steps(first, &doubles, causes)
+            }
+            false => self.steps_with(first.at, causes, most, replayer),
+        };
+        let culprits = blames.iter().filter(|blame| !blame.has_picture).flat_map(|blame| &blame.culprits);
+        merge(&mut steps, culprits.map(|culprit| self.step(*culprit)));
+        self.with_causes(steps, blames, causes)
+    }
+
+    /// Returns the culprits of a violation with the latest steps of their chains, and the messages that are known to matter.
+    fn blamed_steps(&self, blame: &Blame, doubles: &[DoubleVote], causes: &Causes) -> Vec<CausalStep> {
+        if blame.has_picture {
+            let losses = blame.culprits.iter().filter(|it| self.trace.loss(**it).is_some());
+            let events = sorted_distinct(losses.chain(&causes.messages).chain([&blame.at]).copied());
+            return events.into_iter().map(|event| self.step(event)).collect();
+        }
+        let names_faults = !causes.faults().is_empty();
+        let events = [&blame.culprits[..], &causes.messages].concat();
+        let mut steps = self.steps_of_all(&events, Some(blame.at), doubles, !names_faults);
+        if names_faults && doubles.is_empty() {
+            // A chain can lead to a fault that the violation does not need.
+            steps.retain(|step| !self.is_fault(step.event) || causes.names(step.event));
+        }
+        steps
+    }
+
+    /// Adds the events that decide these violations, and the faults that they need.
+    fn with_causes(&self, mut steps: Vec<CausalStep>, blames: &[Blame], causes: &Causes) -> Vec<CausalStep> {
+        let last = steps.last().map_or(blames[0].at, |step| step.event);
+        for blame in blames {
+            merge(&mut steps, self.deciding_steps(blame, causes));
+        }
+        let deciding: Vec<EventId> = steps.iter().map(|step| step.event).collect();
+        self.lead(steps, causes, last, &deciding)
+    }
+
+    /// Returns one explanation for several events, with the double votes among them. `at` is the event of the violation. With
+    /// `numbers_faults`, the faults behind a double vote get their numbers here.
     pub(super) fn steps_of_all(
         &self,
         culprits: &[EventId],
         at: Option<EventId>,
         doubles: &[DoubleVote],
+        numbers_faults: bool,
     ) -> Vec<CausalStep> {
         let culprits: Vec<EventId> = culprits.iter().copied().filter(|it| self.trace.get(*it).is_some()).collect();
         let mut extras: SortedMap<EventId, Extra> = doubles.iter().flat_map(|double| self.story_of(double)).collect();
@@ -237,8 +289,7 @@ impl Explainer<'_> {
         let mut faults = 0;
         let steps = extras.into_iter().map(|(event, extra)| {
             let mut step = self.step(event);
-            let is_fault = self.trace.fault(event).is_some_and(|record| !record.fault.mends());
-            if extra.fault || (is_fault && !doubles.is_empty()) {
+            if numbers_faults && (extra.fault || (self.is_fault(event) && !doubles.is_empty())) {
                 faults += 1;
                 step.note = Some(fault_note(faults));
             }
@@ -342,7 +393,7 @@ impl Explainer<'_> {
         let note = |text: &str| Some(text.to_owned());
         match boot {
             Some(boot) => {
-                let words = format!("{}: its vote is forgotten", fact_words(trace, boot));
+                let words = format!("{}: its vote is forgotten", event_text(trace, boot));
                 events.push((boot, Extra { words: Some(words), note: note("promise breaks here"), fault: false }));
                 let second = format!("its second vote in term {}", double.term);
                 events.push((double.second, Extra { note: Some(second), ..Extra::default() }));
@@ -368,8 +419,8 @@ impl Explainer<'_> {
         if later.or_else(|| self.from_start.iter().find_map(mode)) != Some(DiskMode::Lies) || !synced {
             return Extra::default();
         }
-        let voter = trace.cluster().name(double.voter);
-        let whom = name_or_unknown(trace, self.candidate_of(double.first));
+        let voter = called(trace.cluster(), double.voter);
+        let whom = self.candidate_of(double.first).map_or("?", |node| called(trace.cluster(), node));
         let words = format!("{voter} votes for {whom}, syncs; its disk LIES \"done\"");
         Extra { words: Some(words), note: None, fault: later.is_none() }
     }
@@ -386,7 +437,7 @@ impl Explainer<'_> {
         let (first, second) = (self.candidate_of(double.first)?, self.candidate_of(double.second)?);
         let stood = self.candidacy(double.second, second, double.term)?;
         let earlier = self.candidacy(double.first, first, double.term)?;
-        let name = |node| self.trace.cluster().name(node);
+        let name = |node| called(self.trace.cluster(), node);
         let unheard = stood > earlier && !self.trace.before(earlier, stood);
         let words = format!("{} has not heard {}: candidate, term {}", name(second), name(first), double.term);
         Some((stood, Extra { words: unheard.then_some(words), ..Extra::default() }))

@@ -124,7 +124,7 @@ impl Plan {
         let read = |text: &str| parse(text).unwrap_or_else(|mistake| panic!("{text}: {mistake:?}"));
         let mut tree = scenario.tree.clone();
         if let Some(fields) = tree.fields_mut() {
-            fields.retain(|field| field.name != "ask" && field.name != "explore");
+            fields.retain(|field| !["ask", "explore", "lesson"].contains(&field.name.as_str()));
             let added = self.faults.iter().map(|fault| read(&fault.written()));
             match &mut field(fields, "faults", || read("[]")).kind {
                 Kind::List(faults) => faults.extend(added),

@@ -6,8 +6,9 @@
 //!    happens in a script, because nothing has a duration in it.
 //! 3. Steps 1 and 2 are repeated with other seeds, because another failing run may shrink further. Each repetition is a *start*.
 //! 4. If the best result is a script, two searches look for a shorter run with other steps.
+//! 5. Each fault of the result is left out if the failure remains without it, even if the run then has more events.
 //!
-//! If each run starts processes, only a cheap form of step 1 is taken.
+//! If each run starts processes, only a cheap form of step 1 is taken, and then step 5.
 //!
 //! `reason` has the rules that each smaller run must meet. All limits count work and not time, so that the result is the same everywhere.
 
@@ -58,6 +59,9 @@ const MORE_FOR_STEPS: usize = 4;
 /// Maximum work for the scenario and for the script in one start. Our choice: some seconds each.
 const TIMED_WORK: u64 = 2_500_000;
 const SCRIPT_WORK: u64 = 1_500_000;
+
+/// Maximum work to remove spare faults after the search was stopped. Our choice: a fraction of a second.
+const WORK_AFTER_STOP: u64 = 100_000;
 
 /// Maximum number of events for which a planted bug's run is first shrunk as a script. Our choice. If no correct protocol is known, the
 /// script always comes first: it shrinks with the least work, and a student's test stops the search early.
@@ -134,6 +138,8 @@ pub struct Shrunk {
 }
 
 /// Makes a run smaller. Uses the threads of the current pool; the result does not depend on them.
+///
+/// If `ask` returns false, the search stops. A short last phase still removes faults that the failure does not need.
 pub fn shrink(
     registry: &Registry,
     scenario: &Scenario,
@@ -172,7 +178,18 @@ pub fn shrink_checked(
     tries.starts_processes = reason.starts_processes;
     let first = Timed::new(&reason, &tree, run.session.trace().len())
         .ok_or_else(|| unreadable("its expectation is invalid"))?;
-    let (text, steps) = match (smallest(&reason, &first, &mut tries), goal) {
+    let mut smallest = smallest(&reason, &first, &mut tries);
+    tries.within(TIMED_WORK, &mut |tries| {
+        while smallest.remove_spare_faults(tries) {
+            smallest.remove_leftovers(tries);
+        }
+    });
+    if tries.is_over() && !reason.starts_processes {
+        // A student's test stops the search early, and its story must not blame a fault that plays no part either.
+        let work = WORK_AFTER_STOP.min(2 * tries.work());
+        Tries::new(&mut |_| true).within(work, &mut |tries| _ = smallest.remove_spare_faults(tries));
+    }
+    let (text, steps) = match (smallest, goal) {
         (Smallest::Script(case), Some(goal)) => {
             let what = reason.sought.property().map_or("invariant".to_owned(), |property| property.to_string());
             case.written(&format!("{}: {what} broken", scenario.title), &goal.expectation(scenario))?
@@ -226,6 +243,24 @@ fn sought_in(scenario: &Scenario, goal: Option<Goal>, run: &RecordedRun) -> Resu
 enum Smallest<'a> {
     Timed(Timed<'a>),
     Script(Case<'a>),
+}
+
+impl Smallest<'_> {
+    /// Leaves out each fault that the failure does not need. Returns whether there was any.
+    fn remove_spare_faults(&mut self, tries: &mut Tries<'_>) -> bool {
+        match self {
+            Smallest::Timed(timed) => timed.remove_spare_faults(tries),
+            Smallest::Script(case) => case.remove_spare_faults(tries),
+        }
+    }
+
+    /// Leaves out the steps, operations and nodes that were needed only because of these faults.
+    fn remove_leftovers(&mut self, tries: &mut Tries<'_>) {
+        match self {
+            Smallest::Timed(timed) => timed.remove_parts(tries),
+            Smallest::Script(case) => case.leave_out(tries),
+        }
+    }
 }
 
 /// The scenario and the script with the fewest events so far.

@@ -15,10 +15,12 @@
 //! - If something did not happen, everything stays that a correct protocol may need for it: time, nodes, and faults that repair
 //!   something. For example, fewer answers to fewer requests are not a mistake of the protocol. Operations can go if the scenario passes
 //!   [without faults](Control::WithoutFaults) before and after, or if they cannot influence the operation of a claim.
-//! - The cause stays. An entry of `faults` is a cause if the scenario without it does not fail in this way, neither with its own seed nor
-//!   with the next [`SEEDS`] seeds. An entry that chooses among several kinds of faults does not count as a cause. If a crash is a cause, a
-//!   process also crashes in the smaller run. A schedule cannot show a pause, a wrong clock or a slow disk, because nothing has a
-//!   duration in it. If one of these is a cause, or if links keep the order of messages, the run does not get a fixed order of events.
+//! - A schedule cannot show a pause, a wrong clock or a slow disk, because nothing has a duration in it. If one of these is a cause, or if
+//!   links keep the order of messages, the run does not get a fixed order of events. An entry of `faults` is a cause if the scenario without
+//!   it does not fail in this way, neither with its own seed nor with the next [`SEEDS`] seeds. An entry that chooses among several kinds of
+//!   faults does not count as a cause.
+//!
+//! A crash that is a cause need not stay in a schedule. It may only have kept a message from arriving, and a schedule does that without it.
 
 use super::control::Control;
 use super::failure::Sought;
@@ -67,7 +69,6 @@ pub struct Reason<'a> {
     pub keep: &'a Keep,
     /// Whether the scenario contains the operation `Put`.
     pub has_put: bool,
-    pub needs_crash: bool,
     /// Whether processes restart in the scenario.
     pub restarts: bool,
     /// Whether a schedule can show the failure, all its causes, and all parts that the user wants to keep.
@@ -98,7 +99,6 @@ impl<'a> Reason<'a> {
             control: None,
             keep,
             has_put: scenario.plan.rules.iter().any(|rule| puts(&rule.action)),
-            needs_crash: false,
             restarts: scenario.plan.schedule.is_some()
                 || scenario.plan.rules.iter().any(|rule| restarts(rule, &rule.action)),
             fits_a_schedule: keep.fits_a_schedule() && !starts_processes,
@@ -128,19 +128,16 @@ impl<'a> Reason<'a> {
             None => reason.sought.claim().is_some() && reason.sought.is_final(),
         };
         if !reason.knows_correct() && reason.fits_a_schedule {
-            reason.keep_causes(scenario);
+            reason.fits_a_schedule = reason.can_schedule_causes(scenario);
         }
         reason
     }
 
-    fn keep_causes(&mut self, scenario: &Scenario) {
-        self.fits_a_schedule &= scenario.plan.link.order == Order::Any;
-        for (path, what) in faults(&scenario.tree) {
-            if self.is_cause(scenario, &path) {
-                self.needs_crash |= what == "Crash";
-                self.fits_a_schedule &= SCHEDULABLE_FAULTS.contains(&what.as_str());
-            }
-        }
+    /// Returns whether a schedule can show all causes of the failure.
+    fn can_schedule_causes(&self, scenario: &Scenario) -> bool {
+        let mut others = faults(&scenario.tree);
+        others.retain(|(_, what)| !SCHEDULABLE_FAULTS.contains(&what.as_str()));
+        scenario.plan.link.order == Order::Any && !others.iter().any(|(path, _)| self.is_cause(scenario, path))
     }
 
     /// Returns whether the scenario fails in this way only with that part.
@@ -186,6 +183,7 @@ impl<'a> Reason<'a> {
         let faults = self.frees_faults();
         match names[..] {
             ["look" | "source" | "simplified" | "ask" | "explore" | "variants" | "prices" | "show" | "prove"] => true,
+            ["intro" | "lesson" | "words"] => true,
             ["cluster", _] | ["cluster", _, _] => self.frees_operations(),
             ["workload"] => is_free,
             ["workload", _] => is_free || self.operation_can_go(scenario, path),

@@ -122,7 +122,8 @@ impl<'a> Tries<'a> {
                 Some(result)
             });
             for (index, result) in (next..).zip(results) {
-                if self.is_spent() {
+                // The caller is asked before each candidate counts. Otherwise its limit would depend on the size of the batch.
+                if self.is_spent() || index > next && !self.goes_on() {
                     return None;
                 }
                 self.stand.tries += 1;

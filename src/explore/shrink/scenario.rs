@@ -49,8 +49,21 @@ pub fn shrink_unfinished(
 ) -> Node {
     let can_go = |path: &[String]| match path {
         [list, _] => ["workload", "faults"].contains(&list.as_str()),
-        [one] => ["faults", "look", "source", "simplified", "ask", "variants", "prices", "show", "prove"]
-            .contains(&one.as_str()),
+        [one] => [
+            "faults",
+            "look",
+            "source",
+            "simplified",
+            "ask",
+            "variants",
+            "prices",
+            "show",
+            "prove",
+            "intro",
+            "lesson",
+            "words",
+        ]
+        .contains(&one.as_str()),
         _ => false,
     };
     let still_fails = |tree: &Node| still_fails(&tree::scenario(tree)?).then_some(());

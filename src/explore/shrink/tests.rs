@@ -46,6 +46,19 @@ fn the_number_of_threads_changes_neither_the_result_nor_the_count() {
 }
 
 #[test]
+fn the_number_of_threads_does_not_change_where_a_limit_stops_the_search() {
+    let stopped = |threads: usize| {
+        let pool = rayon::ThreadPoolBuilder::new().num_threads(threads).build().unwrap();
+        let mut ask = |stand: Stand| stand.tries < 5;
+        let mut tries = Tries::new(&mut ask);
+        (pool.install(|| tries.first(100, |number| (number == 6).then_some(()))), tries.count())
+    };
+    for threads in [1, 2, 8] {
+        assert_eq!(stopped(threads), (None, 5));
+    }
+}
+
+#[test]
 fn two_items_that_need_each_other_are_removed_together() {
     let mut ask = |_: Stand| true;
     let mut tries = Tries::new(&mut ask);

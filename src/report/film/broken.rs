@@ -2,12 +2,13 @@
 
 use super::micros;
 use crate::pace::Pace;
-use crate::shown_violations;
+use crate::verdicts::{is_allowed, shown_violations};
 use pessimist_check::Violation;
 use pessimist_check::internal::is_momentary;
 use pessimist_explain::internal::Breach;
 use pessimist_node::{EventId, SimTime};
 use pessimist_scenario::{RecordedRun, Scenario};
+use pessimist_trace::internal::as_sentence;
 use serde::Serialize;
 
 #[derive(Clone, Debug, Serialize)]
@@ -35,7 +36,7 @@ pub struct Alarm {
 }
 
 pub fn broken(scenario: &Scenario, opened: &RecordedRun) -> Vec<Broken> {
-    let violations = shown_violations(scenario, &opened.judge).into_iter();
+    let violations = promised(scenario, opened).into_iter();
     let reports = violations.map(|violation| Broken {
         event: violation.event.0,
         time: micros(shown_at(opened, &violation)),
@@ -44,7 +45,7 @@ pub fn broken(scenario: &Scenario, opened: &RecordedRun) -> Vec<Broken> {
         headline: violation.headline,
         seen: violation.seen,
         picture: violation.picture,
-        insight: violation.insight,
+        insight: violation.insight.map(|text| as_sentence(&scenario.plan.cluster, &text)),
     });
     reports.collect()
 }
@@ -61,7 +62,7 @@ pub fn alarms(scenario: &Scenario, opened: &RecordedRun, breaches: &[Breach], pa
         Alarm { time: micros(time), until: micros(until), name, nodes }
     };
     let mut alarms = Vec::new();
-    for violation in shown_violations(scenario, &opened.judge) {
+    for violation in promised(scenario, opened) {
         alarms.push(alarm(shown_at(opened, &violation), violation.name(), &violation.culprits));
     }
     for breach in breaches {
@@ -70,6 +71,13 @@ pub fn alarms(scenario: &Scenario, opened: &RecordedRun, breaches: &[Breach], pa
         }
     }
     alarms
+}
+
+/// Returns the violations to show in red.
+fn promised(scenario: &Scenario, opened: &RecordedRun) -> Vec<Violation> {
+    let mut violations = shown_violations(scenario, &opened.judge);
+    violations.retain(|violation| !is_allowed(scenario, violation));
+    violations
 }
 
 fn shown_at(opened: &RecordedRun, violation: &Violation) -> SimTime {

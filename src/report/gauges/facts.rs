@@ -2,9 +2,10 @@
 
 use super::{Gauge, Kind, is_client, last_boot};
 use pessimist_explain::internal::History;
-use pessimist_node::{Datum, EventId, Fact, LossReason, NodeId, Outcome};
+use pessimist_node::{Datum, EventId, Fact, LossReason, NodeId, OperationId, Outcome};
 use pessimist_scenario::internal::Shown;
-use pessimist_trace::internal::bare;
+use pessimist_trace::internal::{bare, without_article};
+use pessimist_trace::internal::{own_operation_name, result_words};
 use pessimist_trace::{EventKind, Trace, operation_words, outcome_words};
 
 /// The events at which the gauges of each node change. Texts are made only when a gauge is read.
@@ -82,7 +83,7 @@ fn describe(trace: &Trace, shown: &[Shown], series: &Series, source: EventId, am
         return Some(format!("{amount} dropped"));
     }
     if let Some(asked) = trace.operation(source) {
-        return Some(format!("asks: {}", operation_words(trace, asked.operation.id)));
+        return Some(format!("asks: {}", brief_name(trace, asked.operation.id)));
     }
     let verb = shown.iter().find_map(|it| if let Shown::Effects(verb) = it { Some(verb.value.trim()) } else { None });
     let verb = verb.unwrap_or("done");
@@ -95,18 +96,26 @@ fn describe(trace: &Trace, shown: &[Shown], series: &Series, source: EventId, am
         (Kind::Total, _) => format!("{amount} {verb} in all"),
         (_, Fact::Effect { operation }) => {
             let times = if amount == 1 { "once".to_owned() } else { format!("{amount} times") };
-            format!("{verb} {times}: {}", operation_words(trace, *operation))
+            format!("{verb} {times}: {}", brief_name(trace, *operation))
         }
         (Kind::Bound, _) => "states".to_owned(),
         (Kind::Estimate, _) => "estimate off by".to_owned(),
         (Kind::Losses, _) => format!("{amount} timeouts"),
         (_, Fact::Returned { operation, outcome: Outcome::Failed }) => {
-            format!("{} failed", operation_words(trace, *operation))
+            format!("{} failed", brief_name(trace, *operation))
         }
-        (_, Fact::Returned { operation, outcome }) => outcome_words(trace, *operation, outcome),
-        (_, Fact::TimedOut { operation }) => format!("{}: unknown", operation_words(trace, *operation)),
+        (_, Fact::Returned { operation, outcome }) => match own_operation_name(trace, *operation) {
+            Some(name) => format!("{}: {}", without_article(&name), result_words(trace, *operation, outcome).0),
+            None => outcome_words(trace, *operation, outcome),
+        },
+        (_, Fact::TimedOut { operation }) => format!("{}: unknown", brief_name(trace, *operation)),
         _ => return None,
     })
+}
+
+/// Names an operation in few letters: by the scenario's own noun, or else in its short form.
+fn brief_name(trace: &Trace, id: OperationId) -> String {
+    own_operation_name(trace, id).map_or_else(|| operation_words(trace, id), |name| without_article(&name).to_owned())
 }
 
 struct Indexer<'a> {

@@ -87,9 +87,9 @@ return class Player {
 
   /** Puts the parts of the film into the page. The controls and the faults stay, and so does the focus on them. */
   build() {
-    const { place, screen, film: { title, look, name } } = this;
+    const { place, screen, film: { title, intro, look, name } } = this;
     const tabs = this.options.diagram ? [html('div', { class: 'tabs', role: 'tablist' }, ...this.tabs)] : [];
-    screen.header.replaceChildren(html('h1', {}, title || name), html('p', {}, ...this.words(look ?? '')), ...tabs);
+    screen.header.replaceChildren(html('h1', {}, title || name), html('p', {}, ...this.words([intro, look].filter(Boolean).join(' '))), ...tabs);
     screen.stage.replaceChildren(this.ring.svg);
     screen.clearDiagram();
     if (!screen.side.firstChild) screen.side.append(this.known.section);

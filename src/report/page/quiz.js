@@ -132,7 +132,7 @@ return class Quiz {
     if (!answer) return { text: yours + (this.judging.has(number) ? 'Running many seeds ..' : 'Only many seeds can answer this.'), because: '' };
     const [option, whole] = answer;
     const isRight = !said ? undefined : options.length ? said === option : isSameAnswer(said, option);
-    const verdict = !isRight ? `It was ${whole === option ? quoted(whole) : whole}.` : whole === option ? 'Correct.' : `Correct (${whole}).`;
+    const verdict = !isRight ? `The answer is: ${whole.replace(': in ', ', in ')}.` : whole === option ? 'Correct.' : `Correct (${whole}).`;
     return { text: yours + verdict, because, isRight };
   }
 };

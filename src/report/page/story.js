@@ -136,7 +136,7 @@ return class Story {
     if (begun && isFresh) return { text, isBad: last.mark === '!' };
     if (begun && at >= timeline.last.shown) return { text: 'The run ends here.', isBad: false };
     if (!begun || piece.slow || stop) return { text: this.calm(time) || text, isBad: false };
-    const messages = piece.messages ? `: ${piece.messages.toLocaleString('en')} messages` : '';
+    const messages = piece.messages ? `: ${piece.messages.toLocaleString('en')} ${piece.messages === 1 ? 'message' : 'messages'}` : '';
     return { text: `${span(piece.time - piece.from)} without news${messages}`, isBad: false };
   }
 

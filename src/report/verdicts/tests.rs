@@ -21,9 +21,10 @@ fn check(name: &str, variant: Option<&str>) -> usize {
     let violations = shown_violations(&scenario, judge);
     let findings = Findings {
         questions: posed(&scenario, &opened),
-        verdicts: judgements(&rulings, &opened, false),
+        verdicts: judgements(&scenario, &rulings, &opened, false),
         unjudged: unjudged(&rulings),
-        breaches: breaches(&rulings, judge, &violations),
+        breaches: breaches(&scenario, &rulings, judge, &violations),
+        ..Findings::default()
     };
     let scenes = |verbose| {
         Story::new(&RunIndex::from_trace(trace), &StoryInput { verbose, ..StoryInput::default() }, &findings).scenes()
@@ -40,7 +41,12 @@ fn check(name: &str, variant: Option<&str>) -> usize {
         let shorter = runner.replanned(plan).judge(scenario.plan.seed).unwrap().judge;
         let is_known = shorter.violation(violation.promise).is_some();
         let is_seen = shorter.violations().any(|it| it.promise == violation.promise);
-        let has_line = says(violation.event, &violation.name()) && says(violation.event, " BREAK");
+        let has_line = match is_allowed(&scenario, violation) {
+            true => verbose
+                .iter()
+                .any(|it| it.event == violation.event && it.mark != '!' && it.text.contains(&violation.headline)),
+            false => says(violation.event, &violation.name()) && says(violation.event, " BROKEN"),
+        };
         assert!(!has_line || is_known, "{name} {variant:?}: {} has a line before it is known", violation.promise);
         assert!(has_line || !is_seen, "{name} {variant:?}: {} has no line at {}", violation.promise, violation.event);
         for (posed, moment) in findings.questions.iter().zip(opened.session.moments()) {

@@ -3,6 +3,7 @@
 
 use super::contacts::ContactsText;
 use super::decode::decode;
+use super::own_words::WordsText;
 use super::prices::PricesText;
 use super::schema::{At, File, GuessEntry};
 use super::show::Shown;
@@ -11,7 +12,7 @@ use crate::text::syntax::{Kind, Node};
 use serde::de::{self, DeserializeOwned, Visitor};
 use std::sync::LazyLock;
 
-const LATER: &[&str] = &["contacts", "prices", "show", "prove"];
+const LATER: &[&str] = &["contacts", "prices", "show", "prove", "intro", "lesson", "words"];
 const LATER_IN_GUESS: &[&str] = &["choices"];
 
 #[derive(Default)]
@@ -24,6 +25,12 @@ pub struct LaterFields {
     pub show: Vec<Shown>,
     /// The conditions of an inductive invariant.
     pub prove: Vec<At<String>>,
+    /// The sentences above the story.
+    pub intro: Option<At<String>>,
+    /// The sentences that end the story.
+    pub lesson: Option<At<String>>,
+    /// The scenario's own words for its story.
+    pub words: WordsText,
 }
 
 /// Returns the names of all fields that a scenario may have.
@@ -46,6 +53,9 @@ pub fn read(root: &Node) -> Checked<(File, LaterFields)> {
             prices: later(root, "prices")?,
             show: later(root, "show")?.unwrap_or_default(),
             prove: later(root, "prove")?.unwrap_or_default(),
+            intro: later(root, "intro")?,
+            lesson: later(root, "lesson")?,
+            words: later(root, "words")?.unwrap_or_default(),
         },
     ))
 }
@@ -58,7 +68,7 @@ fn remove_from_guesses(ask: &mut Node) {
     }
 }
 
-fn later<T: DeserializeOwned>(root: &Node, name: &str) -> Checked<Option<T>> {
+pub fn later<T: DeserializeOwned>(root: &Node, name: &str) -> Checked<Option<T>> {
     let value: Option<Option<T>> = root.field(name).map(|field| decode(&field.value)).transpose()?;
     Ok(value.flatten())
 }

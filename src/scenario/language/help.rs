@@ -88,8 +88,7 @@ const INTRODUCTION: &str = r#"A scenario is one RON file. Comments begin with //
     network: (delay: Uniform("1ms", "5ms"), loss: 0.01, order: Fifo),
     workload: [(every: "100ms", by: "c1", op: Put("x", Fresh), timeout: "1s")],
     faults: [(label: "silence", at: "1s", lasting: "1s", do: Crash(Leader))],
-    ask: [Guess(on: Fired("silence"), text: "Who leads next?",
-      answer: NextLeader, because: "Its timeout expired first.")],
+    ask: [Guess(on: Fired("silence"), text: "Who leads?", answer: NextLeader)],
     expect: [Holds(RaftSafety)], until: "3s", seed: 42,
     variants: {"lossy": (network: (loss: 0.2))})    // run: --variant lossy
 WHEN: each fault, operation and question has one of these. No spaces in labels
@@ -111,10 +110,11 @@ OTHER FIELDS, all optional  service: {"n1": "5ms"}  inbox: 1024  events: 1000000
     leap: (at: "10s", how: Repeat)   or Smear("20s") or Step
   disk: (sync: "1ms", mode: Loses)   disks: {"n1": (...)}    sync_holds: Node
   show: [Clocks, Value("x"), Field("f"), Queue("f"), Effects("paid")]  pictures
+  intro: "..."   lesson: "..."   words: (...)   for the story: see help words
   contacts: {"client": Nearest} or {"c1": "n1"}   whom a client asks first
   workload: [( ... retry: Never (otherwise UntilTimeout), by: Each("client"),
     keys: Uniform(9) or Zipf(keys: 9, exponent: 1) or Hot(keys: 9, share: 0.5))]
-  ask: [Judge(on: ..., text: ..., claim: Durable("w"), seeds: 100),
+  ask: [Judge(on: ..., text: ..., claim: Durable("w"), seeds: 100, because: ..),
     Guess(... choices: {"one": 1, "more": Between(2, 9), "no": OneOf([0, ""])})]
   prices: (currency: "EUR", date: "2026-10-28", source: "...", providers: {"P":
     (sites: ["a"], server: "37/month", between: "0.01/GB", out: "0.08/GB")})

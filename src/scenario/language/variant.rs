@@ -14,6 +14,7 @@ pub fn names(root: &Node) -> Checked<Vec<String>> {
 ///
 /// A field of the scenario is replaced as a whole, except that a map changes single entries of a list by their labels:
 /// `faults: {"cut": (lasting: "2s")}`. Any other field is a setting of the protocol, and so are those in `protocol: (...)` without a name.
+/// The field `words` changes single entries as well.
 pub fn apply(root: &Node, variant: Option<&str>) -> Checked<Node> {
     let Some(wanted) = variant else { return Ok(root.clone()) };
     let variants = all(root)?;
@@ -26,6 +27,10 @@ pub fn apply(root: &Node, variant: Option<&str>) -> Checked<Node> {
         });
     };
     let mut root = root.clone();
+    // A variant exists to end differently, so these sentences would be false of it.
+    if let Some(fields) = root.fields_mut() {
+        fields.retain(|field| !["intro", "lesson"].contains(&field.name.as_str()));
+    }
     for change in *changes {
         if change.name == "variants" {
             return Err(Mistake::says("a variant cannot contain variants").at(change.name_span.clone()));
@@ -39,6 +44,11 @@ pub fn apply(root: &Node, variant: Option<&str>) -> Checked<Node> {
             && let Some(protocol) = root.field_mut("protocol")
         {
             settings.iter().try_for_each(|setting| set(&mut protocol.value, setting.clone()))?;
+        } else if change.name == "words"
+            && let Kind::Record(Body::Fields(parts)) = &change.value.kind
+            && let Some(words) = root.field_mut("words")
+        {
+            parts.iter().try_for_each(|part| change_words(&mut words.value, part))?;
         } else if known_fields().contains(&change.name.as_str()) {
             set(&mut root, change.clone())?;
         } else {
@@ -62,7 +72,7 @@ pub fn left_out(root: &Node, variant: &str) -> Vec<String> {
         (!lost.is_empty())
             .then(|| format!("the variant replaces {name} as a whole, and drops {}{keep}", lost.join(", ")))
     };
-    changes.iter().filter_map(lost).collect()
+    changes.iter().filter(|change| change.name != "words").filter_map(lost).collect()
 }
 
 /// Returns the fields of a value, and the fields of the records in a map, that another value of the same form does not have.
@@ -85,6 +95,19 @@ fn lost(before: &Node, now: &Node) -> Vec<String> {
             shared.map(|(key, field)| format!("{field} of {key}")).collect()
         }
         _ => Vec::new(),
+    }
+}
+
+/// Replaces single entries in one part of the field `words`, and adds those that are new.
+fn change_words(words: &mut Node, part: &Field) -> Checked<()> {
+    match (words.field_mut(&part.name).map(|field| &mut field.value.kind), &part.value.kind) {
+        (Some(Kind::Map(entries)), Kind::Map(changes)) => {
+            entries.retain(|(name, _)| changes.iter().all(|(changed, _)| changed.canonical() != name.canonical()));
+            // The first pattern that matches a note counts, so the variant's entries come first.
+            entries.splice(..0, changes.iter().cloned());
+            Ok(())
+        }
+        _ => set(words, part.clone()),
     }
 }
 

@@ -30,6 +30,9 @@ pub(super) struct Protocol {
     pub(super) name: &'static str,
     /// The path of the type of its configuration, by which its documentation is found.
     pub(super) config: &'static str,
+    /// The paths of the types of its nodes and of its messages, for the same purpose.
+    pub(super) node: &'static str,
+    pub(super) message: &'static str,
     pub(super) vocabulary: Option<&'static Vocabulary>,
     pub(super) read: Read,
     check: Arc<ErasedCheck>,
@@ -78,6 +81,8 @@ impl Protocol {
         Protocol {
             name,
             config: type_name::<N::Config>(),
+            node: type_name::<N>(),
+            message: type_name::<N::Msg>(),
             vocabulary,
             read: |node| decode_body::<N::Config>(node).map(ErasedConfig::new::<N>),
             check: Arc::new(move |config, cluster| check(config.of_protocol::<N>(), cluster)),
@@ -90,19 +95,28 @@ impl Protocol {
         }
     }
 
+    /// Returns the kinds of messages that a scenario can name.
+    fn message_kinds(&self) -> Vec<&'static str> {
+        self.declared.as_ref().map_or_else(self.messages, |declared| declared.messages.clone())
+    }
+
+    /// Returns the kinds of timers that a scenario can name.
+    fn timer_kinds(&self) -> Vec<&'static str> {
+        self.declared.as_ref().map_or_else(self.timers, |declared| declared.timers.clone())
+    }
+
     fn prepare(&self, scenario: &Scenario) -> Result<Box<dyn Runner>, Diagnostic> {
-        let (config, messages, timers) = match self.declared.as_deref() {
-            Some(declared) => {
-                ((declared.read)(&scenario.protocol.node), declared.messages.clone(), declared.timers.clone())
-            }
-            None => ((self.read)(&scenario.protocol.node), (self.messages)(), (self.timers)()),
+        let config = match self.declared.as_deref() {
+            Some(declared) => (declared.read)(&scenario.protocol.node),
+            None => (self.read)(&scenario.protocol.node),
         };
+        let messages = self.message_kinds();
         let config = config.map_err(|mistake| scenario.unreadable_config(mistake))?;
         (self.check)(&config, &scenario.plan.cluster).map_err(|why| scenario.refused_config(&why))?;
         if let Some(known) = self.vocabulary {
             vocabulary::check(known, scenario).map_err(|mistake| scenario.diagnostic(mistake))?;
         }
-        scenario.check_kinds(&messages, &timers)?;
+        scenario.check_kinds(&messages, &self.timer_kinds())?;
         scenario.check_contacts((self.contacts)(&config, &scenario.plan.cluster))?;
         let claims = Claims {
             conditions: scenario.conditions(),

@@ -4,6 +4,7 @@ use super::settings::{Setting, settings_of};
 use super::{Others, Protocol, Registry, Role, Vocabulary};
 use crate::text::diagnostic::wrap;
 use pessimist_check::Property;
+use pessimist_node::Kinds;
 use pessimist_trace::hung;
 
 const INTRODUCTION: &str = "\
@@ -30,6 +31,17 @@ pub trait Documentation {
     /// Returns the kinds of messages, each with its meaning.
     fn messages(&self, _config: &str) -> Vec<(String, String)> {
         Vec::new()
+    }
+
+    /// Like [`protocol`](Documentation::protocol), with the path of the type of its nodes. Protocols can share a configuration.
+    fn protocol_of_node(&self, config: &str, _node: &str) -> Option<String> {
+        self.protocol(config)
+    }
+
+    /// Like [`messages`](Documentation::messages), with the path of the type of its messages. The reference takes only the
+    /// meanings from here, and lists the kinds that scenarios can name.
+    fn messages_of_type(&self, config: &str, _message: &str) -> Vec<(String, String)> {
+        self.messages(config)
     }
 }
 
@@ -62,10 +74,14 @@ impl Registry {
             None => (protocol.name, settings_of(protocol.read)),
         };
         let settings: Vec<(&str, Vec<Setting>)> = self.protocols().map(settings).collect();
-        for (protocol, (_, own)) in self.protocols().zip(&settings) {
+        // Reading the documentation takes time, and only protocols with the same configuration can share the wanted section.
+        let wanted = self.protocols().find(|protocol| Some(protocol.name) == name);
+        let is_needed = |protocol: &Protocol| name.is_none() || wanted.is_some_and(|it| it.config == protocol.config);
+        for (protocol, (_, own)) in self.protocols().zip(&settings).filter(|(protocol, _)| is_needed(protocol)) {
             // The sources of Pessimist say nothing about a program.
             let documentation = if protocol.declared.is_some() { &() } else { documentation };
-            let about = documentation.protocol(protocol.config).map_or_else(String::new, |text| paragraph(&text, 2));
+            let about = documentation.protocol_of_node(protocol.config, protocol.node);
+            let about = about.map_or_else(String::new, |text| paragraph(&text, 2));
             let meaning = |setting: &str| documentation.setting(protocol.config, setting);
             let mut description = about + &describe(own, &settings, protocol.vocabulary, &meaning);
             if let Some(declared) = &protocol.declared {
@@ -76,12 +92,10 @@ impl Registry {
                 let judged = Property::ALL.iter().filter(|property| known.can_judge(**property));
                 let judged: Vec<&str> = judged.map(|property| property.name()).collect();
                 description += &row("PROMISES", &judged.join(" "));
-                let messages = documentation.messages(protocol.config);
-                if !messages.is_empty() {
-                    description += "  MESSAGES, for Message(kind: \"..\"), which is true when one is sent\n";
-                }
-                let lines = messages.iter().flat_map(|(kind, text)| hung(&format!("    {kind}  "), text));
-                description.extend(lines.map(|line| line + "\n"));
+            }
+            if name.is_some() && protocol.declared.is_none() {
+                description += &messages(protocol, documentation);
+                description += &row("TIMERS", &distinct(protocol.timer_kinds()).join(" "));
             }
             match sections.iter_mut().find(|(_, other)| *other == description) {
                 Some((names, _)) => names.push(protocol.name),
@@ -94,6 +108,35 @@ impl Registry {
         }
         (!sections.is_empty()).then_some(text)
     }
+}
+
+/// Lists the kinds of messages that a scenario can name, each with its meaning if that is documented.
+fn messages(protocol: &Protocol, documentation: &dyn Documentation) -> String {
+    let meanings = documentation.messages_of_type(protocol.config, protocol.message);
+    let mut text = String::new();
+    for kind in distinct(protocol.message_kinds()) {
+        // If a protocol contains another one, both can have a message of this kind.
+        let own: Vec<&str> = meanings.iter().filter(|it| it.0 == kind).map(|it| it.1.as_str()).collect();
+        for line in hung(&format!("    {kind}  "), &own.join(" Or: ")) {
+            text += line.trim_end();
+            text += "\n";
+        }
+    }
+    if text.is_empty() {
+        return text;
+    }
+    format!("  MESSAGES, for Message(kind: \"..\"), which is true when one is sent\n{text}")
+}
+
+/// Removes repeated kinds, and the kind of `()`, which stands for no message or timer at all.
+fn distinct(kinds: Vec<&'static str>) -> Vec<&'static str> {
+    let mut distinct = Vec::new();
+    for kind in kinds {
+        if kind != <() as Kinds>::NAME && !distinct.contains(&kind) {
+            distinct.push(kind);
+        }
+    }
+    distinct
 }
 
 /// Returns a row with its name at the left; nothing if it has no words.

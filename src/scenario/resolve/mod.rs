@@ -9,6 +9,7 @@ pub(super) mod explore;
 pub(super) mod invariant;
 pub(super) mod names;
 mod network;
+pub(super) mod own_words;
 pub(super) mod prices;
 pub(super) mod rules;
 pub(super) mod schedule;
@@ -29,7 +30,7 @@ use names::{Does, Names, RuleName, checked_name};
 use pessimist_check::{Answer, Claim, Question};
 use pessimist_condition::internal::Formula;
 use pessimist_kernel::{Action, DiskPlan, Keys, Plan, Rule, RuleId, SyncHolds, Topology, UNNAMED};
-use pessimist_node::internal::with_contacts;
+use pessimist_node::internal::{with_contacts, with_words};
 use pessimist_node::{Cluster, ClusterError, SimSpan, SimTime};
 use prices::Prices;
 use rules::KindNames;
@@ -47,12 +48,16 @@ pub struct Resolved {
     pub prices: Option<Prices>,
     pub contacts: Option<Contacts>,
     pub show: Vec<Shown>,
+    pub intro: Option<String>,
+    pub lesson: Option<String>,
 }
 
 /// Resolves a whole scenario after its variant was applied.
 pub fn resolve(root: &Node) -> Checked<Resolved> {
     let (file, later) = file::read(root)?;
-    let mut names = Names { cluster: cluster(&file)?, rules: vec![], topology: Topology::default(), keys: None };
+    let cluster = cluster(&file)?;
+    let cluster = with_words(&cluster, own_words::resolve(&cluster, &later.words)?);
+    let mut names = Names { cluster, rules: vec![], topology: Topology::default(), keys: None };
     names.rules = rule_names(&file, root)?;
     let mut plan = Plan::new(names.cluster.clone());
     bounds(&file, &mut plan)?;
@@ -106,6 +111,8 @@ pub fn resolve(root: &Node) -> Checked<Resolved> {
         prices,
         contacts,
         show: later.show,
+        intro: own_words::paragraph(later.intro)?,
+        lesson: own_words::paragraph(later.lesson)?,
     })
 }
 

@@ -202,6 +202,19 @@ pub fn is_logged(scenario: &Scenario) -> bool {
     scenario.protocol.name == LOGGED
 }
 
+/// The name of the protocol in a scenario that stands for an unreadable one. No text can give this name.
+const UNREAD: &str = "a scenario that cannot be read";
+
+/// Marks a scenario as a substitute for the unreadable scenario of a trace.
+pub fn mark_unread(scenario: &mut Scenario) {
+    scenario.protocol.name = UNREAD.to_owned();
+}
+
+/// Returns whether a scenario stands for an unreadable one. Then its network and its disks are only defaults.
+pub fn is_unread(scenario: &Scenario) -> bool {
+    scenario.protocol.name == UNREAD
+}
+
 /// Records and judges the events of a service. Their times count from `origin`.
 pub fn logged_run(cluster: &Cluster, entries: &[Entry], origin: LocalTime) -> RecordedRun {
     let (mut recorder, mut judge) = (Recorder::new(cluster.clone(), Lines::None), Judge::new(cluster.clone()));
@@ -382,6 +395,12 @@ impl Session for RecordedSession {
     }
 
     fn why(&mut self, event: EventId) -> Vec<CausalStep> {
+        // If the run can be repeated to its end, it can also be judged, and repeated without its faults.
+        let length = self.trace.len();
+        let last = self.trace.ids().next_back().and_then(|last| self.again(last));
+        if let Some(again) = last.filter(|again| again.trace().len() == length) {
+            return again.why(event);
+        }
         let trace = self.trace.clone();
         why(&trace, event, STEPS, self)
     }

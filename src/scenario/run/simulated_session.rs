@@ -12,7 +12,7 @@ use super::runner::{Failure, caught, last_location};
 use super::session::{Countdown, Flight, Follower, Inside, Moment, NodePicture, Panic, Picture, Session, Status};
 use super::work::Work;
 use pessimist_condition::internal::{Formula, Observed};
-use pessimist_explain::internal::Causes;
+use pessimist_explain::internal::{Blame, Causes};
 use pessimist_explain::{CausalStep, NeededFault, Replayer, STEPS, why};
 use pessimist_kernel::internal::{lease_period, running_timers};
 use pessimist_kernel::{CLIENTS, InFlight, OutcomeLog, Plan, RuleId, StopReason, Stuck, World};
@@ -485,6 +485,13 @@ impl<N: Node> Replayer for Run<N> {
         let runner = runner::<N>(plan, self.config.clone());
         let findings = self.findings.get_or_insert_with(|| Findings::from_run(&*runner, plan, trace));
         causes_behind(&*runner, plan, trace, findings.as_ref(), event, &self.work)
+    }
+
+    fn blames(&mut self, event: EventId) -> Vec<Blame> {
+        let (plan, trace) = (self.last.plan(), &*self.trace);
+        let runner = runner::<N>(plan, self.config.clone());
+        let findings = self.findings.get_or_insert_with(|| Findings::from_run(&*runner, plan, trace));
+        findings.as_ref().map_or_else(Vec::new, |findings| findings.blames(trace, event))
     }
 }
 

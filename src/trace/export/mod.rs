@@ -19,7 +19,8 @@ pub use shiviz::shiviz;
 pub use svg::{DiagramPart, html, svg, within_script};
 
 use crate::record::{EventKind, Trace};
-use crate::words::{event_sentence, plain};
+use crate::sentences::event_sentence;
+use crate::words::plain;
 use pessimist_node::{EventId, Fault, NodeId, SimTime};
 
 /// Maximum number of events in a picture. With more it is unreadable, and browsers stall.

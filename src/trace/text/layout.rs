@@ -70,7 +70,9 @@ pub const GLUE: char = '\u{1f}';
 /// Maximum width of a line.
 pub const COLUMNS: usize = 80;
 /// The column at which event numbers and counts of events end.
-const RIGHT: usize = 72;
+const RIGHT: usize = COLUMNS;
+/// The width that all lines of a text leave free below its tag: that of `e1234` and two spaces.
+const TAG_COLUMN: usize = 7;
 /// The width of the widest character in cells, which is the minimum room on a line.
 const WIDEST_LETTER: usize = 2;
 /// Minimum width of the text next to a tag.
@@ -91,7 +93,8 @@ pub fn tagged(head: &str, text: &str, tag: &str) -> Vec<String> {
         lines.extend(tagged(&" ".repeat(indent), tag, ""));
         return lines;
     }
-    let (room, rest) = if tag.is_empty() { (COLUMNS, COLUMNS) } else { (RIGHT - tag_width - 1, RIGHT) };
+    let rest = if tag.is_empty() { COLUMNS } else { RIGHT - TAG_COLUMN };
+    let room = if tag.is_empty() { COLUMNS } else { rest.min(RIGHT - tag_width - 2) };
     let mut lines = Vec::new();
     for (index, part) in wrap(text, room.saturating_sub(indent), rest.saturating_sub(indent)).iter().enumerate() {
         let start = if index == 0 { head.to_owned() } else { " ".repeat(indent) };

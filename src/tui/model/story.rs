@@ -5,7 +5,7 @@ use super::dock::STOPPED;
 use crate::background::Purpose;
 use crate::pane::Tone;
 use crate::questions::Standing;
-use pessimist_explain::internal::{Findings, RunIndex, Story, is_repair};
+use pessimist_explain::internal::{Findings, RunIndex, Story};
 use pessimist_explain::{Scene, StoryInput};
 use pessimist_node::EventId;
 use pessimist_scenario::Session;
@@ -26,7 +26,7 @@ pub fn tell(session: &dyn Session, input: Option<(StoryInput, Findings)>) -> Vec
     let trace = session.trace();
     let line = |Scene { event, mark, text, more, .. }: Scene| {
         let tone = match mark {
-            '!' if trace.fault(event).is_some_and(is_repair) => Tone::Good,
+            '*' if trace.fault(event).is_some() => Tone::Good,
             '!' => Tone::Bad,
             _ => Tone::Plain,
         };
@@ -86,6 +86,8 @@ impl Model<'_> {
                 });
             }
         }
+        let conclusion = self.lesson.conclusion.iter();
+        lines.extend(conclusion.map(|text| plain(last, format!("What this shows: {text}"), Tone::Bold)));
         lines.sort_by_key(|line| line.event);
         lines
     }

@@ -17,7 +17,8 @@ use pessimist_explain::{CausalStep, sentence};
 use pessimist_node::{EventId, Fact, Fault, Outcome};
 use pessimist_report::internal::content_words;
 use pessimist_scenario::syntax;
-use pessimist_trace::{EventKind, cut, fact_words, width as cells};
+use pessimist_trace::internal::event_text;
+use pessimist_trace::{EventKind, cut, width as cells};
 
 /// Returns the lines of the current pane for a width in columns. The event pane and the picture are drawn elsewhere.
 pub fn lines(model: &Model, scene: &Scene, width: usize) -> Vec<Said> {
@@ -334,7 +335,7 @@ fn is_routine(model: &Model, turn: EventId) -> bool {
 /// Describes an event: a fact in the words of the story, any other event in the words of its row.
 fn said(model: &Model, id: EventId) -> String {
     match model.trace().fact(id) {
-        Some(_) => fact_words(model.trace(), id),
+        Some(_) => event_text(model.trace(), id),
         None => event_words(model.trace(), id),
     }
 }

@@ -143,12 +143,23 @@ fn states_are_in_words_and_one_key_shows_their_fields() {
 }
 
 #[test]
+fn a_lesson_begins_with_its_introduction_and_ends_with_what_it_shows() {
+    let mut model = sized(runs::lesson("start/two-generals", Some("all-arrive")), LARGE);
+    assert!(frame(&model).contains("The generals Alpha and Beta"), "{}", frame(&model));
+    keys(&mut model, "\n\n");
+    assert!(frame(&model).contains("Beta receives a messenger"), "{}", frame(&model));
+    assert!(!frame(&model).contains("What this shows"));
+    keys(&mut model, "G");
+    assert!(frame(&model).contains("What this shows: The generals"), "{}", frame(&model));
+}
+
+#[test]
 fn a_protocol_with_stamps_has_the_only_logical_clock() {
     let mut model = sized(runs::lesson("order/lamport", None), LARGE);
     keys(&mut model, "\u{1b}:e16\n\u{1b}");
     for _ in ["in words", "raw"] {
         let frame = frame(&model).replace("Lamport clocks", "");
-        assert!(frame.contains("b stamps 4") && !frame.contains("Lamport") && !frame.contains("vector"), "{frame}");
+        assert!(frame.contains("B stamps 4") && !frame.contains("Lamport") && !frame.contains("vector"), "{frame}");
         keys(&mut model, "d");
     }
     let mut model = opened_at(runs::tiny(), LARGE, "e1");

@@ -76,10 +76,10 @@ fn a_question_about_many_seeds_is_answered_where_this_run_shows_an_example() {
     keys(&mut model, "\n");
     assert_eq!(model.quiz.item(0).question.answer, None, "no seed has run yet");
     keys(&mut model, "\n\n\n");
-    assert!(!frame(&model).contains("20 of 20"), "the card is still on its way");
+    assert!(!frame(&model).contains("all 20"), "the card is still on its way");
     keys(&mut model, "G");
     let frame = frame(&model);
-    assert!(frame.contains("before it was written") && frame.contains("correct, in 20 of 20 seeds"), "{frame}");
+    assert!(frame.contains("before it was written") && frame.contains("correct, in all 20 runs"), "{frame}");
     assert!(model.cursor < model.last_event());
 }
 

@@ -1,10 +1,10 @@
 //! The text of a row: a description of its events in a few words.
 
 use super::row::Row;
-use pessimist_explain::internal::{is_repair, name_or_unknown};
-use pessimist_node::internal::steps_in_short;
-use pessimist_node::{EventId, Fact, LossReason, NodeId, OperationId, Outcome};
-use pessimist_trace::{EventKind, Trace, operation_words};
+use pessimist_explain::internal::is_repair;
+use pessimist_node::{EventId, Fact, LossReason, NodeId};
+use pessimist_trace::internal::{called, event_text, fault_clause};
+use pessimist_trace::{EventKind, Trace};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Weight {
@@ -42,8 +42,8 @@ pub fn event_words(trace: &Trace, id: EventId) -> String {
 }
 
 pub fn words(trace: &Trace, row: Row) -> String {
-    let (id, cluster) = (row.first, trace.cluster());
-    let name = |node| name_or_unknown(trace, node);
+    let id = row.first;
+    let name = |node: Option<NodeId>| node.map_or("?", |node| called(trace.cluster(), node));
     let (me, peer) = (name(trace.node(id)), name(trace.peer(id)));
     // Messages and timers can be without a name.
     let (kind, timer) = match trace.name(id) {
@@ -58,29 +58,21 @@ pub fn words(trace: &Trace, row: Row) -> String {
         EventKind::Deliver => format!("{me} gets {peer}'s {kind}"),
         EventKind::TimerFired => format!("{me}'s {timer} fires"),
         EventKind::SyncDone => format!("{me}'s writes are durable"),
-        EventKind::Operation => {
-            let asked = trace.operation(id).map(|record| &record.operation);
-            let asked = asked.map_or(String::new(), |operation| match operation.op.transaction() {
-                Some(transaction) => format!("T{}: {}", operation.id.0, steps_in_short(&transaction)),
-                None => operation.op.to_string(),
-            });
-            format!("{me}'s task: {asked}")
-        }
         EventKind::Send if row.count() > 1 => format!("{me} sends {kind} ×{}", row.count()),
         EventKind::Send => format!("{me} sends {peer} {kind}"),
         EventKind::Lost => {
             let to = name(trace.record(id).cause().and_then(|send| trace.peer(send)));
-            format!("lost: {kind} {peer}>{to}{}", trace.loss(id).map_or(String::new(), |reason| why(reason, to)))
+            format!("lost: {peer}'s {kind} to {to}{}", trace.loss(id).map_or(String::new(), |reason| why(reason, to)))
         }
         EventKind::Fact => {
-            let dated = pessimist_trace::internal::with_date(trace, id, me);
-            dated.or_else(|| Some(fact_words(trace, me, trace.fact(id)?, row))).unwrap_or_default()
+            trace.fact(id).and_then(|fact| fact_words(trace, me, fact, row)).unwrap_or_else(|| event_text(trace, id))
         }
+        EventKind::Operation => event_text(trace, id),
         EventKind::Fault => trace.fault(id).map_or(String::new(), |record| {
             // The scenario's parser generates the labels that begin with ~; the scenario's author did not write them.
             let label = record.label.as_ref().filter(|label| !label.starts_with('~'));
             let label = label.map_or(String::new(), |label| format!(" ({label})"));
-            format!("{}{label}", record.fault.describe(cluster))
+            format!("{}{label}", fault_clause(trace, &record.fault, Some(id)))
         }),
     }
 }
@@ -95,14 +87,14 @@ fn why(reason: LossReason, to: &str) -> String {
     }
 }
 
-/// Describes a fact as stories do, unless a row needs shorter words or stands for several log entries.
-fn fact_words(trace: &Trace, me: &str, fact: &Fact, row: Row) -> String {
-    let name = |node: NodeId| trace.cluster().name(node);
+/// Describes a fact if a row needs shorter words than a story, or stands for several log entries.
+fn fact_words(trace: &Trace, me: &str, fact: &Fact, row: Row) -> Option<String> {
+    let name = |node: NodeId| called(trace.cluster(), node);
     let span = |index: u64| match row.count() {
         1 => index.to_string(),
         count => format!("{index}-{}", index + u64::from(count) - 1),
     };
-    match fact {
+    Some(match fact {
         Fact::BecameCandidate { term } => format!("{me} is candidate, term {term}"),
         Fact::BecameFollower { term } => format!("{me} follows in term {term}"),
         Fact::Voted { term, candidate } if name(*candidate) == me => format!("{me} votes for itself, term {term}"),
@@ -115,28 +107,12 @@ fn fact_words(trace: &Trace, me: &str, fact: &Fact, row: Row) -> String {
         Fact::Recovered { index, term } => format!("{me} back: term {term}, log to {index}"),
         Fact::Committed { index, .. } => format!("{me} knows {index} committed"),
         Fact::Applied { index, .. } => format!("{me} applies {}", span(*index)),
-        Fact::Asked { operation, server } => {
-            format!("{me} asks {}: {}", name(*server), operation_words(trace, *operation))
-        }
-        Fact::Returned { operation, outcome } => {
-            let ended = match outcome {
-                Outcome::Ok(value) if is_read(trace, *operation) => format!("is {value}"),
-                Outcome::Ok(_) => "ok".to_owned(),
-                Outcome::Failed => "FAILED".to_owned(),
-            };
-            format!("{me} gets: {} {ended}", operation_words(trace, *operation))
-        }
-        Fact::TimedOut { operation } => format!("{me} gives up {}: UNKNOWN", operation_words(trace, *operation)),
         Fact::Acquired { token } => format!("{me} HOLDS the lock, token {token}"),
         Fact::Released { token } => format!("{me} frees the lock, token {token}"),
         Fact::Recorded { amount } => format!("{me} records {amount}"),
         Fact::ChannelRecorded { from, amount } => format!("{me} records from {}: {amount}", name(*from)),
-        _ => pessimist_trace::internal::of_fact(trace, me, fact),
-    }
-}
-
-fn is_read(trace: &Trace, operation: OperationId) -> bool {
-    trace.operation_by_id(operation).is_some_and(|record| record.operation.op.is_read())
+        _ => return None,
+    })
 }
 
 /// Returns whether the description of an event, its kind or its fact contains a text. Upper and lower case are equal.

@@ -1,8 +1,9 @@
 //! Explanations of missing events in whole runs.
 
+mod protocols;
+
 use pessimist::explain::*;
-use pessimist::node::Fact;
-use pessimist::node::{EventId, NodeId, SimTime};
+use pessimist::node::{EventId, Fact, Fault, LossReason, NodeId, SimTime};
 use pessimist::scenario::{RecordedRun, Registry, Scenario, library};
 use pessimist::trace::Lines;
 use pessimist::trace::{COLUMNS, EventKind, Trace};
@@ -95,9 +96,9 @@ fn the_requests_in_front_of_an_operation_are_named() {
         opened(&text.replace("FAULTS", faults), None)
     };
     let queued = unreturned(&shop(""), "last", 150);
-    assert!(queued.contains("nor 3 requests in front of it: order 2, order 3, order 4"), "{queued}");
+    assert!(queued.contains("nor 3 requests in front of it: order(2), order(3), order(4)"), "{queued}");
     let paused = unreturned(&shop(r#"(at: "5ms", lasting: "1s", do: Pause("shop"))"#), "last", 150);
-    assert!(paused.contains("shop PAUSES") && paused.contains("4 other messages to it in front"), "{paused}");
+    assert!(paused.contains("That shop goes on") && paused.contains("4 other messages to it in front"), "{paused}");
 }
 
 /// Asks about operations of all chapters while they are open, and compares each denial with the trace.
@@ -123,10 +124,10 @@ fn no_answer_denies_a_message_that_was_sent() {
             };
             for row in &absence.found {
                 assert!(row.event.is_none_or(|event| event <= at), "{name}: {row:?}");
-                let node = trace.cluster().find(&row.head).unwrap();
+                let node = || trace.cluster().find(&row.head).unwrap();
                 if row.text.starts_with("has sent nothing") {
                     denials += 1;
-                    assert_eq!(sends(node, record.event).next(), None, "{name} at {at}");
+                    assert_eq!(sends(node(), record.event).next(), None, "{name} at {at}");
                 } else if row.text.starts_with("has not answered") {
                     denials += 1;
                     let to_it = absence
@@ -137,7 +138,7 @@ fn no_answer_denies_a_message_that_was_sent() {
                         .filter_map(|send| trace.end_of(send));
                     let arrival = to_it.filter(|end| *end <= at && trace.loss(*end).is_none()).max().unwrap();
                     assert!(
-                        sends(node, arrival).all(|send| trace.peer(send) != trace.node(record.event)),
+                        sends(node(), arrival).all(|send| trace.peer(send) != trace.node(record.event)),
                         "{name} at {at}"
                     );
                 }
@@ -170,8 +171,12 @@ fn copies_lost_at_a_cut_are_listed_with_the_cut() {
             _ => 0,
         });
         let missing = asked(trace, &format!("committed {}", longest.max(1)), id);
-        if missing.happened.is_none() && text(&missing).contains("LOST: CUT") {
-            assert!(text(&missing).contains("are needed"), "{}", text(&missing));
+        let is_cut = |send| trace.end_of(send).is_some_and(|end| trace.loss(end) == Some(LossReason::Cut));
+        let mut lost = missing.found.iter().filter(|row| row.text.contains("LOST"));
+        if let Some(row) = lost.find(|row| row.event.is_some_and(is_cut)) {
+            let cut = trace.faults().iter().find(|record| matches!(record.fault, Fault::Cut(_))).unwrap();
+            assert!(row.text.ends_with(&cut.event.to_string()), "{row:?}");
+            assert!(text(&missing).contains("it needs 3"), "{}", text(&missing));
             return;
         }
     }

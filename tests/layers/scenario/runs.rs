@@ -187,8 +187,14 @@ fn a_long_doubt_is_explained_by_the_crash_and_the_promise() {
     let settles = |fact: &Fact| matches!(fact, Fact::Settled { .. });
     let (end, ..) = trace.facts().find(|(_, node, fact)| *node == south && settles(fact)).unwrap();
     let words: Vec<String> = why(trace, end, 12, &mut ()).into_iter().map(|step| step.words).collect();
-    assert_eq!(words[..2], ["coord CRASHES. Nobody is told.", "south promises to commit T0, if told to"]);
-    assert_eq!(words.last().unwrap(), "south commits T0");
+    assert_eq!(
+        words[..2],
+        [
+            "the bank South promises to commit the transfer, if it is told to",
+            "the coordinator CRASHES. Nobody is told."
+        ]
+    );
+    assert_eq!(words.last().unwrap(), "the bank South commits the transfer");
 }
 
 /// Copying takes a second, and a server crashes in the middle of it. Clients never wait for long, old ones and new ones.

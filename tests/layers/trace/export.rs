@@ -216,7 +216,7 @@ fn the_clocks_of_a_shiviz_log_continue_after_a_restart() {
 
 #[test]
 fn timestamps_are_next_to_their_events() {
-    for (name, stamp) in [("order/lamport", "4"), ("broadcast/causal", "is asked")] {
+    for (name, stamp) in [("order/lamport", "4"), ("broadcast/causal", "asks to broadcast")] {
         let (scenario, opened) = opened(name, None);
         let diagram = Diagram::new(&exported(&scenario, &opened));
         let lines: Vec<&String> = diagram.labels.iter().flat_map(|label| &label.lines).collect();

@@ -313,7 +313,7 @@ pub fn of_pattern(
 }
 
 /// Returns the calls of which each can be removed so that the others have an order; none if there are too many to name.
-fn droppable(
+pub fn droppable(
     calls: &[Call],
     shown: &[usize],
     model: Model,

@@ -2,7 +2,9 @@
 //!
 //! This file judges linearizability: each call takes effect at one moment between its beginning and its end (Herlihy and Wing, 1990).
 
+pub mod deciding;
 pub mod entries;
+pub mod excerpt;
 pub mod minimize;
 pub mod models;
 pub mod patterns;
@@ -12,6 +14,7 @@ mod values;
 
 use super::Call;
 use entries::{Keyed, Meaning, Problem, by_key};
+use excerpt::without_needless_calls;
 use minimize::{Conflict, of_pattern, smallest};
 use patterns::{PatternResult, impossible, known};
 use search::{Budget, Found, search};
@@ -70,7 +73,14 @@ pub fn linearizable(calls: &[Call], meaning: Meaning, budget: &mut Budget<'_>) -
         }
     }
     if let Some((stuck, keyed, entries)) = patterns.into_iter().min_by_key(|(stuck, ..)| *stuck) {
-        return Judgement::Unexplained(Box::new(of_pattern(calls, keyed, meaning, &entries, stuck, budget)));
+        let conflict = of_pattern(calls, keyed, meaning, &entries, stuck, budget);
+        return Judgement::Unexplained(Box::new(without_needless_calls(
+            calls,
+            keyed,
+            meaning,
+            conflict,
+            budget.go_on,
+        )));
     }
     let mut undecided = 0;
     if conflicts.is_empty() {
@@ -84,7 +94,10 @@ pub fn linearizable(calls: &[Call], meaning: Meaning, budget: &mut Budget<'_>) -
     }
     let count = keyed.iter().map(|keyed| keyed.entries.len()).sum();
     match conflicts.into_iter().min_by_key(|(stuck, _)| *stuck) {
-        Some((stuck, keyed)) => Judgement::Unexplained(Box::new(explained(calls, keyed, meaning, stuck, budget))),
+        Some((stuck, keyed)) => {
+            let conflict = explained(calls, keyed, meaning, stuck, budget);
+            Judgement::Unexplained(Box::new(without_needless_calls(calls, keyed, meaning, conflict, budget.go_on)))
+        }
         None if undecided == 0 => Judgement::Explained { calls: count, keys: keyed.len() },
         None => Judgement::Undecided {
             decided: keyed.len() - undecided,

@@ -4,7 +4,8 @@
 //! Unlike linearizability, it cannot be judged key by key: one order must explain the calls of all keys. Finding it is
 //! NP-complete even for registers (Gibbons and Korach, "Testing shared memories", 1997), so the search needs a limit.
 
-use super::entries::{Entry, Meaning, by_key};
+use super::entries::{Entry, Keyed, Meaning, by_key};
+use super::excerpt::contributes;
 use super::minimize::{found, stored};
 use super::models::{KnownResult, Model};
 use super::search::{Budget, Found, overwrites, print};
@@ -44,7 +45,8 @@ pub fn sequential(calls: &[Call], meaning: Meaning, budget: &mut Budget<'_>) -> 
     }
 }
 
-/// Creates the search input from the calls for which `is_kept` is true; the other writes may have happened at any time.
+/// Creates the search input from the calls for which `is_kept` is true; the other writes may have happened at any time. The other
+/// appends are left out, so they must be [of no use](is_unseen).
 fn problem(calls: &[Call], meaning: Meaning, is_kept: &dyn Fn(usize) -> bool) -> Problem {
     let keyed = by_key(calls, meaning);
     let models = keyed.iter().map(|keyed| keyed.model).collect();
@@ -54,7 +56,7 @@ fn problem(calls: &[Call], meaning: Meaning, is_kept: &dyn Fn(usize) -> bool) ->
         for entry in &keyed.entries {
             if is_kept(entry.call) {
                 clients.entry(&calls[entry.call].client).or_default().push((key, entry.clone()));
-            } else if !entry.is_reading() {
+            } else if !entry.is_reading() && overwrites(&entry.op) {
                 free.push((key, entry.op.clone()));
             }
         }
@@ -82,33 +84,93 @@ fn in_turn(mut calls: Vec<(usize, Entry)>) -> Vec<Vec<(usize, Entry)>> {
     processes
 }
 
-/// Removes calls as long as the rest has no order. Only calls that overwrite or read can be removed: a removed write may
-/// happen any number of times, but an append that is repeated changes the value each time.
+/// Removes calls as long as the rest has no order.
 fn smallest(calls: &[Call], meaning: Meaning) -> Disorder {
-    let mut kept: Vec<bool> = vec![true; calls.len()];
-    let mut is_smallest = true;
-    let can_be_freed = |index: usize| overwrites(&calls[index].op);
+    let mut shrinking = Shrinking {
+        calls,
+        meaning,
+        keyed: by_key(calls, meaning),
+        kept: vec![true; calls.len()],
+        is_smallest: true,
+        budget: Budget { states: 2_000_000, go_on: &mut || true },
+    };
     let mut size = calls.len().div_ceil(2).max(1);
-    let mut budget = Budget { states: 2_000_000, go_on: &mut || true };
     loop {
-        let indexes: Vec<usize> = (0..calls.len()).filter(|index| kept[*index] && can_be_freed(*index)).collect();
-        for chunk in indexes.chunks(size) {
-            let mut fewer = kept.clone();
-            chunk.iter().for_each(|index| fewer[*index] = false);
-            let problem = problem(calls, meaning, &|index| fewer[index]);
-            let found = budget.at_most(50_000, |budget| search(&problem, budget));
-            is_smallest &= found != Found::Undecided;
-            if matches!(found, Found::None(_)) {
-                kept = fewer;
-            }
-        }
-        let now = (0..calls.len()).filter(|index| kept[*index] && can_be_freed(*index)).count();
-        if size == 1 && now == indexes.len() {
+        let indexes = shrinking.removable();
+        let removed = indexes.chunks(size).filter(|chunk| shrinking.remove(chunk)).count();
+        if size == 1 && removed == 0 {
             break;
         }
-        size = size.div_ceil(2).min(now.max(1));
+        size = size.div_ceil(2).min(shrinking.removable().len().max(1));
     }
-    Disorder { shown: with_sources(calls, meaning, &kept), is_smallest }
+    // A write that is shown because of its value also has a place in its client's order. That can make other calls needless.
+    for index in with_sources(calls, meaning, &shrinking.kept) {
+        shrinking.kept[index] = true;
+    }
+    while shrinking
+        .removable()
+        .into_iter()
+        .any(|index| !shrinking.is_only_source(index) && shrinking.remove(&[index]))
+    {}
+    Disorder { shown: with_sources(calls, meaning, &shrinking.kept), is_smallest: shrinking.is_smallest }
+}
+
+/// The search for few calls that have no order.
+struct Shrinking<'a> {
+    calls: &'a [Call],
+    meaning: Meaning,
+    keyed: Vec<Keyed>,
+    /// For each call, whether it is still among them.
+    kept: Vec<bool>,
+    is_smallest: bool,
+    budget: Budget<'a>,
+}
+
+impl Shrinking<'_> {
+    /// Returns the kept calls that may be tried without. A removed write may happen any number of times, but an append that is repeated
+    /// changes the value each time. So an append can go only if it explains nothing.
+    fn removable(&self) -> Vec<usize> {
+        let mut indexes = Vec::new();
+        for keyed in &self.keyed {
+            let can_go = |entry: &&Entry| overwrites(&entry.op) || is_unseen(keyed, &self.kept, entry);
+            indexes
+                .extend(keyed.entries.iter().filter(|entry| self.kept[entry.call]).filter(can_go).map(|it| it.call));
+        }
+        indexes.sort_unstable();
+        indexes
+    }
+
+    /// Removes calls if the rest still has no order. Returns whether it did.
+    fn remove(&mut self, indexes: &[usize]) -> bool {
+        let mut fewer = self.kept.clone();
+        indexes.iter().for_each(|index| fewer[*index] = false);
+        let problem = problem(self.calls, self.meaning, &|index| fewer[index]);
+        let found = self.budget.at_most(50_000, |budget| search(&problem, budget));
+        self.is_smallest &= found != Found::Undecided;
+        let has_no_order = matches!(found, Found::None(_));
+        if has_no_order {
+            self.kept = fewer;
+        }
+        has_no_order
+    }
+
+    /// Returns whether a call is the only kept write of a value that a kept call found.
+    fn is_only_source(&self, index: usize) -> bool {
+        let mut fewer = self.kept.clone();
+        fewer[index] = false;
+        with_sources(self.calls, self.meaning, &fewer).into_iter().any(|shown| !fewer[shown])
+    }
+}
+
+/// Returns whether a call is an append whose value no kept call found, and no compare-and-set can depend on.
+fn is_unseen(keyed: &Keyed, kept: &[bool], append: &Entry) -> bool {
+    let depends = |entry: &Entry| match entry.op {
+        Op::Cas { .. } => true,
+        _ => {
+            kept[entry.call] && found(keyed.model, entry).is_some_and(|it| contributes(keyed.model, &append.op, &it))
+        }
+    };
+    matches!(append.op, Op::Append(..)) && !keyed.entries.iter().any(depends)
 }
 
 /// Returns the kept calls, and for each value that they found a write that stored it.

@@ -3,26 +3,43 @@
 //! The proof starts from certain facts: one call ended before another began, or a read found the value of a write. From
 //! these it derives which call must precede which, until a call must precede itself or a read should have seen another
 //! value. If these steps lead to no contradiction, the explanation is only that the search tried every order.
+//!
+//! The proof names only the shown calls, but it takes a step only if no hidden write can make that step false.
 
-use crate::client_history::order::entries::Entry;
+use super::direct::unwritten;
+use crate::client_history::Call;
+use crate::client_history::order::entries::{Entry, Meaning};
+use crate::client_history::order::excerpt::contributes;
 use crate::client_history::order::minimize::{found, stored};
 use crate::client_history::order::models::{KnownResult, Model};
+use crate::client_history::order::search::overwrites;
 use pessimist_node::{Datum, Op};
-
-/// One step of the proof: a known fact, and its consequence.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ProofStep {
-    /// `r1 got 1`
-    pub known: String,
-    /// `so w before r1`
-    pub follows: String,
-}
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Reasons {
-    pub steps: Vec<ProofStep>,
-    /// The contradiction, in one or two sentences.
+    /// The steps of the proof, each a known fact with its consequence: `r1 got 1, so w comes before r1.`
+    pub steps: Vec<String>,
+    /// The contradiction, in one or two sentences. If there are steps, it begins with the name of a call.
     pub hence: String,
+}
+
+/// The history from which the shown calls are taken.
+pub struct Whole<'a> {
+    calls: &'a [Call],
+    /// The calls that are not shown and may have changed their key.
+    hidden: Vec<Entry>,
+}
+
+impl<'a> Whole<'a> {
+    pub fn new(calls: &'a [Call], shown: &[Entry], meaning: Meaning) -> Self {
+        let is_hidden = |index: &usize| {
+            shown.iter().all(|entry| entry.call != *index)
+                && shown.iter().any(|entry| entry.op.key() == calls[*index].op.key())
+        };
+        let indexes: Vec<usize> = (0..calls.len()).filter(is_hidden).collect();
+        let hidden = Entry::from_calls(calls, &indexes, meaning).filter(|entry| !entry.is_reading()).collect();
+        Whole { calls, hidden }
+    }
 }
 
 /// The rule that an order must respect, whatever the results are.
@@ -32,6 +49,13 @@ pub enum Order {
     Time,
     /// The calls of each client stay in their order.
     Client,
+}
+
+impl Order {
+    /// Returns whether the rule puts one call before another. A call with an unknown outcome may take effect after any other.
+    fn puts_before(self, earlier: &Entry, later: &Entry) -> bool {
+        earlier.is_before(later) && (self == Order::Time || earlier.client == later.client)
+    }
 }
 
 #[derive(Clone, Debug)]
@@ -61,6 +85,7 @@ struct Deduction<'a> {
     models: &'a [Model],
     order: Order,
     entries: &'a [Entry],
+    whole: &'a Whole<'a>,
     names: &'a [String],
     befores: Vec<Before>,
     known: Vec<Vec<Option<usize>>>,
@@ -73,9 +98,9 @@ struct Deduction<'a> {
 const MOST_ENTRIES: usize = 64;
 
 /// Proves that these calls have no valid order. `names` has one name per call.
-pub fn reasons(models: &[Model], entries: &[Entry], names: &[String], order: Order) -> Reasons {
+pub fn reasons(models: &[Model], entries: &[Entry], whole: &Whole<'_>, names: &[String], order: Order) -> Reasons {
     let mut deduction =
-        Deduction { models, order, entries, names, befores: Vec::new(), known: Vec::new(), end: None };
+        Deduction { models, order, entries, whole, names, befores: Vec::new(), known: Vec::new(), end: None };
     if entries.len() > MOST_ENTRIES {
         return deduction.into_reasons();
     }
@@ -84,9 +109,7 @@ pub fn reasons(models: &[Model], entries: &[Entry], names: &[String], order: Ord
     // Lists probably come from appends, which are not among the calls if their order does not matter.
     let shows_list =
         |entry: &Entry| matches!((&entry.op, &entry.result), (Op::Get(_), KnownResult::Value(Datum::List(_))));
-    if entries.iter().all(|entry| crate::client_history::order::search::overwrites(&entry.op))
-        && !entries.iter().all(shows_list)
-    {
+    if entries.iter().all(|entry| overwrites(&entry.op)) && !entries.iter().all(shows_list) {
         while deduction.end.is_none() && deduction.deduce() {}
     } else {
         deduction.compare_reads();
@@ -98,14 +121,7 @@ impl Deduction<'_> {
     fn compare_times(&mut self) {
         for (from, earlier) in self.entries.iter().enumerate() {
             for (to, later) in self.entries.iter().enumerate() {
-                let comes_first = match self.order {
-                    Order::Time => earlier.is_before(later),
-                    // An unknown call may still take effect when its client has gone on.
-                    Order::Client => {
-                        earlier.client == later.client && earlier.ended.is_some() && earlier.invoked < later.invoked
-                    }
-                };
-                if comes_first {
+                if self.order.puts_before(earlier, later) {
                     self.add(from, to, Why::Outside, vec![]);
                 }
             }
@@ -122,7 +138,8 @@ impl Deduction<'_> {
         self.known[from][to] = Some(index);
         if let Some(back) = self.known[to][from] {
             let (one, other) = (&self.names[from], &self.names[to]);
-            self.end = Some((format!("Hence {one} before {other} and {other} before {one}."), vec![back, index]));
+            let text = format!("{one} would have to come both before and after {other}.");
+            self.end = Some((text, vec![back, index]));
         }
         true
     }
@@ -167,20 +184,55 @@ impl Deduction<'_> {
             (0..self.entries.len()).filter(stores).partition(|write| self.known[read][*write].is_some());
         let from_start = *value == Datum::Absent;
         match sources.as_slice() {
-            // If the value was written later, an earlier write of it may be among the calls that are not shown.
-            [] if !from_start && after.is_empty() && self.entries[read].op.is_read() => {
-                let text = format!("Nobody had begun to write {}, which {} found.", spoken(value), self.names[read]);
-                self.end.get_or_insert((text, vec![]));
+            [] if !from_start => {
+                let is_unwritten = after.is_empty() && self.rivals(read, value).next().is_none();
+                if is_unwritten && self.entries[read].op.is_read() {
+                    let (model, name) = (self.models[read], &self.names[read]);
+                    let text = unwritten(self.whole.calls, model, &self.entries[read], value, name);
+                    self.end.get_or_insert((text, vec![]));
+                }
                 false
             }
-            [] if !from_start => false,
-            [] => self.look_between(None, read, value),
-            [source] if !from_start => {
-                let is_new = self.add(*source, read, Why::Found, vec![]);
+            [] if !self.has_hidden_source(read, value) => self.look_between(None, read, value),
+            [source] if !from_start && !self.has_hidden_source(read, value) => {
+                let too_late = after.iter().filter_map(|write| self.known[read][*write]).collect();
+                let is_new = self.add(*source, read, Why::Found, too_late);
                 self.look_between(Some(*source), read, value) || is_new
             }
             _ => false,
         }
+    }
+
+    /// Iterates over the hidden changes of a call's key that may come before the call.
+    fn hidden_before(&self, index: usize) -> impl Iterator<Item = &Entry> {
+        let entry = &self.entries[index];
+        self.whole.hidden.iter().filter(move |it| it.op.key() == entry.op.key() && !self.order.puts_before(entry, it))
+    }
+
+    /// Iterates over the hidden changes that may come before a read, and can leave the value that it found.
+    fn rivals(&self, read: usize, value: &Datum) -> impl Iterator<Item = &Entry> {
+        let model = self.models[read];
+        self.hidden_before(read).filter(move |it| matches!(it.op, Op::Take(_)) || contributes(model, &it.op, value))
+    }
+
+    /// Returns whether a read may have got its value from a hidden change. That is impossible if a shown call lies between the two, and
+    /// has overwritten the key or has found another value in it.
+    fn has_hidden_source(&self, read: usize, value: &Datum) -> bool {
+        let is_barrier = |index: &usize| {
+            let entry = &self.entries[*index];
+            let differs = found(self.models[*index], entry).is_some_and(|other| other != *value);
+            self.is_one_key(*index, read)
+                && self.order.puts_before(entry, &self.entries[read])
+                && (differs || self.stored(*index).is_some())
+        };
+        let barriers: Vec<&Entry> = (0..self.entries.len()).filter(is_barrier).map(|it| &self.entries[it]).collect();
+        self.rivals(read, value).any(|rival| !barriers.iter().any(|barrier| self.order.puts_before(rival, barrier)))
+    }
+
+    /// Returns whether a hidden call may have removed something from a growing value, after the call `from` and before the call `to`.
+    fn may_shrink(&self, from: usize, to: usize) -> bool {
+        let is_between = |entry: &Entry| !self.order.puts_before(entry, &self.entries[from]);
+        self.hidden_before(to).any(|entry| !matches!(entry.op, Op::Append(..)) && is_between(entry))
     }
 
     /// Draws the consequences of a read that found the value of `source`, or the initial value: no other write comes between.
@@ -232,8 +284,7 @@ impl Deduction<'_> {
             match (self.known[source][miss], self.known[miss][read]) {
                 (Some(after), Some(before)) => {
                     let premises = found.into_iter().chain([after, before]).collect();
-                    let text =
-                        format!("Hence {} must find {}. It found another value.", self.names[miss], spoken(value));
+                    let text = format!("{} must find {}. It found another value.", self.names[miss], spoken(value));
                     self.end.get_or_insert((text, premises));
                     return false;
                 }
@@ -264,17 +315,17 @@ impl Deduction<'_> {
     fn tell_hidden(&self, write: usize, read: usize, value: &Datum) -> String {
         let name = &self.names[read];
         let seen = self.stored(write).unwrap_or_default();
-        let newer = (0..self.entries.len()).any(|other| {
-            other != write
-                && other != read
-                && self.is_one_key(other, read)
-                && self.stored(other).is_some_and(|stored| stored != *value)
-                && self.known[other][write].is_none()
-                && self.known[read][other].is_none()
-        });
-        let newer = if newer { " or newer" } else { "" };
+        let shown = (0..self.entries.len()).filter(|other| *other != read && self.is_one_key(*other, read));
+        let shown = shown.map(|other| &self.entries[other]).filter(|other| !other.is_reading());
+        let is_newer = |other: &Entry| {
+            let stored = stored(self.models[read], &other.op).filter(|_| overwrites(&other.op));
+            stored.is_none_or(|stored| stored != seen && stored != *value)
+                && !self.order.puts_before(other, &self.entries[write])
+                && !self.order.puts_before(&self.entries[read], other)
+        };
+        let newer = if shown.chain(self.hidden_before(read)).any(is_newer) { " or a newer value" } else { "" };
         let (verb, past) = if self.entries[read].op.is_read() { ("see", "saw") } else { ("find", "found") };
-        format!("Hence {name} must {verb} {}{newer}. It {past} {}.", spoken(&seen), spoken(value))
+        format!("{name} must {verb} {}{newer}. It {past} {}.", spoken(&seen), spoken(value))
     }
 
     fn stored(&self, index: usize) -> Option<Datum> {
@@ -296,12 +347,15 @@ impl Deduction<'_> {
         for one in 0..self.entries.len() {
             let Some(first) = shows(one) else { continue };
             for other in (0..self.entries.len()).filter(|other| self.is_one_key(one, *other)) {
+                if self.may_shrink(other, one) {
+                    continue;
+                }
                 let model = self.models[one];
                 let before = self.known[other][one];
                 if let (Op::Append(_, value), Some(before)) = (&self.entries[other].op, before)
                     && !holds(&first, value)
                 {
-                    let text = format!("Hence {} must show {}. It does not.", self.names[one], spoken(value));
+                    let text = format!("{} must show {}. It does not.", self.names[one], spoken(value));
                     self.end = Some((text, vec![before]));
                     return;
                 }
@@ -310,11 +364,12 @@ impl Deduction<'_> {
                 if let Some(before) = before
                     && !model.leads_to(&second, &first)
                 {
-                    let text = format!("Hence {name} must show all that {earlier} did. It does not.");
+                    let text = format!("{name} must show all that {earlier} showed. It does not.");
                     self.end = Some((text, vec![before]));
                     return;
                 }
-                if other > one && !model.leads_to(&first, &second) && !model.leads_to(&second, &first) {
+                let differ = !model.leads_to(&first, &second) && !model.leads_to(&second, &first);
+                if other > one && differ && !self.may_shrink(one, other) {
                     let text = format!("Appends only add, but neither {name} nor {earlier} extends the other.");
                     self.end = Some((text, vec![]));
                     return;
@@ -325,7 +380,7 @@ impl Deduction<'_> {
 
     fn into_reasons(self) -> Reasons {
         let Some((hence, premises)) = &self.end else {
-            let hence = "All orders of these calls were tried: none explains every answer.".to_owned();
+            let hence = "All orders of the calls were tried: none explains every answer.".to_owned();
             return Reasons { steps: Vec::new(), hence };
         };
         let mut used = vec![false; self.befores.len()];
@@ -340,12 +395,12 @@ impl Deduction<'_> {
         Reasons { steps, hence: hence.clone() }
     }
 
-    fn step(&self, before: &Before) -> Option<ProofStep> {
+    fn step(&self, before: &Before) -> Option<String> {
         let (from, to) = (&self.names[before.from], &self.names[before.to]);
         let value = |index: usize| found(self.models[index], &self.entries[index]).unwrap_or_default();
         let known = match before.why {
             Why::Outside if self.order == Order::Time => format!("{from} ended before {to} began"),
-            Why::Outside => format!("{} asked {from} before {to}", self.entries[before.from].client),
+            Why::Outside => format!("{} called {from} before {to}", self.entries[before.from].client),
             Why::Found => format!("{to} {} {}", self.verb(before.to), spoken(&value(before.to))),
             Why::Unseen { read, write } => {
                 let unseen = self.stored(write).unwrap_or_default();
@@ -355,7 +410,7 @@ impl Deduction<'_> {
             Why::Missed { miss } => format!("{} found another value", self.names[miss]),
             Why::Chain => return None,
         };
-        Some(ProofStep { known, follows: format!("so {from} before {to}") })
+        Some(format!("{known}, so {from} comes before {to}."))
     }
 
     fn verb(&self, index: usize) -> &'static str {
@@ -374,7 +429,7 @@ fn holds(shown: &Datum, value: &Datum) -> bool {
 
 /// Formats a value for users; shortens a long one in the middle.
 pub fn spoken(value: &Datum) -> String {
-    const MOST: usize = 24;
+    const MOST: usize = 32;
     let text = value.to_string();
     if text.chars().count() <= MOST {
         return text;

@@ -6,6 +6,7 @@ use crate::judge::agreement::FirstValues;
 use crate::property::Property;
 use crate::violation::{Context, Violation};
 use pessimist_node::{Cluster, EventId, Fact, NodeId, SortedMap};
+use pessimist_trace::internal::called;
 use serde::Serialize;
 
 /// Maximum number of leaders that a verdict names; of more it prints some, and the total.
@@ -104,7 +105,7 @@ impl Raft {
                 .saw(tell_election(cluster, node, at.event, votes))
                 .blame([since].into_iter().chain(boots))
                 .blame(double.iter().flat_map(|(early, late)| [early.event, late.event]))
-                .hence(Some(tell_double_votes(cluster, &double)))
+                .hence((!votes.is_empty()).then(|| tell_double_votes(cluster, &double)))
         });
     }
 
@@ -121,7 +122,7 @@ impl Raft {
             let headline = format!("{leading} nodes lead at the same time");
             let mut violation = Violation::new(Property::SinglePrimary, at, node, headline);
             for (leader, (term, since)) in leaders {
-                let line = format!("{} has led term {term} since {}", cluster.name(leader), since.event);
+                let line = format!("{} has led term {term} since {}", called(cluster, leader), since.event);
                 violation = violation.saw(line).blame([since.event]);
             }
             violation
@@ -133,7 +134,7 @@ impl Raft {
         let leaders: Vec<String> = self
             .leaders
             .iter()
-            .map(|((_, term), (leader, _))| format!("{} in {term}", cluster.name(*leader)))
+            .map(|((_, term), (leader, _))| format!("{} in {term}", called(cluster, *leader)))
             .collect();
         match leaders.len() {
             count if count > NAMED_LEADERS => {
@@ -146,14 +147,14 @@ impl Raft {
 
 /// Describes an election: `n1 has led since e29, votes n1 n2`.
 fn tell_election(cluster: &Cluster, leader: NodeId, since: EventId, votes: &[Vote]) -> String {
-    let voters = votes.iter().filter(|vote| vote.candidate == leader).map(|vote| cluster.name(vote.voter));
+    let voters = votes.iter().filter(|vote| vote.candidate == leader).map(|vote| called(cluster, vote.voter));
     let voters = voters.collect::<Vec<_>>().join(" ");
     let votes = if voters.is_empty() { "no votes declared".to_owned() } else { format!("votes {voters}") };
-    format!("{} has led since {since}, {votes}", cluster.name(leader))
+    format!("{} has led since {since}, {votes}", called(cluster, leader))
 }
 
 fn tell_double_votes(cluster: &Cluster, double: &[(Vote, Vote)]) -> String {
-    let names: Vec<&str> = double.iter().map(|(vote, _)| cluster.name(vote.voter)).collect();
+    let names: Vec<&str> = double.iter().map(|(vote, _)| called(cluster, vote.voter)).collect();
     match names.as_slice() {
         [] => "No node declared two votes: one of the leaders counted a vote that no node declared.".to_owned(),
         [name] => format!("{name} is in both majorities: it voted twice."),

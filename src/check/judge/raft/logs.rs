@@ -6,7 +6,7 @@ use crate::model::{Chain, Executed, First};
 use crate::property::Property;
 use crate::violation::{Context, Violation};
 use pessimist_node::{Cluster, EventId, NodeId, OperationId, SortedMap};
-use pessimist_trace::internal::Room;
+use pessimist_trace::internal::{Room, called};
 use serde::Serialize;
 
 /// The state machine of *Leader Completeness*: if a log entry is committed in a given term, then that entry will be present in the logs
@@ -107,7 +107,7 @@ impl Raft {
             Room::Taken => self.cut_back(context, index),
             Room::AfterGap => {
                 self.contradiction(|| {
-                    format!("{}: {} adds entry {index} to a log that ends at {last}", at.event, cluster.name(node))
+                    format!("{}: {} adds entry {index} to a log that ends at {last}", at.event, called(cluster, node))
                 });
                 self.model(node).log.make_room(index);
             }
@@ -201,7 +201,7 @@ impl Raft {
             return;
         };
         context.violations.report(Property::LeaderAppendOnly, || {
-            let name = cluster.name(node);
+            let name = called(cluster, node);
             let headline = format!("{name}, leading term {term}, {does} index {index}");
             Violation::new(Property::LeaderAppendOnly, at, node, headline)
                 .saw(format!("{name} has led term {term} since {}", since.event))
@@ -247,7 +247,7 @@ impl Raft {
         let Context { at, node, cluster, .. } = *context;
         let tell = |operation| context.history.tell_operation(cluster, operation);
         context.violations.report(Property::LogMatching, || {
-            let (one, other) = (cluster.name(first.node), cluster.name(node));
+            let (one, other) = (called(cluster, first.node), called(cluster, node));
             let logs = (&self.models[first.node.index()].log, &self.models[node.index()].log);
             let headline = format!("two logs differ, though both have entry {index} of term {term}");
             let mut violation = Violation::new(Property::LogMatching, at, node, headline)
@@ -303,7 +303,7 @@ impl Raft {
     ) {
         let Context { at, cluster, .. } = *context;
         context.violations.report(Property::LeaderCompleteness, || {
-            let (one, other) = (cluster.name(commit.witness.node), cluster.name(leader));
+            let (one, other) = (called(cluster, commit.witness.node), called(cluster, leader));
             let committer = &self.models[commit.witness.node.index()].log;
             let index = committer.first_difference(log).unwrap_or(commit.index).min(commit.index);
             let entry_term = committer.term_at(index).unwrap_or(commit.witness.entry_term);
@@ -341,7 +341,7 @@ impl Raft {
             return Some(format!(
                 "{} committed an entry of term {} by counting copies; only an entry of its own term {committed_in} \
                  commits those before it (Raft, 5.4.2).",
-                cluster.name(commit.witness.node),
+                called(cluster, commit.witness.node),
                 commit.witness.entry_term
             ));
         }
@@ -352,18 +352,18 @@ impl Raft {
         Some(match knowing.next() {
             Some(voter) => format!(
                 "{} voted for {} though its own log had the entry (Raft, 5.4.1).",
-                cluster.name(voter),
-                cluster.name(leader)
+                called(cluster, voter),
+                called(cluster, leader)
             ),
             // The members of the cluster have changed, and the two leaders counted different ones.
             None if 2 * votes.iter().filter(|vote| vote.candidate == leader).count() <= members => {
-                let (one, other) = (cluster.name(commit.witness.node), cluster.name(leader));
+                let (one, other) = (called(cluster, commit.witness.node), called(cluster, leader));
                 format!("The majorities of {one} and {other} have no node in common: they counted different members.")
             }
             None => {
                 format!(
                     "No voter for {} holds the entry: a node that had confirmed it lost it.",
-                    cluster.name(leader)
+                    called(cluster, leader)
                 )
             }
         })

@@ -14,6 +14,7 @@ use crate::violation::{Context, Violation};
 use logs::Committer;
 use pessimist_node::internal::group_indexes;
 use pessimist_node::{Cluster, EventId, NodeId, OperationId, SortedMap};
+use pessimist_trace::internal::called;
 use std::sync::Arc;
 
 /// A term with the index of its group, because each group of nodes is judged separately.
@@ -162,7 +163,7 @@ impl Raft {
         let history = &*context.history;
         context.violations.report(Property::StateMachineSafety, || {
             let tell = |who: NodeId, operation| {
-                format!("{} applied {}", cluster.name(who), history.tell_operation(cluster, operation))
+                format!("{} applied {}", called(cluster, who), history.tell_operation(cluster, operation))
             };
             let headline = format!("two different entries applied at index {index}");
             Violation::new(Property::StateMachineSafety, at, node, headline)
@@ -180,7 +181,7 @@ impl Raft {
         if executed.is_next(index) {
             return;
         }
-        let (name, last) = (cluster.name(node), executed.last());
+        let (name, last) = (called(cluster, node), executed.last());
         context.violations.report(Property::StateMachineSafety, || {
             let headline = format!("{name} applies entry {index} after entry {last}");
             Violation::new(Property::StateMachineSafety, at, node, headline)

@@ -10,7 +10,7 @@ use crate::progress::{interrupted, interruptible};
 use clap::{Args, ValueEnum};
 use history_file::HistoryFile;
 use pessimist_check::client_history::{Budget, Call, Conflict, Judgement, Places, linearizable, pages};
-use pessimist_check::internal::Counter;
+use pessimist_check::internal::{Counter, headline_above_picture};
 use pessimist_check::recorded::{Initial, Kind, Mistake, Recorded};
 use pessimist_check::{Ending, Property};
 use pessimist_node::{Datum, Op, SimSpan};
@@ -309,7 +309,8 @@ impl HistoryReport<'_> {
             return [pages::wrapped("NOT DECIDED  ", &doubt), advice].concat().join("\n");
         }
         let explanation = self.explanation(conflict);
-        let mut lines = vec![format!("BROKEN  Linearizable({}): {}", conflict.key, explanation.headline)];
+        let headline = headline_above_picture(conflict.shown.len());
+        let mut lines = vec![format!("BROKEN  Linearizable({}): {headline}", conflict.key)];
         lines.extend(pages::wrapped("  promised  ", Property::Linearizable.promise()));
         lines.extend(explanation.lines);
         if let Some(Advice { option, condition }) = &self.advice {

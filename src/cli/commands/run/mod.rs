@@ -16,6 +16,7 @@ use clap::{Args, ValueEnum};
 use export::{export, export_edn, refuse_from_without_picture};
 use pessimist_explain::internal::headed;
 use pessimist_node::{SimSpan, SimTime};
+use pessimist_scenario::internal::unused_words;
 use pessimist_scenario::{Registry, library};
 use pessimist_trace::{COLUMNS, Digest, Lines, wrap};
 use questions::print_and_ask;
@@ -55,7 +56,7 @@ pub struct Run {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Format {
-    /// The main events, in at most 45 lines.
+    /// The main events, in at most 60 lines.
     Story,
     /// Every event on its own line, for people.
     Log,
@@ -122,7 +123,8 @@ fn print_run(prepared: &PreparedRun, run: &Run) -> Result<Exit, CliError> {
 
 fn print_story(prepared: &PreparedRun, run: &Run) -> Result<Exit, CliError> {
     if library::find(&prepared.called).is_none() {
-        prepared.scenario.left_out_by_variant().iter().for_each(|note| message!("note: {note}"));
+        let notes = [prepared.scenario.left_out_by_variant(), unused_words(&prepared.scenario)].concat();
+        notes.iter().for_each(|note| message!("note: {}", pessimist_trace::shown(note)));
     }
     // The program ends after the story, so freeing a long trace would only cost time.
     let opened = ManuallyDrop::new(prepared.open_with_digest()?);

@@ -35,7 +35,7 @@ pub fn print_and_ask(prepared: &PreparedRun, opened: &RecordedRun, verbose: bool
         let truth =
             prepared.answer_from_many_runs(&prepared.scenario.questions[opened.session.moments()[number].question]);
         if let Some(truth) = &truth {
-            print(&format!("         ?  {truth}. What follows is this one run."))?;
+            print(&format!("         ?  The answer is {truth}. What follows is this one run."))?;
         }
         if let Some(answer) = answer {
             (questions[number].asked.answered, questions[number].sure) = (Some(answer.answer.clone()), answer.sure);

@@ -23,14 +23,18 @@ pub fn breaches(trace: &Trace, breaches: &[Breach], moments: &mut Vec<Moment>) {
             match breach {
                 Breach::Promise { name, headline, .. } => {
                     names.push(name.clone());
-                    headlines.extend(headline.clone());
+                    headlines.push(headline.clone());
+                }
+                Breach::Allowed { headline, .. } => {
+                    moments.push(Moment::new(event, LATER, Class::Breach, Says::Headline(headline.clone())));
                 }
                 Breach::Condition { text, .. } => conditions.push(Says::False(text.clone())),
             }
         }
         // The headline of a broken promise says what happened; a condition does not.
         decisive(trace, event, !conditions.is_empty(), moments);
-        let promises = (!names.is_empty()).then(|| broken(trace, event, names, headlines.into_iter().next()));
+        let promises = (!names.is_empty())
+            .then(|| broken(trace, event, names, headlines.into_iter().next(), event == events[0]));
         let weight = if event == events[0] { FIRST } else { LATER };
         let verdicts = conditions.into_iter().map(|says| verdict(event, says)).chain(promises);
         moments.extend(verdicts.map(|moment| Moment { weight, ..moment }));
@@ -41,10 +45,11 @@ fn verdict(event: EventId, says: Says) -> Moment {
     Moment::new(event, FIRST, Class::Breach, says).mark('!')
 }
 
-/// Returns the moment of broken promises. The verdicts repeat the headline, so it takes a further line only if there is room.
-fn broken(trace: &Trace, event: EventId, names: Vec<String>, headline: Option<String>) -> Moment {
+/// Returns the moment of broken promises. The verdicts repeat the headline, so after the first moment it takes a further line only if
+/// there is room.
+fn broken(trace: &Trace, event: EventId, names: Vec<String>, headline: Option<String>, is_first: bool) -> Moment {
     let whole = verdict(event, Says::Broken { names: names.clone(), headline: headline.clone() });
-    if width(&whole.words(trace)) <= LINE {
+    if is_first || width(&whole.words(trace)) <= LINE {
         return whole;
     }
     let mut brief = verdict(event, Says::Broken { names, headline: None });
@@ -53,7 +58,7 @@ fn broken(trace: &Trace, event: EventId, names: Vec<String>, headline: Option<St
 }
 
 /// Gives priority to the line of an event. `is_needed`: if the event has no line, it gets one.
-fn decisive(trace: &Trace, event: EventId, is_needed: bool, moments: &mut Vec<Moment>) {
+pub fn decisive(trace: &Trace, event: EventId, is_needed: bool, moments: &mut Vec<Moment>) {
     let describes = |moment: &&mut Moment| moment.at == event || moment.at < event && moment.covers.contains(&event);
     match moments.iter_mut().find(describes) {
         Some(moment) => moment.weight = moment.weight.max(DECISIVE),

@@ -113,8 +113,8 @@ fn fault(run: &RunIndex<'_>, stretches: &Stretches, record: &FaultRecord, index:
         _ => None,
     };
     let leads = leads.map(|leadership| leadership.term);
-    let says = says.unwrap_or(Trouble::Strikes { event: record.event, leads, until: None });
-    let mut moment = Moment::new(record.event, weight, Class::Other, says).mark('!');
+    let says = says.unwrap_or(Trouble::Strikes { event: record.event, leads, until: None, is_titled: false });
+    let mut moment = Moment::new(record.event, weight, Class::Other, says).mark(if mends { '*' } else { '!' });
     moment.says.extend(found(run, record));
     if let Some(begun) = mends.then(|| blame::beginning(run.trace, record)).flatten() {
         moment.causes.push(begun);

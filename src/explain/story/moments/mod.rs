@@ -7,25 +7,26 @@ mod faults;
 mod operations;
 
 pub(super) use blame::end as end_of_fault;
-pub(super) use breaches::breaches;
+pub(super) use breaches::{breaches, decisive};
 pub(super) use faults::from_start;
 
 use super::findings::Stretches;
 use super::says::{Says, effects};
-use crate::events::elapsed;
+use crate::events::{elapsed, is_repair};
 use crate::run_index::RunIndex;
 use pessimist_node::{
     Datum, EventId, Fact, FactKind, Fault, NodeId, OperationId, Rights, SimSpan, SortedMap, SortedSet,
 };
+use pessimist_trace::internal::has_words_for_applying;
 use pessimist_trace::{EventKind, Trace};
 use std::cell::OnceCell;
 
 /// Maximum number of faults for which each fault is essential to the story.
 pub const FEW: usize = 6;
 /// Maximum number of characters that fit on a line next to an event's number.
-const LINE: usize = 54;
+const LINE: usize = 61;
 /// A run with fewer events than this has a line for each handler.
-const SMALL: usize = 30;
+pub const SMALL: usize = 30;
 
 /// The kinds of moments that a story treats in a special way.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -62,7 +63,7 @@ pub(super) struct Moment {
     pub named: bool,
     /// Whether the line begins with its time.
     pub timed: bool,
-    /// `*` progress, `!` a fault, `?` a question.
+    /// `*` progress or a repair, `!` a fault, `?` a question.
     pub mark: char,
     pub says: Vec<Says>,
     pub weight: u32,
@@ -125,13 +126,9 @@ impl Moment {
         self
     }
 
+    /// Returns the text of the line, in whole sentences.
     pub fn words(&self, trace: &Trace) -> String {
-        joined(self.says.iter().map(|says| says.words(trace, self.at)))
-    }
-
-    /// Returns the text of the line for speech.
-    pub fn spoken(&self, trace: &Trace) -> String {
-        joined(self.says.iter().map(|says| says.spoken(trace, self.at)))
+        self.says.iter().map(|says| says.sentence(trace, self.at)).collect::<Vec<_>>().join(" ")
     }
 
     /// Returns whether it describes an occurrence, which can be the cause of another moment.
@@ -150,10 +147,6 @@ impl Moment {
 
 fn last_event(run: &RunIndex<'_>) -> EventId {
     EventId(run.trace.len() as u32 - 1)
-}
-
-fn joined(parts: impl Iterator<Item = String>) -> String {
-    parts.reduce(|text, part| format!("{}; {part}", text.trim_end_matches('.'))).unwrap_or_default()
 }
 
 /// Returns every event that deserves a line. No line describes events on both sides of a question.
@@ -184,7 +177,7 @@ fn add_other_facts(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
             Fact::Shown { change, .. } if made.contains(&(node, change)) => continue,
             _ => {}
         }
-        let Some(mut weight) = weight(fact) else { continue };
+        let Some(mut weight) = weight(trace, fact) else { continue };
         // A decision that contradicts the last one is no repetition.
         if let Fact::Settled { about, value } = fact
             && settled.insert(about, value) == Some(value)
@@ -235,8 +228,9 @@ const STUCK: u32 = 80;
 /// The weight of a decision that another node has declared before.
 const SETTLED_BEFORE: u32 = 50;
 
-fn weight(fact: &Fact) -> Option<u32> {
+fn weight(trace: &Trace, fact: &Fact) -> Option<u32> {
     match fact {
+        Fact::Applied { operation: Some(id), .. } if has_words_for_applying(trace, *id) => Some(60),
         Fact::Decided { .. } => Some(70),
         Fact::Settled { .. } => Some(60),
         Fact::Effect { .. } => Some(60),
@@ -257,6 +251,7 @@ fn weight(fact: &Fact) -> Option<u32> {
         Fact::Recorded { .. } => Some(56),
         Fact::ChannelRecorded { .. } => Some(50),
         Fact::Installed { .. } => Some(56),
+        Fact::VoteRefused { .. } => Some(44),
         Fact::Compacted { .. } => Some(20),
         Fact::ClockEstimated { .. } => Some(42),
         _ => None,
@@ -269,6 +264,12 @@ fn stands_alone(run: &RunIndex<'_>, id: EventId) -> bool {
     run.trace.record(id).cause().is_none_or(|handler| (handler.0..id.0).any(is_elsewhere))
 }
 
+/// Returns whether the event before a boot is the fault that has restarted its node.
+fn is_restart(trace: &Trace, boot: EventId) -> bool {
+    let fault = trace.previous(boot).and_then(|event| trace.fault(event));
+    fault.is_some_and(|record| matches!(record.fault, Fault::Restart(_)))
+}
+
 /// Adds a moment for each handler, for a very short run.
 fn add_handlers(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
     let trace = run.trace;
@@ -279,6 +280,8 @@ fn add_handlers(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
                 boots.push(id);
                 continue;
             }
+            // The line of the restart says this.
+            EventKind::Boot if effects(trace, id).next().is_none() && is_restart(trace, id) => continue,
             // An effect is part of its handler's line.
             EventKind::Send | EventKind::Fact if !stands_alone(run, id) => continue,
             // The line of the loss says more.
@@ -292,6 +295,7 @@ fn add_handlers(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
         };
         let says_more = effects(trace, id).filter_map(|id| trace.fact(id)).any(|fact| fact.kind() != FactKind::Asked);
         let mark = match trace.record(id).kind() {
+            EventKind::Fault if trace.fault(id).is_some_and(is_repair) => '*',
             EventKind::Fault | EventKind::Lost => '!',
             _ => ' ',
         };

@@ -316,7 +316,9 @@ fn fates(run: &RunIndex<'_>, moments: &mut Vec<Moment>) {
     // Only the end of the run shows that a write never takes effect, and how many there are.
     let at = if never.is_empty() && kept.len() <= NAMED_FATES { at } else { last_event(run) };
     let says = Requests::Fates { kept: ids(&kept), never: ids(&never), of: fates.len() };
-    moments.push(Moment::new(at, 74, Class::Fate, says).untimed());
+    let given_up = kept.iter().filter_map(|position| Some(run.lives[*position].end.as_ref()?.0));
+    let moment = Moment { timed: at != last_event(run), ..Moment::new(at, 74, Class::Fate, says).unnamed() };
+    moments.push(moment.because(given_up.filter(|_| kept.len() <= FEW)));
 }
 
 /// Adds labelled operations that never took effect, for runs in which no write with an unknown outcome took effect.

@@ -1,13 +1,13 @@
 //! Statements about candidates, votes and leaders.
 
-use super::{NAMED, company};
+use super::company;
 use crate::events::elapsed;
 use crate::lists::distinct;
 use crate::run_index::is_minority;
-use crate::words::{listed, millis, names};
+use crate::words::{listed, millis};
 use pessimist_node::{EventId, NodeId, SimSpan};
 use pessimist_trace::Trace;
-use pessimist_trace::internal::count_of;
+use pessimist_trace::internal::{NAMED, called, count_of};
 
 #[derive(Clone, Debug, PartialEq)]
 pub(in crate::story) enum Leaders {
@@ -46,11 +46,11 @@ fn elections(trace: &Trace, won: &[(NodeId, u64)]) -> String {
     let winner = |node: &NodeId| {
         let terms: Vec<String> = won.iter().filter(|it| it.0 == *node).map(|it| it.1.to_string()).collect();
         let noun = if terms.len() == 1 { "term" } else { "terms" };
-        format!("{} {noun} {}", trace.cluster().name(*node), listed(&terms))
+        format!("{} won {noun} {}", called(trace.cluster(), *node), listed(&terms))
     };
     let winners: Vec<String> = distinct(won.iter().map(|it| it.0)).iter().map(winner).collect();
-    let winners = if won.len() <= LISTED { format!(": {}", winners.join(", ")) } else { String::new() };
-    format!("{} elections won in the run{winners}", won.len())
+    let winners = if won.len() <= LISTED { format!(": {}", winners.join("; ")) } else { String::new() };
+    format!("{} elections had a winner in this run{winners}", won.len())
 }
 
 /// The reason why a node becomes a candidate.
@@ -73,16 +73,16 @@ pub(in crate::story) enum Prompt {
 
 impl Leaders {
     pub fn words(&self, trace: &Trace, at: EventId) -> String {
-        let name = |node: &NodeId| trace.cluster().name(*node);
+        let name = |node: &NodeId| called(trace.cluster(), *node);
         match self {
             Leaders::Stands { node, term, prompt } => {
-                format!("{}: candidate, term {term}", prompt_words(trace, name(node), *prompt))
+                format!("{}, and becomes a candidate for term {term}", prompt_words(trace, name(node), *prompt))
             }
             Leaders::StandsToo { node, term, forced: true, .. } => {
-                format!("{}'s timer is forced to expire: candidate, term {term} too", name(node))
+                format!("{} is forced to time out, and is a candidate for term {term} too", name(node))
             }
             Leaders::StandsToo { node, term, late: true, .. } => {
-                format!("{} has not heard of the leader: candidate, term {term} too", name(node))
+                format!("{} has not heard of the leader, and is a candidate for term {term} too", name(node))
             }
             Leaders::StandsToo { node, term, .. } => format!("{} is also a candidate in term {term}", name(node)),
             Leaders::ElectsNobody { term, votes, needed } => {
@@ -91,11 +91,13 @@ impl Leaders {
             Leaders::StandInVain { nodes, since, first, last, most_votes, needed } => {
                 let have = if nodes.len() == 1 { "has" } else { "have" };
                 let votes = match most_votes < needed {
-                    true => format!("at most {} of {needed} needed", count_of(*most_votes, "vote")),
-                    false => format!("never {needed} votes in time"),
+                    true => format!("none had more than {most_votes} of the {needed} votes needed"),
+                    false => format!("{needed} votes never arrived in time"),
                 };
                 let (who, since) = (company(trace, nodes), trace.clock(*since));
-                format!("{who} {have} started elections in terms {first}-{last} since {since}, and won none: {votes}")
+                format!(
+                    "{who} {have} started elections in terms {first} to {last} since {since}, and won none: {votes}"
+                )
             }
             Leaders::Leads { node, term, voters, of } => leads(trace, name(node), *term, voters, *of),
             Leaders::GiveWay { nodes, term } => {
@@ -103,17 +105,17 @@ impl Leaders {
                 format!("{} {verbs} in term {term}", company(trace, nodes))
             }
             Leaders::StillLeads { node, term } => {
-                format!("{} does not know: it believes it still leads term {term}", name(node))
+                format!("{} does not know this: it believes that it still leads term {term}", name(node))
             }
             Leaders::SecondLeader { node, term, since } => {
-                format!("TWO LEADERS in term {term}: {} since {since}", name(node))
+                format!("term {term} has TWO LEADERS: {} has led it since {since}", name(node))
             }
             Leaders::Leaderless { since, stood } => leaderless(trace, at, *since, *stood),
             Leaders::InAll { won, leaderless: SimSpan::ZERO, .. } => {
-                format!("{}; since the first, some node always led", elections(trace, won))
+                format!("{}. Since the first, some node has always led", elections(trace, won))
             }
             Leaders::InAll { won, leaderless, of, longest } => format!(
-                "{}; no leader for {} of {}, longest gap {}",
+                "{}. There was no leader for {} of {}; the longest gap was {}",
                 elections(trace, won),
                 millis(*leaderless),
                 millis(*of),
@@ -122,75 +124,62 @@ impl Leaders {
             Leaders::StepsDown { node, term, newer, from } => steps_down(trace, name(node), *term, *newer, *from),
         }
     }
-
-    pub fn spoken(&self, trace: &Trace) -> Option<String> {
-        let Leaders::Leads { node, term, voters, of } = self else { return None };
-        let counts = !voters.is_empty() && !is_minority(voters.len(), *of);
-        counts.then(|| {
-            let (name, votes) = (trace.cluster().name(*node), count_of(voters.len(), "vote"));
-            let from =
-                if voters.len() <= NAMED { format!(", from {}", company(trace, voters)) } else { String::new() };
-            format!("{name} leads term {term} with {votes} of {of}{from}")
-        })
-    }
 }
 
 fn prompt_words(trace: &Trace, name: &str, prompt: Prompt) -> String {
     match prompt {
-        Prompt::First => format!("{name}'s timeout expires first"),
+        Prompt::First => format!("{name} times out first"),
         Prompt::Silence(span) => format!("{name} hears nothing for {}", millis(span)),
         Prompt::NotWon => format!("{name} has not won in time"),
-        Prompt::Timeout => format!("{name}'s timeout expires"),
-        Prompt::Forced => format!("{name}'s timer is forced to expire"),
-        Prompt::Message(what, peer) => format!("{name} receives {what} from {}", trace.cluster().name(peer)),
+        Prompt::Timeout => format!("{name} times out"),
+        Prompt::Forced => format!("{name} is forced to time out"),
+        Prompt::Message(what, peer) => format!("{name} receives {what} from {}", called(trace.cluster(), peer)),
         Prompt::Unknown => format!("{name} starts an election"),
     }
 }
 
-/// Lists how many votes each candidate has: `n1 has 1; n2 has 2 of the 3 votes needed`. If there are many candidates, only the
+/// Lists how many votes each candidate has: `it takes 3 votes, but n1 has 1 and n2 has 2`. If there are many candidates, only the
 /// two with the most votes.
 fn tally(trace: &Trace, votes: &[(NodeId, usize)], needed: usize) -> String {
-    let late = |votes: usize| if votes >= needed { ", lost or late" } else { "" };
+    let late = |votes: usize| if votes >= needed { " (lost or late)" } else { "" };
     let mut most: Vec<&(NodeId, usize)> = votes.iter().collect();
     if votes.len() > NAMED {
         most.sort_by_key(|it| std::cmp::Reverse(it.1));
         most.truncate(2);
     }
     let mut parts: Vec<String> =
-        most.iter().map(|it| format!("{} has {}{}", trace.cluster().name(it.0), it.1, late(it.1))).collect();
+        most.iter().map(|it| format!("{} has {}{}", called(trace.cluster(), it.0), it.1, late(it.1))).collect();
     if votes.len() > most.len() {
         parts.push(format!("{} others have no more", votes.len() - most.len()));
     }
-    format!("{} of the {needed} votes needed", parts.join("; "))
+    format!("it takes {}, but {}", count_of(needed, "vote"), listed(&parts))
 }
 
-/// Describes a won election: `n3+n1+n5 = 3 votes of 5: n3 LEADS term 1`, `51 of 101 votes: n3 LEADS term 1`.
+/// Describes a won election: `n3 LEADS term 1, with 3 of 5 votes (n3, n1 and n5)`.
 fn leads(trace: &Trace, name: &str, term: u64, voters: &[NodeId], of: usize) -> String {
     match voters.len() {
         0 => format!("{name} LEADS term {term}"),
         votes if is_minority(votes, of) => {
-            let voters = if votes > NAMED { format!("{votes} nodes") } else { names(trace, voters.iter().copied()) };
-            format!("{name} counts a majority, LEADS term {term}; only {voters} declared a vote")
+            format!(
+                "{name} counts a majority and LEADS term {term}, but only {} declared a vote",
+                company(trace, voters)
+            )
         }
-        1 => format!("1 vote of {of}: {name} LEADS term {term}"),
-        votes if votes > NAMED => format!("{votes} of {of} votes: {name} LEADS term {term}"),
-        votes => {
-            let voters = voters.iter().map(|voter| trace.cluster().name(*voter)).collect::<Vec<_>>().join("+");
-            let votes = if term == 1 { format!("{votes} votes") } else { votes.to_string() };
-            format!("{voters} = {votes} of {of}: {name} LEADS term {term}")
+        votes if votes == 1 || votes > NAMED => {
+            format!("{name} LEADS term {term}, with {votes} of {}", count_of(of, "vote"))
         }
+        votes => format!("{name} LEADS term {term}, with {votes} of {of} votes: {}", company(trace, voters)),
     }
 }
 
 fn leaderless(trace: &Trace, at: EventId, since: EventId, stood: Option<EventId>) -> String {
-    let span = |until: EventId| elapsed(trace, since, until);
-    let waited =
-        stood.map_or_else(String::new, |stood| format!(", {} of them without a candidate", millis(span(stood))));
-    format!("{} without a leader{waited}", millis(span(at)))
+    let span = |until: EventId| millis(elapsed(trace, since, until));
+    let waited = stood.map_or_else(String::new, |stood| format!(", and no candidate for {}", span(stood)));
+    format!("there was no leader for {}{waited}", span(at))
 }
 
 fn steps_down(trace: &Trace, name: &str, term: u64, newer: Option<u64>, from: Option<NodeId>) -> String {
-    let from = from.map_or_else(String::new, |from| format!(" from {}", trace.cluster().name(from)));
+    let from = from.map_or_else(String::new, |from| format!(" from {}", called(trace.cluster(), from)));
     match newer {
         Some(newer) => format!("{name} hears of term {newer}{from} and steps down"),
         None => format!("{name} steps down as leader of term {term}"),

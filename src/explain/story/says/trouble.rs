@@ -1,17 +1,20 @@
 //! Statements about faults, repairs, and the state of nodes after a restart.
 
+use super::company;
 use super::requests::row;
-use super::{company, roster, uncrowded};
 use crate::words::{exact_span, listed};
+use pessimist_node::internal::words_of;
 use pessimist_node::{ClockChange, DiskMode, EventId, Fault, NodeId, OperationId, SimSpan};
-use pessimist_trace::internal::{fault_clause, fault_remark, fault_sentence};
-use pessimist_trace::{Trace, operation_words, spaced_units};
+use pessimist_trace::internal::{
+    called, fault_clause, fault_remark, fault_sentence, operation_name, own_fault_words,
+};
+use pessimist_trace::{Trace, spaced_units};
 
 #[derive(Clone, Debug, PartialEq)]
 pub(in crate::story) enum Trouble {
     /// A fault happens or ends. `leads`: the term that the affected node leads at that moment. `until`: the event that ends it, if no other
-    /// line shows that.
-    Strikes { event: EventId, leads: Option<u64>, until: Option<EventId> },
+    /// line shows that. `is_titled`: the heading above it has the scenario's own words for it.
+    Strikes { event: EventId, leads: Option<u64>, until: Option<EventId>, is_titled: bool },
     /// A disk works normally again; until now it had the fault `was`.
     DiskMended { node: NodeId, was: DiskMode },
     /// The scenario gives this moment of the run a name.
@@ -46,26 +49,33 @@ pub(in crate::story) enum Trouble {
 
 impl Trouble {
     pub fn words(&self, trace: &Trace) -> String {
-        let name = |node: &NodeId| trace.cluster().name(*node);
+        let name = |node: &NodeId| called(trace.cluster(), *node);
         match self {
-            Trouble::Strikes { event, leads, until } => strikes(trace, *event, *leads, *until),
+            Trouble::Strikes { event, leads, until, is_titled } => {
+                let own = trace.fault(*event).and_then(|record| own_fault_words(trace, record));
+                let text = strikes(trace, *event, *leads, *until);
+                own.filter(|_| !is_titled).map_or_else(|| text.clone(), |own| format!("{own}: {text}"))
+            }
             Trouble::DiskMended { node, was } => format!("{}'s disk {}", name(node), mended(*was)),
-            Trouble::Moment { name } => format!("this moment is \"{name}\""),
+            Trouble::Moment { name } => match words_of(trace.cluster()).faults.get(name) {
+                Some(own) => own.clone(),
+                None => format!("the scenario calls this moment \"{name}\""),
+            },
             Trouble::FromStart { nodes, fault } => from_start(trace, nodes, fault),
-            Trouble::Finds { term, last, held, .. } => format!("disk: {}", found(*term, *last, *held)),
+            Trouble::Finds { term, last, held, .. } => found(*term, *last, *held),
             Trouble::FindsNothing { .. } => "its disk is empty".to_owned(),
             Trouble::Uncommitted { node, parts } => {
                 let part = |(operations, others): &(Vec<OperationId>, Vec<NodeId>)| match others.as_slice() {
-                    [] => format!("{}, so far only on {}", row(trace, operations), name(node)),
-                    others => format!("{}, so far also on {}", row(trace, operations), roster(trace, others)),
+                    [] => format!("{} (so far only on {})", row(trace, operations), name(node)),
+                    others => format!("{} (so far also on {})", row(trace, operations), company(trace, others)),
                 };
-                format!("logged, not committed: {}", parts.iter().map(part).collect::<Vec<_>>().join("; "))
+                format!("it has logged, but not committed, {}", parts.iter().map(part).collect::<Vec<_>>().join("; "))
             }
             Trouble::CaughtUp { node, from, leads, first, last } => {
                 let copied = entry_range(*first, *last);
                 match leads {
                     Some(term) => {
-                        format!("{} follows {} in term {term}, has copied {copied}", name(node), name(from))
+                        format!("{} follows {} in term {term}, and has copied {copied}", name(node), name(from))
                     }
                     None => format!(
                         "{} has copied {copied} from {} and holds every committed entry",
@@ -93,26 +103,22 @@ impl Trouble {
             Trouble::StandAs { operations, of } => stand_as(trace, operations, *of),
         }
     }
-
-    pub fn spoken(&self) -> Option<String> {
-        let Trouble::Finds { term, last, held, .. } = self else { return None };
-        Some(format!("its disk holds {}", found(*term, *last, *held)))
-    }
 }
 
 fn found(term: u64, last: u64, held: Option<u64>) -> String {
-    let of = held.map_or_else(String::new, |held| format!(" of {held}"));
-    format!("term {term}, log to {last}{of}")
+    let log = if last == 0 { "an empty log".to_owned() } else { format!("a log up to entry {last}") };
+    let before = held.map_or_else(String::new, |held| format!("; before the crash, the log went up to entry {held}"));
+    format!("its disk has term {term} and {log}{before}")
 }
 
 fn entry_range(first: u64, last: u64) -> String {
-    if first == last { format!("entry {first}") } else { format!("entries {first}-{last}") }
+    if first == last { format!("entry {first}") } else { format!("entries {first} to {last}") }
 }
 
 /// Describes dropped operations that are committed elsewhere: `x=10 is committed as entry 12`.
 fn stand_as(trace: &Trace, operations: &[(OperationId, u64)], of: usize) -> String {
     match operations {
-        [(operation, index)] => format!("{} is committed as entry {index}", operation_words(trace, *operation)),
+        [(operation, index)] => format!("{} is committed as entry {index}", operation_name(trace, *operation)),
         _ if operations.len() == of => "all are committed as other entries".to_owned(),
         _ => format!("{} of them are committed as other entries", operations.len()),
     }
@@ -121,11 +127,11 @@ fn stand_as(trace: &Trace, operations: &[(OperationId, u64)], of: usize) -> Stri
 fn strikes(trace: &Trace, event: EventId, leads: Option<u64>, until: Option<EventId>) -> String {
     let Some(record) = trace.fault(event) else { return String::new() };
     let leader = record.fault.node().zip(leads);
-    let leader = leader.map(|(node, term)| format!("{}, leader of term {term},", trace.cluster().name(node)));
+    let leader = leader.map(|(node, term)| format!("{}, the leader of term {term},", called(trace.cluster(), node)));
     let clause = match (leader, &record.fault) {
         (Some(leader), Fault::Crash(_)) => format!("{leader} CRASHES"),
         (Some(leader), Fault::Pause(_)) => format!("{leader} PAUSES"),
-        _ => uncrowded(trace, &fault_clause(trace, &record.fault)),
+        _ => fault_clause(trace, &record.fault, Some(event)),
     };
     match until {
         Some(until) => format!("{clause}, until {}", trace.clock(until).trim()),
@@ -139,33 +145,33 @@ fn mended(was: DiskMode) -> &'static str {
         DiskMode::Slow(_) => "syncs as fast as before",
         DiskMode::Full => "has room again",
         DiskMode::Lies => "no longer lies about syncs",
-        DiskMode::Keeps | DiskMode::Tears | DiskMode::Loses => "loses only unsynced data at a crash again",
+        DiskMode::Keeps | DiskMode::Tears | DiskMode::Loses => "works normally again",
     }
 }
 
 fn from_start(trace: &Trace, nodes: &[NodeId], fault: &Fault) -> String {
     let who = company(trace, nodes);
-    let (one, whose) =
-        (nodes.len() == 1, if nodes.len() == 1 { format!("{who}'s") } else { format!("{}:", roster(trace, nodes)) });
+    let one = nodes.len() == 1;
+    let whose = if one { format!("{who}'s") } else { format!("at {who}, the") };
     match fault {
         Fault::Slow(_, span) => {
             let span = spaced_units(&span.to_string());
-            format!("{who} {} {span} for each message, from the start", if one { "takes" } else { "take" })
+            format!("from the start, {who} {} {span} for each message", if one { "takes" } else { "take" })
         }
         Fault::Clock(_, ClockChange::Step(ns)) => {
             let span = exact_span(SimSpan(ns.unsigned_abs()));
-            format!("{whose} clock is {span} {}, from the start", if *ns < 0 { "behind" } else { "ahead" })
+            format!("from the start, {whose} clock is {span} {}", if *ns < 0 { "behind" } else { "ahead" })
         }
-        _ => format!("{whose} {}, from the start", fault_sentence(trace, fault).without_name()),
+        _ => format!("from the start, {whose} {}", fault_sentence(trace, fault, None).without_name()),
     }
 }
 
-/// Lists the operations in dropped entries: up to three by name, otherwise the first and the last.
+/// Lists the operations in dropped entries: up to three by name, otherwise only the first.
 fn contents(trace: &Trace, operations: &[OperationId]) -> String {
-    let named: Vec<String> = operations.iter().map(|id| operation_words(trace, *id)).collect();
+    let named: Vec<String> = operations.iter().map(|id| operation_name(trace, *id)).collect();
     match named.as_slice() {
         [] => String::new(),
         [_] | [_, _] | [_, _, _] => format!(" ({})", listed(&named)),
-        [first, .., last] => format!(" ({first} to {last})"),
+        [first, ..] => format!(" ({first} and {} more operations)", named.len() - 1),
     }
 }

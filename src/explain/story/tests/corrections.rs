@@ -62,7 +62,10 @@ fn a_write_whose_value_is_read_is_counted() {
         until: "1s", seed: 1,
     )"#;
     let run = open_text("price", text, None, None).1.session;
-    says(&tell(run.trace(), &input("price", &*run)).join("\n"), &["puts 0 ok; 1 unknown (1 seen by a read)"]);
+    says(
+        &tell(run.trace(), &input("price", &*run)).join("\n"),
+        &["writes 0 succeeded; 1 unknown (1 seen by a read)"],
+    );
 }
 
 /// This service declares that it applies reads. Orders have effects instead, so they are neither lost nor undone.
@@ -80,6 +83,6 @@ fn an_order_that_is_charged_after_its_client_gave_up_has_happened() {
     )"#;
     let run = open_text("orders", text, None, None).1.session;
     let story = tell(run.trace(), &input("orders", &*run)).join("\n");
-    says(&story, &["had not done them yet", "happened after all"]);
-    says(&story, &["commands 1 ok; 5 unknown (4 with an effect, 1 with none so far) gets"]);
+    says(&story, &["were not done yet", "took effect after all"]);
+    says(&story, &["commands 1 succeeded; 5 unknown (4 with an effect, 1 with none so far) reads"]);
 }

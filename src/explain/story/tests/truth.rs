@@ -481,7 +481,7 @@ fn a_false_statement_is_found() {
         Requests::Told { operation }.into(),
         Leaders::StillLeads { node, term: 1 }.into(),
         Requests::StillWaits { operation }.into(),
-        Trouble::Strikes { event: asked.event, leads: None, until: None }.into(),
+        Trouble::Strikes { event: asked.event, leads: None, until: None, is_titled: false }.into(),
         Leaders::InAll { won: vec![(node, 1)], leaderless: SimSpan(0), of: SimSpan(1), longest: SimSpan(0) }.into(),
     ];
     for says in planted {

@@ -1,302 +1,312 @@
-//! Explains why there is no leader, or why a node is not leader: missing votes and pre-votes, and what happened to each request and
-//! reply.
+//! Explains why there is no leader, or why a node is not leader.
+//!
+//! Only the facts of a run show how its protocol chooses leaders. If its nodes declare candidacies or votes, the answer counts votes.
+//! Otherwise it tells how the last leader was named, and says that the run does not show the rule.
 
-use super::{Absence, Asker, MessageStatus, Standing};
+use super::{Absence, Asker};
+use crate::run_index::{Leadership, Role};
 use crate::why::Explainer;
-use crate::words::{listed, names};
-use pessimist_node::{EventId, Fact, NodeId, Refusal};
-use pessimist_trace::{EventKind, fact_words};
+use crate::why::attempts::origin;
+use crate::words::{alternatives, listed, names};
+use pessimist_node::{EventId, NodeId};
+use pessimist_trace::EventKind;
+use pessimist_trace::internal::{count_of, spaced};
+
+const NO_VOTES: &str = "The nodes that can lead declare no candidacy and no vote, so the run does not show how a leader is \
+    chosen, or whether one ever is.";
 
 impl Asker<'_> {
     pub(super) fn leader(&self) -> Absence {
-        let standings = self.standings();
-        let leads = |node: NodeId| standings[node.index()].leads.map(|(term, since)| (term, since, node));
-        if let Some((_, since, _)) = self.trace.cluster().ids().filter_map(leads).max() {
-            return Absence::has(since);
+        let groups = self.leading_groups();
+        let leaders = groups.iter().filter_map(|member| self.newest_leader(*member));
+        if let Some(leader) = leaders.max_by_key(|it| (self.silent_since(it.node).is_none(), it.term, it.from)) {
+            let mut absence = self.has_leader(leader);
+            for &member in groups.iter().filter(|member| self.newest_leader(**member).is_none()) {
+                absence.say("but", None, format!("no node of the group {} leads", self.group_name(member)));
+            }
+            return absence;
+        }
+        if groups.is_empty() {
+            return without_leaders();
         }
         let mut absence = Absence::default();
-        let so_far = || self.run.leaderships.iter().filter(|leadership| leadership.from <= self.at);
-        if let Some(last) = so_far().next_back() {
-            let end = last.until.filter(|until| *until <= self.at);
-            let how = end.map(|end| format!(" until {end}: {}", fact_words(self.trace, end))).unwrap_or_default();
-            absence.say(self.name(last.node), Some(last.from), format!("led term {}{how}", last.term));
+        let mut takes = Vec::new();
+        for &member in &groups {
+            let last = self.last_leadership(member);
+            last.iter().for_each(|last| self.say_leadership(last, &mut absence));
+            let needs = match self.elects(member) {
+                true => self.election(member, last.map(|last| last.term), &mut absence),
+                false => self.appointment(last, &mut absence),
+            };
+            takes.push(match groups.len() {
+                1 => needs,
+                _ => format!("In the group {}: {needs}", self.group_name(member)),
+            });
         }
-        let stood = |node: NodeId| self.last_candidacy(node).map(|(term, since)| (term, since, node));
-        // Candidacies in terms that had a leader are over.
-        let led = so_far().map(|leadership| leadership.term).max();
-        let stood = self.trace.cluster().ids().filter_map(stood);
-        let mut stood: Vec<_> = stood.filter(|stood| led.is_none_or(|led| stood.0 > led)).collect();
-        stood.sort();
-        match stood.last() {
-            Some(&(term, _, node)) => {
-                for rival in stood.iter().filter(|other| other.0 == term) {
-                    self.votes(rival.2, term, rival.1, &standings, &mut absence);
-                }
-                let rivals: Vec<NodeId> = stood.iter().filter(|other| other.0 == term).map(|other| other.2).collect();
-                let needed = self.run.majority(node, self.at);
-                let who =
-                    rivals.iter().map(|rival| self.trace.cluster().name(*rival)).collect::<Vec<_>>().join(" or ");
-                absence.takes =
-                    format!("{needed} votes for {who} in term {term}, or a later term in which one gets as many.");
-            }
-            None if self.run.terms.is_empty() => {
-                absence.say("candidates", None, "none: no node of this run ever declares that it is a candidate");
-                absence.takes = "a protocol that declares BecameCandidate and BecameLeader.".to_owned();
-            }
-            None if self.pre_candidates().next().is_some() => {
-                for asked in self.pre_candidates() {
-                    absence.takes = self.pre_votes(&asked, &standings, &mut absence);
-                }
-            }
-            None => {
-                let since = if led.is_some() { "none since" } else { "none yet" };
-                absence.say("candidates", None, format!("{since}: no node has declared that it is a candidate"));
-                absence.takes = "a candidate, and a majority of votes.".to_owned();
-            }
-        }
+        absence.takes = takes.join(" ");
         absence
     }
 
     pub(super) fn leader_node(&self, node: NodeId) -> Absence {
-        let standings = self.standings();
-        let mine = &standings[node.index()];
-        if let Some((_, since)) = mine.leads {
-            return Absence::has(since);
+        let own = self.leaderships_so_far().rfind(|it| it.node == node);
+        if let Some(own) = own.filter(|own| self.lasts(own)) {
+            return self.has_leader(own);
         }
-        let mut absence = Absence::default();
-        let name = self.name(node);
-        if let Some(silence) = self.silence_words(node) {
-            absence.say(name, None, silence);
+        let groups = self.leading_groups();
+        if groups.is_empty() {
+            return without_leaders();
         }
-        let others = self.trace.cluster().group_of(node).members.iter().filter(|other| **other != node);
-        let leads = |other: &NodeId| Some((standings[other.index()].leads?, *other));
-        let leader = others.filter_map(leads).max();
-        if let Some(((term, since), leader)) = leader {
-            absence.say(self.name(leader), Some(since), format!("leads term {term}"));
-            let heard = |id: &EventId| {
-                self.trace.record(*id).kind() == EventKind::Deliver && self.trace.peer(*id) == Some(leader)
-            };
-            if let Some(heard) = self.back_from_now(node).find(heard) {
-                let mut text = format!("heard from {} last at {}", self.name(leader), self.trace.clock(heard));
-                if let Some(fault) = Explainer::new(&self.run).silencing(leader, node, heard, self.at) {
-                    text += &format!("; then {}, {fault}", fact_words(self.trace, fault).trim_end_matches('.'));
-                }
-                absence.say(name, Some(heard), text);
-            }
-        }
-        let asked = self.asked_for_pre_votes(node);
-        match self.last_candidacy(node) {
-            _ if asked.is_some() => {}
-            Some((term, since)) => {
-                self.votes(node, term, since, &standings, &mut absence);
-                if mine.term > term {
-                    absence.say(name, None, format!("is in term {} by now: that candidacy is over", mine.term));
-                }
-            }
-            None => absence.say(name, None, "has never been a candidate"),
-        }
-        if let Some(asked) = asked.filter(|_| mine.down.is_none()) {
-            absence.takes = self.pre_votes(&asked, &standings, &mut absence);
+        let (name, mut absence) = (self.name(node), Absence::default());
+        if groups.iter().all(|member| self.run.group(*member) != self.run.group(node)) {
+            let leading: Vec<&str> = groups.iter().map(|member| self.group_name(*member)).collect();
+            let text = format!("is in the group {}, of which no node leads or tries to", self.group_name(node));
+            absence.say(name, None, text);
+            absence.takes = format!(
+                "The run shows no way for {name} to lead. Only nodes of the group {} lead, or try to.",
+                alternatives(&leading)
+            );
             return absence;
         }
-        let needed = self.run.majority(node, self.at);
-        absence.takes = match (mine.down, leader) {
-            (Some(_), _) => format!("that {name} comes back, becomes a candidate, and gets {needed} votes."),
-            (None, Some((_, leader))) => {
-                let other = self.name(leader);
-                format!("a silence of {other} that outlasts {name}'s timeout, then {needed} votes in a new term.")
-            }
-            (None, None) => format!("{needed} votes for {name} in one term."),
-        };
+        own.iter().for_each(|own| self.say_leadership(own, &mut absence));
+        self.say_silence(node, &mut absence);
+        let leader = self.newest_leader(node);
+        leader.iter().for_each(|leader| self.say_rival(leader, node, &mut absence));
+        if self.elects(node) {
+            absence.takes = self.candidacy(node, own, leader, &mut absence);
+            return absence;
+        }
+        if own.is_none() {
+            absence.say(name, None, "has never been leader");
+        }
+        let last = self.last_leadership(node);
+        if let Some(last) = last.filter(|last| leader.is_none() && last.node != node) {
+            self.say_leadership(last, &mut absence);
+        }
+        self.say_appointment(leader.or(last), &mut absence);
+        let instead = leader.map(|leader| format!(" in place of {}", self.name(leader.node))).unwrap_or_default();
+        absence.takes = format!("that {name} {}is made leader{instead}. {NO_VOTES}", self.return_words(node));
         absence
     }
 
-    /// Returns the nodes that asked for pre-votes and have not become candidates since.
-    fn pre_candidates(&self) -> impl Iterator<Item = PreVotes> {
-        let up = self.trace.cluster().ids().filter(|node| self.silent_since(*node).is_none());
-        up.filter_map(|node| self.asked_for_pre_votes(node))
+    /// Returns one member of each group in which a node leads, or tries to, at some time of the run.
+    pub(super) fn leading_groups(&self) -> Vec<NodeId> {
+        let has_led =
+            |node: NodeId| self.run.leaderships.iter().any(|it| self.run.group(it.node) == self.run.group(node));
+        let members = self.trace.cluster().groups().iter().filter_map(|group| group.members.first().copied());
+        members.filter(|member| self.elects(*member) || has_led(*member)).collect()
     }
 
-    fn last_candidacy(&self, node: NodeId) -> Option<(u64, EventId)> {
-        self.back_from_now(node).find_map(|id| match self.trace.fact(id) {
-            Some(Fact::BecameCandidate { term }) => Some((*term, id)),
-            _ => None,
-        })
+    fn leaderships_so_far(&self) -> impl DoubleEndedIterator<Item = &Leadership> {
+        self.run.leaderships.iter().filter(|leadership| leadership.from <= self.at)
     }
 
-    /// Adds a candidate's votes, and what happened to each request and reply.
-    fn votes(&self, node: NodeId, term: u64, since: EventId, standings: &[Standing], absence: &mut Absence) {
-        let (name, members) = (self.name(node), &self.trace.cluster().group_of(node).members);
-        let said = self.run.term(node, term);
-        let votes = || said.iter().flat_map(|said| &said.votes).filter(|vote| vote.0 <= self.at);
-        let counted = |vote: EventId, voter: NodeId| voter == node || self.knows(node, vote);
-        let known: Vec<NodeId> =
-            votes().filter(|vote| vote.2 == node && counted(vote.0, vote.1)).map(|vote| vote.1).collect();
-        let given = if known.is_empty() { "none".to_owned() } else { names(self.trace, known.iter().copied()) };
-        let needed = members.len() / 2 + 1;
-        let text = format!(
-            "is a candidate in term {term}; votes that it knows: {given}, {} of {}; {needed} are needed",
-            known.len(),
-            members.len()
-        );
-        absence.say(name, Some(since), text);
-        for &other in members.iter().filter(|other| **other != node && !known.contains(other)) {
-            let voter = self.name(other);
-            if let Some(vote) = votes().find(|vote| vote.1 == other) {
-                let text = match vote.2 == node {
-                    true => match self.first_sent(other, node, vote.0) {
-                        Some(answer) => format!("votes for {name}; its answer {answer}: {}", self.end_words(answer)),
-                        None => format!("votes for {name}; no answer has left it yet"),
-                    },
-                    false if vote.2 == other => "voted for itself in that term".to_owned(),
-                    false => format!("voted for {} in that term", self.name(vote.2)),
-                };
-                absence.say(voter, Some(vote.0), text);
-                continue;
-            }
-            let Some(send) = self.first_sent(node, other, since) else {
-                absence.say(voter, None, format!("{name} has sent it nothing since"));
-                continue;
-            };
-            let mut text = self.fate_words(send);
-            if let MessageStatus::Arrived(_) = self.status_of(send) {
-                text += &format!(", and {voter} gave no vote{}", self.refusal(other, node, term, standings));
-            }
-            absence.say(voter, Some(send), text);
+    fn lasts(&self, leadership: &Leadership) -> bool {
+        leadership.until.is_none_or(|until| until > self.at)
+    }
+
+    /// Returns the leadership with the highest term so far in a node's group, even if it has ended.
+    fn last_leadership(&self, member: NodeId) -> Option<&Leadership> {
+        let own = self.leaderships_so_far().filter(|it| self.run.group(it.node) == self.run.group(member));
+        own.max_by_key(|it| it.term)
+    }
+
+    /// Returns the current leadership with the highest term in a node's group.
+    pub(super) fn newest_leader(&self, member: NodeId) -> Option<&Leadership> {
+        let own = self.leaderships_so_far().filter(|it| self.run.group(it.node) == self.run.group(member));
+        own.filter(|it| self.lasts(it)).max_by_key(|it| it.term)
+    }
+
+    /// Answers that a node leads, and adds what makes this less than it seems.
+    fn has_leader(&self, leader: &Leadership) -> Absence {
+        let mut absence = Absence::has(leader.from);
+        if let Some(silence) = self.silence_words(leader.node) {
+            absence.say("but", None, silence);
         }
-    }
-
-    /// Returns the likely reason why a node refused its vote, as far as its facts show it.
-    fn refusal(&self, voter: NodeId, candidate: NodeId, term: u64, standings: &[Standing]) -> String {
-        let (mine, theirs) = (&standings[voter.index()], &standings[candidate.index()]);
-        if mine.last() > theirs.last() {
-            return format!(": its log is newer ({})", log_ends(mine, theirs));
+        if let Some(later) = self.last_leadership(leader.node).filter(|later| later.term > leader.term) {
+            let text = format!("{} became leader of the later term {}", self.name(later.node), later.term);
+            absence.say("but", Some(later.from), text);
         }
-        if mine.term > term { format!(": it is in term {}", mine.term) } else { String::new() }
+        absence
     }
 
-    /// Returns a node's requests for pre-votes since it last became candidate or leader, or booted; `None` if there are none.
-    fn asked_for_pre_votes(&self, node: NodeId) -> Option<PreVotes> {
+    /// Adds a leadership that has ended.
+    fn say_leadership(&self, leadership: &Leadership, absence: &mut Absence) {
+        let end = leadership.until.map(|end| format!(" until {end}: {}", self.event_clause(end))).unwrap_or_default();
+        absence.say(self.name(leadership.node), Some(leadership.from), format!("led term {}{end}", leadership.term));
+    }
+
+    /// Adds the node that leads instead of another one, and when the other one last heard from it.
+    fn say_rival(&self, leader: &Leadership, node: NodeId, absence: &mut Absence) {
         let trace = self.trace;
-        let is_recent = |id: &EventId| {
-            let sought = matches!(trace.fact(*id), Some(Fact::BecameCandidate { .. } | Fact::BecameLeader { .. }));
-            !sought && trace.record(*id).kind() != EventKind::Boot
-        };
-        let ask = |id: EventId| match trace.fact(id) {
-            Some(Fact::AskedForPreVotes { next_term }) => Some((id, *next_term)),
-            _ => None,
-        };
-        let asks: Vec<(EventId, u64)> = self.back_from_now(node).take_while(is_recent).filter_map(ask).collect();
-        let (&(last, next_term), &(first, _)) = asks.first().zip(asks.last())?;
-        Some(PreVotes { node, next_term, first, last, times: asks.len() })
-    }
-
-    /// Adds each refusal with its reason, and the fate of each request without a reply. Returns the conditions for success.
-    fn pre_votes(&self, asked: &PreVotes, standings: &[Standing], absence: &mut Absence) -> String {
-        let (name, members) = (self.name(asked.node), &self.trace.cluster().group_of(asked.node).members);
-        let needed = members.len() / 2 + 1;
-        let often = match asked.times {
-            1 => "once".to_owned(),
-            2 => "twice".to_owned(),
-            times => format!("{times} times since {}", asked.first),
-        };
-        let text = format!(
-            "asked {often} whether it would win term {}; {needed} of {} have to say yes, itself included",
-            asked.next_term,
-            members.len()
-        );
-        absence.say(name, Some(asked.last), text);
-        let mut loyal: Vec<&str> = Vec::new();
-        for &other in members.iter().filter(|other| **other != asked.node) {
-            let refusals = self.refusals(other, asked);
-            if let Some(&(last, reason)) = refusals.first() {
-                let times = if refusals.len() > 1 { format!(", {} times", refusals.len()) } else { String::new() };
-                let why = self.refusal_words(other, asked.node, last, reason, standings);
-                absence.say(self.name(other), Some(last), format!("REFUSED{times}: {why}"));
-                if reason == Refusal::HearsLeader {
-                    loyal.push(self.name(other));
-                }
-                continue;
-            }
-            let Some(send) = self.last_sent(asked.node, other, asked.first) else {
-                absence.say(self.name(other), None, format!("{name} has sent it nothing since"));
-                continue;
-            };
-            let mut text = self.fate_words(send);
-            if let MessageStatus::Arrived(arrival) = self.status_of(send) {
-                text += &match self.first_sent(other, asked.node, arrival) {
-                    Some(answer) => format!("; its answer {answer}: {}", self.end_words(answer)),
-                    None => "; it has not answered".to_owned(),
-                };
-            }
-            absence.say(self.name(other), Some(send), text);
+        absence.say(self.name(leader.node), Some(leader.from), format!("leads term {}", leader.term));
+        self.say_silence(leader.node, absence);
+        if self.is_down(node) {
+            return;
         }
-        let silence = match loyal.as_slice() {
-            [] => String::new(),
-            [only] => format!(" {only} says no while it hears a leader."),
-            more => format!(" {} say no while they hear a leader.", listed(more)),
-        };
-        let (all, term) = (members.len(), asked.next_term);
-        format!("{needed} of {all} that would vote for {name}, then {needed} votes in term {term}.{silence}")
+        let is_heard =
+            |id: &EventId| trace.record(*id).kind() == EventKind::Deliver && trace.peer(*id) == Some(leader.node);
+        if let Some(heard) = self.back_from_now(node).find(is_heard) {
+            let mut text = format!("heard from {} last at {}", self.name(leader.node), trace.clock(heard));
+            if let Some(fault) = Explainer::new(&self.run).silencing(leader.node, node, heard, self.at) {
+                text += &format!("; then {}", self.fault_named(fault));
+            }
+            absence.say(self.name(node), Some(heard), text);
+        }
     }
 
-    /// Returns a node's refusals of another node's requests since `asked.first`, the latest first.
-    fn refusals(&self, voter: NodeId, asked: &PreVotes) -> Vec<(EventId, Refusal)> {
-        let refusal = |id: EventId| match self.trace.fact(id) {
-            Some(Fact::VoteRefused { candidate, reason, .. }) if *candidate == asked.node => Some((id, *reason)),
-            _ => None,
-        };
-        self.back_from_now(voter).take_while(|id| *id > asked.first).filter_map(refusal).collect()
+    /// Returns `comes back and ` or `goes on and ` for a node that is down or paused.
+    fn return_words(&self, node: NodeId) -> &'static str {
+        match self.silent_since(node) {
+            Some(_) if self.is_down(node) => "comes back and ",
+            Some(_) => "goes on and ",
+            None => "",
+        }
     }
 
-    /// Describes why a vote was refused, with details from the trace: `it had heard from n1, leader of term 1, at 0.990`.
-    fn refusal_words(
+    /// Explains a group without a leader and without votes. Returns what it takes.
+    fn appointment(&self, last: Option<&Leadership>, absence: &mut Absence) -> String {
+        if last.is_none() {
+            absence.say("leaders", None, "none so far");
+        }
+        self.say_appointment(last, absence);
+        format!("that a node is made leader. {NO_VOTES}")
+    }
+
+    /// Adds how the last leader came to lead, and the faults that may keep this from happening again.
+    fn say_appointment(&self, last: Option<&Leadership>, absence: &mut Absence) {
+        let trace = self.trace;
+        if let Some(last) = last {
+            let cause = origin(trace, last.from);
+            let how = match (trace.record(cause).kind(), trace.peer(cause)) {
+                (EventKind::Boot, _) => Some("it booted".to_owned()),
+                (EventKind::Deliver, Some(from)) => {
+                    Some(format!("it received {} from {}", trace.name(cause), self.name(from)))
+                }
+                (EventKind::TimerFired, _) => Some(format!("its {} timer ended", spaced(trace.name(cause)))),
+                _ => None,
+            };
+            if let Some(how) = how {
+                absence.say(self.name(last.node), Some(cause), format!("became leader when {how}"));
+            }
+        }
+        self.say_faults_in_effect(absence);
+    }
+
+    /// Explains a group that votes and has no leader. `led` is the last term that had one. Returns what it takes.
+    fn election(&self, member: NodeId, led: Option<u64>, absence: &mut Absence) -> String {
+        let group = &self.trace.cluster().group_of(member).members;
+        let running = || group.iter().copied().filter(|node| self.silent_since(*node).is_none());
+        // If the node that reaches most voters has too few, so have all others.
+        let best = running().max_by_key(|node| self.reachable(*node, self.members(*node))).unwrap_or(member);
+        let shortage = self.shortage(best, self.members(best), self.majority(best));
+        let stood =
+            group.iter().filter_map(|node| self.last_candidacy(*node).map(|(term, since)| (term, since, *node)));
+        // Candidacies in terms that had a leader are over.
+        let mut stood: Vec<_> = stood.filter(|(term, ..)| Some(*term) > led).collect();
+        stood.sort();
+        let term = stood.last().map(|(term, ..)| *term);
+        stood.retain(|it| Some(it.0) == term);
+        stood.iter().for_each(|&(term, since, node)| self.votes(node, term, since, absence));
+        let rivals: Vec<NodeId> = stood.iter().map(|it| it.2).filter(|node| self.is_candidate(*node)).collect();
+        if let Some((term, first)) = term.zip(rivals.first()) {
+            let votes = count_of(self.majority(*first), "vote");
+            let hopeful = rivals.iter().filter(|rival| self.can_still_win(**rival, term));
+            let who = alternatives(&hopeful.map(|rival| self.name(*rival)).collect::<Vec<_>>());
+            return match who.is_empty() {
+                true => format!(
+                    "a later term in which a candidate gets {votes}: the votes of term {term} are split.{shortage}"
+                ),
+                false => {
+                    format!("{votes} for {who} in term {term}, or a later term in which one gets as many.{shortage}")
+                }
+            };
+        }
+        let mut asking: Vec<_> = running().filter_map(|node| self.asked_for_pre_votes(node)).collect();
+        asking.sort_by_key(|asked| asked.node == best);
+        if let Some(takes) = asking.iter().map(|asked| self.pre_votes(asked, absence)).collect::<Vec<_>>().pop() {
+            return takes + &shortage;
+        }
+        if stood.is_empty() {
+            let since = if led.is_some() { "none since" } else { "none yet" };
+            absence.say("candidates", None, format!("{since}: no node has declared that it is a candidate"));
+        }
+        format!("a candidate, and a majority of votes.{shortage}")
+    }
+
+    pub(super) fn is_candidate(&self, node: NodeId) -> bool {
+        matches!(self.run.history.status(node, self.at).role, Some((Role::Candidate, ..)))
+    }
+
+    /// Explains why one node of a group that votes has not won. `own` is its last leadership. Returns what it takes.
+    fn candidacy(
         &self,
-        voter: NodeId,
-        candidate: NodeId,
-        at: EventId,
-        reason: Refusal,
-        standings: &[Standing],
+        node: NodeId,
+        own: Option<&Leadership>,
+        leader: Option<&Leadership>,
+        absence: &mut Absence,
     ) -> String {
-        let trace = self.trace;
-        let (mine, theirs) = (&standings[voter.index()], &standings[candidate.index()]);
-        match reason {
-            Refusal::HearsLeader => {
-                let leads = |node: NodeId| self.run.leadership(node, at);
-                if let Some(leadership) = leads(voter) {
-                    return format!("it leads term {} itself", leadership.term);
-                }
-                let heard = self.back_from_now(voter).skip_while(|id| *id >= at).find_map(|id| {
-                    let from = trace.peer(id).filter(|_| trace.record(id).kind() == EventKind::Deliver)?;
-                    Some((id, leads(from)?))
-                });
-                heard.map_or_else(
-                    || reason.describe().to_owned(),
-                    |(id, leadership)| {
-                        let who = names(trace, [leadership.node]);
-                        format!("it had heard from {who}, leader of term {}, at {}", leadership.term, trace.clock(id))
-                    },
-                )
-            }
-            Refusal::LogBehind if mine.last() > theirs.last() => {
-                format!("its own log is newer ({})", log_ends(mine, theirs))
-            }
-            _ => reason.describe().to_owned(),
+        let name = self.name(node);
+        let members = self.members(leader.map_or(node, |leader| leader.node));
+        if !members.contains(&node) {
+            absence.say(
+                name,
+                None,
+                format!("is not among the members: {}", names(self.trace, members.iter().copied())),
+            );
+            return format!(
+                "that {name} {}becomes a member, and then gets a majority of votes.",
+                self.return_words(node)
+            );
         }
+        let others: Vec<NodeId> = self.members(node).iter().copied().filter(|other| *other != node).collect();
+        let needed = self.majority(node);
+        let first = self.shortage(node, &others, needed - 1) + &self.log_lag(node, &others, needed - 1);
+        if let Some(asked) = self.asked_for_pre_votes(node).filter(|_| self.silent_since(node).is_none()) {
+            return self.pre_votes(&asked, absence) + &first;
+        }
+        match self.last_candidacy(node) {
+            // It won that election, and its leadership has a row.
+            Some((term, _)) if own.is_some_and(|own| own.term >= term) => {}
+            Some((term, since)) => self.votes(node, term, since, absence),
+            None => absence.say(name, None, "has never been a candidate"),
+        }
+        let votes = count_of(needed, "vote");
+        let takes = match leader {
+            _ if self.silent_since(node).is_some() => {
+                format!("that {name} {}gets {votes} as a candidate.", self.return_words(node))
+            }
+            _ if self.is_candidate(node) => {
+                let is_open = self.last_candidacy(node).is_some_and(|(term, _)| self.can_still_win(node, term));
+                let when = if is_open { "one term" } else { "a later term" };
+                format!("{votes} for {name} in {when}.")
+            }
+            Some(leader) => {
+                let other = self.name(leader.node);
+                format!("a silence of {other} that outlasts {name}'s timeout, then {votes} in a new term.")
+            }
+            None => format!("that {name} becomes a candidate, and gets {votes} in one term."),
+        };
+        takes + &first
+    }
+
+    /// Returns a sentence, with a space before it, if fewer than `needed` voters have a log that lets them vote for a node.
+    fn log_lag(&self, node: NodeId, voters: &[NodeId], needed: usize) -> String {
+        let own = self.standing(node).last();
+        let newer = voters.iter().filter(|voter| self.standing(**voter).last() > own);
+        let newer: Vec<&str> = newer.map(|voter| self.name(*voter)).collect();
+        if newer.is_empty() || voters.len() - newer.len() >= needed {
+            return String::new();
+        }
+        let verb = if newer.len() == 1 { "has a newer log" } else { "have newer logs" };
+        format!(" {} {verb}, so {} has to catch up to get enough votes.", listed(&newer), self.name(node))
     }
 }
 
-/// Compares the last entries of two logs.
-fn log_ends(mine: &Standing, theirs: &Standing) -> String {
-    let ((term, index), (other, end)) = (mine.last(), theirs.last());
-    format!("ends at {index}, term {term}, against {end}, term {other}")
-}
-
-/// A node's requests for pre-votes since it was last a candidate.
-pub(super) struct PreVotes {
-    node: NodeId,
-    next_term: u64,
-    first: EventId,
-    last: EventId,
-    times: usize,
+fn without_leaders() -> Absence {
+    let mut absence = Absence::default();
+    absence.say("leaders", None, "none: no node of this run ever declares that it leads, or that it tries to");
+    absence.takes =
+        "The run does not show it. The protocol may have no leaders, or the run may end before it has one."
+            .to_owned();
+    absence
 }

@@ -1,24 +1,32 @@
 //! `why-not`: explains what is missing for something to happen, and what happened to each message that could have caused it.
 //!
 //! The answer uses only facts and records up to one event, so it works for every protocol that declares these facts. It ignores
-//! later events, except that it says when a message in transit will arrive, or a timer or sync will end.
+//! later events, except that it says when a message in transit will arrive, or a timer or sync will end, and that the whole run
+//! shows which facts the protocol declares. It assumes no rule that these facts do not show, and says so if it does not know.
 
+mod barriers;
 mod committed;
+mod condition;
 mod delivered;
 mod leader;
+mod needs;
 mod obstacles;
 mod returned;
+mod spread;
 mod trail;
+mod votes;
 
 use super::{Explainer, wrapped};
-use crate::conditions::{condition_in, follow, goes_on};
+use crate::conditions::condition_in;
 use crate::events::is_sent_to;
 use crate::run_index::RunIndex;
-use pessimist_condition::{Condition, Followed, Source, Value};
-use pessimist_node::{EventId, Fault, LossReason, NodeId, OperationId, SimTime};
-use pessimist_trace::internal::{NodeLog, plain};
-use pessimist_trace::{Cells, EventKind, Trace, fact_words, operation_words, width};
+use barriers::ClosedLinks;
+use pessimist_condition::Condition;
+use pessimist_node::{EventId, Fault, LossReason, NodeId, OperationId};
+use pessimist_trace::internal::{NodeLog, event_text, fault_clause, plain};
+use pessimist_trace::{Cells, EventKind, Trace, operation_words, width};
 use std::sync::Arc;
+use votes::Voters;
 
 /// The subject of a `why-not` question: something that the user expected to happen.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -100,7 +108,7 @@ impl Wanted {
 pub struct Absence {
     /// The event in which it happened, if it did.
     pub happened: Option<EventId>,
-    /// The state so far, and what is missing.
+    /// The state so far, and what is missing. If it has happened: what limits this, such as a pause of the leader.
     pub found: Vec<Row>,
     /// The conditions for it to happen.
     pub takes: String,
@@ -129,7 +137,13 @@ impl Absence {
 
 /// Explains why something had not happened up to and including the event `at`.
 pub fn why_not(trace: &Trace, wanted: &Wanted, at: EventId) -> Absence {
-    let asker = Asker { trace, at, run: RunIndex::from_trace(trace) };
+    let asker = Asker {
+        trace,
+        at,
+        run: RunIndex::from_trace(trace),
+        closed: ClosedLinks::after(trace, at),
+        voters: Voters::from_trace(trace),
+    };
     match wanted {
         Wanted::Committed(index) => asker.committed(*index),
         Wanted::Leader(None) => asker.leader(),
@@ -143,13 +157,13 @@ pub fn why_not(trace: &Trace, wanted: &Wanted, at: EventId) -> Absence {
 /// Returns an answer as text: `WHY NOT  committed 5, at 1.200 (e801)`, then the state and what is missing.
 pub fn why_not_lines(trace: &Trace, wanted: &Wanted, at: EventId, absence: &Absence) -> Vec<String> {
     let what = plain(&wanted.words(trace));
-    if let Some(event) = absence.happened {
-        return vec![
+    let mut lines = match absence.happened {
+        Some(event) => vec![
             format!("WHY NOT  {what}"),
-            format!("  it has: {event}, at {}: {}", trace.clock(event), plain(&fact_words(trace, event))),
-        ];
-    }
-    let mut lines = vec![format!("WHY NOT  {what}, at {} ({at})", trace.clock(at))];
+            format!("  it has: {event}, at {}: {}", trace.clock(event), plain(&event_text(trace, event))),
+        ],
+        None => vec![format!("WHY NOT  {what}, at {} ({at})", trace.clock(at))],
+    };
     let head = absence.found.iter().map(|row| width(&row.head)).max().unwrap_or(0);
     let named = absence.found.iter().filter_map(|row| row.event);
     let number = named.map(|event| event.to_string().len()).max().unwrap_or(0);
@@ -170,11 +184,17 @@ struct Asker<'a> {
     trace: &'a Trace,
     at: EventId,
     run: RunIndex<'a>,
+    closed: ClosedLinks,
+    voters: Voters<'a>,
 }
 
 impl Asker<'_> {
     fn name(&self, node: NodeId) -> &str {
         self.trace.cluster().name(node)
+    }
+
+    fn group_name(&self, node: NodeId) -> &str {
+        &self.trace.cluster().group_of(node).name
     }
 
     /// Returns the events of a node so far, the latest first.
@@ -194,11 +214,9 @@ impl Asker<'_> {
 
     fn standing(&self, node: NodeId) -> Standing {
         let (trace, status) = (self.trace, self.run.history.status(node, self.at));
-        let since_boot = self.back_from_now(node).take_while(|id| trace.record(*id).kind() != EventKind::Boot);
         Standing {
             log: self.run.history.log(trace, node, self.at).unwrap_or_default(),
             down: status.silent_since,
-            term: since_boot.filter_map(|id| trace.fact(id)?.term()).max().unwrap_or(0),
             leads: status.leads(),
         }
     }
@@ -236,7 +254,21 @@ impl Asker<'_> {
         later.take_while(|id| *id <= self.at).find(|id| is_sent_to(self.trace, *id, to))
     }
 
-    /// Describes a message and its fate: `AppendEntries left n4 at 0.991; LOST: cut n4 | n2, e720`.
+    /// Returns the message with which a node answers another one in the handler of an event, or else its next one.
+    fn answer(&self, from: NodeId, to: NodeId, event: EventId) -> Option<EventId> {
+        let handler = self.trace.handler_of(event);
+        let is_own = |send: &EventId| self.trace.handler_of(*send) == handler;
+        let next = self.first_sent(from, to, event);
+        // A handler can send before it declares a fact.
+        next.filter(is_own).or_else(|| self.first_sent(from, to, handler).filter(is_own)).or(next)
+    }
+
+    /// Returns whether a message has been lost, or will be.
+    fn is_lost(&self, send: EventId) -> bool {
+        self.trace.end_of(send).is_some_and(|end| self.trace.loss(end).is_some())
+    }
+
+    /// Describes a message and its fate: `AppendEntries left n4 at 0.991; arrived in e744`.
     fn fate_words(&self, send: EventId) -> String {
         let (trace, name) = (self.trace, self.trace.name(send));
         let from = trace.node(send).map_or("?", |from| self.name(from));
@@ -244,7 +276,7 @@ impl Asker<'_> {
         format!("{left}; {}", self.end_words(send))
     }
 
-    /// Describes a message's fate: `arrived in e744`, `LOST: cut n4 | n2, e720`, `still in transit, arrives at 1.234 (e751)`.
+    /// Describes a message's fate: `arrived in e744`, `LOST: by chance`, `still in transit, arrives at 1.234 (e751)`.
     fn end_words(&self, send: EventId) -> String {
         let trace = self.trace;
         match self.status_of(send) {
@@ -255,7 +287,7 @@ impl Asker<'_> {
                 format!("still in transit{held_up}, arrives at {} ({end})", trace.clock(end))
             }
             MessageStatus::Flies(Some(end)) => {
-                format!("still in transit{}, lost later in {end}", self.held_up_words(send))
+                format!("still in transit{}, lost later in {end}: {}", self.held_up_words(send), self.loss_words(end))
             }
             MessageStatus::Flies(None) => format!("still in transit{}", self.held_up_words(send)),
         }
@@ -269,15 +301,24 @@ impl Asker<'_> {
 
     /// Describes a fault with its event: `n3's disk is FULL, e485`.
     fn fault_named(&self, fault: EventId) -> String {
-        match self.trace.fault(fault).map(|record| &record.fault) {
-            Some(crash @ Fault::Crash(_)) => format!("{}, {fault}", crash.describe(self.trace.cluster())),
-            _ => format!("{}, {fault}", fact_words(self.trace, fault)),
+        format!("{}, {fault}", self.event_clause(fault))
+    }
+
+    /// Describes an event so that the sentence can go on.
+    fn event_clause(&self, event: EventId) -> String {
+        match self.trace.fault(event).map(|record| &record.fault) {
+            Some(crash @ Fault::Crash(_)) => fault_clause(self.trace, crash, None),
+            _ => event_text(self.trace, event).trim_end_matches('.').to_owned(),
         }
     }
 
-    /// Describes the fault that delays a running node, such as a slow or full disk.
+    /// Returns the fault that delays a running node, such as a slow or full disk.
+    fn slowed(&self, node: NodeId) -> Option<EventId> {
+        Explainer::new(&self.run).slowed(node, self.at)
+    }
+
     fn slowness_words(&self, node: NodeId) -> Option<String> {
-        Explainer::new(&self.run).slowed(node, self.at).map(|fault| self.fault_named(fault))
+        self.slowed(node).map(|fault| self.fault_named(fault))
     }
 
     fn loss_words(&self, lost: EventId) -> String {
@@ -286,48 +327,10 @@ impl Asker<'_> {
         let fault = explainer.fault_behind_loss(lost).and_then(|event| trace.fault(event));
         match (fault, trace.loss(lost)) {
             (Some(record), Some(LossReason::Dropped)) => format!("dropped by a fault, {}", record.event),
-            (Some(record), _) => format!("{}, {}", record.fault.describe(trace.cluster()), record.event),
+            (Some(record), _) => self.fault_named(record.event),
             (None, Some(LossReason::Chance)) => "by chance".to_owned(),
             (None, reason) => reason.map_or("?", LossReason::describe).to_owned(),
         }
-    }
-
-    fn condition(&self, condition: &Arc<Condition>) -> Absence {
-        let mut followed = Followed::new(self.trace.cluster(), std::slice::from_ref(condition));
-        let mut values: Vec<(String, Option<Value>, Option<EventId>)> = Vec::new();
-        // The last event that could change a value, and the one from which on the condition has been true.
-        let (mut changed, mut true_since) = (EventId(0), None);
-        for id in self.trace.ids().take_while(|id| *id <= self.at) {
-            let mut now = At(self.trace.record(id).time());
-            if follow(self.trace, id, &mut followed) || id == self.at {
-                changed = id;
-                for (subject, value) in followed.values(0, &mut now) {
-                    match values.iter_mut().find(|known| known.0 == subject) {
-                        Some(known) if known.1 != value => (known.1, known.2) = (value, Some(id)),
-                        Some(_) => {}
-                        None => {
-                            let event = value.is_some().then_some(id);
-                            values.push((subject, value, event));
-                        }
-                    }
-                }
-            }
-            if id == self.at || changed >= self.trace.handler_of(id) && !goes_on(self.trace, id) {
-                match followed.holds(0, &mut now) {
-                    Some(true) => drop(true_since.get_or_insert(changed)),
-                    _ => true_since = None,
-                }
-            }
-        }
-        if let Some(event) = true_since {
-            return Absence::has(event);
-        }
-        let mut absence = Absence { takes: condition.text().to_owned(), ..Absence::default() };
-        for (subject, value, event) in values {
-            let text = value.map_or_else(|| "has no value yet".to_owned(), |value| value.to_string());
-            absence.say(&subject, event.filter(|_| subject != "time"), text);
-        }
-        absence
     }
 }
 
@@ -336,8 +339,6 @@ struct Standing {
     pub log: NodeLog,
     /// The crash or pause that is still in effect.
     pub down: Option<EventId>,
-    /// The highest term in its facts since its boot.
-    pub term: u64,
     /// The term that it leads, and the event in which it became leader.
     pub leads: Option<(u64, EventId)>,
 }
@@ -363,12 +364,4 @@ enum MessageStatus {
     Lost(EventId),
     /// It is in transit. If the run continues until it arrives or is lost, this is the event.
     Flies(Option<EventId>),
-}
-
-struct At(SimTime);
-
-impl Source for At {
-    fn time(&self) -> Option<SimTime> {
-        Some(self.0)
-    }
 }

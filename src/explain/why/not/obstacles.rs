@@ -1,5 +1,7 @@
 //! The obstacles of an operation that has not returned: messages that have not arrived, nodes that have crashed or wait, and requests in front of it.
 
+use super::barriers::Barrier;
+use super::needs::Needs;
 use super::returned::Open;
 use super::{Absence, Asker, MessageStatus};
 use crate::events::{adjacent_effects, is_sent_to, next_fault};
@@ -7,21 +9,29 @@ use crate::why::Explainer;
 use crate::why::attempts::{is_answered_at_once, performed};
 use crate::words::shortened;
 use pessimist_node::{EventId, Fault, NodeId, OperationId, SortedMap};
-use pessimist_trace::internal::{count_of, spaced};
-use pessimist_trace::{EventKind, OperationRecord, operation_words};
+use pessimist_trace::internal::{count_of, operation_name, spaced};
+use pessimist_trace::{EventKind, OperationRecord};
 
 /// Maximum number of nodes whose state an answer describes.
 const NODES: usize = 4;
+/// Maximum number of messages that an answer asks for.
+const MESSAGES: usize = 2;
 /// Minimum number of messages in front of another one to mention, if no fault slows their receiver down.
 const CROWD: usize = 3;
 
 impl Asker<'_> {
-    /// Adds the state of the nodes at which an operation stands. Returns a sentence for each thing that has to happen first.
-    pub(super) fn obstacles(&self, open: &Open, absence: &mut Absence) -> Vec<String> {
+    /// Adds the state of the nodes at which an operation stands. Returns what has to happen first.
+    pub(super) fn obstacles(&self, open: &Open, absence: &mut Absence) -> Needs {
         let trace = self.trace;
+        let mut needs = Needs::default();
         if let Some(crash) = self.crash_after(open.client, open.asked) {
             absence.say(self.name(open.client), Some(crash), self.crash_words(open.client, crash, "it was asked"));
-            return vec![format!("That {} takes it up again after its crash.", self.name(open.client))];
+            self.barrier_at(open.client).into_iter().for_each(|barrier| needs.must_end(barrier));
+            needs.step(format!(
+                "{} has forgotten it in its crash, unless it has kept it on its disk.",
+                self.name(open.client)
+            ));
+            return needs;
         }
         // The last event of the trail at each node, and the last message to each node.
         let (mut last, mut sent) = (SortedMap::new(), SortedMap::new());
@@ -31,24 +41,51 @@ impl Asker<'_> {
                 trace.peer(event).filter(|_| trace.record(event).kind() == EventKind::Send).map(|to| (to, event)),
             );
         }
-        let mut takes: Vec<String> = Vec::new();
         let mut last: Vec<(NodeId, EventId)> = last.into_iter().collect();
         let server = open.requests.last().and_then(|send| trace.peer(*send));
         last.sort_by_key(|(node, event)| (Some(*node) != server, std::cmp::Reverse(*event)));
         for (node, event) in last.into_iter().take(NODES) {
-            takes.extend(self.standstill(open, node, event, absence));
+            self.standstill(open, node, event, &mut needs, absence);
         }
         let mut sent: Vec<(NodeId, EventId)> = sent.into_iter().collect();
         sent.sort_by_key(|(to, send)| (*to != open.client, Some(*to) != server, *send));
-        let missing = sent.into_iter().filter_map(|(to, send)| self.missing_message(to, send, absence));
-        takes.extend(missing.take(2));
+        let mut steps = 0;
+        for (to, send) in sent {
+            match self.barrier_of(send) {
+                Some(barrier) if barrier == Barrier::Paused(open.client) => needs.must_end(barrier),
+                Some(barrier) => needs.may_have_to_end(barrier),
+                None => {}
+            }
+            if steps < MESSAGES
+                && !self.is_replaced(open, send)
+                && let Some(step) = self.missing_message(to, send, absence)
+            {
+                needs.step(step);
+                steps += 1;
+            }
+        }
         if open.requests.is_empty() {
             self.no_request(open, absence);
         }
-        takes
+        needs
     }
 
-    fn crash_after(&self, node: NodeId, event: EventId) -> Option<EventId> {
+    /// Returns the barrier that keeps a message from arriving or, if it is lost, that would stop another one like it.
+    fn barrier_of(&self, send: EventId) -> Option<Barrier> {
+        match self.status_of(send) {
+            MessageStatus::Arrived(_) => None,
+            _ if self.is_lost(send) => self.barrier_between(self.trace.node(send)?, self.trace.peer(send)?),
+            _ => self.barrier_ahead(send),
+        }
+    }
+
+    /// Returns whether a message is a lost request after which the client has turned to another node.
+    fn is_replaced(&self, open: &Open, send: EventId) -> bool {
+        let is_later = |last: &EventId| self.trace.handler_of(*last) > send;
+        self.is_lost(send) && open.requests.contains(&send) && open.requests.last().is_some_and(is_later)
+    }
+
+    pub(super) fn crash_after(&self, node: NodeId, event: EventId) -> Option<EventId> {
         next_fault(self.trace, event, |record| record.fault == Fault::Crash(node)).filter(|crash| *crash <= self.at)
     }
 
@@ -58,8 +95,8 @@ impl Asker<'_> {
         format!("crashed at {}, after {after}; {now}", self.trace.clock(crash))
     }
 
-    /// Adds why a node does not go on after its last event on the trail, if the trace shows a reason. Returns what it takes.
-    fn standstill(&self, open: &Open, node: NodeId, last: EventId, absence: &mut Absence) -> Option<String> {
+    /// Adds why a node does not go on after its last event on the trail, if the trace shows a reason, and what it takes.
+    fn standstill(&self, open: &Open, node: NodeId, last: EventId, needs: &mut Needs, absence: &mut Absence) {
         let (trace, name) = (self.trace, self.name(node));
         let deliveries = || {
             open.trail
@@ -76,30 +113,40 @@ impl Asker<'_> {
             .events()
             .any(|id| id > since && trace.node(id) == Some(node) && is_sent_to(trace, id, open.client));
         if node != open.client && (has_answered || (has_passed_on && !is_server)) {
-            return None;
+            return;
         }
         if let Some(crash) = self.crash_after(node, received.unwrap_or(last)) {
             let after =
                 received.map_or_else(|| last.to_string(), |it| format!("it received {} in {it}", trace.name(it)));
             absence.say(name, Some(crash), self.crash_words(node, crash, &after));
-            return Some(match self.run.history.status(node, self.at).is_up {
-                true => format!("That {name} takes it up again, from its disk or from a new message."),
-                false => format!("That {name} comes back, or that another node takes over."),
-            });
+            return match self.barrier_at(node) {
+                Some(barrier) => needs.may_have_to_end(barrier),
+                None => needs.step(format!("That {name} takes it up again, from its disk or from a new message.")),
+            };
         }
-        if let Some(pause) = self.silent_since(node) {
-            absence.say(name, Some(pause), format!("has been paused since {}", trace.clock(pause)));
-            return Some(format!("That {name} goes on."));
+        if let Some(barrier) = self.barrier_at(node) {
+            self.say_silence(node, absence);
+            return if node == open.client { needs.must_end(barrier) } else { needs.may_have_to_end(barrier) };
         }
-        if let Some(takes) = request.and_then(|arrival| self.queue(open, node, arrival, absence)) {
-            return Some(takes);
+        let queued = request.and_then(|arrival| self.queue(open, node, arrival, absence));
+        if let Some(slowness) = self.slowness_words(node).filter(|_| queued.is_some()) {
+            absence.say(name, None, format!("is delayed: {slowness}"));
         }
-        self.wait(open, node, request, has_passed_on, absence);
-        None
+        if let Some(step) = queued.or_else(|| self.wait(open, node, request, has_passed_on, absence)) {
+            needs.step(step);
+        }
     }
 
     /// Adds what a running node does next for an operation or, if it has received the request in `arrival`, that it has not answered.
-    fn wait(&self, open: &Open, node: NodeId, arrival: Option<EventId>, has_passed_on: bool, absence: &mut Absence) {
+    /// Returns what it takes, if a next step is known.
+    fn wait(
+        &self,
+        open: &Open,
+        node: NodeId,
+        arrival: Option<EventId>,
+        has_passed_on: bool,
+        absence: &mut Absence,
+    ) -> Option<String> {
         let (trace, name) = (self.trace, self.name(node));
         let mut later =
             trace.events_of(node).skip_while(|id| *id <= self.at).take_while(|id| trace.incarnation(*id).is_none());
@@ -119,12 +166,20 @@ impl Asker<'_> {
             (None, None, Some(_)) => {
                 format!("the trace shows no answer among its messages to {}", self.name(open.client))
             }
-            (None, None, None) => return,
+            (None, None, None) => return None,
         };
         let slowness = self.slowness_words(node).map(|words| format!(" ({words})")).unwrap_or_default();
         absence.say(name, None, text + &slowness);
         if let (None, None, Some(arrival), false) = (done, next, arrival, has_passed_on) {
             self.beyond_trail(open, node, arrival, absence);
+        }
+        match (done, next) {
+            (Some(_), _) => Some(format!("That {name} performs it.")),
+            (None, Some(next)) if trace.record(next).kind() == EventKind::SyncDone => {
+                Some(format!("That the sync of {name} ends."))
+            }
+            (None, Some(_)) => Some(format!("That the timer of {name} ends, if it waits for that.")),
+            (None, None) => None,
         }
     }
 
@@ -138,7 +193,7 @@ impl Asker<'_> {
         let earlier = self
             .open_before(arrival)
             .filter(|it| it.operation.id != open.id && adjacent_effects(trace, it.event).any(has_arrived));
-        let earlier: Vec<String> = earlier.map(|it| operation_words(trace, it.operation.id)).collect();
+        let earlier: Vec<String> = earlier.map(|it| operation_name(trace, it.operation.id)).collect();
         if !earlier.is_empty() {
             absence.say(name, None, format!("reached it earlier, and still open: {}", shortened(earlier).join(", ")));
         }
@@ -203,7 +258,7 @@ impl Asker<'_> {
         let (arrival, _) = *waiting.iter().find(|it| it.1 == open.id && (Some(it.0) > latest || it.0 == arrival))?;
         // A request that a later one has overtaken may have been dropped, so it does not count.
         let ahead = waiting.iter().filter(|it| it.0 < arrival && Some(it.0) > latest);
-        let ahead: Vec<String> = ahead.map(|it| operation_words(trace, it.1)).collect();
+        let ahead: Vec<String> = ahead.map(|it| operation_name(trace, it.1)).collect();
         let (name, count) = (self.name(server), count_of(ahead.len(), "request"));
         if overtaking > 0 {
             absence.say(
@@ -229,7 +284,10 @@ impl Asker<'_> {
         let (trace, name, kind) = (self.trace, self.name(to), self.trace.name(send));
         let end = match self.status_of(send) {
             MessageStatus::Arrived(_) => return None,
+            // The barrier has to end first.
+            _ if self.is_down(to) || self.is_lost(send) && self.barrier_of(send).is_some() => return None,
             MessageStatus::Lost(_) => return Some(format!("That {kind} is sent again: {name} did not get it.")),
+            _ if self.is_lost(send) => return Some(format!("That {kind} is sent again: {name} will not get it.")),
             MessageStatus::Flies(end) => end.filter(|end| trace.record(*end).kind() == EventKind::Deliver),
         };
         let is_first = |other: &EventId| match (trace.end_of(*other), end) {
@@ -244,7 +302,7 @@ impl Asker<'_> {
         if ahead >= if is_held_up { 1 } else { CROWD } {
             absence.say(name, None, format!("{} to it in front of {kind}", count_of(ahead, "other message")));
         }
-        Some(format!("That {kind} reaches {name}."))
+        self.barrier_of(send).is_none().then(|| format!("That {kind} reaches {name}."))
     }
 
     /// Adds what a client has done if no request is known, and the operations for which it was asked earlier.
@@ -259,7 +317,7 @@ impl Asker<'_> {
             }
         }
         let earlier = self.open_before(open.asked).filter(|it| trace.node(it.event) == Some(open.client));
-        let earlier: Vec<String> = earlier.map(|it| operation_words(trace, it.operation.id)).collect();
+        let earlier: Vec<String> = earlier.map(|it| operation_name(trace, it.operation.id)).collect();
         if !earlier.is_empty() {
             absence.say(
                 name,

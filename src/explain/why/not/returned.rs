@@ -1,25 +1,26 @@
 //! Explains why a client does not know the outcome of its operation: what happened to its requests, to the messages that followed from them and
 //! to the replies, and where the operation stands.
 
+use super::needs::Needs;
 use super::trail::Trail;
 use super::{Absence, Asker, MessageStatus, Wanted};
 use crate::events::is_sent_to;
 use crate::why::Explainer;
 use crate::words::shortened;
 use pessimist_node::{EventId, Fact, NodeId, OperationId, SortedSet};
-use pessimist_trace::internal::count_of;
-use pessimist_trace::{EventKind, Trace, fact_words, operation_words};
+use pessimist_trace::internal::{count_of, event_text, operation_name};
+use pessimist_trace::{EventKind, OperationRecord, Trace, operation_words};
 
-/// Finds an operation by its label or description. If several match, returns the last one that has begun and has no reply at the event `at`.
+/// Finds an operation by its label, its description or its short form. If several match, returns the last one that has begun and has no reply at the event `at`.
 pub(super) fn find(trace: &Trace, text: &str, at: EventId) -> Result<OperationId, String> {
-    let is_it = |label: Option<&str>, words: &str| {
-        label == Some(text) || words == text || words.replace('"', "") == text.replace('"', "")
+    let is_it = |record: &&OperationRecord| {
+        let id = record.operation.id;
+        let is_text = |words: &String| words.replace('"', "") == text.replace('"', "");
+        record.label.as_deref() == Some(text)
+            || [operation_name(trace, id), operation_words(trace, id)].iter().any(is_text)
     };
     let operations = trace.operations().iter();
-    let found: Vec<OperationId> = operations
-        .filter(|record| is_it(record.label.as_deref(), &operation_words(trace, record.operation.id)))
-        .map(|record| record.operation.id)
-        .collect();
+    let found: Vec<OperationId> = operations.filter(is_it).map(|record| record.operation.id).collect();
     let so_far = trace.facts().take_while(|(event, ..)| *event <= at);
     let returned: SortedSet<OperationId> = so_far
         .filter(|(.., fact)| matches!(fact, Fact::Returned { .. }))
@@ -64,17 +65,23 @@ impl Asker<'_> {
         let (trace, mut absence) = (self.trace, Absence::default());
         let record = trace.operation_by_id(id).filter(|record| record.event <= self.at);
         let Some(asked) = record.map(|record| record.event) else {
-            absence.say("asked", None, "no client yet");
+            absence.say("asked", None, "no client has been asked for it yet");
             absence.takes = "that a client is asked for it.".to_owned();
             return absence;
         };
-        if let Some((event, _)) = self.run.history.returned(trace, id).filter(|(event, _)| *event <= self.at) {
+        let returned = self.run.history.returned(trace, id).map(|(event, _)| event);
+        if let Some(event) = returned.filter(|event| *event <= self.at) {
             return Absence::has(event);
         }
         let client = trace.node(asked).expect("an operation is given to a node");
         let trail = Trail::new(trace, id, asked, self.at);
         let open = Open { id, client, asked, requests: self.requests(id, client, &trail), trail };
         absence.say(self.name(client), Some(asked), format!("is asked for it at {}", trace.clock(asked)));
+        if let Some(event) = returned.filter(|event| trace.handler_of(*event) <= self.at) {
+            absence.takes =
+                format!("Nothing more: {} learns the outcome in this same step, in {event}.", self.name(client));
+            return absence;
+        }
         let skipped = open.requests.len().saturating_sub(REQUESTS);
         if skipped > 0 {
             absence.say(self.name(client), None, format!("{} not listed", count_of(skipped, "earlier request")));
@@ -86,8 +93,8 @@ impl Asker<'_> {
         self.further_messages(&open, &mut absence);
         self.facts(&open, &mut absence);
         absence.found[listed..].sort_by_key(|row| row.event);
-        let obstacles = self.obstacles(&open, &mut absence);
-        self.effect(&open, obstacles, &mut absence);
+        let needs = self.obstacles(&open, &mut absence);
+        self.effect(&open, needs, &mut absence);
         absence
     }
 
@@ -144,40 +151,62 @@ impl Asker<'_> {
             told.drain(FACTS / 2..told.len() - FACTS / 2);
         }
         told.into_iter()
-            .for_each(|(event, node)| absence.say(self.name(node), Some(event), fact_words(trace, event)));
+            .for_each(|(event, node)| absence.say(self.name(node), Some(event), event_text(trace, event)));
+    }
+
+    /// Returns the index at which some log holds an operation now, unless that log's group has committed another entry there.
+    pub(super) fn entry_of(&self, id: OperationId) -> Option<u64> {
+        let is_held = |node: NodeId, index: u64| {
+            let log = self.run.history.log(self.trace, node, self.at);
+            log.is_some_and(|log| log.get(index).is_some_and(|entry| entry.operation == Some(id)))
+        };
+        let commits = || self.run.commits.iter().take_while(|commit| commit.event <= self.at);
+        let is_taken = |node: NodeId, index: u64| {
+            let mut entries =
+                commits().filter(|it| self.run.group(it.node) == self.run.group(node)).flat_map(|it| &it.entries);
+            entries.any(|entry| entry.0 == index && entry.2 != Some(id))
+        };
+        let appended = &self.run.life_of(id)?.appended;
+        appended.iter().rfind(|it| it.0 <= self.at && is_held(it.1, it.2) && !is_taken(it.1, it.2)).map(|it| it.2)
     }
 
     /// Adds whether the operation took effect anyway, what it takes to return, and the next question.
-    fn effect(&self, open: &Open, obstacles: Vec<String>, absence: &mut Absence) {
+    fn effect(&self, open: &Open, needs: Needs, absence: &mut Absence) {
         let so_far = |event: EventId| event <= self.at;
         let life = self.run.life_of(open.id);
         let applied = life.and_then(|life| life.applied.iter().find(|applied| so_far(applied.0)));
         let effect = life.and_then(|life| life.effect).filter(|event| so_far(*event));
         let logged = life.and_then(|life| life.appended.iter().find(|stored| so_far(stored.0)));
         let committed = life.and_then(|life| life.committed).filter(|event| so_far(*event));
-        let is_held = |node: NodeId, index: u64| {
-            let log = self.run.history.log(self.trace, node, self.at);
-            log.is_some_and(|log| log.get(index).is_some_and(|entry| entry.operation == Some(open.id)))
-        };
-        let held = life.and_then(|life| life.appended.iter().rfind(|it| so_far(it.0) && is_held(it.1, it.2)));
+        let held = self.entry_of(open.id);
+        absence.ask = held.filter(|_| committed.is_none()).map(Wanted::Committed);
         let what = match (applied, effect, held) {
             (Some((event, node)), ..) => format!("It took effect: {} applied it in {event}. ", self.name(*node)),
             (None, Some(event), _) => format!("It took effect in {event}. "),
-            (None, None, Some((_, _, index))) if committed.is_none() => {
-                absence.ask = Some(Wanted::Committed(*index));
+            (None, None, Some(index)) if committed.is_none() => {
                 format!("It is in a log as entry {index}, but not known to be committed. ")
             }
             (None, None, None) if logged.is_some() && committed.is_none() => {
-                "It was in a log, but no log holds it any more. ".to_owned()
+                "It was logged, but that entry is gone, or another one is committed in its place. ".to_owned()
             }
             _ => String::new(),
         };
         let gave_up = self.run.history.end(self.trace, open.id).is_some_and(|(event, _)| so_far(event));
-        let rest = match (gave_up, applied.is_some() || effect.is_some()) {
+        let server = open.requests.last().and_then(|send| self.trace.peer(*send));
+        let is_led =
+            |server: NodeId| self.leading_groups().iter().any(|it| self.run.group(*it) == self.run.group(server));
+        if let Some(server) = server.filter(|server| is_led(*server) && self.newest_leader(*server).is_none()) {
+            absence.say("leader", None, format!("no node of the group {} leads", self.group_name(server)));
+            absence.ask = Some(Wanted::Leader(None));
+        }
+        if needs.is_empty() {
+            self.say_faults_in_effect(absence);
+        }
+        let client = self.name(open.client);
+        let rest = match (gave_up, needs.is_empty()) {
             (true, _) => "A reply now would come too late: the client has given up.".to_owned(),
-            _ if !obstacles.is_empty() => obstacles.join(" "),
-            (false, true) => "That the reply reaches the client.".to_owned(),
-            (false, false) => "That it is completed, and that a reply reaches the client.".to_owned(),
+            (false, false) => needs.words(self.trace),
+            (false, true) => format!("That {client} learns the outcome. The run does not show what it waits for."),
         };
         absence.takes = what + &rest;
     }

@@ -1,4 +1,4 @@
-//! The changes that simplify a script, other than leaving out single steps.
+//! The changes that simplify a script. Delta debugging, which leaves out any steps, does not need them.
 
 use super::super::reduce::index_pairs;
 use super::super::tree;
@@ -35,6 +35,23 @@ impl<'a> Case<'a> {
             .filter(|(_, count)| *count > 1)
             .map(|(step_kind, _)| Simplification::StepKind(step_kind))
             .collect()
+    }
+
+    /// Returns changes that each leave out one fault: a crash with its restart, or the copy of a message.
+    pub(super) fn fewer_faults(&self) -> Vec<Simplification> {
+        let mut changes = Vec::new();
+        for (index, cue) in self.script.cues.iter().enumerate() {
+            match &cue.act {
+                // A replay skips the restart of a node that is running.
+                Act::Crash(..) => changes.push(Simplification::Step(index)),
+                Act::Deliver(message, true) => {
+                    let once = Cue { act: Act::Deliver(message.clone(), false), ..cue.clone() };
+                    changes.push(Simplification::Cue(index, once));
+                }
+                _ => {}
+            }
+        }
+        changes
     }
 
     /// Returns changes that exchange two nodes of a group, so that a client reaches the right node without trying others first. The
@@ -108,6 +125,9 @@ impl<'a> Case<'a> {
                 script.cues[*index] = cue.clone();
                 self.with(tree, script)
             }
+            Simplification::Step(index) => {
+                self.with_cues([&script.cues[..*index], &script.cues[index + 1..]].concat())
+            }
             Simplification::StepKind(gone) => {
                 let cues = script.cues.iter().filter(|cue| step_kind(&cue.act) != *gone).cloned().collect();
                 self.with(tree, Script { cues, ..*script })
@@ -150,6 +170,8 @@ pub(super) enum Simplification {
     SyncsAtOnce,
     /// Half as many ticks, each twice as long.
     LongerTicks,
+    /// The cue with this index is left out.
+    Step(usize),
     StepKind(StepKind),
     Swap(NodeId, NodeId),
     Field(Vec<String>),

@@ -83,10 +83,6 @@ impl<'a> Case<'a> {
         judged.judge.limit_search(STATES);
         let event = reason.sought.in_judged(&judged.judge, judged.end)?.event?;
         let pairs = || script.cues.iter().zip(&taken).filter_map(|(cue, step)| Some((cue, step.as_ref()?)));
-        let crashes = || pairs().any(|(cue, (_, events))| matches!(cue.act, Act::Crash(..)) && *events <= event.0);
-        if reason.needs_crash && !crashes() {
-            return None;
-        }
         let as_it_is = || {
             let steps = pairs().map(|(_, (step, _))| step.clone()).collect();
             let case = Case { reason, stage: stage.clone(), script: script.clone(), steps, events: judged.events };
@@ -184,6 +180,13 @@ impl<'a> Case<'a> {
         self.leave_out(tries);
     }
 
+    /// Leaves out each crash and each duplicate that the failure does not need. Returns whether there was any.
+    pub fn remove_spare_faults(&mut self, tries: &mut Tries<'_>) -> bool {
+        let before = self.script.cues.clone();
+        self.change(tries, &Self::fewer_faults);
+        self.script.cues != before
+    }
+
     /// Returns the groups in which a node crashes.
     pub fn crashing_groups(&self) -> SortedSet<String> {
         let cluster = &self.scenario().plan.cluster;
@@ -194,7 +197,8 @@ impl<'a> Case<'a> {
         self.script.cues.iter().filter_map(group).collect()
     }
 
-    fn leave_out(&mut self, tries: &mut Tries<'_>) {
+    /// Leaves out and simplifies single parts until nothing more can go.
+    pub fn leave_out(&mut self, tries: &mut Tries<'_>) {
         while !tries.is_spent() {
             let before = (self.extent(), self.scenario().content.clone());
             let cues = tries.reduce(self.script.cues.clone(), |cues| self.test(cues));

@@ -3,14 +3,18 @@
 use super::super::tree;
 use super::Case;
 use pessimist_check::Claim;
+use pessimist_explain::internal::message_fields;
 use pessimist_kernel::Choice;
 use pessimist_node::internal::quoted;
 use pessimist_node::{EventId, Fact, SimSpan};
 use pessimist_scenario::{Failure, RecordedRun};
-use pessimist_trace::{EventKind, Lines, Trace, fact_words};
+use pessimist_trace::internal::{event_text, plain};
+use pessimist_trace::{EventKind, Lines, Trace};
 
 /// Maximum number of effects that are described next to a step. Our choice: one line.
 const MAX_EFFECTS: usize = 2;
+/// Maximum width of the fields of a message in a step. Our choice: two short fields.
+const FIELDS_WIDTH: usize = 28;
 
 impl Case<'_> {
     /// Returns the case as a scenario with a schedule that expects `expectation`, and its steps in words.
@@ -22,20 +26,23 @@ impl Case<'_> {
         tree::remove(&mut scenario.tree, "expect");
         tree::sort_fields(&mut scenario.tree);
         let plan = self.scheduled(&scenario.plan);
-        let opened = self.runner().replanned(plan).open(scenario.plan.seed, Lines::None, &mut |_, _| true)?;
+        let mut opened = self.runner().replanned(plan).open(scenario.plan.seed, Lines::None, &mut |_, _| true)?;
+        let fields: Vec<String> = (1..=schedule.steps.len()).map(|step| fields_of_step(&mut opened, step)).collect();
         let (trace, broken) = (opened.session.trace(), self.failure_in(&opened));
         let notes: Vec<String> =
             (1..=schedule.steps.len()).map(|step| describe_effects(trace, step, broken.as_ref())).collect();
         let steps = notes.iter().zip(1..).map(|(note, step)| {
             // The first event of a step is the step itself. Its effects follow.
             let first = events_of_step(trace, step).next();
+            let words = |event| event_text(trace, event) + &fields[step - 1];
             let what = match &schedule.steps[step - 1].choice {
                 Choice::Tick(node) => {
                     format!("{}'s clock advances by {}", trace.cluster().name(*node), SimSpan(schedule.tick.0))
                 }
-                Choice::Duplicate(_) => first
-                    .map_or_else(String::new, |event| fact_words(trace, event) + ", which the network duplicates"),
-                _ => first.map_or_else(String::new, |event| fact_words(trace, event)),
+                Choice::Duplicate(_) => {
+                    first.map_or_else(String::new, |event| words(event) + ", which the network duplicates")
+                }
+                _ => first.map_or_else(String::new, words),
             };
             if note.is_empty() { what } else { format!("{what}; {note}") }
         });
@@ -43,15 +50,28 @@ impl Case<'_> {
         Ok((scenario.laid_down(&schedule, &[expectation.to_owned()], &notes), steps))
     }
 
-    /// Returns the event of the failure, and its description.
-    fn failure_in(&self, opened: &RecordedRun) -> Option<(EventId, String)> {
+    /// Returns the step that decides the failure, and the description of the failure.
+    fn failure_in(&self, opened: &RecordedRun) -> Option<Verdict> {
         let sought = &self.reason.sought;
         let what = match sought.claim() {
             Some(Claim::Always(invariant)) => format!("{} is false", invariant.that),
             _ => opened.judge.violation(sought.property()?)?.headline,
         };
-        Some((sought.in_recorded(opened)?.event?, what))
+        let event = sought.in_recorded(opened)?.event?;
+        let has_event = |step: &usize| events_of_step(opened.session.trace(), *step).any(|other| other == event);
+        // A failure that is judged at the end may name an early event, but it needs all steps of a shrunk run.
+        let step = (1..=self.steps.len()).find(has_event).filter(|_| sought.is_final());
+        Some(Verdict { step: step.unwrap_or(self.steps.len()), event, what })
     }
+}
+
+/// The failure of a run, as its steps report it.
+struct Verdict {
+    /// The number of the step after which the failure is certain.
+    step: usize,
+    /// The event that the judge names.
+    event: EventId,
+    what: String,
 }
 
 /// Returns the events of a step. The steps of a schedule are a millisecond apart.
@@ -59,20 +79,31 @@ fn events_of_step(trace: &Trace, step: usize) -> impl Iterator<Item = EventId> {
     trace.ids().filter(move |event| trace.record(*event).time().0 == step as u64 * 1_000_000)
 }
 
-fn describe_effects(trace: &Trace, step: usize, broken: Option<&(EventId, String)>) -> String {
-    let events: Vec<EventId> = events_of_step(trace, step).collect();
-    if let Some((_, what)) = broken.filter(|(event, _)| events.contains(event)) {
-        return format!("BROKEN: {what}");
+/// Returns the fields of the message that a step delivers or loses, as the end of its sentence: ` (term: 1, granted: true)`.
+fn fields_of_step(opened: &mut RecordedRun, step: usize) -> String {
+    let trace = opened.session.trace();
+    let has_message = |event: &EventId| matches!(trace.record(*event).kind(), EventKind::Deliver | EventKind::Lost);
+    let first = events_of_step(trace, step).next().filter(has_message);
+    let fields = first.and_then(|event| message_fields(&opened.session.message(event)?, FIELDS_WIDTH));
+    fields.map_or_else(String::new, |fields| format!(" ({})", plain(&fields)))
+}
+
+/// Describes the facts of a step, and after them the verdict, if this step decides it.
+fn describe_effects(trace: &Trace, step: usize, verdict: Option<&Verdict>) -> String {
+    let verdict = verdict.filter(|verdict| verdict.step == step);
+    let mut facts: Vec<EventId> = events_of_step(trace, step).collect();
+    facts.retain(|event| trace.record(*event).kind() == EventKind::Fact && adds_information(trace, *event));
+    if let Some(index) = verdict.and_then(|verdict| facts.iter().position(|event| *event == verdict.event)) {
+        // The fact that breaks the promise stands directly before the verdict.
+        facts = facts[(index + 1).saturating_sub(MAX_EFFECTS)..=index].to_vec();
     }
-    let facts = events
-        .iter()
-        .filter(|event| trace.record(**event).kind() == EventKind::Fact && adds_information(trace, **event));
-    let mut effects: Vec<String> = facts.map(|event| fact_words(trace, *event)).collect();
+    let mut effects: Vec<String> = facts.iter().map(|event| event_text(trace, *event)).collect();
     let more = effects.len().saturating_sub(MAX_EFFECTS);
     effects.truncate(MAX_EFFECTS);
     if more > 0 {
         effects.push(format!("{more} more"));
     }
+    effects.extend(verdict.map(|verdict| format!("BROKEN: {}", verdict.what)));
     effects.join("; ")
 }
 

@@ -1,11 +1,11 @@
 //! The changes that can make a timed scenario smaller.
 
-use super::super::control::settings_field;
+use super::super::control::{NOISE, settings_field};
 use super::super::reason::{is_once, last_disturbance};
 use super::super::reduce::index_pairs;
 use super::super::tree::{self, Path};
 use super::{Timed, times};
-use pessimist_kernel::Action;
+use pessimist_kernel::{Action, Choice, Schedule};
 use pessimist_node::{Key, SimSpan};
 use pessimist_scenario::Scenario;
 use pessimist_scenario::syntax::Node;
@@ -20,6 +20,8 @@ pub enum Edit {
     Nothing,
     Without(Vec<Path>),
     WithoutNodes(Vec<String>),
+    /// This entry of `faults` becomes a moment without effect, to which other entries can still refer.
+    Disarm(usize),
     /// The second node or key takes the place of the first one in all operations and faults.
     Merge(String, String),
     /// This period, in nanoseconds, is cut out of the scenario.
@@ -46,6 +48,7 @@ impl Edit {
             Edit::WithoutNodes(names) => {
                 tree = tree::without_nodes(&tree, &names.iter().map(String::as_str).collect::<Vec<_>>())?
             }
+            Edit::Disarm(entry) => tree::set(&mut tree::entries_mut(&mut tree, "faults")[*entry], "do", "Mark"),
             Edit::Merge(gone, other) => {
                 for list in ["workload", "faults"] {
                     tree::entries_mut(&mut tree, list).iter_mut().for_each(|entry| tree::rename(entry, gone, other));
@@ -111,6 +114,35 @@ impl Timed<'_> {
             edits.extend(members.iter().rev().map(|name| Edit::WithoutNodes(vec![name.clone()])));
         }
         edits.extend(inner.into_iter().map(|path| Edit::Without(vec![path])));
+        edits
+    }
+
+    /// Returns edits that each leave out one fault: an entry of `faults`, a trouble of the network, or a crash in a schedule.
+    pub(super) fn fewer_faults(&self) -> Vec<Edit> {
+        let scenario = self.scenario();
+        let is_fault = |path: &Path| match &path[..] {
+            [list, _] if list == "faults" => true,
+            [record, .., field] => record == "network" && NOISE.contains(&field.as_str()),
+            _ => false,
+        };
+        let mut parts = tree::parts(&scenario.tree);
+        parts.retain(|path| is_fault(path) && self.reason.can_go(scenario, path));
+        let mut edits: Vec<Edit> = parts.iter().map(|path| Edit::Without(vec![path.clone()])).collect();
+        // A claim that refers to a fault may be false without it for any protocol.
+        if self.reason.knows_correct() || self.reason.sought.claim().is_none() && self.reason.is_free() {
+            let entries = parts.iter().filter(|path| path[0] == "faults").filter_map(|path| path[1].parse().ok());
+            let acts = |entry: &usize| {
+                let action = tree::value(&tree::entries(&scenario.tree, "faults")[*entry], "do");
+                action.is_some_and(|action| action.canonical() != "Mark")
+            };
+            edits.extend(entries.filter(acts).map(Edit::Disarm));
+        }
+        if let Some(schedule) = &scenario.plan.schedule
+            && self.reason.frees_faults()
+            && !self.keeps("schedule")
+        {
+            edits.extend((0..schedule.steps.len()).filter_map(|index| without_crash(schedule, index)));
+        }
         edits
     }
 
@@ -223,6 +255,14 @@ impl Timed<'_> {
         }
         edits
     }
+}
+
+/// Returns the edit that leaves out a step of a schedule and the restart that follows it. `None` if the step is not a crash.
+fn without_crash(schedule: &Schedule, index: usize) -> Option<Edit> {
+    let Choice::Crash(node, _) = schedule.steps[index].choice else { return None };
+    let restart = (index..schedule.steps.len()).find(|later| schedule.steps[*later].choice == Choice::Restart(node));
+    let path = |step: usize| vec!["schedule".to_owned(), "steps".to_owned(), step.to_string()];
+    Some(Edit::Without([index].into_iter().chain(restart).map(path).collect()))
 }
 
 const MILLISECOND: u64 = 1_000_000;

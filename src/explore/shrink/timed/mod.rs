@@ -201,6 +201,29 @@ impl<'a> Timed<'a> {
         *self = renumbered.unwrap_or_else(|| self.clone());
     }
 
+    /// Leaves out each fault without which the same seed still fails. Returns whether there was any. Unlike other edits, this may add
+    /// events: a crash that only silences a node makes a run shorter, but the reader takes it for a cause.
+    pub fn remove_spare_faults(&mut self, tries: &mut Tries<'_>) -> bool {
+        let mut has_removed = false;
+        loop {
+            let edits = self.fewer_faults();
+            tries.left((self.events + EVENTS_OF_START) / EVENTS_OF_STEP);
+            let found = tries.first(edits.len(), |number| {
+                let tree =
+                    edits[number].applied_to(&self.scenario().tree).filter(|it| *it != self.scenario().tree)?;
+                self.with_seed(&tree, &self.reason.prepare(&tree)?, self.scenario().plan.seed)
+            });
+            let Some((_, without)) = found else { return has_removed };
+            *self = without;
+            has_removed = true;
+        }
+    }
+
+    /// Leaves out entries and nodes, in few runs.
+    pub fn remove_parts(&mut self, tries: &mut Tries<'_>) {
+        self.improve(0, &[Self::removals], tries);
+    }
+
     fn improve_lists(&mut self, events: usize, tries: &mut Tries<'_>) {
         self.improve(
             events,

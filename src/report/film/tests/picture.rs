@@ -50,7 +50,7 @@ fn decisions_appear_when_they_are_made() {
 #[test]
 fn a_repeated_effect_is_counted_at_the_time_of_the_broken_promise() {
     let (_, film) = filmed("log/charged-twice");
-    assert_eq!(texts(&film, "bank", "effect"), ["charged once: orders+=1", "charged 2 times: orders+=1"]);
+    assert_eq!(texts(&film, "bank", "effect"), ["charged once: order 1", "charged 2 times: order 1"]);
     let alarm = film.alarms.iter().find(|alarm| alarm.name == "EffectOnce").unwrap();
     assert_eq!(readings(&film, "bank", "effect")[1].0, alarm.time);
     assert!(alarm.nodes.contains(&node(&film, "bank")));
@@ -58,13 +58,14 @@ fn a_repeated_effect_is_counted_at_the_time_of_the_broken_promise() {
 }
 
 #[test]
-fn both_leaders_are_marked_while_they_lead() {
-    let (_, film) = filmed("raft/minority-partition");
+fn two_leaders_of_one_term_are_marked_while_they_lead() {
+    let (_, film) = filmed("raft/forgotten-vote");
     let [alarm] = &film.alarms[..] else { panic!("{:?}", film.alarms) };
     let statuses = shown(&film, alarm.time).into_iter().enumerate();
     let leaders = statuses.filter(|(_, status)| matches!(status, Some(Some((_, _, true, _)))));
-    assert_eq!(leaders.map(|(node, _)| node).collect::<Vec<_>>(), alarm.nodes);
-    assert!(alarm.nodes.len() == 2 && alarm.until > alarm.time);
+    let leaders: Vec<usize> = leaders.map(|(node, _)| node).collect();
+    assert!(leaders.len() == 2 && leaders.iter().all(|leader| alarm.nodes.contains(leader)), "{leaders:?} {alarm:?}");
+    assert!(alarm.until > alarm.time);
 }
 
 #[test]

@@ -10,6 +10,7 @@ interface Film {
   digest: string | null;
   events: number;
   setting: string;
+  intro: string | null;
   nodes: [name: string, group: string][];
   pace: [time: number, shown: number, slow: boolean, messages: number][];
   samples: number;
@@ -26,7 +27,7 @@ interface Film {
   cuts: [time: number, links: Link[]][];
   scenes: FilmScene[];
   questions: FilmQuestion[];
-  verdicts: [standing: 'held' | 'shown' | 'broken', text: string][];
+  verdicts: [standing: 'held' | 'shown' | 'broken' | 'lesson', text: string][];
   broken: FilmBroken[];
   alarms: { time: number; until: number; name: string; nodes: number[] }[];
 }

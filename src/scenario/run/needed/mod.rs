@@ -11,18 +11,21 @@ mod messages;
 mod occurrences;
 mod outcome;
 mod parts;
+mod schedule;
 mod trials;
 
 use super::runner::Runner;
 use super::work::Work;
 use outcome::{Broken, Outcome};
 use parts::Part;
+use pessimist_check::internal::deciders;
 use pessimist_check::{Judge, Property, Violation};
 use pessimist_explain::NeededFault;
-use pessimist_explain::internal::{Causes, Certainty, bearing_faults};
+use pessimist_explain::internal::{Blame, Causes, Certainty, bearing_faults};
 use pessimist_kernel::{Plan, Trigger};
 use pessimist_node::{EventId, Fact, Fault};
-use pessimist_trace::{EventKind, Trace};
+use pessimist_trace::Trace;
+use std::cell::OnceCell;
 use trials::{Trials, events_until, horizon};
 
 /// Maximum number of events in all runs for the causes of a violation. Our choice: less than a second.
@@ -39,6 +42,9 @@ const REPLACEABLE: usize = 2;
 /// Number of additional runs for finding replaceable faults if no fault is needed.
 const SPARE_RUNS: usize = 24;
 
+/// Maximum number of calls for which an explanation searches for a causal or a sequential order. Our choice: the size of a lesson.
+const FEW_CALLS: usize = 24;
+
 /// The outcome to explain.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Effect {
@@ -54,14 +60,14 @@ pub enum Effect {
 ///
 /// Returns an empty list if the outcome happens without any fault. If the run is too long to repeat, returns the
 /// faults that can have influenced the outcome according to the trace. Returns `None` if nothing can be left out,
-/// because the order of events is fixed.
+/// because rules refer to events by their numbers.
 pub fn needed_faults(runner: &dyn Runner, plan: &Plan, trace: &Trace, effect: Effect) -> Option<Vec<NeededFault>> {
     find_causes(runner, plan, trace, effect).map(Causes::into_faults)
 }
 
 /// Like [`needed_faults`], but also returns the messages that matter, and how certain the result is.
 pub fn find_causes(runner: &dyn Runner, plan: &Plan, trace: &Trace, effect: Effect) -> Option<Causes> {
-    if is_fixed(plan) {
+    if names_events(plan) {
         return None;
     }
     let outcome = match effect {
@@ -79,20 +85,54 @@ pub fn find_causes(runner: &dyn Runner, plan: &Plan, trace: &Trace, effect: Effe
 pub(super) struct Findings {
     judge: Judge,
     violations: Vec<Violation>,
+    /// The violations of [`SEARCHED`]. They are searched for when the first answer is explained.
+    disorders: OnceCell<Vec<Violation>>,
 }
 
 impl Findings {
     /// Judges a run again. Returns `None` if it is too long for that.
     pub(super) fn from_run(runner: &dyn Runner, plan: &Plan, trace: &Trace) -> Option<Findings> {
         let judge = (trace.len() * FEWEST_RUNS <= most_events(runner)).then(|| runner.judge(plan.seed).ok())??.judge;
-        let checked = Property::ALL.iter().filter(|property| !SEARCHED.contains(property));
-        Some(Findings { violations: checked.filter_map(|property| judge.violation(*property)).collect(), judge })
+        let checked = Property::ALL.iter().filter(|it| !SEARCHED.contains(it) && it.parts().len() == 1);
+        let violations = checked.filter_map(|property| judge.violation(*property)).collect();
+        Some(Findings { judge, violations, disorders: OnceCell::new() })
+    }
+
+    /// Iterates over the violations that the judge finds at an event.
+    fn at(&self, trace: &Trace, event: EventId) -> impl Iterator<Item = &Violation> {
+        let checked = self.violations.iter().filter(move |it| it.event == event);
+        let is_of_call = matches!(trace.fact(event), Some(Fact::Returned { .. })) || trace.operation(event).is_some();
+        let is_short = trace.operations().len() <= FEW_CALLS;
+        let disorders = is_of_call.then(|| self.disorders.get_or_init(|| self.search(is_short)));
+        checked.chain(disorders.into_iter().flatten().filter(move |it| it.event == event))
+    }
+
+    /// Searches for an order of the calls. The searches for the weaker properties can take long, so they need a short history.
+    fn search(&self, is_short: bool) -> Vec<Violation> {
+        // A history that is linearizable keeps the weaker properties too.
+        let Some(first) = self.judge.violation(Property::Linearizable) else { return Vec::new() };
+        let weaker = SEARCHED.iter().filter(|it| is_short && **it != Property::Linearizable);
+        std::iter::once(first).chain(weaker.filter_map(|property| self.judge.violation(*property))).collect()
+    }
+
+    pub(super) fn blames(&self, trace: &Trace, event: EventId) -> Vec<Blame> {
+        self.at(trace, event).map(blame_of).collect()
     }
 }
 
-/// Properties that need a search to check, or that consist of several properties.
+/// Properties that need a search to check.
 const SEARCHED: &[Property] =
-    &[Property::Linearizable, Property::SequentiallyConsistent, Property::CausallyConsistent, Property::RaftSafety];
+    &[Property::Linearizable, Property::CausallyConsistent, Property::SequentiallyConsistent];
+
+/// Returns what an explanation must know of a violation.
+pub fn blame_of(violation: &Violation) -> Blame {
+    Blame {
+        at: violation.event,
+        culprits: violation.culprits.clone(),
+        deciders: deciders(violation.promise),
+        has_picture: !violation.picture.is_empty(),
+    }
+}
 
 /// Returns the causes of an event at which a property was violated, a client received a wrong answer or none, or a leader was replaced;
 /// `None` for any other event.
@@ -104,30 +144,24 @@ pub(super) fn causes_behind(
     event: EventId,
     work: &Work,
 ) -> Option<Causes> {
-    let broken = |findings: &Findings| {
-        let property = findings.violations.iter().find(|it| it.event == event)?.promise;
-        Broken::from_judge(&findings.judge, property, event)
-    };
-    let is_answer = matches!(trace.fact(event), Some(Fact::Returned { .. }));
-    let disorder = |findings: &Findings| Broken::from_judge(&findings.judge, Property::Linearizable, event);
-    let outcome = match findings.and_then(|it| broken(it).or_else(|| is_answer.then(|| disorder(it))?)) {
+    let broken =
+        |findings: &Findings| Broken::from_judge(&findings.judge, findings.at(trace, event).next()?.promise, event);
+    let outcome = match findings.and_then(broken) {
         Some(broken) => Outcome::Broken(Box::new(broken)),
         None => Outcome::from_event(trace, event)?,
     };
-    let causes = (!is_fixed(plan)).then(|| search(runner, plan, trace, &outcome, work));
-    let Outcome::Broken(broken) = &outcome else { return causes };
-    // The chain of an event shows neither what happened later, nor the other events of the same operation.
-    let Violation { culprits, picture, .. } = &broken.violation;
-    let is_beyond_chain = |it: &EventId| *it > event || trace.record(*it).kind() == EventKind::Operation;
-    match picture.is_empty() && culprits.iter().any(is_beyond_chain) {
-        true => Some(Causes { culprits: culprits.clone(), ..causes.unwrap_or_default() }),
-        false => causes,
+    match &outcome {
+        Outcome::Broken(broken) if names_events(plan) => {
+            Some(guess::guess_causes(trace, &broken.violation.culprits, event))
+        }
+        _ if names_events(plan) => None,
+        _ => Some(search(runner, plan, trace, &outcome, work)),
     }
 }
 
-/// Returns whether the plan fixes the order of events, or refers to events by their numbers.
-fn is_fixed(plan: &Plan) -> bool {
-    plan.schedule.is_some() || plan.rules.iter().any(|rule| matches!(rule.trigger, Trigger::Event { .. }))
+/// Returns whether rules refer to events by their numbers, which change if a fault is left out.
+fn names_events(plan: &Plan) -> bool {
+    plan.rules.iter().any(|rule| matches!(rule.trigger, Trigger::Event { .. }))
 }
 
 /// Finds a violation again, if possible without running to the end. Returns `None` if the run is too long to repeat.
@@ -143,7 +177,7 @@ fn violation_at(
         let run = is_short.then(|| runner.replanned(Plan { until, ..plan.clone() }).judge(plan.seed).ok())??;
         Broken::from_judge(&run.judge, property, event)
     };
-    let soon = horizon(plan, trace.get(event)?.time());
+    let soon = if plan.schedule.is_some() { plan.until } else { horizon(plan, trace.get(event)?.time()) };
     judged(soon).filter(|broken| broken.is_final || soon == plan.until).or_else(|| judged(plan.until))
 }
 
@@ -157,6 +191,10 @@ fn guess(trace: &Trace, event: EventId) -> Causes {
 
 fn search(runner: &dyn Runner, plan: &Plan, trace: &Trace, outcome: &Outcome, work: &Work) -> Causes {
     let budget = if matches!(outcome, Outcome::Broken(_)) { most_events(runner) } else { RECORDED_EVENTS };
+    if plan.schedule.is_some() {
+        let causes = schedule::search(runner, plan, trace, outcome, budget, work);
+        return causes.unwrap_or_else(|| guess(trace, outcome.event()));
+    }
     let Some((trials, parts)) = Trials::new(runner, plan, trace, outcome, budget, work) else {
         return guess(trace, outcome.event());
     };
@@ -188,7 +226,7 @@ fn search(runner: &dyn Runner, plan: &Plan, trace: &Trace, outcome: &Outcome, wo
         0 => Certainty::Verified,
         untried => Certainty::Untried(untried),
     };
-    Causes { needed: faults(&needed), replaceable: faults(&replaceable), messages, certainty, culprits: Vec::new() }
+    Causes { needed: faults(&needed), replaceable: faults(&replaceable), messages, certainty }
 }
 
 /// Adds the parts without which the outcome does not happen, the latest first, and counts those for which no run is left.

@@ -4,7 +4,7 @@ use super::{Entry, Own, RunData, spread};
 use crate::questions::{Question, Topic};
 use pessimist_explain::internal::Commit;
 use pessimist_node::{EventId, Fact, NodeId, OperationId, SortedMap};
-use pessimist_trace::fault_words;
+use pessimist_trace::internal::fault_text;
 
 const YES: &str = "yes";
 const REPLACED: &str = "no: another entry replaces it";
@@ -56,7 +56,7 @@ fn spot(run: &RunData<'_>, commits: &[&Commit], entry: Entry) -> Option<Spot> {
     let fault = run.hits(entry.leader).find(|(event, _)| *event > entry.event && *event < shown);
     let before = EventId(fault.map_or(entry.event, |(event, _)| event).0 + 1);
     let is_later = shown > before && trace.handler_of(shown) != trace.handler_of(entry.event);
-    let fault = fault.map(|(_, fault)| fault_words(trace, fault));
+    let fault = fault.map(|(_, fault)| fault_text(trace, fault));
     is_later.then_some(Spot { entry, outcome, before, fault })
 }
 

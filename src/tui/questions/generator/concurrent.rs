@@ -3,7 +3,8 @@
 use super::{Own, RunData, spread};
 use crate::questions::{Question, Topic};
 use pessimist_node::EventId;
-use pessimist_trace::{EventKind, fact_words};
+use pessimist_trace::EventKind;
+use pessimist_trace::internal::event_text;
 
 const CONCURRENT: &str = "neither: they are concurrent";
 
@@ -58,7 +59,7 @@ fn spot(run: &RunData<'_>, first: EventId, second: EventId) -> Option<Spot> {
 
 fn own(run: &RunData<'_>, spot: &Spot) -> Own {
     let Spot { first, second, before } = *spot;
-    let words = |id| fact_words(run.trace, id);
+    let words = |id| event_text(run.trace, id);
     let is_concurrent = run.trace.concurrent(first, second);
     let options = [
         format!("{first} happened before {second}"),
@@ -112,6 +113,6 @@ fn way(run: &RunData<'_>, first: EventId, second: EventId) -> String {
             return "A chain of several messages leads from one to the other.".to_owned();
         }
     }
-    let texts: Vec<String> = messages.iter().rev().map(|id| format!("{} ({id})", fact_words(trace, *id))).collect();
+    let texts: Vec<String> = messages.iter().rev().map(|id| format!("{} ({id})", event_text(trace, *id))).collect();
     format!("The second could know of the first: {}.", texts.join(", then "))
 }

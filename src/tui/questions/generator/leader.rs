@@ -4,7 +4,7 @@ use super::{Own, RunData, spread};
 use crate::questions::{OPTIONS_AT_MOST, Question, Topic};
 use pessimist_explain::internal::{Leadership, distinct};
 use pessimist_node::{EventId, NodeId};
-use pessimist_trace::fault_words;
+use pessimist_trace::internal::fault_text;
 
 const NOBODY: &str = "nobody, in this run";
 
@@ -52,7 +52,7 @@ fn vacancy(run: &RunData<'_>, candidates: &[(EventId, NodeId)], index: usize) ->
         (None, None) => return None,
     };
     let stood = distinct(candidates().map(|(_, node)| *node));
-    let fault = fault.map(|fault| fault_words(trace, fault));
+    let fault = fault.map(|fault| fault_text(trace, fault));
     Some(Vacancy { before, last, next, fault, stood })
 }
 

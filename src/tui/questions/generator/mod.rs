@@ -185,7 +185,7 @@ impl<'a> RunData<'a> {
 
     /// Describes an operation: `x=1`.
     pub fn operation(&self, id: OperationId) -> String {
-        pessimist_trace::operation_words(self.trace, id)
+        pessimist_trace::internal::operation_name(self.trace, id)
     }
 
     pub fn name(&self, node: NodeId) -> &'a str {

@@ -1,0 +1,101 @@
+//! A scenario's own words for its nodes, operations, values and faults. They have no influence on a run.
+//!
+//! The [`Cluster`](super::Cluster) carries them, because everything that writes a sentence already takes the names of nodes from it.
+
+use super::{NodeId, Op, SortedMap};
+
+/// The words of one scenario. Stories use their default words for everything that is not listed.
+#[derive(Clone, Debug, Default)]
+pub struct Words {
+    /// A noun for each node: `the customer`.
+    pub nodes: SortedMap<NodeId, String>,
+    /// The words for operations, by label, by [kind](operation_kind) and key, or by kind.
+    pub operations: SortedMap<String, OperationWords>,
+    /// For each key, what a node does when it stores a value under it: `has {value} in its cart`.
+    pub keys: SortedMap<String, String>,
+    /// The words for single values, by their text without quotes.
+    pub values: SortedMap<String, String>,
+    /// A noun for each kind of message: `a card`.
+    pub messages: SortedMap<String, String>,
+    /// For each kind of timer, what a node does when it fires: `sees the dawn`.
+    pub timers: SortedMap<String, String>,
+    /// Patterns of notes, each with its replacement. The first pattern that matches counts.
+    pub notes: Vec<(String, String)>,
+    /// A clause for the beginning of each fault, by label: `Ann boards the train`.
+    pub faults: SortedMap<String, String>,
+    /// A clause for the end of each fault, by label.
+    pub repairs: SortedMap<String, String>,
+}
+
+/// The words for an operation. All but `name` follow the name of a node.
+#[derive(Clone, Debug, Default)]
+pub struct OperationWords {
+    /// The operation as a noun: `the deposit of {value}`.
+    pub name: Option<String>,
+    /// The client starts it: `deposits {value}`.
+    pub asks: Option<String>,
+    /// The client learns that it has succeeded: `sees a balance of {sum}`.
+    pub answer: Option<String>,
+    /// A state machine executes it: `books {value}`.
+    pub applies: Option<String>,
+    /// It has an effect outside of the system: `charges the card for order {value}`.
+    pub effect: Option<String>,
+}
+
+impl Words {
+    /// Returns one part of the words for an operation, from the most specific entry that has this part.
+    pub fn of_operation(
+        &self,
+        label: Option<&str>,
+        op: &Op,
+        part: fn(&OperationWords) -> &Option<String>,
+    ) -> Option<&str> {
+        if self.operations.is_empty() {
+            return None;
+        }
+        let kind = operation_kind(op);
+        let with_key = op.key().map(|key| format!("{kind} {key}"));
+        let selectors = [label, with_key.as_deref(), Some(kind)];
+        selectors.into_iter().flatten().find_map(|selector| part(self.operations.get(selector)?).as_deref())
+    }
+}
+
+/// Returns the word by which [`Words::operations`] selects all operations of this kind: `Put`, or the name in `Do`.
+pub fn operation_kind(op: &Op) -> &str {
+    match op {
+        Op::Get(_) => "Get",
+        Op::Put(..) => "Put",
+        Op::Append(..) => "Append",
+        Op::Cas { .. } => "Cas",
+        Op::Delete(_) => "Delete",
+        Op::Take(_) => "Take",
+        Op::Acquire(_) => "Acquire",
+        Op::Release(_) => "Release",
+        Op::Broadcast(_) => "Broadcast",
+        Op::Do(..) if op.transaction().is_some() => "Txn",
+        Op::Do(name, _) => name,
+    }
+}
+
+/// A piece of a text with placeholders.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Piece<'a> {
+    /// Text that stands for itself.
+    Text(&'a str),
+    /// The name between `{` and `}`.
+    Placeholder(&'a str),
+}
+
+/// Splits a text at its placeholders. A brace without a partner is text.
+pub fn pieces(mut text: &str) -> Vec<Piece<'_>> {
+    let mut all = Vec::new();
+    while let Some((before, rest)) = text.split_once('{')
+        && let Some((name, after)) = rest.split_once('}')
+    {
+        all.extend([Piece::Text(before), Piece::Placeholder(name)]);
+        text = after;
+    }
+    all.push(Piece::Text(text));
+    all.retain(|piece| *piece != Piece::Text(""));
+    all
+}

@@ -1,0 +1,38 @@
+//! Values in sentences.
+
+use super::nodes::listed;
+use pessimist_node::internal::{bare, words_of};
+use pessimist_node::{Cluster, Datum};
+
+/// Maximum number of items of a list to write out.
+const ITEMS: usize = 20;
+
+/// Returns a value as it stands in a sentence: `7`, `"milk" and "eggs"`, `nothing`.
+pub fn value_text(cluster: &Cluster, value: &Datum) -> String {
+    match value {
+        Datum::List(items) => items_text(cluster, items),
+        single => item_text(cluster, single),
+    }
+}
+
+/// Lists values. Of a long list, only the last is written.
+pub(super) fn items_text(cluster: &Cluster, items: &[Datum]) -> String {
+    match items {
+        [] => "nothing".to_owned(),
+        [.., last] if items.len() > ITEMS => {
+            format!("{} values, the last of them {}", items.len(), item_text(cluster, last))
+        }
+        _ => listed(&items.iter().map(|item| item_text(cluster, item)).collect::<Vec<_>>()),
+    }
+}
+
+/// Returns a value that stands among others. A list has brackets there, so that its ends are clear.
+pub(super) fn item_text(cluster: &Cluster, value: &Datum) -> String {
+    match value {
+        Datum::List(items) if items.len() > ITEMS => format!("[{}]", items_text(cluster, items)),
+        Datum::List(items) => {
+            format!("[{}]", items.iter().map(|item| item_text(cluster, item)).collect::<Vec<_>>().join(", "))
+        }
+        single => words_of(cluster).values.get(&bare(single)).cloned().unwrap_or_else(|| single.to_string()),
+    }
+}

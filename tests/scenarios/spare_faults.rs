@@ -1,0 +1,56 @@
+//! Looks for a fault that a shrunk run does not need. Uses only runs, and none of the code that shrinks.
+
+use pessimist::kernel::{Act, Action, Plan, Script};
+use pessimist::node::SimSpan;
+use pessimist::scenario::{CheckedRun, Failure, Runner, Scenario};
+
+type Runs = Vec<Result<CheckedRun, Failure>>;
+
+/// The time for which a run goes on, to see whether the protocol repairs the failure.
+const MORE_TIME: SimSpan = SimSpan::millis(10_000);
+
+/// Describes a fault without which the run still has the failure that `small` expects. `correct` runs the same scenario with a protocol that
+/// must not have the failure then, because otherwise it would be another one.
+pub fn spare_fault(small: &Scenario, wrong: &dyn Runner, correct: Option<&dyn Runner>) -> Option<String> {
+    let seed = small.plan.seed;
+    let fails = |run: Result<CheckedRun, Failure>| {
+        run.ok().map(|run| small.expect.iter().all(|expected| run.judge.verdict(&expected.claim, run.end).holds))
+    };
+    let is_spare = |runs: &dyn Fn(&dyn Runner) -> Runs| {
+        runs(wrong).into_iter().all(|run| fails(run) == Some(true))
+            && correct.is_none_or(|correct| runs(correct).into_iter().all(|run| fails(run) == Some(false)))
+    };
+    if small.plan.schedule.is_some() {
+        let script = wrong.script(seed).unwrap();
+        let index = (0..script.cues.len()).find(|index| {
+            without_fault(&script, *index).is_some_and(|script| {
+                is_spare(&|runner| {
+                    let played = runner.rehearse(seed, &script).map(|(run, _)| run);
+                    let rested = [true, false].map(|loses| runner.rehearse_to_rest(seed, &script, loses));
+                    [played].into_iter().chain(rested).collect()
+                })
+            })
+        })?;
+        return Some(format!("the fault in step {}", index + 1));
+    }
+    let is_fault = |action: &Action| action.asker().is_none() && !matches!(action, Action::Mark | Action::Ask(_));
+    let index =
+        (0..small.plan.rules.len()).filter(|index| is_fault(&small.plan.rules[*index].action)).find(|index| {
+            let mut plan = small.plan.clone();
+            plan.rules[*index].action = Action::Mark;
+            let plans = [Plan { until: plan.until + MORE_TIME, ..plan.clone() }, plan];
+            is_spare(&|runner| plans.iter().map(|plan| runner.replanned(plan.clone()).judge(seed)).collect())
+        })?;
+    Some(format!("{:?}", small.plan.rules[index].action))
+}
+
+/// Returns a script without the fault of one step; `None` if the step has no fault.
+fn without_fault(script: &Script, index: usize) -> Option<Script> {
+    let mut script = script.clone();
+    match &mut script.cues[index].act {
+        Act::Crash(..) => _ = script.cues.remove(index),
+        Act::Deliver(_, is_copied @ true) => *is_copied = false,
+        _ => return None,
+    }
+    Some(script)
+}
