@@ -116,11 +116,19 @@ impl Asker<'_> {
         own.filter(|it| self.lasts(it)).max_by_key(|it| it.term)
     }
 
-    /// Answers that a node leads, and adds what makes this less than it seems.
+    /// Answers that a node leads. Adds a row if it is paused, cannot reach a majority, or has been replaced.
     fn has_leader(&self, leader: &Leadership) -> Absence {
         let mut absence = Absence::has(leader.from);
         if let Some(silence) = self.silence_words(leader.node) {
             absence.say("but", None, silence);
+        }
+        let members = self.members(leader.node);
+        let (reached, needed) = (self.reachable(leader.node, members), self.majority(leader.node));
+        if self.elects(leader.node) && self.silent_since(leader.node).is_none() && reached < needed {
+            let (name, all) = (self.name(leader.node), members.len());
+            let text =
+                format!("{name} can reach only {reached} of {all} members, itself included; a majority is {needed}");
+            absence.say("but", None, text);
         }
         if let Some(later) = self.last_leadership(leader.node).filter(|later| later.term > leader.term) {
             let text = format!("{} became leader of the later term {}", self.name(later.node), later.term);
@@ -196,7 +204,7 @@ impl Asker<'_> {
     fn election(&self, member: NodeId, led: Option<u64>, absence: &mut Absence) -> String {
         let group = &self.trace.cluster().group_of(member).members;
         let running = || group.iter().copied().filter(|node| self.silent_since(*node).is_none());
-        // If the node that reaches most voters has too few, so have all others.
+        // If the best connected node cannot reach a majority, no node can.
         let best = running().max_by_key(|node| self.reachable(*node, self.members(*node))).unwrap_or(member);
         let shortage = self.shortage(best, self.members(best), self.majority(best));
         let stood =

@@ -98,6 +98,8 @@ fn a_leader_that_is_cut_off_or_paused_is_not_taken_for_a_working_one() {
     let cut = r#"(at: "499ms", do: Cut(Sides([["n1", "ann"], ["n2", "n3"]])))"#;
     let writes = format!("{WRITE}, {}", r#"(at: "520ms", by: "ann", op: Put("y", 1))"#);
     let apart = run("Raft()", REPLICAS, &writes, &[FIRST_LEADER, cut]);
+    check(&apart, "leader", 490, &[], &["can reach only"]);
+    check(&apart, "leader", 510, &["n1 can reach only 1 of 3 members"], &[]);
     check(&apart, "leader n2", 510, &["n1 leads term 1", "a silence of n1"], &[]);
     check(&apart, "committed 2", 510, &["n2 and n3 are cut off from n1"], &[]);
     check(&apart, "committed 3", 2000, &["does not have this entry"], &["acknowledged to n1"]);
