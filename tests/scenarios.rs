@@ -451,7 +451,7 @@ fn page_of(story: &str) -> Vec<&str> {
 fn every_entry_of_a_scenarios_words_has_its_subject() {
     let unused = |name| {
         let scenario = Scenario::parse(name, library::find(name).expect("it is built in"), None);
-        pessimist_scenario::internal::unused_words(&scenario.expect("it is valid"))
+        pessimist_scenario::internal::unused_words(&Registry::standard(), &scenario.expect("it is valid"))
     };
     let notes: Vec<(&str, Vec<String>)> = library::names().map(|name| (name, unused(name))).collect();
     assert!(
@@ -461,7 +461,7 @@ fn every_entry_of_a_scenarios_words_has_its_subject() {
     );
 }
 
-/// Checks that each story has at most `LINES` lines without the explanation of a violation, at most 80 columns, and only ASCII. Only a release
+/// Checks that each story has at most 60 lines without the explanation of a violation, at most 80 columns, and only ASCII. Only a release
 /// build reads the stories of variants, and only the gate reads more than a quarter of the others.
 #[test]
 fn every_story_fits_on_a_page() {
@@ -484,7 +484,7 @@ fn every_story_fits_on_a_page() {
                 problems.push(format!("ended with {}: {}", output.status, String::from_utf8_lossy(&output.stderr)));
             }
             let lines = page_of(&story).len();
-            if lines > pessimist::trace::LINES {
+            if lines > 60 {
                 problems.push(format!("{lines} lines"));
             }
             // Commands are never wrapped, so that users can copy them.

@@ -41,14 +41,20 @@ pub fn introduction(scenario: &Scenario) -> String {
     format!("Nodes: {}. Network: {}.", groups.join(", "), network.join("; "))
 }
 
-/// Returns the scenario's own introduction, if it has one. Pictures and commands use the names of nodes, so it ends with each name that
-/// the story's noun does not contain: `Here c1 is the customer.`
+/// Returns the scenario's own introduction, if it has one. Pictures and commands use the names of nodes. So the text ends with each name
+/// that is not a word of the node's noun: `Here c1 is the customer.`
 pub fn own_introduction(scenario: &Scenario) -> Option<String> {
     let (intro, cluster) = (intro(scenario)?, &scenario.plan.cluster);
     let renamed = cluster.ids().map(|node| (called(cluster, node), cluster.name(node)));
-    let renamed = renamed.filter(|(noun, name)| !noun.to_lowercase().contains(&name.to_lowercase()));
+    let renamed = renamed.filter(|(noun, name)| !spaced_words(noun).contains(&spaced_words(name)));
     let pairs: Vec<String> = renamed.map(|(noun, name)| format!("{name} is {noun}")).collect();
     Some(if pairs.is_empty() { intro.to_owned() } else { format!("{intro} Here {}.", listed(&pairs)) })
+}
+
+/// Returns the words of a text in lower case, each between spaces. The `s` of `Ann's` is not a word.
+fn spaced_words(text: &str) -> String {
+    let text = text.to_lowercase().replace("'s ", " ");
+    format!(" {} ", text.replace(|letter: char| !letter.is_alphanumeric(), " "))
 }
 
 fn member_words(plan: &Plan, group: &Group) -> String {

@@ -81,10 +81,10 @@ pub fn lesson(scenario: &Scenario, opened: &RecordedRun, rulings: &[(Ruling, Ver
     internal::lesson(scenario).filter(|_| is_met).map(str::to_owned)
 }
 
-/// Returns whether a violation is of something that the protocol does not promise: an old leader may go on until it hears of the new one.
+/// Returns whether a violation is two leaders at once, and the scenario expects that. An old leader may go on until it hears of the new one.
 pub fn is_allowed(scenario: &Scenario, violation: &Violation) -> bool {
-    let is_promised = |expectation: &Expectation| expectation.claim == Claim::Holds(Property::SinglePrimary);
-    violation.promise == Property::SinglePrimary && !scenario.expect.iter().any(is_promised)
+    let is_expected = |expectation: &Expectation| expectation.claim == Claim::Violated(Property::SinglePrimary);
+    violation.promise == Property::SinglePrimary && scenario.expect.iter().any(is_expected)
 }
 
 /// Returns the verdicts about a promise that consists of several and was kept.

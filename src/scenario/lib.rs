@@ -83,9 +83,11 @@ pub mod internal {
         scenario.intro.as_deref()
     }
 
-    /// Returns the sentences on what the scenario shows, if it has some. They are true only of a run that meets its expectations.
+    /// Returns the sentences on what the scenario shows; `None` if it has none, or if its run is cut short. They are true only of a run
+    /// that meets the scenario's expectations.
     pub fn lesson(scenario: &crate::Scenario) -> Option<&str> {
-        scenario.lesson.as_deref()
+        let (text, until) = scenario.lesson.as_ref()?;
+        (scenario.plan.until >= *until).then_some(text.as_str())
     }
 }
 
@@ -95,6 +97,7 @@ use pessimist_check::{Answer, Claim, Question};
 use pessimist_condition::Condition;
 use pessimist_condition::internal::Formula;
 use pessimist_kernel::{Action, Plan};
+use pessimist_node::SimTime;
 use pessimist_trace::internal::{decoded_leniently, scenario_hash, with_line_feeds};
 use resolve::choices::Choice;
 use resolve::contacts::Contacts;
@@ -152,7 +155,8 @@ pub struct Scenario {
     contacts: Option<Contacts>,
     show: Vec<internal::Shown>,
     intro: Option<String>,
-    lesson: Option<String>,
+    /// The lesson, and the length of the run for which its author has written it.
+    lesson: Option<(String, SimTime)>,
     text: Arc<str>,
 }
 

@@ -50,6 +50,8 @@ fn the_lesson_ends_only_a_run_that_shows_it() {
     let fields =
         |claim| format!(r#"intro: "Hi.", lesson: "So.", expect: [{claim}], variants: {{"other": (seed: 2)}}"#);
     assert!(told_with("met", &fields(r#"Ok("w")"#), &[]).contains("WHAT THIS SHOWS So."));
+    let short = told_with("short", &fields(r#"Ok("w")"#), &["--until", "500ms"]);
+    assert!(short.contains("is done") && !short.contains("So."), "{short}");
     assert!(!told_with("missed", &fields(r#"Failed("w")"#), &[]).contains("So."));
     let variant = told_with("variant", &fields(r#"Ok("w")"#), &["--variant", "other"]);
     assert!(variant.contains("Nodes: ") && !variant.contains("Hi.") && !variant.contains("So."), "{variant}");
@@ -70,6 +72,14 @@ fn a_variant_replaces_single_entries() {
 }
 
 #[test]
+fn the_introduction_explains_each_name_that_is_not_a_word_of_its_noun() {
+    let story = |nodes| told_with("legend", &format!(r#"intro: "Hi.", words: (nodes: {{{nodes}}})"#), &[]);
+    let told = story(r#""s": "Ann's shop", "c": "the customer""#);
+    assert!(told.contains("Hi. Here s is Ann's shop and c is the customer."), "{told}");
+    assert!(story(r#""s": "the shop S", "c": "C's phone""#).contains("Hi. Times"));
+}
+
+#[test]
 fn mistakes_in_the_words_are_named() {
     for (fields, message) in [
         (r#"words: (operations: {"w": (asks: "gets {result}")})"#, "cannot have the placeholder {result}"),
@@ -82,6 +92,11 @@ fn mistakes_in_the_words_are_named() {
             r#"words: (operations: {"Append lst": (name: "it")})"#,
             "matches nothing in this scenario; nearest: \"Append list\"",
         ),
+        (
+            r#"words: (messages: {"Reqest": "it"})"#,
+            "words.messages matches nothing in this scenario; nearest: \"Request\"",
+        ),
+        (r#"words: (timers: {"Dusk": "rests"})"#, "the entry \"Dusk\" of words.timers matches nothing"),
         (r#"words: (repairs: {"w": "over"})"#, "the entry \"w\" of words.repairs matches nothing"),
     ] {
         let output = told_with("mistakes", fields, &[]);
@@ -109,4 +124,15 @@ fn a_page_names_no_option_and_has_no_red_for_what_is_repaired_or_allowed() {
     assert_eq!((film["broken"].to_string(), film["alarms"].to_string()), ("[]".to_owned(), "[]".to_owned()));
     let red: Vec<_> = film["scenes"].as_array().unwrap().iter().filter(|scene| scene["mark"] == "!").collect();
     assert!(red.len() == 1 && red[0]["text"].to_string().contains("CUT OFF"), "{red:?}");
+}
+
+#[test]
+fn two_leaders_are_red_if_the_scenario_forbids_them() {
+    let text = pessimist::scenario::library::find("raft/minority-partition").unwrap();
+    let path = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("own-words-forbidden.ron");
+    for claim in ["Holds(SinglePrimary)", "Not(Violated(SinglePrimary))"] {
+        std::fs::write(&path, text.replace(" Violated(SinglePrimary),", &format!(" {claim},"))).unwrap();
+        let story = told(&[path.to_str().unwrap()]);
+        assert!(story.contains("! The promise SinglePrimary is BROKEN"), "{claim}: {story}");
+    }
 }

@@ -96,12 +96,12 @@ impl Protocol {
     }
 
     /// Returns the kinds of messages that a scenario can name.
-    fn message_kinds(&self) -> Vec<&'static str> {
+    pub(super) fn message_kinds(&self) -> Vec<&'static str> {
         self.declared.as_ref().map_or_else(self.messages, |declared| declared.messages.clone())
     }
 
     /// Returns the kinds of timers that a scenario can name.
-    fn timer_kinds(&self) -> Vec<&'static str> {
+    pub(super) fn timer_kinds(&self) -> Vec<&'static str> {
         self.declared.as_ref().map_or_else(self.timers, |declared| declared.timers.clone())
     }
 

@@ -49,7 +49,7 @@ pub struct Resolved {
     pub contacts: Option<Contacts>,
     pub show: Vec<Shown>,
     pub intro: Option<String>,
-    pub lesson: Option<String>,
+    pub lesson: Option<(String, SimTime)>,
 }
 
 /// Resolves a whole scenario after its variant was applied.
@@ -99,6 +99,7 @@ pub fn resolve(root: &Node) -> Checked<Resolved> {
     let prices = later.prices.map(|prices| prices::resolve(&plan, &prices)).transpose()?;
     later.show.iter().try_for_each(|shown| show::check(&names, shown))?;
     let invariant = invariant::resolve(&plan.cluster, &later.prove)?;
+    let lesson = own_words::paragraph(later.lesson)?.map(|text| (text, plan.until));
     Ok(Resolved {
         invariant,
         file,
@@ -112,7 +113,7 @@ pub fn resolve(root: &Node) -> Checked<Resolved> {
         contacts,
         show: later.show,
         intro: own_words::paragraph(later.intro)?,
-        lesson: own_words::paragraph(later.lesson)?,
+        lesson,
     })
 }
 

@@ -1,14 +1,14 @@
 //! Checks the fields `intro`, `lesson` and `words`.
 //!
-//! An entry for a node, an operation or a fault that the scenario lacks is no mistake, because variants and shrunk runs keep the words of
+//! An entry for something that the scenario lacks is no mistake, because variants and shrunk runs keep the words of
 //! their scenario. [`unused_words`] finds such entries for the author.
 
 use super::work::operations;
-use crate::Scenario;
 use crate::language::file::later;
 use crate::language::own_words::{OperationText, WordsText};
 use crate::language::schema::{At, Pairs};
 use crate::text::diagnostic::{Checked, nearest};
+use crate::{Registry, Scenario};
 use pessimist_kernel::Plan;
 use pessimist_kernel::internal::has_drawn_key;
 use pessimist_node::internal::{OperationWords, Piece, Words, operation_kind, pieces};
@@ -119,13 +119,24 @@ fn checked(text: &At<String>, allowed: &[&str], longest: usize) -> Checked<Strin
     Err(mistake.note("pessimist help words  explains the placeholders"))
 }
 
-/// Describes each entry for a node, an operation or a fault that neither a scenario nor one of its variants has.
-pub fn unused_words(scenario: &Scenario) -> Vec<String> {
+/// Describes each entry that matches nothing in a scenario or its variants. Keys, values and notes are not checked, because only a run
+/// shows them.
+pub fn unused_words(registry: &Registry, scenario: &Scenario) -> Vec<String> {
     let Ok(Some(text)) = later::<WordsText>(&scenario.tree, "words") else { return Vec::new() };
     let variants = scenario.variants.iter().map(|name| Some(name.as_str())).chain([None]);
     let all: Vec<Scenario> =
         variants.filter_map(|variant| Scenario::parse(&scenario.name, scenario.text(), variant).ok()).collect();
-    unused(&text, &all.iter().map(|it| &it.plan).collect::<Vec<_>>())
+    let mut notes = unused(&text, &all.iter().map(|it| &it.plan).collect::<Vec<_>>());
+    let protocols = || registry.protocols().filter(|known| all.iter().any(|it| it.protocol.name == known.name));
+    // The protocol of a trace can be unknown.
+    if protocols().next().is_some() {
+        let messages: Vec<String> = protocols().flat_map(|it| it.message_kinds()).map(str::to_owned).collect();
+        let timers: Vec<String> = protocols().flat_map(|it| it.timer_kinds()).map(str::to_owned).collect();
+        notes.extend(
+            [missing("messages", &text.messages, &messages), missing("timers", &text.timers, &timers)].concat(),
+        );
+    }
+    notes
 }
 
 fn unused(text: &WordsText, plans: &[&Plan]) -> Vec<String> {

@@ -87,6 +87,10 @@ pub fn run(registry: &Registry, run: &Run) -> Result<Exit, CliError> {
     let until = run.until.as_ref().map(|until| until.parse::<SimSpan>().map_err(CliError::usage)).transpose()?;
     let prepared = PreparedRun::select(registry, &run.which, until.map(|until| SimTime(until.0)))?;
     try_writing(run.out.as_deref())?;
+    if run.format == Format::Story && library::find(&prepared.called).is_none() {
+        let notes = [prepared.scenario.left_out_by_variant(), unused_words(registry, &prepared.scenario)].concat();
+        notes.iter().for_each(|note| message!("note: {}", pessimist_trace::shown(note)));
+    }
     if run.which.but.is_empty() {
         return print_run(&prepared, run);
     }
@@ -122,10 +126,6 @@ fn print_run(prepared: &PreparedRun, run: &Run) -> Result<Exit, CliError> {
 }
 
 fn print_story(prepared: &PreparedRun, run: &Run) -> Result<Exit, CliError> {
-    if library::find(&prepared.called).is_none() {
-        let notes = [prepared.scenario.left_out_by_variant(), unused_words(&prepared.scenario)].concat();
-        notes.iter().for_each(|note| message!("note: {}", pessimist_trace::shown(note)));
-    }
     // The program ends after the story, so freeing a long trace would only cost time.
     let opened = ManuallyDrop::new(prepared.open_with_digest()?);
     let is_interactive = run.out.is_none() && std::io::stdin().is_terminal() && std::io::stdout().is_terminal();
