@@ -502,7 +502,7 @@ fn the_view_runs_on_a_terminal_and_restores_it() {
         let (enters, leaves) = (screen.find("\u{1b}[?1049h"), screen.rfind("\u{1b}[?1049l"));
         assert!(enters.is_some() && leaves > enters, "the alternate screen is entered and left");
         assert!(screen.contains("raft/forgotten-vote"), "the header names the scenario");
-        assert!(screen.contains("Three"), "every visit starts with the introduction");
+        assert!(screen.contains("Three") && screen.contains("servers,"), "every visit starts with the introduction");
         let visited = std::fs::read_to_string(state.join("pessimist/visited")).expect("the visit is recorded");
         assert_eq!(visited, "raft/forgotten-vote\n");
         assert!(output.status.success(), "it exits successfully: {:?}", output.status);

@@ -326,6 +326,6 @@ fn refused_pre_votes_are_named_with_their_reason() {
     let printed = pessimist(&["why-not"], "pre-vote", scenario, &["leader", "n3"]);
     assert!(printed.contains("asked 9 times") && printed.contains("whether it would win term 2"), "{printed}");
     assert!(printed.contains("REFUSED, 9 times: it had heard from n1, leader of term 1"), "{printed}");
-    assert!(printed.contains("PreVote left n3") && printed.contains("LOST: "), "{printed}");
+    assert!(printed.contains("LOST: n1 is CUT OFF from n3"), "{printed}");
     assert!(!printed.contains("never sought"), "{printed}");
 }
