@@ -37,8 +37,8 @@ const PHRASES: &[(&str, &str)] = &[
 pub fn aloud(text: &str) -> String {
     let mut text = plain(text);
     // In short forms, the sign separates the two sides of a cut, and elsewhere sibling values.
-    if let Some(links) = text.strip_prefix("CUT") {
-        text = format!("a cut parts {}", links.trim_start_matches(':').replace(" | ", " from "));
+    if let Some(links) = text.strip_prefix("CUT ").or_else(|| text.strip_prefix("CUT: ")) {
+        text = format!("a cut parts {}", links.replace(" | ", " from "));
     }
     text = text.replace(" | ", " beside ").replace('|', " ");
     text = ways(&text);
@@ -153,6 +153,7 @@ mod tests {
         let said = [
             ("n3+n1 = 2 of 3: n3 LEADS term 1 (e31)", "n3 and n1 equals 2 of 3: n3 leads term 1, event 31"),
             ("delay 1-5 ms, no loss; 1.50%", "delay 1 to 5 milliseconds, no loss; 1.50 percent"),
+            ("CUTTER starts", "cutter starts"),
             ("CUT n1 n2 | n3 n4", "a cut parts n1 n2 from n3 n4"),
             ("c1 gives up on y=7: UNKNOWN", "c1 gives up on y equals 7, and the outcome is unknown"),
             ("n1..n5; after 10ms", "n1 to n5; after 10 milliseconds"),

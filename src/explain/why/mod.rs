@@ -293,7 +293,7 @@ impl<'a> Explainer<'a> {
             };
             let parts = match (&step.note, fields(change.as_ref())) {
                 (Some(note), _) => [Some(note.clone()), fields(Some(note))],
-                // The change gives way if it leaves less room for the fields than they need.
+                // The change is shown only if it pushes no field out of the line.
                 (None, short) if short == fields(None) => [short, change],
                 (None, _) => [fields(None), None],
             };

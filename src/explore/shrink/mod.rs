@@ -178,18 +178,18 @@ pub fn shrink_checked(
     tries.starts_processes = reason.starts_processes;
     let first = Timed::new(&reason, &tree, run.session.trace().len())
         .ok_or_else(|| unreadable("its expectation is invalid"))?;
-    let mut smallest = smallest(&reason, &first, &mut tries);
+    let mut result = smallest(&reason, &first, &mut tries);
     tries.within(TIMED_WORK, &mut |tries| {
-        while smallest.remove_spare_faults(tries) {
-            smallest.remove_leftovers(tries);
+        while result.remove_spare_faults(tries) {
+            result.remove_leftovers(tries);
         }
     });
     if tries.is_over() && !reason.starts_processes {
         // A student's test stops the search early, and its story must not blame a fault that plays no part either.
         let work = WORK_AFTER_STOP.min(2 * tries.work());
-        Tries::new(&mut |_| true).within(work, &mut |tries| _ = smallest.remove_spare_faults(tries));
+        Tries::new(&mut |_| true).within(work, &mut |tries| _ = result.remove_spare_faults(tries));
     }
-    let (text, steps) = match (smallest, goal) {
+    let (text, steps) = match (result, goal) {
         (Smallest::Script(case), Some(goal)) => {
             let what = reason.sought.property().map_or("invariant".to_owned(), |property| property.to_string());
             case.written(&format!("{}: {what} broken", scenario.title), &goal.expectation(scenario))?

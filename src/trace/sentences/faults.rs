@@ -92,7 +92,7 @@ pub fn fault_sentence(trace: &Trace, fault: &Fault, event: Option<EventId>) -> S
 /// The form of a set of directed links.
 enum Shape {
     All,
-    /// All links between different sides, in both directions. The smallest side is first.
+    /// All links between different sides, in both directions. The sides are sorted by their number of nodes.
     Sides(Vec<Vec<NodeId>>),
     /// All links from some nodes to some others.
     OneWay(Vec<NodeId>, Vec<NodeId>),

@@ -91,7 +91,7 @@ fn smallest(calls: &[Call], meaning: Meaning) -> Disorder {
         meaning,
         keyed: by_key(calls, meaning),
         kept: vec![true; calls.len()],
-        is_smallest: true,
+        has_given_up: false,
         budget: Budget { states: 2_000_000, go_on: &mut || true },
     };
     let mut size = calls.len().div_ceil(2).max(1);
@@ -112,7 +112,8 @@ fn smallest(calls: &[Call], meaning: Meaning) -> Disorder {
         .into_iter()
         .any(|index| !shrinking.is_only_source(index) && shrinking.remove(&[index]))
     {}
-    Disorder { shown: with_sources(calls, meaning, &shrinking.kept), is_smallest: shrinking.is_smallest }
+    let shown = with_sources(calls, meaning, &shrinking.kept);
+    Disorder { shown, is_smallest: !shrinking.has_given_up }
 }
 
 /// The search for few calls that have no order.
@@ -120,14 +121,15 @@ struct Shrinking<'a> {
     calls: &'a [Call],
     meaning: Meaning,
     keyed: Vec<Keyed>,
-    /// For each call, whether it is still among them.
+    /// For each call, whether it is still in the excerpt.
     kept: Vec<bool>,
-    is_smallest: bool,
+    /// Whether a search has reached its limit. Then the excerpt may still have a needless call.
+    has_given_up: bool,
     budget: Budget<'a>,
 }
 
 impl Shrinking<'_> {
-    /// Returns the kept calls that may be tried without. A removed write may happen any number of times, but an append that is repeated
+    /// Returns the calls that the search may try to remove. A removed write may happen any number of times, but an append that is repeated
     /// changes the value each time. So an append can go only if it explains nothing.
     fn removable(&self) -> Vec<usize> {
         let mut indexes = Vec::new();
@@ -146,7 +148,7 @@ impl Shrinking<'_> {
         indexes.iter().for_each(|index| fewer[*index] = false);
         let problem = problem(self.calls, self.meaning, &|index| fewer[index]);
         let found = self.budget.at_most(50_000, |budget| search(&problem, budget));
-        self.is_smallest &= found != Found::Undecided;
+        self.has_given_up |= found == Found::Undecided;
         let has_no_order = matches!(found, Found::None(_));
         if has_no_order {
             self.kept = fewer;

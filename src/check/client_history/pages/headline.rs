@@ -5,6 +5,7 @@ use super::{number_word, spoken};
 use crate::client_history::Call;
 use crate::history::Ending;
 use pessimist_node::{Datum, Op};
+use pessimist_trace::internal::listed;
 
 /// Returns a headline with the last answer of the conflict: `no order explains that c3 read nothing after c2 read 1`.
 pub fn of_last_answer(shown: &[&Call]) -> String {
@@ -27,11 +28,7 @@ pub fn of_clients(shown: &[&Call]) -> String {
     let mut clients: Vec<&str> = shown.iter().map(|call| &*call.client).collect();
     clients.sort_unstable();
     clients.dedup();
-    let who = match clients.as_slice() {
-        [only] => (*only).to_owned(),
-        [first @ .., last] if first.len() < 4 => format!("{} and {last}", first.join(", ")),
-        _ => format!("{} clients", number_word(clients.len())),
-    };
+    let who = if clients.len() <= 4 { listed(&clients) } else { format!("{} clients", number_word(clients.len())) };
     format!("no single order explains the answers to {who}")
 }
 

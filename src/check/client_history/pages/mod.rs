@@ -22,6 +22,7 @@ use bars::{COLUMNS, MOST_BARS};
 use direct::direct;
 use names::{descriptions, short_names};
 use pessimist_node::{Datum, Op};
+use pessimist_trace::internal::alternatives;
 use reasons::{Order, Reasons, Whole, reasons};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -186,11 +187,10 @@ fn number_word(count: usize) -> String {
 fn tell_droppable(conflict: &Conflict, shown: &[&Call], names: &[String]) -> String {
     let dropped = (0..shown.len()).filter(|index| conflict.droppable.contains(&conflict.shown[*index]));
     let named: Vec<&str> = dropped.map(|index| names[index].as_str()).collect();
-    let which = match named.as_slice() {
+    let which = match named.len() {
         _ if shown.len() <= 2 => return String::new(),
-        all if all.len() == shown.len() => "any one call".to_owned(),
-        [only] => (*only).to_owned(),
-        [first @ .., last] if first.len() < 4 => format!("{} or {last}", first.join(", ")),
+        all if all == shown.len() => "any one call".to_owned(),
+        1..=4 => alternatives(&named),
         _ => return String::new(),
     };
     format!("If you leave out {which}, the other calls in the picture have an order.")

@@ -5,7 +5,7 @@ use crate::client_history::Call;
 use pessimist_node::Op;
 use std::collections::BTreeMap;
 
-/// Returns short names for calls: `w r1 r2`. A label of that form is kept. Other labels are words, which a sentence would mistake for its own.
+/// Returns short names for calls: `w r1 r2`. A label of that form is kept. A label such as `new` would read as a word of the sentence.
 pub fn short_names(shown: &[&Call]) -> Vec<String> {
     let label = |call: &Call| {
         let label = call.label.as_deref().filter(|label| is_short_name(label) || is_initial(call))?;

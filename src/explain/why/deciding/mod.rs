@@ -172,7 +172,7 @@ impl Explainer<'_> {
     }
 
     /// Returns the first message from the node of `news` to another node after that event, if it has not arrived by `deadline`.
-    /// Returns `None` if repeating the run has found a lost message to that node, because that one is certain to matter.
+    /// Returns `None` if `causes` already has a lost message to that node, because that loss is known to matter.
     fn unreached(&self, news: EventId, to: NodeId, deadline: EventId, causes: &Causes) -> Option<CausalStep> {
         let trace = self.trace;
         let is_lost_on_the_way = |id: &EventId| {

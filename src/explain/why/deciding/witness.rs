@@ -24,7 +24,7 @@ impl Explainer<'_> {
         let trace = self.trace;
         let faults = trace.faults().iter().rev().filter(|it| it.event < second && causes.may_need(it.event));
         let mut faults: Vec<&FaultRecord> = faults.filter(|it| self.is_fault(it.event) && !it.ends).collect();
-        // If one node does both, its own crash explains most.
+        // If both events happen at one node, try the faults of that node first.
         let own = trace.node(first).filter(|node| trace.node(second) == Some(*node));
         faults.sort_by_key(|record| own.is_none() || record.fault.node() != own);
         faults.into_iter().find_map(|record| {

@@ -202,7 +202,7 @@ impl Asker<'_> {
         let is_coming =
             |send: &EventId| !self.is_lost(*send) && matches!(self.status_of(*send), MessageStatus::Flies(_));
         let coming = copies.iter().copied().filter(is_coming).map(|send| self.barrier_ahead(send));
-        // The smallest is `None` if some copy has nothing in its way.
+        // `None` sorts first, so a copy without a barrier is preferred.
         if let Some(barrier) = coming.min() {
             barrier.into_iter().for_each(|barrier| needs.may_have_to_end(barrier));
             return needs.step_for("That it arrives at ", name, ".");
