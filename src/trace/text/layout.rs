@@ -82,7 +82,12 @@ const TEXT_LEAST: usize = 20;
 pub fn line(instants: Instants, time: Option<SimTime>, mark: char, text: &str, tag: &str) -> Vec<String> {
     let time = time.map_or_else(String::new, |time| instants.clock(time));
     let head = format!("{time:>0$}  {mark}  ", instants.width());
-    tagged(&head, text, tag)
+    // A number that is alone in the last line would seem to belong to the tag: `for term  e756`, `2.`
+    let is_number = |word: &str| word.trim_end_matches('.').parse::<u64>().is_ok();
+    match text.rsplit_once(' ').filter(|(_, last)| is_number(last)) {
+        Some((start, last)) => tagged(&head, &format!("{start}{GLUE}{last}"), tag),
+        None => tagged(&head, text, tag),
+    }
 }
 
 /// Wraps text after a head. The tag ends at the right of the first line, or is printed below the text if it is too wide.
