@@ -10,6 +10,8 @@ use std::process::Command;
 mod misbehaving;
 #[path = "languages/mistakes.rs"]
 mod mistakes;
+#[path = "languages/proofs.rs"]
+mod proofs;
 
 const ELECTION: &str = "languages/election.ron";
 const PYTHON: &str = "languages/python/raft.py";

@@ -6,9 +6,9 @@ use crate::judge::Judge;
 use crate::measures::table::COUNTED;
 use crate::replicas::holdings;
 use crate::verdict::{Finding, Miss};
-use pessimist_condition::internal::{Observed, formula_of};
+use pessimist_condition::internal::{Observed, about_facts, formula_of};
 use pessimist_condition::{Condition, Followed, Names, Problem, Source, Step, Steps};
-use pessimist_node::{Cluster, Event, EventId, Fact, Node, NodeId, SimTime, What};
+use pessimist_node::{Badge, Cluster, Event, EventId, Fact, Node, NodeId, SimTime, What};
 use pessimist_trace::Instants;
 use std::sync::Arc;
 
@@ -81,6 +81,10 @@ impl Conditions {
         }
     }
 
+    pub fn badge(&mut self, node: NodeId, badge: &Badge) {
+        self.followed.known.badge(node, badge);
+    }
+
     pub fn event<N: Node>(&mut self, event: &Event<'_, N>, history: &History) {
         let known = &mut self.followed.known;
         self.handler = match event.what {
@@ -139,14 +143,17 @@ impl Judge {
         Some(steps.until(followed, index, now.event, time, &mut Counts { history, time }))
     }
 
-    /// Returns the steps of a formula, or the reason why it cannot be judged; `None` for other conditions.
+    /// Returns the steps of a formula, or the reason why it cannot be judged; `None` for conditions that facts judge.
     fn formula_steps(&self, text: &str) -> Option<Result<&[Step], &str>> {
         let conditions = self.conditions.as_ref()?.followed.conditions();
-        formula_of(conditions.iter().find(|known| known.text() == text.trim())?)?;
-        Some(match observed(self).iter().find(|observed| observed.text.trim() == text.trim()) {
+        let condition = conditions.iter().find(|known| known.text() == text.trim())?;
+        formula_of(condition)?;
+        let steps = match observed(self).iter().find(|observed| observed.text.trim() == text.trim()) {
             Some(observed) => observed.steps.as_deref().map_err(String::as_str),
             None => Err("it needs the states of nodes, and a trace has none unless its run can be repeated"),
-        })
+        };
+        // A protocol can declare leaders and terms that its states have under other names.
+        (steps.is_ok() || about_facts(condition).is_none()).then_some(steps)
     }
 
     /// Returns the finding for a formula that cannot be judged.

@@ -10,6 +10,7 @@ mod bin;
 mod catalog;
 mod commands;
 mod error;
+mod faults_in_words;
 mod files;
 mod output;
 mod prepared_run;

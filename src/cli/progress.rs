@@ -74,6 +74,23 @@ impl Progress {
         self.draw(Some(message));
     }
 
+    /// Keeps the line's time running during work that reports seldom, and erases the line afterwards.
+    pub fn ticking<R>(&self, work: impl FnOnce() -> R) -> R {
+        let (running, ended) = std::sync::mpsc::channel::<()>();
+        let result = std::thread::scope(|scope| {
+            scope.spawn(move || {
+                while ended.recv_timeout(10 * REDRAW) == Err(std::sync::mpsc::RecvTimeoutError::Timeout) {
+                    self.draw(None);
+                }
+            });
+            // The thread ends when this is dropped, also after a panic.
+            let _running = running;
+            work()
+        });
+        self.clear_if_drawn();
+        result
+    }
+
     /// Erases the line, so that other output can follow.
     pub fn clear(&self) {
         if self.shown.is_some() {

@@ -2,6 +2,7 @@
 
 use crate::known::Known;
 use crate::logic::decided;
+use crate::types::word_for_field;
 use crate::{Attribute, Comparison, Condition, Over, Subject, Term, Value};
 use pessimist_node::{Cluster, EventId, Log, NodeId, SimTime};
 use serde::Serialize;
@@ -78,8 +79,8 @@ impl Followed {
 
     /// Returns whether a condition, given by its index, is true now; `None` if it is unknown.
     pub fn holds(&self, index: usize, source: &mut dyn Source) -> Option<bool> {
-        let Condition { logic, formula: None, .. } = &*self.conditions[index] else { return None };
-        logic.holds(&mut |comparison| self.compares(index, comparison, source))
+        let condition = Some(&self.conditions[index]).filter(|condition| !condition.needs_states())?;
+        condition.logic.holds(&mut |comparison| self.compares(index, comparison, source))
     }
 
     /// Returns the values of everything in a condition, each as it is written with its value.
@@ -119,9 +120,11 @@ impl Followed {
     fn compares(&self, index: usize, comparison: &Comparison, source: &mut dyn Source) -> Option<bool> {
         let mut of = |node: Option<NodeId>| {
             let left = self.sum(index, &comparison.left, node, source)?;
-            match &comparison.wanted {
-                Some((relation, right)) => left.is(*relation, &self.sum(index, right, node, source)?),
-                None => Some(left == Value::flag(true)),
+            let Some((relation, right)) = &comparison.wanted else { return Some(left == Value::flag(true)) };
+            match (&left, word_for_field(&comparison.left, right)) {
+                // As in formulas, `leader` matches the variant `Leader`.
+                (Value::Text(text), Some((_, word))) if text.eq_ignore_ascii_case(word) => left.is(*relation, &left),
+                _ => left.is(*relation, &self.sum(index, right, node, source)?),
             }
         };
         // A comparison says nothing about nodes that lack such a value, such as clients without a term.

@@ -2,10 +2,11 @@
 
 use super::{Attribute, Condition, Facts, Subject, Summary, Value};
 use crate::follow::Apart;
+use crate::types::ROLES;
 use pessimist_node::internal::{group_indexes, read_keys};
 use pessimist_node::{
-    Cluster, Datum, Fact, Fault, Key, NodeId, Op, Operation, OperationId, Outcome, SimTime, SortedMap, SortedSet,
-    Step, Transaction, digest,
+    Badge, Cluster, Datum, Fact, Fault, Key, NodeId, Op, Operation, OperationId, Outcome, SimTime, SortedMap,
+    SortedSet, Step, Transaction, digest,
 };
 use serde::Serialize;
 use std::sync::Arc;
@@ -122,6 +123,15 @@ impl Known {
         }
     }
 
+    /// Records the role and the term that a node shows. Nodes do not declare each change of them as a fact.
+    pub fn badge(&mut self, node: NodeId, badge: &Badge) {
+        if self.needed.has_roles {
+            let role = self.roles.entry(node).or_default();
+            role.name = ROLES.into_iter().find(|name| *name == badge.role).or(role.name);
+            role.term = badge.term.or(role.term);
+        }
+    }
+
     pub fn fault(&mut self, fault: &Fault) {
         match fault {
             Fault::Crash(node) => self.crash(*node),
@@ -215,6 +225,11 @@ impl Known {
             Fact::BecameLeader { .. } => "leader",
             Fact::BecameCandidate { .. } => "candidate",
             Fact::BecameFollower { .. } => "follower",
+            Fact::Voted { term, .. } => {
+                let role = self.roles.entry(node).or_default();
+                role.term = role.term.max(Some(*term));
+                return;
+            }
             _ => return,
         };
         let role = self.roles.entry(node).or_default();

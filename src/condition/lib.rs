@@ -14,6 +14,7 @@ mod formula;
 mod known;
 mod logic;
 mod parser;
+mod types;
 
 #[cfg(test)]
 mod tests;
@@ -26,14 +27,36 @@ pub use parser::{Names, Problem};
 /// Names for the other layers. The crate `pessimist` hides them, so they can change.
 #[doc(hidden)]
 pub mod internal {
-    pub use crate::formula::{Data, Formula, Gates, Known, Message, Observed, Possible, Truth, Vocabulary, World};
-    use crate::{Condition, Logic, Problem};
+    pub use crate::formula::{
+        Data, Formula, Gates, Known, Message, Number, Observed, Possible, Truth, Vocabulary, World,
+    };
+    pub use crate::types::ROLES;
+    use crate::{Attribute, Condition, Logic, Problem, Subject};
     use pessimist_node::Cluster;
 
     /// Parses a condition in the language of formulas, also if it could be an ordinary one.
     pub fn parse_as_formula(text: &str, cluster: &Cluster) -> Result<Condition, Box<Problem>> {
         let formula = Some(Formula::parse(text, cluster)?);
         Ok(Condition { text: text.trim().into(), logic: Logic::All(Vec::new()), changes: Vec::new(), formula })
+    }
+
+    /// Makes a condition about nothing but roles and terms a formula too. Then `n1.term` is the same as in `each a: a.term`, and facts
+    /// decide only if no states are known.
+    pub fn also_as_formula(condition: Condition, cluster: &Cluster) -> Condition {
+        let is_field = |subject: &Subject, names: &[&str]| matches!(subject, Subject::Of(_, Attribute::Field(name)) if names.contains(&&**name));
+        let subjects = condition.subjects();
+        let is_about_states = condition.changes.is_empty()
+            && subjects.iter().any(|subject| is_field(subject, &["role", "term"]))
+            && subjects.iter().all(|subject| is_field(subject, &["role", "term", "down"]));
+        match is_about_states {
+            true => Condition { formula: Formula::parse(&condition.text, cluster).ok(), ..condition },
+            false => condition,
+        }
+    }
+
+    /// Returns the condition as facts alone can judge it; `None` if it needs states.
+    pub fn about_facts(condition: &Condition) -> Option<Condition> {
+        (!condition.needs_states()).then(|| Condition { formula: None, ..condition.clone() })
     }
 
     pub fn formula_of(condition: &Condition) -> Option<&Formula> {
@@ -60,7 +83,7 @@ pub struct Condition {
     logic: Logic<Comparison>,
     /// The labels after `since`, each with the value whose change counts.
     changes: Vec<(Arc<str>, Subject)>,
-    /// The whole condition, if it is a formula. Then `logic` is empty.
+    /// The whole condition, if it is a formula. If facts cannot judge it, `logic` is empty.
     formula: Option<formula::Formula>,
 }
 
@@ -142,6 +165,10 @@ impl Condition {
 
     pub fn text(&self) -> &str {
         &self.text
+    }
+
+    fn needs_states(&self) -> bool {
+        matches!(&self.logic, Logic::All(parts) if parts.is_empty())
     }
 
     /// Returns everything that has a value in it, in the order of the text, without fixed values.

@@ -185,7 +185,6 @@ impl Value {
             _ => None,
         };
         match (self, other) {
-            (Value::Text(a), Value::Text(b)) => equality(a.eq_ignore_ascii_case(b)),
             (Value::Absent, _) | (_, Value::Absent) | (Value::Text(_), _) | (_, Value::Text(_)) => {
                 equality(self == other)
             }

@@ -2,6 +2,7 @@
 
 use crate::logic::Relation;
 use crate::logic::decimal;
+use crate::types::{self, ROLES};
 use crate::{
     Attribute, Combined, Comparison, Condition, FIELDS, FORMS, Facts, Logic, Over, Subject, Summary, Term, Value,
     nodes_called,
@@ -175,7 +176,10 @@ impl<'a> Parser<'a> {
         let Some(&TokenKind::Relation(relation)) = self.peek() else {
             let is_flag = |term: &Term| matches!(&term.subject, Subject::Of(_, Attribute::Field(_)));
             return match left.as_slice() {
-                [term] if is_flag(term) => Ok(Comparison { over, left, wanted: None }),
+                [term] if is_flag(term) => {
+                    types::check_alone(&term.subject, start..self.tokens[self.next - 1].span.end)?;
+                    Ok(Comparison { over, left, wanted: None })
+                }
                 _ => {
                     let problem = self.missing("a comparison such as  = 100");
                     let is_closed = self.peek() == Some(&TokenKind::Sign(')'));
@@ -192,6 +196,14 @@ impl<'a> Parser<'a> {
             return Err(
                 Problem::new("any and each cannot stand in one comparison", span).label("write two, with and")
             );
+        }
+        let last = self.tokens[self.next - 1].span.clone();
+        types::check(&left, relation, &right, start..last.end)?;
+        if let Some(("role", word)) = types::word_for_field(&left, &right)
+            && !self.names.has_states
+            && !ROLES.iter().any(|role| role.eq_ignore_ascii_case(word))
+        {
+            return Err(Problem::unknown("role", word, last, ROLES));
         }
         Ok(Comparison { over: over.or(other), left, wanted: Some((relation, right)) })
     }

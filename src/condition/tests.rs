@@ -177,6 +177,14 @@ fn mistakes_are_underlined() {
         "anna = 5x",
         "anna ? 5",
         "any.term > each.term",
+        "n1.term != leader",
+        "n1.role < 2",
+        "n1.role > n2.role",
+        "n1.down = 3",
+        "n1.term",
+        "count(Decided) = 'one'",
+        "anna + n1.role = 2",
+        "n1.role != leadr",
         "",
     ];
     let shown = wrong.map(|text| Condition::parse(text, &names(&cluster)).unwrap_err().underlined(text));
@@ -187,7 +195,7 @@ fn mistakes_are_underlined() {
 fn each_example_of_the_help_is_a_condition() {
     let cluster = cluster();
     let keys = ["anna", "ben", "cart"].map(str::to_owned).to_vec();
-    let names = Names { keys: Some(keys), ..names(&cluster) };
+    let names = Names { keys: Some(keys), has_states: true, ..names(&cluster) };
     let mut tried = 0;
     for line in HELP.lines().filter_map(|line| line.strip_prefix("  ")).filter(|line| !line.starts_with(' ')) {
         let written = match line.split_once('"') {
@@ -196,7 +204,7 @@ fn each_example_of_the_help_is_a_condition() {
         };
         for text in written.split("  ") {
             let is_whole = text.contains('=') || text.ends_with(".down") || text.ends_with(".paused");
-            let text = if is_whole { text.to_owned() } else { format!("n1.role = {text}") };
+            let text = if is_whole { text.to_owned() } else { format!("n1.state = {text}") };
             Condition::parse(&text, &names).unwrap_or_else(|problem| panic!("{}", problem.underlined(&text)));
             tried += 1;
         }

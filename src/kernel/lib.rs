@@ -39,6 +39,6 @@ pub mod internal {
     pub use crate::plan::rules::{FRESH, MINUS_FRESH, has_drawn_key, may_mean};
     pub use crate::rules::faults::{breaks, can_end, causes, undoes};
     pub use crate::search::contents::Contents;
-    pub use crate::search::parts::{Local, LocalEvent, LocalStep, Parts};
+    pub use crate::search::parts::{FieldChange, Local, LocalEvent, LocalStep, Parts};
     pub use crate::search::space::How;
 }

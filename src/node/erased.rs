@@ -4,6 +4,7 @@
 //! without a pointer, so a run of an [`Erased`] node has the same events as a run of the node behind it.
 
 use super::{Badge, Cluster, Ctx, Disk, Effect, Kinds, Move, Node, NodeId, Operation, Value, kind_of};
+use crate::field::FieldValue;
 use crate::time::LeaseEnd;
 use crate::wire::Wire;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
@@ -80,12 +81,17 @@ impl Wire<'_> {
 /// The operations of a disk whose type is erased.
 pub trait AnyDisk: AnyValue {
     fn write(&mut self, write: ErasedValue);
+    fn changed(&self, name: &str, value: FieldValue<&ErasedDisk>) -> Option<ErasedDisk>;
     fn copy(&self) -> Arc<dyn AnyDisk>;
 }
 
 impl<D: Disk> AnyDisk for D {
     fn write(&mut self, write: ErasedValue) {
         self.apply(write.take());
+    }
+
+    fn changed(&self, name: &str, value: FieldValue<&ErasedDisk>) -> Option<ErasedDisk> {
+        Some(ErasedDisk(Arc::new(self.with_stored_field(name, value.map(|other| real(&*other.0)))?)))
     }
 
     fn copy(&self) -> Arc<dyn AnyDisk> {
@@ -102,6 +108,7 @@ pub trait AnyNode: AnyValue {
     fn phrases(&self, cluster: &Cluster) -> Vec<String>;
     fn lease_end(&self, cluster: &Cluster) -> Option<LeaseEnd>;
     fn offers(&self, me: NodeId, cluster: &Cluster) -> Vec<Move>;
+    fn changed(&self, name: &str, value: FieldValue<&Erased>) -> Option<Erased>;
     fn copy(&self) -> Arc<dyn AnyNode>;
 }
 
@@ -132,6 +139,10 @@ impl<N: Node> AnyNode for N {
 
     fn offers(&self, me: NodeId, cluster: &Cluster) -> Vec<Move> {
         self.moves(me, cluster)
+    }
+
+    fn changed(&self, name: &str, value: FieldValue<&Erased>) -> Option<Erased> {
+        Some(Erased(Arc::new(self.with_field(name, value.map(|other| real(&*other.0)))?)))
     }
 
     fn copy(&self) -> Arc<dyn AnyNode> {
@@ -255,6 +266,10 @@ impl Disk for ErasedDisk {
     fn apply(&mut self, write: ErasedValue) {
         unshared(&mut self.0, |disk| disk.copy()).write(write);
     }
+
+    fn with_stored_field(&self, name: &str, value: FieldValue<&Self>) -> Option<Self> {
+        self.0.changed(name, value)
+    }
 }
 
 impl Erased {
@@ -361,6 +376,10 @@ impl Node for Erased {
 
     fn lease(&self, cluster: &Cluster) -> Option<LeaseEnd> {
         self.0.lease_end(cluster)
+    }
+
+    fn with_field(&self, name: &str, value: FieldValue<&Self>) -> Option<Self> {
+        self.0.changed(name, value)
     }
 
     fn moves(&self, me: NodeId, cluster: &Cluster) -> Vec<Move> {

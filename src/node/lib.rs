@@ -9,6 +9,7 @@ mod erased;
 mod fact;
 mod failure;
 mod fault;
+mod field;
 mod kind;
 mod log;
 mod operation;
@@ -41,6 +42,7 @@ pub mod internal {
     pub use crate::failure::{ProgramFailure, describe_failure, failure_text};
     pub use crate::fault::describe_fault;
     pub use crate::fault::fault_table;
+    pub use crate::field::FieldValue;
     pub use crate::operation::{quoted, value_in, value_in_mut};
     pub use crate::time::LeaseEnd;
     pub use crate::transaction::{read_keys, rename_keys, steps_in_short, with_changed_steps};
@@ -160,6 +162,13 @@ pub trait Node: Value {
         None
     }
 
+    /// Returns this state with another value in one field, so that a proof can combine the values of single fields. `None` if the field
+    /// cannot be set.
+    #[doc(hidden)]
+    fn with_field(&self, _name: &str, _value: internal::FieldValue<&Self>) -> Option<Self> {
+        None
+    }
+
     /// Returns the operations that make sense for this node now. `me` is its id. In the debugger, a person can act as the node and choose
     /// one of them. Without moves, the debugger offers the operations that the run's clients request.
     fn moves(&self, _me: NodeId, _cluster: &Cluster) -> Vec<Move> {
@@ -178,6 +187,12 @@ pub trait Disk: Value + Default {
 
     /// Applies a change to the content.
     fn apply(&mut self, write: Self::Write);
+
+    /// Returns this content with another value in one field, as [`Node::with_field`] does for a state.
+    #[doc(hidden)]
+    fn with_stored_field(&self, _name: &str, _value: internal::FieldValue<&Self>) -> Option<Self> {
+        None
+    }
 }
 
 impl Disk for () {

@@ -31,6 +31,15 @@ pub struct Step {
     pub effects: Vec<Effect<ProgramNode>>,
 }
 
+/// Returns the label of a state with this role. A node without a role shows no term.
+pub(crate) fn badge_of(role: &'static str, state: &Record) -> Badge {
+    let term = match state.field("term") {
+        Some(Data::Int(term)) if !role.is_empty() => u64::try_from(*term).ok(),
+        _ => None,
+    };
+    Badge { role, term, leads: role == "leader" }
+}
+
 /// The reason why a step has no result.
 #[derive(PartialEq, Eq)]
 pub struct Fault {
@@ -98,10 +107,9 @@ impl Reader<'_> {
             Some(Data::Text(role)) if role.len() <= 10 && role.chars().all(char::is_alphabetic) => {
                 self.names.get(&role.to_lowercase()).map_or("", Name::as_str)
             }
-            _ => return Badge::default(),
+            _ => "",
         };
-        let term = if let Some(Data::Int(term)) = state.field("term") { u64::try_from(*term).ok() } else { None };
-        Badge { role, term, leads: role == "leader" }
+        badge_of(role, state)
     }
 
     /// Reads named values. Each can be a change of the value with the same name in `before`.

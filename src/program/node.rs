@@ -1,6 +1,6 @@
 //! The node type of all programs: its handlers ask the program, or run the built-in client.
 
-use crate::answer::{Answer, Fault};
+use crate::answer::{Answer, Fault, badge_of};
 use crate::client::Client;
 use crate::data::Data;
 use crate::json::Line;
@@ -9,7 +9,7 @@ use crate::record::Record;
 use crate::settings::Config;
 use crate::shared::Shared;
 use crate::text::printable;
-use pessimist_node::internal::ProgramFailure;
+use pessimist_node::internal::{FieldValue, ProgramFailure};
 use pessimist_node::{Badge, ClockReading, Cluster, Ctx, Node, NodeId, Operation, fingerprint};
 use serde::{Serialize, Serializer};
 use std::sync::Arc;
@@ -143,6 +143,20 @@ impl Node for ProgramNode {
         let protocol = config.protocol();
         let has_clients = cluster.groups().iter().any(|group| !protocol.runs_in(&group.name));
         if has_clients { Ok(protocol.servers(cluster)) } else { Err("it has no built-in clients") }
+    }
+
+    fn with_field(&self, name: &str, value: FieldValue<&Self>) -> Option<Self> {
+        let State::Program(state, _) = &self.state else { return None };
+        let (value, has_role) = match value {
+            FieldValue::AsIn(other @ ProgramNode { state: State::Program(record, _), .. }) => {
+                (FieldValue::AsIn(record), if name == "role" { other } else { self })
+            }
+            FieldValue::AsIn(_) => return None,
+            FieldValue::Number(number) => (FieldValue::Number(number), self),
+        };
+        let state = state.with_field(name, value)?;
+        let badge = badge_of(has_role.badge().role, &state);
+        Some(ProgramNode { state: State::Program(state, badge), context: self.context.clone() })
     }
 
     fn badge(&self) -> Badge {

@@ -2,6 +2,7 @@
 
 use crate::data::{Data, Read, Tagged};
 use crate::text::cut;
+use pessimist_node::internal::FieldValue;
 use pessimist_node::{Disk, Kinds, SortedMap, fingerprint};
 use pessimist_trace::internal::lasting;
 use serde::ser::{SerializeStruct, SerializeStructVariant};
@@ -83,6 +84,20 @@ impl Record {
     pub fn field(&self, name: &str) -> Option<&Data> {
         self.fields().iter().find(|(field, _)| field.as_str() == name).map(|(_, value)| value)
     }
+
+    /// Returns this record with another value in one field. If the other record lacks the field, so does the result. `None` for a
+    /// number that has no field to go into.
+    pub(crate) fn with_field(&self, name: &str, value: FieldValue<&Record>) -> Option<Record> {
+        let is_named = |(field, _): &(&Name, &Data)| field.as_str() == name;
+        let new = match value {
+            FieldValue::AsIn(other) => {
+                other.fields().iter().find(is_named).map(|(field, data)| (*field, data.clone()))
+            }
+            FieldValue::Number(number) => Some((*self.fields().iter().find(is_named)?.0, Data::Int(number))),
+        };
+        let kept = self.fields().iter().filter(|field| !is_named(field)).map(|(field, data)| (*field, data.clone()));
+        Some(Record::new(self.0.0, kept.chain(new).collect()))
+    }
 }
 
 /// The blank disk.
@@ -100,6 +115,10 @@ impl Disk for Record {
         let mut fields = self.fields().clone();
         write.fields().iter().for_each(|(name, value)| _ = fields.insert(*name, value.clone()));
         *self = Record::new(self.0.0, fields);
+    }
+
+    fn with_stored_field(&self, name: &str, value: FieldValue<&Self>) -> Option<Self> {
+        self.with_field(name, value)
     }
 }
 

@@ -7,7 +7,7 @@
 //! A correct variant that only reorders effects can be written in the same way: see
 //! [`raft::overlapped`](super::raft::overlapped).
 
-use pessimist_node::internal::LeaseEnd;
+use pessimist_node::internal::{FieldValue, LeaseEnd};
 use pessimist_node::{Badge, Cluster, Ctx, Effect, Move, Node, NodeId, Operation, Transaction, Value};
 use serde::{Serialize, de::DeserializeOwned};
 
@@ -125,6 +125,10 @@ impl<M: Mutation> Node for Mutant<M> {
 
     fn lease(&self, cluster: &Cluster) -> Option<LeaseEnd> {
         self.node.lease(cluster)
+    }
+
+    fn with_field(&self, name: &str, value: FieldValue<&Self>) -> Option<Self> {
+        Some(Mutant { node: self.node.with_field(name, value.map(Mutant::node))?, mutation: self.mutation.clone() })
     }
 
     fn moves(&self, me: NodeId, cluster: &Cluster) -> Vec<Move> {

@@ -151,3 +151,34 @@ fn golden_pictures() {
     assert!(printed.lines().all(|line| line.starts_with('$') || line.chars().count() <= 80), "{printed}");
     insta::assert_snapshot!("pictures", printed);
 }
+
+/// The variant has two leaders, so each of these would be a false proof.
+#[test]
+fn a_condition_that_cannot_be_false_is_refused() {
+    let conditions = [
+        "never a, b: a.votes >= 2 and b.votes >= 2 and a.term = b.term",
+        "never a, b: a.role = leader and b.role = leader and a.term = b",
+        "never a, b: a.role > b.role",
+        "never a: a.voted.votes.term = 1",
+        "never Vote m: m.voted = n1",
+        "each a, b, c, d: a.term = 7",
+    ];
+    for condition in conditions {
+        let words = ["prove", "proof/election", "--variant", "votes-twice", "--states", "2000", condition];
+        assert!(matches!(exit(&words), 2 | 3), "{}", golden(&words));
+    }
+}
+
+#[test]
+fn a_proof_says_what_it_has_tried() {
+    let idle = "each a: a.state = holds or not a.state = holds";
+    let token = [
+        "prove",
+        "proof/token",
+        ONE_HOLDER,
+        "each Token m: never a: a.state = holds",
+        "never Token m, Token n",
+        idle,
+    ];
+    insta::assert_snapshot!("coverage", [golden(&token), golden(&["prove", "proof/bank-transfer"])].join("\n"));
+}

@@ -4,7 +4,7 @@ use super::{all, read};
 use pessimist::scenario::{Registry, Scenario};
 use pessimist::trace::Lines;
 use pessimist_condition::internal::Formula;
-use pessimist_explore::internal::proof::{Failure, MOST_STATES, Prover, Verdict};
+use pessimist_explore::internal::proof::{Failure, MOST_STATES, Obstacle, Prover, Tried, Verdict};
 use pessimist_scenario::internal::{invariant, with_another_node};
 use rayon::prelude::*;
 
@@ -33,6 +33,27 @@ fn each_invariant_is_proved_and_its_promise_alone_is_not() {
         assert_eq!(prover.prove(conditions).unwrap(), Verdict::Proved, "{}", scenario.name);
         assert!(matches!(prover.prove(&conditions[..1]).unwrap(), Verdict::NotInductive(_)), "{}", scenario.name);
     });
+}
+
+/// Without the last two conditions, a node can lead with only its own vote. No run has that state.
+#[test]
+fn induction_begins_in_states_that_no_node_has_in_a_run() {
+    let scenario = read("proof/election", None).0;
+    let conditions = &invariant(&scenario)[..4];
+    let mut by_fields = prover(&scenario, 1000);
+    let Verdict::NotInductive(found) = by_fields.prove(conditions).unwrap() else {
+        panic!("expected a counterexample")
+    };
+    assert!(matches!(found.failure, Failure::Condition(0, _)));
+    let hint = by_fields.hint(&found);
+    assert!(!hint.is_empty());
+    for fact in hint {
+        assert!(Formula::parse(&fact, &scenario.plan.cluster).is_ok(), "{fact}");
+    }
+
+    let mut limited = prover(&scenario, 1000).with_most_trials(100);
+    assert_eq!(limited.prove(conditions).unwrap(), Verdict::Proved);
+    assert_eq!(limited.effort().tried, vec![Tried::Whole(Obstacle::TooMany); 3]);
 }
 
 #[test]

@@ -335,6 +335,12 @@ impl Judge {
 }
 
 impl<N: Node> Sink<N> for Judge {
+    fn state(&mut self, _: EventId, node: NodeId, state: Option<&N>) {
+        if let (Some(conditions), Some(state)) = (&mut self.conditions, state) {
+            conditions.badge(node, &state.badge());
+        }
+    }
+
     fn event(&mut self, event: &Event<'_, N>) {
         let at = Moment { event: event.id, time: event.time };
         if self.strong_convergence.is_settled_by(event) {

@@ -20,6 +20,7 @@ use crate::judge::strong_convergence::Copies;
 use crate::property::{Check, Property};
 use crate::transactions::Isolation;
 use operations::{Effects, Linear, Transactions};
+use pessimist_condition::internal::formula_of;
 use pessimist_condition::{Condition, Followed};
 use pessimist_node::internal::group_indexes;
 use pessimist_node::{
@@ -220,7 +221,9 @@ impl Watcher for Watch {
         let marks =
             monitors.fold(0, |marks, (index, monitor)| marks | u64::from(monitor.is_broken_after(node)) << index);
         let Some(Monitor::Conditions(invariants)) = self.monitors.last() else { return marks };
-        let indexes = 0..invariants.conditions().len();
+        // Formulas get their marks from the states of nodes.
+        let conditions = invariants.conditions();
+        let indexes = (0..conditions.len()).filter(|index| formula_of(&conditions[*index]).is_none());
         indexes
             .filter(|index| invariants.holds(*index, &mut ()) == Some(false))
             .fold(marks, |marks, index| marks | 1 << (u64::BITS - 1 - index as u32))

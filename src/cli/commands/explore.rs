@@ -2,17 +2,20 @@
 
 use crate::arguments::Plain;
 use crate::error::{CliError, Exit};
+use crate::faults_in_words::{on_its_way, who_crashes};
 use crate::files::input::load_by_name;
 use crate::files::sink::{try_writing, write_file};
 use crate::output::{counted, invocation, message, print, scenario_command, with_variant};
 use crate::prepared_run::PreparedRun;
 use crate::progress::{Progress, interrupted};
 use clap::{Args, ValueEnum};
+use pessimist_condition::internal::formula_of;
 use pessimist_explain::internal::{UNJUDGED_HEAD, VERDICT_HEADS, headed};
 use pessimist_explore::{
     Ended, Found, Limits, Looked, Options, Report, SearchStrategy, Searched, Trouble, limits_of, marks_in, search,
 };
 use pessimist_kernel::search::{Arrivals, Bounds, Flaw, Network};
+use pessimist_node::Cluster;
 use pessimist_node::SimTime;
 use pessimist_scenario::{Exploration, Registry, Scenario, step_told, step_written};
 use pessimist_trace::{grouped, hung};
@@ -195,7 +198,11 @@ impl<'a> SearchReport<'a> {
         let mut lines = hung("explore ", &format!("{name}: {}", self.scenario.title));
         lines.extend(hung("", self.manner()));
         lines.push(String::new());
-        lines.extend(hung("MAY HAPPEN   ", &bounds_in_words(&exploration.bounds)));
+        lines.extend(hung("MAY HAPPEN   ", &bounds_in_words(&exploration.bounds, &self.scenario.plan.cluster)));
+        let mut formulas = exploration.invariants.iter().filter_map(|condition| formula_of(condition));
+        if formulas.any(|formula| !formula.kinds().is_empty()) {
+            lines.extend(hung("ON ITS WAY   ", on_its_way(&exploration.bounds)));
+        }
         for (index, wanted) in self.wanted_in_words().iter().enumerate() {
             lines.extend(hung(if index == 0 { "LOOKED FOR   " } else { "             " }, wanted));
         }
@@ -403,7 +410,7 @@ impl<'a> SearchReport<'a> {
 }
 
 /// Describes the possible faults and the order of messages.
-fn bounds_in_words(bounds: &Bounds) -> String {
+fn bounds_in_words(bounds: &Bounds, cluster: &Cluster) -> String {
     let order = match bounds.network {
         Network::Unordered => "messages can overtake each other",
         Network::Duplicating => "messages can overtake each other and arrive repeatedly",
@@ -416,7 +423,7 @@ fn bounds_in_words(bounds: &Bounds) -> String {
         None => Some(format!("any number of {many}")),
     };
     parts.push(budget(bounds.timeouts, "timeout", "timeouts").unwrap_or_else(|| "no timeouts".to_owned()));
-    parts.extend(budget(bounds.crashes, "crash", "crashes"));
+    parts.extend(budget(bounds.crashes, "crash", "crashes").map(|crashes| crashes + who_crashes(cluster)));
     parts.extend(budget(bounds.drops, "loss", "losses"));
     parts.extend(budget(bounds.duplicates, "duplicate", "duplicates"));
     let step = bounds.ticks.map_or_else(String::new, |_| format!(" of a clock by {} s", SimTime(bounds.tick.0)));

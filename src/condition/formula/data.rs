@@ -1,5 +1,6 @@
 //! The values in states and messages, as formulas see them.
 
+use super::Number;
 use crate::Relation;
 use pessimist_node::{Cluster, NodeId};
 use std::sync::Arc;
@@ -8,10 +9,12 @@ use std::sync::Arc;
 pub enum Data {
     /// An optional value that is absent. It is smaller than every other value.
     None,
-    Number(i128),
+    Number(Number),
     Node(NodeId),
-    /// A text, a truth value, or a variant without content. Formulas ignore its letter case.
+    /// A text, a truth value, or a variant without content.
     Word(Arc<str>),
+    /// A word that a formula has without quotes. It ignores the letter case, so that `leader` matches the variant `Leader`.
+    Unquoted(Arc<str>),
     /// A list, a set or a tuple.
     List(Arc<[Data]>),
     Map(Arc<[(Data, Data)]>),
@@ -30,6 +33,15 @@ pub struct Message {
 impl Data {
     pub fn flag(is_true: bool) -> Data {
         Data::Word(if is_true { "true" } else { "false" }.into())
+    }
+
+    pub(super) fn is_flag(&self) -> bool {
+        [true, false].iter().any(|flag| self.is(Relation::Equal, &Data::flag(*flag)))
+    }
+
+    /// Returns whether this is the state of a node that is down.
+    pub(super) fn is_down(&self) -> bool {
+        self.fields().iter().any(|(name, value)| **name == *"down" && *value == Data::flag(true))
     }
 
     pub fn fields(&self) -> &[(Arc<str>, Data)] {
@@ -58,15 +70,15 @@ impl Data {
     /// Returns whether two values are in a relation. A variant with content equals its name. Only values of one type have an order.
     pub(super) fn is(&self, relation: Relation, other: &Data) -> bool {
         let is_equal = || match (self, other) {
-            (Data::Word(a), Data::Word(b) | Data::Record(b, _)) | (Data::Record(a, _), Data::Word(b)) => {
-                a.eq_ignore_ascii_case(b)
-            }
+            (Data::Unquoted(a), Data::Word(b) | Data::Record(b, _))
+            | (Data::Word(b) | Data::Record(b, _), Data::Unquoted(a)) => a.eq_ignore_ascii_case(b),
+            (Data::Word(a), Data::Record(b, _)) | (Data::Record(b, _), Data::Word(a)) => a == b,
             _ => self == other,
         };
         match (relation, self, other) {
             (Relation::Equal, ..) => is_equal(),
             (Relation::Unequal, ..) => !is_equal(),
-            (_, Data::Word(_), _) | (_, _, Data::Word(_)) => false,
+            (_, Data::Word(_) | Data::Unquoted(_), _) | (_, _, Data::Word(_) | Data::Unquoted(_)) => false,
             (_, Data::None, _) | (_, _, Data::None) => relation.holds(self, other),
             _ => std::mem::discriminant(self) == std::mem::discriminant(other) && relation.holds(self, other),
         }
@@ -78,7 +90,7 @@ impl Data {
             Data::None => "none".to_owned(),
             Data::Number(number) => number.to_string(),
             Data::Node(node) => cluster.name(*node).to_owned(),
-            Data::Word(word) => word.to_string(),
+            Data::Word(word) | Data::Unquoted(word) => word.to_string(),
             Data::List(items) => {
                 format!("[{}]", items.iter().map(|item| item.words(cluster)).collect::<Vec<_>>().join(" "))
             }

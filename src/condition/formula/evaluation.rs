@@ -1,6 +1,6 @@
 //! Evaluates formulas. A comparison with a value that does not exist, such as a field that a node lacks, is false.
 
-use super::{Data, Formula, Message, Over, Quantifier, Statement, Term, Variable};
+use super::{Data, Formula, Message, Operand, Over, Quantifier, Statement, Term, Variable};
 use crate::Relation;
 use pessimist_node::{Cluster, NodeId, SortedMap};
 use std::ops::Not;
@@ -111,7 +111,8 @@ impl Formula {
         self.truth(state, &mut Known) == Truth::TRUE
     }
 
-    /// Returns the values of its outer variables for which the formula is false in a single state: `a = n1`.
+    /// Returns the values of its outer variables for which the formula is false in a single state: `a = n1`. Without such variables, returns
+    /// the values of its fields: `n1.term = 2`.
     pub fn witnesses(&self, state: &mut World<'_>) -> Vec<String> {
         let mut evaluation = Evaluation { world: state, gates: &mut Known, bound: Vec::new() };
         let (mut statement, mut words) = (&self.statement, Vec::new());
@@ -124,18 +125,34 @@ impl Formula {
             let Some(choice) = existing.find(|choice| evaluation.with(choice, body) == wrong) else { break };
             for (variable, bound) in variables.iter().zip(&choice) {
                 let World { cluster, messages, .. } = &*evaluation.world;
-                words.push(match bound {
-                    Bound::Node(node) => format!("{} = {}", variable.name, cluster.name(*node)),
-                    Bound::Message(index) => {
-                        format!("{} = {}", variable.name, messages[*index].0.message.words(cluster))
-                    }
-                });
-            }
-            if *quantifier == Quantifier::Never {
-                break;
+                let value = match bound {
+                    Bound::Node(node) => cluster.name(*node).to_owned(),
+                    Bound::Message(index) => messages[*index].0.message.words(cluster),
+                };
+                // `each.term` has a variable without a name.
+                let name = Some(&variable.name.text).filter(|name| !name.is_empty());
+                words.extend(name.map(|name| format!("{name} = {value}")));
             }
             evaluation.bound.extend(choice);
             statement = body;
+            if *quantifier == Quantifier::Never {
+                break;
+            }
+        }
+        let shows_values = words.is_empty();
+        for (field, whole, name) in statement.fields() {
+            let Some(node) = evaluation.node(whole) else { continue };
+            let cluster = evaluation.world.cluster;
+            let new = match evaluation.cases(field).pop() {
+                None => format!("{} without the field {}", cluster.name(node), name.text),
+                Some((_, value @ (Data::None | Data::Number(_) | Data::Node(_) | Data::Word(_)))) if shows_values => {
+                    format!("{}.{} = {}", cluster.name(node), name.text, value.words(cluster))
+                }
+                Some(_) => continue,
+            };
+            if !words.contains(&new) {
+                words.push(new);
+            }
         }
         words
     }
@@ -236,7 +253,7 @@ impl Evaluation<'_, '_> {
         truth
     }
 
-    fn related(&mut self, left: &Term, right: &Term, are_related: &dyn Fn(&Data, &Data) -> bool) -> Truth {
+    fn related(&mut self, left: &Operand, right: &Operand, are_related: &dyn Fn(&Data, &Data) -> bool) -> Truth {
         let (left, right) = (self.cases(left), self.cases(right));
         let mut whole = Truth::FALSE;
         for (has_a, a) in &left {
@@ -248,10 +265,10 @@ impl Evaluation<'_, '_> {
         whole
     }
 
-    fn cases(&mut self, term: &Term) -> Cases {
+    fn cases(&mut self, operand: &Operand) -> Cases {
         let cluster = self.world.cluster;
-        match term {
-            Term::Fixed(value, _) => vec![(Truth::TRUE, value.clone())],
+        match &operand.term {
+            Term::Fixed(value) => vec![(Truth::TRUE, value.clone())],
             Term::Variable(index) => vec![(Truth::TRUE, self.variable(*index))],
             Term::Field(whole, name) => {
                 let mut cases = Vec::new();
@@ -270,11 +287,25 @@ impl Evaluation<'_, '_> {
                 let key = self.variable(*key).words(cluster);
                 self.mapped(map, &|map| map.field(&key, cluster).cloned())
             }
-            Term::Length(list) => self.mapped(list, &|list| Some(Data::Number(list.elements()?.len() as i128))),
+            Term::Length(list) => {
+                self.mapped(list, &|list| Some(Data::Number((list.elements()?.len() as i128).into())))
+            }
             Term::Plus(term, more) => self.mapped(term, &|value| match value {
-                Data::Number(number) => Some(Data::Number(number.saturating_add(*more))),
+                Data::Number(number) => Some(Data::Number(number.plus(*more))),
                 _ => None,
             }),
+        }
+    }
+
+    /// Returns the node that an operand names, by itself or as a variable that has a value now.
+    fn node(&self, operand: &Operand) -> Option<NodeId> {
+        match operand.term {
+            Term::Fixed(Data::Node(node)) => Some(node),
+            Term::Variable(index) => match self.bound.get(index)? {
+                Bound::Node(node) => Some(*node),
+                Bound::Message(_) => None,
+            },
+            _ => None,
         }
     }
 
@@ -285,8 +316,8 @@ impl Evaluation<'_, '_> {
         }
     }
 
-    fn mapped(&mut self, term: &Term, change: &dyn Fn(&Data) -> Option<Data>) -> Cases {
-        self.cases(term).into_iter().filter_map(|(has, value)| Some((has, change(&value)?))).collect()
+    fn mapped(&mut self, operand: &Operand, change: &dyn Fn(&Data) -> Option<Data>) -> Cases {
+        self.cases(operand).into_iter().filter_map(|(has, value)| Some((has, change(&value)?))).collect()
     }
 
     /// Returns the cases of a node's field, with one case for all states that have the same value.

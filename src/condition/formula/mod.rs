@@ -3,9 +3,10 @@
 //! One evaluation serves single states and proofs. A [`World`] lists for each node the states that it may have, each with the [`Truth`] that
 //! it has this one. In a single state all of these are constants, and so is the result. In a proof they are the inputs of a circuit.
 
+mod check;
 mod data;
 mod evaluation;
-mod names;
+mod number;
 mod parser;
 mod vocabulary;
 
@@ -14,6 +15,7 @@ mod tests;
 
 pub use data::{Data, Message};
 pub use evaluation::{Gates, Known, Possible, Truth, World};
+pub use number::Number;
 pub use vocabulary::Vocabulary;
 
 use crate::parser::{Colon, Token, TokenKind, tokens};
@@ -34,9 +36,9 @@ enum Statement {
     All(Vec<Statement>),
     Any(Vec<Statement>),
     Not(Box<Statement>),
-    Compare(Term, Relation, Term),
+    Compare(Operand, Relation, Operand),
     /// The first value is an element of the second, or one of its keys.
-    In(Term, Term),
+    In(Operand, Operand),
     /// The variables of one quantifier stand for different nodes or messages.
     Quantified(Quantifier, Vec<Variable>, Box<Statement>),
 }
@@ -52,7 +54,7 @@ enum Quantifier {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Variable {
-    name: Arc<str>,
+    name: Name,
     over: Over,
 }
 
@@ -70,23 +72,30 @@ struct Name {
     span: Range<usize>,
 }
 
+/// A term with its position in the text.
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Operand {
+    term: Term,
+    span: Range<usize>,
+}
+
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Term {
-    Fixed(Data, Range<usize>),
+    Fixed(Data),
     /// A variable, by its position among all variables around the term.
     Variable(usize),
-    Field(Box<Term>, Name),
+    Field(Box<Operand>, Name),
     /// The value in a map for the node that a variable stands for.
-    Entry(Box<Term>, usize),
-    Length(Box<Term>),
-    Plus(Box<Term>, i128),
+    Entry(Box<Operand>, usize),
+    Length(Box<Operand>),
+    Plus(Box<Operand>, Number),
 }
 
 /// The result of judging a formula after each step of a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Observed {
     pub text: Arc<str>,
-    /// The moments at which it becomes true or false, or the description of a misspelt name in it.
+    /// The moments at which it becomes true or false, or the description of a mistake in it.
     pub steps: Result<Vec<Step>, String>,
 }
 
@@ -149,11 +158,27 @@ impl Formula {
         });
         first
     }
+
+    /// Returns whether a field with this name occurs in the formula.
+    fn names_field(&self, wanted: &str) -> bool {
+        self.statement.fields().iter().any(|(_, _, name)| *name.text == *wanted)
+    }
 }
 
 impl Statement {
     fn not(self) -> Statement {
         Statement::Not(Box::new(self))
+    }
+
+    /// Returns each field in the order of the text, with the value that has it and its name.
+    fn fields(&self) -> Vec<(&Operand, &Operand, &Name)> {
+        match self {
+            Statement::All(parts) | Statement::Any(parts) => parts.iter().flat_map(Statement::fields).collect(),
+            Statement::Not(part) | Statement::Quantified(_, _, part) => part.fields(),
+            Statement::Compare(left, _, right) | Statement::In(left, right) => {
+                [left.fields(), right.fields()].concat()
+            }
+        }
     }
 
     fn each_quantifier(&self, tell: &mut dyn FnMut(&[Variable])) {
@@ -165,6 +190,16 @@ impl Statement {
                 body.each_quantifier(tell);
             }
             Statement::Compare(..) | Statement::In(..) => {}
+        }
+    }
+}
+
+impl Operand {
+    fn fields(&self) -> Vec<(&Operand, &Operand, &Name)> {
+        match &self.term {
+            Term::Fixed(_) | Term::Variable(_) => Vec::new(),
+            Term::Field(whole, name) => [whole.fields(), vec![(self, whole, name)]].concat(),
+            Term::Entry(part, _) | Term::Length(part) | Term::Plus(part, _) => part.fields(),
         }
     }
 }

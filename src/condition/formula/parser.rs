@@ -1,6 +1,6 @@
 //! Parses formulas.
 
-use super::{Data, Name, Over, Quantifier, Statement, Term, Variable};
+use super::{Data, Name, Number, Operand, Over, Quantifier, Statement, Term, Variable};
 use crate::logic::ONE;
 use crate::parser::{Colon, Token, TokenKind, tokens};
 use crate::{Problem, Relation};
@@ -94,9 +94,19 @@ impl<'a> Parser<'a> {
         Ok(if parts.len() == 1 { parts.remove(0) } else { Statement::All(parts) })
     }
 
+    /// Returns the position from `start` to the end of the last token that was read.
+    fn since(&self, start: &Range<usize>) -> Range<usize> {
+        start.start..self.tokens[self.next - 1].span.end
+    }
+
     /// Parses a statement without `and` or `or` around it. A quantifier and `then` reach as far to the right as they can.
     fn one(&mut self) -> Parsed<Statement> {
         use TokenKind::{Sign, Word};
+        if let (Some(&Word(word @ ("any" | "each"))), Some(Sign('.'))) = (self.peek(0), self.peek(1))
+            && self.find(word).is_none()
+        {
+            return self.about_nodes_with_field(word == "any");
+        }
         let is_call = self.peek(1) == Some(&Sign('('));
         let quantifiers = [
             ("each", Quantifier::Each),
@@ -119,7 +129,27 @@ impl<'a> Parser<'a> {
             let statement = self.any()?;
             return self.expect(Sign(')'), "')'").map(|()| statement);
         }
-        if self.skip(Word("sent")) { self.sent() } else { self.comparison() }
+        if self.skip(Word("sent")) {
+            return self.sent();
+        }
+        let left = self.term(false)?;
+        self.comparison(left)
+    }
+
+    /// Parses `any.term >= 3` or `each.term >= 3`. As in conditions about facts, nodes without the field do not count.
+    fn about_nodes_with_field(&mut self, is_any: bool) -> Parsed<Statement> {
+        let index = self.variables.len();
+        let span = self.here();
+        self.declare(Name { text: "".into(), span: span.clone() }, Over::Nodes(self.cluster.ids().collect()))?;
+        self.next += 1;
+        let left = self.rest_of_term(Operand { term: Term::Variable(index), span })?;
+        let has_field = Statement::Compare(left.clone(), Relation::Equal, left.clone());
+        let holds = self.comparison(left)?;
+        let (quantifier, body) = match is_any {
+            true => (Quantifier::Some, holds),
+            false => (Quantifier::Never, Statement::All(vec![has_field, holds.not()])),
+        };
+        Ok(Statement::Quantified(quantifier, self.variables.split_off(index), Box::new(body)))
     }
 
     fn quantified(&mut self, quantifier: Quantifier) -> Parsed<Statement> {
@@ -181,12 +211,12 @@ impl<'a> Parser<'a> {
         if self.variables.len() == MOST_VARIABLES {
             return Err(Problem::new(format!("at most {MOST_VARIABLES} variables can be in use at once"), name.span));
         }
-        self.variables.push(Variable { name: name.text, over });
+        self.variables.push(Variable { name, over });
         Ok(())
     }
 
     fn find(&self, name: &str) -> Option<usize> {
-        self.variables.iter().position(|variable| *variable.name == *name)
+        self.variables.iter().position(|variable| *variable.name.text == *name)
     }
 
     /// Parses `(Vote, from: a, term: 2)`, which means `some sent Vote m: m.from = a and m.term = 2`.
@@ -194,10 +224,12 @@ impl<'a> Parser<'a> {
         self.expect(TokenKind::Sign('('), "'(' as in sent(Vote, from: n1)")?;
         let kind = self.name("a kind of message")?;
         let index = self.variables.len();
-        self.declare(Name { text: "".into(), span: kind.span.clone() }, Over::Sent(kind))?;
+        self.declare(Name { text: "".into(), span: kind.span.clone() }, Over::Sent(kind.clone()))?;
         let mut parts = Vec::new();
         while self.skip(TokenKind::Sign(',')) {
-            let field = Term::Field(Box::new(Term::Variable(index)), self.name("a field, such as from")?);
+            let name = self.name("a field, such as from")?;
+            let message = Operand { term: Term::Variable(index), span: kind.span.clone() };
+            let field = Operand { span: name.span.clone(), term: Term::Field(Box::new(message), name) };
             self.expect(TokenKind::Sign(':'), "':' and a value")?;
             parts.push(Statement::Compare(field, Relation::Equal, self.term(true)?));
         }
@@ -205,10 +237,9 @@ impl<'a> Parser<'a> {
         Ok(Statement::Quantified(Quantifier::Some, self.variables.split_off(index), Box::new(Statement::All(parts))))
     }
 
-    fn comparison(&mut self) -> Parsed<Statement> {
+    /// Parses the rest of a comparison.
+    fn comparison(&mut self, left: Operand) -> Parsed<Statement> {
         use TokenKind::Word;
-        let start = self.here();
-        let left = self.term(false)?;
         if self.peek(0) == Some(&Word("since")) {
             return Err(about_the_past("since", self.here()));
         }
@@ -218,9 +249,9 @@ impl<'a> Parser<'a> {
             return Ok(if is_negated { is_in.not() } else { is_in });
         }
         let Some(&TokenKind::Relation(relation)) = self.peek(0) else {
-            return match &left {
-                Term::Field(_, name) => {
-                    let is_true = Term::Fixed(Data::flag(true), start.start..name.span.end);
+            return match &left.term {
+                Term::Field(..) => {
+                    let is_true = Operand { term: Term::Fixed(Data::flag(true)), span: left.span.clone() };
                     Ok(Statement::Compare(left, Relation::Equal, is_true))
                 }
                 _ => Err(self.missing("a comparison such as  = 2,  or in")),
@@ -237,47 +268,60 @@ impl<'a> Parser<'a> {
 
     /// Returns whether `or` and a single value follow, as in `a.state = prepared or committed`.
     fn has_alternative(&self) -> bool {
-        use TokenKind::{Number, Quoted, Sign, Word};
+        use TokenKind::{Quoted, Sign, Word};
         let is_value = match self.peek(1) {
             Some(Word(word)) => !KEYWORDS.contains(word),
-            next => matches!(next, Some(Number(_) | Quoted(_))),
+            next => matches!(next, Some(TokenKind::Number(_) | Quoted(_))),
         };
         let ends = matches!(self.peek(2), None | Some(Sign(')') | Word("and" | "or" | "then")));
         self.peek(0) == Some(&Word("or")) && is_value && ends
     }
 
     /// Parses a value. If it `may_be_a_word`, a word that names nothing stands for itself.
-    fn term(&mut self, may_be_a_word: bool) -> Parsed<Term> {
-        let mut term = self.root(may_be_a_word)?;
+    fn term(&mut self, may_be_a_word: bool) -> Parsed<Operand> {
+        let start = self.here();
+        let term = self.root(may_be_a_word)?;
+        self.rest_of_term(Operand { term, span: self.since(&start) })
+    }
+
+    /// Parses the fields and the sum that follow the first part of a value.
+    fn rest_of_term(&mut self, mut operand: Operand) -> Parsed<Operand> {
+        let start = operand.span.clone();
         while self.skip(TokenKind::Sign('.')) {
             // A field can have the name of a keyword.
             let Some(&(TokenKind::Word(text) | TokenKind::Quoted(text))) = self.peek(0) else {
                 return Err(self.missing("a field"));
             };
             let is_node = |index: &usize| matches!(self.variables[*index].over, Over::Nodes(_));
-            term = match self.find(text).filter(|index| is_node(index) && matches!(term, Term::Field(..))) {
-                Some(key) => Term::Entry(Box::new(term), key),
-                None => Term::Field(Box::new(term), Name { text: text.into(), span: self.here() }),
+            let term = match self.find(text).filter(|index| is_node(index) && matches!(operand.term, Term::Field(..)))
+            {
+                Some(key) => Term::Entry(Box::new(operand), key),
+                None => Term::Field(Box::new(operand), Name { text: text.into(), span: self.here() }),
             };
             self.next += 1;
+            operand = Operand { term, span: self.since(&start) };
         }
-        for (sign, factor) in [('+', 1), ('-', -1)] {
-            if self.skip(TokenKind::Sign(sign)) {
-                return Ok(Term::Plus(Box::new(term), factor * self.whole_number()?));
-            }
-        }
-        Ok(term)
+        let more = if self.skip(TokenKind::Sign('+')) {
+            self.number()?
+        } else if self.skip(TokenKind::Sign('-')) {
+            self.number()?.negated()
+        } else {
+            return Ok(operand);
+        };
+        Ok(Operand { term: Term::Plus(Box::new(operand), more), span: self.since(&start) })
     }
 
-    fn whole_number(&mut self) -> Parsed<i128> {
-        let sign = if self.skip(TokenKind::Sign('-')) { -1 } else { 1 };
-        match self.peek(0) {
-            Some(&TokenKind::Number(number)) if number % ONE == 0 => {
-                self.next += 1;
-                Ok(sign * number / ONE)
-            }
-            _ => Err(self.missing("a whole number")),
-        }
+    fn number(&mut self) -> Parsed<Number> {
+        let is_negative = self.skip(TokenKind::Sign('-'));
+        let number = match self.peek(0) {
+            Some(&TokenKind::Number(billionths)) if billionths % ONE == 0 => Some((billionths / ONE).into()),
+            // The digits give the same fraction as in a program. A duration has no meaning, because fields have no unit.
+            Some(TokenKind::Number(_)) => Number::parse(&self.text[self.here()]),
+            _ => None,
+        };
+        let number = number.ok_or_else(|| self.missing("a number"))?;
+        self.next += 1;
+        Ok(if is_negative { number.negated() } else { number })
     }
 
     fn root(&mut self, may_be_a_word: bool) -> Parsed<Term> {
@@ -285,7 +329,7 @@ impl<'a> Parser<'a> {
         let is_call = self.peek(1) == Some(&TokenKind::Sign('('));
         let is_quoted = match self.peek(0) {
             Some(TokenKind::Number(_) | TokenKind::Sign('-')) => {
-                return Ok(Term::Fixed(Data::Number(self.whole_number()?), span));
+                return Ok(Term::Fixed(Data::Number(self.number()?)));
             }
             Some(TokenKind::Word(word)) if is_call && OF_THE_PAST.contains(word) => {
                 return Err(about_the_past(word, span));
@@ -301,9 +345,10 @@ impl<'a> Parser<'a> {
         let has_field = self.peek(0) == Some(&TokenKind::Sign('.'));
         match (self.find(&text).filter(|_| !is_quoted), self.cluster.find(&text)) {
             (Some(index), _) => Ok(Term::Variable(index)),
-            (_, Some(node)) => Ok(Term::Fixed(Data::Node(node), span)),
-            _ if ["none", "nobody", "None"].contains(&&*text) && !is_quoted => Ok(Term::Fixed(Data::None, span)),
-            _ if (may_be_a_word || is_quoted) && !has_field => Ok(Term::Fixed(Data::Word(text), span)),
+            (_, Some(node)) => Ok(Term::Fixed(Data::Node(node))),
+            _ if ["none", "nobody", "None"].contains(&&*text) && !is_quoted => Ok(Term::Fixed(Data::None)),
+            _ if is_quoted && !has_field => Ok(Term::Fixed(Data::Word(text))),
+            _ if may_be_a_word && !has_field => Ok(Term::Fixed(Data::Unquoted(text))),
             _ if &*text == "time" || text.starts_with(char::is_uppercase) && !has_field => {
                 Err(about_the_past(&text, span))
             }
@@ -312,7 +357,7 @@ impl<'a> Parser<'a> {
     }
 
     fn unknown(&self, name: &Arc<str>, span: Range<usize>) -> Box<Problem> {
-        let variables = self.variables.iter().map(|variable| &*variable.name).filter(|name| !name.is_empty());
+        let variables = self.variables.iter().map(|variable| &*variable.name.text).filter(|name| !name.is_empty());
         let known = variables.chain(self.cluster.names().iter().map(String::as_str));
         Problem::unknown("node or variable", name, span, known)
     }

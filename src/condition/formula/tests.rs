@@ -7,13 +7,19 @@ fn cluster() -> Cluster {
 /// Returns a state in which n1 leads term 2 with the vote of n2, and two copies of that vote are on their way.
 fn state(cluster: &Cluster) -> World<'_> {
     let node = |index| Data::Node(cluster.id(index));
-    let replica = |role: &str, term, voted, votes: &[usize]| {
+    let replica = |role: &str, term: i128, voted, votes: &[usize]| {
         let fields = [
             ("role", Data::Word(role.into())),
-            ("term", Data::Number(term)),
+            ("term", Data::Number(term.into())),
             ("voted", voted),
             ("votes", Data::List(votes.iter().copied().map(node).collect())),
-            ("next", Data::Map(votes.iter().map(|index| (node(*index), Data::Number(*index as i128))).collect())),
+            (
+                "next",
+                Data::Map(votes.iter().map(|index| (node(*index), Data::Number((*index as i128).into()))).collect()),
+            ),
+            ("balance", Data::Number(Number::parse(["0", "-0.5", "0.30000000000000004"][term as usize]).unwrap())),
+            ("letter", Data::Word(if votes.is_empty() { "A" } else { "a" }.into())),
+            ("kept", Data::Record("Kept".into(), [("epoch".into(), Data::Number(term.into()))].into())),
             ("down", Data::flag(false)),
         ];
         Data::Record("Replica".into(), fields.map(|(name, value)| (name.into(), value)).into())
@@ -24,14 +30,14 @@ fn state(cluster: &Cluster) -> World<'_> {
         replica("Candidate", 1, Data::None, &[2]),
         Data::Record("Client".into(), [].into()),
     ];
-    let fields = [("term".into(), Data::Number(2))].into();
+    let fields = [("term".into(), Data::Number(2.into()))].into();
     let vote = Message { kind: "Vote".into(), from: cluster.id(1), to: cluster.id(0), fields };
     World::from_state(cluster, &nodes, &[vote.clone(), vote])
 }
 
 fn checked(text: &str, cluster: &Cluster) -> Result<Formula, String> {
     let formula = Formula::parse(text, cluster).map_err(|problem| problem.underlined(text))?;
-    formula.check_names(&state(cluster), &["Ask"]).map_err(|problem| problem.underlined(text))?;
+    formula.check(&state(cluster), &["Ask"]).map_err(|problem| problem.underlined(text))?;
     Ok(formula)
 }
 
@@ -59,6 +65,13 @@ fn formulas_mean_what_they_say() {
         ("some sent Vote m: m.term - 2 = 0", true),
         ("length(n1.votes) = 2 and n3 not in n1.votes and not n1.down", true),
         ("each a: if a in n1.next then n1.next.a <= 1 and n1.next.n2 = 1", true),
+        ("never a: a.balance < 0", false),
+        ("each replica a: a.balance >= -1 and a.balance + 0.5 >= 0", true),
+        ("n3.balance = -0.5 and n3.balance > -0.75 and n3.balance < -0.25 and n1.balance > 0.3", true),
+        ("n1.letter = n2.letter", false),
+        ("n1.letter = 'a' and n2.letter != n1.letter and n1.role = LEADER", true),
+        ("each.term <= 2 and any.role = leader", true),
+        ("each.term = 2", false),
     ] {
         let formula = checked(text, &cluster).unwrap_or_else(|why| panic!("{why}"));
         assert_eq!(formula.holds(&mut state(&cluster)), expected, "{text}");
@@ -70,6 +83,13 @@ fn a_false_formula_names_its_witnesses() {
     let cluster = cluster();
     let formula = checked("each replica a: never Vote m: m.from = a", &cluster).unwrap();
     assert_eq!(formula.witnesses(&mut state(&cluster)), ["a = n2", "m = Vote (term 2) from n2 to n1"]);
+    for (text, expected) in [
+        ("n1.term < n2.term", vec!["n1.term = 2", "n2.term = 2"]),
+        ("each.term = 2", vec!["n3.term = 1"]),
+        ("each a: a.term > 0", vec!["a = c1", "c1 without the field term"]),
+    ] {
+        assert_eq!(checked(text, &cluster).unwrap().witnesses(&mut state(&cluster)), expected);
+    }
 }
 
 #[test]
@@ -95,4 +115,47 @@ fn mistakes_are_underlined() {
     ];
     insta::assert_snapshot!(mistakes.map(|text| checked(text, &cluster).unwrap_err()).join("\n\n"));
     assert!(checked(&"(".repeat(100_000), &cluster).unwrap_err().starts_with("a condition has at most 400"));
+}
+
+#[test]
+fn conditions_that_cannot_be_true_are_refused() {
+    let cluster = cluster();
+    let mistakes = [
+        "never a: a.votes >= 2",
+        "never a: 2 <= a.votes",
+        "never a, b: a.term = b",
+        "never a, b: a.term != b.role",
+        "never a: a.role < leader",
+        "never a, b: a.role > b.role",
+        "never a: a.votes = n1",
+        "never a: a.votes = none",
+        "never a: a.term = none",
+        "never a: a.term = leader",
+        "never a: a.down = 1",
+        "never a: a.term in a.votes",
+        "never a: a in a.term + 1",
+        "never a: length(a.term) = 1",
+        "never a: a.votes + 1 = 2",
+        "never a, b: a.votes.b = 1",
+        "never Vote m: m.term = m.from",
+        "sent(Vote, term: n1)",
+        "never a: a.letter = a1",
+        "never b: b.letter = A",
+        "never a: a.role = 'leader'",
+        "never a: a.epoch = 1",
+        "each a, b, c, d, e: a.term = 7",
+        "never client a, client b",
+        "never replica a, replica b, replica c, d, e",
+    ];
+    insta::assert_snapshot!(mistakes.map(|text| checked(text, &cluster).unwrap_err()).join("\n\n"));
+}
+
+#[test]
+fn numbers_have_the_order_of_their_values() {
+    let ascending =
+        ["-inf", "-2", "-1.5", "-1", "-0.5", "-0.000000000001", "0", "0.3", "0.30000000000000004", "1", "inf"];
+    let numbers = ascending.map(|text| Number::parse(text).unwrap());
+    assert!(numbers.is_sorted_by(|a, b| a < b));
+    assert_eq!(numbers.map(|number| number.to_string()), ascending);
+    assert_eq!([Number::parse("NaN"), Number::parse("infinity")], [None, None]);
 }

@@ -1,4 +1,4 @@
-//! Examples of states and messages, against which the names in a formula are checked.
+//! Examples of states and messages, against which the names and types in a formula are checked.
 
 use super::{Data, Formula, Message, Possible, Truth, World};
 use crate::Problem;
@@ -17,7 +17,7 @@ pub struct Vocabulary {
 
 impl Vocabulary {
     pub fn add_state(&mut self, node: NodeId, state: &Data) {
-        if self.learn(&mut vec![Data::Node(node)], state) {
+        if self.learn(&mut vec![Data::Node(node), Data::flag(state.is_down())], state) {
             self.states.push((node, state.clone()));
         }
     }
@@ -33,23 +33,28 @@ impl Vocabulary {
         other.messages.iter().for_each(|message| self.add_message(message));
     }
 
-    /// Rejects a name that no example has. `kinds` are the protocol's kinds of messages.
+    /// Rejects a formula that does not fit the examples. `kinds` are the protocol's kinds of messages.
     pub fn check(&self, formula: &Formula, cluster: &Cluster, kinds: &[&str]) -> Result<(), Box<Problem>> {
         let mut nodes = vec![Vec::new(); cluster.len()];
         for (node, state) in &self.states {
             nodes[node.index()].push((Truth::TRUE, state.clone()));
         }
         let possible = |message| Possible { message, is_on_its_way: Truth::TRUE, was_sent: Truth::TRUE };
-        formula.check_names(&World::new(cluster, nodes, self.messages.iter().cloned().map(possible).collect()), kinds)
+        let world = World::new(cluster, nodes, self.messages.iter().cloned().map(possible).collect());
+        formula.check(&world, kinds)?;
+        formula.check_messages_exist(&world)
     }
 
     /// Returns whether a value has something new below this path.
     fn learn(&mut self, path: &mut Vec<Data>, value: &Data) -> bool {
-        let position = |index: i128| Data::Number(index.clamp(0, POSITIONS as i128));
-        let key = |key: &Data| if let Data::Number(number) = key { position(*number) } else { key.clone() };
+        let position = |index: i128| Data::Number(index.clamp(0, POSITIONS as i128).into());
+        let key = |key: &Data| match key {
+            Data::Number(number) => position(number.whole().unwrap_or(0)),
+            other => other.clone(),
+        };
         let (name, parts): (Data, Vec<(Data, &Data)>) = match value {
-            Data::Number(_) => (Data::Number(0), Vec::new()),
-            Data::None | Data::Node(_) | Data::Word(_) => (value.clone(), Vec::new()),
+            Data::Number(_) => (position(0), Vec::new()),
+            Data::None | Data::Node(_) | Data::Word(_) | Data::Unquoted(_) => (value.clone(), Vec::new()),
             Data::List(items) => (Data::List([].into()), (0..).map(position).zip(items.iter()).collect()),
             Data::Map(entries) => (Data::Map([].into()), entries.iter().map(|it| (key(&it.0), &it.1)).collect()),
             Data::Record(name, fields) => {

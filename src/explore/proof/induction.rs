@@ -3,9 +3,10 @@
 use super::circuit::{Circuit, GaveUp};
 use super::combinations::Wires;
 use super::parts::{Parts, Pools, State};
+use super::{Progress, Work};
 use pessimist_condition::internal::{Formula, Gates, Truth};
 use pessimist_kernel::search::Flaw;
-use pessimist_node::SortedMap;
+use pessimist_node::{SortedMap, SortedSet};
 
 /// The numbers of states that can happen among which a neighbour of a counterexample is sought, one after the other. Our choice.
 const NEIGHBOURS: [usize; 4] = [8, 64, 512, 2048];
@@ -21,9 +22,10 @@ pub struct Induction {
 }
 
 /// Returns the steps of all states in the pools, with all messages in them.
-pub fn steps_in(parts: &mut Parts, pools: &Pools) -> Result<Vec<usize>, Flaw> {
+pub fn steps_in(parts: &mut Parts, pools: &Pools, tell: &mut Progress<'_>) -> Result<Vec<usize>, Flaw> {
     let mut steps = Vec::new();
-    for state in &pools.states {
+    for (done, state) in pools.states.iter().enumerate() {
+        tell(Work::Stepping { done, states: pools.states.len() });
         steps.extend(parts.steps_at(*state, None)?);
         for message in &pools.messages {
             if parts.message(*message).to.index() == parts.node_of(*state) {
@@ -32,6 +34,18 @@ pub fn steps_in(parts: &mut Parts, pools: &Pools) -> Result<Vec<usize>, Flaw> {
         }
     }
     Ok(steps)
+}
+
+/// Returns the parts whose wires can be true. Most cannot, so one question to the solver is about all that are left.
+fn possible(circuit: &mut Circuit, mut candidates: Vec<(u32, Truth)>) -> Result<SortedSet<u32>, GaveUp> {
+    let mut found = SortedSet::new();
+    loop {
+        let any = circuit.any(candidates.iter().map(|(_, has)| *has));
+        if !circuit.solve(&[any])? {
+            return Ok(found);
+        }
+        found.extend(candidates.extract_if(.., |(_, has)| circuit.value(*has)).map(|(part, _)| part));
+    }
 }
 
 impl Induction {
@@ -111,9 +125,9 @@ impl Induction {
         after
     }
 
-    /// Returns the first condition that a step can break. The index after the last condition stands for a panic.
-    pub fn first_failure(&mut self) -> Result<Option<usize>, GaveUp> {
-        for index in 0..self.failures.len() {
+    /// Returns the first condition before `end` that a step can break. The index after the last condition stands for a panic.
+    pub fn first_failure(&mut self, end: usize) -> Result<Option<usize>, GaveUp> {
+        for index in 0..end {
             if self.circuit.solve(&[self.failures[index]])? {
                 return Ok(Some(index));
             }
@@ -123,16 +137,12 @@ impl Induction {
 
     /// Returns the parts outside of the pools to which a step can lead.
     pub fn new_parts(&mut self) -> Result<Pools, GaveUp> {
-        let mut new = Pools::default();
-        for (state, has) in self.after.states.iter().filter(|(state, _)| !self.before.states.contains_key(state)) {
-            new.states.extend(self.circuit.solve(&[*has])?.then_some(*state));
-        }
-        for (message, copies) in
-            self.after.copies.iter().filter(|(message, _)| !self.before.copies.contains_key(message))
-        {
-            new.messages.extend(self.circuit.solve(&[copies[0]])?.then_some(*message));
-        }
-        Ok(new)
+        let states = self.after.states.iter().filter(|(state, _)| !self.before.states.contains_key(state));
+        let messages = self.after.copies.iter().filter(|(message, _)| !self.before.copies.contains_key(message));
+        Ok(Pools {
+            states: possible(&mut self.circuit, states.map(|(state, has)| (*state, *has)).collect())?,
+            messages: possible(&mut self.circuit, messages.map(|(message, copies)| (*message, copies[0])).collect())?,
+        })
     }
 
     /// Returns a state and a step with this failure. If possible, the step is no fault, no node is down, and the state differs in one part from one that can

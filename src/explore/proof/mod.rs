@@ -9,6 +9,10 @@
 //! A step from an impossible state can lead to a part that no run has. Such parts are added until there are no more. Only then are the
 //! conditions proved. The proof therefore needs no complete search, but it needs a protocol with finitely many parts.
 //!
+//! Such a proof shows that the conditions are true. But it never meets a leader without votes, so it can miss that they are not inductive.
+//! So every step is also tried from the states that `fields` builds from the values of single fields. If that is too large, the first
+//! proof stands, and [`Effort::tried`] says so.
+//!
 //! # Faults
 //!
 //! The field `explore` says which faults are steps. A budget above 0 counts as unlimited, because a proof is about runs of any length.
@@ -20,12 +24,14 @@
 
 mod circuit;
 mod combinations;
+mod fields;
 mod hint;
 mod induction;
 mod parts;
 mod picture;
 mod reachable;
 
+pub use fields::{Obstacle, Tried};
 pub use picture::{Move, Picture};
 
 use circuit::{Circuit, GaveUp};
@@ -36,6 +42,7 @@ use pessimist_condition::Problem;
 use pessimist_condition::internal::Formula;
 use pessimist_kernel::Schedule;
 use pessimist_kernel::search::{Flaw, Network};
+use pessimist_node::SortedMap;
 use pessimist_scenario::{Runner, Scenario};
 use reachable::Reachable;
 
@@ -48,6 +55,22 @@ pub const MOST_STATES: usize = 200_000;
 /// Maximum number of steps in the circuit, and of rounds that add parts. Our choice.
 const MOST_STEPS: usize = 200_000;
 const MOST_ROUNDS: usize = 30;
+
+/// Maximum number of calls of handlers for the states that are built from single fields. Our choice: under a minute for a program.
+const MOST_TRIALS: usize = 40_000;
+
+/// The work that a proof is doing.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Work {
+    /// It has met this many of the states that can happen.
+    Searching { states: usize },
+    /// It runs the handlers in each state of a single node.
+    Stepping { done: usize, states: usize },
+    /// The solver looks for a failure among the steps.
+    Solving { done: usize, steps: usize },
+}
+
+type Progress<'a> = dyn FnMut(Work) + 'a;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Verdict {
@@ -101,6 +124,8 @@ pub struct Effort {
     /// The number of combined states of each node, and of combined messages.
     pub node_states: Vec<usize>,
     pub messages: usize,
+    /// For each node, the states that were tried. Empty unless the conditions are known to be true.
+    pub tried: Vec<Tried>,
     pub has_read_clocks: bool,
 }
 
@@ -126,8 +151,10 @@ pub struct Prover {
     /// The protocol's kinds of messages.
     kinds: Vec<&'static str>,
     most_states: usize,
+    most_trials: usize,
     /// The parts that the last verdict was about.
     pools: Pools,
+    tried: Vec<Tried>,
 }
 
 impl Prover {
@@ -148,30 +175,44 @@ impl Prover {
         let model = model.map_err(|why| Refusal::Scenario(scenario.refused_search(why).mistake.message))?;
         let mut parts = Parts::new(model, scenario.plan.cluster.clone(), bounds.clone());
         let reachable = Reachable::new(parts.start()?);
-        Ok(Prover { parts, reachable, kinds: runner.messages(), most_states, pools: Pools::default() })
+        let (kinds, pools, tried) = (runner.messages(), Pools::default(), Vec::new());
+        Ok(Prover { parts, reachable, kinds, most_states, most_trials: MOST_TRIALS, pools, tried })
+    }
+
+    /// Sets another limit for the states that are built from single fields. With 0, only whole states are combined.
+    pub fn with_most_trials(self, most_trials: usize) -> Prover {
+        Prover { most_trials, ..self }
     }
 
     /// Returns whether the conditions together are an inductive invariant.
     pub fn prove(&mut self, conditions: &[Formula]) -> Result<Verdict, Refusal> {
+        self.prove_with_progress(conditions, &mut |_| ())
+    }
+
+    pub fn prove_with_progress(
+        &mut self,
+        conditions: &[Formula],
+        tell: &mut Progress<'_>,
+    ) -> Result<Verdict, Refusal> {
         for (index, condition) in conditions.iter().enumerate().filter(|_| !self.parts.keeps_messages()) {
             let Some(span) = condition.about_sent() else { continue };
             let message = "sent is about the past, and this network forgets a message when it arrives".to_owned();
             let label = "speak of messages on their way, or use  explore: (network: Duplicating)".to_owned();
             return Err(Refusal::Condition(index, Box::new(Problem { message, span, label, ..Problem::default() })));
         }
-        self.reachable.search(&mut self.parts, FIRST_STATES.min(self.most_states))?;
-        let verdict = match self.attempt(conditions)? {
+        self.reachable.search(&mut self.parts, FIRST_STATES.min(self.most_states), tell)?;
+        let verdict = match self.attempt(conditions, tell)? {
             Some(Verdict::Proved) => Verdict::Proved,
             Some(verdict) if self.is_searched() => verdict,
-            Some(verdict @ Verdict::False(_)) if self.check_names(conditions).is_ok() => verdict,
+            Some(verdict @ Verdict::False(_)) if self.check_conditions(conditions).is_ok() => verdict,
             _ => {
-                self.reachable.search(&mut self.parts, self.most_states)?;
-                self.attempt(conditions)?.expect("the search has ended")
+                self.reachable.search(&mut self.parts, self.most_states, tell)?;
+                self.attempt(conditions, tell)?.expect("the search has ended")
             }
         };
-        // A name is certainly wrong only if the pools have all parts that can happen.
-        if verdict == Verdict::Proved || self.reachable.is_complete() {
-            self.check_names(conditions)?;
+        // A name or a type is certainly wrong only if the pools have all parts that can happen. A proof has checked them already.
+        if self.tried.is_empty() && self.reachable.is_complete() {
+            self.check_conditions(conditions)?;
         }
         Ok(verdict)
     }
@@ -183,6 +224,7 @@ impl Prover {
             is_complete: self.reachable.is_complete(),
             node_states: (0..self.parts.cluster.len()).map(of_node).collect(),
             messages: self.pools.messages.len(),
+            tried: self.tried.clone(),
             has_read_clocks: self.parts.has_read_clocks(),
         }
     }
@@ -190,7 +232,22 @@ impl Prover {
     /// Returns up to three facts about the first state that no state which the search has met has together; none if there are no such facts.
     pub fn hint(&self, counterexample: &Counterexample) -> Vec<String> {
         let (state, step) = &counterexample.found;
-        hint::hint(&self.parts, &self.reachable.pools, &self.reachable.states, state, &self.parts.steps[*step])
+        let reachable = (&self.reachable.pools, &self.reachable.states[..]);
+        hint::hint(&self.parts, &self.pools, reachable, state, &self.parts.steps[*step])
+    }
+
+    /// Returns the indexes of the conditions that are true in every combination of the last proof, and so exclude nothing.
+    pub fn idle_conditions(&self, conditions: &[Formula]) -> Vec<usize> {
+        let mut circuit = Circuit::new();
+        let wires = Wires::inputs(&mut circuit, &self.parts, &self.pools, self.copies(conditions));
+        let truths = wires.truths(&mut circuit, &self.parts, conditions);
+        (0..truths.len()).filter(|index| matches!(circuit.solve(&[!truths[*index]]), Ok(false))).collect()
+    }
+
+    /// Returns the number of copies of a message that stands for any larger number.
+    fn copies(&self, conditions: &[Formula]) -> usize {
+        let told_apart = conditions.iter().map(Formula::copies_told_apart).max().unwrap_or(0);
+        if self.parts.keeps_messages() { 1 } else { told_apart + 1 }
     }
 
     fn is_searched(&self) -> bool {
@@ -198,28 +255,45 @@ impl Prover {
     }
 
     /// Returns the verdict with the states so far; `None` if there is a counterexample, which is only worth showing after the whole search.
-    fn attempt(&mut self, conditions: &[Formula]) -> Result<Option<Verdict>, Refusal> {
-        let told_apart = conditions.iter().map(Formula::copies_told_apart).max().unwrap_or(0);
-        let copies = if self.parts.keeps_messages() { 1 } else { told_apart + 1 };
+    fn attempt(&mut self, conditions: &[Formula], tell: &mut Progress<'_>) -> Result<Option<Verdict>, Refusal> {
         self.pools = self.reachable.pools.clone();
-        if let Some(refutation) = self.refutation(conditions, copies) {
+        self.tried.clear();
+        if let Some(refutation) = self.refutation(conditions, self.copies(conditions)) {
             return Ok(Some(Verdict::False(refutation)));
         }
-        for _ in 0..MOST_ROUNDS {
-            let pairs = self.pools.states.len() * self.pools.messages.len() / self.parts.cluster.len();
-            let steps = if pairs <= 10 * MOST_STEPS { steps_in(&mut self.parts, &self.pools)? } else { break };
-            if steps.len() > MOST_STEPS {
-                break;
+        let verdict = self.induce_over_whole_states(conditions, tell)?;
+        if verdict != Some(Verdict::Proved) {
+            return Ok(verdict);
+        }
+        self.check_conditions(conditions)?;
+        let whole = self.pools.clone();
+        self.tried = fields::combine(&mut self.parts, &mut self.pools, self.most_trials)?;
+        if self.pools.states.len() == whole.states.len() {
+            return Ok(verdict);
+        }
+        match self.induce_over_fields(conditions, tell)? {
+            Some(Verdict::Undecided(_)) => {
+                self.pools = whole;
+                self.tried.fill(Tried::Whole(Obstacle::TooMany));
+                Ok(verdict)
             }
-            let mut induction = Induction::new(&self.parts, &self.pools, &steps, conditions, copies);
-            let new = match induction.first_failure() {
-                Ok(Some(_)) if !self.is_searched() => return Ok(None),
-                Ok(Some(failure)) => {
-                    let found = induction.counterexample(&self.parts, failure, &self.reachable.states);
-                    let verdict = |found| Verdict::NotInductive(self.counterexample(conditions, failure, found));
-                    return Ok(Some(found.map_or(Verdict::Undecided(Limit::Solver), verdict)));
-                }
+            other => Ok(other),
+        }
+    }
+
+    /// Tries every step from the combinations of the pools, and adds the parts to which steps lead until there are no more.
+    fn induce_over_whole_states(
+        &mut self,
+        conditions: &[Formula],
+        tell: &mut Progress<'_>,
+    ) -> Result<Option<Verdict>, Flaw> {
+        for _ in 0..MOST_ROUNDS {
+            let Some(steps) = self.steps(tell)? else { break };
+            tell(Work::Solving { done: 0, steps: steps.len() });
+            let mut induction = self.induction(&steps, conditions);
+            let new = match induction.first_failure(conditions.len() + 1) {
                 Ok(None) => induction.new_parts(),
+                Ok(Some(failure)) => return Ok(self.not_inductive(induction, conditions, failure)),
                 Err(GaveUp) => Err(GaveUp),
             };
             let Ok(new) = new else { return Ok(Some(Verdict::Undecided(Limit::Solver))) };
@@ -232,10 +306,67 @@ impl Prover {
         Ok(Some(Verdict::Undecided(Limit::Parts)))
     }
 
-    fn check_names(&self, conditions: &[Formula]) -> Result<(), Refusal> {
+    /// Tries every step from the combinations of the pools, which have many states of each node.
+    ///
+    /// Each event has a circuit of its own. There the other nodes have the same wires before and after the step, which the solver would
+    /// otherwise have to find out for each of their states.
+    fn induce_over_fields(
+        &mut self,
+        conditions: &[Formula],
+        tell: &mut Progress<'_>,
+    ) -> Result<Option<Verdict>, Flaw> {
+        let Some(steps) = self.steps(tell)? else { return Ok(Some(Verdict::Undecided(Limit::Parts))) };
+        let mut by_event: SortedMap<_, Vec<usize>> = SortedMap::new();
+        for (number, step) in steps.iter().map(|number| (*number, &self.parts.steps[*number])) {
+            if step.has_effect() {
+                by_event.entry((step.node, step.message)).or_default().push(number);
+            }
+        }
+        let steps = by_event.values().map(Vec::len).sum();
+        // The first condition that fails, and the steps of the events that break it.
+        let (mut first, mut failing, mut done) = (conditions.len(), Vec::new(), 0);
+        for own in by_event.values() {
+            tell(Work::Solving { done, steps });
+            done += own.len();
+            match self.induction(own, conditions).first_failure(first + 1) {
+                Ok(None) => {}
+                Ok(Some(_)) if !self.is_searched() => return Ok(None),
+                Ok(Some(failure)) if failure < first => (first, failing) = (failure, own.clone()),
+                Ok(Some(_)) => failing.extend(own),
+                Err(GaveUp) => return Ok(Some(Verdict::Undecided(Limit::Solver))),
+            }
+        }
+        if failing.is_empty() {
+            return Ok(Some(Verdict::Proved));
+        }
+        Ok(self.not_inductive(self.induction(&failing, conditions), conditions, first))
+    }
+
+    /// Returns the steps from the pools' parts; `None` if there are too many.
+    fn steps(&mut self, tell: &mut Progress<'_>) -> Result<Option<Vec<usize>>, Flaw> {
+        let pairs = self.pools.states.len() * self.pools.messages.len() / self.parts.cluster.len();
+        if pairs > 10 * MOST_STEPS {
+            return Ok(None);
+        }
+        Ok(Some(steps_in(&mut self.parts, &self.pools, tell)?).filter(|steps| steps.len() <= MOST_STEPS))
+    }
+
+    fn induction(&self, steps: &[usize], conditions: &[Formula]) -> Induction {
+        Induction::new(&self.parts, &self.pools, steps, conditions, self.copies(conditions))
+    }
+
+    /// Returns the verdict for a circuit in which a step fails; `None` until the search has ended.
+    fn not_inductive(&self, mut induction: Induction, conditions: &[Formula], failure: usize) -> Option<Verdict> {
+        self.is_searched().then(|| match induction.counterexample(&self.parts, failure, &self.reachable.states) {
+            Ok(found) => Verdict::NotInductive(self.counterexample(conditions, failure, found)),
+            Err(GaveUp) => Verdict::Undecided(Limit::Solver),
+        })
+    }
+
+    fn check_conditions(&self, conditions: &[Formula]) -> Result<(), Refusal> {
         let world = Wires::inputs(&mut Circuit::new(), &self.parts, &self.pools, 1).world(&self.parts);
         let check = |(index, condition): (usize, &Formula)| {
-            condition.check_names(&world, &self.kinds).map_err(|problem| Refusal::Condition(index, problem))
+            condition.check(&world, &self.kinds).map_err(|problem| Refusal::Condition(index, problem))
         };
         conditions.iter().enumerate().try_for_each(check)
     }

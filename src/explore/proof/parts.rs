@@ -2,7 +2,7 @@
 
 use pessimist_condition::internal::Message;
 use pessimist_kernel::Schedule;
-use pessimist_kernel::internal::{How, Local, LocalEvent, LocalStep};
+use pessimist_kernel::internal::{FieldChange, How, Local, LocalEvent, LocalStep};
 use pessimist_kernel::search::{Bounds, Flaw, Network};
 use pessimist_node::{Cluster, SortedMap, SortedSet};
 use pessimist_scenario::internal::{Model, NodeState};
@@ -38,6 +38,10 @@ pub struct Step {
 impl Step {
     pub fn panic(&self) -> Option<&str> {
         self.local.outcome.as_ref().err().map(String::as_str)
+    }
+
+    pub fn has_effect(&self) -> bool {
+        self.after != self.before || self.takes_message || !self.sends.is_empty() || self.panic().is_some()
     }
 
     pub fn is_fault(&self) -> bool {
@@ -89,6 +93,15 @@ impl Parts {
 
     pub fn node_of(&self, state: u32) -> usize {
         self.states[state as usize].0.node.index()
+    }
+
+    pub fn local(&self, state: u32) -> Local {
+        self.states[state as usize].0
+    }
+
+    /// Returns a node with other values in some fields; `None` if the protocol cannot set one of them.
+    pub fn with_fields(&mut self, local: Local, changes: &[FieldChange<'_>]) -> Option<Local> {
+        self.model.with_fields(local, changes)
     }
 
     pub fn state(&self, number: u32) -> &NodeState {
@@ -174,7 +187,7 @@ impl Parts {
         }
     }
 
-    fn state_number(&mut self, local: Local) -> u32 {
+    pub fn state_number(&mut self, local: Local) -> u32 {
         *self.state_numbers.entry(local).or_insert_with(|| {
             self.states.push((local, self.model.state(local, &self.cluster)));
             self.steps_at.push(Vec::new());

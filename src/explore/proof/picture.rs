@@ -4,6 +4,7 @@ use super::parts::{Parts, Pools, State, Step};
 use pessimist_condition::internal::{Data, Message, World};
 use pessimist_kernel::internal::{How, LocalEvent};
 use pessimist_node::NodeId;
+use std::sync::Arc;
 
 /// A state for people.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -36,8 +37,13 @@ impl Picture {
     }
 }
 
-/// Returns a node's own fields, and also its disk and its timers if they can differ while these are the same.
 fn fields(parts: &Parts, pools: &Pools, number: u32) -> Vec<(String, String)> {
+    let shown = shown_fields(parts, pools, number).into_iter();
+    shown.map(|(name, value)| (name.to_string(), value.words(&parts.cluster))).collect()
+}
+
+/// Returns a node's own fields, and also its disk and its timers if they can differ while these are the same.
+pub(super) fn shown_fields<'a>(parts: &'a Parts, pools: &Pools, number: u32) -> Vec<&'a (Arc<str>, Data)> {
     let state = parts.state(number);
     let (own, others) = state.record.fields().split_at(state.own);
     let alike = pools
@@ -48,7 +54,7 @@ fn fields(parts: &Parts, pools: &Pools, number: u32) -> Vec<(String, String)> {
     let alike: Vec<_> =
         alike.filter(|other| other.is_down == state.is_down && other.record.fields().starts_with(own)).collect();
     let telling = others.iter().filter(|field| alike.iter().any(|other| !other.record.fields().contains(field)));
-    own.iter().chain(telling).map(|(name, value)| (name.to_string(), value.words(&parts.cluster))).collect()
+    own.iter().chain(telling).collect()
 }
 
 impl Move {

@@ -2,6 +2,7 @@
 #![expect(clippy::disallowed_types, reason = "the set is never iterated")]
 
 use super::parts::{Parts, Pools, State};
+use super::{Progress, Work};
 use pessimist_kernel::search::Flaw;
 use std::collections::HashSet;
 
@@ -30,8 +31,9 @@ impl Reachable {
     }
 
     /// Continues the search until it is complete or has met this many states.
-    pub fn search(&mut self, parts: &mut Parts, most: usize) -> Result<(), Flaw> {
+    pub fn search(&mut self, parts: &mut Parts, most: usize, tell: &mut Progress<'_>) -> Result<(), Flaw> {
         while !self.is_complete() && self.states.len() < most {
+            tell(Work::Searching { states: self.states.len() });
             let (index, state) = (self.expanded, self.states[self.expanded].clone());
             let mut steps = Vec::new();
             for node in &state.nodes {

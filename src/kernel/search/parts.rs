@@ -7,7 +7,8 @@ use super::flaw::Flaw;
 use super::space::{Action, Arrivals, How, Successors};
 use super::tables::{Code, Id, Kind, Tables};
 use crate::{Plan, Schedule};
-use pessimist_node::{Kinds, Node, NodeId, SortedMap};
+use pessimist_node::internal::FieldValue;
+use pessimist_node::{Disk, Kinds, Node, NodeId, SortedMap};
 
 /// Everything that belongs to one node: its machine, and its progress with the operations of the workload.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -40,6 +41,15 @@ pub struct LocalStep {
     pub outcome: Result<(Local, Vec<u32>), String>,
     code: Code,
     branch: u16,
+}
+
+/// A new value for one field of a node's state.
+#[derive(Clone, Copy, Debug)]
+pub struct FieldChange<'a> {
+    pub name: &'a str,
+    pub value: FieldValue<Local>,
+    /// Whether the field of the same name on the disk changes too.
+    pub is_on_disk: bool,
 }
 
 /// The machines and messages of one protocol, each with a number.
@@ -105,6 +115,24 @@ impl<N: Node> Parts<N> {
         Ok(steps)
     }
 
+    /// Returns a node with other values in some fields, and everything else as before; `None` if the protocol cannot set one of them.
+    pub fn with_fields(&mut self, local: Local, changes: &[FieldChange<'_>]) -> Option<Local> {
+        let Parts { space, own, .. } = self;
+        let desk = space.desk_with(own);
+        let mut machine = desk.machine(local.machine).machine.clone();
+        for FieldChange { name, value, is_on_disk } in changes {
+            let value = value.map(|other| &desk.machine(other.machine).machine);
+            let in_state = value.map(|other| other.state.as_ref().expect("values come from nodes that are up"));
+            machine.state = Some(machine.state?.with_field(name, in_state)?);
+            if *is_on_disk {
+                let on_disk = value.map(|other| &other.disk.platter);
+                machine.disk.platter = machine.disk.platter.with_stored_field(name, on_disk)?;
+            }
+        }
+        let mut expander = Expander { space, desk, arrivals: Arrivals::UNKNOWN, next: &mut Successors::default() };
+        Some(Local { machine: expander.keep(local.node, &machine), ..local })
+    }
+
     /// Returns the loss of a message for this node.
     pub fn loss(local: Local, message: u32) -> LocalStep {
         let code = Code::new(Kind::Deliver, message);
@@ -141,6 +169,10 @@ impl<N: Node> Parts<N> {
         let path: Vec<_> = steps.iter().map(in_state).collect();
         let way = self.space.way(&path, &mut self.own);
         self.space.run(&way, &mut self.own).0
+    }
+
+    pub fn config(&self) -> &N::Config {
+        &self.space.config
     }
 
     /// Returns whether a handler has read a clock. Clocks stand still here.

@@ -8,6 +8,7 @@
 //! No participant commits while another one aborts, whatever messages are lost, delayed or repeated, and however often nodes crash. A
 //! participant that has prepared and hears no decision waits for ever.
 
+use pessimist_node::internal::FieldValue;
 use pessimist_node::{Badge, Ctx, Datum, Disk, Fact, LocalSpan, Node, NodeId, SortedSet, node_value};
 use serde::{Deserialize, Serialize};
 
@@ -90,6 +91,11 @@ impl Disk for Stored {
     fn apply(&mut self, stored: Stored) {
         *self = stored;
     }
+
+    fn with_stored_field(&self, _: &str, value: FieldValue<&Self>) -> Option<Self> {
+        // Each node stores only one field.
+        value.source().copied()
+    }
 }
 
 impl Node for TwoPhaseCommit {
@@ -140,6 +146,16 @@ impl Node for TwoPhaseCommit {
                 ctx.send(ctx.cluster().group(MANAGER)[0], Msg::Yes);
             }
         }
+    }
+
+    fn with_field(&self, name: &str, value: FieldValue<&Self>) -> Option<Self> {
+        Some(match (self, name, value.source()?) {
+            (Self::Manager { yes, .. }, "decision", Self::Manager { decision, .. })
+            | (Self::Manager { decision, .. }, "yes", Self::Manager { yes, .. }) => {
+                Self::Manager { decision: *decision, yes: yes.clone() }
+            }
+            (_, _, participant) => participant.clone(),
+        })
     }
 
     fn badge(&self) -> Badge {

@@ -7,6 +7,7 @@
 //!
 //! At most one node leads in a term, whatever messages are lost, delayed or repeated, and however often nodes crash.
 
+use pessimist_node::internal::FieldValue;
 use pessimist_node::{Badge, Ctx, Disk, Fact, LocalSpan, Node, NodeId, SortedSet, node_value};
 use serde::{Deserialize, Serialize};
 
@@ -69,6 +70,10 @@ impl Disk for Stored {
     fn apply(&mut self, stored: Stored) {
         *self = stored;
     }
+
+    fn with_stored_field(&self, name: &str, value: FieldValue<&Self>) -> Option<Self> {
+        Some(with_field!(self, name, value.source()?, [term, voted]))
+    }
 }
 
 impl Node for Election {
@@ -98,6 +103,10 @@ impl Node for Election {
             Msg::Vote { term } if term == self.term && self.role == Role::Candidate => self.count(ctx, from),
             Msg::Vote { .. } => {}
         }
+    }
+
+    fn with_field(&self, name: &str, value: FieldValue<&Self>) -> Option<Self> {
+        Some(with_field!(self, name, value.source()?, [term, role, voted, votes]))
     }
 
     fn badge(&self) -> Badge {

@@ -3,8 +3,22 @@
 //! Each has finitely many states at a node and finitely many messages: terms and ballots have a limit, and there is one transaction. Each has
 //! only the fields that its safety depends on, so that an invariant fits on a page. The scenarios in `proof/` have the invariants.
 //!
+//! Their states implement `with_field`, so that `prove` can combine the values of single fields. No run calls it.
+//!
 //! They leave out what progress needs, such as repeated messages. [`raft`](super::raft), [`paxos`](super::paxos) and
 //! [`transactions`](super::transactions) are the complete protocols.
+
+/// Copies a struct, with the named field as in the other struct. If the field is not listed, the calling function returns `None`.
+macro_rules! with_field {
+    ($own:expr, $name:expr, $other:expr, [$($field:ident),*]) => {{
+        let mut changed = Clone::clone($own);
+        match $name {
+            $(stringify!($field) => changed.$field.clone_from(&$other.$field),)*
+            _ => return None,
+        }
+        changed
+    }};
+}
 
 pub mod commit;
 pub mod election;

@@ -7,6 +7,7 @@
 //!
 //! No two proposers learn different values, whatever messages are lost, delayed or repeated, and however often nodes crash.
 
+use pessimist_node::internal::FieldValue;
 use pessimist_node::{Badge, Ctx, Datum, Disk, Fact, LocalSpan, Node, NodeId, SortedSet, node_value};
 use serde::{Deserialize, Serialize};
 
@@ -98,6 +99,16 @@ impl Disk for Stored {
     fn apply(&mut self, stored: Stored) {
         *self = stored;
     }
+
+    fn with_stored_field(&self, name: &str, value: FieldValue<&Self>) -> Option<Self> {
+        Some(match (self, value.source()?) {
+            (Stored::Acceptor(own), Stored::Acceptor(other)) => {
+                Stored::Acceptor(with_field!(own, name, other, [promised, voted, value]))
+            }
+            // A proposer stores only one field.
+            (_, other) => *other,
+        })
+    }
 }
 
 impl Node for Synod {
@@ -135,6 +146,18 @@ impl Node for Synod {
         store(ctx, Stored::Proposer { ballot: proposer.ballot });
         ask(ctx, Msg::Prepare { ballot: proposer.ballot });
         proposer.wait(ctx);
+    }
+
+    fn with_field(&self, name: &str, value: FieldValue<&Self>) -> Option<Self> {
+        Some(match (self, value.source()?) {
+            (Synod::Proposer(own), Synod::Proposer(other)) => {
+                Synod::Proposer(with_field!(own, name, other, [ballot, phase, answers, latest, value, chosen]))
+            }
+            (Synod::Acceptor(own), Synod::Acceptor(other)) => {
+                Synod::Acceptor(with_field!(own, name, other, [promised, voted, value]))
+            }
+            _ => return None,
+        })
     }
 
     fn badge(&self) -> Badge {

@@ -5,7 +5,7 @@ use crate::language::schema::At;
 use crate::text::diagnostic::{Checked, Mistake, Span};
 use crate::text::syntax::Node;
 use pessimist_check::{self as check, COUNTED, Claim, Invariant, State};
-use pessimist_condition::internal::{formula_of, parse_as_formula};
+use pessimist_condition::internal::{ROLES, also_as_formula, formula_of, parse_as_formula};
 use pessimist_condition::{self as condition, Condition, Problem};
 use pessimist_kernel::Plan;
 use pessimist_node::Cluster;
@@ -78,7 +78,10 @@ fn parse(
 ) -> Result<Condition, Box<Problem>> {
     let measures = COUNTED.iter().map(|measure| measure.name()).collect();
     let names = condition::Names { cluster, keys, labels, measures, has_states: false };
-    Condition::parse(text, &names).or_else(|problem| match &problem.unknown {
+    let condition = Condition::parse(text, &names).map(|condition| also_as_formula(condition, cluster));
+    condition.or_else(|problem| match &problem.unknown {
+        // States have more roles than facts have.
+        Some((_, known)) if *known == ROLES => parse_as_formula(text, cluster).map_err(|_| problem),
         Some((name, known))
             if text[..problem.span.start].ends_with('.')
                 && crate::nearest(name, known.iter().map(String::as_str)).is_none() =>

@@ -4,7 +4,7 @@ use super::runner::caught;
 use super::states::{self, NodeState};
 use pessimist_condition::internal::Message;
 use pessimist_kernel::Schedule;
-use pessimist_kernel::internal::{How, Local, LocalStep, Parts};
+use pessimist_kernel::internal::{FieldChange, How, Local, LocalStep, Parts};
 use pessimist_kernel::search::Flaw;
 use pessimist_node::{Cluster, Node};
 
@@ -12,6 +12,7 @@ use pessimist_node::{Cluster, Node};
 pub trait Model {
     fn start(&self) -> Result<(Vec<Local>, Vec<u32>), Flaw>;
     fn steps(&mut self, local: Local, message: Option<u32>) -> Result<Vec<LocalStep>, Flaw>;
+    fn with_fields(&mut self, local: Local, changes: &[FieldChange<'_>]) -> Option<Local>;
     fn loss(&self, local: Local, message: u32) -> LocalStep;
     fn state(&mut self, local: Local, cluster: &Cluster) -> NodeState;
     fn message(&mut self, message: u32, cluster: &Cluster) -> Message;
@@ -29,13 +30,17 @@ impl<N: Node> Model for Parts<N> {
         caught(|| Parts::steps(self, local, message)).unwrap_or_else(|failure| panic!("{failure}"))
     }
 
+    fn with_fields(&mut self, local: Local, changes: &[FieldChange<'_>]) -> Option<Local> {
+        Parts::with_fields(self, local, changes)
+    }
+
     fn loss(&self, local: Local, message: u32) -> LocalStep {
         Parts::<N>::loss(local, message)
     }
 
     fn state(&mut self, local: Local, cluster: &Cluster) -> NodeState {
         let (state, disk, timers) = self.machine(local);
-        states::node_state::<N>(state.as_ref(), &disk, &timers, cluster)
+        states::node_state::<N>(local.node, (state.as_ref(), &disk, &timers), self.config(), cluster)
     }
 
     fn message(&mut self, message: u32, cluster: &Cluster) -> Message {

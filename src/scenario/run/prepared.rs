@@ -10,7 +10,7 @@ use pessimist_check::internal::{mark_quiet, set_observed};
 use pessimist_check::watch::{Wanted, Watch};
 use pessimist_check::{Coverage, Feature, Judge, Measures, Meter, Traffic};
 use pessimist_condition::Condition;
-use pessimist_condition::internal::formula_of;
+use pessimist_condition::internal::{about_facts, formula_of};
 use pessimist_kernel::internal::Parts;
 use pessimist_kernel::search::{Bounds, Machines, NoSpace, Space};
 use pessimist_kernel::{Act, Plan, Script, StopReason, Taken, World};
@@ -175,7 +175,7 @@ impl<N: Node> Prepared<N> {
         };
         let mut both = (&mut watch, Shared(&observer));
         let mut look = |world: &World<N>| {
-            observer.borrow_mut().look(world);
+            observer.borrow_mut().look(world, &self.config);
             look(world);
         };
         let taken = caught(|| world.rehearse(&script.cues, &mut (&mut both as &mut dyn Sink<N>), &mut look))?;
@@ -219,9 +219,17 @@ impl<N: Node> Runner for Prepared<N> {
 
     fn space(&self, bounds: &Bounds, wanted: &Wanted) -> Result<Box<dyn Space>, NoSpace> {
         let watch = Watch::new(&self.plan.cluster, wanted.clone());
-        let watch = watch.with_invariants(&self.plan.cluster, &self.claims.invariants);
+        // A protocol can declare leaders and terms that its states have under other names.
+        let judged_by = |condition: &Arc<Condition>| match (formula_of(condition), about_facts(condition)) {
+            (Some(formula), Some(facts)) if !self.names.fits::<N>(formula, &self.plan, &self.config) => {
+                Arc::new(facts)
+            }
+            _ => Arc::clone(condition),
+        };
+        let invariants: Vec<_> = self.claims.invariants.iter().map(judged_by).collect();
+        let watch = watch.with_invariants(&self.plan.cluster, &invariants);
         let space = Machines::<N, Watch>::new(&self.plan, self.config.clone(), bounds.clone(), watch)?;
-        Ok(WithFormulas::around(space, &self.claims.invariants, (&self.plan, &self.config), &self.names))
+        Ok(WithFormulas::around(space, &invariants, (&self.plan, &self.config), &self.names))
     }
 
     fn model(&self, bounds: &Bounds) -> Option<Result<Box<dyn Model>, NoSpace>> {

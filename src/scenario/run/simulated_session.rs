@@ -189,7 +189,7 @@ impl<N: Node> Run<N> {
         world.resume(&self.record);
         while world.events() < self.whole_events() && self.work.reach(world.events()) {
             world.step(&mut (&mut observer as &mut dyn Sink<N>));
-            observer.look(&world);
+            observer.look(&world, &self.config);
         }
         let names = self.names.clone().unwrap_or_else(|| NameCheck::new(N::Msg::kinds()));
         observer.results(&names, &world, &self.config)

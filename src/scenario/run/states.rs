@@ -1,7 +1,8 @@
 //! Converts states and messages of any protocol to the values that formulas see.
 
-use pessimist_condition::internal::{Data, Message};
-use pessimist_node::{Cluster, Kinds, Node, NodeId};
+use super::runner::caught;
+use pessimist_condition::internal::{Data, Message, Number};
+use pessimist_node::{ClockReading, Cluster, Ctx, Kinds, Node, NodeId};
 use pessimist_trace::{Tree, tree_of};
 use std::sync::Arc;
 
@@ -15,27 +16,54 @@ pub struct NodeState {
     /// The number of its own fields. While the node is down, these are the fields of its disk.
     pub own: usize,
     pub is_down: bool,
+    pub disk: Data,
 }
 
-pub fn node_state<N: Node>(state: Option<&N>, disk: &N::Disk, timers: &[&str], cluster: &Cluster) -> NodeState {
-    let disk = data(&tree_of(disk, cluster), cluster);
+pub fn node_state<N: Node>(
+    node: NodeId,
+    (state, disk, timers): (Option<&N>, &N::Disk, &[&str]),
+    config: &N::Config,
+    cluster: &Cluster,
+) -> NodeState {
+    let stored = data(&tree_of(disk, cluster), cluster);
     let mut fields = match state {
         Some(state) => fields_of(data(&tree_of(state, cluster), cluster)),
-        None => fields_of(disk.clone()),
+        None => fields_of(stored.clone()),
     };
-    let (own, badge) = (fields.len(), state.map(N::badge));
+    let own = fields.len();
+    let term = match state {
+        Some(state) => term_in_badge(state),
+        None => term_after_restart::<N>(node, disk, config, cluster),
+    };
     let others = [
         ("down", Some(Data::flag(state.is_none()))),
-        ("disk", Some(disk)),
+        ("disk", Some(stored.clone())),
         ("timers", Some(Data::List(timers.iter().map(|kind| Data::Word((*kind).into())).collect()))),
-        ("role", badge.as_ref().map(|badge| Data::Word(badge.role.into()))),
-        ("term", badge.and_then(|badge| badge.term).map(|term| Data::Number(term.into()))),
+        ("role", Some(state.map_or(Data::None, |state| Data::Word(state.badge().role.into())))),
+        ("term", term),
     ];
     for (name, value) in others {
         let is_taken = fields.iter().any(|field| *field.0 == *name);
         fields.extend(value.filter(|_| !is_taken).map(|value| (name.into(), value)));
     }
-    NodeState { record: Data::Record("".into(), fields.into()), own, is_down: state.is_none() }
+    NodeState { record: Data::Record("".into(), fields.into()), own, is_down: state.is_none(), disk: stored }
+}
+
+fn term_in_badge<N: Node>(state: &N) -> Option<Data> {
+    Some(Data::Number(i128::from(state.badge().term?).into()))
+}
+
+/// Returns the term with which a node would boot from its disk. Without it, each crash would break `each a: a.term <= 9`.
+fn term_after_restart<N: Node>(node: NodeId, disk: &N::Disk, config: &N::Config, cluster: &Cluster) -> Option<Data> {
+    if N::starts_processes(config) {
+        return None;
+    }
+    let mut effects = Vec::new();
+    let mut first = |_| 0;
+    let mut ctx = Ctx::<N>::new(node, cluster, ClockReading::default(), &mut effects, &mut first);
+    let state = caught(|| N::boot(&mut ctx, config, disk)).ok()?;
+    let own = fields_of(data(&tree_of(&state, cluster), cluster)).into_iter().find(|(name, _)| **name == *"term");
+    own.map(|(_, term)| term).or_else(|| term_in_badge(&state))
 }
 
 pub fn message<N: Node>(from: NodeId, to: NodeId, msg: &N::Msg, cluster: &Cluster) -> Message {
@@ -58,12 +86,12 @@ fn data(tree: &Tree, cluster: &Cluster) -> Data {
     let all = |trees: &[Tree]| trees.iter().map(|tree| data(tree, cluster)).collect();
     match tree {
         Tree::Word(word) if word == "none" => Data::None,
-        Tree::Word(word) => match (cluster.find(word), word.parse()) {
+        Tree::Word(word) => match (cluster.find(word), Number::parse(word)) {
             (Some(node), _) => Data::Node(node),
-            (None, Ok(number)) => Data::Number(number),
-            (None, Err(_)) => Data::Word(word.as_str().into()),
+            (None, Some(number)) => Data::Number(number),
+            (None, None) => Data::Word(word.as_str().into()),
         },
-        Tree::Text(text) => Data::Word(text.as_str().into()),
+        Tree::Text(text) => cluster.find(text).map_or_else(|| Data::Word(text.as_str().into()), Data::Node),
         Tree::Sequence(items) => Data::List(all(items)),
         Tree::Map(entries) => {
             Data::Map(entries.iter().map(|(key, value)| (data(key, cluster), data(value, cluster))).collect())

@@ -113,6 +113,29 @@ fn misspelt_names_do_not_pass() {
 }
 
 #[test]
+fn a_term_means_the_same_with_and_without_a_quantifier() {
+    let (mut held, mut broken) = (0, 0);
+    for seed in 0..4 {
+        for comparison in ["term <= 0", "term <= 1", "term >= 1", "term <= 9", "role != leader", "role != candidate"]
+        {
+            let by_name = ["n1", "n2", "n3"].map(|node| format!("{node}.{comparison}")).join(" and ");
+            let text = format!(
+                r#"Scenario(title: "", protocol: Raft(), cluster: {{"replica": ["n1", "n2", "n3"]}}, until: "1s", seed: {seed},
+                faults: [(at: "400ms", lasting: "200ms", do: Crash("n1"))],
+                expect: [Always("{by_name}"), Always("each.{comparison}"), Always("each a: a.{comparison}")])"#
+            );
+            let verdicts = verdicts(&Scenario::parse("terms", &text, None).unwrap());
+            assert!(
+                verdicts.iter().all(|it| it.0 == verdicts[2].0 && !it.1.contains("never known")),
+                "{verdicts:#?}"
+            );
+            *(if verdicts[0].0 { &mut held } else { &mut broken }) += 1;
+        }
+    }
+    assert!(held > 0 && broken > 0);
+}
+
+#[test]
 fn a_judge_without_states_says_so() {
     let scenario = expecting("token", None, r#"Always("never Token m, Token n")"#);
     let judge = pessimist::check::Judge::new(scenario.plan.cluster.clone()).following(&scenario.conditions());

@@ -1,5 +1,6 @@
 //! `prove`: judges whether conditions are an inductive invariant of a scenario.
 
+mod coverage;
 mod dialogue;
 mod picture;
 mod text;
@@ -9,12 +10,14 @@ use crate::files::input::load_by_name;
 use crate::files::sink::{try_writing, write_file};
 use crate::files::source;
 use crate::output::{invocation, message, print, scenario_command};
+use crate::progress::Progress;
 use clap::{Args, ValueEnum};
 use pessimist_condition::Problem;
 use pessimist_condition::internal::Formula;
-use pessimist_explore::internal::proof::{MOST_STATES, Prover, Refusal, Verdict};
+use pessimist_explore::internal::proof::{MOST_STATES, Prover, Refusal, Verdict, Work};
 use pessimist_scenario::internal::{conditions_in, invariant, with_another_node};
 use pessimist_scenario::{Registry, Scenario, nearest};
+use pessimist_trace::grouped;
 use pessimist_trace::internal::decoded_leniently;
 use std::path::{Path, PathBuf};
 
@@ -161,13 +164,26 @@ fn refused(scenario: &Scenario, conditions: &[Formula], refusal: Refusal) -> Cli
     }
 }
 
+fn describe(work: Work) -> String {
+    let number = |count: usize| grouped(count as u64);
+    match work {
+        Work::Searching { states } => format!("searching the states that can happen: {}", number(states)),
+        Work::Stepping { done, states } => {
+            format!("running the handlers: {} of {} states of single nodes", number(done), number(states))
+        }
+        Work::Solving { done, steps } => {
+            format!("looking for a failure: {} of {} steps", number(done), number(steps))
+        }
+    }
+}
+
 impl Attempt<'_> {
     /// Judges the conditions, and prints the verdict.
     fn answer(&mut self) -> Result<Verdict, CliError> {
-        let verdict = self
-            .prover
-            .prove(&self.conditions)
-            .map_err(|refusal| refused(&self.scenario, &self.conditions, refusal))?;
+        let bar = Progress::open_ended();
+        let mut tell = |work| bar.set_message(describe(work));
+        let verdict = bar.ticking(|| self.prover.prove_with_progress(&self.conditions, &mut tell));
+        let verdict = verdict.map_err(|refusal| refused(&self.scenario, &self.conditions, refusal))?;
         print(&self.verdict_lines(&verdict).join("\n"))?;
         if let (Verdict::NotInductive(counterexample), true) = (&verdict, self.options.hint) {
             print(&self.hint_lines(counterexample).join("\n"))?;

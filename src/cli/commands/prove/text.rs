@@ -1,9 +1,11 @@
 //! The verdicts of `prove` in words.
 
 use super::Attempt;
+use super::coverage::combinations;
+use crate::faults_in_words::{on_its_way, who_crashes};
 use crate::output::{counted, with_variant};
 use pessimist_explore::internal::proof::{Counterexample, Effort, Failure, Limit, Picture, Refutation, Verdict};
-use pessimist_kernel::search::Network;
+use pessimist_kernel::search::{Bounds, Network};
 use pessimist_node::NodeId;
 use pessimist_trace::{grouped, hung, shown};
 
@@ -22,12 +24,20 @@ impl Attempt<'_> {
             (stays || bounds.duplicates != Some(0), "arrive again"),
         ];
         let messages: Vec<&str> = faults.iter().filter(|fault| fault.0).map(|fault| fault.1).collect();
-        let crashes = if bounds.crashes == Some(0) { "no node crashes" } else { "nodes crash and restart" };
+        let crashes = match bounds.crashes {
+            Some(0) => "no node crashes".to_owned(),
+            _ => format!("nodes crash and restart{}", who_crashes(&self.scenario.plan.cluster)),
+        };
         let syncs = if bounds.syncs_at_once { "disks sync at once" } else { "disks sync late" };
         let mut lines = hung("prove ", &shown(&self.name()));
         lines.extend(hung(
             "MAY HAPPEN  ",
             &format!("{}; timers fire at any time; {crashes}; {syncs}", messages.join(", ")),
+        ));
+        // If messages stay, a proof drops none: one that never arrives stands for a lost one.
+        lines.extend(hung(
+            "ON ITS WAY  ",
+            on_its_way(&Bounds { drops: if stays { Some(0) } else { bounds.drops }, ..bounds.clone() }),
         ));
         lines.join("\n")
     }
@@ -64,25 +74,6 @@ impl Attempt<'_> {
         let (introduction, facts) = self.hint(counterexample);
         let facts = facts.iter().flat_map(|fact| hung("        ", &shown(fact)));
         [String::new()].into_iter().chain(hung("HINT  ", &introduction)).chain(facts).collect()
-    }
-
-    fn proved(&self, effort: &Effort) -> Vec<String> {
-        let (nodes, protocol) = (self.scenario.plan.cluster.len() as u64, self.scenario.protocol.text());
-        let mut lines = hung(
-            "",
-            &format!(
-                "PROVED for {} and runs of any length. The conditions are true at the start, and no step from a state that they allow breaks them.",
-                counted(nodes, "node")
-            ),
-        );
-        lines.extend(hung("  tried        ", &format!("every step from {}", combinations(effort))));
-        let clocks = if effort.has_read_clocks { "; clocks that move, although the protocol reads them" } else { "" };
-        let workload = if self.scenario.tree.field("workload").is_some() { "; other operations" } else { "" };
-        lines.extend(hung(
-            "  not covered  ",
-            &shown(&format!("other clusters; other settings than {protocol}{workload}; other faults{clocks}")),
-        ));
-        lines
     }
 
     fn refuted(&self, refutation: &Refutation) -> Vec<String> {
@@ -162,6 +153,10 @@ pub(super) fn question(failure: &Failure, effort: &Effort) -> String {
         (true, _) => {
             format!("The first state is none of {}. Why not? Say it in a condition, and add it.", searched(effort))
         }
+        (false, _) if !effort.tried.is_empty() => {
+            "The conditions are true, so the first state cannot happen. Why not? Say it in a condition, and add it."
+                .to_owned()
+        }
         (false, _) => format!(
             "The conditions hold in {}. If the first state can happen too, they are false. If it cannot, say why in a condition.",
             searched(effort)
@@ -189,13 +184,4 @@ fn searched(effort: &Effort) -> String {
     } else {
         format!("the first {states} states that can happen")
     }
-}
-
-fn combinations(effort: &Effort) -> String {
-    let states: Vec<String> = effort.node_states.iter().map(usize::to_string).collect();
-    format!(
-        "all combinations of {} states of single nodes and {}",
-        states.join(" + "),
-        counted(effort.messages as u64, "message")
-    )
 }

@@ -1,4 +1,4 @@
-//! Tells a misspelt name from one that a run merely did not reach.
+//! Tells a misspelt name or a wrong type from a value that a run merely did not reach.
 
 use crate::nearest;
 use crate::run::model::Model;
@@ -25,7 +25,7 @@ impl NameCheck {
         NameCheck { kinds, examples: Arc::default() }
     }
 
-    /// Describes a name in the formula that is neither in what was `seen`, nor in other states that the nodes can have.
+    /// Describes a part of the formula that fits neither what was `seen`, nor other states that the nodes can have.
     pub fn mistake<N: Node>(
         &self,
         formula: &Formula,
@@ -35,11 +35,7 @@ impl NameCheck {
     ) -> Option<String> {
         seen.check(formula, &plan.cluster, &self.kinds).err()?;
         let mut all = seen.clone();
-        all.add_all(self.examples.get_or_init(|| {
-            let bounds = Bounds { crashes: None, syncs_at_once: true, ..Bounds::default() };
-            let parts = caught(|| Parts::<N>::new(plan, config.clone(), bounds)).ok().and_then(Result::ok);
-            parts.map(|mut parts| examples(&mut parts, &plan.cluster)).unwrap_or_default()
-        }));
+        all.add_all(self.examples::<N>(plan, config));
         let problem = all.check(formula, &plan.cluster, &self.kinds).err()?;
         let Some((name, known)) = &problem.unknown else {
             return Some(format!("{}; {}", problem.message, problem.label));
@@ -49,6 +45,19 @@ impl NameCheck {
             None => format!("found: {}", problem.accepted),
         };
         Some(format!("{} in the states that were seen; {hint}", problem.message))
+    }
+
+    /// Returns whether the formula fits the states that the nodes can have.
+    pub fn fits<N: Node>(&self, formula: &Formula, plan: &Plan, config: &N::Config) -> bool {
+        self.examples::<N>(plan, config).check(formula, &plan.cluster, &self.kinds).is_ok()
+    }
+
+    fn examples<N: Node>(&self, plan: &Plan, config: &N::Config) -> &Vocabulary {
+        self.examples.get_or_init(|| {
+            let bounds = Bounds { crashes: None, syncs_at_once: true, ..Bounds::default() };
+            let parts = caught(|| Parts::<N>::new(plan, config.clone(), bounds)).ok().and_then(Result::ok);
+            parts.map(|mut parts| examples(&mut parts, &plan.cluster)).unwrap_or_default()
+        })
     }
 }
 

@@ -45,7 +45,7 @@ impl Observer {
     }
 
     /// Judges the formulas in the world whose events it has received.
-    pub fn look<N: Node>(&mut self, world: &World<N>) {
+    pub fn look<N: Node>(&mut self, world: &World<N>, config: &N::Config) {
         if !std::mem::take(&mut self.is_due) {
             return;
         }
@@ -53,7 +53,8 @@ impl Observer {
         let nodes = self.cluster.ids().zip(&mut self.nodes).map(|(node, known)| {
             let record = known.get_or_insert_with(|| {
                 let timers: Vec<&str> = world.timers(node).into_iter().map(|(timer, _)| timer.kind()).collect();
-                let state = node_state::<N>(world.node(node), world.platter(node), &timers, &self.cluster);
+                let state =
+                    node_state::<N>(node, (world.node(node), world.platter(node), &timers), config, &self.cluster);
                 self.vocabulary.add_state(node, &state.record);
                 state.record
             });

@@ -75,7 +75,7 @@ impl<N: Node> WithFormulas<N> {
         let nodes = cluster.ids().zip(machines).map(|(node, number)| {
             let convert = || {
                 let (state, disk, timers) = contents.machine(*number);
-                let record = node_state::<N>(state, disk, &timers, cluster).record;
+                let record = node_state::<N>(node, (state, disk, &timers), &self.config, cluster).record;
                 self.vocabulary().add_state(node, &record);
                 record
             };

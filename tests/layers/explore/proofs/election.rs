@@ -30,6 +30,20 @@ pub enum Msg {
 }
 
 impl Election {
+    /// Returns all combinations of the values that the fields of one of two servers have in runs, and what a crash leaves of them.
+    pub fn states_from_fields(&self, me: usize) -> Vec<Node> {
+        let mut states = Vec::new();
+        for term in 0..=self.terms {
+            for voted in [None, Some(0), Some(1)] {
+                states.push(Node { role: Role::Down, term, voted, votes: 0 });
+                for role in [Role::Follower, Role::Candidate, Role::Leader] {
+                    states.extend([0, 1 << me, 0b11].map(|votes| Node { role, term, voted, votes }));
+                }
+            }
+        }
+        states
+    }
+
     fn count(&self, node: Node, voter: usize) -> Node {
         let votes = node.votes | 1 << voter;
         let has_won = 2 * votes.count_ones() as usize > self.servers;
@@ -63,8 +77,8 @@ impl Model for Election {
                 Node { role: Role::Follower, term, voted: Some(from), votes: 0 },
                 vec![(from, Msg::Vote(term))],
             )),
-            Msg::Ask(term) if term == node.term && node.voted == Some(from) => {
-                Some((node, vec![(from, Msg::Vote(term))]))
+            Msg::Ask(term) if term == node.term && node.voted.is_none_or(|voted| voted == from) => {
+                Some((Node { voted: Some(from), ..node }, vec![(from, Msg::Vote(term))]))
             }
             Msg::Vote(term) if term == node.term && node.role == Role::Candidate => {
                 Some((self.count(node, from), vec![]))
@@ -74,15 +88,17 @@ impl Model for Election {
     }
 
     fn conditions(&self, nodes: &[Node], letters: &[Letter<Msg>]) -> Vec<bool> {
-        let mut holds = vec![true; 5];
+        let mut holds = vec![true; 7];
         for (a, node) in nodes.iter().enumerate() {
             for (b, other) in nodes.iter().enumerate().filter(|(b, _)| a != *b) {
                 holds[0] &= !(node.role == Role::Leader && other.role == Role::Leader && node.term == other.term);
                 holds[1] &= node.votes >> b & 1 == 0
                     || letters.contains(&Letter { from: b, to: a, msg: Msg::Vote(node.term) });
             }
+            holds[4] &= node.role != Role::Leader || 2 * node.votes.count_ones() as usize > self.servers;
+            holds[5] &= node.votes >> a & 1 == 0 || node.voted == Some(a);
             // The false condition in `MORE`.
-            holds[4] &= node.role != Role::Leader;
+            holds[6] &= node.role != Role::Leader;
         }
         for &Letter { from, to, msg } in letters {
             let Msg::Vote(term) = msg else { continue };

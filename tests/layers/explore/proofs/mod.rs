@@ -6,6 +6,7 @@
 mod brute_force;
 mod commit;
 mod election;
+mod fields;
 mod ladder;
 mod paxos;
 mod token;
@@ -46,7 +47,9 @@ fn answer(prover: &mut Prover, conditions: &[Formula], subset: usize) -> Answer 
 fn compare(scenario: &Scenario, model: &impl Model, more: &[&str], stride: usize) -> BruteForce {
     let registry = Registry::standard().with::<ladder::Ladder>("Ladder");
     let runner = registry.prepare(scenario).unwrap_or_else(|mistake| panic!("{mistake}"));
-    let mut prover = Prover::new(scenario, runner.as_ref(), MOST_STATES).expect("the scenario allows a proof");
+    let prover = Prover::new(scenario, runner.as_ref(), MOST_STATES).expect("the scenario allows a proof");
+    // This brute force lists whole states. The module `fields` compares the states that are built from single fields.
+    let mut prover = prover.with_most_trials(0);
     let mut conditions = invariant(scenario).to_vec();
     let whole = (1 << conditions.len()) - 1;
     conditions.extend(more.iter().map(|text| Formula::parse(text, &scenario.plan.cluster).expect("a condition")));

@@ -106,29 +106,30 @@ impl Model for Paxos {
     fn conditions(&self, nodes: &[Node], letters: &[Letter<Msg>]) -> Vec<bool> {
         let asked = |ballot, value| letters.iter().any(|m| m.msg == Accept(ballot, value));
         let has_voted = |from, ballot| letters.iter().any(|m| m.from == from && m.msg == Accepted(ballot));
-        let mut holds = vec![true; 13];
+        let mut holds = vec![true; 14];
         for p in &nodes[..self.proposers] {
             let mut answers = self.acceptors().filter(|a| p.answers >> a & 1 == 1);
             let fits = |msg| matches!(msg, Promise(ballot, voted, _) if ballot == p.ballot && voted <= p.voted);
             match p.phase {
                 Phase::Idle => {}
-                Phase::Prepares => holds[9] &= answers.all(|a| letters.iter().any(|m| m.from == a && fits(m.msg))),
-                Phase::Asks => holds[11] &= asked(p.ballot, p.value) && answers.all(|a| has_voted(a, p.ballot)),
+                Phase::Prepares => holds[10] &= answers.all(|a| letters.iter().any(|m| m.from == a && fits(m.msg))),
+                Phase::Asks => holds[12] &= asked(p.ballot, p.value) && answers.all(|a| has_voted(a, p.ballot)),
                 Phase::Knows => {
                     holds[0] &= nodes.iter().all(|q| q.phase != Phase::Knows || q.value == p.value);
                     holds[1] &= asked(p.ballot, p.value) && self.most(|a| has_voted(a, p.ballot));
                 }
             }
-            holds[10] &= p.voted == 0 || asked(p.voted, p.value);
+            holds[11] &= p.voted == 0 || asked(p.voted, p.value);
         }
-        holds[6] = nodes[self.proposers..].iter().all(|a| a.voted == 0 || asked(a.voted, a.value));
+        holds[6] = nodes[self.proposers..].iter().all(|a| a.voted <= a.ballot);
+        holds[7] = nodes[self.proposers..].iter().all(|a| a.voted == 0 || asked(a.voted, a.value));
         for m in letters {
             let sender = nodes[m.from];
             match m.msg {
                 Prepare(_) => {}
                 Promise(ballot, voted, value) => {
-                    holds[7] &= sender.ballot >= ballot && (voted == 0 || asked(voted, value));
-                    holds[8] &= !(voted + 1..ballot).any(|between| has_voted(m.from, between));
+                    holds[8] &= sender.ballot >= ballot && (voted == 0 || asked(voted, value));
+                    holds[9] &= !(voted + 1..ballot).any(|between| has_voted(m.from, between));
                 }
                 Accept(ballot, value) => {
                     for n in letters {
@@ -139,7 +140,7 @@ impl Model for Paxos {
                             || self.most(|a| nodes[a].ballot > ballot && !has_voted(a, ballot));
                     }
                     holds[4] &= self.most(|a| nodes[a].ballot >= ballot);
-                    holds[12] &= ballot < sender.ballot || ballot == sender.ballot && sender.phase != Phase::Prepares;
+                    holds[13] &= ballot < sender.ballot || ballot == sender.ballot && sender.phase != Phase::Prepares;
                 }
                 Accepted(ballot) => {
                     holds[5] &= sender.voted >= ballot

@@ -1,0 +1,322 @@
+//! Finds the mistakes with which a formula would be true or false for a wrong reason: misspelt names, values of different types, and
+//! variables that can have no value.
+//!
+//! Protocols do not declare their types to us. So the type of a field is that of its values in a world of examples.
+
+use super::{Data, Formula, Name, Operand, Over, Quantifier, Statement, Term, Variable, World};
+use crate::{Problem, Relation};
+use pessimist_node::SortedSet;
+
+type Values = SortedSet<Data>;
+type Checked<T = ()> = Result<T, Box<Problem>>;
+
+impl Formula {
+    /// Rejects a formula that does not fit the states and messages of the world. `kinds` are the protocol's kinds of messages, also those
+    /// that are never sent.
+    pub fn check(&self, world: &World<'_>, kinds: &[&str]) -> Checked {
+        Check { formula: self, world, kinds, variables: Vec::new() }.statement(&self.statement)
+    }
+
+    /// Rejects a formula about each message of a kind that the world does not have.
+    pub(super) fn check_messages_exist(&self, world: &World<'_>) -> Checked {
+        let Statement::Quantified(Quantifier::Each, variables, _) = &self.statement else { return Ok(()) };
+        for variable in variables {
+            if let Over::OnTheirWay(kind) | Over::Sent(kind) = &variable.over
+                && world.messages.iter().all(|(possible, _)| possible.message.kind != kind.text)
+            {
+                let message = format!("no node sends {}, so the condition says nothing", kind.text);
+                return Err(Problem::new(message, kind.span.clone()).label(format!("write  never {} m", kind.text)));
+            }
+        }
+        Ok(())
+    }
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Type {
+    Number,
+    Node,
+    Flag,
+    Word,
+    List,
+    Map,
+    Record,
+}
+
+impl Type {
+    /// Returns the types of the values. `none` has no type.
+    fn of_all(values: &Values) -> SortedSet<Type> {
+        let of_value = |value: &Data| match value {
+            Data::None => None,
+            Data::Number(_) => Some(Type::Number),
+            Data::Node(_) => Some(Type::Node),
+            _ if value.is_flag() => Some(Type::Flag),
+            Data::Word(_) | Data::Unquoted(_) => Some(Type::Word),
+            Data::List(_) => Some(Type::List),
+            Data::Map(_) => Some(Type::Map),
+            Data::Record(..) => Some(Type::Record),
+        };
+        values.iter().filter_map(of_value).collect()
+    }
+
+    /// Returns whether values of both types can be equal. A variant with content equals its name.
+    fn can_equal(self, other: Type) -> bool {
+        self == other || matches!((self, other), (Type::Word, Type::Record) | (Type::Record, Type::Word))
+    }
+
+    fn has_order(self) -> bool {
+        !matches!(self, Type::Flag | Type::Word | Type::Map)
+    }
+
+    fn is_collection(self) -> bool {
+        matches!(self, Type::List | Type::Map)
+    }
+
+    fn words(types: &SortedSet<Type>) -> String {
+        let word = |one: &Type| match one {
+            Type::Number => "a number",
+            Type::Node => "a node",
+            Type::Flag => "true or false",
+            Type::Word => "a word",
+            Type::List => "a set or list",
+            Type::Map => "a map",
+            Type::Record => "a value with fields",
+        };
+        types.iter().map(word).collect::<Vec<_>>().join(" or ")
+    }
+}
+
+struct Check<'a> {
+    formula: &'a Formula,
+    world: &'a World<'a>,
+    kinds: &'a [&'a str],
+    /// The values that each variable can have.
+    variables: Vec<Values>,
+}
+
+impl Check<'_> {
+    fn statement(&mut self, statement: &Statement) -> Checked {
+        match statement {
+            Statement::All(parts) | Statement::Any(parts) => parts.iter().try_for_each(|part| self.statement(part)),
+            Statement::Not(part) => self.statement(part),
+            Statement::Compare(left, relation, right) => self.comparison(left, *relation, right),
+            Statement::In(element, list) => self.membership(element, list),
+            Statement::Quantified(_, variables, body) => {
+                self.enough_nodes(variables)?;
+                for variable in variables {
+                    self.variables.push(match &variable.over {
+                        Over::Nodes(nodes) => nodes.iter().copied().map(Data::Node).collect(),
+                        Over::OnTheirWay(kind) | Over::Sent(kind) => self.messages(kind)?,
+                    });
+                }
+                self.statement(body)?;
+                self.variables.truncate(self.variables.len() - variables.len());
+                Ok(())
+            }
+        }
+    }
+
+    /// Rejects variables that cannot all stand for different nodes. Groups do not overlap, so it is enough to count.
+    fn enough_nodes(&self, variables: &[Variable]) -> Checked {
+        for variable in variables.iter().rev() {
+            let Over::Nodes(nodes) = &variable.over else { continue };
+            let is_within = |other: &&Variable| match &other.over {
+                Over::Nodes(others) => others.iter().all(|node| nodes.contains(node)),
+                _ => false,
+            };
+            let needed = variables.iter().filter(is_within).count();
+            if needed > nodes.len() {
+                let names: Vec<&str> = nodes.iter().map(|node| self.world.cluster.name(*node)).collect();
+                let message = format!(
+                    "the condition says nothing in this cluster: expected {needed} different nodes, found only {}",
+                    names.join(" ")
+                );
+                let label = "variables of one quantifier always differ: remove one, or add a node";
+                return Err(Problem::new(message, variable.name.span.clone()).label(label));
+            }
+        }
+        Ok(())
+    }
+
+    fn messages(&self, kind: &Name) -> Checked<Values> {
+        let messages = self.world.messages.iter();
+        let sent = messages.clone().map(|(possible, _)| &*possible.message.kind);
+        let known: SortedSet<&str> = sent.chain(self.kinds.iter().copied()).collect();
+        if !known.contains(&*kind.text) {
+            return Err(Problem::unknown("kind of message", &kind.text, kind.span.clone(), known));
+        }
+        Ok(messages
+            .filter(|(possible, _)| possible.message.kind == kind.text)
+            .map(|(_, record)| record.clone())
+            .collect())
+    }
+
+    fn comparison(&self, left: &Operand, relation: Relation, right: &Operand) -> Checked {
+        let left_values = self.values(left)?;
+        let right_values = self.values(right)?;
+        // A field by itself is a comparison with `true` at the same position.
+        if left.span == right.span && left != right {
+            return self.expect(left, &left_values, |one| one == Type::Flag, "true or false", "compare it with =");
+        }
+        let is_order = !matches!(relation, Relation::Equal | Relation::Unequal);
+        if is_order {
+            for (operand, values) in [(left, &left_values), (right, &right_values)] {
+                self.expect(operand, values, Type::has_order, "a value with an order", "compare it with = or !=")?;
+            }
+        }
+        self.fixed_value(right, &left_values, self.text(left))?;
+        self.fixed_value(left, &right_values, self.text(right))?;
+        self.same_type((self.text(left), &left_values), right, &right_values)
+    }
+
+    fn membership(&self, element: &Operand, list: &Operand) -> Checked {
+        let lists = self.values(list)?;
+        self.expect(list, &lists, Type::is_collection, "a set, a list or a map after in", "compare it with =")?;
+        let elements: Values = lists.iter().filter_map(Data::elements).flatten().cloned().collect();
+        let described = format!("an element of {}", self.text(list));
+        self.fixed_value(element, &elements, &described)?;
+        self.same_type((&described, &elements), element, &self.values(element)?)
+    }
+
+    /// Rejects an operand whose values cannot equal any of the others, because of their types.
+    fn same_type(&self, (other, others): (&str, &Values), operand: &Operand, values: &Values) -> Checked {
+        let expected = Type::of_all(others);
+        let found = Type::of_all(values);
+        let fits = |one: &Type| found.iter().any(|found| one.can_equal(*found));
+        if expected.is_empty() || found.is_empty() || expected.iter().any(fits) {
+            return Ok(());
+        }
+        let text = self.text(operand);
+        let message = format!("{other} is {}, and {text} is {}", Type::words(&expected), Type::words(&found));
+        let is_collection = |types: &SortedSet<Type>| types.iter().any(|one| one.is_collection());
+        let label = match (is_collection(&expected), is_collection(&found)) {
+            (true, false) if found.contains(&Type::Number) => format!("to count, write  length({other})"),
+            (false, true) if expected.contains(&Type::Number) => format!("to count, write  length({text})"),
+            (true, false) => format!("for an element, write  {text} in {other}"),
+            _ => "compare values of one type".to_owned(),
+        };
+        Err(Problem::new(message, operand.span.clone()).label(label))
+    }
+
+    /// Rejects an operand if none of its values has a type that `fits`.
+    fn expect(&self, operand: &Operand, values: &Values, fits: fn(Type) -> bool, what: &str, cure: &str) -> Checked {
+        let found = Type::of_all(values);
+        if found.is_empty() || found.iter().copied().any(fits) {
+            return Ok(());
+        }
+        let message = format!("expected {what}, but {} is {}", self.text(operand), Type::words(&found));
+        Err(Problem::new(message, operand.span.clone()).label(cure))
+    }
+
+    /// Rejects a word or `none` that is not among the values with which it is compared.
+    fn fixed_value(&self, operand: &Operand, others: &Values, other: &str) -> Checked {
+        let Term::Fixed(fixed) = &operand.term else { return Ok(()) };
+        let span = operand.span.clone();
+        let types = Type::of_all(others);
+        let text = match fixed {
+            _ if others.is_empty() => return Ok(()),
+            Data::None if !others.contains(&Data::None) => {
+                let cure = match types.iter().any(|one| one.is_collection()) {
+                    true => format!("for an empty one, write  length({other}) = 0"),
+                    false => "compare it with such a value".to_owned(),
+                };
+                let message = format!("{other} is always {}, and never none", Type::words(&types));
+                return Err(Problem::new(message, span).label(cure));
+            }
+            _ if fixed.is_flag() && types.contains(&Type::Flag) => return Ok(()),
+            Data::Word(text) | Data::Unquoted(text) => text,
+            _ => return Ok(()),
+        };
+        let name = |value: &Data| match value {
+            Data::Record(name, _) => name.to_string(),
+            value => value.words(self.world.cluster),
+        };
+        let equal: SortedSet<String> =
+            others.iter().filter(|other| fixed.is(Relation::Equal, other)).map(name).collect();
+        let has_names = types.iter().any(|one| matches!(one, Type::Word | Type::Record | Type::Node));
+        match equal.len() {
+            0 if has_names || types.is_empty() => {
+                Err(Problem::unknown("value here", text, span, others.iter().map(name).collect::<SortedSet<_>>()))
+            }
+            0 | 1 => Ok(()),
+            _ => {
+                let all: Vec<String> = equal.iter().map(|word| format!("'{word}'")).collect();
+                let message =
+                    format!("{text} can mean {}, because a word without quotes has no case", all.join(" or "));
+                Err(Problem::new(message, span).label(format!("write  '{text}'")))
+            }
+        }
+    }
+
+    fn values(&self, operand: &Operand) -> Checked<Values> {
+        let any_number = Values::from([Data::Number(0.into())]);
+        Ok(match &operand.term {
+            Term::Fixed(value) => Values::from([value.clone()]),
+            Term::Variable(index) => self.variables[*index].clone(),
+            Term::Field(whole, name) => self.field(whole, name)?,
+            Term::Entry(map, _) => {
+                let maps = self.values(map)?;
+                let cure = "for an element of a set or list, use in";
+                self.expect(map, &maps, |one| one == Type::Map, "a map before a variable", cure)?;
+                let entries = |map: Data| if let Data::Map(entries) = map { entries.to_vec() } else { Vec::new() };
+                maps.into_iter().flat_map(entries).map(|(_, value)| value).collect()
+            }
+            Term::Length(list) => {
+                let what = "a set, a list or a map in length(..)";
+                self.expect(list, &self.values(list)?, Type::is_collection, what, "leave out length")?;
+                any_number
+            }
+            Term::Plus(number, _) => {
+                let cure = "for the size of a set or list, use length(..)";
+                self.expect(
+                    number,
+                    &self.values(number)?,
+                    |one| one == Type::Number,
+                    "a number before + or -",
+                    cure,
+                )?;
+                any_number
+            }
+        })
+    }
+
+    fn field(&self, whole: &Operand, name: &Name) -> Checked<Values> {
+        let wholes = self.values(whole)?;
+        // A node that is down has the fields of its disk. They count only if the formula is aware of such nodes.
+        let counts = |state: &&Data| self.formula.names_field("down") || !state.is_down();
+        let mut records: Vec<&Data> = Vec::new();
+        for value in &wholes {
+            match value {
+                Data::Node(node) => {
+                    records.extend(self.world.nodes[node.index()].iter().map(|(_, state)| state).filter(counts));
+                }
+                other => records.push(other),
+            }
+        }
+        let values: Values =
+            records.iter().filter_map(|record| record.field(&name.text, self.world.cluster)).cloned().collect();
+        if !values.is_empty() || records.is_empty() {
+            return Ok(values);
+        }
+        if let Some(path) = records.iter().find_map(|record| path_to(record, &name.text)) {
+            let whole = self.text(whole);
+            let message = format!("{whole} has no field {} at this place", name.text);
+            return Err(Problem::new(message, name.span.clone()).label(format!("write  {whole}.{path}")));
+        }
+        let known: SortedSet<&str> =
+            records.iter().flat_map(|record| record.fields()).map(|field| &*field.0).collect();
+        Err(Problem::unknown("field", &name.text, name.span.clone(), known))
+    }
+
+    fn text(&self, operand: &Operand) -> &str {
+        &self.formula.text[operand.span.clone()]
+    }
+}
+
+/// Returns the path to the first field with this name, at any depth of a record: `durable.current_term`.
+fn path_to(record: &Data, wanted: &str) -> Option<String> {
+    record.fields().iter().find_map(|(name, value)| match **name == *wanted {
+        true => Some(wanted.to_owned()),
+        false => Some(format!("{name}.{}", path_to(value, wanted)?)),
+    })
+}

@@ -1,0 +1,50 @@
+//! Proofs about small programs whose true and false conditions are known.
+
+use super::{folder, pessimist, write};
+
+/// A node that changes its fields in three ticks.
+const PROGRAM: &str = r#"
+from pessimist import Node, run
+
+class Ticks(Node):
+    def boot(self):
+        self.ticks, self.value = 0, FIRST
+        self.set_timer("tick", "1ms")
+
+    def when_tick(self):
+        if self.ticks < 3:
+            self.ticks, self.value = self.ticks + 1, NEXT
+            self.set_timer("tick", "1ms")
+
+run(Ticks)
+"#;
+
+const SCENARIO: &str = r#"Scenario(title: "t", protocol: Ticks(), cluster: {"node": ["n1", "n2"]}, until: "1s")"#;
+
+#[test]
+#[ignore = "needs Python"]
+fn only_inductive_conditions_are_proved() {
+    let folder = folder("proofs");
+    let scenario = write(&folder, "s.ron", SCENARIO);
+    let by_ticks =
+        &*format!("each a: {}", [0, 1, 2, 3].map(|n| format!("a.ticks = {n} and a.value = {}", 3 * n)).join(" or "));
+    let cases = [
+        ("0", "self.value + 3", "never a: a.value = 7", 1, "NOT INDUCTIVE"),
+        ("0", "self.value + 3", by_ticks, 0, "ticks 0..3, value 0..9"),
+        ("0.5", "self.value - 0.25", "never a: a.value < 0", 1, "FALSE"),
+        ("0.5", "self.value - 0.25", "each a: a.value >= -0.25", 0, "a field has fractions"),
+        (
+            "'x'",
+            "'y' if self.me == 'n1' else 'Y'",
+            "each a, b: if a.ticks = 3 and b.ticks = 3 then a.value = b.value",
+            1,
+            "FALSE",
+        ),
+        ("set()", "{self.me}", "never a: a.value > 1", 3, "length("),
+    ];
+    for (first, next, condition, expected, part) in cases {
+        let program = write(&folder, "main.py", &PROGRAM.replace("FIRST", first).replace("NEXT", next));
+        let (status, text) = pessimist(&["prove", &scenario, "--program", &program, condition]);
+        assert!(status == expected && text.contains(part), "{condition}: status {status}\n{text}");
+    }
+}
