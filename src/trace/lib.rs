@@ -46,7 +46,9 @@ pub use words::{fact_words, fault_words, grouped, operation_words, outcome_words
 pub mod internal {
     pub use crate::decider::Decider;
     pub use crate::export::{diagram, event_words};
-    pub use crate::foreign::{Length, is_span_text, read_spans, shown_names, shown_text, whole_trace};
+    pub use crate::foreign::{
+        Length, is_span_text, read_spans, shown_names, shown_text, unsupported_format, whole_trace,
+    };
     pub use crate::log::{Entry, Logged, NodeLog, Places, Room};
     pub use crate::recorded::{decoded_leniently, lasting, scenario_hash, with_line_feeds};
     pub use crate::sentences::{

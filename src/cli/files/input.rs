@@ -3,7 +3,7 @@
 use crate::catalog::chapters;
 use crate::error::CliError;
 use crate::files::service_log::is_service_log;
-use crate::files::{source, trace_file};
+use crate::files::{packed, source, trace_file};
 use crate::output::invocation;
 use pessimist_node::{EventId, SimSpan, SimTime};
 use pessimist_scenario::{Scenario, library};
@@ -37,6 +37,7 @@ pub fn input(name: &str, variant: Option<&str>) -> Result<Input, CliError> {
         )));
     }
     let path = Path::new(name);
+    packed::refuse(path)?;
     if let Some(file) = trace(path, variant)? {
         return Ok(Input::Trace(file));
     }
@@ -69,6 +70,7 @@ pub fn is_trace(path: &Path, may_be_a_log: bool) -> bool {
 
 /// Reads a file that must be a trace.
 pub fn read_trace(path: &Path) -> Result<TraceFile, CliError> {
+    packed::refuse(path)?;
     let bytes = source::read(path, "a trace", 1024)?;
     TraceFile::read(bytes).map_err(|mistake| CliError::wrong(mistake.of_file(&source::called(path))))
 }

@@ -5,7 +5,9 @@ use crate::files::source;
 use crate::output::{invocation, message};
 use clap::Args;
 use pessimist_scenario::library;
-use pessimist_trace::internal::{Length, decoded_leniently, is_span_text, read_spans, shown_names, shown_text};
+use pessimist_trace::internal::{
+    Length, decoded_leniently, is_span_text, read_spans, shown_names, shown_text, unsupported_format,
+};
 use pessimist_trace::{Execution, ForeignLog, JoinedLogs, LogFile, LogMistake, TraceFile, is_log_text, join_logs};
 use std::path::Path;
 
@@ -76,6 +78,17 @@ pub fn begins_like_log(name: &str) -> bool {
     is_log_text(&decoded_leniently(&source::beginning(Path::new(name), BEGINNING)))
 }
 
+/// Refuses a log whose size or beginning shows that no command can read it.
+pub fn refuse_unreadable(name: &str, options: &LogOptions) -> Result<(), CliError> {
+    source::check_logs(options.files(name).into_iter().map(Path::new))?;
+    let beginning = decoded_leniently(&source::beginning(Path::new(name), BEGINNING));
+    match unsupported_format(&beginning) {
+        // The reader's error names the format, and says how to get another.
+        Some(_) => read_log(name, options).map(drop),
+        None => Ok(()),
+    }
+}
+
 /// Returns text that quotes a log, in a form that is safe for a terminal.
 pub fn printable(text: &str) -> String {
     text.split('\n').map(|line| shown_text(line, Length::Limited)).collect::<Vec<_>>().join("\n")
@@ -84,6 +97,7 @@ pub fn printable(text: &str) -> String {
 /// Reads the executions in a log, whose first file is `name`, and prints notes about lines that were not read as events. An error names
 /// the file and the wrong line.
 pub fn read_log(name: &str, options: &LogOptions) -> Result<Vec<Execution>, CliError> {
+    source::check_logs(options.files(name).into_iter().map(Path::new))?;
     let texts = options.files(name).into_iter().map(read).collect::<Result<Vec<String>, CliError>>()?;
     let names = options.called(name);
     let files: Vec<LogFile<'_>> = names.iter().zip(&texts).map(|(name, text)| LogFile { name, text }).collect();
@@ -145,7 +159,7 @@ pub fn log_command(command: &str, name: &str, options: &LogOptions, more: &[&str
 }
 
 fn read(name: &str) -> Result<String, CliError> {
-    let text = decoded_leniently(&source::read(Path::new(name), "a log", 1024)?);
+    let text = decoded_leniently(&source::read_log(Path::new(name))?);
     if let Some(unreadable) = text.find('\u{fffd}') {
         let line = 1 + text[..unreadable].matches('\n').count();
         let name = source::called(Path::new(name));

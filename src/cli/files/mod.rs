@@ -6,6 +6,7 @@ pub mod folders;
 pub mod input;
 pub mod log_file;
 pub mod node_log;
+pub mod packed;
 #[cfg(feature = "tui")]
 pub mod score_file;
 pub mod service_log;

@@ -4,6 +4,7 @@
 //! it is opened once, and each reader gets the kept bytes before any further ones.
 
 use crate::error::CliError;
+use crate::files::packed;
 use pessimist_node::{SortedMap, SortedSet};
 use std::fs::File;
 use std::io::{self, Read};
@@ -12,6 +13,11 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 /// The name of standard input on the command line.
 const STANDARD_INPUT: &str = "-";
+
+const LOG: &str = "a log";
+
+/// Maximum size of each file of a log: our choice.
+const LOG_MEBIBYTES: u64 = 1024;
 
 /// The inputs of the current command.
 static FILES: Mutex<SortedSet<PathBuf>> = Mutex::new(SortedSet::new());
@@ -96,19 +102,37 @@ pub fn beginning(path: &Path, length: u64) -> Vec<u8> {
 
 /// Reads a whole input of at most `mebibytes`. `what` names its kind in the refusal: `a trace`.
 pub fn read(path: &Path, what: &str, mebibytes: u64) -> Result<Vec<u8>, CliError> {
+    let size = check(path, what, mebibytes)?;
     let most = mebibytes << 20;
-    let too_large = || {
-        let limit = if mebibytes >= 1024 { format!("{} GiB", mebibytes >> 10) } else { format!("{mebibytes} MiB") };
-        CliError::wrong(format!("{} is too large: {what} can have at most {limit}", called(path)))
-    };
-    let size = std::fs::metadata(path).map_or(0, |about| about.len());
-    if size > most {
-        return Err(too_large());
-    }
     let mut bytes = Vec::with_capacity(size as usize);
     let read = open(path).and_then(|reader| reader.take(most + 1).read_to_end(&mut bytes));
     read.map_err(|error| CliError::unreadable(called(path), error))?;
-    if bytes.len() as u64 > most { Err(too_large()) } else { Ok(bytes) }
+    if bytes.len() as u64 > most { Err(too_large(path, what, mebibytes)) } else { Ok(bytes) }
+}
+
+/// Refuses a file of more than `mebibytes` without reading it. Returns its size; 0 for a pipe.
+fn check(path: &Path, what: &str, mebibytes: u64) -> Result<u64, CliError> {
+    let size = std::fs::metadata(path).map_or(0, |about| about.len());
+    if size > mebibytes << 20 { Err(too_large(path, what, mebibytes)) } else { Ok(size) }
+}
+
+fn too_large(path: &Path, what: &str, mebibytes: u64) -> CliError {
+    let limit = if mebibytes >= 1024 { format!("{} GiB", mebibytes >> 10) } else { format!("{mebibytes} MiB") };
+    CliError::wrong(format!("{} is too large: {what} can have at most {limit}", called(path)))
+}
+
+/// Refuses the files of a log that are too large or packed, before any of them is read.
+pub fn check_logs<'a>(mut paths: impl Iterator<Item = &'a Path>) -> Result<(), CliError> {
+    // A pipe is left until its turn, because its writer may wait for an earlier one.
+    paths.try_for_each(|path| {
+        if path.is_file() { check(path, LOG, LOG_MEBIBYTES).and(packed::refuse(path)) } else { Ok(()) }
+    })
+}
+
+/// Reads one file of a log.
+pub fn read_log(path: &Path) -> Result<Vec<u8>, CliError> {
+    packed::refuse(path)?;
+    read(path, LOG, LOG_MEBIBYTES)
 }
 
 /// Counts a file as an input although other code reads it, so that no output replaces it.

@@ -2,7 +2,8 @@
 
 use super::pattern::Found;
 use super::reading::Files;
-use super::{ForeignEvent, LogMistake};
+use super::{ACCEPTED_SIZE, ForeignEvent, LogMistake, MOST_COUNTERS};
+use crate::words::count_of;
 use std::cmp::Ordering;
 
 /// The hosts of a log, its events, each after its causes, and the lines on which a clock knows less than before.
@@ -16,6 +17,10 @@ pub(super) fn check(found: Vec<Found>, files: &Files<'_>) -> Result<Checked, Log
             hosts.push(event.host.clone());
             hosts.len() - 1
         });
+    }
+    if found.len().saturating_mul(hosts.len()) > MOST_COUNTERS {
+        let text = format!("{} on {} are too many", count_of(found.len(), "event"), count_of(hosts.len(), "host"));
+        return Err(LogMistake { line: None, text, accepted: ACCEPTED_SIZE });
     }
     let mut events = Vec::with_capacity(found.len());
     for event in found {

@@ -8,7 +8,7 @@
 //! | others | host, clock and words on one line |
 
 use super::pattern::{Clock, Findings, Found, Header, Pattern, clock};
-use super::{DEFAULT_PATTERN, LogMistake, spans};
+use super::{DEFAULT_PATTERN, LogMistake, spans, unsupported_format};
 use std::cmp::Ordering;
 use std::collections::BTreeSet;
 
@@ -87,9 +87,9 @@ fn clock_line(line: &str) -> Option<(String, Clock)> {
     Some((host, clock))
 }
 
-/// Returns whether the beginning of a text looks like a log: it has the expression for its events, a known form, or OpenTelemetry's spans.
+/// Returns whether the beginning of a text looks like a log: it has the expression for its events, a known form, or spans.
 pub fn is_log_text(beginning: &str) -> bool {
-    has_clocks(beginning) || spans::has_marks(beginning)
+    has_clocks(beginning) || spans::has_marks(beginning) || unsupported_format(beginning).is_some()
 }
 
 /// Returns whether a text is in OpenTelemetry's JSON. A log with vector clocks that quotes such JSON is not.
@@ -97,7 +97,7 @@ pub fn is_span_text(text: &str) -> bool {
     spans::has_marks(text) && !has_clocks(text)
 }
 
-fn has_clocks(beginning: &str) -> bool {
+pub(super) fn has_clocks(beginning: &str) -> bool {
     Header::from_text(beginning).is_some()
         || beginning.contains(TLC_CLOCK)
         || has_one_line_events(beginning)

@@ -20,6 +20,7 @@ mod names;
 mod pattern;
 mod reading;
 mod spans;
+mod unsupported;
 
 #[cfg(test)]
 mod tests;
@@ -29,6 +30,7 @@ pub use names::{Length, shown_names, shown_text};
 pub use pattern::DEFAULT_PATTERN;
 pub use reading::{JoinedLogs, LogFile, brings_expression, executions, join_logs};
 pub use spans::read_spans;
+pub use unsupported::unsupported_format;
 
 use crate::record::{EventKind, Record, Trace};
 use pessimist_node::Fact;
@@ -69,6 +71,10 @@ pub struct LogMistake {
     pub accepted: &'static str,
 }
 
+/// Maximum number of counters in all vector clocks together, which then take 1 GiB.
+const MOST_COUNTERS: usize = 1 << 28;
+
+const ACCEPTED_SIZE: &str = "accepted: the number of events times the number of hosts is at most 268,435,456";
 const ACCEPTED_PATTERN: &str = "accepted: logs of GoVector, ShiVector and TLC, traces in OpenTelemetry's JSON,\n\
     and lines that an expression finds:  --regex R\n\
     with the groups (?<host>..), (?<clock>..) and (?<event>..), in JavaScript's notation without look-ahead, look-behind\n\

@@ -2,7 +2,7 @@
 
 use super::forms::{DEFAULT_DELIMITER, Form, is_span_text};
 use super::pattern::{Findings, Header, Part, Pattern, Skipped, anchored, parts};
-use super::{ACCEPTED_TEXT, Execution, ForeignLog, LogMistake, clocks, read_spans};
+use super::{ACCEPTED_TEXT, Execution, ForeignLog, LogMistake, clocks, read_spans, unsupported};
 
 /// The executions in one or several files.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -44,6 +44,9 @@ pub fn join_logs(
     expression: Option<&str>,
     delimiter: Option<&str>,
 ) -> Result<JoinedLogs, LogMistake> {
+    if expression.is_none() {
+        unsupported::refuse(files)?;
+    }
     if expression.is_none() && delimiter.is_none() && files.iter().any(|file| is_span_text(file.text)) {
         return read_spans(files, None);
     }

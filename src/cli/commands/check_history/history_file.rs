@@ -25,6 +25,7 @@ impl HistoryFile {
     /// Reads a file, standard input, or the history in a folder.
     pub fn read(path: &Path) -> Result<Self, CliError> {
         let path = if path.is_dir() { find_in(path)? } else { path.to_owned() };
+        crate::files::packed::refuse(&path)?;
         let name = source::called(&path);
         let text = decoded_leniently(&source::read(&path, "a history", 256)?);
         let entries = Entries::read(&text).map_err(|mistake| wrong(&name, mistake))?;

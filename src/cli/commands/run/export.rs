@@ -2,7 +2,7 @@
 
 use super::{Format, Run};
 use crate::error::{CliError, Exit};
-use crate::files::log_file::{log_command, printable, read_whole_execution};
+use crate::files::log_file::{log_command, printable, read_whole_execution, refuse_unreadable};
 use crate::files::sink::write_to;
 use crate::output::{for_others, with_variant};
 use crate::prepared_run::PreparedRun;
@@ -165,6 +165,7 @@ pub fn draw_log(run: &Run) -> Result<Exit, CliError> {
         Format::Mermaid => mermaid,
         Format::Shiviz => shiviz,
         _ => {
+            refuse_unreadable(name, &run.logs)?;
             return Err(CliError::usage(format!(
                 "{name} is the log of another system, which cannot be run again\n\
                 count its events:  {}\nwalk through it:   {}\ndraw it:           {}",

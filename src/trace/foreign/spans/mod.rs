@@ -21,7 +21,7 @@ mod order;
 
 use super::names::{Length, shown_names};
 use super::reading::Files;
-use super::{Execution, ForeignLog, JoinedLogs, LogFile, LogMistake};
+use super::{ACCEPTED_SIZE, Execution, ForeignLog, JoinedLogs, LogFile, LogMistake, MOST_COUNTERS};
 use crate::words::count_of;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -29,9 +29,6 @@ pub(super) use documents::has_marks;
 
 const ACCEPTED: &str = "accepted: spans in OpenTelemetry's JSON: OTLP as one document or one on each line, or the output of\n\
     the console exporters for Python and Go, with no text before a document on its line";
-
-/// Maximum number of counters in all vector clocks together, which then take 1 GiB.
-const MOST_COUNTERS: usize = 1 << 28;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Kind {
@@ -103,7 +100,7 @@ fn read(files: &Files<'_>, texts: &[String], trace: Option<&str>) -> Result<Join
     if steps.len().saturating_mul(hosts.len()) > MOST_COUNTERS {
         let (events, hosts) = (count_of(steps.len(), "event"), count_of(hosts.len(), "host"));
         let text = format!("{events} on {hosts} are too many; --execution ID selects one trace");
-        return Err(mistake(None, text));
+        return Err(LogMistake { line: None, text, accepted: ACCEPTED_SIZE });
     }
     let mut events = order::events(&steps, &shown, &mut notes)?;
     events.iter_mut().for_each(|event| event.line = files.line(event.line));
