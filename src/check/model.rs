@@ -10,6 +10,9 @@ const UNKNOWN: u64 = 0;
 
 const EMPTY: u64 = 1;
 
+/// Maximum number of entries in a row that a real service can skip, such as no-ops, while the earlier ones stay known: our choice.
+const LONGEST_HOLE: u64 = 16;
+
 /// One log entry: its term, and the digest of the log up to and including it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 struct Slot {
@@ -97,6 +100,36 @@ impl Chain {
         self.0.truncate(index);
     }
 
+    /// Returns whether the log has no entry, not even one with the index 0.
+    pub(crate) fn is_empty(&self) -> bool {
+        self.last() == 0 && self.last_known(0).is_none()
+    }
+
+    /// Returns the index of the last known entry up to an index, and the digest there.
+    pub(crate) fn last_known(&self, index: u64) -> Option<(u64, u64)> {
+        let last = index.min(self.last());
+        let mut indexes = (last.saturating_sub(LONGEST_HOLE)..=last).rev();
+        indexes.find_map(|index| Some((index, self.digest_at(index).filter(|digest| *digest != EMPTY)?)))
+    }
+
+    /// Makes all entries before an index unknown, and removes the others.
+    pub(crate) fn forget_before(&mut self, index: u64) {
+        self.0 = Places::after(index.saturating_sub(1), Slot::of_term(0));
+    }
+
+    /// Appends an entry at index 0 or after the end of the log. The entries between are unknown.
+    pub(crate) fn put(&mut self, index: u64, term: u64, digest: u64) {
+        if index == 0 {
+            self.0 = Places::after(0, Slot { term, digest });
+            return;
+        }
+        if index - self.last() > LONGEST_HOLE + 1 {
+            self.forget_before(index);
+        }
+        (self.last() + 1..index).for_each(|_| self.0.push(Slot::of_term(0)));
+        self.0.push(Slot { term, digest });
+    }
+
     pub fn up_to(&self, index: u64) -> Chain {
         let mut chain = self.clone();
         chain.truncate(index + 1);
@@ -127,6 +160,11 @@ impl Chain {
 fn link(before: u64, term: u64, entry: u64) -> u64 {
     let digest = mix(mix(mix(before) ^ term) ^ entry);
     digest.max(EMPTY + 1)
+}
+
+/// Computes the digest of a log with one more entry; `before` is `None` for the first known entry.
+pub(crate) fn digest_after(before: Option<u64>, term: u64, entry: u64) -> u64 {
+    link(before.unwrap_or(EMPTY), term, entry)
 }
 
 /// Scatters the bits of a number: the finalizer of MurmurHash3 (Appleby, 2011).
@@ -186,8 +224,33 @@ impl Executed {
         self.progress = Progress { last: index, highest: self.progress.highest.max(index) };
         self.operations.push(operation.map_or(NO_OPERATION, |id| id.0));
         if let Some(id) = operation {
-            self.sum = (self.sum.0 + 1, self.sum.1.wrapping_add(mix(u64::from(id.0) + 1)));
+            self.add_to_sum(id);
         }
+    }
+
+    fn add_to_sum(&mut self, id: OperationId) {
+        self.sum = (self.sum.0 + 1, self.sum.1.wrapping_add(mix(u64::from(id.0) + 1)));
+    }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        self.last() == 0 && self.operations.is_empty()
+    }
+
+    /// Records an entry at index 0, after skipped entries, or in place of a skipped one. Returns false if that adds nothing.
+    pub(crate) fn insert(&mut self, index: u64, operation: Option<OperationId>) -> bool {
+        if index > self.last() || self.is_empty() {
+            // `cut_back` counts indexes from the end, so skipped entries need their places.
+            let skipped = index.saturating_sub(self.last() + 1).min(LONGEST_HOLE);
+            (0..skipped).for_each(|_| self.operations.push(NO_OPERATION));
+            self.push(index, operation);
+            return true;
+        }
+        let position = (self.operations.len() as u64).checked_sub(self.last() - index + 1).map(|it| it as usize);
+        let free = position.filter(|position| self.operations.get(*position) == Some(&NO_OPERATION));
+        let Some((position, id)) = free.zip(operation) else { return false };
+        self.operations.set(position, id.0);
+        self.add_to_sum(id);
+        true
     }
 
     /// Undoes the execution of all entries from an index on; returns their operations.
@@ -268,8 +331,8 @@ pub struct Firsts {
 
 impl Firsts {
     pub fn get(&self, index: u64, term: u64) -> Option<First> {
-        let position = usize::try_from(index.checked_sub(1)?).ok()?;
-        match self.in_order.get(position) {
+        let position = index.checked_sub(1).and_then(|position| usize::try_from(position).ok());
+        match position.and_then(|position| self.in_order.get(position)) {
             Some((first_term, first)) if *first_term == term => Some(*first),
             _ => self.others.get(&(index, term)).copied(),
         }

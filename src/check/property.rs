@@ -169,7 +169,7 @@ table! {
         lacks: "no entry was applied",
         instead: Some((Delivered, "Holds(TotalOrder) compares what nodes deliver")),
         observations: Facts(&[Applied]),
-        kept: |judge| format!("all applied the same, up to entry {}", judge.raft.last_applied()),
+        kept: |judge| judge.raft.describe_applied(),
         decided_by: &[Decider::Entries, Decider::Trigger],
         ..PLAIN
     },

@@ -9,6 +9,7 @@ use crate::property::Property;
 use crate::violation::{Context, Violation};
 use pessimist_node::{Cluster, Datum, EventId, NodeId, SortedMap, SortedSet};
 use pessimist_trace::internal::called;
+use std::collections::{BTreeMap, BTreeSet};
 
 type Message = (NodeId, Datum);
 
@@ -20,6 +21,8 @@ pub struct Broadcasts {
     /// For a first and a second node: of all messages that both have delivered, the one that the second delivered last, with
     /// its position in the second's deliveries.
     common: SortedMap<(usize, usize), (usize, Message)>,
+    /// The messages that each node of a real service had delivered before it restarted. It may go on after them.
+    before_restart: BTreeMap<NodeId, BTreeSet<Message>>,
 }
 
 #[derive(Clone, Debug)]
@@ -40,6 +43,7 @@ struct Deliveries {
     last_sent: Option<Message>,
     since: Vec<Message>,
     has_crashed: bool,
+    is_wiped: bool,
 }
 
 /// A message that all correct nodes must deliver, and the reason.
@@ -59,6 +63,19 @@ impl Broadcasts {
         let has_crashed = self.nodes[node.index()].has_crashed;
         self.nodes[node.index()] = Deliveries { has_crashed, ..Deliveries::default() };
         self.common.retain(|(first, second), _| *first != node.index() && *second != node.index());
+    }
+
+    /// Remembers the deliveries of a node that is about to boot.
+    pub fn keep_on_disk(&mut self, node: NodeId) {
+        let deliveries = &self.nodes[node.index()];
+        if !deliveries.is_wiped {
+            self.before_restart.entry(node).or_default().extend(deliveries.positions.keys().cloned());
+        }
+    }
+
+    pub fn wipe(&mut self, node: NodeId) {
+        self.before_restart.remove(&node);
+        self.nodes[node.index()].is_wiped = true;
     }
 
     pub fn crash(&mut self, node: NodeId) {
@@ -111,7 +128,9 @@ impl Broadcasts {
         let Context { at, node, cluster, .. } = *context;
         let Some(sent) = self.sent.get(message) else { return };
         let positions = &self.nodes[node.index()].positions;
-        let is_missing = |other: &&Message| !positions.contains_key(*other);
+        let on_disk = self.before_restart.get(&node);
+        let is_missing =
+            |other: &&Message| !positions.contains_key(*other) && on_disk.is_none_or(|kept| !kept.contains(*other));
         let skipped = sent.predecessor.iter().find(is_missing).cloned();
         let missing = sent.predecessor.iter().chain(&sent.delivered).filter(|other| *other != message);
         let missing = missing.into_iter().find(is_missing).cloned();

@@ -16,6 +16,7 @@ pub mod consumption;
 pub mod exclusion;
 pub mod intent;
 pub mod raft;
+pub mod service;
 pub mod siblings;
 pub mod snapshot;
 pub mod strong_convergence;
@@ -40,6 +41,7 @@ use pessimist_node::{
 };
 use pessimist_trace::internal::called;
 use raft::Raft;
+use service::Service;
 use siblings::Writes;
 use snapshot::Snapshot;
 use std::sync::Arc;
@@ -73,6 +75,8 @@ pub struct Judge {
     /// The conditions in claims; `None` if there are none.
     pub(super) conditions: Option<Box<Conditions>>,
     requests: Requests,
+    /// `None` unless the events are from the log of a real service.
+    service: Option<Box<Service>>,
     /// The total size of all messages; `None` if it is not measured.
     pub(super) message_bytes: Option<u64>,
     /// Whether the run has ended because nothing more could happen.
@@ -108,6 +112,7 @@ impl Judge {
             evidence: Evidence::default(),
             conditions: None,
             requests: Requests::default(),
+            service: None,
             message_bytes: None,
             is_quiet: false,
             cluster,
@@ -144,8 +149,17 @@ impl Judge {
         }
     }
 
-    /// Looks for the first violation as the property's row in the table says. An error says why the run cannot be judged.
+    /// Returns the first violation of a property. An error says why the run cannot be judged.
     pub(super) fn check(&self, property: Property) -> Result<Option<Violation>, String> {
+        let found = self.check_facts(property)?;
+        match &self.service {
+            Some(service) => service.confirm(self, property, found),
+            None => Ok(found),
+        }
+    }
+
+    /// Looks for the first violation as the property's row in the table says.
+    fn check_facts(&self, property: Property) -> Result<Option<Violation>, String> {
         match property.definition().check {
             Check::Reported => {
                 let first = property.parts().iter().filter_map(|part| self.violations.get(*part));
@@ -221,6 +235,11 @@ impl Judge {
         self.locks.crashed(node);
         self.raft.stop_leading(at, node, &mut self.history);
         self.raft.model(node).boot();
+        if let Some(service) = &mut self.service {
+            service.boot(node);
+            self.raft.resume(node);
+            self.broadcasts.keep_on_disk(node);
+        }
         self.broadcasts.boot(node);
         self.intent.texts.forget(node);
         self.writes.boot(at, node);
@@ -231,6 +250,11 @@ impl Judge {
     }
 
     fn fault(&mut self, at: Moment, fault: &Fault, label: Option<&str>, ends: bool) {
+        if let (Some(service), &Fault::Wipe(node)) = (&mut self.service, fault) {
+            service.wipe(node);
+            self.raft.wipe(node);
+            self.broadcasts.wipe(node);
+        }
         match *fault {
             Fault::Crash(node) if self.raft.models[node.index()].runs => {
                 self.broadcasts.crash(node);
@@ -256,6 +280,9 @@ impl Judge {
 
     fn fact(&mut self, at: Moment, node: NodeId, local: LocalTime, fact: &Fact) {
         self.evidence.declared(fact.kind());
+        if let Some(service) = &mut self.service {
+            service.declared(node, fact);
+        }
         let mut context = Context {
             at,
             node,
@@ -277,7 +304,8 @@ impl Judge {
             }
             Fact::Truncated { index } => self.raft.truncated(&mut context, index),
             Fact::Installed { index, term } => self.raft.installed(&mut context, index, term),
-            Fact::Recovered { term, .. } => {
+            Fact::Recovered { index, term } => {
+                self.raft.recovered(&mut context, index);
                 self.raft.model(node).former = None;
                 self.history.terms.insert(term);
             }

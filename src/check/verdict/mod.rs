@@ -205,8 +205,8 @@ impl Judge {
         }
         match self.consistency(property) {
             Some(Ordered::Unknown(text)) => Finding::undecided(text.clone()),
-            Some(Ordered::Kept(text)) => Finding::held(text.clone(), None),
-            _ => Finding::held((property.definition().kept)(self), None),
+            Some(Ordered::Kept(text)) => Finding::held(self.with_doubts(text.clone()), None),
+            _ => Finding::held(self.with_doubts((property.definition().kept)(self)), None),
         }
     }
 }

@@ -85,6 +85,9 @@ impl Raft {
         entry: u64,
         operation: Option<OperationId>,
     ) {
+        if !self.prepare_append(context, index, term, entry) {
+            return;
+        }
         self.judged_if_leading(context, Property::LeaderAppendOnly);
         self.judge_append_only(context, index, "overwrites its log at");
         self.restored(context, index, term, entry, operation);
@@ -109,9 +112,12 @@ impl Raft {
                 self.contradiction(|| {
                     format!("{}: {} adds entry {index} to a log that ends at {last}", at.event, called(cluster, node))
                 });
-                self.model(node).log.make_room(index);
             }
         }
+        if self.library.is_some() {
+            return self.add_logged(context, (index, term), entry, operation);
+        }
+        self.model(node).log.make_room(index);
         let digest = self.model(node).log.push(term, entry);
         let digest = self.judge_log_matching(context, index, term, digest, operation);
         if let (Some(id), Some(digest)) = (operation, digest) {
@@ -127,7 +133,7 @@ impl Raft {
     }
 
     /// Removes a node's entries from an index on, and undoes their execution.
-    fn cut_back(&mut self, context: &mut Context, index: u64) {
+    pub(super) fn cut_back(&mut self, context: &mut Context, index: u64) {
         let Context { at, node, cluster, .. } = *context;
         let model = self.model(node);
         model.log.truncate(index);
@@ -149,8 +155,10 @@ impl Raft {
                 self.log_up_to(cluster, node, index, first).unwrap_or_else(|| Chain::after(index, term, first));
         }
         if self.models[node.index()].executed.last() < index {
-            let executed =
-                self.executed_up_to(cluster, node, index, first).unwrap_or_else(|| self.executed_before(node, index));
+            let executed = self
+                .executed_up_to(cluster, node, index, first)
+                .or_else(|| self.logged_snapshot(cluster, node, index))
+                .unwrap_or_else(|| self.executed_before(node, index));
             context.history.took_over(at, node, executed.operations());
             self.model(node).executed = executed;
             self.look_for_convergence(at, node, cluster, context.history);
@@ -196,7 +204,12 @@ impl Raft {
     /// Figure 3; §5.3).
     fn judge_append_only(&self, context: &mut Context, index: u64, does: &str) {
         let Context { at, node, cluster, .. } = *context;
-        let last = self.models[node.index()].log.last();
+        let log = &self.models[node.index()].log;
+        // The first entry of a library can have the index 0.
+        if self.library.is_some() && log.is_empty() {
+            return;
+        }
+        let last = log.last();
         let Some((term, since)) = self.leading.overwriting(self.group_of[node.index()], node, last, index) else {
             return;
         };
@@ -236,7 +249,7 @@ impl Raft {
         Some(digest)
     }
 
-    fn logs_differ(
+    pub(super) fn logs_differ(
         &mut self,
         context: &mut Context,
         index: u64,
@@ -270,10 +283,13 @@ impl Raft {
     /// entries.
     pub fn committed(&mut self, context: &mut Context, index: u64) {
         let Context { at, node, .. } = *context;
-        self.judged_if_leading(context, Property::LeaderCompleteness);
         context.history.committed = context.history.committed.max(index);
-        let model = self.model(node);
+        let model = &mut self.models[node.index()];
         model.committed = model.committed.max(index);
+        // A library can commit an entry that it has not logged, such as a no-op. That commits the entries before it.
+        let known = if self.library.is_some() { model.log.last_known(index).map(|it| it.0) } else { Some(index) };
+        let Some(index) = known else { return };
+        self.judged_if_leading(context, Property::LeaderCompleteness);
         let Some((term, _)) = self.leads(node) else { return };
         let log = &self.models[node.index()].log;
         let committer = Committer { node, event: at.event, entry_term: log.term_at(index).unwrap_or_default() };
@@ -290,6 +306,18 @@ impl Raft {
         let log = &self.models[node.index()].log;
         if let Some((committed_in, commit)) = self.completeness.elected(self.group_term(node, term), log) {
             self.lacks_commit(context, (node, term, at.event), log, committed_in, commit);
+        }
+    }
+
+    /// Repeats that check for a node that leads, after its log has turned out to be shorter.
+    pub(super) fn judge_election_again(&mut self, context: &mut Context) {
+        let node = context.node;
+        let Some((term, since)) = self.leads(node) else { return };
+        let group_term = self.group_term(node, term);
+        let log = &self.models[node.index()].log;
+        self.completeness.elected.remove(&group_term);
+        if let Some((committed_in, commit)) = self.completeness.elected(group_term, log) {
+            self.lacks_commit(context, (node, term, since.event), log, committed_in, commit);
         }
     }
 

@@ -1,6 +1,7 @@
 //! Raft's five safety properties (Ongaro and Ousterhout 2014, Figure 3), and *SinglePrimary*, which Raft does not guarantee.
 
 mod elections;
+mod library;
 mod logs;
 
 pub use elections::Leading;
@@ -11,10 +12,11 @@ use crate::history::{History, Moment};
 use crate::model::{First, Firsts, Model};
 use crate::property::Property;
 use crate::violation::{Context, Violation};
+use library::Library;
 use logs::Committer;
 use pessimist_node::internal::group_indexes;
 use pessimist_node::{Cluster, EventId, NodeId, OperationId, SortedMap};
-use pessimist_trace::internal::called;
+use pessimist_trace::internal::{called, count_of};
 use std::sync::Arc;
 
 /// A term with the index of its group, because each group of nodes is judged separately.
@@ -32,6 +34,8 @@ pub struct Raft {
     completeness: Completeness<Committer>,
     group_of: Arc<[u16]>,
     contradictions: Vec<String>,
+    /// `None` unless the facts are from the log of a real service.
+    library: Option<Box<Library>>,
 }
 
 const MAX_CONTRADICTIONS: usize = 8;
@@ -64,6 +68,7 @@ impl Raft {
             completeness: Completeness::default(),
             group_of: group_indexes(cluster),
             contradictions: Vec::new(),
+            library: None,
         }
     }
 
@@ -127,25 +132,38 @@ impl Raft {
 }
 
 impl Raft {
-    /// Returns the highest index that any node has applied.
-    pub fn last_applied(&self) -> u64 {
-        self.models.iter().map(|model| model.executed.last()).max().unwrap_or_default()
+    /// Describes the applied entries of a run in which they agree.
+    pub fn describe_applied(&self) -> String {
+        if let Some(library) = &self.library {
+            return format!("no index has two different entries ({})", count_of(library.comparisons, "comparison"));
+        }
+        let last = self.models.iter().map(|model| model.executed.last()).max().unwrap_or_default();
+        format!("all applied the same, up to entry {last}")
     }
 
     pub fn applied(&mut self, context: &mut Context, index: u64, entry: u64, operation: Option<OperationId>) {
         let Context { at, node, cluster, .. } = *context;
-        self.judge_order(context, index);
+        let is_new = match self.library {
+            Some(_) => self.apply_logged(node, index, operation),
+            None => self.apply_in_order(context, index, operation),
+        };
         self.judge_state_machine_safety(context, index, entry, operation);
-        let group = self.group_index(node);
-        let executed = &mut self.model(node).executed;
-        if index > executed.last() {
-            executed.push(index, operation);
-            if let Some(id) = operation {
-                context.history.applies[group] = true;
-                context.history.applied(at, node, id, true);
-                self.look_for_convergence(at, node, cluster, context.history);
-            }
+        if let Some(id) = operation.filter(|_| is_new) {
+            context.history.applies[self.group_index(node)] = true;
+            context.history.applied(at, node, id, true);
+            self.look_for_convergence(at, node, cluster, context.history);
         }
+    }
+
+    /// Records that a simulated node applies an entry. Returns false if it has applied this index already.
+    fn apply_in_order(&mut self, context: &mut Context, index: u64, operation: Option<OperationId>) -> bool {
+        self.judge_order(context, index);
+        let executed = &mut self.model(context.node).executed;
+        let is_new = index > executed.last();
+        if is_new {
+            executed.push(index, operation);
+        }
+        is_new
     }
 
     /// Checks *State Machine Safety*: if a server has applied a log entry at a given index to its state machine, no other server

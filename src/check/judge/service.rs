@@ -1,0 +1,156 @@
+//! Verdicts on the log of a real service. A simulated run is known completely, but a log can lack lines, and a restarted node need not
+//! say what its disk holds. A verdict that could depend on either is undecided. If there is only a doubt, a good verdict names it.
+
+use super::Judge;
+use crate::property::{Check, Property};
+use crate::violation::Violation;
+use pessimist_node::{Cluster, Fact, FactKind, Key, LocalTime, NodeId};
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+/// Evidence that a log lacks, or may lack.
+#[derive(Clone, Debug)]
+pub struct Gap {
+    /// The lines that it lacks.
+    pub missing: Missing,
+    /// The sign of it, with its place: `no line is from n3`.
+    pub text: String,
+}
+
+/// The kind of line that a log lacks.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Missing {
+    /// Any fact of any node.
+    Anything,
+    /// Lines of servers. Promises about the answers to clients do not need them.
+    ServerLines,
+    /// Calls of clients.
+    Calls,
+    /// Probably nothing, as after a line that a kill has cut off.
+    Perhaps,
+}
+
+#[derive(Clone, Debug)]
+pub struct Service {
+    gaps: Arc<[Gap]>,
+    /// For each node, its last fact `Stored` about each key, with whether the node has restarted since.
+    stored: Vec<BTreeMap<Key, (Fact, bool)>>,
+}
+
+/// Creates a judge for the log of a service. `declares_disks`: the log has a fact `Restored`, so a node that restarts without one has
+/// an empty log.
+pub fn judge_of_service(cluster: Cluster, gaps: &[Gap], declares_disks: bool) -> Judge {
+    let service = Service { gaps: gaps.into(), stored: vec![BTreeMap::new(); cluster.len()] };
+    let mut judge = Judge::new(cluster);
+    judge.service = Some(Box::new(service));
+    judge.raft.judge_library(declares_disks);
+    judge
+}
+
+impl Gap {
+    fn concerns(&self, property: Property) -> bool {
+        use Property::{EffectOnce, ExternalConsistency, FencingOrder, NoResurrection, SiblingsConcurrent};
+        match self.missing {
+            Missing::Anything => true,
+            Missing::Perhaps => false,
+            Missing::ServerLines => property.judged_by() != [FactKind::Returned],
+            Missing::Calls => {
+                property.judged_by().contains(&FactKind::Returned)
+                    || matches!(
+                        property,
+                        EffectOnce | ExternalConsistency | FencingOrder | NoResurrection | SiblingsConcurrent
+                    )
+            }
+        }
+    }
+}
+
+impl Judge {
+    /// Adds to the text of a good verdict whatever the log of a service leaves in doubt.
+    pub(crate) fn with_doubts(&self, text: String) -> String {
+        let Some(service) = &self.service else { return text };
+        let mut doubts: Vec<&str> = service.gaps.iter().map(|gap| gap.text.as_str()).collect();
+        if !self.contradictions().is_empty() {
+            doubts.push("some facts are missing or wrong");
+        }
+        if doubts.is_empty() { text } else { format!("{text}; but note: {}", doubts.join("; ")) }
+    }
+}
+
+impl Service {
+    pub fn declared(&mut self, node: NodeId, fact: &Fact) {
+        if let Fact::Stored { key, .. } = fact {
+            self.stored[node.index()].insert(key.clone(), (fact.clone(), false));
+        }
+    }
+
+    pub fn boot(&mut self, node: NodeId) {
+        self.stored[node.index()].values_mut().for_each(|(_, has_restarted)| *has_restarted = true);
+    }
+
+    pub fn wipe(&mut self, node: NodeId) {
+        self.stored[node.index()].clear();
+    }
+
+    /// Returns the result of a check if the log is enough to give it. Otherwise the error says what the log lacks.
+    pub fn confirm(
+        &self,
+        judge: &Judge,
+        property: Property,
+        found: Option<Violation>,
+    ) -> Result<Option<Violation>, String> {
+        let mut gaps = self.gaps.iter().filter(|gap| gap.concerns(property));
+        match (found, &property.definition().check) {
+            (None, _) if judge.judged(property) == 0 => Ok(None),
+            (None, _) => match gaps.next() {
+                Some(gap) => Err(format!("no violation was found, but evidence is missing: {}", gap.text)),
+                None => confirm_durability(judge, property).map(|()| None),
+            },
+            // Such a violation consists of facts that the log has.
+            (Some(violation), Check::Reported) => Ok(Some(violation)),
+            (Some(violation), _) => match gaps.find(|gap| gap.missing == Missing::Calls) {
+                Some(gap) => Err(format!("{}, but a missing call may explain it: {}", violation.headline, gap.text)),
+                None => self.confirm_loss(judge, property, violation).map(Some),
+            },
+        }
+    }
+
+    /// Returns a violation that remains if restarted nodes still have the values that they have not declared again.
+    fn confirm_loss(&self, judge: &Judge, property: Property, violation: Violation) -> Result<Violation, String> {
+        if !matches!(property, Property::Convergence | Property::WritesKept) {
+            return Ok(violation);
+        }
+        let mut with_disks = judge.clone();
+        let mut silent = Vec::new();
+        for (node, stored) in judge.cluster.ids().zip(&self.stored) {
+            for (fact, _) in stored.values().filter(|(_, has_restarted)| *has_restarted) {
+                with_disks.fact(judge.history.now(), node, LocalTime(0), fact);
+                silent.push(judge.name(node));
+            }
+        }
+        silent.dedup();
+        if silent.is_empty() {
+            return Ok(violation);
+        }
+        with_disks.check_facts(property)?.ok_or_else(|| {
+            format!(
+                "it depends on what {} kept at a restart; after Started, log Stored for each key, or log Wiped before it",
+                silent.join(" and ")
+            )
+        })
+    }
+}
+
+/// Refuses to call writes durable if only a disk has them whose content is assumed.
+fn confirm_durability(judge: &Judge, property: Property) -> Result<(), String> {
+    if property != Property::AcksDurable {
+        return Ok(());
+    }
+    match judge.survivors().iter().find(|survivor| judge.raft.is_disk_assumed(survivor.node)) {
+        None => Ok(()),
+        Some(survivor) => Err(format!(
+            "it depends on what {} kept at a restart; after Started, log Recovered, or log Wiped before it",
+            judge.name(survivor.node)
+        )),
+    }
+}
