@@ -29,6 +29,10 @@ mod names;
 mod own_words;
 #[path = "command_line/proofs.rs"]
 mod proofs;
+#[path = "command_line/service_evidence.rs"]
+mod service_evidence;
+#[path = "command_line/service_libraries.rs"]
+mod service_libraries;
 #[path = "command_line/services.rs"]
 mod services;
 #[path = "command_line/sweeps.rs"]

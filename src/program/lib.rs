@@ -48,7 +48,7 @@ pub mod internal {
     pub mod maelstrom {
         pub use crate::maelstrom::*;
     }
-    pub use crate::service_log::{LogFiles, ServiceLog, is_event};
+    pub use crate::service_log::{LogFiles, ServiceLog, count_events, is_event};
     pub use crate::settings::with_program;
 }
 

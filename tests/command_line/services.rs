@@ -8,22 +8,26 @@ use std::collections::BTreeMap;
 /// 2026-03-01T12:00:00Z, in nanoseconds since 1970.
 const NOON: u64 = 1_772_366_400_000_000_000;
 
-fn write(name: &str, text: &str) -> String {
+pub fn write(name: &str, text: &str) -> String {
+    write_bytes(name, text.as_bytes())
+}
+
+pub fn write_bytes(name: &str, bytes: &[u8]) -> String {
     let folder = tempdir().join("services");
     std::fs::create_dir_all(&folder).expect("a folder can be made");
-    std::fs::write(folder.join(name), text).expect("the folder is there");
+    std::fs::write(folder.join(name), bytes).expect("the folder is there");
     folder.join(name).to_str().expect("the path is UTF-8").to_owned()
 }
 
 /// Returns the exit status, and both outputs as one line.
-fn outcome(arguments: &[&str]) -> (i32, String) {
+pub fn outcome(arguments: &[&str]) -> (i32, String) {
     let output = pessimist(arguments);
     let text = String::from_utf8([output.stdout, output.stderr].concat()).expect("the output is UTF-8");
     (output.status.code().expect("it exits by itself"), text.split_whitespace().collect::<Vec<_>>().join(" "))
 }
 
 /// Writes a log from lines such as `0.5 n1 Sent "id":1,"to":"n2"`, with seconds after noon.
-fn log(name: &str, lines: &[&str]) -> String {
+pub fn log(name: &str, lines: &[&str]) -> String {
     let line = |line: &&str| {
         let parts: Vec<&str> = line.splitn(4, ' ').collect();
         let time = (NOON / 1_000_000_000) as f64 + parts[0].parse::<f64>().expect("a time");
@@ -37,7 +41,7 @@ fn log(name: &str, lines: &[&str]) -> String {
 }
 
 #[track_caller]
-fn check(file: &str, promise: &str, status: i32, phrases: &[&str]) {
+pub fn check(file: &str, promise: &str, status: i32, phrases: &[&str]) {
     let (found, text) = outcome(&["judge", file, "--promise", promise]);
     assert!(found == status && phrases.iter().all(|phrase| text.contains(phrase)), "{found}: {text}");
 }
@@ -231,7 +235,7 @@ fn mistakes_are_named_with_their_line() {
         (&["1 a BecameLeeder \"term\":1"], ":1: there is no fact \"BecameLeeder\" nearest: BecameLeader"),
         (&["1 a BecameLeader \"trem\":1"], ":1: an event has no field \"trem\" nearest: term"),
         (&[r#"1 a Applied "index":1,"entry":1,"operaton":1"#], "nearest: operation"),
-        (&["1 a BecameLeader \"term\":1,"], ":1: this line names a fact, but is not one JSON object"),
+        (&["1 a BecameLeader \"term\":1,"], ":1 is a line with a fact that is damaged or not in JSON"),
         (&[r#"1 a Inserted "text":"ab","letters":[1]"#], "an id for each of the 2 letters"),
         (&[r#"1 a Inserted "text":"ab","letters":[1,1]"#], "shows the letter 1 already"),
         (&[send, send], "has the message \"1\" too"),

@@ -14,11 +14,12 @@ pub const AFTER_HELP: &str = r#"Each line of a log is an event, with a fact of  
 Sent, Received, Called, TimerFired, Started, Crashed and Wiped:
   {"time":"2026-03-01T12:00:00Z","node":"n1","fact":"BecameLeader","term":1}
 Without --promise, lists the promises that the log's facts allow.
-Exit status: 0 if all promises held, 1 if one broke, 4 without a verdict."#;
+Exit status: 0 if all promises held, 1 if one broke, 4 without a verdict, as
+when evidence is missing."#;
 
 #[derive(Args, Debug)]
 pub struct Judge {
-    /// The log, as JSON lines, or - for standard input; at most 5,000,000 events
+    /// The log, as JSON lines, or - for standard input; at most 5,000,000 events, and 1 GiB a file
     #[arg(value_name = "LOG")]
     first: String,
     /// More files of the same log, such as one for each node

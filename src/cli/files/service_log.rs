@@ -4,7 +4,7 @@ use crate::error::CliError;
 use crate::files::source;
 use clap::{Arg, ArgAction, ArgMatches};
 use pessimist_check::Property;
-use pessimist_program::internal::{LogFiles, ServiceLog, is_event};
+use pessimist_program::internal::{LogFiles, ServiceLog, count_events, is_event};
 use pessimist_scenario::{library, nearest};
 use pessimist_trace::TraceFile;
 use pessimist_trace::internal::decoded_leniently;
@@ -104,7 +104,9 @@ pub fn is_service_log(name: &str) -> Result<bool, CliError> {
     Ok(!promises.is_empty() || has_event(name) || more.iter().any(|name| has_event(name)))
 }
 
-pub fn read<'a>(names: impl Iterator<Item = &'a str>) -> Result<ServiceLog, CliError> {
+pub fn read<'a>(names: impl Iterator<Item = &'a str> + Clone) -> Result<ServiceLog, CliError> {
+    source::check_logs(names.clone().map(Path::new))?;
+    check_events(names.clone().map(Path::new))?;
     let (mut files, mut seen) = (LogFiles::default(), Vec::new());
     for path in names.map(Path::new) {
         let name = source::called(path);
@@ -112,11 +114,36 @@ pub fn read<'a>(names: impl Iterator<Item = &'a str>) -> Result<ServiceLog, CliE
             return Err(CliError::usage(format!("{name} is named twice; name each file once")));
         }
         seen.push(path);
-        let bytes = source::read(path, "a log", 1024)?;
+        let bytes = source::read_log(path)?;
         if TraceFile::is_meant("", &bytes[..bytes.len().min(4 << 10)]) {
             return Err(CliError::wrong(format!("{name} is a trace, not the log of a service: open it with run")));
+        }
+        if hides_utf8(&bytes) {
+            return Err(CliError::wrong(format!(
+                "{name} begins like UTF-16, but has facts in UTF-8\nconvert each file before you join them"
+            )));
         }
         files.add(&name, &decoded_leniently(&bytes)).map_err(CliError::wrong)?;
     }
     files.finish().map_err(CliError::wrong)
+}
+
+/// Refuses files that together have too many events, before the first of them is parsed. Pipes are counted when they are read.
+fn check_events<'a>(paths: impl Iterator<Item = &'a Path>) -> Result<(), CliError> {
+    let files: Vec<&Path> = paths.filter(|path| path.is_file()).collect();
+    if files.len() < 2 {
+        return Ok(());
+    }
+    let mut count = 0;
+    for path in files {
+        let text = decoded_leniently(&source::read_log(path)?);
+        count = count_events(count, &source::called(path), &text).map_err(CliError::wrong)?;
+    }
+    Ok(())
+}
+
+/// Returns whether a file is decoded as UTF-16, which would turn facts in UTF-8 into other letters.
+fn hides_utf8(bytes: &[u8]) -> bool {
+    let is_utf16 = matches!(bytes, [0xff, 0xfe, ..] | [0xfe, 0xff, ..] | [1..=255, 0, ..] | [0, 1..=255, ..]);
+    is_utf16 && bytes.windows(5).any(|window| window == b"\"fact")
 }

@@ -6,14 +6,16 @@ use crate::error::{CliError, Exit};
 use crate::files::service_log::{self, Choice};
 use crate::files::source;
 use crate::output::{for_others, invocation};
+use pessimist_check::internal::Missing;
 use pessimist_check::{Property, Ruling, Verdict};
 use pessimist_explain::internal::distinct;
-use pessimist_node::{FactKind, Fault, Group};
+use pessimist_node::{FactKind, Fault, Group, NodeId};
 use pessimist_program::internal::ServiceLog;
 use pessimist_scenario::RecordedRun;
 use pessimist_scenario::internal::{logged_run, logged_scenario};
 use pessimist_trace::internal::plain;
 use pessimist_trace::{Lines, Trace, recorded_log_line};
+use std::collections::BTreeSet;
 use std::io::Write;
 use std::path::Path;
 
@@ -65,7 +67,7 @@ impl LoggedRun {
     }
 
     pub fn open(&self, lines: Lines) -> Result<RecordedRun, CliError> {
-        let opened = logged_run(&self.log.cluster, &self.log.entries, self.log.origin);
+        let opened = logged_run(&self.log.cluster, &self.log.entries, self.log.origin, &self.log.gaps);
         let trace = opened.session.trace();
         match lines {
             Lines::None | Lines::Digest(_) => {}
@@ -88,6 +90,7 @@ impl LoggedRun {
         vec![
             format!("{}: the log of a service", self.name()),
             cluster.groups().iter().map(group).collect::<Vec<_>>().join("; "),
+            self.log.coverage.clone(),
             format!(
                 "Times are in seconds after {}, by the nodes' clocks. e31 is an event number.",
                 self.log.beginning()
@@ -100,11 +103,22 @@ impl LoggedRun {
         let mut notes = self.log.notes.clone();
         let gaps = opened.judge.contradictions().iter().take(1);
         notes.extend(gaps.map(|text| format!("Facts are missing or wrong, so a verdict may be too: {text}.")));
-        if forgets_disks(opened.session.trace()) {
+        let trace = opened.session.trace();
+        let promises = self.promises();
+        let has_promise = |is_meant: fn(Property) -> bool| promises.iter().copied().any(is_meant);
+        let is_broken = promises.iter().any(|promise| opened.judge.violation(*promise).is_some());
+        if is_broken && self.log.gaps.iter().any(|gap| gap.missing != Missing::Perhaps) {
+            notes.push("Evidence is missing: check that the violation does not rest on that.".to_owned());
+        }
+        if assumes_disks(trace) {
             notes.push(
-                "A node restarts, but none declares Restored or Recovered, so disks count as empty.".to_owned(),
+                "A node restarts, but none declares Restored, so a disk counts as unchanged unless Recovered or Wiped says \
+                 otherwise."
+                    .to_owned(),
             );
         }
+        notes.extend(self.replica_notes(opened));
+        notes.extend(self.log.ties.clone().filter(|_| has_promise(rests_on_clocks)));
         let about = |is_meant: fn(Property) -> bool, what: &str| {
             let names: Vec<&str> =
                 self.promises().into_iter().filter(|it| is_meant(*it)).map(Property::name).collect();
@@ -121,13 +135,55 @@ impl LoggedRun {
         }
         notes
     }
+
+    /// Says which nodes count as replicas, if a promise is about all replicas and some nodes have no data.
+    fn replica_notes(&self, opened: &RecordedRun) -> Vec<String> {
+        let cluster = &self.log.cluster;
+        let mut notes = Vec::new();
+        for promise in self.promises() {
+            let Some(kind) = fact_of_replicas(promise) else { continue };
+            let facts = opened.session.trace().facts();
+            let declaring: BTreeSet<NodeId> = facts.filter(|(.., fact)| fact.kind() == kind).map(|it| it.1).collect();
+            let groups =
+                cluster.groups().iter().filter(|group| group.members.iter().any(|it| declaring.contains(it)));
+            let idle = groups.flat_map(|group| &group.members).filter(|node| !declaring.contains(node));
+            let idle: Vec<&str> = idle.map(|node| cluster.name(*node)).collect();
+            let kind = kind.name();
+            if !idle.is_empty() {
+                notes.push(format!(
+                    "Counted as replicas, although without a fact {kind}: {}. To leave a node out, give it a replica_group \
+                     of its own.",
+                    idle.join(", ")
+                ));
+            }
+            if !self.log.proxies.is_empty() {
+                notes.push(format!(
+                    "Not counted as replicas, because they only pass on messages: {}. To count a node, give it and the \
+                     replicas the same replica_group.",
+                    self.log.proxies.join(", ")
+                ));
+            }
+        }
+        distinct(notes)
+    }
 }
 
-/// Returns whether nodes with replicated logs restart, and none says what its disk holds.
-fn forgets_disks(trace: &Trace) -> bool {
+/// Returns the fact that a promise expects from every replica.
+fn fact_of_replicas(promise: Property) -> Option<FactKind> {
+    match promise {
+        Property::Convergence => Some(FactKind::Stored),
+        Property::ReliableDelivery | Property::UniformAgreement | Property::BroadcastValidity => {
+            Some(FactKind::Delivered)
+        }
+        _ => None,
+    }
+}
+
+/// Returns whether nodes with replicated logs restart, and none lists the entries on its disk.
+fn assumes_disks(trace: &Trace) -> bool {
     let declares = |kind: FactKind| trace.facts().any(|(.., fact)| fact.kind() == kind);
     let restarts = trace.faults().iter().any(|record| matches!(record.fault, Fault::Restart(_)));
-    restarts && declares(FactKind::Appended) && !declares(FactKind::Restored) && !declares(FactKind::Recovered)
+    restarts && declares(FactKind::Appended) && !declares(FactKind::Restored)
 }
 
 pub fn not_a_trace() -> CliError {

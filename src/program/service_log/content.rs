@@ -2,11 +2,12 @@
 
 use super::line::{Line, NODE_FIELDS, identifier, whole};
 use super::nodes::Nodes;
+use super::values;
 use crate::data::{Data, Read};
 use crate::record::Names;
 use crate::text::cut;
 use crate::{facts, json};
-use pessimist_node::{Cluster, Fact, FactKind, Key, Op, OperationId, SortedMap, Transaction, digest};
+use pessimist_node::{Datum, Fact, FactKind, Key, Op, OperationId, SortedMap, Transaction, digest};
 use pessimist_scenario::nearest;
 use serde_json::Value as Json;
 use std::collections::BTreeSet;
@@ -30,8 +31,8 @@ pub fn fact(line: &Line, kind: FactKind, operation: Option<OperationId>, nodes: 
             "amount" if whole(value).is_some_and(|amount| amount.unsigned_abs() > LARGEST_AMOUNT) => {
                 json::refuse("a number between -10^12 and 10^12", value)
             }
-            // An entry is often a hash of 64 bits, which is too large for a number of a program.
-            "entry" => json::read(value, None).or_else(|_| Ok(Data::Text(value.to_string().into()))),
+            "entry" | "value" | "values" | "about" => Ok(Data::from_datum(&values::read(value), &nodes.cluster)),
+            "outcome" => outcome(value, nodes),
             "change" | "after" | "letters" => ids(value),
             "key" | "log" if value.is_number() => Ok(Data::Text(value.to_string().into())),
             name if NUMBER_FIELDS.contains(&name) => {
@@ -43,6 +44,16 @@ pub fn fact(line: &Line, kind: FactKind, operation: Option<OperationId>, nodes: 
         given.insert(names.get(name)?, data.map_err(|why| format!("{name} of the fact {}: {why}", kind.name()))?);
     }
     facts::read(kind.name(), &given, &nodes.cluster)
+}
+
+fn outcome(value: &Json, nodes: &Nodes) -> Read<Data> {
+    match value.as_object().filter(|fields| fields.len() == 1).and_then(|fields| fields.get("Ok")) {
+        Some(result) => {
+            let result = Data::from_datum(&values::read(result), &nodes.cluster);
+            Ok(Data::Map(Arc::new([(Data::Text("Ok".into()), result)].into_iter().collect())))
+        }
+        None => json::read(value, None),
+    }
 }
 
 /// Applies a fact to the letters that its node shows. The check of texts relies on one id for each letter.
@@ -86,12 +97,12 @@ fn with_nodes(value: &Json, nodes: &Nodes) -> Data {
 }
 
 /// Reads the request of a call.
-pub fn request(line: &Line, cluster: &Cluster) -> Read<Op> {
+pub fn request(line: &Line) -> Read<Op> {
     let word = |name| match line.needed(name)? {
         Json::String(text) => Ok(Key::from(text.as_str())),
         other => identifier(other).map(Key::from).map_err(|why| format!("{name}: {why}")),
     };
-    let datum = |name| json::read(line.needed(name)?, None)?.datum(cluster).map_err(|why| format!("{name}: {why}"));
+    let datum = |name| line.needed(name).map(values::read);
     Ok(match &*word("kind")? {
         "Get" => Op::Get(word("key")?),
         "Put" => Op::Put(word("key")?, datum("value")?),
@@ -102,7 +113,7 @@ pub fn request(line: &Line, cluster: &Cluster) -> Read<Op> {
         "Acquire" => Op::Acquire(word("key")?),
         "Release" => Op::Release(word("key")?),
         "Broadcast" => Op::Broadcast(datum("value")?),
-        "Do" => Op::Do(word("task")?, line.field("value").map(|_| datum("value")).transpose()?.unwrap_or_default()),
+        "Do" => Op::Do(word("task")?, line.field("value").map_or(Datum::Absent, values::read)),
         "Txn" => {
             let mut op = Transaction::new([]).to_op();
             if let Op::Do(_, steps) = &mut op {

@@ -1,7 +1,8 @@
-//! One line of a log: its time, its node, its fact, and the fields of that fact among those of the logger.
+//! One event of a log: its time, its node, its fact, and the fields of that fact among those of the logger.
 
 use super::nodes::Hosts;
-use super::{Oddity, Place, time};
+use super::notes::Place;
+use super::time;
 use crate::data::Read;
 use crate::json::{refuse, text};
 use crate::record::Names;
@@ -14,17 +15,13 @@ use std::collections::BTreeMap;
 pub const EXAMPLE: &str = r#"an event is one line such as
   {"time":"2026-03-01T12:00:00.250Z","node":"n1","fact":"BecameLeader","term":1}"#;
 
-const TO_LINES: &str = "jq -c . joins indented objects, and jq -c '.[]' splits a list";
-
-const FACT: &str = "fact";
-/// The end of that key, also within a text that holds JSON.
-const FACT_KEYS: [&str; 2] = ["\"fact\"", "\"fact\\\""];
+pub const FACT: &str = "fact";
 /// The names that loggers give to the time.
-const TIMES: [&str; 4] = ["time", "timestamp", "ts", "@timestamp"];
+pub const TIMES: [&str; 4] = ["time", "timestamp", "ts", "@timestamp"];
 /// The fields of facts that name nodes.
 pub const NODE_FIELDS: [&str; 6] = ["to", "candidate", "server", "from", "nodes", "rights"];
 
-type Object = Map<String, Json>;
+pub type Object = Map<String, Json>;
 
 /// The kind of a line: a fact that protocols declare, or an event that the simulator normally records, such as a sent message.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -56,6 +53,16 @@ fn rows() -> impl Iterator<Item = Row> {
     OBSERVED.into_iter().chain(FactKind::ALL.iter().map(|kind| (Kind::Declared(*kind), kind.name(), kind.fields())))
 }
 
+pub fn find_row(name: &str) -> Option<Row> {
+    rows().find(|row| row.1 == name)
+}
+
+impl Kind {
+    pub fn name(self) -> &'static str {
+        rows().find(|row| row.0 == self).map_or("", |row| row.1)
+    }
+}
+
 pub struct Line {
     pub place: Place,
     /// Nanoseconds since 1970, by the node's clock.
@@ -75,8 +82,7 @@ impl Line {
     }
 
     pub fn needed(&self, name: &str) -> Read<&Json> {
-        let fact = || rows().find(|row| row.0 == self.kind).map_or("", |row| row.1);
-        self.field(name).ok_or_else(|| format!("the fact {} needs the field {name}", fact()))
+        self.field(name).ok_or_else(|| format!("the fact {} needs the field {name}", self.kind.name()))
     }
 }
 
@@ -99,71 +105,22 @@ pub fn whole(json: &Json) -> Option<i64> {
     json.as_i64().or_else(real).or_else(|| json.as_str()?.trim().parse().ok())
 }
 
-/// Puts quotes around the words that Python writes for numbers that JSON lacks.
-fn with_quoted_numbers(text: &str) -> String {
-    let (mut quoted, mut rest, mut is_in_text) = (String::new(), text, false);
-    while let Some(letter) = rest.chars().next() {
-        let word = ["NaN", "Infinity", "-Infinity"].into_iter().find(|word| !is_in_text && rest.starts_with(word));
-        let letters = if letter == '\\' { 2 } else { 1 };
-        let length = word.map_or_else(|| rest.chars().take(letters).map(char::len_utf8).sum(), str::len);
-        let quote = if word.is_some() { "\"" } else { "" };
-        quoted.extend([quote, &rest[..length], quote]);
-        (rest, is_in_text) = (&rest[length..], is_in_text != (letter == '"'));
-    }
-    quoted
-}
-
-/// Returns whether a line is meant as an event of a service.
-pub fn is_event(line: &str) -> bool {
-    mentions_fact(line) && object(line).is_ok_and(|object| object.get(FACT).is_some_and(Json::is_string))
-}
-
-fn mentions_fact(text: &str) -> bool {
-    FACT_KEYS.iter().any(|key| text.contains(key))
-}
-
-/// Reads the object in a line. Collectors of logs put a prefix before it, or wrap it into an object of their own.
-fn object(line: &str) -> serde_json::Result<Object> {
-    let text = line[line.find('{').unwrap_or(0)..].trim_end();
-    let mut outer: Object =
-        serde_json::from_str(text).or_else(|_| serde_json::from_str(&with_quoted_numbers(text)))?;
-    if !outer.contains_key(FACT) {
-        let inner = outer.values().find_map(|value| match value {
-            Json::Object(inner) if inner.contains_key(FACT) => Some(Ok(inner.clone())),
-            Json::String(inner) if mentions_fact(inner) && inner.contains('{') => Some(object(inner)),
-            _ => None,
-        });
-        outer.extend(inner.transpose()?.unwrap_or_default());
-    }
-    Ok(outer)
-}
-
 #[derive(Default)]
 pub struct Reader {
     pub hosts: Hosts,
-    pub empty_files: Vec<usize>,
     names: Names,
     /// For each word of the format, whether a key of the log looks like it. A search for each line would be slow.
     alike: BTreeMap<&'static str, BTreeMap<String, bool>>,
 }
 
 impl Reader {
-    /// Reads a line with its line feed. The inner error is the reason why it is no event.
-    pub fn read(&mut self, line: &str, place: Place) -> Read<Result<Line, Oddity>> {
-        let mut object = match object(line) {
-            Ok(object) => object,
-            Err(error) if error.is_eof() && !line.ends_with('\n') => return Ok(Err(Oddity::Torn)),
-            Err(_) if !mentions_fact(line) => return Ok(Err(Oddity::NoEvent)),
-            Err(_) => {
-                return Err(format!("this line names a fact, but is not one JSON object\n{EXAMPLE}\n{TO_LINES}"));
-            }
-        };
-        let Some(fact) = object.swap_remove(FACT) else {
-            object.retain(|_, value| value.as_str().is_some_and(|name| rows().any(|row| row.1 == name)));
-            return self.refuse_misspelt(&object, FACT).map(|()| Err(Oddity::NoEvent));
-        };
+    /// Reads an object that has a fact.
+    pub fn read(&mut self, mut object: Object, place: Place) -> Read<Line> {
+        let fact = object.swap_remove(FACT).unwrap_or_default();
         let row = row(text(&fact).map_err(|why| format!("fact: {why}\n{EXAMPLE}"))?.trim())?;
-        let time = time::read(&self.take(&mut object, &TIMES)?)?;
+        let time = self.take(&mut object, &TIMES)?;
+        // loguru writes the time in two forms.
+        let time = time::read(time.get("timestamp").unwrap_or(&time))?;
         let node = self.take(&mut object, &["node"])?;
         let host = self.hosts.index(&node)?;
         if let Some(group) = object.swap_remove("replica_group") {
@@ -174,7 +131,7 @@ impl Reader {
             let unnamed = if line.kind == Kind::Sent { "Message" } else { "Timer" };
             line.name = self.names.get(&line.field("kind").map_or(Ok(unnamed.into()), identifier)?)?.as_str();
         }
-        Ok(Ok(line))
+        Ok(line)
     }
 
     /// Removes a field that every event has, under the first of these names.
@@ -225,7 +182,7 @@ impl Reader {
 }
 
 fn row(name: &str) -> Read<Row> {
-    rows().find(|row| row.1 == name).ok_or_else(|| {
+    find_row(name).ok_or_else(|| {
         let near = nearest(name, rows().map(|row| row.1)).map_or(String::new(), |near| format!("nearest: {near}\n"));
         let observed = OBSERVED.map(|row| row.1).join(" ");
         format!(

@@ -1,25 +1,40 @@
 //! Reads the log of a real service as the events of a run, so that the same checks can judge it.
 //!
-//! Each line is a JSON object with a time, a node and a fact ([`line`]). The clocks of real nodes differ, so their times decide only what
-//! each node's own order and the messages leave open ([`order`]). Whatever the log leaves uncertain becomes a note for the reader.
+//! A file consists of [`records`], in which [`objects`] finds the events: JSON objects with a time, a node and a fact ([`line`]). The
+//! clocks of real nodes differ, so their times decide only what each node's own order and the messages leave open ([`order`]). Whatever
+//! the log leaves uncertain goes into the [`notes`].
 
 mod content;
 mod line;
 mod nodes;
+mod notes;
+mod objects;
 mod order;
+mod prefix;
+mod records;
+mod results;
+mod signs;
 mod time;
+mod values;
 
 use crate::data::Read;
-use line::{Line, Reader};
+use line::{Kind, Line, Reader};
 use nodes::Nodes;
+use notes::{Notes, Oddity, Place};
+use objects::Damage;
+use pessimist_check::internal::{Gap, Missing};
 use pessimist_node::{Cluster, LocalTime};
-use pessimist_trace::internal::{count_of, plain};
+use pessimist_trace::internal::{count_of, plain, unsupported_format};
 use pessimist_trace::{Entry, grouped};
-
-pub use line::is_event;
+use records::Record;
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
 
 /// Maximum number of events in all files of a log: our choice. Each needs about 600 bytes of memory.
 const MOST_EVENTS: usize = 5_000_000;
+
+/// Maximum length of a line in MiB: our choice. Its JSON can need thirty times as much memory.
+const LONGEST_LINE_MEBIBYTES: usize = 64;
 
 /// The events of a service, in an order in which they can have happened.
 pub struct ServiceLog {
@@ -29,8 +44,16 @@ pub struct ServiceLog {
     pub entries: Vec<Entry>,
     /// The earliest time in the log, in nanoseconds since 1970.
     pub origin: LocalTime,
+    /// A sentence that counts the files, nodes and facts.
+    pub coverage: String,
     /// Remarks about the log, which are shown with the verdicts.
     pub notes: Vec<String>,
+    /// The evidence that is missing, or may be.
+    pub gaps: Vec<Gap>,
+    /// The remark about equal times, for promises about real time.
+    pub ties: Option<String>,
+    /// The nodes that only pass on messages, and so count as no replicas.
+    pub proxies: Vec<String>,
 }
 
 /// Collects the files of a log.
@@ -41,112 +64,148 @@ pub struct LogFiles {
     notes: Notes,
 }
 
-/// The position of a line: the index of its file, and its number from 1.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-struct Place {
-    file: usize,
-    line: usize,
+/// A line that breaks off.
+struct Torn {
+    place: Place,
+    node: Option<String>,
+    /// The index of the next event.
+    next: usize,
 }
 
-/// A kind of line that the reader is told about.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Oddity {
-    NoEvent,
-    Torn,
-    ClockGoesBack,
-    ReceivedEarly,
-    MentionedEarly,
-    NeverSent,
-    NeverReceived,
-    NeverCalled,
-    SilentCrash,
+/// Returns whether a line is meant as an event of a service.
+pub fn is_event(line: &str) -> bool {
+    line.contains(line::FACT) && objects::find(line).events.iter().any(|event| event[line::FACT].is_string())
 }
 
-impl Oddity {
-    const fn describe(self) -> &'static str {
-        match self {
-            Oddity::NoEvent => "without a fact, left out",
-            Oddity::Torn => "cut off at the end of a file, left out",
-            Oddity::ClockGoesBack => "dated before the previous line of the same node, kept in the written order",
-            Oddity::ReceivedEarly => "with a receive dated before its send, so the clocks differ",
-            Oddity::MentionedEarly => "about an operation dated before its call, so the clocks differ",
-            Oddity::NeverSent => "with a receive whose send is not in the log",
-            Oddity::NeverReceived => "with a send whose receive is not in the log",
-            Oddity::NeverCalled => "about an operation whose call is not in the log, so the checks do not know it",
-            Oddity::SilentCrash => {
-                "with a restart but no crash, which is assumed right after the node's previous line"
-            }
-        }
-    }
-}
-
-/// The names of the files, and for each oddity the number of its lines and the first of them.
-#[derive(Default)]
-struct Notes {
-    files: Vec<String>,
-    oddities: std::collections::BTreeMap<Oddity, (usize, Place)>,
-}
-
-impl Notes {
-    fn add(&mut self, oddity: Oddity, place: Place) {
-        let (count, first) = self.oddities.entry(oddity).or_insert((0, place));
-        (*count, *first) = (*count + 1, place.min(*first));
-    }
-
-    /// Returns `n1.log:7`.
-    fn at(&self, place: Place) -> String {
-        format!("{}:{}", self.files[place.file], place.line)
-    }
-
-    fn refuse<T>(&self, place: Place, why: &str) -> Read<T> {
-        Err(format!("{}: {why}", self.at(place)))
-    }
-
-    fn texts(&self) -> impl Iterator<Item = String> {
-        self.oddities.iter().map(|(oddity, (count, first))| {
-            let which = if *count == 1 { "" } else { "first: " };
-            format!("{} {} ({which}{}).", count_of(*count, "line"), oddity.describe(), self.at(*first))
-        })
-    }
+/// Adds the events of a file to a count, and refuses too many. Counting takes seconds, while reading so many events takes a minute.
+pub fn count_events(before: usize, name: &str, text: &str) -> Read<usize> {
+    let has_fact = |line: &&str| line.contains(r#""fact":"#) || line.contains(r#"\"fact\":"#);
+    let count = before + text.lines().filter(has_fact).count();
+    if count > MOST_EVENTS { Err(format!("{}: {}", plain(name), too_many_events())) } else { Ok(count) }
 }
 
 impl LogFiles {
     /// Reads a file. An error names it, and the line.
     pub fn add(&mut self, name: &str, text: &str) -> Read<()> {
-        let (file, before) = (self.notes.files.len(), self.lines.len());
-        self.notes.files.push(plain(name));
-        for (index, text) in text.split_inclusive('\n').enumerate().filter(|(_, text)| !text.trim().is_empty()) {
-            let place = Place { file, line: index + 1 };
-            match self.reader.read(text, place) {
-                Ok(Ok(line)) => self.lines.push(line),
-                Ok(Err(oddity)) => self.notes.add(oddity, place),
-                Err(why) => return self.notes.refuse(place, &why),
-            }
-            if self.lines.len() > MOST_EVENTS {
-                let most = grouped(MOST_EVENTS as u64);
-                return self
-                    .notes
-                    .refuse(place, &format!("a log can have at most {most} events; log fewer messages"));
-            }
+        let name = plain(name);
+        let file = self.notes.files.len();
+        let before = self.lines.len();
+        self.notes.files.push(name.clone());
+        count_events(before, &name, text)?;
+        let mut torn = Vec::new();
+        for record in records::records(text) {
+            let place = Place { file, line: record.line };
+            self.add_record(record, place, &mut torn).or_else(|why| self.notes.refuse(place, &why))?;
         }
-        if self.lines.len() == before {
-            self.reader.empty_files.push(file);
+        self.note_torn(torn);
+        if self.lines.len() > before {
+            return Ok(());
         }
+        if let Some(format) = unsupported_format(text) {
+            return Err(format!("{name} has spans in {format}, and no facts\n{}", line::EXAMPLE));
+        }
+        let text = format!("{name} has no event");
+        self.notes.gap(Missing::Anything, text.clone(), format!("{text}. If that is right, leave this file out."));
         Ok(())
+    }
+
+    fn add_record(&mut self, record: Record<'_>, place: Place, torn: &mut Vec<Torn>) -> Read<()> {
+        let Some(text) = record.text else {
+            self.notes.add(Oddity::LeftOut, place);
+            return Ok(());
+        };
+        if text.trim_matches('\0').len() > LONGEST_LINE_MEBIBYTES << 20 {
+            return Err(format!(
+                "a line can have at most {LONGEST_LINE_MEBIBYTES} MiB; write one event on each line"
+            ));
+        }
+        let objects::Found { events, damage } = objects::find(&text);
+        match damage {
+            Some(Damage::Overwritten) => self.notes.add(Oddity::Torn, place),
+            Some(Damage::Torn(node)) => torn.push(Torn { place, node, next: self.lines.len() }),
+            Some(Damage::Unreadable) => self.notes.add(Oddity::Unreadable, place),
+            Some(Damage::Binary) => self.notes.add(Oddity::Binary, place),
+            None if !events.is_empty() || text.trim().is_empty() => {}
+            None if signs::is_left_out(&text) => self.notes.add(Oddity::LeftOut, place),
+            None => self.notes.add(Oddity::NoEvent, place),
+        }
+        for mut event in events {
+            objects::inherit(&mut event, &record.fields);
+            self.lines.push(self.reader.read(event, place)?);
+        }
+        if self.lines.len() > MOST_EVENTS { Err(too_many_events()) } else { Ok(()) }
+    }
+
+    /// Notes the torn lines of the last file. A kill explains one only if its node goes on with a restart, or not at all.
+    fn note_torn(&mut self, torn: Vec<Torn>) {
+        let mut next_kinds: BTreeMap<usize, Kind> = BTreeMap::new();
+        let mut end = self.lines.len();
+        for Torn { place, node, next } in torn.into_iter().rev() {
+            next_kinds.extend(self.lines[next..end].iter().rev().map(|line| (line.host, line.kind)));
+            end = next;
+            let is_restart = |kind: &Kind| matches!(kind, Kind::Started | Kind::Crashed | Kind::Wiped);
+            let is_killed = match node {
+                Some(node) => {
+                    self.reader.hosts.find(&node).and_then(|host| next_kinds.get(&host)).is_none_or(is_restart)
+                }
+                None => next_kinds.is_empty() || next_kinds.values().any(is_restart),
+            };
+            self.notes.add(if is_killed { Oddity::Torn } else { Oddity::Cut }, place);
+        }
     }
 
     /// Puts the events of all files in order.
     pub fn finish(self) -> Read<ServiceLog> {
         let LogFiles { reader, lines, mut notes } = self;
         let Some(origin) = lines.iter().map(|line| line.time).min() else {
-            return Err(format!("{}: no line is an event\n{}", notes.files.join(", "), line::EXAMPLE));
+            let unread = notes.first_unread().map_or(String::new(), |unread| format!("; {unread}"));
+            return Err(format!("{}: no line is an event{unread}\n{}", notes.files.join(", "), line::EXAMPLE));
         };
-        let nodes = Nodes::new(&reader.hosts, &lines)?;
+        let nodes = Nodes::new(&reader.hosts, &lines, &mut notes)?;
+        let coverage = coverage(&lines, notes.files.len());
+        let ties = results::ties(&lines);
+        let ties = ties.iter().min().map(|first| {
+            format!(
+                "{} at the same time as an end at another node (first: {}). Equal times are read in favour of the promise; \
+                 log finer times.",
+                count_of(ties.len(), "beginning"),
+                notes.at(*first)
+            )
+        });
         let entries = order::entries(lines, &nodes, origin, &mut notes)?;
-        let empty = reader.empty_files.iter().map(|file| format!("{} has no events.", notes.files[*file]));
-        let notes = nodes.notes().into_iter().chain(empty).chain(notes.texts()).collect();
-        Ok(ServiceLog { cluster: nodes.cluster, entries, origin: LocalTime(origin), notes })
+        let (notes, gaps) = notes.finish();
+        let Nodes { cluster, proxies, .. } = nodes;
+        Ok(ServiceLog { cluster, entries, origin: LocalTime(origin), coverage, notes, gaps, ties, proxies })
     }
+}
+
+fn too_many_events() -> String {
+    format!(
+        "a log can have at most {} events; log fewer messages, or judge a shorter run",
+        grouped(MOST_EVENTS as u64)
+    )
+}
+
+fn coverage(lines: &[Line], files: usize) -> String {
+    let mut counts: Vec<(Kind, usize)> = Vec::new();
+    let mut has_line = [false; Cluster::MAX_NODES];
+    for line in lines {
+        has_line[line.host] = true;
+        match counts.iter_mut().find(|(kind, _)| *kind == line.kind) {
+            Some((_, count)) => *count += 1,
+            None => counts.push((line.kind, 1)),
+        }
+    }
+    counts.sort_by_key(|(kind, count)| (Reverse(*count), kind.name()));
+    let kinds: Vec<String> =
+        counts.iter().map(|(kind, count)| format!("{} {}", grouped(*count as u64), kind.name())).collect();
+    format!(
+        "The verdicts cover {} of {} in {}: {}.",
+        count_of(lines.len(), "fact"),
+        count_of(has_line.iter().filter(|has_line| **has_line).count(), "node"),
+        count_of(files, "file"),
+        kinds.join(", ")
+    )
 }
 
 impl ServiceLog {

@@ -1,12 +1,14 @@
 //! The hosts that a log names, and the cluster that stands for them.
 
-use super::line::{Kind, Line, identifier};
+use super::line::{Kind, Line, NODE_FIELDS, identifier};
+use super::notes::Notes;
 use crate::data::Read;
 use crate::text::cut;
+use pessimist_check::internal::Missing;
 use pessimist_node::{Cluster, FactKind, NodeId};
 use pessimist_trace::internal::plain;
 use serde_json::Value as Json;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The most letters in the name of a node in a [`Cluster`].
 const LONGEST_NAME: usize = 12;
@@ -33,6 +35,10 @@ impl Hosts {
         self.indexes.insert(name.clone(), self.names.len());
         self.names.push(name);
         Ok(self.names.len() - 1)
+    }
+
+    pub fn find(&self, name: &str) -> Option<usize> {
+        self.indexes.get(name).copied()
     }
 
     /// Replaces each name in the value of a field by the index of its host.
@@ -62,69 +68,126 @@ pub struct Nodes {
     pub cluster: Cluster,
     /// The node of each host.
     pub ids: Vec<NodeId>,
-    /// The hosts that others mention, but that have no line.
-    silent: Vec<String>,
-    /// `short = long` for each host that is shown under another name.
-    renamed: Vec<String>,
+    /// The names of the nodes that only pass on messages.
+    pub proxies: Vec<String>,
+    roles: Vec<Role>,
+    /// Whether clients send messages to each other.
+    has_peers: bool,
 }
 
-/// The role of a host, derived from its lines. Groups are listed in this order.
+/// The role of a host, derived from its lines: the first one that a line suggests. Groups are listed in this order.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Role {
     Server,
     Client,
-    /// Its lines fit a client and a server.
-    Unclear,
+    /// It sends messages, but declares nothing about its data.
+    Proxy,
+    /// It only starts or receives, like a replica that has missed everything.
+    Idle,
     Silent,
 }
 
 impl Nodes {
-    /// Groups the hosts. Promises about all nodes mean those of one group, so clients and silent hosts have groups of their own.
-    pub fn new(hosts: &Hosts, lines: &[Line]) -> Read<Self> {
-        use FactKind::{Asked, Note, Replaces, Returned, Stamped, TimedOut};
-        let mut roles = vec![Role::Silent; hosts.names.len()];
-        for line in lines {
-            roles[line.host] = roles[line.host].min(match line.kind {
-                Kind::Called => Role::Client,
-                Kind::Declared(Asked | Returned | TimedOut | Replaces | Stamped | Note) => Role::Unclear,
-                Kind::Declared(_) => Role::Server,
-                _ => Role::Unclear,
-            });
-        }
+    /// Groups the hosts. Promises about all nodes mean those of one group, so clients, proxies and silent hosts have groups of their own.
+    pub fn new(hosts: &Hosts, lines: &[Line], notes: &mut Notes) -> Read<Self> {
+        let roles = roles(hosts, lines);
+        let has_servers = roles.contains(&Role::Server);
         let names = short_names(&hosts.names);
         let mut groups: BTreeMap<(Role, &str), Vec<&str>> = BTreeMap::new();
         for (host, role) in roles.iter().enumerate() {
             let group = match (hosts.groups.get(&host), role) {
                 (Some(group), _) => (Role::Server, group.as_str()),
                 (None, Role::Client) => (*role, "client"),
+                (None, Role::Proxy) if has_servers => (*role, "no replica"),
                 (None, Role::Silent) => (*role, "unheard"),
                 (None, _) => (Role::Server, "server"),
             };
             groups.entry(group).or_default().push(&names[host]);
         }
         groups.values_mut().for_each(|members| members.sort_by_key(|name| (name.len(), *name)));
+        let proxies = groups.iter().filter(|((role, _), _)| *role == Role::Proxy).flat_map(|(_, members)| members);
+        let proxies = proxies.map(|name| (*name).to_owned()).collect();
         let cluster = Cluster::new(groups.into_iter().map(|((_, name), members)| (name, members)));
         let cluster = cluster.map_err(|error| error.to_string())?;
         let renamed = names.iter().zip(&hosts.names).filter(|(short, long)| short != long);
-        Ok(Nodes {
-            ids: names.iter().filter_map(|name| cluster.find(name)).collect(),
-            silent: names
-                .iter()
-                .zip(roles)
-                .filter(|(_, role)| *role == Role::Silent)
-                .map(|it| it.0.clone())
-                .collect(),
-            renamed: renamed.map(|(short, long)| format!("{short} = {}", cut(&plain(long), 70))).collect(),
-            cluster,
-        })
+        let renamed: Vec<String> =
+            renamed.map(|(short, long)| format!("{short} = {}", cut(&plain(long), 70))).collect();
+        if !renamed.is_empty() {
+            notes.remark(format!("Short names: {}.", renamed.join(", ")));
+        }
+        let mut of_clients = lines.iter().filter(|line| roles[line.host] == Role::Client);
+        let has_peers = of_clients.any(|line| named_hosts(line).iter().any(|host| roles[*host] == Role::Client));
+        let ids = names.iter().filter_map(|name| cluster.find(name)).collect();
+        let nodes = Nodes { cluster, ids, proxies, roles, has_peers };
+        nodes.note_silent(&names, lines, notes);
+        Ok(nodes)
     }
 
-    pub fn notes(&self) -> Vec<String> {
-        let renamed = format!("Short names: {}.", self.renamed.join(", "));
-        let silent = format!("No line is from {}: is a file missing, or a name misspelt?", self.silent.join(", "));
-        let notes = [(&self.renamed, renamed), (&self.silent, silent)];
-        notes.into_iter().filter(|(hosts, _)| !hosts.is_empty()).map(|(_, note)| note).collect()
+    /// Returns whether a host is a client that exchanges messages only with servers.
+    pub fn is_client_of_servers(&self, host: usize) -> bool {
+        self.roles[host] == Role::Client && !self.has_peers
     }
+
+    /// Notes the hosts that others name, but that have no line. A host that no line names cannot be missed.
+    fn note_silent(&self, names: &[String], lines: &[Line], notes: &mut Notes) {
+        let is_silent = |host: &usize| self.roles[*host] == Role::Silent;
+        let silent: Vec<&str> = (0..names.len()).filter(is_silent).map(|host| names[host].as_str()).collect();
+        if let [only] = names {
+            let note = format!("All lines are from {only}, so no two nodes are compared: is a file missing?");
+            notes.gap(Missing::Perhaps, format!("all lines are from {only}"), note);
+        }
+        if silent.is_empty() {
+            return;
+        }
+        let mut naming = lines.iter().filter(|line| named_hosts(line).iter().any(is_silent));
+        let are_servers = naming.all(|line| self.is_client_of_servers(line.host));
+        let silent = silent.join(", ");
+        notes.gap(
+            if are_servers { Missing::ServerLines } else { Missing::Anything },
+            format!("no line is from {silent}"),
+            format!(
+                "No line is from {silent}: is a file missing, or a name misspelt? For a node without a log, add a line \
+                 Started with a replica_group of its own."
+            ),
+        );
+    }
+}
+
+fn roles(hosts: &Hosts, lines: &[Line]) -> Vec<Role> {
+    use FactKind::{Asked, Note, Owners, Replaces, Returned, Stamped, TimedOut};
+    let mut roles = vec![Role::Silent; hosts.names.len()];
+    let mut owners = BTreeSet::new();
+    for line in lines {
+        roles[line.host] = roles[line.host].min(match line.kind {
+            Kind::Called | Kind::Declared(Asked | Returned | TimedOut | Replaces) => Role::Client,
+            Kind::Sent | Kind::Declared(Owners) => Role::Proxy,
+            Kind::Declared(Stamped | Note) => Role::Idle,
+            Kind::Declared(_) => Role::Server,
+            _ => Role::Idle,
+        });
+        if line.kind == Kind::Declared(Owners) {
+            owners.extend(named_hosts(line));
+        }
+    }
+    // The owner of a key must store it, even if it never does.
+    for host in owners {
+        if roles[host] == Role::Proxy {
+            roles[host] = Role::Server;
+        }
+    }
+    roles
+}
+
+/// Returns the hosts in the fields of a line.
+fn named_hosts(line: &Line) -> Vec<usize> {
+    fn hosts_in(value: &Json) -> Vec<usize> {
+        match value {
+            Json::Array(items) => items.iter().flat_map(hosts_in).collect(),
+            Json::Object(fields) => fields.values().flat_map(hosts_in).collect(),
+            host => host.as_u64().map(|host| host as usize).into_iter().collect(),
+        }
+    }
+    line.fields.iter().filter(|(name, _)| NODE_FIELDS.contains(name)).flat_map(|(_, value)| hosts_in(value)).collect()
 }
 
 /// Returns a different valid name for each host: its own, else the part before the first dot, else its end, else a number.

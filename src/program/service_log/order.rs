@@ -6,7 +6,8 @@
 use super::content;
 use super::line::{Kind, Line, identifier};
 use super::nodes::Nodes;
-use super::{Notes, Oddity};
+use super::notes::{Notes, Oddity};
+use super::results::Results;
 use crate::data::Read;
 use crate::record::Names;
 use crate::text::cut;
@@ -25,6 +26,7 @@ pub fn entries(lines: Vec<Line>, nodes: &Nodes, origin: i64, notes: &mut Notes) 
     let mut queues = queues(&lines, nodes, notes)?;
     let links = Links::new(&lines, nodes, notes)?;
     let mut run = Run::new(&lines, &links, nodes, origin);
+    let mut results = Results::default();
     let mut ready = BinaryHeap::new();
     for (host, queue) in queues.iter().enumerate() {
         if queue.front().is_none_or(|first| lines[*first].kind != Kind::Started) {
@@ -42,6 +44,9 @@ pub fn entries(lines: Vec<Line>, nodes: &Nodes, origin: i64, notes: &mut Notes) 
         }
         let line = &lines[index];
         run.add(index).or_else(|why| notes.refuse(line.place, &why))?;
+        if matches!(line.kind, Kind::Called | Kind::Declared(_)) {
+            results.follow(&mut run.entries, line.place, notes);
+        }
         ready.extend(waiting.remove(&index).unwrap_or_default());
         queues[line.host].pop_front();
         let Some(&index) = queues[line.host].front() else { continue };
@@ -53,6 +58,7 @@ pub fn entries(lines: Vec<Line>, nodes: &Nodes, origin: i64, notes: &mut Notes) 
         let is_one_change = is_of_copy(line) && is_of_copy(next) && next.time - line.time <= ONE_STEP_NANOS;
         ready.push(Reverse((if is_one_change { i64::MIN } else { next.time }, rank(next), index)));
     }
+    results.note_open_calls(notes);
     match waiting.iter().find_map(|(awaited, turns)| Some((*awaited, turns.first()?.0.2))) {
         None => Ok(run.entries),
         Some((awaited, index)) => {
@@ -155,7 +161,12 @@ impl Links {
                 let why = format!("{send} sends this message to another node, {to}\nuse one name for each node");
                 return notes.refuse(line.place, &why);
             }
-            notes.add(if is_receive { Oddity::NeverSent } else { Oddity::NeverCalled }, line.place);
+            let oddity = match is_receive {
+                true if nodes.is_client_of_servers(line.host) => Oddity::ReplyNeverSent,
+                true => Oddity::NeverSent,
+                false => Oddity::NeverCalled,
+            };
+            notes.add(oddity, line.place);
         }
         let lost =
             lines.iter().zip(is_received).filter(|(line, is_received)| line.kind == Kind::Sent && !is_received);
@@ -303,7 +314,7 @@ impl<'a> Run<'a> {
             }
             (Kind::Called, _) => {
                 let id = self.operation(line)?.expect("a call has a key");
-                let op = content::request(line, &nodes.cluster)?;
+                let op = content::request(line)?;
                 (None, Content::Operation(Operation { id, op, timeout: None, retry: Retry::UntilTimeout }))
             }
             _ => (None, Content::TimerFired { kind: line.name }),

@@ -10,14 +10,13 @@ use super::runner::{Failure, Progress, RecordedRun, Runner};
 use super::session::{self, Flight, Follower, Inside, Moment, NodePicture, Picture, Session};
 use super::work::Work;
 use crate::{Diagnostic, Scenario};
-use pessimist_check::internal::mark_quiet;
-use pessimist_check::internal::{observed, set_observed};
+use pessimist_check::internal::{Gap, judge_of_service, mark_quiet, observed, set_observed};
 use pessimist_check::{Judge, Property};
 use pessimist_condition::internal::{Formula, Observed};
 use pessimist_explain::internal::{History, Role, Status, StatusChange, Transition};
 use pessimist_explain::{CausalStep, Replayer, STEPS, why};
 use pessimist_kernel::{RuleId, StopReason};
-use pessimist_node::{Badge, Cluster, EventId, LocalTime, NodeId, SimTime};
+use pessimist_node::{Badge, Cluster, EventId, Fact, LocalTime, NodeId, SimTime};
 use pessimist_trace::{
     Change, Comparison, Content, Departure, Digest, Entry, EventKind, Lines, Recorder, Trace, TraceFile,
     TraceMistake, Tree,
@@ -216,8 +215,10 @@ pub fn is_unread(scenario: &Scenario) -> bool {
 }
 
 /// Records and judges the events of a service. Their times count from `origin`.
-pub fn logged_run(cluster: &Cluster, entries: &[Entry], origin: LocalTime) -> RecordedRun {
-    let (mut recorder, mut judge) = (Recorder::new(cluster.clone(), Lines::None), Judge::new(cluster.clone()));
+pub fn logged_run(cluster: &Cluster, entries: &[Entry], origin: LocalTime, gaps: &[Gap]) -> RecordedRun {
+    let declares_disks = entries.iter().any(|entry| matches!(entry.content, Content::Fact(Fact::Restored { .. })));
+    let mut recorder = Recorder::new(cluster.clone(), Lines::None);
+    let mut judge = judge_of_service(cluster.clone(), gaps, declares_disks);
     for (id, entry) in (0..).map(EventId).zip(entries) {
         entry.report(id, None, &mut recorder);
         // The judge compares timestamps with the node's clock as the service read it.
