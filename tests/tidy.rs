@@ -105,6 +105,7 @@ const READERS: &[(&str, &str)] = &[
     ("trace/foreign/", "reads the logs of other systems"),
     ("trace/recorded/", "reads trace files"),
     ("explore/diff/history.rs", "reads the JSON lines of a trace"),
+    ("program/service_log/", "reads the logs of services"),
     ("program/stderr.rs", "reads the error output of a program"),
     ("cli/catalog/outline.rs", "reads the files of built-in scenarios"),
     ("cli/files/", "reads files and their names"),
