@@ -104,6 +104,10 @@ fn a_verdict_that_depends_on_an_unknown_disk_is_undecided() {
     check(&with(&["4 a Started"]), "AcksDurable", 4, &["depends on what a kept"]);
     check(&with(&["4 a Started", r#"5 a Applied "index":2,"entry":2"#]), "AcksDurable", 0, &[]);
     check(&with(&["4 a Started", r#"5 a Applied "index":0,"entry":2"#]), "AcksDurable", 1, &["is missing"]);
+    let (elected, later) = (r#"4 b BecameLeader "term":2"#, r#"5 b Applied "index":7,"entry":2"#);
+    check(&with(&[elected]), "AcksDurable", 1, &["is missing"]);
+    check(&with(&[elected, later]), "AcksDurable", 4, &["b skips entries", "log Installed"]);
+    check(&with(&[r#"3.5 b Installed "index":6,"term":1"#, elected, later]), "AcksDurable", 0, &[]);
 }
 
 #[test]

@@ -4,8 +4,8 @@
 use super::Judge;
 use crate::property::{Check, Property};
 use crate::violation::Violation;
-use pessimist_node::{Cluster, Fact, FactKind, Key, LocalTime, NodeId};
-use std::collections::BTreeMap;
+use pessimist_node::{Cluster, Fact, FactKind, Key, LocalTime, NodeId, OperationId};
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// Evidence that a log lacks, or may lack.
@@ -35,12 +35,21 @@ pub struct Service {
     gaps: Arc<[Gap]>,
     /// For each node, its last fact `Stored` about each key, with whether the node has restarted since.
     stored: Vec<BTreeMap<Key, (Fact, bool)>>,
+    /// For each node, the indexes of the entries that it has logged or applied since it booted.
+    indexes: Vec<BTreeSet<u64>>,
+    /// The index at which each operation was first applied.
+    applied_at: BTreeMap<OperationId, u64>,
 }
 
 /// Creates a judge for the log of a service. `declares_disks`: the log has a fact `Restored`, so a node that restarts without one has
 /// an empty log.
 pub fn judge_of_service(cluster: Cluster, gaps: &[Gap], declares_disks: bool) -> Judge {
-    let service = Service { gaps: gaps.into(), stored: vec![BTreeMap::new(); cluster.len()] };
+    let service = Service {
+        gaps: gaps.into(),
+        stored: vec![BTreeMap::new(); cluster.len()],
+        indexes: vec![BTreeSet::new(); cluster.len()],
+        applied_at: BTreeMap::new(),
+    };
     let mut judge = Judge::new(cluster);
     judge.service = Some(Box::new(service));
     judge.raft.judge_library(declares_disks);
@@ -73,7 +82,7 @@ impl Judge {
         if !self.contradictions().is_empty() {
             doubts.push("some facts are missing or wrong");
         }
-        if doubts.is_empty() { text } else { format!("{text}; but note: {}", doubts.join("; ")) }
+        if doubts.is_empty() { text } else { format!("{text}, but note: {}", doubts.join("; ")) }
     }
 }
 
@@ -82,9 +91,16 @@ impl Service {
         if let Fact::Stored { key, .. } = fact {
             self.stored[node.index()].insert(key.clone(), (fact.clone(), false));
         }
+        if let Fact::Appended { index, .. } | Fact::Restored { index, .. } | Fact::Applied { index, .. } = *fact {
+            self.indexes[node.index()].insert(index);
+        }
+        if let Fact::Applied { index, operation: Some(id), .. } = *fact {
+            self.applied_at.entry(id).or_insert(index);
+        }
     }
 
     pub fn boot(&mut self, node: NodeId) {
+        self.indexes[node.index()].clear();
         self.stored[node.index()].values_mut().for_each(|(_, has_restarted)| *has_restarted = true);
     }
 
@@ -110,9 +126,32 @@ impl Service {
             (Some(violation), Check::Reported) => Ok(Some(violation)),
             (Some(violation), _) => match gaps.find(|gap| gap.missing == Missing::Calls) {
                 Some(gap) => Err(format!("{}, but a missing call may explain it: {}", violation.headline, gap.text)),
+                None if property == Property::AcksDurable => {
+                    self.confirm_lost_writes(judge).map(|()| Some(violation))
+                }
                 None => self.confirm_loss(judge, property, violation).map(Some),
             },
         }
+    }
+
+    /// Refuses to call writes lost if the deciding node has jumped over each of them, as it does when it gets a snapshot.
+    fn confirm_lost_writes(&self, judge: &Judge) -> Result<(), String> {
+        let survivors = judge.survivors();
+        let mut jumper = None;
+        for write in judge.history.acknowledged_writes().filter(|write| !judge.survives(&survivors, write)) {
+            jumper = survivors.iter().find(|survivor| self.has_jumped_over(survivor.node, write.id));
+            if jumper.is_none() {
+                break;
+            }
+        }
+        let Some(jumper) = jumper else { return Ok(()) };
+        let name = judge.name(jumper.node);
+        Err(format!("{name} skips entries with acknowledged writes; if it has them from a snapshot, log Installed"))
+    }
+
+    fn has_jumped_over(&self, node: NodeId, operation: OperationId) -> bool {
+        let Some(&index) = self.applied_at.get(&operation) else { return false };
+        self.indexes[node.index()].range(index..).next().is_some_and(|next| *next > index)
     }
 
     /// Returns a violation that remains if restarted nodes still have the values that they have not declared again.

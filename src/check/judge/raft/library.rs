@@ -162,7 +162,7 @@ impl Raft {
     pub(super) fn logged_snapshot(&self, cluster: &Cluster, node: NodeId, index: u64) -> Option<Executed> {
         self.library.as_ref()?;
         let members = cluster.group_of(node).members.iter().map(|id| &self.models[id.index()].executed);
-        let mut executed = members.max_by_key(|executed| executed.last())?.up_to(index);
+        let mut executed = members.max_by_key(|executed| (executed.last(), executed.count()))?.up_to(index);
         executed.insert(index, None);
         Some(executed)
     }
