@@ -58,7 +58,8 @@ pub fn find(line: &str) -> Found {
 pub fn inherit(event: &mut Object, outer: &Object) {
     let has_time = TIMES.iter().any(|name| event.contains_key(*name));
     for (name, value) in outer {
-        if !event.contains_key(name) && !(has_time && TIMES.contains(&name.as_str())) {
+        let is_own = event.contains_key(name) || has_time && TIMES.contains(&name.as_str());
+        if !is_own {
             event.insert(name.clone(), value.clone());
         }
     }
