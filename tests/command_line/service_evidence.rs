@@ -127,6 +127,10 @@ fn missing_evidence_is_named() {
         let (status, text) = outcome(&["judge", &first, &more, "--promise", "ElectionSafety"]);
         assert!(status == expected && text.contains(phrase) && !text.contains("held"), "{status}: {text}");
     }
+    let start = FIRST.trim_end_matches('}');
+    for hidden in [format!(r#"{start},"cause":{SECOND}}}"#), format!("{start},{}", &SECOND[1..])] {
+        check(&write("hidden.log", &hidden), "ElectionSafety", 4, &["hidden.log:1"]);
+    }
     let leader = r#"1 n1 BecameLeader "term":1"#;
     let voted = log("voted.log", &[leader, r#"1 n3 Voted "term":1,"candidate":"n2""#]);
     check(&voted, "ElectionSafety", 4, &["evidence is missing: no line is from n2"]);

@@ -108,6 +108,10 @@ fn a_verdict_that_depends_on_an_unknown_disk_is_undecided() {
     check(&with(&[elected]), "AcksDurable", 1, &["is missing"]);
     check(&with(&[elected, later]), "AcksDurable", 4, &["b skips entries", "log Installed"]);
     check(&with(&[r#"3.5 b Installed "index":6,"term":1"#, elected, later]), "AcksDurable", 0, &[]);
+    let stored = [r#"6 a Stored "key":"x","values":[1]"#, r#"6 b Stored "key":"x","values":[1]"#];
+    check(&with(&stored), "Convergence", 1, &["b has applied 0"]);
+    let both = [later, r#"5 a Applied "index":7,"entry":2"#];
+    check(&with(&[both, stored].concat()), "Convergence", 4, &["b skips entries", "log Installed"]);
 }
 
 #[test]

@@ -129,6 +129,10 @@ impl Service {
                 None if property == Property::AcksDurable => {
                     self.confirm_lost_writes(judge).map(|()| Some(violation))
                 }
+                None if property == Property::Convergence && judge.unequal_values().is_none() => {
+                    self.confirm_unapplied(judge)?;
+                    self.confirm_loss(judge, property, violation).map(Some)
+                }
                 None => self.confirm_loss(judge, property, violation).map(Some),
             },
         }
@@ -147,6 +151,20 @@ impl Service {
         let Some(jumper) = jumper else { return Ok(()) };
         let name = judge.name(jumper.node);
         Err(format!("{name} skips entries with acknowledged writes; if it has them from a snapshot, log Installed"))
+    }
+
+    /// Refuses to call state machines unequal if all have reached the same index, and one has jumped over an operation.
+    fn confirm_unapplied(&self, judge: &Judge) -> Result<(), String> {
+        let last_indexes: BTreeSet<_> = self.indexes.iter().filter_map(BTreeSet::last).collect();
+        let has_jumped =
+            |node: &NodeId| self.applied_at.keys().any(|operation| self.has_jumped_over(*node, *operation));
+        let Some(jumper) = judge.cluster.ids().find(has_jumped).filter(|_| last_indexes.len() == 1) else {
+            return Ok(());
+        };
+        Err(format!(
+            "{} skips entries with operations; if it has them from a snapshot, log Installed",
+            judge.name(jumper)
+        ))
     }
 
     fn has_jumped_over(&self, node: NodeId, operation: OperationId) -> bool {

@@ -62,7 +62,11 @@ impl Judge {
 
     /// Checks *Convergence* as if the run ended now.
     pub(crate) fn unequal_replicas(&self) -> Option<Violation> {
-        let unequal = self.compared_keys().find_map(|(key, owners)| {
+        self.unequal_values().or_else(|| self.unequal_machines())
+    }
+
+    pub(crate) fn unequal_values(&self) -> Option<Violation> {
+        self.compared_keys().find_map(|(key, owners)| {
             let held = |node: &NodeId| self.writes.held(*node, key).map_or(&[][..], |(_, values)| values);
             let set = |node: &NodeId| held(node).iter().collect::<SortedSet<&Datum>>();
             let one = owners.first()?;
@@ -85,8 +89,7 @@ impl Judge {
                     .hence(insight)
                     .blame(missed.filter(|events| !events.is_empty()).unwrap_or_else(last_changes)),
             )
-        });
-        unequal.or_else(|| self.unequal_machines())
+        })
     }
 
     /// Iterates over the keys that several running nodes of a group are supposed to hold, with those nodes.

@@ -78,6 +78,8 @@ fn in_text(text: &str, depth: usize) -> Found {
             continue;
         };
         next = start + length;
+        let hides_event = object.contains_key(FACT) && signs::count_facts(&text[start..next]) > 1;
+        found.damaged(hides_event.then_some(Damage::Unreadable));
         let Found { mut events, damage } = in_object(object, depth);
         found.damaged(damage);
         // Without its node, an object can be the inner part of the broken one.

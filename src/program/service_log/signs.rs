@@ -39,6 +39,12 @@ fn has_fact_key(text: &str) -> bool {
     false
 }
 
+/// Counts the fields `fact` that name a fact. The parser of JSON keeps only the last of two in one object.
+pub fn count_facts(text: &str) -> usize {
+    let values = text.split("\"fact\"").skip(1).filter_map(|after| after.trim_start().strip_prefix(':'));
+    values.filter(|value| words(value).next().is_some_and(|(name, _)| find_row(name).is_some())).count()
+}
+
 /// Returns whether a text has the name of a node or a time as a field of JSON.
 pub fn has_field_of_event(text: &str) -> bool {
     has_field(text, "node") || TIMES.iter().any(|name| has_field(text, name))
