@@ -55,7 +55,7 @@ pub mod internal {
         nodes_text, operation_name, own_fault_words, own_operation_name, request_clause, value_text, way, with_owner,
         without_article,
     };
-    pub use crate::text::layout;
+    pub use crate::text::{dates, layout};
     pub use crate::words::{count_of, plain, result_words, spaced};
     pub use pessimist_node::internal::{bare, clock_words, side_by_side};
 }

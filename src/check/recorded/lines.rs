@@ -10,7 +10,7 @@
 
 use super::edn::{Edn, Reader};
 use super::notes::{counted, excerpt};
-use super::{Mistake, Process, Said, Type, accepted_forms};
+use super::{Mistake, Process, Said, Type, accepted_forms, refuse_impossible_date};
 use std::borrow::Cow;
 
 /// The loggers through which Jepsen prints entries.
@@ -45,6 +45,7 @@ pub(super) fn read(text: &str, notes: &mut Vec<String>) -> Result<Vec<Said>, Mis
     for (number, line, found) in lines {
         match found {
             Some((its_prefix, message)) if Some(its_prefix) == prefix => {
+                refuse_impossible_date(number, &line[..line.len() - message.len()])?;
                 let (entry, has_more) = entry(number, message)?;
                 may_continue = matches!(entry.kind, Type::Fail | Type::Info);
                 longer.extend(has_more.then_some(number));

@@ -2,7 +2,7 @@
 
 use super::edn::{Edn, Reader};
 use super::notes::excerpt;
-use super::{Mistake, Process, Said, Type};
+use super::{Mistake, Process, Said, Type, refuse_impossible_date};
 use std::borrow::Cow;
 use std::sync::Arc;
 
@@ -41,6 +41,9 @@ fn entry(line: u32, number: u32, map: &Edn) -> Result<Option<Said>, Mistake> {
         return Err(wrong(format!("{} is not an operation", shown(map)), ENTRY));
     }
     let field = |name: &str| map.get(name).filter(|value| **value != Edn::Nil);
+    if let Some(time) = field("time").filter(|time| whole(time).is_none()) {
+        refuse_impossible_date(line, &time.to_string())?;
+    }
     let process = match field("process") {
         None => Process::Missing,
         Some(value) => match (whole(value), value.name()) {

@@ -34,6 +34,7 @@ use crate::client_history::{Call, Point};
 use edn::{Edn, Reader};
 use pairing::Pairing;
 use pessimist_node::SimTime;
+use pessimist_trace::internal::dates::impossible_date;
 use std::fmt;
 use std::sync::Arc;
 
@@ -58,6 +59,12 @@ impl Mistake {
     fn at(line: u32, text: String, accepted: &str) -> Self {
         Mistake { line: Some(line), text, accepted: format!("accepted: {accepted}") }
     }
+}
+
+/// Refuses a text with a time that does not exist. The order of entries does not come from such times, but one shows that the file is damaged.
+fn refuse_impossible_date(line: u32, text: &str) -> Result<(), Mistake> {
+    let Some(date) = impossible_date(text) else { return Ok(()) };
+    Err(Mistake::at(line, format!("the time {date} does not exist"), "a time such as 2026-03-01 12:00:00, or none"))
 }
 
 /// The type of a history entry, as Jepsen names it.

@@ -152,6 +152,6 @@ impl LogFiles {
 impl ServiceLog {
     /// Returns the earliest time in the log: `2026-03-01T12:00:00.25Z`.
     pub fn beginning(&self) -> String {
-        time::written(self.origin.0)
+        pessimist_trace::internal::dates::write_date(self.origin.0)
     }
 }

@@ -1,5 +1,6 @@
-//! Text for terminals and files: widths in cells, lines of 80 columns, and escapes.
+//! Text for terminals and files: widths in cells, lines of 80 columns, escapes, and dates.
 
+pub mod dates;
 mod escape;
 pub mod layout;
 mod times;

@@ -1,8 +1,8 @@
 //! Reads dates with a time, as universities export them and as people write them.
 
+use pessimist_trace::internal::dates::{WrittenTime, zone_offset};
 use regex::Regex;
 use std::sync::LazyLock;
-use std::time::UNIX_EPOCH;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Moment {
@@ -75,21 +75,10 @@ impl Moment {
             }
             hour = hour % 12 + if half.eq_ignore_ascii_case("p") { 12 } else { 0 };
         }
-        let year = number("year")?;
-        // The library knows the calendar, and refuses what does not exist.
-        let written = format!("{year:04}-{month:02}-{day:02}T{hour:02}:{minute:02}:{second:02}Z");
-        let time = humantime::parse_rfc3339(&written).ok()?.duration_since(UNIX_EPOCH).ok()?;
-        let offset = word("zone").map_or(0, offset);
-        Some(Moment { seconds: i64::try_from(time.as_secs()).ok()? - offset, has_zone: word("zone").is_some() })
+        let written = WrittenTime { date: [number("year")?, month, day], time: [hour, minute, second] };
+        let offset = word("zone").map_or(Some(0), zone_offset)?;
+        Some(Moment { seconds: written.seconds(offset)?, has_zone: word("zone").is_some() })
     }
-}
-
-/// Returns the offset of a time zone in seconds: `+01:00`, `-0800`, `Z`.
-fn offset(zone: &str) -> i64 {
-    let digits: String = zone.chars().filter(char::is_ascii_digit).collect();
-    let number = digits.parse::<i64>().unwrap_or(0);
-    let seconds = number / 100 * 3600 + number % 100 * 60;
-    if zone.starts_with('-') { -seconds } else { seconds }
 }
 
 #[cfg(test)]
@@ -137,6 +126,9 @@ mod tests {
             "2026-02-29",
             "31.4.2026",
             "2026-11-02 24:00",
+            "2026-11-02 23:59:60",
+            "2026-11-02 23:59 +99:00",
+            "2026-11-02 23:59 -0160",
             "13:00 PM",
             "2.11.26",
             "2026-11-02 13:00 PM",

@@ -1,6 +1,7 @@
 //! Reads the fields of a span, in the spellings of OTLP, of Protobuf's own JSON, and of the console exporters for Python and Go.
 
 use super::{Instance, Kind, Span, SpanId};
+use crate::text::dates::{impossible_date, read_date};
 use serde_json::Value;
 
 /// The attributes that distinguish the instances of a service, the most readable first.
@@ -161,38 +162,12 @@ fn time(owner: &Value, names: &[&str]) -> Result<Option<u64>, String> {
         return Ok(None);
     };
     let nanos = match value {
-        Value::String(text) => text.parse().ok().or_else(|| date(text)),
+        Value::String(text) => text.parse().ok().or_else(|| read_date(text)?.try_into().ok()),
         // Tools in JavaScript write large numbers with an exponent.
         number => number.as_u64().or_else(|| number.as_f64().filter(|it| *it >= 1e15).map(|it| it as u64)),
     };
-    nanos.map(Some).ok_or_else(|| format!("expected nanoseconds since 1970 in {name}, found {value}"))
-}
-
-/// Splits a date from its offset to UTC in seconds.
-fn split_zone(text: &str) -> Option<(&str, i64)> {
-    if let Some(date) = text.strip_suffix('Z') {
-        return Some((date, 0));
-    }
-    let (date, zone) = text.split_at(text.rfind(['+', '-'])?);
-    let (hours, minutes) = zone[1..].split_once(':')?;
-    let seconds = (i64::from(hours.parse::<u8>().ok()?) * 60 + i64::from(minutes.parse::<u8>().ok()?)) * 60;
-    Some((date, if zone.starts_with('-') { -seconds } else { seconds }))
-}
-
-/// Reads a date of RFC 3339, such as `2024-05-01T12:00:00.000123+02:00`, as nanoseconds since 1970.
-fn date(text: &str) -> Option<u64> {
-    let (text, offset) = split_zone(text)?;
-    let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
-    let parts = whole.split(['-', 'T', ':']).map(|part| part.parse::<u16>().ok().map(u64::from));
-    let [year @ 1970..=9999, month @ 1..=12, day @ 1..=31, hour, minute, second] =
-        parts.collect::<Option<Vec<_>>>()?[..]
-    else {
-        return None;
-    };
-    // Years begin in March here, so that a leap day is the last day of its year.
-    let (year, month) = if month > 2 { (year, month - 3) } else { (year - 1, month + 9) };
-    const DAYS_BEFORE_1970: u64 = 719_469;
-    let days = year * 365 + year / 4 - year / 100 + year / 400 + (153 * month + 2) / 5 + day - DAYS_BEFORE_1970;
-    let seconds = (((days * 24 + hour) * 60 + minute) * 60 + second).checked_add_signed(-offset)?;
-    seconds.checked_mul(1_000_000_000)?.checked_add(format!("{fraction:0<9}").get(..9)?.parse().ok()?)
+    nanos.map(Some).ok_or_else(|| match value.as_str().and_then(impossible_date) {
+        Some(_) => format!("expected a time that exists in {name}, found {value}"),
+        None => format!("expected nanoseconds since 1970 in {name}, found {value}"),
+    })
 }
