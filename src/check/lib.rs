@@ -52,5 +52,6 @@ pub mod internal {
     pub use crate::macros::shapes;
     pub use crate::property::deciders;
     pub use crate::recorded::Entries;
+    pub use crate::transactions::assumption::Assumption;
     pub use crate::verdict::{Miss, is_momentary, lack, miss, result_of_question, unseen};
 }

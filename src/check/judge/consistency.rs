@@ -136,10 +136,13 @@ fn broken(
 
 fn judge_isolation(property: Property, level: Isolation, history: &History, cluster: &Cluster) -> Ordered {
     let transactions = normalize_transactions(transactions::of_run(history, cluster));
-    match transactions::Judge::new(&transactions).verdict(level, &mut || true) {
+    let judge = transactions::Judge::new(&transactions);
+    match judge.verdict(level, &mut || true) {
         Verdict::Holds => {
             let committed = transactions.iter().filter(|it| it.outcome == Outcome::Committed).count();
-            Ordered::Kept(format!("{committed} committed, and {}", describe_level(level)))
+            let assumption = judge.assumption(level, &mut || true);
+            let condition = if assumption.is_empty() { String::new() } else { format!(", if {assumption}") };
+            Ordered::Kept(format!("{committed} committed, and {}{condition}", describe_level(level)))
         }
         Verdict::Undecided(doubt) => Ordered::Unknown(describe_doubt(&doubt)),
         Verdict::Broken(anomaly) => Ordered::Broken(

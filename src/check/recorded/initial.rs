@@ -19,10 +19,15 @@ impl Initial {
     pub fn read(text: &str, kind: Kind) -> Result<Self, Mistake> {
         if !has_value(kind) {
             let text = format!("a {} has no initial value: it starts empty or free", kind.name());
-            let accepted = "accepted: an initial value for the models register, kv and counter".to_owned();
+            let accepted = "accepted: an initial value for the models register, kv, counter and txn".to_owned();
             return Err(Mistake { line: None, text, accepted });
         }
         value(text).map(Initial)
+    }
+
+    /// Returns the value.
+    pub fn value(&self) -> &Datum {
+        &self.0
     }
 
     /// Returns the history with a write of this value to each key before all other calls. The number of these writes is the number of

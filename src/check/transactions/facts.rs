@@ -7,8 +7,13 @@ use pessimist_node::{Datum, Key};
 use std::collections::BTreeMap;
 
 impl<'a> Facts<'a> {
-    /// Collects the facts of some transactions. A read of a register whose source `choices` leaves open is left out.
-    pub fn from_transactions(transactions: &'a [Transaction], choices: &mut Choices) -> Self {
+    /// Collects the facts of some transactions. A read of a register whose source `choices` leaves open is left out. `initial` is the
+    /// value with which every key began, if it is known.
+    pub fn from_transactions(
+        transactions: &'a [Transaction],
+        initial: Option<&'a Datum>,
+        choices: &mut Choices,
+    ) -> Self {
         let mut keys = accesses(transactions);
         let mixed = keys.iter().find(|(_, accesses)| accesses.is_list && accesses.is_register);
         let doubt = mixed.map(|(key, _)| Doubt::Mixed { key: (*key).clone() });
@@ -26,6 +31,11 @@ impl<'a> Facts<'a> {
             // If no transaction writes a key, the values that were read show whether it is a list.
             accesses.is_list |=
                 accesses.writes.is_empty() && accesses.reads.iter().any(|read| !read.items().is_empty());
+            // A list that nobody appends to is read as `nil` or as `[]`, and both fit an empty initial value.
+            accesses.is_list |= accesses.writes.is_empty()
+                && initial.is_some_and(is_empty)
+                && accesses.reads.iter().all(|read| is_empty(read.value));
+            accesses.initial = initial;
             accesses.index_values();
             if accesses.is_list {
                 let seen = accesses.longest().map_or(&[][..], Read::items).iter();
@@ -99,6 +109,8 @@ pub struct Version {
 #[derive(Debug)]
 pub struct KeyFacts {
     pub key: Key,
+    /// The value with which it began, as far as the reads show it.
+    pub initial: Datum,
     /// Its versions. The first one is the initial value.
     pub versions: Vec<Version>,
     /// The number of versions whose order is known. They are the first ones, and earlier than all others.
@@ -172,6 +184,8 @@ pub struct Accesses<'a> {
     pub is_list: bool,
     /// Whether a transaction wrote the key as a register.
     pub is_register: bool,
+    /// The value with which the key began, if it is known.
+    pub initial: Option<&'a Datum>,
     pub writes: Vec<Write<'a>>,
     pub reads: Vec<Read<'a>>,
     pub of_value: BTreeMap<&'a Datum, Writes>,
@@ -267,9 +281,12 @@ pub fn items(value: &Datum) -> &[Datum] {
     }
 }
 
+pub fn is_empty(value: &Datum) -> bool {
+    matches!(value, Datum::Absent) || *value == Datum::List([].into())
+}
+
 impl Known<'_> {
     fn fits(&self, found: &Datum) -> bool {
-        let is_empty = |value: &Datum| matches!(value, Datum::Absent) || *value == Datum::List([].into());
         match self.value {
             Some(value) if self.appended.is_empty() => value == found || is_empty(value) && is_empty(found),
             None if self.appended.is_empty() => true,

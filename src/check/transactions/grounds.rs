@@ -22,16 +22,21 @@ pub struct Grounds {
     pub keys: BTreeSet<Key>,
     /// A transaction that read the initial value of the anomaly's key, and that value.
     pub initial: Option<(usize, Datum)>,
+    /// The initial value of the anomaly's key, if it was known beforehand.
+    pub known_initial: Option<Datum>,
     pub assumes_sources: bool,
 }
 
 impl Grounds {
-    pub fn from_anomaly(transactions: &[Transaction], anomaly: &Anomaly) -> Self {
+    pub fn from_anomaly(transactions: &[Transaction], initial: Option<&Datum>, anomaly: &Anomaly) -> Self {
         let grounds = match anomaly {
+            Anomaly::UnwrittenRead { .. } | Anomaly::FutureRead { .. } if initial.is_some() => {
+                Some(Grounds { known_initial: initial.cloned(), ..Grounds::default() })
+            }
             Anomaly::UnwrittenRead { key, value, .. } | Anomaly::FutureRead { key, value, .. } => {
                 against_initial(transactions, key, value)
             }
-            Anomaly::Cycle(_) | Anomaly::LostUpdate { .. } => against_alternatives(transactions, anomaly),
+            Anomaly::Cycle(_) | Anomaly::LostUpdate { .. } => against_alternatives(transactions, initial, anomaly),
             _ => None,
         };
         grounds.unwrap_or_default()
@@ -54,8 +59,10 @@ fn against_initial(transactions: &[Transaction], key: &Key, value: &Datum) -> Op
 }
 
 /// Finds the reads that no order of the writes explains, if the anomaly assumes an order or the source of a read.
-fn against_alternatives(transactions: &[Transaction], anomaly: &Anomaly) -> Option<Grounds> {
-    let (judge, level, named) = (Judge::new(transactions), anomaly.weakest_level(), anomaly.transactions());
+fn against_alternatives(transactions: &[Transaction], initial: Option<&Datum>, anomaly: &Anomaly) -> Option<Grounds> {
+    let judge = Judge::with_initial(transactions, initial);
+    let level = anomaly.weakest_level();
+    let named = anomaly.transactions();
     let assumes_sources = judge.has_choices
         && !judge.facts.anomalies.contains(anomaly)
         && matches!(order(&judge.facts, level, &mut || true), Searched::Order(_));
@@ -63,7 +70,7 @@ fn against_alternatives(transactions: &[Transaction], anomaly: &Anomaly) -> Opti
         return None;
     }
     let interpretations =
-        if assumes_sources { Interpretations::new(transactions).collect() } else { vec![judge.facts] };
+        if assumes_sources { Interpretations::new(transactions, initial).collect() } else { vec![judge.facts] };
     let mut grounds = Grounds { assumes_sources, ..Grounds::default() };
     let kept = breaking(&interpretations, level, &named, &named, &mut || true).unwrap_or_default();
     for facts in &interpretations {
@@ -123,6 +130,7 @@ impl<'a> Facts<'a> {
             }
             let reads = of_key.reads.iter().filter_map(|(reader, version)| indices[*reader].zip(numbers[*version]));
             (versions.len() > 1).then(|| KeyFacts {
+                initial: of_key.initial.clone(),
                 key: of_key.key.clone(),
                 versions,
                 ordered: numbers[..of_key.ordered].iter().flatten().count(),

@@ -1,7 +1,7 @@
 //! The versions of a list. Each read shows the order of all appends before it.
 
 use super::anomalies::{Anomaly, Doubt};
-use super::facts::{Accesses, Facts, KeyFacts, Read, Version, Write};
+use super::facts::{self, Accesses, Facts, KeyFacts, Read, Version, Write};
 use pessimist_node::{Datum, Key};
 use std::collections::BTreeMap;
 
@@ -13,11 +13,17 @@ pub fn versions(key: &Key, accesses: &Accesses, facts: &mut Facts) -> KeyFacts {
     let value = items[..initial].last().cloned().unwrap_or_default();
     let mut of_key = KeyFacts {
         key: key.clone(),
+        initial: if initial == 0 { Datum::Absent } else { Datum::List(items[..initial].into()) },
         versions: vec![Version { value, writer: None }],
         ordered: 1,
         witness: longest.map(|read| read.by),
         reads: vec![],
     };
+    let known = accesses.initial.map_or(&[][..], facts::items);
+    if let Some(read) = accesses.reads.iter().find(|read| !read.items().starts_with(known)) {
+        facts.anomalies.push(Anomaly::UnwrittenRead { reader: read.by, key: key.clone(), value: read.value.clone() });
+        return of_key;
+    }
     // The number of times that each element occurs.
     let mut counts: BTreeMap<&Datum, usize> = BTreeMap::new();
     for (value, read) in items.iter().zip(first_reads(accesses, items)).skip(initial) {
@@ -57,8 +63,12 @@ pub fn versions(key: &Key, accesses: &Accesses, facts: &mut Facts) -> KeyFacts {
     of_key
 }
 
-/// Returns the number of elements that the list had before the first transaction: nobody appended them, and every read has them.
+/// Returns the number of elements that the list had before the first transaction. If they are not known, they are those that nobody
+/// appended and that every read has.
 fn initial_length(accesses: &Accesses, items: &[Datum]) -> usize {
+    if let Some(known) = accesses.initial {
+        return facts::items(known).len().min(items.len());
+    }
     let unwritten = items.iter().take_while(|value| !accesses.is_written(value)).count();
     accesses.reads.iter().map(|read| read.items().len()).fold(unwritten, usize::min)
 }

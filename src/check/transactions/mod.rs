@@ -22,6 +22,7 @@
 //! only the anomalies that do not depend on the answer.
 
 mod anomalies;
+pub(crate) mod assumption;
 mod diagnosis;
 mod facts;
 mod graph;
@@ -43,6 +44,7 @@ pub use levels::{Isolation, Relation};
 
 use crate::client_history::Point;
 use crate::history::{Ending, History, OperationHistory};
+use assumption::Assumption;
 use facts::Facts;
 use orders::{Searched, order};
 use pessimist_node::{self as node, Cluster, Datum, Key, Op};
@@ -100,6 +102,8 @@ pub enum Verdict {
 /// Judges transactions at several levels. A key must be either a register or a list.
 pub struct Judge<'a> {
     transactions: &'a [Transaction],
+    /// The value with which every key began, if it is known.
+    initial: Option<&'a Datum>,
     /// The facts that hold in every interpretation.
     facts: Facts<'a>,
     has_choices: bool,
@@ -108,9 +112,31 @@ pub struct Judge<'a> {
 impl<'a> Judge<'a> {
     /// Finds out who read whose writes.
     pub fn new(transactions: &'a [Transaction]) -> Self {
+        Judge::with_initial(transactions, None)
+    }
+
+    /// Like [`Judge::new`], for keys that all began with a known value. A list began empty, unless that value is a list.
+    #[doc(hidden)]
+    pub fn with_initial(transactions: &'a [Transaction], initial: Option<&'a Datum>) -> Self {
         let mut choices = Choices::default();
-        let facts = Facts::from_transactions(transactions, &mut choices);
-        Judge { transactions, facts, has_choices: choices.asked > 0 }
+        let facts = Facts::from_transactions(transactions, initial, &mut choices);
+        Judge { transactions, initial, facts, has_choices: choices.asked > 0 }
+    }
+
+    /// Returns the initial values with which a level holds. There are none if they were known, or if it also holds for keys that begin
+    /// without a value.
+    #[doc(hidden)]
+    pub fn assumption(&self, level: Isolation, go_on: &mut dyn FnMut() -> bool) -> Assumption {
+        if self.initial.is_some() {
+            return Assumption::default();
+        }
+        let fits = |facts: &Facts| matches!(order(facts, level, go_on), Searched::Order(_));
+        let interpretation =
+            self.has_choices.then(|| Interpretations::new(self.transactions, None).find(fits)).flatten();
+        let assumption = Assumption::from_facts(interpretation.as_ref().unwrap_or(&self.facts));
+        let is_needed = !assumption.is_empty()
+            && Judge::with_initial(self.transactions, Some(&Datum::Absent)).verdict(level, go_on) != Verdict::Holds;
+        if is_needed { assumption } else { Assumption::default() }
     }
 
     /// Judges one level. The search ends without a verdict when `go_on` returns false.
@@ -134,7 +160,7 @@ impl<'a> Judge<'a> {
 
     /// Judges a level by trying interpretations: it holds if it holds in one, and is broken if it is broken in all.
     fn interpreted(&self, level: Isolation, go_on: &mut dyn FnMut() -> bool) -> Option<Verdict> {
-        let mut interpretations = Interpretations::new(self.transactions);
+        let mut interpretations = Interpretations::new(self.transactions, self.initial);
         let mut refuted = Vec::new();
         for facts in &mut interpretations {
             match order(&facts, level, go_on) {

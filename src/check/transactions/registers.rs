@@ -1,7 +1,8 @@
 //! The versions of a register. Its reads show who read from whom, but not the order of the writes.
 //!
 //! A history does not say with which value a register began. If any value were possible, a dirty read would pass as a read of the initial
-//! value. So a register begins without a value, unless a read shows one that no write can have brought about.
+//! value. So a register begins without a value, unless a read shows one that no write can have brought about, or the
+//! user names the initial value.
 //!
 //! If a register had the same value several times, the history has several *interpretations*: each names one source for every read.
 
@@ -25,7 +26,7 @@ pub fn sources(key: &Key, accesses: &Accesses, facts: &mut Facts, choices: &mut 
     };
     let mut foreign: Vec<&Read> = accesses.reads.iter().filter(|read| !is_own(read)).collect();
     foreign.dedup_by_key(|read| (read.by, read.value));
-    let mut initials = initial_values(accesses, &foreign);
+    let mut initials = accesses.initial.map_or_else(|| initial_values(accesses, &foreign), |known| vec![known]);
     if let Some(choice) = choices.choose(initials.len()) {
         initials = vec![initials[choice]];
     }
@@ -60,14 +61,14 @@ pub fn sources(key: &Key, accesses: &Accesses, facts: &mut Facts, choices: &mut 
 
 /// Returns the versions of a register, once it is known which transactions took effect.
 pub fn versions(key: &Key, accesses: &Accesses, sources: Sources, facts: &Facts) -> KeyFacts {
-    let mut versions = vec![Version { value: sources.initial, writer: None }];
+    let mut versions = vec![Version { value: sources.initial.clone(), writer: None }];
     let writes = accesses.writes.iter().filter(|write| write.is_final && facts.took_effect[write.by]);
     versions.extend(writes.map(|write| Version { value: write.value.clone(), writer: Some(write.by) }));
     let version = |writer| versions.partition_point(|version| version.writer < writer);
     let mut reads: Vec<_> = sources.reads.into_iter().map(|(reader, writer)| (reader, version(writer))).collect();
     reads.sort_unstable_by_key(|(reader, version)| (*version, *reader));
     reads.dedup();
-    KeyFacts { key: key.clone(), versions, ordered: 1, witness: None, reads }
+    KeyFacts { key: key.clone(), initial: sources.initial, versions, ordered: 1, witness: None, reads }
 }
 
 /// Returns the first of some writes that does not belong to the transaction of a read.
@@ -166,6 +167,7 @@ impl Choices {
 /// An iterator over the interpretations of a history, the most probable first.
 pub struct Interpretations<'a> {
     transactions: &'a [Transaction],
+    initial: Option<&'a Datum>,
     /// The first answers of the next interpretation; `None` after the last one.
     next: Option<Vec<(usize, usize)>>,
     /// The number of interpretations that may still be tried.
@@ -173,9 +175,10 @@ pub struct Interpretations<'a> {
 }
 
 impl<'a> Interpretations<'a> {
-    pub fn new(transactions: &'a [Transaction]) -> Self {
+    pub fn new(transactions: &'a [Transaction], initial: Option<&'a Datum>) -> Self {
         Interpretations {
             transactions,
+            initial,
             next: Some(vec![]),
             left: MAX_TRANSACTIONS.div_ceil(transactions.len().max(1)),
         }
@@ -192,7 +195,7 @@ impl<'a> Iterator for Interpretations<'a> {
     fn next(&mut self) -> Option<Facts<'a>> {
         self.left = self.left.checked_sub(1)?;
         let mut choices = Choices { answers: Some(self.next.take()?), asked: 0 };
-        let facts = Facts::from_transactions(self.transactions, &mut choices);
+        let facts = Facts::from_transactions(self.transactions, self.initial, &mut choices);
         self.next = choices.answers.and_then(|mut answers| {
             let last = answers.iter().rposition(|(answer, count)| answer + 1 < *count)?;
             answers.truncate(last + 1);

@@ -29,7 +29,18 @@ struct Teller<'a> {
 }
 
 pub fn explain(transactions: &[Transaction], anomaly: &Anomaly, places: Places) -> Story {
-    let grounds = Grounds::from_anomaly(transactions, anomaly);
+    explain_with_initial(transactions, None, anomaly, places)
+}
+
+/// Explains an anomaly that [`Judge::with_initial`](super::Judge::with_initial) has found.
+#[doc(hidden)]
+pub fn explain_with_initial(
+    transactions: &[Transaction],
+    initial: Option<&Datum>,
+    anomaly: &Anomaly,
+    places: Places,
+) -> Story {
+    let grounds = Grounds::from_anomaly(transactions, initial, anomaly);
     let mut named = anomaly.transactions();
     named.extend(&grounds.transactions);
     named.sort_by_key(|index| (transactions[*index].invoked, *index));
@@ -224,6 +235,11 @@ impl Teller<'_> {
     fn alternatives(&self, anomaly: &Anomaly) -> Option<String> {
         let subject = match anomaly {
             Anomaly::UnwrittenRead { key, value, .. } | Anomaly::FutureRead { key, value, .. } => {
+                match &self.grounds.known_initial {
+                    Some(Datum::Absent) => return Some(format!("And {key} began without a value.")),
+                    Some(known) => return Some(format!("And {key} began with {}.", spoken(known))),
+                    None => {}
+                }
                 let (reader, initial) = self.grounds.initial.as_ref()?;
                 let (reader, value, initial) = (self.name(*reader), spoken(value), spoken(initial));
                 return Some(format!(

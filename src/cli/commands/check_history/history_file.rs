@@ -43,10 +43,11 @@ impl HistoryFile {
         [first].into_iter().chain(notes).collect::<Vec<_>>().join("\n")
     }
 
-    /// Prints a verdict in JSON, with the notes.
-    pub fn with_notes(&self, mut verdict: Value) -> String {
-        if !self.entries.notes.is_empty() {
-            verdict["notes"] = json!(self.entries.notes);
+    /// Prints a verdict in JSON, with the notes of the reader and a note of the judge.
+    pub fn with_notes(&self, mut verdict: Value, note: Option<String>) -> String {
+        let notes: Vec<&String> = self.entries.notes.iter().chain(&note).collect();
+        if !notes.is_empty() {
+            verdict["notes"] = json!(notes);
         }
         verdict.to_string()
     }

@@ -1,6 +1,7 @@
 //! `check-history`: checks whether a history recorded by another system's test is linearizable. Transactions have a module of their own.
 
 mod history_file;
+mod model_parser;
 mod transactions;
 
 use crate::arguments::Plain;
@@ -38,12 +39,12 @@ pub struct CheckHistory {
     #[arg(value_name = "FILE")]
     pub file: PathBuf,
     /// The type of the object; each key is checked separately
-    #[arg(long, value_name = "M")]
+    #[arg(long, value_name = "M", value_parser = model_parser::ModelParser)]
     pub model: Model,
     /// The isolation level that transactions must keep [default: report all levels; the exit code is that of strict-serializable]
     #[arg(long, value_name = "LEVEL")]
     pub isolation: Option<Level>,
-    /// Value of every key before the first operation, such as 0; for register, kv and counter. Without it, keys start without a value, and counters at 0
+    /// Value of every key before the first operation, such as 0; for register, kv, counter and txn. Without it, keys start without a value, counters at 0, and keys of transactions as their reads suggest
     #[arg(long, value_name = "V", allow_hyphen_values = true)]
     pub initial: Option<String>,
     /// Maximum number of states to visit; beyond it, the history is undecided
@@ -110,12 +111,10 @@ pub fn check_history(check: &CheckHistory) -> Result<Exit, CliError> {
         return Err(CliError::usage("--isolation is for transactions: --model txn"));
     }
     let object = match check.model {
-        Model::Txn if check.initial.is_some() => {
-            return Err(CliError::usage(
-                "--initial is for register, kv and counter: the reads of transactions show the initial values",
-            ));
+        Model::Txn => {
+            let initial = initial(check, Object::Other(Kind::Register))?;
+            return check_transactions(check, &HistoryFile::read(&check.file)?, initial.as_ref(), limit);
         }
-        Model::Txn => return check_transactions(check, &HistoryFile::read(&check.file)?, limit),
         Model::Counter => Object::Counter(counter(check)?),
         Model::Register => Object::Other(Kind::Register),
         Model::Kv => Object::Other(Kind::KeyValue),
@@ -127,11 +126,11 @@ pub fn check_history(check: &CheckHistory) -> Result<Exit, CliError> {
     };
     let initial = initial(check, object)?;
     let mut file = HistoryFile::read(&check.file)?;
-    if matches!(check.model, Model::Register | Model::Kv) && initial.is_none() && file.entries.has_transactions() {
+    if matches!(check.model, Model::Register | Model::Kv) && file.entries.has_transactions() {
         let note = "the operations are transactions, so they are judged as with --model txn: \
             for transactions, linearizable means strict-serializable";
         file.entries.notes.push(note.to_owned());
-        return check_transactions(check, &file, limit);
+        return check_transactions(check, &file, initial.as_ref(), limit);
     }
     check_calls(check, &file, object, initial, limit)
 }
@@ -354,7 +353,7 @@ impl HistoryReport<'_> {
         if let Some(advice) = &self.advice {
             object["try"] = json!(advice.option);
         }
-        self.file.with_notes(object)
+        self.file.with_notes(object, None)
     }
 }
 

@@ -7,30 +7,41 @@ use crate::output::print;
 use crate::progress::{interrupted, interruptible};
 use pessimist_check::client_history::Places;
 use pessimist_check::client_history::pages::wrapped;
-use pessimist_check::recorded::RecordedTransactions;
+use pessimist_check::internal::Assumption;
+use pessimist_check::recorded::{Initial, RecordedTransactions};
 use pessimist_check::transactions::{Anomaly, Doubt, Isolation, Judge, Outcome, Transaction, Verdict, story};
-use pessimist_node::SimSpan;
+use pessimist_node::{Datum, SimSpan};
 use pessimist_trace::internal::count_of;
 use serde_json::{Map, Value, json};
 
-pub fn check_transactions(check: &CheckHistory, file: &HistoryFile, limit: SimSpan) -> Result<Exit, CliError> {
+pub fn check_transactions(
+    check: &CheckHistory,
+    file: &HistoryFile,
+    initial: Option<&Initial>,
+    limit: SimSpan,
+) -> Result<Exit, CliError> {
+    let initial = initial.map(Initial::value);
     let recorded = file.entries.transactions().map_err(|mistake| file.wrong(mistake))?;
     let is_late = timer(limit);
     let mut go_on = || !interrupted() && !is_late();
-    let verdicts = interruptible(|| {
-        let judge = Judge::new(&recorded.transactions);
-        match check.isolation.map(isolation) {
+    let (verdicts, assumption) = interruptible(|| {
+        let judge = Judge::with_initial(&recorded.transactions, initial);
+        let verdicts = match check.isolation.map(isolation) {
             Some(level) => vec![(level, judge.verdict(level, &mut go_on))],
             None => Isolation::ALL.into_iter().zip(judge.verdicts(&mut go_on)).collect(),
-        }
+        };
+        let strongest = verdicts.iter().rfind(|(_, verdict)| *verdict == Verdict::Holds);
+        let assumption = strongest.map(|(level, _)| (*level, judge.assumption(*level, &mut go_on)));
+        (verdicts, assumption.filter(|(_, assumption)| !assumption.is_empty()))
     });
     if interrupted() {
         return Err(CliError::interrupted(&count_of(recorded.transactions.len(), "transaction")));
     }
-    let report = HistoryReport { file, recorded: &recorded, verdicts: &verdicts, is_late: is_late() };
+    let report =
+        HistoryReport { file, recorded: &recorded, initial, verdicts: &verdicts, assumption, is_late: is_late() };
     print(&match check.format {
         Plain::Text => report.as_text(),
-        Plain::Json => file.with_notes(report.as_json()),
+        Plain::Json => file.with_notes(report.as_json(), report.assumption_note()),
     })?;
     // The strongest level comes last.
     Ok(match verdicts.last() {
@@ -53,7 +64,11 @@ fn isolation(level: Level) -> Isolation {
 struct HistoryReport<'a> {
     file: &'a HistoryFile,
     recorded: &'a RecordedTransactions,
+    /// The value of `--initial`.
+    initial: Option<&'a Datum>,
     verdicts: &'a [(Isolation, Verdict)],
+    /// The strongest level that holds, if that depends on initial values.
+    assumption: Option<(Isolation, Assumption)>,
     /// Whether the time limit was reached.
     is_late: bool,
 }
@@ -65,6 +80,7 @@ impl HistoryReport<'_> {
         if self.verdicts.len() > 1 {
             lines.extend(self.verdicts.iter().map(|(level, verdict)| format!("  {level:<19}  {}", word(verdict))));
         }
+        lines.extend(self.assumption_note().iter().flat_map(|note| wrapped("NOTE  ", note)));
         match self.decisive() {
             Some((level, Verdict::Broken(anomaly))) => lines.extend(self.page(*level, anomaly)),
             Some((level, Verdict::Undecided(doubt))) => lines.extend(self.doubt(*level, doubt)),
@@ -75,6 +91,13 @@ impl HistoryReport<'_> {
             _ => {}
         }
         lines.join("\n")
+    }
+
+    fn assumption_note(&self) -> Option<String> {
+        let (level, assumption) = self.assumption.as_ref()?;
+        Some(format!(
+            "{level} holds if {assumption}, which is assumed. If keys begin without a value, add  --initial nil"
+        ))
     }
 
     /// Returns the weakest level that is broken, or otherwise the weakest one that is undecided.
@@ -88,7 +111,7 @@ impl HistoryReport<'_> {
     }
 
     fn page(&self, level: Isolation, anomaly: &Anomaly) -> Vec<String> {
-        let story = story::explain(&self.recorded.transactions, anomaly, self.places());
+        let story = story::explain_with_initial(&self.recorded.transactions, self.initial, anomaly, self.places());
         let mut lines = wrapped("BROKEN  ", &format!("{level}: {}", story.headline));
         lines.extend(wrapped("  promised  ", level.promise()));
         lines.extend(story.lines);
@@ -149,7 +172,7 @@ impl HistoryReport<'_> {
                         "outcome": outcome,
                     })
                 };
-                let story = story::explain(transactions, anomaly, self.places());
+                let story = story::explain_with_initial(transactions, self.initial, anomaly, self.places());
                 object["broken"] = json!(level.to_string());
                 object["anomaly"] = json!(anomaly.name());
                 object["conflict"] = anomaly.transactions().iter().map(one).collect();
