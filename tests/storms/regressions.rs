@@ -31,6 +31,7 @@ fn seeds_of_built_in_scenarios() {
         ("transactions/nemesis", Some("locks"), 234),
         ("store/nemesis", None, 1018),
         ("raft/members-nemesis", None, 8370),
+        ("raft/members-nemesis", None, 70607),
     ];
     for (name, variant, seed) in runs {
         meets_expectations(name, library::find(name).unwrap(), variant, [seed]);
