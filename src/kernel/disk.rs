@@ -82,8 +82,7 @@ impl<D: Disk, I, E> Storage<D, I, E> {
 
     /// Applies a crash that this number of unsynced writes survives.
     pub fn crash(&mut self, survivors: usize) {
-        self.settle(survivors);
-        self.cache.clear();
+        self.cache.drain(..).take(survivors).for_each(|write| self.platter.apply_unsynced(write));
         self.syncs.clear();
     }
 

@@ -1,5 +1,6 @@
-//! How a protocol describes itself to scenarios: its name, and the groups, operations and facts that it knows.
+//! How a protocol describes itself to scenarios: its name, the groups, operations and facts that it knows, and the faults that it excludes.
 
+use super::exclusion::Exclusion;
 use super::{Cluster, FactKind, Node};
 
 /// Returns why a configuration is invalid, if it is.
@@ -19,6 +20,12 @@ pub trait Catalog {
     /// Declares that a protocol which was added before is the protocol `correct` with a planted bug. It has the same settings, or has them
     /// in a field next to the field `bug`.
     fn mutant_of(&mut self, _name: &'static str, _correct: &'static str) {}
+
+    /// Declares the faults that the essay of a protocol excludes. They also count for the mutants that it has so far.
+    fn excludes(&mut self, _name: &'static str, _exclusions: &[Exclusion]) {}
+
+    /// Declares further exclusions, which depend on the protocol's settings. A mutant has other settings, and needs its own call.
+    fn excludes_by_settings<N: Node>(&mut self, _name: &'static str, _exclusions: fn(&N::Config) -> Vec<Exclusion>) {}
 }
 
 /// The names that a protocol knows.

@@ -80,12 +80,17 @@ impl Wire<'_> {
 /// The operations of a disk whose type is erased.
 pub trait AnyDisk: AnyValue {
     fn write(&mut self, write: ErasedValue);
+    fn write_unsynced(&mut self, write: ErasedValue);
     fn copy(&self) -> Arc<dyn AnyDisk>;
 }
 
 impl<D: Disk> AnyDisk for D {
     fn write(&mut self, write: ErasedValue) {
         self.apply(write.take());
+    }
+
+    fn write_unsynced(&mut self, write: ErasedValue) {
+        self.apply_unsynced(write.take());
     }
 
     fn copy(&self) -> Arc<dyn AnyDisk> {
@@ -254,6 +259,10 @@ impl Disk for ErasedDisk {
 
     fn apply(&mut self, write: ErasedValue) {
         unshared(&mut self.0, |disk| disk.copy()).write(write);
+    }
+
+    fn apply_unsynced(&mut self, write: ErasedValue) {
+        unshared(&mut self.0, |disk| disk.copy()).write_unsynced(write);
     }
 }
 

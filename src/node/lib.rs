@@ -6,6 +6,7 @@ mod cluster;
 mod ctx;
 mod derived;
 mod erased;
+mod exclusion;
 mod fact;
 mod failure;
 mod fault;
@@ -37,6 +38,7 @@ pub mod internal {
     pub use crate::ctx::in_run;
     pub use crate::derived::{fault_heading, fault_links, fault_message};
     pub use crate::erased::{Erased, ErasedConfig};
+    pub use crate::exclusion::{ExcludedFault, Exclusion, Nodes};
     pub use crate::fact::{describe_fact, fact_table};
     pub use crate::failure::{ProgramFailure, describe_failure, failure_text};
     pub use crate::fault::describe_fault;
@@ -178,6 +180,13 @@ pub trait Disk: Value + Default {
 
     /// Applies a change to the content.
     fn apply(&mut self, write: Self::Write);
+
+    /// Applies a change that has survived a crash although its sync had not ended, so that the facts which waited for the sync were never
+    /// declared. A real disk cannot tell such a write from others. Only use it to declare these facts later, never to decide anything.
+    #[doc(hidden)]
+    fn apply_unsynced(&mut self, write: Self::Write) {
+        self.apply(write);
+    }
 }
 
 impl Disk for () {

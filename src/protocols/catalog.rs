@@ -1,8 +1,8 @@
-//! The parts from which each protocol's function `list` makes its vocabulary. A test compares vocabularies with the protocols' behaviour.
+//! The parts from which each protocol's function `list` makes its vocabulary and its exclusions. A test compares vocabularies with the protocols' behaviour.
 
 pub(crate) use crate::timeouts::WithTimeouts;
 pub(crate) use pessimist_node::FactKind::{self, *};
-pub(crate) use pessimist_node::internal::Vocabulary;
+pub(crate) use pessimist_node::internal::{ExcludedFault, Exclusion, Nodes, Vocabulary};
 
 use pessimist_node::Cluster;
 use pessimist_node::internal::{Others, Role};
@@ -21,6 +21,9 @@ pub(crate) const CLIENT: Role = optional("client");
 
 /// The operations of a store of keys and values.
 pub(crate) const STORE: &[&str] = &["Get", "Put", "Append", "Cas", "Delete", "Take"];
+
+/// The exclusion of all protocols that use a disk.
+pub(crate) const DISHONEST_DISK: Exclusion = ExcludedFault::DishonestDisk.by("an honest disk");
 
 pub(crate) const fn required(group: &'static str) -> Role {
     Role { group, required: true, most: usize::MAX }

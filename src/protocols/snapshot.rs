@@ -203,4 +203,13 @@ pub(crate) fn list(catalog: &mut impl crate::Catalog) {
         ..PEERS
     };
     catalog.add::<Account>("Snapshot", VOCABULARY, any);
+    catalog.excludes(
+        "Snapshot",
+        &[
+            ExcludedFault::Loss.by("neither lose nor duplicate them"),
+            ExcludedFault::Duplicate.by("neither lose nor duplicate them"),
+            ExcludedFault::Reordering.by("If links keep messages in order"),
+            ExcludedFault::Crash(Nodes::All).by("no process fails"),
+        ],
+    );
 }

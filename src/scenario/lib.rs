@@ -7,6 +7,7 @@ mod language;
 mod resolve;
 
 mod edit;
+mod exclusions;
 mod faults;
 mod refusals;
 
@@ -42,13 +43,14 @@ pub use text::{diagnostic, syntax};
 /// Names for the other layers. The crate `pessimist` hides them, so they can change.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::exclusions::{exclusion_note, exclusions_for, search_exclusion_note};
     pub use crate::language::decode::decode_body;
     pub use crate::language::file::names_of;
     pub use crate::language::own_words::HELP as WORDS_HELP;
     pub use crate::language::show::Shown;
     pub use crate::refusals::workload_entry;
     pub use crate::registry::settings::{Setting, readers, settings_of};
-    pub use crate::registry::{Declared, Specialiser, with_declared};
+    pub use crate::registry::{Declared, Origin, Specialiser, origin_of, with_declared};
     pub use crate::resolve::choices::{Choice, RightIf};
     pub use crate::resolve::explore::ExploreText;
     pub use crate::resolve::invariant::{conditions_in, with_another_node};

@@ -3,6 +3,7 @@
 //! `STORM_SEEDS=10000` sets the number of seeds, and `STORM=Raft` selects protocols by the beginning of their names. A storm that fails is
 //! saved as a scenario, and the message has the command that shows the run.
 
+mod exclusions;
 mod model;
 mod regressions;
 mod storm;
@@ -82,32 +83,14 @@ fn every_protocol_keeps_its_promises() {
 
 #[test]
 fn a_storm_finds_a_promise_that_a_setting_or_an_excluded_fault_breaks() {
-    let models = model::written();
+    let models = model::all(&Registry::standard());
     let mut repeats = models.iter().find(|model| model.protocol == "SingleServer").unwrap().clone();
     let mut forgets = repeats.clone();
     repeats.settings.insert("deduplicate".to_owned(), "false".to_owned());
-    forgets.without.clear();
+    forgets.exclusions.clear();
     for model in [repeats, forgets] {
         let failure = sweep(&storm_of(&model), 0..100, false).unwrap_err();
         assert!(failure.contains("seeds fail"), "{failure}");
-    }
-}
-
-fn essays(folder: &Path) -> String {
-    let essay = |path: std::path::PathBuf| match path.is_dir() {
-        true => essays(&path),
-        false => fs::read_to_string(path).unwrap().lines().filter_map(|line| line.strip_prefix("//!")).collect(),
-    };
-    fs::read_dir(folder).unwrap().map(|entry| essay(entry.unwrap().path())).collect()
-}
-
-#[test]
-fn each_excluded_fault_is_quoted_from_an_essay() {
-    let essays = essays(&Path::new(env!("CARGO_MANIFEST_DIR")).join("src/protocols"));
-    for model in model::all(&Registry::standard()) {
-        for (fault, words) in &model.without {
-            assert!(essays.contains(words), "{} excludes {fault:?}, but no essay says {words:?}", model.protocol);
-        }
     }
 }
 

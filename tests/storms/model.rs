@@ -1,31 +1,11 @@
-//! The model of a protocol: its promises, and the faults that its essay excludes. `models.ron` has them.
+//! The model of a protocol: its promises, which `models.ron` has, and the faults that the protocol excludes.
 
 use pessimist::check::Property;
 use pessimist::scenario::Registry;
-use pessimist_scenario::internal::{readers, settings_of};
+use pessimist_node::internal::{ExcludedFault, Exclusion};
+use pessimist_scenario::internal::{exclusions_for, readers, settings_of};
 use serde::Deserialize;
 use std::collections::BTreeMap;
-
-/// A kind of fault.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
-pub enum Fault {
-    /// Nodes of this group crash.
-    Crash(String),
-    /// Nodes of this group come back after a crash. If that is excluded, one of them crashes for good.
-    Restart(String),
-    /// Messages are lost, at random or because links are cut.
-    Loss,
-    Pauses,
-    Duplicates,
-    Reordering,
-    /// Wall clocks stop and jump.
-    ClockJumps,
-    /// All clocks of a node run too fast or too slowly.
-    ClockRates,
-    LyingDisks,
-    /// After a crash, a disk in this group has a part of the writes whose sync had not ended.
-    TornWrites(String),
-}
 
 /// One protocol with some settings. Texts are in the language of scenarios.
 #[derive(Clone, Debug, Default, Deserialize)]
@@ -47,8 +27,9 @@ pub struct Model {
     pub promises: Vec<String>,
     /// A premise: the promises count only in runs in which this claim is true.
     pub provided: Option<String>,
-    /// The excluded faults, each with the words of an essay that exclude it.
-    pub without: BTreeMap<Fault, String>,
+    /// The faults that the protocol excludes for these settings and promises.
+    #[serde(skip)]
+    pub exclusions: Vec<Exclusion>,
     /// Other settings of the same protocol. Their maps add to this model's; their other fields replace its fields.
     pub variants: Vec<Model>,
 }
@@ -60,15 +41,24 @@ impl Model {
         format!("{}({})", self.protocol, settings.join(", "))
     }
 
-    pub fn allows(&self, fault: Fault) -> bool {
-        !self.without.contains_key(&fault)
+    pub fn excludes(&self, is_meant: impl Fn(ExcludedFault) -> bool) -> bool {
+        self.exclusions.iter().any(|exclusion| is_meant(exclusion.fault))
+    }
+
+    /// Asks the protocol for its exclusions, as a verdict does.
+    fn read_exclusions(&mut self, registry: &Registry) {
+        let vocabulary = registry.vocabulary(&self.protocol).expect("our protocols have one");
+        let properties: Vec<&str> =
+            self.promises.iter().map(String::as_str).filter(|it| it.starts_with("Holds(")).collect();
+        let text = crate::storm::scenario(self, vocabulary, &format!("expect: [{}]", properties.join(", ")));
+        let (scenario, runner) = crate::prepared(&text).unwrap_or_else(|mistake| panic!("{mistake}"));
+        self.exclusions = exclusions_for(&scenario, runner.as_ref());
     }
 
     fn changed_by(&self, variant: &Model) -> Model {
         let mut model = self.clone();
         model.settings.extend(variant.settings.clone());
         model.groups.extend(variant.groups.clone());
-        model.without.extend(variant.without.clone());
         model.operations = variant.operations.clone().or(model.operations);
         for (own, new) in [(&mut model.promises, &variant.promises), (&mut model.workload, &variant.workload)] {
             if !new.is_empty() {
@@ -80,13 +70,13 @@ impl Model {
 }
 
 /// Returns the models in `models.ron`.
-pub fn written() -> Vec<Model> {
+fn written() -> Vec<Model> {
     let text = std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/storms/models.ron")).unwrap();
     ron::from_str(&text).unwrap_or_else(|error| panic!("models.ron:{error}"))
 }
 
 /// Returns a model for each correct protocol and each choice of its settings. A protocol without a written model must keep every promise
-/// that its facts can show, under all faults.
+/// that its facts can show, under all faults that it does not exclude.
 pub fn all(registry: &Registry) -> Vec<Model> {
     let written = written();
     let mut all = Vec::new();
@@ -115,6 +105,7 @@ pub fn all(registry: &Registry) -> Vec<Model> {
         }
         all.extend(own);
     }
+    all.iter_mut().for_each(|model| model.read_exclusions(registry));
     all
 }
 

@@ -2,8 +2,9 @@
 //!
 //! Requests and faults begin within the first second. A fault lasts for at most 200 ms, and the run ends after 4 s.
 
-use crate::model::{Fault, Model};
+use crate::model::Model;
 use pessimist::scenario::{Others, Vocabulary};
+use pessimist_node::internal::ExcludedFault::*;
 
 /// Returns the groups with their numbers of nodes. Nodes are called `replica1`, `replica2` and so on.
 fn groups(model: &Model, vocabulary: &Vocabulary) -> Vec<(String, usize)> {
@@ -52,33 +53,40 @@ pub fn request(operation: &str) -> String {
 
 fn faults(model: &Model, groups: &[(String, usize)]) -> Vec<String> {
     let mut entries = Vec::new();
-    let mut nodes = Vec::from_iter(model.allows(Fault::Pauses).then(|| "Pause(Random)".to_owned()));
-    for (group, _) in groups.iter().filter(|(group, _)| model.allows(Fault::Crash(group.clone()))) {
+    let mut nodes = Vec::from_iter((!model.excludes(|it| it == Pause)).then(|| "Pause(Random)".to_owned()));
+    for (group, _) in
+        groups.iter().filter(|(group, _)| !model.excludes(|it| matches!(it, Crash(nodes) if nodes.include(group))))
+    {
         let crash = format!("Crash(AnyOf({group:?}))");
-        match model.allows(Fault::Restart(group.clone())) {
-            true => nodes.push(crash),
-            false => entries.push(format!("(at: \"0s\", after: Uniform(\"1ms\", \"1s\"), do: {crash})")),
+        match model.excludes(|it| matches!(it, Restart(nodes) if nodes.include(group))) {
+            false => nodes.push(crash),
+            // One node of the group crashes for good.
+            true => entries.push(format!("(at: \"0s\", after: Uniform(\"1ms\", \"1s\"), do: {crash})")),
         }
     }
-    let with = |always: &[&str], unless_excluded: &[(Fault, &[&str])]| -> Vec<String> {
-        let allowed = unless_excluded.iter().filter(|(fault, _)| model.allows(fault.clone()));
+    let with = |always: &[&str], unless_excluded: &[(bool, &[&str])]| -> Vec<String> {
+        let allowed = unless_excluded.iter().filter(|(is_excluded, _)| !is_excluded);
         always.iter().chain(allowed.flat_map(|(_, actions)| *actions)).map(|it| it.to_string()).collect()
     };
     let links = with(
         &["Hold(Around(Random))", "Lag(OutOf(Random), \"60ms\")"],
-        &[(Fault::Loss, &["Cut(RandomSides)", "Cut(OutOf(Random))", "Cut(Into(Random))", "Loss(All, 0.3)"])],
+        &[(
+            model.excludes(|it| it == Loss),
+            &["Cut(RandomSides)", "Cut(OutOf(Random))", "Cut(Into(Random))", "Loss(All, 0.3)"],
+        )],
     );
-    let tearing = groups.iter().filter(|(group, _)| model.allows(Fault::TornWrites(group.clone())));
+    let tearing = groups
+        .iter()
+        .filter(|(group, _)| !model.excludes(|it| matches!(it, TornWrite(nodes) if nodes.include(group))));
     let tears: Vec<String> = tearing.map(|(group, _)| format!("Disk(AnyOf({group:?}), Tears)")).collect();
+    let needs_time = model.excludes(|it| matches!(it, ClockError(_) | ClockSkew(_)));
+    let needs_rates = needs_time || model.excludes(|it| matches!(it, ClockRate(_) | ClockRateGap(_)));
     let mut machines = with(
         &["Disk(Random, Slow(\"15ms\"))"],
         &[
-            (Fault::LyingDisks, &["Disk(Random, Lies)"]),
-            (
-                Fault::ClockJumps,
-                &["Clock(Random, Freeze)", "Clock(Random, Step(\"1s\"))", "Clock(Random, Step(\"-1s\"))"],
-            ),
-            (Fault::ClockRates, &["Clock(Random, Rate(300000))", "Clock(Random, Rate(-300000))"]),
+            (model.excludes(|it| it == DishonestDisk), &["Disk(Random, Lies)"]),
+            (needs_time, &["Clock(Random, Freeze)", "Clock(Random, Step(\"1s\"))", "Clock(Random, Step(\"-1s\"))"]),
+            (needs_rates, &["Clock(Random, Rate(300000))", "Clock(Random, Rate(-300000))"]),
         ],
     );
     machines.extend(tears);
@@ -115,8 +123,8 @@ pub fn storm(model: &Model, vocabulary: &Vocabulary) -> String {
             model.requests
         ));
     }
-    let order = if model.allows(Fault::Reordering) { "reorder: 0.2" } else { "order: Fifo" };
-    let duplicates = if model.allows(Fault::Duplicates) { 0.1 } else { 0.0 };
+    let order = if model.excludes(|it| it == Reordering) { "order: Fifo" } else { "reorder: 0.2" };
+    let duplicates = if model.excludes(|it| it == Duplicate) { 0.0 } else { 0.1 };
     let delay = "Mixture([(19, Uniform(\"1ms\", \"5ms\")), (1, Uniform(\"5ms\", \"60ms\"))])";
     let list = |entries: &[String]| entries.iter().map(|entry| format!("\n    {entry},")).collect::<String>();
     let fields = [

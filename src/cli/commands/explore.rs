@@ -14,6 +14,7 @@ use pessimist_explore::{
 };
 use pessimist_kernel::search::{Arrivals, Bounds, Flaw, Network};
 use pessimist_node::SimTime;
+use pessimist_scenario::internal::search_exclusion_note;
 use pessimist_scenario::{Exploration, Registry, Scenario, step_told, step_written};
 use pessimist_trace::{grouped, hung};
 use serde_json::json;
@@ -139,7 +140,8 @@ pub fn explore(registry: &Registry, explore: &Explore) -> Result<Exit, CliError>
     if let Some(mistake) = space.unknown_name().filter(|_| report.ended != Ended::Interrupted) {
         return Err(CliError::wrong(format!("{}: {mistake}", scenario.name)));
     }
-    let output = SearchReport { scenario: &scenario, explore, report: &report, alike };
+    let excluded = search_exclusion_note(&scenario, runner.as_ref());
+    let output = SearchReport { scenario: &scenario, explore, report: &report, alike, excluded };
     if let (Some(found), Some(path)) = (&report.found, &explore.out) {
         write_file(path, &output.as_scenario(found))?;
     }
@@ -180,6 +182,8 @@ struct SearchReport<'a> {
     report: &'a Report,
     /// The nodes that are treated as identical.
     alike: Vec<String>,
+    /// The note that the search tries faults which the protocol excludes.
+    excluded: Option<String>,
 }
 
 impl<'a> SearchReport<'a> {
@@ -278,6 +282,7 @@ impl<'a> SearchReport<'a> {
             let of_standing = verdicts.iter().filter(|verdict| verdict.standing == standing);
             lines.extend(of_standing.flat_map(|verdict| hung(head, &verdict.text)));
         }
+        lines.extend(self.excluded.iter().flat_map(|note| hung("  NOTE  ", note)));
         lines
     }
 
@@ -392,13 +397,17 @@ impl<'a> SearchReport<'a> {
         let reached = |index: usize| self.report.met >> wanted.sometimes(index) & 1 == 1;
         let goals: Vec<_> =
             goals.iter().enumerate().map(|(index, goal)| json!({"goal": goal, "reached": reached(index)})).collect();
-        json!({
+        let mut object = json!({
             "scenario": self.explore.scenario, "variant": self.scenario.variant, "states": states, "transitions": transitions,
             "depth": depth, "ends": ends, "ended": ended, "left": left, "always": always, "sometimes": goals,
             "looked_at_clocks": looked_at_clocks > 0, "found": found,
             "nothing_to_judge": self.searched().unjudged().iter().map(|property| property.name()).collect::<Vec<_>>(),
             "met": self.searched().is_as_expected(),
-        })
+        });
+        if let Some(note) = &self.excluded {
+            object["notes"] = json!([note]);
+        }
+        object
     }
 }
 

@@ -9,7 +9,9 @@ use crate::progress::{Progress, interrupted, interruptible, pool};
 use clap::Args;
 use pessimist_explore::hunt;
 use pessimist_explore::hunt::{Hunted, Prey};
+use pessimist_scenario::internal::exclusion_note;
 use pessimist_scenario::{Registry, Scenario};
+use pessimist_trace::hung;
 use serde_json::json;
 use std::path::PathBuf;
 
@@ -68,7 +70,11 @@ pub fn hunt(registry: &Registry, hunt: &Hunt) -> Result<Exit, CliError> {
     bar.clear();
     let hunted = hunted.map_err(|trouble| CliError::from_trouble(&scenario, trouble))?;
     let seconds = bar.seconds();
-    let report = HuntReport { scenario: &scenario, hunt, hunted: &hunted };
+    // The faults that the hunt has added count too.
+    let found =
+        hunted.found.as_ref().map(|prey| Scenario::parse(&scenario.name, &prey.plan.text(&scenario, ""), None));
+    let excluded = exclusion_note(found.transpose()?.as_ref().unwrap_or(&scenario), runner.as_ref());
+    let report = HuntReport { scenario: &scenario, hunt, hunted: &hunted, excluded };
     match hunt.format {
         Plain::Json => print(&report.json().to_string())?,
         Plain::Text => print(&report.text().join("\n"))?,
@@ -92,6 +98,8 @@ struct HuntReport<'a> {
     scenario: &'a Scenario,
     hunt: &'a Hunt,
     hunted: &'a Hunted,
+    /// The note on faults that the protocol excludes.
+    excluded: Option<String>,
 }
 
 impl HuntReport<'_> {
@@ -108,14 +116,17 @@ impl HuntReport<'_> {
             ),
             format!("           {features} kinds of states and faults in total"),
         ];
+        let note = self.excluded.iter().flat_map(|note| hung("NOTE  ", note));
         let Some(prey) = found else {
             lines.push("FOUND  nothing: no expected promise was broken. This is evidence, not proof.".to_owned());
+            lines.extend(note);
             return lines;
         };
         let faults = counted(prey.plan.faults.len() as u64, "fault");
         lines.push(format!("FOUND  {}", prey.what));
         lines.push(format!("       with seed {} and {faults} added to the scenario:", prey.plan.seed));
         lines.extend(prey.plan.faults.iter().map(|fault| format!("  {}", fault.written())));
+        lines.extend(note);
         let path = self.path();
         if self.hunt.out.is_none() {
             lines.push(format!("KEEP IT  {}", self.command(&["--out", &path])));
@@ -153,9 +164,13 @@ impl HuntReport<'_> {
             json!({"promise": prey.promise.map(|property| property.name()), "what": prey.what, "seed": prey.plan.seed,
                 "faults": faults, "scenario": self.as_scenario(prey)})
         });
-        json!({
+        let mut object = json!({
             "scenario": self.hunt.scenario, "variant": self.scenario.variant, "seed": self.hunt.seed, "runs": runs,
             "events": events, "pool": pool, "features": features, "last_new": last_new, "found": found,
-        })
+        });
+        if let Some(note) = &self.excluded {
+            object["notes"] = json!([note]);
+        }
+        object
     }
 }

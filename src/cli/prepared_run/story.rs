@@ -16,7 +16,7 @@ use pessimist_report::internal::{
     breaches, from_start, in_words, judgements, lesson, own_introduction, own_tests, posed,
 };
 use pessimist_report::{shown_violations, unjudged};
-use pessimist_scenario::internal::{blame_of, find_causes, guess_causes};
+use pessimist_scenario::internal::{blame_of, exclusion_note, find_causes, guess_causes};
 use pessimist_scenario::{Effect, Panic, RecordedRun, Session};
 use pessimist_trace::internal::as_sentence;
 use pessimist_trace::{COLUMNS, Change, Tree, describe, wrap};
@@ -266,6 +266,7 @@ impl PreparedRun {
             questions,
             verdicts,
             unjudged: unjudged(&rulings),
+            excluded: self.runner.runner().and_then(|runner| exclusion_note(&self.scenario, runner)),
             breaches: breaches(&self.scenario, &rulings, &opened.judge, shown),
             intro,
             lesson: lesson(&self.scenario, opened, &rulings),

@@ -124,6 +124,7 @@ impl Teller<'_> {
         for (standing, _) in VERDICT_HEADS {
             lines.extend(self.findings.verdicts.iter().filter(|it| it.standing == standing).map(verdict));
         }
+        lines.extend(self.findings.excluded.clone());
         for (kind, tally) in tallies(self.run, self.input.lost.as_ref()).into_iter().filter(|_| self.has_totals()) {
             lines.push(sentence(&format!("Of {}: {}", count_of(tally.all(), kind), tally.counts().join("; "))));
         }

@@ -167,6 +167,7 @@ impl Teller<'_> {
             let own = self.findings.verdicts.iter().filter(|verdict| verdict.standing == standing);
             lines.extend(verdicts(head, own.collect(), input.verbose));
         }
+        lines.extend(self.findings.excluded.iter().flat_map(|note| hung("  NOTE  ", &plain(note))));
         for (kind, tally) in tallies(run, input.lost.as_ref()).into_iter().filter(|_| self.has_totals()) {
             lines.extend(hung(&format!("  {kind}s  "), &tally.counts().join("; ")));
         }

@@ -34,6 +34,7 @@
 
 use crate::mutant::Mutation;
 use crate::words::{millis, reading};
+use pessimist_node::internal::{ExcludedFault, Exclusion};
 use pessimist_node::{Badge, Cluster, Ctx, Fact, LocalSpan, LocalTime, Node, NodeId, node_value};
 use serde::{Deserialize, Serialize};
 
@@ -49,6 +50,12 @@ pub struct Config {
     pub slew: u32,
     /// Offset above which the client corrects its time at once.
     pub step: LocalSpan,
+}
+
+impl Config {
+    pub(super) fn exclusions(&self) -> Vec<Exclusion> {
+        vec![ExcludedFault::ClockRate(self.drift).by("monotonic clock drifts by at most")]
+    }
 }
 
 impl Default for Config {

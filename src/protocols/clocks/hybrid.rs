@@ -34,6 +34,7 @@
 //! Sandeep Kulkarni, Murat Demirbas, Deepak Madappa, Bharadwaj Avva, Marcelo Leone, *Logical Physical Clocks*, 2014.
 
 use crate::mutant::Mutation;
+use pessimist_node::internal::{ExcludedFault, Exclusion};
 use pessimist_node::{Badge, Cluster, Ctx, Fact, LocalSpan, Node, NodeId, Stamp, node_value};
 use serde::{Deserialize, Serialize};
 
@@ -46,6 +47,16 @@ pub struct Config {
     pub every: LocalSpan,
     /// Assumed maximum difference between any two clocks.
     pub epsilon: LocalSpan,
+}
+
+impl Config {
+    pub(super) fn exclusions(&self) -> Vec<Exclusion> {
+        vec![
+            ExcludedFault::ClockSkew(self.epsilon)
+                .by("If the clocks are within the bound")
+                .only_for("TimestampBound"),
+        ]
+    }
 }
 
 impl Default for Config {

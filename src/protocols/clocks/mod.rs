@@ -67,4 +67,22 @@ pub(crate) fn list(catalog: &mut impl crate::Catalog) {
     catalog.mutant_of("LamportMutant", "LamportClocks");
     catalog.add::<Process<mistaken::Still>>("VectorMutant", LOGICAL_CLOCKS, any);
     catalog.mutant_of("VectorMutant", "VectorClocks");
+    catalog.excludes(
+        "Cristian",
+        &[ExcludedFault::ClockError(Nodes::Group("server"))
+            .by("The true time lies within the error that the server reports")],
+    );
+    catalog.excludes_by_settings::<Cristian>("Cristian", cristian::Config::exclusions);
+    catalog.excludes_by_settings::<crate::mutant::Mutant<cristian::NoWay>>(
+        "CristianMutant",
+        cristian::Config::exclusions,
+    );
+    catalog.excludes("Hybrid", &[ExcludedFault::Restart(Nodes::All).by("A node that crashes does not return")]);
+    catalog.excludes_by_settings::<Hybrid>("Hybrid", hybrid::Config::exclusions);
+    catalog.excludes_by_settings::<crate::mutant::Mutant<hybrid::Deaf>>("HybridMutant", hybrid::Config::exclusions);
+    catalog
+        .excludes("TrueTime", &[ExcludedFault::ClockError(Nodes::Group("server")).by("that contains the true time")]);
+    const RESTART: Exclusion = ExcludedFault::Restart(Nodes::All).by("A process that crashes does not return");
+    catalog.excludes("LamportClocks", &[RESTART]);
+    catalog.excludes("VectorClocks", &[RESTART]);
 }

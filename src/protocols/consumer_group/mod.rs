@@ -332,4 +332,11 @@ pub(crate) fn list(catalog: &mut impl crate::Catalog) {
         Config::check_within,
     );
     catalog.mutant_of("RebalanceMutant", "ConsumerGroup");
+    catalog.excludes(
+        "ConsumerGroup",
+        &[
+            DISHONEST_DISK,
+            ExcludedFault::TornWrite(Nodes::Group("world")).by("An effect and its record are one step"),
+        ],
+    );
 }

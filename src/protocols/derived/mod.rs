@@ -258,4 +258,5 @@ pub(crate) fn list(catalog: &mut impl crate::Catalog) {
     catalog.add::<Derived>("Derived", VOCABULARY, Config::check_within);
     catalog.add::<mutants::Mutant>("DerivedMutant", VOCABULARY, mutants::Config::check_within);
     catalog.mutant_of("DerivedMutant", "Derived");
+    catalog.excludes("Derived", &[DISHONEST_DISK]);
 }

@@ -380,4 +380,5 @@ pub(crate) fn list(catalog: &mut impl crate::Catalog) {
     catalog.mutant_of("DocumentMutant", "Document");
     catalog.add::<access::mutants::Mutant>("AccessMutant", VOCABULARY, access::mutants::Config::check_within);
     catalog.mutant_of("AccessMutant", "Document");
+    catalog.excludes("Document", &[DISHONEST_DISK]);
 }

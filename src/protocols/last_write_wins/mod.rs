@@ -228,4 +228,11 @@ pub(crate) fn list(catalog: &mut impl crate::Catalog) {
         ..WITH_CLIENTS
     };
     catalog.add::<WithTimeouts<LastWriteWins>>("LastWriteWins", VOCABULARY, any);
+    catalog.excludes(
+        "LastWriteWins",
+        &[
+            ExcludedFault::Loss.by("repair of replicas that missed a write"),
+            ExcludedFault::Crash(Nodes::Group("replica")).by("deletion, disks, and timestamps from clients"),
+        ],
+    );
 }

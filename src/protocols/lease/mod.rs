@@ -19,8 +19,9 @@
 //! ([`Config::check`]) does not help, because the time between the check and the arrival of the write has no bound.
 //! With one lock node and [`Config::fencing`], the storage helps: each grant has a larger *token*, each write carries
 //! its token, and the storage rejects a write if it has already seen a larger one. So late writes are rejected,
-//! whatever the clients believe. Several lock nodes count their tokens independently, so these tokens guarantee
-//! nothing.
+//! whatever the clients believe. The storage must remember its largest token after a crash, so it has each write on
+//! its disk, with the token, before it answers. Several lock nodes count their tokens independently, so these tokens
+//! guarantee nothing.
 //!
 //! # The messages
 //!
@@ -29,7 +30,7 @@
 //!
 //! # Not implemented
 //!
-//! Renewal of a lease; restarts of lock nodes and of the storage, which would forget their tokens;
+//! Renewal of a lease; restarts of lock nodes, which would forget their tokens; a disk for a storage without fencing;
 //! clients with two operations at once (the second fails). Two steps of
 //! Redlock: releasing a minority of locks, and checking the lease as soon as there is a majority.
 //!
@@ -42,8 +43,8 @@ use crate::timeouts::Patient;
 use crate::words;
 use pessimist_node::internal::LeaseEnd;
 use pessimist_node::{
-    Badge, Cluster, Ctx, Datum, Fact, Key, LocalSpan, LocalTime, Node, NodeId, Op, Operation, OperationId, Outcome,
-    SortedMap, SortedSet, digest, node_value,
+    Badge, Cluster, Ctx, Datum, Disk, Fact, Key, LocalSpan, LocalTime, Node, NodeId, Op, Operation, OperationId,
+    Outcome, SortedMap, SortedSet, digest, node_value,
 };
 use serde::{Deserialize, Serialize};
 
@@ -106,6 +107,23 @@ node_value! {
         fencing: bool,
     }
 
+    /// The content of a disk.
+    #[derive(Default)]
+    #[serde(untagged)]
+    pub enum Kept {
+        #[default]
+        Nothing,
+        /// A storage with fencing, after the last write that it has accepted.
+        Storage(Storage),
+    }
+
+    /// A write that a storage has accepted.
+    pub struct Accepted {
+        token: u64,
+        key: Key,
+        value: Datum,
+    }
+
     pub struct Client {
         /// The current write, and its state of the lock.
         task: Option<Task>,
@@ -159,19 +177,32 @@ node_value! {
     }
 }
 
+impl Disk for Kept {
+    type Write = Accepted;
+
+    fn apply(&mut self, write: Accepted) {
+        let mut storage = match std::mem::take(self) {
+            Kept::Nothing => Storage { fencing: true, ..Storage::default() },
+            Kept::Storage(storage) => storage,
+        };
+        storage.accept(write);
+        *self = Kept::Storage(storage);
+    }
+}
+
 impl Node for Lease {
     type Config = Config;
     type Msg = Msg;
     type Timer = Timer;
-    type Disk = ();
+    type Disk = Kept;
 
-    fn boot(ctx: &mut Ctx<Self>, config: &Config, (): &()) -> Self {
+    fn boot(ctx: &mut Ctx<Self>, config: &Config, disk: &Kept) -> Self {
         let Config { lease, work, again, expiry, check, fencing } = *config;
         let is_in = |group| ctx.cluster().group(group).contains(&ctx.me());
         if is_in("lock") {
             Lease::Lock(Lock { lent: None, token: 0, lease, expiry })
         } else if is_in("storage") {
-            Lease::Storage(Storage { fencing, ..Storage::default() })
+            Lease::Storage(Storage::boot(ctx, fencing, disk))
         } else {
             Lease::Client(Client { task: None, lease, work, again, check })
         }
@@ -288,17 +319,35 @@ impl Lock {
 }
 
 impl Storage {
+    fn boot(ctx: &mut Ctx<Lease>, fencing: bool, disk: &Kept) -> Self {
+        let Kept::Storage(storage) = disk else { return Storage { fencing, ..Storage::default() } };
+        // The values represent all accepted writes, like a snapshot.
+        ctx.observe(Fact::Installed { index: storage.writes, term: 0 });
+        ctx.observe(Fact::Recovered { index: storage.writes, term: 0 });
+        storage.clone()
+    }
+
+    fn accept(&mut self, Accepted { token, key, value }: Accepted) {
+        self.token = self.token.max(token);
+        self.writes += 1;
+        self.values.insert(key, value);
+    }
+
     fn on_message(&mut self, ctx: &mut Ctx<Lease>, from: NodeId, msg: Msg) {
         match msg {
             Msg::Write { operation, token, key, value } => {
                 let outcome = if self.fencing && token < self.token {
                     Outcome::Failed
                 } else {
-                    self.token = self.token.max(token);
-                    self.writes += 1;
                     let entry = digest(&(operation, &key, &value));
+                    let write = Accepted { token, key, value };
+                    // A storage that forgot its largest token in a crash would accept a late write afterwards.
+                    if self.fencing {
+                        ctx.write(write.clone());
+                        ctx.sync();
+                    }
+                    self.accept(write);
                     ctx.observe(Fact::Applied { index: self.writes, entry, operation: Some(operation) });
-                    self.values.insert(key, value);
                     Outcome::Ok(Datum::Absent)
                 };
                 ctx.send(from, Msg::Done(operation, outcome));
@@ -405,4 +454,9 @@ pub(crate) fn list(catalog: &mut impl crate::Catalog) {
         ..WITH_CLIENTS
     };
     catalog.add::<WithTimeouts<Lease>>("Lease", VOCABULARY, any);
+    catalog.excludes("Lease", &[ExcludedFault::Restart(Nodes::Group("lock")).by("restarts of lock nodes")]);
+    catalog.excludes_by_settings::<WithTimeouts<Lease>>("Lease", |config| match config.fencing {
+        true => vec![DISHONEST_DISK],
+        false => vec![ExcludedFault::Restart(Nodes::Group("storage")).by("a disk for a storage without fencing")],
+    });
 }

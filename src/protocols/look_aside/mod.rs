@@ -242,4 +242,8 @@ pub(crate) fn list(catalog: &mut impl crate::Catalog) {
         ..WITH_CLIENTS
     };
     catalog.add::<WithTimeouts<LookAside>>("LookAside", VOCABULARY, any);
+    catalog.excludes(
+        "LookAside",
+        &[DISHONEST_DISK, ExcludedFault::Duplicate.by("does not recognise a copy of a write")],
+    );
 }

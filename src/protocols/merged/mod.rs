@@ -194,4 +194,5 @@ pub(crate) fn list(catalog: &mut impl crate::Catalog) {
     catalog.add::<Merged>("Merged", VOCABULARY, Config::check_within);
     catalog.add::<mutants::Mutant>("MergedMutant", VOCABULARY, mutants::Config::check_within);
     catalog.mutant_of("MergedMutant", "Merged");
+    catalog.excludes("Merged", &[DISHONEST_DISK]);
 }

@@ -292,4 +292,5 @@ pub(crate) fn list(catalog: &mut impl crate::Catalog) {
     catalog.add::<ObjectStore>("ObjectStore", VOCABULARY, Config::check_within);
     catalog.add::<mutants::Mutant>("ObjectStoreMutant", VOCABULARY, mutants::Config::check_within);
     catalog.mutant_of("ObjectStoreMutant", "ObjectStore");
+    catalog.excludes("ObjectStore", &[DISHONEST_DISK]);
 }

@@ -283,4 +283,5 @@ pub(crate) fn list(catalog: &mut impl crate::Catalog) {
     catalog.add::<Partition>("Partition", VOCABULARY, Config::check_within);
     catalog.add::<mutants::Mutant>("PartitionMutant", VOCABULARY, mutants::Config::check_within);
     catalog.mutant_of("PartitionMutant", "Partition");
+    catalog.excludes("Partition", &[DISHONEST_DISK]);
 }

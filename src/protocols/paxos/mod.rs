@@ -253,4 +253,5 @@ pub(crate) fn list(catalog: &mut impl crate::Catalog) {
     catalog.add::<Paxos>("Paxos", VOCABULARY, Config::check_within);
     catalog.add::<Mutant>("PaxosMutant", VOCABULARY, MutantConfig::check_within);
     catalog.mutant_of("PaxosMutant", "Paxos");
+    catalog.excludes("Paxos", &[DISHONEST_DISK]);
 }

@@ -350,4 +350,5 @@ pub(crate) fn list(catalog: &mut impl crate::Catalog) {
     catalog.add::<Percolator>("Percolator", VOCABULARY, Config::check_within);
     catalog.add::<mutants::Mutant>("PercolatorMutant", VOCABULARY, mutants::Config::check_within);
     catalog.mutant_of("PercolatorMutant", "Percolator");
+    catalog.excludes("Percolator", &[DISHONEST_DISK]);
 }

@@ -14,7 +14,7 @@ use super::replica::{Leader, Progress, Replica, Role};
 use super::storage::{Persistent, Write};
 use super::{CLIENTS, Config as RaftConfig, REPLICAS, Raft, Timer};
 use crate::mutant;
-use pessimist_node::internal::LeaseEnd;
+use pessimist_node::internal::{ExcludedFault, Exclusion, LeaseEnd};
 use pessimist_node::{Badge, Cluster, Ctx, Effect, Fact, Move, Node, NodeId, Operation, node_value};
 use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
@@ -44,6 +44,11 @@ pub struct Config {
 }
 
 impl Config {
+    pub(super) fn exclusions(&self) -> Vec<Exclusion> {
+        let essay = "Here safety depends on clocks";
+        self.lease.iter().map(|lease| ExcludedFault::ClockRate(lease.drift).by(essay)).collect()
+    }
+
     /// Rejects settings with which no cluster could work, and names of servers that do not exist.
     pub fn check_within(&self, cluster: &Cluster) -> Result<(), String> {
         self.raft.check_within(cluster)?;

@@ -240,4 +240,9 @@ pub(crate) fn list(catalog: &mut impl crate::Catalog) {
         config.extended.check_within(cluster)
     });
     catalog.mutant_of("RaftExtendedMutant", "RaftExtended");
+    catalog.excludes("Raft", &[DISHONEST_DISK]);
+    catalog.excludes("RaftOverlapped", &[DISHONEST_DISK]);
+    catalog.excludes("RaftExtended", &[DISHONEST_DISK]);
+    catalog.excludes_by_settings::<Extended>("RaftExtended", extended::Config::exclusions);
+    catalog.excludes_by_settings::<ExtendedMutant>("RaftExtendedMutant", |config| config.extended.exclusions());
 }

@@ -213,6 +213,9 @@ node_value! {
         has_run: bool,
         /// The orders that a server has carried out.
         done: SortedSet<OperationId>,
+        /// Those of them whose write reached the disk in a crash, before the server could declare their effect.
+        #[serde(skip_serializing_if = "SortedSet::is_empty")]
+        undeclared: SortedSet<OperationId>,
     }
 
     #[derive(Copy)]
@@ -230,7 +233,17 @@ impl Disk for Kept {
     fn apply(&mut self, write: Write) {
         match write {
             Write::Runs => self.has_run = true,
-            Write::Done(id) => drop(self.done.insert(id)),
+            Write::Done(id) => {
+                self.done.insert(id);
+                self.undeclared.remove(&id);
+            }
+        }
+    }
+
+    fn apply_unsynced(&mut self, write: Write) {
+        self.apply(write);
+        if let Write::Done(id) = write {
+            self.undeclared.insert(id);
         }
     }
 }
@@ -305,4 +318,8 @@ pub(crate) fn list(catalog: &mut impl crate::Catalog) {
     catalog.add::<Service>("Service", VOCABULARY, Config::check_within);
     catalog.add::<mutants::Mutant>("ServiceMutant", VOCABULARY, mutants::Config::check_within);
     catalog.mutant_of("ServiceMutant", "Service");
+    catalog.excludes(
+        "Service",
+        &[DISHONEST_DISK, ExcludedFault::Duplicate.by("If the network delivers a refused request twice")],
+    );
 }

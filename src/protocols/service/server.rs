@@ -43,6 +43,13 @@ impl Server {
             ctx.write(Write::Runs);
             ctx.sync();
         }
+        // These orders had their effect when the disk kept their write. Writing one again takes it off the list at the moment at which
+        // its fact is released, so that it is declared once, whenever the next crash comes.
+        for &id in disk.undeclared.iter() {
+            ctx.write(Write::Done(id));
+            ctx.sync();
+            ctx.observe(Fact::Effect { operation: id });
+        }
         let mut server = Server {
             config: config.clone(),
             state: if config.idle.is_some() { State::Stopped } else { State::Ready },

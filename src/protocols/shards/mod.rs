@@ -239,4 +239,5 @@ pub(crate) fn list(catalog: &mut impl crate::Catalog) {
     catalog.add::<Shards>("Shards", VOCABULARY, Config::check_within);
     catalog.add::<mutants::Mutant>("ShardsMutant", VOCABULARY, mutants::Config::check_within);
     catalog.mutant_of("ShardsMutant", "Shards");
+    catalog.excludes("Shards", &[DISHONEST_DISK]);
 }

@@ -241,4 +241,5 @@ pub(crate) fn list(catalog: &mut impl crate::Catalog) {
     catalog.add::<Device>("SharedText", VOCABULARY, Config::check_within);
     catalog.add::<Mutant>("SharedTextMutant", VOCABULARY, |config, cluster| config.shared_text.check_within(cluster));
     catalog.mutant_of("SharedTextMutant", "SharedText");
+    catalog.excludes("SharedText", &[DISHONEST_DISK]);
 }

@@ -344,4 +344,11 @@ pub(crate) fn list(catalog: &mut impl crate::Catalog) {
         ..WITH_CLIENTS
     };
     catalog.add::<WithTimeouts<Cart>>("Siblings", VOCABULARY, any);
+    catalog.excludes(
+        "Siblings",
+        &[
+            ExcludedFault::Crash(Nodes::Group("replica")).by("replicas do not fail"),
+            ExcludedFault::Loss.by("recovery of lost messages"),
+        ],
+    );
 }

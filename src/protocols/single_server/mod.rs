@@ -234,4 +234,5 @@ pub(crate) fn list(catalog: &mut impl crate::Catalog) {
     const VOCABULARY: &Vocabulary =
         &Vocabulary { groups: &[required("server"), CLIENT], operations: STORE, facts: &[Applied], ..WITH_CLIENTS };
     catalog.add::<SingleServer>("SingleServer", VOCABULARY, any);
+    catalog.excludes("SingleServer", &[DISHONEST_DISK]);
 }

@@ -389,4 +389,8 @@ pub(crate) fn list(catalog: &mut impl crate::Catalog) {
     catalog.add::<Stream>("Stream", VOCABULARY, Config::check_within);
     catalog.add::<mutants::Mutant>("StreamMutant", VOCABULARY, mutants::Config::check_within);
     catalog.mutant_of("StreamMutant", "Stream");
+    catalog.excludes(
+        "Stream",
+        &[DISHONEST_DISK, ExcludedFault::TornWrite(Nodes::Group("sink")).by("An effect and its record are one step")],
+    );
 }

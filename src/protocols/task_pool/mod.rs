@@ -296,4 +296,5 @@ pub(crate) fn list(catalog: &mut impl crate::Catalog) {
         ..WITH_CLIENTS
     };
     catalog.add::<WithTimeouts<TaskPool>>("TaskPool", VOCABULARY, any);
+    catalog.excludes("TaskPool", &[ExcludedFault::Crash(Nodes::Group("master")).by("failures of the master")]);
 }

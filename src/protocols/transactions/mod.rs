@@ -372,4 +372,6 @@ pub(crate) fn list(catalog: &mut impl crate::Catalog) {
     catalog.add::<on_raft::OnRaft>("TransactionsOnRaft", TRANSACTIONS_ON_RAFT, on_raft::Config::check_within);
     catalog.add::<mutants::Mutant>("TransactionsMutant", TRANSACTIONS, mutants::Config::check_within);
     catalog.mutant_of("TransactionsMutant", "Transactions");
+    catalog.excludes("Transactions", &[DISHONEST_DISK]);
+    catalog.excludes("TransactionsOnRaft", &[DISHONEST_DISK]);
 }

@@ -13,7 +13,7 @@ use crate::run::runner::Runner;
 use crate::text::diagnostic::Checked;
 use crate::{Diagnostic, Scenario, syntax};
 use pessimist_check::Measure;
-use pessimist_node::internal::{Catalog, ConfigCheck, ErasedConfig};
+use pessimist_node::internal::{Catalog, ConfigCheck, ErasedConfig, Exclusion};
 use pessimist_node::{Cluster, Kinds, Node, NodeId};
 use settings::{Read, Setting};
 use std::any::type_name;
@@ -42,6 +42,9 @@ pub(super) struct Protocol {
     quick: Option<Quick>,
     /// The protocol that this one is without its planted bug, if it has one.
     correct: Option<&'static str>,
+    /// The faults that its essay excludes with any settings, and those that depend on the settings.
+    exclusions: Vec<Exclusion>,
+    exclusions_by_settings: Option<Arc<ErasedExclusions>>,
     /// If there is a declaration, it replaces `read`, `messages` and `timers`.
     pub(super) declared: Option<Arc<Declared>>,
 }
@@ -75,6 +78,32 @@ pub fn with_declared<N: Node>(
 
 type ErasedCheck = dyn Fn(&ErasedConfig, &Cluster) -> Result<(), String> + Send + Sync;
 
+type ErasedExclusions = dyn Fn(&ErasedConfig) -> Vec<Exclusion> + Send + Sync;
+
+/// The origin of a protocol's code.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Origin {
+    /// It comes with Pessimist.
+    BuiltIn,
+    /// It is in a crate that uses Pessimist.
+    Crate,
+    /// It runs in another process.
+    Program,
+}
+
+/// Returns the origin of the protocol with this name.
+pub fn origin_of(registry: &Registry, name: &str) -> Option<Origin> {
+    let protocol = registry.protocols.iter().find(|protocol| protocol.name == name)?;
+    // Our wrappers are generic, so a path into another crate can be anywhere in the name of the type.
+    let mut paths = protocol.node.split(['<', '>', ',', ' ']).filter(|path| !path.is_empty());
+    let is_ours = |path: &str| path.starts_with("pessimist_protocols::") || path.starts_with("pessimist::");
+    Some(match protocol.declared {
+        Some(_) => Origin::Program,
+        None if paths.all(is_ours) => Origin::BuiltIn,
+        None => Origin::Crate,
+    })
+}
+
 impl Protocol {
     /// Erases a protocol's type. This is the only generic function here, so the others are compiled once and not for each protocol.
     fn new<N: Node>(name: &'static str, vocabulary: Option<&'static Vocabulary>, check: ConfigCheck<N>) -> Self {
@@ -91,6 +120,8 @@ impl Protocol {
             timers: N::Timer::kinds,
             quick: None,
             correct: None,
+            exclusions: Vec::new(),
+            exclusions_by_settings: None,
             declared: None,
         }
     }
@@ -124,7 +155,9 @@ impl Protocol {
             keeps_messages: crate::resolve::explore::keeps_messages(&scenario.exploration.bounds),
             measures_bytes: scenario.content.contains(Measure::BytesPerOperation.name()),
         };
-        Ok(erased(scenario.plan.clone(), config, messages, self.quick, claims))
+        let mut exclusions = self.exclusions.clone();
+        exclusions.extend(self.exclusions_by_settings.iter().flat_map(|exclusions| exclusions(&config)));
+        Ok(erased(scenario.plan.clone(), config, messages, self.quick, claims, exclusions))
     }
 }
 
@@ -228,6 +261,18 @@ impl Catalog for Registry {
     fn mutant_of(&mut self, name: &'static str, correct: &'static str) {
         for protocol in self.protocols.iter_mut().filter(|protocol| protocol.name == name) {
             protocol.correct = Some(correct);
+        }
+    }
+
+    fn excludes(&mut self, name: &'static str, exclusions: &[Exclusion]) {
+        for protocol in self.protocols.iter_mut().filter(|it| it.name == name || it.correct == Some(name)) {
+            protocol.exclusions.extend(exclusions);
+        }
+    }
+
+    fn excludes_by_settings<N: Node>(&mut self, name: &'static str, exclusions: fn(&N::Config) -> Vec<Exclusion>) {
+        for protocol in self.protocols.iter_mut().filter(|protocol| protocol.name == name) {
+            protocol.exclusions_by_settings = Some(Arc::new(move |config| exclusions(config.of_protocol::<N>())));
         }
     }
 }

@@ -14,7 +14,7 @@ use pessimist_condition::internal::formula_of;
 use pessimist_kernel::internal::Parts;
 use pessimist_kernel::search::{Bounds, Machines, NoSpace, Space};
 use pessimist_kernel::{Act, Plan, Script, StopReason, Taken, World};
-use pessimist_node::internal::{Erased, ErasedConfig};
+use pessimist_node::internal::{Erased, ErasedConfig, Exclusion};
 use pessimist_node::{
     ClockReading, Ctx, Effect, Event, EventId, Fact, Kinds, LocalTime, Node, NodeId, SimSpan, SimTime, Sink, What,
 };
@@ -30,6 +30,7 @@ struct Prepared<N: Node> {
     quick: Option<(Quick, ErasedConfig)>,
     claims: Claims,
     names: NameCheck,
+    exclusions: Vec<Exclusion>,
 }
 
 /// The parts of a scenario's claims that observers must know before a run.
@@ -69,7 +70,15 @@ fn ended<N: Node>(plan: Arc<Plan>, config: &N::Config, watch: &mut Witness) -> R
 pub fn runner<N: Node>(plan: &Plan, config: N::Config) -> Box<dyn Runner> {
     let (plan, messages) = (plan.clone(), N::Msg::kinds());
     let names = NameCheck::new(messages.clone());
-    Box::new(Prepared::<N> { plan, config, messages, quick: None, claims: Claims::default(), names })
+    Box::new(Prepared::<N> {
+        plan,
+        config,
+        messages,
+        quick: None,
+        claims: Claims::default(),
+        names,
+        exclusions: Vec::new(),
+    })
 }
 
 /// Returns a runner for a protocol whose type is erased. This function is not generic, so that the simulator is
@@ -80,10 +89,11 @@ pub fn erased(
     messages: Vec<&'static str>,
     quick: Option<Quick>,
     claims: Claims,
+    exclusions: Vec<Exclusion>,
 ) -> Box<dyn Runner> {
     let quick = quick.map(|quick| (quick, config.clone()));
     let names = NameCheck::new(messages.clone());
-    Box::new(Prepared::<Erased> { plan, config, messages, quick, claims, names })
+    Box::new(Prepared::<Erased> { plan, config, messages, quick, claims, names, exclusions })
 }
 
 /// The observers of a run: always a judge, and sometimes a second one. One type covers all cases, so that the code of
@@ -235,6 +245,10 @@ impl<N: Node> Runner for Prepared<N> {
         N::starts_processes(&self.config)
     }
 
+    fn exclusions(&self) -> &[Exclusion] {
+        &self.exclusions
+    }
+
     fn replanned(&self, plan: Plan) -> Box<dyn Runner> {
         let (config, messages, quick) = (self.config.clone(), self.messages.clone(), self.quick.clone());
         Box::new(Prepared::<N> {
@@ -244,6 +258,7 @@ impl<N: Node> Runner for Prepared<N> {
             quick,
             claims: self.claims.clone(),
             names: self.names.clone(),
+            exclusions: self.exclusions.clone(),
         })
     }
 

@@ -8,7 +8,7 @@ use pessimist_check::watch::Wanted;
 use pessimist_check::{Feature, Judge, Measures, Traffic};
 use pessimist_kernel::search::{Bounds, NoSpace, Space};
 use pessimist_kernel::{Act, Plan, Script, StopReason, Stuck, Taken};
-use pessimist_node::internal::{ProgramFailure, describe_failure, failure_text};
+use pessimist_node::internal::{Exclusion, ProgramFailure, describe_failure, failure_text};
 use pessimist_node::{EventId, SimSpan, SimTime};
 use pessimist_trace::Lines;
 use std::cell::{Cell, RefCell};
@@ -46,6 +46,12 @@ pub trait Runner: Send + Sync {
     #[doc(hidden)]
     fn starts_processes(&self) -> bool {
         false
+    }
+
+    /// Returns the faults that the protocol's essay excludes with these settings.
+    #[doc(hidden)]
+    fn exclusions(&self) -> &[Exclusion] {
+        &[]
     }
 
     /// Returns a runner for the same protocol and configuration with another plan.

@@ -300,4 +300,11 @@ pub(crate) fn list(catalog: &mut impl crate::Catalog) {
     catalog.add_swept::<Chain>("Chain", VOCABULARY, Config::check_within);
     catalog.add::<Mutant>("ChainMutant", VOCABULARY, Config::check_within);
     catalog.mutant_of("ChainMutant", "Chain");
+    catalog.excludes(
+        "Chain",
+        &[
+            ExcludedFault::Crash(Nodes::Group("master")).by("is assumed not to fail"),
+            ExcludedFault::Restart(Nodes::Group("replica")).by("a server that crashed never takes part again"),
+        ],
+    );
 }

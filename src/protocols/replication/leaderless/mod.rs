@@ -306,4 +306,8 @@ pub(crate) fn list(catalog: &mut impl crate::Catalog) {
     catalog.add_swept::<Leaderless>("Leaderless", VOCABULARY, Config::check_within);
     catalog.add::<Mutant>("LeaderlessMutant", VOCABULARY, |config, cluster| config.store.check_within(cluster));
     catalog.mutant_of("LeaderlessMutant", "Leaderless");
+    catalog.excludes(
+        "Leaderless",
+        &[DISHONEST_DISK, ExcludedFault::Crash(Nodes::Group("client")).by("Clients do not crash")],
+    );
 }

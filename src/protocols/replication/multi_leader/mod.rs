@@ -342,4 +342,5 @@ pub(crate) fn list(catalog: &mut impl crate::Catalog) {
     catalog
         .add::<Mutant>("MultiLeaderMutant", VOCABULARY, |config, cluster| config.multi_leader.check_within(cluster));
     catalog.mutant_of("MultiLeaderMutant", "MultiLeader");
+    catalog.excludes("MultiLeader", &[DISHONEST_DISK]);
 }

@@ -2,6 +2,7 @@
 
 use super::{CLIENTS, DATABASES};
 use crate::settings::check_span;
+use pessimist_node::internal::{ExcludedFault, Exclusion};
 use pessimist_node::{Cluster, LocalSpan, NodeId};
 use serde::{Deserialize, Serialize};
 
@@ -110,6 +111,17 @@ impl Default for Config {
 }
 
 impl Config {
+    /// Returns the faults that the lease of a fenced primary does not survive.
+    pub(super) fn exclusions(&self) -> Vec<Exclusion> {
+        if self.fence != Fence::Epoch || !matches!(self.failover, Failover::Majority { .. }) {
+            return Vec::new();
+        }
+        vec![
+            ExcludedFault::ClockRateGap(100_000).by("the rates of the monotonic clocks differ by less than a tenth"),
+            ExcludedFault::Pause.by("processes do not pause").only_for("SinglePrimary"),
+        ]
+    }
+
     /// Rejects settings that make no sense for a cluster, and suggests what to write instead.
     pub fn check_within(&self, cluster: &Cluster) -> Result<(), String> {
         let databases: Vec<&str> = cluster.group(DATABASES).iter().map(|id| cluster.name(*id)).collect();

@@ -223,4 +223,7 @@ pub(crate) fn list(catalog: &mut impl crate::Catalog) {
     catalog.add_swept::<SingleLeader>("SingleLeader", VOCABULARY, Config::check_within);
     catalog.add::<Mutant>("SingleLeaderMutant", VOCABULARY, mutants::Config::check_within);
     catalog.mutant_of("SingleLeaderMutant", "SingleLeader");
+    catalog.excludes("SingleLeader", &[DISHONEST_DISK]);
+    catalog.excludes_by_settings::<SingleLeader>("SingleLeader", Config::exclusions);
+    catalog.excludes_by_settings::<Mutant>("SingleLeaderMutant", |config| config.leader.exclusions());
 }

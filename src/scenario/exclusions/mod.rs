@@ -1,0 +1,264 @@
+//! Finds the faults of a scenario that the essay of its protocol excludes, so that a verdict can say so.
+//!
+//! The answer comes from the plan, so it is the same for every seed: a fault counts if some run can have it.
+
+mod clocks;
+
+use crate::{Runner, Scenario};
+use clocks::Clocks;
+use pessimist_check::{Claim, Property};
+use pessimist_kernel::search::{Bounds, Network};
+use pessimist_kernel::{
+    Action, CLIENTS, Choice, Law, Link, LinkAction, MessageAction, NodeAction, NodeSelector, OnCut, Order, Pattern,
+    Plan, Rule, Trigger,
+};
+use pessimist_node::internal::{ExcludedFault, Exclusion, Nodes};
+use pessimist_node::{DiskMode, NodeId};
+use pessimist_trace::internal::listed;
+
+/// Returns the exclusions on which the expectations of a scenario depend.
+pub fn exclusions_for(scenario: &Scenario, runner: &dyn Runner) -> Vec<Exclusion> {
+    let is_expected = |name| scenario.expect.is_empty() || scenario.expect.iter().any(|it| mentions(&it.claim, name));
+    runner.exclusions().iter().filter(|exclusion| exclusion.only_for.is_none_or(is_expected)).copied().collect()
+}
+
+/// Returns the note for the verdicts on a scenario's runs; `None` if they can have no excluded fault.
+pub fn exclusion_note(scenario: &Scenario, runner: &dyn Runner) -> Option<String> {
+    let faults = Faults::from_scenario(scenario);
+    let excluded = exclusions_for(scenario, runner).into_iter().map(|exclusion| exclusion.fault);
+    note(scenario, "scenario", excluded.filter(|fault| faults.include(*fault)).collect())
+}
+
+/// Returns the note for the verdicts of a search; `None` if its bounds allow no excluded fault.
+pub fn search_exclusion_note(scenario: &Scenario, runner: &dyn Runner) -> Option<String> {
+    let promises = &scenario.exploration.wanted.always;
+    let is_watched = |name| promises.iter().any(|promise| promise.name() == name);
+    let exclusions = runner.exclusions().iter().filter(|exclusion| exclusion.only_for.is_none_or(is_watched));
+    let excluded = exclusions.map(|exclusion| exclusion.fault);
+    let bounds = &scenario.exploration.bounds;
+    note(scenario, "search", excluded.filter(|fault| is_searched(&scenario.plan, bounds, *fault)).collect())
+}
+
+fn note(scenario: &Scenario, subject: &str, faults: Vec<ExcludedFault>) -> Option<String> {
+    let assumptions: Vec<String> = faults.into_iter().map(|fault| format!("that {}", assumption(fault))).collect();
+    let protocol = &scenario.protocol.name;
+    (!assumptions.is_empty())
+        .then(|| format!("{protocol} assumes {}. This {subject} is outside that model.", listed(&assumptions)))
+}
+
+/// Describes the absence of a fault.
+fn assumption(fault: ExcludedFault) -> String {
+    let node = |nodes| match nodes {
+        Nodes::All => "node".to_owned(),
+        Nodes::Group(group) => format!("{group} node"),
+    };
+    match fault {
+        ExcludedFault::Crash(nodes) => format!("no {} crashes", node(nodes)),
+        ExcludedFault::Restart(nodes) => format!("no {} restarts", node(nodes)),
+        ExcludedFault::Pause => "no process pauses".to_owned(),
+        ExcludedFault::Loss => "no message is lost".to_owned(),
+        ExcludedFault::Duplicate => "no message arrives twice".to_owned(),
+        ExcludedFault::Reordering => "links keep messages in order".to_owned(),
+        ExcludedFault::DishonestDisk => "disks keep what they have synced".to_owned(),
+        ExcludedFault::TornWrite(nodes) => format!("no {} keeps an unsynced write in a crash", node(nodes)),
+        ExcludedFault::ClockRate(ppm) => format!("no clock drifts by more than {ppm} ppm"),
+        ExcludedFault::ClockRateGap(ppm) => format!("the rates of clocks differ by less than {ppm} ppm"),
+        ExcludedFault::ClockError(nodes) => format!("no {} has a clock that is worse than it admits", node(nodes)),
+        ExcludedFault::ClockSkew(span) => format!("clocks differ by at most {span}"),
+    }
+}
+
+fn mentions(claim: &Claim, name: &str) -> bool {
+    match claim {
+        Claim::Holds(property) | Claim::Violated(property) => {
+            property.parts().iter().any(|part: &Property| part.name() == name)
+        }
+        Claim::Not(claim) => mentions(claim, name),
+        _ => false,
+    }
+}
+
+fn members(plan: &Plan, nodes: Nodes) -> impl Iterator<Item = NodeId> + '_ {
+    plan.cluster.ids().filter(move |node| nodes.include(&plan.cluster.group_of(*node).name))
+}
+
+fn is_client(plan: &Plan, node: NodeId) -> bool {
+    plan.cluster.group_of(node).name == CLIENTS
+}
+
+fn disk_mode(plan: &Plan, node: NodeId) -> DiskMode {
+    plan.disks.get(&node).unwrap_or(&plan.disk).mode
+}
+
+fn keeps_unsynced(mode: DiskMode) -> bool {
+    matches!(mode, DiskMode::Keeps | DiskMode::Tears)
+}
+
+/// Returns whether a search tries a fault. It takes the disks from the plan, and all other faults from its bounds.
+fn is_searched(plan: &Plan, bounds: &Bounds, fault: ExcludedFault) -> bool {
+    let crashing = |nodes| members(plan, nodes).filter(|node| bounds.crashes != Some(0) && !is_client(plan, *node));
+    match fault {
+        ExcludedFault::Crash(nodes) | ExcludedFault::Restart(nodes) => crashing(nodes).next().is_some(),
+        ExcludedFault::Loss => bounds.drops != Some(0),
+        ExcludedFault::Duplicate => bounds.duplicates != Some(0) || bounds.network == Network::Duplicating,
+        ExcludedFault::Reordering => bounds.network != Network::Ordered,
+        ExcludedFault::DishonestDisk => crashing(Nodes::All).any(|node| disk_mode(plan, node) == DiskMode::Lies),
+        ExcludedFault::TornWrite(nodes) => {
+            !bounds.syncs_at_once && crashing(nodes).any(|node| keeps_unsynced(disk_mode(plan, node)))
+        }
+        ExcludedFault::Pause => false,
+        // A tick advances one clock while the others stand.
+        ExcludedFault::ClockRate(_)
+        | ExcludedFault::ClockRateGap(_)
+        | ExcludedFault::ClockError(_)
+        | ExcludedFault::ClockSkew(_) => bounds.ticks != Some(0),
+    }
+}
+
+/// The faults that the runs of a scenario can have.
+struct Faults<'a> {
+    scenario: &'a Scenario,
+    plan: &'a Plan,
+    /// The actions of all rules, with those of a menu one by one.
+    actions: Vec<(&'a Rule, &'a Action)>,
+}
+
+impl<'a> Faults<'a> {
+    fn from_scenario(scenario: &'a Scenario) -> Self {
+        let plan = &scenario.plan;
+        let begins = |rule: &&Rule| !matches!(rule.trigger, Trigger::At(time) if time > plan.until);
+        let mut open: Vec<_> = plan.rules.iter().filter(begins).map(|rule| (rule, &rule.action)).collect();
+        let mut actions = Vec::new();
+        while let Some((rule, action)) = open.pop() {
+            match action {
+                Action::OneOf(menu) => open.extend(menu.iter().map(|(_, action)| (rule, action))),
+                _ => actions.push((rule, action)),
+            }
+        }
+        Faults { scenario, plan, actions }
+    }
+
+    fn include(&self, fault: ExcludedFault) -> bool {
+        let mut all = self.plan.cluster.ids();
+        match fault {
+            ExcludedFault::Crash(nodes) => members(self.plan, nodes).any(|node| self.crashes(node)),
+            ExcludedFault::Restart(nodes) => members(self.plan, nodes).any(|node| self.restarts(node)),
+            ExcludedFault::Pause => all.any(|node| self.at(node).any(|(_, action)| *action == NodeAction::Pause)),
+            ExcludedFault::Loss => self.loses(),
+            ExcludedFault::Duplicate => self.duplicates(),
+            ExcludedFault::Reordering => self.reorders(),
+            ExcludedFault::DishonestDisk => all.any(|node| {
+                self.disk_modes(node).any(|mode| mode == DiskMode::Lies)
+                    || self.at(node).any(|(_, action)| *action == NodeAction::Wipe)
+            }),
+            ExcludedFault::TornWrite(nodes) => members(self.plan, nodes).any(|node| {
+                self.crashes(node) && self.disk_modes(node).any(keeps_unsynced)
+                    || self.steps().any(|step| matches!(step, Choice::Crash(crashed, 1..) if *crashed == node))
+            }),
+            ExcludedFault::ClockRate(ppm) => Clocks::from_faults(self).drift_beyond(ppm),
+            ExcludedFault::ClockRateGap(ppm) => Clocks::from_faults(self).rates_differ_by(ppm),
+            ExcludedFault::ClockError(nodes) => {
+                let clocks = Clocks::from_faults(self);
+                members(self.plan, nodes).any(|node| clocks.is_worse_than_admitted(node))
+            }
+            ExcludedFault::ClockSkew(span) => Clocks::from_faults(self).differ_beyond(span),
+        }
+    }
+
+    /// Iterates over the steps of the schedule, if there is one.
+    fn steps(&self) -> impl Iterator<Item = &'a Choice> {
+        self.plan.schedule.iter().flat_map(|schedule| &schedule.steps).map(|step| &step.choice)
+    }
+
+    /// Iterates over the actions that can hit a node.
+    fn at(&self, node: NodeId) -> impl Iterator<Item = (&'a Rule, &'a NodeAction)> + '_ {
+        self.actions.iter().filter_map(move |(rule, action)| match action {
+            Action::Node(action, selector) if self.can_select(rule, selector, node) => Some((*rule, action)),
+            _ => None,
+        })
+    }
+
+    fn can_select(&self, rule: &Rule, selector: &NodeSelector, node: NodeId) -> bool {
+        match selector {
+            NodeSelector::Node(named) => *named == node,
+            NodeSelector::LeaderOf(group) | NodeSelector::AnyOf(group) | NodeSelector::Each(group) => {
+                self.plan.cluster.group_of(node).name == *group
+            }
+            NodeSelector::Leader | NodeSelector::AFollower | NodeSelector::Random => !is_client(self.plan, node),
+            NodeSelector::Same(other) => match &self.plan.rules[*other].action {
+                // Rules could refer to each other in a circle, so only one reference is followed.
+                Action::Node(_, NodeSelector::Same(_)) => true,
+                Action::Node(_, selector) => self.can_select(&self.plan.rules[*other], selector, node),
+                _ => true,
+            },
+            NodeSelector::Itself => match &rule.trigger {
+                Trigger::On { pattern: Pattern::Fact(fact), .. } => fact.node.is_none_or(|it| it == node),
+                Trigger::On { pattern: Pattern::Message(message), .. } => message.from.is_none_or(|it| it == node),
+                _ => true,
+            },
+        }
+    }
+
+    fn crashes(&self, node: NodeId) -> bool {
+        self.at(node).any(|(_, action)| *action == NodeAction::Crash)
+            || self.steps().any(|step| matches!(step, Choice::Crash(crashed, _) if *crashed == node))
+    }
+
+    fn restarts(&self, node: NodeId) -> bool {
+        let restarts = |(rule, action): (&Rule, &NodeAction)| match action {
+            NodeAction::Crash => rule.lasting.is_some(),
+            NodeAction::Restart => self.crashes(node),
+            _ => false,
+        };
+        self.at(node).any(restarts) || self.steps().any(|step| *step == Choice::Restart(node))
+    }
+
+    fn disk_modes(&self, node: NodeId) -> impl Iterator<Item = DiskMode> + '_ {
+        let later = self.at(node).filter_map(|(_, action)| match action {
+            NodeAction::Disk(mode) => Some(*mode),
+            _ => None,
+        });
+        later.chain([disk_mode(self.plan, node)])
+    }
+
+    /// Iterates over the kinds of links that connect two nodes. A schedule decides about each message by itself, so then there are none.
+    fn links(&self) -> impl Iterator<Item = &'a Link> {
+        let plan = self.plan;
+        let pairs = plan.cluster.len() * plan.cluster.len().saturating_sub(1);
+        let special = plan.links.iter().filter(|((from, to), _)| from != to).map(|(_, link)| link);
+        let usual = (special.clone().count() < pairs).then_some(&plan.link);
+        special.chain(usual).filter(move |_| plan.schedule.is_none())
+    }
+
+    fn loses(&self) -> bool {
+        let loses = |(_, action): &(&Rule, &Action)| match action {
+            Action::Link(LinkAction::Cut, _) => self.links().any(|link| link.on_cut == OnCut::Drop),
+            _ => matches!(action, Action::Link(LinkAction::Loss(1..), _) | Action::Message(MessageAction::Drop)),
+        };
+        self.links().any(|link| link.loss_ppm > 0)
+            || self.actions.iter().any(loses)
+            || self.steps().any(|step| matches!(step, Choice::Drop(_)))
+    }
+
+    fn duplicates(&self) -> bool {
+        self.links().any(|link| link.duplicate_ppm > 0)
+            || self.actions.iter().any(|(_, action)| matches!(action, Action::Message(MessageAction::Duplicate)))
+            || self.steps().any(|step| matches!(step, Choice::Duplicate(_)))
+    }
+
+    fn reorders(&self) -> bool {
+        if self.plan.schedule.is_some() {
+            return self.plan.link.order == Order::Any
+                && self.scenario.exploration.bounds.network != Network::Ordered;
+        }
+        let changes_delays = |link: &Link| {
+            self.actions.iter().any(|(_, action)| match action {
+                Action::Link(LinkAction::Cut, _) => link.on_cut == OnCut::Hold,
+                Action::Link(LinkAction::Lag(_) | LinkAction::Hold, _) => true,
+                _ => matches!(action, Action::Message(MessageAction::Delay(_) | MessageAction::Arrive(_))),
+            })
+        };
+        let mut unordered = self.links().filter(|link| link.order == Order::Any);
+        unordered.any(|link| !matches!(link.delay, Law::Constant(_)) || link.reorder_ppm > 0 || changes_delays(link))
+    }
+}
