@@ -31,6 +31,8 @@ mod own_words;
 mod proofs;
 #[path = "command_line/services.rs"]
 mod services;
+#[path = "command_line/stored_results.rs"]
+mod stored_results;
 #[path = "command_line/sweeps.rs"]
 mod sweeps;
 #[path = "command_line/why.rs"]

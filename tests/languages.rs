@@ -5,6 +5,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+#[path = "languages/changed.rs"]
+mod changed;
 #[cfg(unix)]
 #[path = "languages/misbehaving.rs"]
 mod misbehaving;

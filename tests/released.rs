@@ -102,7 +102,8 @@ fn exports_scenarios_sweeps_and_scores_can_be_read() {
         assert_eq!(exit, 0, "{scenario}: {story}");
     }
     let merged = fs::read_to_string(samples().join("sweeps/merged.txt")).expect("it is there");
-    assert_eq!(pessimist(&["merge", "sweeps/part-1", "sweeps/part-2"]), (0, merged));
+    let (exit, report) = pessimist(&["merge", "sweeps/part-1", "sweeps/part-2"]);
+    assert!(exit == 0 && report.starts_with(&format!("{merged}warning: an earlier release stored")), "{report}");
     let (exit, scores) = pessimist(&["scores"]);
     assert!(exit == 0 && scores.contains("1 answer"), "{scores}");
     assert_eq!(pessimist(&["run", "state/state/pessimist/branches/raft-leader-crash-branch-1-1.ron"]).0, 0);

@@ -80,6 +80,11 @@ pub fn forget() {
     CURRENT.set(None);
 }
 
+/// Returns the program with its arguments.
+pub fn named() -> Option<String> {
+    CURRENT.with_borrow(Clone::clone)
+}
+
 /// Returns the option as it was given, for the commands that are printed.
 pub fn option_words() -> Vec<String> {
     CURRENT.with_borrow(|named| named.iter().flat_map(|named| ["--bin".to_owned(), named.clone()]).collect())

@@ -129,7 +129,7 @@ fn dispatch(
         #[cfg(feature = "tui")]
         Some(Command::Scores(scores)) => scores::scores(&scores),
         Some(Command::Replay(replay)) => replay::replay(registry, &replay),
-        Some(Command::Sweep(sweep)) => sweep::sweep(registry, &sweep),
+        Some(Command::Sweep(sweep)) => sweep::sweep(registry, sources, &sweep),
         Some(Command::Merge(merge)) => merge::merge(&merge),
         Some(Command::Grade(grade)) => grade::grade(&grade, sources),
         Some(Command::New(new)) => new::new(&new, language, sources),

@@ -14,6 +14,9 @@ use std::path::{Path, PathBuf};
 
 const VARIABLE: &str = "PESSIMIST_PROGRAM";
 
+#[expect(clippy::disallowed_types, reason = "the times of files are those of the machine")]
+type Time = std::time::SystemTime;
+
 /// The value of the option, if it is given.
 pub struct ProgramOption(Option<String>);
 
@@ -21,6 +24,9 @@ pub struct ProgramOption(Option<String>);
 #[derive(Default)]
 struct Current {
     option: Option<String>,
+    /// The value of the option, or else of its variable.
+    named: Option<String>,
+    started: Option<Time>,
     /// Whether a program runs, or the user has been reminded that none does.
     is_settled: bool,
 }
@@ -47,7 +53,12 @@ impl ProgramOption {
         command: Option<&Command>,
     ) -> Result<Cow<'a, Registry>, CliError> {
         let named = self.0.clone().or_else(|| std::env::var(VARIABLE).ok().filter(|named| !named.is_empty()));
-        CURRENT.set(Current { option: self.0, is_settled: named.is_some() });
+        CURRENT.set(Current {
+            option: self.0,
+            named: named.clone(),
+            started: Some(Time::now()),
+            is_settled: named.is_some(),
+        });
         match named.filter(|_| runs_protocols(command)) {
             Some(named) => Ok(Cow::Owned(with_program(registry.clone(), &start(&named)?))),
             None => Ok(Cow::Borrowed(registry)),
@@ -74,6 +85,18 @@ fn start(named: &str) -> Result<Program, CliError> {
     words.chain(main_files).for_each(|file| source::protect(&file));
     let started = if is_path { Program::open(path) } else { Program::from_command(named) };
     started.map_err(|error| CliError::wrong(error.to_string()))
+}
+
+/// Returns the file, the folder or the command of the program.
+pub fn named() -> Option<String> {
+    CURRENT.with_borrow(|current| current.named.clone())
+}
+
+/// Returns whether a file was written since this command began to run protocols.
+pub fn has_changed_since_start(file: &Path) -> bool {
+    let Some(started) = CURRENT.with_borrow(|current| current.started) else { return false };
+    let modified = file.metadata().and_then(|about| about.modified());
+    modified.is_ok_and(|modified| (started..=Time::now()).contains(&modified))
 }
 
 /// Returns the option as it was given, for the commands that are printed.

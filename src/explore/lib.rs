@@ -28,6 +28,7 @@ pub use verdict::{Searched, Verdict, limits_of, marks_in, marks_of};
 pub mod internal {
     pub use crate::new_file::{NewFile, add_file, replace_file};
     pub use crate::parallel::in_parallel;
+    pub use crate::sweep::mark::{ProcessMark, ProgramMark};
 
     pub mod proof {
         pub use crate::proof::*;

@@ -43,7 +43,7 @@ pub use workers::{Connection, Duty};
 /// Names for the other layers. The crate `pessimist` hides them, so they can change.
 #[doc(hidden)]
 pub mod internal {
-    pub use crate::language::Launcher;
+    pub use crate::language::{Launcher, split};
     /// Programs that were written for Maelstrom.
     pub mod maelstrom {
         pub use crate::maelstrom::*;

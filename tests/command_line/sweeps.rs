@@ -7,20 +7,20 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
 /// Creates an empty folder for a test.
-fn folder(name: &str) -> PathBuf {
+pub fn folder(name: &str) -> PathBuf {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("sweeps").join(name);
     let _ = std::fs::remove_dir_all(&folder);
     std::fs::create_dir_all(&folder).expect("a folder can be made");
     folder
 }
 
-fn pessimist(folder: &Path, words: &str) -> Output {
+pub fn pessimist(folder: &Path, words: &str) -> Output {
     let mut command = Command::new(env!("CARGO_BIN_EXE_pessimist"));
     command.args(words.split(' ')).current_dir(folder).env("PESSIMIST_COMMAND", "pessimist").env("NO_COLOR", "1");
     command.output().expect("the program can be started")
 }
 
-fn exit_and_stdout(output: &Output) -> (Option<i32>, String) {
+pub fn exit_and_stdout(output: &Output) -> (Option<i32>, String) {
     (output.status.code(), String::from_utf8_lossy(&output.stdout).into_owned())
 }
 

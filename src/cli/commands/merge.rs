@@ -1,13 +1,15 @@
 //! `merge`: combines the parts of a partitioned sweep.
 
 use crate::arguments::Plain;
-use crate::commands::sweep::SweepReport;
+use crate::commands::sweep::{SweepReport, doubt_about_program};
 use crate::error::{CliError, Exit};
 use crate::files::sink::write_file;
 use crate::files::source;
+use crate::output::message;
 use clap::Args;
 use pessimist_explore::sweep;
 use pessimist_explore::sweep::Swept;
+use pessimist_scenario::library;
 use std::path::PathBuf;
 
 #[derive(Args, Debug)]
@@ -33,7 +35,12 @@ pub fn merge(merge: &Merge) -> Result<Exit, CliError> {
     }
     let mut swept = Swept::default();
     blocks.into_iter().for_each(|block| swept.add(block));
-    let report = SweepReport { header: &header, swept: &swept, in_file: true };
+    let mut doubt = doubt_about_program(&header);
+    // For our own scenarios, the report on the files of an earlier release stays the text that it printed.
+    let is_released = header.program().is_none() && library::find(&header.scenario).is_some();
+    let aside = doubt.take_if(|_| is_released && merge.format == Plain::Text);
+    let report = SweepReport { header: &header, swept: &swept, in_file: true, doubt };
     report.print(merge.format)?;
+    aside.iter().for_each(|doubt| message!("warning: {doubt}"));
     Ok(report.exit())
 }

@@ -2,6 +2,7 @@
 //! line that closes the block. A block that is not closed does not count, so a file can end anywhere. The files of a sweep's parts
 //! can be merged.
 
+use super::mark::ProgramMark;
 use super::{Asked, Block, Failing, Part};
 use crate::coverage::{Reached, vocabulary};
 use pessimist_check::Feature;
@@ -16,6 +17,8 @@ use std::ops::Range;
 use std::path::Path;
 
 const FORMAT_VERSION: u32 = 1;
+
+const ANOTHER_PROGRAM: &str = "its results are from another program";
 
 /// The first line: the settings of the sweep. Files can be merged only if their first lines differ in nothing but the
 /// part.
@@ -35,6 +38,12 @@ pub struct Header {
     part: [u64; 2],
     /// The hash of all features' names, if coverage was recorded.
     coverage: Option<String>,
+    /// The program that has produced the results; `None` in the files of earlier releases.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    program: Option<ProgramMark>,
+    /// The note that the scenario has faults which its protocol excludes. It is stored because a merge knows no scenario.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    excluded: Option<String>,
 }
 
 impl Header {
@@ -49,7 +58,25 @@ impl Header {
             seeds: [asked.seeds.start, asked.seeds.end],
             part: [asked.part.number, asked.part.of],
             coverage: asked.coverage.then(vocabulary),
+            program: None,
+            excluded: None,
         }
+    }
+
+    /// Adds the mark of the program, and the note on excluded faults.
+    #[doc(hidden)]
+    pub fn marked(self, program: Option<ProgramMark>, excluded: Option<String>) -> Self {
+        Header { program, excluded, ..self }
+    }
+
+    #[doc(hidden)]
+    pub fn program(&self) -> Option<&ProgramMark> {
+        self.program.as_ref()
+    }
+
+    #[doc(hidden)]
+    pub fn excluded(&self) -> Option<&str> {
+        self.excluded.as_deref()
     }
 
     pub fn asked(&self) -> Asked {
@@ -68,7 +95,7 @@ impl Header {
     }
 
     /// Describes the first difference from another header, or returns `None` if there is none. The part does not
-    /// count.
+    /// count, and the program only if both headers name it.
     pub fn difference(&self, other: &Header) -> Option<String> {
         let named = |header: &Header| match &header.variant {
             Some(variant) => format!("{} ({variant})", header.scenario),
@@ -94,7 +121,8 @@ impl Header {
                 _ => "it counts other kinds of states and faults".to_owned(),
             });
         }
-        None
+        let difference = self.program.as_ref()?.difference(other.program.as_ref()?)?;
+        Some(format!("{ANOTHER_PROGRAM}: {difference}"))
     }
 
     pub fn line(&self) -> String {
@@ -226,7 +254,11 @@ fn reached(once: Option<Vec<(u64, u64)>>, often: Option<Vec<u64>>, seeds: &Range
 }
 
 /// The file to which a sweep writes its results while it runs.
-pub struct Recording(File);
+pub struct Recording {
+    file: File,
+    /// The first line of the file. If the file had results before, it can differ from the header of this sweep in its program.
+    header: Header,
+}
 
 impl Recording {
     /// Opens a file and returns the blocks that it already contains. A file with a different header is not changed.
@@ -234,7 +266,7 @@ impl Recording {
         let mut file = OpenOptions::new().read(true).write(true).create(true).truncate(false).open(path)?;
         let mut text = Vec::new();
         file.read_to_end(&mut text)?;
-        let (blocks, kept) = match read(&text)? {
+        let (found, blocks, kept) = match read(&text)? {
             Some((found, blocks, kept)) => {
                 if let Some(difference) = header.difference(&found) {
                     return Err(difference.into());
@@ -243,24 +275,30 @@ impl Recording {
                     let (found, part) = (found.asked().part, header.asked().part);
                     return Err(format!("it has part {found}, not {part}").into());
                 }
-                (blocks, kept)
+                (found, blocks, kept)
             }
             // A sweep that was killed while it wrote the first line has left the beginning of the same header.
-            None if header.line().as_bytes().starts_with(&text) => (Vec::new(), 0),
+            None if header.line().as_bytes().starts_with(&text) => (header.clone(), Vec::new(), 0),
             None => return Err("it is not the file of a sweep".to_owned().into()),
         };
+        // A file without results gets this sweep's header, which names the program.
+        let (header, kept) = if blocks.is_empty() { (header.clone(), 0) } else { (found, kept) };
         file.set_len(kept as u64)?;
         file.seek(SeekFrom::End(0))?;
-        let mut recording = Recording(file);
         if kept == 0 {
-            recording.0.write_all(header.line().as_bytes())?;
+            file.write_all(header.line().as_bytes())?;
         }
-        Ok((recording, blocks))
+        Ok((Recording { file, header }, blocks))
+    }
+
+    #[doc(hidden)]
+    pub fn header(&self) -> &Header {
+        &self.header
     }
 
     /// Writes a block. When this returns, the operating system has the block, even if this process is killed.
     pub fn keep(&mut self, block: &Block) -> io::Result<()> {
-        self.0.write_all(block.lines().as_bytes())
+        self.file.write_all(block.lines().as_bytes())
     }
 }
 
@@ -275,6 +313,8 @@ struct PartFile {
 pub fn merge(files: Vec<(String, Vec<u8>)>) -> Result<(Header, Vec<Block>), String> {
     let mut part_files = SortedMap::new();
     let mut first: Option<(String, Header)> = None;
+    // The first file that names its program. The first of all files may be one of an earlier release, which fits every program.
+    let mut marked: Option<(String, ProgramMark)> = None;
     for (called, text) in files {
         let in_file = |why: &str| format!("{called}: {why}");
         let (header, blocks, _) = read(as_written(&text).as_bytes())
@@ -284,6 +324,13 @@ pub fn merge(files: Vec<(String, Vec<u8>)>) -> Result<(Header, Vec<Block>), Stri
         let (part, of) = (header.asked().part, whole.asked().part.of);
         if let Some(difference) = whole.difference(&header) {
             return Err(in_file(&format!("it does not belong to {other}: {difference}")));
+        }
+        if let Some(program) = &header.program {
+            let (other, known) = marked.get_or_insert_with(|| (called.clone(), program.clone()));
+            if let Some(difference) = known.difference(program) {
+                return Err(in_file(&format!("it does not belong to {other}: {ANOTHER_PROGRAM}: {difference}")));
+            }
+            known.join(program);
         }
         if part.of != of {
             return Err(in_file(&format!("it is one of {} parts, and {other} is one of {of}", part.of)));
@@ -302,7 +349,10 @@ pub fn merge(files: Vec<(String, Vec<u8>)>) -> Result<(Header, Vec<Block>), Stri
         return Err(format!("{what} {} {are} missing", missing.join(", ")));
     }
     part_files.values().try_for_each(refuse_incomplete)?;
-    let header = header.with_part(Part::WHOLE);
+    let is_known = part_files.values().all(|file| file.header.program.is_some());
+    let program = marked.map(|(_, program)| program).filter(|_| is_known);
+    let excluded = part_files.values().find_map(|file| file.header.excluded.clone());
+    let header = header.with_part(Part::WHOLE).marked(program, excluded);
     let mut parts: Vec<_> = part_files.into_values().map(|file| file.blocks.into_iter()).collect();
     let next = |index: usize| parts[index % of as usize].next().expect("the parts are complete");
     let blocks = (0..header.asked().blocks(0).count()).map(next).collect();

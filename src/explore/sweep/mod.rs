@@ -8,6 +8,7 @@
 //! that the files have one format for both. Such seeds fail the sweep only if every seed gave the same expectation nothing to judge.
 
 mod file;
+pub(crate) mod mark;
 
 #[cfg(test)]
 mod tests;

@@ -1,5 +1,8 @@
 //! `sweep`: runs many seeds on all cores, and lists the failing ones with the promise that each broke.
 
+mod mark;
+mod program_files;
+
 use crate::arguments::{Plain, seeds};
 use crate::error::{CliError, Exit};
 use crate::files::input::load_by_name;
@@ -7,10 +10,15 @@ use crate::files::source::refuse_input_as_output;
 use crate::output::{counted, invocation, message, print, seed_command};
 use crate::progress::{Progress, interrupted, interruptible, pool};
 use clap::Args;
+use pessimist_course::Sources;
 use pessimist_explore::coverage::Reached;
 use pessimist_explore::sweep;
-use pessimist_explore::sweep::{Asked, Ended, Failing, Gap, Header, Part, Recording, Swept};
-use pessimist_scenario::Registry;
+use pessimist_explore::sweep::{Asked, Block, Ended, Failing, Gap, Header, Part, Recording, Swept};
+use pessimist_scenario::internal::exclusion_note;
+use pessimist_scenario::{Registry, Runner, Scenario};
+use pessimist_trace::hung;
+use pessimist_trace::internal::plain;
+use rayon::ThreadPool;
 use serde_json::json;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
@@ -32,7 +40,7 @@ pub struct Sweep {
     /// Maximum number of runs in parallel [default: all cores]
     #[arg(long, value_name = "N")]
     pub jobs: Option<usize>,
-    /// Save results to this file during the sweep; to resume, repeat the same command
+    /// Save results to this file during the sweep; to resume, repeat the same command with the same program
     #[arg(long, value_name = "FILE")]
     pub out: Option<PathBuf>,
     /// Report which kinds of states and faults the seeds reach
@@ -63,7 +71,7 @@ fn part(text: &str) -> Result<Part, String> {
 /// Maximum number of parts: our choice, as many as the largest job arrays have.
 const MAX_PARTS: u64 = 1_000_000;
 
-pub fn sweep(registry: &Registry, sweep: &Sweep) -> Result<Exit, CliError> {
+pub fn sweep(registry: &Registry, sources: Option<&Sources>, sweep: &Sweep) -> Result<Exit, CliError> {
     let scenario = load_by_name(&sweep.scenario, sweep.variant.as_deref())?;
     let runner = registry.prepare(&scenario)?;
     let asked = Asked {
@@ -71,27 +79,30 @@ pub fn sweep(registry: &Registry, sweep: &Sweep) -> Result<Exit, CliError> {
         part: sweep.partition.unwrap_or(Part::WHOLE),
         coverage: sweep.coverage || sweep.until_quiet.is_some(),
     };
-    let header = Header::new(&sweep.scenario, &scenario, &asked);
+    let prepared = (&scenario, runner.as_ref());
+    let mark = sweep.out.as_ref().map(|out| mark::mark((registry, sources), prepared, asked.seeds.start, out));
+    let excluded = exclusion_note(&scenario, runner.as_ref());
+    let header = Header::new(&sweep.scenario, &scenario, &asked).marked(mark.transpose()?, excluded);
+    let pool = pool(sweep.jobs)?;
     let mut swept = Swept::default();
     let mut recording = match &sweep.out {
-        Some(path) => Some(resume(path, &header, &mut swept)?),
+        Some(path) => Some(resume(path, &header, prepared, &pool, &mut swept)?),
         None => None,
     };
     let before = (swept.seeds, swept.events);
-    let pool = pool(sweep.jobs)?;
+    let doubt = recording.as_ref().filter(|_| swept.seeds > 0).and_then(|it| doubt_about_program(it.header()));
     let bar = Progress::counting(asked.count(), "seeds").resumed_at(swept.seeds);
     let ask = || {
         bar.advance(1);
         !interrupted()
     };
-    let mut keep = |block: &sweep::Block| recording.as_mut().map_or(Ok(()), |recording| recording.keep(block));
-    let ended = interruptible(|| {
-        sweep::sweep((&scenario, runner.as_ref()), &asked, sweep.until_quiet, &mut swept, &pool, &ask, &mut keep)
-    });
+    let mut keep = |block: &Block| recording.as_mut().map_or(Ok(()), |recording| recording.keep(block));
+    let ended =
+        interruptible(|| sweep::sweep(prepared, &asked, sweep.until_quiet, &mut swept, &pool, &ask, &mut keep));
     bar.clear();
     let ended = ended.map_err(|trouble| CliError::from_trouble(&scenario, trouble))?;
     let seconds = bar.seconds();
-    let report = SweepReport { header: &header, swept: &swept, in_file: sweep.out.is_some() };
+    let report = SweepReport { header: &header, swept: &swept, in_file: sweep.out.is_some(), doubt };
     report.print(sweep.format)?;
     if before.0 > 0 {
         message!("{} were already in the file", counted(before.0, "seed"));
@@ -106,14 +117,57 @@ pub fn sweep(registry: &Registry, sweep: &Sweep) -> Result<Exit, CliError> {
 }
 
 /// Opens a sweep's file and loads the results that it already contains.
-fn resume(path: &Path, header: &Header, swept: &mut Swept) -> Result<Recording, CliError> {
+fn resume(
+    path: &Path,
+    header: &Header,
+    prepared: (&Scenario, &dyn Runner),
+    pool: &ThreadPool,
+    swept: &mut Swept,
+) -> Result<Recording, CliError> {
     refuse_input_as_output(path)?;
-    let (recording, blocks) = Recording::open(path, header).map_err(|why| {
-        let help = "The file is unchanged. Choose another file, or remove this one.";
+    let refused = |why: &str, help: &str| {
+        let help = format!("{help} Choose another file, or remove this one.");
         CliError::wrong(format!("{} cannot be continued by this sweep: {why}\n{help}", path.display()))
-    })?;
+    };
+    let (recording, blocks) =
+        Recording::open(path, header).map_err(|why| refused(&why.to_string(), "The file is unchanged."))?;
+    // If the mark cannot tell whether the program is the same, a sample of the results may.
+    if let Some(stored) = blocks.first().filter(|_| doubt_about_program(recording.header()).is_some()) {
+        let now = first_block(prepared, &header.asked(), pool)?;
+        let failing = |block: &Block| block.failing.iter().map(|failing| failing.seed).collect::<Vec<_>>();
+        if now.events != stored.events || failing(&now) != failing(stored) {
+            let Range { start, end } = stored.seeds;
+            let why = format!("its results are from another program: the seeds {start}..{end} run differently now");
+            return Err(refused(&why, "Its results are kept."));
+        }
+    }
     blocks.into_iter().for_each(|block| swept.add(block));
     Ok(recording)
+}
+
+/// Runs the first block of a sweep.
+fn first_block(prepared: (&Scenario, &dyn Runner), asked: &Asked, pool: &ThreadPool) -> Result<Block, CliError> {
+    let seeds = asked.blocks(0).next().unwrap_or_default();
+    let asked = Asked { seeds: seeds.clone(), part: Part::WHOLE, coverage: false };
+    let mut swept = Swept::default();
+    let ended =
+        interruptible(|| sweep::sweep(prepared, &asked, None, &mut swept, pool, &|| !interrupted(), &mut |_| Ok(())));
+    match ended.map_err(|trouble| CliError::from_trouble(prepared.0, trouble))? {
+        Ended::Interrupted => Err(CliError::interrupted("no further seed is done")),
+        Ended::Complete | Ended::Quiet => {
+            Ok(Block { seeds, events: swept.events, failing: swept.failing, reached: None })
+        }
+    }
+}
+
+/// Returns a warning if stored results may be those of another program.
+pub fn doubt_about_program(header: &Header) -> Option<String> {
+    let why = match header.program() {
+        Some(program) if program.covers_code() => return None,
+        Some(_) => "the command of the program names no file with its code",
+        None => "an earlier release stored results without naming their program",
+    };
+    Some(format!("{why}, so these results may be from different programs. To be sure, sweep again into a new file."))
 }
 
 /// Returns the command that runs the remaining seeds.
@@ -152,6 +206,8 @@ pub struct SweepReport<'a> {
     pub swept: &'a Swept,
     /// Whether a file contains all failing seeds.
     pub in_file: bool,
+    /// The warning that stored results may be those of another program.
+    pub doubt: Option<String>,
 }
 
 impl SweepReport<'_> {
@@ -200,7 +256,13 @@ impl SweepReport<'_> {
         print(&format!(
             "{seeds} seeds ({start}..{end}{part}): {met} as expected, {failed} not{apart}; {events} events"
         ))?;
+        self.notes().into_iter().try_for_each(|note| print(&hung("NOTE  ", &plain(note)).join("\n")))?;
         self.swept.reached.as_ref().map_or(Ok(()), |reached| self.reached(reached))
+    }
+
+    /// Returns the sentences that limit the verdict.
+    fn notes(&self) -> Vec<&str> {
+        self.header.excluded().into_iter().chain(self.doubt.as_deref()).collect()
     }
 
     /// Prints the number of features that the seeds reached, and those that only one seed reached.
@@ -243,6 +305,9 @@ impl SweepReport<'_> {
         }
         if asked.part != Part::WHOLE {
             summary["part"] = json!([asked.part.number, asked.part.of]);
+        }
+        if !self.notes().is_empty() {
+            summary["notes"] = json!(self.notes());
         }
         if let Some(reached) = reached {
             let once = reached.once().map(|(feature, seed)| json!({"feature": feature.to_string(), "seed": seed}));
