@@ -107,6 +107,7 @@ const READERS: &[(&str, &str)] = &[
     ("explore/diff/history.rs", "reads the JSON lines of a trace"),
     ("program/stderr.rs", "reads the error output of a program"),
     ("cli/catalog/outline.rs", "reads the files of built-in scenarios"),
+    ("cli/commands/sweep/program_files.rs", "reads the imports of a user's program"),
     ("cli/files/", "reads files and their names"),
     ("cli/source_documentation.rs", "reads Rust source"),
     ("course/skeletons/", "reads Rust source"),

@@ -15,7 +15,7 @@ use std::path::{Path, PathBuf};
 const VARIABLE: &str = "PESSIMIST_PROGRAM";
 
 #[expect(clippy::disallowed_types, reason = "the times of files are those of the machine")]
-type Time = std::time::SystemTime;
+pub type Time = std::time::SystemTime;
 
 /// The value of the option, if it is given.
 pub struct ProgramOption(Option<String>);

@@ -80,3 +80,20 @@ fn a_changed_program_never_gets_the_good_verdict_of_the_old_one() {
         assert!(status == 3 && report.contains("cannot be continued"), "{reason}: {report}");
     }
 }
+
+#[test]
+#[ignore = "needs Python"]
+fn a_change_during_a_sweep_stops_it() {
+    let folder = folder("changed-during");
+    let scenario = write(&folder, "s.ron", SCENARIO);
+    // The file of the sweep appears after the mark is made, so the program edits itself while the seeds run.
+    let edit = "if os.path.exists(f'{here}/out'):\n            with open(__file__, 'a') as file: file.write('#')\n        self.values =";
+    let server = MAIN[MAIN.find("class Server").unwrap()..].replacen("self.values =", edit, 1);
+    let head = "import os\nfrom pessimist import Node, run\nhere = os.path.dirname(__file__)\nSYNCS = True";
+    let main = write(&folder, "main.py", &format!("{head}\n{server}"));
+    let out = folder.join("out");
+    let options = ["--seeds", "0..4", "--jobs", "1", "--out", out.to_str().unwrap()];
+    let (status, report) = pessimist_with(&[&["sweep", &scenario, "--program", &main], &options[..]].concat(), &[]);
+    assert!(status == 3 && report.contains("changed during the sweep"), "{report}");
+    assert_eq!(std::fs::read_to_string(out).unwrap().lines().count(), 1);
+}

@@ -2,6 +2,7 @@
 
 use super::program_files::ProgramFiles;
 use crate::error::CliError;
+use crate::program::Time;
 use crate::progress::{interrupted, interruptible};
 use crate::{bin, program};
 use pessimist_course::Sources;
@@ -30,13 +31,39 @@ const DECIDING: [&str; 9] = [
     "languages/maelstrom/",
 ];
 
+/// The files with a program's code, as they were when its mark was made. Processes that start later in a sweep read them again.
+#[derive(Default)]
+pub struct MarkedCode(Vec<MarkedFile>);
+
+struct MarkedFile {
+    path: PathBuf,
+    stamp: Option<(u64, Time)>,
+    hash: u64,
+}
+
+impl MarkedFile {
+    fn from_paths(paths: &[PathBuf]) -> Result<Vec<Self>, CliError> {
+        let files =
+            paths.iter().map(|path| Ok(MarkedFile { path: path.clone(), stamp: stamp(path), hash: hash_of(path)? }));
+        files.collect()
+    }
+}
+
+impl MarkedCode {
+    /// Returns a file whose content has changed since then.
+    pub fn changed(&self) -> Option<&Path> {
+        let mut touched = self.0.iter().filter(|file| stamp(&file.path) != file.stamp);
+        touched.find(|file| hash_of(&file.path).ok() != Some(file.hash)).map(|file| file.path.as_path())
+    }
+}
+
 /// Returns the mark for a sweep that begins with `seed` and writes to `out`.
 pub fn mark(
     (registry, sources): (&Registry, Option<&Sources>),
     (scenario, runner): (&Scenario, &dyn Runner),
     seed: u64,
     out: &Path,
-) -> Result<ProgramMark, CliError> {
+) -> Result<(ProgramMark, MarkedCode), CliError> {
     let origin = origin_of(registry, &scenario.protocol.name);
     // Sources are the same on all platforms, so their builds can share a sweep. A crate does not carry its own sources.
     let simulator = match sources.filter(|_| origin != Some(Origin::Crate)) {
@@ -49,11 +76,19 @@ pub fn mark(
             written(hash_of(&executable)?)
         }
     };
-    let process = (origin == Some(Origin::Program)).then(|| process_mark(scenario, runner, seed, out)).transpose()?;
-    Ok(ProgramMark { simulator, process })
+    if origin != Some(Origin::Program) {
+        return Ok((ProgramMark { simulator, process: None }, MarkedCode::default()));
+    }
+    let (process, code) = process_mark(scenario, runner, seed, out)?;
+    Ok((ProgramMark { simulator, process: Some(process) }, code))
 }
 
-fn process_mark(scenario: &Scenario, runner: &dyn Runner, seed: u64, out: &Path) -> Result<ProcessMark, CliError> {
+fn process_mark(
+    scenario: &Scenario,
+    runner: &dyn Runner,
+    seed: u64,
+    out: &Path,
+) -> Result<(ProcessMark, MarkedCode), CliError> {
     // The run comes first, because it shows which files the program writes.
     let opened =
         interruptible(|| runner.open_to_panic(seed, Lines::Digest(Digest::default()), &mut |_, _| !interrupted()));
@@ -67,22 +102,30 @@ fn process_mark(scenario: &Scenario, runner: &dyn Runner, seed: u64, out: &Path)
     let mut files = named.map(|named| ProgramFiles::find(&named)).unwrap_or_default();
     let out = out.canonicalize().ok();
     files.data.retain(|file| Some(file) != out.as_ref() && !program::has_changed_since_start(file));
-    Ok(ProcessMark {
-        code: by_name(&files.code)?,
-        data: by_name(&files.data)?,
+    let code = MarkedFile::from_paths(&files.code)?;
+    let mark = ProcessMark {
+        code: by_name(&code),
+        data: by_name(&MarkedFile::from_paths(&files.data)?),
         arguments: written(digest(&files.arguments)),
         first_run,
-    })
+    };
+    Ok((mark, MarkedCode(code)))
 }
 
-/// Hashes files. Those with the same name share a hash.
-fn by_name(files: &[PathBuf]) -> Result<BTreeMap<String, String>, CliError> {
+/// Returns the hashes of files. Those with the same name share a hash.
+fn by_name(files: &[MarkedFile]) -> BTreeMap<String, String> {
     let mut hashes: BTreeMap<String, Vec<u64>> = BTreeMap::new();
     for file in files {
-        let name = file.file_name().unwrap_or_default().to_string_lossy().into_owned();
-        hashes.entry(name).or_default().push(hash_of(file)?);
+        let name = file.path.file_name().unwrap_or_default().to_string_lossy().into_owned();
+        hashes.entry(name).or_default().push(file.hash);
     }
-    Ok(hashes.into_iter().map(|(name, hashes)| (name, written(digest(&hashes)))).collect())
+    hashes.into_iter().map(|(name, hashes)| (name, written(digest(&hashes)))).collect()
+}
+
+/// Returns the length of a file and the time of its last change, which are quicker to read than its content.
+fn stamp(path: &Path) -> Option<(u64, Time)> {
+    let about = path.metadata().ok()?;
+    Some((about.len(), about.modified().ok()?))
 }
 
 fn hash_of(path: &Path) -> Result<u64, CliError> {

@@ -10,6 +10,7 @@ use crate::files::source::refuse_input_as_output;
 use crate::output::{counted, invocation, message, print, seed_command};
 use crate::progress::{Progress, interrupted, interruptible, pool};
 use clap::Args;
+use mark::MarkedCode;
 use pessimist_course::Sources;
 use pessimist_explore::coverage::Reached;
 use pessimist_explore::sweep;
@@ -20,6 +21,7 @@ use pessimist_trace::hung;
 use pessimist_trace::internal::plain;
 use rayon::ThreadPool;
 use serde_json::json;
+use std::io;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 
@@ -80,9 +82,10 @@ pub fn sweep(registry: &Registry, sources: Option<&Sources>, sweep: &Sweep) -> R
         coverage: sweep.coverage || sweep.until_quiet.is_some(),
     };
     let prepared = (&scenario, runner.as_ref());
-    let mark = sweep.out.as_ref().map(|out| mark::mark((registry, sources), prepared, asked.seeds.start, out));
+    let marked = sweep.out.as_ref().map(|out| mark::mark((registry, sources), prepared, asked.seeds.start, out));
+    let (mark, code) = marked.transpose()?.unzip();
     let excluded = exclusion_note(&scenario, runner.as_ref());
-    let header = Header::new(&sweep.scenario, &scenario, &asked).marked(mark.transpose()?, excluded);
+    let header = Header::new(&sweep.scenario, &scenario, &asked).marked(mark, excluded);
     let pool = pool(sweep.jobs)?;
     let mut swept = Swept::default();
     let mut recording = match &sweep.out {
@@ -96,7 +99,10 @@ pub fn sweep(registry: &Registry, sources: Option<&Sources>, sweep: &Sweep) -> R
         bar.advance(1);
         !interrupted()
     };
-    let mut keep = |block: &Block| recording.as_mut().map_or(Ok(()), |recording| recording.keep(block));
+    let mut keep = |block: &Block| {
+        code.iter().try_for_each(refuse_changed)?;
+        recording.as_mut().map_or(Ok(()), |recording| recording.keep(block))
+    };
     let ended =
         interruptible(|| sweep::sweep(prepared, &asked, sweep.until_quiet, &mut swept, &pool, &ask, &mut keep));
     bar.clear();
@@ -145,6 +151,16 @@ fn resume(
     Ok(recording)
 }
 
+/// Refuses results that may be from a changed program.
+fn refuse_changed(code: &MarkedCode) -> io::Result<()> {
+    let Some(file) = code.changed() else { return Ok(()) };
+    Err(io::Error::other(format!(
+        "the program has changed during the sweep: {} differs\n\
+         Undo the change and repeat the command to continue, or sweep into another file.",
+        plain(&file.to_string_lossy())
+    )))
+}
+
 /// Runs the first block of a sweep.
 fn first_block(prepared: (&Scenario, &dyn Runner), asked: &Asked, pool: &ThreadPool) -> Result<Block, CliError> {
     let seeds = asked.blocks(0).next().unwrap_or_default();
@@ -164,10 +180,12 @@ fn first_block(prepared: (&Scenario, &dyn Runner), asked: &Asked, pool: &ThreadP
 pub fn doubt_about_program(header: &Header) -> Option<String> {
     let why = match header.program() {
         Some(program) if program.covers_code() => return None,
-        Some(_) => "the command of the program names no file with its code",
-        None => "an earlier release stored results without naming their program",
+        Some(_) => "its command does not show which files have its code",
+        None => "an earlier release stored them",
     };
-    Some(format!("{why}, so these results may be from different programs. To be sure, sweep again into a new file."))
+    Some(format!(
+        "the program of these results is unknown, because {why}. They may be from different programs; to be sure, sweep again into a new file."
+    ))
 }
 
 /// Returns the command that runs the remaining seeds.

@@ -26,6 +26,20 @@ const SEARCH_PATHS: [&str; 4] = ["PYTHONPATH", "NODE_PATH", "CLASSPATH", "RUBYLI
 /// Words that show that a line loads something. In such a line, a string without a dot or a slash can be a name too.
 const LOADS: [&str; 6] = ["import", "require", "path", "Path", "open", "load"];
 
+/// The calls that load code by a name, each with the extension of its language.
+const LOADING_CALLS: [(&str, &str); 10] = [
+    ("py", "import_module("),
+    ("py", "__import__("),
+    ("py", "spec_from_file_location("),
+    ("py", "run_path("),
+    ("py", "run_module("),
+    ("py", "exec("),
+    ("js", "require("),
+    ("js", "import("),
+    ("rb", "require("),
+    ("rb", "require_relative("),
+];
+
 /// Maximum length of a name in bytes: that of a file's name on most systems.
 const MAX_NAME: usize = 255;
 
@@ -35,6 +49,8 @@ pub struct ProgramFiles {
     pub code: Vec<PathBuf>,
     /// The other files.
     pub data: Vec<PathBuf>,
+    /// The files of `code` that are shell scripts, or scripts in a language whose imports are not followed.
+    pub scripts: Vec<PathBuf>,
     /// The words of the command that name no file or folder.
     pub arguments: Vec<String>,
     seen: SortedSet<PathBuf>,
@@ -53,16 +69,23 @@ impl ProgramFiles {
             let installed = folders_in("PATH").into_iter().map(|folder| folder.join(command)).find(|it| it.is_file());
             installed.iter().for_each(|file| files.add(file));
         }
-        let main = files.code.first().and_then(|main| main.parent()).map(Path::to_owned);
-        // Programs often add the folder above their own to the search path.
-        let mut folders: Vec<PathBuf> = main.iter().cloned().collect();
+        let mut homes: Vec<PathBuf> =
+            files.code.iter().filter_map(|file| file.parent()).map(Path::to_owned).collect();
+        homes.dedup();
+        let mut folders = homes.clone();
         folders.extend(SEARCH_PATHS.into_iter().flat_map(folders_in));
-        folders.extend(main.iter().filter_map(|main| main.parent()).map(Path::to_owned));
+        // Programs often add the folder above their own to the search path.
+        folders.extend(homes.iter().filter_map(|home| home.parent()).map(Path::to_owned));
         folders.push(".".into());
         let mut next = 0;
         while let Some(file) = files.code.get(next).cloned() {
             files.follow(&file, &folders);
             next += 1;
+        }
+        // A script can start its program without naming a file, as `go run .` does. The sources next to it are our best guess.
+        if files.code == files.scripts {
+            homes.iter().for_each(|home| files.add_all_packages(home));
+            files.data.append(&mut files.code);
         }
         files
     }
@@ -72,7 +95,7 @@ impl ProgramFiles {
         if let [language] = Language::in_folder(path)[..] {
             self.add(&path.join(language.main_file()));
         } else if path.is_dir() {
-            SOURCES.into_iter().chain([&COMPILED[..]]).for_each(|extensions| _ = self.add_package(path, extensions));
+            self.add_all_packages(path);
         } else if path.is_file() {
             self.add(path);
         } else {
@@ -105,6 +128,10 @@ impl ProgramFiles {
         }
     }
 
+    fn add_all_packages(&mut self, folder: &Path) {
+        SOURCES.into_iter().chain([&COMPILED[..]]).for_each(|extensions| _ = self.add_package(folder, extensions));
+    }
+
     /// Adds the sources in a folder, and those of the packages in it. Returns whether the folder has sources.
     fn add_package(&mut self, folder: &Path, extensions: &[&str]) -> bool {
         let entries = entries(folder);
@@ -128,7 +155,13 @@ impl ProgramFiles {
             entries(folder).iter().filter(|other| has_extension(other, extensions)).for_each(|other| self.add(other));
         }
         let is_script = extensions.is_empty() || extensions.contains(&"sh");
+        if is_script {
+            self.scripts.push(file.to_owned());
+        }
         let lines = text.lines().map(str::trim).filter(|line| !line.starts_with('#') && !line.starts_with("//"));
+        if lines.clone().any(|line| loads_computed_name(line, extensions)) {
+            self.add_package(folder, extensions);
+        }
         let names: SortedSet<&str> = lines.flat_map(|line| names_in(line, is_script)).collect();
         // A script can start a module: `python3 -m raft`.
         let extensions = if is_script { &["py"] } else { extensions };
@@ -183,6 +216,15 @@ fn names_in(line: &str, is_script: bool) -> Vec<&str> {
     names.extend(strings.filter(|string| loads || is_path(string)));
     names.retain(|name| name.len() <= MAX_NAME);
     names
+}
+
+/// Returns whether a line loads code by something else than one plain string, so that it may load any source of its folder.
+fn loads_computed_name(line: &str, extensions: &[&str]) -> bool {
+    let calls = LOADING_CALLS.iter().filter(|(extension, _)| extensions.contains(extension));
+    calls.flat_map(|(_, call)| line.split(call).skip(1)).any(|arguments| {
+        let after_string = arguments.strip_prefix(['"', '\'']).and_then(|rest| rest.split_once(['"', '\'']));
+        !after_string.is_some_and(|(_, rest)| rest.starts_with(')'))
+    })
 }
 
 /// Returns the text of a file; `None` for a compiled one, of which only the beginning is read.
@@ -270,6 +312,18 @@ mod tests {
             ("src/other.js", ""),
         ];
         assert_eq!(found("script", &files), ["log.js net.mjs node.js start.sh", "a.json"]);
+    }
+
+    #[test]
+    fn a_computed_import_can_be_any_source_of_the_folder() {
+        let files = [("main.py", "import_module('impl_' + name)"), ("impl_a.py", ""), ("x/b.py", ""), ("c.js", "")];
+        assert_eq!(found("computed", &files), ["b.py impl_a.py main.py", ""]);
+    }
+
+    #[test]
+    fn a_script_that_names_no_source_does_not_count_as_the_code() {
+        let files = [("start.sh", "#!/bin/sh\nexec go run ."), ("main.go", "")];
+        assert_eq!(found("unnamed", &files), ["", "main.go start.sh"]);
     }
 
     #[test]
