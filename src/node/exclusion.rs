@@ -24,12 +24,16 @@ pub enum ExcludedFault {
     Pause,
     /// A message is lost, at random or because its link is cut.
     Loss,
+    /// Like [`Self::Loss`], except for the messages from and to a node that crashes for good.
+    LossBetweenCorrect,
     /// A message arrives twice.
     Duplicate,
     /// A message overtakes another one on the same link.
     Reordering,
     /// A disk loses what it has reported as synced.
     DishonestDisk,
+    /// Like [`Self::DishonestDisk`], but the nodes of this group after the first hold copies, and may get an empty disk.
+    DishonestDiskUnlessCopy(&'static str),
     /// After a crash, the disk of one of these nodes has a write whose sync had not ended.
     TornWrite(Nodes),
     /// A clock runs too fast or too slowly by more than this number of millionths.

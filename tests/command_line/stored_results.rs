@@ -11,7 +11,7 @@ use std::fs;
 const SCENARIO: &str = r#"Scenario(title: "t", protocol: BestEffortBroadcast(), cluster: {"peer": ["a", "b"]},
     network: (loss: 0.1), workload: [(at: "1ms", by: "a", op: Broadcast(1))], expect: [Holds(BroadcastValidity)], until: "1s")"#;
 
-const NOTE: &str = "NOTE  BestEffortBroadcast assumes that no message is lost.";
+const NOTE: &str = "NOTE  BestEffortBroadcast assumes that no message is lost between";
 
 /// Drops or repeats a file, or damages one, mostly at the line of a failing seed.
 fn damage(files: &mut Vec<Vec<u8>>, random: &mut ChaCha8Rng) {
@@ -36,7 +36,7 @@ fn damage(files: &mut Vec<Vec<u8>>, random: &mut ChaCha8Rng) {
 fn damaged_files_never_give_a_good_verdict() {
     let folder = folder("damaged");
     fs::write(folder.join("s.ron"), SCENARIO).unwrap();
-    let sweep = |part: usize| format!("sweep s.ron --seeds 0..12 --partition {part}/2 --out {part}.jsonl");
+    let sweep = |part: usize| format!("sweep s.ron --seeds 16..28 --partition {part}/2 --out {part}.jsonl");
     let exits = [1, 2].map(|part| pessimist(&folder, &sweep(part)).status.code());
     let parts = [1, 2].map(|part| fs::read(folder.join(format!("{part}.jsonl"))).unwrap());
     let (exit, report) = exit_and_stdout(&pessimist(&folder, "merge 1.jsonl 2.jsonl"));
@@ -87,17 +87,19 @@ fn results_of_another_build_are_refused_and_those_without_a_mark_get_a_note() {
         ("merge whole --format json".to_owned(), true),
     ] {
         let (exit, report) = exit_and_stdout(&pessimist(&folder, &words));
-        assert_eq!((exit, report.contains("an earlier release stored")), (Some(0), has_note), "{words}: {report}");
+        assert_eq!((exit, report.contains("these results is unknown")), (Some(0), has_note), "{words}: {report}");
     }
 }
 
 #[test]
 fn verdicts_name_the_faults_that_the_protocol_excludes() {
     let folder = folder("excluded");
-    let search = "explore: (drops: 1, always: [Integrity]), until";
-    fs::write(folder.join("s.ron"), SCENARIO.replace("until", search)).unwrap();
+    let scenario = r#"Scenario(title: "t", protocol: SingleServer(), cluster: {"server": ["s"], "client": ["c"]},
+        disks: {"s": (mode: Lies)}, workload: [(at: "1ms", by: "c", op: Put("x", 1))], expect: [Holds(Linearizable)],
+        explore: (crashes: 1, depth: 4, always: [Linearizable]), until: "1s")"#;
+    fs::write(folder.join("s.ron"), scenario).unwrap();
     for words in ["run s.ron", "sweep s.ron --seeds 0..2", "hunt s.ron --runs 2", "explore s.ron"] {
         let (_, report) = exit_and_stdout(&pessimist(&folder, words));
-        assert!(report.contains(NOTE), "{words}: {report}");
+        assert!(report.contains("NOTE  SingleServer assumes that disks keep"), "{words}: {report}");
     }
 }

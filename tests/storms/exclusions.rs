@@ -33,7 +33,9 @@ fn each_exclusion_quotes_an_essay_and_is_noted_only_in_a_storm_that_ignores_it()
             assert!(only_for.is_none_or(|name| Property::ALL.iter().any(|property| property.name() == name)));
         }
         let careless = model::Model { exclusions: Vec::new(), ..model.clone() };
-        let assumptions = note(&storm_of(&careless)).map_or(0, |note| note.matches(" that ").count() - 1);
+        let note = note(&storm_of(&careless)).unwrap_or_default();
+        let assumptions: usize =
+            ["assumes that ", ", that ", " and that "].map(|it| note.matches(it).count()).iter().sum();
         assert_eq!(assumptions, model.exclusions.len(), "{}", model.name());
     }
 }
@@ -46,7 +48,21 @@ fn a_note_depends_on_the_nodes_the_settings_and_the_size_of_a_fault() {
     let reads =
         r#"protocol: RaftExtended(lease: (drift: 100), raft: (check_quorum: true)), cluster: {"replica": ["a"]}"#;
     let hybrid = r#"protocol: Hybrid(epsilon: "10ms"), cluster: {"peer": ["a", "b"]}"#;
+    let reliable = r#"protocol: ReliableBroadcast(), cluster: {"peer": ["a", "b", "c"]}"#;
+    let derived = r#"protocol: Derived(), cluster: {"store": ["database", "index"]}"#;
     for (protocol, fields, assumption) in [
+        (reliable, r#"faults: [(at: "1ms", do: Cut(OutOf("a"))), (at: "2ms", do: Crash("a"))]"#, ""),
+        (
+            reliable,
+            r#"faults: [(at: "1ms", do: Cut(OutOf("b"))), (at: "2ms", do: Crash("a"))]"#,
+            "no message is lost between nodes that keep running",
+        ),
+        (derived, r#"faults: [(at: "1ms", do: Wipe("index"))]"#, ""),
+        (
+            derived,
+            r#"faults: [(at: "1ms", do: Wipe("database"))]"#,
+            "disks keep what they have synced, unless a copy loses all of it",
+        ),
         (lease, r#"faults: [(at: "1ms", lasting: "1ms", do: Crash("l"))]"#, "no lock node restarts"),
         (lease, r#"faults: [(at: "1ms", do: Crash("l")), (at: "2ms", do: Restart("l"))]"#, "no lock node restarts"),
         (lease, r#"faults: [(at: "1ms", do: Crash("l")), (at: "1ms", lasting: "1ms", do: Crash("s"))]"#, ""),

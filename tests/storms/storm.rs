@@ -71,7 +71,7 @@ fn faults(model: &Model, groups: &[(String, usize)]) -> Vec<String> {
     let links = with(
         &["Hold(Around(Random))", "Lag(OutOf(Random), \"60ms\")"],
         &[(
-            model.excludes(|it| it == Loss),
+            model.excludes(|it| matches!(it, Loss | LossBetweenCorrect)),
             &["Cut(RandomSides)", "Cut(OutOf(Random))", "Cut(Into(Random))", "Loss(All, 0.3)"],
         )],
     );
@@ -84,7 +84,7 @@ fn faults(model: &Model, groups: &[(String, usize)]) -> Vec<String> {
     let mut machines = with(
         &["Disk(Random, Slow(\"15ms\"))"],
         &[
-            (model.excludes(|it| it == DishonestDisk), &["Disk(Random, Lies)"]),
+            (model.excludes(|it| matches!(it, DishonestDisk | DishonestDiskUnlessCopy(_))), &["Disk(Random, Lies)"]),
             (needs_time, &["Clock(Random, Freeze)", "Clock(Random, Step(\"1s\"))", "Clock(Random, Step(\"-1s\"))"]),
             (needs_rates, &["Clock(Random, Rate(300000))", "Clock(Random, Rate(-300000))"]),
         ],

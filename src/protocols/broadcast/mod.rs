@@ -107,7 +107,7 @@ pub(crate) fn list(catalog: &mut impl crate::Catalog) {
     catalog.add::<Mutant>("BroadcastMutant", BROADCAST, any);
     catalog.mutant_of("BroadcastMutant", "ReliableBroadcast");
     const RESTART: Exclusion = ExcludedFault::Restart(Nodes::All).by("Nodes that crash do not return");
-    const LOSS: Exclusion = ExcludedFault::Loss.by("assume that links are reliable");
+    const LOSS: Exclusion = ExcludedFault::LossBetweenCorrect.by("links are reliable while both ends run");
     const DUPLICATE: Exclusion = ExcludedFault::Duplicate.by("links that deliver no message twice");
     catalog.excludes("BestEffortBroadcast", &[RESTART, LOSS, DUPLICATE]);
     for name in ["ReliableBroadcast", "UniformBroadcast", "FifoBroadcast", "CausalBroadcast"] {

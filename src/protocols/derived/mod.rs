@@ -45,7 +45,9 @@ pub mod mutants;
 mod relay;
 mod store;
 
+use crate::catalog::DISHONEST_DISK;
 use crate::settings::check_span;
+use pessimist_node::internal::{ExcludedFault, Exclusion};
 use pessimist_node::{Badge, Cluster, Datum, Key, LocalSpan, Node, NodeId, Op, Operation, OperationId, node_value};
 use serde::{Deserialize, Serialize};
 
@@ -90,6 +92,13 @@ impl Default for Config {
 }
 
 impl Config {
+    fn exclusions(&self) -> Vec<Exclusion> {
+        vec![match self.feed {
+            Feed::Capture => ExcludedFault::DishonestDiskUnlessCopy("store").by("an honest disk"),
+            _ => DISHONEST_DISK,
+        }]
+    }
+
     pub fn check_within(&self, cluster: &Cluster) -> Result<(), String> {
         let has_relay = !cluster.group(RELAY).is_empty();
         check_span("patience", self.patience, "50ms")?;
@@ -258,5 +267,6 @@ pub(crate) fn list(catalog: &mut impl crate::Catalog) {
     catalog.add::<Derived>("Derived", VOCABULARY, Config::check_within);
     catalog.add::<mutants::Mutant>("DerivedMutant", VOCABULARY, mutants::Config::check_within);
     catalog.mutant_of("DerivedMutant", "Derived");
-    catalog.excludes("Derived", &[DISHONEST_DISK]);
+    catalog.excludes_by_settings::<Derived>("Derived", Config::exclusions);
+    catalog.excludes_by_settings::<mutants::Mutant>("DerivedMutant", |config| config.stores.exclusions());
 }

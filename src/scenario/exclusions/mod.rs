@@ -9,8 +9,8 @@ use clocks::Clocks;
 use pessimist_check::{Claim, Property};
 use pessimist_kernel::search::{Bounds, Network};
 use pessimist_kernel::{
-    Action, CLIENTS, Choice, Law, Link, LinkAction, MessageAction, NodeAction, NodeSelector, OnCut, Order, Pattern,
-    Plan, Rule, Trigger,
+    Action, CLIENTS, Choice, Law, Link, LinkAction, LinkSelector, MessageAction, NodeAction, NodeSelector, OnCut,
+    Order, Pattern, Plan, Rule, Trigger,
 };
 use pessimist_node::internal::{ExcludedFault, Exclusion, Nodes};
 use pessimist_node::{DiskMode, NodeId};
@@ -57,9 +57,13 @@ fn assumption(fault: ExcludedFault) -> String {
         ExcludedFault::Restart(nodes) => format!("no {} restarts", node(nodes)),
         ExcludedFault::Pause => "no process pauses".to_owned(),
         ExcludedFault::Loss => "no message is lost".to_owned(),
+        ExcludedFault::LossBetweenCorrect => "no message is lost between nodes that keep running".to_owned(),
         ExcludedFault::Duplicate => "no message arrives twice".to_owned(),
         ExcludedFault::Reordering => "links keep messages in order".to_owned(),
         ExcludedFault::DishonestDisk => "disks keep what they have synced".to_owned(),
+        ExcludedFault::DishonestDiskUnlessCopy(_) => {
+            "disks keep what they have synced, unless a copy loses all of it".to_owned()
+        }
         ExcludedFault::TornWrite(nodes) => format!("no {} keeps an unsynced write in a crash", node(nodes)),
         ExcludedFault::ClockRate(ppm) => format!("no clock drifts by more than {ppm} ppm"),
         ExcludedFault::ClockRateGap(ppm) => format!("the rates of clocks differ by less than {ppm} ppm"),
@@ -94,15 +98,35 @@ fn keeps_unsynced(mode: DiskMode) -> bool {
     matches!(mode, DiskMode::Keeps | DiskMode::Tears)
 }
 
+/// Returns the nodes that are an end of all links or messages that a fault hits.
+fn named_ends(rule: &Rule, action: &Action) -> Vec<NodeId> {
+    use LinkSelector::{Around, Between, Into, OneWay, OutOf};
+    let selectors = match (action, &rule.trigger) {
+        (Action::Link(_, OneWay(one, other) | Between(one, other)), _) => vec![one, other],
+        (Action::Link(_, Around(one) | Into(one) | OutOf(one)), _) => vec![one],
+        (Action::Message(_), Trigger::On { pattern: Pattern::Message(message), .. }) => {
+            return message.from.into_iter().chain(message.to).collect();
+        }
+        _ => Vec::new(),
+    };
+    let named = selectors.into_iter().filter_map(|selector| match selector {
+        NodeSelector::Node(node) => Some(*node),
+        _ => None,
+    });
+    named.collect()
+}
+
 /// Returns whether a search tries a fault. It takes the disks from the plan, and all other faults from its bounds.
 fn is_searched(plan: &Plan, bounds: &Bounds, fault: ExcludedFault) -> bool {
     let crashing = |nodes| members(plan, nodes).filter(|node| bounds.crashes != Some(0) && !is_client(plan, *node));
     match fault {
         ExcludedFault::Crash(nodes) | ExcludedFault::Restart(nodes) => crashing(nodes).next().is_some(),
-        ExcludedFault::Loss => bounds.drops != Some(0),
+        ExcludedFault::Loss | ExcludedFault::LossBetweenCorrect => bounds.drops != Some(0),
         ExcludedFault::Duplicate => bounds.duplicates != Some(0) || bounds.network == Network::Duplicating,
         ExcludedFault::Reordering => bounds.network != Network::Ordered,
-        ExcludedFault::DishonestDisk => crashing(Nodes::All).any(|node| disk_mode(plan, node) == DiskMode::Lies),
+        ExcludedFault::DishonestDisk | ExcludedFault::DishonestDiskUnlessCopy(_) => {
+            crashing(Nodes::All).any(|node| disk_mode(plan, node) == DiskMode::Lies)
+        }
         ExcludedFault::TornWrite(nodes) => {
             !bounds.syncs_at_once && crashing(nodes).any(|node| keeps_unsynced(disk_mode(plan, node)))
         }
@@ -144,13 +168,17 @@ impl<'a> Faults<'a> {
             ExcludedFault::Crash(nodes) => members(self.plan, nodes).any(|node| self.crashes(node)),
             ExcludedFault::Restart(nodes) => members(self.plan, nodes).any(|node| self.restarts(node)),
             ExcludedFault::Pause => all.any(|node| self.at(node).any(|(_, action)| *action == NodeAction::Pause)),
-            ExcludedFault::Loss => self.loses(),
+            ExcludedFault::Loss => self.loses(&[]),
+            ExcludedFault::LossBetweenCorrect => {
+                self.loses(&all.filter(|node| self.stops(*node)).collect::<Vec<_>>())
+            }
             ExcludedFault::Duplicate => self.duplicates(),
             ExcludedFault::Reordering => self.reorders(),
-            ExcludedFault::DishonestDisk => all.any(|node| {
-                self.disk_modes(node).any(|mode| mode == DiskMode::Lies)
-                    || self.at(node).any(|(_, action)| *action == NodeAction::Wipe)
-            }),
+            ExcludedFault::DishonestDisk => all.any(|node| self.disk_lies(node) || self.is_wiped(node)),
+            ExcludedFault::DishonestDiskUnlessCopy(group) => {
+                let copies: Vec<NodeId> = members(self.plan, Nodes::Group(group)).skip(1).collect();
+                all.any(|node| self.disk_lies(node) || self.is_wiped(node) && !copies.contains(&node))
+            }
             ExcludedFault::TornWrite(nodes) => members(self.plan, nodes).any(|node| {
                 self.crashes(node) && self.disk_modes(node).any(keeps_unsynced)
                     || self.steps().any(|step| matches!(step, Choice::Crash(crashed, 1..) if *crashed == node))
@@ -213,6 +241,24 @@ impl<'a> Faults<'a> {
         self.at(node).any(restarts) || self.steps().any(|step| *step == Choice::Restart(node))
     }
 
+    /// Returns whether a node crashes for good in every run.
+    fn stops(&self, node: NodeId) -> bool {
+        let is_certain = |rule: &Rule| matches!(rule.trigger, Trigger::At(_)) && rule.after.is_none();
+        let crashes = |(rule, _): &(&Rule, &Action)| {
+            matches!(rule.action, Action::Node(NodeAction::Crash, NodeSelector::Node(named)) if named == node)
+                && is_certain(rule)
+        };
+        self.actions.iter().any(crashes) && !self.restarts(node)
+    }
+
+    fn disk_lies(&self, node: NodeId) -> bool {
+        self.disk_modes(node).any(|mode| mode == DiskMode::Lies)
+    }
+
+    fn is_wiped(&self, node: NodeId) -> bool {
+        self.at(node).any(|(_, action)| *action == NodeAction::Wipe)
+    }
+
     fn disk_modes(&self, node: NodeId) -> impl Iterator<Item = DiskMode> + '_ {
         let later = self.at(node).filter_map(|(_, action)| match action {
             NodeAction::Disk(mode) => Some(*mode),
@@ -230,8 +276,10 @@ impl<'a> Faults<'a> {
         special.chain(usual).filter(move |_| plan.schedule.is_none())
     }
 
-    fn loses(&self) -> bool {
-        let loses = |(_, action): &(&Rule, &Action)| match action {
+    /// Returns whether a message can be lost. Faults that only hit the messages from or to one of the nodes `ignored` do not count.
+    fn loses(&self, ignored: &[NodeId]) -> bool {
+        let loses = |(rule, action): &(&Rule, &Action)| match action {
+            _ if named_ends(rule, action).iter().any(|end| ignored.contains(end)) => false,
             Action::Link(LinkAction::Cut, _) => self.links().any(|link| link.on_cut == OnCut::Drop),
             _ => matches!(action, Action::Link(LinkAction::Loss(1..), _) | Action::Message(MessageAction::Drop)),
         };
