@@ -59,15 +59,16 @@ fn a_verdict_on_transactions_names_the_initial_values_that_it_assumes() {
         ("txn [[:r :x 7] [:w :x 7]]", "txn --initial nil", 1, "And x began without a value."),
         ("txn [[:r :x nil]]", "txn --initial 0", 1, "And x began with 0."),
         ("txn [[:r :x 1] [:r :y 2]]", "txn", 0, "if x began with 1 and y with 2"),
-        (list, "txn", 0, "holds if x began with [1, 2]"),
+        (list, "txn", 0, "holds if x began with [1 2]"),
         (list, "txn --initial [1,2]", 0, ""),
         (list, "txn --initial [1]", 1, "nobody had written"),
-        (list, "txn --initial [2,1]", 1, "And x began with [2, 1]."),
+        (list, "txn --initial [2,1]", 1, "And x began with [2 1]."),
         (list, "txn --initial nil", 1, "nobody had written"),
         (empty, "txn", 0, ""),
         (empty, "txn --initial nil", 0, ""),
         (empty, "txn --initial []", 0, ""),
-        (register, "bank", 2, "Jepsen's bank test"),
+        (register, "bank", 2, "counter]\n\n  tip: no model checks the total of Jepsen's bank test"),
+        (register, "regster", 2, "similar value exists: 'register'"),
     ] {
         let printed = checked("initial.txt", calls, &format!("--model {options}"));
         let is_told = if words.is_empty() { !printed.contains("NOTE") } else { printed.contains(words) };

@@ -33,7 +33,7 @@ impl<'a> Facts<'a> {
                 accesses.writes.is_empty() && accesses.reads.iter().any(|read| !read.items().is_empty());
             // A list that nobody appends to is read as `nil` or as `[]`, and both fit an empty initial value.
             accesses.is_list |= accesses.writes.is_empty()
-                && initial.is_some_and(is_empty)
+                && initial.is_none_or(is_empty)
                 && accesses.reads.iter().all(|read| is_empty(read.value));
             accesses.initial = initial;
             accesses.index_values();
