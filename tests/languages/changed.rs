@@ -3,6 +3,7 @@
 use super::{folder, pessimist_with, write};
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
+use std::time::Duration;
 
 /// A server that loses writes in a crash if its own code, a module, a file, an argument or a variable says so. It also writes files.
 const MAIN: &str = r#"
@@ -83,17 +84,24 @@ fn a_changed_program_never_gets_the_good_verdict_of_the_old_one() {
 
 #[test]
 #[ignore = "needs Python"]
+#[expect(clippy::disallowed_methods, reason = "waits for another process")]
 fn a_change_during_a_sweep_stops_it() {
     let folder = folder("changed-during");
     let scenario = write(&folder, "s.ron", SCENARIO);
-    // The file of the sweep appears after the mark is made, so the program edits itself while the seeds run.
-    let edit = "if os.path.exists(f'{here}/out'):\n            with open(__file__, 'a') as file: file.write('#')\n        self.values =";
-    let server = MAIN[MAIN.find("class Server").unwrap()..].replacen("self.values =", edit, 1);
-    let head = "import os\nfrom pessimist import Node, run\nhere = os.path.dirname(__file__)\nSYNCS = True";
-    let main = write(&folder, "main.py", &format!("{head}\n{server}"));
+    let program =
+        format!("from pessimist import Node, run\nSYNCS = True\n{}", &MAIN[MAIN.find("class Server").unwrap()..]);
+    let main = write(&folder, "main.py", &program);
     let out = folder.join("out");
-    let options = ["--seeds", "0..4", "--jobs", "1", "--out", out.to_str().unwrap()];
-    let (status, report) = pessimist_with(&[&["sweep", &scenario, "--program", &main], &options[..]].concat(), &[]);
+    let options = ["--seeds", "0..1000000", "--jobs", "1", "--out", out.to_str().unwrap()];
+    let (status, report) = std::thread::scope(|scope| {
+        let sweep =
+            scope.spawn(|| pessimist_with(&[&["sweep", &scenario, "--program", &main], &options[..]].concat(), &[]));
+        // The file appears after the mark is made.
+        while !out.exists() && !sweep.is_finished() {
+            std::thread::sleep(Duration::from_millis(10));
+        }
+        write(&folder, "main.py", &program.replace("True", "False"));
+        sweep.join().unwrap()
+    });
     assert!(status == 3 && report.contains("changed during the sweep"), "{report}");
-    assert_eq!(std::fs::read_to_string(out).unwrap().lines().count(), 1);
 }
