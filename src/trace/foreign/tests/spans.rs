@@ -130,7 +130,7 @@ fn dates_count_leap_days() {
 fn a_time_that_does_not_exist_is_refused() {
     for time in ["2026-02-31T12:00:00Z", "2026-03-01T25:00:00Z", "2026-03-01T12:00:00+99:00"] {
         let dated = with(span(1, 0, INTERNAL, [0, 1]), "startTimeUnixNano", json!(time));
-        let mistake = format!("{:?}", read_spans(&lines(&[("a", dated)])).err());
+        let mistake = mistake(&lines(&[("a", dated)]));
         assert!(mistake.contains("expected a time that exists") && mistake.contains(time), "{mistake}");
     }
 }
