@@ -35,6 +35,8 @@ mod service_evidence;
 mod service_libraries;
 #[path = "command_line/services.rs"]
 mod services;
+#[path = "command_line/stored_results.rs"]
+mod stored_results;
 #[path = "command_line/sweeps.rs"]
 mod sweeps;
 #[path = "command_line/why.rs"]

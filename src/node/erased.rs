@@ -82,6 +82,7 @@ impl Wire<'_> {
 pub trait AnyDisk: AnyValue {
     fn write(&mut self, write: ErasedValue);
     fn changed(&self, name: &str, value: FieldValue<&ErasedDisk>) -> Option<ErasedDisk>;
+    fn write_unsynced(&mut self, write: ErasedValue);
     fn copy(&self) -> Arc<dyn AnyDisk>;
 }
 
@@ -92,6 +93,10 @@ impl<D: Disk> AnyDisk for D {
 
     fn changed(&self, name: &str, value: FieldValue<&ErasedDisk>) -> Option<ErasedDisk> {
         Some(ErasedDisk(Arc::new(self.with_stored_field(name, value.map(|other| real(&*other.0)))?)))
+    }
+
+    fn write_unsynced(&mut self, write: ErasedValue) {
+        self.apply_unsynced(write.take());
     }
 
     fn copy(&self) -> Arc<dyn AnyDisk> {
@@ -269,6 +274,10 @@ impl Disk for ErasedDisk {
 
     fn with_stored_field(&self, name: &str, value: FieldValue<&Self>) -> Option<Self> {
         self.0.changed(name, value)
+    }
+
+    fn apply_unsynced(&mut self, write: ErasedValue) {
+        unshared(&mut self.0, |disk| disk.copy()).write_unsynced(write);
     }
 }
 

@@ -6,6 +6,7 @@ mod cluster;
 mod ctx;
 mod derived;
 mod erased;
+mod exclusion;
 mod fact;
 mod failure;
 mod fault;
@@ -38,6 +39,7 @@ pub mod internal {
     pub use crate::ctx::in_run;
     pub use crate::derived::{fault_heading, fault_links, fault_message};
     pub use crate::erased::{Erased, ErasedConfig};
+    pub use crate::exclusion::{ExcludedFault, Exclusion, Nodes};
     pub use crate::fact::{describe_fact, fact_table};
     pub use crate::failure::{ProgramFailure, describe_failure, failure_text};
     pub use crate::fault::describe_fault;
@@ -192,6 +194,13 @@ pub trait Disk: Value + Default {
     #[doc(hidden)]
     fn with_stored_field(&self, _name: &str, _value: internal::FieldValue<&Self>) -> Option<Self> {
         None
+    }
+
+    /// Applies a change that has survived a crash although its sync had not ended, so that the facts which waited for the sync were never
+    /// declared. A real disk cannot tell such a write from others. Only use it to declare these facts later, never to decide anything.
+    #[doc(hidden)]
+    fn apply_unsynced(&mut self, write: Self::Write) {
+        self.apply(write);
     }
 }
 
