@@ -6,6 +6,7 @@ use crate::clocks::discipline::Tick;
 use crate::network::links::{LinkState, Wiring};
 use crate::plan::{Plan, RuleId};
 use crate::queue::Queue;
+use crate::random::pool::Pool;
 use crate::rules::faults::Ending;
 use crate::rules::triggers::{Asking, RuleState, Watch};
 use pessimist_node::{Log, NodeId, SimTime, SortedMap};
@@ -29,6 +30,8 @@ pub struct Environment {
     pub operations: Log<u32>,
     /// The progress of each client with the operations of each rule.
     pub asking: SortedMap<(RuleId, NodeId), Asking>,
+    /// The current keys of each rule whose keys are retired by use.
+    pub pools: SortedMap<RuleId, Pool>,
     /// The last fresh number for each key.
     pub fresh: SortedMap<Arc<str>, i64>,
     /// The node that became leader last in the highest term, with that term.
@@ -68,6 +71,7 @@ impl Environment {
             rules: vec![RuleState::default(); plan.rules.len()],
             operations: Log::new(),
             asking: SortedMap::new(),
+            pools: SortedMap::new(),
             fresh: SortedMap::new(),
             leader: None,
             leaders: SortedMap::new(),

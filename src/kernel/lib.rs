@@ -36,7 +36,9 @@ pub use world::{MAX_EVENTS_AT_ONCE, StopReason, World};
 pub mod internal {
     pub use crate::countdown::{lease_period, running_timers};
     pub use crate::outside::{next_time, set_timer_at};
-    pub use crate::plan::rules::{FRESH, MINUS_FRESH, has_drawn_key, may_mean};
+    pub use crate::plan::rules::{FRESH, FRESH_FROM_ZERO, MINUS_FRESH, has_drawn_key, may_mean};
+    pub use crate::random::keys::{retirement_of, retiring_keys};
+    pub use crate::random::pool::Retirement;
     pub use crate::rules::faults::{breaks, can_end, causes, undoes};
     pub use crate::search::contents::Contents;
     pub use crate::search::parts::{Local, LocalEvent, LocalStep, Parts};

@@ -29,6 +29,9 @@ pub const FRESH: Datum = Datum::Absent;
 /// The placeholder for a fresh number with a minus sign. No scenario can contain this text.
 pub const MINUS_FRESH: &str = "\0minus";
 
+/// The placeholder for a fresh number minus one, so that the first is 0. No scenario can contain this text.
+pub const FRESH_FROM_ZERO: &str = "\0zero";
+
 /// Returns whether an operation has a placeholder for a random key.
 pub fn has_drawn_key(op: &Op) -> bool {
     op.keys().iter().any(|key| [DRAWN_KEY, OTHER_KEY].contains(&&**key))

@@ -1,5 +1,6 @@
 //! The keys that clients use, and how often they use each.
 
+use super::pool::Retirement;
 use pessimist_node::{SimSpan, SimTime};
 use rand::{Rng, RngExt};
 use std::sync::Arc;
@@ -13,6 +14,21 @@ pub struct Keys {
     period: Option<SimSpan>,
     /// The number of retired keys.
     retired: u64,
+    /// The limits of a key, if keys are retired by use. Then a [`Pool`](super::pool::Pool) has their names, which begin with `k0`.
+    retirement: Option<Retirement>,
+}
+
+/// Returns `count` keys that are retired by use. If they are skewed, each is used half as often as the one before.
+pub fn retiring_keys(count: u32, is_skewed: bool, retirement: Retirement) -> Keys {
+    // The last keys of a long list share the smallest weight, so that the sum cannot overflow.
+    let halving = (0..count).map(|index| 1 << 40u32.saturating_sub(index));
+    let keys = if is_skewed { Keys::weighted(halving) } else { Keys::uniform(count) };
+    Keys { retirement: Some(retirement), ..keys }
+}
+
+/// Returns the limits of a key, if these keys are retired by use.
+pub fn retirement_of(keys: &Keys) -> Option<Retirement> {
+    keys.retirement
 }
 
 impl Keys {
@@ -36,7 +52,7 @@ impl Keys {
             *sum += weight;
             Some(*sum)
         });
-        Keys { upto: upto.collect(), period: None, retired: 0 }
+        Keys { upto: upto.collect(), period: None, retired: 0, retirement: None }
     }
 
     /// Gives `count` consecutive keys the same probability, and moves on by one key after each period.
@@ -45,7 +61,7 @@ impl Keys {
     }
 
     pub fn is_moving(&self) -> bool {
-        self.period.is_some()
+        self.period.is_some() || self.retirement.is_some()
     }
 
     /// Returns the distribution at a time of the run.
@@ -77,7 +93,7 @@ impl Keys {
         [self.name(first), self.name(second)]
     }
 
-    fn draw_index(&self, chance: &mut impl Rng) -> usize {
+    pub(super) fn draw_index(&self, chance: &mut impl Rng) -> usize {
         let all = self.upto.last().copied().unwrap_or(0).max(1);
         self.index_of(chance.random_range(0..all))
     }

@@ -3,3 +3,4 @@
 pub mod draw;
 pub mod keys;
 pub mod law;
+pub mod pool;

@@ -4,6 +4,7 @@
 use crate::environment::{ControlAction, Environment};
 use crate::plan::{Action, MessageAction, Pattern, Plan, Rule, RuleId, Trigger};
 use crate::random::draw::{Draw, derive_key, subject};
+use crate::random::keys::retirement_of;
 use pessimist_node::{Fact, NodeId, OperationId, Outcome, SimSpan, SimTime, SortedMap};
 use std::borrow::Cow;
 use std::ops::Range;
@@ -35,7 +36,8 @@ pub struct Watch {
 
 impl Watch {
     pub fn new(plan: &Plan) -> Self {
-        let mut watch = Watch::default();
+        let counts_outcomes = plan.keys.values().any(|keys| retirement_of(keys).is_some());
+        let mut watch = Watch { facts: counts_outcomes, ..Watch::default() };
         // If the run has a schedule, rules only ask people questions. The schedule determines everything else.
         let applies = |rule: &Rule| plan.schedule.is_none() || matches!(rule.action, Action::Ask(_));
         for (id, rule) in plan.rules.iter().enumerate().filter(|(_, rule)| applies(rule)) {
@@ -154,6 +156,9 @@ impl Environment {
         let from = fact.operation().and_then(|id| self.operations.get(id.0 as usize).copied());
         let rule = from.map(|rule| rule as RuleId);
         if let (Some(rule), Fact::Returned { operation, .. } | Fact::TimedOut { operation }) = (rule, fact) {
+            if let Some(pool) = self.pools.get_mut(&rule) {
+                pool.ended(*operation, fact);
+            }
             self.ended(rule, node, *operation);
         }
         self.wake(Some(node), &|pattern| match pattern {

@@ -10,11 +10,12 @@
 
 use super::triggers::{Aspect, rule_name};
 use crate::environment::{ControlAction, Environment};
-use crate::plan::rules::{FRESH, MINUS_FRESH};
+use crate::plan::rules::{FRESH, FRESH_FROM_ZERO, MINUS_FRESH};
 use crate::plan::{Action, DRAWN_KEY, NodeSelector, OTHER_KEY, RuleId, Trigger};
 use crate::random::draw::{Draw, derive_key, subject};
-use crate::random::keys::Keys;
+use crate::random::keys::{Keys, retirement_of};
 use crate::random::law::chosen;
+use crate::random::pool::Pool;
 use pessimist_node::internal::{rename_keys, value_in_mut, with_changed_steps};
 use pessimist_node::{Datum, Key, NodeId, Op, Operation, OperationId, SortedMap, Step, Transaction};
 
@@ -118,10 +119,14 @@ impl Environment {
             action = chosen(menu, &mut chance).unwrap_or(action);
         }
         let Action::Operation { op, fresh, timeout, retry, .. } = action else { return None };
+        let id = OperationId(self.operations.len() as u32);
         let mut op = op.clone();
         if let Some(keys) = plan.keys.get(&rule).map(|keys| keys.at(self.now)) {
             let mut chance = self.asking_draw(rule, client, Aspect::Key, number);
-            if let Some(transaction) = op.transaction() {
+            if let Some(limits) = retirement_of(&keys) {
+                let pool = self.pools.entry(rule).or_insert_with(|| Pool::new(keys.count(), limits));
+                op = pool.with_keys(id, &op, &keys, &mut chance);
+            } else if let Some(transaction) = op.transaction() {
                 op = with_drawn_keys(&transaction, &keys, &mut chance).to_op();
             } else if let Some(key) = op.key_mut().filter(|key| &***key == DRAWN_KEY) {
                 *key = keys.draw(&mut chance);
@@ -131,7 +136,6 @@ impl Environment {
             op = with_fresh_value(&op, &mut self.fresh);
         }
         self.operations.push(rule as u32);
-        let id = OperationId(self.operations.len() as u32 - 1);
         self.rules[rule].applied += 1;
         self.rules[rule].hit = Some(client);
         if let Trigger::Loop { .. } = plan.rules[rule].trigger
@@ -172,17 +176,17 @@ fn with_drawn_keys(transaction: &Transaction, keys: &Keys, chance: &mut Draw) ->
 /// can take from one key what it adds to another.
 pub fn with_fresh_value(op: &Op, last: &mut SortedMap<Key, i64>) -> Op {
     if let Some(transaction) = op.transaction() {
-        let is_fresh = |step: &&Step| written(step).is_some_and(|(_, value)| sign(value).is_some());
-        let is_minus = |step: &Step| written(step).is_some_and(|(_, value)| sign(value) == Some(-1));
+        let is_fresh = |step: &&Step| written(step).is_some_and(|(_, value)| filled(value, 1).is_some());
+        let is_minus = |step: &Step| written(step).is_some_and(|(_, value)| filled(value, 1) == Some(-1));
         let keys = transaction.steps.iter().filter(is_fresh).flat_map(Step::keys);
         let highest = keys.filter_map(|key| last.get(key)).max().copied().unwrap_or(0);
         let shared = transaction.steps.iter().any(is_minus).then_some(highest + 1);
         let change = |step: &mut Step| {
             let (Step::Put(key, value) | Step::Append(key, value)) = step else { return };
-            if let Some(sign) = sign(value) {
+            if filled(value, 1).is_some() {
                 let number = last.entry(key.clone()).or_insert(0);
                 *number = shared.unwrap_or(*number + 1);
-                *value = Datum::Int(sign * *number);
+                *value = Datum::Int(filled(value, *number).unwrap_or(*number));
             }
         };
         return with_changed_steps(&transaction, change).to_op();
@@ -191,7 +195,7 @@ pub fn with_fresh_value(op: &Op, last: &mut SortedMap<Key, i64>) -> Op {
     *number += 1;
     let mut op = op.clone();
     if let Some(value) = value_in_mut(&mut op) {
-        *value = Datum::Int(sign(value).unwrap_or(1) * *number);
+        *value = Datum::Int(filled(value, *number).unwrap_or(*number));
     }
     op
 }
@@ -204,11 +208,12 @@ fn written(step: &Step) -> Option<(&Key, &Datum)> {
     }
 }
 
-/// Returns the sign of the number that replaces a placeholder; `None` for any other value.
-fn sign(value: &Datum) -> Option<i64> {
+/// Returns the value of a placeholder for a fresh number, which counts from 1; `None` for any other value.
+fn filled(value: &Datum, number: i64) -> Option<i64> {
     match value {
-        value if *value == FRESH => Some(1),
-        Datum::Text(text) if **text == *MINUS_FRESH => Some(-1),
+        value if *value == FRESH => Some(number),
+        Datum::Text(text) if **text == *MINUS_FRESH => Some(-number),
+        Datum::Text(text) if **text == *FRESH_FROM_ZERO => Some(number - 1),
         _ => None,
     }
 }

@@ -3,6 +3,7 @@
 use super::values::Chance;
 use pessimist_check::internal::shapes;
 use pessimist_kernel::Keys;
+use pessimist_kernel::internal::{Retirement, retiring_keys};
 use pessimist_node::SimSpan;
 use serde::Deserialize;
 use serde::de;
@@ -36,6 +37,16 @@ pub enum KeysWord {
 enum LaterWord {
     /// This number of keys, all equally often. After each period, the oldest is retired and a new one is added.
     Moving { keys: u32, every: SimSpan },
+    /// This number of keys at a time. A key is retired after `writes` that were not refused, or after `unknown` that have timed out.
+    Retiring {
+        keys: u32,
+        writes: u32,
+        #[serde(default)]
+        unknown: Option<u32>,
+        /// Whether each key is used half as often as the one before.
+        #[serde(default)]
+        skewed: bool,
+    },
 }
 
 /// A word whose name has been read already, and its content.
@@ -60,12 +71,20 @@ shapes! {
             true => Ok(count),
             false => Err(de::Error::custom(format!("the number of keys must be from 1 to {}", Keys::MAX))),
         };
-        if name == "Moving" {
-            let LaterWord::Moving { keys, every } = LaterWord::deserialize(known)?;
-            if every == SimSpan::ZERO {
-                return Err(de::Error::custom("expected a duration longer than zero for every, such as \"2s\""));
-            }
-            return Ok(KeysText(Keys::moving(checked(keys)?, every)));
+        if name == "Moving" || name == "Retiring" {
+            return match LaterWord::deserialize(known)? {
+                LaterWord::Moving { every: SimSpan::ZERO, .. } => {
+                    Err(de::Error::custom("expected a duration longer than zero for every, such as \"2s\""))
+                }
+                LaterWord::Moving { keys, every } => Ok(KeysText(Keys::moving(checked(keys)?, every))),
+                LaterWord::Retiring { writes: 0, .. } | LaterWord::Retiring { unknown: Some(0), .. } => {
+                    Err(de::Error::custom("expected at least 1 for writes and unknown, found 0"))
+                }
+                LaterWord::Retiring { keys, writes, unknown, skewed } => {
+                    let retirement = Retirement { writes, unknown: unknown.unwrap_or(writes) };
+                    Ok(KeysText(retiring_keys(checked(keys)?, skewed, retirement)))
+                }
+            };
         }
         let word = KeysWord::deserialize(known)?;
         let (KeysWord::Uniform(count) | KeysWord::Zipf { keys: count, .. } | KeysWord::Hot { keys: count, .. }) = word;

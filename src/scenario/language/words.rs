@@ -5,6 +5,7 @@ use super::values::At;
 use pessimist_check::claim::Plain;
 use pessimist_check::internal::shapes;
 use pessimist_kernel::Law;
+use pessimist_kernel::internal::FRESH_FROM_ZERO;
 use pessimist_node::internal::fact_table;
 use pessimist_node::{Datum, FactKind, SimSpan};
 use serde::de::value::{EnumAccessDeserializer, MapAccessDeserializer, SeqAccessDeserializer};
@@ -307,10 +308,13 @@ shapes! {
         #[derive(Deserialize)]
         enum Word {
             Fresh,
+            FreshFromZero,
             Minus(Stored),
         }
         match Word::deserialize(EnumAccessDeserializer::new(access))? {
             Word::Fresh => Ok(Stored::Fresh),
+            // The released enum has no variant for it.
+            Word::FreshFromZero => Ok(Stored::Value(Datum::Text(FRESH_FROM_ZERO.into()))),
             Word::Minus(Stored::Fresh) => Ok(Stored::MinusFresh),
             Word::Minus(Stored::Value(Datum::Int(number))) => Ok(Stored::Value(Datum::Int(number.saturating_neg()))),
             Word::Minus(_) => Err(de::Error::custom("Minus needs a number or the word Fresh")),

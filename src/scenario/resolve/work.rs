@@ -5,7 +5,7 @@ use super::rules::check_menu;
 use crate::language::schema::{At, Work};
 use crate::language::words::{KeyText, OpText, StepText, Stored};
 use crate::text::diagnostic::{Checked, Mistake, Span};
-use pessimist_kernel::internal::{FRESH, MINUS_FRESH, has_drawn_key};
+use pessimist_kernel::internal::{FRESH, FRESH_FROM_ZERO, MINUS_FRESH, has_drawn_key, retirement_of};
 use pessimist_kernel::{Action, DRAWN_KEY, Keys, NodeSelector, OTHER_KEY};
 use pessimist_node::internal::quoted;
 use pessimist_node::{Datum, Key, LocalSpan, Op, SimSpan, Step, Transaction};
@@ -59,6 +59,10 @@ fn check_keys(action: &Action, work: &Work, entry: &Span) -> Checked<()> {
     let drawn = operations.iter().any(|op| has_drawn_key(op));
     let wants_two = operations.iter().flat_map(|op| op.keys()).any(|key| &*key == OTHER_KEY);
     match (&work.keys, drawn) {
+        (Some(keys), _) if wants_two && retirement_of(&keys.value.0).is_some() => {
+            let mistake = keys.mistake("with Retiring each Key is drawn anew, so there is no OtherKey");
+            Err(mistake.note("write Key instead of OtherKey"))
+        }
         (Some(keys), _) if wants_two && keys.value.0.count() < 2 => {
             let mistake = keys.mistake("OtherKey is another key than Key, so there must be at least two keys");
             Err(mistake.label("such as  keys: Uniform(2)"))
@@ -87,7 +91,7 @@ pub fn operations(action: &Action) -> Vec<&Op> {
 fn operation(text: &OpText) -> Checked<(Op, bool)> {
     let mut has_fresh = false;
     let mut value = |text: &Stored| {
-        has_fresh |= !matches!(text, Stored::Value(_));
+        has_fresh |= !matches!(text, Stored::Value(value) if *value != Datum::Text(FRESH_FROM_ZERO.into()));
         match text {
             Stored::Fresh => FRESH,
             Stored::MinusFresh => Datum::Text(MINUS_FRESH.into()),
