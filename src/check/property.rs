@@ -124,7 +124,7 @@ const fn task(name: &'static str, lacks: &'static str) -> Definition {
 /// A property of the reads after the nodes have had time to become consistent.
 const FINAL_READS: Definition = Definition {
     observations: Computed(Judge::count_final_reads),
-    ..task("read", "no read was answered 10 s after the last write and fault")
+    ..task("read", "no write was acknowledged, or no read was answered 10 s after the last write and fault")
 };
 
 table! {
@@ -474,18 +474,18 @@ table! {
     },
     ElementsKept = "10 s after the last write and fault, reads return every acknowledged element (Maelstrom, broadcast and g-set)" => Definition {
         check: AtEnd(|judge, _| Ok(judge.lost_element())),
-        kept: |_| "the final reads have every element".into(),
+        kept: |judge| judge.describe_final_reads(Property::ElementsKept),
         ..FINAL_READS
     },
     SumKept = "10 s after the last write and fault, reads return the sum of the adds (Maelstrom, counters)" => Definition {
         check: AtEnd(|judge, _| judge.wrong_sum()),
-        kept: |_| "the final reads have the sum of the adds".into(),
+        kept: |judge| judge.describe_final_reads(Property::SumKept),
         ..FINAL_READS
     },
     RecordsKept = "each message has one offset of its own, and polls return all of them in order (Maelstrom, kafka)" => Definition {
-        check: AtEnd(|judge, _| Ok(judge.lost_record())),
+        check: AtEnd(|judge, _| judge.lost_record()),
         observations: Computed(|judge, _| judge.count_answered("send")),
-        kept: |judge| format!("none of {} messages was lost or moved", judge.count_answered("send")),
+        kept: Judge::describe_records,
         ..task("poll-all", "no send was acknowledged")
     },
 }

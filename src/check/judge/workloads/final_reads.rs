@@ -3,7 +3,7 @@
 //! Only *final* reads are judged: those that begin at least [`RECOVERY`] after the last write has begun and the last fault has ended.
 
 use super::{Answered, items};
-use crate::history::{Ending, FaultHistory};
+use crate::history::{Ending, FaultHistory, OperationHistory};
 use crate::judge::Judge;
 use crate::property::Property;
 use crate::violation::Violation;
@@ -37,8 +37,31 @@ impl Judge {
         reads
     }
 
+    /// Counts the final reads. Without an acknowledged write they could have any result, so then none counts.
     pub(crate) fn count_final_reads(&self, property: Property) -> u64 {
+        if self.answered(WRITES).is_empty() {
+            return 0;
+        }
         self.final_reads(property == Property::ElementsKept).len() as u64
+    }
+
+    /// Describes what the final reads have shown, if they keep their property.
+    pub(crate) fn describe_final_reads(&self, property: Property) -> String {
+        let answered = self.count_final_reads(property);
+        let writes = self.answered(WRITES).len() as u64;
+        let reads =
+            if answered == 1 { "1 final read has".to_owned() } else { format!("{answered} final reads have") };
+        let mut text = match property {
+            Property::ElementsKept => format!("{reads} every element, of {writes} acknowledged"),
+            _ => format!("{reads} the sum of the adds, of {writes} acknowledged"),
+        };
+        let from = self.recovered_at(WRITES);
+        let is_final = |read: &OperationHistory| from.is_some_and(|from| read.invoked.time >= from);
+        let asked = self.tasks(&["read"]).iter().filter(|(read, _)| is_final(read)).count() as u64;
+        if asked > answered {
+            text += &format!("; {} of {asked} did not succeed", asked - answered);
+        }
+        text
     }
 
     /// Returns the first element that a final read lacks, although a client was told that it exists.

@@ -1,6 +1,7 @@
 //! The properties of Maelstrom's workloads that are neither registers nor transactions. They are judged from the calls of clients alone.
 //!
-//! The operations are [`Op::Do`] with the names of Maelstrom's requests. Each checker's module describes their results.
+//! The operations are [`Op::Do`] with the names of Maelstrom's requests; [`Op::Append`] counts as `send`.
+//! Each checker's module describes their results.
 
 pub mod answers;
 pub mod final_reads;
@@ -32,6 +33,7 @@ impl Judge {
     fn tasks(&self, names: &[&str]) -> Vec<(&OperationHistory, &Datum)> {
         let tasks = self.history.operations().filter_map(|call| match &call.op {
             Op::Do(name, argument) if names.contains(&&**name) => Some((call, argument)),
+            Op::Append(_, message) if names.contains(&"send") => Some((call, message)),
             _ => None,
         });
         tasks.collect()

@@ -1,17 +1,17 @@
 //! Logs in the style of Kafka. Offsets may have gaps, and a record may appear late.
 //!
-//! - `send` has a message that no other send has, and returns `[key offset]`.
+//! - A send returns `[key offset]`. It is an `Append` of a message that is new for its log, or a `send` of one that is new for all logs.
 //! - `poll` returns `[key from [[offset message] ..]]` for each key that it has requested.
 //! - `poll-all` returns the same for all keys to which its client has sent, from their beginning to their end.
 
 use super::{Answered, items};
-use crate::history::Ending;
+use crate::history::{Ending, OperationHistory};
 use crate::judge::Judge;
 use crate::property::Property::RecordsKept;
 use crate::violation::Violation;
 use pessimist_node::internal::bare;
-use pessimist_node::{Datum, SortedMap, SortedSet};
-use std::collections::BTreeMap;
+use pessimist_node::{Datum, Op, SortedMap};
+use std::collections::{BTreeMap, BTreeSet};
 
 /// A record, and the answer that shows it.
 #[derive(Clone, Copy)]
@@ -23,6 +23,22 @@ struct Record<'a> {
     is_polled: bool,
 }
 
+/// The identity of a message: its value, and its log if values repeat in other logs.
+type Identity<'a> = (Option<&'a str>, &'a Datum);
+
+impl<'a> Record<'a> {
+    fn identity(&self, is_keyed: bool) -> Identity<'a> {
+        match self.key {
+            Datum::Text(key) if is_keyed => (Some(key), self.message),
+            _ => (None, self.message),
+        }
+    }
+}
+
+fn describe_message((key, message): Identity<'_>) -> String {
+    key.map_or_else(|| format!("message {message}"), |key| format!("message {message} of {key}"))
+}
+
 /// The part of a poll's result for one key.
 struct Batch<'a> {
     key: &'a Datum,
@@ -32,46 +48,85 @@ struct Batch<'a> {
 }
 
 impl Judge {
-    /// Returns a record that has changed, was invented, or was skipped.
-    pub(crate) fn lost_record(&self) -> Option<Violation> {
-        let sent: Vec<Record<'_>> = self.answered(&["send"]).into_iter().filter_map(sent_record).collect();
-        let batches: Vec<Batch<'_>> = self.answered(&["poll", "poll-all"]).into_iter().flat_map(batches).collect();
-        let polled = || batches.iter().flat_map(|batch| &batch.records);
-        let mut all: Vec<&Record<'_>> = sent.iter().chain(polled()).collect();
+    /// Returns a record that has changed, was invented, or was skipped. An error says that the run has ended too early to tell.
+    pub(crate) fn lost_record(&self) -> Result<Option<Violation>, String> {
+        let (sent, batches) = (self.sent_records(), self.polled_batches());
+        let is_keyed = self.are_sends_keyed();
+        let mut all: Vec<&Record<'_>> = sent.iter().chain(batches.iter().flat_map(|batch| &batch.records)).collect();
         all.sort_by_key(|record| record.answer.end);
-        self.conflicting_records(&all)
-            .or_else(|| self.unsent_record(&all))
+        let violation = self
+            .conflicting_records(&all, is_keyed)
+            .or_else(|| self.unsent_record(&all, is_keyed))
             .or_else(|| self.disordered_batch(&batches, &all))
-            .or_else(|| self.disordered_send(&sent))
-            .or_else(|| self.unseen_record(&sent, &polled().map(|record| record.message).collect()))
+            .or_else(|| self.disordered_send(&sent));
+        if violation.is_some() {
+            return Ok(violation);
+        }
+        let unseen = unseen_records(&sent, &batches);
+        let violation = self.unseen_record(&unseen, is_keyed);
+        let is_polling = self.tasks(&["poll-all"]).iter().any(|(poll, _)| poll.ended.is_none());
+        if violation.is_none() && is_polling && !unseen.is_empty() {
+            let (unseen, sent) = (unseen.len(), sent.len());
+            return Err(format!("undecided: the final polls have not ended, and lack {unseen} of {sent} messages"));
+        }
+        Ok(violation)
+    }
+
+    /// Describes what the polls have shown, if no record is lost.
+    pub(crate) fn describe_records(&self) -> String {
+        let sent = self.sent_records();
+        match unseen_records(&sent, &self.polled_batches()).len() {
+            0 => format!("none of {} messages was lost or moved", sent.len()),
+            unseen => {
+                format!("none of {} messages was moved; no final poll has looked for {unseen} of them", sent.len())
+            }
+        }
+    }
+
+    fn sent_records(&self) -> Vec<Record<'_>> {
+        self.answered(&["send"]).into_iter().filter_map(sent_record).collect()
+    }
+
+    fn polled_batches(&self) -> Vec<Batch<'_>> {
+        self.answered(&["poll", "poll-all"]).into_iter().flat_map(batches).collect()
+    }
+
+    /// Returns whether the sends name their logs, so that two logs may have equal messages.
+    fn are_sends_keyed(&self) -> bool {
+        self.history.operations().any(|call| matches!(call.op, Op::Append(..)))
     }
 
     /// Finds an offset with two messages, or a message with two offsets.
-    fn conflicting_records(&self, all: &[&Record<'_>]) -> Option<Violation> {
+    fn conflicting_records(&self, all: &[&Record<'_>], is_keyed: bool) -> Option<Violation> {
         let (mut by_place, mut by_message) = (BTreeMap::new(), BTreeMap::new());
         all.iter().find_map(|&record| {
             let Record { key, offset, message, .. } = *record;
+            let identity = record.identity(is_keyed);
             let here = *by_place.entry((key, offset)).or_insert(record);
-            let same = *by_message.entry(message).or_insert(record);
+            let same = *by_message.entry(identity).or_insert(record);
             if here.message != message {
                 Some(self.contradiction(format!("offset {offset} of {} has two messages", bare(key)), here, record))
             } else if (same.key, same.offset) != (key, offset) {
-                Some(self.contradiction(format!("the message {message} is stored twice"), same, record))
+                Some(self.contradiction(format!("the {} is stored twice", describe_message(identity)), same, record))
             } else {
                 None
             }
         })
     }
 
-    /// Finds a record whose send has failed for certain, or never happened.
-    fn unsent_record(&self, all: &[&Record<'_>]) -> Option<Violation> {
-        let sends: SortedMap<_, _> =
-            self.tasks(&["send"]).into_iter().map(|(send, message)| (message, send)).collect();
+    /// Finds a record whose send has failed for certain, or had not begun.
+    fn unsent_record(&self, all: &[&Record<'_>], is_keyed: bool) -> Option<Violation> {
+        let sends = self.tasks(&["send"]).into_iter();
+        let sends: BTreeMap<Identity<'_>, &OperationHistory> =
+            sends.map(|(send, message)| ((send.op.key().map(|key| &**key), message), send)).collect();
         all.iter().find_map(|record| {
-            let (message, send) = (record.message, sends.get(&record.message));
+            let identity = record.identity(is_keyed);
+            let send = sends.get(&identity).filter(|send| send.invoked < record.answer.end);
             let headline = match send {
-                None => format!("nobody has sent the message {message}"),
-                Some(send) if send.ending == Ending::Failed => format!("the refused message {message} is stored"),
+                None => format!("nobody has sent the {}", describe_message(identity)),
+                Some(send) if send.ending == Ending::Failed => {
+                    format!("the refused {} is stored", describe_message(identity))
+                }
                 Some(_) => return None,
             };
             let violation = record.answer.violation(RecordsKept, headline).saw(self.describe_record(record));
@@ -123,19 +178,24 @@ impl Judge {
         })
     }
 
-    /// Finds an acknowledged record that no poll has returned, although its client has read all logs after the recovery.
-    fn unseen_record(&self, sent: &[Record<'_>], seen: &SortedSet<&Datum>) -> Option<Violation> {
-        let (from, finals) = (self.recovered_at(&["send"])?, self.answered(&["poll-all"]));
-        sent.iter().filter(|record| !seen.contains(&record.message)).find_map(|record| {
-            let is_own = |poll: &&Answered<'_>| poll.call.client == record.answer.call.client;
-            let poll = finals.iter().filter(is_own).find(|poll| poll.call.invoked.time >= from)?;
-            let violation = poll.violation(RecordsKept, format!("the message {} is lost", record.message));
-            let violation = violation.saw(self.describe_record(record));
-            Some(
-                violation
-                    .saw("no poll returns it, not even the final ones".to_owned())
-                    .blame([record.answer.end.event]),
-            )
+    /// Finds one of the records that no poll has returned, if its client has tried to read all logs after the recovery.
+    fn unseen_record(&self, unseen: &[&Record<'_>], is_keyed: bool) -> Option<Violation> {
+        let (from, finals) = (self.recovered_at(&["send"])?, self.tasks(&["poll-all"]));
+        unseen.iter().find_map(|record| {
+            let client = record.answer.call.client;
+            let (poll, _) = finals.iter().find(|(poll, _)| poll.client == client && poll.invoked.time >= from)?;
+            let message = describe_message(record.identity(is_keyed));
+            let (headline, seen) = match poll.ending {
+                Ending::Ok(_) => {
+                    (format!("the {message} is lost"), "no successful poll returns it, not even the final ones")
+                }
+                _ => (
+                    format!("the {message} cannot be polled"),
+                    "every final poll, or its commit_offsets, fails or times out",
+                ),
+            };
+            let violation = Violation::new(RecordsKept, poll.ended?, client, headline);
+            Some(violation.saw(self.describe_record(record)).saw(seen.to_owned()).blame([record.answer.end.event]))
         })
     }
 
@@ -153,6 +213,13 @@ impl Judge {
             answer.end.event
         )
     }
+}
+
+/// Returns the acknowledged records that no poll has returned.
+fn unseen_records<'a, 'b>(sent: &'b [Record<'a>], batches: &[Batch<'a>]) -> Vec<&'b Record<'a>> {
+    let polled = batches.iter().flat_map(|batch| &batch.records);
+    let seen: BTreeSet<(&Datum, &Datum)> = polled.map(|record| (record.key, record.message)).collect();
+    sent.iter().filter(|record| !seen.contains(&(record.key, record.message))).collect()
 }
 
 fn sent_record(answer: Answered<'_>) -> Option<Record<'_>> {
