@@ -13,13 +13,16 @@
 //! The book's page "From Maelstrom to Pessimist" lists the differences from Maelstrom.
 
 // A test, and its results.
+mod generators;
 mod results;
 mod scenario;
 mod settings;
+mod successes;
 mod workload;
 
 // The nodes in a run.
 mod client;
+mod first_kafka;
 mod kafka;
 mod message;
 mod node;
@@ -42,4 +45,5 @@ pub use real_time::{RealRun, run_in_real_time};
 pub use results::{Counts, Results};
 pub use scenario::{Latency, Nemesis, Test};
 pub use settings::{Settings, with_bin};
+pub use successes::is_success_note;
 pub use workload::{Topology, Workload};

@@ -37,6 +37,8 @@ node_value! {
         Setup,
         /// A client stops waiting for a reply.
         GiveUp { operation: OperationId },
+        /// A client repeats a final poll.
+        PollAgain { operation: OperationId },
     }
 }
 
@@ -84,6 +86,7 @@ impl Node for MaelstromNode {
         match (&mut self.role, timer) {
             (Role::Server(server), timer) => end_on_error(config, server.on_timer(ctx, config, timer)),
             (Role::Client(client), Timer::GiveUp { operation }) => client.give_up(ctx, operation),
+            (Role::Client(client), Timer::PollAgain { operation }) => client.poll_again(ctx, operation),
             _ => {}
         }
     }

@@ -56,6 +56,9 @@ impl<'a> Reply<'a> {
             return Err(format!("expected the type {}_ok or error, found {}", request.name(), reply.name()));
         }
         let mut fields = reply.fields();
+        if let Some(id) = fields.get(ID).filter(|id| !is_whole_number(id)) {
+            return refuse("a whole number as msg_id, or no msg_id", id);
+        }
         fields.retain(|name, _| !["type", ID, REPLY_TO].contains(&name.as_str()));
         Ok(Reply(fields))
     }
@@ -74,9 +77,22 @@ impl<'a> Reply<'a> {
         self.nothing().map(|_| value)
     }
 
-    pub fn number(self, name: &str) -> Read<Datum> {
+    pub fn number(self, name: &str) -> Read<i64> {
         let value = self.only(name)?;
-        value.get().parse().map(Datum::Int).or_else(|_| refuse(&format!("a whole number as {name}"), value))
+        value.get().parse().or_else(|_| refuse(&format!("a whole number as {name}"), value))
+    }
+}
+
+/// Returns whether a value is a whole number, of any size.
+fn is_whole_number(value: &RawValue) -> bool {
+    value.get().trim_start_matches('-').bytes().all(|byte| byte.is_ascii_digit())
+}
+
+/// Converts the value of a register. The checks take an empty list for a missing value, but Maelstrom does not.
+fn register(value: &RawValue) -> Datum {
+    match datum(value) {
+        Datum::List(items) if items.is_empty() => Datum::Text("[]".into()),
+        other => other,
     }
 }
 
@@ -95,11 +111,11 @@ pub fn result(workload: Workload, op: &Op, reply: Reply<'_>) -> Read<Datum> {
     match (workload, op) {
         (Echo, _) => reply.only("echo").map(datum),
         (UniqueIds, _) => reply.only("id").map(datum),
-        (LinKv, Op::Get(_)) => reply.only("value").map(datum),
+        (LinKv, Op::Get(_)) => reply.only("value").map(register),
         (TxnListAppend | TxnRwRegister, _) => reads(workload, op, reply.only("txn")?),
         (Broadcast, Op::Do(name, _)) if &**name == "read" => list("messages", reply.only("messages")?),
         (GSet, Op::Do(name, _)) if &**name == "read" => list("value", reply.only("value")?),
-        (_, Op::Do(name, _)) if &**name == "read" => reply.number("value"),
+        (_, Op::Do(name, _)) if &**name == "read" => reply.number("value").map(Datum::Int),
         _ => reply.nothing(),
     }
 }
@@ -113,7 +129,8 @@ fn reads(workload: Workload, op: &Op, completed: &RawValue) -> Read<Datum> {
     }
     let mut reads = Vec::new();
     for (step, (function, key, value)) in steps.iter().zip(answers) {
-        let (asked, found) = (micro_operation(step).unwrap_or_default(), datum(value));
+        let asked = micro_operation(step).unwrap_or_default();
+        let found = if workload == TxnListAppend { datum(value) } else { register(value) };
         if asked[0] != function || asked[1] != key || !step.is_read() && asked[2] != from_datum(&found) {
             return refuse(&format!("the step {asked} in its place, changed only if it reads"), completed);
         }

@@ -1,9 +1,10 @@
 //! The figures of a test, with the names and the definitions of Maelstrom's `results.edn`.
 
+use super::successes::{has_type, request_of, required, success_note};
 use super::workload::Workload;
 use pessimist_check::{Ending, History, Moment, OperationHistory};
 use pessimist_kernel::CLIENTS;
-use pessimist_node::{Datum, EventId, NodeId, Op, SortedMap};
+use pessimist_node::{Datum, EventId, Fact, NodeId, Op, SortedMap};
 use pessimist_trace::{EventKind, Trace};
 
 /// The figures of a test.
@@ -12,6 +13,10 @@ pub struct Results {
     pub all: Counts,
     /// The outcomes by the type of the request.
     pub by_request: SortedMap<String, Counts>,
+    /// A sentence for each type of request that must succeed once, and has always failed.
+    pub unserved: Vec<String>,
+    /// The types of request that must succeed once, and that no client has sent.
+    pub untried: Vec<&'static str>,
     /// The messages that were sent and received: those from or to a client, and the others.
     messages: [(u64, u64); 2],
     /// For a set: the milliseconds from the moment at which a client knew each element until no read lacked it any more, sorted.
@@ -27,7 +32,7 @@ pub struct Counts {
     pub ok: u64,
     failed: u64,
     /// The end of the first one that did not succeed.
-    pub first_miss: Option<EventId>,
+    first_miss: Option<EventId>,
 }
 
 impl Counts {
@@ -51,14 +56,27 @@ impl Counts {
     }
 }
 
-fn request_of(op: &Op) -> &str {
-    match op {
-        Op::Do(name, _) if &**name == "poll-all" => "poll",
-        Op::Do(name, _) => name,
-        Op::Get(_) => "read",
-        Op::Cas { .. } => "cas",
-        _ => "write",
+/// Returns why a test is invalid if no request of this type has succeeded; `None` if the test had none.
+fn describe_unserved(name: &str, history: &History) -> Option<String> {
+    let mut counts = Counts::default();
+    history.operations().filter(|call| has_type(&call.op, name)).for_each(|call| counts.add(call));
+    match counts.first_miss.filter(|_| counts.ok == 0) {
+        Some(first) => Some(format!("no {name} succeeded, of {}; the first ends at {first}", counts.count)),
+        None if counts.count > 0 => Some(format!("no {name} succeeded")),
+        // The requests within a poll are no operations of their own. They follow as soon as a log has a message.
+        None => history
+            .operations()
+            .any(|call| matches!((&call.op, &call.ending), (Op::Append(..), Ending::Ok(_))))
+            .then(|| format!("no {name} succeeded")),
     }
+}
+
+/// Returns the required types of request of which no client has noted a success.
+fn without_success(workload: Workload, trace: &Trace) -> impl Iterator<Item = &'static str> {
+    required(workload).iter().copied().filter(|name| {
+        let note = Fact::note(success_note(name));
+        trace.facts().all(|(_, _, fact)| *fact != note)
+    })
 }
 
 impl Results {
@@ -80,10 +98,20 @@ impl Results {
                 _ => {}
             }
         }
+        let mut unserved = Vec::new();
+        let mut untried = Vec::new();
+        for name in without_success(workload, trace) {
+            match describe_unserved(name, history) {
+                Some(text) => unserved.push(text),
+                None => untried.push(name),
+            }
+        }
         let is_set = matches!(workload, Workload::Broadcast | Workload::GSet);
         Results {
             all,
             by_request,
+            unserved,
+            untried,
             messages,
             stable_latencies: if is_set { stable_latencies(history) } else { Vec::new() },
         }

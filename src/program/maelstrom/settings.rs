@@ -34,15 +34,25 @@ pub struct Settings {
     /// The number of logs that `kafka` sends to at a time.
     #[serde(default = "default_logs")]
     pub logs: u32,
-    /// The number of messages after which `kafka` retires a log.
+    /// The number of messages after which version 1 of the clients retires a log.
     #[serde(default = "default_log_length")]
     pub log_length: u32,
+    /// The version of the clients. Scenarios without it keep the first, so that their traces replay.
+    #[serde(default = "first_clients")]
+    pub client_version: u32,
     /// Whether the scenario belongs to a record in real time.
     #[serde(default)]
     pub real_time: bool,
 }
 
-pub const fn default_logs() -> u32 {
+/// The version of the clients in new tests. They [note their successes](super::successes), and poll logs as Maelstrom does.
+pub const CLIENT_VERSION: u32 = 2;
+
+const fn first_clients() -> u32 {
+    1
+}
+
+const fn default_logs() -> u32 {
     4
 }
 
@@ -107,6 +117,8 @@ fn check(Config { settings, .. }: &Config, cluster: &Cluster) -> Result<(), Stri
         Err(format!("the name {SETUP_CLIENT} belongs to the client that sends init; begin with c1"))
     } else if settings.logs == 0 || settings.log_length == 0 {
         Err("logs and log_length must be at least 1".to_owned())
+    } else if !(1..=CLIENT_VERSION).contains(&settings.client_version) {
+        Err(format!("expected a client_version from 1 to {CLIENT_VERSION}, found {}", settings.client_version))
     } else if settings.real_time {
         Err("real_time marks a record, which cannot be run again; leave it out to run in exact time".to_owned())
     } else {

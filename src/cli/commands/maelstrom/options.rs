@@ -91,13 +91,13 @@ pub struct Options {
     #[arg(long, value_name = "MODELS", value_delimiter = ',', default_value = "strict-serializable")]
     #[arg(value_parser = |it: &str| named(it, &MODELS))]
     consistency_models: Vec<Property>,
-    /// The number of keys or logs in use at a time [default: 4; in lin-kv, 1]
+    /// The number of keys or logs in use at a time [default: 10; in lin-kv, one for every 2n clients]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1000))]
     key_count: Option<u32>,
-    /// The most steps of a transaction; none has more than 4
+    /// The most steps of a transaction; none has more than 16
     #[arg(long, value_name = "N", default_value = "4", value_parser = clap::value_parser!(u16).range(1..))]
     max_txn_length: u16,
-    /// The number of writes after which a key or log is retired, on average
+    /// The number of writes after which a key of transactions or a log is retired
     #[arg(long, value_name = "N", default_value = "16", value_parser = clap::value_parser!(u32).range(1..=1_000_000))]
     max_writes_per_key: u32,
     /// Run this many seeds, and stop at the first that is invalid

@@ -6,18 +6,15 @@ use crate::error::{CliError, Exit};
 use crate::files::node_log::first_exception;
 use crate::files::sink::{write_file, write_to};
 use crate::output::{counted, message, print, scenario_command};
-use pessimist_check::{Claim, Ruling};
+use pessimist_check::{Claim, Ruling, Verdict};
 use pessimist_explain::internal::headed;
 use pessimist_node::internal::ProgramFailure;
 use pessimist_node::{Fact, SimSpan};
-use pessimist_program::internal::maelstrom::{Results, Timing};
+use pessimist_program::internal::maelstrom::{Results, Timing, is_success_note};
 use pessimist_trace::{COLUMNS, Digest, Lines, wrap};
 
 /// The delay of an event in real time from which on the figures get a warning. Our choice.
 const TOO_LATE: SimSpan = SimSpan::millis(100);
-
-/// Minimum number of `cas` requests of which one must succeed. A correct node refuses five of six, because they expect a random value.
-const ENOUGH_CAS: u64 = 100;
 
 pub struct Report<'a> {
     recorder: &'a Recorder<'a>,
@@ -43,23 +40,24 @@ impl<'a> Report<'a> {
                 (Ruling::Held, _) => {}
                 (Ruling::Broken, Claim::Holds(property)) => reasons.push(format!("{property} is broken")),
                 (_, Claim::Holds(property)) => reasons.push(format!("{property}: {}", verdict.text)),
-                // The claim about availability is rounded, so the exact share follows below.
+                // The claims about availability and successes follow below, with their exact figures.
                 _ => {}
             }
         }
-        let undecided = rulings.iter().filter(|(ruling, _)| *ruling == Ruling::Undecided).count();
+        let mut undecided = rulings.iter().filter(|(ruling, _)| *ruling == Ruling::Undecided).count();
         if let Some(share) = test.availability.filter(|share| results.all.ok_fraction() < *share) {
             let (ok, count) = (results.all.ok, results.all.count);
             reasons
                 .push(format!("{ok} of {count} requests succeeded, and --availability asks for {} %", share * 100.0));
         }
-        // A node that refuses every write would break no promise.
-        for (request, counts) in results.by_request.iter() {
-            if let Some(first) =
-                counts.first_miss.filter(|_| counts.ok == 0 && (request != "cas" || counts.count >= ENOUGH_CAS))
-            {
-                reasons.push(format!("no {request} succeeded, of {}; the first ends at {first}", counts.count));
-            }
+        reasons.extend(results.unserved.iter().cloned());
+        // If the test was too short for some type of request, it is not the node's fault that there is nothing to judge.
+        if let Some(request) = results.untried.first().filter(|_| results.unserved.is_empty()) {
+            reasons.push(format!("no client has sent any {request}: raise --rate or --time-limit"));
+            let is_unjudged = |(ruling, verdict): &&(Ruling, Verdict)| {
+                *ruling == Ruling::NothingToJudge && matches!(verdict.claim, Claim::Holds(_))
+            };
+            undecided += 1 + rulings.iter().filter(is_unjudged).count();
         }
         let is_undecided = undecided > 0 && undecided == reasons.len() && failure.is_none();
         Report { recorder, recording, results, reasons, is_undecided }
@@ -147,7 +145,9 @@ impl<'a> Report<'a> {
     fn warnings(&self) -> Vec<String> {
         let mut notes =
             self.recording.opened.session.trace().facts().filter_map(|(event, client, fact)| match fact {
-                Fact::Note(text) => Some((event, client, text)),
+                Fact::Note(text) if !is_success_note(self.recorder.test.workload, text) => {
+                    Some((event, client, text))
+                }
                 _ => None,
             });
         let ignored = notes.next().map(|(event, client, text)| {
