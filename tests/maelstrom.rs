@@ -6,6 +6,8 @@ use std::process::Command;
 
 #[path = "maelstrom/misbehaving.rs"]
 mod misbehaving;
+#[path = "maelstrom/wrong_nodes.rs"]
+mod wrong_nodes;
 
 const NODE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/maelstrom/node.py");
 
