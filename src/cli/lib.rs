@@ -8,6 +8,7 @@
 mod arguments;
 mod bin;
 mod catalog;
+mod chart;
 mod commands;
 mod error;
 mod files;

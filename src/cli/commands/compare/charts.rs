@@ -1,53 +1,20 @@
 //! Measures as dots with whiskers on a common axis: drawn with characters, or as a picture with a small panel for each measure.
 
 use super::results::{Candidates, mark};
+use crate::chart::{COLOURS, Scale, text};
 use pessimist_check::measures::{Figure, Summary, short};
-use pessimist_trace::{COLUMNS, escape_xml, wrap};
+use pessimist_trace::{COLUMNS, wrap};
 use std::fmt::Write;
 
-/// Maximum number of steps between the ends.
-const STEPS: f64 = 4.0;
-/// Tolerance for rounding errors, as a part of a step.
-const SLACK: f64 = 1e-6;
-
-/// An axis between two round numbers.
-struct Scale {
-    low: f64,
-    high: f64,
-    step: f64,
-}
-
-impl Scale {
-    /// Returns an axis on which all intervals of a measure fit. It begins at zero unless all intervals would then lie in its upper half.
-    fn fitting(row: &[&Summary]) -> Self {
-        let intervals = row.iter().filter_map(|summary| summary.interval);
-        let ends = intervals.map(|interval| {
-            interval.bounds.map_or((interval.mean, interval.mean), |bounds| (bounds.low, bounds.high))
-        });
-        let (low, high) =
-            ends.fold((f64::INFINITY, 0.0), |(low, high): (f64, f64), (from, to)| (low.min(from), high.max(to)));
-        let low = if low < high / 2.0 || low >= high { 0.0 } else { low };
-        let high = if high > low { high } else { low + 1.0 };
-        // Returns the number of the last step at or below `low` and of the first at or above `high`. `SLACK` absorbs rounding errors: 100
-        // is two steps of 50.
-        let ends = |step: f64| ((low / step + SLACK).floor(), (high / step - SLACK).ceil());
-        let steps = (0..).flat_map(|power| [1.0, 2.0, 5.0].map(|digit: f64| digit * 1e-6 * 10f64.powi(power)));
-        let fits = |step: &f64| ends(*step).1 - ends(*step).0 <= STEPS;
-        let step = steps.into_iter().find(fits).unwrap_or(1.0);
-        let (first, last) = ends(step);
-        Scale { low: first * step, high: last * step, step }
-    }
-
-    /// Returns the round numbers along the axis.
-    fn ticks(&self) -> Vec<f64> {
-        let count = ((self.high - self.low) / self.step).round() as u32;
-        (0..=count).map(|index| self.low + f64::from(index) * self.step).collect()
-    }
-
-    /// Returns a value's position, from 0 to 1.
-    fn position(&self, value: f64) -> f64 {
-        (value - self.low) / (self.high - self.low)
-    }
+/// Returns an axis on which all intervals of a measure fit. It begins at zero unless all intervals would then lie in its upper half.
+fn fitting_scale(row: &[&Summary]) -> Scale {
+    let intervals = row.iter().filter_map(|summary| summary.interval);
+    let ends = intervals
+        .map(|interval| interval.bounds.map_or((interval.mean, interval.mean), |bounds| (bounds.low, bounds.high)));
+    let (low, high) =
+        ends.fold((f64::INFINITY, 0.0), |(low, high): (f64, f64), (from, to)| (low.min(from), high.max(to)));
+    let low = if low < high / 2.0 || low >= high { 0.0 } else { low };
+    Scale::spanning(low, high)
 }
 
 /// Width of a measure's line, in characters.
@@ -70,7 +37,7 @@ pub fn plot(candidates: &Candidates, ascii: bool) -> Vec<String> {
     let (drawn_figures, same) = candidates.drawn();
     let mut lines = Vec::new();
     for (figure, row) in drawn_figures {
-        let scale = Scale::fitting(&row);
+        let scale = fitting_scale(&row);
         let low = short(scale.low);
         lines.push(figure.words.to_owned());
         lines.push(format!("     {low}{:>width$}", short(scale.high), width = PLOT_WIDTH - low.len()));
@@ -115,9 +82,6 @@ const FOOT: f64 = 32.0;
 /// Start and length of a panel's line; the number is to its right.
 const LEFT: f64 = 30.0;
 const LENGTH: f64 = 200.0;
-
-/// Letters identify the rows, so colours carry no meaning alone. Most colour-blind people can tell these apart (Okabe and Ito).
-const COLOURS: [&str; 6] = ["#0072b2", "#d55e00", "#009e73", "#cc79a7", "#8a6d00", "#444444"];
 
 const STYLE: &str = "\
 text{font:12px ui-monospace,Menlo,Consolas,monospace;fill:#111}.title{font-size:17px;font-weight:bold}
@@ -170,7 +134,7 @@ fn colour(index: usize) -> &'static str {
 }
 
 fn panel(page: &mut String, candidates: &Candidates, figure: &Figure, row: &[&Summary]) {
-    let scale = Scale::fitting(row);
+    let scale = fitting_scale(row);
     let at = |value: f64| LEFT + LENGTH * scale.position(value);
     let bottom = HEAD + ROW * row.len() as f64;
     text(page, "figure", 0.0, 14.0, figure.words);
@@ -198,9 +162,4 @@ fn panel(page: &mut String, candidates: &Candidates, figure: &Figure, row: &[&Su
         let number = format!("{} {:1}", short(interval.mean), mark(row[0], summary));
         text(page, "number", PANEL, y + 4.0, &number);
     }
-}
-
-fn text(page: &mut String, class: &str, x: f64, y: f64, words: &str) {
-    let words = escape_xml(words);
-    let _ = writeln!(page, "<text class=\"{class}\" x=\"{x:.1}\" y=\"{y:.1}\" xml:space=\"preserve\">{words}</text>");
 }
