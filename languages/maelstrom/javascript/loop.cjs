@@ -48,9 +48,11 @@ function start(first) {
   }
   Object.assign(process, { emit: emitUnlessTurnEnds });
 
-  // A wrapper may run a compiler before the node. That process has consumed the first request, so the node would miss it.
+  // A start script may run a compiler before the node. That process has consumed requests, which the node would miss.
+  const isStartedByScript = ![undefined, String(process.ppid)].includes(process.env.PESSIMIST_SHIM_PARENT);
   process.on('exit', code => {
-    if (code === 0 && isFirstStep) wire.refuse('a Node.js process ends before it reads a message');
+    const isNotTheNode = isStartedByScript ? !stdio.hasBeenRead() : code === 0 && isFirstStep;
+    if (isNotTheNode) wire.refuse('a Node.js process ends before it reads a message');
   });
   // An open MessagePort, for example, keeps the real event loop from becoming empty.
   realInterval(() => {

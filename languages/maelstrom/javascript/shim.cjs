@@ -16,8 +16,16 @@
 
 const seed = process.env.PESSIMIST_SHIM_SEED;
 
+/** Returns false for a program that a start script runs with another input or output, as in `$(node ..)`. That is not the node. */
+function hasTheSimulatorsPipes() {
+  const pipes = process.env.PESSIMIST_SHIM_PIPES;
+  /** @param {number} descriptor */
+  const inode = descriptor => BigInt.asUintN(64, require('node:fs').fstatSync(descriptor, { bigint: true }).ino);
+  return pipes === undefined || pipes === `${inode(0)} ${inode(1)}`;
+}
+
 // Node.js also preloads this file in the thread that runs module hooks.
-if (seed && require('node:worker_threads').isMainThread) {
+if (seed && require('node:worker_threads').isMainThread && hasTheSimulatorsPipes()) {
   const wire = require('./wire.cjs');
   wire.mark('hello Node.js');
   const first = wire.receive();

@@ -7,6 +7,7 @@ const wire = require('./wire.cjs');
 
 let isReferenced = true;
 let isExiting = false;
+let deliveredBytes = 0;
 
 const stdin = Object.assign(new Readable({ read() {} }), {
   fd: 0,
@@ -51,7 +52,13 @@ function install() {
 
 /** Gives the program one line of input. @param {Buffer} line */
 function deliver(line) {
+  deliveredBytes += line.length;
   stdin.push(line);
+}
+
+/** Returns whether the program has taken any input. */
+function hasBeenRead() {
+  return stdin.readableLength < deliveredBytes;
 }
 
 /** Returns whether the program is waiting for input. */
@@ -59,4 +66,4 @@ function isReading() {
   return isReferenced && !stdin.destroyed && (stdin.readableFlowing === true || stdin.listenerCount('readable') > 0);
 }
 
-module.exports = { install, deliver, isReading };
+module.exports = { install, deliver, hasBeenRead, isReading };

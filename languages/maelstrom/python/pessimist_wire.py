@@ -12,6 +12,7 @@ Descriptor 0 is replaced by a pipe that carries only the messages, so the node c
 
 from __future__ import annotations
 
+import atexit
 import os
 import select
 
@@ -25,7 +26,10 @@ _markers = os.dup(1)
 _node_input, _messages = os.pipe()
 # Bytes of messages that did not fit into the pipe yet.
 _backlog = bytearray()
+# The number of bytes of all messages so far.
+_received = 0
 _select = select.select
+_read = os.read
 
 
 def connect() -> tuple[int, int]:
@@ -33,6 +37,8 @@ def connect() -> tuple[int, int]:
     _write_marker(b"hello Python")
     os.dup2(_node_input, 0)
     os.set_blocking(_messages, False)
+    if os.environ.get("PESSIMIST_SHIM_PARENT") not in (None, str(os.getppid())):
+        atexit.register(_refuse_if_nothing_was_read)
     monotonic_ns, wall_ns, _ = _read_request()
     return monotonic_ns, wall_ns
 
@@ -63,7 +69,17 @@ def is_output(descriptor: int) -> bool:
     return os.path.sameopenfile(descriptor, _markers) or descriptor == 2
 
 
+def _refuse_if_nothing_was_read() -> None:
+    """A start script may run another program before the node. That one has consumed requests, which the node would miss."""
+    unread = len(_backlog)
+    if _select([_node_input], [], [], 0)[0]:
+        unread += len(_read(_node_input, _received))
+    if unread == _received:
+        unsupported("a Python process ends before it reads a message")
+
+
 def _read_request() -> tuple[int, int, bool]:
+    global _received
     line = _requests.readline()
     if not line:
         os._exit(0)
@@ -71,6 +87,7 @@ def _read_request() -> tuple[int, int, bool]:
     has_message = len(fields) == 3
     if has_message:
         _backlog.extend(fields[2])
+        _received += len(fields[2])
     return int(fields[0]), int(fields[1]), has_message
 
 

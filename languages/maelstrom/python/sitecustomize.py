@@ -53,6 +53,15 @@ def start(seed: int) -> None:
     pessimist_patching.update_earlier_imports()
 
 
+def has_the_simulators_pipes() -> bool:
+    """Returns false for a program that a start script runs with another input or output, as in `$(python3 ..)`. That is not the node."""
+    pipes = os.environ.get("PESSIMIST_SHIM_PIPES")
+    try:
+        return pipes is None or pipes == f"{os.fstat(0).st_ino} {os.fstat(1).st_ino}"
+    except OSError:
+        return False
+
+
 def run_shadowed_module() -> None:
     """Runs the `sitecustomize` that Python would have found without this one, if there is one."""
     from importlib.machinery import PathFinder
@@ -66,6 +75,6 @@ def run_shadowed_module() -> None:
         spec.loader.exec_module(sys.modules[__name__])
 
 
-if "PESSIMIST_SHIM_SEED" in os.environ:
+if "PESSIMIST_SHIM_SEED" in os.environ and has_the_simulators_pipes():
     start(int(os.environ["PESSIMIST_SHIM_SEED"]))
 run_shadowed_module()
