@@ -78,6 +78,8 @@ pub struct Additions {
 }
 
 pub fn parse(arguments: impl IntoIterator<Item = OsString>) -> Result<(Cli, Additions), clap::Error> {
+    let arguments: Vec<OsString> = arguments.into_iter().collect();
+    maelstrom::refuse_typographic_dashes(&arguments)?;
     let mut matches = grammar().try_get_matches_from(arguments)?;
     let test = matches.subcommand_matches("test").map(test::Test::from_arg_matches).transpose()?;
     let additions = Additions {

@@ -1,8 +1,11 @@
 //! `maelstrom test`: runs a node that was written for Maelstrom, with Maelstrom's options.
 
+mod dashes;
 mod options;
 mod recording;
 mod report;
+
+pub use dashes::refuse_typographic_dashes;
 
 use crate::bin::OpenBin;
 use crate::error::{CliError, Exit};
