@@ -6,6 +6,8 @@ use std::process::Command;
 
 #[path = "maelstrom/misbehaving.rs"]
 mod misbehaving;
+#[path = "maelstrom/store.rs"]
+mod store;
 
 const NODE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/maelstrom/node.py");
 
@@ -227,5 +229,5 @@ fn mistakes_in_the_command_are_explained() {
     ] {
         assert_has(&folder.test(status, options), &[message]);
     }
-    assert_has(&folder.run(2, "maelstrom serve"), &["pessimist view store/broadcast/trace.jsonl"]);
+    assert_has(&folder.run(2, "maelstrom serve"), &["pessimist view store/latest/trace.jsonl"]);
 }

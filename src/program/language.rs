@@ -1,11 +1,11 @@
 //! The languages that have a library, and the commands that compile and start their programs.
 
 use crate::data::Read;
-use crate::process::cannot_run;
+use crate::leftovers::{Started, remove_temporary_folder, temporary_folder};
 use crate::text::printable;
 use std::ffi::OsString;
 use std::fs;
-use std::hash::{BuildHasher, RandomState};
+use std::io::Read as _;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
@@ -129,7 +129,8 @@ impl Launcher {
 
     /// Compiles all sources of a folder, or one source with the library.
     fn compile_go(&mut self, file: &Path, is_folder: bool) -> Read<Vec<OsString>> {
-        let program = self.build_folder()?.join(format!("program{}", std::env::consts::EXE_SUFFIX));
+        let build = self.build_folder()?;
+        let program = build.join(format!("program{}", std::env::consts::EXE_SUFFIX));
         let folder = file.parent().unwrap_or(file);
         let names = fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| file_name(&entry.path()));
         let is_source = |name: &String| {
@@ -138,9 +139,10 @@ impl Launcher {
         let is_named = |name: &String| is_folder || *name == self.name || name == Language::Go.library().0;
         let mut sources: Vec<String> = names.filter(is_source).filter(is_named).collect();
         sources.sort();
-        self.compile(
-            Command::new("go").args(["build", "-trimpath", "-o"]).arg(&program).args(sources).current_dir(folder),
-        )?;
+        let mut go = Command::new("go");
+        // A compiler that is killed cannot remove its own temporary files.
+        go.env("GOTMPDIR", &build).args(["build", "-trimpath", "-o"]).arg(&program);
+        self.compile(go.args(sources).current_dir(folder))?;
         Ok(vec![program.into()])
     }
 
@@ -162,26 +164,23 @@ impl Launcher {
 
     fn compile(&self, compiler: &mut Command) -> Read<()> {
         let failed = |why: String| format!("{} does not compile:\n  {}", self.name, printable(&why));
-        let output = compiler.stdin(Stdio::null()).output().map_err(|error| failed(cannot_run(compiler, &error)))?;
-        if output.status.success() {
-            Ok(())
-        } else {
-            Err(failed(String::from_utf8_lossy(&output.stderr).into_owned()))
+        compiler.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::piped());
+        let mut started = Started::spawn(compiler).map_err(failed)?;
+        let mut errors = Vec::new();
+        _ = started.child.stderr.take().map(|mut stderr| stderr.read_to_end(&mut errors));
+        match started.wait() {
+            Ok(status) if status.success() => Ok(()),
+            _ => Err(failed(String::from_utf8_lossy(&errors).into_owned())),
         }
     }
 }
 
 impl Drop for Launcher {
     fn drop(&mut self) {
-        _ = self.build.as_ref().map(fs::remove_dir_all);
+        if let Some(build) = &self.build {
+            remove_temporary_folder(build);
+        }
     }
-}
-
-/// Creates a folder that the caller must delete.
-pub fn temporary_folder() -> Read<PathBuf> {
-    let folder = std::env::temp_dir().join(format!("pessimist-{:016x}", RandomState::new().hash_one(())));
-    fs::create_dir(&folder).map_err(|error| format!("{} cannot be created: {error}", folder.display()))?;
-    Ok(folder)
 }
 
 pub fn file_name(path: &Path) -> String {

@@ -22,8 +22,10 @@ mod shared;
 
 // The processes that answer, and the answers that they have given.
 mod language;
+mod leftovers;
 mod memory;
 mod process;
+mod script;
 mod stderr;
 mod text;
 mod workers;
@@ -44,6 +46,7 @@ pub use workers::{Connection, Duty};
 #[doc(hidden)]
 pub mod internal {
     pub use crate::language::Launcher;
+    pub use crate::leftovers::remove_leftovers;
     /// Programs that were written for Maelstrom.
     pub mod maelstrom {
         pub use crate::maelstrom::*;

@@ -6,11 +6,14 @@
 )]
 
 use crate::data::Read;
+use crate::leftovers::{Started, end_with_children, in_own_group};
+use crate::script::Beginning;
 use crate::stderr::Stderr;
 use crate::text::cut;
 use crate::workers::{Connection, Duty};
 use std::io::{self, BufRead, BufReader, Read as _, Write};
-use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
+use std::path::Path;
+use std::process::{ChildStdin, ChildStdout, Command, Stdio};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::SeqCst};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
@@ -24,7 +27,7 @@ const TICKS_PER_SECOND: u64 = 10;
 pub const LONGEST_LINE: u64 = 16 << 20;
 
 pub struct Process {
-    child: Child,
+    started: Started,
     stdin: ChildStdin,
     stdout: BufReader<ChildStdout>,
     watch: Arc<Watch>,
@@ -46,23 +49,21 @@ impl Process {
         // Python orders sets by this number. With different numbers, a step that depends on the order has different results.
         command.env("PYTHONHASHSEED", if duty == Duty::Step { "0" } else { "1" });
         command.env("PYTHONUTF8", "1").env("PYTHONDONTWRITEBYTECODE", "1");
-        // In a group of its own, the process does not get the user's Ctrl-C, and can be ended together with its children.
-        #[cfg(unix)]
-        std::os::unix::process::CommandExt::process_group(&mut command, 0);
-        let spawned = command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn();
-        let mut child = spawned.map_err(|error| cannot_run(&command, &error))?;
+        in_own_group(&mut command).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
+        let mut started = Started::spawn(&mut command)?;
+        let child = &mut started.child;
         let (stdin, stdout, stderr) = (child.stdin.take(), child.stdout.take(), child.stderr.take());
         let ((stdin, stdout), stderr) = stdin.zip(stdout).zip(stderr).expect("all three are pipes");
         let watch = Arc::<Watch>::default();
         let (timed, id, seconds) = (Arc::downgrade(&watch), child.id(), step_seconds());
         std::thread::spawn(move || end_if_late(&timed, id));
         Ok(Process {
-            child,
+            started,
             stdin,
             stdout: BufReader::new(stdout),
             watch,
             patience: (3 * seconds, seconds),
-            stderr: Stderr::watch(stderr, None),
+            stderr: Stderr::watch(stderr),
         })
     }
 
@@ -76,9 +77,9 @@ impl Process {
     /// Describes why there is no complete line. `line` is its beginning.
     fn no_answer(&mut self, line: &[u8], seconds: u64) -> String {
         if line.len() as u64 == LONGEST_LINE {
-            end_with_children(self.child.id());
+            self.started.end();
         }
-        let status = self.child.wait().map_or_else(|error| error.to_string(), |status| status.to_string());
+        let status = self.started.wait().map_or_else(|error| error.to_string(), |status| status.to_string());
         let mut text = match self.watch.is_late.load(SeqCst) {
             _ if line.len() as u64 == LONGEST_LINE => {
                 format!("expected an answer of at most {} MB, found a longer line", LONGEST_LINE >> 20)
@@ -121,13 +122,6 @@ impl Connection for Process {
     }
 }
 
-impl Drop for Process {
-    fn drop(&mut self) {
-        _ = self.child.kill();
-        _ = self.child.wait();
-    }
-}
-
 /// Returns the maximum seconds for a step.
 pub fn step_seconds() -> u64 {
     let seconds = std::env::var(PATIENCE).ok().and_then(|seconds| seconds.parse::<u32>().ok());
@@ -136,8 +130,14 @@ pub fn step_seconds() -> u64 {
 
 /// Describes why a command cannot be started.
 pub fn cannot_run(command: &Command, error: &io::Error) -> String {
-    let program = command.get_program().display();
+    let file = Path::new(command.get_program());
+    let program = file.display();
     match error.kind() {
+        // The system gives the same error if the file is there, and its interpreter is not.
+        io::ErrorKind::NotFound if file.is_absolute() && file.is_file() => Beginning::from_file(file)
+            .missing_interpreter(file)
+            .unwrap_or_else(|| format!("{program} cannot be run: its interpreter or loader was not found; the path after #! must be absolute, \
+ and a compiled program must be built for this system")),
         io::ErrorKind::NotFound => format!("there is no command or file {program}; check its name, or install it"),
         _ => format!("{program} cannot be run: {error}"),
     }
@@ -148,28 +148,9 @@ fn end_if_late(watch: &Weak<Watch>, id: u32) {
     while let Some(watch) = watch.upgrade() {
         if watch.ticks.fetch_update(SeqCst, SeqCst, |ticks| ticks.checked_sub(1)) == Ok(1) {
             watch.is_late.store(true, SeqCst);
-            return end_with_children(id);
+            return end_with_children(&[id]);
         }
         drop(watch);
         std::thread::sleep(Duration::from_millis(1000 / TICKS_PER_SECOND));
     }
-}
-
-/// Ends a process and those that it has started, which would keep its output open. The standard library can only end the process itself.
-pub fn end_with_children(id: u32) {
-    if cfg!(windows) {
-        run_quietly(Command::new("taskkill").args(["/T", "/F", "/PID", &id.to_string()]));
-    }
-    signal_with_children(id, "KILL");
-}
-
-/// Sends a signal to a process and those that it has started. Does nothing on Windows, which has no signals.
-pub fn signal_with_children(id: u32, signal: &str) {
-    if cfg!(unix) {
-        run_quietly(Command::new("/bin/sh").args(["-c", &format!("kill -s {signal} -- -{id}")]));
-    }
-}
-
-fn run_quietly(command: &mut Command) {
-    _ = command.stdout(Stdio::null()).stderr(Stdio::null()).status();
 }

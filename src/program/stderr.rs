@@ -3,18 +3,13 @@
 #![expect(clippy::disallowed_methods, reason = "the results of steps do not depend on standard error")]
 
 use crate::workers::locked;
-use std::fs::File;
-use std::io::{Read, Write};
-use std::process::ChildStderr;
+use std::io::Read;
 use std::sync::{Arc, Mutex, mpsc};
 use std::time::Duration;
 
 /// Maximum number of bytes and of lines that are kept from the end.
 const LAST_BYTES: usize = 4096;
 const LAST_LINES: usize = 8;
-
-/// Maximum number of bytes that one process adds to a log: our choice.
-const LONGEST_LOG: usize = 64 << 20;
 
 pub struct Stderr {
     last: Arc<Mutex<Vec<u8>>>,
@@ -23,15 +18,13 @@ pub struct Stderr {
 }
 
 impl Stderr {
-    /// Starts to read. If there is a log, the text is also copied to it.
-    pub fn watch(mut stderr: ChildStderr, mut log: Option<File>) -> Stderr {
+    /// Starts to read.
+    pub fn watch(mut stderr: impl Read + Send + 'static) -> Stderr {
         let (last, (open, end)) = (Arc::<Mutex<Vec<u8>>>::default(), mpsc::channel::<()>());
         let kept = last.clone();
         std::thread::spawn(move || {
-            let (mut block, mut total) = ([0; LAST_BYTES], 0);
+            let mut block = [0; LAST_BYTES];
             while let Ok(length @ 1..) = stderr.read(&mut block) {
-                total += length;
-                log = log.filter(|mut log| total <= LONGEST_LOG && log.write_all(&block[..length]).is_ok());
                 let mut last = locked(&kept);
                 last.extend_from_slice(&block[..length]);
                 let surplus = last.len().saturating_sub(LAST_BYTES);

@@ -2,16 +2,19 @@
 
 use super::child::{Child, Output};
 use super::exact::Exact;
+use super::logs::NodeLogs;
 use super::message::Message;
 use super::settings::SETUP_CLIENT;
 use crate::Language;
 use crate::data::Read;
-use crate::language::{PYTHON, file_name, split, temporary_folder};
+use crate::language::{PYTHON, file_name, split};
+use crate::leftovers::{remove_temporary_folder, temporary_folder, wait_if_ending};
+use crate::script::Beginning;
 use crate::workers::locked;
 use serde_json::json;
 use std::ffi::OsString;
-use std::fs::{self, File};
-use std::io::{Read as _, Write};
+use std::fs;
+use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -33,6 +36,9 @@ pub(super) const SHIMS: &[(&str, &str)] = shims! {
         "unsupported.cjs" "wire.cjs";
 };
 
+/// The interpreter of a script without `#!`. Java, which starts the nodes in Maelstrom, also uses it.
+const SHELL: &str = "/bin/sh";
+
 /// Maximum time for a shim's first line. Our choice: an interpreter starts in a fraction of it.
 const HELLO_TIME: Duration = Duration::from_secs(5);
 
@@ -43,11 +49,12 @@ pub struct Bin(Arc<Shared>);
 struct Shared {
     name: String,
     words: Vec<OsString>,
+    is_shell_script: bool,
     /// A temporary folder with the shims and the working directories.
     folder: PathBuf,
     working_directories: AtomicU64,
-    /// The folder for the standard error of the processes that start from now on.
-    logs: Mutex<Option<PathBuf>>,
+    /// The logs of the processes that start from now on.
+    logs: Mutex<Option<NodeLogs>>,
     obstacle: Mutex<Option<Obstacle>>,
     exact: Exact,
 }
@@ -82,13 +89,26 @@ impl Bin {
         };
         let mut words: Vec<OsString> = given.iter().map(absolute).collect();
         let source = given.iter().find(|word| Path::new(word).is_file());
+        let file = Path::new(&given[0]);
+        let mut is_shell_script = false;
         if !is_command || given[0].contains(['/', '\\']) || source == given.first() {
-            words.splice(..0, interpreter(Path::new(&given[0]))?.map(OsString::from));
+            let beginning = Beginning::from_file(file);
+            let interpreter = interpreter(file, &beginning)?;
+            // Maelstrom resolves links, so a script finds its neighbours with `dirname $0`.
+            if cfg!(unix)
+                && beginning.is_text()
+                && let Ok(target) = file.canonicalize()
+            {
+                words[0] = target.into();
+            }
+            is_shell_script = interpreter == Some(SHELL) || beginning.first_line().ends_with(b"sh");
+            words.splice(..0, interpreter.map(OsString::from));
         }
         words.extend(arguments.iter().map(OsString::from));
         let bin = Bin(Arc::new(Shared {
             name: file_name(Path::new(source.unwrap_or(&given[0]))),
             words,
+            is_shell_script,
             folder: temporary_folder()?,
             working_directories: AtomicU64::new(0),
             logs: Mutex::default(),
@@ -115,13 +135,16 @@ impl Bin {
         _ = stdin.write_all(Message::new(SETUP_CLIENT, "n0", &init).line(0).as_bytes());
         Ok(match outputs.recv_timeout(HELLO_TIME).unwrap_or_default().first() {
             Some(Output::Hello(language)) => Timing::Exact(language.clone()),
+            _ if self.0.is_shell_script => {
+                Timing::Real("its script does not leave standard input and output to Python or Node.js".to_owned())
+            }
             _ => Timing::Real("it is no program for Python or Node.js".to_owned()),
         })
     }
 
-    /// Sets the folder to which the next processes copy their standard error, each to the file of its node.
-    pub fn log_to(&self, folder: Option<&Path>) {
-        *locked(&self.0.logs) = folder.map(Path::to_owned);
+    /// Sets the logs to which the next processes copy their standard error.
+    pub fn log_to(&self, logs: Option<&NodeLogs>) {
+        *locked(&self.0.logs) = logs.cloned();
     }
 
     /// Checks that a second process repeats what one node has done in the last run. If it does not, that is an obstacle.
@@ -143,7 +166,7 @@ impl Bin {
     /// Ends all processes and deletes the temporary files. Commands leave long runs to the operating system, so no drop would do this.
     pub fn close(&self) {
         self.0.exact.end_processes();
-        _ = fs::remove_dir_all(&self.0.folder);
+        remove_temporary_folder(&self.0.folder);
     }
 
     pub(super) fn exact(&self) -> &Exact {
@@ -154,16 +177,17 @@ impl Bin {
         locked(&self.0.obstacle).get_or_insert(obstacle);
     }
 
-    pub(super) fn log(&self, node: &str) -> Option<File> {
-        let path = locked(&self.0.logs).as_ref()?.join(format!("{node}.log"));
-        File::options().create(true).append(true).open(path).ok()
+    pub(super) fn logs(&self) -> Option<NodeLogs> {
+        locked(&self.0.logs).clone()
     }
 
     /// Creates an empty folder.
     pub(super) fn working_directory(&self) -> Read<PathBuf> {
         let folder =
             self.0.folder.join(format!("node-{}", self.0.working_directories.fetch_add(1, Ordering::Relaxed)));
-        fs::create_dir(&folder).map_err(|error| format!("{} cannot be created: {error}", folder.display()))?;
+        let created = fs::create_dir(&folder);
+        wait_if_ending();
+        created.map_err(|error| format!("{} cannot be created: {error}", folder.display()))?;
         Ok(folder)
     }
 
@@ -185,8 +209,8 @@ impl Bin {
 }
 
 /// Returns the interpreter of a file that the system cannot start by itself, or why nothing can start it.
-fn interpreter(file: &Path) -> Read<Option<&'static str>> {
-    let (shown, mut beginning) = (file.display(), Vec::new());
+fn interpreter(file: &Path, beginning: &Beginning) -> Read<Option<&'static str>> {
+    let shown = file.display();
     if !file.is_file() {
         return Err(match file.is_dir() {
             true => format!("expected a program for --bin, found the folder {shown}"),
@@ -195,12 +219,11 @@ fn interpreter(file: &Path) -> Read<Option<&'static str>> {
             ),
         });
     }
-    _ = File::open(file).map(|file| file.take(256).read_to_end(&mut beginning));
-    let first_line = beginning.split(|byte| *byte == b'\n').next().unwrap_or_default();
+    let first_line = beginning.first_line();
     let has_windows_line_ends = first_line.starts_with(b"#!") && first_line.ends_with(b"\r");
     let starts_itself = cfg!(unix) && is_executable(file) && first_line.starts_with(b"#!") && !has_windows_line_ends;
     match Language::from_file(file) {
-        _ if starts_itself => Ok(None),
+        _ if starts_itself => beginning.missing_interpreter(file).map_or(Ok(None), Err),
         Some(Language::Python) => Ok(Some(PYTHON)),
         Some(Language::JavaScript) => Ok(Some("node")),
         Some(_) => Err(format!("expected a compiled program for --bin, found the source {shown}; compile it first")),
@@ -211,7 +234,7 @@ fn interpreter(file: &Path) -> Read<Option<&'static str>> {
             Err(format!("{shown} cannot be run: save it without a byte order mark"))
         }
         None if !is_executable(file) => Err(format!("{shown} is not executable; run  chmod +x {shown}")),
-        None => Ok(None),
+        None => Ok((cfg!(unix) && beginning.is_text()).then_some(SHELL)),
     }
 }
 

@@ -5,14 +5,15 @@
 
 #![expect(clippy::disallowed_methods, reason = "a process can only be watched in real time")]
 
+use super::logs::{Log, LoggedPipe, mark};
 use super::message::Message;
 use crate::data::Read;
-use crate::process::{LONGEST_LINE, cannot_run, end_with_children};
+use crate::leftovers::{Started, in_own_group, wait_if_ending};
+use crate::process::LONGEST_LINE;
 use crate::stderr::Stderr;
-use pessimist_node::LocalSpan;
-use std::fs::File;
-use std::io::{BufRead, BufReader, Read as _};
-use std::process::{self, ChildStdin, ChildStdout, Command, Stdio};
+use pessimist_node::{LocalSpan, LocalTime};
+use std::io::{self, BufRead, BufReader, PipeReader, PipeWriter, Read as _, Write};
+use std::process::Command;
 use std::time::Duration;
 
 const MARK: u8 = 0x1e;
@@ -30,38 +31,55 @@ pub enum Output {
 }
 
 pub struct Child {
-    process: process::Child,
+    process: Started,
     stderr: Stderr,
+    /// In exact time with a log: our own way into its standard error.
+    marks: Option<PipeWriter>,
 }
 
 impl Child {
     /// Starts a process. `receive` gets its lines, several at once if they were printed together, and returns whether to go on reading.
     pub fn start(
         mut command: Command,
-        log: Option<File>,
+        log: Option<Log>,
         receive: Box<dyn FnMut(Vec<Output>) -> bool + Send>,
-    ) -> Read<(Child, ChildStdin)> {
-        // In a group of its own, the process does not get the user's Ctrl-C, and can be ended together with its children.
+    ) -> Read<(Child, PipeWriter)> {
+        let pipe = || io::pipe().map_err(|error| format!("a pipe cannot be created: {error}"));
+        let (its_stdin, stdin) = pipe()?;
+        let (stdout, its_stdout) = pipe()?;
+        let (stderr, its_stderr) = pipe()?;
+        let marks = log.as_ref().filter(|log| log.has_steps()).and_then(|_| its_stderr.try_clone().ok());
         #[cfg(unix)]
-        std::os::unix::process::CommandExt::process_group(&mut command, 0);
-        let spawned = command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn();
-        let mut process = spawned.map_err(|error| cannot_run(&command, &error))?;
-        let (stdin, stdout, stderr) = (process.stdin.take(), process.stdout.take(), process.stderr.take());
-        let ((stdin, stdout), stderr) = stdin.zip(stdout).zip(stderr).expect("all three are pipes");
+        name_pipes(&mut command, &its_stdin, &its_stdout);
+        in_own_group(&mut command).stdin(its_stdin).stdout(its_stdout).stderr(its_stderr);
+        let process = Started::spawn(&mut command)?;
         std::thread::spawn(move || read_lines(stdout, receive));
-        Ok((Child { process, stderr: Stderr::watch(stderr, log) }, stdin))
+        let stderr = match log {
+            Some(log) => Stderr::watch(LoggedPipe::new(stderr, log)),
+            None => Stderr::watch(stderr),
+        };
+        Ok((Child { process, stderr, marks }, stdin))
     }
 
     pub fn id(&self) -> u32 {
-        self.process.id()
+        self.process.child.id()
+    }
+
+    /// Tells the log that a step begins, at this time of the node's clock.
+    pub fn begin_step(&mut self, time: LocalTime) {
+        if let Some(marks) = &mut self.marks {
+            _ = marks.write_all(mark(time).as_bytes());
+        }
     }
 
     /// Describes a process that has closed its standard output.
     pub fn describe_end(&mut self) -> String {
+        wait_if_ending();
+        self.marks = None;
         let errors = self.stderr.last_lines();
         let status = (0..50).find_map(|_| {
             std::thread::sleep(Duration::from_millis(2));
-            self.process.try_wait().ok()?
+            self.process.try_wait()
         });
         let how = status.map_or("closed its standard output".to_owned(), |status| format!("ended ({status})"));
         let hint = if self.stderr.misses_file() {
@@ -75,16 +93,28 @@ impl Child {
 
 impl Drop for Child {
     fn drop(&mut self) {
-        // The number of a process that was already waited for may belong to another one.
-        if matches!(self.process.try_wait(), Ok(None)) {
-            end_with_children(self.id());
-        }
-        _ = self.process.wait();
+        self.marks = None;
+        self.process.end();
         self.stderr.wait();
     }
 }
 
-fn read_lines(stdout: ChildStdout, mut receive: Box<dyn FnMut(Vec<Output>) -> bool + Send>) {
+/// Tells the shims which pipes are ours, and who has started the process. A start script may run other programs besides the node.
+#[cfg(unix)]
+fn name_pipes(command: &mut Command, stdin: &PipeReader, stdout: &PipeWriter) {
+    use std::os::fd::{AsFd, BorrowedFd};
+    use std::os::unix::fs::MetadataExt;
+
+    fn inode(pipe: BorrowedFd<'_>) -> io::Result<u64> {
+        Ok(std::fs::File::from(pipe.try_clone_to_owned()?).metadata()?.ino())
+    }
+    if let (Ok(stdin), Ok(stdout)) = (inode(stdin.as_fd()), inode(stdout.as_fd())) {
+        command.env("PESSIMIST_SHIM_PIPES", format!("{stdin} {stdout}"));
+    }
+    command.env("PESSIMIST_SHIM_PARENT", std::process::id().to_string());
+}
+
+fn read_lines(stdout: PipeReader, mut receive: Box<dyn FnMut(Vec<Output>) -> bool + Send>) {
     let (mut reader, mut line, mut batch) = (BufReader::new(stdout), Vec::new(), Vec::new());
     loop {
         _ = reader.by_ref().take(LONGEST_LINE.saturating_sub(line.len() as u64)).read_until(b'\n', &mut line);

@@ -15,9 +15,8 @@ use crate::process::{PATIENCE, step_seconds};
 use crate::workers::locked;
 use pessimist_node::{LocalSpan, LocalTime};
 use std::fs;
-use std::io::Write;
+use std::io::{PipeWriter, Write};
 use std::path::PathBuf;
-use std::process::ChildStdin;
 use std::sync::Mutex;
 use std::sync::mpsc::{Receiver, RecvTimeoutError, sync_channel};
 use std::thread::ThreadId;
@@ -37,7 +36,7 @@ pub struct Exact {
 struct Machine {
     server: String,
     history: History,
-    process: Option<(Child, ChildStdin, Receiver<Vec<Output>>)>,
+    process: Option<(Child, PipeWriter, Receiver<Vec<Output>>)>,
     folder: PathBuf,
 }
 
@@ -46,7 +45,7 @@ impl Exact {
         Exact { machines: Mutex::default(), memory: Memory::new(memory::LIMIT) }
     }
 
-    /// Returns the history after one more input, which the server reads when its clocks show `clocks`.
+    /// Returns the history after one more input, which the server reads when its clocks show `clocks`. Its log files the step under `now`.
     pub fn step(
         &self,
         bin: &Bin,
@@ -54,6 +53,7 @@ impl Exact {
         before: &History,
         input: Input,
         clocks: (LocalSpan, LocalTime),
+        now: LocalTime,
     ) -> Read<History> {
         let print = before.print_with(&input, clocks);
         if let Some(known) = self.memory.get(print) {
@@ -66,7 +66,7 @@ impl Exact {
             index.map(|index| machines.swap_remove(index).1)
         };
         let mut machine = Machine::at(bin, server, own, before)?;
-        let reaction = machine.react(bin, &input, clocks)?;
+        let reaction = machine.react(bin, &input, clocks, now)?;
         let received = if let Input::Message(message, _) = &input { message.body().len() } else { 0 };
         let bytes = 256 + received + reaction.sent.iter().map(|it| 256 + it.body().len()).sum::<usize>();
         let history = before.with(input, clocks, reaction);
@@ -108,7 +108,7 @@ impl Machine {
             }
         };
         for step in steps {
-            let again = machine.react(bin, &step.input, step.clocks);
+            let again = machine.react(bin, &step.input, step.clocks, step.clocks.1);
             if again.as_ref() != Ok(&step.reaction) {
                 let reason = difference(server, &step.reaction, again);
                 bin.report(Obstacle::Inexact(reason.clone()));
@@ -119,18 +119,25 @@ impl Machine {
         Ok(machine)
     }
 
-    fn react(&mut self, bin: &Bin, input: &Input, (uptime, wall): (LocalSpan, LocalTime)) -> Read<Reaction> {
+    fn react(
+        &mut self,
+        bin: &Bin,
+        input: &Input,
+        (uptime, wall): (LocalSpan, LocalTime),
+        now: LocalTime,
+    ) -> Read<Reaction> {
         let mut seconds = step_seconds();
         if let Input::Start(seed) = input {
             self.process = None;
             let (sender, outputs) = sync_channel(16);
             let receive = Box::new(move |batch| sender.send(batch).is_ok());
-            let (child, stdin) =
-                Child::start(bin.command(&self.folder, Some(*seed)), bin.log(&self.server), receive)?;
+            let log = bin.logs().and_then(|logs| logs.open(&self.server, Some(now)));
+            let (child, stdin) = Child::start(bin.command(&self.folder, Some(*seed)), log, receive)?;
             self.process = Some((child, stdin, outputs));
             seconds *= 3;
         }
         let (child, stdin, outputs) = self.process.as_mut().expect("a history begins with a start");
+        child.begin_step(now);
         let rest =
             if let Input::Message(message, id) = input { format!(" {}", message.line(*id)) } else { "\n".into() };
         // If the process has ended, the write fails, but its last output can still be read.

@@ -32,12 +32,14 @@ mod bin;
 mod child;
 mod exact;
 mod history;
+mod logs;
 mod real_time;
 
 #[cfg(test)]
 mod tests;
 
 pub use bin::{Bin, Obstacle, Timing};
+pub use logs::{LogPart, NodeLogs};
 pub use real_time::{RealRun, run_in_real_time};
 pub use results::{Counts, Results};
 pub use scenario::{Latency, Nemesis, Test};

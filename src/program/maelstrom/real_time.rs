@@ -11,7 +11,7 @@ use super::node::{MaelstromNode, Timer};
 use super::server::SETUP_TIME;
 use super::settings::{Config, SERVER_GROUP, Settings};
 use crate::data::Read;
-use crate::process::signal_with_children;
+use crate::leftovers::signal_with_children;
 use crate::workers::locked;
 use pessimist_kernel::internal::{next_time, set_timer_at};
 use pessimist_kernel::{Plan, StopReason, World};
@@ -63,8 +63,8 @@ impl RealTime {
         };
         let printed = self.printed.clone();
         let receive = move |outputs| printed.send(Printed { server, start, at: Instant::now(), outputs }).is_ok();
-        let (child, mut stdin) =
-            Child::start(self.bin.command(&folder, None), self.bin.log(name), Box::new(receive))?;
+        let log = self.bin.logs().and_then(|logs| logs.open(name, None));
+        let (child, mut stdin) = Child::start(self.bin.command(&folder, None), log, Box::new(receive))?;
         // A thread writes, because a process that is paused or busy does not read.
         let (input, lines) = channel::<String>();
         std::thread::spawn(move || lines.iter().try_for_each(|line| stdin.write_all(line.as_bytes())));
@@ -114,8 +114,8 @@ impl RealTime {
         let Some(machine) = fault.node().and_then(|server| machines.get_mut(&server)) else { return };
         match (fault, &machine.process) {
             (Fault::Crash(_), _) => machine.process = None,
-            (Fault::Pause(_), Some((child, _))) => signal_with_children(child.id(), "STOP"),
-            (Fault::Resume(_), Some((child, _))) => signal_with_children(child.id(), "CONT"),
+            (Fault::Pause(_), Some((child, _))) => signal_with_children(&[child.id()], "STOP"),
+            (Fault::Resume(_), Some((child, _))) => signal_with_children(&[child.id()], "CONT"),
             _ => {}
         }
     }
@@ -192,6 +192,9 @@ impl Pacer<'_> {
         // If a node has not answered, its time for that is over, and the run continues without waiting until it says so.
         let skipped = Duration::from_nanos(if is_every_node_started { 0 } else { SETUP_TIME.0 });
         let origin = Instant::now();
+        if let Some(logs) = self.follower.processes.bin.logs() {
+            logs.start_clock(origin, SimSpan(skipped.as_nanos() as u64));
+        }
         let time_of =
             |instant: Instant| SimTime((instant.saturating_duration_since(origin) + skipped).as_nanos() as u64);
         let (mut pending, mut glanced) = (None::<Printed>, origin);

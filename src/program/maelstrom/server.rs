@@ -21,6 +21,9 @@ pub const SETUP_TIME: LocalSpan = LocalSpan::millis(10_000);
 /// Maximum number of messages that a node may send in one second. Our choice: ten times what a broadcast to 25 nodes needs.
 pub const MOST_PER_SECOND: usize = 20_000;
 
+/// The reading of a process's monotonic clock when the run begins. It leaves room for the largest [`head_start`].
+const FIRST_UPTIME: LocalSpan = LocalSpan::millis(1000);
+
 node_value! {
     pub struct Server {
         /// The request that the process must answer before it gets messages of clients.
@@ -36,6 +39,9 @@ node_value! {
         /// In exact time: the uptime for which the timer `Wake` is set.
         #[serde(skip)]
         wake: Option<LocalSpan>,
+        /// In exact time: the nanoseconds by which the process still lives in the past, because of its [`head_start`].
+        #[serde(skip)]
+        behind: u64,
         /// Whether the disk has a history, because the process has files.
         #[serde(skip)]
         has_files: bool,
@@ -55,6 +61,7 @@ impl Server {
             last_sent: None,
             history: disk.clone(),
             wake: None,
+            behind: 0,
             has_files: !disk.is_empty(),
             recently_sent: (0, 0),
         }
@@ -72,6 +79,7 @@ impl Server {
     pub fn start(&mut self, ctx: &mut Context<'_>, config: &Config) -> Read<()> {
         let cluster = ctx.cluster();
         let (name, seed) = (cluster.name(ctx.me()), ctx.choose(u32::MAX));
+        self.behind = head_start(ctx, seed);
         let started = match &config.real_time {
             Some(real_time) => real_time.start(ctx.me(), name),
             None => self.step(ctx, config, Input::Start(seed)),
@@ -143,8 +151,19 @@ impl Server {
 
     /// Lets the process run in exact time until it waits again.
     fn step(&mut self, ctx: &mut Context<'_>, config: &Config, input: Input) -> Read<()> {
-        let (name, uptime) = (ctx.cluster().name(ctx.me()), ctx.uptime());
-        self.history = config.bin.exact().step(&config.bin, name, &self.history, input, (uptime, ctx.now()))?;
+        let name = ctx.cluster().name(ctx.me());
+        let uptime = ctx.uptime() + FIRST_UPTIME;
+        // The process catches up with its timers, which may be due before the boot, and at the latest with the first real message.
+        self.behind = match &input {
+            Input::Message(message, _) if message.src() != SETUP_CLIENT => 0,
+            Input::Time if self.behind > 0 => {
+                let wake = self.history.last_reaction().wake.unwrap_or(uptime);
+                self.behind.min(uptime.0.saturating_sub(wake.0))
+            }
+            _ => self.behind,
+        };
+        let clocks = (LocalSpan(uptime.0 - self.behind), ctx.now() - LocalSpan(self.behind));
+        self.history = config.bin.exact().step(&config.bin, name, &self.history, input, clocks, ctx.now())?;
         let reaction = self.history.last_reaction();
         if reaction.has_files || self.has_files {
             self.has_files = reaction.has_files;
@@ -216,6 +235,16 @@ impl Server {
         ctx.cancel_timer(Timer::Setup);
         std::mem::take(&mut self.held).iter().try_for_each(|message| self.feed(ctx, config, message))
     }
+}
+
+/// Returns the nanoseconds by which a process starts, and gets `init`, before its server boots.
+///
+/// Real processes never start at the same time, and nodes rely on that for ids and seeds. So each gets a millisecond of its own. An
+/// earlier start keeps the clocks of all nodes equal, as on Maelstrom's one machine, and delays no request.
+fn head_start(ctx: &Context<'_>, seed: u32) -> u64 {
+    let nanos = ctx.me().index() as u64 * 1_000_000 + 500_000 + u64::from(seed % 500_000);
+    // After a crash it is much shorter, so that the new process does not start before the old one has ended.
+    if ctx.uptime() == LocalSpan(0) { nanos } else { nanos / 100 }
 }
 
 fn topology(ctx: &Context<'_>, config: &Config) -> Map<String, Json> {

@@ -1,9 +1,17 @@
 //! `maelstrom test`: runs a node that was written for Maelstrom, with Maelstrom's options.
 
+// The test.
 mod dashes;
 mod options;
 mod recording;
 mod report;
+
+// What it shows and stores besides the verdict.
+mod latency;
+mod log;
+mod page;
+mod requests;
+mod store;
 
 pub use dashes::refuse_typographic_dashes;
 
@@ -16,6 +24,7 @@ use pessimist_program::internal::maelstrom::Timing;
 use pessimist_scenario::Registry;
 use recording::Recorder;
 use report::Report;
+use requests::Requests;
 
 #[derive(Args, Debug)]
 pub struct Maelstrom {
@@ -36,9 +45,10 @@ pub fn maelstrom(registry: &Registry, maelstrom: &Maelstrom) -> Result<Exit, Cli
     match &maelstrom.command {
         Command::Test(options) => test(registry, options),
         Command::Serve => Err(CliError::usage(format!(
-            "there is no server; these commands show a test, here one of broadcast:\n{}\n{}",
-            invocation(&["view", "store/broadcast/trace.jsonl"]),
-            invocation(&["run", "store/broadcast/trace.jsonl", "--format", "html", "--out", "run.html"])
+            "there is no server, because a browser opens the page of the last test as a file:\n{}\n\
+             To walk through its run:\n{}",
+            std::path::absolute(store::latest().join(store::PAGE))?.display(),
+            invocation(&["view", "store/latest/trace.jsonl"]),
         ))),
     }
 }
@@ -51,13 +61,16 @@ fn test(registry: &Registry, options: &Options) -> Result<Exit, CliError> {
         false => open.bin.timing().map_err(CliError::wrong)?,
     };
     let mut recorder = Recorder { registry, open, test, timing, store: options.store() };
+    if options.store.is_none() {
+        store::link_latest(&recorder.store);
+    }
     let mut left = options.test_count;
     loop {
-        let recording = recorder.record()?;
-        let report = Report::new(&recorder, &recording);
+        let mut recording = recorder.record()?;
         left -= 1;
-        if left == 0 || !report.is_valid() {
-            return report.print(options);
+        if left == 0 || !Report::new(&recorder, &recording).is_valid() {
+            let requests = Requests::from_run(&mut recording.opened);
+            return Report::new(&recorder, &recording).print(options, &requests);
         }
         print(&format!("seed {}: valid", recorder.test.seed))?;
         recorder.test.seed = recorder.test.seed.wrapping_add(1);

@@ -1,5 +1,6 @@
 //! The options of `maelstrom test`. They have Maelstrom's names and defaults, so that its command lines work.
 
+use super::store::STORE;
 use crate::error::CliError;
 use clap::Args;
 use pessimist_check::Property;
@@ -103,21 +104,24 @@ pub struct Options {
     /// Run this many seeds, and stop at the first that is invalid
     #[arg(long, value_name = "N", default_value = "1", value_parser = clap::value_parser!(u32).range(1..))]
     pub test_count: u32,
-    /// Print the standard error of each node after the run; it is always kept in the store
+    /// Print the standard error of all nodes among the requests and faults, in the order of time. The store always has it
     #[arg(long)]
     pub log_stderr: bool,
-    /// Print every event after the run, with each message
-    #[arg(long, alias = "log-net-recv")]
+    /// Print each message that is sent, in the same log
+    #[arg(long)]
     pub log_net_send: bool,
+    /// Print each message that is received, in the same log
+    #[arg(long)]
+    pub log_net_recv: bool,
     /// The seed of requests, delays and faults, and in exact time of the program's random numbers
     #[arg(long, value_name = "N", default_value = "1", help_heading = OURS)]
     seed: u64,
     /// Run in real time, even if the program could run in exact time
     #[arg(long, help_heading = OURS)]
     pub real_time: bool,
-    /// The folder for the scenario, the trace, the results and the logs, which replace earlier ones [default: store/WORKLOAD]
+    /// The folder for the files of the test, which replace earlier ones [default: store/WORKLOAD, with the link store/latest]
     #[arg(long, value_name = "FOLDER", help_heading = OURS)]
-    store: Option<PathBuf>,
+    pub store: Option<PathBuf>,
 }
 
 fn named<T: Copy>(text: &str, names: &[(&'static str, T)]) -> Result<T, String> {
@@ -149,7 +153,7 @@ fn concurrency(text: &str) -> Result<(usize, bool), String> {
 
 impl Options {
     pub fn store(&self) -> PathBuf {
-        self.store.clone().unwrap_or_else(|| PathBuf::from("store").join(self.workload.name()))
+        self.store.clone().unwrap_or_else(|| PathBuf::from(STORE).join(self.workload.name()))
     }
 
     /// Returns the test for the first seed, in exact time and without services.

@@ -1,5 +1,6 @@
 //! Runs one test, in exact or in real time, and writes its scenario, its trace and its nodes' logs to the store.
 
+use super::store;
 use crate::bin::{self, OpenBin};
 use crate::error::CliError;
 use crate::files::sink::{write_file, write_to};
@@ -9,7 +10,7 @@ use crate::prepared_run::PreparedRun;
 use crate::progress::{Progress, interrupted, interruptible};
 use pessimist_kernel::StopReason;
 use pessimist_node::{SimSpan, SimTime};
-use pessimist_program::internal::maelstrom::{Nemesis, Obstacle, Settings, Test, Timing, run_in_real_time};
+use pessimist_program::internal::maelstrom::{Nemesis, NodeLogs, Obstacle, Settings, Test, Timing, run_in_real_time};
 use pessimist_report::unfinished;
 use pessimist_scenario::{Failure, RecordedRun, Registry, Scenario};
 use pessimist_trace::{Digest, Lines};
@@ -28,6 +29,7 @@ pub struct Recorder<'a> {
 pub struct Recording {
     pub prepared: PreparedRun,
     pub opened: RecordedRun,
+    pub logs: NodeLogs,
     /// The failure of the program that has ended the run, if there was one.
     pub failure: Option<String>,
     /// In real time: the longest time by which an event was late.
@@ -43,20 +45,17 @@ impl Recorder<'_> {
         self.store.join("results.edn")
     }
 
-    pub fn logs(&self) -> PathBuf {
-        self.store.join("node-logs")
-    }
-
     /// Runs the test. Starts again if the program turns out to need a service, or real time.
     pub fn record(&mut self) -> Result<Recording, CliError> {
         loop {
             self.test.is_real_time = matches!(self.timing, Timing::Real(_));
             self.empty_store()?;
             self.open.bin.forget();
-            self.open.bin.log_to(Some(&self.logs()));
+            let logs = NodeLogs::new(&self.store.join(store::LOGS));
+            self.open.bin.log_to(Some(&logs));
             let recording = match &self.timing {
-                Timing::Exact(_) => self.in_exact_time(),
-                Timing::Real(why) => self.in_real_time(why),
+                Timing::Exact(_) => self.in_exact_time(logs),
+                Timing::Real(why) => self.in_real_time(why, logs),
             };
             self.open.bin.log_to(None);
             if recording.as_ref().is_ok_and(|recording| recording.failure.is_none()) {
@@ -72,11 +71,12 @@ impl Recorder<'_> {
 
     /// Removes the results of the run before, so that they cannot be taken for those of a run that does not end.
     fn empty_store(&self) -> Result<(), CliError> {
-        let logs = self.logs();
+        let logs = self.store.join(store::LOGS);
         fs::create_dir_all(&logs).map_err(|error| {
             CliError::wrong(format!("{} cannot be created: {error}\n--store names another folder", logs.display()))
         })?;
         [self.trace(), self.results()].iter().for_each(|file| _ = fs::remove_file(file));
+        store::FILES.iter().for_each(|name| _ = fs::remove_file(self.store.join(name)));
         let files = fs::read_dir(logs).into_iter().flatten().flatten().map(|entry| entry.path());
         files.filter(|file| file.extension() == Some("log".as_ref())).for_each(|file| _ = fs::remove_file(file));
         Ok(())
@@ -88,16 +88,31 @@ impl Recorder<'_> {
         Ok(Scenario::parse(&path.display().to_string(), &text, None)?)
     }
 
-    fn in_exact_time(&self) -> Result<Recording, CliError> {
+    /// Prepares the part of a recorded run up to a time.
+    pub fn beginning(&self, recording: &Recording, until: SimTime) -> Result<PreparedRun, CliError> {
+        if self.test.is_real_time {
+            return self.recorded(Some(until));
+        }
+        let mut scenario = recording.prepared.scenario.clone();
+        scenario.plan.until = until;
+        PreparedRun::new(&self.open.added_to(self.registry), scenario, &recording.prepared.scenario.name, None)
+    }
+
+    fn recorded(&self, until: Option<SimTime>) -> Result<PreparedRun, CliError> {
+        let name = self.trace().display().to_string();
+        PreparedRun::from_trace(self.registry, input::read_own_trace(&self.trace())?, &name, until)
+    }
+
+    fn in_exact_time(&self, logs: NodeLogs) -> Result<Recording, CliError> {
         let scenario = self.scenario()?;
         let name = scenario.name.clone();
         let prepared = PreparedRun::new(&self.open.added_to(self.registry), scenario, &name, None)?;
         let opened = write_to(Some(&self.trace()), |out| prepared.write_trace(out.clone()))?;
         let failure = opened.session.panic().map(|panic| panic.text.clone());
-        Ok(Recording { prepared, opened, failure, most_late: SimSpan::ZERO })
+        Ok(Recording { prepared, opened, logs, failure, most_late: SimSpan::ZERO })
     }
 
-    fn in_real_time(&self, why: &str) -> Result<Recording, CliError> {
+    fn in_real_time(&self, why: &str, logs: NodeLogs) -> Result<Recording, CliError> {
         bin::forget();
         let name = self.open.bin.name();
         if self.test.nemeses.contains(&Nemesis::Clock) {
@@ -134,9 +149,8 @@ impl Recorder<'_> {
                 return Err(CliError::from_failure(failure, ""));
             }
         };
-        let name = self.trace().display().to_string();
-        let prepared = PreparedRun::from_trace(self.registry, input::read_own_trace(&self.trace())?, &name, None)?;
+        let prepared = self.recorded(None)?;
         let opened = prepared.open(Lines::None)?;
-        Ok(Recording { prepared, opened, failure, most_late: run.most_late })
+        Ok(Recording { prepared, opened, logs, failure, most_late: run.most_late })
     }
 }

@@ -2,16 +2,18 @@
 
 use super::options::Options;
 use super::recording::{Recorder, Recording};
+use super::requests::Requests;
+use super::{latency, log, store};
 use crate::error::{CliError, Exit};
 use crate::files::node_log::first_exception;
 use crate::files::sink::{write_file, write_to};
-use crate::output::{counted, message, print, scenario_command};
+use crate::output::{counted, print, scenario_command};
 use pessimist_check::{Claim, Ruling};
 use pessimist_explain::internal::headed;
 use pessimist_node::internal::ProgramFailure;
 use pessimist_node::{Fact, SimSpan};
 use pessimist_program::internal::maelstrom::{Results, Timing};
-use pessimist_trace::{COLUMNS, Digest, Lines, wrap};
+use pessimist_trace::{COLUMNS, wrap};
 
 /// The delay of an event in real time from which on the figures get a warning. Our choice.
 const TOO_LATE: SimSpan = SimSpan::millis(100);
@@ -69,20 +71,20 @@ impl<'a> Report<'a> {
         self.reasons.is_empty() && self.recording.failure.is_none()
     }
 
-    pub fn print(&self, options: &Options) -> Result<Exit, CliError> {
+    pub fn print(&self, options: &Options, requests: &Requests) -> Result<Exit, CliError> {
         let Recording { prepared, opened, failure, .. } = self.recording;
         let figures = self.results.edn(self.is_valid());
         write_file(&self.recorder.results(), &format!("{figures}\n"))?;
-        self.print_logs(options)?;
         let mut lines = self.head();
         if let Some(text) = failure {
-            print(&lines.join("\n"))?;
             let event = opened.session.trace().ids().next_back();
             let text = ProgramFailure::from_text(text).map_or(text.clone(), |failure| failure.describe(event));
+            self.publish(options, requests, &lines.join("\n"), &text)?;
             let look = prepared.command("view", &["--at", &event.map_or("e0".to_owned(), |it| it.to_string())]);
             return Err(CliError::Message(Exit::Broken, format!("{text}\nLOOK  {look}")));
         }
         lines.extend([String::new(), figures, String::new()]);
+        lines.extend(latency::table(requests));
         for (_, verdict) in prepared.rulings(opened) {
             if let (true, Claim::Holds(property)) = (verdict.holds, verdict.claim) {
                 lines.extend(paragraph("held  ", &format!("{property}: {}", verdict.text)));
@@ -103,7 +105,7 @@ impl<'a> Report<'a> {
         };
         let valid = || format!("every check holds{seeds}{ok} of {count} succeeded");
         lines.extend(paragraph(head, &if self.is_valid() { valid() } else { self.reasons.join("; ") }));
-        print(&lines.join("\n"))?;
+        self.publish(options, requests, &lines.join("\n"), "")?;
         Ok(exit)
     }
 
@@ -123,7 +125,8 @@ impl<'a> Report<'a> {
             }
             Timing::Real(why) => format!("real time, because {why}. The run is recorded, and cannot be repeated"),
         };
-        let files = format!("FILES  {}: scenario.ron, trace.jsonl, results.edn, node-logs", store.display());
+        let files =
+            format!("FILES  {}: {}, node-logs, history.txt, results.edn and more", store.display(), store::PAGE);
         let test = format!("{workload} of {name}: {nodes}, {services}{clients}, {faults}, seed {seed}");
         [paragraph("TEST   ", &test), paragraph("TIME   ", &timing), vec![files]].concat()
     }
@@ -162,21 +165,23 @@ impl<'a> Report<'a> {
             format!("this machine was up to {millis} ms behind the clock, which adds to all latencies")
         });
         let exception = self.recorder.test.nodes.iter().find_map(|node| {
-            let log = self.recorder.logs().join(format!("{node}.log"));
+            let log = self.recording.logs.file(node);
             first_exception(&log)
                 .map(|(line, text)| format!("{node} has had an exception, see {}:{line}: {text}", log.display()))
         });
         exception.into_iter().chain(ignored).chain(late).flat_map(|text| paragraph("WARNING  ", &text)).collect()
     }
 
-    fn print_logs(&self, options: &Options) -> Result<(), CliError> {
-        if options.log_net_send {
-            write_to(None, |out| self.recording.prepared.open(Lines::Log(Digest::default(), Box::new(out.clone()))))?;
+    /// Fills the store, and prints the log that the options ask for and the report. The caller prints the program's `failure`, if any.
+    fn publish(&self, options: &Options, requests: &Requests, report: &str, failure: &str) -> Result<(), CliError> {
+        // The files come first, because a reader such as `head` may stop early. But a full disk must not hide the verdict.
+        let stored =
+            store::write(self.recorder, self.recording, requests, format!("{report}\n\n{failure}").trim_end());
+        let shown =
+            log::Shown { stderr: options.log_stderr, sends: options.log_net_send, receipts: options.log_net_recv };
+        if shown.stderr || shown.has_messages() {
+            write_to(None, |out| log::write(self.recording, requests, shown, &mut out.clone()))?;
         }
-        for node in self.recorder.test.nodes.iter().filter(|_| options.log_stderr) {
-            let log = std::fs::read(self.recorder.logs().join(format!("{node}.log"))).unwrap_or_default();
-            String::from_utf8_lossy(&log).lines().for_each(|line| message!("{node}: {line}"));
-        }
-        Ok(())
+        print(report).and(stored)
     }
 }

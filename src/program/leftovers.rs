@@ -1,0 +1,155 @@
+//! The processes and temporary folders that exist now. A signal ends Pessimist without any drop, so it needs this list to remove them.
+
+#![expect(clippy::disallowed_methods, reason = "a process ends in real time")]
+
+use crate::data::Read;
+use crate::process::cannot_run;
+use crate::workers::locked;
+use std::fs;
+use std::hash::{BuildHasher, RandomState};
+use std::io;
+use std::path::{Path, PathBuf};
+use std::process::{Child, Command, ExitStatus, Stdio};
+use std::sync::Mutex;
+use std::time::Duration;
+
+/// Maximum number of attempts to remove a folder, and the time between two. A process that was just killed may still add a file.
+const ATTEMPTS: u32 = 20;
+const RETRY: Duration = Duration::from_millis(10);
+
+struct Leftovers {
+    processes: Vec<u32>,
+    folders: Vec<PathBuf>,
+}
+
+static LEFTOVERS: Mutex<Leftovers> = Mutex::new(Leftovers { processes: Vec::new(), folders: Vec::new() });
+
+/// Ends all processes and deletes all temporary folders. The caller must then end Pessimist.
+///
+/// From now on, a thread waits for ever if it starts a process or finds that one has ended. Otherwise it would report that end as a
+/// failure of the program, and a sweep would store it.
+pub fn remove_leftovers() {
+    let leftovers = locked(&LEFTOVERS);
+    end_with_children(&leftovers.processes);
+    leftovers.folders.iter().for_each(|folder| remove_folder(folder));
+    std::mem::forget(leftovers);
+}
+
+/// Waits for ever if [`remove_leftovers`] has begun. Call this before a missing process or folder is reported.
+pub fn wait_if_ending() {
+    drop(locked(&LEFTOVERS));
+}
+
+/// Creates a folder that the caller must give to [`remove_temporary_folder`].
+pub fn temporary_folder() -> Read<PathBuf> {
+    let folder = std::env::temp_dir().join(format!("pessimist-{:016x}", RandomState::new().hash_one(())));
+    let mut leftovers = locked(&LEFTOVERS);
+    fs::create_dir(&folder).map_err(|error| format!("{} cannot be created: {error}", folder.display()))?;
+    leftovers.folders.push(folder.clone());
+    Ok(folder)
+}
+
+pub fn remove_temporary_folder(folder: &Path) {
+    remove_folder(folder);
+    locked(&LEFTOVERS).folders.retain(|other| other != folder);
+}
+
+fn remove_folder(folder: &Path) {
+    for _ in 0..ATTEMPTS {
+        if fs::remove_dir_all(folder).is_ok() || !folder.exists() {
+            return;
+        }
+        std::thread::sleep(RETRY);
+    }
+}
+
+/// A child process. The processes that it starts end with it.
+pub struct Started {
+    /// Use this for the pipes. Only the methods below may wait for it.
+    pub child: Child,
+    is_over: bool,
+}
+
+impl Started {
+    pub fn spawn(command: &mut Command) -> Read<Started> {
+        let mut leftovers = locked(&LEFTOVERS);
+        let child = command.spawn().map_err(|error| cannot_run(command, &error))?;
+        leftovers.processes.push(child.id());
+        Ok(Started { child, is_over: false })
+    }
+
+    pub fn wait(&mut self) -> io::Result<ExitStatus> {
+        let status = self.child.wait();
+        self.end();
+        status
+    }
+
+    /// Returns its status if it has ended.
+    pub fn try_wait(&mut self) -> Option<ExitStatus> {
+        let status = self.child.try_wait().ok()??;
+        self.end();
+        Some(status)
+    }
+
+    /// Ends it and its children. This happens only once, because the system gives its number to another process later.
+    pub fn end(&mut self) {
+        if std::mem::replace(&mut self.is_over, true) {
+            return;
+        }
+        let id = self.child.id();
+        end_with_children(&[id]);
+        _ = self.child.kill();
+        _ = self.child.wait();
+        locked(&LEFTOVERS).processes.retain(|other| *other != id);
+    }
+}
+
+impl Drop for Started {
+    fn drop(&mut self) {
+        self.end();
+    }
+}
+
+/// Gives a process a group of its own. Then it does not get the user's Ctrl-C, and one signal reaches all of its children.
+pub fn in_own_group(command: &mut Command) -> &mut Command {
+    #[cfg(unix)]
+    std::os::unix::process::CommandExt::process_group(command, 0);
+    command
+}
+
+/// Ends processes and those that they have started, which would keep their output open. The standard library can only end a process itself.
+pub fn end_with_children(ids: &[u32]) {
+    if cfg!(windows) && !ids.is_empty() {
+        let processes = ids.iter().flat_map(|id| ["/PID".to_owned(), id.to_string()]);
+        run_quietly(Command::new("taskkill").args(["/T", "/F"]).args(processes));
+    }
+    signal_with_children(ids, "KILL");
+}
+
+/// Sends a signal to processes and those that they have started. Does nothing on Windows, which has no signals.
+pub fn signal_with_children(ids: &[u32], signal: &str) {
+    if cfg!(unix) && !ids.is_empty() {
+        let groups = ids.iter().map(|id| format!("-{id}"));
+        let targets: Vec<String> = groups.chain(with_descendants(ids).iter().map(u32::to_string)).collect();
+        run_quietly(Command::new("/bin/sh").args(["-c", &format!("kill -s {signal} -- {}", targets.join(" "))]));
+    }
+}
+
+/// Adds the descendants that Linux lists. Some have left the group of their parent, as `timeout` and `setsid` do.
+fn with_descendants(ids: &[u32]) -> Vec<u32> {
+    let mut all = ids.to_vec();
+    let mut next = 0;
+    while let Some(id) = all.get(next) {
+        for thread in fs::read_dir(format!("/proc/{id}/task")).into_iter().flatten().flatten() {
+            let children = fs::read_to_string(thread.path().join("children")).unwrap_or_default();
+            all.extend(children.split_whitespace().filter_map(|child| child.parse::<u32>().ok()));
+        }
+        next += 1;
+    }
+    all
+}
+
+fn run_quietly(command: &mut Command) {
+    // A signal for the group of Pessimist must not end this command before it has done its work.
+    _ = in_own_group(command).stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null()).status();
+}
