@@ -6,6 +6,8 @@ use std::process::Command;
 
 #[path = "maelstrom/misbehaving.rs"]
 mod misbehaving;
+#[path = "maelstrom/processes.rs"]
+mod processes;
 #[path = "maelstrom/store.rs"]
 mod store;
 
@@ -229,5 +231,5 @@ fn mistakes_in_the_command_are_explained() {
     ] {
         assert_has(&folder.test(status, options), &[message]);
     }
-    assert_has(&folder.run(2, "maelstrom serve"), &["pessimist view store/latest/trace.jsonl"]);
+    assert_has(&folder.run(2, "maelstrom serve"), &["report.html", "pessimist view store/latest/trace.jsonl"]);
 }

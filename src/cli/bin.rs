@@ -3,6 +3,7 @@
 use crate::error::CliError;
 use crate::files::source;
 use crate::output::quoted;
+use crate::termination;
 use clap::{Arg, ArgMatches};
 use pessimist_program::internal::maelstrom::{Bin, Settings, Timing, with_bin};
 use pessimist_scenario::{Registry, Scenario};
@@ -42,6 +43,7 @@ pub struct OpenBin {
 impl OpenBin {
     pub fn new(named: &str, arguments: &[String]) -> Result<Self, CliError> {
         named.split(' ').chain([named]).for_each(|file| source::protect(Path::new(file)));
+        termination::watch();
         let bin = Bin::open(named, arguments).map_err(CliError::wrong)?;
         let is_one_word = Path::new(named).exists() && !arguments.is_empty();
         let first = if is_one_word { quoted(named, "/._-") } else { named.to_owned() };

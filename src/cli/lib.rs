@@ -17,6 +17,7 @@ mod prepared_run;
 mod program;
 mod progress;
 mod source_documentation;
+mod termination;
 
 pub use arguments::{Cli, Command};
 pub use error::Exit;

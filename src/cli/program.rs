@@ -72,6 +72,7 @@ fn start(named: &str) -> Result<Program, CliError> {
     let main_files = Language::ALL.iter().map(|language| path.join(language.main_file()));
     let words = named.split(' ').chain([named]).map(PathBuf::from);
     words.chain(main_files).for_each(|file| source::protect(&file));
+    crate::termination::watch();
     let started = if is_path { Program::open(path) } else { Program::from_command(named) };
     started.map_err(|error| CliError::wrong(error.to_string()))
 }

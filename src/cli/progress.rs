@@ -177,8 +177,7 @@ fn start_watching() -> std::io::Result<()> {
 fn on_interrupt() {
     static WAS_PRESSED: AtomicBool = AtomicBool::new(false);
     if WAS_PRESSED.swap(true, Ordering::Relaxed) || !IS_INTERRUPTIBLE.load(Ordering::Relaxed) {
-        #[cfg(feature = "tui")]
-        pessimist_tui::restore();
+        crate::termination::clean_up();
         message!("\ninterrupted");
         std::process::exit(Exit::Interrupted as i32);
     }

@@ -26,7 +26,7 @@ pub use verdict::{Searched, Verdict, limits_of, marks_in, marks_of};
 /// Names for the other layers. The crate `pessimist` hides them, so they can change.
 #[doc(hidden)]
 pub mod internal {
-    pub use crate::new_file::{NewFile, add_file, replace_file};
+    pub use crate::new_file::{NewFile, add_file, remove_unfinished_files, replace_file};
     pub use crate::parallel::in_parallel;
 
     pub mod proof {

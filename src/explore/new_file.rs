@@ -4,9 +4,24 @@
 use std::fs::{self, File};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 
 /// Maximum number of symbolic links to follow, as in Linux.
 const MOST_LINKS: usize = 40;
+
+/// The temporary files that exist now.
+static UNFINISHED: Mutex<Vec<PathBuf>> = Mutex::new(Vec::new());
+
+fn unfinished() -> MutexGuard<'static, Vec<PathBuf>> {
+    UNFINISHED.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+/// Removes all temporary files. The caller must then end the process: from now on, a thread that starts or ends a file waits for ever.
+pub fn remove_unfinished_files() {
+    let files = unfinished();
+    files.iter().for_each(|file| _ = fs::remove_file(file));
+    std::mem::forget(files);
+}
 
 /// A file that is being written. If it is dropped without [`NewFile::replace`] or [`NewFile::add`], nothing has changed.
 pub struct NewFile {
@@ -21,7 +36,11 @@ struct Temporary(PathBuf);
 
 impl Drop for Temporary {
     fn drop(&mut self) {
+        let mut files = unfinished();
         let _ = fs::remove_file(&self.0);
+        if let Some(index) = files.iter().position(|file| *file == self.0) {
+            files.swap_remove(index);
+        }
     }
 }
 
@@ -115,12 +134,17 @@ fn behind_links(path: &Path) -> PathBuf {
 }
 
 fn create_beside(place: &Path) -> io::Result<(File, Temporary)> {
+    let mut files = unfinished();
     let mut number = 0;
     loop {
         let path = place.with_file_name(format!(".pessimist-{}-{number}.partial", std::process::id()));
         match File::create_new(&path) {
             Err(error) if error.kind() == io::ErrorKind::AlreadyExists => number += 1,
-            file => return Ok((file?, Temporary(path))),
+            file => {
+                let file = file?;
+                files.push(path.clone());
+                return Ok((file, Temporary(path)));
+            }
         }
     }
 }

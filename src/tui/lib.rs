@@ -68,7 +68,7 @@ pub mod internal {
     pub use crate::lesson::{Lesson, Staged};
     pub use crate::opening::{picture_of_lesson, rehearse_lesson, view_lesson};
     pub use crate::sheet::{Layout, SheetLine};
-    pub use crate::terminal::{browse_course, view_sheet};
+    pub use crate::terminal::{browse_course, leave_signals_to_caller, view_sheet};
     pub use crate::theme::Role;
 }
 

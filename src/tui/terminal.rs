@@ -332,6 +332,14 @@ impl Program for Sheet<'_> {
     }
 }
 
+/// Completed once somebody watches for SIGTERM and SIGHUP.
+static WATCH: std::sync::Once = std::sync::Once::new();
+
+/// Keeps the debugger from ending the process at SIGTERM and SIGHUP. The caller has more to clean up, and calls [`restore`] itself.
+pub fn leave_signals_to_caller() {
+    WATCH.call_once(|| ());
+}
+
 /// Restores the terminal when another program ends this one: `kill` sends SIGTERM, and a window that closes sends SIGHUP. After that,
 /// each signal has its usual effect.
 ///
@@ -345,9 +353,7 @@ fn watch_signals() {
     use signal_hook::consts::{SIGHUP, SIGTERM};
     use signal_hook::iterator::Signals;
     use signal_hook::low_level::emulate_default_handler;
-    use std::sync::Once;
 
-    static WATCH: Once = Once::new();
     WATCH.call_once(|| {
         let Ok(mut signals) = Signals::new([SIGHUP, SIGTERM]) else { return };
         std::thread::spawn(move || {

@@ -45,6 +45,7 @@ pub fn test(test: &Test, named: Option<&str>) -> Result<Exit, CliError> {
         None => settings.hints,
     };
     let tester = Tester { folder, hints, command: command(folder, named) };
+    crate::termination::watch();
     let start = || {
         let started = match named {
             Some(command) if !Path::new(command).exists() => Program::from_command(command),
