@@ -6,6 +6,10 @@ use std::process::Command;
 
 #[path = "maelstrom/misbehaving.rs"]
 mod misbehaving;
+#[path = "maelstrom/processes.rs"]
+mod processes;
+#[path = "maelstrom/store.rs"]
+mod store;
 #[path = "maelstrom/wrong_nodes.rs"]
 mod wrong_nodes;
 
@@ -229,5 +233,5 @@ fn mistakes_in_the_command_are_explained() {
     ] {
         assert_has(&folder.test(status, options), &[message]);
     }
-    assert_has(&folder.run(2, "maelstrom serve"), &["pessimist view store/broadcast/trace.jsonl"]);
+    assert_has(&folder.run(2, "maelstrom serve"), &["report.html", "pessimist view store/latest/trace.jsonl"]);
 }
