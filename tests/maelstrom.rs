@@ -78,9 +78,9 @@ fn each_workload_accepts_a_correct_node_and_explains_a_planted_mistake() {
     for (options, mistake, reason) in [
         ("echo", "shouts", "a wrong echo"),
         ("unique-ids --availability total", "local", "the id 1 twice"),
-        ("broadcast --topology line", "local", "elements are lost, first 1"),
+        ("broadcast --topology line", "local", "elements are lost, first 0"),
         ("broadcast --node-count 2", "once", "ElementsKept is broken"),
-        ("g-set", "local", "elements are lost, first 1"),
+        ("g-set", "local", "elements are lost, first 0"),
         ("g-counter", "local", "the counter ends at"),
         ("pn-counter", "local", "the counter ends at"),
         ("kafka", "local", "has two messages"),

@@ -78,5 +78,6 @@ fn a_node_that_never_answers_or_always_refuses_is_invalid() {
     let refuses = "if body['type'] == 'write': reply.update(type='error', code=11)\n    \
                    if body['type'] in ('read', 'cas'): reply.update(type='error', code=20)\n    print(";
     folder.write("odd.py", &folder.read("echo.py").replace("print(", refuses));
-    assert_has(&folder.test(1, "-w lin-kv --bin odd.py"), &["held Linearizable", "INVALID no write succeeded"]);
+    let reasons = ["held Linearizable", "INVALID no read found its key", "no write succeeded", "no cas succeeded"];
+    assert_has(&folder.test(1, "-w lin-kv --bin odd.py"), &reasons);
 }

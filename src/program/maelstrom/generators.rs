@@ -88,7 +88,7 @@ impl Test {
         vec![
             format!("(label: \"last-write\", at: {at}, {}, op: Put({key}, 1))", by_each(self.timeout())),
             format!(
-                "(label: \"last-cas\", on: Ok(\"last-write\"), {common}, op: Cas(key: {key}, expected: 1, new: 1))"
+                "(label: \"last-cas\", on: Ok(\"last-write\"), {common}, op: Cas(key: {key}, expected: 1, new: 2))"
             ),
             format!("(on: Ok(\"last-cas\"), {common}, op: Get({key}))"),
         ]

@@ -47,5 +47,5 @@ pub use real_time::{RealRun, run_in_real_time};
 pub use results::{Counts, Results};
 pub use scenario::{Latency, Nemesis, Test};
 pub use settings::{Settings, with_bin};
-pub use successes::is_success_note;
+pub use successes::{is_success_note, request_of};
 pub use workload::{Topology, Workload};

@@ -62,7 +62,8 @@ fn describe_unserved(name: &str, history: &History) -> Option<String> {
     history.operations().filter(|call| has_type(&call.op, name)).for_each(|call| counts.add(call));
     match counts.first_miss.filter(|_| counts.ok == 0) {
         Some(first) => Some(format!("no {name} succeeded, of {}; the first ends at {first}", counts.count)),
-        None if counts.count > 0 => Some(format!("no {name} succeeded")),
+        // The error that a key does not exist is a result for our checker, but a failure for Maelstrom.
+        None if counts.count > 0 => Some(format!("no {name} found its key, of {}", counts.count)),
         // The requests within a poll are no operations of their own. They follow as soon as a log has a message.
         None => history
             .operations()

@@ -3,6 +3,7 @@
 use pessimist_check::transactions::{Step, asked};
 use pessimist_check::{Ending, Moment, OperationHistory};
 use pessimist_node::{Datum, EventId, NodeId, Op, SortedMap};
+use pessimist_program::internal::maelstrom::request_of;
 use pessimist_scenario::{RecordedRun, Session};
 use pessimist_trace::{EventKind, Trace, Tree, fault_words};
 use serde_json::json;
@@ -90,7 +91,7 @@ impl Requests {
         for call in history.operations() {
             let end = call.ended.map(|moment| end_of(call, moment, run.session.as_mut()));
             let process = processes.entry(call.client).or_default();
-            let (name, value) = (name_of(&call.op).to_owned(), value_of(&call.op, &Ending::Pending));
+            let (name, value) = (request_of(&call.op).to_owned(), value_of(&call.op, &Ending::Pending));
             requests.push(Request { client: call.client, process: *process, name, value, start: call.invoked, end });
             if matches!(call.ending, Ending::Unknown | Ending::Pending) {
                 *process += clients.len();
@@ -188,17 +189,6 @@ fn field<'a>(message: &'a Tree, name: &str) -> Option<&'a Tree> {
     }
 }
 
-fn name_of(op: &Op) -> &str {
-    match op {
-        _ if op.transaction().is_some() => "txn",
-        Op::Do(name, _) if &**name == "poll-all" => "poll",
-        Op::Do(name, _) => name,
-        Op::Get(_) => "read",
-        Op::Cas { .. } => "cas",
-        _ => "write",
-    }
-}
-
 /// Returns the argument of a request in EDN, with its result if it has one.
 fn value_of(op: &Op, ending: &Ending) -> String {
     if let Some((_, steps)) = asked(op, ending).filter(|_| op.transaction().is_some()) {
@@ -212,6 +202,11 @@ fn value_of(op: &Op, ending: &Ending) -> String {
     match (op, result) {
         (Op::Get(name), value) | (Op::Put(name, value), _) => format!("[{} {}]", key(name), edn(value)),
         (Op::Cas { key: name, expected, new }, _) => format!("[{} [{} {}]]", key(name), edn(expected), edn(new)),
+        (Op::Append(name, message), Datum::List(place)) => {
+            let offset = place.last().unwrap_or(&Datum::Absent);
+            format!("[{} [{} {}]]", key(name), edn(offset), edn(message))
+        }
+        (Op::Append(name, message), _) => format!("[{} {}]", key(name), edn(message)),
         (Op::Do(_, Datum::Absent), value) | (Op::Do(_, value), Datum::Absent) => edn(value),
         (Op::Do(_, argument), result) => format!("[{} {}]", edn(argument), edn(result)),
         (_, result) => edn(result),
