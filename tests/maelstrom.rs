@@ -10,6 +10,7 @@ mod misbehaving;
 mod processes;
 #[path = "maelstrom/store.rs"]
 mod store;
+#[cfg(unix)]
 #[path = "maelstrom/wrong_nodes.rs"]
 mod wrong_nodes;
 
@@ -107,7 +108,7 @@ fn each_workload_accepts_a_correct_node_and_explains_a_planted_mistake() {
 fn each_isolation_level_is_judged_by_its_own_rules() {
     let folder = Folder::new("levels");
     let test = |status, level| {
-        folder.test(status, &format!("-w txn-rw-register --consistency-models {level} --bin node.py local"))
+        folder.test(status, &format!("-w txn-rw-register --consistency-models {level} --rate 60 --bin node.py local"))
     };
     assert_has(&test(0, "read-uncommitted,read-committed"), &["held ReadCommitted", "held ReadUncommitted"]);
     assert_has(&test(1, "snapshot-isolation"), &["SnapshotIsolated is broken"]);

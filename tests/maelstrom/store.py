@@ -3,26 +3,33 @@
 Its arguments are a workload, and perhaps a mistake:
 
 forgets      it has no disk
-fails-over   another node takes over if the leader is cut off, although it lacks the last writes
+fails-over   the second of two nodes takes over if the leader is cut off, although it lacks the last writes
 lacks=TYPE   it refuses this type of request, or transactions with this step
 drops        it acknowledges one value without keeping it
+merges       it takes a message for a retry if any log has the same one
+late         no mistake: polls return nothing in the first 15 seconds
 """
 
 import json
 import sys
-import threading
 import time
+from _thread import allocate_lock, start_new_thread
 from pathlib import Path
-from typing import Any
 
-Body = dict[str, Any]
+# The tests start this program hundreds of times, so it imports neither `typing` nor `threading`.
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from typing import Any
+
+Body = dict[str, "Any"]
 
 WORKLOAD, MISTAKE = sys.argv[1], sys.argv[-1]
 DISK = Path("requests")
-lock = threading.Lock()
+STARTED = time.monotonic()
+LATE = 2  # The number of beats without news after which the leader counts as unreachable.
+lock = allocate_lock()
 state: Body = {"count": 0, "elements": [], "sum": 0, "keys": {}, "commits": {}}
-cluster: Body = {"me": "", "nodes": [], "term": 0, "leader": "n0"}
-heard: dict[str, float] = {}
+cluster: Body = {"me": "", "others": [], "term": 0, "leader": "n0", "silence": LATE}
 
 
 def send(dest: str, body: Body, src: str = "") -> None:
@@ -63,12 +70,16 @@ def register(body: Body) -> Body:
 def log(body: Body) -> Body:
     logs, commits = state["keys"], state["commits"]
     if body["type"] == "send":
+        for records in logs.values() if MISTAKE == "merges" else []:
+            for offset, message in records:
+                if message == body["msg"]:
+                    return {"offset": offset}
         state["count"] += 1
         if not drops(state["count"] == 3):
             logs.setdefault(body["key"], []).append([state["count"], body["msg"]])
         return {"offset": state["count"]}
     if body["type"] == "poll":
-        asked = body["offsets"].items()
+        asked = [] if MISTAKE == "late" and time.monotonic() < STARTED + 15 else body["offsets"].items()
         return {"msgs": {key: [it for it in logs.get(key, []) if it[0] >= first] for key, first in asked}}
     if body["type"] == "commit_offsets":
         commits.update(body["offsets"])
@@ -101,43 +112,30 @@ def apply(body: Body) -> Body:
     return {"lin-kv": register, "kafka": log}.get(WORKLOAD, collection)(body)
 
 
-def is_near(node: str, seconds: float) -> bool:
-    return time.monotonic() - heard.get(node, 0) < seconds
-
-
-def has_majority() -> bool:
-    return 1 + sum(is_near(node, 1.5) for node in heard) > len(cluster["nodes"]) / 2
-
-
 def beat() -> None:
-    """Sends the leader's state to the others, and takes over after the leader has lost its majority."""
+    """Sends the leader's state to the other node, which takes over if it misses some beats."""
     while True:
         time.sleep(0.5)
         with lock:
-            me, nodes = cluster["me"], cluster["nodes"]
-            if cluster["leader"] != me and not is_near(cluster["leader"], 2) and has_majority():
-                if all(me < node for node in heard if is_near(node, 1.5)):
-                    cluster.update(term=cluster["term"] + 1, leader=me)
-            copy = {"state": state, "term": cluster["term"]} if cluster["leader"] == me else {}
-            for node in nodes:
-                if node != me:
-                    send(node, {"type": "beat", **copy})
+            cluster["silence"] += 1
+            if cluster["leader"] != cluster["me"] and cluster["silence"] > LATE + 1:
+                cluster.update(term=cluster["term"] + 1, leader=cluster["me"])
+            if cluster["leader"] == cluster["me"]:
+                for node in cluster["others"]:
+                    send(node, {"type": "beat", "state": state, "term": cluster["term"]})
 
 
 def start(body: Body) -> None:
-    cluster.update(me=body["node_id"], nodes=body["node_ids"])
-    heard.update({node: time.monotonic() for node in cluster["nodes"] if node != cluster["me"]})
+    cluster.update(me=body["node_id"], others=[node for node in body["node_ids"] if node != body["node_id"]])
     for line in DISK.read_text().splitlines() if DISK.exists() else []:
         apply(json.loads(line))
     if MISTAKE == "fails-over":
-        threading.Thread(target=beat, daemon=True).start()
+        start_new_thread(beat, ())
 
 
 def answer(body: Body) -> Body:
     if MISTAKE in [f"lacks={name}" for name in [body["type"], *(each[0] for each in body.get("txn", []))]]:
         return error(10)
-    if MISTAKE == "fails-over" and not has_majority():
-        return error(11)
     if MISTAKE != "forgets":
         with DISK.open("a") as disk:
             print(json.dumps(body), file=disk)
@@ -147,17 +145,16 @@ def answer(body: Body) -> Body:
 def handle(src: str, body: Body) -> None:
     reply = {"type": body["type"] + "_ok", "in_reply_to": body.get("msg_id")}
     if body["type"] == "beat":
-        heard[src] = time.monotonic()
-        if body.get("term", -1) >= cluster["term"]:
-            cluster.update(term=body["term"], leader=src)
+        if body["term"] >= cluster["term"]:
+            cluster.update(term=body["term"], leader=src, silence=0)
             state.update(body["state"])
     elif body["type"] in ("init", "topology"):
         if body["type"] == "init":
             start(body)
         send(src, reply)
-    elif cluster["leader"] == cluster["me"]:
+    elif cluster["leader"] == cluster["me"] or (WORKLOAD == "echo" and MISTAKE != "fails-over"):
         send(src, {**reply, **answer(body)})
-    elif "is_forwarded" in body or (MISTAKE == "fails-over" and not is_near(cluster["leader"], 0.6)):
+    elif "is_forwarded" in body or (MISTAKE == "fails-over" and cluster["silence"] >= LATE):
         send(src, {**reply, **error(11)})
     else:
         send(cluster["leader"], {**body, "is_forwarded": True}, src)

@@ -1,94 +1,155 @@
-//! For each workload, each kind of wrong node is invalid at a low and at a high rate, and the correct node is valid with the same options.
+//! For each workload, each kind of wrong node in `store.py` is invalid at a low and at a high rate, and the correct node is valid.
 
 use super::{Folder, assert_has};
+use std::process::Command;
 
-/// The reason why a mistake makes a test invalid, or why it has no meaning for a workload.
-type Outcome = Result<&'static str, &'static str>;
+/// Each rate with its time limit. In a shorter test, the few lost writes may be overwritten or add up to 0.
+const LOW: &str = "--rate 5 --time-limit 14";
+const HIGH: &str = "--rate 100 --time-limit 3";
 
-struct Row {
+const CRASHES: &str = "--node-count 1 --nemesis crash";
+const PARTITIONS: &str = "--node-count 2 --nemesis partition";
+const BOTH: &str = "--node-count 2 --nemesis crash,partition";
+const NO_FAULT: &str = "--node-count 1";
+
+/// A folder with `store.py`, for one workload.
+struct Store {
+    folder: Folder,
     workload: &'static str,
-    /// For a node that forgets at a crash, and for one that loses writes at a failover.
-    loses: Outcome,
-    /// For a node that drops one value.
-    drops: &'static str,
-    /// Each type of request or step that a node may lack, with the reason.
-    lacks: &'static [(&'static str, &'static str)],
 }
 
-const fn row(workload: &'static str, broken: &'static str, lacks: &'static [(&str, &str)]) -> Row {
-    Row { workload, loses: Ok(broken), drops: broken, lacks }
+impl Store {
+    /// These tests start hundreds of processes. So the script skips any launcher of Python and its site packages, and keeps compiled modules.
+    fn new(name: &str, workload: &'static str) -> Store {
+        let folder = Folder::new(name);
+        let found = Command::new("python3").args(["-c", "import sys; print(sys.executable)"]).output().unwrap();
+        let python = String::from_utf8(found.stdout).unwrap();
+        let store = folder.0.join("store.py");
+        // With -S, Python does not load the shim by itself.
+        folder.write("store.py", &format!("import sitecustomize\n{}", include_str!("store.py")));
+        folder.write(
+            "store",
+            &format!("unset PYTHONDONTWRITEBYTECODE\nexec {:?} -S {store:?} \"$@\"\n", python.trim()),
+        );
+        assert!(Command::new("chmod").arg("+x").arg(folder.0.join("store")).status().unwrap().success());
+        Store { folder, workload }
+    }
+
+    #[track_caller]
+    fn test(&self, status: i32, options: &str, mistake: &str) -> String {
+        let workload = self.workload;
+        let options =
+            format!("-w {workload} --concurrency 2n --store out {options} --bin ./store {workload} {mistake}");
+        let text = self.folder.test(status, &options);
+        assert_has(&text, &["exact time for Python"]);
+        text
+    }
+
+    #[track_caller]
+    fn assert_valid(&self, options: &str, variant: &str) {
+        assert_has(&self.test(0, options, variant), &[" VALID every check holds"]);
+    }
+
+    #[track_caller]
+    fn assert_invalid(&self, options: &str, mistake: &str, reason: &str) {
+        let text = self.test(1, options, mistake);
+        let (_, reasons) = text.split_once("INVALID").unwrap_or_else(|| panic!("{text}"));
+        assert_has(reasons, &[reason]);
+    }
 }
 
-const NO_READ: (&str, &str) = ("read", "no read succeeded");
-const ADD_OR_READ: &[(&str, &str)] = &[("add", "no add succeeded"), NO_READ];
-const NO_READING: (&str, &str) = ("r", "no txn with a read succeeded");
-const NO_WRITING: &str = "no txn with a write succeeded";
-
-const ROWS: [Row; 10] = [
-    Row {
-        loses: Err("an echo has no state, and a request that a fault loses breaks Echoed for every node"),
-        ..row("echo", "Echoed is broken", &[("echo", "an error instead of an echo")])
-    },
-    row("unique-ids", "UniqueIds is broken", &[("generate", "no generate succeeded")]),
-    row("broadcast", "ElementsKept is broken", &[("broadcast", "no broadcast succeeded"), NO_READ]),
-    row("g-set", "ElementsKept is broken", ADD_OR_READ),
-    row("g-counter", "SumKept is broken", ADD_OR_READ),
-    row("pn-counter", "SumKept is broken", ADD_OR_READ),
-    row(
-        "kafka",
-        "RecordsKept is broken",
-        &[
-            ("send", "no send succeeded"),
-            ("poll", "no poll succeeded"),
-            ("commit_offsets", "no commit_offsets succeeded"),
-            ("list_committed_offsets", "no list_committed_offsets succeeded"),
-        ],
-    ),
-    row("lin-kv", "Linearizable is broken", &[NO_READ, ("write", "no write succeeded"), ("cas", "no cas succeeded")]),
-    row("txn-list-append", "StrictlySerializable is broken", &[NO_READING, ("append", NO_WRITING)]),
-    row("txn-rw-register", "StrictlySerializable is broken", &[NO_READING, ("w", NO_WRITING)]),
-];
-
-/// Runs `store.py` with each of the `mistakes` of each workload and without any, at each rate and its time limit.
-fn check(name: &str, options: &str, limits: [(u32, u32); 2], mistakes: fn(&Row) -> Vec<(String, &'static str)>) {
-    let folder = Folder::new(name);
-    folder.write("store.py", include_str!("store.py"));
-    for row in &ROWS {
-        let (workload, mistakes) = (row.workload, mistakes(row));
-        for (rate, limit) in limits.into_iter().filter(|_| !mistakes.is_empty()) {
-            let options = format!("-w {workload} --concurrency 2n --rate {rate} --time-limit {limit} {options}");
-            let test =
-                |status, mistake| folder.test(status, &format!("{options} --bin store.py {workload} {mistake}"));
-            assert_has(&test(0, "none"), &[" VALID every check holds"]);
-            for (mistake, reason) in &mistakes {
-                assert_has(&test(1, mistake), &["INVALID", reason]);
-            }
+/// Tries all kinds of wrong nodes. `lacks` has each type of request or step that a node may lack, with the reason why that is invalid.
+fn check(workload: &'static str, promise: &str, lacks: &[(&str, &str)]) {
+    let store = Store::new(&format!("wrong-{workload}"), workload);
+    let broken = format!("{promise} is broken");
+    for rate in [LOW, HIGH] {
+        // No node can echo a request that arrives while it is down.
+        let all_faults = if workload == "echo" { PARTITIONS } else { BOTH };
+        store.assert_valid(&format!("{rate} {all_faults}"), "none");
+        store.assert_invalid(&format!("{rate} {CRASHES}"), "forgets", &broken);
+        store.assert_invalid(&format!("{rate} {PARTITIONS}"), "fails-over", &broken);
+        let options = format!("{rate} {NO_FAULT}");
+        store.assert_invalid(&options, "drops", &broken);
+        // The other types are only tried at the low rate, at which a test has the fewest requests of each.
+        for (request, reason) in &lacks[..if rate == LOW { lacks.len() } else { 1 }] {
+            store.assert_invalid(&options, &format!("lacks={request}"), reason);
         }
     }
 }
 
-fn losing(row: &Row, mistake: &str) -> Vec<(String, &'static str)> {
-    row.loses.iter().map(|reason| (mistake.to_owned(), *reason)).collect()
+const NO_READ: (&str, &str) = ("read", "no read succeeded");
+const NO_ADD: (&str, &str) = ("add", "no add succeeded");
+const NO_READING: (&str, &str) = ("r", "no txn with a read succeeded");
+const NO_WRITING: &str = "no txn with a write succeeded";
+
+macro_rules! workloads {
+    ($($test:ident: $workload:literal, $promise:literal, $lacks:expr;)*) => {$(
+        #[test]
+        #[ignore = "needs Python"]
+        fn $test() {
+            check($workload, $promise, &$lacks);
+        }
+    )*};
+}
+
+workloads! {
+    echo: "echo", "Echoed", [("echo", "Echoed is broken")];
+    unique_ids: "unique-ids", "UniqueIds", [("generate", "no generate succeeded")];
+    broadcast: "broadcast", "ElementsKept", [("broadcast", "no broadcast succeeded"), NO_READ];
+    g_set: "g-set", "ElementsKept", [NO_ADD, NO_READ];
+    g_counter: "g-counter", "SumKept", [NO_READ, NO_ADD];
+    pn_counter: "pn-counter", "SumKept", [NO_ADD, NO_READ];
+    kafka: "kafka", "RecordsKept", [
+        ("commit_offsets", "no commit_offsets succeeded"),
+        ("list_committed_offsets", "no list_committed_offsets succeeded"),
+        ("send", "no send succeeded"),
+        ("poll", "no poll succeeded"),
+    ];
+    lin_kv: "lin-kv", "Linearizable", [("cas", "no cas succeeded"), ("write", "no write succeeded"), NO_READ];
+    txn_list_append: "txn-list-append", "StrictlySerializable", [("append", NO_WRITING), NO_READING];
+    txn_rw_register: "txn-rw-register", "StrictlySerializable", [NO_READING, ("w", NO_WRITING)];
 }
 
 #[test]
 #[ignore = "needs Python"]
-fn a_node_that_forgets_at_a_crash_is_invalid() {
-    check("forgets", "--node-count 1 --nemesis crash", [(5, 20), (100, 6)], |row| losing(row, "forgets"));
+fn final_polls_wait_for_late_records_and_messages_repeat_in_other_logs() {
+    let store = Store::new("logs", "kafka");
+    let options = "--node-count 1 --time-limit 2";
+    store.assert_valid(options, "late");
+    store.assert_invalid(options, "merges", "RecordsKept is broken");
 }
 
 #[test]
 #[ignore = "needs Python"]
-fn a_node_that_loses_writes_at_a_failover_is_invalid() {
-    let options = "--nemesis partition --nemesis-interval 3";
-    check("failover", options, [(5, 30), (100, 10)], |row| losing(row, "fails-over"));
+fn a_sweep_judges_as_the_test_does() {
+    let store = Store::new("sweep", "lin-kv");
+    store.assert_valid("--node-count 1 --time-limit 1", "none");
+    store.folder.write("store", &store.folder.read("store").replace("\"$@\"", "lin-kv lacks=cas"));
+    let text = store.folder.run(1, "sweep out/scenario.ron --seeds 0..2 --bin ./store");
+    assert_has(&text, &["the first cas succeeded", "0 as expected, 2 not"]);
 }
 
 #[test]
 #[ignore = "needs Python"]
-fn a_node_that_lacks_an_operation_or_drops_one_value_is_invalid() {
-    check("incomplete", "--node-count 1", [(5, 20), (100, 2)], |row| {
-        let lacking = row.lacks.iter().map(|(request, reason)| (format!("lacks={request}"), *reason));
-        lacking.chain([("drops".to_owned(), row.drops)]).collect()
-    });
+fn a_test_that_is_too_short_for_some_request_is_undecided() {
+    let store = Store::new("short", "g-set");
+    assert_has(&store.test(4, "--node-count 1 --rate 0", "none"), &["UNDECIDED", "no client has sent any add"]);
 }
+
+#[test]
+#[ignore = "needs Python"]
+fn a_stored_scenario_keeps_the_first_clients() {
+    let store = Store::new("stored", "kafka");
+    store.folder.write("store", &store.folder.read("store").replace("\"$@\"", "kafka none"));
+    store.folder.write("stored.ron", STORED);
+    assert_has(&store.folder.run(0, "run stored.ron --bin ./store"), &["digest ca182b749d94bf25"]);
+}
+
+/// A scenario without `client_version`. Its traces replay only as long as its digest stays.
+const STORED: &str = r#"Scenario(title: "Maelstrom's workload kafka", protocol: Maelstrom(workload: Kafka, logs: 4, log_length: 16),
+    cluster: {"node": ["n0"], "client": ["c1", "c2"]}, network: (delay: Uniform("100us", "300us"), order: Fifo),
+    workload: [
+        (think: Uniform("0s", "200ms"), until: "3s", by: Each("client"), timeout: "5s", op: OneOf([(1, Do("send", Fresh)), (1, Do("poll"))])),
+        (at: "13s", by: Each("client"), timeout: "5s", op: Do("poll-all")),
+    ],
+    expect: [Holds(RecordsKept)], until: "23s")"#;

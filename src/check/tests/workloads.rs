@@ -88,6 +88,22 @@ fn each_way_to_break_a_log_is_named() {
 }
 
 #[test]
+fn final_reads_without_an_acknowledged_write_judge_nothing() {
+    let history = |read| format!("c1 does #0 add 7 \n c1 failed #0 \n wait \n c1 does #1 read \n c1 has #1 {read}");
+    assert_ruling(ElementsKept, Ruling::NothingToJudge, &history("[]"));
+    assert_ruling(SumKept, Ruling::NothingToJudge, &history("0"));
+}
+
+#[test]
+fn a_final_poll_that_does_not_succeed_is_no_good_verdict() {
+    let polling = "c1 adds #0 1 \n c1 has #0 [\"x\",0] \n wait \n c1 does #1 poll-all";
+    assert_ruling(RecordsKept, Ruling::Undecided, polling);
+    assert_broken(RecordsKept, &format!("{polling} \n c1 gives-up #1"), "the message 1 of x cannot be polled");
+    assert_broken(RecordsKept, &format!("{polling} \n c1 has #1 []"), "the message 1 of x is lost");
+    assert_ruling(RecordsKept, Ruling::Held, &format!("{polling} \n c1 has #1 [[\"x\",0,[[0,1]]]]"));
+}
+
+#[test]
 fn read_uncommitted_forbids_only_writes_in_a_cycle() {
     let appends = |first, second| format!("[[\"append\",\"x\",{first}],[\"append\",\"y\",{second}]]");
     let history = |lists| {
