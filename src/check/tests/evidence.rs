@@ -63,8 +63,8 @@ const JUDGED: &[(Property, &str)] = &[
     (ReadUncommitted, "c1 txn #0 x 1 \n c1 read #0"),
     (Echoed, "c1 does #0 echo 1 \n c1 has #0 1"),
     (UniqueIds, "c1 does #0 generate \n c1 has #0 1"),
-    (ElementsKept, "wait \n c1 does #0 read \n c1 has #0 []"),
-    (SumKept, "wait \n c1 does #0 read \n c1 has #0 0"),
+    (ElementsKept, "c1 does #0 add 7 \n c1 ok #0 \n wait \n c1 does #1 read \n c1 has #1 [7]"),
+    (SumKept, "c1 does #0 add 7 \n c1 ok #0 \n wait \n c1 does #1 read \n c1 has #1 7"),
     (RecordsKept, "c1 does #0 send 1 \n c1 has #0 [0,0]"),
 ];
 

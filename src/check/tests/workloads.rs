@@ -40,7 +40,8 @@ fn each_final_read_must_have_each_element_that_a_client_knows() {
     assert_broken(ElementsKept, &history("c1 ok #0", "[]"), "7 is lost");
     assert_broken(ElementsKept, &history("c1 ok #0", "[7]"), "7 is lost");
     assert_broken(ElementsKept, &history("c1 gives-up #0", "[7]"), "7 is lost");
-    assert_ruling(ElementsKept, Ruling::Held, &history("c1 gives-up #0", "[]"));
+    let unknown = "c1 does #0 add 7 \n c1 gives-up #0 \n c1 does #1 add 8 \n c1 ok #1";
+    assert_ruling(ElementsKept, Ruling::Held, &format!("{unknown} \n wait \n c1 does #2 read \n c1 has #2 [8]"));
 }
 
 #[test]
