@@ -6,6 +6,13 @@ use std::process::Command;
 
 #[path = "maelstrom/misbehaving.rs"]
 mod misbehaving;
+#[path = "maelstrom/processes.rs"]
+mod processes;
+#[path = "maelstrom/store.rs"]
+mod store;
+#[cfg(unix)]
+#[path = "maelstrom/wrong_nodes.rs"]
+mod wrong_nodes;
 
 const NODE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/maelstrom/node.py");
 
@@ -72,9 +79,9 @@ fn each_workload_accepts_a_correct_node_and_explains_a_planted_mistake() {
     for (options, mistake, reason) in [
         ("echo", "shouts", "a wrong echo"),
         ("unique-ids --availability total", "local", "the id 1 twice"),
-        ("broadcast --topology line", "local", "elements are lost, first 1"),
+        ("broadcast --topology line", "local", "elements are lost, first 0"),
         ("broadcast --node-count 2", "once", "ElementsKept is broken"),
-        ("g-set", "local", "elements are lost, first 1"),
+        ("g-set", "local", "elements are lost, first 0"),
         ("g-counter", "local", "the counter ends at"),
         ("pn-counter", "local", "the counter ends at"),
         ("kafka", "local", "has two messages"),
@@ -101,7 +108,7 @@ fn each_workload_accepts_a_correct_node_and_explains_a_planted_mistake() {
 fn each_isolation_level_is_judged_by_its_own_rules() {
     let folder = Folder::new("levels");
     let test = |status, level| {
-        folder.test(status, &format!("-w txn-rw-register --consistency-models {level} --bin node.py local"))
+        folder.test(status, &format!("-w txn-rw-register --consistency-models {level} --rate 60 --bin node.py local"))
     };
     assert_has(&test(0, "read-uncommitted,read-committed"), &["held ReadCommitted", "held ReadUncommitted"]);
     assert_has(&test(1, "snapshot-isolation"), &["SnapshotIsolated is broken"]);
@@ -227,5 +234,5 @@ fn mistakes_in_the_command_are_explained() {
     ] {
         assert_has(&folder.test(status, options), &[message]);
     }
-    assert_has(&folder.run(2, "maelstrom serve"), &["pessimist view store/broadcast/trace.jsonl"]);
+    assert_has(&folder.run(2, "maelstrom serve"), &["report.html", "pessimist view store/latest/trace.jsonl"]);
 }

@@ -40,7 +40,8 @@ fn each_final_read_must_have_each_element_that_a_client_knows() {
     assert_broken(ElementsKept, &history("c1 ok #0", "[]"), "7 is lost");
     assert_broken(ElementsKept, &history("c1 ok #0", "[7]"), "7 is lost");
     assert_broken(ElementsKept, &history("c1 gives-up #0", "[7]"), "7 is lost");
-    assert_ruling(ElementsKept, Ruling::Held, &history("c1 gives-up #0", "[]"));
+    let unknown = "c1 does #0 add 7 \n c1 gives-up #0 \n c1 does #1 add 8 \n c1 ok #1";
+    assert_ruling(ElementsKept, Ruling::Held, &format!("{unknown} \n wait \n c1 does #2 read \n c1 has #2 [8]"));
 }
 
 #[test]
@@ -85,6 +86,22 @@ fn each_way_to_break_a_log_is_named() {
     assert_broken(RecordsKept, &earlier, "a later send to a gets a smaller offset");
     assert_ruling(RecordsKept, Ruling::Held, &polled("poll", 0, "[2,10]"));
     assert_ruling(RecordsKept, Ruling::Held, &polled("poll-all", 0, "[2,10],[4,13],[5,11]"));
+}
+
+#[test]
+fn final_reads_without_an_acknowledged_write_judge_nothing() {
+    let history = |read| format!("c1 does #0 add 7 \n c1 failed #0 \n wait \n c1 does #1 read \n c1 has #1 {read}");
+    assert_ruling(ElementsKept, Ruling::NothingToJudge, &history("[]"));
+    assert_ruling(SumKept, Ruling::NothingToJudge, &history("0"));
+}
+
+#[test]
+fn a_final_poll_that_does_not_succeed_is_no_good_verdict() {
+    let polling = "c1 adds #0 1 \n c1 has #0 [\"x\",0] \n wait \n c1 does #1 poll-all";
+    assert_ruling(RecordsKept, Ruling::Undecided, polling);
+    assert_broken(RecordsKept, &format!("{polling} \n c1 gives-up #1"), "the message 1 of x cannot be polled");
+    assert_broken(RecordsKept, &format!("{polling} \n c1 has #1 []"), "the message 1 of x is lost");
+    assert_ruling(RecordsKept, Ruling::Held, &format!("{polling} \n c1 has #1 [[\"x\",0,[[0,1]]]]"));
 }
 
 #[test]
