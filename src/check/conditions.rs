@@ -6,7 +6,7 @@ use crate::judge::Judge;
 use crate::measures::table::COUNTED;
 use crate::replicas::holdings;
 use crate::verdict::{Finding, Miss};
-use pessimist_condition::internal::{Observed, about_facts, formula_of};
+use pessimist_condition::internal::{NO_INSTANCE, Observed, about_facts, formula_of, undeclared_words};
 use pessimist_condition::{Condition, Followed, Names, Problem, Source, Step, Steps};
 use pessimist_node::{Badge, Cluster, Event, EventId, Fact, Node, NodeId, SimTime, What};
 use pessimist_trace::Instants;
@@ -171,6 +171,16 @@ impl Judge {
         Some(format!("undecided, because {why}, so {key} is not known"))
     }
 
+    /// Returns the reason why a condition that was never false may have said nothing.
+    fn doubt_about(&self, text: &str) -> Option<String> {
+        if observed(self).iter().any(|observed| observed.is_vacuous && observed.text.trim() == text.trim()) {
+            return Some(NO_INSTANCE.to_owned());
+        }
+        let followed = &self.conditions.as_ref()?.followed;
+        let condition = followed.conditions().iter().find(|known| known.text() == text.trim())?;
+        Some(format!("no note has '{}'", undeclared_words(followed, condition)?))
+    }
+
     /// Returns the moments at which a condition becomes true, or is not true any more.
     pub(super) fn meeting_steps(&self, text: &str) -> Option<holdings::Steps> {
         let steps = self.condition_steps(text, self.history.now().time)?;
@@ -207,7 +217,10 @@ impl Judge {
             return Finding::undecided(format!("{that}: {dispute}"));
         }
         match steps.iter().find(|step| step.holds == Some(true)) {
-            Some(first) => Finding::held(format!("{that} from {} on", clock(first)), None),
+            Some(first) => {
+                let doubt = self.doubt_about(that).map_or_else(String::new, |doubt| format!(", but note: {doubt}"));
+                Finding::held(format!("{that} from {} on{doubt}", clock(first)), None)
+            }
             None => Finding::nothing("", &format!("{that} was never known")),
         }
     }

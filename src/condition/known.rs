@@ -263,6 +263,17 @@ impl Known {
         condition.subjects().iter().find_map(key).map(|(key, id)| (key, *id))
     }
 
+    /// Returns whether one of these facts was declared.
+    pub(crate) fn has_any(&self, facts: &Facts) -> bool {
+        let index = self.needed.facts.iter().position(|known| known == facts);
+        index.is_some_and(|index| match &self.facts[index] {
+            Sum::Count(count) => *count > 0,
+            Sum::Nodes(nodes) => !nodes.is_empty(),
+            Sum::Time(time) => time.is_some(),
+            Sum::Each(counts) => !counts.is_empty(),
+        })
+    }
+
     /// Executes an operation, unless it has taken effect before. `entry`: the group and the index of its log entry.
     fn take_effect(&mut self, operation: Option<OperationId>, entry: Option<(u16, u64)>) {
         let Some((id, op)) = operation.and_then(|id| Some((id, self.operations.get(&id)?.clone()))) else { return };

@@ -31,7 +31,7 @@ pub mod internal {
         Data, Formula, Gates, Known, Message, Number, Observed, Possible, Truth, Vocabulary, World,
     };
     pub use crate::types::ROLES;
-    use crate::{Attribute, Condition, Logic, Problem, Subject};
+    use crate::{Attribute, Condition, Followed, Logic, Problem, Subject};
     use pessimist_node::Cluster;
 
     /// Parses a condition in the language of formulas, also if it could be an ordinary one.
@@ -57,6 +57,17 @@ pub mod internal {
     /// Returns the condition as facts alone can judge it; `None` if it needs states.
     pub fn about_facts(condition: &Condition) -> Option<Condition> {
         (!condition.needs_states()).then(|| Condition { formula: None, ..condition.clone() })
+    }
+
+    /// The remark about a formula whose [premise](Formula::premise) was never true.
+    pub const NO_INSTANCE: &str = "the case that it is about never occurred";
+
+    /// Returns words that a condition counts in notes, and that no note has had so far. They may be misspelt.
+    pub fn undeclared_words<'a>(followed: &Followed, condition: &'a Condition) -> Option<&'a str> {
+        condition.subjects().into_iter().find_map(|subject| match subject {
+            Subject::Facts(facts) if !followed.known.has_any(facts) => facts.words.as_deref(),
+            _ => None,
+        })
     }
 
     pub fn formula_of(condition: &Condition) -> Option<&Formula> {

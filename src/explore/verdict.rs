@@ -3,7 +3,9 @@
 use super::{Ended, Limits, Marks, Report};
 use pessimist_check::internal::unseen;
 use pessimist_check::watch::Wanted;
+use pessimist_check::watch::judged_condition;
 use pessimist_check::{Claim, Property};
+use pessimist_condition::internal::{NO_INSTANCE, formula_of};
 use pessimist_explain::Standing;
 use pessimist_scenario::Exploration;
 
@@ -71,6 +73,15 @@ impl<'a> Searched<'a> {
         indices.map(|index| wanted.always[index]).collect()
     }
 
+    /// Returns the conditions that were never known, or never had an instance. The list is empty if the search found a failing run.
+    pub fn unjudged_conditions(self) -> Vec<&'a str> {
+        let Exploration { wanted, invariants, .. } = self.exploration;
+        let mark = |index: usize| judged_condition(wanted, invariants.len(), index);
+        let is_idle = |index: usize| mark(index).is_some_and(|mark| self.report.met >> mark & 1 == 0);
+        let indices = (0..invariants.len()).filter(|index| self.report.found.is_none() && is_idle(*index));
+        indices.map(|index| invariants[index].text()).collect()
+    }
+
     fn expects_broken(self, property: Property) -> bool {
         let names = |claim: &Claim| matches!(claim, Claim::Violated(named) if named.parts().contains(&property));
         self.exploration.expect.iter().any(|expectation| names(&expectation.claim))
@@ -101,7 +112,12 @@ impl<'a> Searched<'a> {
             }
         });
         let conditions = self.exploration.invariants.iter().map(|condition| {
+            let has_premise = formula_of(condition).is_some_and(|formula| formula.premise().is_some());
             let condition = condition.text();
+            if self.unjudged_conditions().contains(&condition) {
+                let why = if has_premise { NO_INSTANCE } else { "it was never known" };
+                return verdict(Standing::Broken, format!("{condition}: {why}"));
+            }
             match (self.broken_condition() == Some(condition), self.expects_false(condition)) {
                 (true, true) => verdict(Standing::Shown, format!("{condition}: false, as expected")),
                 (true, false) => verdict(Standing::Broken, format!("{condition}: false in some run")),
@@ -155,6 +171,7 @@ impl<'a> Searched<'a> {
             && (!found || is_shown)
             && goals
             && are_ends_judged
+            && self.unjudged_conditions().is_empty()
     }
 
     fn is_true(self, claim: &Claim) -> bool {

@@ -105,3 +105,20 @@ fn a_change_during_a_sweep_stops_it() {
     });
     assert!(status == 3 && report.contains("changed during the sweep"), "{report}");
 }
+
+#[test]
+#[ignore = "needs Python"]
+fn merge_refuses_the_parts_of_another_program_than_the_given_one() {
+    let folder = folder("changed-before-merge");
+    let scenario = write(&folder, "s.ron", SCENARIO);
+    let program =
+        format!("from pessimist import Node, run\nSYNCS = True\n{}", &MAIN[MAIN.find("class Server").unwrap()..]);
+    let main = write(&folder, "main.py", &program);
+    let out = folder.join("out").to_str().unwrap().to_owned();
+    let with_program = |words: &[&str]| pessimist_with(&[words, &["--program", &main]].concat(), &[]);
+    assert_eq!(with_program(&["sweep", &scenario, "--seeds", "0..2", "--out", &out]).0, 0);
+    assert_eq!(with_program(&["merge", &out]).0, 0);
+    write(&folder, "main.py", &program.replace("True", "False"));
+    let (status, report) = with_program(&["merge", &out]);
+    assert!(status == 3 && report.contains("main.py differs"), "{report}");
+}

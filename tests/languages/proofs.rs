@@ -40,11 +40,27 @@ fn only_inductive_conditions_are_proved() {
             1,
             "FALSE",
         ),
+        ("'x' if self.me == 'n1' else 'y'", "self.value", "n1.value != y", 0, "PROVED"),
+        ("'x' if self.me == 'n1' else 'y'", "self.value", "n1.value = y", 1, "FALSE"),
+        ("'x'", "'y' if 1 / 0 else 'x'", "never a: a.value = y", 1, "ZeroDivisionError"),
         ("set()", "{self.me}", "never a: a.value > 1", 3, "length("),
     ];
     for (first, next, condition, expected, part) in cases {
         let program = write(&folder, "main.py", &PROGRAM.replace("FIRST", first).replace("NEXT", next));
         let (status, text) = pessimist(&["prove", &scenario, "--program", &program, condition]);
         assert!(status == expected && text.contains(part), "{condition}: status {status}\n{text}");
+    }
+}
+
+#[test]
+#[ignore = "needs Python"]
+fn a_search_does_not_pass_a_condition_that_it_never_knows() {
+    let folder = folder("never-known");
+    let program = write(&folder, "main.py", &PROGRAM.replace("FIRST", "0").replace("NEXT", "1"));
+    for condition in ["n1.role = leader", "each.term = 99"] {
+        let claim = format!("explore: (timeouts: 2), expect: [Always({condition:?})], until");
+        let scenario = write(&folder, "s.ron", &SCENARIO.replace("until", &claim));
+        let (status, text) = pessimist(&["explore", &scenario, "--program", &program]);
+        assert!(status == 1 && text.contains("NOT JUDGED") && text.contains("never known"), "{condition}: {text}");
     }
 }

@@ -130,6 +130,13 @@ impl Wanted {
     }
 }
 
+/// Returns the mark which records that one of `count` conditions was known and had an instance. `None` if there are too many marks.
+#[doc(hidden)]
+pub fn judged_condition(wanted: &Wanted, count: usize, index: usize) -> Option<u32> {
+    let mark = (u64::BITS as usize).checked_sub(count + index + 1)?;
+    (mark >= wanted.len() + wanted.always.len()).then_some(mark as u32)
+}
+
 /// Watches a search for the wanted properties and goals.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Watch {
@@ -224,9 +231,11 @@ impl Watcher for Watch {
         // Formulas get their marks from the states of nodes.
         let conditions = invariants.conditions();
         let indexes = (0..conditions.len()).filter(|index| formula_of(&conditions[*index]).is_none());
-        indexes
-            .filter(|index| invariants.holds(*index, &mut ()) == Some(false))
-            .fold(marks, |marks, index| marks | 1 << (u64::BITS - 1 - index as u32))
+        let mark = |index: usize| match invariants.holds(index, &mut ())? {
+            true => judged_condition(&self.wanted, conditions.len(), index),
+            false => Some(u64::BITS - 1 - index as u32),
+        };
+        indexes.filter_map(mark).fold(marks, |marks, mark| marks | 1 << mark)
     }
 
     fn achieved(&self) -> u64 {

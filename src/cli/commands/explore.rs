@@ -275,13 +275,22 @@ impl<'a> SearchReport<'a> {
         }
     }
 
+    /// Returns the promises and conditions that had nothing to judge.
+    fn unjudged(&self) -> Vec<&str> {
+        let promises = self.searched().unjudged().into_iter().map(|promise| promise.name());
+        promises.chain(self.searched().unjudged_conditions()).collect()
+    }
+
     pub fn verdicts(&self) -> Vec<String> {
         let mut lines = vec!["VERDICTS, for the visited states".to_owned()];
-        // The verdicts begin with one for each promise.
-        let (promises, idle) = (&self.scenario.exploration.wanted.always, self.searched().unjudged());
+        // The verdicts begin with one for each promise, and one for each condition.
+        let Exploration { wanted, invariants, .. } = &self.scenario.exploration;
+        let promises = wanted.always.iter().map(|promise| promise.name());
+        let names: Vec<&str> = promises.chain(invariants.iter().map(|condition| condition.text())).collect();
+        let idle = self.unjudged();
         let (mut unjudged, mut verdicts) = (Vec::new(), Vec::new());
         for (index, verdict) in self.searched().verdicts().into_iter().enumerate() {
-            let is_idle = promises.get(index).is_some_and(|promise| idle.contains(promise));
+            let is_idle = names.get(index).is_some_and(|name| idle.contains(name));
             if is_idle { &mut unjudged } else { &mut verdicts }.push(verdict);
         }
         lines.extend(unjudged.iter().flat_map(|verdict| hung(UNJUDGED_HEAD, &verdict.text)));
@@ -408,7 +417,7 @@ impl<'a> SearchReport<'a> {
             "scenario": self.explore.scenario, "variant": self.scenario.variant, "states": states, "transitions": transitions,
             "depth": depth, "ends": ends, "ended": ended, "left": left, "always": always, "sometimes": goals,
             "looked_at_clocks": looked_at_clocks > 0, "found": found,
-            "nothing_to_judge": self.searched().unjudged().iter().map(|property| property.name()).collect::<Vec<_>>(),
+            "nothing_to_judge": self.unjudged(),
             "met": self.searched().is_as_expected(),
         });
         if let Some(note) = &self.excluded {

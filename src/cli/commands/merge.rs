@@ -1,7 +1,7 @@
 //! `merge`: combines the parts of a partitioned sweep.
 
 use crate::arguments::Plain;
-use crate::commands::sweep::{SweepReport, doubt_about_program};
+use crate::commands::sweep::{SweepReport, changed_file, doubt_about_program};
 use crate::error::{CliError, Exit};
 use crate::files::sink::write_file;
 use crate::files::source;
@@ -30,6 +30,12 @@ pub fn merge(merge: &Merge) -> Result<Exit, CliError> {
     let files = merge.files.iter().map(read).collect::<Result<Vec<_>, CliError>>()?;
     let help = "Nothing was merged. Give the files of all parts of one sweep, each of them complete.";
     let (header, blocks) = sweep::merge(files).map_err(|why| CliError::wrong(format!("{why}\n{help}")))?;
+    if let Some(file) = header.program().map(changed_file).transpose()?.flatten() {
+        return Err(CliError::wrong(format!(
+            "these parts are from another program than the given one: the file {} differs\nNothing was merged. Sweep again with this program.",
+            file.escape_debug()
+        )));
+    }
     if let Some(path) = &merge.out {
         write_file(path, &(header.line() + &blocks.iter().map(sweep::Block::lines).collect::<String>()))?;
     }

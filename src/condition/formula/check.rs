@@ -99,6 +99,7 @@ impl Check<'_> {
         match statement {
             Statement::All(parts) | Statement::Any(parts) => parts.iter().try_for_each(|part| self.statement(part)),
             Statement::Not(part) => self.statement(part),
+            Statement::If(premise, then) => self.statement(premise).and_then(|()| self.statement(then)),
             Statement::Compare(left, relation, right) => self.comparison(left, *relation, right),
             Statement::In(element, list) => self.membership(element, list),
             Statement::Quantified(_, variables, body) => {
@@ -164,9 +165,12 @@ impl Check<'_> {
                 self.expect(operand, values, Type::has_order, "a value with an order", "compare it with = or !=")?;
             }
         }
-        self.fixed_value(right, &left_values, self.text(left))?;
-        self.fixed_value(left, &right_values, self.text(right))?;
-        self.same_type((self.text(left), &left_values), right, &right_values)
+        for (fixed, other, others) in [(right, left, &left_values), (left, right, &right_values)] {
+            let among = |values: &Values| self.fixed_value(fixed, values, self.text(other));
+            // The nodes of a group run the same code, so the value of one is no misspelling for another.
+            among(others).or_else(|_| among(&self.values_in_group(other)?))?;
+        }
+        self.same_type((self.text(left), &left_values), right, &right_values, true)
     }
 
     fn membership(&self, element: &Operand, list: &Operand) -> Checked {
@@ -175,11 +179,17 @@ impl Check<'_> {
         let elements: Values = lists.iter().filter_map(Data::elements).flatten().cloned().collect();
         let described = format!("an element of {}", self.text(list));
         self.fixed_value(element, &elements, &described)?;
-        self.same_type((&described, &elements), element, &self.values(element)?)
+        self.same_type((&described, &elements), element, &self.values(element)?, false)
     }
 
-    /// Rejects an operand whose values cannot equal any of the others, because of their types.
-    fn same_type(&self, (other, others): (&str, &Values), operand: &Operand, values: &Values) -> Checked {
+    /// Rejects an operand whose values cannot equal any of the others, because of their types. `is_quoted`: `other` is a part of the formula.
+    fn same_type(
+        &self,
+        (other, others): (&str, &Values),
+        operand: &Operand,
+        values: &Values,
+        is_quoted: bool,
+    ) -> Checked {
         let expected = Type::of_all(others);
         let found = Type::of_all(values);
         let fits = |one: &Type| found.iter().any(|found| one.can_equal(*found));
@@ -190,6 +200,7 @@ impl Check<'_> {
         let message = format!("{other} is {}, and {text} is {}", Type::words(&expected), Type::words(&found));
         let is_collection = |types: &SortedSet<Type>| types.iter().any(|one| one.is_collection());
         let label = match (is_collection(&expected), is_collection(&found)) {
+            _ if !is_quoted => "compare values of one type".to_owned(),
             (true, false) if found.contains(&Type::Number) => format!("to count, write  length({other})"),
             (false, true) if expected.contains(&Type::Number) => format!("to count, write  length({text})"),
             (true, false) => format!("for an element, write  {text} in {other}"),
@@ -253,7 +264,7 @@ impl Check<'_> {
         Ok(match &operand.term {
             Term::Fixed(value) => Values::from([value.clone()]),
             Term::Variable(index) => self.variables[*index].clone(),
-            Term::Field(whole, name) => self.field(whole, name)?,
+            Term::Field(whole, name) => self.field(whole, &self.values(whole)?, name)?,
             Term::Entry(map, _) => {
                 let maps = self.values(map)?;
                 let cure = "for an element of a set or list, use in";
@@ -280,12 +291,22 @@ impl Check<'_> {
         })
     }
 
-    fn field(&self, whole: &Operand, name: &Name) -> Checked<Values> {
-        let wholes = self.values(whole)?;
+    /// Returns the values of an operand if the node that it names is any node of its group.
+    fn values_in_group(&self, operand: &Operand) -> Checked<Values> {
+        match &operand.term {
+            Term::Field(whole, name) => self.field(whole, &self.values_in_group(whole)?, name),
+            Term::Fixed(Data::Node(node)) => {
+                Ok(self.world.cluster.group_of(*node).members.iter().copied().map(Data::Node).collect())
+            }
+            _ => self.values(operand),
+        }
+    }
+
+    fn field(&self, whole: &Operand, wholes: &Values, name: &Name) -> Checked<Values> {
         // A node that is down has the fields of its disk. They count only if the formula is aware of such nodes.
         let counts = |state: &&Data| self.formula.names_field("down") || !state.is_down();
         let mut records: Vec<&Data> = Vec::new();
-        for value in &wholes {
+        for value in wholes {
             match value {
                 Data::Node(node) => {
                     records.extend(self.world.nodes[node.index()].iter().map(|(_, state)| state).filter(counts));

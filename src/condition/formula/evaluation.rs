@@ -177,6 +177,13 @@ impl Evaluation<'_, '_> {
             Statement::All(parts) => self.all(parts, &mut |this, part| this.statement(part)),
             Statement::Any(parts) => !self.all(parts, &mut |this, part| !this.statement(part)),
             Statement::Not(part) => !self.statement(part),
+            Statement::If(premise, then) => match self.statement(premise) {
+                Truth::FALSE => Truth::TRUE,
+                premise => {
+                    let then = self.statement(then);
+                    self.gates.or(!premise, then)
+                }
+            },
             Statement::Compare(left, relation, right) => self.related(left, right, &|a, b| a.is(*relation, b)),
             Statement::In(element, list) => self.related(element, list, &|element, list| {
                 list.elements().is_some_and(|all| all.iter().any(|other| element.is(Relation::Equal, other)))

@@ -36,6 +36,7 @@ enum Statement {
     All(Vec<Statement>),
     Any(Vec<Statement>),
     Not(Box<Statement>),
+    If(Box<Statement>, Box<Statement>),
     Compare(Operand, Relation, Operand),
     /// The first value is an element of the second, or one of its keys.
     In(Operand, Operand),
@@ -97,6 +98,8 @@ pub struct Observed {
     pub text: Arc<str>,
     /// The moments at which it becomes true or false, or the description of a mistake in it.
     pub steps: Result<Vec<Step>, String>,
+    /// Whether its [premise](Formula::premise) was never true.
+    pub is_vacuous: bool,
 }
 
 /// Returns whether a text has a quantifier, `if`, `in`, `sent(` or a field of a field, which only formulas have.
@@ -159,6 +162,12 @@ impl Formula {
         first
     }
 
+    /// Returns the formula which says that this one has an instance: for `each Vote m: if m.term = 2 then ..`, there is such a vote.
+    /// `None` if it always has one.
+    pub fn premise(&self) -> Option<Formula> {
+        Some(Formula { text: self.text.clone(), statement: self.statement.premise()? })
+    }
+
     /// Returns whether a field with this name occurs in the formula.
     fn names_field(&self, wanted: &str) -> bool {
         self.statement.fields().iter().any(|(_, _, name)| *name.text == *wanted)
@@ -170,11 +179,24 @@ impl Statement {
         Statement::Not(Box::new(self))
     }
 
+    fn premise(&self) -> Option<Statement> {
+        match self {
+            Statement::If(premise, _) => Some((**premise).clone()),
+            Statement::Quantified(Quantifier::Each, variables, body) => {
+                let has_messages = variables.iter().any(|variable| !matches!(variable.over, Over::Nodes(_)));
+                let premise = body.premise().or(has_messages.then_some(Statement::All(Vec::new())))?;
+                Some(Statement::Quantified(Quantifier::Some, variables.clone(), Box::new(premise)))
+            }
+            _ => None,
+        }
+    }
+
     /// Returns each field in the order of the text, with the value that has it and its name.
     fn fields(&self) -> Vec<(&Operand, &Operand, &Name)> {
         match self {
             Statement::All(parts) | Statement::Any(parts) => parts.iter().flat_map(Statement::fields).collect(),
             Statement::Not(part) | Statement::Quantified(_, _, part) => part.fields(),
+            Statement::If(premise, then) => [premise.fields(), then.fields()].concat(),
             Statement::Compare(left, _, right) | Statement::In(left, right) => {
                 [left.fields(), right.fields()].concat()
             }
@@ -185,6 +207,7 @@ impl Statement {
         match self {
             Statement::All(parts) | Statement::Any(parts) => parts.iter().for_each(|part| part.each_quantifier(tell)),
             Statement::Not(part) => part.each_quantifier(tell),
+            Statement::If(premise, then) => [premise, then].iter().for_each(|part| part.each_quantifier(tell)),
             Statement::Quantified(_, variables, body) => {
                 tell(variables);
                 body.each_quantifier(tell);

@@ -123,7 +123,7 @@ impl<'a> Parser<'a> {
         if self.skip(Word("if")) {
             let premise = self.any()?;
             self.expect(Word("then"), "then")?;
-            return Ok(Statement::Any(vec![premise.not(), self.any()?]));
+            return Ok(Statement::If(Box::new(premise), Box::new(self.any()?)));
         }
         if self.skip(Sign('(')) {
             let statement = self.any()?;

@@ -211,8 +211,12 @@ impl Prover {
             }
         };
         // A name or a type is certainly wrong only if the pools have all parts that can happen. A proof has checked them already.
-        if self.tried.is_empty() && self.reachable.is_complete() {
-            self.check_conditions(conditions)?;
+        if self.tried.is_empty()
+            && self.reachable.is_complete()
+            && let Err(refusal) = self.check_conditions(conditions)
+        {
+            // The handler that panics may be the one that sets the field.
+            return self.refutation(&[], 1).map(Verdict::False).ok_or(refusal);
         }
         Ok(verdict)
     }

@@ -239,7 +239,7 @@ impl<N: Node> Runner for Prepared<N> {
         let invariants: Vec<_> = self.claims.invariants.iter().map(judged_by).collect();
         let watch = watch.with_invariants(&self.plan.cluster, &invariants);
         let space = Machines::<N, Watch>::new(&self.plan, self.config.clone(), bounds.clone(), watch)?;
-        Ok(WithFormulas::around(space, &invariants, (&self.plan, &self.config), &self.names))
+        Ok(WithFormulas::around(space, (wanted, &invariants), (&self.plan, &self.config), &self.names))
     }
 
     fn model(&self, bounds: &Bounds) -> Option<Result<Box<dyn Model>, NoSpace>> {

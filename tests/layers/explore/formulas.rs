@@ -1,7 +1,7 @@
 //! Tests of the language of invariants in runs and in searches.
 
 use pessimist::check::Claim;
-use pessimist::explore::{Limits, Options, SearchStrategy, Searched, marks_in, search};
+use pessimist::explore::{Limits, Options, Report, SearchStrategy, Searched, marks_in, search};
 use pessimist::scenario::{Registry, Scenario, library};
 
 /// Returns a scenario of `proof/` that expects these claims, also in its variants.
@@ -27,8 +27,8 @@ fn verdicts(scenario: &Scenario) -> Vec<(bool, String)> {
     claims.map(|claim| run.judge.verdict(claim, run.end)).map(|verdict| (verdict.holds, verdict.text)).collect()
 }
 
-/// Returns the condition that a search finds false, after checking that it is also false in a run of the found schedule.
-fn broken(scenario: &Scenario) -> Result<Option<String>, String> {
+/// Returns the report of a search, or the mistake in a condition.
+fn report(scenario: &Scenario) -> Result<Report, String> {
     let exploration = &scenario.exploration;
     let runner = Registry::standard().prepare(scenario).unwrap();
     let mut space = runner.space(&exploration.bounds, &exploration.wanted).unwrap();
@@ -36,9 +36,14 @@ fn broken(scenario: &Scenario) -> Result<Option<String>, String> {
         Options { limits: Limits { states: exploration.states, ..Limits::NONE }, jobs: 2, ..Options::plain() };
     let report =
         search(space.as_mut(), SearchStrategy::Breadth, marks_in(exploration), &options, &mut |_| true).unwrap();
-    space.unknown_name().map_or(Ok(()), Err)?;
+    space.unknown_name().map_or(Ok(report), Err)
+}
+
+/// Returns the condition that a search finds false, after checking that it is also false in a run of the found schedule.
+fn broken(scenario: &Scenario) -> Result<Option<String>, String> {
+    let report = report(scenario)?;
     let Some(found) = &report.found else { return Ok(None) };
-    let condition = Searched { exploration, report: &report }.broken_condition().unwrap();
+    let condition = Searched { exploration: &scenario.exploration, report: &report }.broken_condition().unwrap();
     let text = scenario.scheduled(&found.schedule, &[format!("Always({condition:?})")]);
     let again = verdicts(&Scenario::parse("found", &text, None).unwrap_or_else(|mistake| panic!("{mistake}")));
     assert!(again[0].1.contains("is false at"), "{again:?}");
@@ -133,6 +138,24 @@ fn a_term_means_the_same_with_and_without_a_quantifier() {
         }
     }
     assert!(held > 0 && broken > 0);
+}
+
+#[test]
+fn a_condition_without_an_instance_says_so() {
+    let cases = [
+        ("each Vote m: if m.term = 77 then m.to.term = 99", "never occurred", true),
+        ("if n1.term = 77 then n2.term = 99", "never occurred", true),
+        ("each Vote m: if m.term = 1 then m.to.term >= 1", "on", false),
+        ("count('misspelt') <= 1", "no note has 'misspelt'", false),
+    ];
+    for (condition, end, is_unjudged) in cases {
+        let scenario = expecting("election", None, &format!("Always({condition:?})"));
+        assert!(verdicts(&scenario)[0].1.ends_with(end), "{:?}", verdicts(&scenario));
+        let report = report(&scenario).unwrap();
+        let searched = Searched { exploration: &scenario.exploration, report: &report };
+        assert_eq!(searched.unjudged_conditions() == [condition], is_unjudged, "{condition}");
+        assert_eq!(searched.is_as_expected(), !is_unjudged, "{condition}");
+    }
 }
 
 #[test]

@@ -112,6 +112,13 @@ fn process_mark(
     Ok((mark, MarkedCode(code)))
 }
 
+/// Returns the name of a file in which the program of `--program` or `--bin` differs from the one with this mark.
+pub fn changed_file(mark: &ProgramMark) -> Result<Option<String>, CliError> {
+    let (Some(process), Some(named)) = (&mark.process, bin::named().or_else(program::named)) else { return Ok(None) };
+    let code = by_name(&MarkedFile::from_paths(&ProgramFiles::find(&named).code)?);
+    Ok(code.keys().chain(process.code.keys()).find(|name| code.get(*name) != process.code.get(*name)).cloned())
+}
+
 /// Returns the hashes of files. Those with the same name share a hash.
 fn by_name(files: &[MarkedFile]) -> BTreeMap<String, String> {
     let mut hashes: BTreeMap<String, Vec<u64>> = BTreeMap::new();

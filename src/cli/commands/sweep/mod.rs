@@ -3,6 +3,8 @@
 mod mark;
 mod program_files;
 
+pub use mark::changed_file;
+
 use crate::arguments::{Plain, seeds};
 use crate::error::{CliError, Exit};
 use crate::files::input::load_by_name;

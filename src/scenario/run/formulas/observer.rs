@@ -10,7 +10,8 @@ use std::sync::Arc;
 
 pub struct Observer {
     cluster: Cluster,
-    formulas: Vec<(Formula, Vec<Step>)>,
+    /// Each formula with its steps, and with its premise until that is true.
+    formulas: Vec<(Formula, Vec<Step>, Option<Formula>)>,
     /// Whether a message stays on its way after it has arrived, as in the scenario's searches and proofs.
     keeps_messages: bool,
     /// The kinds of messages that the formulas name, each with whether those that have arrived matter.
@@ -33,7 +34,7 @@ impl Observer {
         }
         Observer {
             cluster: cluster.clone(),
-            formulas: formulas.into_iter().map(|formula| (formula, Vec::new())).collect(),
+            formulas: formulas.iter().map(|formula| (formula.clone(), Vec::new(), formula.premise())).collect(),
             keeps_messages,
             kinds,
             sent: SortedSet::new(),
@@ -61,7 +62,8 @@ impl Observer {
             vec![(Truth::TRUE, record.clone())]
         });
         let mut state = formula::World::new(&self.cluster, nodes.collect(), messages);
-        for (formula, steps) in &mut self.formulas {
+        for (formula, steps, premise) in &mut self.formulas {
+            premise.take_if(|premise| premise.holds(&mut state));
             let holds = Some(formula.holds(&mut state));
             if steps.last().is_none_or(|last| last.holds != holds) {
                 let values = formula.witnesses(&mut state).join(", ").into();
@@ -90,7 +92,8 @@ impl Observer {
 
     /// Returns the result for each formula, in their order.
     pub fn results<N: Node>(&self, names: &NameCheck, world: &World<N>, config: &N::Config) -> Vec<Observed> {
-        let result = |(formula, steps): &(Formula, Vec<Step>)| Observed {
+        let result = |(formula, steps, premise): &(Formula, Vec<Step>, Option<Formula>)| Observed {
+            is_vacuous: premise.is_some(),
             text: formula.text().into(),
             steps: names.mistake::<N>(formula, &self.vocabulary, world.plan(), config).map_or(Ok(steps.clone()), Err),
         };

@@ -3,7 +3,7 @@
 use super::NameCheck;
 use crate::Exploration;
 use crate::run::states::{message, node_state};
-use pessimist_check::watch::Watch;
+use pessimist_check::watch::{Wanted, Watch, judged_condition};
 use pessimist_condition::Condition;
 use pessimist_condition::internal::{Data, Formula, Message, Vocabulary, World, formula_of};
 use pessimist_kernel::internal::Contents;
@@ -21,6 +21,8 @@ pub struct WithFormulas<N: Node> {
     plan: Plan,
     config: N::Config,
     formulas: Vec<(u32, Formula)>,
+    /// The mark that a formula has an instance, with its premise if it has one.
+    premises: Vec<(u32, Option<Formula>)>,
     names: NameCheck,
     vocabulary: Mutex<Vocabulary>,
 }
@@ -47,7 +49,7 @@ impl<N: Node> WithFormulas<N> {
     /// Returns the space itself if none of the invariants is a formula.
     pub fn around(
         space: Machines<N, Watch>,
-        invariants: &[Arc<Condition>],
+        (wanted, invariants): (&Wanted, &[Arc<Condition>]),
         (plan, config): (&Plan, &N::Config),
         names: &NameCheck,
     ) -> Box<dyn Space> {
@@ -58,8 +60,12 @@ impl<N: Node> WithFormulas<N> {
         if formulas.is_empty() {
             return Box::new(space);
         }
+        let premise = |(index, condition): (usize, &Arc<Condition>)| {
+            Some((judged_condition(wanted, invariants.len(), index)?, formula_of(condition)?.premise()))
+        };
+        let premises = invariants.iter().enumerate().filter_map(premise).collect();
         let (plan, config, names) = (plan.clone(), config.clone(), names.clone());
-        Box::new(WithFormulas { space, plan, config, formulas, names, vocabulary: Mutex::default() })
+        Box::new(WithFormulas { space, plan, config, formulas, premises, names, vocabulary: Mutex::default() })
     }
 
     fn vocabulary(&self) -> MutexGuard<'_, Vocabulary> {
@@ -93,6 +99,8 @@ impl<N: Node> WithFormulas<N> {
         let mut world = World::from_state(cluster, &nodes.collect::<Vec<_>>(), &messages.collect::<Vec<_>>());
         let broken = self.formulas.iter().filter(|(_, formula)| !formula.holds(&mut world));
         let marks = broken.fold(0, |marks, (mark, _)| marks | 1 << mark);
+        let met = self.premises.iter().filter(|(_, premise)| premise.as_ref().is_none_or(|it| it.holds(&mut world)));
+        let marks = met.fold(marks, |marks, (mark, _)| marks | 1 << mark);
         if own.marks.len() == REMEMBERED {
             own.marks.clear();
         }
