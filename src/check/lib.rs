@@ -47,6 +47,7 @@ pub mod internal {
     pub use crate::client_history::counter::Counter;
     pub use crate::client_history::pages::headline::of_count as headline_above_picture;
     pub use crate::conditions::{observed, set_observed};
+    pub use crate::judge::damaged_lines::{DamagedLine, LineKind};
     pub use crate::judge::mark_quiet;
     pub use crate::judge::service::{Gap, Missing, judge_of_service};
     pub use crate::judge::workloads::final_reads::RECOVERY;

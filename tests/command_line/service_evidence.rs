@@ -106,6 +106,92 @@ fn a_torn_line_needs_a_kill_to_explain_it() {
     check(&write("torn.log", &interleaved), "ElectionSafety", 4, &["torn.log:3"]);
 }
 
+/// Writes a log as `log` does. A line with `~` is cut off there.
+fn torn_log(lines: &[&str]) -> String {
+    let whole = std::fs::read_to_string(log("cut.log", lines)).expect("it was just written");
+    let cut: Vec<&str> = whole.lines().filter_map(|line| line.split('~').next()).collect();
+    write("cut.log", &cut.join("\n"))
+}
+
+#[test]
+fn a_violation_that_a_damaged_line_may_explain_is_not_judged() {
+    let explained = ["NOT JUDGED", "a damaged line may explain it", "cut.log:2 may be a fact"];
+    let doubted = ["BROKEN", ", but note:", "1 torn line left out"];
+    let (first, second) = (r#"1 a Acquired "token":1"#, r#"3 b Acquired "token":2"#);
+    for torn in [r#"2 a Released "t~"#, "2 a Relea~", "2 a Crashed~"] {
+        check(&torn_log(&[first, torn, second]), "MutualExclusion", 4, &explained);
+    }
+    let (_, text) = outcome(&["judge", &torn_log(&[first, "2 a Released~", second]), "--promise", "MutualExclusion"]);
+    assert!(!text.contains("BROKEN"), "{text}");
+    // These have another fact, no fact, a later time, or another node.
+    for torn in ["2 a Voted~", "2 a ~", "4 a Released~", "2 c Released~"] {
+        check(&torn_log(&["0 c Started", first, torn, second]), "MutualExclusion", 1, &doubted);
+    }
+    check(&torn_log(&["0 a Released~", "0.5 a Started", first, second]), "MutualExclusion", 1, &doubted);
+    check(&torn_log(&[first, "2 a Released~", second, r#"4 a Note "text":"""#]), "MutualExclusion", 4, &explained);
+    let whole = std::fs::read_to_string(torn_log(&[first, second])).expect("it was just written");
+    for between in ["\nnode=a fact=Released token=1\n", "\n{\"node\":\"a\",\"fact\":\"Released\",\"to"] {
+        check(&write("cut.log", &whole.replace('\n', between)), "MutualExclusion", 4, &explained);
+    }
+    let leaders = [r#"1 a BecameLeader "term":1"#, "2 a BecameFollower~", r#"3 b BecameLeader "term":1"#];
+    check(&torn_log(&leaders), "SinglePrimary", 4, &explained);
+    check(&torn_log(&leaders), "ElectionSafety", 1, &doubted);
+    let with_call = |torn: &str| {
+        torn_log(&[
+            r#"3 b Called "operation":1,"kind":"Get","key":"x""#,
+            torn,
+            r#"4 b Returned "operation":1,"outcome":{"Ok":2}"#,
+        ])
+    };
+    check(&with_call(r#"2 a Called "operation":2,"kind":"Put","key":"x",~"#), "Linearizable", 4, &explained);
+    check(&with_call(r#"2 a Called "operation":2,"kind":"Get","key":~"#), "Linearizable", 1, &doubted);
+    check(&with_call(r#"5 a Called "operation":2,"kind":"Put","key":~"#), "Linearizable", 1, &doubted);
+}
+
+#[test]
+fn half_of_a_pair_of_facts_shows_missing_evidence() {
+    // Each has a line of another node, the first half of a pair, and the second.
+    let cases = [
+        ("MutualExclusion", r#"0 b Locked "key":"k","token":1"#, r#"Acquired "token":2"#, r#"Released "token":2"#),
+        (
+            "MutualExclusion",
+            r#"0 b Acquired "token":1"#,
+            r#"Locked "key":"k","token":1"#,
+            r#"Unlocked "key":"k","token":1"#,
+        ),
+        (
+            "ElectionSafety",
+            r#"0 b BecameLeader "term":1"#,
+            r#"BecameLeader "term":2"#,
+            r#"Appended "index":1,"term":2,"entry":1"#,
+        ),
+        (
+            "MoneyConserved",
+            r#"0 b Recorded "amount":0"#,
+            r#"Recorded "amount":0"#,
+            r#"ChannelRecorded "from":"b","amount":0"#,
+        ),
+    ];
+    for (promise, other, first, second) in cases {
+        let (first, second) = (format!("1 a {first}"), format!("2 a {second}"));
+        check(&log("pair.log", &[other, &first, &second]), promise, 0, &[]);
+        check(&log("pair.log", &[other, &second]), promise, 4, &["evidence is missing", "pair.log:2"]);
+    }
+    let (acquired, released) = (r#"1 a Acquired "token":1"#, r#"2 a Released "token":1"#);
+    check(&log("pair.log", &[acquired, released, released]), "MutualExclusion", 4, &["pair.log:3"]);
+    check(&log("pair.log", &[acquired, "1.5 a Started", released]), "MutualExclusion", 0, &[]);
+    let deliveries = [
+        r#"1 a Broadcast "value":1"#,
+        r#"2 b Delivered "from":"a","value":2"#,
+        r#"3 b Delivered "from":"a","value":1"#,
+    ];
+    check(&log("pair.log", &deliveries), "FifoDelivery", 4, &["whose broadcast is not earlier in the log"]);
+    check(&log("pair.log", &deliveries), "Integrity", 1, &["which nobody broadcast"]);
+    let letter = r#"Inserted "text":"a","letters":[1]"#;
+    let letters = [&format!("1 a {letter}"), &format!("2 b {letter}"), r#"3 b Erased "letters":[2]"#];
+    check(&log("pair.log", &letters), "Intent", 4, &["whose insertion is not in the log"]);
+}
+
 #[test]
 fn missing_evidence_is_named() {
     let first = write("one-leader.log", FIRST);

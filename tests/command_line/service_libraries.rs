@@ -1,6 +1,6 @@
 //! `judge` checks what a promise says and no more: correct libraries pass, and their real bugs are still found.
 
-use super::services::{check, log};
+use super::services::{check, log, outcome};
 
 /// Returns the lines of a node that appends entries, each given as `index/term`.
 fn appends(time: u32, node: &str, entries: &str) -> Vec<String> {
@@ -46,7 +46,14 @@ fn logs_may_begin_anywhere_and_lack_no_ops() {
         .concat();
         let second = |held: &str| {
             let elected = lines(&[r#"5 b BecameLeader "term":2"#]);
-            [first.clone(), appends(4, "b", held), elected, appends(6, "b", new), appends(7, "a", new)]
+            [
+                first.clone(),
+                appends(4, "b", held),
+                applies(4, "b", &[1]),
+                elected,
+                appends(6, "b", new),
+                appends(7, "a", new),
+            ]
         };
         check(&joined("entries.log", &second(old)), "RaftSafety", 0, &[]);
         // A repeated message changes nothing.
@@ -112,6 +119,66 @@ fn a_verdict_that_depends_on_an_unknown_disk_is_undecided() {
     check(&with(&stored), "Convergence", 1, &["b has applied 0"]);
     let both = [later, r#"5 a Applied "index":7,"entry":2"#];
     check(&with(&[both, stored].concat()), "Convergence", 4, &["b skips entries", "log Installed"]);
+}
+
+#[test]
+fn the_totals_count_lost_writes_only_if_the_log_shows_them() {
+    let called = r#"1 c Called "operation":"w","kind":"Put","key":"x","value":1"#;
+    let returned = r#"3 c Returned "operation":"w","outcome":{"Ok":true}"#;
+    let applied = r#"2 a Applied "index":1,"entry":1,"operation":"w""#;
+    let stored = r#"2 a Stored "key":"x","values":[1]"#;
+    let elected = r#"4 b BecameLeader "term":2"#;
+    let cases: [(&[&str], &str, &str); 6] = [
+        (&[applied], "AcksDurable", "1 succeeded (none of them lost)"),
+        (&[applied, elected], "AcksDurable", "1 succeeded (1 of them LOST afterwards)"),
+        (&[applied, elected, r#"5 b Applied "index":7,"entry":2"#], "AcksDurable", "1 succeeded"),
+        (&[applied, "4 a Started"], "AcksDurable", "1 succeeded"),
+        (&[applied, r#"4 a Sent "id":1,"to":"unheard""#], "AcksDurable", "1 succeeded"),
+        (&[stored, "4 a Started"], "WritesKept", "1 succeeded"),
+    ];
+    for (servers, promise, totals) in cases {
+        let file = log("totals.log", &[&[called, returned], servers].concat());
+        let (_, text) = outcome(&["judge", &file, "--promise", promise]);
+        assert!(text.contains(totals) && !text.contains(&format!("{totals} (")), "{text}");
+    }
+}
+
+#[test]
+fn a_promise_about_two_nodes_needs_a_comparison() {
+    let cases = [
+        ("StateMachineSafety", r#"Applied "index":N,"entry":1"#, "no two nodes of a group applied the same index"),
+        ("LogMatching", r#"Appended "index":N,"term":1,"entry":1"#, "have an entry with the same index and term"),
+    ];
+    for (promise, fact, lack) in cases {
+        let with = |node: &str, number: &str| {
+            let first = format!("1 a {}", fact.replace('N', "1"));
+            log("compared.log", &[&first, "2 a Started", &format!("3 {node} {}", fact.replace('N', number))])
+        };
+        check(&with("b", "1"), promise, 0, &[]);
+        check(&with("b", "2"), promise, 4, &["nothing to judge", lack]);
+        check(&with("a", "1"), promise, 4, &["nothing to judge", lack]);
+    }
+    let alone = log(
+        "compared.log",
+        &[r#"1 a Decided "value":1"#, r#"2 a Acquired "token":1"#, r#"3 b Locked "key":"k","token":1"#],
+    );
+    check(&alone, "Agreement", 0, &["but note: no two nodes decided"]);
+    check(&alone, "MutualExclusion", 0, &["but note: no two nodes acquired the same lock"]);
+}
+
+#[test]
+fn servers_have_a_replica_group_all_or_none() {
+    let first = r#"1 a BecameLeader "term":1,"replica_group":"east""#;
+    let with = |more: &[&str]| log("groups.log", &[&[first], more].concat());
+    check(&with(&[r#"2 b BecameLeader "term":1"#]), "ElectionSafety", 4, &["no replica_group is given for b"]);
+    check(&with(&["2 b Started"]), "ElectionSafety", 0, &["but note: no replica_group is given for b"]);
+    check(&with(&[r#"2 b BecameLeader "term":1,"replica_group":"east""#]), "ElectionSafety", 1, &[]);
+    let west = with(&[r#"2 b BecameLeader "term":1,"replica_group":"west""#]);
+    check(&west, "ElectionSafety", 0, &["in each replica group, one leader per term (east: a in 1, west: b in 1)"]);
+    check(&west, "SinglePrimary", 0, &["in each replica group, never two leaders at once"]);
+    // A group of its own still leaves out a node without data.
+    let apart = log("groups.log", &[r#"1 a BecameLeader "term":1"#, r#"2 m Started "replica_group":"monitor""#]);
+    check(&apart, "ElectionSafety", 0, &["ElectionSafety: one leader per term (a in 1) 3 events"]);
 }
 
 #[test]

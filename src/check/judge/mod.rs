@@ -13,6 +13,7 @@ pub mod broadcast;
 pub mod clocks;
 pub mod consistency;
 pub mod consumption;
+pub mod damaged_lines;
 pub mod exclusion;
 pub mod intent;
 pub mod raft;
@@ -183,7 +184,8 @@ impl Judge {
     pub fn violations(&self) -> impl Iterator<Item = &Violation> {
         let property = Property::StrongConvergence;
         let unsettled = self.unsettled(property).filter(|_| self.violations.get(property).is_none());
-        self.violations.iter().chain(unsettled)
+        let is_certain = |violation: &&Violation| self.service.as_ref().is_none_or(|it| it.is_certain(violation));
+        self.violations.iter().chain(unsettled).filter(is_certain)
     }
 
     /// Returns the violation by the last handler, if its facts may be incomplete: see [`StrongConvergence`].
@@ -281,7 +283,7 @@ impl Judge {
     fn fact(&mut self, at: Moment, node: NodeId, local: LocalTime, fact: &Fact) {
         self.evidence.declared(fact.kind());
         if let Some(service) = &mut self.service {
-            service.declared(node, fact);
+            service.declared(at.event, node, local, fact);
         }
         let mut context = Context {
             at,

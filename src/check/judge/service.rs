@@ -1,10 +1,11 @@
 //! Verdicts on the log of a real service. A simulated run is known completely, but a log can lack lines, and a restarted node need not
-//! say what its disk holds. A verdict that could depend on either is undecided. If there is only a doubt, a good verdict names it.
+//! say what its disk holds. A verdict that could depend on either is undecided. If there is only a doubt, the verdict names it.
 
 use super::Judge;
+use super::damaged_lines::{DamagedLine, DamagedLines, LineKind, can_explain};
 use crate::property::{Check, Property};
 use crate::violation::Violation;
-use pessimist_node::{Cluster, Fact, FactKind, Key, LocalTime, NodeId, OperationId};
+use pessimist_node::{Cluster, Datum, EventId, Fact, FactKind, Key, LocalTime, NodeId, OperationId};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -26,29 +27,71 @@ pub enum Missing {
     ServerLines,
     /// Calls of clients.
     Calls,
+    /// A fact of this kind, which another fact needs.
+    Fact(FactKind),
+    /// The replica groups of some servers.
+    Groups,
     /// Probably nothing, as after a line that a kill has cut off.
     Perhaps,
 }
 
+/// The facts that are compared only within a replica group.
+const FACTS_OF_GROUPS: [FactKind; 4] =
+    [FactKind::BecameLeader, FactKind::Appended, FactKind::Applied, FactKind::Stored];
+
 #[derive(Clone, Debug)]
 pub struct Service {
     gaps: Arc<[Gap]>,
+    damaged: DamagedLines,
     /// For each node, its last fact `Stored` about each key, with whether the node has restarted since.
     stored: Vec<BTreeMap<Key, (Fact, bool)>>,
     /// For each node, the indexes of the entries that it has logged or applied since it booted.
     indexes: Vec<BTreeSet<u64>>,
     /// The index at which each operation was first applied.
     applied_at: BTreeMap<OperationId, u64>,
+    /// The nodes that decided on each subject.
+    deciders: Rivals<Datum>,
+    /// The nodes that acquired each lock.
+    holders: Rivals<Key>,
+    /// The nodes that have declared a fact that is judged within a group.
+    replicas: BTreeSet<NodeId>,
 }
 
-/// Creates a judge for the log of a service. `declares_disks`: the log has a fact `Restored`, so a node that restarts without one has
-/// an empty log.
-pub fn judge_of_service(cluster: Cluster, gaps: &[Gap], declares_disks: bool) -> Judge {
+/// Notices whether two nodes declare a fact about the same subject. `None` is the subject of a fact that names none.
+#[derive(Clone, Debug)]
+struct Rivals<S> {
+    first: BTreeMap<Option<S>, NodeId>,
+    exist: bool,
+}
+
+impl<S: Ord> Rivals<S> {
+    fn new() -> Self {
+        Rivals { first: BTreeMap::new(), exist: false }
+    }
+
+    fn add(&mut self, subject: Option<S>, node: NodeId) {
+        self.exist |= *self.first.entry(subject).or_insert(node) != node;
+    }
+}
+
+/// Creates a judge for the log of a service. It begins at `origin`. `declares_disks`: the log has a fact `Restored`, so a node that
+/// restarts without one has an empty log.
+pub fn judge_of_service(
+    cluster: Cluster,
+    origin: LocalTime,
+    gaps: &[Gap],
+    damaged: &[DamagedLine],
+    declares_disks: bool,
+) -> Judge {
     let service = Service {
         gaps: gaps.into(),
+        damaged: DamagedLines::new(damaged, origin),
         stored: vec![BTreeMap::new(); cluster.len()],
         indexes: vec![BTreeSet::new(); cluster.len()],
         applied_at: BTreeMap::new(),
+        deciders: Rivals::new(),
+        holders: Rivals::new(),
+        replicas: BTreeSet::new(),
     };
     let mut judge = Judge::new(cluster);
     judge.service = Some(Box::new(service));
@@ -58,27 +101,79 @@ pub fn judge_of_service(cluster: Cluster, gaps: &[Gap], declares_disks: bool) ->
 
 impl Gap {
     fn concerns(&self, property: Property) -> bool {
-        use Property::{EffectOnce, ExternalConsistency, FencingOrder, NoResurrection, SiblingsConcurrent};
         match self.missing {
             Missing::Anything => true,
             Missing::Perhaps => false,
             Missing::ServerLines => property.judged_by() != [FactKind::Returned],
-            Missing::Calls => {
-                property.judged_by().contains(&FactKind::Returned)
-                    || matches!(
-                        property,
-                        EffectOnce | ExternalConsistency | FencingOrder | NoResurrection | SiblingsConcurrent
-                    )
-            }
+            Missing::Calls => needs_calls(property),
+            Missing::Fact(kind) => property.judged_by().contains(&kind),
+            // The group of a broadcast's receivers says who must deliver it.
+            Missing::Groups => is_judged_in_groups(property) || property.judged_by().contains(&FactKind::Broadcast),
+        }
+    }
+
+    /// Returns the noun for the missing line, if its absence can explain a violation that is found at the end of the log.
+    fn explanation(&self, property: Property) -> Option<&'static str> {
+        match self.missing {
+            Missing::Calls if needs_calls(property) => Some("call"),
+            Missing::Fact(kind) if can_explain(LineKind::Declared(kind), property) => Some("fact"),
+            _ => None,
         }
     }
 }
 
+pub(super) fn needs_calls(property: Property) -> bool {
+    use Property::{EffectOnce, ExternalConsistency, FencingOrder, NoResurrection, SiblingsConcurrent};
+    property.judged_by().contains(&FactKind::Returned)
+        || matches!(property, EffectOnce | ExternalConsistency | FencingOrder | NoResurrection | SiblingsConcurrent)
+}
+
+fn is_judged_in_groups(property: Property) -> bool {
+    property.judged_by().iter().any(|kind| FACTS_OF_GROUPS.contains(kind))
+}
+
 impl Judge {
-    /// Adds to the text of a good verdict whatever the log of a service leaves in doubt.
-    pub(crate) fn with_doubts(&self, text: String) -> String {
+    /// Returns the number of comparisons between two nodes of a service, and the words for a log without any. `None` in a simulated
+    /// run, and for properties that do not compare entries.
+    pub(crate) fn comparisons(&self, property: Property) -> Option<(u64, &'static str)> {
+        let (applied, appended) = self.raft.comparisons()?;
+        match property {
+            Property::StateMachineSafety => Some((applied, "no two nodes of a group applied the same index")),
+            Property::LogMatching => {
+                Some((appended, "no two nodes of a group have an entry with the same index and term"))
+            }
+            _ => None,
+        }
+    }
+
+    /// Returns whether the facts show which acknowledged writes are lost. `property` is the one that judges them.
+    pub(crate) fn knows_losses(&self, property: Property) -> bool {
+        let Some(service) = &self.service else { return true };
+        let survivors = self.survivors();
+        let mut lost = self.history.acknowledged_writes().filter(|write| !self.survives(&survivors, write));
+        self.check(property).is_ok()
+            && !lost.any(|write| survivors.iter().any(|it| service.has_jumped_over(it.node, write.id)))
+    }
+
+    /// Completes the text of a good verdict: in the log of a service it may hold only within each group, and be in doubt.
+    pub(crate) fn with_limits(&self, property: Property, text: String) -> String {
         let Some(service) = &self.service else { return text };
-        let mut doubts: Vec<&str> = service.gaps.iter().map(|gap| gap.text.as_str()).collect();
+        let groups: BTreeSet<usize> = service.replicas.iter().map(|node| self.group_index(*node)).collect();
+        let has_groups = groups.len() > 1 && is_judged_in_groups(property);
+        let text = if has_groups { format!("in each replica group, {text}") } else { text };
+        // A whole run can have only one decision or one holder, so this is no missing evidence.
+        let lack = match property {
+            Property::Agreement if !service.deciders.exist => Some("no two nodes decided on the same subject"),
+            Property::MutualExclusion if !service.holders.exist => Some("no two nodes acquired the same lock"),
+            _ => None,
+        };
+        self.with_doubts(text, lack)
+    }
+
+    /// Adds to the text of a verdict whatever the log of a service leaves in doubt. `own` concerns only this verdict.
+    pub(crate) fn with_doubts(&self, text: String, own: Option<&str>) -> String {
+        let Some(service) = &self.service else { return text };
+        let mut doubts: Vec<&str> = own.into_iter().chain(service.gaps.iter().map(|gap| gap.text.as_str())).collect();
         if !self.contradictions().is_empty() {
             doubts.push("some facts are missing or wrong");
         }
@@ -87,7 +182,18 @@ impl Judge {
 }
 
 impl Service {
-    pub fn declared(&mut self, node: NodeId, fact: &Fact) {
+    pub fn declared(&mut self, event: EventId, node: NodeId, local: LocalTime, fact: &Fact) {
+        self.damaged.declared(event, node, local, fact);
+        if FACTS_OF_GROUPS.contains(&fact.kind()) {
+            self.replicas.insert(node);
+        }
+        match fact {
+            Fact::Decided { .. } => self.deciders.add(None, node),
+            Fact::Settled { about, .. } => self.deciders.add(Some(about.clone()), node),
+            Fact::Acquired { .. } => self.holders.add(None, node),
+            Fact::Locked { key, .. } => self.holders.add(Some(key.clone()), node),
+            _ => {}
+        }
         if let Fact::Stored { key, .. } = fact {
             self.stored[node.index()].insert(key.clone(), (fact.clone(), false));
         }
@@ -97,6 +203,11 @@ impl Service {
         if let Fact::Applied { index, operation: Some(id), .. } = *fact {
             self.applied_at.entry(id).or_insert(index);
         }
+    }
+
+    /// Returns whether a violation that a checker has reported stands, whatever the damaged lines were.
+    pub fn is_certain(&self, violation: &Violation) -> bool {
+        self.damaged.explaining(violation).is_none()
     }
 
     pub fn boot(&mut self, node: NodeId) {
@@ -115,17 +226,24 @@ impl Service {
         property: Property,
         found: Option<Violation>,
     ) -> Result<Option<Violation>, String> {
-        let mut gaps = self.gaps.iter().filter(|gap| gap.concerns(property));
+        if let Some(violation) = &found
+            && let Some(DamagedLine { name, place, .. }) = self.damaged.explaining(violation)
+        {
+            let headline = &violation.headline;
+            return Err(format!("{headline}, but a damaged line may explain it: {place} may be a fact {name}"));
+        }
         match (found, &property.definition().check) {
             (None, _) if judge.judged(property) == 0 => Ok(None),
-            (None, _) => match gaps.next() {
+            (None, _) => match self.gaps.iter().find(|gap| gap.concerns(property)) {
                 Some(gap) => Err(format!("no violation was found, but evidence is missing: {}", gap.text)),
                 None => confirm_durability(judge, property).map(|()| None),
             },
             // Such a violation consists of facts that the log has.
             (Some(violation), Check::Reported) => Ok(Some(violation)),
-            (Some(violation), _) => match gaps.find(|gap| gap.missing == Missing::Calls) {
-                Some(gap) => Err(format!("{}, but a missing call may explain it: {}", violation.headline, gap.text)),
+            (Some(violation), _) => match self.gaps.iter().find_map(|gap| Some((gap, gap.explanation(property)?))) {
+                Some((gap, noun)) => {
+                    Err(format!("{}, but a missing {noun} may explain it: {}", violation.headline, gap.text))
+                }
                 None if property == Property::AcksDurable => {
                     self.confirm_lost_writes(judge).map(|()| Some(violation))
                 }

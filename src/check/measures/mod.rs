@@ -36,6 +36,7 @@ use crate::claim::Measure;
 use crate::client_history::{Call, of_run, staleness};
 use crate::history::Ending;
 use crate::judge::Judge;
+use crate::property::Property;
 use pessimist_node::{Event, Node, NodeId, Op, OperationId, SimSpan, SimTime, Sink, SortedMap, What, wire_size};
 use std::collections::BTreeSet;
 
@@ -155,14 +156,16 @@ impl Judge {
     }
 
     /// Returns the acknowledged writes that are lost, as if the run ended now: those that the survivor's log lacks, or, if there
-    /// are no logs, those that replicas do not hold any more. `None` if no node declares the facts that would show them.
+    /// are no logs, those that replicas do not hold any more. `None` if no node declares the facts that would show them,
+    /// or if the log of a service leaves it open.
     pub fn lost_operations(&self) -> Option<BTreeSet<OperationId>> {
         let survivors = self.survivors();
         if !survivors.is_empty() {
             let lost = self.history.acknowledged_writes().filter(|write| !self.survives(&survivors, write));
-            return Some(lost.map(|write| write.id).collect());
+            return self.knows_losses(Property::AcksDurable).then(|| lost.map(|write| write.id).collect());
         }
-        self.knows_stores().then(|| self.lost_writes().iter().map(|write| write.id).collect())
+        let is_known = self.knows_stores() && self.knows_losses(Property::WritesKept);
+        is_known.then(|| self.lost_writes().iter().map(|write| write.id).collect())
     }
 }
 

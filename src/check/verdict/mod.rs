@@ -197,7 +197,7 @@ impl Judge {
             // The event of a lost write is its acknowledgement; the loss shows only at the end of the run.
             let is_judged_at_end = matches!(violation.promise, Property::AcksDurable | Property::WritesKept);
             let at = if is_judged_at_end { "; see" } else { " at" };
-            let text = format!("{part}{about}{}{at} {}", violation.headline, violation.event);
+            let text = self.with_doubts(format!("{part}{about}{}{at} {}", violation.headline, violation.event), None);
             return Finding::missed(Miss::Violated(violation.promise, violation.event), text, Some(violation.event));
         }
         if self.judged(property) == 0 {
@@ -205,8 +205,8 @@ impl Judge {
         }
         match self.consistency(property) {
             Some(Ordered::Unknown(text)) => Finding::undecided(text.clone()),
-            Some(Ordered::Kept(text)) => Finding::held(self.with_doubts(text.clone()), None),
-            _ => Finding::held(self.with_doubts((property.definition().kept)(self)), None),
+            Some(Ordered::Kept(text)) => Finding::held(self.with_limits(property, text.clone()), None),
+            _ => Finding::held(self.with_limits(property, (property.definition().kept)(self)), None),
         }
     }
 }
@@ -270,6 +270,10 @@ impl Judge {
 impl Judge {
     /// Returns the number of observations for a property so far. With none it is neither kept nor violated.
     pub fn judged(&self, property: Property) -> u64 {
+        self.comparisons(property).map_or_else(|| self.observations(property), |(count, _)| count)
+    }
+
+    fn observations(&self, property: Property) -> u64 {
         match property.definition().observations {
             Observations::Reported => self.evidence.observations(property),
             Observations::Facts(kinds) => kinds.iter().map(|kind| self.evidence.count(*kind)).sum(),
@@ -287,6 +291,9 @@ impl Judge {
         }
         if missing.contains(&FactKind::Returned) && self.evidence.has(FactKind::TimedOut) {
             return "no operation was answered".to_owned();
+        }
+        if let Some((_, lack)) = self.comparisons(property).filter(|_| self.observations(property) > 0) {
+            return lack.to_owned();
         }
         let mut text = match missing.as_slice() {
             [] => property.definition().lacks.to_owned(),

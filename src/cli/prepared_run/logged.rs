@@ -67,7 +67,8 @@ impl LoggedRun {
     }
 
     pub fn open(&self, lines: Lines) -> Result<RecordedRun, CliError> {
-        let opened = logged_run(&self.log.cluster, &self.log.entries, self.log.origin, &self.log.gaps);
+        let ServiceLog { cluster, entries, origin, gaps, damaged, .. } = &self.log;
+        let opened = logged_run(cluster, entries, *origin, gaps, damaged);
         let trace = opened.session.trace();
         match lines {
             Lines::None | Lines::Digest(_) => {}

@@ -270,6 +270,7 @@ impl PreparedRun {
             breaches: breaches(&self.scenario, &rulings, &opened.judge, shown),
             intro,
             lesson: lesson(&self.scenario, opened, &rulings),
+            is_partial: self.log().is_some(),
         };
         let is_about_many_runs =
             self.scenario.questions.iter().any(|question| matches!(question, Question::Judge { .. }));

@@ -19,6 +19,8 @@ pub struct Findings {
     pub intro: Option<String>,
     /// The scenario's own sentences on what this run shows.
     pub lesson: Option<String>,
+    /// Whether the trace may lack events, as the log of a service may. Then only a check can tell which writes are lost.
+    pub is_partial: bool,
 }
 
 impl Findings {

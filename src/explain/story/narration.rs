@@ -125,7 +125,8 @@ impl Teller<'_> {
             lines.extend(self.findings.verdicts.iter().filter(|it| it.standing == standing).map(verdict));
         }
         lines.extend(self.findings.excluded.clone());
-        for (kind, tally) in tallies(self.run, self.input.lost.as_ref()).into_iter().filter(|_| self.has_totals()) {
+        let tallies = tallies(self.run, self.input.lost.as_ref(), self.findings.is_partial);
+        for (kind, tally) in tallies.into_iter().filter(|_| self.has_totals()) {
             lines.push(sentence(&format!("Of {}: {}", count_of(tally.all(), kind), tally.counts().join("; "))));
         }
         if !self.input.measures.is_empty() {

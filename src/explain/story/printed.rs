@@ -168,7 +168,8 @@ impl Teller<'_> {
             lines.extend(verdicts(head, own.collect(), input.verbose));
         }
         lines.extend(self.findings.excluded.iter().flat_map(|note| hung("  NOTE  ", &plain(note))));
-        for (kind, tally) in tallies(run, input.lost.as_ref()).into_iter().filter(|_| self.has_totals()) {
+        let tallies = tallies(run, input.lost.as_ref(), self.findings.is_partial);
+        for (kind, tally) in tallies.into_iter().filter(|_| self.has_totals()) {
             lines.extend(hung(&format!("  {kind}s  "), &tally.counts().join("; ")));
         }
         let heading = (!lines.is_empty()).then(|| "VERDICTS, this run only".to_owned());

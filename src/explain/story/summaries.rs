@@ -176,10 +176,16 @@ impl Tally {
     }
 }
 
-/// Counts the operations of each kind. `lost` has the acknowledged writes that are lost, if a check determined them.
-pub(super) fn tallies(run: &RunIndex<'_>, lost: Option<&BTreeSet<OperationId>>) -> SortedMap<&'static str, Tally> {
+/// Counts the operations of each kind. `lost` has the acknowledged writes that are lost, if a check determined them. `is_partial`: the
+/// trace may lack events.
+pub(super) fn tallies(
+    run: &RunIndex<'_>,
+    lost: Option<&BTreeSet<OperationId>>,
+    is_partial: bool,
+) -> SortedMap<&'static str, Tally> {
     let mut tallies: SortedMap<&'static str, Tally> = SortedMap::new();
-    let (fates, applies) = (fates(run), applies_writes(run));
+    let fates = fates(run);
+    let shows_losses = lost.is_some() || !is_partial && applies_writes(run);
     for (position, (record, life)) in run.trace.operations().iter().zip(&run.lives).enumerate() {
         let tally = tallies.entry(op_kind(&record.operation.op)).or_default();
         let is_write = !record.operation.op.is_read();
@@ -188,7 +194,7 @@ pub(super) fn tallies(run: &RunIndex<'_>, lost: Option<&BTreeSet<OperationId>>) 
             Some((_, End::Failed)) => tally.failed += 1,
             Some((_, End::Ok)) => {
                 tally.ok += 1;
-                if is_write && (applies || lost.is_some()) {
+                if is_write && shows_losses {
                     // Without a check, an operation counts as lost if no node ever applied it for good.
                     let is_lost = lost.map_or(!life.happened(), |lost| lost.contains(&record.operation.id));
                     *tally.lost.get_or_insert(0) += usize::from(is_lost);

@@ -57,6 +57,11 @@ pub fn find_row(name: &str) -> Option<Row> {
     rows().find(|row| row.1 == name)
 }
 
+/// Iterates over the kinds whose name begins with a word.
+pub fn kinds_beginning_with(word: &str) -> impl Iterator<Item = Kind> {
+    rows().filter(move |row| row.1.starts_with(word)).map(|row| row.0)
+}
+
 impl Kind {
     pub fn name(self) -> &'static str {
         rows().find(|row| row.0 == self).map_or("", |row| row.1)

@@ -10,8 +10,10 @@ mod nodes;
 mod notes;
 mod objects;
 mod order;
+mod pairs;
 mod prefix;
 mod records;
+mod remains;
 mod results;
 mod signs;
 mod time;
@@ -22,11 +24,12 @@ use line::{Kind, Line, Reader};
 use nodes::Nodes;
 use notes::{Notes, Oddity, Place};
 use objects::Damage;
-use pessimist_check::internal::{Gap, Missing};
+use pessimist_check::internal::{DamagedLine, Gap, Missing};
 use pessimist_node::{Cluster, LocalTime};
 use pessimist_trace::internal::{count_of, plain, unsupported_format};
 use pessimist_trace::{Entry, grouped};
 use records::Record;
+use remains::Remains;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
@@ -50,6 +53,8 @@ pub struct ServiceLog {
     pub notes: Vec<String>,
     /// The evidence that is missing, or may be.
     pub gaps: Vec<Gap>,
+    /// The lines that are left out, but still show their fact.
+    pub damaged: Vec<DamagedLine>,
     /// The remark about equal times, for promises about real time.
     pub ties: Option<String>,
     /// The nodes that only pass on messages, and so count as no replicas.
@@ -61,6 +66,7 @@ pub struct ServiceLog {
 pub struct LogFiles {
     reader: Reader,
     lines: Vec<Line>,
+    remains: Vec<Remains>,
     notes: Notes,
 }
 
@@ -120,6 +126,9 @@ impl LogFiles {
             ));
         }
         let objects::Found { events, damage } = objects::find(&text);
+        if damage.is_some() {
+            self.remains.extend(Remains::from_text(&text, &events, place));
+        }
         match damage {
             Some(Damage::Overwritten) => self.notes.add(Oddity::Torn, place),
             Some(Damage::Torn(node)) => torn.push(Torn { place, node, next: self.lines.len() }),
@@ -156,7 +165,7 @@ impl LogFiles {
 
     /// Puts the events of all files in order.
     pub fn finish(self) -> Read<ServiceLog> {
-        let LogFiles { reader, lines, mut notes } = self;
+        let LogFiles { reader, lines, remains, mut notes } = self;
         let Some(origin) = lines.iter().map(|line| line.time).min() else {
             let unread = notes.first_unread().map_or(String::new(), |unread| format!("; {unread}"));
             return Err(format!("{}: no line is an event{unread}\n{}", notes.files.join(", "), line::EXAMPLE));
@@ -173,9 +182,10 @@ impl LogFiles {
             )
         });
         let entries = order::entries(lines, &nodes, origin, &mut notes)?;
+        let damaged = remains.iter().flat_map(|it| it.lines(&reader.hosts, &nodes, &notes)).collect();
         let (notes, gaps) = notes.finish();
         let Nodes { cluster, proxies, .. } = nodes;
-        Ok(ServiceLog { cluster, entries, origin: LocalTime(origin), coverage, notes, gaps, ties, proxies })
+        Ok(ServiceLog { cluster, entries, origin: LocalTime(origin), coverage, notes, gaps, damaged, ties, proxies })
     }
 }
 

@@ -13,6 +13,9 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The most letters in the name of a node in a [`Cluster`].
 const LONGEST_NAME: usize = 12;
 
+/// The group of the servers that name none.
+const DEFAULT_GROUP: &str = "server";
+
 /// The names of the hosts, in the order of their first mention.
 #[derive(Default)]
 pub struct Hosts {
@@ -100,7 +103,7 @@ impl Nodes {
                 (None, Role::Client) => (*role, "client"),
                 (None, Role::Proxy) if has_servers => (*role, "no replica"),
                 (None, Role::Silent) => (*role, "unheard"),
-                (None, _) => (Role::Server, "server"),
+                (None, _) => (Role::Server, DEFAULT_GROUP),
             };
             groups.entry(group).or_default().push(&names[host]);
         }
@@ -120,12 +123,33 @@ impl Nodes {
         let ids = names.iter().filter_map(|name| cluster.find(name)).collect();
         let nodes = Nodes { cluster, ids, proxies, roles, has_peers };
         nodes.note_silent(&names, lines, notes);
+        nodes.note_ungrouped(hosts, &names, notes);
         Ok(nodes)
     }
 
     /// Returns whether a host is a client that exchanges messages only with servers.
     pub fn is_client_of_servers(&self, host: usize) -> bool {
         self.roles[host] == Role::Client && !self.has_peers
+    }
+
+    /// Notes the servers without a group if others have one, because they are not compared with those.
+    fn note_ungrouped(&self, hosts: &Hosts, names: &[String], notes: &mut Notes) {
+        let is_apart = |(host, group): (&usize, &String)| self.roles[*host] == Role::Server && group != DEFAULT_GROUP;
+        if !hosts.groups.iter().any(is_apart) {
+            return;
+        }
+        // A node that declares nothing may be a replica that has missed everything, or no replica at all.
+        for (role, missing) in [(Role::Server, Missing::Groups), (Role::Idle, Missing::Perhaps)] {
+            let ungrouped =
+                (0..names.len()).filter(|host| self.roles[*host] == role && !hosts.groups.contains_key(host));
+            let ungrouped = ungrouped.map(|host| names[host].as_str()).collect::<Vec<_>>().join(", ");
+            if !ungrouped.is_empty() {
+                let note = format!(
+                    "Not compared with the nodes that have a replica_group: {ungrouped}. Give each server a replica_group."
+                );
+                notes.gap(missing, format!("no replica_group is given for {ungrouped}"), note);
+            }
+        }
     }
 
     /// Notes the hosts that others name, but that have no line. A host that no line names cannot be missed.

@@ -2,6 +2,7 @@
 
 use crate::data::Read;
 use pessimist_check::internal::{Gap, Missing};
+use pessimist_node::FactKind;
 use pessimist_trace::internal::count_of;
 use std::collections::BTreeMap;
 
@@ -31,6 +32,12 @@ pub enum Oddity {
     NeverCalled,
     NeverEnded,
     SecondResult,
+    NeverAcquired,
+    NeverBroadcast,
+    NeverElected,
+    NeverRecorded,
+    NeverChanged,
+    NeverInserted,
     SilentCrash,
 }
 
@@ -54,6 +61,12 @@ impl Oddity {
                 "with a call whose result is not in the log, so it may or may not have taken effect"
             }
             Oddity::SecondResult => "with a second, different result of an operation",
+            Oddity::NeverAcquired => "with a release of a lock whose acquisition is not in the log",
+            Oddity::NeverBroadcast => "with a delivery whose broadcast is not earlier in the log",
+            Oddity::NeverElected => "with an entry of a term whose leader is not in the log",
+            Oddity::NeverRecorded => "with a recorded channel whose node has recorded no state",
+            Oddity::NeverChanged => "about a change whose making is not in the log",
+            Oddity::NeverInserted => "with an erased letter whose insertion is not in the log",
             Oddity::SilentCrash => {
                 "with a restart but no crash, which is assumed right after the node's previous line"
             }
@@ -73,6 +86,18 @@ impl Oddity {
             Oddity::ReplyNeverSent => (Missing::ServerLines, "Promises about servers need their files too."),
             Oddity::NeverCalled => (Missing::Calls, "Promises about operations need the fact Called."),
             Oddity::SecondResult => (Missing::Calls, "Log each attempt as an operation of its own."),
+            Oddity::NeverAcquired => (
+                Missing::Fact(FactKind::Acquired),
+                "Log Acquired or Locked before each release, with the same token.",
+            ),
+            Oddity::NeverBroadcast => (
+                Missing::Fact(FactKind::Broadcast),
+                "Log Broadcast at the sender, and Sent and Received if clocks differ.",
+            ),
+            Oddity::NeverElected => (Missing::Fact(FactKind::BecameLeader), "Log BecameLeader in each term."),
+            Oddity::NeverRecorded => (Missing::Fact(FactKind::Recorded), "Log Recorded at each node."),
+            Oddity::NeverChanged => (Missing::Fact(FactKind::Changed), "Log Changed where a change is made."),
+            Oddity::NeverInserted => (Missing::Fact(FactKind::Inserted), "Log Inserted for each letter."),
             _ => return None,
         })
     }

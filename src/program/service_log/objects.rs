@@ -117,10 +117,15 @@ fn damage_of(text: &str, broken: Option<usize>) -> Option<Damage> {
 }
 
 fn node_of_torn(object: &str) -> Option<String> {
-    let value = object.split_once("\"node\"")?.1.trim_start().strip_prefix(':')?;
-    let (node, length) = first_value::<Json>(value)?;
-    // The name is complete only if the next field follows.
-    identifier(&node).ok().filter(|_| value[length..].trim_start().starts_with([',', '}']))
+    identifier(&field_of_torn(object, "node")?).ok()
+}
+
+/// Returns the first field with this name in an object that is no JSON as a whole.
+pub fn field_of_torn(object: &str, name: &str) -> Option<Json> {
+    let text = object.split_once(&format!("\"{name}\""))?.1.trim_start().strip_prefix(':')?;
+    let (value, length) = first_value::<Json>(text)?;
+    // The value is complete only if the next field follows.
+    text[length..].trim_start().starts_with([',', '}']).then_some(value)
 }
 
 /// Finds events in the quoted parts of a text, as in `msg="{\"fact\":..}"`.

@@ -7,6 +7,7 @@ use super::content;
 use super::line::{Kind, Line, identifier};
 use super::nodes::Nodes;
 use super::notes::{Notes, Oddity};
+use super::pairs::Pairs;
 use super::results::Results;
 use crate::data::Read;
 use crate::record::Names;
@@ -27,6 +28,7 @@ pub fn entries(lines: Vec<Line>, nodes: &Nodes, origin: i64, notes: &mut Notes) 
     let links = Links::new(&lines, nodes, notes)?;
     let mut run = Run::new(&lines, &links, nodes, origin);
     let mut results = Results::default();
+    let mut pairs = Pairs::default();
     let mut ready = BinaryHeap::new();
     for (host, queue) in queues.iter().enumerate() {
         if queue.front().is_none_or(|first| lines[*first].kind != Kind::Started) {
@@ -47,6 +49,10 @@ pub fn entries(lines: Vec<Line>, nodes: &Nodes, origin: i64, notes: &mut Notes) 
         if matches!(line.kind, Kind::Called | Kind::Declared(_)) {
             results.follow(&mut run.entries, line.place, notes);
         }
+        if let (Kind::Declared(_), Some(Entry { content: Content::Fact(fact), .. })) = (line.kind, run.entries.last())
+        {
+            pairs.follow(&nodes.cluster, nodes.ids[line.host], fact, line.place, notes);
+        }
         ready.extend(waiting.remove(&index).unwrap_or_default());
         queues[line.host].pop_front();
         let Some(&index) = queues[line.host].front() else { continue };
@@ -59,6 +65,7 @@ pub fn entries(lines: Vec<Line>, nodes: &Nodes, origin: i64, notes: &mut Notes) 
         ready.push(Reverse((if is_one_change { i64::MIN } else { next.time }, rank(next), index)));
     }
     results.note_open_calls(notes);
+    pairs.note_missing(notes);
     match waiting.iter().find_map(|(awaited, turns)| Some((*awaited, turns.first()?.0.2))) {
         None => Ok(run.entries),
         Some((awaited, index)) => {

@@ -39,6 +39,12 @@ fn has_fact_key(text: &str) -> bool {
     false
 }
 
+/// Returns the word after each key `fact`, in any notation.
+pub fn fact_names(text: &str) -> Vec<&str> {
+    let pairs = words(text).zip(words(text).skip(1));
+    pairs.filter(|((key, _), _)| key.eq_ignore_ascii_case(FACT)).map(|(_, (name, _))| name).collect()
+}
+
 /// Counts the fields `fact` that name a fact. The parser of JSON keeps only the last of two in one object.
 pub fn count_facts(text: &str) -> usize {
     let values = text.split("\"fact\"").skip(1).filter_map(|after| after.trim_start().strip_prefix(':'));

@@ -10,7 +10,7 @@ use super::runner::{Failure, Progress, RecordedRun, Runner};
 use super::session::{self, Flight, Follower, Inside, Moment, NodePicture, Picture, Session};
 use super::work::Work;
 use crate::{Diagnostic, Scenario};
-use pessimist_check::internal::{Gap, judge_of_service, mark_quiet, observed, set_observed};
+use pessimist_check::internal::{DamagedLine, Gap, judge_of_service, mark_quiet, observed, set_observed};
 use pessimist_check::{Judge, Property};
 use pessimist_condition::internal::{Formula, Observed};
 use pessimist_explain::internal::{History, Role, Status, StatusChange, Transition};
@@ -215,10 +215,16 @@ pub fn is_unread(scenario: &Scenario) -> bool {
 }
 
 /// Records and judges the events of a service. Their times count from `origin`.
-pub fn logged_run(cluster: &Cluster, entries: &[Entry], origin: LocalTime, gaps: &[Gap]) -> RecordedRun {
+pub fn logged_run(
+    cluster: &Cluster,
+    entries: &[Entry],
+    origin: LocalTime,
+    gaps: &[Gap],
+    damaged: &[DamagedLine],
+) -> RecordedRun {
     let declares_disks = entries.iter().any(|entry| matches!(entry.content, Content::Fact(Fact::Restored { .. })));
     let mut recorder = Recorder::new(cluster.clone(), Lines::None);
-    let mut judge = judge_of_service(cluster.clone(), gaps, declares_disks);
+    let mut judge = judge_of_service(cluster.clone(), origin, gaps, damaged, declares_disks);
     for (id, entry) in (0..).map(EventId).zip(entries) {
         entry.report(id, None, &mut recorder);
         // The judge compares timestamps with the node's clock as the service read it.

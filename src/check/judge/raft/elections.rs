@@ -131,11 +131,14 @@ impl Raft {
 
     /// Lists the leaders: `one leader per term (n3 in 1, n5 in 2)`.
     pub fn describe_leaders(&self, cluster: &Cluster) -> String {
-        let leaders: Vec<String> = self
-            .leaders
-            .iter()
-            .map(|((_, term), (leader, _))| format!("{} in {term}", called(cluster, *leader)))
-            .collect();
+        let first_group = self.leaders.keys().next().map(|(group, _)| *group);
+        let names_groups =
+            self.library.is_some() && self.leaders.keys().any(|(group, _)| Some(*group) != first_group);
+        let mut leaders = Vec::new();
+        for ((_, term), (leader, _)) in self.leaders.iter() {
+            let group = if names_groups { format!("{}: ", cluster.group_of(*leader).name) } else { String::new() };
+            leaders.push(format!("{group}{} in {term}", called(cluster, *leader)));
+        }
         match leaders.len() {
             count if count > NAMED_LEADERS => {
                 format!("one leader per term ({}, ... {count} in all)", leaders[..NAMED_LEADERS - 1].join(", "))

@@ -21,8 +21,10 @@ pub struct Library {
     /// The first entry of each group, index and term.
     entries: BTreeMap<(u16, u64, u64), Entry>,
     restarts: Vec<Restart>,
-    /// The number of times that a node applied an index which had been applied before.
-    pub(super) comparisons: usize,
+    /// The number of times that a node applied an index which another node had applied first.
+    pub(super) compared_applications: usize,
+    /// The number of times that a node logged an index and term which another node had logged first.
+    compared_entries: usize,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -52,7 +54,18 @@ impl Raft {
     /// Makes this the judge of a real library.
     pub fn judge_library(&mut self, declares_disks: bool) {
         let restarts = vec![Restart::default(); self.models.len()];
-        self.library = Some(Box::new(Library { declares_disks, entries: BTreeMap::new(), restarts, comparisons: 0 }));
+        self.library = Some(Box::new(Library {
+            declares_disks,
+            entries: BTreeMap::new(),
+            restarts,
+            compared_applications: 0,
+            compared_entries: 0,
+        }));
+    }
+
+    /// Returns how often the applied entries and the logged entries of two nodes were compared; `None` in a simulated run.
+    pub fn comparisons(&self) -> Option<(u64, u64)> {
+        self.library.as_ref().map(|library| (library.compared_applications as u64, library.compared_entries as u64))
     }
 
     /// Lets a node that has booted go on from its disk.
@@ -124,6 +137,7 @@ impl Raft {
         let digest = digest_after(previous.map(|(_, digest)| digest), term, content);
         let own = Entry { content, previous, first: First { digest, operation, event: at.event, node } };
         let known = *library.entries.entry((self.group_of[node.index()], index, term)).or_insert(own);
+        library.compared_entries += usize::from(known.first.node != node);
         let differs = known.contradicts(&own);
         // Another log has entries that this node has not logged. A snapshot may have replaced its earlier ones.
         if !differs && known.previous.map(|(index, _)| index) > previous.map(|(index, _)| index) {
@@ -144,9 +158,9 @@ impl Raft {
 
     /// Records that a library applies an entry. Returns false if this node had applied it already.
     pub(super) fn apply_logged(&mut self, node: NodeId, index: u64, operation: Option<OperationId>) -> bool {
-        let is_compared = self.group(node).applied.get(index, 0).is_some();
+        let is_compared = self.group(node).applied.get(index, 0).is_some_and(|first| first.node != node);
         let Some(library) = &mut self.library else { return false };
-        library.comparisons += usize::from(is_compared);
+        library.compared_applications += usize::from(is_compared);
         let executed = &mut self.models[node.index()].executed;
         // The first index after a boot shows how much the state machine has kept.
         if let Some(before) = library.restarts[node.index()].executed.take() {

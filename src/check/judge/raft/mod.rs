@@ -135,7 +135,10 @@ impl Raft {
     /// Describes the applied entries of a run in which they agree.
     pub fn describe_applied(&self) -> String {
         if let Some(library) = &self.library {
-            return format!("no index has two different entries ({})", count_of(library.comparisons, "comparison"));
+            return format!(
+                "no index has two different entries ({})",
+                count_of(library.compared_applications, "comparison")
+            );
         }
         let last = self.models.iter().map(|model| model.executed.last()).max().unwrap_or_default();
         format!("all applied the same, up to entry {last}")
