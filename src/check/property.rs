@@ -454,7 +454,7 @@ table! {
         kept: |_| "nothing shown was made after its author's removal".into(),
         ..AUTHORITY
     },
-    ReadUncommitted = "transactions overwrite each other in one order (Adya and others, 2000)" => Definition {
+    ReadUncommitted = "transactions overwrite each other in one order, and read no invented value (Adya and others, 2000)" => Definition {
         check: AtEnd(|judge, _| Ok(judge.dirty_write())),
         kept: |_| "no two transactions overwrote each other".into(),
         ..isolation(Isolation::ReadCommitted)
@@ -472,8 +472,8 @@ table! {
         decided_by: &[Decider::Calls, Decider::Witness],
         ..task("generate", "no id was generated")
     },
-    ElementsKept = "10 s after the last write and fault, reads return every acknowledged element (Maelstrom, broadcast and g-set)" => Definition {
-        check: AtEnd(|judge, _| Ok(judge.lost_element())),
+    ElementsKept = "10 s after the last write and fault, reads return every acknowledged element, and none that nobody added (Maelstrom, broadcast and g-set)" => Definition {
+        check: AtEnd(|judge, _| Ok(judge.unadded_element().or_else(|| judge.lost_element()))),
         kept: |judge| judge.describe_final_reads(Property::ElementsKept),
         ..FINAL_READS
     },

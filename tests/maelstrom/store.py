@@ -6,6 +6,7 @@ forgets      it has no disk
 fails-over   the second of two nodes takes over if the leader is cut off, although it lacks the last writes
 lacks=TYPE   it refuses this type of request, or transactions with this step
 drops        it acknowledges one value without keeping it
+invents      its sets, lists and registers begin with a value
 merges       it takes a message for a retry if any log has the same one
 late         no mistake: polls return nothing in the first 15 seconds
 """
@@ -28,7 +29,7 @@ DISK = Path("requests")
 STARTED = time.monotonic()
 LATE = 2  # The number of beats without news after which the leader counts as unreachable.
 lock = allocate_lock()
-state: Body = {"count": 0, "elements": [], "sum": 0, "keys": {}, "commits": {}}
+state: Body = {"count": 0, "elements": [777] if MISTAKE == "invents" else [], "sum": 0, "keys": {}, "commits": {}}
 cluster: Body = {"me": "", "others": [], "term": 0, "leader": "n0", "silence": LATE}
 
 
@@ -46,6 +47,8 @@ def drops(is_the_value: bool) -> bool:
 
 def step(function: str, key: int, value: object) -> list[object]:
     keys = state["keys"]
+    if MISTAKE == "invents":
+        keys.setdefault(str(key), [777] if "list" in WORKLOAD else 0)
     if function == "r":
         return [function, key, keys.get(str(key))]
     if not drops(value == 2):

@@ -121,6 +121,15 @@ fn final_polls_wait_for_late_records_and_messages_repeat_in_other_logs() {
 
 #[test]
 #[ignore = "needs Python"]
+fn nodes_start_empty() {
+    for workload in ["broadcast", "g-set", "txn-list-append", "txn-rw-register"] {
+        let store = Store::new(&format!("invents-{workload}"), workload);
+        store.assert_invalid("--node-count 1 --time-limit 2", "invents", "is broken");
+    }
+}
+
+#[test]
+#[ignore = "needs Python"]
 fn a_sweep_judges_as_the_test_does() {
     let store = Store::new("sweep", "lin-kv");
     store.assert_valid("--node-count 1 --time-limit 1", "none");

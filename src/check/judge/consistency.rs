@@ -11,7 +11,7 @@ use crate::property::{Check, Property};
 use crate::transactions;
 use crate::transactions::{Anomaly, Doubt, Isolation, Outcome, Transaction, Verdict, story};
 use crate::violation::Violation;
-use pessimist_node::{Cluster, EventId};
+use pessimist_node::{Cluster, Datum, EventId};
 use std::sync::OnceLock;
 
 /// Maximum number of states to try before the verdict is "undecided". Our choice: some seconds, far more than a scenario
@@ -38,6 +38,8 @@ pub struct Consistency {
     isolation: [OnceLock<Ordered>; 4],
     /// Maximum number of states to try, if it should be lower than [`STATES`]. It also limits the work to explain a violation.
     pub most_states: Option<u64>,
+    /// Whether keys may have had values before the first event. The log of a service can begin at any time, but a run begins without values.
+    pub is_start_unknown: bool,
 }
 
 impl Consistency {
@@ -46,8 +48,14 @@ impl Consistency {
     pub fn forget(&mut self) {
         let is_cached = |result: &OnceLock<Ordered>| result.get().is_some();
         if is_cached(&self.linearizable) || is_cached(&self.sequential) || self.isolation.iter().any(is_cached) {
-            *self = Consistency { most_states: self.most_states, ..Consistency::default() };
+            let Consistency { most_states, is_start_unknown, .. } = *self;
+            *self = Consistency { most_states, is_start_unknown, ..Consistency::default() };
         }
+    }
+
+    /// Returns the value with which every key began, if it is known.
+    fn initial(&self) -> Option<&'static Datum> {
+        (!self.is_start_unknown).then_some(&Datum::Absent)
     }
 
     /// Judges one of these properties as if the run ended now; `None` for other properties.
@@ -64,7 +72,8 @@ impl Consistency {
             _ => {
                 let Check::Isolation(level) = property.definition().check else { return None };
                 Some(
-                    self.isolation[level as usize].get_or_init(|| judge_isolation(property, level, history, cluster)),
+                    self.isolation[level as usize]
+                        .get_or_init(|| judge_isolation(property, level, self.initial(), history, cluster)),
                 )
             }
         }
@@ -134,9 +143,15 @@ fn broken(
     Ordered::Broken(Box::new(violation), None)
 }
 
-fn judge_isolation(property: Property, level: Isolation, history: &History, cluster: &Cluster) -> Ordered {
+fn judge_isolation(
+    property: Property,
+    level: Isolation,
+    initial: Option<&Datum>,
+    history: &History,
+    cluster: &Cluster,
+) -> Ordered {
     let transactions = normalize_transactions(transactions::of_run(history, cluster));
-    let judge = transactions::Judge::new(&transactions);
+    let judge = transactions::Judge::with_initial(&transactions, initial);
     match judge.verdict(level, &mut || true) {
         Verdict::Holds => {
             let committed = transactions.iter().filter(|it| it.outcome == Outcome::Committed).count();
@@ -146,7 +161,7 @@ fn judge_isolation(property: Property, level: Isolation, history: &History, clus
         }
         Verdict::Undecided(doubt) => Ordered::Unknown(describe_doubt(&doubt)),
         Verdict::Broken(anomaly) => Ordered::Broken(
-            Box::new(anomaly_violation(property, &transactions, &anomaly, cluster)),
+            Box::new(anomaly_violation(property, &transactions, initial, &anomaly, cluster)),
             Some(anomaly.name()),
         ),
     }
@@ -176,6 +191,7 @@ const fn describe_level(level: Isolation) -> &'static str {
 fn anomaly_violation(
     property: Property,
     transactions: &[Transaction],
+    initial: Option<&Datum>,
     anomaly: &Anomaly,
     cluster: &Cluster,
 ) -> Violation {
@@ -185,7 +201,7 @@ fn anomaly_violation(
     let at = last.certain_end().unwrap_or(last.invoked).moment();
     let node = cluster.find(&last.client).expect("a transaction has a client of the cluster");
     let events = involved.iter().flat_map(|it| [Some(it.invoked), it.certain_end()]).flatten();
-    let story = story::explain(transactions, anomaly, Places::Events);
+    let story = story::explain_with_initial(transactions, initial, anomaly, Places::Events);
     Violation::new(property, at, node, story.headline)
         .blame(events.map(|point| EventId(point.place)).collect::<Vec<_>>())
         .draw(None, story.lines)
@@ -198,8 +214,9 @@ impl Judge {
     /// Checks read uncommitted as if the run ended now.
     pub(crate) fn dirty_write(&self) -> Option<Violation> {
         let transactions = normalize_transactions(transactions::of_run(&self.history, &self.cluster));
-        let anomaly = transactions::Judge::new(&transactions).dirty_write()?;
-        Some(anomaly_violation(Property::ReadUncommitted, &transactions, &anomaly, &self.cluster))
+        let initial = self.consistency.initial();
+        let anomaly = transactions::Judge::with_initial(&transactions, initial).dirty_write()?;
+        Some(anomaly_violation(Property::ReadUncommitted, &transactions, initial, &anomaly, &self.cluster))
     }
 
     /// Checks a guarantee as if the run ended now, by the calls of clients alone.

@@ -53,6 +53,7 @@ pub fn judge_of_service(cluster: Cluster, gaps: &[Gap], declares_disks: bool) ->
     let mut judge = Judge::new(cluster);
     judge.service = Some(Box::new(service));
     judge.raft.judge_library(declares_disks);
+    judge.consistency.is_start_unknown = true;
     judge
 }
 

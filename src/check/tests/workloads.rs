@@ -45,6 +45,36 @@ fn each_final_read_must_have_each_element_that_a_client_knows() {
 }
 
 #[test]
+fn no_read_may_have_an_element_that_nobody_added() {
+    let history = |before: &str, early: &str, last: &str| {
+        format!(
+            "c1 does #0 add 7 \n c1 ok #0 \n {before} \n c1 does #5 read \n c1 has #5 {early} \n \
+             c1 does #6 add 8 \n c1 ok #6 \n wait \n c1 does #7 read \n c1 has #7 {last}"
+        )
+    };
+    assert_broken(ElementsKept, &history("", "[7]", "[7,8,9]"), "nobody has added 9");
+    assert_broken(ElementsKept, &history("", "[9]", "[7,8]"), "nobody has added 9");
+    assert_broken(ElementsKept, &history("", "[8]", "[7,8]"), "nobody has added 8");
+    assert_broken(ElementsKept, &history("", "[]", "[7,8,\"7\"]"), "nobody has added \"7\"");
+    let refused = "c2 does #1 add 9 \n c2 failed #1";
+    assert_broken(ElementsKept, &history(refused, "[]", "[7,8,9]"), "the refused element 9 is stored");
+    let repeated = format!("{refused} \n c2 does #2 add 9 \n c2 gives-up #2");
+    assert_ruling(ElementsKept, Ruling::Held, &history(&repeated, "[9]", "[7,8,9]"));
+}
+
+#[test]
+fn the_keys_of_a_run_begin_without_a_value() {
+    let register = |found| format!("c1 does #0 txn [[\"get\",\"x\"],[\"put\",\"x\",1]] \n c1 has #0 [{found}]");
+    let list = |found| format!("c1 does #0 txn [[\"append\",\"x\",1],[\"get\",\"x\"]] \n c1 has #0 [{found}]");
+    for level in [ReadUncommitted, ReadCommitted, SnapshotIsolated, Serializable, StrictlySerializable] {
+        assert_ruling(level, Ruling::Broken, &register("0"));
+        assert_ruling(level, Ruling::Broken, &list("[777,1]"));
+        assert_ruling(level, Ruling::Held, &register("[]"));
+        assert_ruling(level, Ruling::Held, &list("[1]"));
+    }
+}
+
+#[test]
 fn a_read_is_final_only_after_the_recovery_from_writes_and_faults() {
     let history = |between| format!("c1 does #0 add 7 \n c1 ok #0 \n {between} \n c1 does #1 read \n c1 has #1 []");
     for between in ["", "n1 crashes \n wait", "n1 crashes \n wait \n n1 restarts", "wait \n c2 does #2 add 8"] {

@@ -153,7 +153,12 @@ impl Transactions {
         if level == Isolation::StrictSerializable {
             self.order.push(id);
         }
-        has_ended && matches!(Judge::new(&self.transactions()).verdict(level, &mut || true), Verdict::Broken(_))
+        // As in a run, keys begin without a value.
+        has_ended
+            && matches!(
+                Judge::with_initial(&self.transactions(), Some(&Datum::Absent)).verdict(level, &mut || true),
+                Verdict::Broken(_)
+            )
     }
 
     fn transactions(&self) -> Vec<Transaction> {

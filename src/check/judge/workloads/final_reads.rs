@@ -1,6 +1,7 @@
 //! Sets and counters that are eventually consistent. `add` and `broadcast` write their argument; `read` returns a list or a number.
 //!
-//! Only *final* reads are judged: those that begin at least [`RECOVERY`] after the last write has begun and the last fault has ended.
+//! Only *final* reads must be complete: those that begin at least [`RECOVERY`] after the last write has begun and the last fault has ended.
+//! No read of a set may have an element that nobody added.
 
 use super::{Answered, items};
 use crate::history::{Ending, FaultHistory, OperationHistory};
@@ -62,6 +63,40 @@ impl Judge {
             text += &format!("; {} of {asked} did not succeed", asked - answered);
         }
         text
+    }
+
+    /// Returns the first element in any read of a set whose write had not begun, or has failed for certain.
+    pub(crate) fn unadded_element(&self) -> Option<Violation> {
+        let mut writes: SortedMap<&Datum, Vec<&OperationHistory>> = SortedMap::new();
+        for (write, element) in self.tasks(WRITES) {
+            writes.entry(element).or_default().push(write);
+        }
+        self.answered(&["read"]).into_iter().find_map(|read| {
+            items(read.result).iter().find_map(|element| {
+                let mut begun = writes.get(&element).into_iter().flatten().filter(|write| write.invoked < read.end);
+                if begun.clone().any(|write| write.ending != Ending::Failed) {
+                    return None;
+                }
+                Some(self.unadded_violation(&read, element, begun.next().copied()))
+            })
+        })
+    }
+
+    fn unadded_violation(
+        &self,
+        read: &Answered<'_>,
+        element: &Datum,
+        refused: Option<&OperationHistory>,
+    ) -> Violation {
+        let seen = format!("{} reads {element} ({})", self.client_of(read), read.end.event);
+        let Some(write) = refused else {
+            return read.violation(Property::ElementsKept, format!("nobody has added {element}")).saw(seen);
+        };
+        let asked = format!("{} asks for {} ({})", self.name(write.client), write.op, write.invoked.event);
+        read.violation(Property::ElementsKept, format!("the refused element {element} is stored"))
+            .saw(format!("{asked}, and is told that it has no effect"))
+            .saw(seen)
+            .blame([write.invoked.event])
     }
 
     /// Returns the first element that a final read lacks, although a client was told that it exists.

@@ -75,12 +75,13 @@ impl Judge {
     /// Describes what the polls have shown, if no record is lost.
     pub(crate) fn describe_records(&self) -> String {
         let sent = self.sent_records();
-        match unseen_records(&sent, &self.polled_batches()).len() {
+        let shown = match unseen_records(&sent, &self.polled_batches()).len() {
             0 => format!("none of {} messages was lost or moved", sent.len()),
             unseen => {
                 format!("none of {} messages was moved; no final poll has looked for {unseen} of them", sent.len())
             }
-        }
+        };
+        format!("{shown}; committed offsets are not judged")
     }
 
     fn sent_records(&self) -> Vec<Record<'_>> {
