@@ -76,11 +76,85 @@ fn a_verdict_on_transactions_names_the_initial_values_that_it_assumes() {
     }
 }
 
+/// Checks a history in JSON of calls that follow one another, each as its name and its value.
+fn checked_json(name: &str, calls: &[(&str, &str)], options: &str) -> String {
+    let entry = |kind, (f, value): &(&str, &str)| {
+        format!("{{\"process\": 0, \"type\": \"{kind}\", \"f\": \"{f}\", \"value\": {value}}}\n")
+    };
+    let text: String = calls.iter().flat_map(|call| [entry("invoke", call), entry("ok", call)]).collect();
+    golden(&["check-history", &recorded(name, &text)].into_iter().chain(options.split(' ')).collect::<Vec<_>>())
+}
+
+#[test]
+fn values_are_equal_as_their_notation_says() {
+    for (written, read, exit) in [
+        ("1.5", "\"1.5\"", 1),
+        ("\"true\"", "true", 1),
+        ("[false]", "[\"false\"]", 1),
+        ("{}", "\"{}\"", 1),
+        ("1", "1.5", 1),
+        ("9007199254740992", "9007199254740993.0", 1),
+        ("1", "1.0", 0),
+        ("-120", "-1.2E2", 0),
+        ("0", "-0.0", 0),
+        ("5", "0.05e2", 0),
+        ("1e20", "100000000000000000000", 0),
+        ("{\"a\":2}", "{\"a\":2.0}", 0),
+    ] {
+        let steps = format!("[[\"w\", 1, {written}], [\"r\", 1, {read}]]");
+        for (calls, model) in [(&[("write", written), ("read", read)][..], "register"), (&[("txn", &*steps)], "txn")]
+        {
+            let printed = checked_json("values.jsonl", calls, &format!("--model {model} --initial nil"));
+            assert!(printed.contains(&format!("exit {exit}")), "{written} {read} {printed}");
+        }
+    }
+    assert!(checked_json("values.jsonl", &[("read", "1.0")], "--model register --initial 1.0").contains("exit 0"));
+    for (calls, model, exit) in [
+        ("write :a, read \":a\"", "register", 1),
+        ("write a, read \"a\"", "register", 1),
+        ("write 1, read 1.0", "register", 1),
+        ("add true, read #{\"true\"}", "set", 1),
+        ("add true, add \"true\", read #{true \"true\"}", "set", 0),
+        ("enqueue 1.5, drain [\"1.5\"]", "queue", 1),
+        ("append \"1.\", append \"5\", get \"1.5\"", "kv", 0),
+        ("append \"true\", append \"true\", get \"truetrue\"", "kv", 0),
+    ] {
+        let printed = checked("values.txt", calls, &format!("--model {model}"));
+        assert!(printed.contains(&format!("exit {exit}")), "{calls} {printed}");
+    }
+}
+
+#[test]
+fn a_history_without_a_success_has_nothing_to_judge() {
+    for (call, model) in [
+        ("write 1", "register"),
+        ("write 1", "register --initial 0 --format json"),
+        ("add 1", "counter"),
+        ("acquire nil", "lock"),
+        ("txn [[:w :x 1]]", "txn"),
+        ("txn [[:w :x 1]]", "txn --isolation serializable --format json"),
+    ] {
+        let text =
+            format!("0 :invoke :{call}\n0 :fail :{call}\n0 :invoke :{call}\n0 :info :{call}\n1 :invoke :{call}\n");
+        let file = recorded("no-success.txt", &text);
+        let printed =
+            golden(&["check-history", &file, "--model"].into_iter().chain(model.split(' ')).collect::<Vec<_>>());
+        assert!(printed.to_lowercase().contains("nothing to judge") && printed.contains("exit 4"), "{printed}");
+    }
+    assert!(checked("no-success.txt", "txn []", "--model txn").contains("exit 4"));
+    for (calls, options) in [("write 1, write 2", "--model register"), ("txn [[:w :x 1]]", "--model txn")] {
+        let printed = checked("no-success.txt", calls, options);
+        assert!(printed.contains("NOTE  only writes succeeded") && printed.contains("exit 0"), "{printed}");
+    }
+}
+
 #[test]
 fn a_time_that_does_not_exist_is_refused() {
     for (time, exit) in [("2028-02-29 10:00:00", 0), ("2026-02-29 10:00:00", 3), ("2026-03-01T10:00:00+99:00", 3)] {
-        let log = format!("INFO [{time}] jepsen worker 0 - jepsen.util 0 :invoke :read nil\n");
-        let map = format!("{{:process 0, :type :invoke, :f :read, :time #inst \"{time}\"}}\n");
+        let line = |kind| format!("INFO [{time}] jepsen worker 0 - jepsen.util 0 :{kind} :read nil\n");
+        let log = line("invoke") + &line("ok");
+        let map =
+            format!("{{:process 0, :type :invoke, :f :read, :time #inst \"{time}\"}}\n{{:process 0, :type :ok}}\n");
         for text in [log, map] {
             let printed = golden(&["check-history", &recorded("dated.txt", &text), "--model", "register"]);
             assert!(printed.contains(&format!("exit {exit}")), "{printed}");

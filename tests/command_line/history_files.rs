@@ -27,7 +27,8 @@ fn the_history_is_found_in_the_folder_of_a_test() {
     for below in ["store/latest", "store", ""] {
         assert_says(&check(below), &["history.txt: a Jepsen log, 2 operations", "exit 1"]);
     }
-    fs::write(latest.join("history.edn"), "{:process 0, :type :invoke, :f :read}").unwrap();
+    fs::write(latest.join("history.edn"), "{:process 0, :type :invoke, :f :read} {:process 0, :type :ok, :f :read}")
+        .unwrap();
     assert_says(&check("store/latest"), &["history.edn: EDN, 1 operation", "exit 0"]);
 }
 

@@ -1,9 +1,9 @@
 //! The value that keys have before a history begins.
 
-use super::edn::Reader;
-use super::pairing::datum;
+use super::edn::{Edn, Reader};
+use super::values::Values;
 use super::write::written;
-use super::{Kind, Mistake};
+use super::{Entries, JSON, JSON_LINES, Kind, Mistake, json};
 use crate::client_history::{Call, Conflict, Point};
 use crate::history::Ending;
 use pessimist_node::{Datum, Key, Op};
@@ -73,6 +73,27 @@ impl Initial {
     }
 }
 
+impl Entries {
+    /// Returns an initial value as this history would have it: in JSON, `1.0` is `1`.
+    pub fn in_own_notation(&self, initial: Initial) -> Initial {
+        if ![JSON, JSON_LINES].contains(&self.form) {
+            return initial;
+        }
+        Initial(with_whole_numbers(&initial.0, &Values::from_entries(&self.said)))
+    }
+}
+
+fn with_whole_numbers(value: &Datum, values: &Values) -> Datum {
+    match value {
+        Datum::Text(word) if !values.has_text(word) => match json::number(word) {
+            Some(Edn::Int(number)) if word.contains('.') => Datum::Int(number),
+            _ => value.clone(),
+        },
+        Datum::List(items) => Datum::List(items.iter().map(|item| with_whole_numbers(item, values)).collect()),
+        _ => value.clone(),
+    }
+}
+
 impl fmt::Display for Initial {
     /// Prints the value so that [`Initial::read`] accepts it.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -124,7 +145,7 @@ fn value(text: &str) -> Result<Datum, Mistake> {
     let mut reader = Reader::new(text, 1);
     let first = reader.next_value()?;
     match (first, reader.next_value()?) {
-        (Some((_, value)), None) => Ok(datum(&value)),
+        (Some((_, value)), None) => Ok(Values::default().datum(&value)),
         _ => Err(Mistake {
             line: None,
             text: format!("expected one initial value, found {text}"),

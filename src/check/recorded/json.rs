@@ -3,8 +3,11 @@
 //! Commas are optional, as in EDN, so that an array, JSON lines and objects that follow one another need only one reader.
 
 use super::Mistake;
-use super::edn::{Edn, Reader, number};
+use super::edn::{self, Edn, Reader};
 use super::notes::excerpt;
+
+/// Maximum number of zeros to write out for an exponent. No float has more.
+const MAX_ZEROS: usize = 308;
 
 /// Returns whether a text begins with an object of JSON, or an array of them.
 pub fn is_json(text: &str) -> bool {
@@ -62,8 +65,35 @@ impl Reader<'_> {
             "null" => Ok(Edn::Nil),
             // Python writes the last three, although JSON lacks them.
             word @ ("true" | "false" | "NaN" | "Infinity" | "-Infinity") => Ok(Edn::Other(word.into())),
-            word if word.parse::<f64>().is_ok() => Ok(number(word)),
-            word => Err(self.mistake(format!("expected a value, found {}", excerpt(word)))),
+            word => number(word).ok_or_else(|| self.mistake(format!("expected a value, found {}", excerpt(word)))),
         }
     }
+}
+
+/// Converts a word if it is a number. Unlike EDN, JSON has only one type of number, so `1.0` and `1e0` are `1`.
+pub(super) fn number(word: &str) -> Option<Edn> {
+    if let Ok(number) = word.parse() {
+        return Some(Edn::Int(number));
+    }
+    word.parse::<f64>().ok()?;
+    Some(edn::number(whole_digits(word).as_deref().unwrap_or(word)))
+}
+
+/// Writes a whole number without a point or an exponent; `None` for other numbers. A float would round large ones.
+fn whole_digits(word: &str) -> Option<String> {
+    let (mantissa, exponent) = word.split_once(['e', 'E']).unwrap_or((word, "0"));
+    let sign = if mantissa.starts_with('-') { "-" } else { "" };
+    let mantissa = mantissa.trim_start_matches(['-', '+']);
+    let (whole, fraction) = mantissa.split_once('.').unwrap_or((mantissa, ""));
+    let digits = format!("{whole}{fraction}");
+    if !digits.bytes().all(|byte| byte.is_ascii_digit()) {
+        return None;
+    }
+    let significant = digits.trim_end_matches('0');
+    if significant.is_empty() {
+        return Some("0".to_owned());
+    }
+    let length = whole.len().checked_add_signed(exponent.parse().ok()?)?;
+    let zeros = length.checked_sub(significant.len()).filter(|zeros| *zeros <= MAX_ZEROS)?;
+    Some(format!("{sign}{}{}", significant.trim_start_matches('0'), "0".repeat(zeros)))
 }

@@ -16,6 +16,7 @@ mod maps;
 mod notes;
 mod pairing;
 mod transactions;
+mod values;
 mod write;
 
 #[cfg(test)]
@@ -37,6 +38,9 @@ use pessimist_node::SimTime;
 use pessimist_trace::internal::dates::impossible_date;
 use std::fmt;
 use std::sync::Arc;
+
+const JSON: &str = "JSON";
+const JSON_LINES: &str = "JSON lines";
 
 #[derive(Clone, Debug)]
 pub struct Recorded {
@@ -220,7 +224,7 @@ fn read_any_form(text: &str, notes: &mut Vec<String>) -> Result<(&'static str, V
     };
     if json::is_json(text) {
         let (said, is_list) = maps::read(Reader::for_json(text))?;
-        return Ok((if is_list { "JSON" } else { "JSON lines" }, said));
+        return Ok((if is_list { JSON } else { JSON_LINES }, said));
     }
     let second = first.chars().nth(1);
     let is_edn = match first.chars().next() {

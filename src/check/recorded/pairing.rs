@@ -1,6 +1,7 @@
 //! Combines the entries of a history into calls, according to the type of data that the history is about.
 
 use super::edn::Edn;
+use super::values::Values;
 use super::{Mistake, Process, Said, Type};
 use crate::client_history::{Call, Meaning, Model, Point};
 use crate::history::Ending;
@@ -15,6 +16,7 @@ pub(super) struct Pairing {
     /// Whether every value is a pair of a key and a value, as in Jepsen's independent tests.
     is_independent: bool,
     has_lines: bool,
+    values: Values,
     calls: Vec<Call>,
     /// The open call of each process: its index, its line, the name of its operation.
     open: BTreeMap<Process, (usize, u32, Arc<str>)>,
@@ -30,6 +32,7 @@ impl Pairing {
             is_counter: false,
             is_independent: is_independent(said),
             has_lines,
+            values: Values::from_entries(said),
             calls: vec![],
             open: BTreeMap::new(),
             drains: vec![],
@@ -103,9 +106,11 @@ impl Pairing {
         }
         let returned = self.inner(&said.value);
         let endings = match (said.kind, &self.calls[call].op, returned) {
-            (Type::Ok, Op::Take(_), Edn::Items(items)) if *name == *"drain" => drained(items),
-            (Type::Ok, Op::Take(_), Edn::Set(items)) if *name == *"drain" && self.kind == Kind::Bag => drained(items),
-            (Type::Ok, Op::Take(_), Edn::Nil) if *name == *"drain" => drained(&[]),
+            (Type::Ok, Op::Take(_), Edn::Items(items)) if *name == *"drain" => self.drained(items),
+            (Type::Ok, Op::Take(_), Edn::Set(items)) if *name == *"drain" && self.kind == Kind::Bag => {
+                self.drained(items)
+            }
+            (Type::Ok, Op::Take(_), Edn::Nil) if *name == *"drain" => self.drained(&[]),
             (Type::Ok, Op::Take(_), other) if *name == *"drain" => {
                 let text = format!(":drain returns the values that it took, found {other}");
                 return wrong(text, "a vector of values in the order in which they were taken: [1 2]");
@@ -122,8 +127,10 @@ impl Pairing {
                 let text = format!("expected the elements of a set from a read, found {other}");
                 return wrong(text, "#{1 2}, [1 2] or nil; for a sum, --model counter");
             }
-            (Type::Ok, Op::Get(_), Edn::Set(items)) if self.kind == Kind::Set => vec![Ending::Ok(list(items))],
-            (Type::Ok, Op::Get(_) | Op::Take(_), value) => vec![Ending::Ok(datum(value))],
+            (Type::Ok, Op::Get(_), Edn::Set(items)) if self.kind == Kind::Set => {
+                vec![Ending::Ok(self.values.list(items))]
+            }
+            (Type::Ok, Op::Get(_) | Op::Take(_), value) => vec![Ending::Ok(self.values.datum(value))],
             (Type::Ok, ..) => vec![Ending::Ok(Datum::Absent)],
             (Type::Fail, ..) => vec![Ending::Failed],
             _ => vec![Ending::Unknown],
@@ -133,6 +140,11 @@ impl Pairing {
         self.calls[call] = ended.next().unwrap_or_else(|| begun.clone());
         self.calls.extend(ended);
         Ok(())
+    }
+
+    /// Returns the endings of the calls that a drain stands for: one for each value, and one that found the queue empty.
+    fn drained(&self, items: &[Edn]) -> Vec<Ending> {
+        items.iter().map(|item| self.values.datum(item)).chain([Datum::Absent]).map(Ending::Ok).collect()
     }
 
     /// Adds the calls that a drain with an unknown outcome can stand for: it may have taken every value that no other call took. The calls
@@ -178,7 +190,11 @@ impl Pairing {
         // A compare-and-set may name its key first: `[key old new]`.
         let triple = said.value.triple().filter(|_| self.is_independent && *said.operation == *"cas");
         if let Some((key, expected, new)) = triple {
-            return Ok(Op::Cas { key: key_of(key), expected: datum(expected), new: datum(new) });
+            return Ok(Op::Cas {
+                key: key_of(key),
+                expected: self.values.datum(expected),
+                new: self.values.datum(new),
+            });
         }
         let key: Key = match (&said.key, said.value.pair()) {
             (Some(key), _) => key_of(key),
@@ -188,12 +204,12 @@ impl Pairing {
         let value = self.inner(&said.value);
         Ok(match &*said.operation {
             "read" | "get" => Op::Get(key),
-            "write" | "put" => Op::Put(key, datum(value)),
+            "write" | "put" => Op::Put(key, self.values.datum(value)),
             "add" if self.is_counter && !matches!(value, Edn::Int(_)) => {
                 let text = format!("expected a whole number to add to a counter, found {value}");
                 return Err(wrong(text, "a number such as 1 or -2"));
             }
-            "append" | "add" | "enqueue" => Op::Append(key, datum(value)),
+            "append" | "add" | "enqueue" => Op::Append(key, self.values.datum(value)),
             "delete" => Op::Delete(key),
             "dequeue" | "drain" => Op::Take(key),
             "acquire" => Op::Acquire(key),
@@ -202,7 +218,7 @@ impl Pairing {
                 let (expected, new) = value
                     .pair()
                     .ok_or_else(|| wrong(format!(":cas needs two values, found {value}"), "[old new]"))?;
-                Op::Cas { key, expected: datum(expected), new: datum(new) }
+                Op::Cas { key, expected: self.values.datum(expected), new: self.values.datum(new) }
             }
         })
     }
@@ -226,26 +242,6 @@ pub fn key_of(key: &Edn) -> Key {
         Edn::Text(text) => text.clone(),
         Edn::Keyword(word) => word.clone(),
         other => other.to_string().into(),
-    }
-}
-
-/// Returns the endings of the calls that a drain stands for: one for each value, and one that found the queue empty.
-fn drained(items: &[Edn]) -> Vec<Ending> {
-    items.iter().map(datum).chain([Datum::Absent]).map(Ending::Ok).collect()
-}
-
-fn list(items: &[Edn]) -> Datum {
-    Datum::List(items.iter().map(datum).collect())
-}
-
-/// Converts a value. Values that a [`Datum`] does not have are compared as they are written.
-pub fn datum(value: &Edn) -> Datum {
-    match value {
-        Edn::Nil => Datum::Absent,
-        Edn::Int(number) => Datum::Int(*number),
-        Edn::Text(text) => Datum::Text(text.clone()),
-        Edn::Items(items) => list(items),
-        Edn::Other(_) | Edn::Keyword(_) | Edn::Set(_) | Edn::Map(_) => Datum::Text(value.to_string().into()),
     }
 }
 

@@ -1,7 +1,8 @@
 //! Reads histories of transactions, as Elle judges them: `[[:append :x 1] [:r :y [2]]]`.
 
 use super::edn::Edn;
-use super::pairing::{datum, key_of};
+use super::pairing::key_of;
+use super::values::Values;
 use super::{Entries, Mistake, Process, Said, Type};
 use crate::client_history::Point;
 use crate::transactions::{Outcome, Step, Transaction};
@@ -54,6 +55,7 @@ fn outcome(kind: Type) -> Outcome {
 /// Makes a transaction of each end. It begins as early as its process allows, so that no order in real time is invented.
 fn from_ends(said: &[Said], has_lines: bool) -> Result<Vec<Transaction>, Mistake> {
     let mut last_end: BTreeMap<&Process, u32> = BTreeMap::new();
+    let values = Values::from_entries(said);
     let mut kinds = Kinds::default();
     let mut transactions = Vec::new();
     for said in said {
@@ -65,7 +67,7 @@ fn from_ends(said: &[Said], has_lines: bool) -> Result<Vec<Transaction>, Mistake
             invoked: Point { place, time: None },
             ended: Some(ended),
             outcome: outcome(said.kind),
-            steps: steps(said, &mut kinds)?,
+            steps: steps(said, &values, &mut kinds)?,
         });
     }
     transactions.sort_by_key(|transaction| transaction.invoked.place);
@@ -76,6 +78,7 @@ fn from_pairs(said: &[Said], has_lines: bool) -> Result<Vec<Transaction>, Mistak
     let mut transactions: Vec<Transaction> = Vec::new();
     // The open transaction of each process, with the line on which it began.
     let mut open: BTreeMap<&Process, (usize, u32)> = BTreeMap::new();
+    let values = Values::from_entries(said);
     let mut kinds = Kinds::default();
     let mut has_late_values = false;
     for said in said {
@@ -86,7 +89,7 @@ fn from_pairs(said: &[Said], has_lines: bool) -> Result<Vec<Transaction>, Mistak
                 let accepted = "one transaction at a time for each process; :ok, :fail or :info ends it";
                 return Err(Mistake::at(said.line, text, accepted));
             }
-            let steps = steps(said, &mut kinds)?;
+            let steps = steps(said, &values, &mut kinds)?;
             let (client, outcome) = (process.client(), Outcome::Unknown);
             transactions.push(Transaction { name: None, client, invoked: point, ended: None, outcome, steps });
             continue;
@@ -104,8 +107,8 @@ fn from_pairs(said: &[Said], has_lines: bool) -> Result<Vec<Transaction>, Mistak
         let lacked_value = lacks_value(transaction);
         // The value of an :info may be the reason instead of the steps.
         let ended = match said.kind {
-            Type::Ok => steps(said, &mut kinds)?,
-            Type::Info if lacked_value => steps(said, &mut kinds).unwrap_or_default(),
+            Type::Ok => steps(said, &values, &mut kinds)?,
+            Type::Info if lacked_value => steps(said, &values, &mut kinds).unwrap_or_default(),
             _ => continue,
         };
         if ended.len() == transaction.steps.len() && transaction.steps.iter().zip(&ended).all(is_same_step) {
@@ -159,15 +162,15 @@ impl Kinds {
     }
 }
 
-fn steps(said: &Said, kinds: &mut Kinds) -> Result<Vec<Step>, Mistake> {
+fn steps(said: &Said, values: &Values, kinds: &mut Kinds) -> Result<Vec<Step>, Mistake> {
     let Edn::Items(items) = &said.value else {
         let text = format!("{} is not a transaction", said.value);
         return Err(Mistake::at(said.line, text, ACCEPTED));
     };
-    items.iter().map(|item| step(said, item, kinds)).collect()
+    items.iter().map(|item| step(said, item, values, kinds)).collect()
 }
 
-fn step(said: &Said, item: &Edn, kinds: &mut Kinds) -> Result<Step, Mistake> {
+fn step(said: &Said, item: &Edn, values: &Values, kinds: &mut Kinds) -> Result<Step, Mistake> {
     let line = said.line;
     let wrong = |text: String| Mistake::at(line, text, ACCEPTED);
     let (name, key, value) = match item {
@@ -179,7 +182,7 @@ fn step(said: &Said, item: &Edn, kinds: &mut Kinds) -> Result<Step, Mistake> {
         },
         _ => return Err(wrong(format!("{item} is not a step of a transaction"))),
     };
-    let (key, value) = (key_of(key), datum(value));
+    let (key, value) = (key_of(key), values.datum(value));
     // Knossos spells out the names of steps.
     match name.ok_or_else(|| wrong(format!("{item} is not a step of a transaction")))? {
         "r" | "read" => {

@@ -24,9 +24,11 @@ use transactions::check_transactions;
 /// Maximum number of states to visit while trying another model. Our choice: about a second.
 const ADVICE_STATES: u64 = 200_000;
 
+const ONLY_WRITES: &str = "only writes succeeded, so nothing shows whether they took effect";
+
 #[derive(Args, Debug)]
 #[command(
-    after_help = "Exit codes: 0 linearizable, or the isolation level holds; 1 not; 4 not decided; 3 the file is wrong.\n\n\
+    after_help = "Exit codes: 0 linearizable, or the isolation level holds; 1 not; 4 not decided, or nothing to judge; 3 the file is wrong.\n\n\
     How histories are read:\n\
     \x20 :ok     it took effect\n\
     \x20 :fail   it took no effect, for any reason: it constrains nothing\n\
@@ -113,7 +115,7 @@ pub fn check_history(check: &CheckHistory) -> Result<Exit, CliError> {
     let object = match check.model {
         Model::Txn => {
             let initial = initial(check, Object::Other(Kind::Register))?;
-            return check_transactions(check, &HistoryFile::read(&check.file)?, initial.as_ref(), limit);
+            return check_transactions(check, HistoryFile::read(&check.file)?, initial, limit);
         }
         Model::Counter => Object::Counter(counter(check)?),
         Model::Register => Object::Other(Kind::Register),
@@ -130,14 +132,14 @@ pub fn check_history(check: &CheckHistory) -> Result<Exit, CliError> {
         let note = "the operations are transactions, so they are judged as with --model txn: \
             for transactions, linearizable means strict-serializable";
         file.entries.notes.push(note.to_owned());
-        return check_transactions(check, &file, initial.as_ref(), limit);
+        return check_transactions(check, file, initial, limit);
     }
-    check_calls(check, &file, object, initial, limit)
+    check_calls(check, file, object, initial, limit)
 }
 
 fn check_calls(
     check: &CheckHistory,
-    file: &HistoryFile,
+    mut file: HistoryFile,
     object: Object,
     initial: Option<Initial>,
     limit: SimSpan,
@@ -147,8 +149,21 @@ fn check_calls(
         Object::Other(kind) => file.entries.calls(kind),
     };
     let recorded = recorded.map_err(|mistake| file.wrong(mistake))?;
+    let mut succeeded = recorded.calls.iter().filter(|call| matches!(call.ending, Ending::Ok(_))).peekable();
+    if succeeded.peek().is_none() {
+        let clients = recorded.calls.iter().map(|call| &*call.client).collect();
+        return nothing_to_judge(
+            check,
+            &file,
+            &file.heading(recorded.form, "operation", clients),
+            "no operation ended with :ok",
+        );
+    }
+    if succeeded.all(|call| matches!(call.op, Op::Put(..) | Op::Append(..) | Op::Delete(_))) {
+        file.entries.notes.push(ONLY_WRITES.to_owned());
+    }
     let calls = match initial {
-        Some(initial) => Cow::Owned(initial.before(&recorded.calls)),
+        Some(initial) => Cow::Owned(file.entries.in_own_notation(initial).before(&recorded.calls)),
         None => Cow::Borrowed(recorded.calls.as_slice()),
     };
     let is_late = timer(limit);
@@ -167,7 +182,8 @@ fn check_calls(
             count_of(*keys, "key")
         )));
     }
-    let report = HistoryReport { check, file, object, recorded: &recorded, calls: &calls, advice, is_out_of_states };
+    let report =
+        HistoryReport { check, file: &file, object, recorded: &recorded, calls: &calls, advice, is_out_of_states };
     print(&match check.format {
         Plain::Text => report.as_text(&judgement),
         Plain::Json => report.as_json(&judgement),
@@ -178,6 +194,19 @@ fn check_calls(
         Judgement::Unexplained(_) => Exit::Broken,
         Judgement::Undecided { .. } => Exit::Undecided,
     })
+}
+
+/// Reports a history that any system could have produced, so that a good verdict would mean nothing.
+fn nothing_to_judge(check: &CheckHistory, file: &HistoryFile, heading: &str, why: &str) -> Result<Exit, CliError> {
+    print(&match check.format {
+        Plain::Text => {
+            format!("{heading}\nNOTHING TO JUDGE  {why}\nTRY  a history in which some reads and writes succeed")
+        }
+        Plain::Json => {
+            file.with_notes(json!({"verdict": "unknown", "explanation": [format!("nothing to judge: {why}")]}), None)
+        }
+    })?;
+    Ok(Exit::Undecided)
 }
 
 fn counter(check: &CheckHistory) -> Result<Counter, CliError> {

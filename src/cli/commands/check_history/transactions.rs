@@ -1,6 +1,6 @@
 //! `check-history --model txn`: checks which isolation levels a history of transactions keeps.
 
-use super::{CheckHistory, HistoryFile, Level, timer};
+use super::{CheckHistory, HistoryFile, Level, ONLY_WRITES, nothing_to_judge, timer};
 use crate::arguments::Plain;
 use crate::error::{CliError, Exit};
 use crate::output::print;
@@ -9,19 +9,30 @@ use pessimist_check::client_history::Places;
 use pessimist_check::client_history::pages::wrapped;
 use pessimist_check::internal::Assumption;
 use pessimist_check::recorded::{Initial, RecordedTransactions};
-use pessimist_check::transactions::{Anomaly, Doubt, Isolation, Judge, Outcome, Transaction, Verdict, story};
+use pessimist_check::transactions::{Anomaly, Doubt, Isolation, Judge, Outcome, Step, Transaction, Verdict, story};
 use pessimist_node::{Datum, SimSpan};
 use pessimist_trace::internal::count_of;
 use serde_json::{Map, Value, json};
 
 pub fn check_transactions(
     check: &CheckHistory,
-    file: &HistoryFile,
-    initial: Option<&Initial>,
+    mut file: HistoryFile,
+    initial: Option<Initial>,
     limit: SimSpan,
 ) -> Result<Exit, CliError> {
-    let initial = initial.map(Initial::value);
+    let initial = initial.map(|initial| file.entries.in_own_notation(initial));
+    let initial = initial.as_ref().map(Initial::value);
     let recorded = file.entries.transactions().map_err(|mistake| file.wrong(mistake))?;
+    let committed = recorded.transactions.iter().filter(|one| one.outcome == Outcome::Committed);
+    let mut steps = committed.flat_map(|one| &one.steps).peekable();
+    if steps.peek().is_none() {
+        let clients = recorded.transactions.iter().map(|one| &*one.client).collect();
+        let heading = file.heading(recorded.form, "transaction", clients);
+        return nothing_to_judge(check, &file, &heading, "no transaction that reads or writes ended with :ok");
+    }
+    if !steps.any(|step| matches!(step, Step::Read(..))) {
+        file.entries.notes.push(ONLY_WRITES.to_owned());
+    }
     let is_late = timer(limit);
     let mut go_on = || !interrupted() && !is_late();
     let (verdicts, assumption) = interruptible(|| {
@@ -37,8 +48,14 @@ pub fn check_transactions(
     if interrupted() {
         return Err(CliError::interrupted(&count_of(recorded.transactions.len(), "transaction")));
     }
-    let report =
-        HistoryReport { file, recorded: &recorded, initial, verdicts: &verdicts, assumption, is_late: is_late() };
+    let report = HistoryReport {
+        file: &file,
+        recorded: &recorded,
+        initial,
+        verdicts: &verdicts,
+        assumption,
+        is_late: is_late(),
+    };
     print(&match check.format {
         Plain::Text => report.as_text(),
         Plain::Json => file.with_notes(report.as_json(), report.assumption_note()),
