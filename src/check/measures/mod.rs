@@ -19,7 +19,7 @@
 //! - *Requests*: messages with which a client asked a server for an operation, and which arrived, per requested operation. This is the
 //!   *retry amplification*, the factor by which retries increase the load of the servers: 1 if no client asks twice.
 //! - *Lost*: acknowledged writes that are gone at the end, as judged by
-//!   [`Property::AcksDurable`](super::Property::AcksDurable) or [`Property::WritesKept`](super::Property::WritesKept).
+//!   [`Property::AcksDurable`] or [`Property::WritesKept`].
 //! - *Stale*: reads that missed a newer write which was acknowledged before they began: see [`staleness`].
 
 mod figures;
