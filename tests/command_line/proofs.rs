@@ -155,17 +155,21 @@ fn golden_pictures() {
 /// The variant has two leaders, so each of these would be a false proof.
 #[test]
 fn a_condition_that_cannot_be_false_is_refused() {
-    let conditions = [
-        "never a, b: a.votes >= 2 and b.votes >= 2 and a.term = b.term",
-        "never a, b: a.role = leader and b.role = leader and a.term = b",
-        "never a, b: a.role > b.role",
-        "never a: a.voted.votes.term = 1",
-        "never Vote m: m.voted = n1",
-        "each a, b, c, d: a.term = 7",
+    let cases = [
+        (
+            "never a, b: a.votes >= 2 and b.votes >= 2 and a.term = b.term",
+            "a.votes is a set or list, and 2 is a number",
+        ),
+        ("never a, b: a.role = leader and b.role = leader and a.term = b", "a.term is a number, and b is a node"),
+        ("never a, b: a.role > b.role", "expected a value with an order"),
+        ("never a: a.voted.votes.term = 1", "no field is called \"term\""),
+        ("never Vote m: m.voted = n1", "no field is called \"voted\""),
+        ("each a, b, c, d: a.term = 7", "expected 4 different nodes"),
     ];
-    for condition in conditions {
-        let words = ["prove", "proof/election", "--variant", "votes-twice", "--states", "2000", condition];
-        assert!(matches!(exit(&words), 2 | 3), "{}", golden(&words));
+    for (condition, reason) in cases {
+        let printed =
+            golden(&["prove", "proof/election", "--variant", "votes-twice", "--max-states", "2000", condition]);
+        assert!(printed.contains(reason) && printed.ends_with("exit 3\n"), "{printed}");
     }
 }
 
