@@ -60,7 +60,7 @@ pub mod internal {
     }
 
     /// The remark about a formula whose [premise](Formula::premise) was never true.
-    pub const NO_INSTANCE: &str = "the case that it is about never occurred";
+    pub const NO_INSTANCE: &str = "its premise was never true";
 
     /// Returns words that a condition counts in notes, and that no note has had so far. They may be misspelt.
     pub fn undeclared_words<'a>(followed: &Followed, condition: &'a Condition) -> Option<&'a str> {

@@ -167,7 +167,7 @@ impl Check<'_> {
         }
         for (fixed, other, others) in [(right, left, &left_values), (left, right, &right_values)] {
             let among = |values: &Values| self.fixed_value(fixed, values, self.text(other));
-            // The nodes of a group run the same code, so the value of one is no misspelling for another.
+            // The nodes of a group run the same code, so a word is spelt correctly if any of them has it.
             among(others).or_else(|_| among(&self.values_in_group(other)?))?;
         }
         self.same_type((self.text(left), &left_values), right, &right_values, true)
@@ -182,13 +182,13 @@ impl Check<'_> {
         self.same_type((&described, &elements), element, &self.values(element)?, false)
     }
 
-    /// Rejects an operand whose values cannot equal any of the others, because of their types. `is_quoted`: `other` is a part of the formula.
+    /// Rejects an operand whose values cannot equal any of the others, because of their types.
     fn same_type(
         &self,
         (other, others): (&str, &Values),
         operand: &Operand,
         values: &Values,
-        is_quoted: bool,
+        can_suggest_code: bool,
     ) -> Checked {
         let expected = Type::of_all(others);
         let found = Type::of_all(values);
@@ -200,7 +200,7 @@ impl Check<'_> {
         let message = format!("{other} is {}, and {text} is {}", Type::words(&expected), Type::words(&found));
         let is_collection = |types: &SortedSet<Type>| types.iter().any(|one| one.is_collection());
         let label = match (is_collection(&expected), is_collection(&found)) {
-            _ if !is_quoted => "compare values of one type".to_owned(),
+            _ if !can_suggest_code => "compare values of one type".to_owned(),
             (true, false) if found.contains(&Type::Number) => format!("to count, write  length({other})"),
             (false, true) if expected.contains(&Type::Number) => format!("to count, write  length({text})"),
             (true, false) => format!("for an element, write  {text} in {other}"),
@@ -303,7 +303,7 @@ impl Check<'_> {
     }
 
     fn field(&self, whole: &Operand, wholes: &Values, name: &Name) -> Checked<Values> {
-        // A node that is down has the fields of its disk. They count only if the formula is aware of such nodes.
+        // A node that is down has the fields of its disk. They count only if the formula uses the field `down`.
         let counts = |state: &&Data| self.formula.names_field("down") || !state.is_down();
         let mut records: Vec<&Data> = Vec::new();
         for value in wholes {

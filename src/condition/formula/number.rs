@@ -7,7 +7,7 @@ use std::fmt;
 pub struct Number {
     /// The part before the point.
     whole: i128,
-    /// The bits of the size of the rest, with the sign of the rest. They have the same order as the rests.
+    /// The fraction: the bits of its absolute value, negated if it is negative. These integers sort as the fractions do.
     rest: i64,
 }
 

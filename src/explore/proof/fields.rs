@@ -5,7 +5,7 @@
 //! A node is more than its fields, but a picture of a proof should need nothing else. So the rest follows the fields:
 //!
 //! - If the disk always has a copy of a field, it has the copy in the new states too.
-//! - Timers and everything else are as in the known states that agree best with the new one in the fields on which they depend.
+//! - Timers and everything else are copied from the most similar known states. Only the fields that decide them count for this.
 
 use super::parts::{Parts, Pools};
 use pessimist_condition::internal::Data;
@@ -144,8 +144,8 @@ impl Field {
     }
 }
 
-/// For each known combination of values, by their positions in the fields, the rests that a node has with it. A rest is a node
-/// whose fields all have their last value.
+/// The rests for each known combination of values. A rest is everything in a node except its fields, such as its timers. It is stored as
+/// a node whose fields all have their greatest value. A key has the position of each field's value.
 type Rests = SortedMap<Vec<usize>, SortedSet<Local>>;
 
 impl Shape {
@@ -185,7 +185,7 @@ impl Shape {
         parts.with_fields(parts.local(self.states[0]), changes)
     }
 
-    /// Returns the change of a field to its greatest value. Unlike the initial value, a disk that copies the field has this one written.
+    /// Returns the change of a field to its greatest value. A disk may lack the initial value, but it has stored this one.
     fn last_value(&self, index: usize) -> FieldChange<'_> {
         let field = &self.fields[index];
         field.change(field.values[field.values.len() - 1].1)

@@ -20,7 +20,7 @@ pub struct Keys {
 
 /// Returns `count` keys that are retired by use. If they are skewed, each is used half as often as the one before.
 pub fn retiring_keys(count: u32, is_skewed: bool, retirement: Retirement) -> Keys {
-    // The last keys of a long list share the smallest weight, so that the sum cannot overflow.
+    // The weights are 2^40, 2^39 and so on. Keys after the 41st also get the weight 1.
     let halving = (0..count).map(|index| 1 << 40u32.saturating_sub(index));
     let keys = if is_skewed { Keys::weighted(halving) } else { Keys::uniform(count) };
     Keys { retirement: Some(retirement), ..keys }

@@ -6,7 +6,7 @@ use pessimist_node::{ClockChange, LocalSpan, NodeId};
 
 const BILLION: i128 = 1_000_000_000;
 
-/// The smallest and the largest value of an error.
+/// The range in which the error of a clock's rate or offset stays.
 #[derive(Clone, Copy)]
 struct Bounds {
     least: i128,
