@@ -6,6 +6,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+#[path = "languages/batches.rs"]
+mod batches;
 #[path = "languages/changed.rs"]
 mod changed;
 #[path = "languages/habits.rs"]

@@ -8,6 +8,7 @@ pub mod counterfactual;
 pub mod coverage;
 pub mod diff;
 mod failure;
+mod first_failure;
 pub mod hunt;
 mod parallel;
 pub mod proof;
@@ -18,6 +19,7 @@ pub mod sweep;
 mod verdict;
 
 pub use failure::{Unjudged, broken_expectation, broken_promise, failure_of, unexpected, unjudged};
+pub use first_failure::first_failing_seed;
 pub use parallel::in_parallel;
 pub use search::{Ended, Found, Limits, Looked, Marks, Options, Report, SearchStrategy, Trouble, search};
 pub use sweep::mark::{ProcessMark, ProgramMark};

@@ -7,7 +7,7 @@ use crate::question::Question;
 use crate::record::{Kind, Name, Names, Record};
 use crate::text::cut;
 use crate::value::{self, Known, Tuples, Value};
-use crate::{client, facts};
+use crate::{client, facts, frame};
 use pessimist_node::{Badge, Effect, Fact, NodeId, OperationId, Outcome, SortedMap, SortedSet};
 use std::sync::Arc;
 
@@ -32,11 +32,19 @@ pub struct Step {
     pub effects: Vec<Effect<ProgramNode>>,
 }
 
-/// The parts of an instance's earlier answers. Most effects have occurred before, although their step is new.
+/// The parts of an instance's earlier answers. Most effects and many states have occurred before, although their step is new.
 #[derive(Default)]
 pub struct Parts {
     tuples: Tuples,
-    pub effects: Known<Effect<ProgramNode>>,
+    effects: Known<Effect<ProgramNode>>,
+    states: Known<(Record, Badge)>,
+}
+
+impl Parts {
+    /// Returns whether the opcodes of a pickle need not be read.
+    pub fn knows(&self, opcodes: &[u8]) -> bool {
+        if frame::is_last(opcodes) { self.states.get(opcodes).is_some() } else { self.effects.get(opcodes).is_some() }
+    }
 }
 
 /// Returns the label of a state with this role. A node without a role shows no term.
@@ -64,11 +72,12 @@ impl Answer {
     /// Reads an answer. Also returns the number of values that it has copied from the question's state.
     pub fn read(answer: &Value, question: &Question<'_>, names: &Names, parts: &mut Parts) -> (Answer, usize) {
         let values = value::Reader { cluster: Some(question.cluster), names, tuples: &mut parts.tuples, copied: 0 };
-        let mut reader = Reader { question, values, effects: &mut parts.effects };
+        let mut reader = Reader { question, values, effects: &mut parts.effects, states: &mut parts.states };
         let read = reader.answer(answer).unwrap_or_else(|why| Answer::failed(why + &printed(answer)));
         let copied = reader.values.copied;
         parts.tuples.limit();
         parts.effects.limit();
+        parts.states.limit();
         (read, copied)
     }
 }
@@ -92,6 +101,7 @@ struct Reader<'a> {
     question: &'a Question<'a>,
     values: value::Reader<'a>,
     effects: &'a mut Known<Effect<ProgramNode>>,
+    states: &'a mut Known<(Record, Badge)>,
 }
 
 const EFFECTS: &str = "send timer cancel write sync fact note reply redirect return refuse give_up";
@@ -114,17 +124,31 @@ impl Reader<'_> {
                 Some(_) => answer.refuse("one request for the clock"),
             };
         }
-        let Some(state) = answer.get("state") else {
-            return answer.refuse(r#"an answer such as {"state":{"term":1},"do":[]}"#);
-        };
-        let state = self.state(answer.get("kind").map_or(Ok("State"), Value::text)?, state)?;
+        let (state, badge) = self.shared_state(answer)?;
         let listed = answer.get("do").map_or(Ok(&[][..]), Value::items)?;
         let mut effects = Vec::with_capacity(listed.len());
         for effect in listed {
             let in_effect = |why| format!("{why}\n  in {}", cut(&effect.to_json().to_string(), 100));
             effects.push(self.shared_effect(effect).map_err(in_effect)?);
         }
-        Ok(Answer::Done(Arc::new(Step { badge: self.badge(&state), state, effects })))
+        Ok(Answer::Done(Arc::new(Step { state, badge, effects })))
+    }
+
+    /// Reads the new state, unless it is known.
+    fn shared_state(&mut self, answer: &Value) -> Read<(Record, Badge)> {
+        let opcodes = if let Some(Value::Bytes(opcodes)) = answer.get(frame::OPCODES) { *opcodes } else { &[] };
+        if let Some(known) = self.states.get(opcodes) {
+            return Ok(known.clone());
+        }
+        let Some(fields) = answer.get("state") else {
+            return answer.refuse(r#"an answer such as {"state":{"term":1},"do":[]}"#);
+        };
+        let state = self.state(answer.get("kind").map_or(Ok("State"), Value::text)?, fields)?;
+        let read = (state.clone(), self.badge(&state));
+        if !fields.has_changes() {
+            self.states.keep(opcodes, &read);
+        }
+        Ok(read)
     }
 
     fn state(&mut self, kind: &str, fields: &Value) -> Read<Record> {
@@ -186,9 +210,10 @@ impl Reader<'_> {
             return Ok(known.clone());
         }
         let effect = self.effect(value)?;
-        // A write can be a change of the question's state, and an error needs the texts of notes.
-        if let Value::Tuple(_, bytes) = value
-            && !matches!(effect, Effect::Write(_) | Effect::Observe(Fact::Note(_)))
+        // An error needs the texts of notes.
+        if let Value::Tuple(parts, bytes) = value
+            && !matches!(effect, Effect::Observe(Fact::Note(_)))
+            && !parts.iter().any(Value::has_changes)
         {
             self.effects.keep(bytes, &effect);
         }

@@ -17,6 +17,8 @@ pub struct Declaration {
     pub keeps: Keeps,
     /// Whether it wants steps as [frames](crate::frame).
     pub has_frames: bool,
+    /// Whether a frame can have [several questions](crate::batch).
+    pub has_batches: bool,
     /// Advice in the terms of the program's language, for a step that has two different results.
     pub hint: Option<String>,
 }
@@ -51,7 +53,8 @@ impl Declaration {
             (_, true) => Keeps::Lists,
             _ => Keeps::Nothing,
         };
-        Ok(Declaration { protocols, keeps, has_frames: answer["frames"] == true, hint })
+        let has_frames = answer["frames"] == true;
+        Ok(Declaration { protocols, keeps, has_frames, has_batches: has_frames && answer["batches"] == true, hint })
     }
 }
 

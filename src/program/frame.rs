@@ -12,12 +12,15 @@ use crate::pickle::{self, op};
 use crate::question::{Input, Question, Sent, request};
 use crate::record::Name;
 use crate::value::Value;
-use crate::workers::Duty;
+use crate::worker::Duty;
 use pessimist_node::{ClockReading, Cluster, Retry, SortedMap};
 use std::fmt::Write;
 
 /// The byte with which a frame begins. Its length follows in four bytes.
 pub const BEGINNING: u8 = 0;
+
+/// The field of an answer that has the opcodes of its dict; none if they are long.
+pub const OPCODES: &str = "$opcodes";
 
 /// Maximum number of values in a [`Memo`] at the beginning of a question: our choice.
 const MOST_IN_MEMO: usize = 20_000;
@@ -37,13 +40,14 @@ pub struct Receiver<'a> {
     pub needs_context: bool,
 }
 
-/// Returns the pickle for a question. With `is_located`, it asks for places in the source.
-pub fn question(question: &Question<'_>, receiver: Receiver<'_>, is_located: bool) -> Vec<u8> {
+/// Adds the pickle for a question to a frame. With `is_located`, it asks for places in the source.
+pub fn add_question(frame: &mut Vec<u8>, question: &Question<'_>, receiver: Receiver<'_>, is_located: bool) {
     if receiver.needs_context || receiver.memo.0.len() > MOST_IN_MEMO {
         receiver.memo.0.clear();
     }
+    let opcodes = frame.len() + 9;
     let mut writer = Writer {
-        bytes: Vec::with_capacity(1024),
+        bytes: frame,
         cluster: question.cluster,
         marks_sets: receiver.duty == Duty::Check,
         memo: receiver.memo,
@@ -58,20 +62,34 @@ pub fn question(question: &Question<'_>, receiver: Receiver<'_>, is_located: boo
     }
     writer.raw(&[op::DICT, op::TUPLE, op::STOP]);
     // With the length, the unpickler reads all at once.
-    let length = writer.bytes.len() as u64 - 9;
-    writer.bytes[1..9].copy_from_slice(&length.to_le_bytes());
-    writer.bytes
+    let length = (frame.len() - opcodes) as u64;
+    frame[opcodes - 8..opcodes].copy_from_slice(&length.to_le_bytes());
 }
 
-/// Reads an answer. Its last pickle has the fields of a line, and those before it become its field `do`.
-/// An effect that `is_known` accepts is left as its bytes.
-pub fn answer<'a>(bytes: &'a [u8], is_known: &dyn Fn(&[u8]) -> bool) -> Read<Value<'a>> {
-    let mut pickles = pickle::read_all(bytes, is_known)?;
-    let Some(Value::Map(mut fields)) = pickles.pop() else {
-        return Err("expected a frame that ends with a dict, found another one".to_owned());
-    };
-    fields.extend([Value::Text("do"), Value::List(pickles)]);
-    Ok(Value::Map(fields))
+/// Reads the answer with which `bytes` begin, and returns it with its length. It ends with a dict, which has the fields of a line. The
+/// pickles before that become its field `do`. A pickle whose opcodes `is_known` accepts is not read: an effect is left as its opcodes, and
+/// of the dict only the field [`OPCODES`] remains.
+pub fn answer<'a>(bytes: &'a [u8], is_known: &dyn Fn(&[u8]) -> bool) -> Read<(Value<'a>, usize)> {
+    let (mut pickles, mut effects) = (pickle::Reader::new(bytes), Vec::with_capacity(8));
+    loop {
+        let opcodes = pickles.next_opcodes();
+        let mut fields = match pickles.next(is_known)? {
+            Some(Value::Map(fields)) => fields,
+            Some(Value::Bytes(_)) if is_last(opcodes) => Vec::new(),
+            Some(effect) => {
+                effects.push(effect);
+                continue;
+            }
+            None => return Err("expected a frame that ends with a dict, found another one".to_owned()),
+        };
+        fields.extend([Value::Text("do"), Value::List(effects), Value::Text(OPCODES), Value::Bytes(opcodes)]);
+        return Ok((Value::Map(fields), pickles.offset()));
+    }
+}
+
+/// Returns whether these are the opcodes of the dict that ends an answer.
+pub fn is_last(opcodes: &[u8]) -> bool {
+    opcodes.first() == Some(&op::EMPTY_DICT)
 }
 
 /// Returns two hexadecimal digits for each byte.
@@ -86,7 +104,7 @@ pub fn from_hex(digits: &str) -> Option<Vec<u8>> {
 }
 
 struct Writer<'a> {
-    bytes: Vec<u8>,
+    bytes: &'a mut Vec<u8>,
     cluster: &'a Cluster,
     /// Whether sets are written as objects, so that the library can give them another order.
     marks_sets: bool,
@@ -235,7 +253,7 @@ impl Writer<'_> {
         for (name, value) in question.state.iter().flat_map(|state| state.fields()) {
             self.name(name.as_str());
             if keeps.covers(value) && !needs_sorting(value) {
-                let before = sent.insert((question.me.name_hash(), *name), value.clone());
+                let before = sent.insert((question.lane, question.me.name_hash(), *name), value.clone());
                 self.change(&before.unwrap_or(Data::Nothing), value);
                 large.push(name);
             } else {
@@ -257,6 +275,9 @@ impl Writer<'_> {
                 self.text("retry").data(&Data::Bool(operation.retry == Retry::UntilTimeout));
             }
             Input::Message(..) | Input::Timer(_) => {}
+        }
+        if question.lane > 0 {
+            self.name("lane").int(question.lane.into());
         }
         if !question.chosen.is_empty() {
             self.text("chosen").raw(&[op::MARK]);

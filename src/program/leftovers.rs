@@ -3,8 +3,8 @@
 //! A signal cannot ask the work to stop instead: a step may hang, and a command such as `timeout` expects an end at once.
 
 use crate::data::Read;
+use crate::pool::locked;
 use crate::process::cannot_run;
-use crate::workers::locked;
 use std::fs;
 use std::io;
 use std::process::{Child, Command, ExitStatus, Stdio};

@@ -25,17 +25,20 @@ mod node;
 mod shared;
 
 // The processes that answer, and the answers that they have given.
+mod batch;
 mod language;
 mod leftovers;
 pub mod memory;
 mod origins;
+mod pool;
 mod process;
 mod repetition;
 mod script;
 mod stderr;
+mod steps;
 mod text;
 mod watch;
-mod workers;
+mod worker;
 
 #[cfg(test)]
 mod tests;
@@ -44,6 +47,7 @@ pub use data::{Data, Read};
 pub use language::{Language, Launcher, PYTHON, file_name, split};
 pub use leftovers::{Started, in_own_group, remove_leftovers, signal_with_children, wait_if_ending};
 pub use origins::SourceFolder;
+pub use pool::locked;
 pub use process::{LONGEST_LINE, PATIENCE, step_seconds};
 pub use record::{Name, Names};
 pub use script::Beginning;
@@ -52,19 +56,19 @@ pub use shared::Shared;
 pub use stderr::Stderr;
 pub use text::{cut, printable};
 pub use watch::Watch;
-pub use workers::{Connection, Duty, locked};
+pub use worker::{Connection, Duty};
 
 use std::fmt;
 use std::path::Path;
 use std::sync::Arc;
-use workers::Workers;
+use steps::Steps;
 
 /// The version of the lines that the simulator and a program exchange.
 pub const FORMAT_VERSION: u64 = 1;
 
 /// A running program with one or more protocols. Clones share its processes, which end when the last clone is dropped.
 #[derive(Clone)]
-pub struct Program(Arc<Workers>, Option<SourceFolder>);
+pub struct Program(Arc<Steps>, Option<SourceFolder>);
 
 /// The reason why a program cannot be started, in words for its author.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -87,9 +91,9 @@ impl Program {
         name: &str,
         connect: impl Fn(Duty) -> Result<Box<dyn Connection>, String> + Send + Sync + 'static,
     ) -> Result<Program, StartError> {
-        let workers = Workers::start(name, Box::new(connect));
+        let steps = Steps::start(name, Box::new(connect));
         Ok(Program(
-            Arc::new(workers.map_err(|why| StartError(format!("{name} does not start: {}", text::printable(&why))))?),
+            Arc::new(steps.map_err(|why| StartError(format!("{name} does not start: {}", text::printable(&why))))?),
             None,
         ))
     }

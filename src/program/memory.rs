@@ -3,7 +3,7 @@
 #![expect(clippy::disallowed_types, reason = "the map is never iterated")]
 
 use crate::data::Data;
-use crate::workers::locked;
+use crate::pool::locked;
 use std::collections::HashMap;
 use std::hash::{BuildHasherDefault, Hasher};
 use std::sync::{Mutex, MutexGuard};
@@ -98,7 +98,7 @@ pub fn estimated_size(line: &str, copied_values: usize) -> usize {
     256 + 2 * size_of::<Data>() * copied_values + line.bytes().map(size).sum::<usize>()
 }
 
-/// Estimates the same for an answer that was a frame. Its values have about six bytes each.
-pub(crate) fn estimated_size_of_frame(frame: &[u8], copied_values: usize) -> usize {
-    estimated_size("", copied_values) + 12 * frame.len()
+/// Estimates the same for an answer of this length in a frame. Its values have about six bytes each.
+pub(crate) fn estimated_size_of_frame(length: usize, copied_values: usize) -> usize {
+    estimated_size("", copied_values) + 12 * length
 }

@@ -53,7 +53,7 @@ impl Context {
     }
 
     fn question<'a, 'c: 'a>(
-        &'a self,
+        self: &'a Arc<Self>,
         ctx: &Ctx<'c, ProgramNode>,
         state: Option<&'a Record>,
         input: Input<'a>,
@@ -66,11 +66,12 @@ impl Context {
             input,
             chosen: Vec::new(),
             clock: None,
+            lane: 0,
         }
     }
 
     /// Asks the program until it has all that it needs, requests its effects, and returns the new state.
-    fn step(&self, ctx: &mut Ctx<ProgramNode>, state: Option<&Record>, input: Input<'_>) -> State {
+    fn step(self: &Arc<Self>, ctx: &mut Ctx<ProgramNode>, state: Option<&Record>, input: Input<'_>) -> State {
         let mut question = self.question(ctx, state, input);
         loop {
             let answer = self.config.program.0.answer(&question);
@@ -117,7 +118,7 @@ impl Node for ProgramNode {
     type Disk = Record;
 
     fn boot(ctx: &mut Ctx<Self>, config: &Config, disk: &Record) -> Self {
-        let context = Context::new(config, ctx.cluster());
+        let context = Arc::new(Context::new(config, ctx.cluster()));
         let state = match config.protocol().runs_in(&ctx.cluster().group_of(ctx.me()).name) {
             true => context.step(ctx, None, Input::Boot(disk)),
             false => {
@@ -125,7 +126,7 @@ impl Node for ProgramNode {
                 State::Client(Client::default())
             }
         };
-        ProgramNode { state, context: Shared(Arc::new(context)) }
+        ProgramNode { state, context: Shared(context) }
     }
 
     fn on_message(&mut self, ctx: &mut Ctx<Self>, from: NodeId, message: Record) {

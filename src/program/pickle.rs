@@ -53,41 +53,6 @@ const DEEPEST: u8 = 128;
 
 const TOO_LARGE: &str = "expected a number between -2^63 and 2^63, found a larger one\nKeep its remainder, such as number % 2**63, or its text.";
 
-/// Reads the pickles that follow each other in `bytes`. If `is_known` accepts the opcodes of one, they are returned as bytes.
-pub fn read_all<'a>(bytes: &'a [u8], is_known: &dyn Fn(&[u8]) -> bool) -> Read<Vec<Value<'a>>> {
-    let mut machine = Machine {
-        bytes,
-        at: 0,
-        stack: Vec::with_capacity(24),
-        slots: Vec::with_capacity(24),
-        marks: Vec::new(),
-        is_too_deep: false,
-    };
-    let mut values = Vec::with_capacity(8);
-    while machine.at < bytes.len() {
-        if let Some(opcodes) = framed(&bytes[machine.at..]).filter(|opcodes| is_known(opcodes)) {
-            values.push(Value::Bytes(opcodes));
-            machine.at += HEAD + opcodes.len() + 1;
-            continue;
-        }
-        match machine.value() {
-            Some(value) => values.push(value),
-            None if machine.is_too_deep => {
-                return Err(format!(
-                    "expected values with at most {DEEPEST} levels, found a deeper one: keep a list"
-                ));
-            }
-            None => {
-                return Err(format!(
-                    "expected a pickle of plain values, found something else at byte {}",
-                    machine.at
-                ));
-            }
-        }
-    }
-    Ok(values)
-}
-
 /// The length of `PROTO` and `FRAME` with their arguments.
 const HEAD: usize = 11;
 
@@ -99,7 +64,8 @@ fn framed(bytes: &[u8]) -> Option<&[u8]> {
     rest.get(..usize::from(*length))?.strip_suffix(&[op::STOP])
 }
 
-struct Machine<'a> {
+/// A reader of pickles that follow each other.
+pub struct Reader<'a> {
     bytes: &'a [u8],
     at: usize,
     stack: Vec<Value<'a>>,
@@ -117,7 +83,38 @@ struct Slot {
     depth: u8,
 }
 
-impl<'a> Machine<'a> {
+impl<'a> Reader<'a> {
+    pub fn new(bytes: &'a [u8]) -> Self {
+        let (stack, slots) = (Vec::with_capacity(24), Vec::with_capacity(24));
+        Reader { bytes, at: 0, stack, slots, marks: Vec::new(), is_too_deep: false }
+    }
+
+    /// Returns the number of bytes that were read.
+    pub fn offset(&self) -> usize {
+        self.at
+    }
+
+    /// Returns the opcodes of the next pickle; none if it is long.
+    pub fn next_opcodes(&self) -> &'a [u8] {
+        framed(&self.bytes[self.at..]).unwrap_or_default()
+    }
+
+    /// Reads the next pickle; `None` at the end. If `is_known` accepts its opcodes, they are returned as bytes.
+    pub fn next(&mut self, is_known: &dyn Fn(&[u8]) -> bool) -> Read<Option<Value<'a>>> {
+        if self.at == self.bytes.len() {
+            return Ok(None);
+        }
+        let opcodes = self.next_opcodes();
+        if !opcodes.is_empty() && is_known(opcodes) {
+            self.at += HEAD + opcodes.len() + 1;
+            return Ok(Some(Value::Bytes(opcodes)));
+        }
+        self.value().map(Some).ok_or_else(|| match self.is_too_deep {
+            true => format!("expected values with at most {DEEPEST} levels, found a deeper one: keep a list"),
+            false => format!("expected a pickle of plain values, found something else at byte {}", self.at),
+        })
+    }
+
     /// Reads one pickle.
     fn value(&mut self) -> Option<Value<'a>> {
         loop {

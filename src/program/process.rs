@@ -7,7 +7,7 @@ use crate::script::Beginning;
 use crate::stderr::Stderr;
 use crate::text::cut;
 use crate::watch::Watch;
-use crate::workers::{Connection, Duty, stray_output};
+use crate::worker::{Connection, Duty, stray_output};
 use std::io::{self, BufRead, BufReader, Read as _, Write};
 use std::path::Path;
 use std::process::{ChildStdin, ChildStdout, Command, Stdio};

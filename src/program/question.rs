@@ -11,6 +11,7 @@ use crate::record::{Kind, Name, Record};
 use crate::text::cut;
 use pessimist_node::{ClockReading, Cluster, Datum, NodeId, Op, Operation, Retry, SortedMap, fingerprint, value_in};
 use pessimist_trace::outline_of;
+use std::sync::Arc;
 
 /// An odd number with mixed bits: 2^128 divided by the golden ratio.
 const FACTOR: u128 = 0x9e37_79b9_7f4a_7c15_f39c_c060_5ced_c835;
@@ -25,7 +26,7 @@ pub enum Input<'a> {
 }
 
 pub struct Question<'a> {
-    pub context: &'a Context,
+    pub context: &'a Arc<Context>,
     pub cluster: &'a Cluster,
     pub me: NodeId,
     /// The node's state; `None` before it has booted.
@@ -34,10 +35,12 @@ pub struct Question<'a> {
     /// The random numbers and the clock, if the program has asked for them in this step.
     pub chosen: Vec<u32>,
     pub clock: Option<ClockReading>,
+    /// Tells runs apart that ask in turns, so that a large value is sent as a change of the one in the same run. No answer depends on it.
+    pub lane: u32,
 }
 
-/// The large values that one process has received last, by the hash of the node's name and by the field of its state.
-pub type Sent = SortedMap<(u64, Name), Data>;
+/// The large values that one process has received last, by the lane, the hash of the node's name and the field of its state.
+pub type Sent = SortedMap<(u32, u64, Name), Data>;
 
 impl Question<'_> {
     /// Returns the fingerprint of everything except the clock.
@@ -72,7 +75,7 @@ impl Question<'_> {
         for (name, value) in state.fields() {
             line.field(name.as_str());
             if keeps.covers(value) {
-                let before = sent.insert((self.me.name_hash(), *name), value.clone());
+                let before = sent.insert((self.lane, self.me.name_hash(), *name), value.clone());
                 changes::write(&mut line, &before.unwrap_or(Data::Nothing), value);
             } else {
                 line.data(value);

@@ -2,7 +2,7 @@
 
 #![expect(clippy::disallowed_methods, reason = "the results of steps do not depend on standard error")]
 
-use crate::workers::locked;
+use crate::pool::locked;
 use std::io::Read;
 use std::sync::{Arc, Mutex, mpsc};
 use std::time::Duration;

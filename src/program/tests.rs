@@ -8,7 +8,7 @@ use crate::memory::Memory;
 use crate::pickle::{self, op};
 use crate::record::{Kind, Name, Names, Record};
 use crate::settings::with_program;
-use crate::value::{Reader, Tuples};
+use crate::value::{Reader, Tuples, Value};
 use crate::{Connection, Duty, Program, changes, facts, frame};
 use pessimist_node::{Cluster, Fact, FactKind, SortedMap, Stamp, Wire, fingerprint};
 use pessimist_scenario::{Registry, Scenario};
@@ -334,12 +334,16 @@ const PICKLE: &str = "8004956a000000000000005d284e884af9ffffff4d2c018a0600000000
     6e324b015d86284b014b024b034b04748f284b02907d8c01617d73284b03918c0970657373696d6973748c065f6275696c64\
     938c0564657175655d4b01614e8752652e";
 
+fn unpickled(bytes: &[u8]) -> Result<Option<Value<'_>>, String> {
+    pickle::Reader::new(bytes).next(&|_| false)
+}
+
 #[test]
 fn a_pickle_has_the_same_values_as_a_line() {
     let (bytes, cluster) = (frame::from_hex(PICKLE).unwrap(), cluster());
     let (names, tuples) = (&Names::default(), &mut Tuples::default());
-    let values = pickle::read_all(&bytes, &|_| false).unwrap();
-    let read = Reader { cluster: Some(&cluster), names, tuples, copied: 0 }.data(&values[0]).unwrap();
+    let value = unpickled(&bytes).unwrap().unwrap();
+    let read = Reader { cluster: Some(&cluster), names, tuples, copied: 0 }.data(&value).unwrap();
     let expected = json!([null, true, -7, 300, 1i64 << 40, -1i64 << 40, 0.5, "n2", {"$tuple": [1, []]},
         {"$tuple": [1, 2, 3, 4]}, {"$set": [2]}, {"a": {}}, {"$set": [3]}, [1]]);
     let shown = read.items().unwrap().into_iter().map(|item| item.shown().clone());
@@ -349,15 +353,15 @@ fn a_pickle_has_the_same_values_as_a_line() {
 #[test]
 fn no_broken_pickle_causes_a_panic() {
     let whole = frame::from_hex(PICKLE).unwrap();
-    assert!((1..whole.len()).all(|length| pickle::read_all(&whole[..length], &|_| false).is_err()));
+    assert!((1..whole.len()).all(|length| unpickled(&whole[..length]).is_err()));
     let (names, tuples) = (&Names::default(), &mut Tuples::default());
     let mut reader = Reader { cluster: None, names, tuples, copied: 0 };
     for round in 0..5000u32 {
         let draw = |what: u8| (fingerprint(&(round, what)) % whole.len() as u128) as usize;
         let mut bytes = whole.clone();
         (0..3).for_each(|change| bytes[draw(change)] = whole[draw(10 + change)]);
-        pickle::read_all(&bytes, &|_| false).into_iter().flatten().for_each(|value| _ = reader.data(&value));
+        unpickled(&bytes).into_iter().flatten().for_each(|value| _ = reader.data(&value));
     }
     let deep = [&[op::NONE][..], &[op::TUPLE1; 100_000], &[op::STOP]].concat();
-    assert!(pickle::read_all(&deep, &|_| false).unwrap_err().contains("at most 128 levels"));
+    assert!(unpickled(&deep).unwrap_err().contains("at most 128 levels"));
 }

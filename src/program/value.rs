@@ -53,6 +53,11 @@ impl<'a> Value<'a> {
         }
     }
 
+    /// Returns whether some of these named values are changes, so that their meaning depends on the question.
+    pub fn has_changes(&self) -> bool {
+        matches!(self, Value::Map(entries) if entries.iter().any(|it| matches!(it, Value::Change(..))))
+    }
+
     /// Returns a whole number from 0.
     pub fn count(&self) -> Option<u32> {
         if let Value::Int(number) = self { u32::try_from(*number).ok() } else { None }

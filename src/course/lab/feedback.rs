@@ -7,9 +7,8 @@
 
 use super::{Finding, Lab, SLOWER, cannot_be_run, is_stopped};
 use pessimist_explore::shrink::{Stand, goal_of, shrink_scenario, shrink_unfinished};
-use pessimist_explore::{broken_expectation, failure_of};
+use pessimist_explore::{broken_expectation, failure_of, first_failing_seed};
 use pessimist_scenario::{CheckedRun, Failure, Scenario};
-use rayon::prelude::*;
 
 /// Number of other seeds with which a failure is looked for, as a multiple of the seeds of the test. Our choice: a mistake that appears
 /// with one of the test's seeds then usually appears again.
@@ -48,9 +47,9 @@ impl Lab {
         let runner = self.prepare(&scenario)?;
         // The time limit may end this process before the explanation is complete.
         (self.last_words)(&self.in_short(&scenario, &runner.judge(scenario.plan.seed)));
-        let others = (0..seeds.saturating_mul(OTHER_SEEDS)).into_par_iter();
+        let others = 0..seeds.saturating_mul(OTHER_SEEDS);
         let open = match secret {
-            Some(_) => others.find_first(|seed| Self::fails(&scenario, &runner.judge(*seed))),
+            Some(_) => first_failing_seed(&*runner, others, &|judged| Self::fails(&scenario, &judged)),
             None => Some(0),
         };
         if let Some(seed) = open.filter(|_| self.is_known(file)) {

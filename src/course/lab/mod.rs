@@ -16,12 +16,13 @@ pub use predictions::{Kinds, compare, facts};
 use crate::assignments::Assignment;
 use failures::{differ_only_in_notes, differences, first_difference};
 use pessimist_explain::Standing;
-use pessimist_explore::{Ended, Limits, Options, SearchStrategy, Searched, limits_of, marks_in, search, unjudged};
+use pessimist_explore::{
+    Ended, Limits, Options, SearchStrategy, Searched, first_failing_seed, limits_of, marks_in, search, unjudged,
+};
 use pessimist_kernel::{Plan, StopReason};
 use pessimist_program::{Program, with_program};
 use pessimist_scenario::{CheckedRun, RecordedRun, Registry, Runner, Scenario, step_told};
 use pessimist_trace::{Digest, Lines, grouped};
-use rayon::prelude::*;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -208,8 +209,7 @@ impl Lab {
         let runner = self.prepare(&scenario)?;
         // An expectation may have nothing to judge for some seeds, but not for all.
         let was_judged: Vec<AtomicBool> = scenario.expect.iter().map(|_| AtomicBool::new(false)).collect();
-        let fails = |seed: &u64| {
-            let judged = runner.judge(*seed);
+        let fails = |judged| {
             if Self::fails(&scenario, &judged) {
                 return true;
             }
@@ -221,7 +221,7 @@ impl Lab {
         };
         let which = format!("{file}, seeds {} to {}", seeds.start, seeds.end.max(1) - 1);
         let (start, count) = (seeds.start, seeds.end.saturating_sub(seeds.start));
-        let first = self.within(&which, || seeds.into_par_iter().find_first(fails))?;
+        let first = self.within(&which, || first_failing_seed(&*runner, seeds, &fails))?;
         let is_idle = count > 0 && was_judged.iter().any(|was_judged| !was_judged.load(Ordering::Relaxed));
         let Some(seed) = first.or(is_idle.then_some(start)) else { return Ok(()) };
         if self.is_exam {

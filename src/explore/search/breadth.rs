@@ -45,18 +45,23 @@ impl Waiting {
     }
 }
 
-/// The states that one unit found for one shard.
-#[derive(Default)]
-struct NewStates {
+/// The states that one unit found for one shard. The shard decides which of them are new: it handles many at a time, so it waits less
+/// for memory than a unit would.
+struct Candidates {
     words: Vec<u32>,
-    ends: Vec<u32>,
-    prints: Vec<Print>,
-    parents: Vec<StateId>,
-    arrivals: Vec<Arrivals>,
+    states: Vec<Candidate>,
+}
+
+struct Candidate {
+    print: Print,
+    /// The end of its words.
+    end: u32,
+    parent: StateId,
+    arrivals: Arrivals,
 }
 
 struct Unit {
-    new: Vec<NewStates>,
+    new: Vec<Candidates>,
     transitions: u64,
     ends: u64,
     met: u64,
@@ -251,7 +256,10 @@ impl<'a> Breadth<'a> {
         let Options { reduction, symmetry, .. } = *self.options;
         let mut desk = space.desk();
         let (mut next, mut recent) = (Successors::default(), RecentPrints::new());
-        let new = (0..SHARDS).map(|_| NewStates::default()).collect();
+        // This is room for four successors of each state.
+        let (states, words) = (indices.len() * 4 / SHARDS, waiting.state(indices.start).len() + 2);
+        let empty = |_| Candidates { words: Vec::with_capacity(states * words), states: Vec::with_capacity(states) };
+        let new = (0..SHARDS).map(empty).collect();
         let mut unit = Unit { new, transitions: 0, ends: 0, met: 0, hit: None };
         for index in indices {
             next.clear();
@@ -271,16 +279,15 @@ impl<'a> Breadth<'a> {
                 if !reduction && !recent.is_new(print) {
                     continue;
                 }
-                let shard = shard_of(print);
-                let found = self.visited[shard].find(print);
-                if found.is_none_or(|found| reduction && found >= self.nearer[shard]) {
-                    let new = &mut unit.new[shard];
-                    new.words.extend_from_slice(next.state(at));
-                    new.ends.push(new.words.len() as u32);
-                    new.prints.push(print);
-                    new.parents.push(waiting.ids[index]);
-                    new.arrivals.push(next.actions[at].arrival(next.seen[at]));
-                }
+                let new = &mut unit.new[shard_of(print)];
+                new.words.extend_from_slice(next.state(at));
+                let arrivals = next.actions[at].arrival(next.seen[at]);
+                new.states.push(Candidate {
+                    print,
+                    end: new.words.len() as u32,
+                    parent: waiting.ids[index],
+                    arrivals,
+                });
             }
         }
         (unit, desk)
@@ -312,18 +319,20 @@ fn add_to_shard(
     for (unit, renumber) in units.iter().zip(renumbers) {
         let new = &unit.new[shard];
         let mut start = 0;
-        for (at, print) in new.prints.iter().enumerate() {
-            let end = new.ends[at] as usize;
-            let state = &new.words[start..end];
-            start = end;
-            if let Some(index) = visited.insert(*print, new.parents[at]) {
-                renumber.apply(next.push(state, id_of(shard, index), new.arrivals[at]));
+        for &Candidate { print, end, parent, arrivals } in &new.states {
+            let state = &new.words[start..end as usize];
+            start = end as usize;
+            if let Some(index) = visited.insert(print, parent) {
+                renumber.apply(next.push(state, id_of(shard, index), arrivals));
                 continue;
             }
-            let known = visited.find(*print).and_then(|index| index.checked_sub(nearer));
+            if !options.reduction && !options.symmetry {
+                continue;
+            }
+            let known = visited.find(print).and_then(|index| index.checked_sub(nearer));
             let Some(known) = known.map(|index| index as usize) else { continue };
             if options.reduction {
-                next.arrivals[known] = next.arrivals[known].and(new.arrivals[at]);
+                next.arrivals[known] = next.arrivals[known].and(arrivals);
             }
             if options.symmetry && twins.len() < TWINS {
                 let mut state = state.to_vec();

@@ -9,7 +9,7 @@ use super::flaw::Flaw;
 use super::machine::{CountsNotes, Happening, Rules};
 use super::space::{Action, Arrivals, How, Print, Successors};
 use super::symmetry::Renaming;
-use super::tables::{self, Branch, Code, Id, Kind, Line, Sent, Sight, Tables};
+use super::tables::{self, Branch, Code, Id, Kind, Line, Sent, Sight, Span, Tables};
 use crate::{CLIENTS, Command, Plan};
 use pessimist_node::{Fact, Kinds, Node, NodeId, Observation, OperationId, Watcher, catch_failure};
 use std::sync::Arc;
@@ -182,7 +182,14 @@ impl<N: Node, W: Watcher> Expander<'_, N, W> {
                 Kind::Tick => Some(Spent::Tick),
                 _ => None,
             };
-            self.act(state, base, node, code, Aside { spent: spent.map(TallyChange::Spent), ..NOTHING });
+            // Most states have no budget left for most events, and to read an outcome costs several accesses to memory.
+            let is_spent = spent.is_some_and(|what| self.desk.tally(state[TALLY]).left[what as usize] == Some(0));
+            match spent {
+                // The timer's handler is still tried, because it can have a flaw.
+                Some(Spent::Timeout) if is_spent && self.next.is_held_back => _ = self.outcomes(machine, code),
+                Some(Spent::Crash | Spent::Tick) if is_spent => {}
+                _ => self.act(state, base, node, code, Aside { spent: spent.map(TallyChange::Spent), ..NOTHING }),
+            }
         }
     }
 
@@ -201,8 +208,8 @@ impl<N: Node, W: Watcher> Expander<'_, N, W> {
         let sender = (code.kind() == Kind::Deliver).then(|| self.desk.message(code.which()).from.index());
         let is_counted = matches!(aside.spent, Some(TallyChange::Asked(_)));
         for branch in 0..self.desk.branches(outcomes).len() {
-            let Branch { machine: after, sends, seen, .. } = &self.desk.branches(outcomes)[branch];
-            let (after, seen, count) = (*after, *seen, sends.len());
+            let Branch { machine: after, sends, seen, .. } = self.desk.branches(outcomes)[branch];
+            let count = self.desk.numbers(sends).len();
             let changes_nothing = after == machine && count == 0 && seen.is_none() && !is_counted;
             if changes_nothing && !(self.is_ordered() && aside.gone.is_some()) {
                 continue;
@@ -242,7 +249,7 @@ impl<N: Node, W: Watcher> Expander<'_, N, W> {
             (successor[TALLY], successor[WATCHER], successor[MACHINES + node]) = (tally, watcher, after);
             print = self.take_away(start, print, aside.gone);
             for index in 0..count {
-                let message = self.desk.branches(outcomes)[branch].sends[index];
+                let message = self.desk.numbers(sends)[index];
                 print = self.fly(start, print, message);
             }
             let action = Action { code, how: aside.how, node: node as u16, branch: branch as u16 };
@@ -307,14 +314,14 @@ impl<N: Node, W: Watcher> Expander<'_, N, W> {
         print.wrapping_sub(self.desk.line_print(before, None)).wrapping_add(self.desk.line_print(line, None))
     }
 
-    /// Returns the number of the outcomes of an event at a machine.
+    /// Returns the position of the outcomes of an event at a machine.
     #[inline]
-    pub fn outcomes(&mut self, machine: Id, code: Code) -> Id {
+    pub fn outcomes(&mut self, machine: Id, code: Code) -> Span {
         self.desk.find_branches(machine, code).unwrap_or_else(|| self.work_out(machine, code))
     }
 
     /// Calculates the outcomes of an event at a machine. Does it twice, to check that the handler is deterministic.
-    fn work_out(&mut self, id: Id, code: Code) -> Id {
+    fn work_out(&mut self, id: Id, code: Code) -> Span {
         let kept = self.desk.machine(id).clone();
         let (node, machine) = (kept.node, kept.machine);
         let happening = self.happening(code);
@@ -339,11 +346,13 @@ impl<N: Node, W: Watcher> Expander<'_, N, W> {
             self.desk.own.common.asked_time += u64::from(outcome.asked_time);
             let machine = self.keep(node, &outcome.machine);
             let sends = outcome.sends.into_iter();
-            let sends = sends.map(|(to, msg)| self.desk.keep_message(Sent { from: node, to, msg })).collect();
+            let sends: Vec<Id> =
+                sends.map(|(to, msg)| self.desk.keep_message(Sent { from: node, to, msg })).collect();
+            let (sends, answers) = (self.desk.keep_numbers(&sends), self.desk.keep_numbers(&outcome.answers));
             let seen = (!outcome.seen.is_empty()).then(|| self.keep_sight(node, outcome.seen));
-            branches.push(Branch { machine, sends, seen, answers: outcome.answers.into() });
+            branches.push(Branch { machine, sends, seen, answers });
         }
-        self.desk.remember_branches(id, code, branches)
+        self.desk.remember_branches(id, code, &branches)
     }
 
     fn happening<'b>(&'b self, code: Code) -> Happening<'b, N> {

@@ -108,7 +108,7 @@ impl<N: Node> Parts<N> {
                     (local.waits || is_asked) && !ended.iter().any(|ended| Some(usize::from(*ended)) == client);
                 let after =
                     Local { machine: branch.machine, asked: local.asked + u16::from(is_asked), waits, ..local };
-                steps.push(step(index, Ok((after, branch.sends.to_vec()))));
+                steps.push(step(index, Ok((after, expander.desk.numbers(branch.sends).to_vec()))));
             }
         }
         Ok(steps)

@@ -155,8 +155,9 @@ impl<N: Node, W: Watcher> Machines<N, W> {
         let desk = self.desk_with(own);
         let with_answers = |(state, action): &(Vec<u32>, Action)| {
             let machine = state[MACHINES + usize::from(action.node)];
-            let branches = desk.find_branches(machine, action.code).map_or(&[][..], |id| desk.branches(id));
-            let answers = branches.get(usize::from(action.branch)).map(|branch| branch.answers.to_vec());
+            let branches = desk.find_branches(machine, action.code).map_or(&[][..], |span| desk.branches(span));
+            let answers =
+                branches.get(usize::from(action.branch)).map(|branch| desk.numbers(branch.answers).to_vec());
             (*action, answers.unwrap_or_default())
         };
         path.iter().map(with_answers).collect()

@@ -49,20 +49,21 @@ impl Hasher for Scattered {
 #[derive(Clone, Debug)]
 pub struct Shelf<T> {
     values: Vec<Entry<T>>,
+    /// The fingerprint of each value. A search reads these much more often than the values, so they are close together.
+    prints: Vec<u128>,
     by_print: Map<u128, Id>,
 }
 
-/// A value with its fingerprint. If the search uses symmetry, it also has the fingerprint under each exchange of interchangeable nodes.
+/// A value. If the search uses symmetry, it has its fingerprint under each exchange of interchangeable nodes.
 #[derive(Clone, Debug)]
 struct Entry<T> {
     value: T,
-    print: u128,
     renamed: Box<[u128]>,
 }
 
 impl<T> Default for Shelf<T> {
     fn default() -> Self {
-        Shelf { values: Vec::new(), by_print: Map::default() }
+        Shelf { values: Vec::new(), prints: Vec::new(), by_print: Map::default() }
     }
 }
 
@@ -76,13 +77,14 @@ impl<T> Shelf<T> {
     }
 
     fn add_own(&mut self, value: T, print: u128, renamed: Box<[u128]>) -> Id {
-        self.add(Entry { value, print, renamed }) | LOCAL
+        self.add(Entry { value, renamed }, print) | LOCAL
     }
 
-    fn add(&mut self, entry: Entry<T>) -> Id {
+    fn add(&mut self, entry: Entry<T>, print: u128) -> Id {
         let id = self.values.len() as Id;
         assert!(id < LOCAL, "expected at most 268 million different parts in a search, found more");
-        self.by_print.insert(entry.print, id);
+        self.by_print.insert(print, id);
+        self.prints.push(print);
         self.values.push(entry);
         id
     }
@@ -90,12 +92,13 @@ impl<T> Shelf<T> {
     /// Adds all values of another shelf, and returns the new number of each.
     fn take_in(&mut self, other: Shelf<T>, change: &mut dyn FnMut(&mut T)) -> Vec<Id> {
         let mut numbers = Vec::with_capacity(other.values.len());
-        for mut entry in other.values {
-            numbers.push(match self.find(entry.print) {
+        for (index, mut entry) in other.values.into_iter().enumerate() {
+            let print = other.prints[index];
+            numbers.push(match self.find(print) {
                 Some(id) => id,
                 None => {
                     change(&mut entry.value);
-                    self.add(entry)
+                    self.add(entry, print)
                 }
             });
         }
@@ -170,13 +173,34 @@ impl Code {
 }
 
 /// One outcome of an event at a machine, as numbers of table entries.
-#[derive(Clone, Debug)]
+#[derive(Clone, Copy, Debug)]
 pub struct Branch {
     pub machine: Id,
-    pub sends: Box<[Id]>,
+    pub sends: Span,
     /// The observations of watchers; `None` if there are none.
     pub seen: Option<Id>,
-    pub answers: Box<[u32]>,
+    pub answers: Span,
+}
+
+/// Consecutive entries of a table. Access to memory limits the speed of a search, so short lists have no allocations of their own.
+#[derive(Clone, Copy, Debug)]
+pub struct Span {
+    start: Id,
+    length: u32,
+}
+
+impl Span {
+    /// Appends entries to a table. `origin` is [`LOCAL`] for a thread's own table, and 0 for the shared one.
+    fn append<T: Copy>(table: &mut Vec<T>, origin: Id, entries: &[T]) -> Span {
+        assert!(table.len() < LOCAL as usize, "expected at most 268 million outcomes in a search, found more");
+        table.extend_from_slice(entries);
+        Span { start: (table.len() - entries.len()) as Id | origin, length: entries.len() as u32 }
+    }
+
+    #[inline]
+    fn within<T>(self, table: &[T]) -> &[T] {
+        &table[(self.start & !LOCAL) as usize..][..self.length as usize]
+    }
 }
 
 /// The observations at a node, and the clients whose operations ended with them.
@@ -204,8 +228,10 @@ pub struct Common {
     sights: Shelf<Sight>,
     tallies: Shelf<Tally>,
     /// For an event at a machine, the position of its outcomes in `outcomes`.
-    branches: Map<u64, Id>,
-    outcomes: Vec<Box<[Branch]>>,
+    branches: Map<u64, Span>,
+    outcomes: Vec<Branch>,
+    /// The messages and the answers of these outcomes.
+    numbers: Vec<u32>,
     /// For a watcher and its observations, the next state of the watcher and the marks that it sets.
     views: Map<u64, (Id, u64)>,
     /// For a tally and a change, the next tally.
@@ -252,34 +278,32 @@ pub struct Desk<'a, N: Node, W: Watcher> {
 
 /// Declares the functions that look up a value and its fingerprint by its number.
 macro_rules! shelves {
-    ($($get:ident, $print:ident, $entry:ident: $($shelf:ident).+, $type:ty;)*) => { $(
-        #[inline]
-        fn $entry(&self, id: Id) -> &Entry<$type> {
-            let (tables, index) = self.locate(id);
-            &tables.$($shelf).+.values[index]
-        }
-
+    ($($get:ident, $print:ident: $($shelf:ident).+, $type:ty;)*) => { $(
         #[inline]
         pub fn $get(&self, id: Id) -> &$type {
-            &self.$entry(id).value
+            let (tables, index) = self.locate(id);
+            &tables.$($shelf).+.values[index].value
         }
 
         /// Returns the value's fingerprint. With `renaming`, returns the fingerprint under the exchange of nodes with this number.
         #[inline]
         pub fn $print(&self, id: Id, renaming: Option<usize>) -> u128 {
-            let entry = self.$entry(id);
-            renaming.map_or(entry.print, |renaming| entry.renamed[renaming])
+            let (tables, index) = self.locate(id);
+            match renaming {
+                None => tables.$($shelf).+.prints[index],
+                Some(renaming) => tables.$($shelf).+.values[index].renamed[renaming],
+            }
         }
     )* };
 }
 
 impl<N: Node, W: Watcher> Desk<'_, N, W> {
     shelves! {
-        machine, machine_print, machine_entry: machines, Kept<N>;
-        message, message_print, message_entry: messages, Sent<N::Msg>;
-        line, line_print, line_entry: common.lines, Line;
-        watcher, watcher_print, watcher_entry: watchers, W;
-        tally, tally_print, tally_entry: common.tallies, Tally;
+        machine, machine_print: machines, Kept<N>;
+        message, message_print: messages, Sent<N::Msg>;
+        line, line_print: common.lines, Line;
+        watcher, watcher_print: watchers, W;
+        tally, tally_print: common.tallies, Tally;
     }
 
     /// Returns the tables that contain an entry, and its index in them.
@@ -402,25 +426,33 @@ impl<N: Node, W: Watcher> Desk<'_, N, W> {
         })
     }
 
-    /// Returns the number of the outcomes of an event at a machine, if they have been calculated before.
+    /// Returns the position of the outcomes of an event at a machine, if they have been calculated before.
     #[inline]
-    pub fn find_branches(&self, machine: Id, code: Code) -> Option<Id> {
+    pub fn find_branches(&self, machine: Id, code: Code) -> Option<Span> {
         let key = code.key_at(machine);
         self.shared.common.branches.get(&key).or_else(|| self.own.common.branches.get(&key)).copied()
     }
 
     #[inline]
-    pub fn branches(&self, id: Id) -> &[Branch] {
-        let (tables, index) = self.locate(id);
-        &tables.common.outcomes[index]
+    pub fn branches(&self, span: Span) -> &[Branch] {
+        span.within(&self.locate(span.start).0.common.outcomes)
     }
 
-    pub fn remember_branches(&mut self, machine: Id, code: Code, branches: Vec<Branch>) -> Id {
+    pub fn remember_branches(&mut self, machine: Id, code: Code, branches: &[Branch]) -> Span {
         self.own.common.worked_out += 1;
-        let id = self.own.common.outcomes.len() as Id | LOCAL;
-        self.own.common.outcomes.push(branches.into());
-        self.own.common.branches.insert(code.key_at(machine), id);
-        id
+        let span = Span::append(&mut self.own.common.outcomes, LOCAL, branches);
+        self.own.common.branches.insert(code.key_at(machine), span);
+        span
+    }
+
+    /// Returns the messages or the answers of a branch.
+    #[inline]
+    pub fn numbers(&self, span: Span) -> &[u32] {
+        span.within(&self.locate(span.start).0.common.numbers)
+    }
+
+    pub fn keep_numbers(&mut self, numbers: &[u32]) -> Span {
+        Span::append(&mut self.own.common.numbers, LOCAL, numbers)
     }
 
     /// Returns a watcher's next state after some observations, and the marks that it sets.
@@ -504,7 +536,7 @@ impl Common {
     /// watchers.
     fn take_in(
         &mut self,
-        mut own: Common,
+        own: Common,
         timers: &[Id],
         machines: Vec<Id>,
         messages: Vec<Id>,
@@ -515,8 +547,7 @@ impl Common {
         });
         let sights = self.sights.take_in(own.sights, &mut |_| {});
         let tallies = self.tallies.take_in(own.tallies, &mut |_| {});
-        for (key, id) in own.branches {
-            let branches = std::mem::take(&mut own.outcomes[(id & !LOCAL) as usize]);
+        for (key, span) in own.branches {
             let code = Code(key as u32);
             let which = match code.kind() {
                 Kind::Deliver => shared(code.which(), &messages),
@@ -524,16 +555,19 @@ impl Common {
                 _ => code.which(),
             };
             let machine = shared((key >> 32) as Id, &machines);
-            let branches = branches.into_vec().into_iter().map(|branch| Branch {
-                machine: shared(branch.machine, &machines),
-                sends: branch.sends.iter().map(|message| shared(*message, &messages)).collect(),
-                seen: branch.seen.map(|sight| shared(sight, &sights)),
-                answers: branch.answers,
-            });
-            if let Vacant(entry) = self.branches.entry(Code::new(code.kind(), which).key_at(machine)) {
-                entry.insert(self.outcomes.len() as Id);
-                self.outcomes.push(branches.collect());
+            let Vacant(entry) = self.branches.entry(Code::new(code.kind(), which).key_at(machine)) else { continue };
+            let mut branches = span.within(&own.outcomes).to_vec();
+            for branch in &mut branches {
+                let mut sends = branch.sends.within(&own.numbers).to_vec();
+                sends.iter_mut().for_each(|message| *message = shared(*message, &messages));
+                *branch = Branch {
+                    machine: shared(branch.machine, &machines),
+                    sends: Span::append(&mut self.numbers, 0, &sends),
+                    seen: branch.seen.map(|sight| shared(sight, &sights)),
+                    answers: Span::append(&mut self.numbers, 0, branch.answers.within(&own.numbers)),
+                };
             }
+            entry.insert(Span::append(&mut self.outcomes, 0, &branches));
         }
         for (key, (after, marks)) in own.views {
             let (watcher, sight) = (shared((key >> 32) as Id, &watchers), shared(key as Id, &sights));

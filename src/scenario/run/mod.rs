@@ -6,6 +6,7 @@
 pub(super) mod located;
 pub(super) mod runner;
 pub(super) mod session;
+pub(super) mod turns;
 pub(super) mod work;
 
 pub(super) mod simulated_session;

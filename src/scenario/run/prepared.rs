@@ -6,6 +6,7 @@ use super::model::Model;
 use super::runner::{CheckedRun, Failure, Progress, RecordedRun, Runner, caught};
 use super::session::Session;
 use super::simulated_session::Run;
+use super::turns::{Resume, is_round_over};
 use pessimist_check::watch::{CONDITION_GOAL, GoalCondition, Wanted, Watch, with_conditions};
 use pessimist_check::{Coverage, Feature, Judge, Measures, Meter, Traffic, mark_quiet, set_observed};
 use pessimist_condition::{Condition, about_facts, formula_of};
@@ -58,8 +59,18 @@ pub fn quick<N: Node>(plan: Arc<Plan>, config: &ErasedConfig, watch: &mut Witnes
 fn ended<N: Node>(plan: Arc<Plan>, config: &N::Config, watch: &mut Witness) -> Result<Ended, Failure> {
     let mut world = World::<N>::new(plan, config.clone());
     let over = caught(|| world.run(&mut (&mut *watch as &mut dyn Sink<N>)))?;
+    concluded(&world, config, over, watch)
+}
+
+/// Tells the witness how a run has ended.
+fn concluded<N: Node>(
+    world: &World<N>,
+    config: &N::Config,
+    over: StopReason,
+    watch: &mut Witness,
+) -> Result<Ended, Failure> {
     world.stuck().map_or(Ok(()), |stuck| Err(Failure::Stuck(stuck.clone())))?;
-    read_disks(&world, config, &mut watch.0);
+    read_disks(world, config, &mut watch.0);
     if over == StopReason::Quiet {
         mark_quiet(&mut watch.0);
     }
@@ -192,8 +203,13 @@ impl<N: Node> Prepared<N> {
         Ok((world, watch, taken))
     }
 
+    /// Returns whether a run must be kept in order to be judged.
+    fn needs_session(&self) -> bool {
+        branches::expects_events(&self.plan) || self.observer().is_some()
+    }
+
     fn watched(&self, seed: u64, mut watch: Witness) -> Result<(CheckedRun, Beside), Failure> {
-        let (over, end, events) = if branches::expects_events(&self.plan) || self.observer().is_some() {
+        let (over, end, events) = if self.needs_session() {
             let session = self.session(seed, Lines::None, &mut watch, &mut |_, _| true)?;
             let panic = session.panic().map(|panic| Failure::Panicked(panic.text.clone()));
             panic.map_or(Ok(()), Err)?;
@@ -224,6 +240,30 @@ impl<N: Node> Runner for Prepared<N> {
 
     fn judge(&self, seed: u64) -> Result<CheckedRun, Failure> {
         Ok(self.watched(seed, self.watch(Beside::Nobody))?.0)
+    }
+
+    fn begin(&self, seed: u64) -> Option<Resume> {
+        if self.quick.is_some() || self.needs_session() {
+            return None;
+        }
+        let (mut world, config) = (World::<N>::new(self.plan(seed), self.config.clone()), self.config.clone());
+        let mut watch = Some(self.watch(Beside::Nobody));
+        Some(Box::new(move || {
+            let mut sink = watch.as_mut().expect("a run that has ended is not resumed") as &mut dyn Sink<N>;
+            let over = caught(|| {
+                loop {
+                    match world.step(&mut sink) {
+                        None if !is_round_over() => {}
+                        over => break over,
+                    }
+                }
+            });
+            let result = over.transpose().and_then(|over| Some((over, watch.take()?))).map(|(over, mut watch)| {
+                let (over, end, events) = concluded(&world, &config, over?, &mut watch)?;
+                Ok(CheckedRun { judge: watch.0, over, end, events })
+            });
+            (world.events(), result)
+        }))
     }
 
     fn space(&self, bounds: &Bounds, wanted: &Wanted) -> Result<Box<dyn Space>, NoSpace> {

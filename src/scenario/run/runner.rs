@@ -4,6 +4,7 @@
 
 use super::model::Model;
 use super::session::Session;
+use super::turns::Resume;
 use pessimist_check::watch::Wanted;
 use pessimist_check::{Feature, Judge, Measures, Traffic};
 use pessimist_kernel::search::{Bounds, NoSpace, Space};
@@ -32,6 +33,12 @@ pub trait Runner: Send + Sync {
 
     /// Runs the scenario and keeps only what a verdict needs.
     fn judge(&self, seed: u64) -> Result<CheckedRun, Failure>;
+
+    /// Begins a run like that of [`Runner::judge`] which can take turns with others. `None` if this runner's runs cannot.
+    #[doc(hidden)]
+    fn begin(&self, _seed: u64) -> Option<Resume> {
+        None
+    }
 
     /// Returns the space of all orders in which events can happen in the scenario's small model, and watches for
     /// `wanted`.

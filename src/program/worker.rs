@@ -1,0 +1,195 @@
+//! One instance of a program, and the values that it remembers from earlier questions.
+
+use crate::answer::{Answer, Parts};
+use crate::data::Read;
+use crate::declaration::Declaration;
+use crate::question::{Question, Sent};
+use crate::record::Names;
+use crate::text::cut;
+use crate::value::Value;
+use crate::{FORMAT_VERSION, frame, json, memory};
+use pessimist_node::Cluster;
+use serde_json::Value as Json;
+
+/// One instance of a program.
+pub trait Connection: Send {
+    /// Sends a line of JSON and returns the line that answers it, both without a line feed. After an error, the connection is dropped.
+    fn exchange(&mut self, question: &str) -> Result<String, String>;
+
+    /// Sends the content of a frame and returns that of the answer, for a program that has declared frames. By default, both travel as
+    /// lines of hexadecimal digits.
+    fn exchange_bytes(&mut self, question: &[u8]) -> Result<Vec<u8>, String> {
+        let line = self.exchange(&frame::to_hex(question))?;
+        frame::from_hex(&line).ok_or_else(|| stray_output(&line))
+    }
+}
+
+/// The purpose of an instance.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Duty {
+    /// It carries out steps.
+    Step,
+    /// It repeats steps, to check that they are deterministic.
+    Check,
+}
+
+const FOR_ANSWERS: &str = "Standard output is for answers; print other text to standard error.";
+
+pub struct Worker {
+    connection: Box<dyn Connection>,
+    duty: Duty,
+    sent: Sent,
+    /// The fingerprint of the context of its last question, and its cluster.
+    context: u128,
+    cluster: Option<Cluster>,
+    memo: frame::Memo,
+    parts: Parts,
+}
+
+/// An answer as the program has sent it, and as it was understood.
+#[derive(Clone)]
+pub struct Received {
+    sent: Vec<u8>,
+    pub answer: Answer,
+    /// The estimated memory of the answer.
+    pub bytes: usize,
+    /// Whether the instance has hung or ended, so that it must be replaced.
+    pub is_lost: bool,
+}
+
+impl Received {
+    /// Returns the failure of a step that has got no answer.
+    pub fn missing(why: String) -> Received {
+        let bytes = memory::estimated_size(&why, 0);
+        Received { sent: Vec::new(), answer: Answer::failed(why), bytes, is_lost: true }
+    }
+}
+
+/// A question, and the earlier answer to it if it is repeated. If the instance sends the same again, that need not be read.
+pub type Asked<'a> = (&'a Question<'a>, Option<&'a Received>);
+
+impl Worker {
+    /// Asks a new instance the first question. Returns it with its declaration.
+    pub fn start(mut connection: Box<dyn Connection>, duty: Duty) -> Read<(Worker, Json)> {
+        let check = if duty == Duty::Check { r#","check":true"# } else { "" };
+        let question = format!(r#"{{"on":"start","version":{FORMAT_VERSION},"frames":true{check}}}"#);
+        let declared = parse(&connection.exchange(&question)?)?;
+        if let Some(error) = declared["error"].as_str() {
+            return Err(error.to_owned());
+        }
+        let (sent, memo, parts) = Default::default();
+        Ok((Worker { connection, duty, sent, context: 0, cluster: None, memo, parts }, declared))
+    }
+
+    /// Starts a further instance, which must declare the same as the first.
+    pub fn start_like(connection: Box<dyn Connection>, duty: Duty, first: &Json) -> Read<Worker> {
+        match Worker::start(connection, duty)? {
+            (worker, declared) if declared == *first => Ok(worker),
+            (_, declared) => {
+                let [first, other] = [first, &declared].map(|declared| cut(&declared.to_string(), 100));
+                Err(format!("it declares something else each time it starts:\n  {first}\n  {other}"))
+            }
+        }
+    }
+
+    /// Returns an answer for each question. Several must have the same context, and need a program that has declared batches.
+    pub fn ask(&mut self, declaration: &Declaration, names: &Names, asked: &[Asked<'_>]) -> Read<Vec<Received>> {
+        if !declaration.has_frames {
+            let (question, _) = asked[0];
+            let line = self.exchange_line(declaration, question, false)?;
+            let size = &|copied| memory::estimated_size(&line, copied);
+            return Ok(vec![self.read(&json::value(&parse(&line)?), question, names, line.as_bytes(), size)]);
+        }
+        let mut questions = Vec::with_capacity(256 * asked.len());
+        asked.iter().for_each(|(question, _)| self.add_to_frame(&mut questions, declaration, question, false));
+        let answers = self.connection.exchange_bytes(&questions)?;
+        let (mut rest, mut all) = (&answers[..], Vec::with_capacity(asked.len()));
+        for (question, earlier) in asked {
+            let received = match earlier.filter(|earlier| rest.starts_with(&earlier.sent)) {
+                Some(same) => same.clone(),
+                None => {
+                    let (value, length) = frame::answer(rest, &|opcodes| self.parts.knows(opcodes))?;
+                    let size = &|copied| memory::estimated_size_of_frame(length, copied);
+                    self.read(&value, question, names, &rest[..length], size)
+                }
+            };
+            rest = &rest[received.sent.len()..];
+            all.push(received);
+        }
+        if rest.is_empty() { Ok(all) } else { Err("expected one answer for each question, found more".to_owned()) }
+    }
+
+    /// Asks for the places in the program's source at which it carries out a step.
+    pub fn locate(&mut self, declaration: &Declaration, question: &Question<'_>) -> Read<Json> {
+        if !declaration.has_frames {
+            return parse(&self.exchange_line(declaration, question, true)?);
+        }
+        let mut asked = Vec::new();
+        self.add_to_frame(&mut asked, declaration, question, true);
+        Ok(frame::answer(&self.connection.exchange_bytes(&asked)?, &|_| false)?.0.to_json())
+    }
+
+    /// Reads an answer. `size` estimates its memory from the number of values that it has copied.
+    fn read(
+        &mut self,
+        value: &Value,
+        question: &Question<'_>,
+        names: &Names,
+        sent: &[u8],
+        size: &dyn Fn(usize) -> usize,
+    ) -> Received {
+        let (answer, copied) = Answer::read(value, question, names, &mut self.parts);
+        let is_lost = matches!(answer, Answer::Failed(_)) && value.get("endless") == Some(&Value::Bool(true));
+        Received { sent: sent.to_vec(), answer, bytes: size(copied), is_lost }
+    }
+
+    fn exchange_line(&mut self, declaration: &Declaration, question: &Question, is_located: bool) -> Read<String> {
+        self.enter_context(declaration, question);
+        let line = question.line(declaration.keeps, &mut self.sent);
+        self.connection.exchange(&if is_located { line.replacen('{', r#"{"where":true,"#, 1) } else { line })
+    }
+
+    fn add_to_frame(
+        &mut self,
+        frame: &mut Vec<u8>,
+        declaration: &Declaration,
+        question: &Question,
+        is_located: bool,
+    ) {
+        let needs_context = self.enter_context(declaration, question);
+        let (duty, keeps) = (self.duty, declaration.keeps);
+        let receiver = frame::Receiver { duty, keeps, sent: &mut self.sent, memo: &mut self.memo, needs_context };
+        frame::add_question(frame, question, receiver, is_located);
+    }
+
+    /// Prepares for the context of a question. Returns whether the last question had another one.
+    fn enter_context(&mut self, declaration: &Declaration, question: &Question<'_>) -> bool {
+        if std::mem::replace(&mut self.context, question.context.print) == question.context.print {
+            return false;
+        }
+        if declaration.has_batches {
+            self.sent = Sent::new();
+        }
+        // Other instances keep their large values. In another cluster, their nodes would stand for other names.
+        if let Some(earlier) = self.cluster.replace(question.cluster.clone()) {
+            self.sent.values_mut().for_each(|value| *value = value.with_names(&earlier));
+        }
+        self.parts = Parts::default();
+        true
+    }
+}
+
+fn parse(line: &str) -> Read<Json> {
+    match serde_json::from_str(line) {
+        Ok(object @ Json::Object(_)) => Ok(object),
+        Err(error) if line.starts_with('{') => {
+            Err(format!("expected a line of JSON, found {:?}\n{error}", cut(line, 100)))
+        }
+        _ => Err(format!("expected a JSON object on one line, found {:?}\n{FOR_ANSWERS}", cut(line, 100))),
+    }
+}
+
+/// Returns the error for text in the place of a frame.
+pub fn stray_output(text: &str) -> String {
+    format!("expected an answer, found {:?}\n{FOR_ANSWERS}", cut(text, 100))
+}
