@@ -95,6 +95,8 @@ pub struct History {
     labels: SortedMap<Arc<str>, Vec<OperationId>>,
     pub(super) leaderships: Log<Leadership>,
     faults: Vec<FaultHistory>,
+    /// The indexes of the faults that can still end.
+    lasting: Vec<usize>,
     /// For each node, the moments at which it booted (`true`) and crashed (`false`).
     uptimes: Vec<Vec<(Moment, bool)>>,
     /// For each group, the periods during which all of its running nodes had applied the same operations.
@@ -140,6 +142,7 @@ impl History {
             labels: SortedMap::new(),
             leaderships: Log::new(),
             faults: Vec::new(),
+            lasting: Vec::new(),
             uptimes: vec![Vec::new(); cluster.len()],
             converged_spans: vec![Log::new(); cluster.groups().len()],
             applies: vec![false; cluster.groups().len()],
@@ -370,13 +373,14 @@ impl History {
 
     pub(super) fn fault(&mut self, at: Moment, fault: &Fault, label: Option<&str>, ends: bool) {
         if ends {
-            let is_its = |begun: &&mut FaultHistory| {
-                begun.until.is_none() && begun.label.as_deref() == label && undoes(fault, &begun.fault)
-            };
-            if let Some(begun) = self.faults.iter_mut().find(is_its) {
-                begun.until = Some(at);
+            let is_its = |begun: &FaultHistory| begun.label.as_deref() == label && undoes(fault, &begun.fault);
+            if let Some(position) = self.lasting.iter().position(|index| is_its(&self.faults[*index])) {
+                self.faults[self.lasting.remove(position)].until = Some(at);
             }
             return;
+        }
+        if can_end(fault) {
+            self.lasting.push(self.faults.len());
         }
         self.counts.faults += u64::from(!fault.mends() && *fault != Fault::Mark);
         self.faults.push(FaultHistory { fault: fault.clone(), label: label.map(Arc::from), from: at, until: None });
@@ -392,6 +396,15 @@ impl History {
             _ => {}
         }
     }
+}
+
+/// Returns whether any fault [`undoes`] this one.
+fn can_end(begun: &Fault) -> bool {
+    use Fault::*;
+    matches!(
+        begun,
+        Cut(_) | Hold(_) | Loss(..) | Lag(..) | Crash(_) | Pause(_) | Slow(..) | Disk(..) | Clock(..) | Mark
+    )
 }
 
 pub(super) fn undoes(end: &Fault, begun: &Fault) -> bool {

@@ -316,6 +316,11 @@ pub fn locator_of<'c, N: Node>(ctx: &'c mut Ctx<'_, N>) -> Option<&'c mut Locato
     ctx.locator.as_deref_mut()
 }
 
+/// Makes room for this number of further effects.
+pub fn reserve_effects<N: Node>(ctx: &mut Ctx<'_, N>, count: usize) {
+    ctx.effects.reserve(count);
+}
+
 /// Returns the hash of a fact. It is a function of its own, so that it is compiled only in this crate.
 #[inline(never)]
 fn digest_of(fact: &Fact) -> u64 {

@@ -32,7 +32,7 @@ pub use cluster::{
     Cluster, ClusterError, Group, NodeId, cluster_of_hosts, group_indexes, is_contact, with_contacts, with_words,
     words_of,
 };
-pub use ctx::{ClockReading, Ctx, Effect, in_run, locator_of, with_locator};
+pub use ctx::{ClockReading, Ctx, Effect, in_run, locator_of, reserve_effects, with_locator};
 pub use derived::{FactKind, fault_heading, fault_links, fault_message};
 pub use erased::{Erased, ErasedConfig};
 pub use exclusion::{ExcludedFault, Exclusion, Nodes};

@@ -17,12 +17,17 @@ const PARTS: usize = 64;
 /// A map whose keys are fingerprints or addresses. They need no costly hash.
 pub(crate) type ByPrint<V> = HashMap<u128, V, BuildHasherDefault<Folded>>;
 
+/// A quick hash. Only a program itself suffers if it chooses keys that collide.
 #[derive(Default)]
 pub(crate) struct Folded(u64);
 
 impl Hasher for Folded {
-    fn write(&mut self, _: &[u8]) {
-        unreachable!("the keys are numbers");
+    fn write(&mut self, bytes: &[u8]) {
+        let (blocks, rest) = bytes.as_chunks::<8>();
+        let rest = rest.iter().fold(0, |number, byte| number << 8 | u64::from(*byte));
+        for number in blocks.iter().map(|block| u64::from_le_bytes(*block)).chain([rest]) {
+            self.write_u128((self.0 ^ number).into());
+        }
     }
 
     fn write_u128(&mut self, key: u128) {

@@ -12,7 +12,7 @@ use crate::shared::Shared;
 use crate::text::printable;
 use pessimist_node::{
     Badge, ClockReading, Cluster, Ctx, FieldValue, Node, NodeId, Operation, ProgramFailure, StepPlaces, fingerprint,
-    locator_of,
+    locator_of, reserve_effects,
 };
 use serde::{Serialize, Serializer};
 use std::sync::Arc;
@@ -80,6 +80,7 @@ impl Context {
             }
             match answer {
                 Answer::Done(step) => {
+                    reserve_effects(ctx, step.effects.len());
                     step.effects.iter().for_each(|effect| ctx.effect(effect.clone()));
                     return State::Program(step.state.clone(), step.badge.clone());
                 }

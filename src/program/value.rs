@@ -6,12 +6,14 @@
 use crate::changes::Form;
 use crate::data::{Data, Read};
 use crate::list::List;
+use crate::memory::Folded;
 use crate::object::{Content, Object};
 use crate::record::Names;
 use crate::text::cut;
 use pessimist_node::Cluster;
 use serde_json::{Value as Json, json};
 use std::collections::HashMap;
+use std::hash::BuildHasherDefault;
 use std::sync::Arc;
 
 #[derive(Debug, PartialEq)]
@@ -98,7 +100,7 @@ fn all_to_json(items: &[Value]) -> Json {
 }
 
 /// Values that were read before, by their bytes in a frame. Valid for one context.
-pub struct Known<T>(HashMap<Box<[u8]>, T>);
+pub struct Known<T>(HashMap<Box<[u8]>, T, BuildHasherDefault<Folded>>);
 
 /// Maximum number of known values of one kind, and maximum bytes of each: our choice.
 const MOST_KNOWN: usize = 20_000;
@@ -106,7 +108,7 @@ const LONGEST_KNOWN: usize = 200;
 
 impl<T> Default for Known<T> {
     fn default() -> Self {
-        Known(HashMap::new())
+        Known(HashMap::default())
     }
 }
 

@@ -173,9 +173,17 @@ impl<N: Node, W: Watcher> Expander<'_, N, W> {
 
     /// Adds the successors for all events that can happen at a node without a message or an operation.
     fn happen(&mut self, state: &[Id], base: Print, node: usize) {
-        let machine = state[MACHINES + node];
-        for index in 0..self.desk.machine(machine).menu.len() {
-            let code = self.desk.machine(machine).menu[index];
+        let (machine, shared) = (state[MACHINES + node], self.desk.shared);
+        let left = self.desk.tally(state[TALLY]).left;
+        let own_menu;
+        let menu = match shared.machines.by_id(machine) {
+            Some(kept) => &kept.menu,
+            None => {
+                own_menu = self.desk.machine(machine).menu.clone();
+                &own_menu
+            }
+        };
+        for &code in menu {
             let spent = match code.kind() {
                 Kind::Expire => Some(Spent::Timeout),
                 Kind::Crash => Some(Spent::Crash),
@@ -183,11 +191,10 @@ impl<N: Node, W: Watcher> Expander<'_, N, W> {
                 _ => None,
             };
             // Most states have no budget left for most events, and to read an outcome costs several accesses to memory.
-            let is_spent = spent.is_some_and(|what| self.desk.tally(state[TALLY]).left[what as usize] == Some(0));
-            match spent {
+            match spent.filter(|what| left[*what as usize] == Some(0)) {
                 // The timer's handler is still tried, because it can have a flaw.
-                Some(Spent::Timeout) if is_spent && self.next.is_held_back => _ = self.outcomes(machine, code),
-                Some(Spent::Crash | Spent::Tick) if is_spent => {}
+                Some(Spent::Timeout) if self.next.is_held_back => _ = self.outcomes(machine, code),
+                Some(Spent::Crash | Spent::Tick) => {}
                 _ => self.act(state, base, node, code, Aside { spent: spent.map(TallyChange::Spent), ..NOTHING }),
             }
         }

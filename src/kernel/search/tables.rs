@@ -72,6 +72,11 @@ impl<T> Shelf<T> {
         self.by_print.get(&print).copied()
     }
 
+    /// Returns the value with this number; `None` if it is a number of a thread's own tables.
+    pub fn by_id(&self, id: Id) -> Option<&T> {
+        self.values.get(id as usize).map(|entry| &entry.value)
+    }
+
     fn get(&self, print: u128) -> Option<&T> {
         self.find(print).map(|id| &self.values[id as usize].value)
     }
@@ -157,9 +162,17 @@ impl Code {
         Code((kind as u32) << WHICH_BITS | which)
     }
 
+    #[inline]
     pub fn kind(self) -> Kind {
-        use Kind::*;
-        [Deliver, Expire, Synced, Operation, Crash, Restart, Tick][(self.0 >> WHICH_BITS) as usize]
+        match self.0 >> WHICH_BITS {
+            0 => Kind::Deliver,
+            1 => Kind::Expire,
+            2 => Kind::Synced,
+            3 => Kind::Operation,
+            4 => Kind::Crash,
+            5 => Kind::Restart,
+            _ => Kind::Tick,
+        }
     }
 
     pub fn which(self) -> u32 {
@@ -516,6 +529,9 @@ impl Renumbering {
     /// Replaces a thread's own numbers in a state by the shared ones.
     #[inline]
     pub fn apply(&self, state: &mut [Id], machines: usize, is_ordered: bool) {
+        if state.iter().fold(0, |all, id| all | id) & LOCAL == 0 {
+            return;
+        }
         let flying = if is_ordered { &self.lines } else { &self.messages };
         let kinds = [&self.tallies, &self.watchers].into_iter();
         let kinds = kinds.chain(std::iter::repeat_n(&self.machines, machines)).chain(std::iter::repeat(flying));

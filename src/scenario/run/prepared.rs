@@ -258,9 +258,10 @@ impl<N: Node> Runner for Prepared<N> {
                     }
                 }
             });
-            let result = over.transpose().and_then(|over| Some((over, watch.take()?))).map(|(over, mut watch)| {
-                let (over, end, events) = concluded(&world, &config, over?, &mut watch)?;
-                Ok(CheckedRun { judge: watch.0, over, end, events })
+            let Some(over) = over.transpose() else { return (world.events(), None) };
+            let result = watch.take().map(|mut watch| {
+                let ended = over.and_then(|over| concluded(&world, &config, over, &mut watch));
+                Box::new(ended.map(|(over, end, events)| CheckedRun { judge: watch.0, over, end, events }))
             });
             (world.events(), result)
         }))

@@ -8,7 +8,7 @@ use super::runner::{CheckedRun, Failure, Runner};
 use std::cell::{Cell, RefCell};
 
 /// Continues a run until it ends, or until [the round is over](is_round_over). Returns its events so far, and its result if it has ended.
-pub type Resume = Box<dyn FnMut() -> (u32, Option<Result<CheckedRun, Failure>>)>;
+pub type Resume = Box<dyn FnMut() -> (u32, Option<Box<Result<CheckedRun, Failure>>>)>;
 
 /// A run that takes turns.
 pub struct PausedRun {
@@ -57,8 +57,7 @@ pub fn let_others_run() {
     let own = LANE.get();
     while let Some(mut run) = READY.with_borrow_mut(Vec::pop) {
         LANE.set(run.lane);
-        let (events, result) = (run.resume)();
-        (run.events, run.result) = (events, result.map(Box::new));
+        (run.events, run.result) = (run.resume)();
         DONE.with_borrow_mut(|done| done.insert(done.partition_point(|other| other.seed < run.seed), run));
     }
     LANE.set(own);

@@ -16,8 +16,8 @@ pub struct Observer {
     /// The kinds of messages that the formulas name, each with whether those that have arrived matter.
     kinds: SortedMap<Arc<str>, bool>,
     sent: SortedSet<Message>,
-    /// The state of each node; `None` if it may have changed.
-    nodes: Vec<Option<Data>>,
+    /// The state of each node at the last look, and whether it may have changed since.
+    nodes: Vec<(Data, bool)>,
     /// The number of nodes that have not booted yet.
     unborn: usize,
     /// Whether something has happened since the last look. The first boots of all nodes count as one step.
@@ -37,7 +37,7 @@ impl Observer {
             keeps_messages,
             kinds,
             sent: SortedSet::new(),
-            nodes: vec![None; cluster.len()],
+            nodes: vec![(Data::None, true); cluster.len()],
             unborn: cluster.len(),
             is_due: false,
             vocabulary: Vocabulary::default(),
@@ -50,14 +50,16 @@ impl Observer {
             return;
         }
         let messages = self.messages(world);
-        let nodes = self.cluster.ids().zip(&mut self.nodes).map(|(node, known)| {
-            let record = known.get_or_insert_with(|| {
+        let nodes = self.cluster.ids().zip(&mut self.nodes).map(|(node, (record, is_stale))| {
+            if std::mem::take(is_stale) {
                 let timers: Vec<&str> = world.timers(node).into_iter().map(|(timer, _)| timer.kind()).collect();
                 let state =
                     node_state::<N>(node, (world.node(node), world.platter(node), &timers), config, &self.cluster);
-                self.vocabulary.add_state(node, &state.record);
-                state.record
-            });
+                if state.record != *record {
+                    self.vocabulary.add_state(node, &state.record);
+                }
+                *record = state.record;
+            }
             vec![(Truth::TRUE, record.clone())]
         });
         let mut state = formula::World::new(&self.cluster, nodes.collect(), messages);
@@ -111,7 +113,7 @@ impl<N: Node> Sink<N> for Observer {
                 }
             }
             (What::Boot { incarnation: 0, .. }, _) => self.unborn = self.unborn.saturating_sub(1),
-            (What::Fault { .. }, _) => self.nodes.fill(None),
+            (What::Fault { .. }, _) => self.nodes.iter_mut().for_each(|(_, is_stale)| *is_stale = true),
             (What::Deliver { .. } | What::TimerFired { .. } | What::SyncDone | What::Operation { .. }, _) => {
                 self.is_due = true;
             }
@@ -119,7 +121,7 @@ impl<N: Node> Sink<N> for Observer {
         }
         self.is_due |= self.unborn == 0 || event.time.0 > 0;
         if let Some(node) = event.node {
-            self.nodes[node.index()] = None;
+            self.nodes[node.index()].1 = true;
         }
     }
 }
