@@ -104,6 +104,7 @@ pub fn with_bin(registry: Registry, bin: &Bin) -> Registry {
         messages: vec![ANY_KIND],
         timers: Timer::kinds(),
         settings: Vec::new(),
+        turns: None,
         read: Box::new(move |node| {
             let config = Config { settings: decode_body(node)?, bin: bin.clone(), real_time: None };
             Ok(ErasedConfig::new::<MaelstromNode>(config))

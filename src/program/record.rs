@@ -9,7 +9,7 @@ use serde::{Serialize, Serializer};
 use std::cmp::Ordering;
 use std::fmt;
 use std::hash::{Hash, Hasher};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 /// Maximum number of names that a program can use for kinds and fields, and their maximum length in bytes. Serde needs names that are never freed.
 const MOST_NAMES: usize = 2000;
@@ -64,22 +64,22 @@ impl Kind {
     }
 }
 
-/// A record. It is shared, and its fingerprint makes comparing and hashing fast.
+/// A record. It is shared, and its fingerprint makes comparing and hashing fast. Most disks and writes never need one.
 #[derive(Clone)]
-pub struct Record(Arc<(Kind, SortedMap<Name, Data>, u128)>);
+pub struct Record(Arc<(Kind, SortedMap<Name, Data>, OnceLock<u128>)>);
 
 impl Record {
     pub fn new(kind: Kind, fields: SortedMap<Name, Data>) -> Record {
-        let print = fingerprint(&(kind.name, &fields));
-        Record(Arc::new((kind, fields, print)))
+        Record(Arc::new((kind, fields, OnceLock::new())))
     }
 
     pub fn name(&self) -> &'static str {
         self.0.0.name
     }
 
+    #[inline]
     pub fn print(&self) -> u128 {
-        self.0.2
+        *self.0.2.get_or_init(|| fingerprint(&(self.name(), self.fields())))
     }
 
     pub fn fields(&self) -> &SortedMap<Name, Data> {
@@ -117,9 +117,12 @@ impl Disk for Record {
     type Write = Record;
 
     fn apply(&mut self, write: Record) {
-        let mut fields = self.fields().clone();
+        if Arc::get_mut(&mut self.0).is_none() {
+            *self = Record::new(self.0.0, self.fields().clone());
+        }
+        let (_, fields, print) = Arc::get_mut(&mut self.0).expect("a new copy is not shared");
         write.fields().iter().for_each(|(name, value)| _ = fields.insert(*name, value.clone()));
-        *self = Record::new(self.0.0, fields);
+        print.take();
     }
 
     fn with_stored_field(&self, name: &str, value: FieldValue<&Self>) -> Option<Self> {
@@ -138,7 +141,7 @@ impl Kinds for Record {
 
 impl PartialEq for Record {
     fn eq(&self, other: &Record) -> bool {
-        self.0.2 == other.0.2
+        self.print() == other.print()
     }
 }
 
@@ -162,7 +165,7 @@ impl Ord for Record {
 
 impl Hash for Record {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
-        hasher.write_u128(self.0.2);
+        hasher.write_u128(self.print());
     }
 }
 

@@ -9,7 +9,7 @@ use pessimist_kernel::CLIENTS;
 use pessimist_node::{Cluster, ErasedConfig, LocalSpan, SortedMap, quoted};
 use pessimist_scenario::diagnostic::Checked;
 use pessimist_scenario::syntax::{Body, Kind as Syntax, Node};
-use pessimist_scenario::{Declared, Mistake, Registry, Setting, with_declared};
+use pessimist_scenario::{Declared, Mistake, Registry, Setting, resumable, with_declared};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::sync::Arc;
 
@@ -56,6 +56,7 @@ pub fn with_program(mut registry: Registry, program: &Program) -> Registry {
             timers: protocol.timers.iter().copied().collect(),
             settings: protocol.settings.iter().flatten().map(setting).collect(),
             read: Box::new(move |node| read(&program, index, node).map(ErasedConfig::new::<ProgramNode>)),
+            turns: Some(resumable::<ProgramNode>),
         });
         for name in (protocols.len() == 1).then_some(UNNAMED).into_iter().chain([protocol.name]) {
             registry = with_declared::<ProgramNode>(registry, name, declared.clone(), check);

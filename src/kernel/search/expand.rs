@@ -200,6 +200,7 @@ impl<N: Node, W: Watcher> Expander<'_, N, W> {
         }
     }
 
+    #[inline]
     fn spend(&mut self, tally: Id, spent: Option<TallyChange>) -> Option<Id> {
         let Some(change) = spent else { return Some(tally) };
         let after = self.desk.count(tally, change);
@@ -212,16 +213,18 @@ impl<N: Node, W: Watcher> Expander<'_, N, W> {
     fn act(&mut self, state: &[Id], base: Print, node: usize, code: Code, aside: Aside) {
         let machine = state[MACHINES + node];
         let outcomes = self.outcomes(machine, code);
-        let sender = (code.kind() == Kind::Deliver).then(|| self.desk.message(code.which()).from.index());
+        let is_reduced = self.arrivals != Arrivals::UNKNOWN;
+        let sender =
+            (is_reduced && code.kind() == Kind::Deliver).then(|| self.desk.message(code.which()).from.index());
         let is_counted = matches!(aside.spent, Some(TallyChange::Asked(_)));
-        for branch in 0..self.desk.branches(outcomes).len() {
+        for branch in 0..outcomes.length() {
             let Branch { machine: after, sends, seen, .. } = self.desk.branches(outcomes)[branch];
-            let count = self.desk.numbers(sends).len();
+            let count = sends.length();
             let changes_nothing = after == machine && count == 0 && seen.is_none() && !is_counted;
             if changes_nothing && !(self.is_ordered() && aside.gone.is_some()) {
                 continue;
             }
-            if self.arrivals.leave_out(node, seen.is_some(), sender) {
+            if is_reduced && self.arrivals.leave_out(node, seen.is_some(), sender) {
                 self.next.is_reduced = true;
                 continue;
             }
@@ -264,6 +267,7 @@ impl<N: Node, W: Watcher> Expander<'_, N, W> {
         }
     }
 
+    #[inline]
     fn add(&mut self, print: Print, marks: u64, action: Action, is_seen: bool) {
         self.next.seen.push(is_seen);
         self.next.ends.push(self.next.words.len());
@@ -273,6 +277,7 @@ impl<N: Node, W: Watcher> Expander<'_, N, W> {
     }
 
     /// Removes a message from those on their way, in the successor that begins at `start`. Returns the new fingerprint.
+    #[inline]
     fn take_away(&mut self, start: usize, print: Print, gone: Option<usize>) -> Print {
         let Some(index) = gone else { return print };
         let id = self.next.words[start + index];

@@ -49,6 +49,7 @@ impl Successors {
         self.ends.is_empty()
     }
 
+    #[inline]
     pub fn state(&self, index: usize) -> &[u32] {
         let start = if index == 0 { 0 } else { self.ends[index - 1] };
         &self.words[start..self.ends[index]]

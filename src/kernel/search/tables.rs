@@ -211,6 +211,11 @@ impl Span {
     }
 
     #[inline]
+    pub fn length(self) -> usize {
+        self.length as usize
+    }
+
+    #[inline]
     fn within<T>(self, table: &[T]) -> &[T] {
         &table[(self.start & !LOCAL) as usize..][..self.length as usize]
     }

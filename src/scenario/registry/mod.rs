@@ -8,7 +8,7 @@ pub use pessimist_node::{Others, Role, Vocabulary};
 pub use reference::Documentation;
 
 use crate::language::decode::decode_body;
-use crate::run::prepared::{Claims, Quick, erased, quick};
+use crate::run::prepared::{Claims, Quick, Turns, erased, quick};
 use crate::run::runner::Runner;
 use crate::text::diagnostic::Checked;
 use crate::{Diagnostic, Scenario, syntax};
@@ -60,6 +60,8 @@ pub struct Declared {
     pub settings: Vec<Setting>,
     /// Reads the settings from the value of a scenario's field `protocol`.
     pub read: Box<ReadDeclared>,
+    /// [`resumable`](crate::resumable) for its type of node, if its runs can take turns.
+    pub turns: Option<Turns>,
 }
 
 type ReadDeclared = dyn Fn(&syntax::Node) -> Checked<ErasedConfig> + Send + Sync;
@@ -157,7 +159,8 @@ impl Protocol {
         };
         let mut exclusions = self.exclusions.clone();
         exclusions.extend(self.exclusions_by_settings.iter().flat_map(|exclusions| exclusions(&config)));
-        Ok(erased(scenario.plan.clone(), config, messages, self.quick, claims, exclusions))
+        let turns = self.declared.as_ref().and_then(|declared| declared.turns);
+        Ok(erased(scenario.plan.clone(), config, messages, self.quick, turns, claims, exclusions))
     }
 }
 

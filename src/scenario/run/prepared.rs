@@ -26,6 +26,7 @@ struct Prepared<N: Node> {
     config: N::Config,
     messages: Vec<&'static str>,
     quick: Option<(Quick, ErasedConfig)>,
+    turns: Option<(Turns, ErasedConfig)>,
     claims: Claims,
     names: NameCheck,
     exclusions: Vec<Exclusion>,
@@ -48,6 +49,9 @@ pub struct Claims {
 /// The function [`ended`] for one protocol.
 pub type Quick = fn(Arc<Plan>, &ErasedConfig, &mut Witness) -> Result<Ended, Failure>;
 
+/// The function [`resumable`] for one protocol.
+pub type Turns = fn(Arc<Plan>, &ErasedConfig, Witness) -> Resume;
+
 /// The reason for the end of a run, its time, and the number of events.
 pub type Ended = (StopReason, SimTime, u32);
 
@@ -60,6 +64,30 @@ fn ended<N: Node>(plan: Arc<Plan>, config: &N::Config, watch: &mut Witness) -> R
     let mut world = World::<N>::new(plan, config.clone());
     let over = caught(|| world.run(&mut (&mut *watch as &mut dyn Sink<N>)))?;
     concluded(&world, config, over, watch)
+}
+
+/// Begins a run that can [take turns](super::turns).
+pub fn resumable<N: Node>(plan: Arc<Plan>, config: &ErasedConfig, watch: Witness) -> Resume {
+    let config = config.of_protocol::<N>().clone();
+    let mut world = World::<N>::new(plan, config.clone());
+    let mut watch = Some(watch);
+    Box::new(move || {
+        let mut sink = watch.as_mut().expect("a run that has ended is not resumed") as &mut dyn Sink<N>;
+        let over = caught(|| {
+            loop {
+                match world.step(&mut sink) {
+                    None if !is_round_over() => {}
+                    over => break over,
+                }
+            }
+        });
+        let Some(over) = over.transpose() else { return (world.events(), None) };
+        let result = watch.take().map(|mut watch| {
+            let ended = over.and_then(|over| concluded(&world, &config, over, &mut watch));
+            Box::new(ended.map(|(over, end, events)| CheckedRun { judge: watch.0, over, end, events }))
+        });
+        (world.events(), result)
+    })
 }
 
 /// Tells the witness how a run has ended.
@@ -85,6 +113,7 @@ pub fn runner<N: Node>(plan: &Plan, config: N::Config) -> Box<dyn Runner> {
         config,
         messages,
         quick: None,
+        turns: None,
         claims: Claims::default(),
         names,
         exclusions: Vec::new(),
@@ -98,12 +127,14 @@ pub fn erased(
     config: ErasedConfig,
     messages: Vec<&'static str>,
     quick: Option<Quick>,
+    turns: Option<Turns>,
     claims: Claims,
     exclusions: Vec<Exclusion>,
 ) -> Box<dyn Runner> {
     let quick = quick.map(|quick| (quick, config.clone()));
+    let turns = turns.map(|turns| (turns, config.clone()));
     let names = NameCheck::new(messages.clone());
-    Box::new(Prepared::<Erased> { plan, config, messages, quick, claims, names, exclusions })
+    Box::new(Prepared::<Erased> { plan, config, messages, quick, turns, claims, names, exclusions })
 }
 
 /// The observers of a run: always a judge, and sometimes a second one. One type covers all cases, so that the code of
@@ -243,28 +274,8 @@ impl<N: Node> Runner for Prepared<N> {
     }
 
     fn begin(&self, seed: u64) -> Option<Resume> {
-        if self.quick.is_some() || self.needs_session() {
-            return None;
-        }
-        let (mut world, config) = (World::<N>::new(self.plan(seed), self.config.clone()), self.config.clone());
-        let mut watch = Some(self.watch(Beside::Nobody));
-        Some(Box::new(move || {
-            let mut sink = watch.as_mut().expect("a run that has ended is not resumed") as &mut dyn Sink<N>;
-            let over = caught(|| {
-                loop {
-                    match world.step(&mut sink) {
-                        None if !is_round_over() => {}
-                        over => break over,
-                    }
-                }
-            });
-            let Some(over) = over.transpose() else { return (world.events(), None) };
-            let result = watch.take().map(|mut watch| {
-                let ended = over.and_then(|over| concluded(&world, &config, over, &mut watch));
-                Box::new(ended.map(|(over, end, events)| CheckedRun { judge: watch.0, over, end, events }))
-            });
-            (world.events(), result)
-        }))
+        let (begin, config) = self.turns.as_ref().filter(|_| !self.needs_session())?;
+        Some(begin(self.plan(seed), config, self.watch(Beside::Nobody)))
     }
 
     fn space(&self, bounds: &Bounds, wanted: &Wanted) -> Result<Box<dyn Space>, NoSpace> {
@@ -315,6 +326,7 @@ impl<N: Node> Runner for Prepared<N> {
             config,
             messages,
             quick,
+            turns: self.turns.clone(),
             claims: self.claims.clone(),
             names: self.names.clone(),
             exclusions: self.exclusions.clone(),
