@@ -3,6 +3,8 @@
 #![expect(clippy::disallowed_types, reason = "real time determines the number of instances, and no result of a step")]
 
 use crate::data::Read;
+use crate::declaration::Declaration;
+use crate::record::Names;
 use crate::worker::{Connection, Duty, Worker};
 use serde_json::Value as Json;
 use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};
@@ -19,7 +21,7 @@ pub type Connect = dyn Fn(Duty) -> Read<Box<dyn Connection>> + Send + Sync;
 
 pub struct Pool {
     /// The first answer, which all instances must repeat.
-    pub declared: Json,
+    declared: Json,
     state: Mutex<State>,
     /// For each duty, the signal that an instance is no longer busy.
     released: [Condvar; 2],
@@ -45,13 +47,14 @@ pub struct Lease<'a> {
 }
 
 impl Pool {
-    /// Starts an instance for each duty, at the same time.
-    pub fn start(connect: Box<Connect>) -> Read<Pool> {
+    /// Starts an instance for each duty, at the same time. Also returns their declaration.
+    pub fn start(connect: Box<Connect>, names: &Names) -> Read<(Pool, Declaration)> {
         let (first, second) = (connect(Duty::Step)?, connect(Duty::Check)?);
         let (worker, declared) = Worker::start(first, Duty::Step)?;
+        let declaration = Declaration::read(&declared, names)?;
         let checker = Worker::start_like(second, Duty::Check, &declared)?;
         let state = Mutex::new(State { idle: [vec![worker], vec![checker]], ..State::default() });
-        Ok(Pool { declared, state, released: Default::default(), connect })
+        Ok((Pool { declared, state, released: Default::default(), connect }, declaration))
     }
 
     /// Returns an instance. It is used again only if it is [given back](Lease::give_back).

@@ -8,10 +8,17 @@
 
 use crate::answer::{Answer, Step};
 use crate::data::Data;
+use crate::memory::{ByPrint, Folded};
 use crate::node::ProgramNode;
+use crate::pool::locked;
+use crate::question::{Input, Question};
 use crate::text::cut;
 use pessimist_node::{Cluster, Effect, Fact};
 use pessimist_trace::outline_of;
+use std::hash::{Hash, Hasher};
+use std::mem::discriminant;
+use std::sync::Mutex;
+use std::sync::atomic::{AtomicU64, Ordering};
 
 /// This many first questions are all repeated, and of the later ones, one in [`SAMPLE`]. Our choice: single runs of some seconds are checked
 /// completely, and a sweep takes an eighth longer. After [`MANY`] questions without a difference, one in [`LATE_SAMPLE`] is enough.
@@ -20,11 +27,68 @@ const SAMPLE: u128 = 16;
 const MANY: u64 = 20_000;
 const LATE_SAMPLE: u128 = 64;
 
+/// A sample would miss rare paths through the code. So this many first steps of each [`shape`] are also repeated, up to a number of shapes.
+/// Both are our choice.
+const EACH_SHAPE: u32 = 8;
+const MOST_SHAPES: usize = 500;
+
 const HINT: &str = "look for global variables, clocks, random numbers, and loops over a set or a hash map";
 
-/// Returns whether to repeat the question with this fingerprint, after this number of others.
-pub fn is_due(asked: u64, print: u128) -> bool {
-    asked < ALWAYS_REPEATED || print.is_multiple_of(if asked < MANY { SAMPLE } else { LATE_SAMPLE })
+/// Chooses the steps to repeat.
+#[derive(Default)]
+pub struct Sampler {
+    asked: AtomicU64,
+    /// The number of steps with each [`shape`].
+    shapes: Mutex<ByPrint<u32>>,
+}
+
+impl Sampler {
+    /// Returns whether to repeat a new step, whose question has this fingerprint.
+    pub fn is_due(&self, question: &Question<'_>, print: u128, answer: &Answer) -> bool {
+        let asked = self.asked.fetch_add(1, Ordering::Relaxed);
+        let is_rare = match answer {
+            Answer::Failed(_) => return false,
+            Answer::Done(step) => self.is_rare(shape(question, step)),
+            Answer::Choose(_) | Answer::Clock => false,
+        };
+        is_rare || asked < ALWAYS_REPEATED || print.is_multiple_of(if asked < MANY { SAMPLE } else { LATE_SAMPLE })
+    }
+
+    /// Counts a step with this shape, and returns whether it is one of the first.
+    fn is_rare(&self, shape: u128) -> bool {
+        let mut shapes = locked(&self.shapes);
+        if shapes.len() < MOST_SHAPES {
+            shapes.entry(shape).or_default();
+        }
+        shapes.get_mut(&shape).filter(|count| **count < EACH_SHAPE).map(|count| *count += 1).is_some()
+    }
+}
+
+/// Returns a hash of a step's handler, its new role, the names of the fields that it changes, and the kinds of its effects. Steps with
+/// different shapes have usually taken different paths through the code.
+fn shape(question: &Question<'_>, step: &Step) -> u128 {
+    let mut hasher = Folded::default();
+    match question.input {
+        Input::Message(_, record) | Input::Timer(record) => record.name().hash(&mut hasher),
+        Input::Operation(operation) => discriminant(&operation.op).hash(&mut hasher),
+        Input::Boot(_) => {}
+    }
+    step.badge.role.hash(&mut hasher);
+    let fields = step.state.fields().iter().zip(question.state.iter().flat_map(|state| state.fields().values()));
+    fields.filter(|((_, now), before)| now != before).for_each(|((name, _), _)| name.hash(&mut hasher));
+    for effect in step.effects.iter().filter(is_compared) {
+        discriminant(effect).hash(&mut hasher);
+        match effect {
+            Effect::Send { msg, .. } => msg.name().hash(&mut hasher),
+            Effect::Observe(fact) => discriminant(fact).hash(&mut hasher),
+            _ => {}
+        }
+    }
+    hasher.finish().into()
+}
+
+fn is_compared(effect: &&Effect<ProgramNode>) -> bool {
+    !matches!(effect, Effect::Observe(Fact::Note(_)))
 }
 
 /// Returns the failure of a step whose repetition has failed, or has another result. `hint` is the program's own advice.
@@ -58,7 +122,6 @@ fn difference(first: &Step, again: &Step, cluster: &Cluster) -> Option<[String; 
         };
         return Some(different_parts(name, states.map(|state| state.field(name)), cluster));
     }
-    let is_compared = |effect: &&Effect<ProgramNode>| !matches!(effect, Effect::Observe(Fact::Note(_)));
     let mut effects = [first, again].map(|step| step.effects.iter().filter(is_compared));
     loop {
         match effects.each_mut().map(Iterator::next) {

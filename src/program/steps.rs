@@ -1,22 +1,22 @@
 //! The answers of a program: from memory, or from an instance. Some new ones are [repeated](crate::repetition).
 
 use crate::answer::Answer;
+use crate::batch;
 use crate::data::Read;
 use crate::declaration::Declaration;
 use crate::memory::{self, Memory};
 use crate::pool::{Connect, Pool};
 use crate::question::Question;
 use crate::record::Names;
+use crate::repetition::{self, Sampler};
 use crate::worker::{Asked, Duty, Received};
-use crate::{batch, repetition};
 use serde_json::Value as Json;
-use std::sync::atomic::{AtomicU64, Ordering};
 
 pub struct Steps {
     pub name: String,
     pub declaration: Declaration,
     pub names: Names,
-    asked: AtomicU64,
+    sampler: Sampler,
     pool: Pool,
     memory: Answers,
 }
@@ -34,10 +34,10 @@ impl Drop for Answers {
 
 impl Steps {
     pub fn start(name: &str, connect: Box<Connect>) -> Read<Steps> {
-        let (pool, names) = (Pool::start(connect)?, Names::default());
-        let declaration = Declaration::read(&pool.declared, &names)?;
-        let (asked, memory) = (AtomicU64::new(0), Answers(Memory::new(memory::LIMIT)));
-        Ok(Steps { name: name.to_owned(), declaration, names, asked, memory, pool })
+        let names = Names::default();
+        let (pool, declaration) = Pool::start(connect, &names)?;
+        let (sampler, memory) = (Sampler::default(), Answers(Memory::new(memory::LIMIT)));
+        Ok(Steps { name: name.to_owned(), declaration, names, sampler, memory, pool })
     }
 
     /// Returns the answer to a question, from memory if possible.
@@ -69,11 +69,7 @@ impl Steps {
             _ => self.ask_together(Duty::Step, &questions.iter().map(|it| (it, None)).collect::<Vec<_>>())?,
         };
         let prints: Vec<u128> = questions.iter().map(Question::print).collect();
-        let earlier = self.asked.fetch_add(questions.len() as u64, Ordering::Relaxed);
-        let is_due = |index: &usize| {
-            repetition::is_due(earlier + *index as u64, prints[*index])
-                && !matches!(first[*index].answer, Answer::Failed(_))
-        };
+        let is_due = |index: &usize| self.sampler.is_due(&questions[*index], prints[*index], &first[*index].answer);
         let due: Vec<usize> = (0..questions.len()).filter(is_due).collect();
         let failures = self.repeat(&due.iter().map(|index| (&questions[*index], &first[*index])).collect::<Vec<_>>());
         let mut answers: Vec<Answer> = first.iter().map(|received| received.answer.clone()).collect();

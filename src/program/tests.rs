@@ -13,7 +13,8 @@ use crate::{Connection, Duty, Program, changes, facts, frame};
 use pessimist_node::{Cluster, Fact, FactKind, SortedMap, Stamp, Wire, fingerprint};
 use pessimist_scenario::{Registry, Scenario};
 use serde_json::{Value as Json, json};
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Condvar, Mutex};
+use std::time::Duration;
 
 fn cluster() -> Cluster {
     Cluster::new([("replica", vec!["n1", "n2"])]).unwrap()
@@ -190,6 +191,23 @@ fn a_step_is_asked_once() {
 }
 
 #[test]
+fn a_further_instance_starts_while_the_first_stays_busy() {
+    // The first question of each run gets its answer only once the other run has asked, too.
+    let (arrived, signal) = (Mutex::new(0), Condvar::new());
+    let (registry, _) = program(ticking(), move |_, _| {
+        let mut count = arrived.lock().unwrap();
+        *count += 1;
+        signal.notify_all();
+        let (count, _) = signal.wait_timeout_while(count, Duration::from_secs(20), |count| *count < 2).unwrap();
+        if *count < 2 { json!({"error": "the other run has not asked"}) } else { json!({"state": {}}) }
+    });
+    std::thread::scope(|scope| {
+        scope.spawn(|| assert_eq!(run(&registry, "Program(rounds: 1)", ""), Ok(1)));
+        assert_eq!(run(&registry, "Program(rounds: 2)", ""), Ok(1));
+    });
+}
+
+#[test]
 fn each_item_of_a_growing_list_is_sent_once() {
     let (registry, asked) = program(ticking(), |question, _| {
         let log = &question["state"]["log"];
@@ -238,6 +256,19 @@ fn a_step_that_depends_on_a_global_variable_is_found() {
     let failure = run(&registry, "Program()", "").unwrap_err();
     assert!(failure.starts_with("test.x failed: n1 boots\n  this step was carried out twice"), "{failure}");
     assert!(failure.contains("    count = 1\n    count = 2\n"), "{failure}");
+}
+
+#[test]
+fn a_late_step_is_repeated_if_it_does_something_new() {
+    for late in 2100..2104 {
+        let (registry, _) = program(ticking(), move |question, count| {
+            let ticks = question["state"]["ticks"].as_u64().map_or(0, |ticks| ticks + 1);
+            let effect = if ticks == late { json!(["write", {"count": count}]) } else { json!(["sync"]) };
+            json!({"state": {"ticks": ticks}, "do": [["timer", "tick", "1ms"], effect]})
+        });
+        let failure = run(&registry, "Program()", r#"cluster: {"replica": ["n1"]}, until: "3s""#).unwrap_err();
+        assert!(failure.contains("this step was carried out twice") && failure.contains("it writes"), "{failure}");
+    }
 }
 
 #[test]

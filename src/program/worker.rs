@@ -105,18 +105,25 @@ impl Worker {
         let answers = self.connection.exchange_bytes(&questions)?;
         let (mut rest, mut all) = (&answers[..], Vec::with_capacity(asked.len()));
         for (question, earlier) in asked {
-            let received = match earlier.filter(|earlier| rest.starts_with(&earlier.sent)) {
-                Some(same) => same.clone(),
-                None => {
-                    let (value, length) = frame::answer(rest, &|opcodes| self.parts.knows(opcodes))?;
-                    let size = &|copied| memory::estimated_size_of_frame(length, copied);
-                    self.read(&value, question, names, &rest[..length], size)
-                }
-            };
+            let received = self.read_next(rest, (question, *earlier), names)?;
             rest = &rest[received.sent.len()..];
             all.push(received);
         }
+        // Without batches, an error can follow the state.
+        if !declaration.has_batches && !rest.is_empty() {
+            return Ok(vec![self.read_next(rest, (asked[0].0, None), names)?]);
+        }
         if rest.is_empty() { Ok(all) } else { Err("expected one answer for each question, found more".to_owned()) }
+    }
+
+    /// Reads the answer with which the rest of a frame begins.
+    fn read_next(&mut self, rest: &[u8], (question, earlier): Asked<'_>, names: &Names) -> Read<Received> {
+        if let Some(same) = earlier.filter(|earlier| rest.starts_with(&earlier.sent)) {
+            return Ok(same.clone());
+        }
+        let (value, length) = frame::answer(rest, &|opcodes| self.parts.knows(opcodes))?;
+        let size = &|copied| memory::estimated_size_of_frame(length, copied);
+        Ok(self.read(&value, question, names, &rest[..length], size))
     }
 
     /// Asks for the places in the program's source at which it carries out a step.

@@ -14,6 +14,8 @@ const PROGRAM: &str = r#"
 import os
 from pessimist import Node, run
 
+shared = 0
+
 class Growing(Node):
     def boot(self):
         self.salt = self.choose(range(1000))
@@ -106,11 +108,12 @@ fn a_mistake_within_a_batch_is_reported_for_its_lowest_seed() {
     let lowest = lowest.filter(|seed| *seed > 2).expect("the mistake is not in the first runs");
     let mistakes = [
         ("os._exit(9)", "expected an answer, but it ended"),
+        ("global shared; shared += 1; self.sync()", "changes the global variable shared"),
         ("1 / 0", "ZeroDivisionError"),
         ("while True: pass", "this step does not end"),
         ("os.write(1, b'stray')", "Standard output is for answers"),
     ];
-    for (mistake, message) in sample(mistakes, 1) {
+    for (mistake, message) in sample(mistakes, 2) {
         write(&folder, "main.py", &PROGRAM.replace("MISTAKE", mistake));
         let words = ["test", folder.to_str().unwrap(), "--only", "200 seeds"];
         let (status, text) = pessimist_with(&words, &[("PESSIMIST_PATIENCE", "2"), ("RAYON_NUM_THREADS", "1")]);

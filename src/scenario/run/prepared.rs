@@ -66,7 +66,7 @@ fn ended<N: Node>(plan: Arc<Plan>, config: &N::Config, watch: &mut Witness) -> R
     concluded(&world, config, over, watch)
 }
 
-/// Begins a run that can [take turns](super::turns).
+/// Begins a run that can [take turns](crate::play_round).
 pub fn resumable<N: Node>(plan: Arc<Plan>, config: &ErasedConfig, watch: Witness) -> Resume {
     let config = config.of_protocol::<N>().clone();
     let mut world = World::<N>::new(plan, config.clone());

@@ -7,7 +7,7 @@
 use super::runner::{CheckedRun, Failure, Runner};
 use std::cell::{Cell, RefCell};
 
-/// Continues a run until it ends, or until [the round is over](is_round_over). Returns its events so far, and its result if it has ended.
+/// Continues a run until it ends, or until the round is over. Returns its events so far, and its result if it has ended.
 pub type Resume = Box<dyn FnMut() -> (u32, Option<Box<Result<CheckedRun, Failure>>>)>;
 
 /// A run that takes turns.
