@@ -8,6 +8,11 @@ use std::sync::atomic::{AtomicU64, Ordering::SeqCst};
 /// Maximum number of runs on one thread. Our choice: more gain little, and each needs a part of the stack.
 const MOST_RUNS: usize = 32;
 
+/// Number of runs that the threads share, unless each would get fewer than the minimum. Both are our choice. With more runs at a time, the
+/// complete check of a program's first steps would reach only the beginning of each run.
+const SHARED_RUNS: usize = 64;
+const FEWEST_RUNS: usize = 4;
+
 /// Limits of the events that the runs of a round have had in total. Higher seeds sit out while the limit is exceeded. It begins low, and
 /// grows by a multiple of the events of each run that ends. So if an early seed fails or never ends, little work on others is wasted, and
 /// long runs do not fill the memory. All three are our choice.
@@ -23,14 +28,18 @@ pub fn first_failing_seed(
     seeds: Range<u64>,
     fails: &(dyn Fn(Judged) -> bool + Sync),
 ) -> Option<u64> {
-    let search = Search { runner, fails, next: seeds.start.into(), end: seeds.end.into() };
-    in_parallel(None, rayon::current_num_threads(), &|part| search.take_part(part));
+    let threads = rayon::current_num_threads();
+    let room = (SHARED_RUNS / threads).clamp(FEWEST_RUNS, MOST_RUNS);
+    let search = Search { runner, fails, room, next: seeds.start.into(), end: seeds.end.into() };
+    in_parallel(None, threads, &|part| search.take_part(part));
     Some(search.end.into_inner()).filter(|seed| seeds.contains(seed))
 }
 
 struct Search<'a> {
     runner: &'a dyn Runner,
     fails: &'a (dyn Fn(Judged) -> bool + Sync),
+    /// Maximum number of runs on each thread.
+    room: usize,
     next: AtomicU64,
     /// The lowest seed that has failed, or else the end of the seeds.
     end: AtomicU64,
@@ -45,7 +54,7 @@ impl Search<'_> {
         {
             self.report(seed, self.runner.judge(seed));
         }
-        let unfinished = self.take_turns((part * MOST_RUNS) as u32);
+        let unfinished = self.take_turns((part * self.room) as u32);
         for seed in unfinished.into_iter().chain(std::iter::from_fn(|| self.next_seed())) {
             if self.is_wanted(seed) {
                 self.report(seed, self.runner.judge(seed));
@@ -60,7 +69,7 @@ impl Search<'_> {
             let mut playing = count_within(&runs, limit);
             // Only one run joins each round. If no handler waits, it ends in that round, and the other seeds stay free for all threads.
             if playing == runs.len()
-                && playing < MOST_RUNS
+                && playing < self.room
                 && let Some(seed) = self.next_seed()
             {
                 let lane = (first_lane..).find(|lane| runs.iter().all(|run| run.lane != *lane)).unwrap_or_default();
