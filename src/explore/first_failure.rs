@@ -48,7 +48,7 @@ struct Search<'a> {
 impl Search<'_> {
     /// Judges seeds on this thread until none is left.
     fn take_part(&self, part: usize) {
-        // A program's first steps get more checks than later ones. If the first run is alone, these reach to its end.
+        // All of a program's first steps are checked for determinism. The first seed runs alone, so that its late steps are among them.
         if part == 0
             && let Some(seed) = self.next_seed()
         {

@@ -43,7 +43,11 @@ pub struct Parts {
 impl Parts {
     /// Returns whether the opcodes of a pickle need not be read.
     pub fn knows(&self, opcodes: &[u8]) -> bool {
-        if frame::is_last(opcodes) { self.states.get(opcodes).is_some() } else { self.effects.get(opcodes).is_some() }
+        if frame::ends_answer(opcodes) {
+            self.states.get(opcodes).is_some()
+        } else {
+            self.effects.get(opcodes).is_some()
+        }
     }
 }
 

@@ -19,7 +19,7 @@ use std::fmt::Write;
 /// The byte with which a frame begins. Its length follows in four bytes.
 pub const BEGINNING: u8 = 0;
 
-/// The field of an answer that has the opcodes of its dict; none if they are long.
+/// The field of an answer with the opcodes of its dict. It is empty if the dict is long.
 pub const OPCODES: &str = "$opcodes";
 
 /// Maximum number of values in a [`Memo`] at the beginning of a question: our choice.
@@ -75,7 +75,7 @@ pub fn answer<'a>(bytes: &'a [u8], is_known: &dyn Fn(&[u8]) -> bool) -> Read<(Va
         let opcodes = pickles.next_opcodes();
         let mut fields = match pickles.next(is_known)? {
             Some(Value::Map(fields)) => fields,
-            Some(Value::Bytes(_)) if is_last(opcodes) => Vec::new(),
+            Some(Value::Bytes(_)) if ends_answer(opcodes) => Vec::new(),
             Some(effect) => {
                 effects.push(effect);
                 continue;
@@ -88,7 +88,7 @@ pub fn answer<'a>(bytes: &'a [u8], is_known: &dyn Fn(&[u8]) -> bool) -> Read<(Va
 }
 
 /// Returns whether these are the opcodes of the dict that ends an answer.
-pub fn is_last(opcodes: &[u8]) -> bool {
+pub fn ends_answer(opcodes: &[u8]) -> bool {
     opcodes.first() == Some(&op::EMPTY_DICT)
 }
 

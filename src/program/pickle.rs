@@ -94,7 +94,7 @@ impl<'a> Reader<'a> {
         self.at
     }
 
-    /// Returns the opcodes of the next pickle; none if it is long.
+    /// Returns the opcodes of the next pickle. They are empty if the pickle is long.
     pub fn next_opcodes(&self) -> &'a [u8] {
         framed(&self.bytes[self.at..]).unwrap_or_default()
     }

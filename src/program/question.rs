@@ -35,7 +35,8 @@ pub struct Question<'a> {
     /// The random numbers and the clock, if the program has asked for them in this step.
     pub chosen: Vec<u32>,
     pub clock: Option<ClockReading>,
-    /// Tells runs apart that ask in turns, so that a large value is sent as a change of the one in the same run. No answer depends on it.
+    /// Identifies the run among those that take turns. A large value is sent as a change of its last version in this run. No answer
+    /// depends on the lane.
     pub lane: u32,
 }
 

@@ -109,7 +109,7 @@ impl Worker {
             rest = &rest[received.sent.len()..];
             all.push(received);
         }
-        // Without batches, an error can follow the state.
+        // A library without batches can send an error after the state. The error is then the answer.
         if !declaration.has_batches && !rest.is_empty() {
             return Ok(vec![self.read_next(rest, (asked[0].0, None), names)?]);
         }

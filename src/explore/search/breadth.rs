@@ -54,7 +54,7 @@ struct Candidates {
 
 struct Candidate {
     print: Print,
-    /// The end of its words.
+    /// The offset at which this state ends in [`Candidates::words`].
     end: u32,
     parent: StateId,
     arrivals: Arrivals,

@@ -213,9 +213,8 @@ impl<N: Node, W: Watcher> Expander<'_, N, W> {
     fn act(&mut self, state: &[Id], base: Print, node: usize, code: Code, aside: Aside) {
         let machine = state[MACHINES + node];
         let outcomes = self.outcomes(machine, code);
-        let is_reduced = self.arrivals != Arrivals::UNKNOWN;
-        let sender =
-            (is_reduced && code.kind() == Kind::Deliver).then(|| self.desk.message(code.which()).from.index());
+        let may_omit = self.arrivals != Arrivals::UNKNOWN;
+        let sender = (may_omit && code.kind() == Kind::Deliver).then(|| self.desk.message(code.which()).from.index());
         let is_counted = matches!(aside.spent, Some(TallyChange::Asked(_)));
         for branch in 0..outcomes.length() {
             let Branch { machine: after, sends, seen, .. } = self.desk.branches(outcomes)[branch];
@@ -224,7 +223,7 @@ impl<N: Node, W: Watcher> Expander<'_, N, W> {
             if changes_nothing && !(self.is_ordered() && aside.gone.is_some()) {
                 continue;
             }
-            if is_reduced && self.arrivals.leave_out(node, seen.is_some(), sender) {
+            if may_omit && self.arrivals.leave_out(node, seen.is_some(), sender) {
                 self.next.is_reduced = true;
                 continue;
             }
