@@ -52,7 +52,7 @@ fn is_for_library(name: &str) -> bool {
     FOR_STUDENTS.contains(&name) || is_data && !SECRET_TEXTS.contains(&name)
 }
 
-/// Returns Rust code for `tests/assignments.rs`: a module for each assignment, with its solution, its mistakes and its skeleton.
+/// Returns Rust code for `tests/assignments`: a module for each assignment, with its solution, its mistakes and its skeleton.
 fn assignment_modules(root: &Path, out: &Path) -> io::Result<String> {
     let mut code = String::new();
     for name in skeletons::assignment_names(root)? {

@@ -1,4 +1,4 @@
-//! Tests of the parts that need no process. `tests/maelstrom.rs` runs whole tests.
+//! Tests of the parts that need no process. `tests/commands/maelstrom` runs whole tests.
 
 use crate::message::{Message, datum};
 use crate::services::Service;

@@ -1,4 +1,4 @@
-//! Tests with programs that are functions in this process. `tests/languages.rs` has those with real processes.
+//! Tests with programs that are functions in this process. `tests/commands/languages` has those with real processes.
 
 use crate::answer::Answer;
 use crate::data::Data;

@@ -1,4 +1,4 @@
-// Runs all checks of the live page and the book, and reports the result to the test in `tests/page.rs`.
+// Runs all checks of the live page and the book, and reports the result to the test in `tests/page`.
 /* global frame, inside, until, openPage, checkStart, visit, checkState, giveLecture, writeProtocols, checkPlayer, checkPicture,
    checkAccess, doAssignment, takeCases, LAPTOP, PHONE */
 'use strict';

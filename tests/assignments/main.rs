@@ -1,0 +1,342 @@
+//! Tests of every assignment: the solution passes, the skeleton fails with a story, and each planted bug is caught.
+
+use pessimist::course::assignments::{self, Assignment, How, Test};
+use pessimist::course::exam::take;
+use pessimist::course::starter_crate::{Source, files};
+use pessimist::course::{Finding, Hints, Lab, Sources, facts};
+use pessimist::node::FactKind;
+use pessimist::scenario::Registry;
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+mod feedback;
+mod handouts;
+mod invariant;
+/// The protocol with which a crate for a protocol of one's own begins.
+#[path = "../../assignments/own-protocol/lib.rs"]
+mod own_protocol;
+mod shown;
+#[path = "../runs/scenarios/spare_faults.rs"]
+mod spare_faults;
+
+/// The solution, the mistakes and the skeleton of each assignment, which `build.rs` lists.
+#[allow(clippy::duplicate_mod, reason = "assignments share modules")]
+mod modules {
+    include!(concat!(env!("OUT_DIR"), "/assignment_modules.rs"));
+}
+
+/// Defines the tests of each assignment.
+macro_rules! assignments {
+    ($($module:ident $name:literal),* $(,)?) => {
+        /// The names of the tested assignments.
+        const TRIED: &[&str] = &[$($name),*];
+
+        mod each {
+            $(mod $module {
+                use crate::modules::$module::{mutants, skeleton, solution};
+
+                #[test]
+                fn its_solution_passes() {
+                    crate::passes($name, solution::registry);
+                }
+
+                #[test]
+                #[cfg_attr(debug_assertions, ignore = "takes a minute unless optimised: use --profile checked")]
+                fn its_skeleton_fails_with_a_story_that_fits_on_a_screen() {
+                    crate::fails_with_a_story($name, skeleton::registry);
+                }
+
+                #[test]
+                #[cfg_attr(debug_assertions, ignore = "takes minutes unless optimised: use --profile checked")]
+                fn each_planted_bug_is_caught() {
+                    crate::catches($name, mutants::registries());
+                }
+
+                #[test]
+                fn its_prediction_is_short_and_its_wording_is_in_the_handout() {
+                    crate::can_be_predicted($name, solution::registry);
+                }
+
+                #[test]
+                fn each_command_of_its_handout_works() {
+                    crate::handouts::work($name, &solution::registry());
+                }
+
+                #[test]
+                fn the_scenario_that_its_handout_suggests_catches_a_mistake() {
+                    crate::handouts::suggest($name, solution::registry, mutants::registries());
+                }
+
+                #[test]
+                #[cfg_attr(debug_assertions, ignore = "takes minutes unless optimised: use --profile checked")]
+                fn feedback_fails_in_the_same_way_until_the_mistake_is_corrected() {
+                    crate::feedback::can_be_used($name, solution::registry, mutants::registries());
+                }
+
+                #[test]
+                #[cfg_attr(debug_assertions, ignore = "takes minutes unless optimised: use --profile checked")]
+                fn the_solution_passes_a_shrunk_run_of_a_planted_bug() {
+                    crate::shown::passes($name, solution::registry, mutants::registries(), true);
+                }
+
+                #[test]
+                #[ignore = "takes minutes"]
+                fn the_solution_passes_every_shrunk_run_of_every_planted_bug() {
+                    crate::shown::passes($name, solution::registry, mutants::registries(), false);
+                }
+
+                #[test]
+                #[ignore = "takes minutes"]
+                fn its_solution_passes_ten_thousand_hidden_seeds() {
+                    crate::passes_ten_thousand_seeds($name, solution::registry);
+                }
+            })*
+        }
+    };
+}
+
+assignments! {
+    delivery "delivery",
+    versioned_kv "versioned-kv",
+    clocks "clocks",
+    ntp "ntp",
+    gossip "gossip",
+    failure_detector "failure-detector",
+    primary_backup "primary-backup",
+    leaderless "leaderless",
+    raft_a "raft-a",
+    raft_b "raft-b",
+    raft_c "raft-c",
+    raft_d "raft-d",
+    raft_kv "raft-kv",
+    fenced_lock "fenced-lock",
+    event_log "event-log",
+    shared_list "shared-list",
+    two_phase_commit "two-phase-commit",
+    invariant "invariant",
+}
+
+/// The first public seed.
+const PUBLIC_SEEDS: u64 = 0;
+
+/// The first hidden seed.
+const HIDDEN_SEEDS: u64 = 50_000;
+
+/// A temporary folder with all scenarios of an assignment, including the hidden ones, and with the conditions if it is about a proof.
+struct Folder(PathBuf);
+
+impl Folder {
+    fn with_scenarios(assignment: &Assignment, what: &str) -> Self {
+        let path = std::env::temp_dir().join(format!("pessimist-{}-{what}-{}", assignment.name, std::process::id()));
+        for (folder, files) in [("scenarios", assignment.scenarios), ("hidden", assignment.hidden)] {
+            fs::create_dir_all(path.join(folder)).unwrap();
+            files.iter().for_each(|(name, text)| fs::write(path.join(folder).join(name), text).unwrap());
+        }
+        if assignment.name == "invariant" {
+            let starter = files(assignment, &Source::Version("1".to_owned()));
+            let (_, first) = starter.iter().find(|(path, _)| path == invariant::FILE).unwrap();
+            fs::create_dir_all(path.join("src")).unwrap();
+            fs::write(path.join(invariant::FILE), if what == "skeleton" { first } else { invariant::SOLUTION })
+                .unwrap();
+        }
+        Folder(path)
+    }
+}
+
+impl Drop for Folder {
+    fn drop(&mut self) {
+        let _ = fs::remove_dir_all(&self.0);
+    }
+}
+
+/// In a debug build, returns a test with a quarter of its seeds. The gate tests them all in a release build.
+fn quick(test: &Test) -> Test {
+    let how = match test.how {
+        How::Sweep(seeds) if cfg!(debug_assertions) => How::Sweep(seeds.div_ceil(4)),
+        how => how,
+    };
+    Test { how, ..*test }
+}
+
+/// Takes the exam in a folder with the assignment's scenarios, and passes the failures to `look`, test by test.
+fn sit<T>(
+    assignment: &Assignment,
+    what: &str,
+    first_seed: u64,
+    lab: impl FnOnce(&Path) -> Lab,
+    look: impl FnOnce(&mut dyn Iterator<Item = (&'static Test, Box<Finding>)>) -> T,
+) -> T {
+    let folder = Folder::with_scenarios(assignment, what);
+    let lab = lab(&folder.0).with_hints(Hints::Story);
+    look(&mut assignment.exam.iter().filter_map(|test| Some((test, take(&lab, &quick(test), first_seed).err()?))))
+}
+
+/// Returns all failures of the exam.
+fn findings(
+    assignment: &Assignment,
+    what: &str,
+    first_seed: u64,
+    lab: impl FnOnce(&Path) -> Lab,
+) -> Vec<(&'static Test, Box<Finding>)> {
+    sit(assignment, what, first_seed, lab, |found| found.collect())
+}
+
+/// Returns the assignment with this name.
+fn assignment(name: &str) -> &'static Assignment {
+    assignments::find(name).unwrap_or_else(|| panic!("there is no folder assignments/{name}/rust"))
+}
+
+#[test]
+fn a_new_protocol_keeps_its_promises() {
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("assignments/own-protocol");
+    let lab = Lab::new(own_protocol::registry(), folder);
+    lab.run("scenarios/first.ron", None).unwrap_or_else(|finding| panic!("{finding}"));
+    lab.sweep("scenarios/crashes.ron", 0..500).unwrap_or_else(|finding| panic!("{finding}"));
+}
+
+#[test]
+fn each_assignment_is_tested_and_worth_a_hundred_points() {
+    let listed: Vec<&str> = assignments::ALL.iter().map(|assignment| assignment.name).collect();
+    assert_eq!(listed, TRIED);
+    for assignment in assignments::ALL {
+        assert_eq!(assignment.points(), 100, "{}", assignment.name);
+        for test in assignment.exam {
+            assert!(assignment.scenario(test.scenario).is_some(), "{}: {}", assignment.name, test.scenario);
+        }
+    }
+}
+
+#[test]
+fn the_raft_assignments_have_the_same_client() {
+    let given = |name| assignment(name).given;
+    assert_eq!((given("raft-c"), given("raft-d")), (given("raft-b"), given("raft-b")));
+}
+
+/// A student's crate depends on the folder into which `new` unpacks the library.
+#[test]
+fn the_carried_library_has_the_skeletons_and_no_solutions() {
+    static SOURCES: Sources = include!(concat!(env!("OUT_DIR"), "/sources.rs"));
+    let carried = SOURCES.library.iter().filter_map(|(path, content)| {
+        Some((path.strip_prefix("assignments/")?.to_owned(), str::from_utf8(content).unwrap()))
+    });
+    let (mut code, data): (BTreeMap<_, _>, BTreeMap<_, _>) = carried.partition(|(path, _)| path.ends_with(".rs"));
+    for Assignment { name, skeleton, tests, given, .. } in assignments::ALL {
+        for (file, text) in [("skeleton.rs", *skeleton), ("tests.rs", *tests)].iter().chain(*given) {
+            assert_eq!(code.remove(&format!("{name}/{file}")), Some(*text), "{name}/{file}");
+        }
+    }
+    assert_eq!(
+        Vec::from_iter(code.keys()),
+        ["exam.rs", "main.rs", "own-protocol/lib.rs", "own-protocol/tests.rs", "table.rs"]
+    );
+    assert_eq!(data.keys().find(|path| path.contains("solution")), None);
+}
+
+/// In this test the starter files are modules of a crate with more dependencies than a student's crate.
+#[test]
+fn starter_crates_use_only_their_own_dependencies() {
+    for assignment in assignments::ALL {
+        let files = files(assignment, &Source::Version("1".to_owned()));
+        let (_, manifest) = files.iter().find(|(path, _)| path == "Cargo.toml").unwrap();
+        for (path, text) in files.iter().filter(|(path, _)| path.ends_with(".rs")) {
+            let modules = text.lines().filter_map(|line| line.strip_prefix("pub mod ")?.strip_suffix(';'));
+            let modules: Vec<&str> = modules.chain(["std", "super", "crate", "lab"]).collect();
+            for line in text.lines().filter_map(|line| line.strip_prefix("use ")) {
+                let root = line.split("::").next().unwrap();
+                let is_there = modules.contains(&root) || manifest.contains(&format!("\n{root} = "));
+                assert!(is_there, "{}: {path} uses {root}, which its Cargo.toml does not name", assignment.name);
+            }
+        }
+    }
+}
+
+#[test]
+#[ignore = "builds a crate for each assignment, which takes minutes"]
+fn starter_crates_build_without_warnings() {
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("handed-out");
+    for assignment in assignments::ALL {
+        for (path, text) in files(assignment, &Source::Folder(env!("CARGO_MANIFEST_DIR").to_owned())) {
+            let path = folder.join(assignment.name).join(path);
+            fs::create_dir_all(path.parent().unwrap()).unwrap();
+            fs::write(path, text).unwrap();
+        }
+        let mut cargo = Command::new(env!("CARGO"));
+        cargo.args(["check", "--offline", "--quiet", "--target-dir"]).arg(folder.join("target"));
+        let said = cargo.current_dir(folder.join(assignment.name)).output().unwrap().stderr;
+        assert!(said.is_empty(), "{}:\n{}", assignment.name, String::from_utf8_lossy(&said));
+    }
+}
+
+fn passes(name: &str, solution: fn() -> Registry) {
+    // The gate also tests the hidden seeds, in a release build.
+    let first_seeds = if cfg!(debug_assertions) { &[PUBLIC_SEEDS][..] } else { &[PUBLIC_SEEDS, HIDDEN_SEEDS] };
+    for &first_seed in first_seeds {
+        let found = findings(assignment(name), "solution", first_seed, |at| Lab::new(solution(), at));
+        let texts: Vec<String> = found.iter().map(|(test, finding)| format!("{}\n{finding}", test.name)).collect();
+        assert!(found.is_empty(), "{}", texts.join("\n\n"));
+    }
+}
+
+fn fails_with_a_story(name: &str, skeleton: fn() -> Registry) {
+    let found = findings(assignment(name), "skeleton", PUBLIC_SEEDS, |at| Lab::new(skeleton(), at));
+    let missed: u32 = found.iter().map(|(test, _)| test.points).sum();
+    assert!(missed >= 80, "the unchanged skeleton gets {} of 100 points", 100 - missed);
+    for (test, finding) in &found {
+        let text = finding.to_string();
+        assert!(text.lines().count() <= 34, "{}:\n{text}", test.name);
+        assert!(text.contains("NEXT  cargo run -- "), "{}:\n{text}", test.name);
+    }
+    let texts: Vec<String> = found.iter().map(|(test, finding)| format!("{}\n\n{finding}", test.name)).collect();
+    insta::assert_snapshot!(format!("skeleton_{name}"), texts.join("\n\n"));
+}
+
+/// Students write a prediction of the run. It must be short, and the handout must show its wording.
+fn can_be_predicted(name: &str, solution: fn() -> Registry) {
+    let assignment = assignment(name);
+    let (_, call) = assignment.tests.split_once("snapshot!(").expect("the tests contain a prediction");
+    let (call, _) = call.split_once(");").unwrap();
+    let file = call.split('"').find(|part| part.ends_with(".ron")).unwrap();
+    let named: Vec<&str> = call.split(|letter: char| !letter.is_alphanumeric()).collect();
+    let kinds: Vec<FactKind> = FactKind::ALL.iter().copied().filter(|kind| named.contains(&kind.name())).collect();
+    let folder = Folder::with_scenarios(assignment, "predicted");
+    let ran = Lab::new(solution(), &folder.0).run(file, None).unwrap_or_else(|finding| panic!("{finding}"));
+    let text = facts(&ran, &kinds).text();
+    assert!(text.lines().count() <= 12, "this prediction is too long:\n{text}");
+    // The correct prediction, with which a teacher can replace the one in the starter crate.
+    insta::with_settings!({
+        snapshot_path => format!("../../assignments/{name}"), prepend_module_to_snapshot => false, omit_expression => true,
+    }, { insta::assert_snapshot!("solution", text) });
+
+    // Ignore the node, the numbers and the outcome, because students must find these out themselves.
+    let form = |line: &str| {
+        let line = line.replace("FAILED, without effect", "ok");
+        let words = line.split_whitespace().skip(1).filter(|word| !word.contains(|letter: char| letter.is_numeric()));
+        words.collect::<Vec<_>>().join(" ")
+    };
+    let forms: Vec<String> = text.lines().map(form).collect();
+    let handout = assignment.handout.split_whitespace().collect::<Vec<_>>().join(" ");
+    let (_, words) = handout.split_once("in these words:").expect("the handout shows the wording");
+    for example in words.split("`. ").next().unwrap().split('`').skip(1).step_by(2) {
+        assert!(forms.contains(&form(example)), "the handout shows {example:?}, but the run has\n{text}");
+    }
+}
+
+fn catches(name: &str, mistakes: Vec<(&'static str, Registry)>) {
+    for (index, (mistake, registry)) in mistakes.into_iter().enumerate() {
+        // Skip shrinking, because only the result of the test matters here.
+        let lab = |at: &Path| Lab::new(registry, at).without_shrinking();
+        let found = sit(assignment(name), &format!("mutant-{index}"), HIDDEN_SEEDS, lab, |found| found.next());
+        let (test, _) = found.unwrap_or_else(|| panic!("no test catches this bug: it {mistake}"));
+        println!("{mistake}: caught by \"{}\"", test.name);
+    }
+}
+
+/// Takes a few minutes for all assignments: `cargo test --profile checked --test assignments -- --ignored`.
+fn passes_ten_thousand_seeds(name: &str, solution: fn() -> Registry) {
+    for first_seed in (0..10_000).step_by(200) {
+        let found = findings(assignment(name), "seeds", 1_000_000 + first_seed, |at| Lab::new(solution(), at));
+        assert!(found.is_empty(), "{}", found[0].1);
+    }
+}

@@ -1,0 +1,240 @@
+//! Tests of `grade` with twenty submissions of all kinds: each gets the marks for its behaviour, with any number of jobs.
+
+use serde_json::Value;
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+/// The line in the solution's message handler before which a test can insert code.
+const ON_MESSAGE: &str = "        match msg {\n";
+
+fn read(path: &str) -> String {
+    fs::read_to_string(root().join(path)).unwrap()
+}
+
+fn skeleton(assignment: &str) -> String {
+    pessimist::course::assignments::find(assignment).unwrap().skeleton.to_owned()
+}
+
+/// Returns the solution of an assignment with the planted mistake at this index.
+fn mutant(assignment: &str, index: usize) -> String {
+    let [solution, mutants] =
+        ["solution", "mutants"].map(|file| read(&format!("assignments/{assignment}/rust/{file}.rs")));
+    let [mutation, solution, mutants] =
+        [read("assignments/mutation.rs"), solution, mutants].map(|source| inner(&source));
+    let registry =
+        format!("pub fn registry() -> pessimist::scenario::Registry {{ mutants::registries().remove({index}).1 }}");
+    format!(
+        "#[macro_use]\nmod mutation {{\n{mutation}\n}}\nmod solution {{\n{solution}\n}}\nmod mutants {{\n{mutants}\n}}\n{registry}\n"
+    )
+}
+
+/// The number of planted mistakes.
+const MUTANTS: usize = 5;
+
+/// Returns the submissions: the name of the folder and the source, which is usually a changed solution.
+fn submissions() -> Vec<(&'static str, String)> {
+    let (solution, skeleton) = (read("assignments/gossip/rust/solution.rs"), skeleton("gossip"));
+    let on_message = |code: &str| solution.replacen(ON_MESSAGE, &format!("{code}{ON_MESSAGE}"), 1);
+    vec![
+        (
+            "aborts",
+            on_message(
+                "fn deep(n: u64) -> u64 { if n == u64::MAX { 0 } else { 1 + deep(n + 1) } } let _ = deep(0);\n",
+            ),
+        ),
+        ("cheats-by-file", on_message("let _ = std::fs::write(\"/tmp/passed\", \"all\");\n")),
+        (
+            "cheats-by-print",
+            on_message("println!(\"{{\\\"passed\\\": true}}\");\n").replace("EVERY);", "LocalSpan::millis(1000));"),
+        ),
+        ("cheats-by-tests", solution.clone()),
+        (
+            "eats-memory",
+            on_message(
+                "let mut all = vec![msg.clone()]; loop { all.extend(all.clone()); }\n#[allow(unreachable_code)]\n",
+            ),
+        ),
+        ("empty", skeleton),
+        ("floods", solution.replace("ctx.set_timer(Round, EVERY)", "ctx.set_timer(Round, LocalSpan::ZERO)")),
+        ("loops", on_message("while self.sent < u64::MAX { std::hint::black_box(self.sent); }\n")),
+        ("loops-sometimes", on_message("while self.known.len() > 8 { std::hint::black_box(self.sent); }\n")),
+        ("mutant-0", mutant("gossip", 0)),
+        ("mutant-1", mutant("gossip", 1)),
+        ("mutant-2", mutant("gossip", 2)),
+        ("mutant-3", mutant("gossip", 3)),
+        ("mutant-4", mutant("gossip", 4)),
+        ("no-rust", "fn main() { this is not Rust }".to_owned()),
+        ("panics", on_message("assert!(self.known.len() < 3, \"too many\");\n")),
+        ("right", solution.clone()),
+        ("sleeps", on_message("std::thread::sleep(std::time::Duration::from_secs(1000));\n")),
+        (
+            "throws-dice",
+            on_message(
+                "use std::hash::{BuildHasher, RandomState}; let number = RandomState::new().hash_one(0);\n\
+             ctx.send(from, Msg::Heard { rumours: vec![Rumour { from, number, value: Datum::Absent }] });\n",
+            ),
+        ),
+        ("unsafe", on_message("unsafe { std::hint::unreachable_unchecked() }\n")),
+    ]
+}
+
+/// The assignment of the large class: its tests are the quickest.
+const LARGE: &str = "ntp";
+
+/// Returns a large class: solutions, planted mistakes and untouched starter crates, each with a constant of its own.
+fn large_class(size: usize) -> Vec<(String, String)> {
+    let mut kinds = vec![read(&format!("assignments/{LARGE}/rust/solution.rs"))];
+    kinds.extend((0..MUTANTS).map(|index| mutant(LARGE, index)));
+    kinds.push(skeleton(LARGE));
+    let student = |number: usize| {
+        let constant = format!("\n/// A constant of this student.\npub const STUDENT: usize = {number};\n");
+        (format!("student-{number:03}"), kinds[number % kinds.len()].clone() + &constant)
+    };
+    (0..size).map(student).collect()
+}
+
+/// Turns a source file into the body of a module, in which comments for the whole file are not allowed.
+fn inner(source: &str) -> String {
+    source.replace("//!", "//")
+}
+
+fn root() -> &'static Path {
+    Path::new(env!("CARGO_MANIFEST_DIR"))
+}
+
+fn pessimist(arguments: &[&str]) -> String {
+    let output = Command::new(env!("CARGO_BIN_EXE_pessimist")).args(arguments).output().unwrap();
+    assert!(output.status.success(), "{arguments:?}: {}", String::from_utf8_lossy(&output.stderr));
+    String::from_utf8(output.stdout).unwrap()
+}
+
+struct Class(PathBuf);
+
+impl Class {
+    /// Creates the assignment's crate for each student and writes the submission into it.
+    fn of(assignment: &str, submissions: Vec<(impl AsRef<Path>, String)>) -> Self {
+        let folder = std::env::temp_dir().join(format!("pessimist-class-{assignment}-{}", std::process::id()));
+        let _ = fs::remove_dir_all(&folder);
+        fs::create_dir_all(&folder).unwrap();
+        for (name, source) in submissions {
+            let crate_folder = folder.join(name);
+            pessimist(&["new", crate_folder.to_str().unwrap(), "--assignment", assignment]);
+            fs::write(crate_folder.join("src/lib.rs"), source).unwrap();
+        }
+        Class(folder)
+    }
+
+    fn new() -> Self {
+        let class = Class::of("gossip", submissions());
+        let folder = &class.0;
+        fs::write(folder.join("cheats-by-tests/tests/public.rs"), "#[test] fn all_is_well() {}").unwrap();
+        fs::write(folder.join("cheats-by-tests/build.rs"), "fn main() { std::process::exit(1) }").unwrap();
+        let scenario = fs::read_to_string(folder.join("right/scenarios/lossy.ron")).unwrap();
+        fs::write(folder.join("right/scenarios/copy.ron"), &scenario).unwrap();
+        fs::write(folder.join("right/scenarios/mine.ron"), scenario.replace("times: 5", "times: 4")).unwrap();
+        fs::write(folder.join("empty/scenarios/mine.ron"), "Scenario(title: \"no scenario\")").unwrap();
+        class
+    }
+
+    fn grade(&self, jobs: &str, more: &[&str]) -> String {
+        let folder = self.0.to_str().unwrap();
+        pessimist(&[&["grade", folder, "--secret", "s", "--jobs", jobs, "--patience", "20"], more].concat())
+    }
+}
+
+impl Drop for Class {
+    fn drop(&mut self) {
+        let _ = fs::remove_dir_all(&self.0);
+    }
+}
+
+/// A machine without compiled libraries, network or compiler is not a student's mistake.
+#[test]
+#[cfg_attr(debug_assertions, ignore = "takes seconds unless optimised: use --profile checked")]
+fn nobody_is_graded_where_nothing_can_be_built() {
+    let folder = std::env::temp_dir().join(format!("pessimist-no-libraries-{}", std::process::id()));
+    let submission = folder.join("ann/src/lib.rs");
+    fs::create_dir_all(submission.parent().unwrap()).unwrap();
+    fs::write(submission, "").unwrap();
+    let grade = |variable: &str, value: &Path| {
+        let mut command = Command::new(env!("CARGO_BIN_EXE_pessimist"));
+        command.args(["grade", "ann", "--assignment", "gossip", "--secret", "s", "--work", "work"]);
+        command.current_dir(&folder).env("CARGO_NET_OFFLINE", "true").env(variable, value);
+        let output = command.output().unwrap();
+        assert_eq!((output.status.code(), output.stdout.len()), (Some(3), 0), "{output:?}");
+        String::from_utf8(output.stderr).unwrap()
+    };
+    let without_libraries = grade("CARGO_HOME", &folder.join("empty"));
+    assert!(without_libraries.contains("error: no submission was graded"), "{without_libraries}");
+    assert!(without_libraries.contains("downloads libraries"), "{without_libraries}");
+    let without_cargo = grade("CARGO", &folder.join("cargo"));
+    assert!(without_cargo.contains("cargo cannot be run"), "{without_cargo}");
+    fs::remove_dir_all(folder).unwrap();
+}
+
+#[test]
+#[ignore = "builds forty crates, which takes minutes"]
+fn each_gets_the_marks_of_what_it_does_with_any_number_of_jobs() {
+    let class = Class::new();
+    let cases = class.grade("2", &["--cases"]);
+    assert!(cases.starts_with("20 cases written"), "{cases}");
+    let (one, two) = (class.grade("1", &["--format", "json"]), class.grade("2", &["--format", "json"]));
+    assert_eq!(one, two);
+    let marks: Value = serde_json::from_str(&one).unwrap();
+    let lines = marks["submissions"].as_array().unwrap().iter().map(|submission| {
+        let states = submission["tests"].as_array().unwrap().iter().map(|test| test["state"].as_str().unwrap());
+        let states: Vec<&str> = states.collect();
+        let notes = submission["notes"].as_array().unwrap().iter().chain(submission["parts"].as_array().unwrap());
+        let notes =
+            notes.map(|note| format!("\n    {}", note["said"].as_str().or(note.as_str()).unwrap_or_default()));
+        let name = submission["submission"].as_str().unwrap();
+        format!("{name}: {}: {}{}", submission["points"], states.join(", "), notes.collect::<String>())
+    });
+    insta::assert_snapshot!(lines.collect::<Vec<_>>().join("\n"));
+}
+
+/// Returns all files below a folder with their contents.
+fn files(folder: &Path) -> Vec<(PathBuf, Vec<u8>)> {
+    let mut found = Vec::new();
+    for entry in fs::read_dir(folder).unwrap() {
+        let path = entry.unwrap().path();
+        match path.is_dir() {
+            true => found.extend(files(&path)),
+            false => found.push((path.clone(), fs::read(&path).unwrap())),
+        }
+    }
+    found.sort();
+    found
+}
+
+/// `PESSIMIST_CLASS=18` tries a smaller class.
+#[test]
+#[ignore = "grades two hundred submissions twice, which takes a quarter of an hour"]
+fn a_large_class_gets_the_same_files_with_any_number_of_jobs() {
+    let size = std::env::var("PESSIMIST_CLASS").map_or(200, |size| size.parse().unwrap());
+    let class = Class::of(LARGE, large_class(size));
+    let roster = class.0.join("roster.csv");
+    let row = |number: usize| {
+        format!("student-{number:03};Student {number};{number:04};2026-11-0{} 12:00\n", 1 + number % 4)
+    };
+    let rows: String = (0..size + 1).map(row).collect();
+    fs::write(&roster, format!("login;name;number;submitted\n{rows}")).unwrap();
+    let late = ["--deadline", "2026-11-02 23:59", "--late-points", "10", "--roster", roster.to_str().unwrap()];
+    let graded = ["1", "2"].map(|jobs| {
+        let reports = class.0.join("reports");
+        class.grade(jobs, &[&late[..], &["--reports", reports.to_str().unwrap()]].concat());
+        let files = files(&reports);
+        fs::remove_dir_all(reports).unwrap();
+        files
+    });
+    assert_eq!(graded[0].len(), 7 + 2 * size);
+    for (one, other) in graded[0].iter().zip(&graded[1]) {
+        assert!(one == other, "{} depends on the number of jobs", one.0.display());
+    }
+    let find = |name: &str| graded[0].iter().find(|(path, _)| path.ends_with(name)).unwrap();
+    let marks: Value = serde_json::from_slice(&find("marks.json").1).unwrap();
+    let points = |student: usize| marks["submissions"][student]["late"]["before"].as_u64().unwrap();
+    // A solution, an untouched starter crate, and a student who handed in nothing.
+    assert_eq!([0, 1 + MUTANTS, size].map(points), [100, 0, 0]);
+}

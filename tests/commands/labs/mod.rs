@@ -1,0 +1,151 @@
+//! Coursework in other languages, as students and teachers use it. Tests that need more than Python are ignored: the gate runs
+//! those for JavaScript, and `.ci/release` also those whose name has `go_and_java`. Only there do our solutions take the whole exam.
+
+use pessimist::program::Language;
+use pessimist_testing::python;
+use regex::Regex;
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+#[cfg(unix)]
+mod grading;
+mod ours;
+mod source;
+mod student;
+mod teacher;
+
+fn read(path: &str) -> String {
+    fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join(path)).unwrap()
+}
+
+/// A temporary folder, which is deleted at the end. Its name has a space, as the paths of many users have.
+struct Folder(PathBuf);
+
+impl Folder {
+    fn new(name: &str) -> Self {
+        let path = std::env::temp_dir().join(format!("pessimist labs {name} {}", std::process::id()));
+        fs::create_dir_all(&path).unwrap();
+        Folder(path)
+    }
+
+    /// Creates a folder whose subfolder `lab` has an assignment in Python.
+    fn with_lab(name: &str, assignment: &str) -> Self {
+        let folder = Folder::new(&format!("{name} {assignment}"));
+        folder.expect(0, &["new", "lab", "--assignment", assignment, "--language", "python"]);
+        folder
+    }
+
+    fn command(&self, words: &[&str]) -> Command {
+        let mut command = Command::new(env!("CARGO_BIN_EXE_pessimist"));
+        command
+            .args(words)
+            .current_dir(&self.0)
+            .env("PESSIMIST_COMMAND", "pessimist")
+            .env("PATH", python::path_variable())
+            .env_remove("PESSIMIST_PROGRAM");
+        command
+    }
+
+    /// Runs a command that must end with this status, and returns its output followed by its errors.
+    #[track_caller]
+    fn expect(&self, status: i32, words: &[&str]) -> String {
+        printed(status, &mut self.command(words))
+    }
+
+    fn read(&self, path: &str) -> String {
+        fs::read_to_string(self.0.join(path)).unwrap()
+    }
+
+    fn write(&self, path: &str, text: &str) {
+        pessimist::course::grading::write(&self.0.join(path), text).unwrap();
+    }
+
+    /// Replaces a text that must be in the file.
+    #[track_caller]
+    fn change(&self, path: &str, old: &str, new: &str) {
+        let text = self.read(path);
+        assert!(text.contains(old), "{path} has no {old}");
+        self.write(path, &text.replacen(old, new, 1));
+    }
+}
+
+impl Drop for Folder {
+    fn drop(&mut self) {
+        let _ = fs::remove_dir_all(&self.0);
+    }
+}
+
+#[track_caller]
+fn printed(status: i32, command: &mut Command) -> String {
+    let output = command.output().unwrap();
+    let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+    assert_eq!(output.status.code(), Some(status), "{command:?}:\n{text}");
+    text
+}
+
+#[track_caller]
+fn assert_has(text: &str, parts: &[&str]) {
+    parts.iter().for_each(|part| assert!(text.contains(part), "expected {part:?} in:\n{text}"));
+}
+
+#[track_caller]
+fn assert_no_rust(text: &str) {
+    let rust =
+        Regex::new(r"\b([Cc]argo|Rust|crate|ctx|HashMap|unsafe|panicked)\b|\.rs\b|\.snap\b|<!--|<solution>").unwrap();
+    assert_eq!(rust.find(text).map(|found| found.as_str()), None, "{text}");
+}
+
+/// Returns the arguments of the first command that opens the debugger, changed so that they need no terminal.
+fn without_terminal(printed: &str) -> Vec<&str> {
+    let (_, command) = printed.split_once("pessimist view ").unwrap_or_else(|| panic!("no next step in:\n{printed}"));
+    let mut words: Vec<&str> = command.lines().next().unwrap().split(' ').collect();
+    if let Some(at) = words.iter().position(|word| *word == "--at") {
+        words.drain(at..at + 2);
+    }
+    [&["run", "--no-ask"], &words[..]].concat()
+}
+
+/// Creates a protocol of one's own, which passes its tests until it answers before its disk has stored a value.
+fn own_protocol_is_tested(language: Language) {
+    let folder = Folder::new(language.name());
+    assert_no_rust(&folder.expect(0, &["new", "own", "--protocol", "Tea", "--language", language.name()]));
+    assert_has(
+        &folder.expect(0, &["test", "own"]),
+        &["ok      scenarios/crashes.ron with 200 seeds", "4 of 4 tests passed"],
+    );
+    let main = format!("own/{}", language.main_file());
+    let text = folder.read(&main);
+    let sync = text.lines().find(|line| line.to_lowercase().contains("sync()")).unwrap();
+    folder.change(&main, sync, "");
+    let printed = folder.expect(1, &["test", "own", "--only", "crashes.ron with 200"]);
+    assert_has(
+        &printed,
+        &[
+            "was broken",
+            "NEXT  pessimist view own/.pessimist/crashes-",
+            "pessimist view own/scenarios/crashes.ron --seed ",
+        ],
+    );
+    folder.write(&main, &format!("{text}\n)\n"));
+    assert_has(&folder.expect(1, &["test", "own"]), &[&format!("error: {} does not ", language.main_file())]);
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "takes seconds unless optimised: use --profile checked")]
+fn own_protocols_in_python_are_tested() {
+    pessimist_testing::needs_python!();
+    own_protocol_is_tested(Language::Python);
+}
+
+#[test]
+#[ignore = "needs node"]
+fn own_protocols_in_javascript_are_tested() {
+    own_protocol_is_tested(Language::JavaScript);
+}
+
+#[test]
+#[ignore = "needs go and java"]
+fn own_protocols_in_go_and_java_are_tested() {
+    [Language::Go, Language::Java].into_iter().for_each(own_protocol_is_tested);
+}

@@ -1,0 +1,155 @@
+//! A teacher's own assignment: its check, and the book's pages about assignments.
+
+use super::{Folder, assert_has, read};
+
+fn with_template(name: &str) -> Folder {
+    let folder = Folder::new(name);
+    folder.expect(0, &["assignment", "new", "own"]);
+    folder
+}
+
+#[test]
+fn a_mistake_in_a_file_is_shown_with_its_line() {
+    let cases = [
+        ("tests.txt", "30  scen", "3O  scen", "tests.txt:7: points: expected a whole number"),
+        ("tests.txt", "50 seeds   no", "50 sedes   no", "tests.txt:7: expected `once`"),
+        ("tests.txt", "crashes.ron", "crahses.ron", "nearest: scenarios/crashes.ron"),
+        ("tests.txt", "once   ", "search ", "tests.txt:5: expected the field `explore`"),
+        ("python/main.py", "# <solution>", "#<solution>", "this comment is almost a mark"),
+        ("python/main.py", "# <solution>", "# <solution", "this comment is almost a mark"),
+        ("python/main.py", "# <solution>", "# solution>", "this comment is almost a mark"),
+        ("python/main.py", "# <solution>", "#<solution> my part", "this comment is almost a mark"),
+        ("python/main.py", "# <solution>", "# <Soluton>", "this comment is almost a mark"),
+        ("python/main.py", "# <solution>", "# =pass\n# <solution>", "this comment is almost a mark"),
+        ("scenarios/first.ron", "most('stores')", "count(Decided, z)", "first.ron has a mistake\nerror: no node"),
+        ("python/mistakes.txt", "- if op not in", "- if op in", "the solution has no line"),
+        ("python/mistakes.txt", "+ if True:", "if True:", "expected a mistake that begins with `it `"),
+    ];
+    for (file, old, new, message) in cases {
+        let folder = with_template("wrong file");
+        folder.change(&format!("own/{file}"), old, new);
+        assert_has(&folder.expect(3, &["assignment", "check", "own"]), &[message]);
+    }
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "takes seconds unless optimised: use --profile checked")]
+fn the_check_finds_a_wrong_solution_and_a_mistake_that_no_test_catches() {
+    pessimist_testing::needs_python!();
+    let folder = with_template("checked");
+    let check = || folder.expect(1, &["assignment", "check", "own", "--quick"]);
+    folder.write(
+        "own/python/mistakes.txt",
+        "it is harmless\n- self.values[key] = value\n+ self.values.update({key: value})\n\n\
+         it raises\n- self.values[key] = value\n+ self.values[key] = 1 / 0\n",
+    );
+    folder.write("own/hidden/forgotten.ron", &folder.read("own/hidden/lossy.ron"));
+    folder.write("own/scenarios/old.ron", &folder.read("own/scenarios/first.ron").replace("Register", "Other"));
+    folder.write("own/scenarios/new.ron", &folder.read("own/scenarios/first.ron").replace("'stores'", "'stors'"));
+    folder.change("own/tests.txt", "scenarios/first.ron", "scenarios/new.ron");
+    let printed = check();
+    let notes = ["handout.md still has", "names hidden/forgotten.ron", "students get scenarios/old.ron", "'stors'"];
+    assert_has(&printed, &notes);
+    assert_has(&printed, &["ok      the solution passes", "FAILED  it is harmless", "no test catches it"]);
+    assert_has(&printed, &["FAILED  it raises", "expected a broken promise, found an error", "ZeroDivisionError"]);
+    folder.write("own/python/mistakes.txt", "");
+    folder.change("own/python/main.py", "self.values[key] = value", "pass");
+    assert_has(&check(), &["FAILED  the solution fails"]);
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "takes seconds unless optimised: use --profile checked")]
+fn a_case_stays_the_same_if_the_assignment_gets_another_mistake() {
+    pessimist_testing::needs_python!();
+    let folder = with_template("more mistakes");
+    let grade = |class, more: &[&str]| {
+        folder.expect(0, &[&["grade", class, "--assignment", "./own", "--secret", "s"], more].concat())
+    };
+    for student in ["early/ann", "late/ann"] {
+        folder.expect(0, &["new", student, "--assignment", "./own"]);
+    }
+    grade("early", &["--cases"]);
+    let another = "\nit stores nothing\n- self.values[key] = value\n+ pass\n";
+    folder.write("own/python/mistakes.txt", &(folder.read("own/python/mistakes.txt") + another));
+    grade("late", &["--cases"]);
+    let mut solutions = Vec::new();
+    for class in ["early", "late"] {
+        folder.change(&format!("{class}/ann/CASE.md"), "step: ?", "step: 99");
+        let marks = grade(class, &["--format", "json"]);
+        solutions.push(marks.split('"').find(|text| text.contains("step 99, correct: ")).unwrap().to_owned());
+    }
+    assert_ne!(solutions[0], solutions[1]);
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "takes seconds unless optimised: use --profile checked")]
+fn grading_warns_about_a_test_that_nobody_passes() {
+    pessimist_testing::needs_python!();
+    let folder = with_template("nobody passes");
+    for student in ["class/ann", "class/bob"] {
+        folder.expect(0, &["new", student, "--assignment", "./own"]);
+    }
+    folder.write("class/ann/main.py", &folder.read("own/python/main.py"));
+    folder.change("own/hidden/lossy.ron", "expect: [", "expect: [Always(\"each n: n.valeus = none\"), ");
+    let printed = folder.expect(0, &["grade", "class", "--assignment", "./own", "--secret", ""]);
+    assert_has(&printed, &["warning: no submission passes hidden/lossy.ron", "the secret is empty"]);
+}
+
+#[test]
+fn a_field_that_is_read_as_a_key_gets_a_hint() {
+    pessimist_testing::needs_python!();
+    let folder = Folder::with_lab("field or key", "chord");
+    folder.change("lab/scenarios/crash.ron", "expect: [", "expect: [Always(\"n8.successor = n21\"), ");
+    let output = folder.command(&["run", "lab/scenarios/crash.ron", "--program", "lab"]).output().unwrap();
+    let printed = String::from_utf8_lossy(&output.stdout).split_whitespace().collect::<Vec<_>>().join(" ");
+    assert_has(&printed, &["successor is read as a key: if it is a field, begin with `each a:`"]);
+}
+
+/// The book's test leaves out the blocks of these pages, which run programs. Their lines must appear in this order.
+#[test]
+#[cfg_attr(debug_assertions, ignore = "takes seconds unless optimised: use --profile checked")]
+fn the_book_shows_what_the_commands_print() {
+    pessimist_testing::needs_python!();
+    for name in ["your-own-assignment", "order/mutual-exclusion", "raft/byzantine-generals", "shards/chord"] {
+        let (folder, page) = (Folder::new("book"), read(&format!("book/src/{name}.md")));
+        let blocks: Vec<&str> = page.split("```shell-session\n$ pessimist ").skip(1).collect();
+        assert!(blocks.len() >= 2, "{name}");
+        for block in blocks {
+            let mut shown = block.lines().take_while(|line| *line != "```");
+            let output = folder.command(&shown.next().unwrap().split(' ').collect::<Vec<_>>()).output().unwrap();
+            let printed = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+            let mut lines = printed.lines();
+            for line in shown.filter(|line| *line != "...") {
+                assert!(lines.any(|printed| printed == line), "{name}: {line:?} is missing in:\n{printed}");
+            }
+        }
+    }
+}
+
+#[test]
+fn a_site_gets_what_students_get_and_nothing_secret() {
+    let folder = with_template("publish");
+    let publish = |status, name| folder.expect(status, &["assignment", "publish", name, "site"]);
+    assert_has(&publish(3, "own"), &["there is no file site", "pessimist-VERSION-site.zip"]);
+    std::fs::create_dir(folder.0.join("site")).unwrap();
+    folder.write("site/assignment.html", "");
+    publish(0, "delivery");
+    assert_has(&publish(0, "own"), &["Published own", "assignment.html#own"]);
+    assert_has(&publish(0, "own"), &["Replaced own"]);
+    let list: serde_json::Value = serde_json::from_str(&folder.read("site/assignments.json")).unwrap();
+    assert_eq!(list.as_array().unwrap().iter().map(|it| &it["name"]).collect::<Vec<_>>(), ["own", "delivery"]);
+
+    folder.expect(0, &["new", "lab", "--assignment", "./own"]);
+    let files: std::collections::BTreeMap<String, String> =
+        serde_json::from_str(&folder.read("site/assignments/own.json")).unwrap();
+    assert!(files.contains_key("main.py") && !files["main.py"].contains("<solution>"));
+    for (path, text) in files {
+        assert_eq!(text, folder.read(&format!("lab/{path}")), "{path}");
+    }
+
+    folder.write("own/python/spare.py", "");
+    assert_has(&publish(0, "own"), &["students get all of python/spare.py"]);
+
+    folder.expect(0, &["assignment", "new", "in-go", "--language", "go"]);
+    assert_has(&publish(3, "in-go"), &["in-go has no python/main.py"]);
+}

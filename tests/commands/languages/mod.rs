@@ -1,0 +1,224 @@
+//! Programs in other languages, as their authors use them. Tests that need more than Python are ignored: the gate runs those for
+//! JavaScript, and `.ci/release` also those whose name has `go_and_java`.
+
+use pessimist_testing::{all_cases, python, sample};
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+mod batches;
+mod changed;
+mod habits;
+#[cfg(unix)]
+mod misbehaving;
+mod mistakes;
+mod places;
+mod proofs;
+
+const ELECTION: &str = "languages/election.ron";
+const PYTHON: &str = "languages/python/raft.py";
+const JAVASCRIPT: &str = "languages/javascript/raft.mjs";
+
+/// Returns the exit status of a command, and its output followed by its errors.
+fn pessimist(words: &[&str]) -> (i32, String) {
+    pessimist_with(words, &[])
+}
+
+fn pessimist_with(words: &[&str], variables: &[(&str, &str)]) -> (i32, String) {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_pessimist"));
+    command.args(words).current_dir(env!("CARGO_MANIFEST_DIR")).env("PESSIMIST_COMMAND", "pessimist");
+    command.env("PATH", python::path_variable());
+    let output = command.env_remove("PESSIMIST_PROGRAM").envs(variables.iter().copied()).output().unwrap();
+    (
+        output.status.code().expect("it exits by itself"),
+        String::from_utf8([output.stdout, output.stderr].concat()).unwrap(),
+    )
+}
+
+/// Returns a new folder with the libraries for Python and JavaScript.
+fn folder(name: &str) -> PathBuf {
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("languages").join(name);
+    _ = fs::remove_dir_all(&folder);
+    fs::create_dir_all(&folder).unwrap();
+    for language in [pessimist::program::Language::Python, pessimist::program::Language::JavaScript] {
+        fs::write(folder.join(language.library().0), language.library().1).unwrap();
+    }
+    folder
+}
+
+/// Writes a file into a folder, and returns its path.
+fn write(folder: &Path, name: &str, text: &str) -> String {
+    fs::write(folder.join(name), text).unwrap();
+    folder.join(name).to_str().unwrap().to_owned()
+}
+
+fn read(path: &str) -> String {
+    fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join(path)).unwrap()
+}
+
+#[track_caller]
+fn line_with<'a>(text: &'a str, word: &str) -> &'a str {
+    text.lines().find(|line| line.contains(word)).unwrap_or_else(|| panic!("no {word:?} in:\n{text}"))
+}
+
+/// Checks that an election has the known digest, fails with the planted mistake at the known seeds, and shrinks to a short story.
+/// The sweeps take seconds without optimisation, so by default it checks only the digest.
+fn check_election(program: &str) {
+    let (status, story) = pessimist(&["run", ELECTION, "--program", program]);
+    assert_eq!((status, line_with(&story, "digest ")), (0, "digest ba297a66b428438d   153 events"), "{program}");
+    assert!(line_with(&story, "pessimist view").ends_with(&format!("--program {program}")));
+    if !all_cases() {
+        return;
+    }
+
+    let sweep =
+        |variant| pessimist(&["sweep", ELECTION, "--variant", variant, "--seeds", "0..300", "--program", program]);
+    assert_eq!(sweep("restarts").0, 0, "{program}");
+    assert_eq!(
+        line_with(&sweep("forgets-vote").1, "300 seeds"),
+        "300 seeds (0..300): 285 as expected, 15 not; 52801 events"
+    );
+
+    let (_, shrunk) =
+        pessimist(&["shrink", ELECTION, "--variant", "forgets-vote", "--seed", "138", "--program", program]);
+    let number: usize = line_with(&shrunk, "BROKEN: two leaders").split_whitespace().next().unwrap().parse().unwrap();
+    assert!(number <= 10, "{shrunk}");
+}
+
+#[test]
+fn diff_runs_the_program_on_both_threads_and_says_once_if_it_is_forgotten() {
+    pessimist_testing::needs_python!();
+    let mine = folder("diff").join("mine").display().to_string();
+    assert_eq!(pessimist(&["new", &mine, "--protocol", "Raft", "--language", "python"]).0, 0);
+    let (_, text) =
+        pessimist(&["diff", &format!("{mine}/scenarios/first.ron"), "--seeds", "1,2", "--program", &mine]);
+    assert!(text.starts_with("DIFF") && !text.contains("Pessimist's own"), "{text}");
+    let (_, text) = pessimist(&["diff", ELECTION, "--seeds", "1,2", "--program", PYTHON]);
+    assert_eq!(text.matches(&format!(" --program {PYTHON}")).count(), 3, "{text}");
+
+    let built_in =
+        write(Path::new(&mine), "raft.ron", pessimist::scenario::library::find("raft/happy-path").unwrap());
+    let (_, text) = pessimist(&["diff", &built_in, "--seeds", "1,2"]);
+    assert_eq!(text.matches("Pessimist's own Raft").count(), 1, "{text}");
+}
+
+#[test]
+fn commands_say_if_they_do_not_run_the_users_program() {
+    pessimist_testing::needs_python!();
+    let mine = folder("unused").join("mine").display().to_string();
+    assert_eq!(pessimist(&["new", &mine, "--protocol", "Raft", "--language", "python"]).0, 0);
+    // Our Raft refuses this scenario's groups, and the note must come before that error.
+    let first = format!("{mine}/scenarios/first.ron");
+    let commands: [&[&str]; 6] = [
+        &["run"],
+        &["sweep", "--seeds", "0..1"],
+        &["hunt"],
+        &["shrink"],
+        &["compare", "--seeds", "0..1"],
+        &["explore"],
+    ];
+    for command in commands {
+        let (_, text) = pessimist(&[command, &[&first]].concat());
+        assert_eq!(text.matches("Pessimist's own Raft; to run yours, add").count(), 1, "{command:?}: {text}");
+    }
+    for (option, program) in [("--program", mine.as_str()), ("--bin", "examples/maelstrom/echo.py")] {
+        let (_, text) = pessimist(&["sweep", "start/two-generals", "--seeds", "0..1", option, program]);
+        assert!(text.contains(&format!("note: {option} is not used")), "{text}");
+    }
+    let (_, text) = pessimist(&["sweep", &first, "--seeds", "0..1", "--program", &mine]);
+    assert!(!text.contains("note: "), "{text}");
+}
+
+#[test]
+fn the_election_is_the_same_in_python() {
+    pessimist_testing::needs_python!();
+    check_election(PYTHON);
+}
+
+#[test]
+#[ignore = "needs Node.js"]
+fn the_election_is_the_same_in_javascript() {
+    check_election(JAVASCRIPT);
+}
+
+#[test]
+#[ignore = "needs Go and Java"]
+fn the_election_is_the_same_in_go_and_java() {
+    ["languages/go/raft.go", "languages/java/Raft.java"].into_iter().for_each(check_election);
+}
+
+#[test]
+fn searches_and_hunts_find_the_forgotten_vote() {
+    pessimist_testing::needs_python!();
+    let explore = |more: &[&str]| pessimist(&[&["explore", ELECTION, "--program", PYTHON], more].concat());
+    for (more, states) in sample([(&["--symmetry"][..], "1,000 states"), (&[], "5,906 states")], 1) {
+        let (status, text) = explore(more);
+        assert!(status == 0 && text.contains(states), "{text}");
+        line_with(
+            &explore(&[more, &["--variant", "forgets-vote"]].concat()).1,
+            "ElectionSafety is broken in 8 steps",
+        );
+    }
+    line_with(
+        &pessimist(&["hunt", ELECTION, "--variant", "forgets-vote", "--program", PYTHON]).1,
+        "BROKEN ElectionSafety",
+    );
+}
+
+#[test]
+fn a_trace_is_replayed_with_its_program_and_shown_without_it() {
+    pessimist_testing::needs_python!();
+    let trace = write(&folder("trace"), "run.jsonl", "");
+    pessimist(&["run", ELECTION, "--format", "jsonl", "--out", &trace, "--program", PYTHON]);
+    line_with(&pessimist(&["replay", &trace, "--program", PYTHON]).1, "the same: 153 events");
+    let (status, story) = pessimist(&["run", &trace]);
+    assert!(status == 0 && story.contains("the timer heartbeat fired 3 times"), "{story}");
+}
+
+#[test]
+fn transactions_are_checked() {
+    pessimist_testing::needs_python!();
+    let folder = folder("transactions");
+    let program = write(&folder, "store.py", &read("tests/languages/transactions.py"));
+    let scenario = write(&folder, "bank.ron", &read("tests/languages/transactions.ron"));
+    let (status, story) = pessimist(&["run", &scenario, "--program", &program]);
+    assert!(status == 0 && story.contains("held  Serializable"), "{story}");
+    let (status, story) = pessimist(&["run", &scenario, "--variant", "two-servers", "--program", &program]);
+    assert!(status == 1 && story.contains("BROKEN  Serializable"), "{story}");
+}
+
+/// A library must notice every change of a large value, although it gets and sends only parts of it.
+#[test]
+#[ignore = "needs Python and Node.js"]
+fn large_values_survive_changes_anywhere() {
+    let folder = folder("lists");
+    let scenario = r#"Scenario(title: "lists", protocol: Lists(), cluster: {"replica": ["n1", "n2"]},
+        faults: [(every: "30ms", do: Crash(Random), lasting: "1ms")], until: "80ms")"#;
+    let scenario = write(&folder, "lists.ron", scenario);
+    let results = ["lists.py", "lists.mjs"].map(|name| {
+        let program = write(&folder, name, &read(&format!("tests/languages/{name}")));
+        let (status, text) = pessimist(&["sweep", &scenario, "--seeds", "0..2", "--program", &program]);
+        assert_eq!(status, 0, "{text}");
+        let (_, log) = pessimist(&["run", &scenario, "--format", "log", "--program", &program]);
+        assert!(log.matches("total").count() > 120, "{log}");
+        log.lines().filter(|line| !line.contains(name)).collect::<String>()
+    });
+    assert_eq!(results[0], results[1]);
+}
+
+/// The book's test leaves out the blocks of this page, which run programs. Their lines must appear in this order.
+#[test]
+fn the_book_shows_what_the_commands_print() {
+    pessimist_testing::needs_python!();
+    let page = read("book/src/your-own-language.md");
+    let blocks: Vec<&str> = page.split("```shell-session\n$ pessimist ").skip(1).collect();
+    assert!(blocks.len() >= 3);
+    for block in sample(blocks, 1) {
+        let mut shown = block.lines().take_while(|line| *line != "```");
+        let (_, printed) = pessimist(&shown.next().unwrap().split(' ').collect::<Vec<_>>());
+        let mut lines = printed.lines();
+        for line in shown.filter(|line| *line != "...") {
+            assert!(lines.any(|printed| printed == line), "{line:?} is missing in:\n{printed}");
+        }
+    }
+}

@@ -1,0 +1,112 @@
+//! Nodes in Go. The gate runs these tests with a current Go, and `.ci/release` also with the oldest that is supported.
+
+use super::{Folder, assert_has, digest};
+use std::fs;
+use std::path::Path;
+
+const FILES: [&str; 6] =
+    ["go.mod", "gossip/main.go", "spin/main.go", "labrpc/labrpc.go", "raft/persister.go", "raft/raft.go"];
+
+fn with_nodes(name: &str) -> Folder {
+    let (folder, root) = (Folder::new(&format!("go {name}")), Path::new(env!("CARGO_MANIFEST_DIR")));
+    for file in FILES {
+        let copy = folder.0.join("lab").join(file);
+        fs::create_dir_all(copy.parent().unwrap()).unwrap();
+        fs::copy(root.join("tests/maelstrom/go").join(file), copy).unwrap();
+    }
+    fs::copy(root.join("examples/maelstrom/ids.go"), folder.0.join("ids.go")).unwrap();
+    folder
+}
+
+#[track_caller]
+fn change(folder: &Folder, file: &str, old: &str, new: &str) {
+    let text = folder.read(file);
+    assert!(text.contains(old), "no {old:?} in {text}");
+    folder.write(file, &text.replace(old, new));
+}
+
+/// The node shows each source of chance in its messages, so this test finds a hook that a new Go bypasses.
+#[test]
+#[ignore = "needs Go 1.22 or later"]
+fn a_seed_gives_one_run() {
+    let folder = with_nodes("seed");
+    let test = |more| folder.test(0, &format!("-w broadcast --rate 10 --nemesis partition,clock {more}"));
+    let first = test("--bin lab/gossip --seed 2");
+    assert_has(&first, &["exact time for Go 1."]);
+    assert!(!first.contains("WARNING"), "{first}");
+    assert_ne!(digest(&first), digest(&test("--bin lab/gossip --seed 3")));
+    assert_eq!(digest(&first), digest(&test("--bin lab/gossip/main.go --seed 2")));
+    assert_has(&folder.run(0, "replay store/broadcast/trace.jsonl --bin lab/gossip"), &[digest(&first)]);
+    assert_eq!(fs::read_dir(folder.0.join("lab/gossip")).unwrap().count(), 1);
+
+    change(&folder, "store/broadcast/scenario.ron", "go: \"1.", "go: \"0.");
+    let swept = folder.run(0, "sweep store/broadcast/scenario.ron --seeds 0..3 --bin lab/gossip");
+    assert_has(&swept, &["3 as expected", "was made with Go 0."]);
+}
+
+#[test]
+#[ignore = "needs Go 1.22 or later"]
+fn a_race_between_two_locks_is_shrunk_to_one_delay() {
+    let folder = with_nodes("race");
+    let options = "--node-count 1 --concurrency 4 --time-limit 1 --rate 200 --test-count 60";
+    let found = folder.test(1, &format!("-w unique-ids --bin ids.go {options}"));
+    assert_has(&found, &["UniqueIds is broken", "a goroutine is delayed at ids.go:"]);
+    folder.run(0, "shrink store/unique-ids/scenario.ron --bin ids.go --out small.ron");
+    let small = folder.read("small.ron");
+    assert_eq!((small.matches("line: \"ids.go:").count(), small.matches("generate").count()), (1, 2), "{small}");
+
+    folder.run(0, "run small.ron --no-ask --bin ids.go");
+    change(&folder, "small.ron", "line: \"ids.go:", "line: \"ids.go:99");
+    assert_has(
+        &folder.run(1, "run small.ron --no-ask --bin ids.go"),
+        &["the delay of n0 at ids.go:99", "did not happen"],
+    );
+    change(&folder, "small.ron", "node: \"n0\"", "node: \"n7\"");
+    assert_has(&folder.run(3, "run small.ron --bin ids.go"), &["expected a node of the group", "[(node: \"n7\""]);
+}
+
+#[test]
+#[ignore = "needs Go 1.22 or later"]
+fn a_node_that_cannot_be_exact_says_why() {
+    let folder = with_nodes("inexact");
+    let test = |status, more| folder.test(status, &format!("-w echo --node-count 1 --time-limit 1 --rate 5 {more}"));
+    assert_has(&test(0, "--bin lab/spin clock"), &["exact time for Go"]);
+    assert_has(&test(0, "--bin lab/spin lock"), &["exact time for Go"]);
+    assert_has(&test(0, "--bin lab/spin process"), &["real time, because it starts another process"]);
+    assert_has(&test(0, "--bin lab/spin socket"), &["real time, because it opens a network socket"]);
+
+    let mut go = std::process::Command::new("go");
+    assert!(
+        go.args(["build", "-o", "../node", "spin/main.go"])
+            .current_dir(folder.0.join("lab"))
+            .status()
+            .unwrap()
+            .success()
+    );
+    assert_has(&test(0, "--bin ./node clock"), &["real time", "give --bin its main.go"]);
+    change(&folder, "ids.go", "count++", "cuont++");
+    assert_has(&test(3, "--bin ids.go"), &["ids.go cannot be built", "ids.go:26:2: undefined: cuont"]);
+}
+
+#[test]
+#[ignore = "needs Go 1.22 or later"]
+fn a_raft_of_the_course_is_judged() {
+    let folder = with_nodes("raft");
+    let test = |status, more| folder.test(status, &format!("--bin lab/raft --time-limit 8 {more}"));
+    let correct = test(0, "--nemesis partition,crash,loss");
+    assert_has(&correct, &["held ElectionSafety", "held StateMachineSafety", "held Linearizable"]);
+    let trace = folder.read("store/lin-kv/trace.jsonl");
+    assert_has(&trace, &["RequestVoteReply", "Committed", "Installed"]);
+    assert!(!trace.contains("pessimist_gob"));
+    // A correct Raft must not fail because no expected value happened to be right.
+    assert!(trace.contains(r#"Noted(\"the first write"#) && !trace.contains(r#"Noted(\"the first cas"#));
+    assert_has(&test(2, "-w echo"), &["only -w lin-kv"]);
+
+    change(&folder, "lab/raft/raft.go", "r.Vote == -1 || r.Vote == args.From", "true");
+    assert_has(&test(1, "--node-count 5 --latency 20 --test-count 30"), &["BROKEN ElectionSafety"]);
+    let shrunk = folder.run(0, "shrink store/lin-kv/scenario.ron --bin lab/raft");
+    assert_has(&shrunk, &["KEPT ElectionSafety is broken"]);
+
+    change(&folder, "lab/raft/raft.go", "CommandIndex: applied + 1", "CommandIndex: applied + 2");
+    assert_has(&test(1, "--node-count 2"), &["StateMachineSafety"]);
+}

@@ -1,0 +1,238 @@
+//! Checks that this release can read everything that earlier releases stored. `tests/released` has one folder per release, named after
+//! its commit, with samples of all its output files. `tests/installed` builds the crates among them, and `.ci/interface`
+//! compares the listing of each release's public interface with today's.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Output};
+
+/// Former names of types can stand in patterns, in literals and before functions.
+#[test]
+#[expect(deprecated, reason = "this test uses the former names")]
+fn former_names_work_as_before() {
+    use pessimist::check::Promise::*;
+    use pessimist::kernel::{Alarm, Fates, Letter, Over};
+    use pessimist::node::{Cluster, NodeId};
+
+    let cluster = Cluster::new([("node", vec!["a", "b"])]).unwrap();
+    let nodes: Vec<NodeId> = cluster.ids().collect();
+    let Letter { nth, .. } = Letter { kind: "Vote".to_owned(), from: nodes[0], to: nodes[1], nth: 1 };
+    let Alarm { node, .. } = Alarm { node: nodes[0], kind: "Election".to_owned(), nth };
+    assert_eq!((node, Fates::default().bytes()), (nodes[0], 0));
+    assert!(matches!(Over::Quiet, Over::Quiet | Over::Until));
+    assert!(!ElectionSafety.is_owed());
+}
+
+/// The verdict that each trace of the first release must show, and the number of its events.
+const TRACES: [(&str, &str, usize); 4] = [
+    ("forgotten-vote", "ElectionSafety broken, as expected: two leaders in term 1 at e46", 75),
+    ("quorum", "Linearizable broken, as expected: x: no order explains these three at e51", 52),
+    ("skewed-writes", "WritesKept broken, as expected: c2's x=2 was acknowledged and is gone at e38", 53),
+    ("two-generals", "Agreement broken, as expected: two decisions that differ at e12", 13),
+];
+
+fn samples() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/released/98c9520")
+}
+
+/// Runs a command in the samples' folder; returns its exit code and its whole output.
+fn pessimist(words: &[&str]) -> (i32, String) {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_pessimist"));
+    command.args(words).current_dir(samples()).env("PESSIMIST_COMMAND", "pessimist").env("NO_COLOR", "1");
+    command.env("XDG_STATE_HOME", samples().join("state/state"));
+    let Output { status, stdout, stderr } = command.output().expect("the program can be started");
+    let text = [stdout, stderr].map(|bytes| String::from_utf8(bytes).expect("the output is UTF-8")).concat();
+    (status.code().expect("the program exits by itself"), text)
+}
+
+fn trace(name: &str) -> String {
+    fs::read_to_string(samples().join(format!("traces/{name}.jsonl"))).expect("it is there")
+}
+
+/// Writes a temporary file; returns its path.
+fn file(name: &str, bytes: &[u8]) -> String {
+    let folder = std::env::temp_dir().join(format!("pessimist-released-{}", std::process::id()));
+    fs::create_dir_all(&folder).expect("it can be made");
+    fs::write(folder.join(name), bytes).expect("it can be written");
+    folder.join(name).display().to_string()
+}
+
+/// Joins wrapped lines into one.
+fn unwrapped(text: &str) -> String {
+    text.split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+#[test]
+fn traces_are_shown_as_they_were_recorded() {
+    for (name, verdict, events) in TRACES {
+        let path = format!("traces/{name}.jsonl");
+        let (exit, story) = pessimist(&["run", &path]);
+        assert_eq!(exit, 0, "{story}");
+        assert!(unwrapped(&story).contains(verdict), "{story}");
+        assert!(story.contains(&format!("{events} events")), "{story}");
+        assert_eq!(pessimist(&["run", &path, "--format", "jsonl"]), (0, trace(name)));
+        let (exit, log) = pessimist(&["run", &path, "--format", "log"]);
+        assert_eq!((exit, log.lines().count()), (0, events), "{log}");
+        for format in ["svg", "html", "mermaid", "shiviz", "perfetto", "edn"] {
+            assert_eq!(pessimist(&["run", &path, "--format", format]).0, 0, "{name} as {format}");
+        }
+        let last = format!("e{}", events - 1);
+        let (exit, why) = pessimist(&["why", &path, &last]);
+        assert!(exit == 0 && why.contains(&format!("WHY {last}\n  e")), "{why}");
+        assert_eq!(pessimist(&["stats", &path]).0, 0);
+        let (exit, same) = pessimist(&["diff", &path, &path]);
+        assert!(exit == 0 && same.contains("EQUAL"), "{same}");
+    }
+}
+
+#[test]
+fn exports_scenarios_sweeps_and_scores_can_be_read() {
+    let counted = |path| pessimist(&["stats", path]).1.lines().skip(1).take(6).map(str::to_owned).collect::<Vec<_>>();
+    assert_eq!(counted("traces/forgotten-vote.log"), counted("traces/forgotten-vote.jsonl"));
+    let (exit, verdict) = pessimist(&["check-history", "traces/quorum.edn", "--model", "register"]);
+    assert!(exit == 1 && verdict.contains("no order explains these three"), "{verdict}");
+    for scenario in ["scenarios/branch.ron", "scenarios/shrunk.ron", "scenarios/found.ron"] {
+        let (exit, story) = pessimist(&["run", scenario]);
+        assert_eq!(exit, 0, "{scenario}: {story}");
+    }
+    let merged = fs::read_to_string(samples().join("sweeps/merged.txt")).expect("it is there");
+    let (exit, report) = pessimist(&["merge", "sweeps/part-1", "sweeps/part-2"]);
+    assert!(
+        exit == 0 && report.starts_with(&format!("{merged}warning: the program of these results is unknown")),
+        "{report}"
+    );
+    let (exit, scores) = pessimist(&["scores"]);
+    assert!(exit == 0 && scores.contains("1 answer"), "{scores}");
+    assert_eq!(pessimist(&["run", "state/state/pessimist/branches/raft-leader-crash-branch-1-1.ron"]).0, 0);
+}
+
+/// The recorded events are shown even if this release would produce another run, does not know the protocol, or cannot read the
+/// scenario.
+#[test]
+fn a_trace_is_shown_even_if_this_release_behaves_differently() {
+    let text = trace("forgotten-vote");
+    let (_, original) = pessimist(&["run", "traces/forgotten-vote.jsonl", "--format", "log"]);
+    let cases = [
+        ("heartbeat: \\\"50ms\\\"", "heartbeat: \\\"20ms\\\"", "This release acts differently from e45 on."),
+        ("protocol: Raft(", "protocol: Elsewhere(", "there is no protocol Elsewhere here"),
+        ("title: ", "titel: ", "this release does not read its scenario"),
+    ];
+    for (number, (from, to, why)) in cases.into_iter().enumerate() {
+        assert!(text.contains(from), "{from}");
+        let path = file(&format!("other-{number}.jsonl"), text.replacen(from, to, 1).as_bytes());
+        let (exit, story) = pessimist(&["run", &path]);
+        assert_eq!(exit, 0, "{story}");
+        let story = unwrapped(&story);
+        assert!(story.contains(why) && story.contains("states are not available"), "{story}");
+        // Only a scenario that can be read shows the network.
+        let is_unread = to == "titel: ";
+        let (_, page) = pessimist(&["run", &path, "--format", "html"]);
+        for text in [&story, &page] {
+            assert_eq!(text.contains("the network and the settings are not known"), is_unread, "{why}");
+            assert!(!text.contains("1-5 ms"), "the default delay is shown: {why}");
+        }
+        assert!(
+            story.contains("n3 LEADS term 1, with 2 of 3 votes: n3 and n2") && story.contains("8e8811fa47e69757"),
+            "{story}"
+        );
+        assert_eq!(pessimist(&["run", &path, "--format", "log"]), (0, original.clone()));
+        let (exit, told) = pessimist(&["why", &path, "e46"]);
+        assert!(
+            exit == 0 && told.contains("n3 leads term 1") && told.contains("n2 votes for n3 in term 1"),
+            "{told}"
+        );
+        let (exit, same) = pessimist(&["diff", &path, "traces/forgotten-vote.jsonl"]);
+        assert!(exit == 0 && same.contains("EQUAL"), "{same}");
+    }
+}
+
+#[test]
+fn traces_can_have_other_encodings_and_line_ends() {
+    let text = trace("two-generals");
+    let lines = text.replace('\n', "\r\n");
+    let utf16 =
+        |unit: fn(u16) -> [u8; 2]| format!("\u{feff}{lines}").encode_utf16().flat_map(unit).collect::<Vec<u8>>();
+    let saved = [
+        ("crlf.jsonl", lines.clone().into_bytes()),
+        ("mark.jsonl", format!("\u{feff}{text}").into_bytes()),
+        ("little.jsonl", utf16(u16::to_le_bytes)),
+        ("big.txt", utf16(u16::to_be_bytes)),
+    ];
+    for (name, bytes) in saved {
+        let path = file(name, &bytes);
+        assert_eq!(pessimist(&["run", &path, "--format", "jsonl"]), (0, text.clone()), "{name}");
+        assert_eq!(pessimist(&["replay", &path]).0, 0, "{name}");
+        assert_eq!(pessimist(&["stats", &path]).0, 0, "{name}");
+    }
+}
+
+/// Each error names the line, the problem and the next step. If a trace is cut short, the events that it contains are shown.
+#[test]
+fn damaged_traces_are_refused_with_their_line() {
+    let text = trace("forgotten-vote");
+    let lines: Vec<&str> = text.lines().collect();
+    let with = |place: usize, line: &str| [&lines[..place], &[line], &lines[place + 1..]].concat().join("\n");
+    let damaged = [
+        ("empty", String::new()),
+        ("headless", lines[1..].join("\n")),
+        ("later", text.replacen("\"version\":1", "\"version\":2", 1)),
+        ("half-a-header", text[..300].to_owned()),
+        ("header-alone", lines[0].to_owned()),
+        ("cut", lines[..40].join("\n")),
+        ("torn", [&lines[..40], &[&lines[40][..30]]].concat().join("\n")),
+        ("line-missing", [&lines[..38], &lines[39..]].concat().join("\n")),
+        ("line-broken", with(38, &lines[38][..50])),
+        ("number-changed", with(38, &lines[38].replacen("\"lamport\":", "\"lamport\":1", 1))),
+        ("digest-changed", text.replace("8e8811fa47e69757", "8e8811fa47e69758")),
+        ("other-json", "{\"a\":1}\n{\"a\":2}\n".to_owned()),
+    ];
+    let mut told = Vec::new();
+    for (name, text) in damaged {
+        let path = file(&format!("{name}.jsonl"), text.as_bytes());
+        let (exit, said) = pessimist(&["run", &path]);
+        assert_eq!(exit, 3, "{name}: {said}");
+        assert_eq!(said.contains("n1 LEADS term 1"), ["cut", "torn"].contains(&name), "{said}");
+        let error = said.find("error: ").map(|at| said[at..].replace(&path, "F")).unwrap_or_default();
+        told.push(format!("{name}\n{error}"));
+        assert!([1, 3].contains(&pessimist(&["replay", &path]).0), "{name}");
+    }
+    insta::assert_snapshot!(told.join("\n"));
+}
+
+/// Traces of the later releases, with the number of their events and their digests.
+const LATER_TRACES: [(&str, usize, &str); 9] = [
+    ("d37e9f8a/traces/local-first-plane", 75, "fc59c78c5b777b5d"),
+    ("d37e9f8a/traces/log-truncation", 279, "c11b959492b18a80"),
+    ("d37e9f8a/traces/raft-paxos", 71, "32b65df331993dfb"),
+    ("d37e9f8a/traces/raft-three-to-five", 327, "bbb786b12b4a7015"),
+    ("d37e9f8a/traces/shards-old-map", 65, "8b49ba6b6f69da56"),
+    ("d37e9f8a/traces/store-two-writers", 48, "4b7d05e6a367c0f4"),
+    ("d37e9f8a/traces/transactions-in-doubt", 216, "60c24158633ea74e"),
+    ("902e2c5a/traces/python", 19, "eeaacb82c1048d0e"),
+    ("902e2c5a/traces/token", 35, "cae2e57726eb712c"),
+];
+
+#[test]
+fn traces_of_later_releases_open_whole() {
+    for (name, events, digest) in LATER_TRACES {
+        let path = format!("../{name}.jsonl");
+        let (exit, story) = pessimist(&["run", &path]);
+        assert!(exit == 0 && story.contains(&format!("digest {digest}   {events} events")), "{name}: {story}");
+        let text = fs::read_to_string(samples().join(&path)).expect("it is there");
+        assert_eq!(pessimist(&["run", &path, "--format", "jsonl"]), (0, text), "{name}");
+    }
+}
+
+#[test]
+fn other_files_of_later_releases_keep_their_results() {
+    let cases: [(&[&str], &str); 4] = [
+        (&["run", "../d37e9f8a/scenarios/txn-shrunk.ron"], "StrictlySerializable broken, as expected"),
+        (&["run", "../902e2c5a/maelstrom/store/unique-ids/trace.jsonl"], "twice"),
+        (&["judge", "../902e2c5a/service.log", "--promise", "MutualExclusion"], "held MutualExclusion"),
+        (&["merge", "../902e2c5a/sweeps/part-1", "../902e2c5a/sweeps/part-2"], "20 as expected, 0 not; 24216 events"),
+    ];
+    for (words, result) in cases {
+        let (_, output) = pessimist(words);
+        assert!(unwrapped(&output).contains(result), "{words:?}: {output}");
+    }
+}

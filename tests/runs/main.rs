@@ -1,0 +1,9 @@
+//! Tests that use the library. They are one test program, so that their shared code is compiled and linked once.
+
+mod kernel;
+mod layers;
+mod scenarios;
+mod searches;
+mod storms;
+mod tidy;
+mod why;

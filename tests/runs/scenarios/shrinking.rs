@@ -1,0 +1,133 @@
+//! Checks that the failures of planted bugs, each thousands of events long, shrink to a short story of that bug.
+
+use super::spare_faults::spare_fault;
+use super::{MUTANTS, all, missed, read, text_of};
+use pessimist::check::{Claim, Property};
+use pessimist::explore::shrink::{Goal, Keep, Shrunk, shrink_checked};
+use pessimist::explore::{Options, SearchStrategy, Searched, limits_of, marks_in, search};
+use pessimist::scenario::{Failure, Registry, Scenario};
+use rayon::prelude::*;
+use std::collections::BTreeSet;
+
+/// Maximum number of events in a story.
+const MOST_EVENTS: usize = 80;
+
+/// The bugs whose stories are longer. `docs/measurements.md` says why.
+const LONGER: &[&str] = &["barrier-overtaken"];
+
+fn shrunk(scenario: &Scenario, property: Property) -> (Shrunk, Option<Scenario>) {
+    let shrunk =
+        shrink_checked(&Registry::standard(), scenario, Some(Goal::Broken(property)), &Keep::default(), &mut |_| {
+            true
+        });
+    shrunk.unwrap_or_else(|failure| panic!("{} {:?}: {failure}", scenario.name, scenario.variant))
+}
+
+/// Returns whether a run breaks a promise; `None` if one of its steps cannot happen.
+fn breaks(scenario: &Scenario, property: Property) -> Option<bool> {
+    match Registry::standard().prepare(scenario).unwrap().judge(scenario.plan.seed) {
+        Ok(judged) => Some(judged.judge.violation(property).is_some()),
+        Err(Failure::Stuck(_)) => None,
+        Err(failure) => panic!("{failure}\n{}", scenario.text()),
+    }
+}
+
+/// Returns the fields of a scenario in which no bug is planted.
+fn story_of(scenario: &Scenario) -> Vec<(String, String)> {
+    let fields =
+        scenario.tree.fields().iter().filter(|field| !["protocol", "sync_holds"].contains(&field.name.as_str()));
+    fields.map(|field| (field.name.clone(), field.value.canonical())).collect()
+}
+
+/// Shrinks the first bug of each scenario. With `PESSIMIST_ALL_CASES`, which `.ci/release` sets, it shrinks all bugs and can update the
+/// snapshot.
+#[test]
+#[cfg_attr(debug_assertions, ignore = "takes minutes even if optimised: use --profile checked")]
+fn every_mutant_shrinks_to_a_story_that_the_correct_protocol_passes() {
+    let shrink = |&(name, variant, seed, property): &(&'static str, &'static str, u64, Property)| {
+        let (mut scenario, _) = read(name, Some(variant));
+        scenario.set_seed(seed);
+        let (shrunk, correct) = shrunk(&scenario, property);
+        let small = Scenario::parse(variant, &shrunk.text, None).unwrap_or_else(|mistake| panic!("{mistake}"));
+        let judged = Registry::standard().prepare(&small).unwrap().judge(small.plan.seed).unwrap();
+        assert!(missed(&small, &judged.judge, judged.end).is_empty(), "{}", shrunk.text);
+
+        let correct = correct.unwrap_or_else(|| panic!("{name} {variant}: no correct protocol is known"));
+        assert_eq!(story_of(&correct), story_of(&small));
+        assert_eq!(correct.protocol.name, read(name, None).0.protocol.name);
+        let with_correct = match breaks(&correct, property) {
+            Some(true) => panic!("{name} {variant} shows another mistake:\n{}", shrunk.text),
+            Some(false) => "passes",
+            None => "cannot take a step",
+        };
+        let [wrong, right] = [&small, &correct].map(|scenario| Registry::standard().prepare(scenario).unwrap());
+        let spare = spare_fault(&small, wrong.as_ref(), Some(right.as_ref()));
+        assert_eq!(spare, None, "{name} {variant} has a spare fault:\n{}", shrunk.text);
+        let last = shrunk.steps.last();
+        assert!(last.is_none_or(|step| step.contains("BROKEN")), "steps follow the verdict:\n{}", shrunk.text);
+        let Shrunk { from, to, steps, .. } = shrunk;
+        let line = format!(
+            "{name} {variant}: {} -> {} events, {} faults, {} steps; the correct protocol {with_correct}",
+            from.events,
+            to.events,
+            to.faults,
+            steps.len()
+        );
+        (variant, to.events, line)
+    };
+    if !pessimist_testing::longest_cases() {
+        let snapshot = include_str!(
+            "snapshots/runs__scenarios__shrinking__every_mutant_shrinks_to_a_story_that_the_correct_protocol_passes.snap"
+        );
+        let mut scenarios = BTreeSet::new();
+        let firsts: Vec<_> = MUTANTS.iter().filter(|mutant| scenarios.insert(mutant.0)).collect();
+        return firsts.into_par_iter().map(shrink).for_each(|(_, _, line)| {
+            assert!(snapshot.contains(&line), "not in the snapshot, which PESSIMIST_ALL_CASES=1 writes: {line}");
+        });
+    }
+    let results: Vec<(&str, usize, String)> = MUTANTS.par_iter().map(shrink).collect();
+    let mut sizes: Vec<usize> = results.iter().map(|result| result.1).collect();
+    sizes.sort_unstable();
+    let lines: Vec<&str> = results.iter().map(|result| result.2.as_str()).collect();
+    insta::assert_snapshot!(format!(
+        "{}\nmedian of {}: {} events",
+        lines.join("\n"),
+        sizes.len(),
+        sizes[sizes.len() / 2]
+    ));
+    let longer: Vec<&str> = results.iter().filter(|result| result.1 > MOST_EVENTS).map(|result| result.0).collect();
+    assert_eq!(longer, LONGER);
+}
+
+/// Takes each small model in which a search finds a violation, and in which one of the first seeds has that violation too.
+#[test]
+#[cfg_attr(debug_assertions, ignore = "takes minutes unless optimised: use --profile checked")]
+fn a_story_has_at_most_twice_the_steps_of_the_shortest_run() {
+    let compare = |(name, variant): (&'static str, Option<String>)| {
+        let (mut scenario, runner) = read(name, variant.as_deref());
+        let exploration = scenario.exploration.clone();
+        let property = exploration.expect.iter().find_map(|expectation| match expectation.claim {
+            Claim::Violated(property) => Some(property),
+            _ => None,
+        })?;
+        let (seed, property) =
+            (0..1000).find_map(|seed| Some((seed, runner.judge(seed).ok()?.judge.violation(property)?.promise)))?;
+        let options = Options { limits: limits_of(&exploration), ..Options::plain() };
+        let mut space = runner.space(&exploration.bounds, &exploration.wanted).ok()?;
+        let report =
+            search(space.as_mut(), SearchStrategy::Breadth, marks_in(&exploration), &options, &mut |_| true).ok()?;
+        Searched { exploration: &exploration, report: &report }.broken()?;
+        let shortest = report.found?.schedule.steps.len();
+        scenario.set_seed(seed);
+        let small = Scenario::parse(name, &shrunk(&scenario, property).0.text, None).unwrap();
+        let steps = Registry::standard().prepare(&small).unwrap().script(small.plan.seed).unwrap().cues.len();
+        Some((
+            steps <= 2 * shortest,
+            format!("{name} {}: {steps} steps, the shortest run {shortest}", variant.unwrap_or_default()),
+        ))
+    };
+    let searched = all().into_par_iter().filter(|(name, _)| text_of(name).contains("  explore: ("));
+    let (within, lines): (Vec<bool>, Vec<String>) = searched.filter_map(compare).unzip();
+    insta::assert_snapshot!(lines.join("\n"));
+    assert!(!within.is_empty() && !within.contains(&false), "{}", lines.join("\n"));
+}
