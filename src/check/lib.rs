@@ -38,7 +38,7 @@ pub use history::{Ending, FaultHistory, History, Leadership, Moment, OperationHi
 pub use judge::damaged_lines::{DamagedLine, LineKind};
 pub use judge::service::{Gap, Missing, judge_of_service};
 pub use judge::workloads::final_reads::RECOVERY;
-pub use judge::{Judge, mark_quiet, notes_among};
+pub use judge::{Judge, mark_quiet, notes_among, set_starts_empty};
 pub use macros::shapes;
 pub use measures::table::COUNTED;
 pub use measures::{Measures, Meter, Traffic};

@@ -456,7 +456,7 @@ table! {
     },
     ReadUncommitted = "transactions overwrite each other in one order, and read no invented value (Adya and others, 2000)" => Definition {
         check: AtEnd(|judge, _| Ok(judge.dirty_write())),
-        kept: |_| "no two transactions overwrote each other".into(),
+        kept: |judge| judge.describe_clean_writes(),
         ..isolation(Isolation::ReadCommitted)
     },
     Echoed = "each request gets its own content back (Maelstrom, echo)" => Definition {

@@ -12,7 +12,7 @@ use pessimist_scenario::{ANY_KIND, Declared, Registry, Scenario, decode_body, wi
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::sync::Arc;
 
-pub const PROTOCOL: &str = "Maelstrom";
+pub const PROTOCOL: &str = pessimist_scenario::MAELSTROM;
 
 /// The groups of the nodes that run the program, and of the services.
 pub const SERVER_GROUP: &str = "node";

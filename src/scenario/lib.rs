@@ -140,10 +140,19 @@ pub struct ProtocolText {
     node: Node,
 }
 
+/// The name that scenarios use for the protocol of Maelstrom's nodes.
+pub const MAELSTROM: &str = "Maelstrom";
+
 impl Scenario {
     /// Returns the text from which the scenario was parsed.
     pub fn text(&self) -> &str {
         &self.text
+    }
+
+    /// Returns whether keys must begin without a value, as in Maelstrom's workloads. The name decides, because a trace is also judged
+    /// without its protocol.
+    pub(crate) fn starts_empty(&self) -> bool {
+        self.protocol.name == MAELSTROM
     }
 
     /// Returns the prices of servers and traffic, if the scenario has them.

@@ -1,6 +1,7 @@
 //! Consistency models, isolation levels and session guarantees: judged at the end of a run, from the calls of clients.
 //!
-//! The keys of a run begin without a value, because otherwise a node that invents one would pass.
+//! A store may boot with values, such as opening balances. So an isolation level holds if some initial values explain all reads, and the
+//! verdict names them. For the other models, keys begin without a value.
 
 use super::Judge;
 use crate::client_history::{
@@ -40,8 +41,8 @@ pub struct Consistency {
     isolation: [OnceLock<Ordered>; 4],
     /// Maximum number of states to try, if it should be lower than [`STATES`]. It also limits the work to explain a violation.
     pub most_states: Option<u64>,
-    /// Whether keys may have had values before the first event. The log of a service can begin at any time, but a run begins without values.
-    pub is_start_unknown: bool,
+    /// Whether the isolation levels must hold for keys that begin without a value.
+    pub starts_empty: bool,
 }
 
 impl Consistency {
@@ -50,14 +51,14 @@ impl Consistency {
     pub fn forget(&mut self) {
         let is_cached = |result: &OnceLock<Ordered>| result.get().is_some();
         if is_cached(&self.linearizable) || is_cached(&self.sequential) || self.isolation.iter().any(is_cached) {
-            let Consistency { most_states, is_start_unknown, .. } = *self;
-            *self = Consistency { most_states, is_start_unknown, ..Consistency::default() };
+            let Consistency { most_states, starts_empty, .. } = *self;
+            *self = Consistency { most_states, starts_empty, ..Consistency::default() };
         }
     }
 
     /// Returns the value with which every key began, if it is known.
     fn initial(&self) -> Option<&'static Datum> {
-        (!self.is_start_unknown).then_some(&Datum::Absent)
+        self.starts_empty.then_some(&Datum::Absent)
     }
 
     /// Judges one of these properties as if the run ended now; `None` for other properties.
@@ -157,8 +158,7 @@ fn judge_isolation(
     match judge.verdict(level, &mut || true) {
         Verdict::Holds => {
             let committed = transactions.iter().filter(|it| it.outcome == Outcome::Committed).count();
-            let assumption = judge.assumption(level, &mut || true);
-            let condition = if assumption.is_empty() { String::new() } else { format!(", if {assumption}") };
+            let condition = judge.assumption(level, &mut || true).as_condition();
             Ordered::Kept(format!("{committed} committed, and {}{condition}", describe_level(level)))
         }
         Verdict::Undecided(doubt) => Ordered::Unknown(describe_doubt(&doubt)),
@@ -219,6 +219,14 @@ impl Judge {
         let initial = self.consistency.initial();
         let anomaly = transactions::Judge::with_initial(&transactions, initial).dirty_write()?;
         Some(anomaly_violation(Property::ReadUncommitted, &transactions, initial, &anomaly, &self.cluster))
+    }
+
+    /// Describes a run that keeps read uncommitted.
+    pub(crate) fn describe_clean_writes(&self) -> String {
+        let transactions = normalize_transactions(transactions::of_run(&self.history, &self.cluster));
+        let judge = transactions::Judge::with_initial(&transactions, self.consistency.initial());
+        let condition = judge.assumption(Isolation::ReadCommitted, &mut || true).as_condition();
+        format!("no two transactions overwrote each other{condition}")
     }
 
     /// Checks a guarantee as if the run ended now, by the calls of clients alone.

@@ -89,6 +89,11 @@ pub fn mark_quiet(judge: &mut Judge) {
     judge.is_quiet = true;
 }
 
+/// Sets whether keys must begin without a value. If so, no initial value can explain a read.
+pub fn set_starts_empty(judge: &mut Judge, starts_empty: bool) {
+    judge.consistency.starts_empty = starts_empty;
+}
+
 /// Returns the number of notes among the first events of a judge's run.
 pub fn notes_among(judge: &Judge, events: u32) -> u32 {
     judge.history.notes.iter().take_while(|(at, _)| at.event.0 < events).count() as u32

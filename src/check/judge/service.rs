@@ -98,7 +98,6 @@ pub fn judge_of_service(
     let mut judge = Judge::new(cluster);
     judge.service = Some(Box::new(service));
     judge.raft.judge_library(declares_disks);
-    judge.consistency.is_start_unknown = true;
     judge
 }
 

@@ -63,12 +63,19 @@ fn no_read_may_have_an_element_that_nobody_added() {
 }
 
 #[test]
-fn the_keys_of_a_run_begin_without_a_value() {
+fn initial_values_are_named_unless_keys_must_begin_without_one() {
     let register = |found| format!("c1 does #0 txn [[\"get\",\"x\"],[\"put\",\"x\",1]] \n c1 has #0 [{found}]");
     let list = |found| format!("c1 does #0 txn [[\"append\",\"x\",1],[\"get\",\"x\"]] \n c1 has #0 [{found}]");
     for level in [ReadUncommitted, ReadCommitted, SnapshotIsolated, Serializable, StrictlySerializable] {
-        assert_ruling(level, Ruling::Broken, &register("0"));
-        assert_ruling(level, Ruling::Broken, &list("[777,1]"));
+        for (history, initial) in [(register("0"), "0"), (list("[777,1]"), "[777]")] {
+            let (ruling, verdict) = judge(&history).ruling(&Claim::Holds(level), SimTime(0));
+            assert_eq!(ruling, Ruling::Held);
+            assert!(verdict.text.ends_with(&format!(", if x began with {initial}")), "{}", verdict.text);
+            let mut strict = judge(&history);
+            crate::set_starts_empty(&mut strict, true);
+            assert!(strict.violation(level).is_some(), "{level}: {history}");
+        }
+        assert_ruling(level, Ruling::Broken, "c1 txn #0 x ? \n c1 read #0 5 \n c1 txn #1 x ? \n c1 read #1 6");
         assert_ruling(level, Ruling::Held, &register("[]"));
         assert_ruling(level, Ruling::Held, &list("[1]"));
     }

@@ -22,6 +22,11 @@ impl Assumption {
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
+
+    /// Returns the end of a verdict: `, if x began with 7`, or nothing.
+    pub(crate) fn as_condition(&self) -> String {
+        if self.is_empty() { String::new() } else { format!(", if {self}") }
+    }
 }
 
 impl fmt::Display for Assumption {

@@ -152,11 +152,9 @@ impl<'a> Judge<'a> {
     /// Returns an anomaly that even read uncommitted forbids: an element that is appended twice, a value that nobody wrote, or a cycle of
     /// writes that reads show.
     pub(crate) fn dirty_write(&self) -> Option<Anomaly> {
-        let direct = self.facts.anomalies.iter().find(|anomaly| match anomaly {
-            Anomaly::DuplicateElement { .. } => true,
-            Anomaly::UnwrittenRead { .. } => self.initial.is_some(),
-            _ => false,
-        });
+        let mut anomalies = self.facts.anomalies.iter();
+        let direct =
+            anomalies.find(|it| matches!(it, Anomaly::DuplicateElement { .. } | Anomaly::UnwrittenRead { .. }));
         direct.cloned().or_else(|| {
             let cycle = diagnosis::evident(&self.facts, Isolation::ReadCommitted)?;
             cycle.links.iter().all(|link| link.relation == Relation::WriteWrite).then_some(Anomaly::Cycle(cycle))

@@ -8,7 +8,9 @@ use super::session::Session;
 use super::simulated_session::Run;
 use super::turns::{Resume, is_round_over};
 use pessimist_check::watch::{CONDITION_GOAL, GoalCondition, Wanted, Watch, with_conditions};
-use pessimist_check::{Coverage, Feature, Judge, Measures, Meter, Traffic, mark_quiet, set_observed};
+use pessimist_check::{
+    Coverage, Feature, Judge, Measures, Meter, Traffic, mark_quiet, set_observed, set_starts_empty,
+};
 use pessimist_condition::{Condition, about_facts, formula_of};
 use pessimist_kernel::search::{Bounds, Machines, NoSpace, Space};
 use pessimist_kernel::{Act, Parts, Plan, Script, StopReason, Taken, World};
@@ -42,6 +44,8 @@ pub struct Claims {
     pub goals: Vec<GoalCondition>,
     /// Whether a claim is about the size of messages.
     pub measures_bytes: bool,
+    /// Whether keys must begin without a value.
+    pub starts_empty: bool,
     /// Whether formulas see every message that was sent as still on its way.
     pub keeps_messages: bool,
 }
@@ -174,7 +178,8 @@ impl<N: Node> Prepared<N> {
     }
 
     fn watch(&self, beside: Beside) -> Witness {
-        let judge = Judge::new(self.plan.cluster.clone()).following(&self.claims.conditions);
+        let mut judge = Judge::new(self.plan.cluster.clone()).following(&self.claims.conditions);
+        set_starts_empty(&mut judge, self.claims.starts_empty);
         (if self.claims.measures_bytes { judge.measuring_bytes() } else { judge }, beside)
     }
 

@@ -10,7 +10,9 @@ use super::runner::{Failure, Progress, RecordedRun, Runner};
 use super::session::{self, Flight, Follower, Inside, Moment, NodePicture, Picture, Session};
 use super::work::Work;
 use crate::{Diagnostic, Scenario};
-use pessimist_check::{DamagedLine, Gap, Judge, Property, judge_of_service, mark_quiet, observed, set_observed};
+use pessimist_check::{
+    DamagedLine, Gap, Judge, Property, judge_of_service, mark_quiet, observed, set_observed, set_starts_empty,
+};
 use pessimist_condition::{Formula, Observed};
 use pessimist_explain::{CausalStep, History, Replayer, Role, STEPS, Status, StatusChange, Transition, why};
 use pessimist_kernel::{RuleId, StopReason};
@@ -126,8 +128,9 @@ fn recorded(
         Rerun::Departs(departure) => departure.event.0,
         Rerun::Impossible(_) => 0,
     };
-    let (mut recorder, mut judge) =
-        (Recorder::new(cluster.clone(), Lines::None), Judge::new(cluster.clone()).following(&scenario.conditions()));
+    let mut recorder = Recorder::new(cluster.clone(), Lines::None);
+    let mut judge = Judge::new(cluster.clone()).following(&scenario.conditions());
+    set_starts_empty(&mut judge, scenario.starts_empty());
     let mut labels = Labels::new(&scenario.plan);
     let mut complete = |id: EventId, entry: &mut Entry| {
         let known = again.as_ref().map(|again| again.trace()).filter(|_| id.0 < same);

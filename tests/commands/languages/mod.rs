@@ -185,6 +185,15 @@ fn transactions_are_checked() {
     assert!(status == 0 && story.contains("held  Serializable"), "{story}");
     let (status, story) = pessimist(&["run", &scenario, "--variant", "two-servers", "--program", &program]);
     assert!(status == 1 && story.contains("BROKEN  Serializable"), "{story}");
+
+    // Opening balances are no violation, and hide none.
+    let opened = read("tests/languages/transactions.py").replace("= {}, {}", r#"= {"x": [50], "y": [50]}, {}"#);
+    let program = write(&folder, "store.py", &opened);
+    let (status, story) = pessimist(&["run", &scenario, "--program", &program]);
+    let story = story.split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(status == 0 && story.contains("if x and y began with [50]"), "{story}");
+    let (status, story) = pessimist(&["run", &scenario, "--variant", "two-servers", "--program", &program]);
+    assert!(status == 1 && story.contains("write skew"), "{story}");
 }
 
 /// A library must notice every change of a large value, although it gets and sends only parts of it.
