@@ -83,7 +83,7 @@ fn new(invocation: &Invocation, path: &Path, language: Language, from: Option<&s
     print(&format!(
         "{folder}  {}\n\n  handout.md               what students read\n  tests.txt                the tests and their points\n  \
          scenarios/               the runs of the public tests\n  hidden/                  the runs of the hidden tests\n  \
-         {:<24} the solution; its marks cut the skeleton\n  {:<24} mistakes that the tests must catch\n\nNEXT  {}",
+         {:<24} the solution; its markers cut the skeleton\n  {:<24} mistakes that the tests must catch\n\nNEXT  {}",
         original.assignment.title,
         within(language.main_file()),
         within("mistakes.txt"),

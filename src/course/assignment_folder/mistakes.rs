@@ -1,7 +1,7 @@
 //! Reads `mistakes.txt`, and plants its mistakes in a solution. Each mistake is a line `it ...`, followed by changes as in a diff.
 
 use crate::similarity::SourceText;
-use crate::skeletons::is_mark;
+use crate::skeletons::is_marker;
 use crate::skeletons::test_list::LineError;
 use std::path::Path;
 
@@ -59,7 +59,7 @@ impl Change<'_> {
         }
         let mut places: Vec<(usize, Vec<usize>)> = Vec::new();
         for (file, (path, text)) in sources.iter().enumerate() {
-            let is_code = |(_, line): &(usize, &str)| !line.trim().is_empty() && !is_mark(Path::new(path), line);
+            let is_code = |(_, line): &(usize, &str)| !line.trim().is_empty() && !is_marker(Path::new(path), line);
             let code: Vec<(usize, &str)> = text.lines().enumerate().filter(is_code).collect();
             let fits = |lines: &&[(usize, &str)]| lines.iter().map(|(_, line)| line.trim()).eq(old.iter().copied());
             let indices = |lines: &[(usize, &str)]| (file, lines.iter().map(|(index, _)| *index).collect());

@@ -86,7 +86,7 @@ impl AssignmentFolder {
         path.join(TEST_LIST).is_file() && !path.join(SETTINGS).exists()
     }
 
-    /// Reads a teacher's folder, and refuses it if its list, a scenario or the marks of a solution have a mistake.
+    /// Reads a teacher's folder, and refuses it if its list, a scenario or the markers of a solution have a mistake.
     pub fn from_path(path: &Path) -> Result<AssignmentFolder, String> {
         let shown = path.display();
         if !AssignmentFolder::is_at(path) {

@@ -3,7 +3,7 @@
 use super::mistakes::{MISTAKES, Mistake, plant_all};
 use super::{AssignmentFolder, at_line};
 use crate::similarity::SourceText;
-use crate::skeletons::{cut, is_mark, marks};
+use crate::skeletons::{cut, is_marker, markers};
 use pessimist_program::Language;
 use pessimist_scenario::nearest;
 use pessimist_trace::files::PrivateFolder;
@@ -27,7 +27,7 @@ pub struct Solution {
 }
 
 impl AssignmentFolder {
-    /// Returns the solution in a language. Fails if there is none, or if its marks or its mistakes are wrong.
+    /// Returns the solution in a language. Fails if there is none, or if its markers or its mistakes are wrong.
     pub fn solution(&self, language: Language) -> Result<Solution, String> {
         let folder = format!("{}/", language.name());
         let main = format!("{folder}{}", language.main_file());
@@ -40,8 +40,8 @@ impl AssignmentFolder {
         let given = self.files.keys().filter_map(|path| path.strip_prefix(&folder)).filter(is_given);
         let source = |name: &str| (name.to_owned(), self.files[&format!("{folder}{name}")].clone());
         let sources: Vec<SourceText> = [language.main_file()].into_iter().chain(given).map(source).collect();
-        self.refuse_misspelt_marks(&main, text)?;
-        self.refuse_marks_in_given(&folder, &sources[1..])?;
+        self.refuse_misspelt_markers(&main, text)?;
+        self.refuse_markers_in_given(&folder, &sources[1..])?;
         let skeleton = match self.is_proof() {
             true => text.clone(),
             false => cut(Path::new(&self.shown(&main)), &|_| Ok(text.clone())).map_err(|error| error.to_string())?,
@@ -52,26 +52,26 @@ impl AssignmentFolder {
         Ok(Solution { language, sources, skeleton, mistakes })
     }
 
-    /// A misspelt mark is a comment, so the skeleton would keep the solution.
-    fn refuse_misspelt_marks(&self, main: &str, text: &str) -> Result<(), String> {
+    /// A misspelt marker is a comment, so the skeleton would keep the solution.
+    fn refuse_misspelt_markers(&self, main: &str, text: &str) -> Result<(), String> {
         let path = Path::new(main);
-        let Some(index) = text.lines().position(|line| resembles_mark(line) && !is_mark(path, line)) else {
+        let Some(index) = text.lines().position(|line| resembles_marker(line) && !is_marker(path, line)) else {
             return Ok(());
         };
-        let [open, close, add, replace] = [0, 1, 2, 3].map(|index| marks(path)[index]);
+        let [open, close, add, replace] = [0, 1, 2, 3].map(|index| markers(path)[index]);
         let why = format!(
-            "this comment is almost a mark, so students would get the lines after it\n\
+            "this comment is almost a marker, so students would get the lines after it\n\
              accepted, with these spaces: `{open}`, `{close}`, `{add} TEXT` and `{replace} TEXT`"
         );
         Err(at_line(&self.shown(main), text, (index + 1, why)))
     }
 
-    /// Students get these files uncut, so a mark in one would give a solution away.
-    fn refuse_marks_in_given(&self, folder: &str, given: &[SourceText]) -> Result<(), String> {
+    /// Students get these files uncut, so a marker in one would give a solution away.
+    fn refuse_markers_in_given(&self, folder: &str, given: &[SourceText]) -> Result<(), String> {
         for (name, text) in given {
             if let Some(index) = text.lines().position(resembles_tag) {
                 let why =
-                    "students get this file as it is, so it cannot have marks; move this part into the main file";
+                    "students get this file as it is, so it cannot have markers; move this part into the main file";
                 return Err(at_line(&self.shown(&format!("{folder}{name}")), text, (index + 1, why.to_owned())));
             }
         }
@@ -103,7 +103,7 @@ fn resembles_tag(line: &str) -> bool {
     TAG.captures_iter(line).any(|found| nearest(&found.extract::<1>().1[0].to_lowercase(), ["solution"]).is_some())
 }
 
-fn resembles_mark(line: &str) -> bool {
+fn resembles_marker(line: &str) -> bool {
     static SIGN: LazyLock<Regex> = LazyLock::new(|| Regex::new(r"^[ \t]*(#|//) *[>=]($|[ A-Za-z_])").unwrap());
     resembles_tag(line) || SIGN.is_match(line)
 }

@@ -8,7 +8,7 @@ use crate::programs::folder::{SETTINGS, Settings};
 use crate::programs::public_tests::prediction_path;
 use crate::programs::tokens::tokens;
 use crate::similarity::SourceText;
-use crate::skeletons::is_mark;
+use crate::skeletons::is_marker;
 use crate::skeletons::test_list::{HIDDEN, Method, PUBLIC, TEST_LIST};
 use crate::starter_crate::{PLACEHOLDER, is_type_name};
 use pessimist_program::Language;
@@ -50,10 +50,10 @@ impl AssignmentFolder {
         Ok(files)
     }
 
-    /// Returns the solution of the template without its marks.
+    /// Returns the solution of the template without its markers.
     pub(crate) fn plain_solution(&self, language: Language) -> Result<String, String> {
         let (path, text) = self.solution(language)?.sources.swap_remove(0);
-        Ok(text.split_inclusive('\n').filter(|line| !is_mark(Path::new(&path), line)).collect())
+        Ok(text.split_inclusive('\n').filter(|line| !is_marker(Path::new(&path), line)).collect())
     }
 
     /// Returns the template as a protocol of one's own with this name. Fails if its class cannot have the name.

@@ -1,24 +1,24 @@
 //! Joins each assignment's solution, and cuts its skeleton out of it. The build scripts include this module and its two parts, so they use
 //! only `std`.
 //!
-//! Marks are comments on lines of their own. First, one mark inserts the code that a solution shares with another file:
+//! Markers are comments on lines of their own. First, one marker inserts the code that a solution shares with another file:
 //!
-//! | mark | the solution has |
+//! | marker | the solution has |
 //! |---|---|
-//! | `//+ FILE: fn a, impl B` | these items of the file, with their comments and marks, and with empty lines between them |
+//! | `//+ FILE: fn a, impl B` | these items of the file, with their comments and markers, and with empty lines between them |
 //! | `//+ FILE` | the whole file |
 //!
-//! The result is plain Rust. The other marks describe the skeleton:
+//! The result is plain Rust. The other markers describe the skeleton:
 //!
-//! | mark | the skeleton has |
+//! | marker | the skeleton has |
 //! |---|---|
 //! | `// <solution>` and `// </solution>` | none of the lines between them |
-//! | `//> TEXT` | the line `TEXT`, indented like the mark |
+//! | `//> TEXT` | the line `TEXT`, indented like the marker |
 //! | `//= TEXT` | the line `TEXT` in place of the next line |
 //!
 //! A line `pub mod NAME;` in a skeleton names a given file: students get `NAME.rs` from the solution's folder, joined and uncut.
 //!
-//! A solution in Python has the marks `# <solution>`, `# </solution>`, `# > TEXT` and `# = TEXT`, and inserts nothing. JavaScript, Go and
+//! A solution in Python has the markers `# <solution>`, `# </solution>`, `# > TEXT` and `# = TEXT`, and inserts nothing. JavaScript, Go and
 //! Java have the same with `//`.
 //!
 //! A build script cuts the skeletons in Rust, because constant evaluation would slow down every student's build.
@@ -35,10 +35,10 @@ use table::{Entry, table};
 
 pub const INSERT: &str = "//+";
 
-/// The marks of each language, in this order: open, close, add a line, replace a line, insert code.
-const RUST_MARKS: &[&str] = &["// <solution>", "// </solution>", "//>", "//=", INSERT];
-const PYTHON_MARKS: &[&str] = &["# <solution>", "# </solution>", "# >", "# ="];
-const OTHER_MARKS: &[&str] = &["// <solution>", "// </solution>", "// >", "// ="];
+/// The markers of each language, in this order: open, close, add a line, replace a line, insert code.
+const RUST_MARKERS: &[&str] = &["// <solution>", "// </solution>", "//>", "//=", INSERT];
+const PYTHON_MARKERS: &[&str] = &["# <solution>", "# </solution>", "# >", "# ="];
+const OTHER_MARKERS: &[&str] = &["// <solution>", "// </solution>", "// >", "// ="];
 
 pub type Read<'a> = &'a dyn Fn(&Path) -> io::Result<String>;
 
@@ -51,9 +51,9 @@ struct Line {
 }
 
 impl Line {
-    /// Splits the line into its mark and the text after it, including the line's end. Returns `None` if the line has no mark.
-    fn split_mark(&self) -> Option<(&'static str, &str)> {
-        split_mark(&self.path, &self.text)
+    /// Splits the line into its marker and the text after it, including the line's end. Returns `None` if the line has no marker.
+    fn split_marker(&self) -> Option<(&'static str, &str)> {
+        split_marker(&self.path, &self.text)
     }
 
     fn indentation(&self) -> &str {
@@ -65,27 +65,27 @@ impl Line {
     }
 }
 
-/// Returns the marks of this file's language.
-pub fn marks(path: &Path) -> &'static [&'static str] {
+/// Returns the markers of this file's language.
+pub fn markers(path: &Path) -> &'static [&'static str] {
     match path.extension().and_then(|extension| extension.to_str()) {
-        Some("rs") => RUST_MARKS,
-        Some("py") => PYTHON_MARKS,
-        _ => OTHER_MARKS,
+        Some("rs") => RUST_MARKERS,
+        Some("py") => PYTHON_MARKERS,
+        _ => OTHER_MARKERS,
     }
 }
 
-fn split_mark<'a>(path: &Path, line: &'a str) -> Option<(&'static str, &'a str)> {
-    marks(path).iter().find_map(|&mark| {
-        let text = line.trim_start().strip_prefix(mark)?;
+fn split_marker<'a>(path: &Path, line: &'a str) -> Option<(&'static str, &'a str)> {
+    markers(path).iter().find_map(|&marker| {
+        let text = line.trim_start().strip_prefix(marker)?;
         // A rule such as `# =====` is an ordinary comment.
         let is_whole = text.chars().next().is_none_or(char::is_whitespace);
-        is_whole.then(|| (mark, text.strip_prefix(' ').unwrap_or(text)))
+        is_whole.then(|| (marker, text.strip_prefix(' ').unwrap_or(text)))
     })
 }
 
-/// Returns whether a line of this file is a mark.
-pub fn is_mark(path: &Path, line: &str) -> bool {
-    split_mark(path, line).is_some()
+/// Returns whether a line of this file is a marker.
+pub fn is_marker(path: &Path, line: &str) -> bool {
+    split_marker(path, line).is_some()
 }
 
 /// Returns the title of a handout: its first heading.
@@ -98,10 +98,10 @@ pub fn solution_path(assignment: &str) -> String {
     format!("assignments/{assignment}/rust/solution.rs")
 }
 
-/// Returns an assignment's complete solution as plain Rust, without marks, from the sources in `root`.
+/// Returns an assignment's complete solution as plain Rust, without markers, from the sources in `root`.
 pub fn solution(root: &Path, assignment: &str) -> io::Result<String> {
     let lines = join(read_lines(&root.join(solution_path(assignment)), &read_file)?, &read_file)?;
-    Ok(lines.into_iter().filter(|line| line.split_mark().is_none()).map(|line| line.text).collect())
+    Ok(lines.into_iter().filter(|line| line.split_marker().is_none()).map(|line| line.text).collect())
 }
 
 /// Returns Rust code that declares an assignment's modules: `mutants` from the sources in `root`, and `solution` from a complete solution
@@ -165,11 +165,11 @@ fn read_lines(path: &Path, read: Read) -> io::Result<Vec<Line>> {
     Ok(read(path)?.split_inclusive('\n').zip(1..).map(line).collect())
 }
 
-/// Replaces each mark `//+` by the lines that it names.
+/// Replaces each marker `//+` by the lines that it names.
 fn join(lines: Vec<Line>, read: Read) -> io::Result<Vec<Line>> {
     let mut joined = Vec::new();
     for line in lines {
-        let Some((INSERT, text)) = line.split_mark() else {
+        let Some((INSERT, text)) = line.split_marker() else {
             joined.push(line);
             continue;
         };
@@ -209,38 +209,38 @@ fn find_items<'a>(lines: &'a [Line], name: &str) -> Vec<&'a [Line]> {
     (0..lines.len()).filter_map(item_at).collect()
 }
 
-/// Returns the skeleton of a file. Fails if marks are unbalanced or missing, because students could then get the solution.
+/// Returns the skeleton of a file. Fails if markers are unbalanced or missing, because students could then get the solution.
 pub fn cut(path: &Path, read: Read) -> io::Result<String> {
     let solution = join(read_lines(path, read)?, read)?;
-    if solution.iter().all(|line| line.split_mark().is_none()) {
+    if solution.iter().all(|line| line.split_marker().is_none()) {
         let first = Line { text: String::new(), path: path.to_owned(), number: 1 };
         return first.error(
-            &format!("the marks {} and {} around the solution's parts", marks(path)[0], marks(path)[1]),
+            &format!("the markers {} and {} around the solution's parts", markers(path)[0], markers(path)[1]),
             "none",
         );
     }
-    let [open, close, _, replace] = [0, 1, 2, 3].map(|index| marks(path)[index]);
+    let [open, close, _, replace] = [0, 1, 2, 3].map(|index| markers(path)[index]);
     let mut skeleton = String::new();
     let mut lines = solution.iter();
     while let Some(line) = lines.next() {
-        let Some((mark, text)) = line.split_mark() else {
+        let Some((marker, text)) = line.split_marker() else {
             skeleton += &line.text;
             continue;
         };
-        match mark {
-            _ if mark == open => match lines.find_map(|next| Some((next, next.split_mark()?.0))) {
+        match marker {
+            _ if marker == open => match lines.find_map(|next| Some((next, next.split_marker()?.0))) {
                 Some((_, other)) if other == close => {}
                 Some((next, other)) => return next.error(close, other),
                 None => return line.error(&format!("{close} after this line"), "the end of the file"),
             },
-            _ if mark == close => return line.error(&format!("{open} before this line"), "none"),
+            _ if marker == close => return line.error(&format!("{open} before this line"), "none"),
             _ => {
                 if !text.trim().is_empty() {
                     skeleton += line.indentation();
                 }
                 skeleton += text;
-                if mark == replace {
-                    match lines.next().map(|next| (next, next.split_mark())) {
+                if marker == replace {
+                    match lines.next().map(|next| (next, next.split_marker())) {
                         Some((_, None)) => {}
                         Some((next, Some((other, _)))) => return next.error("a line to replace", other),
                         None => return line.error("a line to replace", "the end of the file"),

@@ -1,4 +1,4 @@
-//! Marks are cut as described, wrong marks are refused, and no skeleton changes unnoticed.
+//! Markers are cut as described, wrong markers are refused, and no skeleton changes unnoticed.
 
 use super::*;
 use crate::assignments::ALL;
@@ -34,7 +34,7 @@ fn each_mark_is_cut() {
 }
 
 #[test]
-fn python_has_marks_of_its_own() {
+fn python_has_markers_of_its_own() {
     let python = |solution: &'static str| cut(Path::new("a.py"), &|_| Ok(solution.to_owned()));
     let solution = "# = a\nb\n  # > if c:\n  # >     d\n  # >\n  # <solution>\n  e\n  # </solution>\n//> f\n";
     assert_eq!(python(solution).unwrap(), "a\n  if c:\n      d\n\n//> f\n");
@@ -49,7 +49,7 @@ fn line_ends_of_windows_are_kept() {
 }
 
 #[test]
-fn wrong_marks_are_refused() {
+fn wrong_markers_are_refused() {
     for (solution, expected) in [
         ("a\n// <solution>\nb\n", "a.rs:2: expected // </solution> after this line, found the end of the file"),
         ("a\n// </solution>\n", "a.rs:2: expected // <solution> before this line, found none"),
@@ -59,7 +59,7 @@ fn wrong_marks_are_refused() {
         ("//= a\n// <solution>\nb\n// </solution>\n", "a.rs:2: expected a line to replace, found // <solution>"),
         (
             "a\n",
-            "a.rs:1: expected the marks // <solution> and // </solution> around the solution's parts, found none",
+            "a.rs:1: expected the markers // <solution> and // </solution> around the solution's parts, found none",
         ),
         ("a\n//+ items.rs: fn b\n", "a.rs:2: expected one `fn b` in items.rs, found 0"),
         ("//+ items.rs: impl D\n", "a.rs:1: expected one `impl D` in items.rs, found 2"),
