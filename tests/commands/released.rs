@@ -200,7 +200,7 @@ fn damaged_traces_are_refused_with_their_line() {
 }
 
 /// Traces of the later releases, with the number of their events and their digests.
-const LATER_TRACES: [(&str, usize, &str); 9] = [
+const LATER_TRACES: [(&str, usize, &str); 11] = [
     ("d37e9f8a/traces/local-first-plane", 75, "fc59c78c5b777b5d"),
     ("d37e9f8a/traces/log-truncation", 279, "c11b959492b18a80"),
     ("d37e9f8a/traces/raft-paxos", 71, "32b65df331993dfb"),
@@ -210,6 +210,8 @@ const LATER_TRACES: [(&str, usize, &str); 9] = [
     ("d37e9f8a/traces/transactions-in-doubt", 216, "60c24158633ea74e"),
     ("902e2c5a/traces/python", 19, "eeaacb82c1048d0e"),
     ("902e2c5a/traces/token", 35, "cae2e57726eb712c"),
+    ("1f3d7a72/traces/lease", 71, "c78f8466ec4199fd"),
+    ("1f3d7a72/traces/python", 19, "2ff585d75aba7dd1"),
 ];
 
 #[test]

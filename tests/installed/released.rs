@@ -16,7 +16,7 @@ pub fn programs_build_and_run(outside: &Outside, pessimist: &Path, current: &str
 
     let cargo = |release: &str, name: &str, words: &[&str]| {
         let folder = outside.0.join(name);
-        copy(&root().join(format!("tests/released/{release}/crates/{name}")), &folder);
+        pessimist_testing::copy_folder(&root().join(format!("tests/released/{release}/crates/{name}")), &folder);
         fs::copy(current.join("Cargo.lock"), folder.join("Cargo.lock")).unwrap();
         let manifest = fs::read_to_string(folder.join("Cargo.toml")).unwrap();
         // insta turns on a feature of a library that Pessimist uses too.
@@ -42,18 +42,5 @@ pub fn programs_build_and_run(outside: &Outside, pessimist: &Path, current: &str
         let (_, said) = cargo(release, name, &["test", "--no-fail-fast"]);
         assert!(said.contains("test result: FAILED"), "{name}: the skeleton builds, and fails: {said}");
         assert!(said.contains("cargo run -- view"), "{name}: a failure has a story: {said}");
-    }
-}
-
-fn copy(from: &Path, to: &Path) {
-    fs::create_dir_all(to).unwrap();
-    for entry in fs::read_dir(from).unwrap().map(Result::unwrap) {
-        let (path, to) = (entry.path(), to.join(entry.file_name()));
-        if path.is_dir() {
-            copy(&path, &to);
-        } else {
-            // The samples can be read-only, but their copies must be writable.
-            fs::write(&to, fs::read(&path).unwrap()).unwrap();
-        }
     }
 }

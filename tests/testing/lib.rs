@@ -1,5 +1,6 @@
 //! The number of cases that tests try, and the place of published data, in all crates of the workspace.
 
+use std::fs;
 use std::path::{Path, PathBuf};
 
 pub mod python;
@@ -48,7 +49,9 @@ pub fn seeded(all: u32) -> proptest::test_runner::Config {
 }
 
 /// Returns a file or a folder with data whose answers others have published. The repository does not contain such data, so tests that
-/// call this are marked `#[ignore]`. Panics if `PESSIMIST_ORACLES` is not set, or if its folder lacks this path.
+/// call this are marked `#[ignore]`, and have `with_published_data` in their names, by which `.ci/dist/checks` skips them.
+///
+/// Panics if `PESSIMIST_ORACLES` is not set, or if its folder lacks this path.
 #[track_caller]
 pub fn oracles(path: &str) -> PathBuf {
     let Some(folder) = std::env::var_os("PESSIMIST_ORACLES") else {
@@ -63,4 +66,18 @@ pub fn oracles(path: &str) -> PathBuf {
         found.display()
     );
     found
+}
+
+/// Copies a folder with all that it contains.
+pub fn copy_folder(from: &Path, to: &Path) {
+    fs::create_dir_all(to).unwrap();
+    for entry in fs::read_dir(from).unwrap().map(Result::unwrap) {
+        let (path, to) = (entry.path(), to.join(entry.file_name()));
+        if path.is_dir() {
+            copy_folder(&path, &to);
+        } else {
+            // The samples can be read-only, but their copies must be writable.
+            fs::write(&to, fs::read(&path).unwrap()).unwrap();
+        }
+    }
 }

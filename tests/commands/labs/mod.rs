@@ -1,5 +1,5 @@
-//! Coursework in other languages, as students and teachers use it. Tests that need more than Python are ignored: the gate runs
-//! those for JavaScript, and `.ci/release` also those whose name has `go_and_java`. Only there do our solutions take the whole exam.
+//! Coursework in other languages, as students and teachers use it. Tests that need more than Python are ignored, and the
+//! gate runs them. Our solutions take the whole exam only before a release.
 
 use pessimist::program::Language;
 use pessimist_testing::python;
@@ -8,9 +8,11 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+mod copies;
 #[cfg(unix)]
 mod grading;
 mod ours;
+mod released;
 mod source;
 mod student;
 mod teacher;

@@ -50,7 +50,7 @@ fn check(name: &str, language: &str) {
 #[test]
 #[ignore = "needs go and java"]
 fn assignments_in_go_and_java_pass_their_checks() {
-    for name in IN_GO_AND_JAVA {
+    for name in IN_GO_AND_JAVA.into_iter().filter(|name| longest_cases() || *name == "delivery") {
         check(name, "go");
         check(name, "java");
     }

@@ -1,0 +1,46 @@
+//! The folders that teachers and students have made with earlier releases keep their results.
+
+use super::{Folder, assert_has};
+use std::path::Path;
+
+/// Returns a copy of the samples of a release, because commands write into a program's folder.
+fn samples(release: &str, test: &str) -> Folder {
+    let folder = Folder::new(&format!("released {release} {test}"));
+    let samples = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/released").join(release);
+    pessimist_testing::copy_folder(&samples, &folder.0);
+    folder
+}
+
+fn runs_with_its_own_library(language: &str) {
+    let program = format!("programs/{language}");
+    let scenario = format!("{program}/scenarios/crashes.ron");
+    for release in ["902e2c5a", "1f3d7a72"] {
+        let story = samples(release, language).expect(0, &["run", &scenario, "--program", &program]);
+        assert_has(&story, &["digest c2e2767489f25691"]);
+    }
+}
+
+#[test]
+fn programs_in_python_keep_their_digests() {
+    pessimist_testing::needs_python!();
+    runs_with_its_own_library("python");
+}
+
+#[test]
+#[ignore = "needs Node.js, Go and Java"]
+fn programs_in_other_languages_keep_their_digests() {
+    ["javascript", "go", "java"].into_iter().for_each(runs_with_its_own_library);
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "takes seconds unless optimised: use --profile checked")]
+fn an_assignment_and_its_class_keep_their_marks() {
+    pessimist_testing::needs_python!();
+    let folder = samples("1f3d7a72", "class");
+    folder.expect(0, &["assignment", "check", "store", "--quick"]);
+    folder.expect(0, &["test", "class/right"]);
+    let grade =
+        ["grade", "class", "--assignment", "./store", "--secret", "a-secret-for-this-sample", "--format", "csv"];
+    assert_has(&folder.expect(0, &grade), &["\nright,100,", "\nskeleton,0,"]);
+    assert_has(&folder.expect(0, &["merge", "marks/part-1", "marks/part-2"]), &["right", "skeleton"]);
+}
