@@ -1,4 +1,4 @@
-# Runs the gate. All checks are in .ci/run; this file only prepares the machine that the gate assumes.
+# Runs each stage of the gate as a job. All checks are in .ci/run; this file only prepares the machine that the gate assumes.
 name: CI
 
 on:
@@ -15,8 +15,12 @@ concurrency:
 
 jobs:
   gate:
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: [lint, rust, languages, packages, page]
     runs-on: ubuntu-24.04
-    timeout-minutes: 150
+    timeout-minutes: 60
     # Debian 12, as root, with rustup: the gate installs Go, Java and Chromium with apt-get. The version of Rust is fixed, because each new one
     # has new lints.
     container:
@@ -38,4 +42,4 @@ jobs:
           apt-get update
           apt-get install -y --no-install-recommends python3 python3-venv
           rustup component add clippy rustfmt
-      - run: bash .ci/run
+      - run: bash .ci/run ${{ matrix.stage }}

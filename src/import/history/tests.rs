@@ -178,7 +178,7 @@ fn files_in(folder: &Path) -> Vec<PathBuf> {
 
 #[test]
 #[ignore = "needs the published data in PESSIMIST_ORACLES"]
-fn verdicts_on_jepsen_logs_match_the_published_ones() {
+fn verdicts_on_jepsen_logs_agree_with_published_data() {
     let folder = oracles("linearizability");
     let verdicts = std::fs::read_to_string(oracles("linearizability/jepsen/verdicts.tsv")).unwrap();
     for line in verdicts.lines() {
@@ -190,7 +190,7 @@ fn verdicts_on_jepsen_logs_match_the_published_ones() {
 
 #[test]
 #[ignore = "needs the published data in PESSIMIST_ORACLES"]
-fn verdicts_on_key_value_stores_match_the_published_ones() {
+fn verdicts_on_key_value_stores_agree_with_published_data() {
     let folder = oracles("linearizability");
     for path in files_in(&folder.join("kv")) {
         let text = std::fs::read_to_string(&path).unwrap();
@@ -200,7 +200,7 @@ fn verdicts_on_key_value_stores_match_the_published_ones() {
 
 #[test]
 #[ignore = "needs the published data in PESSIMIST_ORACLES"]
-fn verdicts_on_register_histories_of_knossos_match_the_published_ones() {
+fn verdicts_on_register_histories_of_knossos_agree_with_published_data() {
     let folder = oracles("linearizability");
     for (verdict, expected) in [("good", true), ("bad", false)] {
         for path in files_in(&folder.join("knossos").join(verdict)) {
@@ -216,7 +216,7 @@ fn verdicts_on_register_histories_of_knossos_match_the_published_ones() {
 
 #[test]
 #[ignore = "needs the published data in PESSIMIST_ORACLES"]
-fn verdicts_on_transactions_match_the_published_ones() {
+fn verdicts_on_transactions_agree_with_published_data() {
     let folder = oracles("transactions");
     let verdicts = std::fs::read_to_string(oracles("transactions/verdicts.tsv")).unwrap();
     for line in verdicts.lines().skip(1) {

@@ -45,7 +45,7 @@ fn the_counts_of_a_log_are_correct() {
 
 #[test]
 #[ignore = "needs the published data in PESSIMIST_ORACLES"]
-fn the_counts_of_a_published_log_are_correct() {
+fn the_counts_of_a_log_agree_with_published_data() {
     let expression = r"\[\w+\] \[(?<date>([^ ]+ [^ ]+))\] [^ ]+ \[akka://Broadcast/user/(?<host>\w+)\] (?<clock>.*\}) (?<event>.*)";
     let text = published("simple-reliable-broadcast.log");
     let log = ForeignLog::parse(&text, Some(expression)).unwrap();
@@ -56,7 +56,7 @@ fn the_counts_of_a_published_log_are_correct() {
 
 #[test]
 #[ignore = "needs the published data in PESSIMIST_ORACLES"]
-fn the_counts_of_a_log_with_two_lines_per_event_are_correct() {
+fn the_counts_of_a_log_with_two_lines_per_event_agree_with_published_data() {
     let text = published("simpledb.log");
     let log = ForeignLog::parse(&text, None).unwrap();
     assert_eq!((log.events.len(), log.hosts.len()), (509, 5));

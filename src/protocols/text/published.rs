@@ -93,7 +93,7 @@ fn merge(replica: &mut Replica, has: &mut Vec<bool>, wanted: &[bool], edits: &[E
 /// The conformance histories of diamond-types.
 #[test]
 #[ignore = "needs the published data in PESSIMIST_ORACLES"]
-fn published_texts() {
+fn texts_agree_with_published_data() {
     let lines = read("conformance.jsonl.gz");
     let histories: Vec<History> = lines.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
     let edits: Vec<Vec<Edit>> = histories.iter().map(History::edits).collect();
@@ -129,7 +129,7 @@ struct Turn {
 /// Two people who write for an hour (josephg/editing-traces, `friendsforever`).
 #[test]
 #[ignore = "needs the published data in PESSIMIST_ORACLES"]
-fn published_texts_of_a_long_session() {
+fn texts_agree_with_published_data_of_a_long_session() {
     let text = read("friendsforever.json.gz");
     let session: Session = serde_json::from_str(&text).unwrap();
     let mut replicas = [Replica::default(), Replica::default()];

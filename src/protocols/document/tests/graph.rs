@@ -102,7 +102,7 @@ fn cases(file: &str) -> Vec<(Value, History)> {
 
 #[test]
 #[ignore = "needs the published data in PESSIMIST_ORACLES"]
-fn versions_contain_what_is_published() {
+fn contained_versions_agree_with_published_data() {
     for (case, history) in cases("contains.jsonl") {
         // -1 is the beginning, which every version contains.
         let target = usize::try_from(case["target"].as_i64().unwrap());
@@ -113,7 +113,7 @@ fn versions_contain_what_is_published() {
 
 #[test]
 #[ignore = "needs the published data in PESSIMIST_ORACLES"]
-fn versions_differ_as_is_published() {
+fn differences_agree_with_published_data() {
     let all = |spans: &Value| -> BTreeSet<usize> {
         spans.as_array().unwrap().iter().flat_map(|span| numbers(span)[0]..numbers(span)[1]).collect()
     };
@@ -125,7 +125,7 @@ fn versions_differ_as_is_published() {
 
 #[test]
 #[ignore = "needs the published data in PESSIMIST_ORACLES"]
-fn versions_share_what_is_published() {
+fn common_versions_agree_with_published_data() {
     for (case, history) in cases("common-versions.jsonl") {
         // The answer names a version that both contain, and says of each later change who has it.
         let (a, b) = (history.content(&case["a"]), history.content(&case["b"]));
