@@ -1,4 +1,4 @@
-//! Follows the recipe for a new protocol in `ARCHITECTURE.md`, in a copy of the checkout.
+//! Follows the recipe for a new protocol in `docs/recipes.md` in a copy of the checkout, and the teacher's guide for a solution.
 
 use std::fs;
 use std::path::Path;
@@ -42,7 +42,7 @@ fn a_protocol_needs_its_own_folder_and_one_other_file() {
     let write = |path: &str, text: String| fs::write(checkout.join(path), text).unwrap();
 
     let (module, listed) = ("pub mod letters;", "letters::list(catalog);");
-    let recipe = read("ARCHITECTURE.md");
+    let recipe = read("docs/recipes.md");
     for step in ["`src/protocols/postcards`", "`src/protocols/lib.rs`", module, listed] {
         assert!(recipe.contains(step), "the recipe does not mention {step}");
     }
@@ -64,4 +64,16 @@ fn a_protocol_needs_its_own_folder_and_one_other_file() {
     assert!(story.contains("before it was written"), "{story}");
     let help = pessimist(&["help", "Letters"]);
     assert!(help.contains("Letters: there is no shared") && help.contains("Whether cards are answered"), "{help}");
+}
+
+#[test]
+fn the_command_of_the_teachers_guide_prints_a_solution() {
+    let guide = include_str!("../book/src/teachers-guide.md");
+    let command = guide.split('`').find_map(|code| code.strip_suffix(" NAME > CRATE/src/lib.rs")).unwrap();
+    let mut cargo = Command::new(env!("CARGO"));
+    cargo.args(command.split(' ').skip(1)).arg("raft-b").current_dir(env!("CARGO_MANIFEST_DIR"));
+    let output = cargo.output().unwrap();
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    let solution = String::from_utf8(output.stdout).unwrap();
+    assert!(solution.contains("pub fn registry()") && !solution.contains("<solution>"), "{solution}");
 }

@@ -1,4 +1,4 @@
-//! Prints an assignment's complete solution, for teachers: `cargo run --example solution raft-b`.
+//! Prints an assignment's complete solution, for teachers: `cargo run -p pessimist-course --example solution raft-b`.
 
 // The tests of `skeletons` belong to the library.
 #![cfg(not(test))]

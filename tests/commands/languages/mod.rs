@@ -1,5 +1,4 @@
-//! Programs in other languages, as their authors use them. Tests that need more than Python are ignored: the gate runs those for
-//! JavaScript, and `.ci/release` also those whose name has `go_and_java`.
+//! Programs in other languages, as their authors use them. Tests that need more than Python are ignored; the gate runs them.
 
 use pessimist_testing::{all_cases, python, sample};
 use std::fs;
