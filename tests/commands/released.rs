@@ -210,8 +210,8 @@ const LATER_TRACES: [(&str, usize, &str); 11] = [
     ("d37e9f8a/traces/transactions-in-doubt", 216, "60c24158633ea74e"),
     ("902e2c5a/traces/python", 19, "eeaacb82c1048d0e"),
     ("902e2c5a/traces/token", 35, "cae2e57726eb712c"),
-    ("1f3d7a72/traces/lease", 71, "c78f8466ec4199fd"),
-    ("1f3d7a72/traces/python", 19, "2ff585d75aba7dd1"),
+    ("1f3d7a72/traces/lease", 71, "0bf12603c79e45d3"),
+    ("1f3d7a72/traces/python", 19, "eeaacb82c1048d0e"),
 ];
 
 #[test]
