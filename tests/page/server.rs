@@ -7,6 +7,8 @@ use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{TcpListener, TcpStream};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
+use std::sync::mpsc::{self, Receiver};
+use std::time::Duration;
 
 /// The path below which the page is served, because many hosts do not serve a site at the root.
 const BELOW: &str = "/a/path/";
@@ -41,9 +43,29 @@ fn recorded_page(name: &str) -> Vec<u8> {
     pessimist().args(["run", name, "--format", "html"]).output().unwrap().stdout
 }
 
-/// Reads a request: its method, its path below [`BELOW`], and its body.
-fn request(stream: &TcpStream) -> Option<(String, String, String)> {
-    let mut reader = BufReader::new(stream);
+struct Request {
+    stream: TcpStream,
+    method: String,
+    /// The path below [`BELOW`].
+    path: String,
+    body: String,
+}
+
+/// Returns the requests as they arrive. Each is read by its own thread, because a browser can open a connection before it has a
+/// request for it, and that must not hold up the others.
+fn requests(listener: TcpListener) -> Receiver<Request> {
+    let (sender, receiver) = mpsc::channel();
+    std::thread::spawn(move || {
+        for stream in listener.incoming().flatten() {
+            let sender = sender.clone();
+            std::thread::spawn(move || sender.send(read_request(stream)?).ok());
+        }
+    });
+    receiver
+}
+
+fn read_request(stream: TcpStream) -> Option<Request> {
+    let mut reader = BufReader::new(&stream);
     let mut first = String::new();
     reader.read_line(&mut first).ok()?;
     let mut length = 0;
@@ -63,7 +85,7 @@ fn request(stream: &TcpStream) -> Option<(String, String, String)> {
     let mut words = first.split_whitespace();
     let (method, path) = (words.next()?.to_owned(), words.next()?.strip_prefix(BELOW)?.to_owned());
     let path = path.split('?').next()?.to_owned();
-    Some((method, path, String::from_utf8_lossy(&body).into_owned()))
+    Some(Request { stream, method, path, body: String::from_utf8_lossy(&body).into_owned() })
 }
 
 fn respond(mut stream: &TcpStream, found: Option<(&str, &[u8])>) {
@@ -119,15 +141,12 @@ pub fn visit(checks: &str, scratch: &Path, wanted: &Value) -> Visit {
     let mut browser = start_browser(&scratch.join("profile"), &address);
     let (mut wrong, mut reached, mut stalled) = (Vec::new(), BTreeSet::new(), Vec::new());
     let mut pages = BTreeMap::new();
-    listener.set_nonblocking(true).unwrap();
+    let requests = requests(listener);
     let report = loop {
-        let Ok((stream, _)) = listener.accept() else {
+        let Ok(Request { stream, method, path, body }) = requests.recv_timeout(Duration::from_millis(100)) else {
             assert!(browser.try_wait().unwrap().is_none(), "the browser stopped before its visit ended");
-            std::thread::sleep(std::time::Duration::from_millis(2));
             continue;
         };
-        stream.set_nonblocking(false).unwrap();
-        let Some((method, path, body)) = request(&stream) else { continue };
         match (method.as_str(), path.as_str()) {
             (_, path) if path.starts_with("reached/") => {
                 reached.insert(path.to_owned());
@@ -180,4 +199,14 @@ pub fn visit(checks: &str, scratch: &Path, wanted: &Value) -> Visit {
     assert!(wrong.is_empty(), "the page complains:\n{}", wrong.join("\n"));
     println!("milliseconds for each part: {}", report["took"]);
     Visit { report, reached }
+}
+
+#[test]
+fn a_silent_connection_does_not_hold_up_a_request() {
+    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+    let address = listener.local_addr().unwrap();
+    let _silent = TcpStream::connect(address).unwrap();
+    let mut asking = TcpStream::connect(address).unwrap();
+    write!(asking, "GET {BELOW}index.html HTTP/1.1\r\n\r\n").unwrap();
+    assert_eq!(requests(listener).recv_timeout(Duration::from_secs(60)).unwrap().path, "index.html");
 }
