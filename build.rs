@@ -17,7 +17,7 @@ const NOT_LIBRARY: [&str; 5] = ["main.rs", "tests", "tests.rs", "snapshots", "te
 /// Source files in `assignments` that students get unchanged. All others can contain our solution, so they are no part of the library.
 const FOR_STUDENTS: [&str; 4] = ["exam.rs", "lib.rs", "main.rs", "tests.rs"];
 /// Texts in `assignments` that give a solution away.
-const SECRET_TEXTS: [&str; 3] = ["solution.txt", "solution.snap", "mistakes.txt"];
+const SECRET_TEXTS: [&str; 4] = ["solution.txt", "solution.snap", "mistakes.txt", "samples.txt"];
 
 fn main() -> io::Result<()> {
     let variable = |name: &str| env::var_os(name).map(PathBuf::from).ok_or(io::Error::other(format!("no {name}")));

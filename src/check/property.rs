@@ -323,8 +323,8 @@ table! {
     ConsistentCut = "a snapshot that shows a message as received also shows it as sent (Chandy and Lamport, 1985)" => Definition {
         needs: &[Recorded],
         lacks: "no two nodes recorded their part of a snapshot",
-        check: AtEnd(|judge, _| Ok(judge.snapshot.inconsistent_cut(&judge.cluster))),
-        observations: Computed(|judge, _| judge.snapshot.parts().saturating_sub(1)),
+        check: AtEnd(|judge, _| judge.snapshots.inconsistent_cut(&judge.cluster)),
+        observations: Computed(|judge, _| judge.snapshots.nodes().saturating_sub(1) as u64),
         kept: |_| "no effect without its cause".into(),
         decided_by: &[Decider::Crossing],
         ..PLAIN
@@ -332,9 +332,9 @@ table! {
     MoneyConserved = "the money in a snapshot adds up to the money that was deposited (Chandy and Lamport, 1985)" => Definition {
         needs: &[Recorded],
         lacks: "no node recorded its part of a snapshot",
-        check: AtEnd(|judge, _| Ok(judge.snapshot.missing_money())),
-        observations: Computed(|judge, _| judge.snapshot.parts()),
-        kept: |judge| format!("all {} accounted for", judge.snapshot.deposited),
+        check: AtEnd(|judge, _| judge.snapshots.missing_money(judge.is_quiet)),
+        observations: Computed(|judge, _| judge.snapshots.nodes() as u64),
+        kept: |judge| judge.snapshots.describe_money(judge.is_quiet),
         decided_by: &[Decider::Crossing],
         ..PLAIN
     },

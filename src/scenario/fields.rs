@@ -35,3 +35,8 @@ pub fn lesson(scenario: &Scenario) -> Option<&str> {
     let (text, until) = scenario.lesson.as_ref()?;
     (scenario.plan.until >= *until).then_some(text.as_str())
 }
+
+/// Iterates over the kinds of messages and timers that the scenario's entries name.
+pub fn named_kinds(scenario: &Scenario) -> impl Iterator<Item = &str> {
+    scenario.kinds.messages.iter().chain(&scenario.kinds.timers).map(|name| name.value.as_str())
+}

@@ -22,7 +22,7 @@ pub mod library;
 mod tests;
 
 pub use exclusions::{exclusion_note, exclusions_for, search_exclusion_note};
-pub use fields::{choices, intro, invariant, lesson, searched_conditions, shown};
+pub use fields::{choices, intro, invariant, lesson, named_kinds, searched_conditions, shown};
 pub use language::decode::decode_body;
 pub use language::file::names_of;
 pub use language::own_words::HELP as WORDS_HELP;
@@ -55,6 +55,7 @@ pub use run::recorded_session::{
 pub use run::runner::{CheckedRun, Failure, Progress, RecordedRun, Runner, caught, hush_protocol_panics};
 pub use run::session::{Countdown, Flight, Follower, Inside, Moment, NodePicture, Panic, Picture, Session, Status};
 pub use run::simulated_session::Run;
+pub use run::skipped::{describe_skip, skip_notes};
 pub use run::states::NodeState;
 pub use run::turns::{PausedRun, current_lane, let_others_run, play_round, spoil_round};
 pub use run::work::Work;

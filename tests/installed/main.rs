@@ -101,8 +101,8 @@ fn do_an_assignment(outside: &Outside) {
     let solution = |file: &str, to: &str| fs::copy(root().join("assignments/gossip").join(file), path(to)).unwrap();
     solution("rust/solution.rs", "my lab/src/lib.rs");
     solution("solution.snap", "my lab/tests/snapshots/calm.snap");
-    let lossy = fs::read_to_string(root().join("assignments/gossip/scenarios/lossy.ron")).unwrap();
-    fs::write(path("my lab/scenarios/mine.ron"), lossy.replace("times: 5", "times: 4")).unwrap();
+    let hidden = fs::read_to_string(root().join("assignments/gossip/hidden/twelve.ron")).unwrap();
+    fs::write(path("my lab/scenarios/mine.ron"), hidden).unwrap();
     let tests = outside.run("my lab", cargo, &["test", "--test", "public"]);
     assert!(tests.contains("test result: ok") && !tests.contains(" 0 passed"), "{tests}");
 

@@ -40,7 +40,7 @@ impl Folder {
     /// Returns the names of the tests, and the places for which grading would refuse the program.
     pub fn outline(&mut self) -> Value {
         let tester = self.tester(Arc::new(|_, _, _| String::new()), false);
-        let refusals = with_files_in_memory(&mut self.files, || tester.refusals());
+        let refusals = with_files_in_memory(&mut self.files, || tester.refusals(None));
         json!({ "tests": self.tests.iter().map(|test| &test.name).collect::<Vec<_>>(), "refusals": refusals })
     }
 

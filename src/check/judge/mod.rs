@@ -16,9 +16,11 @@ pub mod consumption;
 pub mod damaged_lines;
 pub mod exclusion;
 pub mod intent;
+pub mod majorities;
 pub mod raft;
 pub mod service;
 pub mod siblings;
+pub mod skipped;
 pub mod snapshot;
 pub mod strong_convergence;
 pub mod workloads;
@@ -37,6 +39,7 @@ use consistency::{Consistency, Ordered};
 use consumption::Consumption;
 use exclusion::Locks;
 use intent::Intent;
+use majorities::Majorities;
 use pessimist_node::{
     Cluster, Event, EventId, Fact, FactKind, Fault, LocalTime, Node, NodeId, OperationId, Sink, What, wire_size,
 };
@@ -44,7 +47,8 @@ use pessimist_trace::called;
 use raft::Raft;
 use service::Service;
 use siblings::Writes;
-use snapshot::Snapshot;
+use skipped::Skip;
+use snapshot::Snapshots;
 use std::sync::Arc;
 use strong_convergence::StrongConvergence;
 
@@ -62,7 +66,9 @@ pub struct Judge {
     locks: Locks,
     pub(super) broadcasts: Broadcasts,
     causality: Causality,
-    pub(super) snapshot: Snapshot,
+    pub(super) snapshots: Snapshots,
+    majorities: Majorities,
+    skipped: Vec<(usize, Skip)>,
     pub(super) writes: Writes,
     consistency: Consistency,
     pub(super) doubts: Doubts,
@@ -111,7 +117,9 @@ impl Judge {
             locks: Locks::default(),
             broadcasts: Broadcasts::new(cluster.len()),
             causality: Causality::new(cluster.len()),
-            snapshot: Snapshot::default(),
+            snapshots: Snapshots::default(),
+            majorities: Majorities::new(cluster.len()),
+            skipped: Vec::new(),
             writes: Writes::default(),
             consistency: Consistency::default(),
             doubts: Doubts::default(),
@@ -290,7 +298,7 @@ impl Judge {
         self.history.fault(at, fault, label, ends);
     }
 
-    fn fact(&mut self, at: Moment, node: NodeId, local: LocalTime, fact: &Fact) {
+    fn fact(&mut self, at: Moment, node: NodeId, local: LocalTime, handler: Option<EventId>, fact: &Fact) {
         self.evidence.declared(fact.kind());
         if let Some(service) = &mut self.service {
             service.declared(at.event, node, local, fact);
@@ -306,6 +314,11 @@ impl Judge {
         match *fact {
             Fact::BecameCandidate { term } | Fact::BecameLeader { term } | Fact::BecameFollower { term } => {
                 self.raft.changed_role(&mut context, fact, term);
+                match fact {
+                    Fact::BecameCandidate { .. } => self.majorities.became_candidate(node, handler),
+                    Fact::BecameLeader { .. } => self.majorities.became_leader(&self.cluster, node, term, at.event),
+                    _ => {}
+                }
             }
             Fact::Voted { term, candidate } => self.raft.voted(&mut context, term, candidate),
             Fact::Appended { index, term, entry, operation } => {
@@ -352,9 +365,11 @@ impl Judge {
                 self.writes.stored(&mut context, key, values);
             }
             Fact::Owners { ref key, ref nodes } => drop(self.writes.owners.insert(key.clone(), nodes.clone())),
-            Fact::Deposited { amount } => self.snapshot.deposited += amount,
-            Fact::Recorded { amount } => self.snapshot.recorded(at, node, amount, self.causality.cut(node)),
-            Fact::ChannelRecorded { from, amount } => self.snapshot.channel_recorded(at, node, from, amount),
+            Fact::Deposited { amount } => self.snapshots.deposited += amount,
+            Fact::Recorded { amount } => self.snapshots.recorded(at, handler, node, amount, self.causality.cut(node)),
+            Fact::ChannelRecorded { from, amount } => {
+                self.snapshots.channel_recorded(at, handler, node, from, amount)
+            }
             Fact::Decided { .. } => self.agreement.check(&mut context, fact),
             Fact::Settled { ref about, .. } => {
                 self.agreement.check(&mut context, fact);
@@ -397,10 +412,16 @@ impl<N: Node> Sink<N> for Judge {
         match (&event.what, event.node) {
             (What::Send { to, msg, .. }, from) => {
                 self.history.counts.sent += 1;
-                from.into_iter().for_each(|from| self.requests.sent(event.id, from, *to, event.cause));
+                if let Some(from) = from {
+                    self.requests.sent(event.id, from, *to, event.cause);
+                    self.majorities.sent(event.id, from, *to);
+                }
+                self.snapshots.follow(event.id, event.cause);
                 self.message_bytes.iter_mut().for_each(|bytes| *bytes += wire_size(*msg));
             }
-            (What::Deliver { .. }, _) => {
+            (What::Deliver { from, .. }, to) => {
+                to.into_iter().for_each(|to| self.majorities.delivered(event.id, *from, to));
+                self.snapshots.follow(event.id, event.cause);
                 self.history.arrived(event.cause);
                 self.requests.arrived(event.cause);
             }
@@ -410,7 +431,7 @@ impl<N: Node> Sink<N> for Judge {
                     self.requests.declared(node, *server, event.cause);
                 }
                 self.strong_convergence.declared(at, node, event.cause, fact);
-                self.fact(at, node, event.local, fact);
+                self.fact(at, node, event.local, event.cause, fact);
             }
             (What::Operation { operation, label }, Some(node)) => {
                 self.history.invoked(at, node, operation, *label);

@@ -301,7 +301,7 @@ impl Service {
         let mut silent = Vec::new();
         for (node, stored) in judge.cluster.ids().zip(&self.stored) {
             for (fact, _) in stored.values().filter(|(_, has_restarted)| *has_restarted) {
-                with_disks.fact(judge.history.now(), node, LocalTime(0), fact);
+                with_disks.fact(judge.history.now(), node, LocalTime(0), None, fact);
                 silent.push(judge.name(node));
             }
         }

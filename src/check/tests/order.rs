@@ -156,3 +156,13 @@ fn consistent_cut() {
         &format!("{money} n1 records 100 \n n2 sends \n n2 records 90 \n n1 found 10 n2"),
     );
 }
+
+#[test]
+fn snapshots_without_markers_must_follow_one_another() {
+    let first = "n1 deposits 100 \n n2 deposits 100 \n n1 records 100";
+    kept(&[MoneyConserved], &format!("{first} \n n2 records 100 \n n2 records 90 \n n1 records 110"));
+    let wrong = format!("{first} \n n2 records 100 \n n2 records 90 \n n1 records 100");
+    assert_eq!(broken(MoneyConserved, &wrong).headline, "the snapshot contains 190 of 200");
+    let overlapping = super::dsl::judge(&format!("{first} \n n1 records 90 \n n2 records 110 \n n2 records 100"));
+    assert!(overlapping.check(MoneyConserved).unwrap_err().contains("overlap"));
+}

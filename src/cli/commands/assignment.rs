@@ -8,7 +8,7 @@ use crate::invocation::Invocation;
 use crate::output::{CommandPrinter, print};
 use crate::progress::Progress;
 use clap::{Args, Subcommand};
-use pessimist_course::{ASSIGNMENT_PAGE, AssignmentFolder, Checker, Failed, QUICK};
+use pessimist_course::{ASSIGNMENT_PAGE, AssignmentFolder, Checker, Failed, QUICK, Sample, Tried};
 use pessimist_program::Language;
 use pessimist_trace::{count_of, hung, shown};
 use std::path::{Path, PathBuf};
@@ -41,7 +41,7 @@ enum Action {
         #[arg(long, value_name = "NAME")]
         from: Option<String>,
     },
-    /// Check that the solution passes, the skeleton fails, and a test catches each planted mistake
+    /// Check that the solution passes, the skeleton fails, a test catches each planted mistake, and samples get their points
     Check {
         /// The assignment's folder
         #[arg(value_name = "DIR", default_value = ".")]
@@ -102,7 +102,7 @@ fn publish(invocation: &Invocation, assignment: &str, site: &Path) -> Result<Exi
         format!("{NOTE}students get all of python/{path}; it must contain no solution\n")
     };
     print(&format!(
-        "{} {name} in {}, with the skeleton of main.py. Everybody can read these files:\n{}\n{}\n\
+        "{} {name} in {}, with its skeleton. Everybody can read these files:\n{}\n{}\n\
          Copy this site to your web server. The link for students is\n  ADDRESS-OF-THE-SITE/{ASSIGNMENT_PAGE}#{name}",
         if published.has_replaced { "Replaced" } else { "Published" },
         site.display(),
@@ -133,15 +133,17 @@ fn check(invocation: &Invocation, path: &Path, language: Option<Language>, is_qu
     ))?;
     let mut problems = 0;
     for solution in &solutions {
+        let samples = folder.samples(solution).map_err(CliError::wrong)?;
         print(&format!("\n{}", solution.language.name().to_uppercase()))?;
         let program = path.join(solution.language.name());
         let command = command(path, Some(&program.to_string_lossy()));
         let checker = Checker { folder: &folder, solution, is_quick, command };
-        let bar = Progress::counting(checker.mistakes().count() as u64 + 2, "programs");
+        let bar = Progress::counting((checker.mistakes().count() + samples.len()) as u64 + 2, "programs");
         let mut report = Report { checker, bar, problems: 0 };
         if report.solution()? {
             report.skeleton()?;
             report.mistakes()?;
+            samples.iter().try_for_each(|sample| report.sample(sample))?;
             for note in report.checker.notes(template.as_ref()).map_err(CliError::wrong)? {
                 report.say(NOTE, &note, "")?;
             }
@@ -184,8 +186,8 @@ struct Report<'a> {
 impl Report<'_> {
     /// Returns whether the solution passes. If not, every mistake would seem to be caught.
     fn solution(&mut self) -> Result<bool, CliError> {
-        let failures = match self.work("the solution", |checker| checker.try_solution()) {
-            Ok(failures) => failures,
+        let Tried { failures, notes, .. } = match self.work("the solution", |checker| checker.try_solution()) {
+            Ok(tried) => tried,
             Err(why) => return self.fail("the solution cannot be tested", &why).map(|()| false),
         };
         let tests = self.checker.tests().len();
@@ -194,7 +196,7 @@ impl Report<'_> {
             self.fail(&format!("the solution fails {} of {}", failures.len(), count_of(tests, "test")), &names)?;
             return print(&format!("\n{}", first.finding.to_string().trim_end())).map(|()| false);
         }
-        self.say(OK, &format!("the solution passes {}", count_of(tests, "test")), "")?;
+        self.say(OK, &format!("the solution passes {}", count_of(tests, "test")), &notes.join("\n"))?;
         match self.checker.predictions() {
             Ok(predictions) => {
                 let predictions: Vec<_> =
@@ -255,6 +257,49 @@ impl Report<'_> {
                 self.say(NOTE, &note, "")
             }
             _ => Ok(()),
+        }
+    }
+
+    fn sample(&mut self, sample: &Sample) -> Result<(), CliError> {
+        let name = format!("sample: it {}", sample.description);
+        if let Some(refusal) = self.checker.refusal(sample) {
+            self.bar.advance(1);
+            return if sample.ceiling.is_some() { self.say(OK, &name, &refusal) } else { self.fail(&name, &refusal) };
+        }
+        let failures = match self.work(&name, |checker| checker.try_sample(sample)) {
+            Ok(failures) => failures,
+            Err(why) => return self.fail(&name, &why),
+        };
+        // A shortcut with a typing error would stay under any ceiling.
+        if let Some(failed) = failures.iter().find(|failed| failed.is_error) {
+            return self.fail(&name, &format!("it ends with an error\n{}", failed.finding.details.join("\n")));
+        }
+        let assignment = self.checker.folder.assignment;
+        let points = assignment.points() - failures.iter().map(|failed| failed.test.points).sum::<u32>();
+        match sample.ceiling {
+            None if failures.is_empty() => {
+                self.say(OK, &name, &format!("passes {}", count_of(self.checker.tests().len(), "test")))
+            }
+            None => {
+                let lines: String =
+                    failures.iter().map(|it| format!("\n{}: {}", it.finding.run, it.finding.headline)).collect();
+                self.fail(&name, &format!("expected all points, found {points}{lines}"))
+            }
+            Some(ceiling) if points > ceiling => {
+                let passed =
+                    assignment.exam.iter().filter(|test| failures.iter().all(|it| it.test.name != test.name));
+                let lines: String =
+                    passed.map(|test| format!("\nit passes {}: {}", test.scenario, test.name)).collect();
+                self.fail(&name, &format!("expected at most {ceiling} points, found {points}{lines}"))
+            }
+            Some(ceiling) => {
+                let bound = if self.checker.is_quick { "at most " } else { "" };
+                self.say(
+                    OK,
+                    &name,
+                    &format!("gets {bound}{}, and may get {ceiling}", count_of(points as usize, "point")),
+                )
+            }
         }
     }
 

@@ -131,7 +131,7 @@ fn for_assignment_in(new: &New, folder: &AssignmentFolder, language: Language) -
         rows.push((language.main_file(), "the protocol: read it, and do not change it"));
         rows.push((PROGRAM_CONDITIONS, "your conditions"));
     } else {
-        rows.push((language.main_file(), "your protocol"));
+        rows.extend(solution.skeletons.iter().map(|(name, _)| (&name[..], "your protocol")));
     }
     rows.extend(solution.given().iter().map(|(name, _)| (&name[..], "provided: do not change it")));
     rows.push((language.library().0, "the library: do not change it"));

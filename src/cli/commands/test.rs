@@ -2,12 +2,12 @@
 
 use crate::error::{CliError, Exit};
 use crate::invocation::Invocation;
-use crate::output::{CommandPrinter, message, print, quoted};
+use crate::output::{CommandPrinter, print, quoted};
 use crate::progress::Progress;
 use clap::Args;
 use pessimist_course::{
-    Command, Finding, Hints, PROGRAM_CONDITIONS, PublicTest, Settings, Tested, Tester, assignment_tests, is_program,
-    own_tests, serve,
+    AssignmentFolder, Command, Finding, Hints, PROGRAM_CONDITIONS, PublicTest, Settings, Tested, Tester,
+    assignment_tests, is_program, own_tests, serve, start_as_graded,
 };
 use pessimist_program::Program;
 use pessimist_trace::{COLUMNS, count_of, cut, hung, listed, width};
@@ -69,11 +69,23 @@ pub fn test(invocation: &Invocation, test: &Test) -> Result<Exit, CliError> {
         };
         started.map_err(|error| CliError::Message(Exit::Broken, error.to_string()))
     };
-    for note in settings.assignment.iter().flat_map(|_| tester.refusals()) {
-        message!("warning: {note}; grading would not run your program");
-    }
     let results = take_all(&tester, &tests, &start)?;
-    conclude(test, named, &results)
+    let exit = conclude(test, named, &results)?;
+    let Some(name) = &settings.assignment else { return Ok(exit) };
+    let ours = invocation.sources.and_then(|sources| AssignmentFolder::from_sources(sources, name));
+    let mut refusals = tester.refusals(ours.as_ref());
+    if refusals.is_empty() && named.is_none() {
+        refusals.extend(start_as_graded(folder).err());
+    }
+    if refusals.is_empty() {
+        return Ok(exit);
+    }
+    let lines: Vec<String> = refusals.iter().flat_map(|note| note.lines()).map(|line| format!("  {line}")).collect();
+    print(&format!(
+        "\nFAILED  grading accepts your files\n{}\nThis can cost all points. Correct it before you hand in.",
+        lines.join("\n")
+    ))?;
+    Ok(Exit::Broken)
 }
 
 type Results<'a> = Vec<(&'a PublicTest, Tested)>;

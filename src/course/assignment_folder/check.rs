@@ -1,14 +1,17 @@
-//! Checks an assignment before it is handed out: the solution passes, the skeleton fails, and a test catches each planted mistake.
+//! Checks an assignment before it is handed out: the solution passes, the skeleton fails, a test catches each planted mistake, and each
+//! sample gets its points.
 
+use super::samples::Sample;
 use super::solution::{ANSWER, Solution, write_program};
 use super::{AssignmentFolder, HANDOUT};
 use crate::assignments::{How, Test};
-use crate::grading::exam::take;
+use crate::grading::exam::take_with_note;
 use crate::lab::proofs::{PROGRAM_CONDITIONS, first_conditions};
 use crate::lab::{Command, Finding, Lab, facts};
-use crate::programs::inspection::inspect;
 use crate::programs::public_tests::fact_kinds;
+use crate::programs::rules::refusals;
 use crate::similarity::SourceText;
+use crate::skeletons::is_marker;
 use crate::skeletons::test_list::{HIDDEN, Method, PUBLIC, TEST_LIST};
 use pessimist_check::{Claim, doubt};
 use pessimist_program::Program;
@@ -45,6 +48,16 @@ pub struct Failed {
     pub is_error: bool,
 }
 
+/// The results of a program in all tests.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct Tried {
+    /// The tests that it fails.
+    pub failures: Vec<Failed>,
+    /// Notes about searches that it passes only within their limits.
+    pub notes: Vec<String>,
+}
+
 /// A program that has started.
 struct Started {
     lab: Lab,
@@ -67,10 +80,9 @@ impl Checker<'_> {
     }
 
     /// Returns the tests that the solution fails; only the first has a story. Fails if it does not start, or if grading would refuse it.
-    pub fn try_solution(&self) -> Result<Vec<Failed>, String> {
-        let (main, text) = &self.solution.sources[0];
-        if let Some(note) = inspect(self.solution.language, main, text).notes.first() {
-            return Err(format!("{note}; grading would not run it"));
+    pub fn try_solution(&self) -> Result<Tried, String> {
+        if let Some(refusal) = self.first_refusal(&self.solution.sources) {
+            return Err(refusal);
         }
         self.failures(&self.solution.sources, self.answer()?, true)
     }
@@ -78,6 +90,37 @@ impl Checker<'_> {
     /// Returns the tests that the skeleton fails.
     pub fn try_skeleton(&self) -> Result<Vec<Failed>, String> {
         self.failures(&self.solution.starter(), first_conditions(self.folder.assignment), false)
+            .map(|tried| tried.failures)
+    }
+
+    /// Returns the first reason why grading would not run a sample.
+    pub fn refusal(&self, sample: &Sample) -> Option<String> {
+        self.first_refusal(&sample.sources)
+    }
+
+    fn first_refusal(&self, sources: &[SourceText]) -> Option<String> {
+        let language = self.solution.language;
+        refusals(&self.folder.rules(language), language, sources).into_iter().next()
+    }
+
+    /// Returns the tests that a sample fails. A quick check of a shortcut ends as soon as it has lost enough points.
+    pub fn try_sample(&self, sample: &Sample) -> Result<Vec<Failed>, String> {
+        let Some(ceiling) = sample.ceiling.filter(|_| self.is_quick) else {
+            return Ok(self.failures(&sample.sources, self.answer()?, false)?.failures);
+        };
+        let started = self.start(&sample.sources, self.answer()?, false)?;
+        let mut points = self.folder.assignment.points();
+        let mut failures: Vec<Failed> = Vec::new();
+        for (test, divisor) in rounds(self.folder.assignment.exam.iter().collect()) {
+            if points > ceiling
+                && failures.iter().all(|failed| failed.test.name != test.name)
+                && let Err(failed) = started.take(test, divisor)
+            {
+                points -= test.points;
+                failures.push(failed);
+            }
+        }
+        Ok(failures)
     }
 
     /// Returns each predicted scenario, with the lines that are right for the solution.
@@ -96,7 +139,12 @@ impl Checker<'_> {
     pub fn notes(&self, template: Option<&AssignmentFolder>) -> Result<Vec<String>, String> {
         let AssignmentFolder { assignment, list, files, .. } = self.folder;
         let Started { lab, .. } = &self.start(&self.solution.sources, self.answer()?, false)?;
-        let mut notes = Vec::new();
+        let mut notes = self.folder.secret_names(self.solution);
+        for (path, text) in self.solution.given() {
+            if text.lines().any(|line| is_marker(Path::new(path), line)) {
+                notes.push(format!("students get all of {path}, because it has no marker <solution>"));
+            }
+        }
         if let Some(template) = template.filter(|template| template.assignment.title == assignment.title)
             && assignment.exam.iter().any(|test| !template.files.contains_key(test.scenario))
         {
@@ -136,14 +184,8 @@ impl Checker<'_> {
             true => [exam.collect(), Vec::new()],
             false => exam.partition(|test| !test.scenario.starts_with(HIDDEN)).into(),
         };
-        let mut tries = groups
-            .iter()
-            .flat_map(|tests| ROUNDS.into_iter().flat_map(|divisor| tests.iter().map(move |test| (*test, divisor))));
-        let failed = tries.find_map(|(test, divisor)| match test.how {
-            How::Run if divisor != ROUNDS[0] => None,
-            How::Explore if divisor != 1 => None,
-            _ => started.take(test, divisor),
-        });
+        let failed =
+            groups.into_iter().flat_map(rounds).find_map(|(test, divisor)| started.take(test, divisor).err());
         match failed {
             Some(failed) if failed.is_error => {
                 Err(format!("expected a broken promise, found an error\n{}", failed.finding.details.join("\n")))
@@ -157,19 +199,20 @@ impl Checker<'_> {
         sources: &[SourceText],
         conditions: Option<String>,
         is_explained: bool,
-    ) -> Result<Vec<Failed>, String> {
-        let mut failures = Vec::new();
+    ) -> Result<Tried, String> {
+        let Tried { mut failures, mut notes } = Tried::default();
         let mut running = None;
         for test in self.tests() {
             let start = || self.start(sources, conditions.clone(), is_explained && failures.is_empty());
             let started = running.take().map_or_else(start, Ok)?;
-            let failed = started.take(test, if self.is_quick { QUICK } else { 1 });
+            let failed =
+                started.take(test, if self.is_quick { QUICK } else { 1 }).map(|note| notes.extend(note)).err();
             // A program that has hung too often is not asked again.
             let is_spent = failed.as_ref().is_some_and(|it| is_explained || it.is_error);
             running = (!is_spent).then_some(started);
             failures.extend(failed);
         }
-        Ok(failures)
+        Ok(Tried { failures, notes })
     }
 
     /// Returns the teacher's conditions, if the assignment is about a proof.
@@ -197,11 +240,22 @@ impl Checker<'_> {
     }
 }
 
+/// Returns the tests with growing shares of their seeds. Searches are in the last round, because they take longest.
+fn rounds(tests: Vec<&'static Test>) -> Vec<(&'static Test, u64)> {
+    let all = ROUNDS.into_iter().flat_map(|divisor| tests.iter().map(move |test| (*test, divisor)));
+    let once_each = all.filter(|(test, divisor)| match test.how {
+        How::Run => *divisor == ROUNDS[0],
+        How::Explore => *divisor == 1,
+        How::Sweep(_) => true,
+    });
+    once_each.collect()
+}
+
 impl Started {
-    /// Runs a test with a share of its seeds.
-    fn take(&self, test: &'static Test, divisor: u64) -> Option<Failed> {
+    /// Runs a test with a share of its seeds. Returns its note, if it passes.
+    fn take(&self, test: &'static Test, divisor: u64) -> Result<Option<String>, Failed> {
         let how = if let How::Sweep(seeds) = test.how { How::Sweep(seeds.div_ceil(divisor)) } else { test.how };
-        let finding = take(&self.lab, &Test { how, ..*test }, 0).err()?;
-        Some(Failed { test, is_error: finding.is_error_of(&self.name), finding })
+        let taken = take_with_note(&self.lab, &Test { how, ..*test }, 0);
+        taken.map_err(|finding| Failed { test, is_error: finding.is_error_of(&self.name), finding })
     }
 }

@@ -22,33 +22,67 @@ struct Change<'a> {
     lines: Vec<(char, &'a str)>,
 }
 
+/// A line `it ...`, and the lines up to the next one, each with its number.
+pub(super) struct Entry<'a> {
+    pub description: &'a str,
+    pub number: usize,
+    pub lines: Vec<(&'a str, usize)>,
+}
+
 /// Returns the solution with each mistake of the text.
 pub fn plant_all(text: &str, solution: &[SourceText]) -> Result<Vec<Mistake>, LineError> {
-    let mut mistakes: Vec<(usize, Mistake)> = Vec::new();
-    let mut change: Option<Change> = None;
-    for (line, number) in text.lines().chain([""]).zip(1..).filter(|(line, _)| !line.starts_with('#')) {
-        let sign = line.chars().next().filter(|sign| "-+ \t".contains(*sign) && !line.trim().is_empty());
-        if let Some(sign) = sign.filter(|_| !mistakes.is_empty()) {
-            let sign = if sign == '\t' { ' ' } else { sign };
-            change.get_or_insert(Change { number, lines: Vec::new() }).lines.push((sign, &line[1..]));
-            continue;
+    let mut mistakes = Vec::new();
+    for entry in entries(text, "a mistake")? {
+        let mut sources = solution.to_vec();
+        apply_changes(&entry.lines, &mut sources, "a mistake")?;
+        if sources == solution {
+            return Err((
+                entry.number,
+                "this mistake changes nothing; below it, write lines with `-` and `+`".to_owned(),
+            ));
         }
-        if let Some((change, (_, mistake))) = change.take().zip(mistakes.last_mut()) {
-            change.apply(&mut mistake.sources).map_err(|why| (change.number, why))?;
-        }
+        mistakes.push(Mistake { description: entry.description.to_owned(), sources });
+    }
+    Ok(mistakes)
+}
+
+/// Splits a text into its entries, without comments. Errors call an entry `noun`.
+pub(super) fn entries<'a>(text: &'a str, noun: &str) -> Result<Vec<Entry<'a>>, LineError> {
+    let mut entries: Vec<Entry> = Vec::new();
+    for (line, number) in text.lines().zip(1..).filter(|(line, _)| !line.starts_with('#')) {
         if let Some(description) = line.strip_prefix("it ").or(line.strip_prefix("It ")) {
-            mistakes
-                .push((number, Mistake { description: description.trim().to_owned(), sources: solution.to_vec() }));
+            entries.push(Entry { description: description.trim(), number, lines: Vec::new() });
+        } else if let Some(entry) = entries.last_mut() {
+            entry.lines.push((line, number));
         } else if !line.trim().is_empty() {
-            let expected =
-                "expected a mistake that begins with `it `, and below it lines that begin with `-`, `+` or a space";
-            return Err((number, expected.to_owned()));
+            return Err(unexpected_line(number, noun));
         }
     }
-    if let Some((number, _)) = mistakes.iter().find(|(_, mistake)| mistake.sources == solution) {
-        return Err((*number, "this mistake changes nothing; below it, write lines with `-` and `+`".to_owned()));
+    Ok(entries)
+}
+
+/// Applies the changes in the lines of an entry. Empty lines separate them.
+pub(super) fn apply_changes(
+    lines: &[(&str, usize)],
+    sources: &mut [SourceText],
+    noun: &str,
+) -> Result<(), LineError> {
+    for block in lines.split(|(line, _)| line.trim().is_empty()).filter(|block| !block.is_empty()) {
+        let mut change = Change { number: block[0].1, lines: Vec::new() };
+        for &(line, number) in block {
+            let sign = line.chars().next().filter(|sign| "-+ \t".contains(*sign));
+            change.lines.push((sign.ok_or_else(|| unexpected_line(number, noun))?, &line[1..]));
+        }
+        change.apply(sources).map_err(|why| (change.number, why))?;
     }
-    Ok(mistakes.into_iter().map(|(_, mistake)| mistake).collect())
+    Ok(())
+}
+
+fn unexpected_line(number: usize, noun: &str) -> LineError {
+    (
+        number,
+        format!("expected {noun} that begins with `it `, and below it lines that begin with `-`, `+` or a space"),
+    )
 }
 
 impl Change<'_> {

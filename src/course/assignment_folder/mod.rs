@@ -3,6 +3,8 @@
 pub mod check;
 mod handout;
 mod mistakes;
+mod provided;
+pub mod samples;
 pub mod site;
 pub mod solution;
 mod starters;
@@ -241,7 +243,9 @@ fn plain_name(folder: &str) -> String {
 
 /// Reads the texts and the sources in a folder and in those subfolders that the format has.
 fn read_files(root: &Path) -> Result<BTreeMap<String, String>, String> {
-    let languages = Language::ALL.iter().map(|language| format!("{}/", language.name()));
+    let languages = Language::ALL
+        .iter()
+        .flat_map(|language| ["", samples::SAMPLE_FOLDER].map(|within| format!("{}/{within}", language.name())));
     let mut files = BTreeMap::new();
     for within in ["", PUBLIC, HIDDEN, "predictions/"].map(str::to_owned).into_iter().chain(languages) {
         for entry in fs::read_dir(root.join(&within)).into_iter().flatten().flatten() {

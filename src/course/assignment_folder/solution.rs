@@ -19,10 +19,10 @@ pub(super) const ANSWER: &str = "solution.txt";
 pub struct Solution {
     /// Its language.
     pub language: Language,
-    /// The main file, and then the given files.
+    /// The main file, the other files that students write, and then the given files.
     pub sources: Vec<SourceText>,
-    /// The main file that students get.
-    pub skeleton: String,
+    /// The files that students write, as they get them.
+    pub skeletons: Vec<SourceText>,
     pub(crate) mistakes: Vec<Mistake>,
 }
 
@@ -32,29 +32,35 @@ impl AssignmentFolder {
         let folder = format!("{}/", language.name());
         let main = format!("{folder}{}", language.main_file());
         let text = self.files.get(&main).ok_or_else(|| format!("there is no file {}", self.shown(&main)))?;
-        let is_given = |name: &&str| {
+        let is_source = |name: &&str| {
             let is_test = name.starts_with("test_") || name.ends_with("_test.go");
             let is_own = ![language.main_file(), language.library().0].contains(name);
-            Language::from_file(Path::new(name)) == Some(language) && is_own && !is_test
+            Language::from_file(Path::new(name)) == Some(language) && is_own && !is_test && !name.contains('/')
         };
-        let given = self.files.keys().filter_map(|path| path.strip_prefix(&folder)).filter(is_given);
+        let others = self.files.keys().filter_map(|path| path.strip_prefix(&folder)).filter(is_source);
         let source = |name: &str| (name.to_owned(), self.files[&format!("{folder}{name}")].clone());
-        let sources: Vec<SourceText> = [language.main_file()].into_iter().chain(given).map(source).collect();
-        self.refuse_misspelt_markers(&main, text)?;
-        self.refuse_markers_in_given(&folder, &sources[1..])?;
-        let skeleton = match self.is_proof() {
-            true => text.clone(),
-            false => cut(Path::new(&self.shown(&main)), &|_| Ok(text.clone())).map_err(|error| error.to_string())?,
-        };
+        // Only a tag makes a file the students', because an ordinary comment can begin with `>` or `=`.
+        let (mut sources, given): (Vec<_>, Vec<_>) =
+            others.map(source).partition(|(_, text)| text.lines().any(resembles_tag));
+        // The main file needs no marker if another file has the students' part.
+        let is_main_cut = !self.is_proof() && (sources.is_empty() || text.lines().any(resembles_marker));
+        sources.insert(0, source(language.main_file()));
+        let mut skeletons = sources.clone();
+        for (name, text) in skeletons.iter_mut().skip(usize::from(!is_main_cut)) {
+            let path = format!("{folder}{name}");
+            self.refuse_misspelt_markers(&path, text)?;
+            *text = cut(Path::new(&self.shown(&path)), &|_| Ok(text.clone())).map_err(|error| error.to_string())?;
+        }
+        sources.extend(given);
         let path = format!("{folder}{MISTAKES}");
         let listed = self.files.get(&path).cloned().unwrap_or_default();
         let mistakes = plant_all(&listed, &sources).map_err(|error| at_line(&self.shown(&path), &listed, error))?;
-        Ok(Solution { language, sources, skeleton, mistakes })
+        Ok(Solution { language, sources, skeletons, mistakes })
     }
 
     /// A misspelt marker is a comment, so the skeleton would keep the solution.
-    fn refuse_misspelt_markers(&self, main: &str, text: &str) -> Result<(), String> {
-        let path = Path::new(main);
+    fn refuse_misspelt_markers(&self, file: &str, text: &str) -> Result<(), String> {
+        let path = Path::new(file);
         let Some(index) = text.lines().position(|line| resembles_marker(line) && !is_marker(path, line)) else {
             return Ok(());
         };
@@ -63,26 +69,19 @@ impl AssignmentFolder {
             "this comment is almost a marker, so students would get the lines after it\n\
              accepted, with these spaces: `{open}`, `{close}`, `{add} TEXT` and `{replace} TEXT`"
         );
-        Err(at_line(&self.shown(main), text, (index + 1, why)))
-    }
-
-    /// Students get these files uncut, so a marker in one would give a solution away.
-    fn refuse_markers_in_given(&self, folder: &str, given: &[SourceText]) -> Result<(), String> {
-        for (name, text) in given {
-            if let Some(index) = text.lines().position(resembles_tag) {
-                let why =
-                    "students get this file as it is, so it cannot have markers; move this part into the main file";
-                return Err(at_line(&self.shown(&format!("{folder}{name}")), text, (index + 1, why.to_owned())));
-            }
-        }
-        Ok(())
+        Err(at_line(&self.shown(file), text, (index + 1, why)))
     }
 }
 
 impl Solution {
     /// Returns the files that students get complete.
     pub fn given(&self) -> &[SourceText] {
-        &self.sources[1..]
+        &self.sources[self.skeletons.len()..]
+    }
+
+    /// Returns the files that students write.
+    pub(super) fn own(&self) -> &[SourceText] {
+        &self.sources[..self.skeletons.len()]
     }
 
     /// Returns the sources with each planted mistake.
@@ -92,7 +91,7 @@ impl Solution {
 
     /// Returns the skeleton, and then the given files.
     pub fn starter(&self) -> Vec<SourceText> {
-        [&[(self.language.main_file().to_owned(), self.skeleton.clone())], self.given()].concat()
+        [&self.skeletons, self.given()].concat()
     }
 }
 

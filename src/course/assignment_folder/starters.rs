@@ -24,7 +24,7 @@ impl AssignmentFolder {
             ("HANDOUT.md".to_owned(), self.handout(language, !solution.mistakes.is_empty())),
             (memo::FILE.to_owned(), memo::BLANK.to_owned()),
             (SETTINGS.to_owned(), Settings::initial_text(&self.name_in_settings())),
-            (TEST_LIST.to_owned(), self.list.public_text(&names)),
+            (TEST_LIST.to_owned(), self.list.public_text(&names) + &self.rules(language).text()),
         ]);
         for row in self.list.rows.iter().filter(|row| row.method == Method::Predict) {
             let path = prediction_path(row);

@@ -13,15 +13,26 @@ use std::process::ExitCode;
 
 /// Runs one test in a crate's folder; sweeps begin with `first_seed`.
 pub fn take(lab: &Lab, test: &Test, first_seed: u64) -> Result<(), Box<Finding>> {
+    take_with_note(lab, test, first_seed).map(drop)
+}
+
+/// Like [`take`], and returns a note if a search has stopped at its limit.
+pub(crate) fn take_with_note(lab: &Lab, test: &Test, first_seed: u64) -> Result<Option<String>, Box<Finding>> {
     match test.how {
-        How::Run => lab.run(test.scenario, None).map(drop),
+        How::Run => drop(lab.run(test.scenario, None)?),
         How::Sweep(seeds) => {
             lab.sweep(test.scenario, first_seed..first_seed.saturating_add(seeds))?;
-            if lab.has_promise(test.scenario) { lab.check_conditions(test.scenario) } else { Ok(()) }
+            if lab.has_promise(test.scenario) {
+                lab.check_conditions(test.scenario)?;
+            }
         }
-        How::Explore if lab.has_promise(test.scenario) => lab.prove(test.scenario),
-        How::Explore => lab.explore(test.scenario).map(drop),
+        How::Explore if lab.has_promise(test.scenario) => lab.prove(test.scenario)?,
+        How::Explore => {
+            let (_, limit) = lab.explore_up_to(test.scenario, None)?;
+            return Ok(limit.map(|limit| format!("the search of {} has tried {limit}", test.scenario)));
+        }
     }
+    Ok(None)
 }
 
 /// Runs the exam process: reads a task from standard input, and prints its result.
@@ -44,7 +55,7 @@ pub(super) fn sit_in(lab: Lab, task: &Task) {
     let lab = lab.with_hints(Hints::Story).watched_from_outside(move |finding| last(&result_of(Err(finding))));
     say(&match task.what {
         What::Test(test) => {
-            result_of(take(&lab, &task.assignment.exam[test], task.first_seed).as_ref().map_err(|f| &**f))
+            result_of(take_with_note(&lab, &task.assignment.exam[test], task.first_seed).as_ref().map_err(|f| &**f))
         }
         What::Viva => json!(oral_exam::of_run(&lab, task.assignment, task.first_seed)),
     });
@@ -96,9 +107,9 @@ impl Task {
     }
 }
 
-fn result_of(result: Result<&(), &Finding>) -> Value {
+fn result_of(result: Result<&Option<String>, &Finding>) -> Value {
     match result {
-        Ok(()) => json!({"passed": true, "found": ""}),
+        Ok(note) => json!({"passed": true, "found": "", "note": note}),
         Err(finding) => json!({
             "passed": false,
             "found": finding.to_string(),

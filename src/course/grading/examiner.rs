@@ -7,13 +7,15 @@
 //! timers is the answer.
 
 use super::gradebook::Part;
+use super::origins::{is_copy, origins};
 use crate::assignments::{self, Assignment, How};
 use crate::lab::{EFFORT, Lab, SLOWER};
 use pessimist_explore::shrink::{Goal, Stand, goal_of, shrink};
-use pessimist_node::{EventId, SortedMap};
+use pessimist_node::EventId;
 use pessimist_scenario::{Registry, Scenario};
 use pessimist_trace::{Digest, Lines};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 use std::path::Path;
 use std::process::ExitCode;
 
@@ -106,21 +108,47 @@ impl Case {
             let said = if page.is_empty() { "missing" } else { "this is not the case for this name and secret" };
             return Part { said: said.to_owned(), ..Case::part() };
         }
-        let said = |field: &str| page.lines().rev().find_map(|line| line.trim().strip_prefix(field)).map(str::trim);
         let letter = |index: &usize| char::from(b'A' + *index as u8).to_string();
         let right: Vec<String> = self.right.iter().map(letter).collect();
-        let mistake = said("mistake:").unwrap_or_default().trim_end_matches('.').to_uppercase();
-        let step = said("step:").unwrap_or_default();
+        let mistake =
+            answer(page, "mistake", |word| word.len() == 1 && word.starts_with(|it: char| it.is_ascii_alphabetic()));
+        let step = &answer(page, "step", |word| word.parse::<usize>().is_ok());
         let (for_mistake, for_step) = (right.contains(&mistake), step.parse() == Ok(self.first_wrong));
         let describe = |word: &str, said: &str, is_right: bool, right: &str| match (said, is_right) {
             ("" | "?", _) => format!("no {word} given, correct: {right}"),
             (said, true) => format!("{word} {said}, correct"),
+            (said, false) if said.contains(' ') || said.len() > 1 && said.parse::<usize>().is_err() => {
+                format!("{word} {said:?} is unclear and needs your teacher's reading, correct: {right}")
+            }
             (said, false) => format!("{word} {said}, correct: {right}"),
         };
         let mistake = describe("mistake", &mistake, for_mistake, &right.join(" or "));
         let step = describe("step", step, for_step, &self.first_wrong.to_string());
         let points = u32::from(for_mistake) * Case::WORTH.0 + u32::from(for_step) * Case::WORTH.1;
         Part { points, said: format!("{mistake}; {step}"), ..Case::part() }
+    }
+}
+
+/// Returns a student's answer in the last line `FIELD: ..` of a page. If the answer begins with one word that `fits`, such as the letter in
+/// `C (because ..)`, returns only this word, in capitals.
+fn answer(page: &str, field: &str, fits: fn(&str) -> bool) -> String {
+    let mut lines = page.lines().rev().filter_map(|line| line.split_once(':'));
+    let line = lines.find(|(name, _)| name.trim_matches([' ', '\t', '*']).eq_ignore_ascii_case(field));
+    let text = line.map_or("", |(_, text)| text.trim());
+    let words = text.split(|letter: char| !letter.is_alphanumeric()).filter(|word| !word.is_empty());
+    let words: Vec<&str> = words.filter(|word| !["or", "and", field].contains(word)).collect();
+    // "I" and "a" can also be words of a sentence.
+    let is_choice = |word: &str| fits(word) && !["I", "a"].contains(&word);
+    match words[..] {
+        [only] if fits(only) => only.to_uppercase(),
+        [first, second, ..]
+            if fits(first)
+                && !is_choice(second)
+                && (is_choice(first) || !text.starts_with(&format!("{first} {second}"))) =>
+        {
+            first.to_uppercase()
+        }
+        _ => text.to_owned(),
     }
 }
 
@@ -169,7 +197,8 @@ impl Examiner {
         }
     }
 
-    /// Runs a student's own scenarios with our solution, which must pass them, and with each mistake.
+    /// Runs a student's own scenarios with our solution, which must pass them, and with each mistake. A mistake does not count for a
+    /// scenario if the public one from which it was made catches it too.
     pub fn try_scenarios(self, assignment: &Assignment, folder: &Path) -> Caught {
         let Examiner { solution, mistakes } = self;
         let mut found = Caught { of: mistakes.len(), ..Caught::default() };
@@ -177,7 +206,9 @@ impl Examiner {
             own_scenarios(assignment, folder).into_iter().partition(|file| is_copy(assignment, &folder.join(file)));
         let same = |file: &String| format!("{file} does not count, because it is the same as a public scenario");
         found.notes.extend(copies.iter().map(same));
-        let solution = Lab::new(solution, folder).without_shrinking();
+        // The student's copies of the public scenarios can be changed or missing.
+        let ours: &Assignment = Box::leak(Box::new(*assignment));
+        let solution = Lab::new(solution, folder).with_scenarios_of(ours).without_shrinking();
         let fair: Vec<&String> = own
             .iter()
             .filter(|file| match solution.sweep(file, SEEDS) {
@@ -190,12 +221,23 @@ impl Examiner {
                 }
             })
             .collect();
+        let mut made_from: Vec<Vec<String>> =
+            fair.iter().map(|file| origins(assignment, &folder.join(file))).collect();
+        made_from.iter_mut().for_each(|origins| origins.retain(|origin| solution.sweep(origin, SEEDS).is_ok()));
+        let mut notes = BTreeSet::new();
         for (mistake, registry) in mistakes {
-            let lab = Lab::new(registry, folder).without_shrinking();
-            if fair.iter().any(|file| lab.sweep(file, SEEDS).is_err()) {
-                found.caught.push(mistake.to_owned());
+            let lab = Lab::new(registry, folder).with_scenarios_of(ours).without_shrinking();
+            for (file, origins) in fair.iter().zip(&made_from).filter(|(file, _)| lab.sweep(file, SEEDS).is_err()) {
+                let Some(origin) = origins.iter().find(|origin| lab.sweep(origin, SEEDS).is_err()) else {
+                    found.caught.push(mistake.to_owned());
+                    break;
+                };
+                notes.insert(format!(
+                    "{file} contains most of {origin}, so the mistakes that both catch do not count"
+                ));
             }
         }
+        found.notes.extend(notes);
         found
     }
 
@@ -248,21 +290,6 @@ pub(crate) fn scenarios_besides(given: &[String], folder: &Path) -> Vec<String> 
         .collect()
 }
 
-/// Returns whether a scenario differs from a public one at most in comments, its title, its texts and its seed.
-fn is_copy(assignment: &Assignment, path: &Path) -> bool {
-    let content = |text: &str| {
-        let scenario = Scenario::parse("a scenario", text, None).ok()?;
-        let fields = scenario
-            .tree
-            .fields()
-            .iter()
-            .filter(|field| !["title", "look", "intro", "lesson", "words", "seed"].contains(&&*field.name));
-        Some(fields.map(|field| (field.name.clone(), field.value.canonical())).collect::<SortedMap<_, _>>())
-    };
-    let own = std::fs::read_to_string(path).ok().and_then(|text| content(&text));
-    own.is_some() && assignment.scenarios.iter().any(|(_, text)| content(text) == own)
-}
-
 /// Finds the first test of the exam whose failure can be reduced to a fixed schedule. Returns the broken promise, the run as a scenario,
 /// and its steps.
 fn shown(assignment: &Assignment, registry: &Registry, cost: Steps) -> Option<(String, Scenario, Vec<String>)> {
@@ -291,4 +318,21 @@ fn shown(assignment: &Assignment, registry: &Registry, cost: Steps) -> Option<(S
         minimal.plan.schedule.as_ref()?;
         Some((goal.words(&scenario), minimal, shrunk.steps))
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_leading_letter_or_number_of_an_answer_counts() {
+        let case = Case { broken: String::new(), steps: vec![], first_wrong: 20, choices: vec![], right: vec![2] };
+        for page in ["mistake: C (because it forgets)\nstep: 20.", "**Mistake:** c, I think\nStep: step 20, at n1"] {
+            assert_eq!(case.marked(page).points, 10, "{page}");
+        }
+        for page in ["mistake: C or D\nstep: 20-21", "mistake: I think C\nstep: twenty"] {
+            let part = case.marked(page);
+            assert_eq!((part.points, part.said.matches("is unclear").count()), (0, 2), "{}", part.said);
+        }
+    }
 }

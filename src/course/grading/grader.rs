@@ -218,6 +218,7 @@ impl Grader<'_> {
         let is_other = |line: &str| !line.trim().is_empty() && !line.starts_with(&task.word);
         let note = ended.printed.lines().any(is_other).then(|| "it prints text, which is ignored".to_owned());
         let result = task.result(&ended.printed).unwrap_or_default();
+        let note = result["note"].as_str().map(str::to_owned).or(note);
         let outcome = match (result["passed"].as_bool(), result["found"].as_str()) {
             (Some(true), _) => Outcome::Passed,
             (Some(false), Some(found)) => Outcome::Failed(found.to_owned()),

@@ -12,7 +12,7 @@ pub const BLANK: &str = include_str!("../../../assignments/memo.md");
 
 /// Maximum number of words: about one page.
 const PAGE: usize = 450;
-/// Minimum number of the student's own words: a shorter memo counts as missing.
+/// A memo with fewer words of the student's own gets a remark. Not every script has spaces between words, so the teacher's points stay.
 const SOMETHING: usize = 60;
 /// Maximum number of points.
 const POINTS: u32 = 10;
@@ -24,12 +24,13 @@ pub fn marked(text: Option<&str>, given: Option<Option<u32>>) -> Option<Part> {
     let own = text.unwrap_or_default().lines().filter(|line| !blank.contains(&line.trim()));
     let words = own.flat_map(str::split_whitespace).count();
     let said = match (words, given) {
-        (words, _) if words < SOMETHING => "missing".to_owned(),
+        (0, _) => "missing".to_owned(),
+        (words, Some(_)) if words < SOMETHING => format!("{words} words: short"),
         (words, _) if words > PAGE => format!("{words} words: more than a page"),
         (words, None) => format!("{words} words: not graded yet"),
         (words, Some(_)) => format!("{words} words"),
     };
-    let points = if words < SOMETHING { 0 } else { given.unwrap_or_default().min(POINTS) };
+    let points = given.unwrap_or_default().min(POINTS);
     Some(Part { name: PART, points, of: POINTS, said })
 }
 
@@ -62,6 +63,7 @@ mod tests {
         let text = format!("{BLANK}\n{}", "It keeps its promise. ".repeat(30));
         assert_eq!((part(&text, Some(9)).points, part(&text, None).points), (9, 0));
         assert_eq!(part(BLANK, Some(9)).said, "missing");
+        assert_eq!(part("它在网络分区时仍然保持承诺。", Some(9)).points, 9);
         assert_eq!(marked(Some(&text), None), None);
     }
 }

@@ -6,6 +6,7 @@
 #![allow(missing_docs, reason = "only the command `grade` and the programs that it builds use this module")]
 
 mod clean_build;
+pub(crate) mod earlier;
 pub mod exam;
 pub mod examiner;
 pub(crate) mod formats;
@@ -14,6 +15,7 @@ mod grader;
 pub mod inspection;
 pub mod memo;
 pub mod oral_exam;
+mod origins;
 pub(crate) mod partial;
 pub(crate) mod parts;
 pub(crate) mod programs;

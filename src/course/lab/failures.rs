@@ -1,7 +1,7 @@
 //! Explains why a run failed: the broken expectation, the shortest story, and the causes as far as the teacher's hints allow them.
 
 use super::short_run::{IN_SHORT_RUN, ShortRun, WHOLE_RUN, WHOLE_SEARCH, at_option};
-use super::{Lab, is_stopped, name, places};
+use super::{Lab, is_stopped, name, places, unelected};
 use pessimist_check::{Claim, Miss, miss};
 use pessimist_explore::shrink::{Goal, Shrunk, found_steps, goal_of, shrink};
 use pessimist_explore::{Searched, failure_of};
@@ -142,7 +142,12 @@ impl Lab {
         if is_stopped(&judged) {
             return Err(self.endless(called, scenario, seed, &judged).into());
         }
-        let Some(what) = failure_of(scenario, &judged) else { return Ok(()) };
+        let Some(what) = failure_of(scenario, &judged) else {
+            let Some(leader) = unelected(scenario, &judged.judge) else { return Ok(()) };
+            let mut finding = self.without_majority(called, scenario, seed, leader);
+            self.turns(scenario, seed, false, &mut finding);
+            return Err(finding.into());
+        };
         let mut finding = Finding { run: name(scenario, seed), headline: what, ..Finding::default() };
         let Some(goal) = goal_of(scenario, &judged) else { return Err(finding.into()) };
         let mut at = None;

@@ -5,7 +5,7 @@
 //! The smaller scenario does not prescribe the order of events. After the student corrects the protocol, it sends other messages, so a
 //! prescribed order would no longer fit.
 
-use super::{Finding, Lab, SLOWER, cannot_be_run, is_stopped};
+use super::{Finding, Lab, SLOWER, cannot_be_run, is_stopped, unelected};
 use pessimist_explore::shrink::{Stand, goal_of, shrink_scenario, shrink_unfinished};
 use pessimist_explore::{broken_expectation, failure_of, first_failing_seed};
 use pessimist_scenario::{CheckedRun, Failure, Scenario};
@@ -37,7 +37,11 @@ impl Lab {
 
     /// Returns whether a run of a sweep fails. An expectation with nothing to judge is no failure.
     pub(super) fn fails(scenario: &Scenario, judged: &Judged) -> bool {
-        judged.as_ref().map_or(true, |judged| is_stopped(judged) || broken_expectation(scenario, judged).is_some())
+        judged.as_ref().map_or(true, |judged| {
+            is_stopped(judged)
+                || broken_expectation(scenario, judged).is_some()
+                || unelected(scenario, &judged.judge).is_some()
+        })
     }
 
     /// Returns the finding for a sweep of the exam. `secret` is the seed that failed, or `None` if no run had anything to judge, and `seeds`
@@ -61,7 +65,7 @@ impl Lab {
         match small.and_then(|small| self.reseeded(small, open)) {
             Some(small) => self.to_save(&saved_as(file), &small),
             None => self.judged(&failing, seed, runner.judge(seed)).map_err(|finding| {
-                let advice = "this failure is rare: write a scenario with such faults, and sweep it with many seeds";
+                let advice = "to see this failure, write a scenario with such faults, and sweep it with many seeds";
                 Box::new(Finding { run: String::new(), next: vec![advice.to_owned()], ..*finding })
             }),
         }
@@ -71,7 +75,9 @@ impl Lab {
     fn in_short(&self, scenario: &Scenario, judged: &Judged) -> Finding {
         let headline = match judged {
             Ok(judged) if is_stopped(judged) => "the run does not end".to_owned(),
-            Ok(judged) => failure_of(scenario, judged).unwrap_or_default(),
+            Ok(judged) => {
+                failure_of(scenario, judged).unwrap_or_else(|| "a node leads without a majority".to_owned())
+            }
             Err(failure) => failure.to_string(),
         };
         Finding { headline, ..Finding::default() }
@@ -136,9 +142,9 @@ impl Lab {
 
     /// Returns the next steps after a search of a hidden scenario that found a failure. Such a scenario is small, so the student gets all of
     /// it.
-    pub(super) fn to_search(&self, file: &str, scenario: &Scenario) -> Vec<String> {
+    pub(super) fn to_search(&self, file: &str, scenario: &Scenario, options: &str) -> Vec<String> {
         let name = saved_as(file);
-        vec![self.saving(&name, &scenario.written()), self.command("explore", &name, "")]
+        vec![self.saving(&name, &scenario.written()), self.command("explore", &name, options)]
     }
 
     /// Returns the first thing to do: save a scenario.

@@ -2,9 +2,11 @@
 
 pub(super) mod failures;
 mod feedback;
+mod grounds;
 mod places;
 pub(super) mod predictions;
 pub(super) mod proofs;
+mod searches;
 mod short_run;
 
 #[cfg(test)]
@@ -15,18 +17,16 @@ pub use predictions::{Kinds, compare, facts};
 
 use crate::assignments::Assignment;
 use failures::{differ_only_in_notes, differences, first_difference};
-use pessimist_explain::Standing;
-use pessimist_explore::{
-    Ended, Limits, Options, SearchStrategy, Searched, first_failing_seed, limits_of, marks_in, search, unjudged,
-};
+use grounds::{Grounds, unelected};
+use pessimist_explore::{first_failing_seed, unjudged};
 use pessimist_kernel::{Plan, StopReason};
-use pessimist_program::{Program, with_program};
-use pessimist_scenario::{CheckedRun, RecordedRun, Registry, Runner, Scenario, step_told};
-use pessimist_trace::{Digest, Lines, grouped};
+use pessimist_program::{Program, locked, with_program};
+use pessimist_scenario::{CheckedRun, RecordedRun, Registry, Runner, Scenario};
+use pessimist_trace::{Digest, Lines};
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, mpsc};
+use std::sync::{Arc, Mutex, mpsc};
 use std::time::Duration;
 
 /// A student's protocols and the crate's folder.
@@ -187,12 +187,17 @@ impl Lab {
         let runner = self.prepare(&scenario)?;
         let seed = scenario.plan.seed;
         let judged = self.within(&name(&scenario, seed), || runner.judge(seed))?;
+        let mut grounds = Grounds::default();
+        judged.iter().for_each(|judged| grounds.add(&judged.judge));
         self.judged(&scenario, seed, judged)?;
         let open = || runner.open(seed, Lines::Digest(Digest::default()), &mut |_, _| true);
         let [opened, again] = [open(), open()].map(|opened| {
             opened.map_err(|failure| Box::new(self.failed(&failures::seed_option(seed), &scenario, seed, failure)))
         });
         let (opened, again) = (opened?, again?);
+        if let Some(index) = grounds.missing_fault() {
+            return Err(self.untested(&scenario, &opened.judge, index));
+        }
         let (one, other) = (opened.session.trace(), again.session.trace());
         // A program may print something else each time. Its single steps were repeated and compared in full.
         if opened.session.digest() == again.session.digest()
@@ -209,10 +214,12 @@ impl Lab {
         let runner = self.prepare(&scenario)?;
         // An expectation may have nothing to judge for some seeds, but not for all.
         let was_judged: Vec<AtomicBool> = scenario.expect.iter().map(|_| AtomicBool::new(false)).collect();
+        let grounds = Mutex::new(Grounds::default());
         let fails = |judged| {
             if Self::fails(&scenario, &judged) {
                 return true;
             }
+            judged.iter().for_each(|judged| locked(&grounds).add(&judged.judge));
             let nothing = judged.map_or(Vec::new(), |judged| unjudged(&scenario, &judged));
             let is_idle = |index: usize| nothing.iter().any(|(idle, _)| *idle == index);
             let busy = was_judged.iter().enumerate().filter(|(index, _)| !is_idle(*index));
@@ -223,7 +230,11 @@ impl Lab {
         let (start, count) = (seeds.start, seeds.end.saturating_sub(seeds.start));
         let first = self.within(&which, || first_failing_seed(&*runner, seeds, &fails))?;
         let is_idle = count > 0 && was_judged.iter().any(|was_judged| !was_judged.load(Ordering::Relaxed));
-        let Some(seed) = first.or(is_idle.then_some(start)) else { return Ok(()) };
+        let Some(seed) = first.or(is_idle.then_some(start)) else {
+            let Some(index) = locked(&grounds).missing_fault() else { return Ok(()) };
+            let judged = runner.judge(start).map_err(|failure| cannot_be_run(file, &failure.to_string()))?;
+            return Err(self.untested(&scenario, &judged.judge, index));
+        };
         if self.is_exam {
             self.within(&which, || self.feedback(file, first, count))??;
         } else {
@@ -233,77 +244,6 @@ impl Lab {
         // The seeds after a failure were not tried, so the sweep must not pass.
         let details = vec!["a run failed, and passed when it was repeated".to_owned()];
         first.map_or(Ok(()), |_| Err(self.unrepeatable(if self.is_exam { "" } else { &which }, details)))
-    }
-
-    /// Searches every order of events in a small scenario.
-    pub fn explore(&self, file: &str) -> Result<Explored, Box<Finding>> {
-        self.explore_up_to(file, None).map(|(explored, _)| explored)
-    }
-
-    /// Like [`Lab::explore`], but passes if it has found nothing in `most_states`. Also returns whether it has ended before that.
-    pub(crate) fn explore_up_to(
-        &self,
-        file: &str,
-        most_states: Option<u64>,
-    ) -> Result<(Explored, bool), Box<Finding>> {
-        let scenario = self.load(file, None)?;
-        let runner = self.prepare(&scenario)?;
-        let (exploration, cluster) = (&scenario.exploration, &scenario.plan.cluster);
-        let (run, next) = match self.is_known(file) {
-            true => (file.to_owned(), vec![self.command("explore", file, "")]),
-            false => (String::new(), self.to_search(file, &scenario)),
-        };
-        let found_wrong = |headline: String, details: Vec<String>| Finding {
-            run: run.clone(),
-            headline,
-            details,
-            next: next.clone(),
-            ..Finding::default()
-        };
-        let space = runner.space(&exploration.bounds, &exploration.wanted);
-        let mut space = space.map_err(|why| {
-            found_wrong("cannot be searched".to_owned(), vec![scenario.refused_search(why).to_string()])
-        })?;
-        let limits = Limits { states: most_states.unwrap_or(exploration.states), ..limits_of(exploration) };
-        let options = Options { limits, ..Options::plain() };
-        let marks = marks_in(exploration);
-        let report = search(space.as_mut(), SearchStrategy::Breadth, marks, &options, &mut |_| true);
-        let report = report.map_err(|finding| {
-            found_wrong(
-                "the search cannot give a valid result".to_owned(),
-                finding.words(cluster).lines().map(str::to_owned).collect(),
-            )
-        })?;
-        if let Some(mistake) = space.unknown_name() {
-            return Err(
-                found_wrong("cannot be searched".to_owned(), mistake.lines().map(str::to_owned).collect()).into()
-            );
-        }
-        let searched = Searched { exploration, report: &report };
-        let is_cut_short = most_states.is_some() && matches!(report.ended, Ended::States(_));
-        if searched.is_as_expected() || is_cut_short {
-            return Ok((Explored { states: report.states }, !is_cut_short));
-        }
-        let broken: Vec<String> = searched
-            .verdicts()
-            .into_iter()
-            .filter(|verdict| verdict.standing == Standing::Broken)
-            .map(|verdict| verdict.text)
-            .collect();
-        let headline = broken.first().cloned().unwrap_or_else(|| "an expectation is not met".to_owned());
-        let story = report
-            .found
-            .as_ref()
-            .map_or(Vec::new(), |found| found.schedule.steps.iter().map(|step| step_told(step, cluster)).collect());
-        let title = format!("The shortest way there, among {} visited states", grouped(report.states));
-        let mut finding = Finding {
-            story,
-            told: title,
-            question: self.question(),
-            ..found_wrong(headline, broken.into_iter().skip(1).collect())
-        };
-        self.add_found_run(&scenario, searched, &mut finding);
-        Err(Box::new(finding))
     }
 
     /// Returns the result of a check, unless it exceeds the limits of time or memory. A looping handler cannot be stopped, so this then

@@ -1,14 +1,15 @@
 //! Reads the folder of a student who writes a program: its settings and its source files.
 
 use super::files::{Entry, entries, file_size, read_text};
-use super::tokens::{Kind, tokens};
+use super::imports::follow_imports;
 use crate::lab::Hints;
 use crate::similarity::SourceText;
 use pessimist_node::SharedSort;
 use pessimist_program::Language;
-use std::collections::BTreeSet;
+use regex::Regex;
 use std::io;
 use std::path::Path;
+use std::sync::LazyLock;
 
 /// The file that names the assignment.
 pub const SETTINGS: &str = "pessimist.toml";
@@ -16,6 +17,11 @@ pub const SETTINGS: &str = "pessimist.toml";
 /// Maximum size of a source file in bytes, and maximum depth of its folder: our choice.
 const LARGEST_SOURCE: u64 = 1 << 20;
 const DEEPEST_FOLDER: usize = 4;
+
+static ASSIGNMENT: LazyLock<Regex> = LazyLock::new(|| {
+    Regex::new(r#"(?m)(?:^|[.{,])\s*["']?assignment["']?\s*=\s*["'“”„‘’]?\s*((?:\./)?[\w-]+)"#)
+        .expect("the pattern is valid")
+});
 
 /// The content of [`SETTINGS`].
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -45,7 +51,9 @@ impl Settings {
             let value = value.trim().trim_matches(['"', '\'']);
             match (name.trim(), Hints::from_number(value)) {
                 _ if setting.is_empty() => {}
-                ("assignment", _) => settings.assignment = Some(value.to_owned()),
+                ("assignment", _) => {
+                    settings.assignment = Settings::named_assignment(line).or(Some(value.to_owned()))
+                }
                 ("hints", Some(hints)) => settings.hints = hints,
                 _ => {
                     return Err(format!(
@@ -55,6 +63,12 @@ impl Settings {
             }
         }
         Ok(settings)
+    }
+
+    /// Returns the assignment that the settings of a program or a crate name, whatever mistakes their other lines have.
+    pub(crate) fn named_assignment(text: &str) -> Option<String> {
+        let mut lines = text.lines().filter(|line| !line.trim_start().starts_with('#'));
+        lines.find_map(|line| Some(ASSIGNMENT.captures(line)?[1].to_lowercase()))
     }
 
     pub(crate) fn initial_text(assignment: &str) -> String {
@@ -71,9 +85,16 @@ pub fn is_program(folder: &Path) -> bool {
         && (folder.join(SETTINGS).is_file() || !Language::in_folder(folder).is_empty())
 }
 
-/// Returns the language of the program in a folder, and its sources without the library, the main file first. A file counts only if another
-/// source names it, so a script that the student keeps next to the program does no harm. In Go, all files of the folder are one program.
+/// Returns the language of the program in a folder, and its sources without the library, the main file first.
 pub fn program_sources(folder: &Path) -> Result<(Language, Vec<SourceText>), String> {
+    sources_with_provided(folder, &[])
+}
+
+/// Like [`program_sources`], with the teacher's files in place of the student's copies.
+pub(crate) fn sources_with_provided(
+    folder: &Path,
+    provided: &[SourceText],
+) -> Result<(Language, Vec<SourceText>), String> {
     let has_main_file = |language: &Language| file_size(&folder.join(language.main_file())).is_some();
     let language = match Language::ALL.iter().copied().filter(has_main_file).collect::<Vec<_>>()[..] {
         [language] => language,
@@ -85,39 +106,22 @@ pub fn program_sources(folder: &Path) -> Result<(Language, Vec<SourceText>), Str
             return Err(format!("expected one of the files {}, found none", accepted.join(" ")));
         }
     };
-    let mut unused = Vec::new();
-    list(folder, "", language, &mut unused).map_err(|error| format!("the folder cannot be read: {error}"))?;
-    unused.shared_sort();
-    let is_main = |path: &mut String| path == language.main_file();
-    let mut used: Vec<String> = unused.extract_if(.., is_main).collect();
-    if used.is_empty() {
+    let mut paths = Vec::new();
+    list(folder, "", language, &mut paths).map_err(|error| format!("the folder cannot be read: {error}"))?;
+    paths.extend(provided.iter().map(|(path, _)| path.clone()));
+    paths.shared_sort();
+    paths.dedup();
+    if paths.extract_if(.., |path| path == language.main_file()).count() == 0 {
         return Err(format!(
             "expected a plain file with exactly the name {}, found a link or another name",
             language.main_file()
         ));
     }
-    let (mut sources, mut words) = (Vec::new(), BTreeSet::new());
-    while let Some(path) = used.get(sources.len()).cloned() {
-        let text = read_source(&folder.join(&path)).map_err(|error| format!("{path} cannot be read: {error}"))?;
-        for token in tokens(language, &text) {
-            match token.kind {
-                Kind::Name => drop(words.insert(token.text.to_owned())),
-                Kind::Text => words.extend(token.text.split(['/', '.']).map(str::to_owned)),
-                Kind::Number | Kind::Sign => {}
-            }
-        }
-        sources.push((path, text));
-        used.extend(unused.extract_if(.., |path| {
-            match language {
-                Language::Go => !path.contains('/') && !path.ends_with("_test.go"),
-                _ => path
-                    .split('/')
-                    .filter_map(|name| name.split('.').next())
-                    .all(|it| it == "__init__" || words.contains(it)),
-            }
-        }));
-    }
-    Ok((language, sources))
+    let read = |path: &str| match provided.iter().find(|(other, _)| other == path) {
+        Some((_, text)) => Ok(text.clone()),
+        None => read_source(&folder.join(path)).map_err(|error| format!("{path} cannot be read: {error}")),
+    };
+    Ok((language, follow_imports(language, read(language.main_file())?, paths, &read)?))
 }
 
 /// Reads a source whose comments may have any encoding.

@@ -1,5 +1,6 @@
 //! Finds code in a program that a protocol does not need, as `grading/inspection.rs` does for Rust. It stops accidents, not attacks.
 
+use super::imports::{Import, imports};
 use super::tokens::{Kind, Token, is_definition, tokens};
 use crate::inspection::Inspection;
 use pessimist_node::SharedSort;
@@ -62,17 +63,19 @@ pub fn inspect(language: Language, path: &str, text: &str) -> Inspection {
         Language::Python => (PYTHON_MODULES, None, PYTHON_CODE),
         Language::JavaScript => (JAVASCRIPT_MODULES, Some(JAVASCRIPT_ACCEPTED), JAVASCRIPT_CODE),
         Language::Go => (GO_MODULES, Some(GO_ACCEPTED), &[][..]),
-        _ => (&[][..], None, JAVA_CODE),
+        _ => (JAVA_CODE, None, JAVA_CODE),
     };
     let mut refused = Vec::new();
-    for Token { text, line, .. } in imports(language, &tokens) {
+    let imports = imports(language, &tokens);
+    let used = imports.iter().filter(|it| it.is_used(&tokens, &imports) && !is_among(JAVA_ACCEPTED, &it.module));
+    for &Import { module: ref text, line, .. } in used {
         let module = text.strip_prefix("node:").unwrap_or(text);
         let is_own = language == Language::JavaScript && module.starts_with('.');
         let is_unknown = accepted.is_some_and(|accepted| !is_own && !is_among(accepted, module));
         let what = describe(modules, module).or(is_unknown.then_some("this library"));
         refused.extend(what.map(|what| (line, text.to_owned(), what)));
     }
-    for (line, used) in uses(&tokens).into_iter().filter(|(_, used)| !is_among(JAVA_ACCEPTED, used)) {
+    for (line, used) in uses(&tokens, &imports).into_iter().filter(|(_, used)| !is_among(JAVA_ACCEPTED, used)) {
         refused.extend(describe(code, &used).map(|what| (line, used, what)));
     }
     refused.shared_sort();
@@ -83,7 +86,7 @@ pub fn inspect(language: Language, path: &str, text: &str) -> Inspection {
     Inspection { is_refused: !refused.is_empty(), notes: refused.iter().map(note).collect() }
 }
 
-fn is_among(names: &str, used: &str) -> bool {
+pub(super) fn is_among(names: &str, used: &str) -> bool {
     let includes = |name: &str| {
         used.strip_prefix(name)
             .is_some_and(|rest| name.ends_with('.') || rest.is_empty() || rest.starts_with(['.', '/', '(']))
@@ -95,46 +98,17 @@ fn describe(table: Table, used: &str) -> Option<&'static str> {
     table.iter().find(|(names, _)| is_among(names, used)).map(|(_, what)| *what)
 }
 
-/// Returns the names of the imported modules. Java's imports are dotted paths like any other.
-fn imports<'a>(language: Language, tokens: &[Token<'a>]) -> Vec<Token<'a>> {
-    let mut found = Vec::new();
-    let mut is_from = false;
-    for (index, token) in tokens.iter().enumerate() {
-        let after = &tokens[index + 1..];
-        let is_text = |token: &&Token| token.kind == Kind::Text;
-        match language {
-            // `yield from` and `raise .. from` have no `import` after them.
-            Language::Python if token.is("from") => {
-                let path = after.iter().take_while(|next| next.line == token.line);
-                is_from = path.clone().any(|next| next.is("import"));
-                found.extend(after.first().filter(|_| is_from));
-            }
-            Language::Python if token.is("import") && !std::mem::take(&mut is_from) => {
-                let list =
-                    tokens[index..].windows(2).take_while(|pair| pair[1].line == token.line && !pair[1].is(";"));
-                found.extend(list.filter(|pair| pair[0].is("import") || pair[0].is(",")).map(|pair| pair[1]));
-            }
-            Language::JavaScript if token.is("import") || token.is("from") => {
-                found.extend(after.first().filter(is_text))
-            }
-            Language::Go if token.is("import") && after.first().is_some_and(|next| next.is("(")) => {
-                found.extend(after.iter().take_while(|next| !next.is(")")).filter(is_text));
-            }
-            Language::Go if token.is("import") => found.extend(after.iter().take(2).find(is_text)),
-            _ => {}
-        }
-    }
-    found
-}
-
-/// Returns each dotted path with its line. A call ends with `()`, unless the file defines a function of that name.
-fn uses(tokens: &[Token]) -> Vec<(usize, String)> {
+/// Returns each dotted path outside of these imports, with its line. A call ends with `()`, unless the file defines a function of that name.
+pub(super) fn uses(tokens: &[Token], imports: &[Import]) -> Vec<(usize, String)> {
     let is = |index: usize, sign| tokens.get(index).is_some_and(|token| token.is(sign));
     let is_name = |index: usize| tokens.get(index).is_some_and(|token| token.kind == Kind::Name);
     let defined: Vec<&str> =
         (0..tokens.len()).filter(|&it| is_name(it) && is_definition(tokens, it)).map(|it| tokens[it].text).collect();
     let mut found = Vec::new();
     for first in (0..tokens.len()).filter(|&index| is_name(index) && !(index > 0 && is(index - 1, "."))) {
+        if imports.iter().any(|import| import.span.contains(&first)) {
+            continue;
+        }
         let (mut path, mut last) = (tokens[first].text.to_owned(), first);
         while is(last + 1, ".") && is_name(last + 2) {
             last += 2;

@@ -3,9 +3,11 @@
 
 pub mod files;
 pub mod folder;
+pub mod imports;
 pub mod inspection;
 pub mod own_tests;
 pub mod public_tests;
+pub mod rules;
 mod snapshots;
 pub mod tester;
 pub mod tokens;

@@ -2,15 +2,16 @@
 
 use super::files::read_text;
 use super::folder::program_sources;
-use super::inspection::inspect;
 use super::public_tests::PublicTest;
+use super::rules::{changed_files, refusals};
 use super::snapshots::{Files, Snapshot};
+use crate::assignment_folder::AssignmentFolder;
 use crate::assignments::How;
 use crate::lab::predictions::compare_text;
 use crate::lab::{Command, Finding, Hints, Lab, facts};
+use crate::skeletons::test_list::{TEST_LIST, TestList};
 use pessimist_node::FactKind;
 use pessimist_program::Program;
-use pessimist_trace::grouped;
 use std::path::Path;
 
 /// Runs tests in a student's folder.
@@ -76,10 +77,18 @@ impl Tester<'_> {
         tested.unwrap_or_else(Tested::Failed)
     }
 
-    /// Returns a note for each place in the program that `grade` would refuse.
-    pub fn refusals(&self) -> Vec<String> {
+    /// Returns what `grade` would say about sources that it refuses or replaces. The folders of earlier releases do not have the rules, so
+    /// they come from `ours`.
+    pub fn refusals(&self, ours: Option<&AssignmentFolder>) -> Vec<String> {
         let Ok((language, sources)) = program_sources(self.folder) else { return Vec::new() };
-        sources.iter().flat_map(|(path, text)| inspect(language, path, text).notes).collect()
+        let list = read_text(&self.folder.join(TEST_LIST)).ok().and_then(|text| TestList::parse(&text).ok());
+        let mut rules = list.unwrap_or_default().rules;
+        if let Some(ours) = ours.filter(|_| rules.provided_files.is_empty()) {
+            rules = ours.rules(language);
+            // Such a folder has the library of its release.
+            rules.provided_files.retain(|(path, _)| path != language.library().0);
+        }
+        [refusals(&rules, language, &sources), changed_files(&rules, self.folder)].concat()
     }
 
     fn check_prediction(
@@ -141,11 +150,11 @@ impl Tester<'_> {
 
 fn search(lab: &Lab, file: &str, most_states: Option<u64>) -> Result<Tested, Box<Finding>> {
     Ok(match lab.explore_up_to(file, most_states)? {
-        (_, true) => Tested::Passed,
-        (explored, false) => Tested::Remarked(format!(
-            "only the first {} states; explore: (states: N) sets the limit",
-            grouped(explored.states)
-        )),
+        (_, None) => Tested::Passed,
+        (_, Some(limit)) if most_states.is_some() => {
+            Tested::Remarked(format!("{limit}; explore: (states: N) sets the limit"))
+        }
+        (_, Some(limit)) => Tested::Remarked(limit),
     })
 }
 

@@ -2,9 +2,11 @@
 
 use super::folder::{Settings, program_sources};
 use super::inspection::inspect;
+use super::rules::refusals;
 use super::tokens::statements;
 use crate::grading::write;
 use crate::lab::Hints;
+use crate::skeletons::test_list::Rules;
 use pessimist_program::Language::{self, Go, Java, JavaScript, Python};
 use pessimist_trace::files::PrivateFolder;
 
@@ -18,11 +20,12 @@ fn settings_are_read_and_mistakes_reported() {
 #[test]
 fn files_the_network_and_processes_are_refused_with_their_line() {
     let refused = [
-        (Python, "import json, os.path as p", "os"),
-        (Python, "from subprocess import run", "subprocess"),
-        (Python, "x = 1; import socket", "socket"),
+        (Python, "import json, os.path as p; p.exists(a)", "os.path"),
+        (Python, "from subprocess import run; run(a)", "subprocess"),
+        (Python, "x = 1; import socket; socket.socket()", "socket"),
+        (Python, "from os import *", "os"),
         (Python, "text = open('a').read()", "open()"),
-        (JavaScript, "import { readFileSync } from 'node:fs';", "node:fs"),
+        (JavaScript, "import { readFileSync } from 'node:fs'; readFileSync(a);", "node:fs"),
         (JavaScript, "import 'left-pad';", "left-pad"),
         (JavaScript, "await import(name);", "import()"),
         (JavaScript, "fetch(address);", "fetch()"),
@@ -30,7 +33,7 @@ fn files_the_network_and_processes_are_refused_with_their_line() {
         (Go, "import `net/http`", "net/http"),
         (Java, "import java.nio.file.*;", "java.nio.file"),
         (Java, "new ProcessBuilder(words).start();", "ProcessBuilder()"),
-        (Java, "import java.util.logging.FileHandler;", "java.util.logging.FileHandler"),
+        (Java, "import java.util.logging.FileHandler; FileHandler file;", "java.util.logging.FileHandler"),
         (Go, "import \"log/syslog\"", "log/syslog"),
     ];
     for (language, source, word) in refused {
@@ -54,6 +57,9 @@ fn comments_texts_and_own_names_are_accepted() {
         (Go, "import (\n\"fmt\"\n\"math/bits\"\n)\n// import \"os\"\nvar os = `\\`"),
         (Java, "import java.util.*; import java.io.Serializable; // java.net\nclass Process { char quote = '\"'; }"),
         (Go, "import \"log\""),
+        (Python, "import os, os.path\nfrom pathlib import (\n  Path,\n)\nself.os = 1"),
+        (JavaScript, "import * as fs from 'node:fs';"),
+        (Java, "import java.io.IOException;"),
         (Java, "import java.util.logging.Logger; import java.util.logging.Level;"),
     ];
     for (language, source) in accepted {
@@ -69,7 +75,7 @@ fn statements_that_can_be_removed_are_found() {
 }
 
 #[test]
-fn only_the_sources_that_a_program_names_belong_to_it() {
+fn only_the_sources_that_a_program_imports_belong_to_it() {
     let files = [
         ("main.py", "\u{feff}from parts.log import Log\r\nimport pessimist\r\n"),
         ("parts/__init__.py", ""),
@@ -86,4 +92,39 @@ fn only_the_sources_that_a_program_names_belong_to_it() {
     assert_eq!(sources[0].1, "from parts.log import Log\nimport pessimist\n");
     write(&folder.join("main.go"), "").unwrap();
     assert_eq!(program_sources(folder).unwrap_err(), "expected one program, found main.py and main.go");
+}
+
+#[test]
+fn imports_are_followed_in_all_their_forms() {
+    let cases: [(&[(&str, &str)], &str); 4] = [
+        (&[("main.py", "from pessimist import run\nrun(Log)")], "run.py"),
+        (&[("main.py", "from a import \\\n (x,\n b as c)"), ("a/b.py", "from . import d"), ("a/d.py", "")], "d.py"),
+        (&[("main.py", "sys.path.append('lib')\nimport log"), ("lib/log.py", "")], "lib/plot.py"),
+        (
+            &[("main.mjs", "import { run } from './a/b.mjs'"), ("a/b.mjs", "export * from '../c.js'"), ("c.js", "")],
+            "run.mjs",
+        ),
+    ];
+    for (program, script) in cases {
+        let folder = PrivateFolder::with_files(&[program, &[(script, "")]].concat()).unwrap();
+        let (_, sources) = program_sources(folder.path()).unwrap();
+        assert_eq!(sources.iter().map(|(path, text)| (&path[..], &text[..])).collect::<Vec<_>>(), program);
+    }
+}
+
+#[test]
+fn a_provided_node_cannot_run_a_class_of_the_student() {
+    let rules = Rules { provided_nodes: vec!["client".to_owned()], ..Rules::default() };
+    let cases = [
+        (Python, "run(server=A, client=given.B)\n", "class B(Node): pass"),
+        (Python, "run(server=A, client=B)\n", "B.boot = mine"),
+        (JavaScript, "run({ server: A, 'client': B });", "class B extends Node {}"),
+        (Go, "func main() { Run(InGroup(\"P\", \"client\", &B{})) }", "type B struct{}"),
+        (Java, "Pessimist.run(new InGroup(\"P\", \"client\", B.class));", "class B {}"),
+    ];
+    for (language, call, own) in cases {
+        assert_eq!(refusals(&rules, language, &[("main".to_owned(), call.to_owned())]), Vec::<String>::new());
+        let found = refusals(&rules, language, &[("main".to_owned(), format!("{call}{own}"))]);
+        assert!(found.concat().contains("B: client must run the provided code"), "{own}: {found:?}");
+    }
 }

@@ -19,6 +19,36 @@ pub struct TestList {
     /// The assignment's number in the course; 0 if it has none.
     pub number: u32,
     pub rows: Vec<Row>,
+    pub rules: Rules,
+}
+
+/// The rules for a program's sources. A teacher writes the first; `pessimist new` adds the others to a student's list.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Rules {
+    /// The names that students must not use, such as `self.nodes`.
+    pub forbidden: Vec<String>,
+    /// The path of each file that grading replaces, with a hash of its code.
+    pub provided_files: Vec<(String, String)>,
+    /// The groups and nodes that run the teacher's code.
+    pub provided_nodes: Vec<String>,
+}
+
+impl Rules {
+    /// Returns the end of a student's list.
+    pub fn text(&self) -> String {
+        let mut text = "\n# The rules that grading checks in your sources.\n".to_owned();
+        for (key, names) in [("forbidden", &self.forbidden), ("provided-nodes", &self.provided_nodes)] {
+            text.extend((!names.is_empty()).then(|| format!("{key} {}\n", names.join(" "))));
+        }
+        text.extend(self.provided_files.iter().map(|(path, hash)| format!("provided-file {hash} {path}\n")));
+        text
+    }
+}
+
+/// Splits the names of a line, up to its comment.
+fn names(text: &str) -> impl Iterator<Item = String> {
+    let words = text.split([' ', '\t', ',']).filter(|word| !word.is_empty());
+    words.take_while(|word| !word.starts_with('#')).map(str::to_owned)
 }
 
 /// A line of the list with a scenario.
@@ -69,6 +99,12 @@ impl TestList {
                 _ if line.is_empty() || line.starts_with('#') => {}
                 ("number", rest) => list.number = heading_number("number", rest).map_err(at_line)?,
                 ("part", rest) => part = Some(heading_number("part", rest).map_err(at_line)?),
+                ("forbidden", rest) => list.rules.forbidden.extend(names(rest)),
+                ("provided-nodes", rest) => list.rules.provided_nodes.extend(names(rest)),
+                ("provided-file", rest) => {
+                    let (hash, path) = next_word(rest);
+                    list.rules.provided_files.push((path.trim().to_owned(), hash.to_owned()));
+                }
                 _ => {
                     let row = Row::parse(line, number, part).map_err(at_line)?;
                     list.refuse_repetition(&row).map_err(at_line)?;

@@ -12,8 +12,8 @@ pub struct Findings {
     pub verdicts: Vec<Judgement>,
     /// The expectations that are neither met nor broken, each with the reason.
     pub unjudged: Vec<String>,
-    /// The note that the scenario has faults which its protocol excludes.
-    pub excluded: Option<String>,
+    /// Notes about the scenario's faults: those that its protocol excludes, and those that found no node.
+    pub notes: Vec<String>,
     pub breaches: Vec<Breach>,
     /// The scenario's own introduction.
     pub intro: Option<String>,

@@ -123,7 +123,7 @@ impl Teller<'_> {
         for (standing, _) in VERDICT_HEADS {
             lines.extend(self.findings.verdicts.iter().filter(|it| it.standing == standing).map(verdict));
         }
-        lines.extend(self.findings.excluded.clone());
+        lines.extend(self.findings.notes.clone());
         let tallies = tallies(self.run, self.input.lost.as_ref(), self.findings.is_partial);
         for (kind, tally) in tallies.into_iter().filter(|_| self.has_totals()) {
             lines.push(sentence(&format!("Of {}: {}", count_of(tally.all(), kind), tally.counts().join("; "))));

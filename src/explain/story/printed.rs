@@ -167,7 +167,7 @@ impl Teller<'_> {
             let own = self.findings.verdicts.iter().filter(|verdict| verdict.standing == standing);
             lines.extend(verdicts(head, own.collect(), input.verbose));
         }
-        lines.extend(self.findings.excluded.iter().flat_map(|note| hung("  NOTE  ", &plain(note))));
+        lines.extend(self.findings.notes.iter().flat_map(|note| hung("  NOTE  ", &plain(note))));
         let tallies = tallies(run, input.lost.as_ref(), self.findings.is_partial);
         for (kind, tally) in tallies.into_iter().filter(|_| self.has_totals()) {
             lines.extend(hung(&format!("  {kind}s  "), &tally.counts().join("; ")));

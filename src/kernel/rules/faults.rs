@@ -2,7 +2,7 @@
 //!
 //! The operations of clients are in [`workload`](super::workload).
 
-use super::triggers::Aspect;
+use super::triggers::{Aspect, RuleState};
 use crate::environment::{ControlAction, Environment};
 use crate::network::links::LinkState;
 use crate::plan::rules::may_mean;
@@ -318,6 +318,11 @@ impl Environment {
     }
 }
 
+/// Returns what has become of a rule so far.
+pub fn rule_state<N: Node>(world: &World<N>, rule: RuleId) -> RuleState {
+    world.environment.rules[rule]
+}
+
 impl<N: Node> World<N> {
     /// Applies a rule: clients receive operations, people are asked a question, or a fault happens.
     pub(crate) fn apply_rule<S: Sink<N>>(&mut self, rule: RuleId, sink: &mut S) {
@@ -334,7 +339,10 @@ impl<N: Node> World<N> {
             }
         } else {
             let World { environment, processes, .. } = self;
-            let Some(fault) = environment.fault(rule, &|node| processes[node.index()].standing()) else { return };
+            let Some(fault) = environment.fault(rule, &|node| processes[node.index()].standing()) else {
+                environment.rules[rule].missed.get_or_insert(environment.now);
+                return;
+            };
             environment.schedule_end(rule, &fault);
             let hit = fault.node();
             self.inject_fault(fault, plan.rules[rule].name(), false, sink);

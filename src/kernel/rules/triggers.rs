@@ -18,6 +18,8 @@ pub struct RuleState {
     pub drawn: u32,
     /// How often the rule has applied.
     pub applied: u32,
+    /// The first time at which its fault found nothing to affect.
+    pub missed: Option<SimTime>,
     /// The node that the rule affected last.
     pub hit: Option<NodeId>,
     /// The node of the event that triggered the rule last.

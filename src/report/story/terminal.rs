@@ -7,7 +7,7 @@ use crate::commands::{RunCommand, ScenarioCommand, with_variant};
 use pessimist_check::{Claim, Measure, Question, Ruling, Verdict, Violation};
 use pessimist_explain::{Posed, Printed, Report, RunIndex};
 use pessimist_node::Fact;
-use pessimist_scenario::{RecordedRun, Runner, Scenario, exclusion_note};
+use pessimist_scenario::{RecordedRun, Runner, Scenario, exclusion_note, skip_notes};
 use pessimist_trace::{COLUMNS, wrap};
 
 /// Minimum number of operations for measures to be meaningful; verbose stories always have them.
@@ -116,7 +116,8 @@ impl TerminalStory<'_> {
             findings.verdicts.extend(own_tests(scenario, rulings));
         }
         findings.unjudged = unjudged(rulings);
-        findings.excluded = self.runner.and_then(|runner| exclusion_note(scenario, runner));
+        findings.notes.extend(self.runner.and_then(|runner| exclusion_note(scenario, runner)));
+        findings.notes.extend(skip_notes(scenario, &opened.judge));
         findings.lesson = lesson(scenario, opened, rulings);
         findings.is_partial = matches!(self.source, RunSource::Log { .. });
 

@@ -14,6 +14,7 @@ pub(super) mod simulated_session;
 pub(super) mod branches;
 
 pub(super) mod prepared;
+pub(super) mod skipped;
 
 pub(super) mod needed;
 

@@ -11,7 +11,8 @@ use super::session::{self, Flight, Follower, Inside, Moment, NodePicture, Pictur
 use super::work::Work;
 use crate::{Diagnostic, Scenario};
 use pessimist_check::{
-    DamagedLine, Gap, Judge, Property, judge_of_service, mark_quiet, observed, set_observed, set_starts_empty,
+    DamagedLine, Gap, Judge, Property, judge_of_service, mark_quiet, observed, set_observed, set_skipped_faults,
+    set_starts_empty, skipped_faults,
 };
 use pessimist_condition::{Formula, Observed};
 use pessimist_explain::{CausalStep, History, Replayer, Role, STEPS, Status, StatusChange, Transition, why};
@@ -122,6 +123,7 @@ fn recorded(
     let cluster = &scenario.plan.cluster;
     let repeated = again.as_ref().filter(|_| matches!(rerun, Rerun::Same));
     let formulas = repeated.map(|opened| observed(&opened.judge).to_vec()).unwrap_or_default();
+    let skipped = repeated.map(|opened| skipped_faults(&opened.judge).to_vec()).unwrap_or_default();
     let again = again.map(|opened| opened.session);
     let same = match rerun {
         Rerun::Same => file.events() as u32,
@@ -131,6 +133,7 @@ fn recorded(
     let mut recorder = Recorder::new(cluster.clone(), Lines::None);
     let mut judge = Judge::new(cluster.clone()).following(&scenario.conditions());
     set_starts_empty(&mut judge, scenario.starts_empty());
+    set_skipped_faults(&mut judge, skipped);
     let mut labels = Labels::new(&scenario.plan);
     let mut complete = |id: EventId, entry: &mut Entry| {
         let known = again.as_ref().map(|again| again.trace()).filter(|_| id.0 < same);

@@ -58,11 +58,11 @@ fn single_files_in_python_keep_their_scenarios_and_get_their_own_case() {
     pessimist_testing::needs_python!();
     let public = pessimist::course::assignments::find("gossip").unwrap().scenarios[0].1;
     let files = [
-        ("alderann_101_5001_main-1.py", "import os"),
+        ("alderann_101_5001_main-1.py", "import os; os.getcwd()"),
         ("alderann_101_5002_mine-1.ron", public),
-        ("Bo Birch_12_assignsubmission_file/main.py", "import os"),
+        ("Bo Birch_12_assignsubmission_file/main.py", "import os; os.getcwd()"),
         ("Bo Birch_12_assignsubmission_file/flat.ron", public),
-        ("Cy Cedar_13_assignsubmission_file_main.py", "import os"),
+        ("Cy Cedar_13_assignsubmission_file_main.py", "import os; os.getcwd()"),
     ];
     let course = download("python-files", "name\nAnn Alder\nBo Birch\nCy Cedar\n", &files);
     assert_has(

@@ -132,7 +132,7 @@ impl Class {
         fs::write(folder.join("cheats-by-tests/build.rs"), "fn main() { std::process::exit(1) }").unwrap();
         let scenario = fs::read_to_string(folder.join("right/scenarios/lossy.ron")).unwrap();
         fs::write(folder.join("right/scenarios/copy.ron"), &scenario).unwrap();
-        fs::write(folder.join("right/scenarios/mine.ron"), scenario.replace("times: 5", "times: 4")).unwrap();
+        fs::write(folder.join("right/scenarios/mine.ron"), read("assignments/gossip/hidden/twelve.ron")).unwrap();
         fs::write(folder.join("empty/scenarios/mine.ron"), "Scenario(title: \"no scenario\")").unwrap();
         class
     }

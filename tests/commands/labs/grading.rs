@@ -46,7 +46,7 @@ type Tell struct{ Value any }
 func (g *Gossip) Boot() {}
 func (g *Gossip) DoBroadcast(op int, m Broadcast) {
     g.Fact("Broadcast", Fields{"value": m.Value})
-    for _, node := range g.Peers() { g.Send(node, Tell{m.Value}) }
+    for _, node := range g.Peers() { g.Send(node, &Tell{m.Value}) }
 }
 func (g *Gossip) OnTell(from string, m Tell) { g.Fact("Delivered", Fields{"from": from, "value": m.Value}) }
 func main() { Run(&Gossip{}) }
@@ -92,13 +92,10 @@ fn scenarios_cases_and_copies_count_as_in_a_crate() {
     folder.write("class/ann/helper.py", "import dataclasses, logging, platform, statistics, uuid");
     folder.write("class/ann/pessimist.py", "raise SystemExit");
     folder.write("class/ann/upload.py", "import subprocess");
-    folder.write(
-        "class/ann/scenarios/mine.ron",
-        &folder.read("class/ann/scenarios/busy.ron").replace("times: 12", "times: 13"),
-    );
+    folder.write("class/ann/scenarios/mine.ron", &read("assignments/clocks/hidden/numbers.ron"));
     folder.write(
         "class/bob/main.py",
-        &format!("{}\nimport os\n", solution.replace("known", "seen").replace("step(", "tick(")),
+        &format!("{}\nimport os\nos.sep\n", solution.replace("known", "seen").replace("step(", "tick(")),
     );
     assert_has(&folder.expect(0, &["grade", "class/bob", "--secret", "s", "--cases"]), &["1 case written"]);
     folder.change("class/bob/CASE.md", "step: ?", "step: 99");
@@ -109,7 +106,10 @@ fn scenarios_cases_and_copies_count_as_in_a_crate() {
     assert_has(&ann.to_string(), &["2 of 9 planted mistakes: does not take the maximum", "pessimist.py was changed"]);
     assert_has(
         &bob.to_string(),
-        &["os: a protocol does not need the operating system; it was not run", "step 99, correct: "],
+        &[
+            "os: a protocol does not need the operating system; grading does not run this program",
+            "step 99, correct: ",
+        ],
     );
     assert_has(&folder.read("marks/similar.txt"), &["1. ann and bob: ", "self.seen"]);
 }
@@ -210,7 +210,7 @@ fn submissions_in_go_and_java_are_graded() {
     folder.write("class/go/main.go", GO);
     folder.write("class/java/Main.java", JAVA);
     folder.write("class/unfinished/main.go", "package main\nfunc (");
-    folder.write("class/reads/Main.java", "import java.nio.file.Files;");
+    folder.write("class/reads/Main.java", "import java.nio.file.Files; class Main { Files files; }");
     let grade = grade(&folder, &["--assignment", "gossip", "--viva"]);
     for (name, main) in [("go", "main.go"), ("java", "Main.java")] {
         let grade = grade(name);

@@ -11,11 +11,13 @@ use std::process::Command;
 mod copies;
 #[cfg(unix)]
 mod grading;
+mod marks;
 mod ours;
 mod released;
 mod source;
 mod student;
 mod teacher;
+mod untested;
 
 fn read(path: &str) -> String {
     fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join(path)).unwrap()

@@ -74,7 +74,7 @@ fn students_get_no_rust_and_nothing_secret() {
         for file in ["HANDOUT.md", "MEMO.md", main, "pessimist.toml", "tests.txt"] {
             assert_no_rust(&folder.read(&format!("lab/{file}")));
         }
-        for secret in ["hidden", "mistakes.txt", "solution.txt", "solution.snap"] {
+        for secret in ["hidden", "mistakes.txt", "samples.txt", "solution.txt", "solution.snap"] {
             assert!(!folder.0.join("lab").join(secret).exists(), "{name}: {secret}");
         }
         assert!(!folder.read("lab/tests.txt").contains("hidden/"), "{name}");
@@ -82,7 +82,9 @@ fn students_get_no_rust_and_nothing_secret() {
         assert_has(&handout, &["## Promises", "## Your memo", "`pessimist help scenario`"]);
     }
     // A student's crate gets these files.
-    let is_secret = |path: &str| path.starts_with("assignments/") && path.ends_with("/python/main.py");
+    let is_secret = |path: &str| {
+        path.starts_with("assignments/") && (path.ends_with("/python/main.py") || path.contains("/samples"))
+    };
     assert_eq!(SOURCES.library.iter().find(|(path, _)| is_secret(path) && !path.contains("template")), None);
 }
 

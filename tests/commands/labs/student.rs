@@ -63,7 +63,7 @@ fn failures_are_explained_in_the_terms_of_python() {
     // Our own protocol of the scenario's name must not take the test instead.
     folder.write(
         "lab/main.py",
-        &format!("{}\nimport os\n", solution.replace("run(Gossip)", "run(Gossip, protocol='Mine')")),
+        &format!("{}\nimport os\nos.sep\n", solution.replace("run(Gossip)", "run(Gossip, protocol='Mine')")),
     );
     assert_has(&test(1, "loss"), &["expected a protocol Gossip in main.py", "os: a protocol does not need"]);
 }

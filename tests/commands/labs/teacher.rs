@@ -2,7 +2,7 @@
 
 use super::{Folder, assert_has, read};
 
-fn with_template(name: &str) -> Folder {
+pub fn with_template(name: &str) -> Folder {
     let folder = Folder::new(name);
     folder.expect(0, &["assignment", "new", "own"]);
     folder
@@ -23,6 +23,8 @@ fn a_mistake_in_a_file_is_shown_with_its_line() {
         ("python/main.py", "# <solution>", "# =pass\n# <solution>", "this comment is almost a marker"),
         ("scenarios/first.ron", "most('stores')", "count(Decided, z)", "first.ron has a mistake\nerror: no node"),
         ("python/mistakes.txt", "- if op not in", "- if op in", "the solution has no line"),
+        ("python/samples.txt", "most 60", "most half", "samples.txt:11: expected a line `gets all`"),
+        ("python/samples.txt", "from skeleton", "from samples/ann.py", "found no such file"),
         ("python/mistakes.txt", "+ if True:", "if True:", "expected a mistake that begins with `it `"),
     ];
     for (file, old, new, message) in cases {

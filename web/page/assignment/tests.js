@@ -89,14 +89,15 @@ class Tests {
   #list(tests, refusals) {
     this.#results = tests.map(() => undefined);
     $('results').replaceChildren(...tests.map(name => create('li', {}, create('b', {}, '·'), name)));
-    $('refusals').replaceChildren(...refusals.map(note => create('li', {}, ...this.#editor.linked(`${note}; grading would not run your program`))));
+    $('refusals').replaceChildren(...refusals.map(note => create('li', {}, ...this.#editor.linked(note))));
   }
 
   /** @param {string | null} failure The reason why the tests have ended early. */
   #conclude(failure) {
     const count = (/** @type {string[]} */ hows) => this.#results.filter(result => hows.includes(result?.how ?? 'left')).length;
     const passed = `${count(['passed', 'new'])} of ${this.#results.length} tests passed${count(['left']) ? `, and ${count(['left'])} did not run` : ''}.`;
-    $('summary').textContent = failure === STOPPED ? `Stopped. ${this.#results.length ? passed : ''}` : failure ? 'The tests cannot run.' : passed;
+    const refused = $('refusals').childElementCount ? ' But grading does not accept your files as they are.' : '';
+    $('summary').textContent = failure === STOPPED ? `Stopped. ${this.#results.length ? passed : ''}` : failure ? 'The tests cannot run.' : passed + refused;
     $('tested').hidden = true;
     // Without a mistake, a wrong prediction or a snapshot is the next thing to read.
     if (!$('results').querySelector('[open]')) $('results').querySelector('details')?.setAttribute('open', '');

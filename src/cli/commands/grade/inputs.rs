@@ -7,11 +7,12 @@ use crate::files::source::{self, InputFiles};
 use crate::invocation::Invocation;
 use crate::output::message;
 use pessimist_course::assignments::Assignment;
-use pessimist_course::grading::{Class, LateRule, Roster};
+use pessimist_course::grading::{Class, LateRule, Roster, name_of};
 use pessimist_course::{
     AssignmentFolder, GRADESCOPE_METADATA, HandedIn, OWN_PREFIX, Sources, Submission, Unmarked, add_doubts,
-    add_gradescope, add_unmarked, memo,
+    add_gradescope, add_unmarked, memo, withhold_others,
 };
+use pessimist_scenario::nearest;
 use pessimist_trace::{decoded_leniently, shown};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -56,6 +57,26 @@ impl Inputs {
         self.submissions.iter().map(|it| &it.name).chain(self.unmarked.iter().map(|it| &it.name)).cloned().collect()
     }
 
+    /// Returns whether the folder is that of one submission, and not of a class.
+    fn is_one_student(&self) -> bool {
+        self.names() == [name_of(&self.folder)]
+    }
+
+    /// Warns about points for memos that no submission gets.
+    pub fn check_memo_names(&self, memos: &BTreeMap<String, u32>) {
+        let names = self.names();
+        let without_points = names.iter().filter(|name| !memos.contains_key(*name)).map(String::as_str);
+        for name in memos.keys().filter(|name| !names.contains(name)) {
+            let near = nearest(name, without_points.clone()).map(|near| format!("; nearest: {}", shown(near)));
+            if near.is_some() || !self.is_one_student() {
+                message!(
+                    "warning: --memos has points for {name:?}, but no submission has this name{}",
+                    near.unwrap_or_default()
+                );
+            }
+        }
+    }
+
     fn read_class(&self, files: &InputFiles, grade: &Grade) -> Result<Option<Class>, CliError> {
         let metadata = Some(self.folder.join(GRADESCOPE_METADATA)).filter(|path| path.is_file());
         let Some(path) = grade.roster.as_ref().or(metadata.as_ref()) else { return Ok(None) };
@@ -93,6 +114,10 @@ impl Inputs {
             message!("note: {name} has no row for these folders: {}", shown(&unlisted.join(", ")));
         }
         add_unmarked(&mut class, &names, folders.len());
+        if self.is_one_student() {
+            withhold_others(&mut class, &names[0]);
+            return Ok(Some(class));
+        }
         for why in add_doubts(&mut class, &names) {
             message!("warning: not every student without a folder gets 0 points: {}", shown(&why));
         }

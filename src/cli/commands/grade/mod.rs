@@ -133,6 +133,7 @@ fn grade_class(invocation: &Invocation, grade: &Grade, part: Option<Part>) -> Re
         )));
     }
     let memos = grade.memos.as_deref().map(|path| read_memos(&invocation.inputs, path)).transpose()?;
+    memos.iter().for_each(|memos| inputs.check_memo_names(memos));
     try_writing(&invocation.inputs, grade.out.as_deref())?;
     if let Some(folder) = &grade.reports {
         try_reports(&invocation.inputs, folder, inputs.assignment, &inputs.names())?;

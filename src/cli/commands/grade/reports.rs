@@ -11,13 +11,16 @@ use pessimist_course::assignments::Assignment;
 use pessimist_course::grading::{Gradebook, Marked, rust_files};
 use pessimist_course::similarity::{SourceText, compare};
 use pessimist_course::starter_crate::{self, Source};
-use pessimist_course::{AssignmentFolder, CanvasImport, Graded, is_program, program_sources};
-use pessimist_trace::{count_of, shown};
+use pessimist_course::{AssignmentFolder, CanvasImport, Graded, is_program, keep_earlier_marks, program_sources};
+use pessimist_trace::{count_of, decoded_leniently, shown};
 use std::fs;
 use std::path::{Path, PathBuf};
 
 const SIMILAR: &str = "similar.txt";
 const CANVAS: &str = "canvas.csv";
+
+/// Maximum number of kept submissions that the summary names. Our choice: about a line.
+const NAMED: usize = 3;
 
 /// Tries the place of each file before grading, so that a mistake in a path does not cost the time of a grading.
 pub(super) fn try_reports(
@@ -44,7 +47,8 @@ fn with_folder(path: PathBuf) -> Result<PathBuf, CliError> {
 /// Writes the grades in all formats and the list of similar submissions, and lists the files.
 pub(super) fn write_reports(inputs: &InputFiles, folder: &Path, graded: &Graded) -> Result<(), CliError> {
     let write = |path: &str, text: &str| write_file(inputs, &with_folder(folder.join(path))?, text);
-    let book = graded.gradebook();
+    let mut book = graded.gradebook();
+    let kept = keep_others(&mut book, folder)?;
     for report in book.reports(graded.separator()) {
         write(&report.path, &report.text)?;
     }
@@ -56,24 +60,52 @@ pub(super) fn write_reports(inputs: &InputFiles, folder: &Path, graded: &Graded)
     }
     let names: Vec<String> = graded.marked.iter().map(|marked| marked.name.clone()).collect();
     let similarity = compare(&graded.given, &graded.code);
-    write(SIMILAR, &similarity.as_text(&names, &graded.code))?;
-    let similar = count_of(similarity.pairs.len() + similarity.others, "pair");
+    let similar = if kept.is_empty() {
+        write(SIMILAR, &similarity.as_text(&names, &graded.code))?;
+        format!(
+            "{} of similar submissions, for you to judge",
+            count_of(similarity.pairs.len() + similarity.others, "pair")
+        )
+    } else {
+        "unchanged, because it compares a whole class".to_owned()
+    };
+    let kept = match kept.len() {
+        0 => String::new(),
+        1..=NAMED => format!(", and the earlier marks of {} kept", shown(&kept.join(", "))),
+        count => format!(", and the earlier marks of {count} others kept"),
+    };
     let unmarked = match graded.marked.len() - graded.code.len() {
         0 => String::new(),
         count => format!("\n\n{count} not marked: marks.txt has the reasons"),
     };
     print(&format!(
-        "{} graded; in {}:\n\n\
+        "{} graded{kept}; in {}:\n\n\
          marks.txt, .md     for people\n\
          marks.csv          for spreadsheets\n\
          marks.json, .xml   for programs and build servers\n\
          feedback/          a page for each student, without anything about others\n\
          gradescope/        results.json for each submission\n\
          {canvas}github-classroom.csv\n\
-         similar.txt        {similar} of similar submissions, for you to judge{unmarked}",
+         similar.txt        {similar}{unmarked}",
         count_of(graded.code.len(), "submission"),
         folder.display()
     ))
+}
+
+/// Adds the marks that the folder has for other submissions, and returns their names.
+fn keep_others(book: &mut Gradebook, folder: &Path) -> Result<Vec<String>, CliError> {
+    let path = folder.join("marks.json");
+    if !path.is_file() {
+        return Ok(Vec::new());
+    }
+    let bytes = fs::read(&path).map_err(|error| CliError::unreadable(path.display(), error))?;
+    keep_earlier_marks(book, &decoded_leniently(&bytes)).map_err(|why| {
+        CliError::wrong(format!(
+            "the other marks in {} cannot be kept: {why}\n\
+             Nothing was written. Use the assignment and the options of that grading, grade the whole class, or name another folder.",
+            path.display()
+        ))
+    })
 }
 
 /// Returns the code that all students were given.

@@ -1,18 +1,19 @@
 //! The copy of a program that is graded: only its sources and our library, in a folder of its own.
 
-use super::job::{Job, Server};
+use super::job::{Job, Server, command_line};
 use crate::assignment_folder::Exam;
 use crate::assignment_folder::solution::write_program;
 use crate::grading::exam::Task;
 use crate::grading::grader::{Examinee, MainFile};
 use crate::grading::sandbox::Ended;
 use crate::lab::SLOWER;
+use crate::programs::folder::program_sources;
 use crate::programs::tokens::statements;
 use crate::similarity::SourceText;
-use pessimist_program::{Language, Launcher};
+use pessimist_program::{Language, Launcher, PYTHON, Program};
 use pessimist_trace::files::PrivateFolder;
 use std::ops::RangeInclusive;
-use std::path::MAIN_SEPARATOR;
+use std::path::{MAIN_SEPARATOR, Path};
 use std::process::{Command, Stdio};
 
 const PYTHON_GUARD: &str = include_str!("guard.py");
@@ -31,11 +32,10 @@ pub(super) struct Tools {
 
 impl Tools {
     pub fn new(server: Vec<String>, patience: u64, exam: Exam) -> Self {
-        let python = if cfg!(windows) { "python" } else { "python3" };
         Tools {
             server: Server { words: server, patience },
             exam,
-            python: python.to_owned(),
+            python: PYTHON.to_owned(),
             node: "node".to_owned(),
             node_guard: None,
         }
@@ -82,6 +82,28 @@ fn output(command: &mut Command) -> Result<String, String> {
     if output.status.success() { Ok(printed) } else { Err(format!("{name} failed ({}): {errors}", output.status)) }
 }
 
+fn guarded_python(python: &str, main: &str) -> Vec<String> {
+    // Without the module `site`, the packages of this machine cannot be imported.
+    [python, "-S", "-c", PYTHON_GUARD, main].map(str::to_owned).to_vec()
+}
+
+/// Starts a student's program as grading does. Only that shows whether a module of Python belongs to its standard library.
+pub fn start_as_graded(folder: &Path) -> Result<(), String> {
+    let (language @ Language::Python, sources) = program_sources(folder)? else { return Ok(()) };
+    // A machine without a temporary folder is no mistake in the program.
+    let Ok(copy) = write_program(language, &sources) else { return Ok(()) };
+    let within = format!("{}{MAIN_SEPARATOR}", copy.path().display());
+    let mut words = guarded_python(PYTHON, &format!("{within}{}", language.main_file()));
+    // Grading does not pass on PYTHONPATH.
+    words.insert(1, "-E".to_owned());
+    Program::from_command(&command_line(&words)).map(drop).map_err(|error| {
+        format!(
+            "{}\nGrading has only Python's standard library, and the files that main.py imports.",
+            error.to_string().replace(&within, "")
+        )
+    })
+}
+
 /// A program that is known to start.
 pub(super) struct CleanCopy<'a> {
     tools: &'a Tools,
@@ -101,8 +123,7 @@ impl<'a> CleanCopy<'a> {
         let folder = write_program(language, &sources)?;
         let (main, mut compiled) = (language.main_file(), None);
         let words: Vec<String> = match language {
-            // Without the module `site`, the packages of this machine cannot be imported.
-            Language::Python => [&tools.python, "-S", "-c", PYTHON_GUARD, main].map(str::to_owned).to_vec(),
+            Language::Python => guarded_python(&tools.python, main),
             Language::JavaScript => {
                 let readable = format!("--allow-fs-read={}", folder.path().join("*").display());
                 let guard = tools.node_guard.into_iter().flat_map(|guard| [guard, &readable, "--no-warnings"]);

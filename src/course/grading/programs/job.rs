@@ -76,7 +76,11 @@ pub fn serve() -> Result<(), String> {
 }
 
 fn start(name: &str, words: &[String]) -> Result<Program, String> {
+    Program::from_command(&command_line(&leashed(name, words))).map_err(|error| error.to_string())
+}
+
+/// Joins words for [`Program::from_command`].
+pub(super) fn command_line(words: &[String]) -> String {
     let quoted = |word: &String| format!("'{}'", word.replace('\'', r#"'"'"'"#));
-    let command: Vec<String> = leashed(name, words).iter().map(quoted).collect();
-    Program::from_command(&command.join(" ")).map_err(|error| error.to_string())
+    words.iter().map(quoted).collect::<Vec<_>>().join(" ")
 }

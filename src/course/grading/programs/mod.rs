@@ -7,6 +7,7 @@ mod copy;
 mod job;
 mod solution;
 
+pub use copy::start_as_graded;
 pub use job::serve;
 
 use super::examiner::{Case, Caught, own_scenarios};
@@ -16,8 +17,8 @@ use crate::assignment_folder::AssignmentFolder;
 use crate::assignment_folder::solution::Solution;
 use crate::lab::proofs::PROGRAM_CONDITIONS;
 use crate::programs::files::read_text;
-use crate::programs::folder::{is_program, program_sources};
-use crate::programs::inspection::inspect;
+use crate::programs::folder::{is_program, program_sources, sources_with_provided};
+use crate::programs::rules::{changed_files, refusals};
 use crate::similarity::SourceText;
 use copy::{CleanCopy, Tools};
 use pessimist_program::Language;
@@ -36,7 +37,7 @@ struct Programs {
     tools: Tools,
     /// The assignment's solutions in all languages but Rust.
     solutions: Vec<Solution>,
-    is_proof: bool,
+    folder: AssignmentFolder,
     /// The first of these solutions, if the programs of this class need it.
     reference: Option<BuiltSolution>,
 }
@@ -132,7 +133,7 @@ impl Programs {
         }
         let reference = reference.map(|solution| BuiltSolution::new(&tools, solution)).transpose();
         let reference = reference.map_err(|why| format!("the assignment's solution does not run here\n{why}"))?;
-        Ok(Programs { tools, solutions, is_proof: folder.is_proof(), reference })
+        Ok(Programs { tools, solutions, folder: folder.clone(), reference })
     }
 
     fn has_mistakes(&self) -> bool {
@@ -141,30 +142,25 @@ impl Programs {
 
     /// Copies the sources and starts them once; returns `None` if they are rejected.
     fn start(&self, submission: &Path, notes: &mut Vec<String>) -> Result<Option<CleanCopy<'_>>, String> {
-        let (language, mut sources) = program_sources(submission)?;
+        let is_proof = self.folder.is_proof();
+        let (language, _) = program_sources(submission)?;
         let solution = self.solutions.iter().find(|solution| solution.language == language);
         let given: &[SourceText] = match solution {
-            Some(solution) if self.is_proof => &solution.sources,
-            None if self.is_proof => return Err(format!("the protocol of this proof is not in {}", language.name())),
+            Some(solution) if is_proof => &solution.sources,
+            None if is_proof => return Err(format!("the protocol of this proof is not in {}", language.name())),
             _ => solution.map_or(&[], Solution::given),
         };
-        if self.is_proof {
-            sources.clear();
-        }
-        sources.retain(|(path, _)| given.iter().all(|(other, _)| other != path));
-        let refusals: Vec<String> =
-            sources.iter().flat_map(|(path, text)| inspect(language, path, text).notes).collect();
+        let (_, mut sources) = sources_with_provided(submission, given)?;
+        sources.retain(|(path, _)| !is_proof && given.iter().all(|(other, _)| other != path));
+        let rules = self.folder.rules(language);
+        let refusals = refusals(&rules, language, &sources);
         if !refusals.is_empty() {
-            notes.extend(refusals.iter().map(|note| format!("{note}; it was not run")));
+            notes.extend(refusals);
             return Ok(None);
         }
-        for (path, ours) in given.iter().map(|(path, text)| (&path[..], &text[..])).chain([language.library()]) {
-            if read_text(&submission.join(path)).is_ok_and(|text| text.lines().ne(ours.lines())) {
-                notes.push(format!("{path} was changed, or is from another version; grading does not use it"));
-            }
-        }
+        notes.extend(changed_files(&rules, submission));
         sources.extend_from_slice(given);
-        if self.is_proof {
+        if is_proof {
             let text = read_text(&submission.join(PROGRAM_CONDITIONS));
             let text =
                 text.map_err(|_| format!("expected the conditions in {PROGRAM_CONDITIONS}, found no such file"))?;

@@ -1,10 +1,13 @@
 //! Finds the copies of an assignment in a student's folder, and reads the files that grading uses.
 
 use super::listing::{Listing, split, without_end};
+use crate::assignments::Assignment;
 use crate::grading::{CASE, memo};
 use crate::lab::proofs::{CONDITIONS, PROGRAM_CONDITIONS};
-use crate::programs::folder::SETTINGS;
-use pessimist_node::SortedSet;
+use crate::programs::folder::{SETTINGS, Settings};
+use crate::programs::imports::follow_imports;
+use crate::similarity::SourceText;
+use crate::skeletons::test_list::{TEST_LIST, TestList};
 use pessimist_program::Language;
 use pessimist_scenario::conditions_in;
 use regex::Regex;
@@ -12,16 +15,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::sync::LazyLock;
 
-const LIBRARY: &str = "src/lib.rs";
+pub(super) const LIBRARY: &str = "src/lib.rs";
 pub(super) const MANIFEST: &str = "Cargo.toml";
 
 static MODULE: LazyLock<Regex> = LazyLock::new(|| Regex::new(r"\bmod\s+(?:r#)?(\w+)").expect("the pattern is valid"));
-static IMPORT: LazyLock<Regex> =
-    LazyLock::new(|| Regex::new(r"(?m)^\s*(?:import|from)\b.*").expect("the pattern is valid"));
-static ASSIGNMENT: LazyLock<Regex> = LazyLock::new(|| {
-    Regex::new(r#"(?m)(?:^|[.{,])\s*["']?assignment["']?\s*=\s*["'“”„‘’]?\s*((?:\./)?[\w-]+)"#)
-        .expect("the pattern is valid")
-});
 
 /// The place of a crate or a program in a student's folder.
 #[derive(Clone, Debug)]
@@ -67,13 +64,12 @@ impl Place {
         let root = crate_root.unwrap_or(folder);
         let settings = listing.find(&format!("{root}{}", if language.is_some() { SETTINGS } else { MANIFEST }));
         let text = settings.and_then(|path| listing.text(path).ok()).unwrap_or_default();
-        let mut settings_lines = text.lines().filter(|line| !line.trim_start().starts_with('#'));
         Some(Place {
             root: root.to_owned(),
             main: path.to_owned(),
             language,
             is_complete: crate_root.is_some() || settings.is_some(),
-            assignment: settings_lines.find_map(|line| Some(ASSIGNMENT.captures(line)?[1].to_lowercase())),
+            assignment: Settings::named_assignment(&text),
         })
     }
 
@@ -112,6 +108,19 @@ impl Place {
                 folder.strip_prefix(&self.root).is_some_and(|it| is_their_folder(it) || is_flat && it.is_empty());
             if let Some(stem) = without_end(name, ".ron").filter(|_| is_in_place || listing.has_single_files) {
                 content.add(listing, path, format!("scenarios/{stem}.ron"));
+            }
+        }
+    }
+
+    /// Leaves out the public scenarios that the teacher has replaced after the hand-out. They are not the student's own work.
+    pub fn drop_former_tests(&self, listing: &Listing, assignment: &Assignment, content: &mut Content) {
+        let text = listing.find(&format!("{}{TEST_LIST}", self.root)).and_then(|path| listing.text(path).ok());
+        let list = text.and_then(|text| TestList::parse(&text).ok()).unwrap_or_default();
+        for row in list.rows.iter().filter(|row| row.points > 0 && assignment.scenario(&row.scenario).is_none()) {
+            if content.files.remove(&row.scenario).is_some() {
+                content
+                    .notes
+                    .push(format!("{} does not count, because {TEST_LIST} lists it as a public test", row.scenario));
             }
         }
     }
@@ -164,18 +173,21 @@ impl Place {
         main: String,
         content: &mut Content,
     ) -> Result<(), String> {
-        let imported: SortedSet<&str> = IMPORT.find_iter(&main).flat_map(|line| words_of(line.as_str())).collect();
+        let mut paths = BTreeMap::new();
         for (path, within) in listing.below(&self.root) {
             let is_main = Language::ALL.iter().any(|it| it.main_file().eq_ignore_ascii_case(within));
             if is_main || Language::from_file(Path::new(within)) != Some(language) {
                 continue;
             }
-            let stem = split(within).1.split('.').next().unwrap_or_default();
-            if imported.contains(stem) && within != language.library().0 {
-                listing.text(path)?;
+            if within != language.library().0 {
+                paths.insert(within.to_owned(), path);
             }
             content.add(listing, path, within.to_owned());
         }
+        // The program cannot do without a file that it imports.
+        follow_imports(language, main.clone(), paths.keys().cloned().collect(), &|within| {
+            listing.text(paths[within])
+        })?;
         if let Some(path) = listing.find(&format!("{}{PROGRAM_CONDITIONS}", self.root)) {
             content.add(listing, path, PROGRAM_CONDITIONS.to_owned());
         }
@@ -183,13 +195,15 @@ impl Place {
         Ok(())
     }
 
-    /// Returns whether the main file is the skeleton of an assignment, so that the student's work must be elsewhere.
-    pub fn is_untouched(&self, content: &Content, skeletons: &[String]) -> bool {
+    /// Returns whether the sources are the skeleton of an assignment, so that the student's work must be elsewhere.
+    pub fn is_untouched(&self, content: &Content, skeletons: &[SourceText]) -> bool {
         let main = &content.files[self.language.map_or(LIBRARY, |language| language.main_file())];
         // The first condition is the promise, which the student was given.
         let conditions = content.files.get(CONDITIONS).or(content.files.get(PROGRAM_CONDITIONS));
         let has_conditions = conditions.is_some_and(|text| conditions_in(text).len() > 1);
-        !has_conditions && skeletons.iter().any(|skeleton| skeleton.trim() == main.trim())
+        let has_change =
+            skeletons.iter().any(|(path, text)| content.files.get(path).is_some_and(|own| own.trim() != text.trim()));
+        !has_conditions && !has_change && skeletons.iter().any(|(_, skeleton)| skeleton.trim() == main.trim())
     }
 }
 

@@ -13,6 +13,7 @@ use super::{CASE, name_of, write};
 use crate::assignment_folder::{AssignmentFolder, OWN_PREFIX};
 use crate::assignments::Assignment;
 use crate::programs::folder::SETTINGS;
+use crate::similarity::SourceText;
 use copy::{Content, Place, places};
 pub(super) use listing::archive_stem;
 use listing::{Listing, entries, is_added};
@@ -140,8 +141,8 @@ impl HandedIn {
         assignment: &Assignment,
         folder: Option<&AssignmentFolder>,
     ) -> (Vec<Submission>, Vec<Unmarked>) {
-        let given = folder.map_or(Vec::new(), AssignmentFolder::given_code).into_iter().map(|(_, text)| text);
-        let skeletons: Vec<String> = given.chain([assignment.skeleton.to_owned()]).collect();
+        let mut skeletons = folder.map_or(Vec::new(), AssignmentFolder::given_code);
+        skeletons.push((copy::LIBRARY.to_owned(), assignment.skeleton.to_owned()));
         let (mut submissions, mut unmarked): (Vec<Submission>, _) = (Vec::new(), self.unmarked);
         for student in &self.students {
             let name = student.name.clone();
@@ -160,8 +161,9 @@ impl HandedIn {
 }
 
 impl StudentFolder {
-    fn read(&self, assignment: &Assignment, skeletons: &[String]) -> Result<Submission, String> {
-        let (place, content) = self.choose(assignment, skeletons)?;
+    fn read(&self, assignment: &Assignment, skeletons: &[SourceText]) -> Result<Submission, String> {
+        let (place, mut content) = self.choose(assignment, skeletons)?;
+        place.drop_former_tests(&self.listing, assignment, &mut content);
         let mut notes = [self.listing.remarks.clone(), self.listing.notes.clone(), content.notes].concat();
         for other in self.places.iter().filter(|other| other.main != place.main) {
             notes.push(format!("{} is graded, and not the other copy {}", place.main, other.main));
@@ -176,7 +178,7 @@ impl StudentFolder {
     }
 
     /// Returns the copy to grade, or the reason if that needs a guess.
-    fn choose(&self, assignment: &Assignment, skeletons: &[String]) -> Result<(&Place, Content), String> {
+    fn choose(&self, assignment: &Assignment, skeletons: &[SourceText]) -> Result<(&Place, Content), String> {
         let mut copies: Vec<_> = self.places.iter().map(|place| (place, place.read(&self.listing))).collect();
         let is_untouched = |place: &Place, content: &Result<Content, String>| {
             content.as_ref().is_ok_and(|content| place.is_untouched(content, skeletons))

@@ -43,7 +43,10 @@ impl NameCheck {
             Some(near) => format!("nearest: {near}"),
             None => format!("found: {}", problem.accepted),
         };
-        Some(format!("{} in the states that were seen; {hint}", problem.message))
+        // Kinds of messages and words stand without a dot.
+        let is_field = formula.text().contains(&format!(".{name}"));
+        let cure = if is_field { ". A method or a @property is no field: store its value" } else { "" };
+        Some(format!("{} in the states that were seen; {hint}{cure}", problem.message))
     }
 
     /// Returns whether the formula fits the states that the nodes can have.

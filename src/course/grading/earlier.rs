@@ -1,0 +1,190 @@
+//! Keeps the marks of the other students when some are graded again. They are read from the `marks.json` of the earlier grading.
+
+use super::examiner::Case;
+use super::gradebook::{Class, Entry, Gradebook, Marked, Outcome, Part};
+use super::oral_exam::Question;
+use super::submissions::archive_stem;
+use serde::Deserialize;
+
+#[derive(Deserialize)]
+struct Earlier {
+    assignment: String,
+    submissions: Vec<EarlierEntry>,
+}
+
+#[derive(Deserialize)]
+struct EarlierEntry {
+    /// Empty for a student who has handed in nothing.
+    submission: String,
+    /// `None` if it is not marked.
+    points: Option<u32>,
+    tests: Vec<EarlierTest>,
+    parts: Vec<EarlierPart>,
+    notes: Vec<String>,
+    questions: Vec<Question>,
+    student: Option<Identity>,
+    late: Option<Late>,
+}
+
+#[derive(Deserialize)]
+struct EarlierTest {
+    test: String,
+    state: String,
+    of: u32,
+    found: String,
+}
+
+#[derive(Deserialize)]
+struct EarlierPart {
+    part: String,
+    points: u32,
+    of: u32,
+    said: String,
+}
+
+#[derive(Deserialize)]
+struct Identity {
+    name: String,
+    number: String,
+    login: String,
+}
+
+#[derive(Deserialize)]
+struct Late {
+    days: Option<u32>,
+}
+
+/// Withholds the 0 points of the students without a submission, because only the folder with this name was looked at.
+pub fn withhold_others(class: &mut Class, name: &str) {
+    for (student, _) in class.roster.students.iter_mut().zip(&class.folders).filter(|(_, folder)| folder.is_none()) {
+        student.doubt = Some(format!("only {name} was graded"));
+    }
+}
+
+/// Adds the earlier marks of all submissions that were not graded now, and returns their names. Fails with the reason if one of these marks
+/// would change, or would not fit beside the new ones.
+pub fn keep_earlier_marks(book: &mut Gradebook, json: &str) -> Result<Vec<String>, String> {
+    let earlier: Earlier = serde_json::from_str(json).map_err(|error| format!("it cannot be read ({error})"))?;
+    let graded: Vec<Entry> = book.entries.iter().filter(|entry| entry.is_submitted).cloned().collect();
+    let mut others = earlier.submissions;
+    others.retain(|other| !graded.iter().any(|entry| other.is_replaced_by(entry)));
+    if others.iter().all(|other| other.submission.is_empty() || other.points.is_none()) {
+        // No marks are at stake. A folder that could not be marked has probably been removed.
+        return Ok(Vec::new());
+    }
+    if earlier.assignment != book.assignment.name {
+        return Err(format!("they are for the assignment {}", earlier.assignment));
+    }
+    let mut kept = Vec::new();
+    for other in &others {
+        if other.student.is_some() && !book.has_roster {
+            return Err("they were graded with a roster".to_owned());
+        }
+        let index = book.entries.iter().position(|entry| other.is_of_student(entry));
+        if index.is_none() && other.submission.is_empty() {
+            continue;
+        }
+        let entry = other.entry(book, index)?;
+        kept.extend(entry.is_submitted.then(|| other.submission.clone()));
+        match index {
+            Some(index) => book.entries[index] = entry,
+            None => book.entries.push(entry),
+        }
+    }
+    if !book.has_roster {
+        book.entries.sort_by(|one, other| one.marked.name.cmp(&other.marked.name));
+    }
+    align_parts(book)?;
+    kept.sort();
+    kept.dedup();
+    Ok(kept)
+}
+
+/// Gives all entries the same parts, which are the columns of a table.
+fn align_parts(book: &mut Gradebook) -> Result<(), String> {
+    let most = book.entries.iter().map(|entry| &entry.marked.parts).max_by_key(|parts| parts.len());
+    let most = most.cloned().unwrap_or_default();
+    for entry in book.entries.iter_mut().filter(|entry| !entry.marked.parts.is_empty()) {
+        let parts = &mut entry.marked.parts;
+        for (index, part) in most.iter().enumerate() {
+            if parts.iter().any(|own| own.name == part.name) {
+                continue;
+            }
+            // A class has cases if any submission has one, so a single student can lack this part.
+            if part.name != Case::part().name {
+                return Err(format!("only one of the two gradings has points for {}", part.name));
+            }
+            parts.insert(index, Part { said: "missing".to_owned(), ..Case::part() });
+        }
+    }
+    Ok(())
+}
+
+impl EarlierEntry {
+    fn is_of_student(&self, entry: &Entry) -> bool {
+        let both = self.student.as_ref().zip(entry.student.as_ref());
+        both.is_some_and(|(old, new)| (&old.name, &old.number, &old.login) == (&new.name, &new.number, &new.login))
+    }
+
+    fn is_replaced_by(&self, entry: &Entry) -> bool {
+        let name = entry.marked.name.as_str();
+        self.submission == name || archive_stem(&self.submission) == Some(name) || self.is_of_student(entry)
+    }
+
+    /// Returns the entry for the new gradebook. `index` is that of its student there.
+    fn entry(&self, book: &Gradebook, index: Option<usize>) -> Result<Entry, String> {
+        let name = &self.submission;
+        let tests = self.tests.iter().map(|test| (test.test.as_str(), test.of));
+        if self.points.is_some() && tests.ne(book.assignment.exam.iter().map(|test| (test.name, test.points))) {
+            return Err("the assignment had other tests or points then".to_owned());
+        }
+        // The name of a part has a few bytes, and marks live until the command ends.
+        let parts = self.parts.iter().map(|it| Part {
+            name: it.part.clone().leak(),
+            points: it.points,
+            of: it.of,
+            said: it.said.clone(),
+        });
+        let mut entry = Entry {
+            marked: Marked {
+                name: name.clone(),
+                outcomes: self.tests.iter().map_while(EarlierTest::outcome).collect(),
+                parts: parts.collect(),
+                notes: self.notes.clone(),
+                questions: self.questions.clone(),
+            },
+            student: index.and_then(|index| book.entries[index].student.clone()),
+            is_submitted: !name.is_empty(),
+            days_late: self.late.as_ref().and_then(|late| late.days),
+        };
+        // The notes end with the remarks, which each format adds again.
+        for remark in book.remarks(&entry).into_iter().rev() {
+            if entry.marked.notes.pop_if(|note| note == remark).is_none() {
+                return Err(format!("{name} was graded with another roster or deadline"));
+            }
+        }
+        if self
+            .points
+            .is_some_and(|points| points != book.points(&entry) || self.late.is_some() != book.late_rule.is_some())
+        {
+            return Err(
+                "they were graded with another rule for late submissions, or their points were edited".to_owned()
+            );
+        }
+        Ok(entry)
+    }
+}
+
+impl EarlierTest {
+    /// Reverses [`Outcome::describe`]; `None` if the test was not run.
+    fn outcome(&self) -> Option<Outcome> {
+        let seconds = self.found.split(' ').find_map(|word| word.parse().ok()).unwrap_or_default();
+        let all = [
+            Outcome::Passed,
+            Outcome::Failed(self.found.clone()),
+            Outcome::Endless(seconds),
+            Outcome::Void(self.found.clone()),
+        ];
+        all.into_iter().find(|outcome| outcome.describe().0 == self.state)
+    }
+}

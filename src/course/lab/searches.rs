@@ -1,0 +1,140 @@
+//! The search of a test. If it stops at its limit of states, random walks go on beyond that limit, and the test says so.
+
+use super::{Explored, Finding, Lab};
+use pessimist_explain::Standing;
+use pessimist_explore::{Ended, Limits, Options, Report, SearchStrategy, Searched, limits_of, marks_in, search};
+use pessimist_kernel::search::{Flaw, Space};
+use pessimist_scenario::{Exploration, step_told};
+use pessimist_trace::grouped;
+use std::io::Write;
+
+/// The numbers of walks in each round. A further round follows only if a goal is still missing. Our choice: the first takes a fraction of
+/// the search's time.
+const WALKS: [u64; 3] = [100, 400, 1500];
+
+/// Maximum number of steps in a walk, unless the scenario limits the depth. Our choice: ten times the depth that a search reaches.
+const WALK_STEPS: u32 = 150;
+
+impl Lab {
+    /// Searches every order of events in a small scenario.
+    pub fn explore(&self, file: &str) -> Result<Explored, Box<Finding>> {
+        let (explored, limit) = self.explore_up_to(file, None)?;
+        if let Some(limit) = limit {
+            // The test runner hides what `eprintln!` prints in a test that passes.
+            _ = writeln!(std::io::stderr(), "note: the search of {file} has tried {limit}");
+        }
+        Ok(explored)
+    }
+
+    /// Like [`Lab::explore`], and returns the limit that it has reached, in words. `most_states` is a limit that the scenario's author
+    /// has not chosen, so a goal beyond it is no failure.
+    pub(crate) fn explore_up_to(
+        &self,
+        file: &str,
+        most_states: Option<u64>,
+    ) -> Result<(Explored, Option<String>), Box<Finding>> {
+        let scenario = self.load(file, None)?;
+        let runner = self.prepare(&scenario)?;
+        let (exploration, cluster) = (&scenario.exploration, &scenario.plan.cluster);
+        let run = if self.is_known(file) { file.to_owned() } else { String::new() };
+        let next_steps = |options: &str| match self.is_known(file) {
+            true => vec![self.command("explore", file, options)],
+            false => self.to_search(file, &scenario, options),
+        };
+        let found_wrong = |headline: String, details: Vec<String>| Finding {
+            run: run.clone(),
+            headline,
+            details,
+            next: next_steps(""),
+            ..Finding::default()
+        };
+        let space = runner.space(&exploration.bounds, &exploration.wanted);
+        let mut space = space.map_err(|why| {
+            found_wrong("cannot be searched".to_owned(), vec![scenario.refused_search(why).to_string()])
+        })?;
+        let limits = Limits { states: most_states.unwrap_or(exploration.states), ..limits_of(exploration) };
+        let options = Options { limits, ..Options::plain() };
+        let marks = marks_in(exploration);
+        let report = search(space.as_mut(), SearchStrategy::Breadth, marks, &options, &mut |_| true);
+        let continued = report.and_then(|report| match report.ended {
+            Ended::States(_) => walk_on(space.as_mut(), exploration, report),
+            _ => Ok((report, 0)),
+        });
+        let (report, walks) = continued.map_err(|finding| {
+            found_wrong(
+                "the search cannot give a valid result".to_owned(),
+                finding.words(cluster).lines().map(str::to_owned).collect(),
+            )
+        })?;
+        if let Some(mistake) = space.unknown_name() {
+            return Err(
+                found_wrong("cannot be searched".to_owned(), mistake.lines().map(str::to_owned).collect()).into()
+            );
+        }
+        let searched = Searched { exploration, report: &report };
+        let limit = describe_limit(&report, walks).filter(|_| report.found.is_none());
+        let is_cut_short = most_states.is_some() && walks > 0 && report.found.is_none();
+        if searched.is_as_expected() || is_cut_short {
+            return Ok((Explored { states: report.states }, limit));
+        }
+        let broken: Vec<String> = searched
+            .verdicts()
+            .into_iter()
+            .filter(|verdict| verdict.standing == Standing::Broken)
+            .map(|verdict| verdict.text)
+            .collect();
+        let headline = broken.first().cloned().unwrap_or_else(|| "an expectation is not met".to_owned());
+        let story = report
+            .found
+            .as_ref()
+            .map_or(Vec::new(), |found| found.schedule.steps.iter().map(|step| step_told(step, cluster)).collect());
+        let title = format!("The shortest way there, among {} visited states", grouped(report.states));
+        let mut finding = Finding {
+            story,
+            told: title,
+            question: self.question(),
+            ..found_wrong(headline, broken.into_iter().skip(1).collect())
+        };
+        finding.details.extend(limit.map(|limit| format!("The search has tried {limit}.")));
+        if walks > 0 && report.found.is_some() {
+            finding.told = format!("A random walk there, after a search of {} states", grouped(report.states));
+            let depth = exploration.depth.unwrap_or(WALK_STEPS);
+            finding.next = next_steps(&format!(" --manner walk --walks {walks} --max-depth {depth}"));
+        }
+        self.add_found_run(&scenario, searched, &mut finding);
+        Err(Box::new(finding))
+    }
+}
+
+/// Continues a search that has reached its limit of states. Returns the joint report, and the number of walks.
+fn walk_on(space: &mut dyn Space, exploration: &Exploration, mut report: Report) -> Result<(Report, u64), Flaw> {
+    let limits = Limits { depth: exploration.depth.or(Some(WALK_STEPS)), ..Limits::NONE };
+    let options = Options { limits, ..Options::plain() };
+    let marks = marks_in(exploration);
+    let mut count = 0;
+    for walks in WALKS {
+        let walked = search(space, SearchStrategy::Walk { walks, seed: count }, marks, &options, &mut |_| true)?;
+        count += walks;
+        report.met |= walked.met;
+        report.found = walked.found;
+        // Walks that never reach a goal and never end say nothing about the goals of every run.
+        if report.found.is_some() || report.met & marks.eventually == marks.eventually {
+            report.ended = walked.ended;
+        }
+        if report.found.is_some() || (Searched { exploration, report: &report }).is_as_expected() {
+            break;
+        }
+    }
+    Ok((report, count))
+}
+
+/// Describes the limit at which a search has stopped; `None` if it has reached none.
+fn describe_limit(report: &Report, walks: u64) -> Option<String> {
+    match report.ended {
+        _ if walks > 0 => {
+            Some(format!("only the first {} states, and {} random walks", grouped(report.states), grouped(walks)))
+        }
+        Ended::Depth(_) => Some(format!("only the states within {} steps", report.depth)),
+        _ => None,
+    }
+}
