@@ -14,9 +14,9 @@ from pathlib import Path
 
 from cpu import ROOT, Measured, build, measure
 
-BASELINE = "902e2c5a"
-# The assignments that the baseline has in Python. Those for Raft have got more tests since.
-ASSIGNMENTS = ["clocks", "delivery", "gossip", "leaderless", "raft-a", "raft-b"]
+BASELINE = "1f3d7a72"
+# The solution of `invariant` is no program.
+ASSIGNMENTS = sorted({file.parents[1].name for file in ROOT.glob("assignments/*/python/main.py")} - {"invariant", "template"})
 
 # With the same secret, both programs grade the same hidden seeds.
 COMMANDS = {"test": ["test", "lab"], "grade": ["grade", "lab", "--secret", "benchmark", "--format", "csv", "--out", "marks.csv"]}
@@ -70,12 +70,11 @@ def compare(programs: list[Path], assignment: str, command: str) -> list[float]:
 
 
 def write_solution(program: Path, assignment: str, folder: Path) -> None:
-    """Creates a student's folder `lab`, with our solution and the right prediction."""
+    """Creates a student's folder `lab`, with our solution and without the test of a prediction."""
     measure(program, "new", "lab", "--assignment", assignment, "--language", "python", folder=folder)
-    ours = ROOT / "assignments" / assignment
-    shutil.copy(ours / "python/main.py", folder / "lab/main.py")
-    for prediction in folder.glob("lab/predictions/*.txt"):
-        prediction.write_text((ours / "solution.snap").read_text().split("---\n", 2)[2])
+    shutil.copy(ROOT / "assignments" / assignment / "python/main.py", folder / "lab/main.py")
+    tests = folder / "lab/tests.txt"
+    tests.write_text("".join(line for line in tests.read_text().splitlines(keepends=True) if line.split()[2:3] != ["predict"]))
 
 
 if __name__ == "__main__":

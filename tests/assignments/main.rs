@@ -151,7 +151,7 @@ impl Drop for Folder {
     }
 }
 
-/// In a debug build, returns a test with a quarter of its seeds. The gate tests them all in a release build.
+/// In a debug build, returns a test with a quarter of its seeds. The gate tests them all with optimisation.
 fn quick(test: &Test) -> Test {
     let how = match test.how {
         How::Sweep(seeds) if cfg!(debug_assertions) => How::Sweep(seeds.div_ceil(4)),
@@ -270,7 +270,7 @@ fn starter_crates_build_without_warnings() {
 }
 
 fn passes(name: &str, solution: fn() -> Registry) {
-    // The gate also tests the hidden seeds, in a release build.
+    // The gate also tests the hidden seeds, with optimisation.
     let first_seeds = if cfg!(debug_assertions) { &[PUBLIC_SEEDS][..] } else { &[PUBLIC_SEEDS, HIDDEN_SEEDS] };
     for &first_seed in first_seeds {
         let found = findings(assignment(name), "solution", first_seed, |at| Lab::new(solution(), at));

@@ -1,6 +1,6 @@
 //! Counts which anomalies occur at which isolation level, over many runs of `transactions/anomalies`. The book shows the table.
 //!
-//! A debug build runs the seeds of the table. The gate also runs this test in a release build, with many more.
+//! A debug build runs the seeds of the table. The gate also runs this test with optimisation, with many more.
 
 use pessimist::check::transactions::{
     Anomaly, Cycle, Isolation, Judge, Relation, Step, Transaction, Verdict, of_run,

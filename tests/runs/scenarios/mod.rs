@@ -3,7 +3,7 @@
 //! A comment line that starts with `// One seed:` marks a scenario that is about a single seed, and `// Long runs:` one with long runs.
 //! Of the latter, this test runs a few seeds and a sweep the others.
 //!
-//! A debug build runs only the scenario's own seed, no long runs, and by default no variants. The gate also runs these tests in a release build.
+//! A debug build runs only the scenario's own seed, no long runs, and by default no variants. The gate also runs these tests with optimisation.
 
 mod deciding;
 mod durability;
