@@ -5,9 +5,10 @@ use crate::invocation::Invocation;
 use crate::output::{CommandPrinter, print, quoted};
 use crate::progress::Progress;
 use clap::Args;
+use pessimist_course::assignments::How;
 use pessimist_course::{
     AssignmentFolder, Command, Finding, Hints, PROGRAM_CONDITIONS, PublicTest, Settings, Tested, Tester,
-    assignment_tests, is_program, own_tests, serve, start_as_graded,
+    assignment_tests, copied_scenarios, is_program, own_tests, serve, start_as_graded,
 };
 use pessimist_program::Program;
 use pessimist_trace::{COLUMNS, count_of, cut, hung, listed, width};
@@ -55,7 +56,9 @@ pub fn test(invocation: &Invocation, test: &Test) -> Result<Exit, CliError> {
     let named = invocation.program.option.as_deref();
     check_folder(folder, named)?;
     let settings = Settings::read(folder).map_err(CliError::wrong)?;
-    let tests = chosen(all_tests(folder, &settings)?, test.only.as_deref())?;
+    let all = all_tests(folder, &settings)?;
+    let copies = copied_scenarios(folder, &all);
+    let tests = chosen(all, test.only.as_deref())?;
     let hints = match test.hints {
         Some(number) => [Hints::Story, Hints::Question, Hints::Why][usize::from(number) - 1],
         None => settings.hints,
@@ -72,10 +75,15 @@ pub fn test(invocation: &Invocation, test: &Test) -> Result<Exit, CliError> {
     let results = take_all(&tester, &tests, &start)?;
     let exit = conclude(test, named, &results)?;
     let Some(name) = &settings.assignment else { return Ok(exit) };
+    // After a failure, the screen has no room for these.
+    if exit == Exit::Met {
+        copies.iter().try_for_each(|note| print(&hung("NOTE  ", note).join("\n")))?;
+    }
     let ours = invocation.sources.and_then(|sources| AssignmentFolder::from_sources(sources, name));
     let mut refusals = tester.refusals(ours.as_ref());
     if refusals.is_empty() && named.is_none() {
-        refusals.extend(start_as_graded(folder).err());
+        let passed = results.iter().find(|(test, tested)| *tested == Tested::Passed && test.how != How::Explore);
+        refusals.extend(start_as_graded(folder, passed.map(|(test, _)| test.scenario.as_str())).err());
     }
     if refusals.is_empty() {
         return Ok(exit);

@@ -58,7 +58,10 @@ impl AssignmentFolder {
                 }
             }
         }
-        &names - &of_students
+        let with_class = |name: &String| {
+            classes_for(language, &main, name).first().map_or(name.clone(), |class| format!("{name}={}", class.text))
+        };
+        names.difference(&of_students).map(with_class).collect()
     }
 
     /// Returns a note for each message, timer or attribute that a hidden test names, and that students cannot know.

@@ -21,7 +21,10 @@ impl AssignmentFolder {
         let names: Vec<&str> = self.assignment.scenarios.iter().map(|(name, _)| *name).collect();
         let mut files = [solution.starter(), support_files(language), self.public_scenarios()].concat();
         files.extend([
-            ("HANDOUT.md".to_owned(), self.handout(language, !solution.mistakes.is_empty())),
+            (
+                "HANDOUT.md".to_owned(),
+                self.handout(language, !solution.mistakes.is_empty()) + &self.forbidden_section(),
+            ),
             (memo::FILE.to_owned(), memo::BLANK.to_owned()),
             (SETTINGS.to_owned(), Settings::initial_text(&self.name_in_settings())),
             (TEST_LIST.to_owned(), self.list.public_text(&names) + &self.rules(language).text()),
@@ -85,6 +88,18 @@ impl AssignmentFolder {
     pub fn protocol_code(&self) -> Vec<SourceText> {
         let main = |language: Language| Some((language.main_file().to_owned(), self.plain_solution(language).ok()?));
         self.languages().into_iter().filter_map(main).collect()
+    }
+
+    /// Returns the end of a handout, whose table of the library can offer names that the assignment forbids.
+    fn forbidden_section(&self) -> String {
+        let names: Vec<String> = self.list.rules.forbidden.iter().map(|name| format!("`{name}`")).collect();
+        if names.is_empty() {
+            return String::new();
+        }
+        format!(
+            "\n## Forbidden in this assignment\n\nGrading does not run a program that uses {}.\n",
+            names.join(" or ")
+        )
     }
 
     fn public_scenarios(&self) -> Vec<SourceText> {

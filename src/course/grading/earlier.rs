@@ -2,9 +2,12 @@
 
 use super::examiner::Case;
 use super::gradebook::{Class, Entry, Gradebook, Marked, Outcome, Part};
+use super::memo;
 use super::oral_exam::Question;
+use super::roster::cells;
 use super::submissions::archive_stem;
 use serde::Deserialize;
+use std::collections::BTreeMap;
 
 #[derive(Deserialize)]
 struct Earlier {
@@ -59,6 +62,44 @@ pub fn withhold_others(class: &mut Class, name: &str) {
     for (student, _) in class.roster.students.iter_mut().zip(&class.folders).filter(|(_, folder)| folder.is_none()) {
         student.doubt = Some(format!("only {name} was graded"));
     }
+}
+
+/// Returns each submission of an earlier grading, with the points for its memo.
+pub fn earlier_memos(json: &str) -> BTreeMap<String, u32> {
+    let entries = serde_json::from_str::<Earlier>(json).map_or(Vec::new(), |earlier| earlier.submissions);
+    let memos = entries.iter().map(|entry| {
+        let name = archive_stem(&entry.submission).unwrap_or(&entry.submission);
+        (name.to_owned(), entry.parts.iter().find(|it| it.part == memo::PART).map_or(0, |it| it.points))
+    });
+    memos.collect()
+}
+
+/// Returns a line for each student whose points differ from those in an earlier `marks.csv`, which the teacher may have edited.
+pub fn changed_points(book: &Gradebook, csv: &[u8]) -> Vec<String> {
+    let now = rows_with_points(book.as_csv(',').as_bytes());
+    let changes = rows_with_points(csv).into_iter().filter_map(|[submission, name, before]| {
+        let same_folder = now.iter().find(|row| row[0] == submission && (name.is_empty() || row[1] == name));
+        let row = same_folder.or_else(|| now.iter().find(|row| !name.is_empty() && row[1] == name));
+        let after = row.map_or("no mark", |row| &row[2]);
+        let student = if name.is_empty() { submission } else { name };
+        (before != after && !student.is_empty()).then(|| format!("{student}: {before} before, {after} now"))
+    });
+    changes.collect()
+}
+
+/// Returns the submission, the name and the points in each row of a `marks.csv` that has points.
+fn rows_with_points(csv: &[u8]) -> Vec<[String; 3]> {
+    let mut found = Vec::new();
+    // A spreadsheet may have saved it with another separator.
+    for rows in [',', ';', '\t'].map(|separator| cells(csv, separator)) {
+        let Some((headings, rows)) = rows.split_first() else { continue };
+        let columns = ["submission", "name", "points"].map(|name| headings.iter().position(|it| it == name));
+        for row in rows {
+            found.push(columns.map(|column| column.and_then(|it| row.get(it)).map_or("", |it| it.trim()).to_owned()));
+        }
+    }
+    found.retain(|[.., points]| !points.is_empty());
+    found
 }
 
 /// Adds the earlier marks of all submissions that were not graded now, and returns their names. Fails with the reason if one of these marks

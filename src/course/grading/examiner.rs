@@ -7,7 +7,7 @@
 //! timers is the answer.
 
 use super::gradebook::Part;
-use super::origins::{is_copy, origins};
+use super::origins::{describe_origin, is_copy, origins};
 use crate::assignments::{self, Assignment, How};
 use crate::lab::{EFFORT, Lab, SLOWER};
 use pessimist_explore::shrink::{Goal, Stand, goal_of, shrink};
@@ -232,9 +232,7 @@ impl Examiner {
                     found.caught.push(mistake.to_owned());
                     break;
                 };
-                notes.insert(format!(
-                    "{file} contains most of {origin}, so the mistakes that both catch do not count"
-                ));
+                notes.insert(describe_origin(file, origin));
             }
         }
         found.notes.extend(notes);

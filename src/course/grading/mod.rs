@@ -15,7 +15,7 @@ mod grader;
 pub mod inspection;
 pub mod memo;
 pub mod oral_exam;
-mod origins;
+pub(crate) mod origins;
 pub(crate) mod partial;
 pub(crate) mod parts;
 pub(crate) mod programs;

@@ -2,6 +2,7 @@
 
 use crate::assignments::Assignment;
 use crate::programs::files::read_text;
+use crate::programs::public_tests::PublicTest;
 use crate::skeletons::test_list::PUBLIC;
 use pessimist_node::SortedMap;
 use pessimist_scenario::Scenario;
@@ -16,15 +17,37 @@ pub(super) fn is_copy(assignment: &Assignment, path: &Path) -> bool {
     read(path).is_some_and(|own| public(assignment).any(|other| content(&other) == content(&own)))
 }
 
-/// Returns the paths of the public scenarios from which a scenario was made: it has more than two thirds of their entries, perhaps with
-/// other numbers. That share is our choice.
+/// Returns the paths of the public scenarios from which a scenario was made.
 pub(super) fn origins(assignment: &Assignment, path: &Path) -> Vec<String> {
-    let own = read(path).map_or(Vec::new(), |scenario| entries(&scenario));
-    let origins = public(assignment).filter(|other| {
-        let theirs = entries(other);
-        3 * theirs.iter().filter(|entry| own.contains(entry)).count() > 2 * theirs.len()
+    let Some(own) = read(path) else { return Vec::new() };
+    public(assignment)
+        .filter(|other| is_made_from(&own, other))
+        .map(|other| format!("{PUBLIC}{}", other.name))
+        .collect()
+}
+
+/// Returns a sentence for each of a student's own scenarios that was made from the scenario of a public test.
+pub fn copied_scenarios(folder: &Path, tests: &[PublicTest]) -> Vec<String> {
+    let own: Vec<&String> = tests.iter().filter(|test| test.has_snapshot).map(|test| &test.scenario).collect();
+    let notes = own.iter().filter_map(|file| {
+        let scenario = read(&folder.join(file))?;
+        let mut public = tests.iter().map(|test| &test.scenario).filter(|other| !own.contains(other));
+        let origin = public.find(|other| read(&folder.join(other)).is_some_and(|it| is_made_from(&scenario, &it)))?;
+        Some(describe_origin(file, origin))
     });
-    origins.map(|other| format!("{PUBLIC}{}", other.name)).collect()
+    notes.collect()
+}
+
+pub(super) fn describe_origin(file: &str, origin: &str) -> String {
+    format!("{file} contains most of {origin}, so the mistakes that both catch do not count")
+}
+
+/// Returns whether a scenario has all entries of another one with other names, or more than two thirds of them with the same names. That
+/// share is our choice. Numbers are not compared.
+fn is_made_from(own: &Scenario, other: &Scenario) -> bool {
+    let [ours, theirs] = [own, other].map(|scenario| entries(scenario, without_numbers));
+    3 * theirs.iter().filter(|entry| ours.contains(entry)).count() > 2 * theirs.len()
+        || !theirs.is_empty() && entries(own, without_names) == entries(other, without_names)
 }
 
 fn read(path: &Path) -> Option<Scenario> {
@@ -40,8 +63,8 @@ fn content(scenario: &Scenario) -> SortedMap<String, String> {
     fields.map(|field| (field.name.to_string(), field.value.canonical())).collect()
 }
 
-/// Returns the network, the operations and the faults of a scenario, without their labels and numbers.
-fn entries(scenario: &Scenario) -> Vec<SortedMap<String, String>> {
+/// Returns the network, the operations and the faults of a scenario, without their labels. `reduce` removes what else is not compared.
+fn entries(scenario: &Scenario, reduce: fn(&str) -> String) -> Vec<SortedMap<String, String>> {
     let tree = &scenario.tree;
     let network = tree.field("network").map(|field| &field.value);
     let lists = ["workload", "faults"].into_iter().filter_map(|name| tree.field(name));
@@ -50,7 +73,7 @@ fn entries(scenario: &Scenario) -> Vec<SortedMap<String, String>> {
         .chain(network)
         .map(|entry| {
             let fields = entry.fields().iter().filter(|field| &*field.name != "label");
-            fields.map(|field| (field.name.to_string(), without_numbers(&field.value.canonical()))).collect()
+            fields.map(|field| (field.name.to_string(), reduce(&field.value.canonical()))).collect()
         });
     entries.collect()
 }
@@ -58,4 +81,9 @@ fn entries(scenario: &Scenario) -> Vec<SortedMap<String, String>> {
 /// Removes each word that begins with a digit, so also the unit of `1500ms`.
 fn without_numbers(text: &str) -> String {
     text.split(|letter: char| !letter.is_alphanumeric()).filter(|word| !word.starts_with(char::is_numeric)).collect()
+}
+
+/// Removes the numbers, and all texts in quotes.
+fn without_names(text: &str) -> String {
+    text.split('"').step_by(2).map(without_numbers).collect()
 }

@@ -45,7 +45,7 @@ impl Lab {
             details: skipped.map(|(_, skip)| describe_skip(scenario, index, *skip)).collect(),
             ..Finding::default()
         };
-        finding.details.push("Does your code report the facts and send the messages that the test needs?".to_owned());
+        finding.details.push("Does your code report its facts and send its messages, and early enough?".to_owned());
         if self.is_known(&scenario.name) {
             finding.run = scenario.name.clone();
             finding.next.push(self.command("view", &scenario.name, ""));

@@ -90,6 +90,10 @@ pub(crate) const SLOWER: u64 = 4;
 /// needs. With the simulator's default, a student whose messages multiply would wait minutes for each test.
 const PROGRAM_EVENTS: u32 = 500_000;
 
+/// Minimum number of seeds in which a fault must be missing before its sweep fails. Our choice: with fewer, a correct solution's mark can
+/// depend on the secret.
+const SEEDS_FOR_A_FAULT: u64 = 20;
+
 impl Lab {
     /// Creates a lab for the crate in this folder, with the hints that the environment sets.
     pub fn new(registry: impl Into<Registry>, folder: impl AsRef<Path>) -> Self {
@@ -232,6 +236,10 @@ impl Lab {
         let is_idle = count > 0 && was_judged.iter().any(|was_judged| !was_judged.load(Ordering::Relaxed));
         let Some(seed) = first.or(is_idle.then_some(start)) else {
             let Some(index) = locked(&grounds).missing_fault() else { return Ok(()) };
+            let more = start..start.saturating_add(SEEDS_FOR_A_FAULT);
+            if count < more.end - start {
+                return self.sweep(file, more);
+            }
             let judged = runner.judge(start).map_err(|failure| cannot_be_run(file, &failure.to_string()))?;
             return Err(self.untested(&scenario, &judged.judge, index));
         };

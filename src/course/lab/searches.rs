@@ -1,4 +1,4 @@
-//! The search of a test. If it stops at its limit of states, random walks go on beyond that limit, and the test says so.
+//! The search of a test. If it stops at its limit of states or steps, random walks go on beyond that limit, and the test says so.
 
 use super::{Explored, Finding, Lab};
 use pessimist_explain::Standing;
@@ -8,12 +8,20 @@ use pessimist_scenario::{Exploration, step_told};
 use pessimist_trace::grouped;
 use std::io::Write;
 
-/// The numbers of walks in each round. A further round follows only if a goal is still missing. Our choice: the first takes a fraction of
-/// the search's time.
-const WALKS: [u64; 3] = [100, 400, 1500];
+/// The number of walks in each round, and the most steps of each. A further round follows only if a goal is still missing. Our choice: the
+/// first takes a fraction of the search's time and goes ten times as deep, and the second is for a distant goal.
+const ROUNDS: [Walks; 4] = [
+    Walks { count: 100, steps: 150 },
+    Walks { count: 20, steps: 1500 },
+    Walks { count: 380, steps: 150 },
+    Walks { count: 1500, steps: 150 },
+];
 
-/// Maximum number of steps in a walk, unless the scenario limits the depth. Our choice: ten times the depth that a search reaches.
-const WALK_STEPS: u32 = 150;
+#[derive(Clone, Copy, Default)]
+struct Walks {
+    count: u64,
+    steps: u32,
+}
 
 impl Lab {
     /// Searches every order of events in a small scenario.
@@ -57,10 +65,10 @@ impl Lab {
         let marks = marks_in(exploration);
         let report = search(space.as_mut(), SearchStrategy::Breadth, marks, &options, &mut |_| true);
         let continued = report.and_then(|report| match report.ended {
-            Ended::States(_) => walk_on(space.as_mut(), exploration, report),
-            _ => Ok((report, 0)),
+            Ended::States(_) | Ended::Depth(_) => walk_on(space.as_mut(), exploration, report),
+            _ => Ok((report, Walks::default())),
         });
-        let (report, walks) = continued.map_err(|finding| {
+        let (report, Walks { count: walks, steps }) = continued.map_err(|finding| {
             found_wrong(
                 "the search cannot give a valid result".to_owned(),
                 finding.words(cluster).lines().map(str::to_owned).collect(),
@@ -72,8 +80,10 @@ impl Lab {
             );
         }
         let searched = Searched { exploration, report: &report };
-        let limit = describe_limit(&report, walks).filter(|_| report.found.is_none());
-        let is_cut_short = most_states.is_some() && walks > 0 && report.found.is_none();
+        let limit = (walks > 0 && report.found.is_none()).then(|| {
+            format!("only the first {} states, and {} random walks", grouped(report.states), grouped(walks))
+        });
+        let is_cut_short = most_states.is_some() && limit.is_some();
         if searched.is_as_expected() || is_cut_short {
             return Ok((Explored { states: report.states }, limit));
         }
@@ -98,23 +108,21 @@ impl Lab {
         finding.details.extend(limit.map(|limit| format!("The search has tried {limit}.")));
         if walks > 0 && report.found.is_some() {
             finding.told = format!("A random walk there, after a search of {} states", grouped(report.states));
-            let depth = exploration.depth.unwrap_or(WALK_STEPS);
-            finding.next = next_steps(&format!(" --manner walk --walks {walks} --max-depth {depth}"));
+            finding.next = next_steps(&format!(" --manner walk --walks {walks} --max-depth {steps}"));
         }
         self.add_found_run(&scenario, searched, &mut finding);
         Err(Box::new(finding))
     }
 }
 
-/// Continues a search that has reached its limit of states. Returns the joint report, and the number of walks.
-fn walk_on(space: &mut dyn Space, exploration: &Exploration, mut report: Report) -> Result<(Report, u64), Flaw> {
-    let limits = Limits { depth: exploration.depth.or(Some(WALK_STEPS)), ..Limits::NONE };
-    let options = Options { limits, ..Options::plain() };
+/// Continues a search that has reached its limit. Returns the joint report, the number of all walks, and the length of the last ones.
+fn walk_on(space: &mut dyn Space, exploration: &Exploration, mut report: Report) -> Result<(Report, Walks), Flaw> {
     let marks = marks_in(exploration);
-    let mut count = 0;
-    for walks in WALKS {
-        let walked = search(space, SearchStrategy::Walk { walks, seed: count }, marks, &options, &mut |_| true)?;
-        count += walks;
+    let mut done = Walks::default();
+    for Walks { count: walks, steps } in ROUNDS {
+        let options = Options { limits: Limits { depth: Some(steps), ..Limits::NONE }, ..Options::plain() };
+        let walked = search(space, SearchStrategy::Walk { walks, seed: done.count }, marks, &options, &mut |_| true)?;
+        done = Walks { count: done.count + walks, steps };
         report.met |= walked.met;
         report.found = walked.found;
         // Walks that never reach a goal and never end say nothing about the goals of every run.
@@ -125,16 +133,5 @@ fn walk_on(space: &mut dyn Space, exploration: &Exploration, mut report: Report)
             break;
         }
     }
-    Ok((report, count))
-}
-
-/// Describes the limit at which a search has stopped; `None` if it has reached none.
-fn describe_limit(report: &Report, walks: u64) -> Option<String> {
-    match report.ended {
-        _ if walks > 0 => {
-            Some(format!("only the first {} states, and {} random walks", grouped(report.states), grouped(walks)))
-        }
-        Ended::Depth(_) => Some(format!("only the states within {} steps", report.depth)),
-        _ => None,
-    }
+    Ok((report, done))
 }

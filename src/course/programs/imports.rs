@@ -1,6 +1,6 @@
 //! Reads the imports of a program, and follows them to its other files.
 
-use super::tokens::{Kind, Token, tokens};
+use super::tokens::{Kind, Token, closing, tokens};
 use crate::similarity::SourceText;
 use pessimist_program::Language;
 use std::collections::BTreeSet;
@@ -21,11 +21,28 @@ pub(super) struct Import<'a> {
 
 impl Import<'_> {
     /// Returns whether the file may use the module. `all` are the file's imports.
-    pub fn is_used(&self, tokens: &[Token], all: &[Import]) -> bool {
-        let uses = (0..tokens.len()).filter(|&index| self.names.iter().any(|name| tokens[index].is(name)));
-        let mut uses = uses.filter(|&index| index == 0 || !tokens[index - 1].is("."));
-        self.names.is_empty() || uses.any(|index| all.iter().all(|import| !import.span.contains(&index)))
+    pub fn is_used(&self, language: Language, tokens: &[Token], all: &[Import]) -> bool {
+        let is_free = |index: usize| {
+            (index == 0 || !tokens[index - 1].is(".")) && all.iter().all(|import| !import.span.contains(&index))
+        };
+        self.names.is_empty()
+            || self.names.iter().any(|name| {
+                let uses: Vec<usize> = (0..tokens.len()).filter(|&it| tokens[it].is(name) && is_free(it)).collect();
+                // Editors add imports for names such as `request`. If the module is used after all, `guard.py` stops its calls.
+                let is_shadowed = language == Language::Python && uses.iter().any(|&index| is_bound(tokens, index));
+                !uses.is_empty() && !is_shadowed
+            })
     }
+}
+
+/// Returns whether Python binds the name at this index: as a variable, a parameter or a keyword argument.
+fn is_bound(tokens: &[Token], index: usize) -> bool {
+    let is = |index: usize, word| tokens.get(index).is_some_and(|token| token.is(word));
+    let before = index.wrapping_sub(1);
+    let parameters_end =
+        tokens[..index].iter().rposition(|token| token.is("def")).and_then(|def| closing(tokens, def + 2));
+    let is_parameter = parameters_end.is_some_and(|end| index < end) && (is(before, "(") || is(before, ","));
+    is_parameter || is(before, "for") || is(index + 1, "=") && !is(index + 2, "=")
 }
 
 /// Returns the main file, and then the files among `paths` that it imports, also indirectly. So a script that a student keeps next to the

@@ -56,8 +56,8 @@ const JAVA_CODE: Table = &[
     ("java.lang.reflect java.lang.invoke Class.forName ClassLoader", LOADING),
 ];
 
-/// Inspects a source file.
-pub fn inspect(language: Language, path: &str, text: &str) -> Inspection {
+/// Inspects a source file. `paths` are all files of its program.
+pub fn inspect(language: Language, path: &str, text: &str, paths: &[&str]) -> Inspection {
     let tokens = tokens(language, text);
     let (modules, accepted, code) = match language {
         Language::Python => (PYTHON_MODULES, None, PYTHON_CODE),
@@ -67,8 +67,13 @@ pub fn inspect(language: Language, path: &str, text: &str) -> Inspection {
     };
     let mut refused = Vec::new();
     let imports = imports(language, &tokens);
-    let used = imports.iter().filter(|it| it.is_used(&tokens, &imports) && !is_among(JAVA_ACCEPTED, &it.module));
+    let used =
+        imports.iter().filter(|it| it.is_used(language, &tokens, &imports) && !is_among(JAVA_ACCEPTED, &it.module));
     for &Import { module: ref text, line, .. } in used {
+        // A student's own module can have the name of a library.
+        if paths.contains(&format!("{}.py", text.replace('.', "/")).as_str()) {
+            continue;
+        }
         let module = text.strip_prefix("node:").unwrap_or(text);
         let is_own = language == Language::JavaScript && module.starts_with('.');
         let is_unknown = accepted.is_some_and(|accepted| !is_own && !is_among(accepted, module));

@@ -8,6 +8,7 @@ use super::tokens::{Kind, Token, closing, is_definition, tokens};
 use crate::similarity::SourceText;
 use crate::skeletons::test_list::Rules;
 use pessimist_program::Language;
+use std::collections::BTreeSet;
 use std::path::Path;
 
 /// Number of hexadecimal digits in the hash of a provided file. Our choice: enough against accidents.
@@ -18,27 +19,70 @@ pub(crate) fn refusals(rules: &Rules, language: Language, sources: &[SourceText]
     let mut own = sources.to_vec();
     own.retain(|(path, _)| rules.provided_files.iter().all(|(provided, _)| provided != path));
     let defined = defined_names(language, &own);
-    let forbidden = rules.forbidden.join(" ");
+    let paths: Vec<&str> = own.iter().map(|(path, _)| path.as_str()).collect();
+    let files: Vec<Vec<Token>> = own.iter().map(|(_, text)| tokens(language, text)).collect();
     let mut notes = Vec::new();
-    for (path, text) in &own {
-        notes.extend(inspect(language, path, text).notes);
-        let tokens = tokens(language, text);
-        for (line, used) in uses(&tokens, &[]).into_iter().filter(|(_, used)| is_among(&forbidden, used)) {
-            notes.push(format!("{path}:{line}: {used}: this assignment forbids it"));
+    for ((path, text), tokens) in own.iter().zip(&files) {
+        notes.extend(inspect(language, path, text, &paths).notes);
+        for name in &rules.forbidden {
+            let lines = lines_with(name, tokens, &files);
+            notes.extend(lines.iter().map(|line| format!("{path}:{line}: {name}: this assignment forbids it")));
         }
-        for node in &rules.provided_nodes {
-            for class in classes_for(language, &tokens, node) {
-                let line = defined
-                    .contains(&class.text)
-                    .then_some(class.line)
-                    .or_else(|| assignment_to(&tokens, class.text));
+        for node in rules.provided_nodes.iter().filter_map(|entry| entry.split('=').next()) {
+            for class in classes_for(language, tokens, node) {
+                let line =
+                    defined.contains(&class.text).then_some(class.line).or_else(|| assignment_to(tokens, class.text));
                 notes.extend(
                     line.map(|line| format!("{path}:{line}: {}: {node} must run the provided code", class.text)),
                 );
             }
         }
     }
+    for (node, class) in rules.provided_nodes.iter().filter_map(|entry| entry.split_once('=')) {
+        if !files.is_empty() && files.iter().all(|tokens| classes_for(language, tokens, node).is_empty()) {
+            notes.push(format!(
+                "{node} must run the provided code: name {class} for it in the call of run, as the skeleton does"
+            ));
+        }
+    }
     notes.iter().map(|note| format!("{note}; grading does not run this program")).collect()
+}
+
+/// Returns the lines of a file that use a forbidden name. `files` are all files of the student.
+fn lines_with(name: &str, tokens: &[Token], files: &[Vec<Token>]) -> BTreeSet<usize> {
+    let Some(attribute) = name.strip_prefix("self.").filter(|rest| !rest.contains('.')) else {
+        return uses(tokens, &[])
+            .into_iter()
+            .filter(|(_, used)| is_among(name, used))
+            .map(|(line, _)| line)
+            .collect();
+    };
+    // Unless a class of the student has such an attribute, `node.nodes` is the library's too.
+    let is_ambiguous = files.iter().flat_map(|file| classes(file)).any(|class| has_attribute(class, attribute));
+    let others = classes(tokens).filter(|class| !has_attribute(class, attribute));
+    let uses = others.flat_map(|class| class.windows(3)).filter(|three| match three {
+        [_, _, last] if last.text != attribute => false,
+        // This is `getattr(self, "nodes")`.
+        [owner, sign, last] if last.kind == Kind::Text => owner.is("self") && sign.is(","),
+        _ => three[1].is(".") && (three[0].is("self") || !is_ambiguous),
+    });
+    uses.map(|three| three[2].line).collect()
+}
+
+fn classes<'a, 'b>(tokens: &'b [Token<'a>]) -> impl Iterator<Item = &'b [Token<'a>]> {
+    tokens.split(|token| token.is("class"))
+}
+
+/// Returns whether a class in Python defines an attribute itself: as a field, a method, or by an assignment to `self`.
+fn has_attribute(class: &[Token], attribute: &str) -> bool {
+    let first_method = class.iter().find(|token| token.is("def")).map_or(usize::MAX, |token| token.line);
+    class.chunk_by(|one, next| one.line == next.line).any(|line| {
+        match line.iter().map(|token| token.text).collect::<Vec<_>>()[..] {
+            ["self", ".", name, "=" | ":", ..] | ["def", name, ..] => name == attribute,
+            [name, ":", ..] => name == attribute && line[0].line < first_method,
+            _ => false,
+        }
+    })
 }
 
 /// Returns a sentence for each provided file whose code differs in a student's folder.

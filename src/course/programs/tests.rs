@@ -37,7 +37,7 @@ fn files_the_network_and_processes_are_refused_with_their_line() {
         (Go, "import \"log/syslog\"", "log/syslog"),
     ];
     for (language, source, word) in refused {
-        let found = inspect(language, "a", &format!("\n{source}\n"));
+        let found = inspect(language, "a", &format!("\n{source}\n"), &[]);
         assert!(found.is_refused && found.notes.len() == 1, "{source}: {found:?}");
         assert!(found.notes[0].starts_with(&format!("a:2: {word}: a protocol does not need ")), "{found:?}");
     }
@@ -57,13 +57,16 @@ fn comments_texts_and_own_names_are_accepted() {
         (Go, "import (\n\"fmt\"\n\"math/bits\"\n)\n// import \"os\"\nvar os = `\\`"),
         (Java, "import java.util.*; import java.io.Serializable; // java.net\nclass Process { char quote = '\"'; }"),
         (Go, "import \"log\""),
+        (Python, "from http import server\nrun(server=Server)"),
+        (Python, "from urllib import request\ndef on_Ask(self, request): request.key"),
+        (Python, "import requests\nrequests.Table()"),
         (Python, "import os, os.path\nfrom pathlib import (\n  Path,\n)\nself.os = 1"),
         (JavaScript, "import * as fs from 'node:fs';"),
         (Java, "import java.io.IOException;"),
         (Java, "import java.util.logging.Logger; import java.util.logging.Level;"),
     ];
     for (language, source) in accepted {
-        assert_eq!(inspect(language, "a", source).notes, Vec::<String>::new(), "{source}");
+        assert_eq!(inspect(language, "a", source, &["requests.py"]).notes, Vec::<String>::new(), "{source}");
     }
 }
 
@@ -126,5 +129,31 @@ fn a_provided_node_cannot_run_a_class_of_the_student() {
         assert_eq!(refusals(&rules, language, &[("main".to_owned(), call.to_owned())]), Vec::<String>::new());
         let found = refusals(&rules, language, &[("main".to_owned(), format!("{call}{own}"))]);
         assert!(found.concat().contains("B: client must run the provided code"), "{own}: {found:?}");
+    }
+}
+
+#[test]
+fn the_call_of_run_must_name_a_provided_class() {
+    let rules = Rules { provided_nodes: vec!["views=Views".to_owned()], ..Rules::default() };
+    for (call, count) in [("run(Server, views=Views)", 0), ("run(Server)", 1), ("run(**classes)", 1)] {
+        assert_eq!(refusals(&rules, Python, &[("main.py".to_owned(), call.to_owned())]).len(), count, "{call}");
+    }
+}
+
+#[test]
+fn a_forbidden_attribute_is_that_of_the_library() {
+    let rules = Rules { forbidden: vec!["self.nodes".to_owned()], ..Rules::default() };
+    let cases = [
+        ("def boot(self):\n nodes = self.nodes['a']", 1),
+        ("def members(node): return node.nodes", 1),
+        ("getattr(self, 'nodes')", 1),
+        ("class Graph:\n def clear(self):\n  self.nodes = []\nclass A(Node):\n def boot(self): self.graph.nodes", 0),
+        (
+            "class Graph:\n nodes: list\n def first(self): self.nodes[0]\nclass A(Node):\n def boot(self): self.nodes",
+            1,
+        ),
+    ];
+    for (source, count) in cases {
+        assert_eq!(refusals(&rules, Python, &[("main.py".to_owned(), source.to_owned())]).len(), count, "{source}");
     }
 }

@@ -30,6 +30,7 @@ pub struct Rules {
     /// The path of each file that grading replaces, with a hash of its code.
     pub provided_files: Vec<(String, String)>,
     /// The groups and nodes that run the teacher's code.
+    /// An entry is `NAME=CLASS` if the call of `run` must name that class.
     pub provided_nodes: Vec<String>,
 }
 

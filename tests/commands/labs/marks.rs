@@ -47,7 +47,14 @@ fn grading_one_student_again_gives_the_files_of_a_whole_grading() {
     for file in ["marks.csv", "marks.json", "marks.txt", "feedback/dan.md", "gradescope/bob/results.json"] {
         assert_eq!(folder.read(&format!("marks/{file}")), folder.read(&format!("whole/{file}")), "{file}");
     }
-    assert_has(&grade(&folder, 0, "class/ann --roster roster.csv"), &["only ann was graded"]);
+    // The work is a folder deeper, and the teacher has edited the table and the points for a memo.
+    hand_in_solution(&folder, "late/ann/lab");
+    assert_has(&grade(&folder, 0, "late/ann --roster roster.csv"), &["only ann was graded"]);
+    folder.change("marks/marks.csv", "dan,,,0,", "dan,,,7,");
+    folder.write("memos.txt", "bob 9\n");
+    let notes =
+        ["ann: 13 before, 10 now", "dan: 7 before, 0 now", "\"bob\" keeps 4 for the memo", "of bob, dan kept"];
+    assert_has(&grade(&folder, 0, &format!("late/ann {options} marks")), &notes);
 }
 
 #[test]
@@ -67,6 +74,7 @@ fn test_fails_with_the_sentence_of_grade() {
         ("ann/given.py", "= 1", "= 2", "given.py was changed, or is from another version; grading does not use it"),
         ("ann/main.py", "os, given", "os; os.sep", "os: a protocol does not need the operating system"),
         ("ann/main.py", "os, given", "fancy", "No module named 'fancy'"),
+        ("ann/main.py", "self.sync()", "import fancy", "No module named 'fancy'"),
         ("ann/main.py", "self.sync()", "self.nodes", "self.nodes: this assignment forbids it"),
         ("ann/main.py", "server=Server,", "server=Server, ben=Server,", "ben must run the provided code"),
     ];
@@ -77,7 +85,7 @@ fn test_fails_with_the_sentence_of_grade() {
             &printed(1, folder.command(&["test", "ann"]).env("PYTHONPATH", folder.0.join("packages"))),
             &[sentence],
         );
-        assert_has(&grade(&folder, 0, "ann"), &[sentence]);
+        assert_has(&grade(&folder, 0, "ann --format json"), &[sentence]);
         folder.write(file, &before);
     }
 }
@@ -110,6 +118,9 @@ fn a_scenario_gets_points_only_for_what_its_student_has_added() {
     hand_in_solution(&folder, "ann");
     let public = folder.read("ann/scenarios/crashes.ron");
     folder.write("ann/scenarios/mine.ron", &public.replace("faults: [", "faults: [(at: \"1ms\", do: Mark), "));
+    assert_has(&grade(&folder, 0, "ann"), &[" 0 of 10 for own", "contains most of scenarios/crashes.ron"]);
+    assert_has(&folder.expect(0, &["test", "ann"]), &["mine.ron contains most of scenarios/crashes.ron"]);
+    folder.write("ann/scenarios/mine.ron", &public.replace("\"ann\"", "\"eva\"").replace("\"ben\"", "\"tom\""));
     assert_has(&grade(&folder, 0, "ann"), &[" 0 of 10 for own", "contains most of scenarios/crashes.ron"]);
     // The teacher withdraws that scenario.
     folder.change("own/tests.txt", "10 scenarios/crashes", "# ");

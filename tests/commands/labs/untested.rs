@@ -34,8 +34,15 @@ fn a_fault_that_never_happens_fails_its_test() {
         folder.change("main.py", "'a'", "'nobody'");
         assert_has(&folder.expect(1, &["test"]), &[reason]);
     }
+    // This node leads in a quarter of the runs.
+    let lucky = APPOINTED.replace("'a'", "self.choose(['w', 'x', 'y', 'a'])");
+    lab("lucky", &lucky, "1 seeds", r#"faults: [(at: "5ms", do: Crash(Leader))], expect: [AtMost(Sent, 0)]"#)
+        .expect(0, &["test"]);
     let twice = r#"faults: [(at: "5ms", do: Crash(Leader)), (at: "9ms", do: Pause(Leader))]"#;
-    let story = lab("faults", APPOINTED, "once", twice).expect(0, &["run", "scenarios/one.ron", "--program", "."]);
+    let folder = lab("faults", APPOINTED, "once", twice);
+    let swept = folder.expect(0, &["sweep", "scenarios/one.ron", "--seeds", "2..5", "--program", "."]);
+    assert_has(&swept, &["in 3 seeds, a fault found no node. In seed 2, the fault Pause(Leader)"]);
+    let story = folder.expect(0, &["run", "scenarios/one.ron", "--program", "."]);
     assert_has(&story, &["NOTE  the fault Pause(Leader) found no node at 0.009 s"]);
 }
 
@@ -61,6 +68,8 @@ fn random_walks_go_beyond_the_limit_of_a_search() {
     let explore = r#"explore: (states: 10, always: [Agreement], sometimes: ["nodes(Decided) = 3"])"#;
     let folder = lab("walks", counts, "search", explore);
     assert_has(&folder.expect(0, &["test"]), &["(only the first ", "and 100 random walks)"]);
+    let distant = lab("long walks", &counts.replace("40", "90"), "search", &explore.replace("states", "depth"));
+    assert_has(&distant.expect(0, &["test"]), &["and 120 random walks)"]);
     folder.change("main.py", "value=1", "value=self.me");
     assert_has(&folder.expect(1, &["test"]), &["A random walk there", "--manner walk"]);
     folder.change("main.py", "else:", "elif False:");

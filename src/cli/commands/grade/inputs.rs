@@ -1,5 +1,6 @@
 //! Reads everything that a grading needs before it starts: the submissions, the assignment, the roster and the points for memos.
 
+use super::reports::earlier_submissions;
 use super::{Grade, GradeFormat};
 use crate::assignment_choice::{Chosen, accepted, by_name, choose};
 use crate::error::CliError;
@@ -30,11 +31,19 @@ pub(super) struct Inputs {
     pub unmarked: Vec<Unmarked>,
     /// The students; `None` without a roster.
     pub class: Option<Class>,
+    /// The submissions that the folder of `--reports` has marks for, with the points for their memos.
+    earlier: BTreeMap<String, u32>,
 }
 
 impl Inputs {
     pub fn read(invocation: &Invocation, grade: &Grade) -> Result<Inputs, CliError> {
         let found = find(grade)?;
+        let earlier = grade.reports.as_deref().map(earlier_submissions).transpose()?.unwrap_or_default();
+        let roster = grade.roster.as_ref().map(|path| read_roster(&invocation.inputs, path)).transpose()?;
+        let found = found.or_one_student(&|name| {
+            let folders = roster.as_ref().and_then(|roster| roster.folders(&[name.to_owned()]).ok());
+            earlier.contains_key(name) || folders.is_some_and(|folders| folders.contains(&Some(0)))
+        });
         if found.is_empty() {
             return Err(nothing_to_grade(&found.folder, &found.unmarked));
         }
@@ -47,8 +56,8 @@ impl Inputs {
         for unmarked in &unmarked {
             message!("warning: {}", describe(unmarked));
         }
-        let mut inputs = Inputs { folder, assignment, definition, submissions, unmarked, class: None };
-        inputs.class = inputs.read_class(&invocation.inputs, grade)?;
+        let mut inputs = Inputs { folder, assignment, definition, submissions, unmarked, class: None, earlier };
+        inputs.class = inputs.read_class(&invocation.inputs, grade, roster)?;
         Ok(inputs)
     }
 
@@ -67,6 +76,14 @@ impl Inputs {
         let names = self.names();
         let without_points = names.iter().filter(|name| !memos.contains_key(*name)).map(String::as_str);
         for name in memos.keys().filter(|name| !names.contains(name)) {
+            if let Some(kept) = self.earlier.get(name) {
+                if *kept != memos[name] {
+                    message!(
+                        "warning: {name:?} keeps {kept} for the memo; for the points of --memos, grade that folder too"
+                    );
+                }
+                continue;
+            }
             let near = nearest(name, without_points.clone()).map(|near| format!("; nearest: {}", shown(near)));
             if near.is_some() || !self.is_one_student() {
                 message!(
@@ -77,12 +94,17 @@ impl Inputs {
         }
     }
 
-    fn read_class(&self, files: &InputFiles, grade: &Grade) -> Result<Option<Class>, CliError> {
+    fn read_class(
+        &self,
+        files: &InputFiles,
+        grade: &Grade,
+        roster: Option<Roster>,
+    ) -> Result<Option<Class>, CliError> {
         let metadata = Some(self.folder.join(GRADESCOPE_METADATA)).filter(|path| path.is_file());
         let Some(path) = grade.roster.as_ref().or(metadata.as_ref()) else { return Ok(None) };
         let name = source::called(path);
         let wrong = |why: String| CliError::wrong(format!("{name}, {why}"));
-        let mut roster = read_roster(files, path)?;
+        let mut roster = roster.map_or_else(|| read_roster(files, path), Ok)?;
         if let Some(metadata) = metadata.as_ref().filter(|_| grade.roster.is_some()) {
             add_gradescope(&mut roster, &read_roster(files, metadata)?).map_err(wrong)?;
         }

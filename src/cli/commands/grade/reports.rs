@@ -11,12 +11,17 @@ use pessimist_course::assignments::Assignment;
 use pessimist_course::grading::{Gradebook, Marked, rust_files};
 use pessimist_course::similarity::{SourceText, compare};
 use pessimist_course::starter_crate::{self, Source};
-use pessimist_course::{AssignmentFolder, CanvasImport, Graded, is_program, keep_earlier_marks, program_sources};
+use pessimist_course::{
+    AssignmentFolder, CanvasImport, Graded, changed_points, earlier_memos, is_program, keep_earlier_marks,
+    program_sources,
+};
 use pessimist_trace::{count_of, decoded_leniently, shown};
+use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
 const SIMILAR: &str = "similar.txt";
+const MARKS: &str = "marks.json";
 const CANVAS: &str = "canvas.csv";
 
 /// Maximum number of kept submissions that the summary names. Our choice: about a line.
@@ -49,6 +54,11 @@ pub(super) fn write_reports(inputs: &InputFiles, folder: &Path, graded: &Graded)
     let write = |path: &str, text: &str| write_file(inputs, &with_folder(folder.join(path))?, text);
     let mut book = graded.gradebook();
     let kept = keep_others(&mut book, folder)?;
+    let changes = read_report(folder, "marks.csv")?.map_or(Vec::new(), |csv| changed_points(&book, &csv));
+    if !changes.is_empty() {
+        let lines: String = changes.iter().map(|line| format!("\n  {}", shown(line))).collect();
+        message!("note: this grading changes points in marks.csv:{lines}");
+    }
     for report in book.reports(graded.separator()) {
         write(&report.path, &report.text)?;
     }
@@ -92,18 +102,25 @@ pub(super) fn write_reports(inputs: &InputFiles, folder: &Path, graded: &Graded)
     ))
 }
 
+/// Reads a file of an earlier grading, if the folder has it.
+fn read_report(folder: &Path, name: &str) -> Result<Option<Vec<u8>>, CliError> {
+    let path = folder.join(name);
+    path.is_file().then(|| fs::read(&path)).transpose().map_err(|error| CliError::unreadable(path.display(), error))
+}
+
+/// Returns each submission that has marks in the folder, with the points for its memo.
+pub(super) fn earlier_submissions(folder: &Path) -> Result<BTreeMap<String, u32>, CliError> {
+    Ok(earlier_memos(&decoded_leniently(&read_report(folder, MARKS)?.unwrap_or_default())))
+}
+
 /// Adds the marks that the folder has for other submissions, and returns their names.
 fn keep_others(book: &mut Gradebook, folder: &Path) -> Result<Vec<String>, CliError> {
-    let path = folder.join("marks.json");
-    if !path.is_file() {
-        return Ok(Vec::new());
-    }
-    let bytes = fs::read(&path).map_err(|error| CliError::unreadable(path.display(), error))?;
+    let Some(bytes) = read_report(folder, MARKS)? else { return Ok(Vec::new()) };
     keep_earlier_marks(book, &decoded_leniently(&bytes)).map_err(|why| {
         CliError::wrong(format!(
             "the other marks in {} cannot be kept: {why}\n\
              Nothing was written. Use the assignment and the options of that grading, grade the whole class, or name another folder.",
-            path.display()
+            folder.join(MARKS).display()
         ))
     })
 }

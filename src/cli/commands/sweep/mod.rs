@@ -14,7 +14,7 @@ use clap::Args;
 use mark::MarkedCode;
 use pessimist_explore::coverage::Reached;
 use pessimist_explore::sweep;
-use pessimist_explore::sweep::{Asked, Block, Ended, Failing, Gap, Header, Part, Recording, Swept};
+use pessimist_explore::sweep::{Asked, Block, Ended, Failing, Gap, Header, MissedFaults, Part, Recording, Swept};
 use pessimist_scenario::{Runner, Scenario, exclusion_note};
 use pessimist_trace::{count_of, hung, plain};
 use rayon::ThreadPool;
@@ -101,14 +101,17 @@ pub fn sweep(invocation: &Invocation, sweep: &Sweep) -> Result<Exit, CliError> {
         code.iter().try_for_each(refuse_changed)?;
         recording.as_mut().map_or(Ok(()), |recording| recording.keep(block))
     };
+    let mut missed = MissedFaults::default();
+    let noting = (&scenario, runner.as_ref(), &mut missed);
     let ended =
-        interruptible(|| sweep::sweep(prepared, &asked, sweep.until_quiet, &mut swept, &pool, &ask, &mut keep));
+        interruptible(|| sweep::sweep_noting(noting, &asked, sweep.until_quiet, &mut swept, &pool, &ask, &mut keep));
     bar.clear();
     let ended = ended.map_err(|trouble| CliError::from_trouble(&scenario, trouble))?;
     let seconds = bar.seconds();
     let in_file = sweep.out.is_some();
     let report = SweepReport { printer: &invocation.printer, header: &header, swept: &swept, in_file, doubt };
     report.print(sweep.format)?;
+    missed.note().iter().for_each(|note| message!("{}", hung("note: ", &plain(note)).join("\n")));
     if before.0 > 0 {
         message!("the file already had {}", count_of(before.0 as usize, "seed"));
     }

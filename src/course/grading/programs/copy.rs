@@ -6,7 +6,7 @@ use crate::assignment_folder::solution::write_program;
 use crate::grading::exam::Task;
 use crate::grading::grader::{Examinee, MainFile};
 use crate::grading::sandbox::Ended;
-use crate::lab::SLOWER;
+use crate::lab::{Lab, SLOWER};
 use crate::programs::folder::program_sources;
 use crate::programs::tokens::statements;
 use crate::similarity::SourceText;
@@ -15,6 +15,7 @@ use pessimist_trace::files::PrivateFolder;
 use std::ops::RangeInclusive;
 use std::path::{MAIN_SEPARATOR, Path};
 use std::process::{Command, Stdio};
+use std::sync::Arc;
 
 const PYTHON_GUARD: &str = include_str!("guard.py");
 
@@ -87,8 +88,9 @@ fn guarded_python(python: &str, main: &str) -> Vec<String> {
     [python, "-S", "-c", PYTHON_GUARD, main].map(str::to_owned).to_vec()
 }
 
-/// Starts a student's program as grading does. Only that shows whether a module of Python belongs to its standard library.
-pub fn start_as_graded(folder: &Path) -> Result<(), String> {
+/// Starts a student's program as grading does, and runs a scenario that it has passed. Only that shows whether a module of Python belongs to
+/// its standard library, or opens a file.
+pub fn start_as_graded(folder: &Path, passed: Option<&str>) -> Result<(), String> {
     let (language @ Language::Python, sources) = program_sources(folder)? else { return Ok(()) };
     // A machine without a temporary folder is no mistake in the program.
     let Ok(copy) = write_program(language, &sources) else { return Ok(()) };
@@ -96,12 +98,21 @@ pub fn start_as_graded(folder: &Path) -> Result<(), String> {
     let mut words = guarded_python(PYTHON, &format!("{within}{}", language.main_file()));
     // Grading does not pass on PYTHONPATH.
     words.insert(1, "-E".to_owned());
-    Program::from_command(&command_line(&words)).map(drop).map_err(|error| {
-        format!(
-            "{}\nGrading has only Python's standard library, and the files that main.py imports.",
-            error.to_string().replace(&within, "")
-        )
-    })
+    let started = Program::from_command(&command_line(&words)).map_err(|error| error.to_string());
+    started
+        .and_then(|program| passed.and_then(|file| error_in_run(&program, folder, file)).map_or(Ok(()), Err))
+        .map_err(|error| {
+            format!(
+                "{}\nGrading has only Python's standard library, and the files that main.py imports.",
+                error.replace(&within, "")
+            )
+        })
+}
+
+fn error_in_run(program: &Program, folder: &Path, file: &str) -> Option<String> {
+    let lab = Lab::for_program(program, folder, Arc::new(|_, _, _| String::new()));
+    let scenario = lab.load(file, None).ok()?;
+    lab.prepare(&scenario).ok()?.judge(scenario.plan.seed).err().map(|failure| failure.to_string())
 }
 
 /// A program that is known to start.

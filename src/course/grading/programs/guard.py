@@ -75,4 +75,6 @@ def start(path: str) -> None:
         sys.exit(1)
 
 
-start(os.path.abspath(sys.argv[1]))
+# The library finds the program's files through the current folder, and `pessimist test` starts this in another one.
+os.chdir(os.path.dirname(os.path.abspath(sys.argv[1])))
+start(os.path.abspath(os.path.basename(sys.argv[1])))

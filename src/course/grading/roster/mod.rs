@@ -18,6 +18,8 @@ pub use moment::Moment;
 pub(crate) use platforms::{SingleFile, is_from_platform, time_in};
 pub(crate) use saved::SavedStudent;
 
+pub(crate) use table::cells;
+
 use keys::Key;
 use moment::{FORM, Order};
 use table::{Column, Columns, Row, decoded, missing_headings, rows};

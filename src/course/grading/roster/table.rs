@@ -44,6 +44,12 @@ pub(super) fn decoded(bytes: &[u8]) -> Result<(String, bool), String> {
     Ok((with_line_feeds(&bytes.iter().map(letter).collect::<String>()).into_owned(), true))
 }
 
+/// Returns the cells of each row of a file; none if it cannot be read.
+pub(crate) fn cells(bytes: &[u8], separator: char) -> Vec<Vec<String>> {
+    let rows = decoded(bytes).and_then(|(text, _)| rows(&text, separator));
+    rows.unwrap_or_default().into_iter().map(|row| row.cells).collect()
+}
+
 /// Splits a text into rows and cells. A cell in quotes can contain separators, line breaks and doubled quotes.
 pub(super) fn rows(text: &str, separator: char) -> Result<Vec<Row>, String> {
     let mut rows = Vec::new();

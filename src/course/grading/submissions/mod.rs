@@ -103,6 +103,13 @@ impl HandedIn {
         Ok(if is_whole { HandedIn::from_one(found.folder) } else { found })
     }
 
+    /// Takes the folder as one student's if `is_student` knows its name, and none within it. Its files alone do not show whether
+    /// `ada/lab` is a class `ada` or a student.
+    pub fn or_one_student(self, is_student: &dyn Fn(&str) -> bool) -> HandedIn {
+        let is_one = is_student(&name_of(&self.folder)) && !self.students.iter().any(|it| is_student(&it.name));
+        if is_one { HandedIn::from_one(self.folder) } else { self }
+    }
+
     fn from_one(folder: PathBuf) -> HandedIn {
         let mut found = HandedIn { folder: folder.clone(), students: Vec::new(), unmarked: Vec::new() };
         found.add(name_of(&folder), Listing::read(&folder));
