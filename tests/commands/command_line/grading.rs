@@ -177,8 +177,9 @@ fn nobody_is_graded_where_nothing_can_be_built() {
 #[ignore = "builds forty crates, which takes minutes"]
 fn each_gets_the_marks_of_what_it_does_with_any_number_of_jobs() {
     let class = Class::new();
-    let cases = class.grade("2", &["--cases"]);
-    assert!(cases.starts_with("20 cases written"), "{cases}");
+    // A case does not depend on the submission, and takes half a minute in each grading.
+    let cases = pessimist(&["grade", class.0.join("right").to_str().unwrap(), "--secret", "s", "--cases"]);
+    assert!(cases.starts_with("1 case written"), "{cases}");
     let (one, two) = (class.grade("1", &["--format", "json"]), class.grade("2", &["--format", "json"]));
     assert_eq!(one, two);
     let marks: Value = serde_json::from_str(&one).unwrap();

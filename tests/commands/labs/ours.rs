@@ -36,9 +36,32 @@ static SOURCES: Sources = include!(concat!(env!("OUT_DIR"), "/sources.rs"));
 /// Maximum points of an unchanged skeleton.
 const SKELETON_POINTS: u32 = 20;
 
+/// Maximum points of a submission that skips the subject of its assignment.
+const SHORTCUT_POINTS: u32 = 60;
+
+/// Requires two correct designs and two shortcuts. Keeps only the last of each kind, unless the longest cases are wanted.
+fn choose_samples(folder: &Folder) {
+    let path = "own/python/samples.txt";
+    let text = folder.read(path);
+    let ceiling =
+        |sample: &str| sample.lines().find_map(|line| line.strip_prefix("gets at most ")?.parse::<u32>().ok());
+    let (correct, mut shortcuts): (Vec<&str>, Vec<&str>) =
+        text.split("\nit ").skip(1).partition(|it| ceiling(it).is_none());
+    shortcuts.retain(|sample| ceiling(sample) <= Some(SHORTCUT_POINTS));
+    let ([_, .., correct], [_, .., shortcut]) = (&correct[..], &shortcuts[..]) else {
+        panic!("too few samples in:\n{text}")
+    };
+    if !longest_cases() {
+        folder.write(path, &format!("it {correct}\nit {shortcut}"));
+    }
+}
+
 fn check(name: &str, language: &str) {
     let folder = Folder::new(&format!("check {name} {language}"));
     folder.expect(0, &["assignment", "new", "own", "--from", name, "--language", language]);
+    if language == "python" && name != "invariant" {
+        choose_samples(&folder);
+    }
     let words = ["assignment", "check", "own", "--quick"];
     let printed = folder.expect(0, if longest_cases() { &words[..3] } else { &words });
     assert_has(&printed, &["40 points public, 60 hidden"][..usize::from(name != "invariant")]);
