@@ -245,29 +245,22 @@ impl Grader<'_> {
         let name = name_of(submission);
         let mut parts = vec![self.own_scenarios(reference, submission, notes)];
         if self.has_cases {
-            parts.push(self.answered_case(reference, submission, notes));
+            parts.push(self.answered_case(reference, submission));
         }
         let text = fs::read_to_string(submission.join(memo::FILE)).ok();
         parts.extend(memo::marked(text.as_deref(), self.memos.as_ref().map(|memos| memos.get(&name).copied())));
         parts
     }
 
-    fn answered_case(&self, reference: &dyn Reference, submission: &Path, notes: &mut Vec<String>) -> Part {
+    fn answered_case(&self, reference: &dyn Reference, submission: &Path) -> Part {
         let Ok(page) = fs::read_to_string(submission.join(CASE)) else {
             return Part { said: "missing".to_owned(), ..Case::part() };
         };
         let name = name_of(submission);
-        let case =
-            match self.earlier_case(reference, &name, &page).map_or_else(|| self.case_from(reference, &name), Ok) {
-                Ok(case) => case,
-                Err(why) => return Part { said: why, ..Case::part() },
-            };
-        if !case.is_on(&page) {
-            notes.push(format!(
-                "{CASE} does not show the run for which its answers are marked; was it written with another secret, version or test?"
-            ));
+        match self.earlier_case(reference, &name, &page).map_or_else(|| self.case_from(reference, &name), Ok) {
+            Ok(case) => case.marked(&page),
+            Err(why) => Part { said: why, ..Case::part() },
         }
-        case.marked(&page)
     }
 
     fn own_scenarios(&self, reference: &dyn Reference, submission: &Path, notes: &mut Vec<String>) -> Part {
