@@ -44,8 +44,8 @@ impl Lab {
         })
     }
 
-    /// Returns the finding for a sweep of the exam. `secret` is the seed that failed, or `None` if no run had anything to judge, and `seeds`
-    /// the number of seeds of the test.
+    /// Returns the finding for a sweep or a hidden run of the exam. `secret` is the seed that failed, or `None` if no run had anything to judge, and `seeds`
+    /// the number of seeds of a sweep.
     pub(super) fn feedback(&self, file: &str, secret: Option<u64>, seeds: u64) -> Result<(), Box<Finding>> {
         let scenario = self.load(file, secret)?;
         let runner = self.prepare(&scenario)?;

@@ -16,6 +16,7 @@ pub use failures::{Finding, Hints};
 pub use predictions::{Kinds, compare, facts};
 
 use crate::assignments::Assignment;
+use crate::skeletons::test_list::HIDDEN;
 use failures::{differ_only_in_notes, differences, first_difference};
 use grounds::{Grounds, unelected};
 use pessimist_explore::{first_failing_seed, unjudged};
@@ -191,6 +192,10 @@ impl Lab {
         let runner = self.prepare(&scenario)?;
         let seed = scenario.plan.seed;
         let judged = self.within(&name(&scenario, seed), || runner.judge(seed))?;
+        let is_idle = judged.as_ref().is_ok_and(|judged| !unjudged(&scenario, judged).is_empty());
+        if self.is_exam && file.starts_with(HIDDEN) && (is_idle || Self::fails(&scenario, &judged)) {
+            self.within(file, || self.feedback(file, Some(seed), 0))??;
+        }
         let mut grounds = Grounds::default();
         judged.iter().for_each(|judged| grounds.add(&judged.judge));
         self.judged(&scenario, seed, judged)?;
