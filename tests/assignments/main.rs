@@ -88,6 +88,14 @@ macro_rules! assignments {
                 }
 
                 #[test]
+                #[ignore = "takes a minute for all assignments"]
+                fn a_case_can_be_made() {
+                    use pessimist::course::examiner::Examiner;
+                    let examiner = Examiner { solution: solution::registry, mistakes: mutants::registries };
+                    assert!(examiner.case(crate::assignment($name), 0).is_some());
+                }
+
+                #[test]
                 #[ignore = "takes minutes"]
                 fn its_solution_passes_ten_thousand_hidden_seeds() {
                     crate::passes_ten_thousand_seeds($name, solution::registry);

@@ -157,14 +157,15 @@ pub(crate) const SEEDS: std::ops::Range<u64> = 0..20;
 /// Maximum number of runs to shorten a case; takes some seconds.
 const TRIES: u64 = 3000;
 /// Number of events of a program after which no further seed of a test is tried for a case: our choice, about a second.
+/// A solution in Rust gets [`SLOWER`] times as many.
 const COSTLY_EVENTS: u64 = 10_000;
 
-/// The cost of a step of our solution, which decides how much work a case gets.
+/// The cost of a step of our solution, which decides how much work a case gets: that of a failing test's story.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Steps {
     /// The solution is in Rust.
     Cheap,
-    /// It is a program. A case then gets the work of a failing test's story, and only for promises that a few steps can break.
+    /// It is a program. A case is then made only for promises that a few steps can break.
     Costly,
 }
 
@@ -291,6 +292,7 @@ pub(crate) fn scenarios_besides(given: &[String], folder: &Path) -> Vec<String> 
 /// Finds the first test of the exam whose failure can be reduced to a fixed schedule. Returns the broken promise, the run as a scenario,
 /// and its steps.
 fn shown(assignment: &Assignment, registry: &Registry, cost: Steps) -> Option<(String, Scenario, Vec<String>)> {
+    let speed = if cost == Steps::Cheap { SLOWER } else { 1 };
     assignment.exam.iter().filter(|test| test.how != How::Explore).find_map(|test| {
         let mut scenario = Scenario::parse(test.scenario, assignment.scenario(test.scenario)?, None).ok()?;
         let runner = registry.prepare(&scenario).ok()?;
@@ -300,7 +302,7 @@ fn shown(assignment: &Assignment, registry: &Registry, cost: Steps) -> Option<(S
             events += u64::from(judged.events);
             found =
                 goal_of(&scenario, &judged).filter(|goal| matches!(goal, Goal::Broken(_))).map(|goal| (seed, goal));
-            if found.is_some() || cost == Steps::Costly && events > COSTLY_EVENTS {
+            if found.is_some() || events > speed * COSTLY_EVENTS {
                 break;
             }
         }
@@ -309,8 +311,7 @@ fn shown(assignment: &Assignment, registry: &Registry, cost: Steps) -> Option<(S
             return None;
         }
         scenario.set_seed(seed);
-        let mut goes_on =
-            |stand: Stand| stand.tries < TRIES && (cost == Steps::Cheap || stand.work < EFFORT / SLOWER);
+        let mut goes_on = |stand: Stand| stand.tries < TRIES && stand.work < speed * EFFORT / SLOWER;
         let shrunk = shrink(registry, &scenario, goal, &mut goes_on).ok()?;
         let minimal = Scenario::parse("the case", &shrunk.text, None).ok()?;
         minimal.plan.schedule.as_ref()?;
