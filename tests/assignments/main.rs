@@ -92,7 +92,9 @@ macro_rules! assignments {
                 fn a_case_can_be_made() {
                     use pessimist::course::examiner::Examiner;
                     let examiner = Examiner { solution: solution::registry, mistakes: mutants::registries };
-                    assert!(examiner.case(crate::assignment($name), 0).is_some());
+                    // The steps of a case have no durations.
+                    let is_about_time = ["ntp", "failure-detector"].contains(&$name);
+                    assert_eq!(examiner.case(crate::assignment($name), 0).is_none(), is_about_time);
                 }
 
                 #[test]

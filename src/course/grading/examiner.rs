@@ -165,7 +165,7 @@ const COSTLY_EVENTS: u64 = 10_000;
 pub(super) enum Steps {
     /// The solution is in Rust.
     Cheap,
-    /// It is a program. A case is then made only for promises that a few steps can break.
+    /// It is a program.
     Costly,
 }
 
@@ -307,7 +307,8 @@ fn shown(assignment: &Assignment, registry: &Registry, cost: Steps) -> Option<(S
             }
         }
         let (seed, goal) = found?;
-        if cost == Steps::Costly && matches!(goal, Goal::Broken(property) if property.is_liveness()) {
+        // A few steps cannot show that something never happens.
+        if matches!(goal, Goal::Broken(property) if property.is_liveness()) {
             return None;
         }
         scenario.set_seed(seed);
