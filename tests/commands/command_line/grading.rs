@@ -59,11 +59,6 @@ fn submissions() -> Vec<(&'static str, String)> {
         ("floods", solution.replace("ctx.set_timer(Round, EVERY)", "ctx.set_timer(Round, LocalSpan::ZERO)")),
         ("loops", on_message("while self.sent < u64::MAX { std::hint::black_box(self.sent); }\n")),
         ("loops-sometimes", on_message("while self.known.len() > 8 { std::hint::black_box(self.sent); }\n")),
-        ("mutant-0", mutant("gossip", 0)),
-        ("mutant-1", mutant("gossip", 1)),
-        ("mutant-2", mutant("gossip", 2)),
-        ("mutant-3", mutant("gossip", 3)),
-        ("mutant-4", mutant("gossip", 4)),
         ("no-rust", "fn main() { this is not Rust }".to_owned()),
         ("panics", on_message("assert!(self.known.len() < 3, \"too many\");\n")),
         ("right", solution.clone()),
@@ -114,7 +109,8 @@ struct Class(PathBuf);
 impl Class {
     /// Creates the assignment's crate for each student and writes the submission into it.
     fn of(assignment: &str, submissions: Vec<(impl AsRef<Path>, String)>) -> Self {
-        let folder = std::env::temp_dir().join(format!("pessimist-class-{assignment}-{}", std::process::id()));
+        let name = format!("pessimist-class-{assignment}-{}-{}", submissions.len(), std::process::id());
+        let folder = std::env::temp_dir().join(name);
         let _ = fs::remove_dir_all(&folder);
         fs::create_dir_all(&folder).unwrap();
         for (name, source) in submissions {
@@ -139,7 +135,7 @@ impl Class {
 
     fn grade(&self, jobs: &str, more: &[&str]) -> String {
         let folder = self.0.to_str().unwrap();
-        pessimist(&[&["grade", folder, "--secret", "s", "--jobs", jobs, "--patience", "20"], more].concat())
+        pessimist(&[&["grade", folder, "--secret", "s", "--jobs", jobs], more].concat())
     }
 }
 
@@ -174,13 +170,26 @@ fn nobody_is_graded_where_nothing_can_be_built() {
 }
 
 #[test]
-#[ignore = "builds forty crates, which takes minutes"]
+#[ignore = "builds thirty crates, which takes minutes"]
 fn each_gets_the_marks_of_what_it_does_with_any_number_of_jobs() {
     let class = Class::new();
-    // A case does not depend on the submission, and takes half a minute in each grading.
+    // A case does not depend on the submission, and takes seconds in each grading.
     let cases = pessimist(&["grade", class.0.join("right").to_str().unwrap(), "--secret", "s", "--cases"]);
     assert!(cases.starts_with("1 case written"), "{cases}");
-    let (one, two) = (class.grade("1", &["--format", "json"]), class.grade("2", &["--format", "json"]));
+    insta::assert_snapshot!(marks_with_any_jobs(&class, "20"));
+}
+
+/// One of these needs about twenty seconds for a test, so with a short patience its marks would depend on the machine.
+#[test]
+#[ignore = "builds ten crates, which takes minutes"]
+fn planted_mistakes_get_their_marks_with_any_number_of_jobs() {
+    let mutants = (0..MUTANTS).map(|index| (format!("mutant-{index}"), mutant("gossip", index)));
+    insta::assert_snapshot!(marks_with_any_jobs(&Class::of("gossip", mutants.collect()), "600"));
+}
+
+/// Grades a class with one job and with two, and returns the marks, which must be equal.
+fn marks_with_any_jobs(class: &Class, patience: &str) -> String {
+    let [one, two] = ["1", "2"].map(|jobs| class.grade(jobs, &["--format", "json", "--patience", patience]));
     assert_eq!(one, two);
     let marks: Value = serde_json::from_str(&one).unwrap();
     let lines = marks["submissions"].as_array().unwrap().iter().map(|submission| {
@@ -192,7 +201,7 @@ fn each_gets_the_marks_of_what_it_does_with_any_number_of_jobs() {
         let name = submission["submission"].as_str().unwrap();
         format!("{name}: {}: {}{}", submission["points"], states.join(", "), notes.collect::<String>())
     });
-    insta::assert_snapshot!(lines.collect::<Vec<_>>().join("\n"));
+    lines.collect::<Vec<_>>().join("\n")
 }
 
 /// Returns all files below a folder with their contents.

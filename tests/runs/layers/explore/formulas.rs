@@ -106,7 +106,7 @@ fn a_search_refuses_sent_if_its_network_forgets() {
 #[test]
 fn misspelt_names_do_not_pass() {
     for (condition, hint) in [
-        ("never a: a.stat = holds", "nearest: state"),
+        ("never a: a.stat = holds", "nearest: state. A method or a @property is no field: store its value"),
         ("never a: a.state = hold", "nearest: holds"),
         ("never Tokn m", "nearest: Token"),
     ] {
