@@ -1,5 +1,6 @@
 //! The interface for a caller that keeps a world in step with real time, and adds events that happen outside of it.
 
+use crate::environment::ControlAction;
 use crate::world::World;
 use pessimist_node::{EventId, LocalSpan, Node, NodeId, SimTime};
 
@@ -12,4 +13,9 @@ pub fn next_time<N: Node>(world: &World<N>) -> Option<SimTime> {
 pub fn set_timer_at<N: Node>(world: &mut World<N>, node: NodeId, timer: N::Timer, time: SimTime, cause: EventId) {
     let after = LocalSpan(time.0.saturating_sub(world.now().0));
     world.set_timer(node, timer, after, cause);
+}
+
+/// Keeps a run from ending because nothing is left to happen. The caller must not let it reach the end of time.
+pub fn keep_open<N: Node>(world: &mut World<N>) {
+    world.environment.agenda.add(SimTime(u64::MAX), ControlAction::Apply(0));
 }

@@ -155,7 +155,11 @@ impl Bin {
 
     /// Returns whether the program is a server around a Raft for the course 6.5840.
     pub fn is_raft(&self) -> bool {
-        self.0.built.as_ref().is_some_and(|built| built.is_raft)
+        self.raft_folder().is_some()
+    }
+
+    pub(super) fn raft_folder(&self) -> Option<&Path> {
+        self.0.built.as_ref()?.raft.as_deref()
     }
 
     /// Starts the program once, to see whether a shim takes control of it. This also works through a script that starts the interpreter.

@@ -2,7 +2,8 @@
 //!
 //! A shim adds lines of its own, which begin with the byte [`MARK`]: `hello LANGUAGE` at the start, `idle` or `idle UPTIME` at the end of
 //! each step, and `unsupported REASON` if the program does something that it cannot make exact. The shim for Go also prints
-//! `delay FROM LASTING FILE:LINE` and `resume FILE:LINE` around a delay of a goroutine, and `raft` with a fact.
+//! `delay FROM LASTING FILE:LINE` and `resume FILE:LINE` around a delay of a goroutine, and the server around a Raft prints
+//! `raft` with a report, `saved` after a change of its file, and `failed` with a text in JSON.
 
 #![expect(clippy::disallowed_methods, reason = "a process can only be watched in real time")]
 
@@ -29,6 +30,9 @@ pub enum Output {
     Idle(Option<LocalSpan>),
     Unsupported(String),
     Remark(Remark),
+    Saved,
+    /// The Raft has broken its contract in this way.
+    Failed(String),
     /// The process has closed its standard output.
     End,
 }
@@ -99,6 +103,9 @@ impl Child {
     pub fn describe_end(&mut self) -> String {
         wait_if_ending();
         self.marks = None;
+        if let Some(panic) = self.stderr.go_panic() {
+            return panic;
+        }
         let errors = self.stderr.last_lines();
         let status = (0..50).find_map(|_| {
             std::thread::sleep(Duration::from_millis(2));
@@ -206,6 +213,8 @@ fn from_shim(line: &[u8]) -> Option<Output> {
         // A deadline that does not fit is never reached.
         ("idle", uptime) => Some(Output::Idle(uptime.parse().ok().map(LocalSpan))),
         ("unsupported", reason) => Some(Output::Unsupported(reason.to_owned())),
+        ("saved", "") => Some(Output::Saved),
+        ("failed", text) => serde_json::from_str(text).ok().map(Output::Failed),
         (kind, text) => Remark::parse(kind, text).map(Output::Remark),
     }
 }

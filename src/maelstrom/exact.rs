@@ -64,11 +64,17 @@ impl Exact {
             return Ok(known);
         }
         let thread = std::thread::current().id();
-        let own = {
+        let mut own = {
             let mut machines = locked(&self.machines);
             let index = machines.iter().position(|(owner, machine)| *owner == thread && machine.server == server);
             index.map(|index| machines.swap_remove(index).1)
         };
+        // A new process finds only the files, so steps that have changed none need not be undone.
+        if let (Input::Start(_) | Input::StartWithDelays(..), Some(machine)) = (&input, &mut own)
+            && machine.history.after(before).is_some_and(|steps| steps.iter().all(|step| step.reaction.keeps_files))
+        {
+            machine.history = before.clone();
+        }
         let mut machine = Machine::at(bin, server, own, before)?;
         let reaction = machine.react(bin, &input, clocks, now)?;
         let received = if let Input::Message(message, _) = &input { message.body().len() } else { 0 };
@@ -154,6 +160,7 @@ impl Machine {
         _ = stdin.write_all(format!("{} {}{rest}", uptime.0, EPOCH.saturating_add(wall.0)).as_bytes());
         let mut sent = Vec::new();
         let mut remarks = Vec::new();
+        let mut keeps_files = bin.is_raft();
         loop {
             match outputs.read() {
                 _ if watch.is_late() => {
@@ -165,11 +172,14 @@ impl Machine {
                 Output::Message(message) if sent.len() == MOST_PER_SECOND => return Err(flood(&message?)),
                 Output::Message(message) => sent.push(message?),
                 Output::Hello(_) => {}
+                Output::Saved => keeps_files = false,
+                Output::Failed(why) => return Err(why),
                 Output::Remark(remark) => remarks.push((sent.len(), remark)),
                 Output::Idle(wake) => {
                     watch.stop();
-                    let has_files = fs::read_dir(&self.folder).is_ok_and(|mut files| files.next().is_some());
-                    return Ok(Reaction { sent, remarks, wake, has_files });
+                    let has_files =
+                        bin.is_raft() || fs::read_dir(&self.folder).is_ok_and(|mut files| files.next().is_some());
+                    return Ok(Reaction { sent, remarks, wake, has_files, keeps_files });
                 }
                 Output::Unsupported(reason) => {
                     bin.report(Obstacle::Inexact(reason.clone()));

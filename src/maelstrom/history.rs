@@ -29,6 +29,8 @@ pub struct Reaction {
     pub wake: Option<LocalSpan>,
     /// Whether its working directory has any files.
     pub has_files: bool,
+    /// Whether it is known to have changed no file.
+    pub keeps_files: bool,
 }
 
 /// The inputs of a server with its reactions, as the last of them.

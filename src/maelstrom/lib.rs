@@ -3,6 +3,7 @@
 
 // A test, and its results.
 mod generators;
+pub mod raft_tests;
 mod results;
 mod scenario;
 mod settings;
@@ -35,7 +36,7 @@ pub mod report;
 mod tests;
 
 pub use bin::{Bin, Obstacle, Timing};
-pub use go::{Delay, missed_delays, with_listed_delays};
+pub use go::{Delay, is_raft_lab, missed_delays, with_listed_delays};
 pub use logs::{LogPart, NodeLogs};
 pub use real_time::{RealRun, run_in_real_time};
 pub use results::{Counts, Results};

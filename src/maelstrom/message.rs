@@ -124,7 +124,10 @@ impl Message {
 
     /// Returns the beginning of its body, for an error message.
     pub fn in_short(&self) -> String {
-        cut(self.body(), 120)
+        match self.body().split_once(&format!(",{GOB_FIELD:?}:")) {
+            Some((shown, _)) => cut(&format!("{shown}}}"), 120),
+            None => cut(self.body(), 120),
+        }
     }
 
     /// Returns the line that its receiver reads, with a line feed.

@@ -6,7 +6,9 @@ use crate::message::Message;
 use crate::server::Server;
 use crate::services::Service;
 use crate::settings::{Config, SERVER_GROUP, SERVICE_GROUP};
-use pessimist_node::{Badge, Cluster, Ctx, Node, NodeId, Operation, OperationId, ProgramFailure, node_value};
+use pessimist_node::{
+    Badge, Cluster, Ctx, GuessedLog, Node, NodeId, Operation, OperationId, ProgramFailure, SourceLine, node_value,
+};
 use pessimist_program::{Shared, printable};
 use serde::{Serialize, Serializer};
 use std::sync::Arc;
@@ -33,7 +35,7 @@ node_value! {
         Print,
         /// The program should have answered `init` and `topology` by now.
         Setup,
-        /// A client stops waiting for a reply.
+        /// An operation times out.
         GiveUp { operation: OperationId },
         /// A client repeats a final poll.
         PollAgain { operation: OperationId },
@@ -43,7 +45,10 @@ node_value! {
 /// Ends the run if a handler has an error, as a panic of a protocol in Rust does.
 fn end_on_error(config: &Config, result: Result<(), String>) {
     if let Err(text) = result {
-        ProgramFailure { program: config.bin.name().to_owned(), text: printable(&text), place: None }.raise()
+        // Shrinking keeps the first line of the user's that the error names.
+        let place = text.lines().find_map(|line| SourceLine::parse(line.strip_prefix("at ")?.split(' ').next()?));
+        let place = place.map(|line| line.to_string());
+        ProgramFailure { program: config.bin.name().to_owned(), text: printable(&text), place }.raise()
     }
 }
 
@@ -93,6 +98,7 @@ impl Node for MaelstromNode {
         let config = &*self.config.0;
         let result = match &mut self.role {
             Role::Client(client) => client.on_operation(ctx, &config.settings, operation),
+            Role::Server(server) if config.bin.is_raft() => server.on_operation(ctx, config, &operation),
             _ => Err(format!("expected a client for {}, found {}", operation.op, ctx.cluster().name(ctx.me()))),
         };
         end_on_error(config, result);
@@ -106,9 +112,13 @@ impl Node for MaelstromNode {
         }
     }
 
-    fn knows(&self, _: &Cluster) -> Vec<String> {
+    fn guessed_log(&self) -> Option<GuessedLog> {
+        if let Role::Server(server) = &self.role { server.guessed_log() } else { None }
+    }
+
+    fn knows(&self, cluster: &Cluster) -> Vec<String> {
         match &self.role {
-            Role::Server(server) => server.knows(),
+            Role::Server(server) => server.knows(cluster),
             Role::Client(client) => client.knows(),
             Role::Service(_) => Vec::new(),
         }

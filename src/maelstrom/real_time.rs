@@ -91,7 +91,8 @@ impl RealTime {
         let messages = printed.drain(..).filter_map(|output| match output {
             Output::Message(message) => Some(message),
             Output::End => Some(Err(child.describe_end())),
-            Output::Hello(_) | Output::Idle(_) | Output::Unsupported(_) | Output::Remark(_) => None,
+            Output::Failed(why) => Some(Err(why)),
+            Output::Saved | Output::Hello(_) | Output::Idle(_) | Output::Unsupported(_) | Output::Remark(_) => None,
         });
         messages.collect()
     }

@@ -3,15 +3,15 @@
 //! After each start, also after a crash, the process first gets `init`, and in `broadcast` then `topology`.
 
 use crate::bin::Obstacle;
-use crate::go::{Delay, DelayPlan, RaftState, Remark, Stall};
+use crate::go::{Delay, DelayPlan, RaftReport, RaftState, Remark, Stall, raft_request};
 use crate::history::{History, Input};
 use crate::message::Message;
 use crate::node::{Context, Timer};
 use crate::services::SERVICES;
-use crate::settings::{Config, SERVICE_GROUP, SETUP_CLIENT};
+use crate::settings::{Config, SERVER_GROUP, SERVICE_GROUP, SETUP_CLIENT, SNAPSHOT_EVERY};
 use crate::workload::Workload;
 use pessimist_kernel::CLIENTS;
-use pessimist_node::{Badge, Cluster, Fact, LocalSpan, node_value};
+use pessimist_node::{Badge, Cluster, Fact, GuessedLog, LocalSpan, Operation, SourceLine, locator_of, node_value};
 use pessimist_program::{Read, cut};
 use serde_json::{Map, Value as Json, json};
 
@@ -49,7 +49,7 @@ node_value! {
         #[serde(skip)]
         recently_sent: (u64, usize),
         /// The state of a Raft for the course 6.5840.
-        #[serde(skip)]
+        #[serde(skip_serializing_if = "Option::is_none")]
         raft: Option<RaftState>,
     }
 }
@@ -76,10 +76,17 @@ impl Server {
     }
 
     pub fn badge(&self) -> Badge {
-        self.raft.map_or(Badge::role(if self.is_starting() { "starting" } else { "node" }), RaftState::badge)
+        self.raft.as_ref().map_or(Badge::role(if self.is_starting() { "starting" } else { "node" }), RaftState::badge)
     }
 
-    pub fn knows(&self) -> Vec<String> {
+    pub fn guessed_log(&self) -> Option<GuessedLog> {
+        self.raft.as_ref()?.log()
+    }
+
+    pub fn knows(&self, cluster: &Cluster) -> Vec<String> {
+        if let Some(raft) = &self.raft {
+            return raft.knows(&Vec::from_iter(cluster.group(SERVER_GROUP).iter().map(|node| cluster.name(*node))));
+        }
         let last = self.last_sent.iter().map(|last| format!("last sent {} to {}", last.name(), last.dest()));
         [format!("{} in, {} out", self.received, self.sent)].into_iter().chain(last).collect()
     }
@@ -97,7 +104,21 @@ impl Server {
         };
         started.map_err(|why| format!("{name} starts\n{why}"))?;
         let names: Vec<&str> = ctx.peers().iter().map(|node| cluster.name(*node)).collect();
-        self.set_up(ctx, config, &json!({"type": "init", "node_id": name, "node_ids": names, "msg_id": 1}))
+        let mut init = json!({"type": "init", "node_id": name, "node_ids": names, "msg_id": 1});
+        if config.bin.is_raft() {
+            init["snapshot_every"] = json!(config.settings.snapshot_every.unwrap_or(SNAPSHOT_EVERY));
+        }
+        self.set_up(ctx, config, &init)
+    }
+
+    /// Gives the server of a Raft an operation.
+    pub fn on_operation(&mut self, ctx: &mut Context<'_>, config: &Config, operation: &Operation) -> Read<()> {
+        if let Some(timeout) = operation.timeout {
+            ctx.set_timer(Timer::GiveUp { operation: operation.id }, timeout);
+        }
+        let name = ctx.cluster().name(ctx.me());
+        let request = Input::Message(Message::new(name, name, &raft_request(operation)?), 0);
+        self.step(ctx, config, request).map_err(|why| format!("{name} gets the operation {}\n{why}", operation.op))
     }
 
     pub fn on_message(&mut self, ctx: &mut Context<'_>, config: &Config, message: Message) -> Read<()> {
@@ -131,6 +152,14 @@ impl Server {
                 let printed = real_time.take_printed(ctx.me());
                 let sent = printed.into_iter().try_for_each(|message| self.send(ctx, config, message?));
                 sent.map_err(|why| format!("{name} {}\n{why}", real_time.last_input(ctx.me())))
+            }
+            (Timer::GiveUp { operation }, ..) => {
+                ctx.observe(Fact::TimedOut { operation });
+                self.feed(
+                    ctx,
+                    config,
+                    &Message::new(name, name, &json!({"type": "give_up", "operation": operation.0})),
+                )
             }
             (Timer::Wake, None, _) => {
                 self.wake = None;
@@ -177,9 +206,10 @@ impl Server {
             _ => self.behind,
         };
         let clocks = (LocalSpan(uptime.0 - self.behind), ctx.now() - LocalSpan(self.behind));
+        locate(ctx, config, None);
         self.history = config.bin.exact().step(&config.bin, name, &self.history, input, clocks, ctx.now())?;
         let reaction = self.history.last_reaction();
-        if reaction.has_files || self.has_files {
+        if !reaction.keeps_files && (reaction.has_files || self.has_files) {
             self.has_files = reaction.has_files;
             ctx.write(if reaction.has_files { self.history.clone() } else { History::default() });
             ctx.sync();
@@ -193,19 +223,34 @@ impl Server {
             },
         }
         let mut remarks = reaction.remarks.into_iter().peekable();
-        for (index, message) in reaction.sent.into_iter().enumerate() {
-            while let Some((_, remark)) = remarks.next_if(|(before, _)| *before == index) {
-                self.on_remark(ctx, config, remark);
+        let mut sent = reaction.sent.into_iter().enumerate().peekable();
+        let mut place = None;
+        loop {
+            match remarks.next_if(|(before, _)| sent.peek().is_none_or(|(index, _)| index == before)) {
+                Some((_, Remark::Raft(RaftReport::At(line)))) => {
+                    place = Some(line);
+                    continue;
+                }
+                Some((_, remark)) => self.on_remark(ctx, config, remark),
+                None => match sent.next() {
+                    Some((_, message)) => self.send(ctx, config, message)?,
+                    None => break,
+                },
             }
-            self.send(ctx, config, message)?;
+            locate(ctx, config, place.take());
         }
-        remarks.for_each(|(_, remark)| self.on_remark(ctx, config, remark));
+        locate(ctx, config, None);
         Ok(())
     }
 
     fn on_remark(&mut self, ctx: &mut Context<'_>, config: &Config, remark: Remark) {
         match remark {
-            Remark::Raft(report) => report.into_fact(&mut self.raft).into_iter().for_each(|fact| ctx.observe(fact)),
+            Remark::Raft(report) => {
+                if let RaftReport::Returned(operation, _) = report {
+                    ctx.cancel_timer(Timer::GiveUp { operation });
+                }
+                self.raft.get_or_insert_default().update(report).into_iter().for_each(|fact| ctx.observe(fact));
+            }
             Remark::Stall(stall) => {
                 ctx.observe(Fact::Note(stall.note().into()));
                 if let Stall::Begins { line, from, lasting } = stall {
@@ -274,6 +319,18 @@ impl Server {
         ctx.cancel_timer(Timer::Setup);
         std::mem::take(&mut self.held).iter().try_for_each(|message| self.feed(ctx, config, message))
     }
+}
+
+/// Gives the last effect its line in a Raft, if the places of this step are asked for. A step has no handler, because several goroutines run.
+fn locate(ctx: &mut Context<'_>, config: &Config, line: Option<SourceLine>) {
+    let Some((locator, folder)) = locator_of(ctx).zip(config.bin.raft_folder()) else { return };
+    let places = locator.answer_so_far();
+    let Some((line, effect)) = line.zip(places.effects.last_mut()) else { return };
+    if places.files.iter().all(|(file, _)| *file != line.file) {
+        let text = std::fs::read_to_string(folder.join(&line.file)).map_err(|error| error.to_string());
+        places.files.push((line.file.clone(), text));
+    }
+    effect.push(line);
 }
 
 /// Returns the nanoseconds by which a process starts, and gets `init`, before its server boots.

@@ -51,7 +51,13 @@ pub struct Settings {
     /// In Go: delays that happen with each seed.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub delays: Vec<Delay>,
+    /// For a Raft from 6.5840: the number of entries between two calls of `Snapshot`, or 0 for none. The default is [`SNAPSHOT_EVERY`].
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub snapshot_every: Option<u32>,
 }
+
+/// The default of `snapshot_every`, as in the course's tester.
+pub const SNAPSHOT_EVERY: u32 = 10;
 
 /// The version of the clients in new tests. They [note their successes](super::successes), and poll logs as Maelstrom does.
 pub const CLIENT_VERSION: u32 = 2;

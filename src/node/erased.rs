@@ -4,6 +4,7 @@
 //! without a pointer, so a run of an [`Erased`] node has the same events as a run of the node behind it.
 
 use super::{Badge, Cluster, Ctx, Disk, Effect, Kinds, Move, Node, NodeId, Operation, Value, kind_of};
+use crate::GuessedLog;
 use crate::field::FieldValue;
 use crate::time::LeaseEnd;
 use crate::wire::Wire;
@@ -112,6 +113,7 @@ pub trait AnyNode: AnyValue {
     fn label(&self) -> Badge;
     fn phrases(&self, cluster: &Cluster) -> Vec<String>;
     fn lease_end(&self, cluster: &Cluster) -> Option<LeaseEnd>;
+    fn log_end(&self) -> Option<GuessedLog>;
     fn offers(&self, me: NodeId, cluster: &Cluster) -> Vec<Move>;
     fn changed(&self, name: &str, value: FieldValue<&Erased>) -> Option<Erased>;
     fn copy(&self) -> Arc<dyn AnyNode>;
@@ -140,6 +142,10 @@ impl<N: Node> AnyNode for N {
 
     fn lease_end(&self, cluster: &Cluster) -> Option<LeaseEnd> {
         self.lease(cluster)
+    }
+
+    fn log_end(&self) -> Option<GuessedLog> {
+        self.guessed_log()
     }
 
     fn offers(&self, me: NodeId, cluster: &Cluster) -> Vec<Move> {
@@ -394,6 +400,10 @@ impl Node for Erased {
 
     fn lease(&self, cluster: &Cluster) -> Option<LeaseEnd> {
         self.0.lease_end(cluster)
+    }
+
+    fn guessed_log(&self) -> Option<GuessedLog> {
+        self.0.log_end()
     }
 
     fn with_field(&self, name: &str, value: FieldValue<&Self>) -> Option<Self> {

@@ -163,6 +163,12 @@ pub trait Node: Value {
         None
     }
 
+    /// Returns the log of a node that declares no facts about it. Only pictures use it.
+    #[doc(hidden)]
+    fn guessed_log(&self) -> Option<GuessedLog> {
+        None
+    }
+
     /// Returns this state with another value in one field, so that a proof can combine the values of single fields. `None` if the field
     /// cannot be set.
     #[doc(hidden)]
@@ -206,6 +212,19 @@ pub trait Disk: Value + Default {
 impl Disk for () {
     type Write = ();
     fn apply(&mut self, (): ()) {}
+}
+
+/// The end of a log that was read from the memory of a program.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub struct GuessedLog {
+    /// The index of the last entry.
+    pub last: u64,
+    /// The commit index, if it was found.
+    pub committed: Option<u64>,
+    /// The last index that a snapshot covers; 0 if there is none.
+    pub snapshot: u64,
+    /// The terms of the last entries.
+    pub terms: Vec<u64>,
 }
 
 /// A node's role in one short label, such as `leader 3`.

@@ -81,6 +81,13 @@ impl Locator {
         self.answer = Some(places);
     }
 
+    /// Returns a program's answer, for a caller that fills it in effect by effect. It has an entry for each effect so far.
+    pub fn answer_so_far(&mut self) -> &mut StepPlaces {
+        let answer = self.answer.get_or_insert_default();
+        answer.effects.resize(self.outer.iter().map(Vec::len).sum::<usize>() + self.requests.len(), Vec::new());
+        answer
+    }
+
     /// Returns the places. If the handler has panicked, they are those up to the panic.
     pub fn finish(self) -> StepPlaces {
         let requests: Vec<Request> = self.outer.into_iter().flatten().chain(self.requests).collect();

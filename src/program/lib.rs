@@ -26,6 +26,7 @@ mod shared;
 
 // The processes that answer, and the answers that they have given.
 mod batch;
+mod go_panic;
 mod language;
 mod leftovers;
 pub mod memory;

@@ -46,6 +46,7 @@ pub use resolve::rules::ANY_KIND;
 pub use resolve::schedule::{step_told, step_written};
 pub use resolve::work::operation_written;
 pub use run::branches::moved_branches;
+pub use run::live::LiveRun;
 pub use run::located::Located;
 pub use run::model::Model;
 pub use run::needed::guess::guess_causes;
@@ -155,9 +156,9 @@ impl Scenario {
         &self.text
     }
 
-    /// Returns whether keys must begin without a value, as in Maelstrom's workloads. The name decides, because a trace is also judged
+    /// Returns whether the rules for Maelstrom's nodes apply. The name decides, because a trace is also judged
     /// without its protocol.
-    pub(crate) fn starts_empty(&self) -> bool {
+    pub(crate) fn is_maelstrom(&self) -> bool {
         self.protocol.name == MAELSTROM
     }
 

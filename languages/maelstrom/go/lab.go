@@ -25,17 +25,14 @@ import (
 
 func main() {
 	runtime.PessimistCall, runtime.PessimistSave = call, save
-	go func() {
-		runtime.PessimistNeverDelay()
-		watchState()
-	}()
+	hooks = runtimeHooks{runtime.PessimistServe, runtime.PessimistSender, runtime.PessimistNeverDelay, runtime.PessimistWrite}
 	serve(student.Make)
 }
 `
 
 // labRules change the copies of two files of the course. Until 2022, the Persister had two methods that save.
 var labRules = []rule{
-	{in: "labrpc:ClientEnd.Call", text: "if hook.PessimistCall != nil { return hook.PessimistCall($0, $1, $2, $3) }"},
+	{in: "labrpc:ClientEnd.Call", text: "if hook.PessimistCall != nil { hook.PessimistPoint(); return hook.PessimistCall($0, $1, $2, $3) }"},
 	{
 		in:     "persister:Persister.Save persister:Persister.SaveRaftState persister:Persister.SaveStateAndSnapshot",
 		anyOne: true,

@@ -35,6 +35,10 @@ var rules = []rule{
 	{in: "sync:Mutex.Lock sync:RWMutex.Lock sync:RWMutex.RLock", text: "hook.PessimistPoint()"},
 	{in: "sync:Mutex.Unlock sync:RWMutex.RUnlock", text: "defer hook.PessimistPoint()"},
 
+	// The line that has sent an entry of a Raft.
+	{in: "runtime:send", text: "exactHandOver($1, getg())"},
+	{in: "runtime:recv", text: "exactHandOver($1, $2.g)"},
+
 	// The garbage collector leaves no trace: its worker starts early, pools are kept, and no timer returns memory.
 	{in: "runtime:gcenable", text: "if exact.on { gcBgMarkStartWorkers() }"},
 	{in: "runtime:clearpools", text: "if exact.on { return }"},

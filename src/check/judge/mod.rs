@@ -98,9 +98,11 @@ pub fn mark_quiet(judge: &mut Judge) {
     judge.is_quiet = true;
 }
 
-/// Sets whether keys must begin without a value. If so, no initial value can explain a read.
-pub fn set_starts_empty(judge: &mut Judge, starts_empty: bool) {
-    judge.consistency.starts_empty = starts_empty;
+/// Sets whether the rules for Maelstrom's nodes apply. Keys then begin without a value, so no initial value can explain a read. And
+/// `Installed` means that the store was replaced, so it must not go back.
+pub fn set_maelstrom_rules(judge: &mut Judge, apply: bool) {
+    judge.consistency.starts_empty = apply;
+    judge.raft.snapshots_replace = apply;
 }
 
 /// Returns the number of notes among the first events of a judge's run.

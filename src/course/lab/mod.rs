@@ -15,6 +15,7 @@ mod tests;
 
 pub use failures::{Finding, Hints};
 pub use predictions::{Kinds, compare, facts};
+pub use short_run::save_run;
 
 use crate::assignments::Assignment;
 use crate::skeletons::test_list::HIDDEN;

@@ -33,7 +33,7 @@ impl Lab {
         if self.is_exam || self.effort == 0 {
             return None;
         }
-        let name = format!("{FOLDER}/{}-{which}.ron", Path::new(file).file_stem()?.to_str()?);
+        let name = format!("{}-{which}", Path::new(file).file_stem()?.to_str()?);
         let text = format!(
             "// The short run of a failure in {}. The test writes this file again.\n{text}",
             file.escape_debug()
@@ -42,18 +42,21 @@ impl Lab {
         let runner = self.registry.prepare(&scenario).ok()?;
         let opened = runner.open(scenario.plan.seed, Lines::None, &mut |_, _| true).ok()?;
         let at = scenario.expect.first().and_then(|it| opened.judge.verdict(&it.claim, opened.session.end()).event);
-        let command = self.save(&name, &text).ok().map(|()| self.command("view", &name, &at_option(at)));
+        let command =
+            save_run(&self.folder, &name, &text).ok().map(|path| self.command("view", &path, &at_option(at)));
         Some(ShortRun { opened, at, command })
     }
+}
 
-    fn save(&self, name: &str, text: &str) -> std::io::Result<()> {
-        // With this file, Git ignores the folder whatever the student's own list has.
-        let ignored = self.folder.join(FOLDER).join(".gitignore");
-        if file_size(&ignored).is_none() {
-            write_text(&ignored, "*\n")?;
-        }
-        write_text(&self.folder.join(name), text)
+/// Saves a scenario that a test has made. Returns its path from the student's folder.
+pub fn save_run(folder: &Path, name: &str, text: &str) -> std::io::Result<String> {
+    // With this file, Git ignores the folder whatever the student's own list has.
+    let ignored = folder.join(FOLDER).join(".gitignore");
+    if file_size(&ignored).is_none() {
+        write_text(&ignored, "*\n")?;
     }
+    let path = format!("{FOLDER}/{name}.ron");
+    write_text(&folder.join(&path), text).map(|()| path)
 }
 
 /// Returns the option with which the debugger opens at an event.

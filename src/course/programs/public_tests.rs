@@ -31,7 +31,8 @@ pub struct PublicTest {
 }
 
 impl PublicTest {
-    pub(super) fn new(name: String, scenario: &str, how: How) -> Self {
+    /// Creates a test without a prediction, conditions or a snapshot.
+    pub fn new(name: String, scenario: &str, how: How) -> Self {
         PublicTest {
             name,
             scenario: scenario.to_owned(),

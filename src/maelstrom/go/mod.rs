@@ -9,8 +9,8 @@ mod sources;
 mod toolchain;
 
 pub use delays::{DELAY_ONE_IN, Delay, DelayPlan, MOST_DELAYS, Stall, missed_delays, with_listed_delays};
-pub use raft::{GOB_FIELD, RAFT_PROPERTIES, RaftReport, RaftState};
-pub use sources::{Sources, is_go_binary, is_go_source};
+pub use raft::{GOB_FIELD, RAFT_PROPERTIES, RaftReport, RaftState, WAITS_AT, raft_request};
+pub use sources::{Sources, is_go_binary, is_go_source, is_raft_lab};
 
 #[cfg(test)]
 pub use toolchain::PATCHER;
@@ -43,8 +43,8 @@ pub struct Built {
     pub program: PathBuf,
     /// The version of Go, such as `1.22.12`.
     pub version: String,
-    /// Whether it is a server around a Raft for the course 6.5840.
-    pub is_raft: bool,
+    /// The folder of the Raft for the course 6.5840, if it is a server around one.
+    pub raft: Option<PathBuf>,
     /// The reason why it has no hooks.
     pub obstacle: Option<String>,
 }
@@ -68,6 +68,11 @@ pub fn build(sources: &Sources, folder: &Path, say: &dyn Fn(String)) -> Read<Bui
     }
     match with_hooks {
         Err(why) if sources.is_raft => Err(format!("{name} cannot be tested: {why}")),
-        _ => Ok(Built { program, version, is_raft: sources.is_raft, obstacle: with_hooks.err() }),
+        _ => Ok(Built {
+            program,
+            version,
+            raft: sources.is_raft.then(|| sources.folder.clone()),
+            obstacle: with_hooks.err(),
+        }),
     }
 }

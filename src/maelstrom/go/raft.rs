@@ -1,69 +1,166 @@
-//! The facts of a Raft that was written for MIT's course 6.5840. `languages/maelstrom/go/raftserver` reports them.
+//! A Raft that was written for MIT's course 6.5840, as `languages/maelstrom/go/raftserver` reports it.
 //!
-//! Votes and logs are private to the student's code. So of Raft's five promises, only those about leaders and applied entries are judged.
+//! Votes and logs are private to the student's code. They are [guessed](Fields) for the picture, and never become facts. So of Raft's five
+//! promises, only those about leaders and applied entries are judged.
+//!
+//! A scenario needs no clients, because a server takes two operations itself, as it takes calls from the course's tester:
+//!
+//! - `Do("start", VALUE)` calls `Start`. It returns the index, or fails if the server does not lead.
+//! - `Do("agree", MARK)` returns when the server has applied an entry with this mark. From now on, the server starts one in each term
+//!   that it leads.
 
 use pessimist_check::Property;
-use pessimist_node::{Badge, Fact, digest, node_value};
+use pessimist_node::{
+    Badge, Datum, Fact, GuessedLog, Op, Operation, OperationId, Outcome, SourceLine, digest, node_value,
+};
+use pessimist_program::Read;
+use serde_json::{Value as Json, json};
 
 pub const RAFT_PROPERTIES: [Property; 2] = [Property::ElectionSafety, Property::StateMachineSafety];
 
 /// The field of an RPC with its encoded arguments. It is not shown, because the other fields say the same.
 pub const GOB_FIELD: &str = "pessimist_gob";
 
+/// The words in the note about a server that has not agreed in time. The lines follow them, with `; ` between two.
+pub const WAITS_AT: &str = "; its goroutines wait at ";
+
 node_value! {
-    /// An answer of `GetState`.
-    #[derive(Copy)]
+    /// All that is known about a server. The term and `leads` are from `GetState`.
+    #[derive(Default)]
     pub struct RaftState {
         term: u64,
         leads: bool,
+        applied: u64,
+        guessed: Fields,
+    }
+
+    /// The private fields that reflection has found.
+    #[derive(Default)]
+    pub struct Fields {
+        #[serde(skip)]
+        is_candidate: bool,
+        /// The position of the server for which it has voted.
+        vote: Option<usize>,
+        log: Option<GuessedLog>,
     }
 }
 
 #[derive(Clone, PartialEq, Eq)]
 pub enum RaftReport {
-    State(RaftState),
+    State {
+        term: u64,
+        leads: bool,
+    },
+    Fields(Fields),
+    /// The next message or fact comes from this line.
+    At(SourceLine),
     /// The store has been replaced with a snapshot that ends at this index.
     Snapshot(u64),
     Applied {
         index: u64,
         command: String,
     },
+    Returned(OperationId, Outcome),
+    /// The lines at which the goroutines wait.
+    Waits(String),
 }
 
 impl RaftReport {
     /// Reads the text after `raft`.
     pub fn parse(text: &str) -> Option<RaftReport> {
-        let mut words = text.splitn(3, ' ');
-        let (kind, number, rest) = (words.next()?, words.next()?.parse().ok()?, words.next().unwrap_or_default());
-        match kind {
-            "state" => Some(RaftReport::State(RaftState { term: number, leads: rest.parse().ok()? })),
-            "snapshot" => Some(RaftReport::Snapshot(number)),
-            "applied" => Some(RaftReport::Applied { index: number, command: rest.to_owned() }),
-            _ => None,
-        }
+        let (kind, text) = text.split_once(' ').unwrap_or((text, ""));
+        let (first, rest) = text.split_once(' ').unwrap_or((text, ""));
+        let operation = || first.parse().ok().map(OperationId);
+        Some(match kind {
+            "state" => RaftReport::State { term: first.parse().unwrap_or(0), leads: rest.parse().ok()? },
+            "fields" => RaftReport::Fields(Fields::parse(first == "true", rest)),
+            "at" => RaftReport::At(SourceLine::parse(text.rsplit_once(' ')?.0)?),
+            "snapshot" => RaftReport::Snapshot(first.parse().ok()?),
+            "applied" => RaftReport::Applied { index: first.parse().ok()?, command: rest.to_owned() },
+            "returned" => RaftReport::Returned(operation()?, Outcome::Ok(Datum::Int(rest.parse().ok()?))),
+            "refused" => RaftReport::Returned(operation()?, Outcome::Failed),
+            "waits" => RaftReport::Waits(text.to_owned()),
+            _ => return None,
+        })
     }
+}
 
-    /// Returns its fact, and updates the state that is known so far.
-    pub fn into_fact(self, known: &mut Option<RaftState>) -> Option<Fact> {
-        match self {
-            RaftReport::State(state @ RaftState { term, leads }) => match known.replace(state) {
-                _ if leads => Some(Fact::BecameLeader { term }),
-                Some(RaftState { leads: true, .. }) => Some(Fact::BecameFollower { term }),
-                None if term == 0 => None,
-                // `GetState` does not tell a candidate from a follower.
-                _ => Some(Fact::Note(format!("is in term {term}").into())),
-            },
-            // The term of an entry is private too. 0 matches no entry, and no sentence shows it.
-            RaftReport::Snapshot(index) => Some(Fact::Installed { index, term: 0 }),
-            RaftReport::Applied { index, command } => {
-                Some(Fact::Applied { index, entry: digest(&command), operation: None })
-            }
-        }
+impl Fields {
+    /// Reads `VOTE COMMITTED SNAPSHOT LAST TERMS..`, where -1 stands for none.
+    fn parse(is_candidate: bool, text: &str) -> Fields {
+        let mut numbers = text.split_whitespace().map(|word| word.parse::<u64>().ok());
+        let [vote, committed, snapshot, last] = std::array::from_fn(|_| numbers.next().flatten());
+        let terms = numbers.map(Option::unwrap_or_default).collect();
+        let log = last.map(|last| GuessedLog { last, committed, snapshot: snapshot.unwrap_or(0).min(last), terms });
+        Fields { is_candidate, vote: vote.map(|vote| vote as usize), log }
     }
 }
 
 impl RaftState {
-    pub fn badge(self) -> Badge {
-        Badge { role: if self.leads { "leader" } else { "server" }, term: Some(self.term), leads: self.leads }
+    /// Takes in a report, and returns its fact.
+    pub fn update(&mut self, report: RaftReport) -> Option<Fact> {
+        match report {
+            RaftReport::State { term, leads } => {
+                let has_led = std::mem::replace(&mut self.leads, leads);
+                self.term = term;
+                match (has_led, leads) {
+                    (_, true) => Some(Fact::BecameLeader { term }),
+                    (true, false) => Some(Fact::BecameFollower { term }),
+                    // `GetState` does not tell a candidate from a follower.
+                    (false, false) => (term > 0).then(|| Fact::note(format!("is in term {term}"))),
+                }
+            }
+            RaftReport::Fields(fields) => {
+                self.guessed = fields;
+                None
+            }
+            RaftReport::At(..) => None,
+            RaftReport::Snapshot(index) => {
+                self.applied = index;
+                // The term of an entry is private too. 0 matches no entry, and no sentence shows it.
+                Some(Fact::Installed { index, term: 0 })
+            }
+            RaftReport::Applied { index, command } => {
+                self.applied = index;
+                let operation =
+                    command.strip_prefix('#').and_then(|rest| rest.split(' ').next()?.parse().ok()).map(OperationId);
+                Some(Fact::Applied { index, entry: digest(&command), operation })
+            }
+            RaftReport::Returned(operation, outcome) => Some(Fact::Returned { operation, outcome }),
+            RaftReport::Waits(lines) => {
+                let lines = if lines.is_empty() { "none of your lines" } else { &lines };
+                Some(Fact::note(format!("has applied up to entry {}{WAITS_AT}{lines}", self.applied)))
+            }
+        }
+    }
+
+    pub fn badge(&self) -> Badge {
+        let role = match (self.leads, self.guessed.is_candidate) {
+            (true, _) => "leader",
+            (false, true) => "candidate",
+            (false, false) => "follower",
+        };
+        Badge { role, term: Some(self.term), leads: self.leads }
+    }
+
+    /// Describes the vote and the store. `servers` has the names of all servers.
+    pub fn knows(&self, servers: &[&str]) -> Vec<String> {
+        let vote = self.guessed.vote.filter(|_| self.term > 0).and_then(|vote| servers.get(vote));
+        let vote = vote.map_or(String::new(), |name| format!("voted {name}, "));
+        vec![format!("{vote}applied {}", self.applied)]
+    }
+
+    pub fn log(&self) -> Option<GuessedLog> {
+        self.guessed.log.clone()
+    }
+}
+
+/// Returns the body of the message that gives a server an operation.
+pub fn raft_request(Operation { id, op, .. }: &Operation) -> Read<Json> {
+    match op {
+        Op::Do(name, value) if matches!(&**name, "start" | "agree") => {
+            Ok(json!({"type": **name, "operation": id.0, "mark": digest(value) as u32}))
+        }
+        _ => Err(format!("expected Do(\"start\", ..) or Do(\"agree\", ..) for a server of a Raft, found {op}")),
     }
 }

@@ -13,6 +13,9 @@ const LARGEST_BINARY: u64 = 64 << 20;
 /// Maximum depth of the subfolders in which a module's nodes are looked for, as in `cmd/echo`.
 const DEPTH: u8 = 3;
 
+/// The folders of the other labs of 6.5840. Since 2025, most of these names end with `1`.
+const OTHER_LABS: [&str; 7] = ["kvraft", "rsm", "shardkv", "shardctrler", "shardmaster", "kvsrv", "mr"];
+
 /// The arguments for `go build`.
 pub struct Sources {
     /// The node's name in messages.
@@ -27,7 +30,7 @@ pub struct Sources {
 /// Returns whether a path is a source file in Go, or a folder with such files or with `go.mod`.
 pub fn is_go_source(path: &Path) -> bool {
     let is_go_file = path.is_file() && Language::from_file(path) == Some(Language::Go);
-    is_go_file || path.join("go.mod").is_file() || !files_of_main(path).is_empty() || has_raft(path)
+    is_go_file || path.join("go.mod").is_file() || !files_of_main(path).is_empty() || is_raft_lab(path) != Ok(false)
 }
 
 /// Returns whether a program was compiled from Go.
@@ -46,8 +49,10 @@ impl Sources {
         if !path.is_dir() {
             folder.pop();
         }
-        let raft = [folder.join("raft1"), folder.join("raft")].into_iter().filter(|_| path.is_dir());
-        if let Some(folder) = [folder.clone()].into_iter().chain(raft).find(|folder| has_raft(folder)) {
+        if !has_main(path)
+            && is_raft_lab(&folder)?
+            && let Some(folder) = raft_in(&folder)
+        {
             return Ok(Sources { name: file_name(&folder), folder, targets: vec![".".to_owned()], is_raft: true });
         }
         let main = real(&if path.is_dir() { only_main(path)? } else { path.to_owned() })?;
@@ -66,6 +71,28 @@ impl Sources {
         };
         Ok(Sources { name: file_name(if path.is_dir() { &folder } else { path }), folder, targets, is_raft: false })
     }
+}
+
+/// Returns whether a folder is that of a Raft for the course 6.5840, or has one. The folder of another lab of that course is an error.
+pub fn is_raft_lab(folder: &Path) -> Read<bool> {
+    let Ok(folder) = folder.canonicalize() else { return Ok(false) };
+    let is_lab = |folder: &Path| OTHER_LABS.contains(&file_name(folder).trim_end_matches('1'));
+    let other = folder.ancestors().take(DEPTH.into()).enumerate().find_map(|(depth, lab)| {
+        let raft = raft_in(lab.parent().filter(|_| is_lab(lab))?)?;
+        Some(format!("{}{}", "../".repeat(depth + 1), raft.strip_prefix(lab.parent()?).ok()?.display()))
+    });
+    match (raft_in(&folder), other) {
+        (None, Some(raft)) => Err(format!(
+            "{} belongs to a lab of 6.5840 that is not supported; only the Raft lab is\nIts folder, from there: {raft}",
+            file_name(&folder)
+        )),
+        (raft, _) => Ok(raft.is_some()),
+    }
+}
+
+fn raft_in(folder: &Path) -> Option<PathBuf> {
+    let below = ["raft1", "raft", "src/raft1", "src/raft"].map(|name| folder.join(name));
+    [folder.to_owned()].into_iter().chain(below).find(|folder| has_raft(folder))
 }
 
 /// Returns whether a folder has the function with which the course's tester creates a server.

@@ -2,7 +2,7 @@
 
 use super::{Detail, Gauge, Kind};
 use pessimist_explain::History;
-use pessimist_node::{EventId, NodeId};
+use pessimist_node::{EventId, GuessedLog, NodeId};
 use pessimist_trace::{Trace, operation_words};
 
 /// Maximum number of entries in a gauge. Our choice: as many as fit on a wide screen.
@@ -53,5 +53,15 @@ pub fn read(trace: &Trace, history: &History, has_commits: bool, at: EventId, no
         snapshot: log.snapshot(),
         entries: entries.collect(),
     };
-    Some(Gauge { detail: Some(Detail::Log(end)), ..Gauge::new(Kind::Log, "", "log".to_owned()) })
+    Some(gauge(end))
+}
+
+/// Returns the log of a node that declares none.
+pub fn from_guess(GuessedLog { last, committed, snapshot, terms }: GuessedLog) -> Gauge {
+    let entries = terms.into_iter().map(|term| LogEntry { term, operation: String::new() }).collect();
+    gauge(LogEnd { last, committed, snapshot, entries })
+}
+
+fn gauge(end: LogEnd) -> Gauge {
+    Gauge { detail: Some(Detail::Log(end)), ..Gauge::new(Kind::Log, "", "log".to_owned()) }
 }

@@ -1,7 +1,7 @@
 //! The gauges that only the state of a node has: its phrases or its fields, its queues, its timers and its lease.
 
 use super::words::{field_words, fields};
-use super::{Detail, Gauge, Kind, is_client};
+use super::{Detail, Gauge, Kind, is_client, logs};
 use pessimist_node::{EventId, NodeId, SimSpan, SortedMap, SortedSet};
 use pessimist_scenario::{Countdown, Inside, Session, Shown};
 use pessimist_trace::{Tree, spaced};
@@ -68,6 +68,11 @@ impl StateReader {
     /// Adds the gauges of a running node to those that it already has.
     pub fn read(&self, session: &mut dyn Session, at: EventId, node: NodeId, gauges: &mut Vec<Gauge>) {
         let Some(inside) = session.inside(at, node) else { return };
+        if let Some(log) = inside.log.clone() {
+            // The operations of such a server are calls of the tester, which would hide its vote.
+            gauges.retain(|gauge| !matches!(gauge.kind, Kind::Request | Kind::Clock));
+            gauges.push(logs::from_guess(log));
+        }
         let habits = &self.nodes[node.index()];
         let needs_state = habits.has_queue || !self.named.is_empty() || inside.phrases.is_empty();
         let state = needs_state.then(|| session.state(at, node)).flatten();

@@ -155,7 +155,7 @@ impl Protocol {
             invariants: scenario.exploration.invariants.clone(),
             goals: scenario.goal_conditions.clone(),
             keeps_messages: crate::resolve::explore::keeps_messages(&scenario.exploration.bounds),
-            starts_empty: scenario.starts_empty(),
+            is_maelstrom: scenario.is_maelstrom(),
             measures_bytes: scenario.content.contains(Measure::BytesPerOperation.name()),
         };
         let mut exclusions = self.exclusions.clone();

@@ -2,6 +2,7 @@
 
 use super::branches;
 use super::formulas::{NameCheck, Observer, WithFormulas};
+use super::live::{Live, LiveRun};
 use super::model::Model;
 use super::runner::{CheckedRun, Failure, Progress, RecordedRun, Runner, caught};
 use super::session::Session;
@@ -10,7 +11,7 @@ use super::skipped::note_skipped_faults;
 use super::turns::{Resume, is_round_over};
 use pessimist_check::watch::{CONDITION_GOAL, GoalCondition, Wanted, Watch, with_conditions};
 use pessimist_check::{
-    Coverage, Feature, Judge, Measures, Meter, Traffic, mark_quiet, set_observed, set_starts_empty,
+    Coverage, Feature, Judge, Measures, Meter, Traffic, mark_quiet, set_maelstrom_rules, set_observed,
 };
 use pessimist_condition::{Condition, about_facts, formula_of};
 use pessimist_kernel::search::{Bounds, Machines, NoSpace, Space};
@@ -45,8 +46,8 @@ pub struct Claims {
     pub goals: Vec<GoalCondition>,
     /// Whether a claim is about the size of messages.
     pub measures_bytes: bool,
-    /// Whether keys must begin without a value.
-    pub starts_empty: bool,
+    /// Whether the rules for Maelstrom's nodes apply.
+    pub is_maelstrom: bool,
     /// Whether formulas see every message that was sent as still on its way.
     pub keeps_messages: bool,
 }
@@ -181,7 +182,7 @@ impl<N: Node> Prepared<N> {
 
     fn watch(&self, beside: Beside) -> Witness {
         let mut judge = Judge::new(self.plan.cluster.clone()).following(&self.claims.conditions);
-        set_starts_empty(&mut judge, self.claims.starts_empty);
+        set_maelstrom_rules(&mut judge, self.claims.is_maelstrom);
         (if self.claims.measures_bytes { judge.measuring_bytes() } else { judge }, beside)
     }
 
@@ -284,6 +285,11 @@ impl<N: Node> Runner for Prepared<N> {
     fn begin(&self, seed: u64) -> Option<Resume> {
         let (begin, config) = self.turns.as_ref().filter(|_| !self.needs_session())?;
         Some(begin(self.plan(seed), config, self.watch(Beside::Nobody)))
+    }
+
+    fn live(&self, seed: u64) -> Option<Box<dyn LiveRun>> {
+        let world = World::<N>::new(self.plan(seed), self.config.clone());
+        Some(Box::new(Live::new(world, self.watch(Beside::Nobody).0)))
     }
 
     fn space(&self, bounds: &Bounds, wanted: &Wanted) -> Result<Box<dyn Space>, NoSpace> {

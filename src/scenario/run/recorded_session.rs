@@ -11,8 +11,8 @@ use super::session::{self, Flight, Follower, Inside, Moment, NodePicture, Pictur
 use super::work::Work;
 use crate::{Diagnostic, Scenario};
 use pessimist_check::{
-    DamagedLine, Gap, Judge, Property, judge_of_service, mark_quiet, observed, set_observed, set_skipped_faults,
-    set_starts_empty, skipped_faults,
+    DamagedLine, Gap, Judge, Property, judge_of_service, mark_quiet, observed, set_maelstrom_rules, set_observed,
+    set_skipped_faults, skipped_faults,
 };
 use pessimist_condition::{Formula, Observed};
 use pessimist_explain::{CausalStep, History, Replayer, Role, STEPS, Status, StatusChange, Transition, why};
@@ -132,7 +132,7 @@ fn recorded(
     };
     let mut recorder = Recorder::new(cluster.clone(), Lines::None);
     let mut judge = Judge::new(cluster.clone()).following(&scenario.conditions());
-    set_starts_empty(&mut judge, scenario.starts_empty());
+    set_maelstrom_rules(&mut judge, scenario.is_maelstrom());
     set_skipped_faults(&mut judge, skipped);
     let mut labels = Labels::new(&scenario.plan);
     let mut complete = |id: EventId, entry: &mut Entry| {

@@ -2,6 +2,7 @@
 //!
 //! A panic of a protocol's code, which may be a student's, is such a result. It is caught, and not printed when it happens.
 
+use super::live::LiveRun;
 use super::model::Model;
 use super::session::Session;
 use super::turns::Resume;
@@ -37,6 +38,12 @@ pub trait Runner: Send + Sync {
     /// Begins a run like that of [`Runner::judge`] which can take turns with others. `None` if this runner's runs cannot.
     #[doc(hidden)]
     fn begin(&self, _seed: u64) -> Option<Resume> {
+        None
+    }
+
+    /// Begins a run that goes on piece by piece. Runners of earlier releases have none.
+    #[doc(hidden)]
+    fn live(&self, _seed: u64) -> Option<Box<dyn LiveRun>> {
         None
     }
 

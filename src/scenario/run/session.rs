@@ -5,7 +5,7 @@ use super::work::Work;
 use pessimist_condition::{Formula, Observed};
 use pessimist_explain::CausalStep;
 use pessimist_kernel::{RuleId, StopReason, Stuck};
-use pessimist_node::{Badge, EventId, LocalSpan, LocalTime, Move, NodeId, SimTime};
+use pessimist_node::{Badge, EventId, GuessedLog, LocalSpan, LocalTime, Move, NodeId, SimTime};
 use pessimist_trace::{Change, Trace, Tree};
 use std::sync::Arc;
 
@@ -193,6 +193,7 @@ pub struct Inside {
     pub timers: Vec<Countdown>,
     /// The node's lease, and its length by the node's clock.
     pub lease: Option<(Countdown, LocalSpan)>,
+    pub log: Option<GuessedLog>,
 }
 
 /// A period of true time that runs out, unless something changes it.

@@ -411,6 +411,7 @@ impl<N: Node> Session for Run<N> {
             phrases: state.knows(world.cluster()),
             timers: if is_client { Vec::new() } else { running_timers(world, node).map(timer).collect() },
             lease,
+            log: state.guessed_log(),
         })
     }
 

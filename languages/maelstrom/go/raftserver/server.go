@@ -11,11 +11,11 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
+	"path"
 	"reflect"
+	"runtime"
+	"unsafe"
 )
-
-// diskFile is in the working directory, which survives a crash.
-const diskFile = "persister"
 
 // A raft has the methods that all editions ask for.
 type raft interface {
@@ -33,19 +33,29 @@ type message struct {
 	Body body   `json:"body"`
 }
 
-type disk struct{ State, Snapshot []byte }
+// runtimeHooks has functions that only the patched runtime offers. _added/runtime describes them.
+type runtimeHooks struct {
+	serve      func(applyCh unsafe.Pointer)
+	sender     func() []uintptr
+	neverDelay func()
+	write      func(text string)
+}
 
 var (
-	wire   = os.Stdout
-	me     string
-	server raft
+	hooks    runtimeHooks
+	me       string
+	ownIndex int
+	server   raft
 	// started is closed when Make has returned.
 	started = make(chan struct{})
 )
 
 // serve reads messages until the input ends. makeRaft is the student's function Make.
 func serve(makeRaft interface{}) {
-	os.Stdout = os.Stderr // for what the student prints
+	defer runtime.KeepAlive(os.Stdout) // The garbage collector would close it.
+	os.Stdout = os.Stderr              // for what the student prints
+	go watchState()
+	go watchdog()
 	for input := json.NewDecoder(os.Stdin); ; {
 		var request message
 		if input.Decode(&request) != nil {
@@ -58,6 +68,8 @@ func serve(makeRaft interface{}) {
 			onReply(request.Body)
 		case request.Body[gobField] != nil:
 			go onCall(request)
+		case request.Body["operation"] != nil:
+			go onOperation(request.Body)
 		default:
 			go onClient(request)
 		}
@@ -70,46 +82,28 @@ func start(makeRaft reflect.Value, request message) {
 	var names []string
 	check(json.Unmarshal(request.Body["node_ids"], &names))
 	parameters := makeRaft.Type()
-	peers, own := reflect.Zero(parameters.In(0)), 0
+	check(json.Unmarshal(request.Body["snapshot_every"], &snapshotEvery))
+	file, _ := runtime.FuncForPC(makeRaft.Pointer()).FileLine(makeRaft.Pointer())
+	raftFolder = path.Dir(file) + "/"
+	peers := reflect.Zero(parameters.In(0))
 	for index, name := range names {
 		peer := reflect.New(parameters.In(0).Elem().Elem())
 		peers = reflect.Append(peers, peer)
 		peerNames[peer.Interface()] = name
 		if name == me {
-			own = index
+			ownIndex = index
 		}
 	}
 	persister := reflect.New(parameters.In(2).Elem())
 	load(persister)
 	applyCh := reflect.MakeChan(parameters.In(3), 0)
+	hooks.serve(applyCh.UnsafePointer())
 	go applyAll(applyCh)
-	server = makeRaft.Call([]reflect.Value{peers, reflect.ValueOf(own), persister, applyCh})[0].Interface().(raft)
+	arguments := []reflect.Value{peers, reflect.ValueOf(ownIndex), persister, applyCh}
+	watch("Make", func() { server = makeRaft.Call(arguments)[0].Interface().(raft) })
+	findFields()
 	close(started)
 	answer(request, body{"type": toJSON("init_ok")})
-}
-
-// load fills a Persister and the store with what the process before a crash has saved.
-func load(persister reflect.Value) {
-	data, err := os.ReadFile(diskFile)
-	if err != nil {
-		return
-	}
-	var saved disk
-	fromGob(data, &saved)
-	method := persister.MethodByName("Save")
-	if !method.IsValid() {
-		method = persister.MethodByName("SaveStateAndSnapshot")
-	}
-	method.Call([]reflect.Value{reflect.ValueOf(saved.State), reflect.ValueOf(saved.Snapshot)})
-	if len(saved.Snapshot) > 0 {
-		restore(saved.Snapshot)
-	}
-}
-
-// save is called after each change of the Persister.
-func save(state, snapshot []byte) {
-	check(os.WriteFile(diskFile, toGob(disk{state, snapshot}), 0o600))
-	lookAtState()
 }
 
 func (b body) kind() (kind string) {
@@ -119,10 +113,7 @@ func (b body) kind() (kind string) {
 
 func send(dest string, b body) { write(message{me, dest, b}) }
 
-func write(m message) {
-	_, err := wire.Write(append(toJSON(m), '\n'))
-	check(err)
-}
+func write(m message) { hooks.write(string(toJSON(m)) + "\n") }
 
 func answer(request message, b body) {
 	b["in_reply_to"] = request.Body["msg_id"]
@@ -131,7 +122,13 @@ func answer(request message, b body) {
 
 // report tells the simulator a fact. src/maelstrom/go/raft.rs reads it.
 func report(format string, values ...interface{}) {
-	fmt.Fprintf(wire, "\x1eraft "+format+"\n", values...)
+	hooks.write(fmt.Sprintf("\x1eraft "+format+"\n", values...))
+}
+
+// fail ends the run, because the Raft has broken its contract with the service.
+func fail(format string, values ...interface{}) {
+	hooks.write("\x1efailed " + string(toJSON(fmt.Sprintf(format, values...))) + "\n")
+	select {}
 }
 
 func toJSON(value interface{}) json.RawMessage {

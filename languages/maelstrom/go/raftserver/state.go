@@ -3,6 +3,8 @@
 
 package main
 
+import "fmt"
+
 var mayHaveChanged = make(chan struct{}, 1)
 
 func lookAtState() {
@@ -13,12 +15,23 @@ func lookAtState() {
 }
 
 func watchState() {
+	hooks.neverDelay()
 	<-started
-	knownTerm, knownLeads := -1, false
+	var knownState, knownFields string
 	for ; ; <-mayHaveChanged {
-		if term, leads := server.GetState(); term != knownTerm || leads != knownLeads {
-			report("state %d %t", term, leads)
-			knownTerm, knownLeads = term, leads
+		var term int
+		var leads bool
+		watch("GetState", func() { term, leads = server.GetState() })
+		if state := fmt.Sprint(term, leads); state != knownState {
+			report("state %s", state)
+			knownState = state
+		}
+		if fields := readFields(); fields != knownFields {
+			report("fields %s", fields)
+			knownFields = fields
+		}
+		if leads {
+			proposeMarks(term)
 		}
 	}
 }

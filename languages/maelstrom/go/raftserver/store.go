@@ -1,8 +1,10 @@
-// The key-value store on top of Raft. A command is a text such as "c1 7 cas 0 3 4": client, message, type, key and values.
+// The key-value store on top of Raft. A command is a text such as "c1 7 cas 0 3 4 n0-9": client, message, type, key, values and a
+// unique word. The commands of commands.go are "#OPERATION", which changes nothing, and "#OPERATION =MARK n0-9", which stores its index.
 
 package main
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"reflect"
@@ -10,8 +12,8 @@ import (
 	"sync"
 )
 
-// snapshotEvery is the number of entries between two snapshots. Our choice: a short test sends some.
-const snapshotEvery = 10
+// snapshotEvery is the number of entries between two snapshots; 0 if there are none.
+var snapshotEvery int
 
 // forwardedField marks a request that a server has passed on, which happens only once.
 const forwardedField = "via"
@@ -23,11 +25,19 @@ const (
 	preconditionFailed     = 22
 )
 
-// store belongs to the goroutine that applies entries. A snapshot is its JSON.
-var store = struct {
-	Index  int
-	Values map[string]string
-}{Values: map[string]string{}}
+// A storeState has the last applied entry and all values. A snapshot is its JSON.
+type storeState struct {
+	Index   int
+	Command string
+	Values  map[string]string
+}
+
+// store is changed only by the goroutine that applies entries.
+var store = storeState{Values: map[string]string{}}
+
+// overtakenUpTo is the index of the last snapshot that CondInstallSnapshot has installed itself. Such a Raft cannot call back the entries
+// that are already on their way to applyCh, so the tester of 2021 ignores them.
+var overtakenUpTo int
 
 // asked has the requests to this server, by their commands.
 var asked = struct {
@@ -39,11 +49,11 @@ func onClient(request message) {
 	<-started
 	b := request.Body
 	text := fmt.Sprintf("%s %s %s %s %s %s %s", request.Src, b["msg_id"], b.kind(), b["key"], b["value"], b["from"], b["to"])
-	command := strings.Join(strings.Fields(text), " ")
+	command := unique(strings.Join(strings.Fields(text), " "))
 	asked.Lock()
 	asked.requests[command] = request
 	asked.Unlock()
-	if _, _, leads := server.Start(command); leads {
+	if _, leads := startCommand(command); leads {
 		return
 	}
 	// Most calls come from the leader. Without this guess, a correct Raft could refuse all writes of a short test.
@@ -78,43 +88,73 @@ func applyAll(applyCh reflect.Value) {
 		} else if entry.FieldByName("CommandValid").Bool() {
 			apply(int(entry.FieldByName("CommandIndex").Int()), entry.FieldByName("Command").Interface())
 		}
+		finishAgreements()
+		lookAtState()
 	}
 }
 
 func install(entry reflect.Value) {
 	snapshot := entry.FieldByName("Snapshot")
+	index := entry.FieldByName("SnapshotIndex")
 	select {
 	case <-started:
-		// In the edition of 2022, the service asks before it uses a snapshot.
+		// Until 2022, the service asks before it uses a snapshot.
 		if ask := reflect.ValueOf(server).MethodByName("CondInstallSnapshot"); ask.IsValid() {
-			if !ask.Call([]reflect.Value{entry.FieldByName("SnapshotTerm"), entry.FieldByName("SnapshotIndex"), snapshot})[0].Bool() {
+			arguments := []reflect.Value{entry.FieldByName("SnapshotTerm"), index, snapshot}
+			isSaved := bytes.Equal(snapshot.Bytes(), savedSnapshot)
+			var isWanted bool
+			if watch("CondInstallSnapshot", func() { isWanted = ask.Call(arguments)[0].Bool() }); !isWanted {
 				return
+			}
+			if !isSaved && bytes.Equal(snapshot.Bytes(), savedSnapshot) {
+				overtakenUpTo = int(index.Int())
 			}
 		}
 	default: // Make hands over the snapshot that it has found.
 	}
-	restore(snapshot.Bytes())
+	restore(snapshot.Bytes(), hooks.sender())
+	if index.IsValid() && int(index.Int()) != store.Index {
+		fail("applyCh has a snapshot with SnapshotIndex %d, but the service has made it at index %d\nat %s",
+			index.Int(), store.Index, firstPlace(hooks.sender()))
+	}
 }
 
-func restore(snapshot []byte) {
-	store.Values = nil
-	if err := json.Unmarshal(snapshot, &store); err != nil {
-		panic(fmt.Sprintf("expected a snapshot that the service has given to Snapshot, found %.60q", snapshot))
+// restore replaces the store. The sender is nil for the snapshot in the Persister.
+func restore(snapshot []byte, sender []uintptr) {
+	var next storeState
+	if json.Unmarshal(snapshot, &next) != nil || next.Values == nil {
+		found, where := fmt.Sprintf("%.60q", snapshot), "in the Persister"
+		if len(snapshot) == 0 {
+			found = "an empty snapshot"
+		}
+		if sender != nil {
+			where = "on applyCh\nat " + firstPlace(sender)
+		}
+		fail("expected a snapshot that the service has given to Snapshot, found %s %s", found, where)
 	}
+	store = next
+	hooks.write(placeLine(sender))
 	report("snapshot %d", store.Index)
 }
 
 func apply(index int, entry interface{}) {
-	store.Index = index // The simulator checks the order.
-	report("applied %d %s", index, strings.Join(strings.Fields(fmt.Sprint(entry)), " "))
+	if 0 < index && index <= overtakenUpTo {
+		return
+	}
 	// Some Rafts add entries of their own when they begin to lead.
 	command, _ := entry.(string)
-	if words := strings.Fields(command); len(words) >= 4 {
+	store.Index, store.Command = index, command // The simulator checks the order.
+	hooks.write(placeLine(hooks.sender()))
+	report("applied %d %s", index, strings.Join(strings.Fields(fmt.Sprint(entry)), " "))
+	noteIndex(indexes.applied, command, index)
+	if words := strings.Fields(command); len(words) == 3 && words[1][0] == '=' {
+		store.Values[words[1]] = fmt.Sprint(index)
+	} else if len(words) >= 5 {
 		finish(command, execute(words[2], words[3], words[4:]))
 	}
-	if index%snapshotEvery == 0 {
+	if snapshotEvery > 0 && index%snapshotEvery == 0 {
 		<-started
-		server.Snapshot(index, toJSON(store))
+		watch("Snapshot", func() { server.Snapshot(index, toJSON(store)) })
 	}
 }
 

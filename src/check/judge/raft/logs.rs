@@ -149,6 +149,7 @@ impl Raft {
     /// from another log of the run: this node's before it booted, another node's, or that of a leader when it was elected.
     pub fn installed(&mut self, context: &mut Context, index: u64, term: u64) {
         let Context { at, node, cluster, .. } = *context;
+        self.judge_snapshot(context, index);
         let first = self.group(node).logs.get(index, term).map(|first| first.digest);
         if !self.models[node.index()].log.goes_beyond(index, term) {
             self.model(node).log =

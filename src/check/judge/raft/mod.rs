@@ -25,6 +25,8 @@ pub type GroupTerm = (u16, u64);
 #[derive(Clone, Debug)]
 pub struct Raft {
     pub models: Vec<Model>,
+    /// Whether a snapshot always replaces the state machine. Other protocols can take an old one into their log alone.
+    pub snapshots_replace: bool,
     groups: Vec<Group>,
     /// The first leader of each term, with the event of its election.
     leaders: SortedMap<GroupTerm, (NodeId, EventId)>,
@@ -61,6 +63,7 @@ impl Raft {
     pub fn new(cluster: &Cluster) -> Self {
         Raft {
             models: vec![Model::default(); cluster.len()],
+            snapshots_replace: false,
             groups: vec![Group::default(); cluster.groups().len()],
             leaders: SortedMap::new(),
             leading: Leading::default(),
@@ -193,6 +196,22 @@ impl Raft {
         });
     }
 
+    /// Checks that a snapshot undoes no entry that the node has applied.
+    fn judge_snapshot(&self, context: &mut Context, index: u64) {
+        let Context { at, node, cluster, .. } = *context;
+        let last = self.models[node.index()].executed.last();
+        if !self.snapshots_replace || index >= last {
+            return;
+        }
+        let name = called(cluster, node);
+        context.violations.report(Property::StateMachineSafety, || {
+            let headline = format!("a snapshot takes the store of {name} back to entry {index}");
+            Violation::new(Property::StateMachineSafety, at, node, headline)
+                .saw(format!("{name} had applied its log up to {last}"))
+                .hence(Some("A snapshot must only advance the state of the service.".to_owned()))
+        });
+    }
+
     /// Checks that "all servers apply log entries in log order" (§5.4.3): one after the other, from the index at which the
     /// node started.
     fn judge_order(&self, context: &mut Context, index: u64) {
@@ -205,7 +224,10 @@ impl Raft {
         context.violations.report(Property::StateMachineSafety, || {
             let headline = format!("{name} applies entry {index} after entry {last}");
             Violation::new(Property::StateMachineSafety, at, node, headline)
-                .saw(format!("{name} had applied its log up to {last}, without a snapshot since"))
+                .saw(match self.snapshots_replace {
+                    true => format!("entries and snapshots had brought the store of {name} to {last}"),
+                    false => format!("{name} had applied its log up to {last}, without a snapshot since"),
+                })
                 .hence(Some("Entries must be applied in order, each exactly once.".to_owned()))
         });
     }

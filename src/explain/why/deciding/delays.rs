@@ -7,11 +7,14 @@ use pessimist_node::EventId;
 use pessimist_trace::{EventKind, delay_notes};
 
 impl Explainer<'_> {
-    /// Returns the delays that have held back the replies behind the blamed events.
+    /// Returns the delays that have held back the replies behind the blamed events, and those that the violation has overtaken.
     pub(super) fn delays(&self, blame: &Blame) -> Vec<CausalStep> {
         let last_send = |event: &EventId| self.ancestors(*event).find(|id| self.kind(*id) == EventKind::Send);
         let sends = blame.culprits.iter().filter_map(last_send);
-        sends.filter_map(|send| self.delay_before(send)).flatten().map(|id| self.step(id)).collect()
+        let held = sends.filter_map(|send| self.delay_before(send)).flatten();
+        let overtaken = delay_notes::overtaken(self.trace, blame.at).into_iter();
+        let overtaken = overtaken.flat_map(|(beginning, end)| [beginning].into_iter().chain(end));
+        held.chain(overtaken).map(|id| self.step(id)).collect()
     }
 
     /// Returns the beginning and the end of the delay that has ended just before a message was sent, unless nothing has passed it.

@@ -6,6 +6,8 @@ package runtime
 const (
 	// exactLengths is the number of lengths of a random delay. They double from 1 µs to 4 ms.
 	exactLengths = 13
+	// exactLabLengths is the same for a Raft, from 250 µs to 64 ms. Its races need a further message, and those are rare.
+	exactLabLengths = 9
 	// exactSlack is the longest time between the `from` that we report for a delay and the delay itself.
 	exactSlack = 1e6
 	// exactOwn begins the names of the files that we add to a program.
@@ -23,6 +25,15 @@ var exactDelays struct {
 	exempt guintptr
 	// The last time at which a goroutine has passed a line, by the line's number. Lines that share an entry only get less slack.
 	passed [4096]int64
+	// The number of random delays so far, by the same numbers.
+	drawn [4096]uint64
+}
+
+// exactLines has the lines of recent program counters. The file is empty if the line is not the program's.
+var exactLines [1024]struct {
+	call uintptr
+	file string
+	line int
 }
 
 func exactPlanDelays(random exactRandom) {
@@ -56,8 +67,8 @@ func PessimistPoint() {
 	from := min(max(now-exactSlack, (*passed+now)/2+1, delays.start), now)
 	*passed = now
 	lasting := exactListedDelay(now, file, line)
-	if lasting == 0 && delays.oneIn != 0 && delays.random.below(delays.oneIn) == 0 {
-		lasting = 1e3 << delays.random.below(exactLengths)
+	if lasting == 0 && delays.oneIn != 0 {
+		lasting = exactRandomDelay(line)
 	}
 	if lasting != 0 {
 		place := file + ":" + exactText(int64(line))
@@ -65,6 +76,21 @@ func PessimistPoint() {
 		timeSleep(lasting)
 		exactWrite("\x1eresume " + place + "\n")
 	}
+}
+
+// exactRandomDelay draws the length of a delay at a line; 0 if there is none.
+func exactRandomDelay(line int) int64 {
+	delays := &exactDelays
+	drawn := &delays.drawn[line%len(delays.drawn)]
+	switch {
+	case delays.random.below(delays.oneIn*(1+*drawn)) != 0:
+		return 0
+	case !exactLab.on:
+		return 1e3 << delays.random.below(exactLengths)
+	}
+	// Each delay makes the next one at its line less likely. So rare lines get their share, and a loop that polls gets few.
+	*drawn++
+	return 250e3 << delays.random.below(exactLabLengths)
 }
 
 func exactText(number int64) string {
@@ -93,16 +119,27 @@ func exactListedDelay(now int64, file string, line int) int64 {
 	return 0
 }
 
-// exactCaller returns the innermost line outside of Go's library, with its file's name. The name is empty if there is none.
+// exactCaller returns the innermost line outside of Go's library and the course's files, with its file's name. The name is empty if
+// there is none.
 func exactCaller() (file string, line int) {
 	var calls [24]uintptr
-	library := ""
-	for _, call := range calls[:callers(0, calls[:])] {
-		path, line := FuncForPC(call - 1).FileLine(call - 1)
-		if library == "" {
-			library = exactFolder(exactFolder(path)) // This file is in the folder src/runtime.
-		} else if len(path) < len(library) || path[:len(library)] != library {
-			return path[len(exactFolder(path)):], line
+	// A few calls are usually enough, and each costs time.
+	for _, depth := range [...]int{5, len(calls)} {
+		for _, call := range calls[:callers(0, calls[:depth])] {
+			known := &exactLines[call%uintptr(len(exactLines))]
+			if known.call != call {
+				own, _ := FuncForPC(calls[0] - 1).FileLine(calls[0] - 1)
+				library := exactFolder(exactFolder(own)) // This file is in the folder src/runtime.
+				path, line := FuncForPC(call - 1).FileLine(call - 1)
+				known.call, known.file, known.line = call, path[len(exactFolder(path)):], line
+				isGiven := exactLab.on && (known.file == "labrpc.go" || known.file == "labgob.go" || known.file == "persister.go")
+				if len(path) >= len(library) && path[:len(library)] == library || isGiven {
+					known.file = ""
+				}
+			}
+			if known.file != "" {
+				return known.file, known.line
+			}
 		}
 	}
 	return "", 0

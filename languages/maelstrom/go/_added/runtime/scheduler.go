@@ -23,6 +23,7 @@ var exact struct {
 	now     int64 // the time that the timers see: clock at the last switch
 	granted int64 // the simulator's clock
 	wall    int64 // the time of day minus clock
+	target  int64 // the time up to which timers fire before the program gets its input, or 0: see exactBatch
 
 	program     exactRandom // for the program and the order of its goroutines
 	internal    exactRandom // for the runtime's own goroutines, whose draws do not repeat
@@ -51,6 +52,7 @@ func exactStart() {
 	exact.clock = exactBoot
 	exactWrite("\x1ehello Go\n")
 	exactReceive()
+	exactCatchUp()
 	exact.now = exact.clock
 	exactPlanDelays(exactRandom(seeds.next()))
 }
@@ -85,12 +87,21 @@ func exactNext(now, timer int64) (*g, bool) {
 	switch {
 	case exact.runnable > 0 && exact.clock > exact.granted+exactLead:
 		exactIdle(exact.clock)
+		exactCatchUp()
 	case exact.runnable > 0:
 		exactChoose()
 	case timer != 0 && timer <= exact.clock:
 		// The timer fires as soon as it sees the clock.
+	case timer != 0 && timer <= exact.target:
+		exact.clock = timer
+	case exact.target != 0:
+		exactCatchUp()
+	case exactLab.on && exactOutput.length == 0 && timer != 0 && timer < exact.granted+exactBatch:
+		exactIdle(exact.granted + exactBatch)
+		exact.clock = max(exact.clock, exact.granted-exactBatch) // The process may have been paused.
 	default:
 		exactIdle(timer)
+		exactCatchUp()
 	}
 	exact.now = exact.clock
 	return nil, true

@@ -11,6 +11,11 @@ var exactInput struct {
 	bytes         [64 << 20]byte
 }
 
+var exactOutput struct {
+	length int
+	bytes  [1 << 16]byte
+}
+
 // exactVariable returns the value of an environment variable, whose name ends with "=". It works before the runtime has read them.
 func exactVariable(name string) string {
 	for i := argc + 1; argv_index(argv, i) != nil; i++ {
@@ -29,10 +34,28 @@ func exactNumber(text string) (value int64, rest string) {
 	return value, text
 }
 
-// exactWrite writes to standard output. It ends the process if the simulator has gone.
+// PessimistWrite adds a text to standard output. It is written at the end of the step at the latest, which saves system calls.
+func PessimistWrite(text string) {
+	for output := &exactOutput; ; exactFlush() {
+		n := copy(output.bytes[output.length:], text)
+		output.length += n
+		if text = text[n:]; text == "" {
+			return
+		}
+	}
+}
+
 func exactWrite(text string) {
+	PessimistWrite(text)
+	exactFlush()
+}
+
+// exactFlush writes to standard output. It ends the process if the simulator has gone.
+func exactFlush() {
+	text := exactOutput.bytes[:exactOutput.length]
+	exactOutput.length = 0
 	for len(text) > 0 {
-		if n := write(1, noescape(unsafe.Pointer(unsafe.StringData(text))), int32(len(text))); n >= 0 {
+		if n := write(1, unsafe.Pointer(&text[0]), int32(len(text))); n >= 0 {
 			text = text[n:]
 		} else if n != -_EINTR && n != -_EAGAIN {
 			exit(0)
@@ -64,8 +87,14 @@ func exactReceive() {
 	wall, rest := exactNumber(rest[1:])
 	exact.granted = exactBoot + uptime
 	exact.wall = wall - exact.granted
-	exact.clock = max(exact.clock, exact.granted+exact.program.below(exactLatency))
+	exact.target = exact.granted + exact.program.below(exactLatency)
 	input.arrived += copy(input.bytes[input.arrived:], rest[1:])
+}
+
+// exactCatchUp sets the clock to the time of the last request, and lets the program read its message.
+func exactCatchUp() {
+	input := &exactInput
+	exact.clock, exact.target = max(exact.clock, exact.target), 0
 	if reader := input.reader.ptr(); reader != nil && input.arrived > input.read {
 		input.reader = 0
 		ready(reader, 0, false)

@@ -1,5 +1,7 @@
 //! `test`: runs the tests of a protocol in Python, JavaScript, Go or Java.
 
+mod raft;
+
 use crate::error::{CliError, Exit};
 use crate::invocation::Invocation;
 use crate::output::{CommandPrinter, print};
@@ -8,9 +10,10 @@ use crate::shell::quoted;
 use clap::Args;
 use pessimist_course::assignments::How;
 use pessimist_course::{
-    AssignmentFolder, Command, Finding, Hints, PROGRAM_CONDITIONS, PublicTest, Settings, Tested, Tester,
+    AssignmentFolder, Command, Finding, Hints, PROGRAM_CONDITIONS, PublicTest, SETTINGS, Settings, Tested, Tester,
     assignment_tests, copied_scenarios, is_program, misnamed_files, own_tests, serve, start_as_graded,
 };
+use pessimist_maelstrom::is_raft_lab;
 use pessimist_program::Program;
 use pessimist_trace::{COLUMNS, count_of, cut, hung, listed, width};
 use std::path::{Path, PathBuf};
@@ -28,7 +31,7 @@ const NAMED: usize = 4;
                         has the field explore. The first of these runs is compared with its snapshot in snapshots/."
 )]
 pub struct Test {
-    /// The folder that  pessimist new  has created
+    /// The folder that  pessimist new  has created, or that of a Raft for MIT's 6.5840
     #[arg(value_name = "DIR", default_value = ".")]
     folder: PathBuf,
     /// Run only the tests whose name or scenario contains this
@@ -56,6 +59,13 @@ pub fn test(invocation: &Invocation, test: &Test) -> Result<Exit, CliError> {
     }
     let folder = &test.folder;
     let named = invocation.program.option.as_deref();
+    if named.is_none()
+        && folder.is_dir()
+        && !folder.join(SETTINGS).exists()
+        && is_raft_lab(folder).map_err(CliError::wrong)?
+    {
+        return raft::test(invocation, test);
+    }
     misnamed_files(folder)
         .iter()
         .try_for_each(|note| print(&hung("NOTE  ", &pessimist_trace::shown(note)).join("\n")))?;

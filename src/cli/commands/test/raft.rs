@@ -1,0 +1,144 @@
+//! `test` in the folder of a Raft for MIT's course 6.5840.
+
+use super::{Test, chosen};
+use crate::bin::OpenBin;
+use crate::error::{CliError, Exit};
+use crate::invocation::Invocation;
+use crate::output::print;
+use crate::prepared_run::PreparedRun;
+use crate::progress::Progress;
+use pessimist_course::assignments::How;
+use pessimist_course::{PublicTest, save_run};
+use pessimist_explain::headed;
+use pessimist_explore::unexpected;
+use pessimist_maelstrom::Obstacle;
+use pessimist_maelstrom::raft_tests::{
+    FIRST_SEEDS, RAFT_TESTS, RaftTest, delays_around, own_lines, standstill, try_seed,
+};
+use pessimist_node::{EventId, ProgramFailure, SimTime};
+use pessimist_report::unfinished;
+use pessimist_scenario::{RecordedRun, Scenario};
+use pessimist_trace::{Lines, count_of, hung};
+use rayon::prelude::*;
+use std::ops::Range;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+
+/// A seed that fails, and a time by which it has.
+type Failing = (u64, SimTime);
+
+/// Runs the tests up to the first one that fails, because each part of the lab needs those before it.
+pub fn test(invocation: &Invocation, options: &Test) -> Result<Exit, CliError> {
+    let parse = |test: &RaftTest| Scenario::parse(test.name, test.text, None);
+    let name = |test: &RaftTest| Ok(PublicTest::new(parse(test)?.title, test.name, How::Run));
+    let wanted = chosen(RAFT_TESTS.iter().map(name).collect::<Result<_, CliError>>()?, options.only.as_deref())?;
+    let tests = RAFT_TESTS.iter().filter(|test| wanted.iter().any(|it| it.scenario == test.name));
+    let open = Arc::new(OpenBin::exact(&invocation.inputs, &options.folder.to_string_lossy())?);
+    let invocation = invocation.clone().with_bin(Arc::clone(&open));
+    let all = count_of(wanted.len(), "test");
+    let bar = Progress::counting(wanted.len() as u64, "tests");
+    for (passed, test) in tests.enumerate() {
+        let scenario = parse(test)?;
+        let path = save_run(&options.folder, test.name, test.text)
+            .map_err(|error| CliError::wrong(format!("the scenarios cannot be written to your folder: {error}")))?;
+        let result = bar.ticking(|| sweep(&invocation, test, &scenario, &bar))?;
+        if let Some(Obstacle::Inexact(why)) = open.bin.finish_run() {
+            return Err(CliError::wrong(format!("{} cannot run in exact time: {why}", open.bin.name())));
+        }
+        match result {
+            Ok(seeds) => print(&format!("ok      {} ({seeds} seeds)", scenario.title))?,
+            Err(failing) => {
+                print(&format!("\nFAILED  {}", scenario.title))?;
+                bar.set_message("looking for the causes".to_owned());
+                let path = options.folder.join(path);
+                let path = path.strip_prefix(".").unwrap_or(&path).to_string_lossy();
+                print(&bar.ticking(|| report(&invocation, scenario, &path, failing))?.join("\n"))?;
+                let rest = if passed + 1 < wanted.len() { ", and the later ones have not run" } else { "" };
+                let again = format!("To repeat this one, add --only {}", test.name);
+                print(&format!("\n{passed} of {all} passed{rest}.\n{again}"))?;
+                return Ok(Exit::Broken);
+            }
+        }
+        open.bin.forget();
+        bar.advance(1);
+    }
+    print(&format!("\n{} of {all} passed. The course's own tests also count RPCs and set deadlines.", wanted.len()))?;
+    Ok(Exit::Met)
+}
+
+/// Returns the number of seeds that have passed, or the lowest one that fails.
+fn sweep(
+    invocation: &Invocation,
+    test: &RaftTest,
+    scenario: &Scenario,
+    bar: &Progress,
+) -> Result<Result<u64, Failing>, CliError> {
+    let runner = invocation.registry.prepare(scenario)?;
+    let events = AtomicU64::new(0);
+    let first_failing = |seeds: Range<u64>| {
+        let next = AtomicU64::new(seeds.start);
+        let end = AtomicU64::new(seeds.end);
+        // Each thread takes the lowest seed that is left, so that little work follows a failure.
+        let work = |_| loop {
+            let seed = Some(next.fetch_add(1, Ordering::SeqCst)).filter(|seed| *seed < end.load(Ordering::SeqCst))?;
+            bar.set_message(format!("{}, seed {seed}", test.name));
+            match try_seed(&*runner, scenario, seed) {
+                Ok(count) => _ = events.fetch_add(count.into(), Ordering::SeqCst),
+                Err(time) => {
+                    end.fetch_min(seed, Ordering::SeqCst);
+                    return Some((seed, time));
+                }
+            }
+        };
+        (0..rayon::current_num_threads()).into_par_iter().filter_map(work).min()
+    };
+    if let Some(failing) = first_failing(0..FIRST_SEEDS) {
+        return Ok(Err(failing));
+    }
+    let seeds = test.seeds(events.load(Ordering::SeqCst));
+    Ok(first_failing(FIRST_SEEDS..seeds).map_or(Ok(seeds), Err))
+}
+
+/// Describes a failure of the scenario in the file `path`, and the commands that show it.
+fn report(
+    invocation: &Invocation,
+    mut scenario: Scenario,
+    path: &str,
+    (seed, until): Failing,
+) -> Result<Vec<String>, CliError> {
+    scenario.set_seed(seed);
+    scenario.plan.until = until;
+    let opened = invocation.registry.prepare(&scenario)?.open_to_panic(seed, Lines::None, &mut |_, _| true);
+    let mut opened = opened.map_err(|failure| CliError::from_failure(failure, ""))?;
+    let prepared = PreparedRun::new(invocation, scenario, path, None)?;
+    let (at, lines) = describe(&prepared, &mut opened);
+    let command = |name, more: &[&str]| invocation.printer.seed_command(name, path, None, seed, more);
+    let next = [command("view", &["--at", &at.to_string()]), command("shrink", &["--out", "small.ron"])];
+    Ok([vec![format!("{path}, seed {seed}")], lines, vec![String::new()], headed("NEXT  ", next)].concat())
+}
+
+/// Returns the event that shows a run's failure, and its description.
+fn describe(prepared: &PreparedRun, opened: &mut RecordedRun) -> (EventId, Vec<String>) {
+    let scenario = &prepared.scenario;
+    if let Some(violation) = unexpected(scenario, &opened.judge).min_by_key(|violation| violation.event) {
+        let mut lines = prepared.first_violation(opened, false);
+        let own = own_lines(opened.session.as_mut(), &[&violation.culprits[..], &[violation.event]].concat());
+        lines.extend((!own.is_empty()).then(|| "YOUR LINES".to_owned()).into_iter().chain(own));
+        return (violation.event, lines);
+    }
+    let session = &opened.session;
+    if let Some(panic) = session.panic() {
+        let text =
+            ProgramFailure::from_text(&panic.text).map_or(panic.text.clone(), |it| it.describe(Some(panic.event)));
+        return (panic.event, [vec![text], delays_around(session.trace(), panic.event)].concat());
+    }
+    let last = session.trace().ids().next_back().unwrap_or(EventId(0));
+    let mut lines = match unfinished(scenario, session.over(), session.end()) {
+        Some(why) => vec![why],
+        None => hung("", scenario.look.as_deref().unwrap_or_default()),
+    };
+    let missed = prepared.rulings(opened).into_iter().rfind(|(_, verdict)| !verdict.holds);
+    lines.extend(missed.iter().flat_map(|(_, verdict)| hung("MISSED  ", &verdict.text)));
+    lines.extend(standstill(opened.session.as_mut()));
+    (last, lines)
+}
