@@ -11,7 +11,7 @@ use crate::progress::{Progress, interrupted, interruptible, pool};
 use clap::Args;
 use pessimist_check::{Claim, Property};
 use pessimist_explain::headed;
-use pessimist_explore::shrink::{Extent, Goal, Keep, Shrunk, Stand, goal_of, shrink_checked};
+use pessimist_explore::shrink::{Extent, Goal, Keep, Shrunk, Stand, goal_of, shrink_checked, up_to_violation};
 use pessimist_maelstrom::with_listed_delays;
 use pessimist_report::with_variant;
 use pessimist_scenario::{CheckedRun, Failure, Scenario};
@@ -49,6 +49,9 @@ pub fn shrink(invocation: &Invocation, shrink: &Shrink) -> Result<Exit, CliError
     scenario.set_seed(shrink.which.seed.unwrap_or(scenario.plan.seed));
     let keep = Keep::named(&scenario, &shrink.keep).map_err(CliError::usage)?;
     let again = command(invocation, shrink, &scenario, "run", &[]);
+    let is_cut_first = invocation.bin.is_some() && shrink.promise.is_none() && shrink.keep.is_empty();
+    let cut = is_cut_first.then(|| up_to_violation(&invocation.registry, &scenario)).flatten();
+    let (scenario, later_events) = cut.unwrap_or((scenario, 0));
     let goal = match invocation.registry.prepare(&scenario)?.judge(scenario.plan.seed) {
         Ok(judged) => Some(goal(shrink, &scenario, &judged)?.ok_or_else(|| {
             let text = format!("this run meets all expectations: there is nothing to shrink\nAGAIN  {again}");
@@ -67,7 +70,8 @@ pub fn shrink(invocation: &Invocation, shrink: &Shrink) -> Result<Exit, CliError
     let shrunk =
         interruptible(|| pool.install(|| shrink_checked(&invocation.registry, &scenario, goal, &keep, &mut ask)));
     bar.clear();
-    let (shrunk, correct) = shrunk.map_err(|failure| CliError::from_failure(failure, &again))?;
+    let (mut shrunk, correct) = shrunk.map_err(|failure| CliError::from_failure(failure, &again))?;
+    shrunk.from.events += later_events;
     let report = ShrinkReport { invocation, shrink, scenario: &scenario, goal, shrunk: &shrunk, correct };
     if let Some(path) = &shrink.out {
         write_file(&invocation.inputs, path, &report.text())?;

@@ -229,6 +229,21 @@ pub fn shrink_scenario(
     Ok(Shrunk { text, steps: Vec::new(), from, to, tries: tries.count(), is_interrupted: tries.is_over() })
 }
 
+/// Returns the scenario with its end at the first broken promise, and the number of events that this removes. `None` if that promise needs
+/// the rest of the run. What follows a violation only costs time, or hides it behind a panic.
+pub fn up_to_violation(registry: &Registry, scenario: &Scenario) -> Option<(Scenario, usize)> {
+    let run = open(registry, scenario, &mut || true).ok()?;
+    let trace = run.session.trace();
+    let first = unexpected(scenario, &run.judge).min_by_key(|violation| violation.event)?;
+    let mut tree = scenario.tree.clone();
+    timed::end_with(&mut tree, trace, first.event);
+    let mut cut = Scenario::parse(&scenario.name, &tree.pretty(), None).ok()?;
+    cut.set_seed(scenario.plan.seed);
+    let judged = registry.prepare(&cut).ok()?.judge(cut.plan.seed).ok()?;
+    let is_kept = goal_of(&cut, &judged) == Some(Goal::Broken(first.promise));
+    is_kept.then(|| (cut, trace.len().saturating_sub(judged.events as usize)))
+}
+
 /// Returns the failure of a run, and the scenario with this run's seed and with the failure as its only expectation.
 fn sought_in(scenario: &Scenario, goal: Option<Goal>, run: &RecordedRun) -> Result<(Sought, Node), Failure> {
     let sought = match (goal, run.session.panic()) {

@@ -24,7 +24,7 @@ pub fn own_lines(session: &mut dyn Session, events: &[EventId]) -> Vec<String> {
     let line = |event: EventId| {
         let located = session.locate(event)?;
         let place = located.made_at().first()?.to_string();
-        Some(format!("  {:<6} {place:<16} {}", event.to_string(), event_text(session.trace(), event)))
+        Some(format!("  {:<6} {place:<20} {}", event.to_string(), event_text(session.trace(), event)))
     };
     shown.into_iter().filter_map(line).collect()
 }

@@ -37,11 +37,13 @@ pub const RAFT_TESTS: &[RaftTest] = tests! {
     "b-figure-8" 6_000
     "b-old-reply" 8_000
     "c-vote" 10_000
-    "c-power" 40_000
-    "c-leaders" 50_000
-    "d-behind" 40_000
-    "d-races" 100_000
-    "d-all-faults" 130_000
+    "c-power" 30_000
+    "c-leaders" 40_000
+    "d-behind" 25_000
+    "d-restart" 20_000
+    "d-races" 90_000
+    "d-leaders" 70_000
+    "d-all-faults" 80_000
 };
 
 /// The number of seeds that each test tries at least. Their runs show how many more it can afford.

@@ -106,7 +106,45 @@ fn a_raft_of_the_course_is_judged() {
     assert_has(&test(1, "--node-count 5 --latency 20 --test-count 30"), &["BROKEN ElectionSafety"]);
     let shrunk = folder.run(0, "shrink store/lin-kv/scenario.ron --bin lab/raft");
     assert_has(&shrunk, &["KEPT ElectionSafety is broken"]);
+    assert!(!shrunk.contains("until: \"10s\""), "{shrunk}");
 
     change(&folder, "lab/raft/raft.go", "CommandIndex: applied + 1", "CommandIndex: applied + 2");
     assert_has(&test(1, "--node-count 2"), &["StateMachineSafety"]);
+}
+
+/// A mistake in the Raft: the test that finds it, the old and the new text, and words of the failure.
+type Mistake = (&'static str, &'static str, &'static str, &'static [&'static str]);
+
+const MISTAKES: [Mistake; 10] = [
+    ("b-figure-8", " && r.Log.at(index).Term == r.Term", "", &["two different entries", "raft.go:170"]),
+    ("c-vote", "go r.run(", "r.Vote = -1; go r.run(", &["two leaders in term", "after its crash"]),
+    ("d-behind", "applyCh <- message", "r.Lock(); applyCh <- message; select {}", &["is stuck", "raft.go:170 run"]),
+    ("b-agreement", "last := args.Log.last()", "last := r.Log.at(-1).Term", &["out of range [-1]", "raft.go:128"]),
+    ("b-bursts", "applyCh <- message", "go func() { applyCh <- message }()", &["after entry", "raft.go:170"]),
+    ("b-old-reply", "reply.Ok && r.Term == term", "reply.Ok && r.Term >= term", &["StateMachineSafety"]),
+    ("d-behind", "return r.Log.last(), r", "return len(r.Log.Entries) - 1, r", &["Start has returned the index"]),
+    ("d-behind", "if applied < r.Log.First", "if applied != r.Log.First && r.Log.First > 0", &["takes the store"]),
+    ("d-restart", "SnapshotValid: true, Snapshot: r.snapshot", "SnapshotValid: true", &["an empty snapshot"]),
+    (
+        "d-behind",
+        "last := args.Log.last()",
+        "last := args.Log.last(); if args.Log.First > r.Log.last() { reply.Ok = false; return }",
+        &["MISSED last", "log up to", "Ok: false", "raft.go:153 run"],
+    ),
+];
+
+#[test]
+#[ignore = "needs Go 1.22 or later"]
+fn the_tests_of_the_course_lead_to_the_line() {
+    let folder = with_nodes("tests");
+    let correct = folder.read("lab/raft/raft.go");
+    let only = if std::env::var_os("PESSIMIST_ALL_CASES").is_some() { ":" } else { "d-restart" };
+    assert_has(&folder.run(0, &format!("test lab --only {only}")), &["ok D: a server restarts", "passed"]);
+    for (test, old, new, words) in MISTAKES {
+        folder.write("lab/raft/raft.go", &correct);
+        change(&folder, "lab/raft/raft.go", old, new);
+        assert_has(&folder.run(1, &format!("test lab/raft --only {test}")), words);
+    }
+    fs::create_dir_all(folder.0.join("lab/kvraft1/rsm")).unwrap();
+    assert_has(&folder.run(3, "test lab/kvraft1/rsm"), &["not supported", "../../raft"]);
 }

@@ -75,11 +75,13 @@ func placeLine(calls []uintptr) string {
 func waits() (lines []string) {
 	reason := regexp.MustCompile(`\[([^\],]+)`)
 	frame := regexp.MustCompile(`(?m)^(\S+)\(.*\)\n\t(.+):(\d+)`)
+	lockHelper := regexp.MustCompile(`(?i)[ .](r?(un)?lock)$`)
 	counts := map[string]int{}
 	stacks := make([]byte, 1<<24)
 	for _, stack := range strings.Split(string(stacks[:runtime.Stack(stacks, true)]), "\n\n") {
 		for _, found := range frame.FindAllStringSubmatch(stack, -1) {
-			if place := describePlace(found[1], found[2], found[3]); place != "" {
+			// The caller of a helper such as lock says more.
+			if place := describePlace(found[1], found[2], found[3]); place != "" && !lockHelper.MatchString(place) {
 				what := reason.FindStringSubmatch(stack)[1]
 				if strings.Contains(stack, "\nmain.call(") {
 					what = "Call"

@@ -7,13 +7,21 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"math/rand"
 	"reflect"
 	"strings"
 	"sync"
+	"time"
 )
 
 // snapshotEvery is the number of entries between two snapshots; 0 if there are none.
 var snapshotEvery int
+
+// Some snapshots take time to make, so that newer ones from the leader can overtake them. Both numbers are our choice.
+const (
+	slowOneIn       = 6
+	slowestSnapshot = 300 * time.Millisecond
+)
 
 // forwardedField marks a request that a server has passed on, which happens only once.
 const forwardedField = "via"
@@ -152,8 +160,12 @@ func apply(index int, entry interface{}) {
 	} else if len(words) >= 5 {
 		finish(command, execute(words[2], words[3], words[4:]))
 	}
-	if snapshotEvery > 0 && index%snapshotEvery == 0 {
+	// As in a real service, the servers take their snapshots at different indexes.
+	if snapshotEvery > 0 && (index+ownIndex)%snapshotEvery == 0 {
 		<-started
+		if rand.Intn(slowOneIn) == 0 {
+			time.Sleep(time.Duration(rand.Int63n(int64(slowestSnapshot))))
+		}
 		watch("Snapshot", func() { server.Snapshot(index, toJSON(store)) })
 	}
 }

@@ -7,6 +7,7 @@ use crate::invocation::Invocation;
 use crate::output::print;
 use crate::prepared_run::PreparedRun;
 use crate::progress::Progress;
+use pessimist_check::Ruling;
 use pessimist_course::assignments::How;
 use pessimist_course::{PublicTest, save_run};
 use pessimist_explain::headed;
@@ -113,7 +114,10 @@ fn report(
     let prepared = PreparedRun::new(invocation, scenario, path, None)?;
     let (at, lines) = describe(&prepared, &mut opened);
     let command = |name, more: &[&str]| invocation.printer.seed_command(name, path, None, seed, more);
-    let next = [command("view", &["--at", &at.to_string()]), command("shrink", &["--out", "small.ron"])];
+    // Most of a scenario's time is a reserve, which would fill the debugger's overview.
+    let end = format!("{}s", until.0.div_ceil(1_000_000_000));
+    let next =
+        [command("view", &["--until", &end, "--at", &at.to_string()]), command("shrink", &["--out", "small.ron"])];
     Ok([vec![format!("{path}, seed {seed}")], lines, vec![String::new()], headed("NEXT  ", next)].concat())
 }
 
@@ -137,7 +141,10 @@ fn describe(prepared: &PreparedRun, opened: &mut RecordedRun) -> (EventId, Vec<S
         Some(why) => vec![why],
         None => hung("", scenario.look.as_deref().unwrap_or_default()),
     };
-    let missed = prepared.rulings(opened).into_iter().rfind(|(_, verdict)| !verdict.holds);
+    let missed = prepared
+        .rulings(opened)
+        .into_iter()
+        .rfind(|(ruling, _)| !matches!(ruling, Ruling::Held | Ruling::NothingToJudge));
     lines.extend(missed.iter().flat_map(|(_, verdict)| hung("MISSED  ", &verdict.text)));
     lines.extend(standstill(opened.session.as_mut()));
     (last, lines)

@@ -7,6 +7,8 @@ mod edits;
 mod entries;
 mod times;
 
+pub use times::end_with;
+
 use super::control::Control;
 use super::failure::recorded;
 use super::reason::{PreparedScenario, Reason, is_once};
@@ -335,7 +337,13 @@ impl<'a> Timed<'a> {
             times::set_end(&mut tree, times::end_after(run.session.trace(), record.time()));
             self.checked(&tree)
         });
-        shortened.or_else(|| self.checked(&tree))
+        // Other runs lose their later entries one by one, which is too slow for processes.
+        let cut = || {
+            let mut tree = tree.clone();
+            end_with(&mut tree, run.session.trace(), event.filter(|it| run.session.trace().get(*it).is_some())?);
+            self.checked(&tree)
+        };
+        shortened.or_else(|| self.reason.starts_processes.then(cut)?).or_else(|| self.checked(&tree))
     }
 
     /// Returns the scenario if it fails, still fails if it goes on for longer, and passes the control experiment.

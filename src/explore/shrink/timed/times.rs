@@ -1,8 +1,8 @@
 //! Reads and changes the times in a scenario's syntax tree. Times are in nanoseconds.
 
 use super::super::tree;
-use pessimist_node::{SimSpan, SimTime, SortedSet};
-use pessimist_scenario::syntax::Node;
+use pessimist_node::{EventId, SimSpan, SimTime, SortedSet};
+use pessimist_scenario::syntax::{Kind, Node};
 use pessimist_trace::Trace;
 use std::cell::RefCell;
 use std::ops::Range;
@@ -35,6 +35,30 @@ pub fn gaps(tree: &Node, last: u64) -> Vec<Range<u64>> {
 
 pub fn set_end(tree: &mut Node, end: SimTime) {
     set(tree, "until", end.0);
+}
+
+/// Ends a run with an event. Entries that would begin later are not allowed, so they go, with all that refers to their labels.
+pub fn end_with(tree: &mut Node, trace: &Trace, event: EventId) {
+    let end = end_after(trace, trace.record(event).time());
+    set_end(tree, end);
+    let mut gone: Vec<String> = Vec::new();
+    loop {
+        let known = gone.clone();
+        let is_late = |entry: &mut Node| {
+            ["at", "from"].iter().any(|name| get(entry, name).is_some_and(|time| time > end.0))
+                || known.iter().any(|label| entry.find_text(label).is_some())
+        };
+        for list in ["faults", "workload", "ask", "expect"] {
+            if let Some(Node { kind: Kind::List(entries), .. }) = tree::value_mut(tree, list) {
+                gone.extend(
+                    entries.extract_if(.., is_late).filter_map(|entry| Some(tree::label(&entry)?.to_owned())),
+                );
+            }
+        }
+        if gone == known {
+            return;
+        }
+    }
 }
 
 /// Returns the roundest time at which a run can end so that it has all events up to `time` and no later ones.

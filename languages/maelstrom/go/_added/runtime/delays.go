@@ -119,8 +119,7 @@ func exactListedDelay(now int64, file string, line int) int64 {
 	return 0
 }
 
-// exactCaller returns the innermost line outside of Go's library and the course's files, with its file's name. The name is empty if
-// there is none.
+// exactCaller returns the innermost line outside of Go's library, with its file's name. The name is empty if there is none.
 func exactCaller() (file string, line int) {
 	var calls [24]uintptr
 	// A few calls are usually enough, and each costs time.
@@ -132,8 +131,7 @@ func exactCaller() (file string, line int) {
 				library := exactFolder(exactFolder(own)) // This file is in the folder src/runtime.
 				path, line := FuncForPC(call - 1).FileLine(call - 1)
 				known.call, known.file, known.line = call, path[len(exactFolder(path)):], line
-				isGiven := exactLab.on && (known.file == "labrpc.go" || known.file == "labgob.go" || known.file == "persister.go")
-				if len(path) >= len(library) && path[:len(library)] == library || isGiven {
+				if len(path) >= len(library) && path[:len(library)] == library || exactLab.on && exactIsHelper(known.file, call) {
 					known.file = ""
 				}
 			}
