@@ -21,7 +21,9 @@ mod types;
 mod tests;
 
 pub use follow::{Apart, Followed, Source, Step, Steps};
-pub use formula::{Data, Formula, Gates, Known, Message, Number, Observed, Possible, Truth, Vocabulary, World};
+pub use formula::{
+    Data, Formula, Gates, Known, Message, Number, Observed, Possible, Tracker, Truth, Vocabulary, World,
+};
 pub use logic::{Combined, Logic, Relation, Value};
 pub use parser::{Names, Problem};
 pub use states::{

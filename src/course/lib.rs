@@ -6,6 +6,7 @@ pub mod grading;
 mod lab;
 mod programs;
 mod released;
+mod scripts;
 pub mod similarity;
 #[allow(dead_code, reason = "the build scripts use the rest")]
 mod skeletons;
@@ -20,7 +21,7 @@ pub use assignment_folder::solution::Solution;
 pub use assignment_folder::{AssignmentFolder, OWN_PREFIX, TEMPLATE};
 pub use grading::earlier::{changed_points, earlier_memos, keep_earlier_marks, withhold_others};
 pub use grading::formats::{CanvasImport, gradescope_refusal};
-pub use grading::gradebook::{add_doubts, add_unmarked};
+pub use grading::gradebook::{add_doubts, add_unmarked, why_withheld};
 pub use grading::origins::copied_scenarios;
 pub use grading::partial::PartialMarks;
 pub use grading::parts::{Graded, WholeGrading, is_grading_part, is_in_part, merge_grading};
@@ -36,6 +37,7 @@ pub use programs::misnamed::misnamed_files;
 pub use programs::own_tests::own_tests;
 pub use programs::public_tests::{PublicTest, assignment_tests};
 pub use programs::tester::{Tested, Tester};
+pub use scripts::host::{SCRIPT_HOST, Serve};
 pub use source_documentation::SourceDocumentation;
 pub use sources::{SourceFile, Sources, compiled_text};
 

@@ -28,20 +28,48 @@ pub fn first_failing_seed(
     seeds: Range<u64>,
     fails: &(dyn Fn(Judged) -> bool + Sync),
 ) -> Option<u64> {
+    let first = seeds.start;
+    let count = seeds.end.saturating_sub(first);
+    judge_in_turns(runner, count, &|number| first + number, &|_, judged| fails(judged)).map(|number| first + number)
+}
+
+/// Returns the lowest seed for which `fails` has a result, with that result. It is for runs that cannot take turns.
+pub fn lowest_failing<T: Send>(seeds: Range<u64>, fails: &(dyn Fn(u64) -> Option<T> + Sync)) -> Option<(u64, T)> {
+    let next = AtomicU64::new(seeds.start);
+    let end = AtomicU64::new(seeds.end);
+    // Each thread takes the lowest seed that is left, so that little work follows a failure.
+    let work = |_| loop {
+        let seed = next.fetch_update(SeqCst, SeqCst, |seed| (seed < end.load(SeqCst)).then(|| seed + 1)).ok()?;
+        if let Some(result) = fails(seed) {
+            end.fetch_min(seed, SeqCst);
+            return Some((seed, result));
+        }
+    };
+    in_parallel(None, rayon::current_num_threads(), &work).into_iter().flatten().min_by_key(|(seed, _)| *seed)
+}
+
+/// Judges the runs with the numbers `0..count`, up to the lowest one that `fails`, and returns its number.
+pub(crate) fn judge_in_turns(
+    runner: &dyn Runner,
+    count: u64,
+    seed_of: &(dyn Fn(u64) -> u64 + Sync),
+    fails: &(dyn Fn(u64, Judged) -> bool + Sync),
+) -> Option<u64> {
     let threads = rayon::current_num_threads();
     let room = (SHARED_RUNS / threads).clamp(FEWEST_RUNS, MOST_RUNS);
-    let search = Search { runner, fails, room, next: seeds.start.into(), end: seeds.end.into() };
+    let search = Search { runner, seed_of, fails, room, next: 0.into(), end: count.into() };
     in_parallel(None, threads, &|part| search.take_part(part));
-    Some(search.end.into_inner()).filter(|seed| seeds.contains(seed))
+    Some(search.end.into_inner()).filter(|number| *number < count)
 }
 
 struct Search<'a> {
     runner: &'a dyn Runner,
-    fails: &'a (dyn Fn(Judged) -> bool + Sync),
+    seed_of: &'a (dyn Fn(u64) -> u64 + Sync),
+    fails: &'a (dyn Fn(u64, Judged) -> bool + Sync),
     /// Maximum number of runs on each thread.
     room: usize,
     next: AtomicU64,
-    /// The lowest seed that has failed, or else the end of the seeds.
+    /// The lowest number that has failed, or else the number of runs.
     end: AtomicU64,
 }
 
@@ -50,14 +78,14 @@ impl Search<'_> {
     fn take_part(&self, part: usize) {
         // All of a program's first steps are checked for determinism. The first seed runs alone, so that its late steps are among them.
         if part == 0
-            && let Some(seed) = self.next_seed()
+            && let Some(number) = self.next_number()
         {
-            self.report(seed, self.runner.judge(seed));
+            self.report(number, self.runner.judge((self.seed_of)(number)));
         }
         let unfinished = self.take_turns((part * self.room) as u32);
-        for seed in unfinished.into_iter().chain(std::iter::from_fn(|| self.next_seed())) {
-            if self.is_wanted(seed) {
-                self.report(seed, self.runner.judge(seed));
+        for number in unfinished.into_iter().chain(std::iter::from_fn(|| self.next_number())) {
+            if self.is_wanted(number) {
+                self.report(number, self.runner.judge((self.seed_of)(number)));
             }
         }
     }
@@ -70,36 +98,38 @@ impl Search<'_> {
             // Only one run joins each round. If no handler waits, it ends in that round, and the other seeds stay free for all threads.
             if playing == runs.len()
                 && playing < self.room
-                && let Some(seed) = self.next_seed()
+                && let Some(number) = self.next_number()
             {
                 let lane = (first_lane..).find(|lane| runs.iter().all(|run| run.lane != *lane)).unwrap_or_default();
-                let Some(run) = PausedRun::begin(self.runner, seed, lane) else { return vec![seed] };
+                let Some(run) = PausedRun::begin(self.runner, number, (self.seed_of)(number), lane) else {
+                    return vec![number];
+                };
                 runs.push(run);
                 playing += 1;
             }
             if playing == 0 || !play_round(&mut runs, playing) {
-                return runs.iter().map(|run| run.seed).collect();
+                return runs.iter().map(|run| run.number).collect();
             }
             runs.retain_mut(|run| {
-                let Some(result) = run.result.take() else { return self.is_wanted(run.seed) };
+                let Some(result) = run.result.take() else { return self.is_wanted(run.number) };
                 limit = MOST_EVENTS.min(limit + GROWTH * u64::from(run.events));
-                self.report(run.seed, *result);
+                self.report(run.number, *result);
                 false
             });
         }
     }
 
-    fn next_seed(&self) -> Option<u64> {
-        self.next.fetch_update(SeqCst, SeqCst, |seed| self.is_wanted(seed).then(|| seed + 1)).ok()
+    fn next_number(&self) -> Option<u64> {
+        self.next.fetch_update(SeqCst, SeqCst, |number| self.is_wanted(number).then(|| number + 1)).ok()
     }
 
-    fn is_wanted(&self, seed: u64) -> bool {
-        seed < self.end.load(SeqCst)
+    fn is_wanted(&self, number: u64) -> bool {
+        number < self.end.load(SeqCst)
     }
 
-    fn report(&self, seed: u64, judged: Judged) {
-        if (self.fails)(judged) {
-            self.end.fetch_min(seed, SeqCst);
+    fn report(&self, number: u64, judged: Judged) {
+        if (self.fails)(number, judged) {
+            self.end.fetch_min(number, SeqCst);
         }
     }
 }

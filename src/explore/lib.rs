@@ -20,7 +20,7 @@ pub mod sweep;
 mod verdict;
 
 pub use failure::{Unjudged, broken_expectation, broken_promise, failure_of, unexpected, unjudged};
-pub use first_failure::first_failing_seed;
+pub use first_failure::{first_failing_seed, lowest_failing};
 pub use parallel::in_parallel;
 pub use search::{Ended, Found, Limits, Looked, Marks, Options, Report, SearchStrategy, Trouble, search};
 pub use sweep::mark::{ProcessMark, ProgramMark};

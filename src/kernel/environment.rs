@@ -9,7 +9,7 @@ use crate::queue::Queue;
 use crate::random::pool::Pool;
 use crate::rules::faults::Ending;
 use crate::rules::triggers::{Asking, RuleState, Watch};
-use pessimist_node::{Log, NodeId, SimTime, SortedMap};
+use pessimist_node::{Log, NodeId, SimTime, SortedMap, starts_late};
 use std::sync::Arc;
 
 /// The state of a world that does not depend on the protocol, at one point of a run.
@@ -55,11 +55,14 @@ pub enum ControlAction {
 }
 
 impl Environment {
-    /// Returns the state before the first event, with a planned boot of every node.
+    /// Returns the state before the first event, with a planned boot of every node that is not late.
     pub fn new(plan: Arc<Plan>) -> Self {
         let nodes = plan.cluster.len();
         let mut agenda = Queue::new();
-        plan.cluster.ids().for_each(|id| agenda.add(SimTime::ZERO, ControlAction::Boot(id)));
+        plan.cluster
+            .ids()
+            .filter(|id| !starts_late(&plan.cluster, *id))
+            .for_each(|id| agenda.add(SimTime::ZERO, ControlAction::Boot(id)));
         Environment {
             wiring: Arc::new(Wiring::new(&plan)),
             watch: Arc::new(Watch::new(&plan)),

@@ -24,7 +24,7 @@ pub use countdown::{lease_period, running_timers};
 pub use network::delivery::InFlight;
 pub use network::links::OutcomeLog;
 pub use network::topology::{Cable, Site, Topology};
-pub use outside::{keep_open, next_time, set_timer_at};
+pub use outside::{add_rule, is_quiet, keep_open, next_time, set_timer_at};
 pub use places::{held_events, located_places, start_locating};
 pub use plan::rules::{FRESH, FRESH_FROM_ZERO, MINUS_FRESH, has_drawn_key, may_mean};
 pub use plan::*;

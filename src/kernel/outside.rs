@@ -1,8 +1,11 @@
-//! The interface for a caller that keeps a world in step with real time, and adds events that happen outside of it.
+//! The interface for a caller that keeps a world in step with real time or with a test, and adds events that happen outside of it.
 
 use crate::environment::ControlAction;
+use crate::plan::{Rule, Trigger};
+use crate::rules::triggers::RuleState;
 use crate::world::World;
-use pessimist_node::{EventId, LocalSpan, Node, NodeId, SimTime};
+use pessimist_node::{EventId, LocalSpan, Node, NodeId, OperationId, SimTime};
+use std::sync::Arc;
 
 /// Returns the time of the next event; `None` if nothing is planned.
 pub fn next_time<N: Node>(world: &World<N>) -> Option<SimTime> {
@@ -18,4 +21,20 @@ pub fn set_timer_at<N: Node>(world: &mut World<N>, node: NodeId, timer: N::Timer
 /// Keeps a run from ending because nothing is left to happen. The caller must not let it reach the end of time.
 pub fn keep_open<N: Node>(world: &mut World<N>) {
     world.environment.agenda.add(SimTime(u64::MAX), ControlAction::Apply(0));
+}
+
+/// Returns whether a run that is kept open would have ended otherwise.
+pub fn is_quiet<N: Node>(world: &World<N>) -> bool {
+    world.queue.next().is_none() && world.environment.agenda.len() == world.environment.upkeep + 1
+}
+
+/// Adds a rule that applies at a time which has not come yet. Returns the number of the next operation.
+pub fn add_rule<N: Node>(world: &mut World<N>, rule: Rule) -> OperationId {
+    let environment = &mut world.environment;
+    if let Trigger::At(time) = rule.trigger {
+        environment.agenda.add(time, ControlAction::Apply(environment.rules.len()));
+    }
+    environment.rules.push(RuleState::default());
+    Arc::make_mut(&mut environment.plan).rules.push(rule);
+    OperationId(environment.operations.len() as u32)
 }

@@ -80,7 +80,7 @@ impl<N: Node> World<N> {
         process.disk.storage.platter = disk;
         process.state = Some(state);
         self.settle(node, id, sink);
-        if incarnation > 0 {
+        if incarnation > 0 || cause.is_some() {
             self.environment.back_in_loops(node);
         }
     }

@@ -68,6 +68,8 @@ struct Inner {
     /// For each client whose server the scenario chooses: the servers that it prefers, the best first.
     contacts: SortedMap<NodeId, Vec<NodeId>>,
     words: Words,
+    /// The nodes that are down until a fault starts them.
+    late: Vec<NodeId>,
 }
 
 /// Nodes that play one role, such as `replica` or `client`.
@@ -222,6 +224,16 @@ pub fn with_contacts(cluster: &Cluster, contacts: SortedMap<NodeId, Vec<NodeId>>
 /// Returns the cluster with a scenario's own words.
 pub fn with_words(cluster: &Cluster, words: Words) -> Cluster {
     Cluster(Arc::new(Inner { words, ..Inner::clone(&cluster.0) }))
+}
+
+/// Sets the nodes that do not boot when a run begins.
+pub fn with_late_nodes(cluster: &Cluster, late: Vec<NodeId>) -> Cluster {
+    Cluster(Arc::new(Inner { late, ..Inner::clone(&cluster.0) }))
+}
+
+/// Returns whether a node is down until a fault starts it.
+pub fn starts_late(cluster: &Cluster, node: NodeId) -> bool {
+    cluster.0.late.contains(&node)
 }
 
 /// Returns the scenario's own words.

@@ -51,7 +51,7 @@ pub use language::{Language, Launcher, file_name, split};
 pub use leftovers::{Started, end_processes, in_own_group, remove_leftovers, signal_with_children, wait_if_ending};
 pub use origins::SourceFolder;
 pub use pool::locked;
-pub use process::{LONGEST_LINE, PATIENCE, step_seconds};
+pub use process::{LONGEST_LINE, PATIENCE, Process, step_seconds};
 pub use record::{Name, Names};
 pub use script::Beginning;
 pub use settings::with_program;

@@ -21,6 +21,7 @@ pub const PATIENCE: &str = "PESSIMIST_PATIENCE";
 /// Maximum length of an answer in bytes.
 pub const LONGEST_LINE: u64 = 16 << 20;
 
+/// A process that answers each line with a line.
 pub struct Process {
     started: Started,
     stdin: ChildStdin,
@@ -34,6 +35,7 @@ pub struct Process {
 }
 
 impl Process {
+    /// Starts a command.
     pub fn start(mut command: Command, duty: Duty) -> Read<Process> {
         // Python orders sets by this number. With different numbers, a step that depends on the order has different results.
         command.env("PYTHONHASHSEED", if duty == Duty::Step { "0" } else { "1" });

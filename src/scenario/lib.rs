@@ -6,6 +6,7 @@ mod language;
 
 mod resolve;
 
+mod additions;
 mod changes;
 mod edit;
 mod exclusions;
@@ -22,6 +23,7 @@ pub mod library;
 #[cfg(test)]
 mod tests;
 
+pub use additions::Additions;
 pub use changes::{BRANCH_HEADING, end_in_change, fault_entries, is_changed};
 pub use exclusions::{exclusion_note, exclusions_for, search_exclusion_note};
 pub use fields::{choices, intro, invariant, lesson, named_kinds, searched_conditions, shown};
@@ -46,12 +48,11 @@ pub use resolve::rules::ANY_KIND;
 pub use resolve::schedule::{step_told, step_written};
 pub use resolve::work::operation_written;
 pub use run::branches::moved_branches;
-pub use run::live::LiveRun;
+pub use run::live::{LiveRun, Sent, resumable};
 pub use run::located::Located;
 pub use run::model::Model;
 pub use run::needed::guess::guess_causes;
 pub use run::needed::{Effect, blame_of, find_causes, needed_faults};
-pub use run::prepared::resumable;
 pub use run::recorded_session::{
     Reopened, Rerun, Unopened, is_logged, is_unread, logged_run, logged_scenario, mark_unread, reopen, run_again,
 };

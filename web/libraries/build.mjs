@@ -52,7 +52,11 @@ async function bundle(name, outfile) {
 async function standardLibrary() {
   const files = unzipSync(readFileSync(inWeb('node_modules/pyodide/python_stdlib.zip')));
   const python = await loadPyodide({ env: { PYTHONHASHSEED: '0' } });
-  const ours = { 'pessimist.py': '../languages/python/pessimist.py', 'sandbox_python.py': 'page/sandbox_python.py' };
+  const ours = {
+    'pessimist.py': '../languages/python/pessimist.py',
+    'pessimist_test.py': '../languages/python/pessimist_test.py',
+    'sandbox_python.py': 'page/sandbox_python.py',
+  };
   for (const [name, path] of Object.entries(ours)) python.FS.writeFile(name, files[name] = readFileSync(inWeb(path)));
   /** @type {string[]} */
   const paths = JSON.parse(python.runPython(`

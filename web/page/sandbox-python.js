@@ -1,6 +1,7 @@
 // Creates instances of a student's Python code, in the sandboxed worker. `sandbox_python.py` is the other side.
 //
 // As in the terminal, two interpreters with different orders of sets take part: one carries out the steps, and one repeats them.
+// A third one runs the tests that are scripts.
 /* exported startPython */
 'use strict';
 
@@ -28,8 +29,9 @@ function pyodideFrom({ script, wasm, stdlib }) {
 }
 
 /**
- * Starts the interpreters. Returns the function that loads a folder into one of them, in place of the last folder.
- * @param {PythonFiles} files @returns {Promise<(folder: Record<string, string>, repeatsSteps: boolean) => Instance>}
+ * Starts the interpreters. `load` loads a folder into one of them, in place of the last folder. `scriptHost` starts the third one if necessary.
+ * @param {PythonFiles} files
+ * @returns {Promise<{ load(folder: Record<string, string>, repeatsSteps: boolean): Instance, scriptHost(): Promise<ScriptHost> }>}
  */
 async function startPython(files) {
   let [deadline, polls] = [Infinity, 0];
@@ -47,14 +49,31 @@ async function startPython(files) {
     deadline = performance.now() + INTERRUPT_AFTER;
     return work();
   };
-  const interpreters = await Promise.all(['0', '1'].map(pyodideFrom(files)));
+  const start = pyodideFrom(files);
+  const interpreters = await Promise.all(['0', '1'].map(start));
   const loaders = interpreters.map(python => {
     const load = python.runPython('import functools, pyodide.ffi, sandbox_python\nfunctools.partial(sandbox_python.load, convert=pyodide.ffi.to_js)');
     python.setInterruptBuffer(signal);
     return load;
   });
-  return (folder, repeatsSteps) => {
-    const answer = limited(() => loaders[Number(repeatsSteps)](JSON.stringify(folder)));
-    return (question, isFrame) => limited(() => answer(question, isFrame));
+  /** @returns {Promise<ScriptHost>} */
+  const startHost = async () => {
+    const python = await start('0');
+    const take = python.runPython('import pessimist_test\npessimist_test._take');
+    python.setInterruptBuffer(signal);
+    return (job, exchange) => limited(() => take(job, (/** @type {string} */ line) => {
+      const reply = exchange(line);
+      // The time of the simulator does not count for the script.
+      return limited(() => reply);
+    }));
+  };
+  /** @type {Promise<ScriptHost> | undefined} */
+  let host;
+  return {
+    load(folder, repeatsSteps) {
+      const answer = limited(() => loaders[Number(repeatsSteps)](JSON.stringify(folder)));
+      return (question, isFrame) => limited(() => answer(question, isFrame));
+    },
+    scriptHost: () => host ??= startHost(),
   };
 }

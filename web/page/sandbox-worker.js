@@ -4,6 +4,7 @@
 
 /**
  * @typedef {(question: Uint8Array, isFrame: boolean) => Uint8Array} Instance Answers one question of the simulator.
+ * @typedef {(job: string, exchange: (line: string) => string) => string} ScriptHost Runs a test that is a script, and returns its last line.
  * @typedef {{ name: string, code: string, folder?: Record<string, string> }} Code A file in JavaScript, or a folder in Python.
  * @typedef {{ module: WebAssembly.Module, library: string, python?: PythonFiles }} Tools
  */
@@ -32,9 +33,9 @@ function instanceInJavaScript(code, library) {
 
 /**
  * Starts a simulator for one version of the code. Returns the function that answers its requests.
- * @param {WebAssembly.Module} module @param {(repeatsSteps: boolean) => Instance} create @param {MessagePort} port
+ * @param {WebAssembly.Module} module @param {(repeatsSteps: boolean) => Instance} create @param {MessagePort} port @param {ScriptHost} [host]
  */
-async function startSimulator(module, create, port) {
+async function startSimulator(module, create, port, host) {
   /** @type {unknown} The error with which the code has taken its interpreter down. */
   let crash;
   /** Tells the frame when the code begins and ends, so that a loop in it differs from a long run. @type {<T>(handler: string, work: () => T) => T} */
@@ -52,6 +53,8 @@ async function startSimulator(module, create, port) {
   const instances = [];
   /** @type {Uint8Array} */
   let answer = new Uint8Array();
+  let replyToScript = '';
+  const textAt = (/** @type {number} */ address, /** @type {number} */ length) => decoder.decode(new Uint8Array(simulator.memory.buffer, address >>> 0, length));
   const program = {
     connect: (/** @type {number} */ repeatsSteps) => instances.push(watched('', () => create(Boolean(repeatsSteps)))) - 1,
     ask(/** @type {number} */ instance, /** @type {number} */ address, /** @type {number} */ length, /** @type {number} */ isFrame) {
@@ -60,6 +63,15 @@ async function startSimulator(module, create, port) {
       return answer.length;
     },
     receive: (/** @type {number} */ address) => new Uint8Array(simulator.memory.buffer).set(answer, address >>> 0),
+    script(/** @type {number} */ address, /** @type {number} */ length, /** @type {number} */ serve) {
+      const exchange = (/** @type {string} */ line) => {
+        [answer, replyToScript] = [encoder.encode(line), '{"stop": "the run is over"}'];
+        simulator.requested(serve, answer.length);
+        return replyToScript;
+      };
+      if (host) exchange(host(textAt(address, length), exchange));
+    },
+    reply(/** @type {number} */ address, /** @type {number} */ length) { replyToScript = textAt(address, length); },
     guard(/** @type {number} */ work) {
       try {
         simulator.guarded(work);
@@ -70,7 +82,7 @@ async function startSimulator(module, create, port) {
     leave() { throw LEAVING; },
   };
   const page = { counted: (/** @type {number} */ done, /** @type {number} */ seeds) => port.postMessage({ counted: [done, seeds] }) };
-  const simulator = /** @type {Exports & { guarded(work: number): void }} */ ((await WebAssembly.instantiate(module, { program, page })).exports);
+  const simulator = /** @type {Exports & { guarded(work: number): void, requested(serve: number, length: number): void }} */ ((await WebAssembly.instantiate(module, { program, page })).exports);
   return (/** @type {object} */ question) => {
     const reply = askSimulator(simulator, question);
     return crash ? { stopped: `Your code has ended its interpreter: ${Object(crash).message ?? crash}` } : reply;
@@ -81,8 +93,10 @@ async function startSimulator(module, create, port) {
 function serve({ module, library, python }, port) {
   const started = python && startPython(python);
   const simulatorFor = async (/** @type {Code} */ code) => {
-    const load = await started;
-    return startSimulator(module, repeatsSteps => load?.(code.folder ?? {}, repeatsSteps) ?? instanceInJavaScript(code, library), port);
+    const interpreters = await started;
+    const hasScripts = Object.keys(code.folder ?? {}).some(path => /^scenarios\/.*\.py$/.test(path));
+    const host = hasScripts ? await interpreters?.scriptHost() : undefined;
+    return startSimulator(module, repeatsSteps => interpreters?.load(code.folder ?? {}, repeatsSteps) ?? instanceInJavaScript(code, library), port, host);
   };
   /** @type {ReturnType<typeof startSimulator>} */
   let simulator;

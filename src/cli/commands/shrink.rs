@@ -51,7 +51,8 @@ pub fn shrink(invocation: &Invocation, shrink: &Shrink) -> Result<Exit, CliError
     let again = command(invocation, shrink, &scenario, "run", &[]);
     let is_cut_first = invocation.bin.is_some() && shrink.promise.is_none() && shrink.keep.is_empty();
     let cut = is_cut_first.then(|| up_to_violation(&invocation.registry, &scenario)).flatten();
-    let (scenario, later_events) = cut.unwrap_or((scenario, 0));
+    let (cut, whole) = cut.unzip();
+    let scenario = cut.unwrap_or(scenario);
     let goal = match invocation.registry.prepare(&scenario)?.judge(scenario.plan.seed) {
         Ok(judged) => Some(goal(shrink, &scenario, &judged)?.ok_or_else(|| {
             let text = format!("this run meets all expectations: there is nothing to shrink\nAGAIN  {again}");
@@ -71,7 +72,7 @@ pub fn shrink(invocation: &Invocation, shrink: &Shrink) -> Result<Exit, CliError
         interruptible(|| pool.install(|| shrink_checked(&invocation.registry, &scenario, goal, &keep, &mut ask)));
     bar.clear();
     let (mut shrunk, correct) = shrunk.map_err(|failure| CliError::from_failure(failure, &again))?;
-    shrunk.from.events += later_events;
+    shrunk.from = whole.unwrap_or(shrunk.from);
     let report = ShrinkReport { invocation, shrink, scenario: &scenario, goal, shrunk: &shrunk, correct };
     if let Some(path) = &shrink.out {
         write_file(&invocation.inputs, path, &report.text())?;

@@ -60,7 +60,7 @@ impl Gates for Known {
 }
 
 /// A copy of a message that may exist.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Possible {
     pub message: Message,
     pub is_on_its_way: Truth,
@@ -68,7 +68,10 @@ pub struct Possible {
 }
 
 /// The values that a term may have, each with the truth that it has this one.
-type Cases = Vec<(Truth, Data)>;
+pub(super) type Cases = Vec<(Truth, Data)>;
+
+/// A node, and the name of one of its fields.
+pub(super) type NodeField = (NodeId, Arc<str>);
 
 /// The states and messages that formulas are about.
 pub struct World<'a> {
@@ -78,7 +81,7 @@ pub struct World<'a> {
     /// The messages, each also as a record.
     pub(super) messages: Vec<(Possible, Data)>,
     /// The cases of each field that was needed so far.
-    fields: SortedMap<(NodeId, Arc<str>), Cases>,
+    pub(super) fields: SortedMap<NodeField, Cases>,
 }
 
 impl<'a> World<'a> {
@@ -89,6 +92,20 @@ impl<'a> World<'a> {
             (possible, record)
         };
         World { cluster, nodes, messages: messages.into_iter().map(with_record).collect(), fields: SortedMap::new() }
+    }
+
+    /// Returns the value of the most common terms in a single state, which is much faster than listing their cases.
+    fn certain<'s>(&'s self, operand: &'s Operand, bound: &[Bound], reads: &mut Vec<NodeField>) -> Option<&'s Data> {
+        match &operand.term {
+            Term::Fixed(value) => Some(value),
+            Term::Field(whole, name) => {
+                let Term::Variable(index) = whole.term else { return None };
+                let Bound::Node(node) = bound[index] else { return None };
+                reads.push((node, name.text.clone()));
+                self.nodes[node.index()].first()?.1.field(&name.text, self.cluster)
+            }
+            _ => None,
+        }
     }
 
     /// Creates a single state, in which no other messages were sent than those on their way.
@@ -106,7 +123,7 @@ impl<'a> World<'a> {
 impl Formula {
     /// Returns the truth of the formula in a world.
     pub fn truth(&self, world: &mut World<'_>, gates: &mut dyn Gates) -> Truth {
-        Evaluation { world, gates, bound: Vec::new() }.statement(&self.statement)
+        Evaluation::new(world, gates).statement(&self.statement)
     }
 
     /// Returns whether the formula is true in a single state.
@@ -126,7 +143,8 @@ impl Formula {
     }
 
     fn describe(&self, state: &mut World<'_>, wants_values: bool) -> Vec<String> {
-        let mut evaluation = Evaluation { world: state, gates: &mut Known, bound: Vec::new() };
+        let mut gates = Known;
+        let mut evaluation = Evaluation::new(state, &mut gates);
         let (mut statement, mut words) = (&self.statement, Vec::new());
         while let Statement::Quantified(quantifier @ (Quantifier::Each | Quantifier::Never), variables, body) =
             statement
@@ -176,18 +194,24 @@ impl Formula {
 
 /// The value of a variable.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Bound {
+pub(super) enum Bound {
     Node(NodeId),
     Message(usize),
 }
 
-struct Evaluation<'a, 'w> {
-    world: &'a mut World<'w>,
-    gates: &'a mut dyn Gates,
-    bound: Vec<Bound>,
+pub(super) struct Evaluation<'a, 'w> {
+    pub world: &'a mut World<'w>,
+    pub gates: &'a mut dyn Gates,
+    pub bound: Vec<Bound>,
+    /// The fields that it has read, if the caller wants to know them. The world must then be a single state.
+    pub reads: Option<Vec<NodeField>>,
 }
 
-impl Evaluation<'_, '_> {
+impl<'a, 'w> Evaluation<'a, 'w> {
+    pub fn new(world: &'a mut World<'w>, gates: &'a mut dyn Gates) -> Self {
+        Evaluation { world, gates, bound: Vec::new(), reads: None }
+    }
+
     fn statement(&mut self, statement: &Statement) -> Truth {
         match statement {
             Statement::All(parts) => self.all(parts, &mut |this, part| this.statement(part)),
@@ -244,7 +268,7 @@ impl Evaluation<'_, '_> {
     }
 
     /// Returns all ways to give the variables different values, each with the truth that its messages exist.
-    fn choices(&mut self, variables: &[Variable]) -> Vec<(Truth, Vec<Bound>)> {
+    pub fn choices(&mut self, variables: &[Variable]) -> Vec<(Truth, Vec<Bound>)> {
         let mut choices = vec![(Truth::TRUE, Vec::new())];
         for variable in variables {
             let messages = self.world.messages.iter().map(|(possible, _)| possible).enumerate();
@@ -269,7 +293,7 @@ impl Evaluation<'_, '_> {
         choices
     }
 
-    fn with(&mut self, choice: &[Bound], body: &Statement) -> Truth {
+    pub fn with(&mut self, choice: &[Bound], body: &Statement) -> Truth {
         self.bound.extend(choice);
         let truth = self.statement(body);
         self.bound.truncate(self.bound.len() - choice.len());
@@ -277,6 +301,12 @@ impl Evaluation<'_, '_> {
     }
 
     fn related(&mut self, left: &Operand, right: &Operand, are_related: &dyn Fn(&Data, &Data) -> bool) -> Truth {
+        if let Some(reads) = &mut self.reads
+            && let Some(a) = self.world.certain(left, &self.bound, reads)
+            && let Some(b) = self.world.certain(right, &self.bound, reads)
+        {
+            return Truth::constant(are_related(a, b));
+        }
         let (left, right) = (self.cases(left), self.cases(right));
         let mut whole = Truth::FALSE;
         for (has_a, a) in &left {
@@ -346,6 +376,7 @@ impl Evaluation<'_, '_> {
     /// Returns the cases of a node's field, with one case for all states that have the same value.
     fn field_of_node(&mut self, node: NodeId, name: &Arc<str>) -> Cases {
         let World { cluster, nodes, fields, .. } = &mut *self.world;
+        self.reads.iter_mut().for_each(|reads| reads.push((node, name.clone())));
         let cases = fields.entry((node, name.clone())).or_insert_with(|| {
             let mut by_value: SortedMap<&Data, Truth> = SortedMap::new();
             for (has, state) in &nodes[node.index()] {

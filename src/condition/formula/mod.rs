@@ -8,6 +8,7 @@ mod data;
 mod evaluation;
 mod number;
 mod parser;
+mod tracker;
 mod vocabulary;
 
 #[cfg(test)]
@@ -16,6 +17,7 @@ mod tests;
 pub use data::{Data, Message};
 pub use evaluation::{Gates, Known, Possible, Truth, World};
 pub use number::Number;
+pub use tracker::Tracker;
 pub use vocabulary::Vocabulary;
 
 use crate::parser::{Colon, Token, TokenKind, tokens};

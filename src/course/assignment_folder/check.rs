@@ -66,6 +66,11 @@ struct Started {
 }
 
 impl Failed {
+    /// Fails if the test itself has an error, which must not count as finding a mistake.
+    fn refuse_script_error(&self) -> Result<(), String> {
+        if self.finding.is_script_error() { Err(self.finding.to_string().trim_end().to_owned()) } else { Ok(()) }
+    }
+
     /// Returns whether students have this test.
     pub fn is_public(&self) -> bool {
         !self.test.scenario.starts_with(HIDDEN)
@@ -116,6 +121,7 @@ impl Checker<'_> {
                 && failures.iter().all(|failed| failed.test.name != test.name)
                 && let Err(failed) = started.take(test, divisor)
             {
+                failed.refuse_script_error()?;
                 points -= test.points;
                 failures.push(failed);
             }
@@ -151,7 +157,7 @@ impl Checker<'_> {
             notes.push(format!("{HANDOUT} still has the title of the first example; describe your own task in it"));
         }
         for file in files.keys().filter(|file| file.ends_with(".ron")) {
-            let is_tested = list.rows.iter().any(|row| row.scenario == *file && row.is_graded());
+            let is_tested = list.rows.iter().any(|row| row.scenario_file() == *file && row.is_graded());
             let prepared = || lab.load(file, None).and_then(|scenario| Ok((lab.prepare(&scenario)?, scenario)));
             if is_tested {
                 let Ok((runner, scenario)) = prepared() else { continue };
@@ -188,6 +194,7 @@ impl Checker<'_> {
         };
         let failed =
             groups.into_iter().flat_map(rounds).find_map(|(test, divisor)| started.take(test, divisor).err());
+        failed.iter().try_for_each(Failed::refuse_script_error)?;
         match failed {
             Some(failed) if failed.is_error => {
                 Err(format!("expected a broken promise, found an error\n{}", failed.finding.details.join("\n")))
@@ -209,6 +216,7 @@ impl Checker<'_> {
             let started = running.take().map_or_else(start, Ok)?;
             let failed =
                 started.take(test, if self.is_quick { QUICK } else { 1 }).map(|note| notes.extend(note)).err();
+            failed.iter().try_for_each(Failed::refuse_script_error)?;
             // A program that has hung too often is not asked again.
             let is_spent = failed.as_ref().is_some_and(|it| is_explained || it.is_error);
             running = (!is_spent).then_some(started);

@@ -14,7 +14,8 @@ use crate::assignments::{self, Assignment, File, Test};
 use crate::programs::files::read_text;
 use crate::programs::folder::SETTINGS;
 use crate::programs::public_tests::{fact_kinds, how};
-use crate::skeletons::test_list::{HIDDEN, LineError, Method, PUBLIC, Row, TEST_LIST, TestList};
+use crate::scripts::LIBRARY;
+use crate::skeletons::test_list::{HIDDEN, LineError, Method, PUBLIC, Row, ScriptName, TEST_LIST, TestList};
 use crate::skeletons::title;
 use pessimist_program::Language;
 use pessimist_scenario::{Scenario, invariant, nearest};
@@ -120,8 +121,10 @@ impl AssignmentFolder {
         let title =
             title(handout).ok_or_else(|| format!("{}: expected a line `# TITLE`, found none", shown(HANDOUT)))?;
         let scenarios = |folder: &str| -> &'static [File] {
-            let others =
-                files.keys().filter_map(|path| path.strip_prefix(folder)).filter(|name| name.ends_with(".ron"));
+            let others = files
+                .keys()
+                .filter_map(|path| path.strip_prefix(folder))
+                .filter(|name| name.ends_with(".ron") || name.ends_with(".py") && *name != LIBRARY.0);
             // The list cannot name a file such as `first - Copy.ron`.
             let others = others.filter(|name| !name.contains(char::is_whitespace));
             let file = |name: String| Some((leaked(&name), leaked(files.get(&format!("{folder}{name}"))?)));
@@ -157,17 +160,31 @@ impl AssignmentFolder {
     /// Refuses a row that no solution could pass, or that every solution would pass.
     fn check_row(&self, row: &Row) -> Result<(), String> {
         let wrong = |why: String| at_line(&self.shown(TEST_LIST), &self.files[TEST_LIST], (row.line, why));
-        let Some(text) = self.files.get(&row.scenario) else {
-            let near = nearest(&row.scenario, self.files.keys().map(String::as_str));
-            let near = near.map_or(String::new(), |path| format!("\nnearest: {path}"));
-            return Err(wrong(format!("there is no file {}{near}", self.shown(&row.scenario))));
+        let script = ScriptName::parse(&row.scenario);
+        let read = |file: &str| {
+            self.files.get(file).ok_or_else(|| {
+                let near = nearest(file, self.files.keys().map(String::as_str));
+                let advice = match script {
+                    Some(script) if script.file != file => {
+                        "\nA script continues the scenario with its name, which has the cluster.".to_owned()
+                    }
+                    _ => near.map_or(String::new(), |path| format!("\nnearest: {path}")),
+                };
+                wrong(format!("there is no file {}{advice}", self.shown(file)))
+            })
         };
-        let path = self.shown(&row.scenario);
+        script.map(|script| read(script.file)).transpose()?;
+        let text = read(&row.scenario_file())?;
+        let path = self.shown(&row.scenario_file());
         let scenario =
             Scenario::parse(&path, text, None).map_err(|error| format!("{path} has a mistake\n{error}"))?;
         let needs = |field: &str| Err(wrong(format!("expected the field `{field}` in {}, found none", row.scenario)));
         let has_promise = !invariant(&scenario).is_empty();
         match row.method {
+            _ if script.is_some() && scenario.plan.schedule.is_some() => {
+                Err(wrong("a script cannot continue a `schedule`".to_owned()))
+            }
+            _ if script.is_some() => Ok(()),
             Method::Predict => fact_kinds(row).map(drop).map_err(wrong),
             Method::Prove if !has_promise => needs("prove"),
             Method::Search | Method::Seeds(_) if has_promise && !self.list.is_proof() => Err(wrong(format!(
@@ -196,6 +213,11 @@ impl AssignmentFolder {
         self.list.is_proof()
     }
 
+    /// Returns whether a test is a script.
+    pub(crate) fn has_scripts(&self) -> bool {
+        self.list.rows.iter().any(|row| ScriptName::parse(&row.scenario).is_some())
+    }
+
     /// Returns the name that a student's settings have for it.
     pub fn name_in_settings(&self) -> String {
         format!("{}{}", if self.path.is_some() { OWN_PREFIX } else { "" }, self.assignment.name)
@@ -208,7 +230,7 @@ impl AssignmentFolder {
 
     pub(crate) fn exam(&self) -> Exam {
         let mut files = self.files.clone();
-        files.retain(|path, _| path == TEST_LIST || path.ends_with(".ron"));
+        files.retain(|path, _| path == TEST_LIST || path.starts_with(PUBLIC) || path.starts_with(HIDDEN));
         files.insert(HANDOUT.to_owned(), format!("# {}", self.assignment.title));
         Exam { name: self.assignment.name.to_owned(), files }
     }

@@ -7,6 +7,7 @@ use crate::lab::proofs::{PROGRAM_CONDITIONS, first_conditions};
 use crate::programs::folder::{SETTINGS, Settings};
 use crate::programs::public_tests::prediction_path;
 use crate::programs::tokens::tokens;
+use crate::scripts::LIBRARY;
 use crate::similarity::SourceText;
 use crate::skeletons::is_marker;
 use crate::skeletons::test_list::{HIDDEN, Method, PUBLIC, TEST_LIST};
@@ -18,7 +19,8 @@ impl AssignmentFolder {
     /// Returns the paths and texts of the files that a student gets.
     pub fn student_files(&self, language: Language) -> Result<Vec<SourceText>, String> {
         let solution = self.solution(language)?;
-        let names: Vec<&str> = self.assignment.scenarios.iter().map(|(name, _)| *name).collect();
+        let names: Vec<&str> =
+            self.assignment.scenarios.iter().map(|(name, _)| *name).filter(|name| name.ends_with(".ron")).collect();
         let mut files = [solution.starter(), support_files(language), self.public_scenarios()].concat();
         files.extend([
             (
@@ -29,6 +31,7 @@ impl AssignmentFolder {
             (SETTINGS.to_owned(), Settings::initial_text(&self.name_in_settings())),
             (TEST_LIST.to_owned(), self.list.public_text(&names) + &self.rules(language).text()),
         ]);
+        files.extend(self.script_library());
         for row in self.list.rows.iter().filter(|row| row.method == Method::Predict) {
             let path = prediction_path(row);
             files.push((path.clone(), self.files.get(&path).map_or("?\n", String::as_str).to_owned()));
@@ -48,6 +51,7 @@ impl AssignmentFolder {
         };
         let mut files: Vec<SourceText> = self.files.clone().into_iter().filter(|(path, _)| is_copied(path)).collect();
         files.push((HANDOUT.to_owned(), self.own_handout(language)));
+        files.extend(self.script_library());
         // With the library, the solution runs in its place.
         files.extend(support_files(language).into_iter().map(|(path, text)| (format!("{folder}{path}"), text)));
         Ok(files)
@@ -100,6 +104,12 @@ impl AssignmentFolder {
             "\n## Forbidden in this assignment\n\nGrading does not run a program that uses {}.\n",
             names.join(" or ")
         )
+    }
+
+    /// Returns the interface of scripts, for readers and editors, if there is a public one. Tests do not use this copy.
+    fn script_library(&self) -> Option<SourceText> {
+        let has_script = self.assignment.scenarios.iter().any(|(name, _)| name.ends_with(".py"));
+        has_script.then(|| (format!("{PUBLIC}{}", LIBRARY.0), LIBRARY.1.to_owned()))
     }
 
     fn public_scenarios(&self) -> Vec<SourceText> {

@@ -6,6 +6,7 @@
 use super::oral_exam;
 use crate::assignments::{self, Assignment, How, Test};
 use crate::lab::{Finding, Hints, Lab};
+use crate::skeletons::test_list::ScriptName;
 use pessimist_scenario::Registry;
 use serde_json::{Value, json};
 use std::io::BufRead;
@@ -18,6 +19,9 @@ pub fn take(lab: &Lab, test: &Test, first_seed: u64) -> Result<(), Box<Finding>>
 
 /// Like [`take`], and returns a note if a search has stopped at its limit.
 pub(crate) fn take_with_note(lab: &Lab, test: &Test, first_seed: u64) -> Result<Option<String>, Box<Finding>> {
+    if let Some(script) = ScriptName::parse(test.scenario) {
+        return lab.script(script, test.how, first_seed).map(|()| None);
+    }
     match test.how {
         How::Run => drop(lab.run(test.scenario, None)?),
         How::Sweep(seeds) => {
@@ -110,6 +114,7 @@ impl Task {
 fn result_of(result: Result<&Option<String>, &Finding>) -> Value {
     match result {
         Ok(note) => json!({"passed": true, "found": "", "note": note}),
+        Err(finding) if finding.is_script_error() => json!({"script_error": finding.details.join("; ")}),
         Err(finding) => json!({
             "passed": false,
             "found": finding.to_string(),

@@ -73,7 +73,7 @@ impl Marked {
     /// Returns the reason if the submission has no grade.
     pub(super) fn why_withheld(&self) -> Option<&str> {
         match &self.notes[..] {
-            [first, why] if first == NOT_MARKED && self.outcomes.is_empty() => Some(why),
+            [first, why, ..] if first == NOT_MARKED && self.outcomes.is_empty() => Some(why),
             _ => None,
         }
     }
@@ -165,6 +165,11 @@ impl Class {
     pub fn unlisted(&self, submissions: usize) -> Vec<usize> {
         (0..submissions).filter(|&index| !self.folders.contains(&Some(index))).collect()
     }
+}
+
+/// Returns the reason if a submission has no grade.
+pub fn why_withheld(marked: &Marked) -> Option<&str> {
+    marked.why_withheld()
 }
 
 /// Gives folders that are not marked to the students who have no other one, so that these do not get 0 points for handing in nothing.

@@ -103,6 +103,9 @@ impl MainFile {
     }
 }
 
+/// The beginning of the outcome of a test whose script has a mistake.
+pub(super) const BROKEN_TEST: &str = "a test of the assignment has an error, which the teacher must correct: ";
+
 /// A program with our solution and the planted mistakes.
 pub(super) trait Reference {
     /// Returns its output for the arguments of [`serve`](super::examiner::serve).
@@ -222,6 +225,9 @@ impl Grader<'_> {
         let outcome = match (result["passed"].as_bool(), result["found"].as_str()) {
             (Some(true), _) => Outcome::Passed,
             (Some(false), Some(found)) => Outcome::Failed(found.to_owned()),
+            _ if result["script_error"].is_string() => {
+                Outcome::Void(format!("{BROKEN_TEST}{}", result["script_error"].as_str().unwrap_or_default()))
+            }
             _ if ended.is_endless => Outcome::Endless(patience),
             _ => Outcome::Void("its process ended before the test was complete".to_owned()),
         };

@@ -72,6 +72,11 @@ impl Finding {
         self.headline == ANOTHER_RUN
     }
 
+    /// Returns whether it is about a mistake in a teacher's script.
+    pub(crate) fn is_script_error(&self) -> bool {
+        self.headline == super::scripts::SCRIPT_ERROR
+    }
+
     /// Returns whether the program with this name has ended with an error, and not with a broken promise.
     pub(crate) fn is_error_of(&self, program: &str) -> bool {
         self.headline.strip_prefix(program).is_some_and(|rest| rest.starts_with(" failed"))
@@ -296,7 +301,7 @@ impl Lab {
     }
 
     /// Repeats a run, up to the failure of the protocol's code if there is one.
-    fn open(&self, scenario: &Scenario, seed: u64) -> Option<RecordedRun> {
+    pub(super) fn open(&self, scenario: &Scenario, seed: u64) -> Option<RecordedRun> {
         self.registry.prepare(scenario).ok()?.open_to_panic(seed, Lines::None, &mut |_, _| true).ok()
     }
 
@@ -382,7 +387,7 @@ impl Lab {
 }
 
 /// Like [`Lab::turns`], for a run that is already recorded.
-fn add_turns(
+pub(super) fn add_turns(
     session: &mut dyn Session,
     until: Option<EventId>,
     has_losses: bool,

@@ -6,6 +6,7 @@ mod grounds;
 mod places;
 pub(super) mod predictions;
 pub(super) mod proofs;
+mod scripts;
 mod searches;
 mod short_run;
 mod stalls;
@@ -18,6 +19,7 @@ pub use predictions::{Kinds, compare, facts};
 pub use short_run::save_run;
 
 use crate::assignments::Assignment;
+use crate::scripts::host::Host;
 use crate::skeletons::test_list::HIDDEN;
 use failures::{differ_only_in_notes, differences, first_difference};
 use grounds::{Grounds, unelected};
@@ -48,6 +50,10 @@ pub struct Lab {
     command: Command,
     /// The assignment whose own scenarios are used instead of files.
     carried: Option<&'static Assignment>,
+    /// The interpreter for scripts, if it must not be looked for.
+    python: Option<PathBuf>,
+    /// The idle interpreters of scripts.
+    hosts: Mutex<Vec<Host>>,
 }
 
 /// Returns a command for the student. Its arguments are a verb such as `view`, a scenario in the student's folder, and options, each after a
@@ -112,6 +118,8 @@ impl Lab {
             program: None,
             command: Arc::new(|verb, file, options| format!("cargo run -- {verb} {file}{options}")),
             carried: None,
+            python: None,
+            hosts: Mutex::default(),
         }
     }
 
@@ -129,6 +137,10 @@ impl Lab {
     /// Takes the scenarios from the assignment, so that the hidden ones need not be in a folder that the program can see.
     pub(crate) fn with_scenarios_of(self, assignment: &'static Assignment) -> Self {
         Lab { carried: Some(assignment), ..self }
+    }
+
+    pub(crate) fn with_python(self, python: PathBuf) -> Self {
+        Lab { python: Some(python), ..self }
     }
 
     pub(crate) fn command(&self, verb: &str, file: &str, options: &str) -> String {

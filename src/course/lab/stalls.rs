@@ -93,7 +93,7 @@ impl Lab {
         describe_stall(session, waiting, last, self.locator())
     }
 
-    fn locator(&self) -> Option<Locator> {
+    pub(super) fn locator(&self) -> Option<Locator> {
         (self.hints >= Hints::Why).then_some(places::step_place)
     }
 

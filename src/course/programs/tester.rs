@@ -9,7 +9,7 @@ use crate::assignment_folder::AssignmentFolder;
 use crate::assignments::How;
 use crate::lab::predictions::compare_text;
 use crate::lab::{Command, Finding, Hints, Lab, facts};
-use crate::skeletons::test_list::{TEST_LIST, TestList};
+use crate::skeletons::test_list::{ScriptName, TEST_LIST, TestList};
 use pessimist_node::FactKind;
 use pessimist_program::Program;
 use std::path::Path;
@@ -61,6 +61,9 @@ impl Tester<'_> {
         let lab = Lab::for_program(program, self.folder, self.command.clone()).with_hints(self.hints);
         let lab = if is_explained { lab } else { lab.without_shrinking() };
         let file = &test.scenario;
+        if let Some(script) = ScriptName::parse(file) {
+            return lab.script(script, test.how, 0).map_or_else(Tested::Failed, |()| Tested::Passed);
+        }
         let tested = match (test.how, &test.prediction) {
             (_, Some((path, kinds))) => self.check_prediction(&lab, file, path, kinds),
             (How::Sweep(_), None) if test.has_conditions && lab.has_promise(file) => {

@@ -60,11 +60,38 @@ pub struct Row {
     /// The part of the assignment, if it has parts.
     pub part: Option<u32>,
     pub points: u32,
-    /// A path that begins with [`PUBLIC`] or [`HIDDEN`].
+    /// A path that begins with [`PUBLIC`] or [`HIDDEN`]: that of a scenario, or a [`ScriptName`].
     pub scenario: String,
     pub method: Method,
     /// The requirement; for a prediction, the kinds of facts.
     pub text: String,
+}
+
+/// A test that is a function in Python: `hidden/grow.py::few_keys_move`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ScriptName<'a> {
+    pub file: &'a str,
+    pub function: &'a str,
+}
+
+impl<'a> ScriptName<'a> {
+    /// Returns `None` for a scenario. Without `::`, the function is `test`.
+    pub fn parse(path: &'a str) -> Option<Self> {
+        let (file, function) = path.split_once("::").unwrap_or((path, "test"));
+        let is_name =
+            !function.is_empty() && function.chars().all(|letter| letter.is_alphanumeric() || letter == '_');
+        (file.ends_with(".py") && is_name).then_some(ScriptName { file, function })
+    }
+
+    /// Returns the path of the scenario that it continues.
+    pub fn scenario(self) -> String {
+        format!("{}ron", self.file.trim_end_matches("py"))
+    }
+
+    /// Returns the file's name without its folder and extension.
+    pub fn stem(self) -> &'a str {
+        self.file.rsplit('/').next().unwrap_or_default().trim_end_matches(".py")
+    }
 }
 
 /// The use of a scenario.
@@ -138,7 +165,7 @@ impl TestList {
 
     /// Returns the file names in [`PUBLIC`] or [`HIDDEN`] in the order of the list, and then the `others`.
     pub fn in_order(&self, folder: &str, others: impl IntoIterator<Item = String>) -> Vec<String> {
-        let listed = self.rows.iter().filter_map(|row| row.scenario.strip_prefix(folder)).map(str::to_owned);
+        let listed = self.rows.iter().filter_map(|row| row.scenario_file().strip_prefix(folder).map(str::to_owned));
         let mut names = Vec::new();
         for name in listed.chain(others) {
             if !names.contains(&name) {
@@ -151,6 +178,12 @@ impl TestList {
     /// Returns the list for students: the public tests, and the other public scenarios as examples. It has none of the teacher's comments.
     pub fn public_text(&self, scenarios: &[&str]) -> String {
         let wide = PUBLIC.len() + scenarios.iter().map(|name| name.chars().count()).max().unwrap_or(0);
+        let wide = self
+            .rows
+            .iter()
+            .filter(|row| !row.is_hidden())
+            .map(|row| row.scenario.chars().count())
+            .fold(wide, usize::max);
         let mut text = format!(
             "# The public tests, which `pessimist test` runs. A change here does not change your marks.\n\n\
              # points  {:wide$}  how        requirement\n",
@@ -166,7 +199,7 @@ impl TestList {
             text += &format!("{}\n", line.trim_end());
         }
         for path in scenarios.iter().map(|name| format!("{PUBLIC}{name}")) {
-            if self.rows.iter().all(|row| row.scenario != path) {
+            if self.rows.iter().all(|row| row.scenario_file() != path) {
                 text += &format!("{:8}  {path:wide$}  {}\n", 0, Method::Example.words());
             }
         }
@@ -183,15 +216,20 @@ impl Row {
         let (scenario, rest) = next_word(rest);
         let scenario = scenario.replace('\\', "/").trim_start_matches("./").to_owned();
         let name = scenario.strip_prefix(PUBLIC).or(scenario.strip_prefix(HIDDEN));
-        if !name.is_some_and(|name| name.ends_with(".ron") && !name.contains('/')) {
+        let is_script = ScriptName::parse(&scenario).is_some();
+        if !name.is_some_and(|name| (name.ends_with(".ron") || is_script) && !name.contains('/')) {
             return Err(format!(
-                "expected {PUBLIC}NAME.ron or {HIDDEN}NAME.ron after the points, without spaces, found {}",
+                "expected {PUBLIC}NAME.ron or {HIDDEN}NAME.ron after the points, without spaces, found {}\n\
+                 A script is NAME.py::FUNCTION in one of these folders.",
                 found(&scenario)
             ));
         }
         let (method, text) = Method::parse(rest)?;
         let row = Row { line: number, part, points, scenario, method, text: text.to_owned() };
         match method {
+            _ if is_script && !matches!(method, Method::Once | Method::Seeds(_)) => {
+                Err(format!("expected `once` or `N seeds` after a script, found `{}`", method.words()))
+            }
             Method::Predict if text.is_empty() => {
                 Err("expected kinds of facts after `predict`, such as Returned, found nothing".to_owned())
             }
@@ -205,6 +243,11 @@ impl Row {
             )),
             _ => Ok(row),
         }
+    }
+
+    /// Returns the path of its scenario, or of the one that its script continues.
+    pub fn scenario_file(&self) -> String {
+        ScriptName::parse(&self.scenario).map_or_else(|| self.scenario.clone(), ScriptName::scenario)
     }
 
     pub fn is_hidden(&self) -> bool {

@@ -229,9 +229,9 @@ pub fn shrink_scenario(
     Ok(Shrunk { text, steps: Vec::new(), from, to, tries: tries.count(), is_interrupted: tries.is_over() })
 }
 
-/// Returns the scenario with its end at the first broken promise, and the number of events that this removes. `None` if that promise needs
+/// Returns the scenario with its end at the first broken promise, and the extent of the whole run. `None` if that promise needs
 /// the rest of the run. What follows a violation only costs time, or hides it behind a panic.
-pub fn up_to_violation(registry: &Registry, scenario: &Scenario) -> Option<(Scenario, usize)> {
+pub fn up_to_violation(registry: &Registry, scenario: &Scenario) -> Option<(Scenario, Extent)> {
     let run = open(registry, scenario, &mut || true).ok()?;
     let trace = run.session.trace();
     let first = unexpected(scenario, &run.judge).min_by_key(|violation| violation.event)?;
@@ -241,7 +241,7 @@ pub fn up_to_violation(registry: &Registry, scenario: &Scenario) -> Option<(Scen
     cut.set_seed(scenario.plan.seed);
     let judged = registry.prepare(&cut).ok()?.judge(cut.plan.seed).ok()?;
     let is_kept = goal_of(&cut, &judged) == Some(Goal::Broken(first.promise));
-    is_kept.then(|| (cut, trace.len().saturating_sub(judged.events as usize)))
+    is_kept.then(|| (cut, extent(trace)))
 }
 
 /// Returns the failure of a run, and the scenario with this run's seed and with the failure as its only expectation.

@@ -21,6 +21,7 @@ pub use tally::Tally;
 use crate::Unjudged;
 use crate::coverage::Reached;
 use crate::failure::failure_of;
+use crate::first_failure::judge_in_turns;
 use crate::parallel::in_parallel;
 use pessimist_check::Feature;
 use pessimist_kernel::StopReason;
@@ -28,6 +29,7 @@ use pessimist_node::{SimTime, SortedMap};
 use pessimist_scenario::{CheckedRun, Failure, Runner, Scenario, skip_notes};
 use rayon::ThreadPool;
 use std::ops::Range;
+use std::sync::OnceLock;
 
 /// Maximum number of seeds in a block: our choice. A million seeds take four thousand lines.
 const MAX_BLOCK_SEEDS: u64 = 256;
@@ -37,6 +39,9 @@ const MIN_BLOCKS: u64 = 64;
 
 /// Number of seeds in a round for each thread, so that no thread waits long for another at the end of a round.
 const ROUND: u64 = 8;
+
+/// The same number for runs that take turns, of which each thread has many at a time.
+const ROUND_IN_TURNS: u64 = 128;
 
 /// The seeds to run, and whether to measure coverage.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -201,7 +206,7 @@ pub enum Ended {
 
 /// Runs the seeds that `swept` does not contain yet, adds them block by block, and passes each block to `keep`.
 ///
-/// `ask` is called before each run, on any thread, and returns whether to continue. If it returns false, incomplete
+/// `ask` is called once for each run, on any thread, and returns whether to continue. If it returns false, incomplete
 /// blocks are discarded. With `until_quiet`, the sweep ends after the block with which this number of seeds has
 /// reached nothing new.
 pub fn sweep(
@@ -227,16 +232,22 @@ pub fn sweep_noting(
     keep: &mut dyn FnMut(&Block) -> Result<(), std::io::Error>,
 ) -> Result<Ended, Trouble> {
     let is_quiet = |swept: &Swept| until_quiet.is_some_and(|most| swept.quiet >= most);
-    let together = (ROUND * pool.current_num_threads() as u64).div_ceil(asked.block()) as usize;
+    let takes_turns = !asked.coverage && runner.begin(0).is_some();
+    let round = if takes_turns { ROUND_IN_TURNS } else { ROUND };
+    let together = (round * pool.current_num_threads() as u64).div_ceil(asked.block()) as usize;
     while !is_quiet(swept) {
         let blocks: Vec<Range<u64>> = asked.blocks(swept.blocks).take(together).collect();
         if blocks.is_empty() {
             return Ok(Ended::Complete);
         }
         let seeds: Vec<u64> = blocks.iter().cloned().flatten().collect();
-        let runs = in_parallel(Some(pool), seeds.len(), &|index| {
-            ask().then(|| run(scenario, runner, seeds[index], asked.coverage))
-        });
+        let runs = match takes_turns {
+            true => pool.install(|| runs_in_turns(scenario, runner, &seeds, ask)),
+            false => in_parallel(Some(pool), seeds.len(), &|index| {
+                let seed = seeds[index];
+                ask().then(|| Ok(run(scenario, seed, asked.coverage, run_seed(runner, seed, asked.coverage)?)))
+            }),
+        };
         let mut runs = runs.into_iter().map_while(|run| run).inspect(|run| run.iter().for_each(|run| tally.add(run)));
         for seeds in blocks {
             let Some(block) = block(seeds, &mut runs)? else { return Ok(Ended::Interrupted) };
@@ -259,10 +270,26 @@ struct Run {
     reached: Option<Reached>,
 }
 
-fn run(scenario: &Scenario, runner: &dyn Runner, seed: u64, coverage: bool) -> Result<Run, Trouble> {
+/// Returns the run of each seed; `None` after an interruption or a trouble.
+fn runs_in_turns(
+    scenario: &Scenario,
+    runner: &dyn Runner,
+    seeds: &[u64],
+    ask: &(dyn Fn() -> bool + Sync),
+) -> Vec<Option<Result<Run, Trouble>>> {
+    let runs: Vec<OnceLock<Result<Run, Trouble>>> = seeds.iter().map(|_| OnceLock::new()).collect();
+    judge_in_turns(runner, seeds.len() as u64, &|number| seeds[number as usize], &|number, judged| {
+        let index = number as usize;
+        let result = || Ok(run(scenario, seeds[index], false, ending(judged.map(|judged| (judged, Vec::new())))?));
+        !ask() || runs[index].get_or_init(result).is_err()
+    });
+    runs.into_iter().map(OnceLock::into_inner).collect()
+}
+
+fn run(scenario: &Scenario, seed: u64, coverage: bool, ending: Ending) -> Run {
     let mut reached = coverage.then(Reached::default);
     let mut outcomes = Vec::new();
-    let (events, failure, missed_fault) = match run_seed(runner, seed, coverage)? {
+    let (events, failure, missed_fault) = match ending {
         Ending::Finished(judged, features) => {
             if let Some(reached) = &mut reached {
                 reached.add(seed, &features);
@@ -272,7 +299,7 @@ fn run(scenario: &Scenario, runner: &dyn Runner, seed: u64, coverage: bool) -> R
         }
         Ending::Panicked(failure) => (0, Some(failure), None),
     };
-    Ok(Run { seed, events, failure, missed_fault, outcomes, reached })
+    Run { seed, events, failure, missed_fault, outcomes, reached }
 }
 
 /// The end of a run that does not stop a sweep or a hunt.
@@ -284,7 +311,10 @@ pub(crate) enum Ending {
 }
 
 pub(crate) fn run_seed(runner: &dyn Runner, seed: u64, coverage: bool) -> Result<Ending, Trouble> {
-    let run = if coverage { runner.cover(seed) } else { runner.judge(seed).map(|judged| (judged, Vec::new())) };
+    ending(if coverage { runner.cover(seed) } else { runner.judge(seed).map(|judged| (judged, Vec::new())) })
+}
+
+fn ending(run: Result<(CheckedRun, Vec<Feature>), Failure>) -> Result<Ending, Trouble> {
     match run {
         Ok((CheckedRun { over: over @ (StopReason::Events | StopReason::Standstill), end, .. }, _)) => {
             Err(Trouble::Endless(over, end))

@@ -12,7 +12,7 @@ use crate::text::syntax::{Kind, Node};
 use serde::de::{self, DeserializeOwned, Visitor};
 use std::sync::LazyLock;
 
-const LATER: &[&str] = &["contacts", "prices", "show", "prove", "intro", "lesson", "words"];
+const LATER: &[&str] = &["contacts", "prices", "show", "prove", "intro", "lesson", "words", "late"];
 const LATER_IN_GUESS: &[&str] = &["choices"];
 
 #[derive(Default)]
@@ -31,6 +31,8 @@ pub struct LaterFields {
     pub lesson: Option<At<String>>,
     /// The scenario's own words for its story.
     pub words: WordsText,
+    /// The nodes and groups that are down until `Restart` starts them.
+    pub late: Vec<At<String>>,
 }
 
 /// Returns the names of all fields that a scenario may have.
@@ -55,6 +57,7 @@ pub fn read(root: &Node) -> Checked<(File, LaterFields)> {
             prove: later(root, "prove")?.unwrap_or_default(),
             intro: later(root, "intro")?,
             lesson: later(root, "lesson")?,
+            late: later(root, "late")?.unwrap_or_default(),
             words: later(root, "words")?.unwrap_or_default(),
         },
     ))

@@ -31,7 +31,7 @@ use pessimist_check::watch::GoalCondition;
 use pessimist_check::{Answer, Claim, Question};
 use pessimist_condition::Formula;
 use pessimist_kernel::{Action, DiskPlan, Keys, Plan, Rule, RuleId, SyncHolds, Topology, UNNAMED};
-use pessimist_node::{Cluster, ClusterError, SimSpan, SimTime, with_contacts, with_words};
+use pessimist_node::{Cluster, ClusterError, NodeId, SimSpan, SimTime, with_contacts, with_late_nodes, with_words};
 use prices::Prices;
 use rules::KindNames;
 use std::collections::BTreeMap;
@@ -70,6 +70,7 @@ pub fn resolve(root: &Node) -> Checked<Resolved> {
         plan.cluster = with_contacts(&plan.cluster, preferred);
         contacts
     });
+    plan.cluster = with_late_nodes(&plan.cluster, late_nodes(&names, &later.late, root)?);
     for (name, clock) in &file.clocks.0 {
         plan.clocks.extend(names.nodes(name)?.into_iter().map(|node| (node, clock.plan())));
     }
@@ -118,6 +119,19 @@ pub fn resolve(root: &Node) -> Checked<Resolved> {
         intro: own_words::paragraph(later.intro)?,
         lesson,
     })
+}
+
+fn late_nodes(names: &Names, late: &[At<String>], root: &Node) -> Checked<Vec<NodeId>> {
+    let nodes = late.iter().map(|name| names.nodes(name)).collect::<Checked<Vec<_>>>()?.concat();
+    match late.first() {
+        Some(first) if ["explore", "prove"].iter().any(|field| root.field(field).is_some()) => Err(first
+            .mistake("in a search or a proof, all nodes run from the beginning")
+            .label("remove the field late")),
+        Some(first) if names.cluster.ids().all(|node| nodes.contains(&node)) => {
+            Err(first.mistake("expected at least one node that is not late"))
+        }
+        _ => Ok(nodes),
+    }
 }
 
 fn cluster(file: &File) -> Checked<Cluster> {

@@ -2,13 +2,13 @@
 
 use super::branches;
 use super::formulas::{NameCheck, Observer, WithFormulas};
-use super::live::{Live, LiveRun};
+use super::live::{Live, LiveRun, Stepper, Watchers};
 use super::model::Model;
 use super::runner::{CheckedRun, Failure, Progress, RecordedRun, Runner, caught};
 use super::session::Session;
 use super::simulated_session::Run;
 use super::skipped::note_skipped_faults;
-use super::turns::{Resume, is_round_over};
+use super::turns::Resume;
 use pessimist_check::watch::{CONDITION_GOAL, GoalCondition, Wanted, Watch, with_conditions};
 use pessimist_check::{
     Coverage, Feature, Judge, Measures, Meter, Traffic, mark_quiet, set_maelstrom_rules, set_observed,
@@ -55,8 +55,8 @@ pub struct Claims {
 /// The function [`ended`] for one protocol.
 pub type Quick = fn(Arc<Plan>, &ErasedConfig, &mut Witness) -> Result<Ended, Failure>;
 
-/// The function [`resumable`] for one protocol.
-pub type Turns = fn(Arc<Plan>, &ErasedConfig, Witness) -> Resume;
+/// The function [`resumable`](super::live::resumable) for one protocol.
+pub type Turns = fn(Arc<Plan>, &ErasedConfig, Watchers) -> Resume;
 
 /// The reason for the end of a run, its time, and the number of events.
 pub type Ended = (StopReason, SimTime, u32);
@@ -72,32 +72,8 @@ fn ended<N: Node>(plan: Arc<Plan>, config: &N::Config, watch: &mut Witness) -> R
     concluded(&world, config, over, watch)
 }
 
-/// Begins a run that can [take turns](crate::play_round).
-pub fn resumable<N: Node>(plan: Arc<Plan>, config: &ErasedConfig, watch: Witness) -> Resume {
-    let config = config.of_protocol::<N>().clone();
-    let mut world = World::<N>::new(plan, config.clone());
-    let mut watch = Some(watch);
-    Box::new(move || {
-        let mut sink = watch.as_mut().expect("a run that has ended is not resumed") as &mut dyn Sink<N>;
-        let over = caught(|| {
-            loop {
-                match world.step(&mut sink) {
-                    None if !is_round_over() => {}
-                    over => break over,
-                }
-            }
-        });
-        let Some(over) = over.transpose() else { return (world.events(), None) };
-        let result = watch.take().map(|mut watch| {
-            let ended = over.and_then(|over| concluded(&world, &config, over, &mut watch));
-            Box::new(ended.map(|(over, end, events)| CheckedRun { judge: watch.0, over, end, events }))
-        });
-        (world.events(), result)
-    })
-}
-
 /// Tells the witness how a run has ended.
-fn concluded<N: Node>(
+pub(super) fn concluded<N: Node>(
     world: &World<N>,
     config: &N::Config,
     over: StopReason,
@@ -192,6 +168,14 @@ impl<N: Node> Prepared<N> {
         (!formulas.is_empty()).then(|| Observer::new(&self.plan.cluster, formulas, self.claims.keeps_messages))
     }
 
+    fn watchers(&self) -> Watchers {
+        Watchers { witness: self.watch(Beside::Nobody), formulas: self.observer().map(|it| (it, self.names.clone())) }
+    }
+
+    fn has_formulas(&self) -> bool {
+        self.claims.conditions.iter().any(|it| formula_of(it).is_some())
+    }
+
     fn session(
         &self,
         seed: u64,
@@ -245,7 +229,7 @@ impl<N: Node> Prepared<N> {
 
     /// Returns whether a run must be kept in order to be judged.
     fn needs_session(&self) -> bool {
-        branches::expects_events(&self.plan) || self.observer().is_some()
+        branches::expects_events(&self.plan) || self.has_formulas()
     }
 
     fn watched(&self, seed: u64, mut watch: Witness) -> Result<(CheckedRun, Beside), Failure> {
@@ -279,17 +263,21 @@ impl<N: Node> Runner for Prepared<N> {
     }
 
     fn judge(&self, seed: u64) -> Result<CheckedRun, Failure> {
+        if self.has_formulas() && !branches::expects_events(&self.plan) {
+            let mut stepper = Stepper::<N>::new(self.plan(seed), &self.config, self.watchers());
+            let over = stepper.run(|| false)?.expect("the run does not pause");
+            return stepper.conclude(over);
+        }
         Ok(self.watched(seed, self.watch(Beside::Nobody))?.0)
     }
 
     fn begin(&self, seed: u64) -> Option<Resume> {
-        let (begin, config) = self.turns.as_ref().filter(|_| !self.needs_session())?;
-        Some(begin(self.plan(seed), config, self.watch(Beside::Nobody)))
+        let (begin, config) = self.turns.as_ref().filter(|_| !branches::expects_events(&self.plan))?;
+        Some(begin(self.plan(seed), config, self.watchers()))
     }
 
     fn live(&self, seed: u64) -> Option<Box<dyn LiveRun>> {
-        let world = World::<N>::new(self.plan(seed), self.config.clone());
-        Some(Box::new(Live::new(world, self.watch(Beside::Nobody).0)))
+        Some(Box::new(Live::<N>::new(Stepper::new(self.plan(seed), &self.config, self.watchers()))))
     }
 
     fn space(&self, bounds: &Bounds, wanted: &Wanted) -> Result<Box<dyn Space>, NoSpace> {

@@ -12,7 +12,8 @@ pub type Resume = Box<dyn FnMut() -> (u32, Option<Box<Result<CheckedRun, Failure
 
 /// A run that takes turns.
 pub struct PausedRun {
-    pub seed: u64,
+    /// Its position among all runs that the caller judges.
+    pub number: u64,
     /// A small number that no other unfinished run has: see [`current_lane`].
     pub lane: u32,
     /// The number of its events so far.
@@ -24,13 +25,13 @@ pub struct PausedRun {
 
 impl PausedRun {
     /// Creates a run before its first event. `None` if the runs of this runner cannot take turns.
-    pub fn begin(runner: &dyn Runner, seed: u64, lane: u32) -> Option<PausedRun> {
-        Some(PausedRun { seed, lane, events: 0, result: None, resume: runner.begin(seed)? })
+    pub fn begin(runner: &dyn Runner, number: u64, seed: u64, lane: u32) -> Option<PausedRun> {
+        Some(PausedRun { number, lane, events: 0, result: None, resume: runner.begin(seed)? })
     }
 }
 
 thread_local! {
-    /// The runs that have not had their turn in this round, and those that have, in the order of their seeds.
+    /// The runs that have not had their turn in this round, and those that have, in the order of their numbers.
     static READY: RefCell<Vec<PausedRun>> = const { RefCell::new(Vec::new()) };
     static DONE: RefCell<Vec<PausedRun>> = const { RefCell::new(Vec::new()) };
     static LANE: Cell<u32> = const { Cell::new(0) };
@@ -38,7 +39,7 @@ thread_local! {
     static IS_SPOILED: Cell<bool> = const { Cell::new(false) };
 }
 
-/// Gives a turn to this number of first runs, which are in the order of their seeds. Returns false if the round was
+/// Gives a turn to this number of first runs, which are in the order of their numbers. Returns false if the round was
 /// [spoiled](spoil_round).
 pub fn play_round(runs: &mut Vec<PausedRun>, count: usize) -> bool {
     IS_OVER.set(false);
@@ -58,7 +59,7 @@ pub fn let_others_run() {
     while let Some(mut run) = READY.with_borrow_mut(Vec::pop) {
         LANE.set(run.lane);
         (run.events, run.result) = (run.resume)();
-        DONE.with_borrow_mut(|done| done.insert(done.partition_point(|other| other.seed < run.seed), run));
+        DONE.with_borrow_mut(|done| done.insert(done.partition_point(|other| other.number < run.number), run));
     }
     LANE.set(own);
     IS_OVER.set(true);

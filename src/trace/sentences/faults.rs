@@ -7,7 +7,7 @@ use crate::words::{self, spaced_units};
 use pessimist_node::Sentence::{self, Does, Owns, Whole};
 use pessimist_node::{
     ClockChange, Cluster, DiskMode, EventId, Fault, Links, NodeId, SharedSort, SimSpan, SortedMap, SortedSet,
-    clock_words, words_of,
+    clock_words, starts_late, words_of,
 };
 
 /// Maximum number of sides of a partition to write out.
@@ -61,6 +61,12 @@ pub fn idle_fault(trace: &Trace, event: EventId) -> Option<&'static str> {
 
 /// Returns [`fault_clause`] as a sentence about the node of the fault.
 pub fn fault_sentence(trace: &Trace, fault: &Fault, event: Option<EventId>) -> Sentence {
+    if let (Fault::Restart(node), Some(event)) = (fault, event)
+        && starts_late(trace.cluster(), *node)
+        && trace.events_of(*node).take_while(|id| *id < event).all(|id| trace.record(id).kind() != EventKind::Boot)
+    {
+        return Does("is started for the first time".to_owned());
+    }
     if let Some(words) = event.and_then(|event| idle_fault(trace, event)) {
         return Does(words.to_owned());
     }

@@ -29,7 +29,8 @@ in_python!(
     failure_detector "failure-detector", fenced_lock "fenced-lock", gossip "gossip", invariant "invariant",
     leaderless "leaderless", mutual_exclusion "mutual-exclusion", ntp "ntp", primary_backup "primary-backup",
     raft_a "raft-a", raft_b "raft-b", raft_c "raft-c", raft_d "raft-d", raft_kv "raft-kv", shared_list "shared-list",
-    two_phase_commit "two-phase-commit", versioned_kv "versioned-kv"
+    two_phase_commit "two-phase-commit", versioned_kv "versioned-kv", multi_paxos "multi-paxos",
+    sharded_store "sharded-store"
 );
 
 const IN_GO_AND_JAVA: [&str; 7] = ["delivery", "gossip", "raft-a", "raft-b", "raft-c", "raft-d", "raft-kv"];

@@ -20,7 +20,7 @@ use clap::{Args, ValueEnum};
 use inputs::{Inputs, read_memos};
 use marking::{Marking, cleaning_up};
 use pessimist_course::grading::{CASE, Grader, Marked, Moment, Outcome, deadline};
-use pessimist_course::{ClassGrader, Copies, Graded, Submission, Unmarked, WholeGrading, is_in_part};
+use pessimist_course::{ClassGrader, Copies, Graded, Submission, Unmarked, WholeGrading, is_in_part, why_withheld};
 use pessimist_explore::in_parallel;
 use pessimist_explore::sweep::Part;
 use pessimist_trace::count_of;
@@ -213,10 +213,18 @@ fn grade_copies(
     let marking = Marking::resume(grade, &grader, inputs, &share.submissions)?;
     let marked = marking.finish(&prepare()?, folders, &pool, bar);
     bar.clear();
-    warn_about_failed_tests(inputs, &marked);
+    let withheld: Vec<String> =
+        marked.iter().filter_map(|it| Some(format!("{}: {}", it.name, why_withheld(it)?))).collect();
+    if withheld.is_empty() {
+        warn_about_failed_tests(inputs, &marked);
+    }
     match (share.part, &grade.out) {
         (Some(part), Some(out)) => write_part(invocation, &grader, inputs, (part, out), &marked, folders)?,
         _ => write_marks(invocation, grade, inputs, marked, folders)?,
+    }
+    if let Some(first) = withheld.first() {
+        message!("error: no mark for {}\n{first}", count_of(withheld.len(), "submission"));
+        return Ok(Exit::Wrong);
     }
     // After the repair of a folder that is not marked, only that one has to be graded.
     if inputs.unmarked.is_empty() {

@@ -11,7 +11,7 @@ use pessimist_check::Ruling;
 use pessimist_course::assignments::How;
 use pessimist_course::{PublicTest, save_run};
 use pessimist_explain::headed;
-use pessimist_explore::unexpected;
+use pessimist_explore::{lowest_failing, unexpected};
 use pessimist_maelstrom::Obstacle;
 use pessimist_maelstrom::raft_tests::{
     FIRST_SEEDS, RAFT_TESTS, RaftTest, delays_around, own_lines, standstill, try_seed,
@@ -20,7 +20,6 @@ use pessimist_node::{EventId, ProgramFailure, SimTime};
 use pessimist_report::unfinished;
 use pessimist_scenario::{RecordedRun, Scenario};
 use pessimist_trace::{Lines, count_of, hung};
-use rayon::prelude::*;
 use std::ops::Range;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -77,21 +76,10 @@ fn sweep(
     let runner = invocation.registry.prepare(scenario)?;
     let events = AtomicU64::new(0);
     let first_failing = |seeds: Range<u64>| {
-        let next = AtomicU64::new(seeds.start);
-        let end = AtomicU64::new(seeds.end);
-        // Each thread takes the lowest seed that is left, so that little work follows a failure.
-        let work = |_| loop {
-            let seed = Some(next.fetch_add(1, Ordering::SeqCst)).filter(|seed| *seed < end.load(Ordering::SeqCst))?;
+        lowest_failing(seeds, &|seed| {
             bar.set_message(format!("{}, seed {seed}", test.name));
-            match try_seed(&*runner, scenario, seed) {
-                Ok(count) => _ = events.fetch_add(count.into(), Ordering::SeqCst),
-                Err(time) => {
-                    end.fetch_min(seed, Ordering::SeqCst);
-                    return Some((seed, time));
-                }
-            }
-        };
-        (0..rayon::current_num_threads()).into_par_iter().filter_map(work).min()
+            try_seed(&*runner, scenario, seed).map(|count| events.fetch_add(count.into(), Ordering::SeqCst)).err()
+        })
     };
     if let Some(failing) = first_failing(0..FIRST_SEEDS) {
         return Ok(Err(failing));
@@ -114,10 +102,7 @@ fn report(
     let prepared = PreparedRun::new(invocation, scenario, path, None)?;
     let (at, lines) = describe(&prepared, &mut opened);
     let command = |name, more: &[&str]| invocation.printer.seed_command(name, path, None, seed, more);
-    // Most of a scenario's time is a reserve, which would fill the debugger's overview.
-    let end = format!("{}s", until.0.div_ceil(1_000_000_000));
-    let next =
-        [command("view", &["--until", &end, "--at", &at.to_string()]), command("shrink", &["--out", "small.ron"])];
+    let next = [command("view", &["--at", &at.to_string()]), command("shrink", &["--out", "small.ron"])];
     Ok([vec![format!("{path}, seed {seed}")], lines, vec![String::new()], headed("NEXT  ", next)].concat())
 }
 

@@ -3,6 +3,7 @@
 use super::job::{Job, Server, command_line};
 use crate::assignment_folder::Exam;
 use crate::assignment_folder::solution::write_program;
+use crate::assignments::How;
 use crate::grading::exam::Task;
 use crate::grading::grader::{Examinee, MainFile};
 use crate::grading::sandbox::Ended;
@@ -10,6 +11,7 @@ use crate::lab::{Lab, SLOWER};
 use crate::programs::folder::program_sources;
 use crate::programs::tokens::statements;
 use crate::similarity::SourceText;
+use crate::skeletons::test_list::ScriptName;
 use pessimist_program::{Language, Launcher, Program, Tool, python_itself};
 use pessimist_trace::files::PrivateFolder;
 use std::ops::RangeInclusive;
@@ -110,6 +112,14 @@ pub fn start_as_graded(folder: &Path, passed: Option<&str>) -> Result<(), String
 
 fn error_in_run(program: &Program, folder: &Path, file: &str) -> Option<String> {
     let lab = Lab::for_program(program, folder, Arc::new(|_, _, _| String::new()));
+    if let Some(script) = ScriptName::parse(file) {
+        return lab
+            .without_shrinking()
+            .script(script, How::Sweep(1), 0)
+            .err()
+            .filter(|it| it.is_error_of(program.name()))
+            .map(|it| it.details.join("\n"));
+    }
     let scenario = lab.load(file, None).ok()?;
     lab.prepare(&scenario).ok()?.judge(scenario.plan.seed).err().map(|failure| failure.to_string())
 }
@@ -151,7 +161,12 @@ impl<'a> CleanCopy<'a> {
 
     fn ask(&self, task: Option<String>, patience: u64) -> Result<Ended, String> {
         let task = task.map(|task| (self.tools.exam.clone(), task));
-        let job = Job::Submission { name: self.language.main_file().to_owned(), words: self.words.clone(), task };
+        let job = Job::Submission {
+            name: self.language.main_file().to_owned(),
+            words: self.words.clone(),
+            python: self.tools.python.clone(),
+            task,
+        };
         let mut ended = self.tools.server.run(&job, self.folder.path(), patience)?;
         // The folder's name differs each time, and grades must not.
         let folder = serde_json::json!(format!("{}{MAIN_SEPARATOR}", self.folder.path().display())).to_string();

@@ -17,7 +17,8 @@ use std::sync::Arc;
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) enum Job {
     /// Starts the program that the `words` name, and does a [`Task`]. Without a task, reports only whether it starts.
-    Submission { name: String, words: Vec<String>, task: Option<(Exam, String)> },
+    /// `python` is the interpreter for scripts.
+    Submission { name: String, words: Vec<String>, python: String, task: Option<(Exam, String)> },
     /// Answers a question to the [`Examiner`]. The `words` start the solution, and each mistake has its description and its own words.
     Solution {
         exam: Exam,
@@ -53,14 +54,14 @@ pub fn serve() -> Result<(), String> {
     let mut line = String::new();
     let job = std::io::stdin().read_line(&mut line).ok().and_then(|_| serde_json::from_str(&line).ok());
     match job.ok_or("this must be started by: pessimist grade")? {
-        Job::Submission { name, words, task: None } => println!("{}", json!(start(&name, &words).map(drop))),
-        Job::Submission { name, words, task: Some((exam, task)) } => {
+        Job::Submission { name, words, task: None, .. } => println!("{}", json!(start(&name, &words).map(drop))),
+        Job::Submission { name, words, python, task: Some((exam, task)) } => {
             let assignment = exam.assignment()?;
             let task = Task::read(&task, &|_| Some(assignment)).ok_or("the task cannot be read")?;
             let command =
                 |verb: &str, file: &str, options: &str| format!("pessimist {verb} {file}{options} --program .");
             let lab = Lab::for_program(&start(&name, &words)?, Path::new("."), Arc::new(command));
-            sit_in(lab.with_scenarios_of(task.assignment), &task);
+            sit_in(lab.with_scenarios_of(task.assignment).with_python(python.into()), &task);
         }
         Job::Solution { exam, name, words, mistakes, question } => {
             let registry = |words: &[String]| start(&name, words).map(|it| with_program(Registry::empty(), &it));

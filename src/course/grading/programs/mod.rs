@@ -11,8 +11,8 @@ pub use copy::start_as_graded;
 pub use job::serve;
 
 use super::examiner::{Case, Caught, own_scenarios};
-use super::gradebook::Marked;
-use super::grader::{Grader, Reference, name_of};
+use super::gradebook::{Marked, Outcome};
+use super::grader::{BROKEN_TEST, Grader, Reference, name_of};
 use crate::assignment_folder::AssignmentFolder;
 use crate::assignment_folder::solution::Solution;
 use crate::lab::proofs::PROGRAM_CONDITIONS;
@@ -87,6 +87,13 @@ impl<'a> ClassGrader<'a> {
             Ok(None) => {}
             Err(why) => marked.notes.push(why),
         }
+        for outcome in &marked.outcomes {
+            if let Outcome::Void(why) = outcome
+                && why.starts_with(BROKEN_TEST)
+            {
+                return Marked::withheld(&marked.name, why);
+            }
+        }
         marked.parts = self.grader.understanding(self.reference(submission), submission, &mut marked.notes);
         if !programs.has_mistakes() {
             marked.parts.retain(|part| part.name != Caught::PART);
@@ -122,6 +129,9 @@ impl Programs {
         let mut used: Vec<Language> = submissions.iter().flat_map(|program| Language::in_folder(program)).collect();
         used.extend(reference.map(|solution| solution.language));
         let mut tools = Tools::new(server, grader.patience, folder.exam());
+        if folder.has_scripts() {
+            tools.find(Language::Python).map_err(|why| format!("the tests need Python\n{why}"))?;
+        }
         for &language in Language::ALL.iter().filter(|language| used.contains(language)) {
             let name = language.name();
             (grader.say)(format!("preparing {name}"));

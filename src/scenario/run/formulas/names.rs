@@ -55,10 +55,12 @@ impl NameCheck {
     }
 
     fn examples<N: Node>(&self, plan: &Plan, config: &N::Config) -> &Vocabulary {
-        self.examples.get_or_init(|| {
+        // The steps below can let other runs of this thread get here, so they must not be taken inside `get_or_init`.
+        self.examples.get().unwrap_or_else(|| {
             let bounds = Bounds { crashes: None, syncs_at_once: true, ..Bounds::default() };
             let parts = caught(|| Parts::<N>::new(plan, config.clone(), bounds)).ok().and_then(Result::ok);
-            parts.map(|mut parts| examples(&mut parts, &plan.cluster)).unwrap_or_default()
+            let found = parts.map(|mut parts| examples(&mut parts, &plan.cluster)).unwrap_or_default();
+            self.examples.get_or_init(|| found)
         })
     }
 }

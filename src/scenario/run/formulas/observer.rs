@@ -2,27 +2,35 @@
 
 use super::NameCheck;
 use crate::run::states::{message, node_state};
-use pessimist_condition::{self as formula, Data, Formula, Message, Observed, Possible, Step, Truth, Vocabulary};
+use pessimist_condition::{Formula, Message, Observed, Possible, Step, Tracker, Truth, Vocabulary};
 use pessimist_kernel::World;
-use pessimist_node::{Cluster, Event, EventId, Kinds, Node, Sink, SortedMap, SortedSet, What};
+use pessimist_node::{Cluster, Event, EventId, Kinds, Node, NodeId, Sink, SortedMap, SortedSet, What, starts_late};
 use std::sync::Arc;
 
 pub struct Observer {
     cluster: Cluster,
-    /// Each formula with its steps, and with its premise until that is true.
-    formulas: Vec<(Formula, Vec<Step>, Option<Formula>)>,
+    formulas: Vec<Followed>,
+    tracker: Tracker,
     /// Whether a message stays on its way after it has arrived, as in the scenario's searches and proofs.
     keeps_messages: bool,
     /// The kinds of messages that the formulas name, each with whether those that have arrived matter.
     kinds: SortedMap<Arc<str>, bool>,
     sent: SortedSet<Message>,
-    /// The state of each node at the last look, and whether it may have changed since.
-    nodes: Vec<(Data, bool)>,
+    /// The nodes whose states may have changed since the last look.
+    stale: SortedSet<NodeId>,
     /// The number of nodes that have not booted yet.
     unborn: usize,
     /// Whether something has happened since the last look. The first boots of all nodes count as one step.
     is_due: bool,
     vocabulary: Vocabulary,
+}
+
+struct Followed {
+    formula: Formula,
+    steps: Vec<Step>,
+    /// Its number in the tracker, and that of its premise until that is true.
+    number: usize,
+    premise: Option<usize>,
 }
 
 impl Observer {
@@ -31,14 +39,22 @@ impl Observer {
         for (kind, is_sent) in formulas.iter().flat_map(Formula::kinds) {
             *kinds.entry(kind).or_insert(keeps_messages) |= is_sent;
         }
+        let mut tracker = Tracker::new(cluster);
+        let follow = |formula: Formula| Followed {
+            number: tracker.add(&formula),
+            premise: formula.premise().map(|premise| tracker.add(&premise)),
+            steps: Vec::new(),
+            formula,
+        };
         Observer {
             cluster: cluster.clone(),
-            formulas: formulas.iter().map(|formula| (formula.clone(), Vec::new(), formula.premise())).collect(),
+            formulas: formulas.into_iter().map(follow).collect(),
+            tracker,
             keeps_messages,
             kinds,
             sent: SortedSet::new(),
-            nodes: vec![(Data::None, true); cluster.len()],
-            unborn: cluster.len(),
+            stale: cluster.ids().collect(),
+            unborn: cluster.ids().filter(|node| !starts_late(cluster, *node)).count(),
             is_due: false,
             vocabulary: Vocabulary::default(),
         }
@@ -49,25 +65,23 @@ impl Observer {
         if !std::mem::take(&mut self.is_due) {
             return;
         }
-        let messages = self.messages(world);
-        let nodes = self.cluster.ids().zip(&mut self.nodes).map(|(node, (record, is_stale))| {
-            if std::mem::take(is_stale) {
-                let timers: Vec<&str> = world.timers(node).into_iter().map(|(timer, _)| timer.kind()).collect();
-                let state =
-                    node_state::<N>(node, (world.node(node), world.platter(node), &timers), config, &self.cluster);
-                if state.record != *record {
-                    self.vocabulary.add_state(node, &state.record);
-                }
-                *record = state.record;
+        self.tracker.set_messages(self.messages(world));
+        for node in std::mem::take(&mut self.stale) {
+            let timers: Vec<&str> = world.timers(node).into_iter().map(|(timer, _)| timer.kind()).collect();
+            let state =
+                node_state::<N>(node, (world.node(node), world.platter(node), &timers), config, &self.cluster);
+            if state.record != *self.tracker.node(node) {
+                self.vocabulary.add_state(node, &state.record);
+                self.tracker.set_node(node, state.record);
             }
-            vec![(Truth::TRUE, record.clone())]
-        });
-        let mut state = formula::World::new(&self.cluster, nodes.collect(), messages);
-        for (formula, steps, premise) in &mut self.formulas {
-            premise.take_if(|premise| premise.holds(&mut state));
-            let holds = Some(formula.holds(&mut state));
+        }
+        for Followed { formula, steps, number, premise } in &mut self.formulas {
+            if let Some(premise) = premise.take_if(|premise| self.tracker.holds(*premise)) {
+                self.tracker.drop_formula(premise);
+            }
+            let holds = Some(self.tracker.holds(*number));
             if steps.last().is_none_or(|last| last.holds != holds) {
-                let values = formula.witnesses_with_values(&mut state).join(", ").into();
+                let values = self.tracker.in_world(|state| formula.witnesses_with_values(state)).join(", ").into();
                 steps.push(Step { event: EventId(world.events() - 1), time: world.now(), holds, values });
             }
         }
@@ -93,13 +107,11 @@ impl Observer {
 
     /// Returns the result for each formula, in their order.
     pub fn results<N: Node>(&self, names: &NameCheck, world: &World<N>, config: &N::Config) -> Vec<Observed> {
-        let nodes = self.nodes.iter().map(|(record, _)| vec![(Truth::TRUE, record.clone())]);
-        let mut state = formula::World::new(&self.cluster, nodes.collect(), self.messages(world));
-        let result = |(formula, steps, premise): &(Formula, Vec<Step>, Option<Formula>)| {
+        let result = |Followed { formula, steps, premise, .. }: &Followed| {
             let mut steps = steps.clone();
             // A formula that is still false can have other values by now.
             if steps.last().is_some_and(|last| last.holds == Some(false)) {
-                let values = formula.witnesses_with_values(&mut state).join(", ").into();
+                let values = self.tracker.in_world(|state| formula.witnesses_with_values(state)).join(", ").into();
                 steps.push(Step {
                     event: EventId(world.events() - 1),
                     time: world.now(),
@@ -128,15 +140,13 @@ impl<N: Node> Sink<N> for Observer {
                 }
             }
             (What::Boot { incarnation: 0, .. }, _) => self.unborn = self.unborn.saturating_sub(1),
-            (What::Fault { .. }, _) => self.nodes.iter_mut().for_each(|(_, is_stale)| *is_stale = true),
+            (What::Fault { .. }, _) => self.stale.extend(self.cluster.ids()),
             (What::Deliver { .. } | What::TimerFired { .. } | What::SyncDone | What::Operation { .. }, _) => {
                 self.is_due = true;
             }
             _ => {}
         }
         self.is_due |= self.unborn == 0 || event.time.0 > 0;
-        if let Some(node) = event.node {
-            self.nodes[node.index()].1 = true;
-        }
+        self.stale.extend(event.node);
     }
 }

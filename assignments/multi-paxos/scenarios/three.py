@@ -1,0 +1,108 @@
+"""The public tests. They see only what clients and the network see. pessimist_test.py describes `run`."""
+
+from collections import Counter
+from statistics import median
+
+LARGEST_STATE = 20_000  # bytes
+
+
+def leader_of(run, servers):
+    """Executes some commands, and returns the server that is the first to pass one on. If the guess is wrong, a test only gets easier."""
+    run.ask("c1", "Put", "warm", 0)
+    run.wait("500ms")
+    first = Counter(dict.fromkeys(servers, 0))
+    for word in ("probe-a", "probe-b", "probe-c"):
+        since = run.now
+        run.ask("c1", "Put", "warm", word)
+        first.update([it.sender for it in run.sent(since) if it.sender in servers and word in str(it.fields)][:1])
+    return first.most_common(1)[0][0]
+
+
+def without(nodes, *gone):
+    return [node for node in nodes if node not in gone]
+
+
+def split(run, *sides):
+    """Lets only nodes of the same side talk to each other. A node without a side is alone."""
+    alone = without(run.nodes["server"] + run.nodes["client"], *(node for side in sides for node in side))
+    run.fault("Heal(All)")
+    run.fault("Partition", [*sides, *([node] for node in alone)])
+
+
+def stable_leader(run):
+    servers = run.nodes["server"]
+    first = leader_of(run, servers)
+    run.fault("Crash", first)
+    leader_of(run, without(servers, first))
+    times = []
+    for turn in range(5):
+        calls = [run.start(client, "Append", "x", f"{client}-{turn}") for client in run.nodes["client"]]
+        run.answers(calls)
+        times += [call.ended - call.started for call in calls]
+        run.wait(run.random.randrange(300))
+    assert median(times) <= 28, f"a command usually takes {median(times):.0f} ms, but a stable leader needs at most 28"
+
+
+def old_leader(run):
+    servers = run.nodes["server"]
+    old = leader_of(run, servers)
+    run.ask("c1", "Put", "x", "old")
+    minority = [old, *without(servers, old)][: len(servers) // 2]
+    split(run, [*minority, "c1", "c3"], [*without(servers, *minority), "c2"])
+    run.ask("c2", "Put", "x", "new")
+    calls = [run.start("c1", "Get", "x"), run.start("c3", "Put", "y", 1)]
+    run.wait("500ms")
+    for call in calls:
+        assert call.outcome == "open", f"{call} is answered by a minority"
+    run.fault("Heal(All)")
+    run.answers(calls)
+    run.ask("c2", "Get", "y")
+
+
+def hole(run):
+    """The proposal for one command is lost, and that for the next arrives. Then their clients and the leader crash."""
+    servers = run.nodes["server"]
+    leader = leader_of(run, servers)
+    for client, reached in (("c2", [leader]), ("c3", servers)):
+        split(run, [*reached, client])
+        run.start(client, "Append", "x", client)
+        run.wait("12ms")
+        run.fault("Crash", client)
+    run.fault("Crash", leader)
+    run.fault("Heal(All)")
+    run.ask("c1", "Append", "x", "c1")
+    run.ask("c4", "Get", "x")
+
+
+def lost_proposal(run):
+    servers = run.nodes["server"]
+    leader = leader_of(run, servers)
+    split(run, [leader, "c2"])
+    call = run.start("c2", "Append", "x", 1)
+    run.wait("20ms")
+    assert call.outcome == "open", f"{call} is answered by {leader} alone"
+    run.fault("Heal(All)")
+    run.answers([call])
+    run.fault("Crash", leader)
+    run.ask("c3", "Get", "x")
+
+
+def memory(run):
+    """One server misses 40 KB of commands. All must forget them in the end, although that server is then needed."""
+    servers = run.nodes["server"]
+    leader = leader_of(run, servers)
+    behind = without(servers, leader)[0]
+    run.fault("Isolate", behind)
+    run.ask("c2", "Put", "kept", 1)
+    for _ in range(40):
+        run.ask("c1", "Put", "x", run.random.randbytes(500).hex())
+    run.fault("Heal(All)")
+    run.ask("c1", "Put", "x", "short")
+    deadline = run.now + 5000
+    while (size := run.size(largest := max(servers, key=run.size))) > LARGEST_STATE:
+        assert run.now < deadline, f"{largest} still keeps {size} bytes, although the store is tiny"
+        run.wait("250ms")
+    others = without(servers, behind, leader)
+    for server in [leader, *others][: len(servers) // 2]:
+        run.fault("Crash", server)
+    run.ask("c2", "Get", "kept")

@@ -1,0 +1,48 @@
+"""Moves that meet lost answers, old leaders and each other."""
+
+from moves import GROUPS, KEYS, check_balance, join, keep_busy, leader_of, owners, retire, switch_on
+
+
+def old_leader(run):
+    """A leader that is cut off still believes that it owns all keys."""
+    run.ask("c1", "Get", "x")
+    old = leader_of(run, "g1")
+    run.fault("Partition", [[old, "c2"], [node for nodes in run.nodes.values() for node in nodes if node not in (old, "c2")]])
+    join(run, "g2")
+    owned = owners(run)
+    check_balance(owned, ["g1", "g2"])
+    key = run.random.choice([key for key in KEYS if owned[key] == "g2"])
+    run.ask("c1", "Append", key, 1)
+    read = run.start("c2", "Get", key)
+    run.wait("300ms")
+    run.fault("Heal(All)")
+    run.answers([read])
+
+
+def repeated_move(run):
+    """Only clients hear the new group for a while, so it gets its keys again after it has changed them."""
+    keys = run.random.sample(KEYS, 8)
+    switch_on(run, "g2")
+    run.wait("300ms")
+    change = run.start("ctl", "Do", "join", "g2")
+    run.wait(run.random.randrange(12))
+    for server in run.nodes["g2"]:
+        for deaf in ["ctl", *run.nodes["g1"]]:
+            run.fault(f'Cut(Link("{server}", "{deaf}"))', lasting="1s")
+    keep_busy(run, [change], keys, within=6000)
+    check_balance(owners(run), ["g1", "g2"])
+
+
+def many_changes(run):
+    """The controller gets all changes at once, and leaders crash while it works."""
+    keys = run.random.sample(KEYS, 4)
+    switch_on(run, "g2", "g3")
+    for key in keys:
+        run.ask("c2", "Append", key, 0)
+    changes = [run.start("ctl", "Do", *change) for change in (("join", "g2"), ("leave", "g1"), ("join", "g3"), ("join", "g1"))]
+    for group in run.random.sample(GROUPS, 2):
+        run.wait(run.random.randrange(60))
+        run.fault("Crash", leader_of(run, group))
+    keep_busy(run, changes, keys, within=20_000)
+    retire(run, "g2")
+    check_balance(owners(run), ["g1", "g3"])

@@ -1,0 +1,120 @@
+"""The public tests. They see only what clients and the network see. pessimist_test.py describes `run`."""
+
+from collections import Counter
+
+GROUPS = ["g1", "g2", "g3"]
+KEYS = [f"k{number}" for number in range(24)]
+
+
+def switch_on(run, *groups):
+    for group in groups:
+        for server in run.nodes[group]:
+            run.fault("Restart", server)
+
+
+def join(run, group):
+    switch_on(run, group)
+    run.ask("ctl", "Do", "join", group)
+
+
+def retire(run, group):
+    """Lets a group leave, and then switches it off."""
+    run.ask("ctl", "Do", "leave", group)
+    for server in run.nodes[group]:
+        run.fault("Crash", server)
+
+
+def owners(run, keys=KEYS, within="5s"):
+    """Reads the keys, and returns the group that answers for each. The scenario's promise judges the values."""
+    found = {}
+    for key in keys:
+        since = run.now
+        run.ask("c1", "Get", key, within=within)
+        sent = run.sent(since)
+        number = [it.fields["number"] for it in sent if it.sender == "c1"][-1]
+        servers = {it.sender for it in sent if it.receiver == "c1" and it.fields.get("number") == number}
+        groups = [group for group in GROUPS if servers.intersection(run.nodes[group])]
+        assert len(groups) == 1, f"one group must answer for {key}, but {' and '.join(sorted(servers))} did"
+        found[key] = groups[0]
+    return found
+
+
+def check_balance(owned, groups):
+    counts = Counter(owned.values())
+    for group in groups:
+        assert counts[group] >= 3, f"{group} is one of {len(groups)} groups, but owns {counts[group]} of {len(owned)} keys"
+
+
+def leader_of(run, group):
+    """Returns the last leader of a group. replica.py reports these facts."""
+    return [run.nodes[group][0], *(it.node for it in run.facts() if it.kind == "BecameLeader" and it.node in run.nodes[group])][-1]
+
+
+def few_keys_move(run):
+    for key in run.random.sample(KEYS, 6):
+        run.ask("c2", "Append", key, 1)
+    join(run, "g2")
+    two = owners(run)
+    check_balance(two, ["g1", "g2"])
+    join(run, "g3")
+    three = owners(run)
+    check_balance(three, GROUPS)
+    for key in KEYS:
+        assert three[key] in (two[key], "g3"), f"{key} moves from {two[key]} to {three[key]} when g3 joins"
+    gone = run.random.choice(GROUPS)
+    retire(run, gone)
+    for key, group in owners(run).items():
+        assert three[key] in (group, gone), f"{key} moves from {three[key]} to {group} when {gone} leaves"
+
+
+def groups_work_alone(run):
+    join(run, "g2")
+    owned = owners(run)
+    check_balance(owned, ["g1", "g2"])
+    run.fault("Partition", [["ctl"], [*run.nodes["g1"], "c1"], [*run.nodes["g2"], "c2"]])
+    keys = []
+    for group, client in (("g1", "c1"), ("g2", "c2")):
+        keys.append(run.random.choice([key for key in KEYS if owned[key] == group]))
+        run.fault("Crash", leader_of(run, group))
+        run.ask(client, "Append", keys[-1], group)
+    run.fault("Heal(All)")
+    retire(run, "g1")
+    owners(run, keys)
+
+
+def lost_answer(run):
+    """The old owner executes a command, and the new one gets it again."""
+    key = run.random.choice(KEYS)
+    run.ask("c2", "Append", key, 1)
+    run.fault('Cut(Into("c2"))')
+    call = run.start("c2", "Append", key, 2)
+    run.wait("100ms")
+    join(run, "g2")
+    retire(run, "g1")
+    run.fault("Heal(All)")
+    run.answers([call])
+    found = run.ask("c3", "Get", key)
+    assert found == [1, 2], f"1 and 2 were appended to {key} once each, but it is {found}"
+
+
+def keep_busy(run, changes, keys, within=5000):
+    """Lets all clients append to the keys until the changes have ended."""
+    latest, deadline = {}, run.now + within
+    while run.now < deadline and any(change.outcome == "open" for change in changes):
+        for client in run.nodes["client"]:
+            if client not in latest or latest[client].outcome != "open":
+                latest[client] = run.start(client, "Append", run.random.choice(keys), f"{client}@{run.now:.0f}")
+        run.wait(2 + (run.now - changes[0].started) / 2, until=changes)
+    for change in changes:
+        assert change.outcome == "ok", f"{change} has not succeeded within {within // 1000}s"
+    run.answers(latest.values(), within=within)
+
+
+def busy_moves(run):
+    keys = run.random.sample(KEYS, 4)
+    switch_on(run, "g2")
+    owners(run, keys[:1])
+    for task, group in (("join", "g2"), ("leave", "g1"), ("join", "g1"), ("leave", "g2")):
+        keep_busy(run, [run.start("ctl", "Do", task, group)], keys)
+        for key, owner in owners(run, keys).items():
+            assert (task, group) != ("leave", owner), f"{owner} has left, but answers for {key}"

@@ -1,0 +1,84 @@
+//! The operations and faults that a script adds to a scenario while it runs.
+
+use crate::edit::set;
+use crate::resolve::resolve;
+use crate::syntax::{Kind, Node, parse};
+use crate::{MAX_BYTES, Scenario};
+use pessimist_kernel::{Rule, Trigger};
+use pessimist_node::SimTime;
+
+/// The bytes that an entry can gain when it is printed.
+const SPARE_BYTES: usize = 16;
+
+/// A scenario with the entries that were added so far.
+pub struct Additions<'a> {
+    base: &'a Scenario,
+    /// The fields of the scenario that are needed to read one entry.
+    frame: Node,
+    /// Each entry with the name of its list.
+    entries: Vec<(&'static str, Node)>,
+    bytes: usize,
+}
+
+/// Writes a time exactly.
+fn written(time: SimTime) -> String {
+    let fraction = format!("{:09}", time.0 % 1_000_000_000);
+    format!("{}s", format!("{}.{fraction}", time.0 / 1_000_000_000).trim_end_matches('0').trim_end_matches('.'))
+}
+
+impl<'a> Additions<'a> {
+    /// Begins without entries.
+    pub fn new(base: &'a Scenario) -> Self {
+        let mut frame = base.tree.clone();
+        let has_sites = !base.plan.topology.sites().is_empty();
+        let is_needed =
+            |name: &str| ["title", "protocol", "cluster", "until"].contains(&name) || has_sites && name == "network";
+        frame.fields_mut().into_iter().for_each(|fields| fields.retain(|field| is_needed(&field.name)));
+        Additions { base, frame, entries: Vec::new(), bytes: 2 * base.content.len() }
+    }
+
+    /// Adds an entry with these further fields to `workload` or `faults`, and returns its rule.
+    pub fn add(&mut self, list: &'static str, at: SimTime, fields: &str) -> Result<Rule, String> {
+        // Without a label, the random draws of a fault would depend on the other entries.
+        let label =
+            if list == "faults" { format!("label: \"script-{}\", ", self.entries.len() + 1) } else { String::new() };
+        let text = format!("({label}at: \"{}\", {fields})", written(at));
+        self.bytes += text.len() + SPARE_BYTES;
+        if self.bytes > MAX_BYTES {
+            return Err(format!("expected at most {} MB of operations and faults, found more", MAX_BYTES >> 20));
+        }
+        let read = parse(&text).and_then(|entry| {
+            set(&mut self.frame, list, Kind::List(vec![entry.clone()]));
+            let resolved = resolve(&self.frame);
+            set(&mut self.frame, list, Kind::List(Vec::new()));
+            Ok((entry, resolved?.plan.rules.remove(0)))
+        });
+        let (entry, rule) = read.map_err(|mistake| match mistake.accepted.as_str() {
+            "" => mistake.message,
+            accepted => format!("{}\naccepted: {accepted}", mistake.message),
+        })?;
+        self.entries.push((list, entry));
+        Ok(rule)
+    }
+
+    /// Returns the earliest time at which the scenario may end, because an entry of its own begins then.
+    pub fn earliest_end(&self) -> SimTime {
+        let begins = |rule: &Rule| match rule.trigger {
+            Trigger::At(time) | Trigger::Every { from: time, .. } | Trigger::Loop { from: time, .. } => time,
+            _ => SimTime::ZERO,
+        };
+        self.base.plan.rules.iter().map(begins).fold(SimTime(1), SimTime::max)
+    }
+
+    /// Returns the text of the scenario with all entries.
+    pub fn written(&self, end: SimTime, seed: u64) -> String {
+        let mut tree = self.base.tree.clone();
+        for list in ["workload", "faults"] {
+            let added = self.entries.iter().filter(|(name, _)| *name == list).map(|(_, entry)| entry);
+            set(&mut tree, list, Kind::List(self.base.tree.list(list).iter().chain(added).cloned().collect()));
+        }
+        set(&mut tree, "until", Kind::Text(written(end.max(self.earliest_end()))));
+        set(&mut tree, "seed", Kind::Number(seed.to_string()));
+        tree.pretty()
+    }
+}
