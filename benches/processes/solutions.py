@@ -15,8 +15,9 @@ from pathlib import Path
 from cpu import ROOT, Measured, build, measure
 
 BASELINE = "1f3d7a72"
-# The solution of `invariant` is no program.
-ASSIGNMENTS = sorted({file.parents[1].name for file in ROOT.glob("assignments/*/python/main.py")} - {"invariant", "template"})
+# The solution of `invariant` is no program, and the baseline lacks the last two.
+LEFT_OUT = {"invariant", "template", "multi-paxos", "sharded-store"}
+ASSIGNMENTS = sorted({file.parents[1].name for file in ROOT.glob("assignments/*/python/main.py")} - LEFT_OUT)
 
 # With the same secret, both programs grade the same hidden seeds.
 COMMANDS = {"test": ["test", "lab"], "grade": ["grade", "lab", "--secret", "benchmark", "--format", "csv", "--out", "marks.csv"]}

@@ -5,12 +5,15 @@ A duration is a text such as "150ms" or "2s", or a number of milliseconds. Momen
 
 from __future__ import annotations
 
+import functools
 import importlib.machinery
+import itertools
 import json
 import random
 import re
 import signal
 import sys
+import warnings
 from collections.abc import Callable, Iterable
 from types import ModuleType
 from typing import Any, NamedTuple
@@ -19,10 +22,10 @@ from typing import Any, NamedTuple
 class Call:
     """An operation that a test has started. Waiting updates it."""
 
-    def __init__(self, number: int, node: str, text: str, started: float) -> None:
+    def __init__(self, number: int, node: str, text: str) -> None:
         self._number, self._text = number, text
         self.node = node
-        self.started = started
+        self.started = 0.0
         self.ended: float | None = None
         self.outcome = "open"  # then "ok", "failed", or "unknown" if its node has given up
         self.value: Any = None
@@ -54,12 +57,18 @@ class Fact(NamedTuple):
 class Run:
     """One run of the scenario that has the name of the test's file. Its time passes only while the test waits."""
 
-    def __init__(self, seed: int, nodes: dict[str, list[str]], exchange: Callable[[str], str]) -> None:
+    def __init__(self, seed: int, nodes: dict[str, list[str]], end: int, exchange: Callable[[str], str]) -> None:
         self.nodes = nodes  # the names in each group
         self.random = random.Random(seed)
-        self.now = 0.0
         self._exchange = exchange
-        self._calls: dict[int, Call] = {}
+        self._now, self._end = 0, end
+        self._open: dict[int, Call] = {}
+        self._has_asked = False
+        self._numbers = itertools.count()
+
+    @property
+    def now(self) -> float:
+        return self._now / 1e6
 
     def start(self, node: str, operation: str, *values: Any, timeout: str | float | None = None) -> Call:
         """Starts an operation such as `"Put", "x", 1` or `"Do", "join", ["n4"]`, and does not wait for it."""
@@ -77,7 +86,11 @@ class Run:
 
     def wait(self, duration: str | float, until: Iterable[Call] | None = None) -> None:
         """Lets time pass. With `until`, returns as soon as all these operations have ended."""
-        self._request("Wait", nanoseconds=_nanoseconds(duration), until=None if until is None else [call._number for call in until])
+        span = _nanoseconds(duration)
+        if until is None and not self._open and self._now + span <= self._end:
+            self._now += span  # The test cannot see a difference before its next request, which has the time.
+        else:
+            self._request("Wait", nanoseconds=span, until=None if until is None else [call._number for call in until])
 
     def fault(self, fault: str, *values: Any, lasting: str | float | None = None) -> None:
         """Causes a fault or a repair: `"Crash", "n1"`, `"Partition", [["a"], ["b"]]`, or as in a scenario, `"Heal(All)"`."""
@@ -99,17 +112,19 @@ class Run:
 
     def _start(self, node: str, operation: str, values: tuple[Any, ...], timeout: str | float | None, within: int | None) -> Call:
         text = _call(operation, values)
-        call = self._calls[len(self._calls)] = Call(len(self._calls), node, text if len(text) <= 60 else f"{text[:57]}..)", 0)
+        call = Call(next(self._numbers), node, text if len(text) <= 60 else f"{text[:57]}..)")
+        self._open[call._number] = call
         call.started = self._request("Start", fields=f"by: {_ron(node)}, op: {text}{_field('timeout', timeout)}", within=within) / 1e6
         return call
 
     def _request(self, kind: str, **fields: Any) -> Any:
-        reply = json.loads(self._exchange(json.dumps({kind: fields})))
+        self._has_asked = True
+        reply = json.loads(self._exchange(json.dumps([self._now, {kind: fields}])))
         if "stop" in reply:
             raise _Stop(reply["stop"])
-        self.now = reply["now"] / 1e6
+        self._now = reply["now"]
         for number, time, outcome, value in reply["ended"]:
-            call = self._calls[number]
+            call = self._open.pop(number)
             call.ended, call.outcome, call.value = time / 1e6, outcome, value
         return reply["value"]
 
@@ -132,6 +147,7 @@ def _answer(call: Call, within: str | float) -> Any:
     return call.value
 
 
+@functools.lru_cache
 def _nanoseconds(duration: str | float) -> int:
     if isinstance(duration, (int, float)) and 0 <= duration < 1e12:
         return round(duration * 1e6)
@@ -147,14 +163,18 @@ def _field(name: str, duration: str | float | None) -> str:
 def _ron(value: Any) -> str:
     if isinstance(value, (list, tuple)):
         return f"[{', '.join(map(_ron, value))}]"
-    if isinstance(value, (str, int, float)) and not isinstance(value, bool):
-        return json.dumps(value, ensure_ascii=False)
+    if isinstance(value, str):
+        return json.encoder.encode_basestring(value)
+    if isinstance(value, (int, float)) and not isinstance(value, bool):
+        return str(value)
     if value is None:
         return "Absent"
     raise TypeError(f"expected a number, a text, None or a list of these, found {value!r}")
 
 
 def _call(name: str, values: tuple[Any, ...]) -> str:
+    if name == "Do" and values[1:] == (None,):
+        values = values[:1]
     if name == "Cas" and len(values) == 3:
         return "Cas(key: {}, expected: {}, new: {})".format(*map(_ron, values))
     return f"{name}({', '.join(map(_ron, values))})" if values else name
@@ -196,10 +216,11 @@ def _outcome(error: BaseException, sources: dict[str, str]) -> dict[str, Any]:
     elif isinstance(error, KeyboardInterrupt):
         text = "it has computed for seconds without a call of run: does it loop for ever?"
     lines = [(f"{path}:{line}", "".join(sources[path].split("\n")[line - 1 : line]).strip()) for path, line in places if path in sources]
-    lines = lines[::-1][:3]
+    lines = list(dict.fromkeys(reversed(lines)))
+    del lines[2:-1]
     if not isinstance(error, AssertionError):
         return {"Error": {"text": text, "lines": lines}}
-    return {"Failed": {"text": text or lines[0][1], "lines": lines, "call": error.call._number if isinstance(error, _Unanswered) else None}}
+    return {"Failed": {"text": text, "lines": lines, "call": error.call._number if isinstance(error, _Unanswered) else None}}
 
 
 def _take(line: str, exchange: Callable[[str], str]) -> str:
@@ -207,21 +228,25 @@ def _take(line: str, exchange: Callable[[str], str]) -> str:
     job = json.loads(line)
     importer = _Importer(job["sources"], job["file"].partition("/")[0])
     sys.meta_path.append(importer)
+    run = Run(job["seed"], job["nodes"], job["end"], exchange)
+    warnings.filterwarnings("error", "assertion is always true")
     random.seed(job["seed"])
     try:
         module = sys.modules["__test__"] = ModuleType("__test__")
         importer.execute(job["file"], module)
         if not callable(test := getattr(module, job["function"], None)):
             raise _Stop(f"expected a function {job['function']}(run), found none")
-        if (result := test(Run(job["seed"], job["nodes"], exchange))) is not None:
+        if (result := test(run)) is not None:
             raise _Stop(f"expected a plain function that uses assert, but {job['function']} has returned a {type(result).__name__}")
+        if run.now == 0 and not run._has_asked:
+            raise _Stop(f"{job['function']} never uses run, so it tests nothing")
         outcome: Any = "Passed"
     except BaseException as error:
         outcome = _outcome(error, job["sources"])
     sys.meta_path.remove(importer)
     for name in importer.loaded:
         sys.modules.pop(name, None)
-    return json.dumps({"End": outcome})
+    return json.dumps([run._now, {"End": outcome}])
 
 
 def _serve(patience: float) -> None:

@@ -46,7 +46,8 @@ node_value! {
 fn end_on_error(config: &Config, result: Result<(), String>) {
     if let Err(text) = result {
         // Shrinking keeps the first line of the user's that the error names.
-        let place = text.lines().find_map(|line| SourceLine::parse(line.strip_prefix("at ")?.split(' ').next()?));
+        let place =
+            text.lines().find_map(|line| SourceLine::parse(line.trim().strip_prefix("at ")?.split(' ').next()?));
         let place = place.map(|line| line.to_string());
         ProgramFailure { program: config.bin.name().to_owned(), text: printable(&text), place }.raise()
     }

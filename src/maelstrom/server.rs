@@ -231,7 +231,8 @@ impl Server {
                     place = Some(line);
                     continue;
                 }
-                Some((_, remark)) => self.on_remark(ctx, config, remark),
+                Some((_, Remark::Raft(report))) => self.on_report(ctx, config, report, place.take()),
+                Some((_, Remark::Stall(stall))) => on_stall(ctx, config, stall),
                 None => match sent.next() {
                     Some((_, message)) => self.send(ctx, config, message)?,
                     None => break,
@@ -243,26 +244,15 @@ impl Server {
         Ok(())
     }
 
-    fn on_remark(&mut self, ctx: &mut Context<'_>, config: &Config, remark: Remark) {
-        match remark {
-            Remark::Raft(report) => {
-                if let RaftReport::Returned(operation, _) = report {
-                    ctx.cancel_timer(Timer::GiveUp { operation });
-                }
-                self.raft.get_or_insert_default().update(report).into_iter().for_each(|fact| ctx.observe(fact));
-            }
-            Remark::Stall(stall) => {
-                ctx.observe(Fact::Note(stall.note().into()));
-                if let Stall::Begins { line, from, lasting } = stall {
-                    config.bin.report_delay(Delay {
-                        node: ctx.cluster().name(ctx.me()).to_owned(),
-                        line,
-                        from,
-                        lasting,
-                    });
-                }
-            }
+    fn on_report(&mut self, ctx: &mut Context<'_>, config: &Config, report: RaftReport, line: Option<SourceLine>) {
+        if let RaftReport::Returned(operation, _) = report {
+            ctx.cancel_timer(Timer::GiveUp { operation });
         }
+        let raft = self.raft.get_or_insert_default();
+        let answer = raft.answer(&report);
+        raft.update(report).into_iter().for_each(|fact| ctx.observe(fact));
+        locate(ctx, config, line);
+        answer.into_iter().for_each(|answer| self.on_report(ctx, config, answer, None));
     }
 
     /// Sends a message that the process has printed.
@@ -318,6 +308,13 @@ impl Server {
         self.setup = None;
         ctx.cancel_timer(Timer::Setup);
         std::mem::take(&mut self.held).iter().try_for_each(|message| self.feed(ctx, config, message))
+    }
+}
+
+fn on_stall(ctx: &mut Context<'_>, config: &Config, stall: Stall) {
+    ctx.observe(Fact::Note(stall.note().into()));
+    if let Stall::Begins { line, from, lasting } = stall {
+        config.bin.report_delay(Delay { node: ctx.cluster().name(ctx.me()).to_owned(), line, from, lasting });
     }
 }
 

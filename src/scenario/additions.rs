@@ -4,7 +4,7 @@ use crate::edit::set;
 use crate::resolve::resolve;
 use crate::syntax::{Kind, Node, parse};
 use crate::{MAX_BYTES, Scenario};
-use pessimist_kernel::{Rule, Trigger};
+use pessimist_kernel::{Action, NodeAction, Rule, Trigger};
 use pessimist_node::SimTime;
 
 /// The bytes that an entry can gain when it is printed.
@@ -18,6 +18,8 @@ pub struct Additions<'a> {
     /// Each entry with the name of its list.
     entries: Vec<(&'static str, Node)>,
     bytes: usize,
+    /// Whether an entry names a timer. Only a registry can check that the protocol has it.
+    pub names_timer: bool,
 }
 
 /// Writes a time exactly.
@@ -34,7 +36,7 @@ impl<'a> Additions<'a> {
         let is_needed =
             |name: &str| ["title", "protocol", "cluster", "until"].contains(&name) || has_sites && name == "network";
         frame.fields_mut().into_iter().for_each(|fields| fields.retain(|field| is_needed(&field.name)));
-        Additions { base, frame, entries: Vec::new(), bytes: 2 * base.content.len() }
+        Additions { base, frame, entries: Vec::new(), names_timer: false, bytes: 2 * base.content.len() }
     }
 
     /// Adds an entry with these further fields to `workload` or `faults`, and returns its rule.
@@ -57,6 +59,7 @@ impl<'a> Additions<'a> {
             "" => mistake.message,
             accepted => format!("{}\naccepted: {accepted}", mistake.message),
         })?;
+        self.names_timer |= matches!(rule.action, Action::Node(NodeAction::Expire(_), _));
         self.entries.push((list, entry));
         Ok(rule)
     }
@@ -70,9 +73,12 @@ impl<'a> Additions<'a> {
         self.base.plan.rules.iter().map(begins).fold(SimTime(1), SimTime::max)
     }
 
-    /// Returns the text of the scenario with all entries.
-    pub fn written(&self, end: SimTime, seed: u64) -> String {
+    /// Returns the text of the scenario with all entries. A `remark` is shown above its story.
+    pub fn written(&self, end: SimTime, seed: u64, remark: Option<&str>) -> String {
         let mut tree = self.base.tree.clone();
+        for (field, text) in ["intro", "look"].into_iter().zip(remark.into_iter().cycle()) {
+            set(&mut tree, field, Kind::Text(text.to_owned()));
+        }
         for list in ["workload", "faults"] {
             let added = self.entries.iter().filter(|(name, _)| *name == list).map(|(_, entry)| entry);
             set(&mut tree, list, Kind::List(self.base.tree.list(list).iter().chain(added).cloned().collect()));

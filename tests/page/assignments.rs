@@ -15,8 +15,8 @@ use std::process::Command;
 
 static SOURCES: Sources = include!(concat!(env!("OUT_DIR"), "/sources.rs"));
 
-/// The assignments that are compared unless all cases are wanted. They have a proof, a search, a given file and frozen sets.
-const SAMPLE: [&str; 3] = ["invariant", "mutual-exclusion", "shared-list"];
+/// The assignments that are compared unless all cases are wanted. They have a proof, a search, a given file, frozen sets and scripts.
+const SAMPLE: [&str; 4] = ["invariant", "multi-paxos", "mutual-exclusion", "shared-list"];
 
 type Files = BTreeMap<String, String>;
 
@@ -77,7 +77,8 @@ fn cases_of(folder: &AssignmentFolder) -> [Case; 2] {
     let assignment = folder.assignment.name;
     let mut given: Files = folder.student_files(Language::Python).unwrap().into_iter().collect();
     // More seeds would only repeat the comparison.
-    let list = Regex::new(r"\d+ seeds").unwrap().replace_all(&given["tests.txt"], "10 seeds").into_owned();
+    let seeds = if given["tests.txt"].contains(".py::") { "1 seeds" } else { "10 seeds" };
+    let list = Regex::new(r"\d+ seeds").unwrap().replace_all(&given["tests.txt"], seeds).into_owned();
     given.insert("tests.txt".to_owned(), list);
     let case = |changed: &[(String, String)]| {
         let (lab, mut files) = (PrivateFolder::with_files(&[]).unwrap(), given.clone());

@@ -10,10 +10,21 @@ def rivals(run):
     friend, *others = without(servers, old)
     split(run, [old, friend, "c2"], [*others, "c3"])
     run.start("c2", "Append", "x", "old")
-    since = run.now
-    run.ask("c3", "Append", "x", "new")
-    new = next(it.sender for it in run.sent(since) if it.kind == "Reply" and it.receiver == "c3")
-    for node in (old, new, "c2"):
+    call = run.start("c3", "Append", "x", "second-value")
+    proposers = []
+    while not proposers and call.outcome == "open":
+        assert run.now < call.started + 5000, f"{call} has no answer within 5s"
+        since = run.now
+        run.wait("4ms")
+        proposers = [it.sender for it in run.sent(since) if it.sender in others and "second-value" in str(it.fields)]
+    # The other two get the proposal, but neither each other's vote nor the news of the choice.
+    new = (proposers or others)[0]
+    run.fault("Partition", [[server] for server in without(others, new)])
+    run.wait("5ms")
+    for server in without(others, new):
+        run.fault(f'Cut(Link("{new}", "{server}"))')
+    run.wait("50ms", until=[call])
+    for node in (old, new, "c2", "c3"):
         run.fault("Crash", node)
     run.fault("Heal(All)")
     run.ask("c4", "Get", "x")

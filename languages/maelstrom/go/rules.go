@@ -61,6 +61,7 @@ var rules = []rule{
 
 	// The world outside.
 	{in: "syscall:Read", text: "if $1 == 0 && hook.PessimistOn() { return hook.PessimistRead($2), nil }"},
+	{in: "os:Exit", text: "hook.PessimistExit($1)"},
 	{in: "os/signal:Notify", text: "if hook.PessimistOn() { return }"},
 	{in: "syscall:Socket", text: refuse("it opens a network socket")},
 	{in: "os:StartProcess", text: refuse("it starts another process")},

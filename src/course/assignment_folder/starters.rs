@@ -15,17 +15,24 @@ use crate::starter_crate::{PLACEHOLDER, is_type_name};
 use pessimist_program::Language;
 use std::path::Path;
 
+/// The end of the handout of an assignment with scripts.
+const ABOUT_SCRIPTS: &str = "\n## Tests that are scripts\n\n\
+    A test such as `NAME.py::FUNCTION` adds operations and faults to `NAME.ron` while it runs, so only `pessimist test` can run it. If it fails,\n\
+    it leaves its run as a scenario in `.pessimist`. Feedback from grading has its sentence and its story, but no scenario.\n\
+    To run a script of your own, add its line to `tests.txt`. Only your scenarios earn points.\n";
+
 impl AssignmentFolder {
     /// Returns the paths and texts of the files that a student gets.
     pub fn student_files(&self, language: Language) -> Result<Vec<SourceText>, String> {
         let solution = self.solution(language)?;
         let names: Vec<&str> =
             self.assignment.scenarios.iter().map(|(name, _)| *name).filter(|name| name.ends_with(".ron")).collect();
+        let scripts = if self.has_scripts() { ABOUT_SCRIPTS } else { "" };
         let mut files = [solution.starter(), support_files(language), self.public_scenarios()].concat();
         files.extend([
             (
                 "HANDOUT.md".to_owned(),
-                self.handout(language, !solution.mistakes.is_empty()) + &self.forbidden_section(),
+                self.handout(language, !solution.mistakes.is_empty()) + &self.forbidden_section() + scripts,
             ),
             (memo::FILE.to_owned(), memo::BLANK.to_owned()),
             (SETTINGS.to_owned(), Settings::initial_text(&self.name_in_settings())),

@@ -13,13 +13,16 @@ use crate::skeletons::test_list::{HIDDEN, PUBLIC, ScriptName};
 use pessimist_check::{Skip, skipped_faults};
 use pessimist_explore::{lowest_failing, unjudged};
 use pessimist_node::EventId;
-use pessimist_program::{locked, printable};
+use pessimist_program::{cut, locked, printable};
 use pessimist_scenario::{CheckedRun, Runner, Scenario, Waiting, describe_stall};
 use serde_json::{Map, Value as Json, json};
 use std::sync::Mutex;
 
 /// The headline for a mistake in a script. It says nothing about a submission.
 pub(super) const SCRIPT_ERROR: &str = "the test itself has an error, which is its author's to correct";
+
+/// Maximum length of the sentence of an assertion in a saved scenario.
+const LONGEST_REMARK: usize = 120;
 
 /// A script that is ready to run.
 struct Script<'a> {
@@ -52,7 +55,11 @@ impl Lab {
             locked(&grounds).add(&judged.judge);
             let unjudged = unjudged(base, judged);
             locked(&idle).retain(|index| unjudged.iter().any(|(other, _)| other == index));
-            misses_own_fault(base, judged).then(|| Box::new(driven))
+            let is_refused = || {
+                let whole = Scenario::parse(name.file, &driven.additions.written(driven.end, seed, None), None);
+                whole.is_ok_and(|whole| self.prepare(&whole).is_err())
+            };
+            (misses_own_fault(base, judged) || driven.additions.names_timer && is_refused()).then(|| Box::new(driven))
         };
         if let Some((seed, driven)) = self.within(name.file, || lowest_failing(seeds.clone(), &fails))? {
             return Err(self.explain(&script, seed, *driven));
@@ -92,8 +99,7 @@ impl Lab {
         let groups = cluster.groups().iter();
         let nodes: Map<String, Json> =
             groups.map(|it| (it.name.clone(), it.members.iter().map(|node| cluster.name(*node)).collect())).collect();
-        let job =
-            json!({"sources": sources, "file": name.file, "function": name.function, "seed": seed, "nodes": nodes});
+        let job = json!({"sources": sources, "file": name.file, "function": name.function, "seed": seed, "nodes": nodes, "end": base.plan.until.0});
         let mut driver = Driver::new(base, runner.live(seed).expect("the registry has made this runner"));
         let mut host: Host = locked(&self.hosts).pop().unwrap_or_default();
         let ran = host.run(self.python.as_deref(), &job.to_string(), &mut |line| driver.serve(line));
@@ -119,8 +125,16 @@ impl Lab {
                 let details = [places, lines_of(text)].concat();
                 return Box::new(Finding { run, headline: SCRIPT_ERROR.to_owned(), details, ..Finding::default() });
             }
-            Outcome::Failed { text, lines, .. } => {
-                let mut details = lines_of(text);
+            Outcome::Failed { text, lines, call } => {
+                let code = lines.first().filter(|(place, _)| self.is_known(place)).map(|(_, code)| code.as_str());
+                let mut details = lines_of(if text.trim().is_empty() {
+                    code.unwrap_or("an assertion is false")
+                } else {
+                    text.trim()
+                });
+                if call.is_some() && driven.unanswered.is_none() {
+                    details.push("its node was not running, so it has never got this operation".to_owned());
+                }
                 let headline = details.remove(0);
                 details.extend(lines.iter().filter(|_| self.is_known(file)).map(line));
                 Finding { headline, details, ..Finding::default() }
@@ -133,10 +147,17 @@ impl Lab {
             // The time limit may end this process before the explanation is complete.
             (self.last_words)(&finding);
         }
+        let remark = matches!(driven.outcome, Outcome::Failed { .. }).then(|| {
+            format!(
+                "At the end, the test fails: {}. No verdict here includes that check.",
+                // In a scenario's own words, braces would be placeholders.
+                cut(&finding.headline, LONGEST_REMARK).replace('{', "(").replace('}', ")")
+            )
+        });
         let text = format!(
             "// The run of {}. The test writes this file again.\n{}",
             run.escape_debug(),
-            driven.additions.written(driven.end, seed)
+            driven.additions.written(driven.end, seed, remark.as_deref())
         );
         let stem = format!("{}-{function}", script.name.stem());
         let path = (!self.is_exam).then(|| save_run(&self.folder, &stem, &text).ok()).flatten();

@@ -15,6 +15,7 @@ const MOST_ITEMS: u64 = 2_000_000;
 /// Entries begin at multiples of this time, in nanoseconds.
 const TICK: u64 = 1000;
 
+/// A line of a script is a list of its time and a request.
 /// Times are in nanoseconds, and `fields` are those of an entry of a scenario. Calls are numbered from 0.
 #[derive(Deserialize)]
 enum Request {
@@ -103,12 +104,13 @@ impl<'a> Driver<'a> {
     /// Returns the reply to a line of the script; `None` at its end, and if it ignores a refusal.
     pub fn serve(&mut self, line: &str) -> Option<String> {
         let answer = match serde_json::from_str(line) {
-            Ok(Request::End(outcome)) => {
+            Ok((now, Request::End(outcome))) => {
+                self.refusal = self.refusal.take().or_else(|| self.advance(self.now.max(SimTime(now))).err());
                 self.outcome = Some(outcome);
                 return None;
             }
             _ if self.refusal.is_some() => return None,
-            Ok(request) => self.answer(request),
+            Ok((now, request)) => self.advance(self.now.max(SimTime(now))).and_then(|()| self.answer(request)),
             Err(error) => Err(Refusal::Mistake(format!("this call has a wrong argument: {error}"))),
         };
         let reply = match answer.map_err(|refusal| self.refusal.insert(refusal)) {
@@ -154,8 +156,6 @@ impl<'a> Driver<'a> {
                 )));
             }
         }
-        // The nodes boot before the first request.
-        self.advance(self.now)?;
         let cluster = &self.base.plan.cluster;
         let items: Vec<Json> = match request {
             Request::Start { fields, within } => return self.start(&fields, within).map(|time| json!(time.0)),

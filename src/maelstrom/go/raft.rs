@@ -5,13 +5,13 @@
 //!
 //! A scenario needs no clients, because a server takes two operations itself, as it takes calls from the course's tester:
 //!
-//! - `Do("start", VALUE)` calls `Start`. It returns the index, or fails if the server does not lead.
-//! - `Do("agree", MARK)` returns when the server has applied an entry with this mark. From now on, the server starts one in each term
-//!   that it leads.
+//! - `Do("start", VALUE)` calls `Start`. It fails if the server does not lead, and returns the index if the server applies the command.
+//! - `Get(MARK)` returns, without a value, when the server has applied an entry with this mark. From now on, the server starts one in
+//!   each term that it leads.
 
 use pessimist_check::Property;
 use pessimist_node::{
-    Badge, Datum, Fact, GuessedLog, Op, Operation, OperationId, Outcome, SourceLine, digest, node_value,
+    Badge, Datum, Fact, GuessedLog, Op, Operation, OperationId, Outcome, SortedMap, SourceLine, digest, node_value,
 };
 use pessimist_program::Read;
 use serde_json::{Value as Json, json};
@@ -32,6 +32,9 @@ node_value! {
         leads: bool,
         applied: u64,
         guessed: Fields,
+        /// The operations whose commands it has started, or applied, but not both. Either can be reported first.
+        #[serde(skip)]
+        halfway: SortedMap<OperationId, Option<u64>>,
     }
 
     /// The private fields that reflection has found.
@@ -60,6 +63,7 @@ pub enum RaftReport {
         index: u64,
         command: String,
     },
+    Started(OperationId),
     Returned(OperationId, Outcome),
     /// The lines at which the goroutines wait.
     Waits(String),
@@ -77,7 +81,8 @@ impl RaftReport {
             "at" => RaftReport::At(SourceLine::parse(text.rsplit_once(' ')?.0)?),
             "snapshot" => RaftReport::Snapshot(first.parse().ok()?),
             "applied" => RaftReport::Applied { index: first.parse().ok()?, command: rest.to_owned() },
-            "returned" => RaftReport::Returned(operation()?, Outcome::Ok(Datum::Int(rest.parse().ok()?))),
+            "returned" => RaftReport::Returned(operation()?, Outcome::Ok(Datum::Absent)),
+            "started" => RaftReport::Started(operation()?),
             "refused" => RaftReport::Returned(operation()?, Outcome::Failed),
             "waits" => RaftReport::Waits(text.to_owned()),
             _ => return None,
@@ -97,6 +102,20 @@ impl Fields {
 }
 
 impl RaftState {
+    /// Returns the end of a `start` that this report completes.
+    pub fn answer(&mut self, report: &RaftReport) -> Option<RaftReport> {
+        let (operation, index) = match report {
+            RaftReport::Started(operation) => (*operation, None),
+            RaftReport::Applied { index, command } => {
+                (OperationId(command.strip_prefix('#')?.parse().ok()?), Some(*index))
+            }
+            _ => return None,
+        };
+        let index = self.halfway.insert(operation, index)?.xor(index)?;
+        self.halfway.remove(&operation);
+        Some(RaftReport::Returned(operation, Outcome::Ok(Datum::Int(index as i64))))
+    }
+
     /// Takes in a report, and returns its fact.
     pub fn update(&mut self, report: RaftReport) -> Option<Fact> {
         match report {
@@ -114,7 +133,7 @@ impl RaftState {
                 self.guessed = fields;
                 None
             }
-            RaftReport::At(..) => None,
+            RaftReport::At(..) | RaftReport::Started(_) => None,
             RaftReport::Snapshot(index) => {
                 self.applied = index;
                 // The term of an entry is private too. 0 matches no entry, and no sentence shows it.
@@ -158,9 +177,10 @@ impl RaftState {
 /// Returns the body of the message that gives a server an operation.
 pub fn raft_request(Operation { id, op, .. }: &Operation) -> Read<Json> {
     match op {
-        Op::Do(name, value) if matches!(&**name, "start" | "agree") => {
-            Ok(json!({"type": **name, "operation": id.0, "mark": digest(value) as u32}))
+        Op::Do(name, _) if **name == *"start" => Ok(json!({"type": "start", "operation": id.0})),
+        Op::Get(mark) => {
+            Ok(json!({"type": "agree", "operation": id.0, "mark": digest(&Datum::Text(mark.clone())) as u32}))
         }
-        _ => Err(format!("expected Do(\"start\", ..) or Do(\"agree\", ..) for a server of a Raft, found {op}")),
+        _ => Err(format!("expected Do(\"start\", ..) or Get(..) for a server of a Raft, found {op}")),
     }
 }

@@ -3,7 +3,7 @@
 use crate::go::WAITS_AT;
 use pessimist_node::{EventId, Fact, NodeId, SimSpan, SortedSet};
 use pessimist_scenario::Session;
-use pessimist_trace::{COLUMNS, EventKind, Trace, cut, delay_notes, event_text};
+use pessimist_trace::{COLUMNS, EventKind, Trace, Tree, cut, delay_notes, event_text, listed};
 
 /// Maximum number of earlier messages that are shown for one event.
 const MESSAGES: usize = 2;
@@ -45,7 +45,8 @@ pub fn standstill(session: &mut dyn Session) -> Vec<String> {
         _ => None,
     };
     let behind: Vec<(NodeId, String)> = trace.facts().filter_map(waits).collect();
-    let mut lines = Vec::new();
+    let names: Vec<String> = behind.iter().map(|(node, _)| cluster.name(*node).to_owned()).collect();
+    let mut lines = Vec::from_iter((!names.is_empty()).then(|| format!("MISSED  by {}", listed(&names))));
     let mut leader = None;
     for node in cluster.ids() {
         let Some(inside) = session.inside(last, node) else { continue };
@@ -83,8 +84,21 @@ fn last_messages(session: &mut dyn Session, node: NodeId) -> Vec<String> {
     for event in request.into_iter().chain([last]) {
         let place = session.locate(event).and_then(|it| Some(format!(" ({})", it.made_at().first()?)));
         lines.push(format!("  {event}  {}{}", event_text(session.trace(), event), place.unwrap_or_default()));
-        let content = session.message(event).map(|content| format!("    {content}"));
+        let content = session.message(event).map(|content| format!("    {}", short_fields_first(content)));
         lines.extend(content.map(|text| cut(&text, 2 * COLUMNS, "..")));
     }
     lines
+}
+
+/// Moves long fields, such as entries, to the end of a message, where a cut removes them.
+fn short_fields_first(message: Tree) -> Tree {
+    match message {
+        Tree::Named(name, content) => Tree::Named(name, Box::new(short_fields_first(*content))),
+        Tree::Struct(name, fields) => {
+            let (short, long): (Vec<_>, Vec<_>) =
+                fields.into_iter().partition(|(_, value)| matches!(value, Tree::Word(_)));
+            Tree::Struct(name, [short, long].concat())
+        }
+        other => other,
+    }
 }

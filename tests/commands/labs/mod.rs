@@ -16,6 +16,7 @@ mod laptops;
 mod marks;
 mod ours;
 mod released;
+mod scripts;
 mod source;
 mod student;
 mod teacher;

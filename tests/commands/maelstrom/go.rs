@@ -129,7 +129,7 @@ const MISTAKES: [Mistake; 10] = [
         "d-behind",
         "last := args.Log.last()",
         "last := args.Log.last(); if args.Log.First > r.Log.last() { reply.Ok = false; return }",
-        &["MISSED last", "log up to", "Ok: false", "raft.go:153 run"],
+        &["MISSED by n", "log up to", "Ok: false", "raft.go:153 run"],
     ),
 ];
 
@@ -138,8 +138,10 @@ const MISTAKES: [Mistake; 10] = [
 fn the_tests_of_the_course_lead_to_the_line() {
     let folder = with_nodes("tests");
     let correct = folder.read("lab/raft/raft.go");
-    let only = if std::env::var_os("PESSIMIST_ALL_CASES").is_some() { ":" } else { "d-restart" };
+    let only = if pessimist_testing::longest_cases() { ":" } else { "d-restart" };
     assert_has(&folder.run(0, &format!("test lab --only {only}")), &["ok D: a server restarts", "passed"]);
+    change(&folder, "lab/raft/raft.go", "time.Duration(3+rand.Intn(3)) * 100", "time.Duration(1500+rand.Intn(1500))");
+    folder.run(0, &format!("test lab --only {only}"));
     for (test, old, new, words) in MISTAKES {
         folder.write("lab/raft/raft.go", &correct);
         change(&folder, "lab/raft/raft.go", old, new);

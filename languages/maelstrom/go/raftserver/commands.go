@@ -28,13 +28,14 @@ var agreements struct {
 }
 
 // startCommand calls Start with a command that no server has had before.
-func startCommand(command string) (index int, leads bool) {
+func startCommand(command string) (leads bool) {
+	var index int
 	watch("Start", func() { index, _, leads = server.Start(command) })
 	if leads {
 		noteIndex(indexes.started, command, index)
 	}
 	lookAtState()
-	return index, leads
+	return leads
 }
 
 // noteIndex adds a command to one of the two maps, and fails if the other one has it at another index.
@@ -59,8 +60,8 @@ func onOperation(b body) {
 	operation := string(b["operation"])
 	switch b.kind() {
 	case "start":
-		if index, leads := startCommand("#" + operation); leads {
-			report("returned %s %d", operation, index)
+		if startCommand("#" + operation) {
+			report("started %s", operation)
 		} else {
 			report("refused %s", operation)
 		}
@@ -91,9 +92,9 @@ func proposeMarks(term int) {
 
 func finishAgreements() {
 	endAgreements(func(it agreement) bool {
-		index, ok := store.Values[it.mark]
+		_, ok := store.Values[it.mark]
 		if ok {
-			report("returned %s %s", it.operation, index)
+			report("returned %s", it.operation)
 		}
 		return ok
 	})

@@ -61,7 +61,7 @@ func onClient(request message) {
 	asked.Lock()
 	asked.requests[command] = request
 	asked.Unlock()
-	if _, leads := startCommand(command); leads {
+	if startCommand(command) {
 		return
 	}
 	// Most calls come from the leader. Without this guess, a correct Raft could refuse all writes of a short test.

@@ -7,7 +7,7 @@ use crate::invocation::Invocation;
 use crate::output::print;
 use crate::prepared_run::PreparedRun;
 use crate::progress::Progress;
-use pessimist_check::Ruling;
+use pessimist_check::{Measure, Miss, miss};
 use pessimist_course::assignments::How;
 use pessimist_course::{PublicTest, save_run};
 use pessimist_explain::headed;
@@ -16,9 +16,9 @@ use pessimist_maelstrom::Obstacle;
 use pessimist_maelstrom::raft_tests::{
     FIRST_SEEDS, RAFT_TESTS, RaftTest, delays_around, own_lines, standstill, try_seed,
 };
-use pessimist_node::{EventId, ProgramFailure, SimTime};
+use pessimist_node::{EventId, ProgramFailure, SimSpan, SimTime};
 use pessimist_report::unfinished;
-use pessimist_scenario::{RecordedRun, Scenario};
+use pessimist_scenario::{Expectation, RecordedRun, Scenario};
 use pessimist_trace::{Lines, count_of, hung};
 use std::ops::Range;
 use std::sync::Arc;
@@ -126,11 +126,18 @@ fn describe(prepared: &PreparedRun, opened: &mut RecordedRun) -> (EventId, Vec<S
         Some(why) => vec![why],
         None => hung("", scenario.look.as_deref().unwrap_or_default()),
     };
-    let missed = prepared
-        .rulings(opened)
-        .into_iter()
-        .rfind(|(ruling, _)| !matches!(ruling, Ruling::Held | Ruling::NothingToJudge));
-    lines.extend(missed.iter().flat_map(|(_, verdict)| hung("MISSED  ", &verdict.text)));
+    // The servers that have timed out are named below.
+    if opened.judge.history().count(Measure::TimedOut) == 0 {
+        let describe = |expectation: &Expectation| match miss(&opened.judge, &expectation.claim, session.end())? {
+            Miss::Unjudged => None,
+            Miss::NeverHappened => Some(format!(
+                "at {}, the test still waits for the leader, entry or snapshot that its next step needs",
+                SimSpan(session.end().0)
+            )),
+            _ => Some(opened.judge.verdict(&expectation.claim, session.end()).text),
+        };
+        lines.extend(scenario.expect.iter().rev().find_map(describe).iter().flat_map(|text| hung("MISSED  ", text)));
+    }
     lines.extend(standstill(opened.session.as_mut()));
     (last, lines)
 }

@@ -133,3 +133,13 @@ func PessimistRefuse(reason string) {
 	exactWrite("\n")
 	exit(0)
 }
+
+// PessimistExit names the line that ends the program with an error, because log.Fatal does not.
+func PessimistExit(status int) {
+	if !exact.on || status == 0 {
+		return
+	}
+	if file, line := exactCaller(); file != "" {
+		print("at ", file, ":", line, "\n")
+	}
+}
