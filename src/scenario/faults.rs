@@ -50,7 +50,7 @@ pub enum ClockText {
 
 /// The section of the help text. Error messages also take their examples from it.
 pub const EXAMPLES: Chapter = Chapter {
-    heading: "FAULTS; one with lasting: \"1s\" is undone after 1s",
+    heading: "FAULTS; lasting: \"1s\" undoes one. A node in late: [\"n4\"] waits for Restart(\"n4\")",
     rows: &[
         (&["Crash(Leader)", "Restart(\"n1\")", "Pause(\"n1\")", "Resume(LeaderOf(\"replica\"))"], ""),
         (&["Slow(\"n1\", \"5ms\")", "Expire(\"n1\", \"Election\")"], "per message; a timer expires now"),

@@ -108,6 +108,8 @@ const READERS: &[(&str, &str)] = &[
     ("explore/diff/history.rs", "reads the JSON lines of a trace"),
     ("import/service_log/", "reads the logs of services"),
     ("program/stderr.rs", "reads the error output of a program"),
+    ("program/go_panic.rs", "reads the error output of a program in Go"),
+    ("maelstrom/go/raft.rs", "reads the lines of the server around a Raft"),
     ("maelstrom/report/exceptions.rs", "reads the error output of a node"),
     ("maelstrom/go/sources.rs", "reads the source of a node in Go"),
     ("maelstrom/go/toolchain.rs", "reads the output of the command go"),

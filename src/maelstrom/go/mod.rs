@@ -9,7 +9,7 @@ mod sources;
 mod toolchain;
 
 pub use delays::{DELAY_ONE_IN, Delay, DelayPlan, MOST_DELAYS, Stall, missed_delays, with_listed_delays};
-pub use raft::{GOB_FIELD, RAFT_PROPERTIES, RaftReport, RaftState, WAITS_AT, raft_request};
+pub use raft::{GOB_FIELD, RAFT_PROPERTIES, RaftReport, RaftState, WAITS_AT, is_rpc_reply, raft_request};
 pub use sources::{Sources, is_go_binary, is_go_source, is_raft_lab};
 
 #[cfg(test)]

@@ -174,6 +174,11 @@ impl RaftState {
     }
 }
 
+/// Returns whether a kind of message is one that the server gives to the replies of RPCs.
+pub fn is_rpc_reply(kind: &str) -> bool {
+    kind.ends_with("Reply")
+}
+
 /// Returns the body of the message that gives a server an operation.
 pub fn raft_request(Operation { id, op, .. }: &Operation) -> Read<Json> {
     match op {

@@ -1,6 +1,6 @@
 //! The parts of a failure's report that only a Raft from 6.5840 has.
 
-use crate::go::WAITS_AT;
+use crate::go::{WAITS_AT, is_rpc_reply};
 use pessimist_node::{EventId, Fact, NodeId, SimSpan, SortedSet};
 use pessimist_scenario::Session;
 use pessimist_trace::{COLUMNS, EventKind, Trace, Tree, cut, delay_notes, event_text, listed};
@@ -75,7 +75,7 @@ fn last_messages(session: &mut dyn Session, node: NodeId) -> Vec<String> {
         trace.record(*id).kind() == EventKind::Send && [trace.node(*id), trace.peer(*id)].contains(&Some(node))
     };
     let sends: Vec<EventId> = recent.filter(is_own).collect();
-    let reply = sends.iter().find(|id| trace.name(**id).ends_with("Reply"));
+    let reply = sends.iter().find(|id| is_rpc_reply(trace.name(**id)));
     let Some(&last) = reply.or(sends.first()) else {
         return vec![format!("In the last {RECENT}, {name} has neither sent nor got a message.")];
     };

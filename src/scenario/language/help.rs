@@ -112,7 +112,6 @@ OTHER FIELDS, all optional  service: {"n1": "5ms"}  inbox: 1024  events: 1000000
   show: [Clocks, Value("x"), Field("f"), Queue("f"), Effects("paid")]  pictures
   intro: "..."   lesson: "..."   words: (...)   for the story: see help words
   contacts: {"client": Nearest} or {"c1": "n1"}   whom a client asks first
-  late: ["n4"]   nodes or groups that do not run until  do: Restart("n4")
   workload: [( ... retry: Never (otherwise UntilTimeout), by: Each("client"),
     keys: Uniform(9) or Zipf(keys: 9, exponent: 1) or Hot(keys: 9, share: 0.5))]
   ask: [Judge(on: ..., text: ..., claim: Durable("w"), seeds: 100, because: ..),

@@ -88,7 +88,7 @@ fn a_hidden_script_gives_marks_unless_it_has_an_error() {
     ];
     let marks = folder.expect(0, &grade);
     assert_has(&marks, &["nothing is kept"]);
-    assert!(!marks.contains("run.ask") && !marks.contains("seed "), "{marks}");
+    assert!(!marks.contains("run.ask") && !marks.contains("check, seed"), "{marks}");
 
     folder.change("own/hidden/it.py", "== 1", "+ 1 == 2");
     assert_has(&folder.expect(3, &grade), &["no mark for 1 submission", "ben:", "hidden/it.py:2", "TypeError"]);

@@ -109,7 +109,7 @@ fn a_raft_of_the_course_is_judged() {
     assert!(!shrunk.contains("until: \"10s\""), "{shrunk}");
 
     change(&folder, "lab/raft/raft.go", "CommandIndex: applied + 1", "CommandIndex: applied + 2");
-    assert_has(&test(1, "--node-count 2"), &["StateMachineSafety"]);
+    assert_has(&test(1, "--node-count 2"), &["but applyCh has it with the index 2"]);
 }
 
 /// A mistake in the Raft: the test that finds it, the old and the new text, and words of the failure.
