@@ -169,11 +169,14 @@ impl Bin {
         }
         let (sender, outputs) = mpsc::channel();
         let receive = Box::new(move |batch| sender.send(batch).is_ok());
-        let (_child, mut stdin) = Child::start(self.command(&self.working_directory()?, Some(0)), None, receive)?;
+        let (child, mut stdin) = Child::start(self.command(&self.working_directory()?, Some(0)), None, receive)?;
         // Any other program answers this, so there is no need to wait.
         let init = json!({"type": "init", "node_id": "n0", "node_ids": ["n0"], "msg_id": 1});
         _ = stdin.write_all(Message::new(SETUP_CLIENT, "n0", &init).line(0).as_bytes());
-        Ok(match outputs.recv_timeout(HELLO_TIME).unwrap_or_default().first() {
+        let printed = outputs.recv_timeout(HELLO_TIME).unwrap_or_default();
+        // Without its input, the process would end before its detached children are found.
+        drop(child);
+        Ok(match printed.first() {
             Some(Output::Hello(language)) => Timing::Exact(language.clone()),
             Some(Output::Unsupported(reason)) => Timing::Real(reason.clone()),
             _ if self.0.is_shell_script => {

@@ -51,7 +51,7 @@ pub struct Settings {
     /// In Go: delays that happen with each seed.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub delays: Vec<Delay>,
-    /// For a Raft from 6.5840: the number of entries between two calls of `Snapshot`, or 0 for none. The default is [`SNAPSHOT_EVERY`].
+    /// For a Raft from 6.5840: the number of entries between two calls of `Snapshot`, or 0 for none. The default is that of the course.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub snapshot_every: Option<u32>,
 }

@@ -81,6 +81,9 @@ def _refuse_if_nothing_was_read() -> None:
 def _read_request() -> tuple[int, int, bool]:
     global _received
     line = _requests.readline()
+    if line.startswith(b"{"):
+        # The simulator has only asked for the greeting. It finds the helpers of a start script only while this process lives.
+        line = _requests.readline()
     if not line:
         os._exit(0)
     fields = line.split(b" ", 2)

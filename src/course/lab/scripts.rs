@@ -99,7 +99,14 @@ impl Lab {
         let groups = cluster.groups().iter();
         let nodes: Map<String, Json> =
             groups.map(|it| (it.name.clone(), it.members.iter().map(|node| cluster.name(*node)).collect())).collect();
-        let job = json!({"sources": sources, "file": name.file, "function": name.function, "seed": seed, "nodes": nodes, "end": base.plan.until.0});
+        let job = json!({
+            "sources": sources,
+            "file": name.file,
+            "function": name.function,
+            "seed": seed,
+            "nodes": nodes,
+            "end": base.plan.until.0,
+        });
         let mut driver = Driver::new(base, runner.live(seed).expect("the registry has made this runner"));
         let mut host: Host = locked(&self.hosts).pop().unwrap_or_default();
         let ran = host.run(self.python.as_deref(), &job.to_string(), &mut |line| driver.serve(line));
@@ -110,39 +117,41 @@ impl Lab {
         driven
     }
 
-    /// Saves a run as a scenario, and returns its finding. That of an exam names neither the seed nor the code of a hidden script.
-    fn explain(&self, script: &Script<'_>, seed: u64, driven: Driven<'_>) -> Box<Finding> {
-        let ScriptName { file, function } = script.name;
-        let run = if self.is_exam { String::new() } else { format!("{file}::{function}, seed {seed}") };
+    /// Returns what a script says about its end. It has no code of a script that the student does not have.
+    fn own_words(&self, file: &str, driven: &Driven<'_>) -> Finding {
         let line = |(place, code): &(String, String)| match self.is_known(place) {
             true => printable(&format!("{place}  {code}")),
             false => place.clone(),
         };
         let lines_of = |text: &str| Vec::from_iter(printable(text).split("\n  ").map(str::to_owned));
-        let mut finding = match &driven.outcome {
+        let (headline, details) = match &driven.outcome {
             Outcome::Error { text, lines } => {
                 let places = if lines.is_empty() { vec![file.to_owned()] } else { lines.iter().map(line).collect() };
-                let details = [places, lines_of(text)].concat();
-                return Box::new(Finding { run, headline: SCRIPT_ERROR.to_owned(), details, ..Finding::default() });
+                (SCRIPT_ERROR.to_owned(), [places, lines_of(text)].concat())
             }
             Outcome::Failed { text, lines, call } => {
                 let code = lines.first().filter(|(place, _)| self.is_known(place)).map(|(_, code)| code.as_str());
-                let mut details = lines_of(if text.trim().is_empty() {
-                    code.unwrap_or("an assertion is false")
-                } else {
-                    text.trim()
-                });
+                let sentence = Some(text.trim()).filter(|text| !text.is_empty()).or(code);
+                let mut details = lines_of(sentence.unwrap_or("an assertion is false"));
                 if call.is_some() && driven.unanswered.is_none() {
                     details.push("its node was not running, so it has never got this operation".to_owned());
                 }
-                let headline = details.remove(0);
                 details.extend(lines.iter().filter(|_| self.is_known(file)).map(line));
-                Finding { headline, details, ..Finding::default() }
+                (details.remove(0), details)
             }
-            Outcome::Passed | Outcome::Stopped => {
-                Finding { headline: "the run fails".to_owned(), ..Finding::default() }
-            }
+            Outcome::Passed | Outcome::Stopped => ("the run fails".to_owned(), Vec::new()),
         };
+        Finding { headline, details, ..Finding::default() }
+    }
+
+    /// Saves a run as a scenario, and returns its finding. An exam saves nothing, and names no seed.
+    fn explain(&self, script: &Script<'_>, seed: u64, driven: Driven<'_>) -> Box<Finding> {
+        let ScriptName { file, function } = script.name;
+        let run = if self.is_exam { String::new() } else { format!("{file}::{function}, seed {seed}") };
+        let mut finding = self.own_words(file, &driven);
+        if finding.is_script_error() {
+            return Box::new(Finding { run, ..finding });
+        }
         if self.is_exam {
             // The time limit may end this process before the explanation is complete.
             (self.last_words)(&finding);
