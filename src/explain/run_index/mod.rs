@@ -69,6 +69,8 @@ pub struct Life {
     pub asked: Vec<(EventId, NodeId)>,
     /// Event, node, log index.
     pub appended: Vec<(EventId, NodeId, u64)>,
+    /// When nodes found it on their disks. A crash can come between the write of an entry and its declaration.
+    pub restored: Vec<(EventId, NodeId)>,
     pub applied: Vec<(EventId, NodeId)>,
     /// Its first effect outside of the system.
     pub effect: Option<EventId>,
@@ -83,6 +85,11 @@ pub struct Life {
 }
 
 impl Life {
+    /// Iterates over the events that show it in a log, with their nodes.
+    pub fn copies(&self) -> impl Iterator<Item = (EventId, NodeId)> {
+        self.appended.iter().map(|&(event, node, _)| (event, node)).chain(self.restored.iter().copied())
+    }
+
     /// Returns whether it took effect for good.
     pub fn happened(&self) -> bool {
         !self.applied.is_empty() && !self.undone
@@ -295,6 +302,7 @@ impl<'a> RunIndex<'a> {
         match fact {
             Fact::Asked { server, .. } => life.asked.push((id, *server)),
             Fact::Appended { index, .. } => life.appended.push((id, node, *index)),
+            Fact::Restored { .. } => life.restored.push((id, node)),
             Fact::Applied { .. } => life.applied.push((id, node)),
             Fact::Effect { .. } if life.effect.is_none() => life.effect = Some(id),
             _ => {}
@@ -343,7 +351,9 @@ impl<'a> RunIndex<'a> {
     fn dropped(&mut self, id: EventId, node: NodeId, fact: &Fact, dropped: &[(u64, Logged)]) {
         let is_committed = |(index, entry): &(u64, Logged)| {
             let same = (*index, entry.term, entry.operation);
-            self.commits.iter().any(|commit| commit.entries.contains(&same))
+            self.commits
+                .iter()
+                .any(|commit| self.group(commit.node) == self.group(node) && commit.entries.contains(&same))
         };
         let covered = if let Fact::Installed { index, .. } = fact { *index } else { 0 };
         let dropped: Vec<_> = dropped.iter().filter(|entry| entry.0 > covered || !is_committed(entry)).collect();

@@ -214,8 +214,11 @@ fn accession(run: &RunIndex<'_>, number: u64, term: &Term, event: EventId, node:
     let group = run.group(node);
     let others =
         run.leads_at(event).filter(|leadership| leadership.node != node && run.group(leadership.node) == group);
-    for leadership in others.filter(|leadership| leadership.term < number) {
-        moment.below.push(Leaders::StillLeads { node: leadership.node, term: leadership.term }.into());
+    for leadership in others.filter(|leadership| leadership.term != number) {
+        let (node, term) = (leadership.node, leadership.term);
+        let says =
+            if term < number { Leaders::StillLeads { node, term } } else { Leaders::AlreadyLeads { node, term } };
+        moment.below.push(says.into());
         moment.weight += 10;
     }
     for &(since, other) in term.leaders.iter().filter(|(at, other)| *at < event && *other != node) {

@@ -168,13 +168,19 @@ fn found(run: &RunIndex<'_>, record: &FaultRecord) -> Option<Says> {
     Some(says.into())
 }
 
-/// Returns the operations in the log of a crashing leader that no node knows to be committed.
+/// Returns the operations in the log of a crashing leader that no node of its group knows to be committed.
 fn uncommitted(run: &RunIndex<'_>, record: &FaultRecord) -> Option<Trouble> {
     let node = record.fault.node()?;
-    let operations = run.unsettled.get(&record.event)?;
+    let group = run.group(node);
+    let mut operations = run.unsettled.get(&record.event)?.clone();
+    // An operation can have several entries, as a transaction has for its promise and its decision.
+    let commits = run.commits.iter().filter(|commit| commit.event < record.event && run.group(commit.node) == group);
+    for (.., committed) in commits.flat_map(|commit| &commit.entries) {
+        operations.retain(|id| Some(*id) != *committed);
+    }
     let held = |id: &OperationId| {
-        let copies = run.life_of(*id).map(|life| life.appended.as_slice()).unwrap_or_default();
-        sorted_distinct(copies.iter().filter(|copy| copy.0 < record.event && copy.1 != node).map(|copy| copy.1))
+        let copies = run.life_of(*id).into_iter().flat_map(|life| life.copies()).filter(|copy| copy.0 < record.event);
+        sorted_distinct(copies.map(|copy| copy.1).filter(|other| *other != node && run.group(*other) == group))
     };
     let parts = operations.chunk_by(|a, b| held(a) == held(b)).map(|same| (same.to_vec(), held(&same[0])));
     let parts: Vec<_> = parts.collect();
@@ -211,7 +217,9 @@ fn truncations(run: &RunIndex<'_>, stretches: &Stretches, moments: &mut Vec<Mome
         let mut nodes: Vec<NodeId> = same.iter().map(|cut| cut.node).collect();
         nodes.dedup();
         let leadership = leader(cut);
-        let committed = |id: &OperationId| Some((*id, first_commits.get(id).filter(|it| it.0 < cut.event)?.1));
+        let group = run.group(cut.node);
+        let committed =
+            |id: &OperationId| Some((*id, first_commits.get(&(group, *id)).filter(|it| it.0 < cut.event)?.1));
         let elsewhere: Vec<(OperationId, u64)> = cut.operations.iter().filter_map(committed).collect();
         let again = !elsewhere.is_empty() && !cut.committed;
         let says = Trouble::Drop {
@@ -237,13 +245,13 @@ fn truncations(run: &RunIndex<'_>, stretches: &Stretches, moments: &mut Vec<Mome
     }
 }
 
-/// Returns the event in which each operation is first committed, and its index.
-fn first_commits(run: &RunIndex<'_>) -> SortedMap<OperationId, (EventId, u64)> {
+/// Returns the event in which each group first commits each operation, and its index.
+fn first_commits(run: &RunIndex<'_>) -> SortedMap<(usize, OperationId), (EventId, u64)> {
     let mut first_commits = SortedMap::new();
     for commit in &run.commits {
         for &(index, _, operation) in &commit.entries {
             if let Some(operation) = operation {
-                first_commits.entry(operation).or_insert((commit.event, index));
+                first_commits.entry((run.group(commit.node), operation)).or_insert((commit.event, index));
             }
         }
     }

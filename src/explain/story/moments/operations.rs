@@ -334,7 +334,7 @@ fn lost_for_good(run: &RunIndex<'_>, gone: &[usize], moments: &mut Vec<Moment>) 
         // An operation that no log has held can still be logged until the run ends.
         let arrived = requests(run, life).filter_map(|send| run.trace.end_of(send));
         let at = last.map_or(last_event(run), |last| arrived.fold(last.max(ended), EventId::max));
-        let loss = match (life.appended.is_empty(), life.overwritten) {
+        let loss = match (life.copies().next().is_none(), life.overwritten) {
             (true, _) => Loss::NeverStored,
             (false, Some(_)) => Loss::Overwritten,
             (false, None) => Loss::Dropped,
@@ -356,7 +356,7 @@ fn stage(run: &RunIndex<'_>, position: usize) -> Option<RequestStage> {
     if life.committed.into_iter().chain(life.effect).chain(applied).any(|at| at < end) {
         return Some(RequestStage::Done);
     }
-    let holders = sorted_distinct(life.appended.iter().filter(|it| it.0 < end).map(|it| it.1));
+    let holders = sorted_distinct(life.copies().filter(|it| it.0 < end).map(|it| it.1));
     if let Some(&holder) = holders.first() {
         let (group, of) = (run.group(holder), run.voters(holder, end));
         let elects = run.terms.iter().any(|((of, _), term)| *of == group && !term.votes.is_empty());

@@ -26,6 +26,8 @@ pub(in crate::story) enum Leaders {
     GiveWay { nodes: Vec<NodeId>, term: u64 },
     /// Another node, which is up, still believes that it leads an older term.
     StillLeads { node: NodeId, term: u64 },
+    /// Another node, which is up, leads a newer term.
+    AlreadyLeads { node: NodeId, term: u64 },
     /// Another node became leader of the same term earlier.
     SecondLeader { node: NodeId, term: u64, since: EventId },
     /// The group has had no leader since the event `since`, and no candidate either until the event `stood`.
@@ -105,6 +107,9 @@ impl Leaders {
             }
             Leaders::StillLeads { node, term } => {
                 format!("{} does not know this: it believes that it still leads term {term}", name(node))
+            }
+            Leaders::AlreadyLeads { node, term } => {
+                format!("that is too late: {} already leads term {term}", name(node))
             }
             Leaders::SecondLeader { node, term, since } => {
                 format!("term {term} has TWO LEADERS: {} has led it since {since}", name(node))

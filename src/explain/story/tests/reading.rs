@@ -111,13 +111,12 @@ impl<'a> Reading<'a> {
             }
             Fact::BecameFollower { .. } => state.roles.push((id, Some(Role::Other))),
             Fact::Voted { term, candidate } => self.votes.push((node, term, candidate)),
-            Fact::Appended { index, term, operation, .. } => {
+            Fact::Appended { index, term, operation, .. } | Fact::Restored { index, term, operation, .. } => {
                 state.log.push((index, term, operation));
                 if let Some(operation) = operation {
                     state.logged.entry(operation).or_insert(id);
                 }
             }
-            Fact::Restored { index, term, operation, .. } => state.log.push((index, term, operation)),
             Fact::Recovered { index, term } => {
                 if state.log.is_empty() {
                     state.base = state.base.max(index);
@@ -175,7 +174,7 @@ impl<'a> Reading<'a> {
         }
     }
 
-    fn group(&self, node: NodeId) -> NodeId {
+    pub fn group(&self, node: NodeId) -> NodeId {
         self.trace.cluster().group_of(node).members[0]
     }
 
@@ -307,8 +306,9 @@ impl<'a> Reading<'a> {
         self.nodes[node.index()].log.iter().filter(move |entry| entry.2 == Some(operation)).map(|entry| entry.0)
     }
 
-    pub fn committed_at(&self, operation: OperationId) -> Option<u64> {
-        self.committed.iter().find(|it| it.1.1 == Some(operation)).map(|it| it.0.1)
+    /// Returns the first index at which a node's group has committed an operation.
+    pub fn committed_at(&self, node: NodeId, operation: OperationId) -> Option<u64> {
+        self.committed.iter().find(|it| it.0.0 == self.group(node) && it.1.1 == Some(operation)).map(|it| it.0.1)
     }
 
     /// Returns whether some node applied an operation and has not dropped it since, or it had an effect without being applied.

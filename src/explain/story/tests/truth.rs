@@ -131,7 +131,12 @@ impl Case<'_> {
             return true;
         }
         let knows_not = |says: &Says| {
-            let Says::Leaders(Leaders::StillLeads { node, .. } | Leaders::SecondLeader { node, .. }) = says else {
+            let Says::Leaders(
+                Leaders::StillLeads { node, .. }
+                | Leaders::AlreadyLeads { node, .. }
+                | Leaders::SecondLeader { node, .. },
+            ) = says
+            else {
                 return false;
             };
             *node == former
@@ -185,7 +190,9 @@ impl Case<'_> {
                 end.candidates(group(*node), *term).iter().any(|stood| stood.1 == *node)
                     && now.leaders(group(*node), *term).first().is_some_and(|won| now.follows_after(*node, won.0))
             }),
-            Leaders::StillLeads { node, term } => now.is_up(*node) && now.role(*node) == Role::Leader(*term),
+            Leaders::StillLeads { node, term } | Leaders::AlreadyLeads { node, term } => {
+                now.is_up(*node) && now.role(*node) == Role::Leader(*term)
+            }
             Leaders::SecondLeader { node, term, since } => {
                 self.trace.fact(*since) == Some(&Fact::BecameLeader { term: *term })
                     && self.trace.node(*since) == Some(*node)
@@ -277,7 +284,10 @@ impl Case<'_> {
             Requests::ToldCommitted { operation, holders } => {
                 let is_ok = matches!(fact, Some(Fact::Returned { outcome: Outcome::Ok(_), .. }));
                 let held = holders.iter().all(|node| now.has_logged(*node, *operation));
-                returned(operation) && is_ok && held && now.committed_at(*operation).is_some()
+                returned(operation)
+                    && is_ok
+                    && held
+                    && holders.iter().any(|node| now.committed_at(*node, *operation).is_some())
             }
             Requests::GiveUp { operations, since } => {
                 let gave_up = |id: &OperationId| {
@@ -371,9 +381,11 @@ impl Case<'_> {
             Trouble::FindsNothing { node } => end.found(*node, at).0.is_none(),
             Trouble::Uncommitted { node, parts } => parts.iter().all(|(operations, others)| {
                 operations.iter().all(|id| {
-                    now.committed_at(*id).is_none()
+                    now.committed_at(*node, *id).is_none()
                         && now.has_logged(*node, *id)
-                        && others.iter().all(|other| now.has_logged(*other, *id))
+                        && others
+                            .iter()
+                            .all(|other| now.has_logged(*other, *id) && now.group(*other) == now.group(*node))
                 })
             }),
             Trouble::CaughtUp { node, from, leads, last, .. } => {
@@ -389,9 +401,9 @@ impl Case<'_> {
                 let leads = leader.is_none_or(|leader| matches!(now.role(leader), Role::Leader(_)));
                 leads && entries.iter().all(|ever| ever.is_some_and(|ever| *committed || !ever))
             }
-            Trouble::StandAs { operations, .. } => {
-                operations.iter().all(|(id, index)| end.committed_at(*id) == Some(*index))
-            }
+            Trouble::StandAs { operations, .. } => operations
+                .iter()
+                .all(|(id, index)| end.committed_at(self.trace.node(at).unwrap(), *id) == Some(*index)),
         }
     }
 }
@@ -455,6 +467,9 @@ fn stories_of_runs_that_found_mistakes_are_true() {
         ("raft/overlapped-disk", None, 1880),
         ("raft/overlapped-disk", None, 3546),
         ("raft/overlapped-disk", None, 6878),
+        ("raft/torn-tail", None, 921),
+        ("log/partition-nemesis", Some("adds-laggards"), 1097),
+        ("transactions/two-phase-nemesis", Some("on-raft"), 9368),
     ];
     let wrong: Vec<String> =
         runs.into_iter().flat_map(|(name, variant, seed)| of_scenario(name, variant, Some(seed))).collect();
