@@ -120,11 +120,12 @@ fn keys_on_a_run_of_a_million_events() {
     println!("{} events; a key takes {:?} (median), {:?} (99 of 100)", model.events(), spans[300], spans[594]);
 }
 
-/// Tries built-in scenarios that run quickly, including changes by hand. To try every scenario with 100,000 keys each:
-/// `PESSIMIST_ALL_CASES=1 cargo test --release -p pessimist-tui random_keys_on_every_scenario`.
+/// Tries built-in scenarios that run quickly, including changes by hand. To try every scenario with 100,000 keys each, which takes hours:
+/// `RANDOM_KEYS=100000 PESSIMIST_ALL_CASES=1 cargo test --release -p pessimist-tui random_keys_on_every_scenario`.
 #[test]
 fn random_keys_on_every_scenario() {
-    let keys = if longest_cases() { 100_000 } else { pessimist_testing::cases(60) };
+    let usual = if longest_cases() { 1000 } else { pessimist_testing::cases(60) };
+    let keys = std::env::var("RANDOM_KEYS").map_or(usual, |keys| keys.parse().unwrap());
     let stride = if pessimist_testing::all_cases() { 1 } else { 6 };
     let names: Vec<&str> = pessimist_scenario::library::names().step_by(stride).collect();
     names.par_iter().enumerate().for_each(|(index, name)| {

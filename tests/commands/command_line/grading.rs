@@ -56,7 +56,6 @@ fn submissions() -> Vec<(&'static str, String)> {
             ),
         ),
         ("empty", skeleton),
-        ("floods", solution.replace("ctx.set_timer(Round, EVERY)", "ctx.set_timer(Round, LocalSpan::ZERO)")),
         ("loops", on_message("while self.sent < u64::MAX { std::hint::black_box(self.sent); }\n")),
         ("loops-sometimes", on_message("while self.known.len() > 8 { std::hint::black_box(self.sent); }\n")),
         ("no-rust", "fn main() { this is not Rust }".to_owned()),
@@ -170,7 +169,7 @@ fn nobody_is_graded_where_nothing_can_be_built() {
 }
 
 #[test]
-#[ignore = "builds thirty crates, which takes minutes"]
+#[ignore = "builds each crate twice, which takes minutes"]
 fn each_gets_the_marks_of_what_it_does_with_any_number_of_jobs() {
     let class = Class::new();
     // A case does not depend on the submission, and takes seconds in each grading.
@@ -179,11 +178,13 @@ fn each_gets_the_marks_of_what_it_does_with_any_number_of_jobs() {
     insta::assert_snapshot!(marks_with_any_jobs(&class, "20"));
 }
 
-/// One of these needs about twenty seconds for a test, so with a short patience its marks would depend on the machine.
+/// Some of these need about twenty seconds for a test, so with a short patience their marks or feedback would depend on the machine.
 #[test]
-#[ignore = "builds ten crates, which takes minutes"]
+#[ignore = "builds twelve crates, which takes minutes"]
 fn planted_mistakes_get_their_marks_with_any_number_of_jobs() {
     let mutants = (0..MUTANTS).map(|index| (format!("mutant-{index}"), mutant("gossip", index)));
+    let floods = read("assignments/gossip/rust/solution.rs").replace("(Round, EVERY)", "(Round, LocalSpan::ZERO)");
+    let mutants = mutants.chain([("floods".to_owned(), floods)]);
     insta::assert_snapshot!(marks_with_any_jobs(&Class::of("gossip", mutants.collect()), "600"));
 }
 
