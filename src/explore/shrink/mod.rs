@@ -63,8 +63,8 @@ const MORE_FOR_STEPS: usize = 4;
 const TIMED_WORK: u64 = 2_500_000;
 const SCRIPT_WORK: u64 = 1_500_000;
 
-/// Maximum work to remove spare faults after the search was stopped. Our choice: a fraction of a second.
-const WORK_AFTER_STOP: u64 = 100_000;
+/// Maximum work to remove spare faults after the search was stopped. Our choice: some 150 tries of 2,000 steps.
+const WORK_AFTER_STOP: u64 = 300_000;
 
 /// Maximum number of events for which a planted bug's run is first shrunk as a script. Our choice. If no correct protocol is known, the
 /// script always comes first: it shrinks with the least work, and a student's test stops the search early.

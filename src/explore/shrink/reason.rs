@@ -15,6 +15,9 @@
 //! - If something did not happen, everything stays that a correct protocol may need for it: time, nodes, and faults that repair
 //!   something. For example, fewer answers to fewer requests are not a mistake of the protocol. Operations can go if the scenario passes
 //!   [without faults](Control::WithoutFaults) before and after, or if they cannot influence the operation of a claim.
+//! - A claim can be true only of the situation that its scenario sets up. Then the faults and nodes stay, and the operations that can
+//!   influence it. That is assumed if the scenario makes a timer expire, if the claim reads the time, or if its operation never began.
+//! - If a write is lost and crashed processes stay down, all servers stay: with fewer of them, a crash could take every copy.
 //! - A schedule cannot show a pause, a wrong clock or a slow disk, because nothing has a duration in it. If one of these is a cause, or if
 //!   links keep the order of messages, the run does not get a fixed order of events. An entry of `faults` is a cause if the scenario without
 //!   it does not fail in this way, neither with its own seed nor with the next [`SEEDS`] seeds. An entry that chooses among several kinds of
@@ -74,6 +77,10 @@ pub struct Reason<'a> {
     pub fits_a_schedule: bool,
     /// Whether runs start processes. They need time to pass, so they never get a schedule.
     pub starts_processes: bool,
+    /// Whether a correct protocol may miss the claim in any other situation.
+    needs_its_setup: bool,
+    /// Whether a correct protocol may lose data with fewer servers.
+    needs_all_servers: bool,
     /// The groups of the original scenario, each with the number of its members.
     groups: Vec<(String, usize)>,
     /// The original protocol with its settings.
@@ -93,6 +100,9 @@ impl<'a> Reason<'a> {
     ) -> Self {
         let starts_processes = registry.prepare(scenario).is_ok_and(|runner| runner.starts_processes());
         let mut reason = Reason {
+            needs_its_setup: is_about_the_setup(&sought, scenario),
+            needs_all_servers: matches!(sought.property(), Some(Property::AcksDurable | Property::WritesKept))
+                && faults(&scenario.tree).iter().any(|(_, what)| what == "Crash"),
             registry,
             sought,
             control: None,
@@ -111,7 +121,8 @@ impl<'a> Reason<'a> {
             let judged = changed.map(|changed| changed.runner.judge(scenario.plan.seed));
             // A count needs all its operations, whether the run has faults or not.
             let is_count = matches!(reason.sought.claim(), Some(Claim::AtLeast(..) | Claim::Not(_)));
-            let is_needed = control.is_protocol() || !reason.sought.is_safety() && !is_count;
+            let is_needed =
+                control.is_protocol() || !reason.sought.is_safety() && !is_count && !reason.needs_its_setup;
             is_needed
                 && judged.is_some_and(|judged| match judged {
                     Ok(judged) => reason.sought.is_absent_from(&judged),
@@ -122,9 +133,11 @@ impl<'a> Reason<'a> {
             // Whatever anomaly the correct protocol lacks comes from the same mistake.
             reason.sought.anomaly = None;
         }
+        reason.needs_its_setup &= !reason.knows_correct();
+        reason.needs_all_servers &= !reason.knows_correct() && !reason.restarts;
         reason.fits_a_schedule &= match reason.sought.property() {
             Some(property) => !is_about_clocks(property) && (reason.sought.is_safety() || reason.knows_correct()),
-            None => reason.sought.claim().is_some() && reason.sought.is_final(),
+            None => reason.sought.claim().is_some() && reason.sought.is_final() && !reason.needs_its_setup,
         };
         if !reason.knows_correct() && reason.fits_a_schedule {
             reason.fits_a_schedule = reason.can_schedule_causes(scenario);
@@ -162,14 +175,13 @@ impl<'a> Reason<'a> {
     /// Returns whether the run may get less time and fewer nodes than a correct protocol might need, because that makes no difference
     /// to the failure or because the correct protocol checks it.
     pub fn is_free(&self) -> bool {
-        self.sought.is_safety() || self.knows_correct()
+        self.sought.is_safety() && !self.needs_its_setup || self.knows_correct()
     }
 
     /// Returns whether operations may go or change, whatever they are.
     pub fn frees_operations(&self) -> bool {
-        self.sought.is_safety()
-            || self.control.is_some()
-            || matches!(self.sought.claim(), None | Some(Claim::AtMost(..)))
+        let is_helped = matches!(self.sought.claim(), None | Some(Claim::AtMost(..)));
+        self.is_free() || self.control.is_some() || is_helped && !self.needs_its_setup
     }
 
     /// Returns whether a part of a scenario may be left out.
@@ -210,7 +222,7 @@ impl<'a> Reason<'a> {
             Some(_) => false,
         };
         // A missing event may need a fault: a snapshot, for example, is sent only to a server that was cut off.
-        self.is_free() || (is_helped || self.control.is_some()) && !self.sought.lacks_label()
+        self.is_free() || (is_helped || self.control.is_some()) && !self.needs_its_setup
     }
 
     /// Returns whether an entry of the workload may go if no correct protocol is known and something did not happen.
@@ -230,13 +242,15 @@ impl<'a> Reason<'a> {
         claimed.is_some_and(|claimed| is_independent(rule, claimed))
     }
 
-    /// Returns whether a smaller tree still has a member of each group except clients, and each node that the protocol's settings need.
+    /// Returns whether a smaller tree still has a member of each group except clients, and each node that the protocol's settings or data need.
     pub fn has_all_groups(&self, tree: &Node) -> bool {
         if !self.knows_correct() && tree::value(tree, "protocol").is_none_or(|it| it.canonical() != self.protocol) {
             return false;
         }
         let left = groups(tree);
-        self.groups.iter().all(|(name, _)| is_client(name) || left.iter().any(|(other, _)| other == name))
+        self.groups.iter().filter(|(name, _)| !is_client(name)).all(|(name, members)| {
+            left.iter().any(|(other, left)| other == name && (left == members || !self.needs_all_servers))
+        })
     }
 
     /// Returns whether a smaller tree has enough nodes for a correct protocol to finish.
@@ -255,6 +269,16 @@ impl<'a> Reason<'a> {
         };
         is_calm && !has_settings && self.groups.iter().all(is_group)
     }
+}
+
+/// Returns whether a missed claim seems to be about one situation, and not about all runs of the protocol.
+fn is_about_the_setup(sought: &Sought, scenario: &Scenario) -> bool {
+    let Some(claim) = sought.claim() else { return false };
+    let reads_time =
+        |text: &str| text.split(|it: char| !it.is_alphanumeric() && !"_.'".contains(it)).any(|word| word == "time");
+    sought.lacks_label()
+        || faults(&scenario.tree).iter().any(|(_, what)| what == "Expire")
+        || matches!(claim, Claim::Always(invariant) if reads_time(&invariant.that))
 }
 
 /// Returns whether a rule applies only once.
@@ -319,7 +343,7 @@ fn faults(tree: &Node) -> Vec<(Path, String)> {
 }
 
 /// Returns whether an entry undoes the effects of others, or can do so.
-fn mends(entry: &Node) -> bool {
+pub fn mends(entry: &Node) -> bool {
     let Some(Node { kind: Kind::Word(word, body), .. }) = entry.field("do").map(|field| &field.value) else {
         return false;
     };

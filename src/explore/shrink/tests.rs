@@ -100,4 +100,9 @@ fn a_fault_stays_if_a_missing_event_may_need_it() {
     };
     assert!(!goes("Eventually(that: Converged, after: \"installed\")"));
     assert!(goes("AtMost(Committed, 0)"));
+    assert!(goes("Always(\"Leaders = 0\")"));
+    assert!(
+        !goes("Always(\"time >= 1s or Leaders = 0\")"),
+        "a claim about a time can be about the fault at that time"
+    );
 }

@@ -187,7 +187,21 @@ impl<'a> Case<'a> {
     pub fn remove_spare_faults(&mut self, tries: &mut Tries<'_>) -> bool {
         let before = self.script.cues.clone();
         self.change(tries, &Self::fewer_faults);
+        while let Some(mut fresh) = self.recorded_again() {
+            fresh.change(tries, &Self::fewer_faults);
+            if fresh.fewer_faults().len() >= self.fewer_faults().len() {
+                break;
+            }
+            *self = fresh;
+        }
         self.script.cues != before
+    }
+
+    /// Returns the same steps as a reader of the result finds them. Cues still name the messages of the original run, so without a
+    /// step they can choose other messages than these do.
+    fn recorded_again(&self) -> Option<Case<'a>> {
+        let plan = &self.scenario().plan;
+        self.with_cues(self.runner().replanned(self.scheduled(plan)).script(plan.seed).ok()?.cues)
     }
 
     /// Returns the groups in which a node crashes.

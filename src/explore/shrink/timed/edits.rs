@@ -1,11 +1,11 @@
 //! The changes that can make a timed scenario smaller.
 
 use super::super::control::{NOISE, settings_field};
-use super::super::reason::{is_once, last_disturbance};
+use super::super::reason::{is_once, last_disturbance, mends};
 use super::super::reduce::index_pairs;
 use super::super::tree::{self, Path};
 use super::{Timed, times};
-use pessimist_kernel::{Action, Choice, Schedule};
+use pessimist_kernel::{Action, Choice, Schedule, Trigger};
 use pessimist_node::{Key, SimSpan};
 use pessimist_scenario::Scenario;
 use pessimist_scenario::syntax::Node;
@@ -128,6 +128,7 @@ impl Timed<'_> {
         let mut parts = tree::parts(&scenario.tree);
         parts.retain(|path| is_fault(path) && self.reason.can_go(scenario, path));
         let mut edits: Vec<Edit> = parts.iter().map(|path| Edit::Without(vec![path.clone()])).collect();
+        edits.extend(parts.iter().filter_map(|path| without_fault_and_repairs(&scenario.tree, path)));
         // A claim that refers to a fault may be false without it for any protocol.
         if self.reason.knows_correct() || self.reason.sought.claim().is_none() && self.reason.is_free() {
             let entries = parts.iter().filter(|path| path[0] == "faults").filter_map(|path| path[1].parse().ok());
@@ -237,6 +238,14 @@ impl Timed<'_> {
             (false, Some(_)) => 0,
         };
         let mut gaps = times::gaps(&scenario.tree, last);
+        // If an earlier calm is longer, that one may be the time for it.
+        let is_busy = |gap: &Range<u64>| {
+            let ends = gap.end..scenario.plan.until.0;
+            scenario.plan.rules.iter().any(|rule| matches!(rule.trigger, Trigger::Every { until, .. } | Trigger::Loop { until, .. } if ends.contains(&until.0)))
+        };
+        gaps.retain(|gap| {
+            self.reason.is_free() || is_busy(gap) || gap.end - gap.start <= scenario.plan.until.0 - last
+        });
         while gaps.len() > most {
             let shortest = (0..gaps.len()).min_by_key(|index| gaps[*index].end - gaps[*index].start);
             gaps.remove(shortest.unwrap_or_default());
@@ -255,6 +264,17 @@ impl Timed<'_> {
         }
         edits
     }
+}
+
+/// Returns the edit that leaves out an entry of `faults` with those that repair it, such as `Resume(Same(label))`. `None` if there are none.
+fn without_fault_and_repairs(tree: &Node, path: &Path) -> Option<Edit> {
+    let label = tree::label(tree::entry(tree, path)?)?;
+    let repairs =
+        |entry: &Node| mends(entry) && tree::value(entry, "do").is_some_and(|it| it.find_text(label).is_some());
+    let entries = tree::entries(tree, "faults").iter().enumerate().filter(|(_, entry)| repairs(entry));
+    let mut paths: Vec<Path> = entries.map(|(index, _)| vec!["faults".to_owned(), index.to_string()]).collect();
+    paths.push(path.clone());
+    (paths.len() > 1).then_some(Edit::Without(paths))
 }
 
 /// Returns the edit that leaves out a step of a schedule and the restart that follows it. `None` if the step is not a crash.
