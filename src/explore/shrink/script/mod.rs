@@ -197,8 +197,8 @@ impl<'a> Case<'a> {
         self.script.cues != before
     }
 
-    /// Returns the same steps as a reader of the result finds them. Cues still name the messages of the original run, so without a
-    /// step they can choose other messages than these do.
+    /// Records the case again from its own run. The old cues name messages of the original run, so removing a step from them can
+    /// give another run than removing it from the saved scenario.
     fn recorded_again(&self) -> Option<Case<'a>> {
         let plan = &self.scenario().plan;
         self.with_cues(self.runner().replanned(self.scheduled(plan)).script(plan.seed).ok()?.cues)

@@ -238,10 +238,13 @@ impl Timed<'_> {
             (false, Some(_)) => 0,
         };
         let mut gaps = times::gaps(&scenario.tree, last);
-        // If an earlier calm is longer, that one may be the time for it.
+        // A calm gap stays if it is longer than the calm at the end, because a correct protocol may need that time.
         let is_busy = |gap: &Range<u64>| {
             let ends = gap.end..scenario.plan.until.0;
-            scenario.plan.rules.iter().any(|rule| matches!(rule.trigger, Trigger::Every { until, .. } | Trigger::Loop { until, .. } if ends.contains(&until.0)))
+            scenario.plan.rules.iter().any(|rule| match rule.trigger {
+                Trigger::Every { until, .. } | Trigger::Loop { until, .. } => ends.contains(&until.0),
+                _ => false,
+            })
         };
         gaps.retain(|gap| {
             self.reason.is_free() || is_busy(gap) || gap.end - gap.start <= scenario.plan.until.0 - last
