@@ -204,3 +204,17 @@ fn counts() {
     );
     assert_eq!(says(two_of_three, Claim::AtMost(Measure::WriteP50Ms, 1)), yes("write p50 ms: 1, at most 1 expected"));
 }
+
+#[test]
+fn a_snapshot_keeps_its_operations_if_its_sender_restarts() {
+    let all_have = |log: &str, snapshot: &str| {
+        let history = format!(
+            "c1 puts #0 w \n n1 appends 1 1 a #0 \n n1 applies 1 a #0 \n {log} \n n1 crashes \n n1 boots \n {snapshot} \n \
+             n1 applies 1 a #0 \n n2 applies 1 a #0"
+        );
+        [State::AllHave("w".to_owned()), State::Converged]
+            .map(|state| says(&history, eventually(state, None, None)).0)
+    };
+    assert_eq!(all_have("n2 appends 1 1 a #0", "n3 installs 1 1"), [true; 2]);
+    assert_eq!(all_have("n2 appends 1 2 b #1", "n3 installs 1 2"), [false; 2]);
+}

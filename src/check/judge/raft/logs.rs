@@ -159,6 +159,7 @@ impl Raft {
             let executed = self
                 .executed_up_to(cluster, node, index, first)
                 .or_else(|| self.logged_snapshot(cluster, node, index))
+                .or_else(|| self.first_applied_up_to(node, index, term))
                 .unwrap_or_else(|| self.executed_before(node, index));
             context.history.took_over(at, node, executed.operations());
             self.model(node).executed = executed;
@@ -186,6 +187,21 @@ impl Raft {
             executed.last() >= index && (digest.is_none() || log.digest_at(index) == digest)
         };
         former.chain(group).find(agrees).map(|(_, executed)| executed.up_to(index))
+    }
+
+    /// Returns the entries that the group has applied first, if they end with a snapshot's last entry. No node may have them any
+    /// more: the sender of a snapshot can restart from an older one while its message is on the way.
+    fn first_applied_up_to(&self, node: NodeId, index: u64, term: u64) -> Option<Executed> {
+        let group = &self.groups[self.group_index(node)];
+        let logged = group.logs.get(index, term)?.operation;
+        if group.applied.get(index, 0)?.operation.is_some_and(|applied| Some(applied) != logged) {
+            return None;
+        }
+        let mut executed = Executed::default();
+        for earlier in 1..=index {
+            executed.push(earlier, group.applied.get(earlier, 0)?.operation);
+        }
+        Some(executed)
     }
 
     /// Returns the entries that a node without a log had executed before it booted. Its disk may hold more operations than
