@@ -345,8 +345,12 @@ fn catches(name: &str, mistakes: Vec<(&'static str, Registry)>) {
 
 /// Takes a few minutes for all assignments: `cargo test --profile checked --test assignments -- --ignored`.
 fn passes_ten_thousand_seeds(name: &str, solution: fn() -> Registry) {
-    for first_seed in (0..10_000).step_by(200) {
-        let found = findings(assignment(name), "seeds", 1_000_000 + first_seed, |at| Lab::new(solution(), at));
-        assert!(found.is_empty(), "{}", found[0].1);
+    let folder = Folder::with_scenarios(assignment(name), "seeds");
+    let lab = Lab::new(solution(), &folder.0).with_hints(Hints::Story);
+    // Searches and single runs do not depend on the secret.
+    for test in assignment(name).exam.iter().filter(|test| matches!(test.how, How::Sweep(_))) {
+        for first_seed in (0..10_000).step_by(200) {
+            take(&lab, &quick(test), 1_000_000 + first_seed).unwrap_or_else(|finding| panic!("{finding}"));
+        }
     }
 }
