@@ -9,7 +9,10 @@
 
 use crate::property::Property;
 use crate::violation::{Context, Violation};
-use pessimist_node::{Event, EventId, LocalSpan, LocalTime, Node, NodeId, OperationId, SortedMap, Stamp, What};
+use pessimist_node::{
+    Datum, Event, EventId, LocalSpan, LocalTime, Node, NodeId, Op, OperationId, Outcome, SimTime, SortedMap, Stamp,
+    What,
+};
 use pessimist_trace::called;
 
 #[derive(Clone, Debug, Default)]
@@ -199,7 +202,7 @@ fn judge_bound(context: &mut Context, local: LocalTime, time: LocalTime, bound: 
 }
 
 /// Checks *ClockError*: the true time lies within the error that a node states.
-pub fn judge_clock_error(context: &mut Context, time: i64, error: LocalSpan) {
+fn judge_clock_error(context: &mut Context, time: i64, error: LocalSpan) {
     let Context { at, node, cluster, .. } = *context;
     let off = time.abs_diff(at.time.0 as i64);
     if off > error.0 {
@@ -208,6 +211,46 @@ pub fn judge_clock_error(context: &mut Context, time: i64, error: LocalSpan) {
                 format!("{} is {} off but states at most {}", called(cluster, node), millis(off), millis(error.0));
             let line = format!("it estimates the time as {}; it is {}", LocalTime(time), at.time);
             Violation::new(Property::ClockError, at, node, headline).saw(line)
+        });
+    }
+}
+
+/// The operation that asks a node whether it knows the time within a number of milliseconds.
+const WITHIN: &str = "within ms";
+
+/// Nanoseconds by which a reported error may exceed the answer to [`WITHIN`], because programs round it up: our choice.
+const ROUNDING_NANOS: u64 = 1000;
+
+/// The moment and the error of each node's newest estimate.
+#[derive(Clone, Debug, Default)]
+pub struct Estimates(SortedMap<NodeId, (SimTime, LocalSpan)>);
+
+impl Estimates {
+    pub fn estimated(&mut self, context: &mut Context, time: i64, error: LocalSpan) {
+        self.0.insert(context.node, (context.at.time, error));
+        judge_clock_error(context, time, error);
+    }
+
+    /// Checks that a node has reported the error that it states to a client. Otherwise a huge error would keep *ClockError* for free.
+    pub fn returned(&self, context: &mut Context, id: OperationId, outcome: &Outcome) {
+        let Context { at, node, cluster, .. } = *context;
+        let Some(&(estimated, error)) = self.0.get(&node) else { return };
+        let Some(call) = context.history.operation(id) else { return };
+        let Op::Do(task, Datum::Int(stated)) = &call.op else { return };
+        if &**task != WITHIN || !matches!(outcome, Outcome::Ok(_)) {
+            return;
+        }
+        let seen = if estimated < call.invoked.time {
+            "it has reported no estimate since it was asked".to_owned()
+        } else if error.0.saturating_sub(ROUNDING_NANOS) > stated.unsigned_abs().saturating_mul(1_000_000) {
+            format!("its estimate has an error of {}", millis(error.0))
+        } else {
+            return;
+        };
+        context.violations.report(Property::ClockError, || {
+            let headline =
+                format!("{} answers \"within {stated} ms\" without such an estimate", called(cluster, node));
+            Violation::new(Property::ClockError, at, node, headline).saw(seen)
         });
     }
 }

@@ -35,7 +35,7 @@ use crate::violation::{Context, Evidence, Violation, Violations};
 use agreement::{Agreement, Doubts};
 use authority::Authority;
 use broadcast::Broadcasts;
-use clocks::{Causality, Stamps, judge_clock_error};
+use clocks::{Causality, Estimates, Stamps};
 use consistency::{Consistency, Ordered};
 use consumption::Consumption;
 use exclusion::Locks;
@@ -64,6 +64,7 @@ pub struct Judge {
     pub(super) violations: Violations,
     pub(super) agreement: Agreement<(NodeId, EventId)>,
     stamps: Stamps,
+    estimates: Estimates,
     locks: Locks,
     pub(super) broadcasts: Broadcasts,
     causality: Causality,
@@ -119,6 +120,7 @@ impl Judge {
             violations: Violations::default(),
             agreement: Agreement::default(),
             stamps: Stamps::default(),
+            estimates: Estimates::default(),
             locks: Locks::default(),
             broadcasts: Broadcasts::new(cluster.len()),
             causality: Causality::new(cluster.len()),
@@ -346,6 +348,7 @@ impl Judge {
                 self.raft.applied(&mut context, index, entry, operation);
             }
             Fact::Returned { operation, ref outcome } => {
+                self.estimates.returned(&mut context, operation, outcome);
                 self.history.returned(at, operation, outcome);
                 self.stamps.returned(operation);
             }
@@ -388,7 +391,7 @@ impl Judge {
             Fact::Prepared { ref about } => self.doubts.prepared(at, node, about),
             Fact::Acquired { token } | Fact::Locked { token, .. } => self.locks.acquired(&mut context, fact, token),
             Fact::Released { .. } | Fact::Unlocked { .. } => self.locks.released(&context, fact),
-            Fact::ClockEstimated { time, error } => judge_clock_error(&mut context, time, error),
+            Fact::ClockEstimated { time, error } => self.estimates.estimated(&mut context, time, error),
             // This includes `Compacted`: entries that a snapshot replaces stay in the model, because the snapshot stands for them.
             _ => {}
         }

@@ -149,7 +149,7 @@ fn tell(sink: &mut impl Sink<Toy>, number: u32, time: SimTime, line: &str) {
             return event(me, None, What::Operation { operation: &operation, label: None });
         }
         "does" => {
-            let op = Op::Do(words[3].into(), json(4));
+            let op = Op::Do(words[3].replace('+', " ").into(), json(4));
             let operation = Operation { id: operation().unwrap(), op, timeout: None, retry: Retry::Never };
             return event(me, None, What::Operation { operation: &operation, label: None });
         }

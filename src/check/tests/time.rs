@@ -44,6 +44,14 @@ fn a_clock_must_not_be_further_off_than_stated() {
 }
 
 #[test]
+fn an_answer_about_the_error_needs_such_an_estimate() {
+    let asked = "n1 does #0 within+ms 6";
+    assert_eq!(broken(&format!("{asked} \n n1 estimates 4000000 6000002 \n n1 ok #0")), []);
+    assert_eq!(broken(&format!("{asked} \n n1 estimates 4000000 7000000 \n n1 ok #0")), [Property::ClockError]);
+    assert_eq!(broken(&format!("n1 estimates 3000000 5 \n {asked} \n n1 ok #0")), [Property::ClockError]);
+}
+
+#[test]
 fn a_later_operation_must_not_have_a_smaller_timestamp() {
     let first = "c1 puts #0\n n1 stamps 9 0 #0\n c1 ok #0\n";
     assert_eq!(broken(&format!("{first} c1 puts #1\n n2 stamps 8 0 #1")), [Property::ExternalConsistency]);
