@@ -226,7 +226,7 @@ class Server(Node):
         self.send(leader, "AppendReply", term=term, success=True, index=self.commit_index)
 
     def snapshot_due(self) -> bool:
-        return self.last_applied - self.base >= int(self.settings["snapshot_every"])
+        return bool(self.last_applied - self.base >= self.settings["snapshot_every"])
 
     def when_Compact(self) -> None:
         self.compacting = False
