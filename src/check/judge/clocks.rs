@@ -241,7 +241,7 @@ impl Estimates {
             return;
         }
         let seen = if estimated < call.invoked.time {
-            "it has reported no estimate since it was asked".to_owned()
+            "it has reported no estimate since the question".to_owned()
         } else if error.0.saturating_sub(ROUNDING_NANOS) > stated.unsigned_abs().saturating_mul(1_000_000) {
             format!("its estimate has an error of {}", millis(error.0))
         } else {
