@@ -189,8 +189,8 @@ impl Raft {
         former.chain(group).find(agrees).map(|(_, executed)| executed.up_to(index))
     }
 
-    /// Returns the entries that the group has applied first, if they end with a snapshot's last entry. No node may have them any
-    /// more: the sender of a snapshot can restart from an older one while its message is on the way.
+    /// Returns the entries that the group has applied first, if they end with a snapshot's last entry. All nodes can have forgotten
+    /// them: the sender of a snapshot can restart from an older one while its message is on the way.
     fn first_applied_up_to(&self, node: NodeId, index: u64, term: u64) -> Option<Executed> {
         let group = &self.groups[self.group_index(node)];
         let logged = group.logs.get(index, term)?.operation;
