@@ -2,8 +2,8 @@
 #include <windows.h>
 #include <tlhelp32.h>
 
-// A process keeps the number of a parent that has ended, and numbers are used again. So one that is older than its parent is no child:
-// it can be one of Wine's services.
+// Skips a process that is older than its parent, such as a service of Wine. Its real parent has ended, and another process has got
+// the same number.
 static void end(DWORD id, FILETIME parent_start) {
   HANDLE all = CreateToolhelp32Snapshot(TH32CS_SNAPPROCESS, 0);
   HANDLE process = OpenProcess(PROCESS_TERMINATE | PROCESS_QUERY_INFORMATION, 0, id);
