@@ -5,7 +5,7 @@ use pessimist::course::exam::take;
 use pessimist::course::starter_crate::{Source, files};
 use pessimist::course::{Finding, Hints, Lab, Sources, facts};
 use pessimist::node::FactKind;
-use pessimist::scenario::Registry;
+use pessimist::scenario::{Registry, Scenario};
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -46,6 +46,12 @@ macro_rules! assignments {
                 #[cfg_attr(debug_assertions, ignore = "takes a minute unless optimised: use --profile checked")]
                 fn its_skeleton_fails_with_a_story_that_fits_on_a_screen() {
                     crate::fails_with_a_story($name, skeleton::registry);
+                }
+
+                #[test]
+                #[cfg_attr(debug_assertions, ignore = "takes seconds unless optimised: use --profile checked")]
+                fn its_skeleton_has_short_runs() {
+                    crate::has_short_runs($name, skeleton::registry);
                 }
 
                 #[test]
@@ -133,6 +139,9 @@ const PUBLIC_SEEDS: u64 = 0;
 
 /// The first hidden seed.
 const HIDDEN_SEEDS: u64 = 50_000;
+
+/// Maximum number of events in a run of a skeleton: our choice. Go and Java carry out some thousand new steps a second.
+const SKELETON_EVENTS: u32 = 150_000;
 
 /// A temporary folder with all scenarios of an assignment, including the hidden ones, and with the conditions if it is about a proof.
 struct Folder(PathBuf);
@@ -300,6 +309,18 @@ fn fails_with_a_story(name: &str, skeleton: fn() -> Registry) {
     }
     let texts: Vec<String> = found.iter().map(|(test, finding)| format!("{}\n\n{finding}", test.name)).collect();
     insta::assert_snapshot!(format!("skeleton_{name}"), texts.join("\n\n"));
+}
+
+/// A skeleton answers nothing, so a client repeats each operation that has no timeout until the run ends. Rust copes with that, but the
+/// other languages share the scenarios, and would exceed their time limit.
+fn has_short_runs(name: &str, skeleton: fn() -> Registry) {
+    let assignment = assignment(name);
+    let registry = skeleton();
+    for test in assignment.exam.iter().filter(|test| test.how != How::Explore) {
+        let scenario = Scenario::parse(test.scenario, assignment.scenario(test.scenario).unwrap(), None).unwrap();
+        let events = registry.prepare(&scenario).unwrap().judge(scenario.plan.seed).unwrap().events;
+        assert!(events <= SKELETON_EVENTS, "{}: {events} events", test.scenario);
+    }
 }
 
 /// Students write a prediction of the run. It must be short, and the handout must show its wording.
