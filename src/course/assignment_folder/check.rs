@@ -25,6 +25,8 @@ pub const QUICK: u64 = 20;
 /// Divisors of the seeds with which a mistake is looked for. Most mistakes show with the first seeds of some test.
 const ROUNDS: [u64; 3] = [100, 10, 1];
 
+const SOLUTION: &str = "the solution";
+
 /// The check of an assignment in one language.
 pub struct Checker<'a> {
     /// The assignment.
@@ -89,12 +91,12 @@ impl Checker<'_> {
         if let Some(refusal) = self.first_refusal(&self.solution.sources) {
             return Err(refusal);
         }
-        self.failures(&self.solution.sources, self.answer()?, true)
+        self.failures(SOLUTION, &self.solution.sources, self.answer()?, true)
     }
 
     /// Returns the tests that the skeleton fails.
     pub fn try_skeleton(&self) -> Result<Vec<Failed>, String> {
-        self.failures(&self.solution.starter(), first_conditions(self.folder.assignment), false)
+        self.failures("the skeleton", &self.solution.starter(), first_conditions(self.folder.assignment), false)
             .map(|tried| tried.failures)
     }
 
@@ -110,10 +112,11 @@ impl Checker<'_> {
 
     /// Returns the tests that a sample fails. A quick check of a shortcut ends as soon as it has lost enough points.
     pub fn try_sample(&self, sample: &Sample) -> Result<Vec<Failed>, String> {
+        let subject = format!("the sample \"it {}\"", sample.description);
         let Some(ceiling) = sample.ceiling.filter(|_| self.is_quick) else {
-            return Ok(self.failures(&sample.sources, self.answer()?, false)?.failures);
+            return Ok(self.failures(&subject, &sample.sources, self.answer()?, false)?.failures);
         };
-        let started = self.start(&sample.sources, self.answer()?, false)?;
+        let started = self.start(&subject, &sample.sources, self.answer()?, false)?;
         let mut points = self.folder.assignment.points();
         let mut failures: Vec<Failed> = Vec::new();
         for (test, divisor) in rounds(self.folder.assignment.exam.iter().collect()) {
@@ -134,7 +137,7 @@ impl Checker<'_> {
         let rows: Vec<_> = self.folder.list.rows.iter().filter(|row| row.method == Method::Predict).collect();
         let mut predictions = Vec::new();
         for row in rows {
-            let started = self.start(&self.solution.sources, None, false)?;
+            let started = self.start(SOLUTION, &self.solution.sources, None, false)?;
             let ran = started.lab.run(&row.scenario, None).map_err(|finding| finding.to_string())?;
             predictions.push((row.scenario.as_str(), facts(&ran, &fact_kinds(row)?).text()));
         }
@@ -144,7 +147,7 @@ impl Checker<'_> {
     /// Returns the files and promises that are probably not what the teacher wants, although all tests may pass.
     pub fn notes(&self, template: Option<&AssignmentFolder>) -> Result<Vec<String>, String> {
         let AssignmentFolder { assignment, list, files, .. } = self.folder;
-        let Started { lab, .. } = &self.start(&self.solution.sources, self.answer()?, false)?;
+        let Started { lab, .. } = &self.start(SOLUTION, &self.solution.sources, self.answer()?, false)?;
         let mut notes = self.folder.secret_names(self.solution);
         for (path, text) in self.solution.given() {
             if text.lines().any(|line| is_marker(Path::new(path), line)) {
@@ -186,7 +189,9 @@ impl Checker<'_> {
 
     /// Returns a test that catches the mistake with this index: a public one if there is one, unless the check is quick.
     pub fn try_mistake(&self, index: usize) -> Result<Option<Failed>, String> {
-        let started = self.start(&self.solution.mistakes[index].sources, self.answer()?, false)?;
+        let mistake = &self.solution.mistakes[index];
+        let subject = format!("the mistake \"it {}\"", mistake.description);
+        let started = self.start(&subject, &mistake.sources, self.answer()?, false)?;
         let exam = self.folder.assignment.exam.iter();
         let groups: [Vec<&Test>; 2] = match self.is_quick {
             true => [exam.collect(), Vec::new()],
@@ -205,6 +210,7 @@ impl Checker<'_> {
 
     fn failures(
         &self,
+        subject: &str,
         sources: &[SourceText],
         conditions: Option<String>,
         is_explained: bool,
@@ -212,7 +218,7 @@ impl Checker<'_> {
         let Tried { mut failures, mut notes } = Tried::default();
         let mut running = None;
         for test in self.tests() {
-            let start = || self.start(sources, conditions.clone(), is_explained && failures.is_empty());
+            let start = || self.start(subject, sources, conditions.clone(), is_explained && failures.is_empty());
             let started = running.take().map_or_else(start, Ok)?;
             let failed =
                 started.take(test, if self.is_quick { QUICK } else { 1 }).map(|note| notes.extend(note)).err();
@@ -231,8 +237,10 @@ impl Checker<'_> {
         self.folder.is_proof().then(|| self.folder.files.get(ANSWER).cloned().ok_or_else(missing)).transpose()
     }
 
+    /// Starts a program. `subject` names it if a test exceeds the limit of time or memory, which ends the whole check.
     fn start(
         &self,
+        subject: &str,
         sources: &[SourceText],
         conditions: Option<String>,
         is_explained: bool,
@@ -245,6 +253,7 @@ impl Checker<'_> {
         let place = self.folder.path.as_deref().filter(|_| !self.folder.is_proof() && is_explained);
         let place: &Path = place.unwrap_or(folder.path());
         let lab = Lab::for_program(&program, place, self.command.clone()).with_scenarios_of(self.folder.assignment);
+        let lab = lab.with_subject(subject);
         let lab = if is_explained { lab } else { lab.without_shrinking() };
         Ok(Started { lab, name: program.name().to_owned(), _folder: folder })
     }

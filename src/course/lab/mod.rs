@@ -143,6 +143,12 @@ impl Lab {
         Lab { python: Some(python), ..self }
     }
 
+    /// Names the program in the report of a test that exceeds a limit, for a caller that tests several programs.
+    pub(crate) fn with_subject(self, subject: &str) -> Self {
+        let subject = subject.to_owned();
+        Lab { last_words: Box::new(move |finding| eprintln!("\nstopped while testing {subject}\n{finding}")), ..self }
+    }
+
     pub(crate) fn command(&self, verb: &str, file: &str, options: &str) -> String {
         (self.command)(verb, file, options)
     }
@@ -327,7 +333,7 @@ impl Lab {
                 None => (LOOPS, 101),
                 Some(_) => (GROWS, 1),
             };
-            (self.last_words)(&Finding { details: vec![advice.to_owned()], ..found(what) });
+            (self.last_words)(&Finding { details: advice.lines().map(str::to_owned).collect(), ..found(what) });
             std::process::exit(status)
         })
     }
@@ -335,8 +341,9 @@ impl Lab {
 
 const LOOPS: &str =
     "A handler loops forever or does far too much. It must return at once: wait for a message or a timer instead.";
-const GROWS: &str =
-    "Does a message cause several like it, or does the state grow with each step? Large states are slow.";
+const GROWS: &str = "\
+Does a message cause several like it, or does the state grow with each step? Large states are slow.
+Unanswered operations pile up in a client, unless the scenario's workload gives them a timeout.";
 
 /// Returns this process's memory use in kilobytes, if the system provides it.
 fn memory() -> Option<u64> {
