@@ -40,6 +40,13 @@ pub fn input(invocation: &Invocation, name: &str, variant: Option<&str>) -> Resu
         )));
     }
     let path = Path::new(name);
+    if path.extension().is_some_and(|extension| extension == "py") {
+        let test = invocation.printer.command(&["test"]);
+        return Err(CliError::wrong(format!(
+            "expected a scenario, found {name}, which is Python\n\
+             name a protocol after --program; a test that is a script runs with  {test}"
+        )));
+    }
     packed::refuse(&invocation.inputs, path)?;
     if let Some(file) = trace(invocation, path, variant)? {
         return Ok(Input::Trace(file));

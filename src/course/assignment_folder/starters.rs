@@ -18,7 +18,8 @@ use std::path::Path;
 /// The end of the handout of an assignment with scripts.
 const ABOUT_SCRIPTS: &str = "\n## Tests that are scripts\n\n\
     A test such as `NAME.py::FUNCTION` adds operations and faults to `NAME.ron` while it runs, so only `pessimist test` can run it. If it fails,\n\
-    it leaves its run as a scenario in `.pessimist`. Feedback from grading has its sentence and its story, but no scenario.\n\
+    it leaves its run as a scenario in `.pessimist`. Neither scenario has the script's assertions, so `sweep` does not check them:\n\
+    to try more seeds, raise their number in `tests.txt`. Feedback from grading has a failure's sentence and its story, but no scenario.\n\
     To run a script of your own, add its line to `tests.txt`. Only your scenarios earn points.\n";
 
 impl AssignmentFolder {

@@ -12,7 +12,7 @@ use crate::scripts::host::Host;
 use crate::skeletons::test_list::{HIDDEN, PUBLIC, ScriptName};
 use pessimist_check::{Skip, skipped_faults};
 use pessimist_explore::{lowest_failing, unjudged};
-use pessimist_node::EventId;
+use pessimist_node::{EventId, SimTime};
 use pessimist_program::{cut, locked, printable};
 use pessimist_scenario::{CheckedRun, Runner, Scenario, Waiting, describe_stall};
 use serde_json::{Map, Value as Json, json};
@@ -39,7 +39,8 @@ impl Lab {
         let base = self.load(&name.scenario(), None)?;
         let (first, count) = if let How::Sweep(count) = how { (first_seed, count) } else { (base.plan.seed, 1) };
         let seeds = first..first.saturating_add(count);
-        let script = Script { name, runner: self.prepare(&base)?, base, sources: self.script_sources(name.file) };
+        let runner = self.prepare(&without_end(&base))?;
+        let script = Script { name, runner, base, sources: self.script_sources(name.file) };
         if !script.sources.contains_key(name.file) {
             return Err(cannot_be_run(name.file, "there is no such file"));
         }
@@ -205,6 +206,14 @@ impl Lab {
         finding.next = vec![self.command("view", path, &at_option(last)), self.command("run", path, "")];
         Ok(())
     }
+}
+
+/// Returns a scenario whose runs go on for as long as a [`Driver`] lets them.
+fn without_end(base: &Scenario) -> Scenario {
+    let mut scenario = base.clone();
+    // A live run must not reach the end of time.
+    scenario.plan.until = SimTime(u64::MAX - 1);
+    scenario
 }
 
 /// Returns whether a fault that the script has added has found no node. The script relies on it in each run.

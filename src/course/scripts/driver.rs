@@ -59,6 +59,8 @@ pub struct Driver<'a> {
     run: Box<dyn LiveRun>,
     additions: Additions<'a>,
     now: SimTime,
+    /// The time that the run must not pass: the scenario's `until`, or later if an answer is still awaited then.
+    limit: SimTime,
     /// The operation of each call.
     calls: Vec<OperationId>,
     /// The calls whose ends the script has not been told.
@@ -85,12 +87,14 @@ pub struct Driven<'a> {
 }
 
 impl<'a> Driver<'a> {
+    /// Expects a run that does not end at the scenario's `until`.
     pub fn new(base: &'a Scenario, run: Box<dyn LiveRun>) -> Self {
         Driver {
             base,
             run,
             additions: Additions::new(base),
             now: SimTime::ZERO,
+            limit: base.plan.until,
             calls: Vec::new(),
             open: SortedMap::new(),
             facts_seen: 0,
@@ -214,6 +218,11 @@ impl<'a> Driver<'a> {
     fn wait(&mut self, nanoseconds: u64, until: Option<Vec<usize>>) -> Result<(), Refusal> {
         let end = SimTime(self.now.0.saturating_add(nanoseconds));
         let Some(calls) = until else { return self.advance(end) };
+        // An answer gets all its time. Otherwise a submission that never answers would count as an error of the script, and get no mark.
+        let until = self.base.plan.until;
+        if self.now <= until {
+            self.limit = until.max(end);
+        }
         for call in calls {
             let operation = self.calls.get(call).copied();
             while self.now < end && operation.and_then(|id| self.run.judge().history().operation(id)?.ended).is_none()
@@ -221,20 +230,20 @@ impl<'a> Driver<'a> {
                 self.advance(self.run.next_time().min(end))?;
             }
         }
+        self.limit = until.max(self.now);
         Ok(())
     }
 
     fn advance(&mut self, time: SimTime) -> Result<(), Refusal> {
-        let limit = self.base.plan.until;
-        self.now = time.min(limit);
+        self.now = time.min(self.limit);
         if !matches!(self.run.advance(self.now), Ok(None)) || unexpected(self.base, self.run.judge()).next().is_some()
         {
             return Err(Refusal::RunHasFailed);
         }
-        if time > limit {
+        if time > self.limit {
             return Err(Refusal::Mistake(format!(
                 "it still waits after {}, where {} ends\nGive each loop a limit and an assert, or raise `until` in that scenario.",
-                SimSpan(limit.0),
+                SimSpan(self.base.plan.until.0),
                 self.base.name
             )));
         }

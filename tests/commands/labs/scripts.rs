@@ -69,6 +69,32 @@ fn an_error_of_a_script_names_its_line() {
 }
 
 #[test]
+fn an_answer_that_is_missing_at_the_end_of_the_scenario_is_the_failure_of_the_student() {
+    pessimist_testing::needs_python!();
+    let folder = with_script("overtime", "scenarios", "pass");
+    let test = |status, line: &str| {
+        let script =
+            format!("def check(run):\n    run.wait('9s'); run.fault('Pause', 's', lasting='2s')\n    {line}\n");
+        folder.write("class/ann/scenarios/it.py", &script);
+        folder.expect(status, &["test", "class/ann", "--only", "scripted"])
+    };
+    test(0, "run.ask('c', 'Get', 'x')");
+    for line in ["run.ask('c', 'Get', 'x', within='1.5s')", "run.answers([run.start('c', 'Get', 'x')], '1.5s')"] {
+        assert_has(&test(1, line), &["has no answer within 1.5s", "NEXT"]);
+    }
+    let endless = "call = run.start('c', 'Get', 'x')\n    while call.outcome == 'open': run.wait(300, until=[call])";
+    for line in ["run.ask('c', 'Get', 'x'); run.wait(1)", endless] {
+        assert_has(&test(1, line), &["the test itself has an error", "it still waits after 10s"]);
+    }
+}
+
+#[test]
+fn a_script_in_the_place_of_a_scenario_is_refused_with_a_hint() {
+    let folder = with_script("as scenario", "scenarios", "pass");
+    assert_has(&folder.expect(3, &["run", "own/scenarios/it.py"]), &["which is Python", "runs with"]);
+}
+
+#[test]
 fn a_hidden_script_gives_marks_unless_it_has_an_error() {
     pessimist_testing::needs_python!();
     let body = "run.ask('c', 'Put', 'x', 1); assert run.ask('c', 'Get', 'x') == 1, 'nothing is kept'";
