@@ -7,7 +7,7 @@ use pessimist_check::{Claim, Miss, miss};
 use pessimist_explore::shrink::{Goal, Shrunk, found_steps, goal_of, shrink};
 use pessimist_explore::{Searched, failure_of, unjudged};
 use pessimist_kernel::StopReason;
-use pessimist_node::{EventId, Fact, FactKind, Fault, ProgramFailure, SimSpan, SimTime};
+use pessimist_node::{EventId, Fact, FactKind, Fault, ProgramFailure, SimSpan, SimTime, starts_late};
 use pessimist_scenario::{CheckedRun, Failure, RecordedRun, Scenario, Session};
 use pessimist_trace::{EventKind, Lines, Trace, describe, event_text, grouped};
 use std::fmt;
@@ -406,10 +406,7 @@ pub(super) fn add_turns(
         let is_repeated = std::mem::replace(&mut last_place, place.clone()) == place;
         let place = place.map(|place| if is_repeated { "the same line".to_owned() } else { place });
         let trace = session.trace();
-        let words = match trace.fact(*id) {
-            Some(_) => event_text(trace, *id),
-            None => describe(trace, *id),
-        };
+        let words = turn_text(trace, *id);
         format!("{} s  {words}{}", trace.record(*id).time(), place.map_or(String::new(), |it| format!("  ({it})")))
     };
     let half = finding.room_for_story() / 2;
@@ -420,6 +417,16 @@ pub(super) fn add_turns(
         // This line takes the place of one more event.
         finding.story.push(format!("... {} more", left_out + 1));
         finding.story.extend(turns[turns.len() - half + 1..].iter().map(line));
+    }
+}
+
+/// Describes one of the main events: a fact in a sentence, and a fault in the short words of a log.
+fn turn_text(trace: &Trace, id: EventId) -> String {
+    match trace.fault(id).map(|record| &record.fault) {
+        // A log calls the first start of a late node a restart.
+        Some(Fault::Restart(node)) if starts_late(trace.cluster(), *node) => event_text(trace, id),
+        _ if trace.fact(id).is_some() => event_text(trace, id),
+        _ => describe(trace, id),
     }
 }
 
