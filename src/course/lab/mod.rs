@@ -143,7 +143,7 @@ impl Lab {
         Lab { python: Some(python), ..self }
     }
 
-    /// Names the program in the report of a test that exceeds a limit, for a caller that tests several programs.
+    /// Sets the name of the tested program, which is printed if a test exceeds the limit of time or memory.
     pub(crate) fn with_subject(self, subject: &str) -> Self {
         let subject = subject.to_owned();
         Lab { last_words: Box::new(move |finding| eprintln!("\nstopped while testing {subject}\n{finding}")), ..self }

@@ -208,7 +208,7 @@ impl Lab {
     }
 }
 
-/// Returns a scenario whose runs go on for as long as a [`Driver`] lets them.
+/// Returns a copy of a scenario without a time limit. The [`Driver`] decides when its runs end.
 fn without_end(base: &Scenario) -> Scenario {
     let mut scenario = base.clone();
     // A live run must not reach the end of time.

@@ -59,7 +59,7 @@ pub struct Driver<'a> {
     run: Box<dyn LiveRun>,
     additions: Additions<'a>,
     now: SimTime,
-    /// The time that the run must not pass: the scenario's `until`, or later if an answer is still awaited then.
+    /// The latest time of the run. It is the scenario's `until`, unless the script is waiting for an answer at that time.
     limit: SimTime,
     /// The operation of each call.
     calls: Vec<OperationId>,
@@ -87,7 +87,7 @@ pub struct Driven<'a> {
 }
 
 impl<'a> Driver<'a> {
-    /// Expects a run that does not end at the scenario's `until`.
+    /// Creates a driver. The run must be able to continue after the scenario's `until`, because the driver enforces that limit.
     pub fn new(base: &'a Scenario, run: Box<dyn LiveRun>) -> Self {
         Driver {
             base,
@@ -218,7 +218,7 @@ impl<'a> Driver<'a> {
     fn wait(&mut self, nanoseconds: u64, until: Option<Vec<usize>>) -> Result<(), Refusal> {
         let end = SimTime(self.now.0.saturating_add(nanoseconds));
         let Some(calls) = until else { return self.advance(end) };
-        // An answer gets all its time. Otherwise a submission that never answers would count as an error of the script, and get no mark.
+        // This wait may end after `until`. Otherwise a missing answer would count as an error of the script, and the student would get no mark.
         let until = self.base.plan.until;
         if self.now <= until {
             self.limit = until.max(end);
