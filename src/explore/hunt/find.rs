@@ -99,7 +99,9 @@ impl Confirmation<'_> {
     ) -> Find {
         let mut limits = SortedMap::new();
         let mut limit = |Arrival { from, to, .. }: &Arrival| {
-            *limits.entry((*from, *to)).or_insert_with(|| longest_delay(link(&self.scenario.plan, *from, *to)))
+            // Most pairs of nodes share the default link.
+            let own_link = Some((*from, *to)).filter(|pair| self.scenario.plan.links.contains_key(pair));
+            *limits.entry(own_link).or_insert_with(|| longest_delay(link(&self.scenario.plan, *from, *to)))
         };
         let mut late = Vec::new();
         let mut others = Vec::new();

@@ -43,19 +43,23 @@ impl History {
         let kind = mix(kind, has_outlived_sender.into());
         let before = std::mem::replace(&mut self.nodes[node.index()].last_step, kind);
 
-        let mut is_new = |shape: &usize| {
+        let mut shapes = Vec::new();
+        let mut add_if_new = |shape: usize| {
             let (word, bit) = (&mut self.reached[shape / 64], 1 << (shape % 64));
-            std::mem::replace(word, *word | bit) & bit == 0
+            if *word & bit == 0 {
+                *word |= bit;
+                shapes.push(shape);
+            }
         };
-        let mut shapes: Vec<usize> = step_shapes(kind, before).into_iter().filter(&mut is_new).collect();
+        step_shapes(kind, before).into_iter().for_each(&mut add_if_new);
 
         let own = &self.nodes[node.index()].seen;
         let group = &run.plan().cluster.group_of(node).members;
         let following = group.iter().cycle().skip_while(|other| **other != node).skip(1);
         for other in following.take((group.len() - 1).clamp(1, NEIGHBOURS)).filter(|other| run.is_up(**other)) {
             let other = &self.nodes[other.index()].seen;
-            shapes.extend(state_shapes(own, other).filter(&mut is_new));
-            shapes.extend(state_shapes(other, own).filter(&mut is_new));
+            state_shapes(own, other).for_each(&mut add_if_new);
+            state_shapes(other, own).for_each(&mut add_if_new);
         }
         shapes
     }

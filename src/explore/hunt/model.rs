@@ -29,6 +29,7 @@ pub struct Model {
     pub duplicates: Vec<MessageFault>,
     /// Whether a message can take any time.
     pub has_late_messages: bool,
+    pub has_ordered_links: bool,
     /// Maximum number of nodes of one group that are down at a time.
     pub down: Option<u32>,
     /// The entries of `faults` that happen as they are written: marks, repairs, and faults that depend on each other.
@@ -64,6 +65,8 @@ impl Model {
             losses: Vec::new(),
             duplicates: Vec::new(),
             has_late_messages: limits.delays == Delays::Any,
+            has_ordered_links: scenario.exploration.bounds.network == Network::Ordered
+                || all_links(&scenario.plan).any(|link| link.order == Order::Fifo),
             down: limits.down,
             kept: Vec::new(),
             budgets: vec![ANY],
@@ -211,6 +214,10 @@ pub fn link(plan: &Plan, from: NodeId, to: NodeId) -> &Link {
     plan.links.get(&(from, to)).unwrap_or(&plan.link)
 }
 
+fn all_links(plan: &Plan) -> impl Iterator<Item = &Link> {
+    plan.links.values().chain([&plan.link])
+}
+
 pub fn is_ordered(plan: &Plan, message: &Arrival) -> bool {
     link(plan, message.from, message.to).order == Order::Fifo
 }
@@ -225,7 +232,7 @@ pub fn servers(plan: &Plan) -> impl Iterator<Item = NodeId> + '_ {
 }
 
 fn on_links(plan: &Plan, has_fault: fn(&Link) -> bool) -> Vec<MessageFault> {
-    if plan.links.values().chain([&plan.link]).all(has_fault) {
+    if all_links(plan).all(has_fault) {
         return vec![MessageFault { pattern: ANY_MESSAGE, budget: 0 }];
     }
     let pairs = plan.cluster.ids().flat_map(|from| plan.cluster.ids().map(move |to| (from, to)));

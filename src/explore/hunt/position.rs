@@ -7,6 +7,7 @@ use super::weather::Weather;
 use pessimist_kernel::{Action, Fate, Law, MessageAction, NodeAction, NodeSelector, Rule, Trigger, UNNAMED};
 use pessimist_node::{Log, NodeId, SimSpan, SimTime};
 use pessimist_scenario::{Arrival, SteeredRun};
+use std::collections::VecDeque;
 
 /// The time between a step and a move. No other event has that time, so a scenario repeats the move in the same order.
 const GAP: SimSpan = SimSpan::micros(1);
@@ -25,9 +26,9 @@ pub struct Position {
 pub struct Notes {
     decisions: Log<Decision>,
     /// The messages that are held back, in the order in which they would have arrived.
-    pub held: Vec<Arrival>,
+    pub held: VecDeque<Arrival>,
     /// Messages that have arrived, and can arrive again.
-    pub copies: Vec<Arrival>,
+    pub copies: VecDeque<Arrival>,
     /// The number of remaining faults in each of the model's budgets.
     budgets: Vec<u32>,
     /// For each budget, the end of its last fault.
@@ -47,8 +48,8 @@ impl Position {
     pub fn new(run: Box<dyn SteeredRun>, model: &Model, has_all_kinds: bool) -> Position {
         let notes = Notes {
             decisions: Log::new(),
-            held: Vec::new(),
-            copies: Vec::new(),
+            held: VecDeque::new(),
+            copies: VecDeque::new(),
             budgets: model.budgets.clone(),
             ends: vec![SimTime::ZERO; model.budgets.len()],
             actor: run.plan().cluster.ids().next().expect("a cluster has nodes"),
@@ -102,7 +103,7 @@ impl Position {
     pub fn lose_held(&mut self, model: &Model) {
         for message in std::mem::take(&mut self.notes.held) {
             if !self.note_loss(message, model) {
-                self.notes.held.push(message);
+                self.notes.held.push_back(message);
             }
         }
     }
@@ -124,7 +125,7 @@ impl Position {
     /// Holds the next arrival back.
     pub fn hold(&mut self, message: Arrival) {
         self.run.decide(Fate::Held);
-        self.notes.held.push(message);
+        self.notes.held.push_back(message);
     }
 
     /// Returns the index of the held message that must arrive before this one, because their link keeps the order.
@@ -138,7 +139,7 @@ impl Position {
         if is_for_later && model.has_late_messages && !is_ordered(self.run.plan(), &message) {
             if model.duplicates.iter().any(|fault| fault.covers(&message)) {
                 self.run.decide(Fate::Copied);
-                self.notes.copies.push(message);
+                self.notes.copies.push_back(message);
             }
         } else if self.note_duplicate(message, model) {
             self.run.decide(Fate::Doubled);
@@ -155,7 +156,7 @@ impl Position {
 
     /// Lets the copy with this index arrive.
     pub fn repeat(&mut self, index: usize, model: &Model) {
-        let message = self.notes.copies.remove(index);
+        let message = self.notes.copies.remove(index).expect("the copy exists");
         if self.note_duplicate(message, model) {
             self.deliver(message);
         }
@@ -164,7 +165,7 @@ impl Position {
     /// Lets the held message with this index arrive, or the one that is before it on an ordered link.
     pub fn release(&mut self, index: usize) {
         let index = self.first_on_link(&self.notes.held[index]).unwrap_or(index);
-        let message = self.notes.held.remove(index);
+        let message = self.notes.held.remove(index).expect("the message is held");
         self.deliver(message);
     }
 

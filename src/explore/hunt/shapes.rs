@@ -15,9 +15,17 @@ pub const STATE_VIEWS: Range<usize> = 16..VIEWS;
 /// Number of shapes that a view tells apart. Our choice: few views have more than a hundred.
 pub const SHAPES_OF_VIEW: usize = 256;
 
+/// A bit for each view that also compares a number with its own past (half of all), or with the node's previous field (a quarter).
+const WITH_PAST: u64 = 0x6666_6666_6666_6666;
+const WITH_PREVIOUS: u64 = 0x1111_1111_1111_1111;
+
 /// A node, as the views see it. The copies of a run share it until the node acts.
 #[derive(Clone, Default)]
-pub struct Seen(Arc<Vec<Field>>);
+pub struct Seen {
+    fields: Arc<Vec<Field>>,
+    /// A hash of the last outline. Most steps leave it as it is.
+    hash: u64,
+}
 
 #[derive(Clone)]
 struct Field {
@@ -34,7 +42,16 @@ impl Seen {
     /// Takes a node's current outline. Returns a hash of which fields have grown, shrunk or changed; 0 if none has. `salt` decides which
     /// views have which fields.
     pub fn update(&mut self, outline: &Outline, salt: u64) -> u64 {
-        let fields = Arc::make_mut(&mut self.0);
+        let hash = outline.iter().fold(0, |hash, (path, part)| match *part {
+            Part::Number(number) => mix(hash ^ path, number as u64),
+            Part::Word(word) => mix(mix(hash ^ path, 1), word),
+            Part::Name(name) => mix(mix(hash ^ path, 2), name),
+        });
+        if std::mem::replace(&mut self.hash, hash) == hash {
+            return 0;
+        }
+
+        let fields = Arc::make_mut(&mut self.fields);
         fields.iter_mut().for_each(|field| field.is_present = false);
         let mut changes = 0;
         for &(path, part) in outline {
@@ -64,7 +81,7 @@ impl Seen {
     }
 
     fn part(&self, path: u64) -> Option<Part> {
-        let field = &self.0[self.0.binary_search_by_key(&path, |field| field.path).ok()?];
+        let field = &self.fields[self.fields.binary_search_by_key(&path, |field| field.path).ok()?];
         field.is_present.then_some(field.part)
     }
 }
@@ -79,20 +96,19 @@ fn views_of(path: u64, salt: u64) -> u64 {
 pub fn state_shapes(one: &Seen, other: &Seen) -> impl Iterator<Item = usize> + use<> {
     let mut hashes = [0u64; VIEWS];
     let mut earlier = [None; VIEWS];
-    for field in one.0.iter().filter(|field| field.is_present) {
+    for field in one.fields.iter().filter(|field| field.is_present) {
         let relation = mix(field.path, relation(field.part, other.part(field.path)));
-        for view in each_view(field.views) {
-            let Part::Number(number) = field.part else {
-                hashes[view] ^= relation;
-                continue;
-            };
-            // Some views also compare a number with the node's previous one, and some with its own past.
-            let extra = match view % 4 {
-                0 => earlier[view].replace(number).map_or(0, |earlier| number.cmp(&earlier) as u64),
-                1 | 2 => u64::from(number < field.highest),
-                _ => 0,
-            };
-            hashes[view] ^= mix(relation, extra);
+        let mut add = |views: u64, hash: u64| each_view(field.views & views).for_each(|view| hashes[view] ^= hash);
+        let Part::Number(number) = field.part else {
+            add(u64::MAX, relation);
+            continue;
+        };
+
+        add(!(WITH_PAST | WITH_PREVIOUS), mix(relation, 0));
+        add(WITH_PAST, mix(relation, u64::from(number < field.highest)));
+        for view in each_view(field.views & WITH_PREVIOUS) {
+            let order = earlier[view].replace(number).map_or(0, |earlier| number.cmp(&earlier) as u64);
+            hashes[view] ^= mix(relation, order);
         }
     }
     STATE_VIEWS.map(move |view| shape(view, hashes[view]))

@@ -112,3 +112,9 @@ fn a_fault_stays_with_the_one_that_sets_it_off() {
     let model = describe_model(&scenario(fields));
     assert_eq!(model[2], r#"only when the scenario says: Crash("n1"), Cut(OutOf("n1"))"#);
 }
+
+#[test]
+fn the_model_lists_no_crash_if_no_node_may_be_down() {
+    let has_crashes = |fields: &str| describe_model(&scenario(fields))[0].contains("Crash");
+    assert_eq!(["hunt: (down: 0)", "hunt: (down: 1)"].map(has_crashes), [false, true]);
+}

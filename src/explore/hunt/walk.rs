@@ -10,11 +10,12 @@ use super::position::Position;
 use super::shapes::is_of_step;
 use super::style::{Move, Style, draw_index};
 use super::weather::Weather;
-use pessimist_node::{NodeId, SimSpan, SimTime};
+use pessimist_node::{NodeId, SimSpan, SimTime, SortedMap};
 use pessimist_scenario::{Arrival, Stepped, mix, mix_text};
 use rand::RngExt;
 use rand::seq::IndexedRandom;
 use rand_chacha::rand_core::SeedableRng;
+use std::collections::VecDeque;
 
 /// Maximum number of messages of one kind that can arrive again.
 const MOST_COPIES: usize = 12;
@@ -41,8 +42,8 @@ pub struct Walk {
     style: Style,
     weather: Weather,
     move_due: Option<Move>,
-    /// The steps whose messages are held: each with its node, its time, and the percentage of its messages.
-    held_steps: Vec<(NodeId, SimTime, u32)>,
+    /// The percentage of a step's messages that are held, by the step's time and node.
+    held_steps: SortedMap<(SimTime, NodeId), u32>,
     /// The probability that an old message arrives after a step of a rare kind, in percent.
     releases: u32,
     /// The number of old messages that are to arrive next.
@@ -68,7 +69,7 @@ impl Walk {
             style,
             weather: weather.unwrap_or_else(|| Weather::new(position.notes.actor, &mut draws)),
             move_due: (position.events > 0 && draws.random_ratio(2, 3)).then(|| style.choose(draws.random())),
-            held_steps: Vec::new(),
+            held_steps: SortedMap::new(),
             releases: [0, 0, 10, 50][draws.random_range(0..4)],
             releases_due: 0,
             has_backlog: true,
@@ -134,8 +135,8 @@ impl Walk {
 
     /// Decides about the next arrival. Returns whether it is held.
     fn holds(&mut self, message: Arrival, model: &Model) -> bool {
-        let step = self.held_steps.iter().find(|(node, time, _)| (*node, *time) == (message.from, message.sent));
-        let is_blocked = step.is_some_and(|(.., percent)| self.draws.random_ratio(*percent, 100))
+        let step = self.held_steps.get(&(message.sent, message.from));
+        let is_blocked = step.is_some_and(|percent| self.draws.random_ratio(*percent, 100))
             || self.blocks(&message)
             || self.steps_left > self.calm_steps && self.draws.random_ratio(self.style.drizzle, 100);
         if is_blocked && (self.weather.loses || !model.has_late_messages) && self.position.lose(message, model) {
@@ -211,7 +212,8 @@ impl Walk {
         let any = *self.servers.choose(&mut self.draws).unwrap_or(&actor);
         let node = if self.draws.random_ratio(90, 100) && self.servers.contains(&actor) { actor } else { any };
         if let Move::Hold | Move::LastWords = next {
-            self.held_steps.push((actor, self.position.run.now(), if self.draws.random() { 100 } else { 50 }));
+            let percent = if self.draws.random() { 100 } else { 50 };
+            self.held_steps.entry((self.position.run.now(), actor)).or_insert(percent);
         }
         let weather = match next {
             Move::Hold => return,
@@ -262,7 +264,10 @@ impl Walk {
 
     /// Lets an old message arrive, if one is due. `is_idle` tells that nothing else is left to happen.
     fn release(&mut self, model: &Model, is_idle: bool) {
-        if let Some(index) = self.has_backlog.then(|| self.backlog()).flatten() {
+        if self.has_backlog
+            && model.has_ordered_links
+            && let Some(index) = self.backlog()
+        {
             return self.position.release(index);
         }
         self.has_backlog = false;
@@ -290,7 +295,7 @@ impl Walk {
 }
 
 /// Returns the index of a random message, often one for this node. Each kind has the same chance, or heartbeats would hide all others.
-fn choose_old(messages: &[Arrival], node: NodeId, draws: &mut Draws) -> usize {
+fn choose_old(messages: &VecDeque<Arrival>, node: NodeId, draws: &mut Draws) -> usize {
     let mut indexes: Vec<usize> = (0..messages.len()).collect();
     if draws.random_ratio(50, 100) && messages.iter().any(|message| message.to == node) {
         indexes.retain(|index| messages[*index].to == node);

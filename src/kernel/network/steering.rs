@@ -4,6 +4,7 @@
 use super::delivery::Envelope;
 use crate::world::{Job, World};
 use pessimist_node::{EventId, Node, SimTime};
+use std::collections::VecDeque;
 use std::sync::Arc;
 
 /// A decision about the message that arrives next.
@@ -31,11 +32,11 @@ pub fn decide<N: Node>(world: &mut World<N>, fate: Fate) {
     match fate {
         Fate::Held => {
             world.environment.now = due.time();
-            return world.aside.held.push(Arc::new(envelope));
+            return world.aside.held.push_back(Arc::new(envelope));
         }
         Fate::Lost => envelope.lost = true,
         Fate::Doubled => world.queue.push(due, Job::Deliver(envelope.clone())),
-        Fate::Copied => world.aside.copies.push(Arc::new(envelope.clone())),
+        Fate::Copied => world.aside.copies.push_back(Arc::new(envelope.clone())),
     }
     world.queue.push(due, Job::Deliver(envelope));
 }
@@ -43,8 +44,9 @@ pub fn decide<N: Node>(world: &mut World<N>, fate: Fate) {
 /// Lets the held message or the copy that this event has sent arrive at a time.
 pub fn release<N: Node>(world: &mut World<N>, send: EventId, time: SimTime) {
     for list in [&mut world.aside.held, &mut world.aside.copies] {
-        if let Some(index) = list.iter().position(|envelope| envelope.send == send) {
-            return world.queue.add(time, Job::Deliver(Arc::unwrap_or_clone(list.swap_remove(index))));
+        let index = list.iter().position(|envelope| envelope.send == send);
+        if let Some(envelope) = index.and_then(|index| list.remove(index)) {
+            return world.queue.add(time, Job::Deliver(Arc::unwrap_or_clone(envelope)));
         }
     }
 }
@@ -54,15 +56,15 @@ pub fn has_read_clock<N: Node>(world: &World<N>) -> bool {
     world.has_read_clock
 }
 
-/// The messages that a hunt has set aside. There can be hundreds, so the copies of a world share them.
+/// The messages that a hunt has set aside, oldest first. There can be hundreds, so the copies of a world share them.
 #[derive(Clone, Debug)]
 pub struct Aside<M> {
-    pub held: Vec<Arc<Envelope<M>>>,
-    copies: Vec<Arc<Envelope<M>>>,
+    pub held: VecDeque<Arc<Envelope<M>>>,
+    copies: VecDeque<Arc<Envelope<M>>>,
 }
 
 impl<M> Default for Aside<M> {
     fn default() -> Self {
-        Aside { held: Vec::new(), copies: Vec::new() }
+        Aside { held: VecDeque::new(), copies: VecDeque::new() }
     }
 }
