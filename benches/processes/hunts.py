@@ -2,6 +2,7 @@
 
 The time of a method is all its time, divided by its failures. Without a failure, that is only a lower limit, which is marked with `>`.
 A hunt is stopped at its line FOUND, before it shrinks. The bugs are those in benches/planted/bugs.tsv and in tests/published.
+Each core measures one bug at a time.
 """
 
 from __future__ import annotations
@@ -17,6 +18,7 @@ import subprocess
 import tempfile
 import time
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import NamedTuple
 
@@ -47,19 +49,22 @@ def main() -> None:
 
     ratios = []
     print(f"{'CPU seconds to a failure':45}{'sweep':>9}{'old hunt':>9}{'hunt':>9}")
-    with tempfile.TemporaryDirectory() as folder:
-        for name, words in bugs(Path(folder)):
-            if options.names and not any(part in name for part in options.names):
-                continue
-            sweep = swept(options.baseline, words, options.seeds, options.seconds)
-            # The old hunt matters only if it is faster than the sweep.
-            old = hunted(options.baseline, words, options.seeds, min(options.seconds, options.seeds * sweep.to_one()))
-            new = hunted(options.today, words, options.seeds, options.seconds)
+    with tempfile.TemporaryDirectory() as folder, ThreadPoolExecutor(os.cpu_count()) as pool:
+        chosen = {name: words for name, words in bugs(Path(folder)) if any(part in name for part in options.names or [""])}
+        for name, (sweep, old, new) in zip(chosen, pool.map(lambda words: efforts(options, words), chosen.values())):
             print(f"{name:45}{sweep}{old}{new}", flush=True)
             better = min(sweep.to_one(), old.to_one())
             if better > 1 and sweep.failures + old.failures + new.failures > 0:
                 ratios.append(new.to_one() / better)
     print(f"{len(ratios)} bugs took over a second. Geometric mean of the ratios: {statistics.geometric_mean(ratios or [1]):.3f}")
+
+
+def efforts(options: argparse.Namespace, words: list[str]) -> tuple[Effort, Effort, Effort]:
+    """Measures one bug with the baseline's sweep, its hunt, and today's hunt."""
+    sweep = swept(options.baseline, words, options.seeds, options.seconds)
+    # The old hunt matters only if it is faster than the sweep.
+    old = hunted(options.baseline, words, options.seeds, min(options.seconds, options.seeds * sweep.to_one()))
+    return sweep, old, hunted(options.today, words, options.seeds, options.seconds)
 
 
 def bugs(folder: Path) -> Iterator[tuple[str, list[str]]]:
