@@ -1,5 +1,6 @@
 //! Compares the Berkeley algorithm with an example computed by hand, and checks its averages under faults.
 
+use super::assert_expectations;
 use pessimist::scenario::{Registry, Scenario};
 
 const CLOCKS: &str = r#"times: ["3:00:00", "2:44:00", "3:28:00"]"#;
@@ -16,15 +17,7 @@ fn round(settings: &str, fault: &str, claims: &str) -> Scenario {
 }
 
 fn check(settings: &str, fault: &str, claims: &str) {
-    assert_expectations(&round(settings, fault, claims), &format!("{settings} {fault}"));
-}
-
-fn assert_expectations(scenario: &Scenario, case: &str) {
-    let run = Registry::standard().prepare(scenario).unwrap().judge(0).unwrap();
-    for expectation in &scenario.expect {
-        let verdict = run.judge.verdict(&expectation.claim, run.end);
-        assert!(verdict.holds, "{case}: {}", verdict.text);
-    }
+    assert_expectations(&round(settings, fault, claims), [0]);
 }
 
 #[test]
@@ -85,6 +78,6 @@ fn the_lessons_expectations_hold_with_another_clock() {
     assert_ne!(copy, lesson);
 
     for variant in [None, Some("fault-tolerant"), Some("textbook"), Some("outvoted")] {
-        assert_expectations(&Scenario::parse("copy", &copy, variant).unwrap(), &format!("{variant:?}"));
+        assert_expectations(&Scenario::parse("copy", &copy, variant).unwrap(), [0]);
     }
 }

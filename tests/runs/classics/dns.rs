@@ -1,6 +1,7 @@
 //! Compares name resolution with the message counts of Kurose and Ross, and checks how long caches keep their entries.
 
-use pessimist::scenario::{Registry, Scenario};
+use super::assert_expectations;
+use pessimist::scenario::Scenario;
 
 /// Lets Ann look up www.shop.com before it moves from 1 to 2, adds further lookups, and asserts the claims.
 fn check(settings: &str, lookups: &str, faults: &str, claims: &str) {
@@ -11,12 +12,7 @@ fn check(settings: &str, lookups: &str, faults: &str, claims: &str) {
             (at: "500ms", by: "shop", op: Put("www.shop.com", 2)), {lookups}],
           network: (delay: "10ms"), until: "4s", faults: [{faults}], expect: [{claims}])"#
     );
-    let scenario = Scenario::parse("t", &text, None).unwrap();
-    let run = Registry::standard().prepare(&scenario).unwrap().judge(0).unwrap();
-    for expectation in &scenario.expect {
-        let verdict = run.judge.verdict(&expectation.claim, run.end);
-        assert!(verdict.holds, "{settings} {lookups}: {}", verdict.text);
-    }
+    assert_expectations(&Scenario::parse("t", &text, None).unwrap(), [0]);
 }
 
 /// Returns a lookup whose label is the client's name and the second, as in `ann1`.

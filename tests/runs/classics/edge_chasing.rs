@@ -1,5 +1,6 @@
 //! Counts the probes of Chandy, Misra and Haas, and shows a phantom deadlock.
 
+use super::assert_expectations;
 use pessimist::scenario::{Registry, Scenario};
 
 /// Returns a scenario in which p0 starts a detection. `further` is another entry of the workload.
@@ -15,12 +16,7 @@ fn scenario(edges: &[(u8, u8)], further: &str, claims: &str) -> Scenario {
 }
 
 fn check(edges: &[(u8, u8)], further: &str, claims: &str) {
-    let scenario = scenario(edges, further, claims);
-    let run = Registry::standard().prepare(&scenario).unwrap().judge(1).unwrap();
-    for expectation in &scenario.expect {
-        let verdict = run.judge.verdict(&expectation.claim, run.end);
-        assert!(verdict.holds, "{edges:?}: {}", verdict.text);
-    }
+    assert_expectations(&scenario(edges, further, claims), [1]);
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! Compares the bully and ring elections with the textbooks' counts, and shows the assumption that the bully needs.
 
+use super::assert_expectations;
 use pessimist::scenario::{Registry, Scenario};
 
 /// Runs the nodes p1, p2 and so on with several seeds, and asserts the claims.
@@ -9,15 +10,7 @@ fn check(protocol: &str, nodes: usize, fields: &str, claims: &str) {
         r#"Scenario(title: "t", protocol: {protocol}, cluster: {{"node": {names:?}}}, until: "1s",
           network: (delay: Uniform("1ms", "5ms"), order: Fifo), {fields}, expect: [{claims}])"#
     );
-    let scenario = Scenario::parse("t", &text, None).unwrap();
-    let runner = Registry::standard().prepare(&scenario).unwrap();
-    for seed in 0..10 {
-        let run = runner.judge(seed).unwrap();
-        for expectation in &scenario.expect {
-            let verdict = run.judge.verdict(&expectation.claim, run.end);
-            assert!(verdict.holds, "{text}\nseed {seed}: {}", verdict.text);
-        }
-    }
+    assert_expectations(&Scenario::parse("t", &text, None).unwrap(), 0..10);
 }
 
 fn start(node: usize, task: &str, faults: &str) -> String {

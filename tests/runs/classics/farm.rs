@@ -1,6 +1,7 @@
 //! Runs the interleavings of MIT 6.824's lecture on FaRM, with and without each check.
 
-use pessimist::scenario::{Registry, Scenario};
+use super::assert_expectations;
+use pessimist::scenario::Scenario;
 
 const INCREMENTS: [&str; 2] = [r#"Get("x"), Append("x", 1)"#, r#"Get("x"), Append("x", 2)"#];
 const SKEW: [&str; 2] = [r#"Get("x"), Put("y", 1)"#, r#"Get("y"), Put("x", 1)"#];
@@ -14,12 +15,7 @@ fn check(settings: &str, [first, second]: [&str; 2], later_ms: u32, claims: &str
             (at: "0s", by: "c1", op: Txn([{first}]), label: "a"),
             (at: "{later_ms}ms", by: "c2", op: Txn([{second}]), label: "b")])"#
     );
-    let scenario = Scenario::parse("t", &text, None).unwrap();
-    let run = Registry::standard().prepare(&scenario).unwrap().judge(1).unwrap();
-    for expectation in &scenario.expect {
-        let verdict = run.judge.verdict(&expectation.claim, run.end);
-        assert!(verdict.holds, "{text}\n{}", verdict.text);
-    }
+    assert_expectations(&Scenario::parse("t", &text, None).unwrap(), [1]);
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! Compares NFS, AFS and leases with the textbooks: the age of stale reads, the server's load, and the effect of crashes.
 
-use pessimist::scenario::{Registry, Scenario};
+use super::assert_expectations;
+use pessimist::scenario::Scenario;
 
 const CUT: &str = r#"(at: "1500ms", lasting: "1s", do: Cut(Around("ben")))"#;
 const RESTART: &str = r#"(at: "1200ms", lasting: "300ms", do: Crash("server"))"#;
@@ -14,12 +15,7 @@ fn check(settings: &str, workload: &[&str], faults: &str, claims: &str) {
           cluster: {{"server": ["server"], "client": ["ann", "ben"]}}, faults: [{faults}], expect: [{claims}],
           workload: [(at: "100ms", by: "ann", op: Put("f", 1)), (at: "1s", by: "ben", op: Get("f")), {workload}])"#
     );
-    let scenario = Scenario::parse("t", &text, None).unwrap();
-    let run = Registry::standard().prepare(&scenario).unwrap().judge(1).unwrap();
-    for expectation in &scenario.expect {
-        let verdict = run.judge.verdict(&expectation.claim, run.end);
-        assert!(verdict.holds, "{text}\n{}", verdict.text);
-    }
+    assert_expectations(&Scenario::parse("t", &text, None).unwrap(), [1]);
 }
 
 fn read(at: &str, label: &str) -> String {

@@ -1,5 +1,6 @@
 //! Checks FloodSet's number of messages, and that f crashes need f + 1 rounds.
 
+use super::assert_expectations;
 use pessimist::scenario::{Registry, Scenario};
 
 /// Returns a scenario for the nodes p1, p2 and so on.
@@ -13,12 +14,7 @@ fn scenario(settings: &str, nodes: usize, faults: &str, claims: &str) -> Scenari
 }
 
 fn check(rounds: usize, nodes: usize, faults: &str, claims: &str) {
-    let scenario = scenario(&format!("rounds: {rounds}"), nodes, faults, claims);
-    let run = Registry::standard().prepare(&scenario).unwrap().judge(1).unwrap();
-    for expectation in &scenario.expect {
-        let verdict = run.judge.verdict(&expectation.claim, run.end);
-        assert!(verdict.holds, "{rounds} rounds, {nodes} nodes, [{faults}]: {}", verdict.text);
-    }
+    assert_expectations(&scenario(&format!("rounds: {rounds}"), nodes, faults, claims), [1]);
 }
 
 /// Crashes p1 after its first message of round 1, p2 after its first one of round 2, and so on.

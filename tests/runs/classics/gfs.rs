@@ -1,5 +1,6 @@
 //! Compares one chunk of the Google File System with the guarantees in its paper.
 
+use super::assert_expectations;
 use pessimist::node::{Datum, Fact, Outcome};
 use pessimist::scenario::{Registry, Scenario};
 use pessimist::trace::Lines;
@@ -19,15 +20,7 @@ fn scenario(settings: &str, workload: &str, faults: &str, claims: &str) -> Scena
 /// Lets Ann read from s3 after both appends have started, and asserts the claims with several seeds.
 fn check(settings: &str, faults: &str, claims: &str) {
     let workload = format!(r#"{APPENDS}, (at: "900ms", by: "ann", op: Do("read", "s3"), label: "read")"#);
-    let scenario = scenario(settings, &workload, faults, claims);
-    let runner = Registry::standard().prepare(&scenario).unwrap();
-    for seed in 0..5 {
-        let run = runner.judge(seed).unwrap();
-        for expectation in &scenario.expect {
-            let verdict = run.judge.verdict(&expectation.claim, run.end);
-            assert!(verdict.holds, "{settings} {faults}\nseed {seed}: {}", verdict.text);
-        }
-    }
+    assert_expectations(&scenario(settings, &workload, faults, claims), 0..5);
 }
 
 #[test]

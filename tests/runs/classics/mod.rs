@@ -20,3 +20,16 @@ mod three_phase;
 mod virtual_synchrony;
 mod voting_sets;
 mod zookeeper;
+
+use pessimist::scenario::{Registry, Scenario};
+
+fn assert_expectations(scenario: &Scenario, seeds: impl IntoIterator<Item = u64>) {
+    let runner = Registry::standard().prepare(scenario).unwrap();
+    for seed in seeds {
+        let run = runner.judge(seed).unwrap();
+        for expectation in &scenario.expect {
+            let verdict = run.judge.verdict(&expectation.claim, run.end);
+            assert!(verdict.holds, "{}\nseed {seed}: {}", scenario.tree.pretty(), verdict.text);
+        }
+    }
+}

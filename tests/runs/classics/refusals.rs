@@ -1,6 +1,7 @@
 //! A refused operation fails, and a note says why.
 
-use pessimist::scenario::{Registry, Scenario};
+use super::assert_expectations;
+use pessimist::scenario::Scenario;
 
 /// Lets a node call the operations in turn, and asserts that only the last one is refused for this reason.
 fn check(system: &str, node: &str, operations: &[&str], reason: &str) {
@@ -12,12 +13,7 @@ fn check(system: &str, node: &str, operations: &[&str], reason: &str) {
     let claims = format!(r#"Failed("op{last}"), Noted({reason:?}), Always("count('refuses') <= 1")"#);
     let text = format!(r#"Scenario(title: "t", {system}, workload: [{workload}], expect: [{claims}], until: "4s")"#);
 
-    let scenario = Scenario::parse("t", &text, None).unwrap();
-    let run = Registry::standard().prepare(&scenario).unwrap().judge(0).unwrap();
-    for expectation in &scenario.expect {
-        let verdict = run.judge.verdict(&expectation.claim, run.end);
-        assert!(verdict.holds, "{text}\n{}", verdict.text);
-    }
+    assert_expectations(&Scenario::parse("t", &text, None).unwrap(), [0]);
 }
 
 #[test]

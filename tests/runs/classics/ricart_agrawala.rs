@@ -1,6 +1,7 @@
 //! Checks the cost of Ricart-Agrawala, its order of requests, and its planted bugs.
 
-use pessimist::scenario::{Registry, Scenario};
+use super::assert_expectations;
+use pessimist::scenario::Scenario;
 
 /// Lets each node ask twice, all at the same time, and asserts the claims for several seeds.
 fn check(settings: &str, nodes: usize, claims: &str) {
@@ -10,15 +11,7 @@ fn check(settings: &str, nodes: usize, claims: &str) {
           network: (delay: Uniform("5ms", "9ms")), expect: [{claims}],
           workload: [(every: "10ms", times: 2, by: Each("node"), op: Acquire("lock"))])"#
     );
-    let scenario = Scenario::parse("t", &text, None).unwrap();
-    let runner = Registry::standard().prepare(&scenario).unwrap();
-    for seed in 0..10 {
-        let run = runner.judge(seed).unwrap();
-        for expectation in &scenario.expect {
-            let verdict = run.judge.verdict(&expectation.claim, run.end);
-            assert!(verdict.holds, "{text}\nseed {seed}: {}", verdict.text);
-        }
-    }
+    assert_expectations(&Scenario::parse("t", &text, None).unwrap(), 0..10);
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! SUNDR's straw man is fork consistent, but only if fetches are logged.
 
-use pessimist::scenario::{Registry, Scenario};
+use super::assert_expectations;
+use pessimist::scenario::Scenario;
 
 const FORK: &str = r#"by: "server", op: Do("fork", "ben")"#;
 const JOIN: &str = r#"by: "server", op: Do("join", "ben")"#;
@@ -20,12 +21,7 @@ fn check(settings: &str, steps: &[&str], claims: &str) {
           cluster: {{"server": ["server"], "client": ["ann", "ben"]}}, until: "9s")"#
     );
 
-    let scenario = Scenario::parse("t", &text, None).unwrap();
-    let run = Registry::standard().prepare(&scenario).unwrap().judge(0).unwrap();
-    for expectation in &scenario.expect {
-        let verdict = run.judge.verdict(&expectation.claim, run.end);
-        assert!(verdict.holds, "{text}\n{}", verdict.text);
-    }
+    assert_expectations(&Scenario::parse("t", &text, None).unwrap(), [0]);
 }
 
 #[test]

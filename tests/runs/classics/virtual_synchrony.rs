@@ -1,6 +1,7 @@
 //! Checks the textbooks' cases of a sender that crashes, and the cost of a flush.
 
-use pessimist::scenario::{Registry, Scenario};
+use super::assert_expectations;
+use pessimist::scenario::Scenario;
 
 /// Lets p1 multicast and crash, and asserts the claims for several seeds. The other members are p2, p3 and so on.
 fn check(flush: bool, members: usize, fault: &str, claims: &str) {
@@ -12,16 +13,7 @@ fn check(flush: bool, members: usize, fault: &str, claims: &str) {
           faults: [(at: "5ms", do: {fault}), (at: "20ms", do: Crash("p1"))],
           expect: [Noted("installs view 2"), {claims}])"#
     );
-    let scenario = Scenario::parse("t", &text, None).unwrap();
-    let runner = Registry::standard().prepare(&scenario).unwrap();
-
-    for seed in 0..10 {
-        let run = runner.judge(seed).unwrap();
-        for expectation in &scenario.expect {
-            let verdict = run.judge.verdict(&expectation.claim, run.end);
-            assert!(verdict.holds, "{text}\nseed {seed}: {}", verdict.text);
-        }
-    }
+    assert_expectations(&Scenario::parse("t", &text, None).unwrap(), 0..10);
 }
 
 #[test]

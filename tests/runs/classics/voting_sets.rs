@@ -1,5 +1,6 @@
 //! Compares voting sets and the central server with the textbooks' costs, and checks the repair of the deadlock.
 
+use super::assert_expectations;
 use pessimist::scenario::{Registry, Scenario};
 
 /// Seven sets of three voters. Any two share exactly one.
@@ -17,15 +18,7 @@ fn scenario(settings: &str, nodes: usize, fields: &str) -> Scenario {
 
 /// Asserts the expectations in `fields` with several seeds.
 fn check(settings: &str, nodes: usize, fields: &str) {
-    let scenario = scenario(settings, nodes, fields);
-    let runner = Registry::standard().prepare(&scenario).unwrap();
-    for seed in 0..20 {
-        let run = runner.judge(seed).unwrap();
-        for expectation in &scenario.expect {
-            let verdict = run.judge.verdict(&expectation.claim, run.end);
-            assert!(verdict.holds, "{nodes} nodes with ({settings}), seed {seed}: {}", verdict.text);
-        }
-    }
+    assert_expectations(&scenario(settings, nodes, fields), 0..20);
 }
 
 #[test]

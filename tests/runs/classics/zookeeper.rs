@@ -1,6 +1,7 @@
 //! Checks the guarantees of the ZooKeeper paper, and counts the notifications of its lock recipe.
 
-use pessimist::scenario::{Registry, Scenario};
+use super::assert_expectations;
+use pessimist::scenario::Scenario;
 
 /// Runs three servers and the clients c1, c2 and so on with several seeds, and asserts the claims.
 fn check(settings: &str, clients: usize, fields: &str, claims: &str) {
@@ -10,15 +11,7 @@ fn check(settings: &str, clients: usize, fields: &str, claims: &str) {
           cluster: {{"leader": ["s1"], "follower": ["s2", "s3"], "client": {names:?}}},
           network: (delay: Uniform("1ms", "3ms"), order: Fifo), {fields}, expect: [{claims}])"#
     );
-    let scenario = Scenario::parse("t", &text, None).unwrap();
-    let runner = Registry::standard().prepare(&scenario).unwrap();
-    for seed in 0..5 {
-        let run = runner.judge(seed).unwrap();
-        for expectation in &scenario.expect {
-            let verdict = run.judge.verdict(&expectation.claim, run.end);
-            assert!(verdict.holds, "{text}\nseed {seed}: {}", verdict.text);
-        }
-    }
+    assert_expectations(&Scenario::parse("t", &text, None).unwrap(), 0..5);
 }
 
 /// Lets c1 write through s2 while s3 lags, and then lets a client read.
