@@ -34,6 +34,12 @@ impl Judge {
                 from = format!(" after the end of {:?}", since.label());
             }
         }
+        if let (State::Converged, None) = (that, after)
+            && let Some(moment) = self.last_divergence()
+        {
+            moments = vec![moment];
+            from = " after they last diverged".to_owned();
+        }
         let what = tell_state(that);
         let limit = within.map(|span| format!(" within {}", brief(span))).unwrap_or_default();
         let claim = format!("{what}{limit}{from}");
@@ -73,6 +79,14 @@ impl Judge {
             None => Finding::never(&after.map(Since::to_string).unwrap_or_default()),
             Some((took, event)) => Finding::held(format!("{claim}: {}{caveat}", brief(took)), Some(event)),
         }
+    }
+
+    /// Returns when the nodes last began to differ, if they were equal at time zero. Equal initial states show no convergence.
+    fn last_divergence(&self) -> Option<Moment> {
+        let steps = self.equal_steps()?;
+        let begins_equal = steps.iter().any(|(moment, is_equal)| *is_equal && moment.time == SimTime::ZERO);
+        let diverging = steps.windows(2).rfind(|pair| matches!(pair, [(_, true), (_, false)]))?;
+        begins_equal.then_some(diverging[1].0)
     }
 
     /// Returns the moments from which a claim counts, without the requests that had no time to be answered.
