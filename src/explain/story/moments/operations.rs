@@ -12,6 +12,8 @@ use pessimist_trace::{EventKind, OperationRecord};
 
 /// Maximum number of operations with the same label that have separate lines.
 const FEW: usize = 3;
+/// Maximum number of operations that are all told if none has a label, as in a shrunk run.
+const FEW_UNLABELLED: usize = 6;
 /// The weight of the end of a named operation: one whose label at most [`FEW`] operations have. It equals the weight of a fault,
 /// because expectations may refer to the operation.
 const NAMED: u32 = 100;
@@ -31,7 +33,7 @@ pub(super) fn tell(run: &RunIndex<'_>, stretches: &Stretches, moments: &mut Vec<
     for (position, record) in records.iter().enumerate() {
         let rank = match () {
             () if is_named(record) || records.len() <= FEW => Rank::Named,
-            () if position == 0 => Rank::First,
+            () if position == 0 || labels.is_empty() && records.len() <= FEW_UNLABELLED => Rank::Brief,
             () => Rank::Usual,
         };
         one(run, record, &run.lives[position], rank, moments);
@@ -60,7 +62,7 @@ enum Rank {
     /// Everything: the operation has a label, or is one of few.
     Named,
     /// Its beginning and its end.
-    First,
+    Brief,
     /// Only what is unusual.
     Usual,
 }

@@ -107,7 +107,7 @@ impl Explainer<'_> {
         // If the server has declared other content before that message, the write was gone already.
         let stores = |id: &EventId| matches!(trace.fact(*id), Some(Fact::Stored { .. }));
         let was_gone = self.earlier(old).take_while(|id| *id > done).any(|id| stores(&id));
-        (!was_gone).then(|| self.noted(old, "sent before the write"))
+        (!was_gone).then(|| self.noted(old, "sent unaware of the write"))
     }
 
     /// Returns whether the node of an event has not applied a write that another member of its group has applied by then.
