@@ -9,7 +9,7 @@ use crate::output::{message, print};
 use crate::prepared_run::PreparedRun;
 use crate::progress::{Progress, interrupted, interruptible, pool};
 use clap::Args;
-use pessimist_check::Claim;
+use pessimist_check::{Claim, State};
 use pessimist_explain::{UNCHECKED_HEAD, UNJUDGED_HEAD, headed};
 use pessimist_explore::Purpose;
 use pessimist_explore::hunt::{self, Find, HuntDetails, Hunted, describe_model, hunt_with_details};
@@ -28,6 +28,9 @@ const SHRINK_TRIES: u64 = 150;
 
 /// Maximum number of steps that are listed: our choice. Of a longer run, only the reason is shown.
 const MOST_STEPS: usize = 60;
+
+const CONDITION_ADVICE: &str = "to hunt with a condition in Eventually, write each fault with `every`, and with `lasting` or `times`. \
+    If you need `after`, let it name a later entry such as (label: \"quiet\", at: \"1s\", do: Mark). The condition must not read a time.";
 
 #[derive(Args, Debug)]
 #[command(
@@ -243,9 +246,12 @@ impl HuntReport<'_> {
         }
         let unchecked = self.unchecked().join(", ");
         if !unchecked.is_empty() {
-            let why =
-                "a correct protocol can miss this with late messages, or with faults at other times; use `sweep`";
+            let why = "a correct protocol can miss this if faults or messages come at other times; use `sweep`";
             lines.extend(hung(UNCHECKED_HEAD, &format!("{unchecked}: {why}")));
+        }
+        let mut claims = self.details.unchecked.iter().map(|index| &self.scenario.expect[*index].claim);
+        if claims.any(|claim| matches!(claim, Claim::Eventually { that: State::Meets(_), .. })) {
+            lines.extend(hung("NOTE  ", CONDITION_ADVICE));
         }
         lines
     }
@@ -266,7 +272,9 @@ impl HuntReport<'_> {
         }
         if find.goal.is_some() {
             let prepared = PreparedRun::from_text(self.invocation, &path, &self.as_scenario(find))?;
-            lines.extend(prepared.first_violation(&prepared.open_with_digest()?, self.hunt.out.is_some()));
+            let opened = prepared.open_with_digest()?;
+            lines.extend(prepared.first_violation(&opened, self.hunt.out.is_some()));
+            lines.extend(prepared.stall(&opened));
         }
         lines.extend(notes);
         if self.hunt.out.is_none() {

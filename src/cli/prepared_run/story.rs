@@ -96,6 +96,11 @@ impl PreparedRun {
         self.terminal_story(opened).first_violation(has_file)
     }
 
+    /// Says where a run is stuck, if it misses an expectation for lack of progress.
+    pub fn stall(&self, opened: &RecordedRun) -> Vec<String> {
+        self.terminal_story(opened).stall(&self.rulings(opened))
+    }
+
     fn terminal_story<'a>(&'a self, opened: &'a RecordedRun) -> TerminalStory<'a> {
         let source = match self.log() {
             Some(log) => RunSource::Log { head: log.head() },

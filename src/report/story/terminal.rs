@@ -3,12 +3,12 @@
 use super::StoryParts;
 use super::setting::{in_words, own_introduction};
 use super::stamps::stamped_events;
-use super::verdicts::{judgements, lesson, own_tests, remarks, shown_violations, unjudged};
+use super::verdicts::{affirmed, judgements, lesson, own_tests, remarks, shown_violations, unjudged};
 use crate::commands::{RunCommand, ScenarioCommand, with_variant};
 use pessimist_check::{Claim, Measure, Question, Ruling, Verdict, Violation};
 use pessimist_explain::{Glyphs, Posed, Printed, Report, RunIndex};
 use pessimist_explore::test_notes;
-use pessimist_node::{EventId, Fact};
+use pessimist_node::{EventId, Fact, Fault};
 use pessimist_scenario::{
     RecordedRun, Runner, Scenario, describe_recorded_stall, exclusion_note, is_changed, skip_notes, stall_lines,
     waiting_for,
@@ -114,7 +114,7 @@ impl TerminalStory<'_> {
     }
 
     /// Says where the run is stuck, if it misses an expectation for lack of progress.
-    fn stall(&self, rulings: &[(Ruling, Verdict)]) -> Vec<String> {
+    pub fn stall(&self, rulings: &[(Ruling, Verdict)]) -> Vec<String> {
         let TerminalStory { scenario, opened, .. } = *self;
         // A log has no messages to follow, a panic explains itself, and expectations do not apply after a change by hand.
         if matches!(self.source, RunSource::Log { .. }) || opened.session.panic().is_some() || is_changed(scenario) {
@@ -199,9 +199,10 @@ impl TerminalStory<'_> {
         let last = |wanted: fn(&Fact) -> bool| trace.facts().filter(|(.., fact)| wanted(fact)).last().map(|it| it.0);
         // If the scenario expects a claim to be false or a promise to break, the event that made it false is worth a look.
         let shown = rulings.iter().filter(|(_, verdict)| matches!(verdict.claim, Claim::Not(_) | Claim::Violated(_)));
-        let why = broken.chain(shown).find_map(|(_, verdict)| match (&verdict.claim, verdict.event?) {
-            // The start of a run does not explain why a state was never reached.
-            (Claim::Eventually { .. }, EventId(0)) => trace.ids().next_back(),
+        let is_mark = |event: EventId| trace.fault(event).is_some_and(|it| matches!(it.fault, Fault::Mark));
+        let why = broken.chain(shown).find_map(|(_, verdict)| match (affirmed(&verdict.claim), verdict.event?) {
+            // Neither the start of a run nor a mark explains why a state was never reached.
+            (Claim::Eventually { .. }, event) if event == EventId(0) || is_mark(event) => trace.ids().next_back(),
             (_, event) => Some(event),
         });
         let why = why.or_else(|| last(|fact| matches!(fact, Fact::BecameLeader { .. })));

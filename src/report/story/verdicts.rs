@@ -104,6 +104,8 @@ fn is_own_test(scenario: &Scenario, claim: &Claim) -> bool {
     match affirmed(claim) {
         Claim::Holds(_) | Claim::Violated(_) | Claim::Always(_) => false,
         Claim::Eventually { that: State::Meets(_), .. } => false,
+        // A shrunk scenario expects its failure, and nothing else.
+        Claim::Eventually { .. } if matches!(claim, Claim::Not(_)) && scenario.expect.len() == 1 => false,
         Claim::Eventually { that, after, .. } => that.label().is_some() || after.is_some(),
         // A lesson's story tells the values that matter. Elsewhere this line can be the only one that has the value.
         Claim::Got(..) => pessimist_scenario::intro(scenario).is_some(),
@@ -183,8 +185,10 @@ fn judgement(verdict: &Verdict) -> Judgement {
         Claim::Holds(property) => (standing, Subject::Promise(property.name())),
         Claim::Violated(property) if *holds => (Standing::Shown, Subject::Promise(property.name())),
         Claim::Violated(property) => (standing, Subject::Unbroken(property.name())),
-        // The scenario is meant to show a moment at which the condition is false.
-        Claim::Not(inner) if *holds && matches!(**inner, Claim::Always(_)) => (Standing::Shown, Subject::Claim),
+        // The scenario is meant to show a false condition, or a state that is not reached.
+        Claim::Not(inner) if *holds && matches!(**inner, Claim::Always(_) | Claim::Eventually { .. }) => {
+            (Standing::Shown, Subject::Claim)
+        }
         _ => (standing, Subject::Claim),
     };
     Judgement {

@@ -76,7 +76,40 @@ fn a_find_on_ordered_links_is_short_and_the_same_on_any_threads() {
 fn liveness_fails_only_after_a_calm_end() {
     let folder = with_program("calm", PROGRAM, &scenario(LIVENESS));
     expect(&folder, 0, "hunt it.ron --runs 2000");
-    assert_has(&expect(&folder, 1, "hunt it.ron --variant once"), &["FOUND MISSED Eventually"]);
+    assert_has(&expect(&folder, 1, "hunt it.ron --variant once"), &["FOUND MISSED Eventually", "STILL WAITING"]);
+}
+
+#[test]
+#[ignore = "slow"]
+fn equal_initial_states_are_no_convergence() {
+    let program = PROGRAM
+        .replace("False, False", "False, False; self.fact('Stored', key='x', values=[0])")
+        .replace(r#""Hello")"#, "'Hello'); self.fact('Stored', key='x', values=[1])")
+        .replace("heard = True", "heard = True; self.fact('Stored', key='x', values=[1])");
+    let folder = with_program("equal", &program, &scenario(&LIVENESS.replace(r#""b.heard""#, "Converged")));
+    assert_has(&expect(&folder, 0, "run it.ron"), &["all nodes equal after they last diverged"]);
+    expect(&folder, 0, "hunt it.ron --runs 500");
+    expect(&folder, 1, "hunt it.ron --variant once --out found.ron");
+    assert_has(&expect(&folder, 0, "run found.ron"), &["shown all nodes equal", "not reached"]);
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_story_of_a_short_run_tells_each_operation() {
+    let program = PROGRAM.replace("run(Own)", "    def do_Get(self, op, key): pass\nrun(Own)");
+    let fields =
+        r#"workload: [(every: "9ms", times: 4, by: "a", op: Get("x")), (at: "60ms", by: "b", op: Get("y"))]"#;
+    assert_has(&expect(&with_program("told", &program, &scenario(fields)), 0, "run it.ron"), &["b asks to read y"]);
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_advice_for_an_unchecked_condition_works() {
+    let fields = format!(r#"faults: [(at: "50ms", lasting: "1ms", do: Crash("a"))], {LIVENESS}"#);
+    let folder = with_program("advice", PROGRAM, &scenario(&fields));
+    assert_has(&expect(&folder, 4, "hunt it.ron --variant once"), &["NOT CHECKED", "each fault with `every`"]);
+    folder.change("it.ron", "(at:", "(every:");
+    expect(&folder, 1, "hunt it.ron --variant once");
 }
 
 #[test]
