@@ -35,10 +35,10 @@ impl Judge {
             }
         }
         if let (State::Converged, None) = (that, after)
-            && let Some(moment) = self.last_divergence()
+            && let Some(moment) = self.first_divergence()
         {
             moments = vec![moment];
-            from = " after they last diverged".to_owned();
+            from = " after they first diverged".to_owned();
         }
         let what = tell_state(that);
         let limit = within.map(|span| format!(" within {}", brief(span))).unwrap_or_default();
@@ -81,12 +81,12 @@ impl Judge {
         }
     }
 
-    /// Returns when the nodes last began to differ, if they were equal at time zero. Equal initial states show no convergence.
-    fn last_divergence(&self) -> Option<Moment> {
+    /// Returns when the nodes first began to differ, if they were equal at time zero. Equal initial states show no convergence.
+    fn first_divergence(&self) -> Option<Moment> {
         let steps = self.equal_steps()?;
-        let begins_equal = steps.iter().any(|(moment, is_equal)| *is_equal && moment.time == SimTime::ZERO);
-        let diverging = steps.windows(2).rfind(|pair| matches!(pair, [(_, true), (_, false)]))?;
-        begins_equal.then_some(diverging[1].0)
+        // Nodes boot one after the other, so they also differ briefly at time zero.
+        let booted = steps.iter().rposition(|(moment, is_equal)| *is_equal && moment.time == SimTime::ZERO)?;
+        steps[booted..].iter().find(|(_, is_equal)| !is_equal).map(|(moment, _)| *moment)
     }
 
     /// Returns the moments from which a claim counts, without the requests that had no time to be answered.

@@ -87,7 +87,7 @@ fn equal_initial_states_are_no_convergence() {
         .replace(r#""Hello")"#, "'Hello'); self.fact('Stored', key='x', values=[1])")
         .replace("heard = True", "heard = True; self.fact('Stored', key='x', values=[1])");
     let folder = with_program("equal", &program, &scenario(&LIVENESS.replace(r#""b.heard""#, "Converged")));
-    assert_has(&expect(&folder, 0, "run it.ron"), &["all nodes equal after they last diverged"]);
+    assert_has(&expect(&folder, 0, "run it.ron"), &["all nodes equal after they first diverged"]);
     expect(&folder, 0, "hunt it.ron --runs 500");
     expect(&folder, 1, "hunt it.ron --variant once --out found.ron");
     assert_has(&expect(&folder, 0, "run found.ron"), &["shown all nodes equal", "not reached"]);
