@@ -1,7 +1,7 @@
 //! The outline of a state: its numbers, its words and the sizes of its collections, without the protocol's types.
 //!
-//! Of the items of a collection, only the first number in the last one counts, such as the term of a log's last entry. A tuple of a
-//! program looks like a list, so both items of a pair count.
+//! Of the items of a collection, only the last one counts, in a [summary](Item). A tuple of a program looks like a list, so both items of
+//! a pair count.
 
 use serde::ser::{self, Serialize, Serializer};
 use std::fmt::Error;
@@ -39,21 +39,65 @@ pub fn text_hash(text: &str) -> u64 {
 
 pub fn outline<T: Serialize>(state: &T) -> Outline {
     let mut parts = Outline::with_capacity(32);
-    _ = state.serialize(Writer {
-        parts: &mut parts,
-        path: 0,
-        is_in_item: false,
-        is_node: false,
-        index: 0,
-        length: 0,
-    });
+    _ = state.serialize(Writer::new(&mut parts, 0, None));
     parts
+}
+
+/// The summary of an item of a collection.
+#[derive(Default)]
+struct Item {
+    /// For example, the term of a log's entry.
+    first_number: Option<i64>,
+    /// The number of names in its inner collections, and their hash. These are mostly sets of nodes, such as a configuration.
+    members: i64,
+    members_hash: u64,
+    /// The number of values that it has seen.
+    values: u32,
+}
+
+impl Item {
+    /// Maximum number of values that are read once an item has its number: our choice.
+    const MOST_VALUES: u32 = 16;
+
+    fn is_complete(&self) -> bool {
+        self.first_number.is_some() && self.values >= Self::MOST_VALUES
+    }
+
+    fn add(&mut self, part: Part, place: Place) {
+        self.values += 1;
+        match part {
+            Part::Number(number) => _ = self.first_number.get_or_insert(number),
+            Part::Name(name) if place == Place::InnerCollection => {
+                self.members += 1;
+                self.members_hash = mix(self.members_hash, name);
+            }
+            _ => {}
+        }
+    }
+
+    fn write(&self, path: u64, parts: &mut Outline) {
+        parts.extend(self.first_number.map(|number| (path, Part::Number(number))));
+        if self.members > 0 {
+            parts.push((mix(path, 0), Part::Number(self.members)));
+            parts.push((mix(path, 1), Part::Name(self.members_hash)));
+        }
+    }
+}
+
+/// The place of a value within a state or an item.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Place {
+    Top,
+    Field,
+    InnerCollection,
 }
 
 struct Writer<'a> {
     parts: &'a mut Outline,
     path: u64,
-    is_in_item: bool,
+    /// The item within which it writes, if any.
+    item: Option<&'a mut Item>,
+    place: Place,
     is_node: bool,
     /// The position of the next item or unnamed field, and the number of items.
     index: usize,
@@ -62,15 +106,15 @@ struct Writer<'a> {
 
 type Done = Result<(), Error>;
 
-impl Writer<'_> {
-    /// Returns whether this is an item that has its number already.
-    fn is_complete(&self) -> bool {
-        self.is_in_item && self.parts.last().is_some_and(|(path, _)| *path == self.path)
+impl<'a> Writer<'a> {
+    fn new(parts: &'a mut Outline, path: u64, item: Option<&'a mut Item>) -> Self {
+        Writer { parts, path, item, place: Place::Top, is_node: false, index: 0, length: 0 }
     }
 
     fn add(&mut self, part: Part) -> Done {
-        if !self.is_in_item || matches!(part, Part::Number(_)) && !self.is_complete() {
-            self.parts.push((self.path, part));
+        match &mut self.item {
+            Some(item) => item.add(part, self.place),
+            None => self.parts.push((self.path, part)),
         }
         Ok(())
     }
@@ -81,35 +125,42 @@ impl Writer<'_> {
 
     fn collection(mut self, length: Option<usize>) -> Result<Self, Error> {
         self.length = length.unwrap_or(0);
-        if !self.is_in_item {
+        if self.item.is_none() {
             self.add(Part::Number(self.length as i64))?;
         }
         Ok(self)
     }
 
-    fn inner<T: Serialize + ?Sized>(&mut self, step: u64, is_item: bool, value: &T) -> Done {
-        if self.is_complete() {
+    fn inner<T: Serialize + ?Sized>(&mut self, step: u64, place: Place, value: &T) -> Done {
+        if self.item.as_ref().is_some_and(|item| item.is_complete()) {
             return Ok(());
         }
-        let path = if self.is_in_item { self.path } else { mix(self.path, step) };
-        let is_in_item = self.is_in_item || is_item;
-        value.serialize(Writer { parts: self.parts, path, is_in_item, is_node: false, index: 0, length: 0 })
+        value.serialize(Writer { place, ..Writer::new(self.parts, mix(self.path, step), self.item.as_deref_mut()) })
     }
 
     fn item<T: Serialize + ?Sized>(&mut self, value: &T) -> Done {
+        if self.item.is_some() {
+            let place = if self.place == Place::Top { Place::Field } else { Place::InnerCollection };
+            return self.inner(0, place, value);
+        }
+
         self.index += 1;
         let is_last = self.index == self.length;
-        let begins_pair = self.index == 1 && self.length == 2;
-        if is_last || begins_pair || self.is_in_item { self.inner(is_last.into(), true, value) } else { Ok(()) }
+        if is_last || self.length == 2 {
+            let mut item = Item::default();
+            value.serialize(Writer::new(self.parts, 0, Some(&mut item)))?;
+            item.write(mix(self.path, is_last.into()), self.parts);
+        }
+        Ok(())
     }
 
     fn unnamed<T: Serialize + ?Sized>(&mut self, value: &T) -> Done {
         self.index += 1;
-        self.inner(self.index as u64, false, value)
+        self.inner(self.index as u64, Place::Field, value)
     }
 
     fn named<T: Serialize + ?Sized>(&mut self, name: &str, value: &T) -> Done {
-        self.inner(mix_text(0, name), false, value)
+        self.inner(mix_text(0, name), Place::Field, value)
     }
 }
 
@@ -247,5 +298,23 @@ impl ser::SerializeMap for Writer<'_> {
 
     fn end(self) -> Done {
         Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn parts(client: &str, members: &[&str]) -> Vec<Part> {
+        outline(&vec![(7, client, members)]).into_iter().map(|(_, part)| part).collect()
+    }
+
+    #[test]
+    fn an_entry_shows_its_term_and_its_members() {
+        let entry = parts("c1", &["n1", "n2"]);
+        assert_eq!(entry[..3], [1, 7, 2].map(Part::Number));
+        assert_eq!(entry, parts("c2", &["n1", "n2"]));
+        assert_ne!(entry, parts("c1", &["n1", "n3"]));
+        assert_eq!(parts("c1", &[]), [1, 7].map(Part::Number));
     }
 }
