@@ -30,8 +30,8 @@ pub struct Environment {
     pub operations: Log<u32>,
     /// The progress of each client with the operations of each rule.
     pub asking: SortedMap<(RuleId, NodeId), Asking>,
-    /// Whether a hunt has stopped the repeating rules of the workload.
-    pub has_workload_ended: bool,
+    /// The repeating rules that a hunt has stopped.
+    pub stopped_rules: Vec<RuleId>,
     /// The current keys of each rule whose keys are retired by use.
     pub pools: SortedMap<RuleId, Pool>,
     /// The last fresh number for each key.
@@ -76,7 +76,7 @@ impl Environment {
             rules: vec![RuleState::default(); plan.rules.len()],
             operations: Log::new(),
             asking: SortedMap::new(),
-            has_workload_ended: false,
+            stopped_rules: Vec::new(),
             pools: SortedMap::new(),
             fresh: SortedMap::new(),
             leader: None,

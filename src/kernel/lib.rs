@@ -31,7 +31,7 @@ pub use network::delivery::InFlight;
 pub use network::links::OutcomeLog;
 pub use network::steering::{Fate, decide, has_read_clock, next_arrival, release};
 pub use network::topology::{Cable, Site, Topology};
-pub use outside::{add_rule, end_workload, is_quiet, keep_open, next_time, set_timer_at};
+pub use outside::{add_rule, is_quiet, keep_open, next_time, set_timer_at, stop_rule};
 pub use places::{held_events, located_places, start_locating};
 pub use plan::rules::{FRESH, FRESH_FROM_ZERO, MINUS_FRESH, has_drawn_key, may_mean};
 pub use plan::*;

@@ -1,6 +1,7 @@
 //! The interface for a caller that keeps a world in step with real time or with a test, and adds events that happen outside of it.
 
 use crate::environment::ControlAction;
+use crate::plan::RuleId;
 use crate::plan::{Rule, Trigger};
 use crate::rules::triggers::RuleState;
 use crate::world::World;
@@ -39,7 +40,7 @@ pub fn add_rule<N: Node>(world: &mut World<N>, rule: Rule) -> OperationId {
     OperationId(environment.operations.len() as u32)
 }
 
-/// Stops the repeating rules of the workload, as if their `until` were now.
-pub fn end_workload<N: Node>(world: &mut World<N>) {
-    world.environment.has_workload_ended = true;
+/// Stops a repeating rule, as if its `until` were now.
+pub fn stop_rule<N: Node>(world: &mut World<N>, rule: RuleId) {
+    world.environment.stopped_rules.push(rule);
 }

@@ -123,7 +123,8 @@ pub fn hunt(invocation: &Invocation, hunt: &Hunt) -> Result<Exit, CliError> {
     );
     if hunted.is_interrupted && hunted.found.is_none() {
         let how_far = format!("{} of {} runs are done; no violation found", hunted.runs, hunt.runs);
-        return Err(CliError::interrupted(&format!("{how_far}\nAGAIN  {}", report.command(&[]))));
+        let other_runs = report.command(hunt.seed.wrapping_add(1), &[]);
+        return Err(CliError::interrupted(&format!("{how_far}\nto try other runs:  {other_runs}")));
     }
     Ok(report.exit())
 }
@@ -282,7 +283,7 @@ impl HuntReport<'_> {
         }
         lines.extend(notes);
         if self.hunt.out.is_none() {
-            lines.push(format!("KEEP IT  {}", self.command(&["--out", &path])));
+            lines.push(format!("KEEP IT  {}", self.command(self.hunt.seed, &["--out", &path])));
         }
         lines.extend(headed("NEXT  ", ["run", "view"].map(|verb| self.invocation.printer.command(&[verb, &path]))));
         Ok(lines)
@@ -292,8 +293,8 @@ impl HuntReport<'_> {
         self.hunt.out.as_ref().map_or("found.ron".to_owned(), |path| path.display().to_string())
     }
 
-    fn command(&self, more: &[&str]) -> String {
-        let (runs, seed) = (self.hunt.runs.to_string(), self.hunt.seed.to_string());
+    fn command(&self, seed: u64, more: &[&str]) -> String {
+        let (runs, seed) = (self.hunt.runs.to_string(), seed.to_string());
         let mut words = vec!["--runs", &runs, "--seed", &seed];
         words.extend(self.hunt.blind.then_some("--blind"));
         words.extend(more);
@@ -305,7 +306,7 @@ impl HuntReport<'_> {
         let expect = find.goal.map_or_else(String::new, |goal| expected_failure(&find.scenario, goal));
         let text =
             self.shrunk.as_ref().map_or_else(|| find.prey.plan.text(self.scenario, &expect), |it| it.text.clone());
-        format!("// Found by {}\n{text}", self.command(&[]))
+        format!("// Found by {}\n{text}", self.command(self.hunt.seed, &[]))
     }
 
     fn json(&self) -> serde_json::Value {

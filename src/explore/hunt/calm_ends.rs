@@ -6,6 +6,7 @@
 
 use super::model::Model;
 use super::position::Position;
+use super::workload::Entries;
 use super::{Draws, tapered};
 use crate::failure::Purpose;
 use pessimist_check::{Claim, Ruling};
@@ -94,7 +95,7 @@ impl<'a> CalmEnds<'a> {
 
     pub fn first_rest(&mut self, mut position: Position, account: Account, model: &Model, draws: &mut Draws) -> Rest {
         if self.can_end_workload && draws.random_ratio(4, 5) {
-            position.end_workload();
+            position.end_workload(Entries::All);
         }
         if draws.random() {
             position.lose_held(model);

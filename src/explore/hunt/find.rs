@@ -3,9 +3,11 @@
 use super::generation::Walked;
 use super::model::{ANY, Model, link};
 use super::plan::{Decision, Plan, Planned};
+use super::workload::{awaits_condition, is_open_ended};
 use super::{Draws, Prey};
 use crate::failure::{Purpose, is_endless};
 use crate::shrink::{Goal, Keep, counted_events};
+use pessimist_check::Ruling;
 use pessimist_kernel::{Link, MessageAction};
 use pessimist_node::{SimSpan, SortedMap};
 use pessimist_scenario::{Arrival, Failure, Registry, Scenario};
@@ -37,7 +39,33 @@ pub struct Confirmation<'a> {
 impl Confirmation<'_> {
     /// Runs the scenario of a plan. Returns the number of its events, and its failure.
     pub fn run(&self, plan: Plan) -> (u64, Option<Find>) {
-        self.run_for(if plan.ends_calmly() { Purpose::Hunt } else { Purpose::Unfinished }, plan)
+        let Some((&Planned::Calm(time), faults)) = plan.faults.split_last() else {
+            return self.run_for(Purpose::Unfinished, plan);
+        };
+        let under_load = Plan { seed: plan.seed, faults: [faults, &[Planned::CalmUnderLoad(time)]].concat() };
+
+        let (events, find) = self.run_for(Purpose::Hunt, plan);
+        match find.as_ref().and_then(|find| find.goal) {
+            Some(Goal::Missed(index)) if self.may_need_operations(index) => {
+                let (more, is_missed) = self.misses(&under_load, index).unwrap_or((0, true));
+                (events + more, find.filter(|_| is_missed))
+            }
+            _ => (events, find),
+        }
+    }
+
+    /// Returns whether the expectation with this index may wait for operations that a calm end has stopped.
+    fn may_need_operations(&self, index: usize) -> bool {
+        awaits_condition(&self.scenario.expect[index].claim) && is_open_ended(self.scenario)
+    }
+
+    /// Returns the events of a plan's run, and whether it misses the expectation with this index; `None` if the protocol's code fails.
+    fn misses(&self, plan: &Plan, index: usize) -> Option<(u64, bool)> {
+        let scenario = plan.scenario(self.scenario).ok()?;
+        let runner = self.registry.prepare(&scenario).ok()?;
+        let run = runner.judge(plan.seed).ok()?;
+        let ruling = Purpose::Hunt.ruling(&scenario.expect[index].claim, &run.judge, run.end);
+        Some((counted_events(&*runner, &run.judge, run.events).into(), ruling == Ruling::Broken))
     }
 
     pub fn run_for(&self, purpose: Purpose, plan: Plan) -> (u64, Option<Find>) {

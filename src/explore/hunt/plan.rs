@@ -1,7 +1,7 @@
 //! The plan of one run of a hunt: a seed and a list of faults. Writes it as an ordinary scenario.
 
 use super::model::{Model, is_taken_over};
-use super::workload::period;
+use super::workload::{Entries, period};
 use crate::Purpose;
 use crate::shrink::without_settings;
 use pessimist_check::{Claim, Since, State, condition};
@@ -39,10 +39,12 @@ pub enum Planned {
     Fault(String),
     /// A walk has ended at this time. Its faults replace those of the scenario.
     Stop(SimTime),
-    /// The repeating entries of the workload stop at this time.
-    Idle(SimTime),
+    /// These entries of the workload stop at this time.
+    Idle(SimTime, Entries),
     /// Faults and operations stop at this time, and the run goes on.
     Calm(SimTime),
+    /// Faults stop at this time, and the run goes on with its workload.
+    CalmUnderLoad(SimTime),
 }
 
 /// One decision of a walk.
@@ -56,13 +58,13 @@ pub enum Decision {
         lasting: Option<SimSpan>,
     },
     Message(Arrival, MessageAction),
-    EndOfWorkload(SimTime),
+    EndOfWorkload(SimTime, Entries),
 }
 
 impl Decision {
     pub fn planned(&self, model: &Model, cluster: &Cluster) -> Planned {
         Planned::Fault(match self {
-            Decision::EndOfWorkload(time) => return Planned::Idle(*time),
+            Decision::EndOfWorkload(time, entries) => return Planned::Idle(*time, *entries),
             Decision::Fault { kind, form, at, lasting } => {
                 let lasting = lasting.map_or(String::new(), |span| format!(" lasting: \"{span}\","));
                 format!("(at: \"{}\",{lasting} do: {})", SimSpan(at.0), model.faults[*kind].forms[*form].0)
@@ -84,8 +86,10 @@ impl Planned {
     pub fn written(&self) -> String {
         match self {
             Planned::Fault(text) => text.clone(),
-            Planned::Stop(time) | Planned::Idle(time) => format!("(at: \"{}\", do: Mark)", SimSpan(time.0)),
-            Planned::Calm(time) => format!("(label: {CALM_LABEL:?}, at: \"{}\", do: Mark)", SimSpan(time.0)),
+            Planned::Stop(time) | Planned::Idle(time, _) => format!("(at: \"{}\", do: Mark)", SimSpan(time.0)),
+            Planned::Calm(time) | Planned::CalmUnderLoad(time) => {
+                format!("(label: {CALM_LABEL:?}, at: \"{}\", do: Mark)", SimSpan(time.0))
+            }
         }
     }
 }
@@ -111,10 +115,6 @@ impl Plan {
         tree.pretty()
     }
 
-    pub(super) fn ends_calmly(&self) -> bool {
-        matches!(self.faults.last(), Some(Planned::Calm(_)))
-    }
-
     fn tree(&self, scenario: &Scenario) -> Node {
         let mut tree = scenario.tree.clone();
         remove_all(&mut tree, &["ask", "lesson", "look", "intro"]);
@@ -122,14 +122,18 @@ impl Plan {
         if scenario.exploration.bounds.network == Network::Ordered {
             set_within(&mut tree, "network", "order", "Fifo");
         }
+        self.end_workload(&mut tree, scenario);
         let mut added = Vec::new();
         for planned in &self.faults {
             match planned {
                 Planned::Fault(text) => added.push(read(text)),
-                Planned::Idle(time) => end_workload(&mut tree, scenario, *time),
+                Planned::Idle(..) => {}
                 Planned::Stop(time) => tree = for_walk(&tree, scenario, *time),
-                Planned::Calm(time) => {
+                Planned::Calm(time) | Planned::CalmUnderLoad(time) => {
                     added.push(read(&planned.written()));
+                    if let Planned::Calm(_) = planned {
+                        end_open_entries(&mut tree, "workload", *time);
+                    }
                     add_calm_end(&mut tree, scenario, *time);
                 }
             }
@@ -138,6 +142,21 @@ impl Plan {
             append(&mut tree, "faults", added);
         }
         tree
+    }
+
+    fn end_workload(&self, tree: &mut Node, scenario: &Scenario) {
+        let rules = &scenario.plan.rules[fault_entries(scenario).len()..];
+        for (entry, rule) in entries_mut(tree, "workload").iter_mut().zip(rules) {
+            let stop = self.faults.iter().find_map(|planned| match planned {
+                Planned::Idle(time, entries) if entries.contain(rule) => Some(*time),
+                _ => None,
+            });
+            if let Some((time, (from, until))) = stop.zip(period(rule)) {
+                // An entry must end after it begins.
+                let end = time.max(from + SimSpan(1)).min(until);
+                set(entry, "until", &format!("\"{}\"", SimSpan(end.0)));
+            }
+        }
     }
 }
 
@@ -160,25 +179,19 @@ fn for_walk(tree: &Node, scenario: &Scenario, end: SimTime) -> Node {
     tree
 }
 
-fn end_workload(tree: &mut Node, scenario: &Scenario, time: SimTime) {
-    let rules = &scenario.plan.rules[fault_entries(scenario).len()..];
-    for (entry, rule) in entries_mut(tree, "workload").iter_mut().zip(rules) {
-        if let Some((from, until)) = period(rule) {
-            // An entry must end after it begins.
-            let end = time.max(from + SimSpan(1)).min(until);
-            set(entry, "until", &format!("\"{}\"", SimSpan(end.0)));
-        }
+/// Returns whether an entry repeats, and has no end of its own.
+pub fn is_open(entry: &Node) -> bool {
+    entry.field("every").or(entry.field("think")).is_some() && entry.field("until").is_none()
+}
+
+fn end_open_entries(tree: &mut Node, list: &str, time: SimTime) {
+    for entry in entries_mut(tree, list).iter_mut().filter(|entry| is_open(entry)) {
+        set(entry, "until", &format!("\"{}\"", SimSpan(time.0)));
     }
 }
 
 fn add_calm_end(tree: &mut Node, scenario: &Scenario, time: SimTime) {
-    for list in ["faults", "workload"] {
-        for entry in entries_mut(tree, list) {
-            if entry.field("every").or(entry.field("think")).is_some() && entry.field("until").is_none() {
-                set(entry, "until", &format!("\"{}\"", SimSpan(time.0)));
-            }
-        }
-    }
+    end_open_entries(tree, "faults", time);
     let calm = CALM.0.clamp(time.0.saturating_mul(CALM_FACTORS.0), time.0.saturating_mul(CALM_FACTORS.1));
     set(tree, "until", &format!("\"{}\"", SimSpan(time.0.saturating_add(calm))));
     for (entry, Expectation { claim, .. }) in entries_mut(tree, "expect").iter_mut().zip(&scenario.expect) {

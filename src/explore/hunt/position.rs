@@ -4,6 +4,7 @@ use super::history::History;
 use super::model::{ANY, Model, is_ordered};
 use super::plan::Decision;
 use super::weather::Weather;
+use super::workload::Entries;
 use pessimist_kernel::{Action, Fate, Law, MessageAction, NodeAction, NodeSelector, Rule, Trigger, UNNAMED};
 use pessimist_node::{CopyOnWrite, Log, NodeId, SimSpan, SimTime};
 use pessimist_scenario::{Arrival, SteeredRun};
@@ -42,7 +43,7 @@ pub struct Notes {
     pub actor: NodeId,
     /// Whether the run gets pauses and wrong clocks, even if its protocol reads no clock.
     pub has_all_kinds: bool,
-    has_workload_ended: bool,
+    stopped_entries: Option<Entries>,
 }
 
 impl Position {
@@ -55,7 +56,7 @@ impl Position {
             ends: vec![SimTime::ZERO; model.budgets.len()],
             actor: run.plan().cluster.ids().next().expect("a cluster has nodes"),
             has_all_kinds,
-            has_workload_ended: false,
+            stopped_entries: None,
             history: History::new(run.plan().cluster.len()),
             weather: None,
             released: None,
@@ -118,15 +119,19 @@ impl Position {
         is_allowed
     }
 
-    /// Lets the repeating entries of the workload start no further operation.
-    pub fn end_workload(&mut self) {
-        if self.notes.has_workload_ended {
+    /// Lets these entries of the workload start no further operation.
+    pub fn end_workload(&mut self, entries: Entries) {
+        if self.notes.stopped_entries >= Some(entries) {
             return;
         }
 
-        self.notes.has_workload_ended = true;
-        self.run.end_workload();
-        self.notes.decisions.push(Decision::EndOfWorkload(self.run.now()));
+        for rule in 0..self.run.plan().rules.len() {
+            if entries.contain(&self.run.plan().rules[rule]) {
+                self.run.stop(rule);
+            }
+        }
+        self.notes.stopped_entries = Some(entries);
+        self.notes.decisions.push(Decision::EndOfWorkload(self.run.now(), entries));
     }
 
     /// Holds the next arrival back.

@@ -11,7 +11,8 @@ use std::sync::Arc;
 fn scenario(fields: &str) -> Scenario {
     let text = format!(
         r#"Scenario(title: "t", protocol: Raft(), cluster: {{"replica": ["n1", "n2", "n3"], "client": ["c"]}}, until: "1s",
-        workload: [(every: "70ms", by: "c", op: Put("x", Fresh), timeout: "200ms")], expect: [Holds(RaftSafety)], {fields})"#
+        workload: [(every: "70ms", by: "c", op: Put("x", Fresh), timeout: "200ms"), (every: "90ms", by: "c", op: Get("x"))],
+        expect: [Holds(RaftSafety)], {fields})"#
     );
     Scenario::parse("t.ron", &text, None).unwrap_or_else(|mistake| panic!("{mistake}"))
 }
@@ -38,13 +39,13 @@ fn walks(fields: &str) -> Vec<Trace> {
     let mut traces = Vec::new();
     let mut all = generation.run(&starts, &|run| ends(&run.unwrap().judge));
     let ends_workload =
-        |it: &Walked| it.notes.decisions(it.end).iter().any(|it| matches!(it, Decision::EndOfWorkload(_)));
+        |it: &Walked| it.notes.decisions(it.end).iter().any(|it| matches!(it, Decision::EndOfWorkload(..)));
     assert!((5..25).contains(&all.iter().filter(|(walked, _)| ends_workload(walked)).count()));
 
     let mut rests = Vec::new();
     for (walked, _) in &mut all {
         let mut last = walked.last.take().unwrap();
-        last.end_workload();
+        last.end_workload(workload::Entries::All);
         last.lose_held(&model);
         rests.push(Start::Rest(Arc::new(last), 40));
     }
@@ -98,6 +99,16 @@ fn no_more_nodes_are_down_than_the_model_allows() {
 }
 
 #[test]
+fn reads_go_on_after_the_writes_have_stopped() {
+    use workload::Entries::{All, Writing};
+    let time = |millis: u64| pessimist_node::SimTime(millis * 1_000_000);
+    let plan = Plan { seed: 0, faults: vec![Planned::Idle(time(100), Writing), Planned::Idle(time(300), All)] };
+    let written = plan.scenario(&scenario("")).unwrap();
+    let ends = written.plan.rules.iter().filter_map(workload::period).map(|(_, until)| until);
+    assert_eq!(Vec::from_iter(ends), [time(100), time(300)]);
+}
+
+#[test]
 fn the_model_is_told() {
     let fields =
         r#"network: (order: Fifo), faults: [(at: "9ms", do: Crash("n1"))], explore: (drops: 2), hunt: (down: 1)"#;
@@ -106,7 +117,8 @@ fn the_model_is_told() {
         [
             r#"at any time: Crash("n1") for good (once)"#,
             "messages can be late and dropped (2 times), but not reordered or duplicated",
-            "at most 1 node of a group down at a time"
+            "at most 1 node of a group down at a time",
+            "the workload can stop early, unless an expectation needs it"
         ]
     );
 }

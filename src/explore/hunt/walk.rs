@@ -10,6 +10,7 @@ use super::position::Position;
 use super::shapes::is_of_step;
 use super::style::{Move, Style, draw_index};
 use super::weather::Weather;
+use super::workload::Entries;
 use pessimist_node::{NodeId, SimSpan, SimTime, SortedMap};
 use pessimist_scenario::{Arrival, Stepped, mix};
 use rand::RngExt;
@@ -33,7 +34,7 @@ pub struct Walk {
     pub position: Position,
     pub visits: Visits,
     pub events: u64,
-    /// The number of its events after which it ends the workload, if it does.
+    /// The number of its events after which it stops the workload's writes, if it does.
     pub workload_end: Option<u64>,
     /// Whether it collects states for the archive.
     is_guided: bool,
@@ -96,7 +97,7 @@ impl Walk {
 
         if self.workload_end.is_some_and(|events| self.events >= events) && self.position.can_move() {
             self.workload_end = None;
-            self.position.end_workload();
+            self.position.end_workload(Entries::Writing);
         }
         if self.position.can_move()
             && let Some(next) = self.move_due.take()

@@ -1,6 +1,7 @@
 //! A fault model in words.
 
 use super::model::{ANY, MessageFault, Model, has_no_model, is_fault, is_taken_over};
+use super::workload::allows_early_end;
 use pessimist_kernel::search::Network;
 use pessimist_kernel::{Action, Order};
 use pessimist_node::DiskMode;
@@ -25,6 +26,9 @@ pub fn describe_model(scenario: &Scenario) -> Vec<String> {
     sentences.extend((!kept.is_empty()).then(|| format!("only when the scenario says: {}", kept.join(", "))));
     sentences
         .extend(has_no_model(scenario).then(|| "these are the defaults; the field faults replaces them".to_owned()));
+    sentences.extend(
+        allows_early_end(scenario).then(|| "the workload can stop early, unless an expectation needs it".to_owned()),
+    );
     sentences
 }
 

@@ -4,25 +4,74 @@
 
 use super::Draws;
 use super::find::Confirmation;
-use super::plan::Planned;
+use super::plan::{Planned, is_open};
 use crate::failure::Purpose;
 use pessimist_check::{Claim, Since, State};
-use pessimist_kernel::{Plan, Rule, Trigger};
+use pessimist_kernel::{Action, Law, Plan, Rule, Trigger};
 use pessimist_node::SimTime;
 use pessimist_scenario::Scenario;
+use pessimist_scenario::tree::entries;
 use rand::RngExt;
+
+/// The repeating entries of a workload that stop. The later variant includes the earlier one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Entries {
+    /// Entries that only read go on, because a lost write may show in no other way.
+    Writing,
+    All,
+}
+
+impl Entries {
+    pub fn contain(self, rule: &Rule) -> bool {
+        rule.action.asker().is_some() && period(rule).is_some() && (self == Entries::All || !only_reads(&rule.action))
+    }
+}
+
+fn only_reads(action: &Action) -> bool {
+    match action {
+        Action::Operation { op, .. } => op.is_read(),
+        Action::OneOf(menu) => menu.iter().all(|(_, action)| only_reads(action)),
+        _ => false,
+    }
+}
 
 /// Returns whether the workload can end at any time without a false alarm. It cannot if a claim waits for its operations, or if it has
 /// a later phase, such as reads that repair.
 pub fn can_end_early(confirmation: &Confirmation) -> bool {
-    // A user's invariant can rely on regular operations once the first has come. A run without any would not show that.
-    if confirmation.scenario.expect.iter().any(|it| matches!(it.claim, Claim::Always(_))) {
-        return false;
-    }
-
     let plan = &confirmation.scenario.plan;
-    let faults = vec![Planned::Idle(SimTime::ZERO), Planned::Stop(plan.until)];
-    has_one_phase(plan) && confirmation.run_for(Purpose::Hunt, super::Plan { seed: plan.seed, faults }).1.is_none()
+    let faults = vec![Planned::Idle(SimTime::ZERO, Entries::All), Planned::Stop(plan.until)];
+    allows_early_end(confirmation.scenario)
+        && confirmation.run_for(Purpose::Hunt, super::Plan { seed: plan.seed, faults }).1.is_none()
+}
+
+/// Returns the part of [`can_end_early`] that needs no run.
+pub fn allows_early_end(scenario: &Scenario) -> bool {
+    // A user's condition can rely on further operations once the first has come. A run without any would not show that.
+    let forbids =
+        |claim: &Claim| matches!(claim, Claim::Always(_)) || awaits_condition(claim) && !can_end_by_chance(scenario);
+    has_one_phase(&scenario.plan) && !scenario.expect.iter().any(|it| forbids(&it.claim))
+}
+
+/// Returns whether a claim is an `Eventually` with a condition of the user.
+pub fn awaits_condition(claim: &Claim) -> bool {
+    matches!(claim, Claim::Eventually { that: State::Meets(_), .. })
+}
+
+/// Returns whether the workload goes on for as long as the run does.
+pub fn is_open_ended(scenario: &Scenario) -> bool {
+    entries(&scenario.tree, "workload").iter().any(is_open)
+}
+
+/// Returns whether any operation can be the last one in the scenario's own runs too.
+fn can_end_by_chance(scenario: &Scenario) -> bool {
+    let has_any_count = |rule: &Rule| match &rule.trigger {
+        Trigger::Every { gap, times, .. } | Trigger::Loop { think: gap, times, .. } => {
+            matches!(gap, Law::Exponential(_)) && *times == u32::MAX
+        }
+        _ => true,
+    };
+    !is_open_ended(scenario)
+        && scenario.plan.rules.iter().filter(|rule| Entries::All.contain(rule)).all(has_any_count)
 }
 
 /// Returns the number of events after which a walk ends the workload, if it does. All numbers are our choice.

@@ -116,7 +116,7 @@ impl Environment {
 
     /// Handles the end of a repeating rule's gap, and starts the next gap. Returns whether the rule applies at once.
     pub fn again(&mut self, rule: RuleId) -> bool {
-        if self.has_workload_ended && self.plan.rules[rule].action.asker().is_some() {
+        if self.stopped_rules.contains(&rule) {
             return false;
         }
         self.rules[rule].matched += 1;

@@ -80,7 +80,7 @@ impl Environment {
     pub fn takes_turn(&mut self, rule: RuleId, client: NodeId, turn: u32, is_up: bool) -> bool {
         let is_open = matches!(self.plan.rules[rule].trigger, Trigger::Every { .. });
         let is_next = self.asking.get(&(rule, client)).is_some_and(|asking| asking.turn == turn);
-        if self.has_workload_ended || !is_next || !(is_open || is_up) {
+        if self.stopped_rules.contains(&rule) || !is_next || !(is_open || is_up) {
             return false;
         }
         self.count_asked(rule, client);

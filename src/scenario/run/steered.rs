@@ -5,8 +5,8 @@ use super::outline::{Outline, mix, mix_text, outline, text_hash};
 use super::runner::{CheckedRun, Failure};
 use pessimist_check::Judge;
 use pessimist_kernel::{
-    Fate, Plan, Rule, StopReason, add_rule, decide, end_workload, has_read_clock, keep_open, next_arrival, next_time,
-    release,
+    Fate, Plan, Rule, RuleId, StopReason, add_rule, decide, has_read_clock, keep_open, next_arrival, next_time,
+    release, stop_rule,
 };
 use pessimist_node::{Event, EventId, Fact, Kinds, Node, NodeId, SimTime, Sink, SortedMap, What};
 
@@ -33,8 +33,8 @@ pub trait SteeredRun: Send + Sync {
     /// Adds a rule that applies once, at a time before the next step.
     fn add(&mut self, rule: Rule);
 
-    /// Lets the repeating entries of the workload start no further operation.
-    fn end_workload(&mut self);
+    /// Stops a repeating rule.
+    fn stop(&mut self, rule: RuleId);
 
     /// Judges conditions about states and messages only in the last state, which is much faster.
     fn skip_formulas(&mut self);
@@ -188,8 +188,8 @@ impl<N: Node> SteeredRun for Steered<N> {
         add_rule(&mut self.stepper.world, rule);
     }
 
-    fn end_workload(&mut self) {
-        end_workload(&mut self.stepper.world);
+    fn stop(&mut self, rule: RuleId) {
+        stop_rule(&mut self.stepper.world, rule);
     }
 
     fn skip_formulas(&mut self) {

@@ -147,9 +147,9 @@ fn the_advice_for_an_unchecked_condition_works() {
 #[test]
 #[ignore = "slow"]
 fn the_workload_ends_early_unless_a_claim_waits_for_it() {
-    // Each write repairs the damage of the one before, and the scenario has writes until its end.
+    // Each write repairs the damage of the one before, and the scenario has many.
     let folder = published("workload", "elastic-resync");
-    folder.change("it.ron", r#"every: Exponential("150ms"), until: "1s""#, r#"every: "60ms""#);
+    folder.change("it.ron", r#"Exponential("150ms")"#, r#"Exponential("30ms")"#);
     assert_has(&expect(&folder, 1, "hunt it.ron --runs 5000"), &["FOUND MISSED Eventually"]);
 
     let counts = "from pessimist import Node, run\nclass Own(Node):\n    defaults = {'repeats': True}\n    \
@@ -157,6 +157,46 @@ fn the_workload_ends_early_unless_a_claim_waits_for_it() {
     let fields = r#"faults: [], workload: [(every: "1ms", by: "a", op: Get("x"))],
         expect: [Eventually(that: "some node x: x.count > 90")]"#;
     expect(&with_program("counts", counts, &scenario(fields)), 0, "hunt it.ron --runs 300");
+}
+
+#[test]
+#[ignore = "slow"]
+fn an_early_end_of_the_workload_is_not_blamed_on_the_protocol() {
+    let batches = "from pessimist import Node, run\nclass Own(Node):\n    defaults = {'repeats': True}\n    \
+        def boot(self): self.open = 0\n    def do_Get(self, op, key): self.open = (self.open + 1) % 10\nrun(Own)";
+    let fields = r#"faults: [(label: "quiet", at: "90ms", do: Mark)], workload: [(every: "1ms", times: 50, by: "a", op: Get("x"))],
+        expect: [Eventually(that: "each node x: x.open = 0", after: "quiet")]"#;
+    let folder = with_program("batches", batches, &scenario(fields));
+    expect(&folder, 0, "hunt it.ron --runs 300");
+
+    folder.change("main.py", "% 10", "% 11");
+    expect(&folder, 1, "hunt it.ron --runs 300");
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_condition_gets_the_further_operations_that_it_waits_for() {
+    let counts = "from pessimist import Node, run\nclass Own(Node):\n    defaults = {'repeats': True}\n    \
+        def boot(self): self.count = 0\n    def do_Get(self, op, key): self.send('b', 'Add')\n    \
+        def on_Add(self, sender): self.count += 1\nrun(Own)";
+    let fields = r#"explore: (drops: Any), workload: [(every: "9ms", by: "a", op: Get("x"))],
+        expect: [Eventually(that: "b.count >= 9")]"#;
+    let folder = with_program("further", counts, &scenario(fields));
+    expect(&folder, 0, "hunt it.ron --runs 300");
+
+    folder.change("it.ron", r#""9ms","#, r#""9ms", until: "99ms","#);
+    expect(&folder, 1, "hunt it.ron --runs 300");
+}
+
+#[test]
+#[ignore = "slow"]
+fn only_the_python_library_gets_bytecode() {
+    let folder = with_program("bytecode", &format!("import own{PROGRAM}"), &scenario(LIVENESS));
+    folder.write("own.py", "");
+    expect(&folder, 0, "run it.ron");
+    let files = std::fs::read_dir(folder.0.join("__pycache__")).unwrap().flatten();
+    let names = Vec::from_iter(files.map(|it| it.file_name().into_string().unwrap()));
+    assert!(matches!(&names[..], [name] if name.starts_with("pessimist.")), "{names:?}");
 }
 
 #[test]
@@ -247,7 +287,7 @@ mod soak {
         let files = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/published")).unwrap().flatten();
         let names =
             Vec::from_iter(files.filter_map(|it| Some(it.file_name().to_str()?.strip_suffix(".py")?.to_owned())));
-        assert!(names.len() >= 15);
+        assert!(names.len() >= 20);
         for name in names {
             let folder = published("fixed", &name);
             folder.write("known.ron", &read(&format!("tests/published/{name}-known.ron")));
@@ -260,7 +300,7 @@ mod soak {
     #[test]
     #[ignore = "slow"]
     fn deep_bugs_are_found() {
-        for name in ["paxos-promise", "zab-epoch", "raft-figure-8"] {
+        for name in ["paxos-promise", "zab-epoch", "raft-figure-8", "raft-membership"] {
             expect(&published("deep", name), 1, "hunt it.ron");
         }
     }
