@@ -189,7 +189,7 @@ pub enum Fact {
         amount: i64,
     },
     /// This client writes a value that may replace the values that it has read. Each write of a key must store a different value,
-    /// because checks identify a write by its value.
+    /// because checks identify a write by its value. With `overwrites`, it may also replace all writes that ended before it began.
     Replaces {
         /// The write.
         operation: OperationId,

@@ -58,6 +58,27 @@ fn explained<T: Copy + Display, M: AsRef<str>>(heading: &str, words: &[T], meani
     format!("{heading}\n{}\n", words.iter().map(line).collect::<Vec<_>>().join("\n"))
 }
 
+fn explained_facts(invocation: &Invocation, heading: &str, kinds: &[FactKind]) -> String {
+    explained(heading, kinds, |kind| {
+        let text = invocation.sources.and_then(|it| SourceDocumentation(it).fact(kind.name())).unwrap_or_default();
+        format!("{{{}}} {text}", kind.fields().join(", "))
+    })
+}
+
+/// Explains the property with this name, and the facts that it needs.
+fn about_property(invocation: &Invocation, name: &str) -> Option<String> {
+    let property = *Property::ALL.iter().find(|property| property.name() == name)?;
+    let mut text = explained("PROPERTY, for Holds(..) and Violated(..)", &[property], Property::promise);
+    if !property.judged_by().is_empty() {
+        text += &explained_facts(
+            invocation,
+            "FACTS that it needs. It may also use others: see `help facts`",
+            property.judged_by(),
+        );
+    }
+    Some(text)
+}
+
 pub fn overview() -> Result<Exit, CliError> {
     arguments::grammar().print_help()?;
     Ok(Exit::Met)
@@ -86,14 +107,8 @@ pub fn help(invocation: &Invocation, topic: &str) -> Result<Exit, CliError> {
             Some(explained("MEASURES, for AtLeast(.., 1) and AtMost(.., 1)", Measure::ALL, Measure::meaning))
         }
         "facts" => {
-            let meaning = |kind: FactKind| {
-                let text = sources.and_then(|it| SourceDocumentation(it).fact(kind.name())).unwrap_or_default();
-                format!("{{{}}} {text}", kind.fields().join(", "))
-            };
-            Some(
-                explained("FACTS and their fields, for  on: Fact(kind: .., node: \"n1\")", FactKind::ALL, meaning)
-                    + OPTIONAL_FIELDS,
-            )
+            let heading = "FACTS and their fields, for  on: Fact(kind: .., node: \"n1\")";
+            Some(explained_facts(invocation, heading, FactKind::ALL) + OPTIONAL_FIELDS)
         }
         "protocols" => registry.reference(None),
         name if name.contains('/') => library::find(name).map(str::to_owned),
@@ -102,7 +117,7 @@ pub fn help(invocation: &Invocation, topic: &str) -> Result<Exit, CliError> {
             None => registry.reference(Some(protocol)),
         },
     };
-    let Some(text) = text else {
+    let Some(text) = text.or_else(|| about_property(invocation, topic)) else {
         let commands: Vec<&str> = cli.get_subcommands().map(clap::Command::get_name).collect();
         let protocols: Vec<&str> = registry.names().collect();
         let scenarios: Vec<&str> = library::names().collect();

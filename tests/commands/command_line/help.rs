@@ -92,3 +92,10 @@ fn help_takes_its_explanations_from_the_protocol_itself() {
     }
     assert!(!stdout(&["help", "Merged"]).contains("TreeWithCircles"), "no scenario can name this value");
 }
+
+#[test]
+fn the_help_on_a_property_explains_its_facts() {
+    let help = stdout(&["help", "WritesKept"]);
+    assert!(help.contains("an acknowledged write") && help.contains("Stored  {key"), "{help}");
+    assert!(!help.contains("BecameLeader"), "{help}");
+}
