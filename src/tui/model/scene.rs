@@ -208,10 +208,22 @@ fn picture(model: &mut Model) -> Picture {
     let mut picture = model.show.session.picture(model.cursor);
     for (node, shown) in model.trace().cluster().ids().zip(&mut picture.nodes) {
         let status = model.history.status(node, model.cursor);
-        let without_state = if status.is_up { status.badge() } else { Badge::role("starting") };
+        let mut without_state = if status.is_up { status.badge() } else { Badge::role("starting") };
+        if shown.badge.is_none() && without_state.role.is_empty() && is_about_to_crash(model, node) {
+            without_state.role = "crashing";
+        }
         shown.badge = Some(shown.badge.take().unwrap_or(without_state)).filter(|_| !status.has_crashed());
     }
     picture
+}
+
+/// Returns whether a node crashes after the cursor's event, at the same time.
+fn is_about_to_crash(model: &Model, node: NodeId) -> bool {
+    let trace = model.trace();
+    let later = (model.cursor.0..trace.len() as u32).map(EventId);
+    later
+        .take_while(|id| trace.record(*id).time() == trace.record(model.cursor).time())
+        .any(|id| model.history.status(node, id).has_crashed())
 }
 
 fn plan(model: &mut Model, layout: Layout) -> Plan {

@@ -273,3 +273,13 @@ fn a_later_session_offers_the_branches_that_were_not_deleted() {
     keys(&mut second, "ob");
     assert!(frame(&second).contains("pessimist view branch 1") && !frame(&second).contains("branch 2"));
 }
+
+#[test]
+fn the_card_of_a_node_that_crashes_in_this_step_says_so() {
+    let name = "start/search-two-generals";
+    let mut model = pictured(runs::with_hands(name, pessimist_scenario::library::find(name).unwrap()));
+    go_to(&mut model, "e3");
+    assert!(!frame(&model).contains("crashing"));
+    keys(&mut model, "2bc");
+    assert!(frame(&model).contains("crashing"), "{}", frame(&model));
+}
