@@ -109,12 +109,23 @@ impl Followed {
             self.values(index, source).into_iter().partition(|it| !matches!(it.1, None | Some(Value::Absent)));
         let known = known.into_iter().filter_map(|(subject, value)| Some(format!("{subject} {}", value?)));
         let lacking: Vec<String> = lacking.into_iter().map(|it| it.0).collect();
-        let known = known.collect::<Vec<_>>().join(", ");
+        let known = known.chain(self.changes_in_words(index, source)).collect::<Vec<_>>().join(", ");
         match (known.as_str(), lacking.as_slice()) {
             (_, []) => known,
             ("", _) => format!("no value: {}", lacking.join(" ")),
             _ => format!("{known}; no value: {}", lacking.join(" ")),
         }
+    }
+
+    /// Describes each change whose moment has come: `Elections since cut 2`.
+    fn changes_in_words(&self, index: usize, source: &mut dyn Source) -> Vec<String> {
+        let name = |node: NodeId| self.cluster.name(node).to_owned();
+        let changes = self.conditions[index].changes.iter().zip(&self.starts[index]);
+        let words = changes.filter_map(|((label, subject), start)| {
+            let change = self.value(subject, None, source)?.number()?.saturating_sub((*start)?);
+            Some(format!("{} since {label} {}", subject.words(&name), Value::Number(change)))
+        });
+        words.collect()
     }
 
     fn compares(&self, index: usize, comparison: &Comparison, source: &mut dyn Source) -> Option<bool> {

@@ -137,6 +137,7 @@ fn changes_count_from_a_label_on() {
     elections.begin("cut", &mut Measured(4));
     assert_eq!(elections.holds(0, &mut Measured(5)), Some(true));
     assert_eq!(elections.holds(0, &mut Measured(6)), Some(false));
+    assert_eq!(elections.values_in_words(0, &mut Measured(6)), "Elections 6, Elections since cut 2");
 }
 
 #[test]

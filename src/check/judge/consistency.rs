@@ -96,6 +96,7 @@ fn judge_linearizable(history: &History, cluster: &Cluster, most_states: Option<
     let mut budget = Budget { states: most_states.unwrap_or(STATES), go_on: &mut until(most_states) };
     match linearizable(&calls, Meaning::RUN, &mut budget) {
         Judgement::Explained { calls: 0, .. } => Ordered::Kept("no client learned anything".to_owned()),
+        Judgement::Explained { calls: 1, .. } => Ordered::Kept("a linearization explains the only call".to_owned()),
         Judgement::Explained { calls, keys: 1 } => {
             Ordered::Kept(format!("a linearization explains all {calls} calls"))
         }

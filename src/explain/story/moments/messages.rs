@@ -30,7 +30,11 @@ pub fn tell(steps: Steps, stretches: &Stretches, moments: &mut Vec<Moment>) {
     // The line of a wait says that the message will be used, so no question may stand between the two.
     let waits =
         steps.trace.ids().filter(|id| end_of_wait(steps, *id).is_some_and(|end| stretches.are_same(*id, end)));
-    moments.extend(waits.take(MOST_TOLD).map(|event| Moment::new(event, WAITS, Class::Other, Says::Waits(event))));
+    for event in waits.take(MOST_TOLD) {
+        let is_request = steps.send(event).is_some_and(|send| steps.is_at_client(send));
+        let says = if is_request { Says::ReplyWaits(event) } else { Says::Waits(event) };
+        moments.push(Moment::new(event, WAITS, Class::Other, says));
+    }
 }
 
 /// Returns the arrivals and losses that a verbose story tells.

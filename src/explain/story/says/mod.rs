@@ -37,6 +37,8 @@ pub(super) enum Says {
     SecondCopy(EventId),
     /// A node only stores the message of this delivery, and acts on it later.
     Waits(EventId),
+    /// A node answers this request of a client only in a later step.
+    ReplyWaits(EventId),
     /// The deliveries that a decision has needed.
     Quorum(Vec<EventId>),
     Boot(Vec<NodeId>),
@@ -91,6 +93,7 @@ impl Says {
                 )
             }
             Says::Waits(event) => format!("{}. The message has to wait", event_text(trace, *event)),
+            Says::ReplyWaits(event) => format!("{}. The reply has to wait", event_text(trace, *event)),
             Says::Quorum(replies) => {
                 let senders = sorted_distinct(replies.iter().filter_map(|reply| trace.peer(*reply)));
                 format!("that took {} from {}", message_text(trace, replies[0]), company(trace, &senders))
