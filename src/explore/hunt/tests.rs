@@ -11,7 +11,7 @@ use std::sync::Arc;
 fn scenario(fields: &str) -> Scenario {
     let text = format!(
         r#"Scenario(title: "t", protocol: Raft(), cluster: {{"replica": ["n1", "n2", "n3"], "client": ["c"]}}, until: "1s",
-        workload: [(every: "70ms", by: "c", op: Put("x", Fresh), timeout: "200ms"), (every: "90ms", by: "c", op: Get("x"))],
+        workload: [(every: "70ms", by: "c", op: Put("x", Fresh), timeout: "200ms"), (every: Exponential("90ms"), by: "c", op: Get("x"))],
         expect: [Holds(RaftSafety)], {fields})"#
     );
     Scenario::parse("t.ron", &text, None).unwrap_or_else(|mistake| panic!("{mistake}"))
