@@ -76,6 +76,17 @@ impl Purpose {
 
     /// Returns the failure that a run has if it ends at this time.
     pub fn failure_so_far(self, scenario: &Scenario, judge: &Judge, end: SimTime) -> Option<RunFailure> {
+        self.failure_unless(scenario, judge, end, &mut |_| false)
+    }
+
+    /// Like [`Self::failure_so_far`], but skips each missed expectation for whose index `is_excused` returns true.
+    pub(crate) fn failure_unless(
+        self,
+        scenario: &Scenario,
+        judge: &Judge,
+        end: SimTime,
+        is_excused: &mut dyn FnMut(usize) -> bool,
+    ) -> Option<RunFailure> {
         if let Some(violation) = first_violation(scenario, judge) {
             return Some(RunFailure::Broken(Box::new(violation.clone())));
         }
@@ -85,6 +96,7 @@ impl Purpose {
             match self.ruling(&expectation.claim, judge, end) {
                 Ruling::Held => {}
                 Ruling::NothingToJudge => unjudged = unjudged.or(Some(index)),
+                _ if is_excused(index) => {}
                 _ => return Some(RunFailure::Missed(index)),
             }
         }

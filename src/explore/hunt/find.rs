@@ -44,14 +44,15 @@ impl Confirmation<'_> {
         };
         let under_load = Plan { seed: plan.seed, faults: [faults, &[Planned::CalmUnderLoad(time)]].concat() };
 
-        let (events, find) = self.run_for(Purpose::Hunt, plan);
-        match find.as_ref().and_then(|find| find.goal) {
-            Some(Goal::Missed(index)) if self.may_need_operations(index) => {
-                let (more, is_missed) = self.misses(&under_load, index).unwrap_or((0, true));
-                (events + more, find.filter(|_| is_missed))
-            }
-            _ => (events, find),
-        }
+        let mut events_under_load = 0;
+        let mut holds_under_load = |index| {
+            let (events, is_missed) = self.misses(&under_load, index).unwrap_or((0, true));
+            events_under_load += events;
+            !is_missed
+        };
+        let mut is_excused = |index| self.may_need_operations(index) && holds_under_load(index);
+        let (events, find) = self.run_with_excuses(Purpose::Hunt, plan, &mut is_excused);
+        (events + events_under_load, find)
     }
 
     /// Returns whether the expectation with this index may wait for operations that a calm end has stopped.
@@ -69,6 +70,15 @@ impl Confirmation<'_> {
     }
 
     pub fn run_for(&self, purpose: Purpose, plan: Plan) -> (u64, Option<Find>) {
+        self.run_with_excuses(purpose, plan, &mut |_| false)
+    }
+
+    fn run_with_excuses(
+        &self,
+        purpose: Purpose,
+        plan: Plan,
+        is_excused: &mut dyn FnMut(usize) -> bool,
+    ) -> (u64, Option<Find>) {
         let prepared =
             plan.scenario(self.scenario).and_then(|scenario| Ok((self.registry.prepare(&scenario)?, scenario)));
         // A calm end can exceed the longest time that a scenario may have.
@@ -76,7 +86,7 @@ impl Confirmation<'_> {
         let (events, failure) = match runner.judge(plan.seed) {
             Ok(run) => {
                 let purpose = if is_endless(run.over) { Purpose::Unfinished } else { purpose };
-                let failure = purpose.failure_so_far(&scenario, &run.judge, run.end);
+                let failure = purpose.failure_unless(&scenario, &run.judge, run.end, is_excused);
                 let told = failure.map(|it| (it.goal(&scenario, &run.judge), it.headline(&scenario, &run)));
                 (counted_events(&*runner, &run.judge, run.events), told)
             }

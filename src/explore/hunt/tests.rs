@@ -38,9 +38,13 @@ fn walks(fields: &str) -> Vec<Trace> {
     };
     let mut traces = Vec::new();
     let mut all = generation.run(&starts, &|run| ends(&run.unwrap().judge));
-    let ends_workload =
-        |it: &Walked| it.notes.decisions(it.end).iter().any(|it| matches!(it, Decision::EndOfWorkload(..)));
-    assert!((5..25).contains(&all.iter().filter(|(walked, _)| ends_workload(walked)).count()));
+    let ends_only_writes = |it: &Walked| {
+        it.notes
+            .decisions(it.end)
+            .iter()
+            .any(|it| matches!(it, Decision::EndOfWorkload(_, workload::Entries::Writing)))
+    };
+    assert!((5..25).contains(&all.iter().filter(|(walked, _)| ends_only_writes(walked)).count()));
 
     let mut rests = Vec::new();
     for (walked, _) in &mut all {
