@@ -5,7 +5,7 @@ use crate::events::elapsed;
 use crate::lists::distinct;
 use crate::run_index::is_minority;
 use crate::words::{listed, millis};
-use pessimist_node::{EventId, LeaderWords, NodeId, SharedSort, SimSpan, leader_words};
+use pessimist_node::{EventId, Fact, LeaderWords, NodeId, SharedSort, SimSpan, leader_words};
 use pessimist_trace::{NAMED, Trace, called, count_of};
 
 #[derive(Clone, Debug, PartialEq)]
@@ -106,6 +106,9 @@ impl Leaders {
                 let verbs = if nodes.len() == 1 { "gives way and follows" } else { "give way and follow" };
                 format!("{} {verbs} in term {term}", company(trace, nodes))
             }
+            Leaders::StillLeads { node, term } if !declares_other_roles(trace) => {
+                format!("{} has led {period} {term}, and has not reported that it stepped down", name(node))
+            }
             Leaders::StillLeads { node, term } => {
                 format!("{} does not know this: it believes that it still leads {period} {term}", name(node))
             }
@@ -129,6 +132,11 @@ impl Leaders {
             Leaders::StepsDown { node, term, newer, from } => steps_down(trace, name(node), *term, *newer, *from),
         }
     }
+}
+
+/// Returns whether any node declares a role other than leader. If none does, the protocol may step down without a fact.
+fn declares_other_roles(trace: &Trace) -> bool {
+    trace.facts().any(|(.., fact)| matches!(fact, Fact::BecameFollower { .. } | Fact::BecameCandidate { .. }))
 }
 
 fn prompt_words(trace: &Trace, name: &str, prompt: Prompt) -> String {
