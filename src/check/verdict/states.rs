@@ -59,7 +59,7 @@ impl Judge {
                 }
                 let text = match end > moment.time {
                     true => format!("{claim}: not in the remaining {}{during}", brief(end.since(moment.time))),
-                    false => format!("{claim}: not reached, and the run ends at once{during}"),
+                    false => format!("{claim}: not reached, and the run has no later event{during}"),
                 };
                 let values = if let State::Meets(condition) = that { self.last_values(condition, end) } else { None };
                 let text = text + &values.map_or(String::new(), |values| format!("; at the end: {values}"));
