@@ -76,11 +76,32 @@ fn a_find_on_ordered_links_is_short_and_the_same_on_any_threads() {
 #[ignore = "slow"]
 fn a_fault_stays_on_its_message_if_earlier_operations_go() {
     let folder = published("targets", "lease-start");
-    // A known limit: the finds of some seeds keep a fourth operation.
-    expect(&folder, 1, "hunt it.ron --seed 2 --out found.ron");
+    let scenario = r#"Scenario(title: "t", protocol: Lease(), cluster: {"replica": ["n1", "n2"], "client": ["c1", "c2"]},
+        contacts: {"c1": "n1", "c2": "n2"}, network: (delay: "5ms"), expect: [Holds(Linearizable)], until: "2s",
+        workload: [(at: "1ms", by: "c2", op: Get("x")), (at: "300ms", by: "c2", op: Get("x")), (at: "600ms", by: "c2", op: Get("x")),
+            (at: "810ms", by: "c1", op: Put("x", 1)), (at: "830ms", by: "c2", op: Get("x"))],
+        faults: [(on: Message(kind: "Grant", from: "n1", to: "n2"), nth: 3, do: Arrive("31ms 17ns"))])"#;
+    folder.write("it.ron", scenario);
+    expect(&folder, 0, "shrink it.ron --out small.ron");
+    let small = folder.read("small.ron");
+    assert_eq!(small.matches("op:").count(), 3, "a read, a write and the stale read:\n{small}");
+    assert!(small.contains("Arrive(") && !small.contains("ns\""), "{small}");
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_find_needs_each_of_its_operations_and_faults() {
+    let folder = published("needed", "lease-start");
+    expect(&folder, 1, "hunt it.ron --out found.ron");
     let found = folder.read("found.ron");
-    assert_eq!(found.matches("op:").count(), 3, "a read, a write and the stale read:\n{found}");
     assert!(found.contains("Arrive(") && !found.contains("ns\""), "{found}");
+
+    // If the first read is retried at the server, the client needs one more read to return to the cache.
+    assert!((3..=4).contains(&found.matches("op:").count()), "{found}");
+    for entry in found.lines().filter(|line| line.contains("op:") || line.contains("do:")) {
+        folder.write("less.ron", &found.replacen(entry, "", 1));
+        assert_has(&expect(&folder, 1, "run less.ron"), &["the scenario expects to break Linearizable"]);
+    }
 }
 
 #[test]
@@ -137,6 +158,21 @@ fn the_story_of_a_short_run_tells_each_operation() {
 
 #[test]
 #[ignore = "slow"]
+fn a_story_tells_the_belief_of_an_old_leader_only_if_nodes_declare_other_roles() {
+    // The many messages keep the story from telling each step.
+    let leads = "from pessimist import Node, run\nclass Own(Node):\n    defaults = {'repeats': True}\n    \
+        def boot(self): self.send('a' if self.me == 'b' else 'b', 'Tick')\n    def on_Tick(self, sender): self.boot()\n    \
+        def do_Put(self, op, key, value): self.fact('BecameLeader', term=value)\nrun(Own)";
+    let fields = r#"workload: [(at: "20ms", by: "a", op: Put("x", 1)), (at: "50ms", by: "b", op: Put("x", 2))]"#;
+    let folder = with_program("belief", leads, &scenario(fields));
+    assert_has(&expect(&folder, 0, "run it.ron"), &["a has led term 1, and has not reported that it stepped down"]);
+
+    folder.change("main.py", "self.fact(", "self.fact('BecameFollower', term=value); self.fact(");
+    assert_has(&expect(&folder, 0, "run it.ron"), &["it believes that it still leads term 1"]);
+}
+
+#[test]
+#[ignore = "slow"]
 fn the_advice_for_an_unchecked_condition_works() {
     let fields = format!(r#"faults: [(at: "50ms", lasting: "1ms", do: Crash("a"))], {LIVENESS}"#);
     let folder = with_program("advice", PROGRAM, &scenario(&fields));
@@ -187,6 +223,20 @@ fn a_condition_gets_the_further_operations_that_it_waits_for() {
 
     folder.change("it.ron", r#""9ms","#, r#""9ms", until: "99ms","#);
     expect(&folder, 1, "hunt it.ron --runs 300");
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_condition_that_only_needs_further_operations_hides_no_other_failure() {
+    let counts = "from pessimist import Node, run\nclass Own(Node):\n    defaults = {'repeats': True}\n    \
+        def boot(self): self.count, self.first = 0, False\n    \
+        def do_Get(self, op, key): self.count += 1; self.send('b', 'Add', number=self.count)\n    \
+        def on_Add(self, sender, number): self.count += 1; self.first |= number == 1\nrun(Own)";
+    // The run has ten operations, so each loss that breaks the second condition also delays the first.
+    let fields = r#"explore: (drops: Any), workload: [(every: "9ms 400us", by: "a", op: Get("x"))],
+        expect: [Eventually(that: "b.count >= 10"), Eventually(that: "b.first")]"#;
+    let printed = expect(&with_program("hidden", counts, &scenario(fields)), 1, "hunt it.ron --runs 300");
+    assert_has(&printed, &[r#"FOUND MISSED Eventually(that: "b.first")"#]);
 }
 
 #[test]
