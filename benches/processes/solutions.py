@@ -15,9 +15,9 @@ from pathlib import Path
 from cpu import ROOT, Measured, build, measure
 
 BASELINE = "1f3d7a72"
-# The solution of `invariant` is no program, and the baseline lacks the last two.
-LEFT_OUT = {"invariant", "template", "multi-paxos", "sharded-store"}
-ASSIGNMENTS = sorted({file.parents[1].name for file in ROOT.glob("assignments/*/python/main.py")} - LEFT_OUT)
+# The solution of `invariant` is no program.
+ASSIGNMENTS = sorted({file.parents[1].name for file in ROOT.glob("assignments/*/python/main.py")} - {"invariant", "template"})
+IN_BASELINE = [name for name in ASSIGNMENTS if name not in ("multi-paxos", "sharded-store")]
 
 # With the same secret, both programs grade the same hidden seeds.
 COMMANDS = {"test": ["test", "lab"], "grade": ["grade", "lab", "--secret", "benchmark", "--format", "csv", "--out", "marks.csv"]}
@@ -25,7 +25,7 @@ COMMANDS = {"test": ["test", "lab"], "grade": ["grade", "lab", "--secret", "benc
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("assignments", nargs="*", metavar="ASSIGNMENT", help=f"default: {' '.join(ASSIGNMENTS)}")
+    parser.add_argument("assignments", nargs="*", metavar="ASSIGNMENT", help=f"default: {' '.join(IN_BASELINE)}")
     parser.add_argument("--baseline", type=Path, metavar="PROGRAM", help=f"default: a release build of {BASELINE}, in target/baseline")
     parser.add_argument("--today", type=Path, metavar="PROGRAM", help="default: a release build of these sources")
     parser.add_argument("--only", choices=list(COMMANDS), help="measure only this command")
@@ -33,12 +33,14 @@ def main() -> None:
     options = parser.parse_args()
     for name in set(options.assignments) - set(ASSIGNMENTS):
         parser.error(f"expected one of {' '.join(ASSIGNMENTS)}, found {name}")
+    if not options.baseline and set(options.assignments) - set(IN_BASELINE):
+        parser.error(f"{BASELINE} has only {' '.join(IN_BASELINE)}; name a later program with --baseline")
     if options.times < 1:
         parser.error(f"expected --times 1 or more, found {options.times}")
     programs = [(options.baseline or build_baseline()).resolve(), (options.today or build(ROOT)).resolve()]
 
     print(f"{'CPU time':<12} {'command':<8} {'baseline':>10} {'today':>10} {'ratio':>6}")
-    for assignment in options.assignments or ASSIGNMENTS:
+    for assignment in options.assignments or IN_BASELINE:
         for command in [options.only] if options.only else COMMANDS:
             # The programs take turns, so that a change of the machine's load affects both.
             rounds = [compare(programs, assignment, command) for _ in range(options.times)]
