@@ -1,7 +1,8 @@
 """Measures the CPU time to the first failure on one thread: of today's `hunt`, and of a baseline's `sweep` and `hunt`.
 
 The time of a method is all its time, divided by its failures. Without a failure, that is only a lower limit, which is marked with `>`.
-A hunt is stopped at its line FOUND, before it shrinks. The bugs are those in benches/planted/bugs.tsv and in tests/published.
+Today's hunt is stopped at its line FOUND, before it shrinks. The bugs are those in benches/planted/bugs.tsv and in tests/published.
+The baseline's hunt ignores the fault model, so its find of a published bug counts only if the fixed protocol passes that run.
 Each core measures one bug at a time.
 """
 
@@ -65,7 +66,8 @@ def efforts(options: argparse.Namespace, words: list[str]) -> tuple[Effort, Effo
         old_words = [scenario, *words[1:]]
         sweep = swept(options.baseline, old_words, options.seeds, options.seconds)
         # The old hunt matters only if it is faster than the sweep.
-        old = hunted(options.baseline, old_words, options.seeds, min(options.seconds, options.seeds * sweep.to_one()))
+        most = min(options.seconds, options.seeds * sweep.to_one())
+        old = hunted(options.baseline, old_words, options.seeds, most, tries_fix="--program" in words)
     return sweep, old, hunted(options.today, words, options.seeds, options.seconds)
 
 
@@ -106,14 +108,24 @@ def bugs(folder: Path) -> Iterator[tuple[str, list[str]]]:
         yield program.stem, [str(program.with_suffix(".ron")), "--program", shutil.copy(str(program), str(folder))]
 
 
-def hunted(program: str, words: list[str], wanted: int, most: float) -> Effort:
+def hunted(program: str, words: list[str], wanted: int, most: float, tries_fix: bool = False) -> Effort:
     effort = Effort()
     for seed in range(wanted):
-        seconds, output = run([program, "hunt", *words, "--seed", str(seed), "--runs", "100000000"], most - effort.seconds)
-        effort = Effort(effort.seconds + seconds, effort.failures + ("\nFOUND " in output))
+        command = [program, "hunt", *words, "--seed", str(seed), "--runs", "100000000"]
+        with tempfile.TemporaryDirectory() as folder:
+            find = Path(folder, "found.ron")
+            seconds, output = run([*command, "--out", str(find)], most - effort.seconds, awaits_file=tries_fix)
+            is_found = "\nFOUND " in output and not (tries_fix and fails_with_fix(program, find, words[1:]))
+        effort = Effort(effort.seconds + seconds, effort.failures + is_found)
         if effort.seconds >= most:
             break
     return effort
+
+
+def fails_with_fix(program: str, find: Path, options: list[str]) -> bool:
+    """Runs a find with the fixed protocol. A find expects its failure, so status 0 means that the failure remains."""
+    find.write_text(find.read_text().replace("bug: true", "bug: false"))
+    return subprocess.run([program, "run", str(find), *options], capture_output=True, check=False).returncode == 0
 
 
 def swept(program: str, words: list[str], wanted: int, most: float) -> Effort:
@@ -127,7 +139,7 @@ def swept(program: str, words: list[str], wanted: int, most: float) -> Effort:
     return effort
 
 
-def run(command: list[str], most: float) -> tuple[float, str]:
+def run(command: list[str], most: float, awaits_file: bool = False) -> tuple[float, str]:
     """Runs a command until it ends, prints FOUND, or has used this CPU time. Returns that time and its output."""
     with tempfile.NamedTemporaryFile() as file:
         process = subprocess.Popen([*command, "--jobs", "1"], stdout=file, stderr=file)
@@ -137,6 +149,8 @@ def run(command: list[str], most: float) -> tuple[float, str]:
             seconds = max(seconds, cpu_seconds(process.pid))
             output = Path(file.name).read_text()
         output = Path(file.name).read_text()
+        if awaits_file and "\nFOUND " in output:
+            process.wait()
         if process.poll() not in (None, 0, 1):
             raise SystemExit(f"{' '.join(command)} has failed:\n{output}")
         process.send_signal(signal.SIGKILL)
