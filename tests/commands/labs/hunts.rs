@@ -102,6 +102,9 @@ fn a_find_needs_each_of_its_operations_and_faults() {
         folder.write("less.ron", &found.replacen(entry, "", 1));
         assert_has(&expect(&folder, 1, "run less.ron"), &["the scenario expects to break Linearizable"]);
     }
+
+    expect(&folder, 1, "hunt it.ron --seed 2 --out other.ron");
+    assert_eq!(folder.read("other.ron").matches("op:").count(), 3, "a read, a write and the stale read");
 }
 
 #[test]
