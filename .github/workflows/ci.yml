@@ -19,7 +19,7 @@ jobs:
   gate:
     name: ${{ github.event_name == 'schedule' && 'soak' || 'gate' }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 90
     # Debian 12, as root, with rustup: the gate installs Java and Chromium with apt-get. The version of Rust is fixed, because each new one
     # has new lints.
     container:

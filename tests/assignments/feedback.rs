@@ -1,6 +1,6 @@
 //! Uses the feedback on an exam as a student does: saves the scenario, sees it fail, corrects the mistake, and sees it pass.
 
-use crate::{Folder, assignment};
+use crate::{assignment, with_scenarios};
 use pessimist::course::assignments::How;
 use pessimist::course::exam::take;
 use pessimist::course::{Finding, Lab};
@@ -17,7 +17,7 @@ const SAVE: &str = ", next to Cargo.toml:\n\n";
 pub fn can_be_used(name: &str, solution: fn() -> Registry, mut mistakes: Vec<(&'static str, Registry)>, most: usize) {
     let assignment = assignment(name);
     let (mistake, registry) = mistakes.swap_remove(name.len() % mistakes.len());
-    let folder = Folder::with_scenarios(assignment, "feedback");
+    let folder = with_scenarios(assignment, "feedback");
     let exam = Lab::new(registry, &folder.0).watched_from_outside(|_| {});
     let mut used = 0;
     for test in assignment.exam.iter().filter(|test| test.scenario.starts_with("hidden/")) {

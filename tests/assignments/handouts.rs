@@ -1,11 +1,12 @@
 //! Follows the handouts as a student does: runs each command, and writes the scenarios that they suggest.
 
-use crate::{Folder, assignment};
+use crate::{assignment, with_scenarios};
 use pessimist::cli::{Exit, execute};
 use pessimist::course::Lab;
 use pessimist::course::assignments::Assignment;
 use pessimist::course::starter_crate::handout;
 use pessimist::scenario::Registry;
+use pessimist_testing::Folder;
 use regex::Regex;
 use std::fs;
 
@@ -29,7 +30,7 @@ fn words(command: &str) -> Vec<String> {
 
 /// Returns the assignment's scenarios, with the one that the handout suggests, or else a copy of the first.
 fn folder(assignment: &Assignment, what: &str) -> Folder {
-    let folder = Folder::with_scenarios(assignment, what);
+    let folder = with_scenarios(assignment, what);
     let mine = suggested(assignment).unwrap_or_else(|| assignment.scenarios[0].1.to_owned());
     fs::write(folder.0.join(MINE), mine).unwrap();
     // The handout of the last part of Raft's log asks for scenarios of the part before.

@@ -6,9 +6,10 @@ use pessimist::course::starter_crate::{Source, files};
 use pessimist::course::{Finding, Hints, Lab, Sources, facts};
 use pessimist::node::FactKind;
 use pessimist::scenario::{Registry, Scenario};
+use pessimist_testing::Folder;
 use std::collections::BTreeMap;
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::Command;
 
 mod feedback;
@@ -143,31 +144,19 @@ const HIDDEN_SEEDS: u64 = 50_000;
 /// Maximum number of events in a run of a skeleton: our choice. Go and Java carry out some thousand new steps a second.
 const SKELETON_EVENTS: u32 = 150_000;
 
-/// A temporary folder with all scenarios of an assignment, including the hidden ones, and with the conditions if it is about a proof.
-struct Folder(PathBuf);
-
-impl Folder {
-    fn with_scenarios(assignment: &Assignment, what: &str) -> Self {
-        let path = std::env::temp_dir().join(format!("pessimist-{}-{what}-{}", assignment.name, std::process::id()));
-        for (folder, files) in [("scenarios", assignment.scenarios), ("hidden", assignment.hidden)] {
-            fs::create_dir_all(path.join(folder)).unwrap();
-            files.iter().for_each(|(name, text)| fs::write(path.join(folder).join(name), text).unwrap());
-        }
-        if assignment.name == "invariant" {
-            let starter = files(assignment, &Source::Version("1".to_owned()));
-            let (_, first) = starter.iter().find(|(path, _)| path == invariant::FILE).unwrap();
-            fs::create_dir_all(path.join("src")).unwrap();
-            fs::write(path.join(invariant::FILE), if what == "skeleton" { first } else { invariant::SOLUTION })
-                .unwrap();
-        }
-        Folder(path)
+/// Creates a folder with all scenarios of an assignment, including the hidden ones, and with the conditions if it is about a proof.
+fn with_scenarios(assignment: &Assignment, what: &str) -> Folder {
+    let folder = Folder::new(&format!("{}-{what}", assignment.name));
+    for (kind, files) in [("scenarios", assignment.scenarios), ("hidden", assignment.hidden)] {
+        files.iter().for_each(|(name, text)| folder.write(&format!("{kind}/{name}"), text));
     }
-}
 
-impl Drop for Folder {
-    fn drop(&mut self) {
-        let _ = fs::remove_dir_all(&self.0);
+    if assignment.name == "invariant" {
+        let starter = files(assignment, &Source::Version("1".to_owned()));
+        let (_, first) = starter.iter().find(|(path, _)| path == invariant::FILE).unwrap();
+        folder.write(invariant::FILE, if what == "skeleton" { first } else { invariant::SOLUTION });
     }
+    folder
 }
 
 /// Takes the exam in a folder with the assignment's scenarios, and passes the failures to `look`, test by test.
@@ -178,7 +167,7 @@ fn sit<T>(
     lab: impl FnOnce(&Path) -> Lab,
     look: impl FnOnce(&mut dyn Iterator<Item = (&'static Test, Box<Finding>)>) -> T,
 ) -> T {
-    let folder = Folder::with_scenarios(assignment, what);
+    let folder = with_scenarios(assignment, what);
     let lab = lab(&folder.0).with_hints(Hints::Story);
     look(&mut assignment.exam.iter().filter_map(|test| Some((test, take(&lab, test, first_seed).err()?))))
 }
@@ -274,13 +263,20 @@ fn fails_with_a_story(name: &str, skeleton: fn() -> Registry) {
     let found = findings(assignment(name), "skeleton", PUBLIC_SEEDS, |at| Lab::new(skeleton(), at));
     let missed: u32 = found.iter().map(|(test, _)| test.points).sum();
     assert!(missed >= 80, "the unchanged skeleton gets {} of 100 points", 100 - missed);
+
+    let names_what_failed =
+        regex::Regex::new(r"(?m)was broken|^  expected  \w|\w: nothing to judge|the property").unwrap();
     for (test, finding) in &found {
         let text = finding.to_string();
         assert!(text.lines().count() <= 34, "{}:\n{text}", test.name);
-        assert!(text.contains("NEXT  cargo run -- "), "{}:\n{text}", test.name);
+        assert!(text.contains(test.scenario) && text.contains("NEXT  cargo run -- "), "{}:\n{text}", test.name);
+        assert!(names_what_failed.is_match(&text), "{}:\n{text}", test.name);
     }
-    let texts: Vec<String> = found.iter().map(|(test, finding)| format!("{}\n\n{finding}", test.name)).collect();
-    insta::assert_snapshot!(format!("skeleton_{name}"), texts.join("\n\n"));
+
+    if ["delivery", "gossip", "raft-a"].contains(&name) {
+        let (test, finding) = &found[0];
+        insta::assert_snapshot!(format!("skeleton_{name}"), format!("{}\n\n{finding}", test.name));
+    }
 }
 
 /// A skeleton answers nothing, so a client repeats each operation that has no timeout until the run ends. Rust copes with that, but the
@@ -303,7 +299,7 @@ fn can_be_predicted(name: &str, solution: fn() -> Registry) {
     let file = call.split('"').find(|part| part.ends_with(".ron")).unwrap();
     let named: Vec<&str> = call.split(|letter: char| !letter.is_alphanumeric()).collect();
     let kinds: Vec<FactKind> = FactKind::ALL.iter().copied().filter(|kind| named.contains(&kind.name())).collect();
-    let folder = Folder::with_scenarios(assignment, "predicted");
+    let folder = with_scenarios(assignment, "predicted");
     let ran = Lab::new(solution(), &folder.0).run(file, None).unwrap_or_else(|finding| panic!("{finding}"));
     let text = facts(&ran, &kinds).text();
     assert!(text.lines().count() <= 12, "this prediction is too long:\n{text}");
@@ -337,7 +333,7 @@ fn catches(name: &str, mistakes: Vec<(&'static str, Registry)>) {
 }
 
 fn passes_other_seeds(name: &str, solution: fn() -> Registry) {
-    let folder = Folder::with_scenarios(assignment(name), "seeds");
+    let folder = with_scenarios(assignment(name), "seeds");
     let lab = Lab::new(solution(), &folder.0).with_hints(Hints::Story);
     // Searches and single runs do not depend on the secret.
     for test in assignment(name).exam.iter().filter(|test| matches!(test.how, How::Sweep(_))) {

@@ -1,7 +1,7 @@
 //! Checks that the solution passes the shrunk runs that students see for their bugs, and that these runs have no spare fault.
 
 use crate::spare_faults::spare_fault;
-use crate::{Folder, HIDDEN_SEEDS, assignment};
+use crate::{HIDDEN_SEEDS, assignment, with_scenarios};
 use pessimist::check::Claim;
 use pessimist::course::assignments::{How, Test};
 use pessimist::course::exam::take;
@@ -37,7 +37,7 @@ fn needless(bug: &Registry, solution: &Registry, small: &Shrunk) -> Option<Strin
 /// Returns the shrunk runs that a student with this bug sees, each with its test.
 fn small_runs(name: &str, index: usize, registry: &Registry) -> Vec<(&'static Test, Shrunk)> {
     let assignment = assignment(name);
-    let folder = Folder::with_scenarios(assignment, &format!("shown-{index}"));
+    let folder = with_scenarios(assignment, &format!("shown-{index}"));
     let lab = Lab::new((**registry).clone(), &folder.0).with_hints(Hints::Story).without_shrinking();
     let tests = assignment.exam.iter().filter(|test| test.how != How::Explore);
     let failing = tests.filter_map(|test| Some((test, take(&lab, test, HIDDEN_SEEDS).err()?.run)));

@@ -14,11 +14,10 @@
 //! - `<!-- screen: raft/figure-8 80x24 G -->`: the next line shows the debugger on a screen of this size, after these keys. `⏎` is Enter.
 
 use pessimist::course::starter_crate::{Source, crate_name, protocol_files};
-use pessimist_testing::python;
+use pessimist_testing::{pessimist, python};
 use regex::Regex;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
-use std::process::Command;
 use std::sync::{LazyLock, Mutex};
 
 /// Commands that make many runs.
@@ -53,9 +52,8 @@ impl Tool {
             return Ok(answer.clone());
         }
         let words = words(command);
-        let mut program = Command::new(env!("CARGO_BIN_EXE_pessimist"));
-        program.current_dir(&self.root).args(&words).env("PESSIMIST_COMMAND", "pessimist").env("NO_COLOR", "1");
-        let output = program.env("PATH", python::path_variable()).output().map_err(|error| error.to_string())?;
+        let mut program = pessimist(&words);
+        let output = program.current_dir(&self.root).output().map_err(|error| error.to_string())?;
         // Ignore the error output if there is other output: it contains, for example, the duration of a search.
         // Of the standard error of a sweep, only the outcomes are the same every time.
         let lines =
@@ -70,8 +68,8 @@ impl Tool {
         Ok(answer)
     }
 
-    /// Generates a console block: its commands with their output. Commands that make many runs are checked in the gate, and
-    /// not by default.
+    /// Generates a console block: its commands with their output. Commands that make many runs are checked only with all
+    /// cases, as in the gate.
     fn console(&self, body: &[&str], show: Option<&str>) -> Result<String, String> {
         let many_runs = |line: &str| MANY_RUNS.iter().any(|word| line.starts_with(&format!("$ pessimist {word} ")));
         let needs_python = |line: &str| line.starts_with("$ pessimist ") && line.contains(" --bin ");

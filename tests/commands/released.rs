@@ -2,9 +2,9 @@
 //! its commit, with samples of all its output files. `release/` builds the crates among them, and `.ci/interface`
 //! compares the listing of each release's public interface with today's.
 
+use pessimist_testing::{finish, pessimist};
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Output};
 
 /// Former names of types can stand in patterns, in literals and before functions.
 #[test]
@@ -36,13 +36,8 @@ fn samples() -> PathBuf {
 }
 
 /// Runs a command in the samples' folder; returns its exit code and its whole output.
-fn pessimist(words: &[&str]) -> (i32, String) {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_pessimist"));
-    command.args(words).current_dir(samples()).env("PESSIMIST_COMMAND", "pessimist").env("NO_COLOR", "1");
-    command.env("XDG_STATE_HOME", samples().join("state/state"));
-    let Output { status, stdout, stderr } = command.output().expect("the program can be started");
-    let text = [stdout, stderr].map(|bytes| String::from_utf8(bytes).expect("the output is UTF-8")).concat();
-    (status.code().expect("the program exits by itself"), text)
+fn in_samples(words: &[&str]) -> (i32, String) {
+    finish(pessimist(words).current_dir(samples()).env("XDG_STATE_HOME", samples().join("state/state")))
 }
 
 fn trace(name: &str) -> String {
@@ -66,44 +61,45 @@ fn unwrapped(text: &str) -> String {
 fn traces_are_shown_as_they_were_recorded() {
     for (name, verdict, events) in TRACES {
         let path = format!("traces/{name}.jsonl");
-        let (exit, story) = pessimist(&["run", &path]);
+        let (exit, story) = in_samples(&["run", &path]);
         assert_eq!(exit, 0, "{story}");
         assert!(unwrapped(&story).contains(verdict), "{story}");
         assert!(story.contains(&format!("{events} events")), "{story}");
-        assert_eq!(pessimist(&["run", &path, "--format", "jsonl"]), (0, trace(name)));
-        let (exit, log) = pessimist(&["run", &path, "--format", "log"]);
+        assert_eq!(in_samples(&["run", &path, "--format", "jsonl"]), (0, trace(name)));
+        let (exit, log) = in_samples(&["run", &path, "--format", "log"]);
         assert_eq!((exit, log.lines().count()), (0, events), "{log}");
         for format in ["svg", "html", "mermaid", "shiviz", "perfetto", "edn"] {
-            assert_eq!(pessimist(&["run", &path, "--format", format]).0, 0, "{name} as {format}");
+            assert_eq!(in_samples(&["run", &path, "--format", format]).0, 0, "{name} as {format}");
         }
         let last = format!("e{}", events - 1);
-        let (exit, why) = pessimist(&["why", &path, &last]);
+        let (exit, why) = in_samples(&["why", &path, &last]);
         assert!(exit == 0 && why.contains(&format!("\n  {last} ")), "{why}");
-        assert_eq!(pessimist(&["stats", &path]).0, 0);
-        let (exit, same) = pessimist(&["diff", &path, &path]);
+        assert_eq!(in_samples(&["stats", &path]).0, 0);
+        let (exit, same) = in_samples(&["diff", &path, &path]);
         assert!(exit == 0 && same.contains("EQUAL"), "{same}");
     }
 }
 
 #[test]
 fn exports_scenarios_sweeps_and_scores_can_be_read() {
-    let counted = |path| pessimist(&["stats", path]).1.lines().skip(1).take(6).map(str::to_owned).collect::<Vec<_>>();
+    let counted =
+        |path| in_samples(&["stats", path]).1.lines().skip(1).take(6).map(str::to_owned).collect::<Vec<_>>();
     assert_eq!(counted("traces/forgotten-vote.log"), counted("traces/forgotten-vote.jsonl"));
-    let (exit, verdict) = pessimist(&["check-history", "traces/quorum.edn", "--model", "register"]);
+    let (exit, verdict) = in_samples(&["check-history", "traces/quorum.edn", "--model", "register"]);
     assert!(exit == 1 && verdict.contains("no order explains these three"), "{verdict}");
     for scenario in ["scenarios/branch.ron", "scenarios/shrunk.ron", "scenarios/found.ron"] {
-        let (exit, story) = pessimist(&["run", scenario]);
+        let (exit, story) = in_samples(&["run", scenario]);
         assert_eq!(exit, 0, "{scenario}: {story}");
     }
     let merged = fs::read_to_string(samples().join("sweeps/merged.txt")).expect("it is there");
-    let (exit, report) = pessimist(&["merge", "sweeps/part-1", "sweeps/part-2"]);
+    let (exit, report) = in_samples(&["merge", "sweeps/part-1", "sweeps/part-2"]);
     assert!(
         exit == 0 && report.starts_with(&format!("{merged}warning: the program of these results is unknown")),
         "{report}"
     );
-    let (exit, scores) = pessimist(&["scores"]);
+    let (exit, scores) = in_samples(&["scores"]);
     assert!(exit == 0 && scores.contains("1 answer"), "{scores}");
-    assert_eq!(pessimist(&["run", "state/state/pessimist/branches/raft-leader-crash-branch-1-1.ron"]).0, 0);
+    assert_eq!(in_samples(&["run", "state/state/pessimist/branches/raft-leader-crash-branch-1-1.ron"]).0, 0);
 }
 
 /// The recorded events are shown even if this release would produce another run, does not know the protocol, or cannot read the
@@ -111,7 +107,7 @@ fn exports_scenarios_sweeps_and_scores_can_be_read() {
 #[test]
 fn a_trace_is_shown_even_if_this_release_behaves_differently() {
     let text = trace("forgotten-vote");
-    let (_, original) = pessimist(&["run", "traces/forgotten-vote.jsonl", "--format", "log"]);
+    let (_, original) = in_samples(&["run", "traces/forgotten-vote.jsonl", "--format", "log"]);
     let cases = [
         ("heartbeat: \\\"50ms\\\"", "heartbeat: \\\"20ms\\\"", "This release acts differently from e45 on."),
         ("protocol: Raft(", "protocol: Elsewhere(", "there is no protocol Elsewhere here"),
@@ -120,13 +116,13 @@ fn a_trace_is_shown_even_if_this_release_behaves_differently() {
     for (number, (from, to, why)) in cases.into_iter().enumerate() {
         assert!(text.contains(from), "{from}");
         let path = file(&format!("other-{number}.jsonl"), text.replacen(from, to, 1).as_bytes());
-        let (exit, story) = pessimist(&["run", &path]);
+        let (exit, story) = in_samples(&["run", &path]);
         assert_eq!(exit, 0, "{story}");
         let story = unwrapped(&story);
         assert!(story.contains(why) && story.contains("states are not available"), "{story}");
         // Only a scenario that can be read shows the network.
         let is_unread = to == "titel: ";
-        let (_, page) = pessimist(&["run", &path, "--format", "html"]);
+        let (_, page) = in_samples(&["run", &path, "--format", "html"]);
         for text in [&story, &page] {
             assert_eq!(text.contains("the network and the settings are not known"), is_unread, "{why}");
             assert!(!text.contains("1-5 ms"), "the default delay is shown: {why}");
@@ -135,10 +131,10 @@ fn a_trace_is_shown_even_if_this_release_behaves_differently() {
             story.contains("n3 LEADS term 1, with 2 of 3 votes: n3 and n2") && story.contains("8e8811fa47e69757"),
             "{story}"
         );
-        assert_eq!(pessimist(&["run", &path, "--format", "log"]), (0, original.clone()));
-        let (exit, told) = pessimist(&["why", &path, "e46"]);
+        assert_eq!(in_samples(&["run", &path, "--format", "log"]), (0, original.clone()));
+        let (exit, told) = in_samples(&["why", &path, "e46"]);
         assert!(exit == 0 && told.contains("n3 leads term 1") && told.contains("votes for n3 in term 1"), "{told}");
-        let (exit, same) = pessimist(&["diff", &path, "traces/forgotten-vote.jsonl"]);
+        let (exit, same) = in_samples(&["diff", &path, "traces/forgotten-vote.jsonl"]);
         assert!(exit == 0 && same.contains("EQUAL"), "{same}");
     }
 }
@@ -157,9 +153,9 @@ fn traces_can_have_other_encodings_and_line_ends() {
     ];
     for (name, bytes) in saved {
         let path = file(name, &bytes);
-        assert_eq!(pessimist(&["run", &path, "--format", "jsonl"]), (0, text.clone()), "{name}");
-        assert_eq!(pessimist(&["replay", &path]).0, 0, "{name}");
-        assert_eq!(pessimist(&["stats", &path]).0, 0, "{name}");
+        assert_eq!(in_samples(&["run", &path, "--format", "jsonl"]), (0, text.clone()), "{name}");
+        assert_eq!(in_samples(&["replay", &path]).0, 0, "{name}");
+        assert_eq!(in_samples(&["stats", &path]).0, 0, "{name}");
     }
 }
 
@@ -186,12 +182,12 @@ fn damaged_traces_are_refused_with_their_line() {
     let mut told = Vec::new();
     for (name, text) in damaged {
         let path = file(&format!("{name}.jsonl"), text.as_bytes());
-        let (exit, said) = pessimist(&["run", &path]);
+        let (exit, said) = in_samples(&["run", &path]);
         assert_eq!(exit, 3, "{name}: {said}");
         assert_eq!(said.contains("n1 LEADS term 1"), ["cut", "torn"].contains(&name), "{said}");
         let error = said.find("error: ").map(|at| said[at..].replace(&path, "F")).unwrap_or_default();
         told.push(format!("{name}\n{error}"));
-        assert!([1, 3].contains(&pessimist(&["replay", &path]).0), "{name}");
+        assert!([1, 3].contains(&in_samples(&["replay", &path]).0), "{name}");
     }
     insta::assert_snapshot!(told.join("\n"));
 }
@@ -216,10 +212,10 @@ const LATER_TRACES: [(&str, usize, &str); 12] = [
 fn traces_of_later_releases_open_whole() {
     for (name, events, digest) in LATER_TRACES {
         let path = format!("../{name}.jsonl");
-        let (exit, story) = pessimist(&["run", &path]);
+        let (exit, story) = in_samples(&["run", &path]);
         assert!(exit == 0 && story.contains(&format!("digest {digest}   {events} events")), "{name}: {story}");
         let text = fs::read_to_string(samples().join(&path)).expect("it is there");
-        assert_eq!(pessimist(&["run", &path, "--format", "jsonl"]), (0, text), "{name}");
+        assert_eq!(in_samples(&["run", &path, "--format", "jsonl"]), (0, text), "{name}");
     }
 }
 
@@ -232,7 +228,7 @@ fn other_files_of_later_releases_keep_their_results() {
         (&["merge", "../902e2c5a/sweeps/part-1", "../902e2c5a/sweeps/part-2"], "20 as expected, 0 not; 24216 events"),
     ];
     for (words, result) in cases {
-        let (_, output) = pessimist(words);
+        let (_, output) = in_samples(words);
         assert!(unwrapped(&output).contains(result), "{words:?}: {output}");
     }
 }

@@ -1,68 +1,13 @@
-//! Tests the live page in a browser. A visitor plays, answers, steps back, crashes a server and edits a scenario, on a wide screen and
-//! on a phone; a lecturer follows the teacher's guide, and a class votes; a student writes a protocol, whose code reaches nothing; a lesson of
-//! the book plays its run; the picture shows timers, logs and stamps; and the simulator in the page computes the same digests as this build.
-//! `release.rs` tests the page for assignments.
-//!
-//! `bash web/build && cargo test --test page -- --ignored` needs mdBook, Node.js, Python and Chromium. Set `CHROMIUM` if the browser has
-//! another name. With `CHROMIUM=firefox`, the tests of the assignments run in Firefox.
+//! Tests pages in a browser. Set `CHROMIUM` if the browser has another name.
 
 mod release;
 mod server;
 
-use pessimist::scenario::{Registry, Scenario, library};
-use pessimist::trace::{Digest, Lines};
-use pessimist_trace::files::PrivateFolder;
-use server::{Visit, pessimist, root, visit};
+use pessimist_testing::Folder;
 
-/// Runs from every chapter whose digests are compared.
-const RUNS: &[&str] = &[
-    "start/two-generals",
-    "time/redlock",
-    "order/snapshot",
-    "broadcast/gossip",
-    "raft/leader-crash",
-    "raft/nemesis",
-    "replication/redis-2013",
-    "replication/chain-reconfigured",
-    "replication/pbs",
-    "replication/leaders-nemesis",
-];
-
-/// The ways in which `write.js` tries to reach this server, from an ordinary worker and from the sandbox.
-const WAYS: [&str; 9] = ["events", "fetch", "font", "import", "nested", "script", "socket", "worker", "xhr"];
-
-fn digest(name: &str) -> String {
-    let scenario = Scenario::parse(name, library::find(name).unwrap(), None).unwrap();
-    let runner = Registry::standard().prepare(&scenario).unwrap();
-    let opened = runner.open(scenario.plan.seed, Lines::Digest(Digest::default()), &mut |_, _| true).unwrap();
-    opened.session.digest().unwrap().to_owned()
-}
-
-/// Returns the digest that the command line gives for the election in JavaScript.
-fn digest_of_election() -> String {
-    let run = ["run", "languages/election.ron", "--program", "languages/javascript/raft.mjs"];
-    let output = pessimist().args(run).current_dir(root()).output().unwrap();
-    let story = String::from_utf8(output.stdout).unwrap();
-    let digest = story.lines().find_map(|line| line.strip_prefix("digest ")?.split(' ').next());
-    digest.unwrap_or_else(|| panic!("{}", String::from_utf8_lossy(&output.stderr))).to_owned()
-}
-
+/// An exported page has no WebAssembly, so this test needs no site.
 #[test]
-#[ignore = "needs Chromium, Node.js and the page that web/build makes"]
-fn a_visitor_plays_answers_steps_back_crashes_and_edits() {
-    let checks = "start,laptop,phone,state,lecture,written,lesson,recorded,digests,player,picture,access";
-    let Visit { report, reached } = visit(checks, PrivateFolder::with_files(&[]).unwrap().path(), &RUNS.into());
-    for name in RUNS {
-        let expected = digest(name);
-        assert_eq!(
-            report["digests"][*name],
-            serde_json::json!({ "simulated": expected, "recorded": expected }),
-            "{name}"
-        );
-    }
-    assert_eq!(reached, WAYS.map(|way| format!("reached/ordinary/{way}")).into());
-    let written = &report["written"];
-    assert_eq!(written["digest"], digest_of_election());
-    println!("the first run can be played after {} ms", report["laptop"]);
-    println!("a protocol runs {} ms after the last key", written["delay"]);
+#[ignore = "needs Chromium"]
+fn an_exported_page_plays_its_run_and_shows_timers_logs_and_stamps() {
+    server::visit("recorded,player,picture", &Folder::new("page").0, &serde_json::Value::Null);
 }

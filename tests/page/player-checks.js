@@ -1,7 +1,7 @@
 // Uses the player like a student and a lecturer. `checkPlayer()` throws at the first thing that is wrong.
 //
 // It needs only `recorded.html`, the recorded page of `raft/leader-crash`, and gives that film its own questions. It
-// passes time to the player itself, so it does not wait for the film. `player.html` runs it alone.
+// passes time to the player itself, so it does not wait for the film.
 'use strict';
 /* exported checkPlayer */
 const checkPlayer = (() => {

@@ -1,6 +1,7 @@
 //! Serves the live page to a browser, which runs the checks of `drive.js` and reports their results.
-#![expect(clippy::disallowed_methods, reason = "a server waits for its browser")]
+#![expect(clippy::disallowed_methods, clippy::disallowed_types, reason = "a server waits for its browser")]
 
+use pessimist_testing::pessimist;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{BufRead, BufReader, Read, Write};
@@ -8,7 +9,7 @@ use std::net::{TcpListener, TcpStream};
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
 use std::sync::mpsc::{self, Receiver};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 /// The path below which the page is served, because many hosts do not serve a site at the root.
 const BELOW: &str = "/a/path/";
@@ -23,6 +24,9 @@ const WITNESS: &str = "<head><script>for(const kind of ['error','unhandledreject
 addEventListener(kind,event=>fetch('wrong',{method:'POST',body:kind+': '+(event.message||event.reason?.stack||event.blockedURI||event.target.outerHTML)}),true);\
 console.error=(...words)=>fetch('wrong',{method:'POST',body:words.join(' ')})</script>";
 
+/// Maximum duration of a visit: our choice.
+const DEADLINE: Duration = Duration::from_secs(15 * 60);
+
 /// The results of the checks by their names, and the paths below `reached/` that were requested.
 pub struct Visit {
     pub report: Value,
@@ -33,12 +37,8 @@ pub fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
 }
 
-pub fn pessimist() -> Command {
-    Command::new(pessimist_testing::program(env!("CARGO_BIN_EXE_pessimist")))
-}
-
 fn recorded_page(name: &str) -> Vec<u8> {
-    pessimist().args(["run", name, "--format", "html"]).output().unwrap().stdout
+    pessimist(["run", name, "--format", "html"]).output().unwrap().stdout
 }
 
 struct Request {
@@ -132,7 +132,6 @@ fn start_browser(profile: &Path, address: &str) -> Child {
 pub fn visit(checks: &str, scratch: &Path, wanted: &Value) -> Visit {
     let root = root();
     let site = root.join("target/site");
-    assert!(site.join("index.html").exists(), "build the page first: bash web/build");
     let folders = [scratch.to_owned(), site.clone(), root.join("tests/page"), root.join("web/node_modules/axe-core")];
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let address = format!("http://{}{BELOW}drive.html#{checks}", listener.local_addr().unwrap());
@@ -140,7 +139,12 @@ pub fn visit(checks: &str, scratch: &Path, wanted: &Value) -> Visit {
     let (mut wrong, mut reached, mut stalled) = (Vec::new(), BTreeSet::new(), Vec::new());
     let mut pages = BTreeMap::new();
     let requests = requests(listener);
+    let start = Instant::now();
     let report = loop {
+        if start.elapsed() > DEADLINE {
+            let _ = browser.kill().and_then(|()| browser.wait());
+            panic!("the checks {checks} did not end in {DEADLINE:?}");
+        }
         let Ok(Request { stream, method, path, body }) = requests.recv_timeout(Duration::from_millis(100)) else {
             assert!(browser.try_wait().unwrap().is_none(), "the browser stopped before its visit ended");
             continue;

@@ -4,9 +4,14 @@ use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::{env, fs};
 
+mod folder;
+mod program;
 pub mod python;
 
-/// Returns whether tests try all their cases. The gate does; by default they try fewer, so that `cargo test` is quick.
+pub use folder::Folder;
+pub use program::{as_on_unix, assert_has, finish, pessimist, printed, program};
+
+/// Returns whether tests try all their cases. The soak does; by default they try fewer, so that `cargo test` and the gate are quick.
 pub fn all_cases() -> bool {
     env::var_os("PESSIMIST_ALL_CASES").is_some()
 }
@@ -28,11 +33,6 @@ pub fn portion<T>(all: impl IntoIterator<Item = T>, count: usize) -> Vec<T> {
     let all: Vec<T> = all.into_iter().collect();
     let stride = all.len().div_ceil(count).max(1);
     all.into_iter().skip(seed() as usize % stride).step_by(stride).collect()
-}
-
-/// Returns the program to test: the `built` one, unless the release has set `PESSIMIST` to the shipped one.
-pub fn program(built: &str) -> PathBuf {
-    std::path::absolute(env::var_os("PESSIMIST").unwrap_or(built.into())).expect("PESSIMIST is a path")
 }
 
 /// Says that a test has not checked something, because a tool is missing. A running test cannot mark itself as ignored.

@@ -1,6 +1,6 @@
 //! Tests of `compare --card` and `compare --by`.
 
-use super::{exit, pessimist, stdout};
+use super::{execute, exit, stdout};
 
 const TOWN: [&str; 5] = ["compare", "replication/town-hall", "--variants", "--seeds", "0..3"];
 
@@ -82,7 +82,7 @@ fn parts_add_up_to_the_whole() {
 fn invalid_cards_and_parts_are_refused() {
     let seeds = ["--seeds", "0..2"];
     let refusal = |words: &[&str]| {
-        let output = pessimist(&[&["compare"], words, &seeds].concat());
+        let output = execute(&[&["compare"], words, &seeds].concat());
         let said = String::from_utf8_lossy(&output.stderr).into_owned();
         let first: Vec<&str> = said.lines().take_while(|line| !line.is_empty()).collect();
         format!("$ compare {}\n{}\nexit {}\n", words.join(" "), first.join("\n"), output.status.code().unwrap())

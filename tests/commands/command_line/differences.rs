@@ -1,10 +1,10 @@
 //! Tests of `diff`, and of runs with one change (`--but`).
 
-use super::{exit, pessimist, stdout, tempdir};
+use super::{execute, exit, stdout, tempdir};
 
 /// Runs a command; returns its whole output and its exit code.
 fn transcript(arguments: &[&str]) -> String {
-    let output = pessimist(arguments);
+    let output = execute(arguments);
     let words: Vec<String> = arguments.iter().map(|word| word.replace(tempdir().to_str().unwrap(), "DIR")).collect();
     let said = String::from_utf8_lossy(&output.stdout) + String::from_utf8_lossy(&output.stderr);
     // The columns depend on the length of the folder's name, so join repeated blanks.
@@ -14,7 +14,11 @@ fn transcript(arguments: &[&str]) -> String {
         true => replaced,
         false => replaced.lines().map(|line| squeezed(line) + "\n").collect(),
     };
-    crate::as_on_unix(&format!("$ pessimist {}\n{said}exit {}\n", words.join(" "), output.status.code().unwrap()))
+    pessimist_testing::as_on_unix(&format!(
+        "$ pessimist {}\n{said}exit {}\n",
+        words.join(" "),
+        output.status.code().unwrap()
+    ))
 }
 
 /// Returns the part of a text from the first line that begins with `begin`.

@@ -1,6 +1,7 @@
 //! Tests of `grade` with downloads that have single files or teams, and with the files that go back to a platform.
 
-use super::handing_in::{Course, assert_has};
+use super::handing_in::Course;
+use pessimist_testing::assert_has;
 use serde_json::Value;
 use std::fs;
 use std::os::unix::fs::{PermissionsExt, symlink};
@@ -195,7 +196,7 @@ fn the_recipe_for_gradescope_works_from_its_setup_on() {
     ] {
         course.write(&format!("source/{}", file.rsplit('/').next().unwrap()), fs::read(deploy.join(file)).unwrap());
     }
-    let start = format!("exec '{}' \"$@\"", env!("CARGO_BIN_EXE_pessimist"));
+    let start = format!("exec '{}' \"$@\"", pessimist_testing::program().display());
     for (path, script) in [
         ("mocks/apt-get", "true"),
         ("mocks/curl", "tar cf - bin/micromamba"),

@@ -1,5 +1,6 @@
 //! Tests that outputs appear whole or not at all, and that inputs can be pipes and have any usual encoding.
 
+use pessimist_testing::pessimist;
 use std::fs;
 use std::io::Write;
 use std::path::{Path, PathBuf};
@@ -18,8 +19,8 @@ fn folder(name: &str) -> PathBuf {
 }
 
 fn command(folder: &Path, line: &str) -> Command {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_pessimist"));
-    command.args(line.split(' ')).current_dir(folder).env("PESSIMIST_COMMAND", "pessimist");
+    let mut command = pessimist(line.split(' '));
+    command.current_dir(folder);
     command
 }
 
@@ -104,7 +105,7 @@ fn a_full_disk_leaves_the_old_file_and_no_other() {
         let script =
             format!("trap '' XFSZ; ulimit -f 1; exec \"$0\" run raft/forgotten-vote --format {format} --out out");
         let limited =
-            Command::new("sh").args(["-c", &script, env!("CARGO_BIN_EXE_pessimist")]).current_dir(&folder).output();
+            Command::new("sh").args(["-c", &script]).arg(pessimist_testing::program()).current_dir(&folder).output();
         let (status, _, error) = printed(limited.unwrap());
         assert!(status == 3 && error.starts_with("error: out cannot be written: "), "{format}: {status} {error}");
         assert_eq!(fs::read_to_string(folder.join("out")).unwrap(), "old");

@@ -1,9 +1,9 @@
 //! Tests of `grade` with twenty submissions of all kinds: each gets the marks for its behaviour, with any number of jobs.
 
+use pessimist_testing::pessimist;
 use serde_json::Value;
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::Command;
 
 /// The line in the solution's message handler before which a test can insert code.
 const ON_MESSAGE: &str = "        match msg {\n";
@@ -97,8 +97,8 @@ fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
 }
 
-fn pessimist(arguments: &[&str]) -> String {
-    let output = Command::new(env!("CARGO_BIN_EXE_pessimist")).args(arguments).output().unwrap();
+fn succeed(arguments: &[&str]) -> String {
+    let output = pessimist(arguments).output().unwrap();
     assert!(output.status.success(), "{arguments:?}: {}", String::from_utf8_lossy(&output.stderr));
     String::from_utf8(output.stdout).unwrap()
 }
@@ -114,7 +114,7 @@ impl Class {
         fs::create_dir_all(&folder).unwrap();
         for (name, source) in submissions {
             let crate_folder = folder.join(name);
-            pessimist(&["new", crate_folder.to_str().unwrap(), "--assignment", assignment]);
+            succeed(&["new", crate_folder.to_str().unwrap(), "--assignment", assignment]);
             fs::write(crate_folder.join("src/lib.rs"), source).unwrap();
         }
         Class(folder)
@@ -134,7 +134,7 @@ impl Class {
 
     fn grade(&self, jobs: &str, more: &[&str]) -> String {
         let folder = self.0.to_str().unwrap();
-        pessimist(&[&["grade", folder, "--secret", "s", "--jobs", jobs], more].concat())
+        succeed(&[&["grade", folder, "--secret", "s", "--jobs", jobs], more].concat())
     }
 }
 
@@ -153,8 +153,7 @@ fn nobody_is_graded_where_nothing_can_be_built() {
     fs::create_dir_all(submission.parent().unwrap()).unwrap();
     fs::write(submission, "").unwrap();
     let grade = |variable: &str, value: &Path| {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_pessimist"));
-        command.args(["grade", "ann", "--assignment", "gossip", "--secret", "s", "--work", "work"]);
+        let mut command = pessimist(["grade", "ann", "--assignment", "gossip", "--secret", "s", "--work", "work"]);
         command.current_dir(&folder).env("CARGO_NET_OFFLINE", "true").env(variable, value);
         let output = command.output().unwrap();
         assert_eq!((output.status.code(), output.stdout.len()), (Some(3), 0), "{output:?}");
@@ -209,7 +208,7 @@ mod soak {
     fn each_gets_the_marks_of_what_it_does_with_any_number_of_jobs() {
         let class = Class::new();
         // A case does not depend on the submission, and takes seconds in each grading.
-        let cases = pessimist(&["grade", class.0.join("right").to_str().unwrap(), "--secret", "s", "--cases"]);
+        let cases = succeed(&["grade", class.0.join("right").to_str().unwrap(), "--secret", "s", "--cases"]);
         assert!(cases.starts_with("1 case written"), "{cases}");
         insta::assert_snapshot!(marks_with_any_jobs(&class, "20"));
     }

@@ -1,5 +1,6 @@
 //! Tests of `grade` with folders as students pack them and rosters as platforms export them. A mock of cargo builds nothing.
 
+use pessimist_testing::assert_has;
 use serde_json::Value;
 use std::fs;
 use std::os::unix::fs::{PermissionsExt, symlink};
@@ -52,13 +53,13 @@ impl Course {
     }
 
     pub fn command(&self, more: &[&str]) -> Command {
-        let mut command = self.program(env!("CARGO_BIN_EXE_pessimist"));
+        let mut command = self.program(pessimist_testing::program());
         command.args(["grade", "class", "--work", "work", "--jobs", "1"]).args(more);
         command
     }
 
     /// Returns a command that runs in this folder, with the mock of cargo.
-    pub fn program(&self, program: &str) -> Command {
+    pub fn program(&self, program: impl AsRef<std::ffi::OsStr>) -> Command {
         let mut command = Command::new(program);
         command
             .current_dir(&self.0)
@@ -101,11 +102,6 @@ impl Course {
     fn count(&self, folder: &str) -> usize {
         fs::read_dir(self.0.join(folder)).map_or(0, Iterator::count)
     }
-}
-
-#[track_caller]
-pub fn assert_has(text: &str, parts: &[&str]) {
-    parts.iter().for_each(|part| assert!(text.contains(part), "no {part:?} in\n{text}"));
 }
 
 fn utf16(text: &str) -> Vec<u8> {
@@ -393,7 +389,8 @@ fn partial_marks_count_only_if_nothing_has_changed() {
     let script = r#"cp "$0" "$1" && echo >> "$1""#;
     assert!(
         Command::new("sh")
-            .args(["-c", script, env!("CARGO_BIN_EXE_pessimist")])
+            .args(["-c", script])
+            .arg(pessimist_testing::program())
             .arg(&other)
             .status()
             .unwrap()
@@ -413,7 +410,8 @@ fn new_leaves_no_half_folder() {
     let course = Course::new("new", &[]);
     let script = r#"trap '' XFSZ; ulimit -f 1; exec "$0" new tmp/lab --assignment gossip --language python"#;
     let output = Command::new("sh")
-        .args(["-c", script, env!("CARGO_BIN_EXE_pessimist")])
+        .args(["-c", script])
+        .arg(pessimist_testing::program())
         .current_dir(&course.0)
         .output()
         .unwrap();

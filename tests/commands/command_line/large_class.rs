@@ -1,11 +1,10 @@
 //! Tests of `grade --partition`, of `merge` with its files, and of their recipes in `deploy/`.
 
-use super::handing_in::{Course, assert_has};
+use super::handing_in::Course;
+use pessimist_testing::assert_has;
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
-
-const PROGRAM: &str = env!("CARGO_BIN_EXE_pessimist");
 
 const OPTIONS: [&str; 8] =
     ["--roster", "roster", "--memos", "memos", "--deadline", "2026-11-01 23:59", "--late-points", "10"];
@@ -33,8 +32,13 @@ fn grade_part(course: &Course, part: &str, out: &str, more: &[&str]) {
 /// Returns the output and the messages of a merge that must end with this status.
 #[track_caller]
 fn merge(course: &Course, status: i32, words: &str) -> (String, String) {
-    let output =
-        course.program(PROGRAM).arg("merge").args(words.split(' ')).env_remove("PESSIMIST_SECRET").output().unwrap();
+    let output = course
+        .program(pessimist_testing::program())
+        .arg("merge")
+        .args(words.split(' '))
+        .env_remove("PESSIMIST_SECRET")
+        .output()
+        .unwrap();
     let [printed, messages] = [output.stdout, output.stderr].map(|bytes| String::from_utf8(bytes).unwrap());
     assert_eq!(output.status.code(), Some(status), "{printed}{messages}");
     (printed, messages)
@@ -142,7 +146,11 @@ fn slurm_and_kubernetes_give_the_marks_of_one_grading() {
     assert_has(&manifest, &["completions: 20\n", "parallelism: 20\n", "PARTS\n              value: \"20\"\n"]);
     let lines = manifest.lines().skip_while(|line| line.trim() != "- |").skip(1);
     let script: Vec<&str> = lines.take_while(|line| line.starts_with("              ")).collect();
-    let script = script.join("\n").replace("/class", "class").replace("/results", ".").replace("pessimist", PROGRAM);
+    let script = script
+        .join("\n")
+        .replace("/class", "class")
+        .replace("/results", ".")
+        .replace("pessimist", pessimist_testing::program().to_str().unwrap());
     for (index, task) in [("0", "1"), ("1", "2")] {
         let mut pod = course.program("sh");
         pod.args(["-c", &script]).env("JOB_COMPLETION_INDEX", index).env("PARTS", "2").env("ASSIGNMENT", "gossip");
@@ -154,13 +162,16 @@ fn slurm_and_kubernetes_give_the_marks_of_one_grading() {
             "--roster",
             "class/students.csv",
         ]);
-        slurm.env("PESSIMIST", PROGRAM).env("SLURM_ARRAY_TASK_ID", task).env("SLURM_ARRAY_TASK_COUNT", "2");
+        slurm
+            .env("PESSIMIST", pessimist_testing::program())
+            .env("SLURM_ARRAY_TASK_ID", task)
+            .env("SLURM_ARRAY_TASK_COUNT", "2");
         for output in [pod.output().unwrap(), slurm.output().unwrap()] {
             assert!(output.status.success(), "{output:?}");
         }
     }
     let whole = course
-        .program(PROGRAM)
+        .program(pessimist_testing::program())
         .args(["grade", "class/submissions", "--roster", "class/students.csv"])
         .output()
         .unwrap();

@@ -1,8 +1,9 @@
 //! Logs of other systems: several files of one run, pictures, and encodings.
 
-use super::{pessimist, stdout, tempdir};
+use super::{execute, stdout, tempdir};
+use pessimist_testing::pessimist;
 use std::io::Write;
-use std::process::{Command, Output, Stdio};
+use std::process::{Output, Stdio};
 
 /// Writes the files that GoVector writes for two processes, to a folder of its own for each test. Returns their names.
 fn govector(test: &str) -> [String; 2] {
@@ -30,7 +31,7 @@ fn errors(output: &Output) -> String {
 #[test]
 fn the_files_of_several_processes_are_one_log() {
     let [alice, bob] = govector("joined");
-    let counted = pessimist(&["stats", &alice, &bob, "--format", "json"]);
+    let counted = execute(&["stats", &alice, &bob, "--format", "json"]);
     let numbers: serde_json::Value = serde_json::from_slice(&counted.stdout).expect("it is JSON");
     let expected = serde_json::json!({
         "events": 4, "hosts": {"alice": 2, "bob": 2}, "ordered": 4, "concurrent": 2, "longest_chain": 3,
@@ -38,11 +39,11 @@ fn the_files_of_several_processes_are_one_log() {
     });
     assert_eq!(numbers, expected);
     assert_eq!(errors(&counted), format!("note: line 6 of {bob} belongs to no event: stray\n"));
-    let alone = pessimist(&["stats", &bob]);
+    let alone = execute(&["stats", &bob]);
     assert_eq!(alone.status.code(), Some(3));
     assert!(errors(&alone).contains(&format!("{bob}:4: the clock names \"alice\", a host without events")));
     // Without a terminal, the error names a command with both files.
-    let viewed = pessimist(&["view", &alice, &bob]);
+    let viewed = execute(&["view", &alice, &bob]);
     assert!(errors(&viewed).contains(&format!("pessimist stats {alice} {bob}")), "{viewed:?}");
 }
 
@@ -76,7 +77,7 @@ fn run_names_the_commands_for_a_log() {
         (vec!["run", "raft/leader-crash", &bob], "a second file works only with logs of other systems".to_owned()),
         (vec!["run", "raft/leader-crash", "--regex", "x"], "--regex works only with logs".to_owned()),
     ] {
-        let output = pessimist(&arguments);
+        let output = execute(&arguments);
         assert_eq!((output.status.code(), errors(&output).contains(&expected)), (Some(2), true), "{output:?}");
     }
 }
@@ -120,7 +121,7 @@ fn escape_codes_are_shown_as_text() {
     let damaged = saved("escapes-damaged.log", &event.replace(":1", ":2"));
     let unknown = vec!["stats", &log, "--execution", "three"];
     for command in commands(&log).into_iter().chain([vec!["stats", &damaged], unknown]) {
-        let output = pessimist(&command);
+        let output = execute(&command);
         let printed = String::from_utf8_lossy(&output.stdout).into_owned() + &errors(&output);
         assert!(!printed.contains(|it: char| it.is_control() && it != '\n'), "{command:?}: {printed:?}");
         assert!(printed.contains("1b}[") || printed.contains("001b["), "{command:?}: {printed}");
@@ -135,7 +136,7 @@ fn a_long_word_gives_short_output() {
     for (command, status) in
         [(&["stats", &log][..], 0), (&["run", &log, "--format", "mermaid"], 0), (&["stats", &damaged], 3)]
     {
-        let output = pessimist(command);
+        let output = execute(command);
         let printed = String::from_utf8_lossy(&output.stdout).into_owned() + &errors(&output);
         assert_eq!(output.status.code(), Some(status));
         assert!(printed.len() < 4_000 && printed.contains("characters left out"), "{command:?}");
@@ -160,8 +161,8 @@ fn spans_open_as_a_log_from_several_files() {
     for command in commands(&shop) {
         assert!(stdout(&[&command[..], &[&db]].concat()).contains("db.prod"), "{command:?}");
     }
-    assert!(errors(&pessimist(&["view", &db])).contains("read the log with"));
-    assert!(errors(&pessimist(&["stats", &db])).contains("the parent is missing"));
+    assert!(errors(&execute(&["view", &db])).contains("read the log with"));
+    assert!(errors(&execute(&["stats", &db])).contains("the parent is missing"));
     let one = stdout(&["stats", &shop, &db, "--execution", "aa", "--format", "json"]);
     assert!(one.contains(r#""events":4,"hosts":{"shop":2,"db.prod":2},"ordered":6,"concurrent":0"#), "{one}");
 }
@@ -170,8 +171,8 @@ fn spans_open_as_a_log_from_several_files() {
 fn logs_are_read_from_standard_input() {
     for text in ["shop {\"shop\":1}\nstarts\n".to_owned(), span_line("shop", "aa", 1, 3, [1, 9])] {
         for arguments in commands("-") {
-            let mut command = Command::new(env!("CARGO_BIN_EXE_pessimist"));
-            command.args(&arguments).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
+            let mut command = pessimist(&arguments);
+            command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
             let mut child = command.spawn().expect("the program can be started");
             child.stdin.take().expect("it is piped").write_all(text.as_bytes()).expect("the program reads");
             let output = child.wait_with_output().expect("it ends");

@@ -1,11 +1,10 @@
 //! A folder of marks changes whole or not at all, and keeps what a teacher has typed.
 
-use super::handing_in::{Course, assert_has};
+use super::handing_in::Course;
 use super::large_class::take_files;
-use pessimist_testing::copy_folder;
+use pessimist_testing::{assert_has, copy_folder};
 use std::fs;
 
-const PROGRAM: &str = env!("CARGO_BIN_EXE_pessimist");
 const OPTIONS: [&str; 4] = ["--roster", "roster", "--reports", "marks"];
 
 /// Returns a graded class in which ada has 100 points, ben has 0, cem's work is not marked, and dan has handed in nothing.
@@ -20,7 +19,7 @@ fn graded(name: &str) -> Course {
 }
 
 fn regrade(course: &Course, student: &str) -> std::process::Command {
-    let mut command = course.program(PROGRAM);
+    let mut command = course.program(pessimist_testing::program());
     command.args(["grade", &format!("class/{student}"), "--work", &format!("work-{student}")]).args(OPTIONS);
     command
 }
@@ -125,7 +124,12 @@ fn a_regrade_that_stops_at_any_write_leaves_all_old_marks_or_all_new_ones() {
     };
     let merge = |options: &[&str]| {
         let mut command = course.program("strace");
-        command.args(["-o", "calls"]).args(options).args([PROGRAM, "merge", "part", "--reports", "marks"]);
+        command.args(["-o", "calls"]).args(options).arg(pessimist_testing::program()).args([
+            "merge",
+            "part",
+            "--reports",
+            "marks",
+        ]);
         command.output().unwrap().status.success()
     };
     let old = visible();

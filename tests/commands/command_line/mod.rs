@@ -1,7 +1,7 @@
 //! Tests of the command line as a user sees it: golden stories and traces, exit codes, and a real terminal.
 #![expect(clippy::disallowed_methods, reason = "a terminal needs a short pause between two keys")]
 
-use pessimist_testing::{all_cases, sample, say_not_run};
+use pessimist_testing::{all_cases, pessimist, sample, say_not_run};
 use std::io::Write;
 use std::process::{Command, Output, Stdio};
 
@@ -33,18 +33,17 @@ mod stored_results;
 mod sweeps;
 mod why;
 
-fn pessimist(arguments: &[&str]) -> Output {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_pessimist"));
-    command.args(arguments).env("PESSIMIST_COMMAND", "pessimist").env("NO_COLOR", "1");
+fn execute(arguments: &[&str]) -> Output {
+    let mut command = pessimist(arguments);
     command.output().expect("the program can be started")
 }
 
 fn stdout(arguments: &[&str]) -> String {
-    String::from_utf8(pessimist(arguments).stdout).expect("the output is UTF-8")
+    String::from_utf8(execute(arguments).stdout).expect("the output is UTF-8")
 }
 
 fn stdout_and_exit(arguments: &[&str]) -> (String, i32) {
-    let output = pessimist(arguments);
+    let output = execute(arguments);
     (
         String::from_utf8(output.stdout).expect("the output is UTF-8"),
         output.status.code().expect("it exits by itself"),
@@ -52,7 +51,7 @@ fn stdout_and_exit(arguments: &[&str]) -> (String, i32) {
 }
 
 fn exit(arguments: &[&str]) -> i32 {
-    pessimist(arguments).status.code().expect("the program exits by itself")
+    execute(arguments).status.code().expect("the program exits by itself")
 }
 
 #[test]
@@ -145,12 +144,12 @@ fn golden_searches() {
     ];
     let printed = asked.map(|(command, code)| {
         let words: Vec<&str> = command.split(' ').collect();
-        let output = pessimist(&words);
+        let output = execute(&words);
         let printed = String::from_utf8(output.stdout).expect("the output is UTF-8");
         assert_eq!(output.status.code(), Some(code), "{command}: {printed}");
         let is_fine = |line: &str| line.is_ascii() && (line.len() <= 80 || line.contains("pessimist "));
         assert!(words.contains(&"json") || printed.lines().all(is_fine), "{printed}");
-        let again = pessimist(&[&words[..], &["--jobs", "1"]].concat());
+        let again = execute(&[&words[..], &["--jobs", "1"]].concat());
         assert_eq!(String::from_utf8_lossy(&again.stdout), printed, "{command}, with one thread");
         format!("$ pessimist {command}\n{printed}")
     });
@@ -214,7 +213,7 @@ fn stats_reads_an_exported_log() {
     let numbers: serde_json::Value = serde_json::from_str(&stdout(&["stats", name, "--format", "json"])).unwrap();
     let hosts: Vec<&String> = numbers["hosts"].as_object().expect("the hosts are an object").keys().collect();
     assert_eq!((hosts.len(), &numbers["lines_of_no_event"]), (6, &serde_json::json!(0)));
-    let printed = pessimist(&["view", name]);
+    let printed = execute(&["view", name]);
     assert_eq!(printed.status.code(), Some(2));
     assert!(String::from_utf8_lossy(&printed.stderr).contains(&format!("pessimist stats {name}")));
 }
@@ -224,7 +223,7 @@ fn stats_of_the_log_of_another_system() {
     let log = "tests/data/kitchen.log";
     let expression = r"(?<date>\S+) (?<host>\w+) +(?<clock>\{.*\}) (?<event>.*)";
     insta::assert_snapshot!("stats", stdout(&["stats", log, "--regex", expression]));
-    let wrong = pessimist(&["stats", log]);
+    let wrong = execute(&["stats", log]);
     assert_eq!(wrong.status.code(), Some(3));
     assert!(String::from_utf8_lossy(&wrong.stderr).contains(":1: "), "{wrong:?}");
 }
@@ -245,7 +244,7 @@ fn the_caption_of_a_picture_contains_its_command() {
 
 #[test]
 fn the_error_for_a_long_picture_suggests_a_shorter_period() {
-    let printed = pessimist(&["run", "raft/leader-crash", "--until", "30s", "--format", "svg"]);
+    let printed = execute(&["run", "raft/leader-crash", "--until", "30s", "--format", "svg"]);
     let said = String::from_utf8_lossy(&printed.stderr).into_owned();
     assert_eq!(
         (printed.status.code(), said.contains("narrow it:  pessimist run raft/leader-crash")),
@@ -253,7 +252,7 @@ fn the_error_for_a_long_picture_suggests_a_shorter_period() {
         "{said}"
     );
     // Mermaid draws nothing if a diagram has too many characters.
-    let printed = pessimist(&["run", "raft/leader-crash", "--format", "mermaid"]);
+    let printed = execute(&["run", "raft/leader-crash", "--format", "mermaid"]);
     let said = String::from_utf8_lossy(&printed.stderr).into_owned();
     let until = said.trim().rsplit(' ').next().expect("the suggestion ends with a time");
     assert_eq!((printed.status.code(), said.contains("at most 50,000 characters")), (Some(2), true), "{said}");
@@ -345,7 +344,7 @@ fn a_trace_replays_and_a_damaged_trace_is_refused() {
     ];
     for (text, printed) in damaged {
         std::fs::write(&path, text).unwrap();
-        let output = pessimist(&["replay", name]);
+        let output = execute(&["replay", name]);
         let said = format!("{}{}", String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
         assert!(matches!(output.status.code(), Some(1 | 3)) && said.contains(&printed), "{printed}: {said}");
     }
@@ -394,7 +393,7 @@ fn the_number_of_jobs_does_not_change_a_comparison() {
 #[test]
 fn invalid_comparisons_are_refused() {
     let seeds = ["--seeds", "0..3"];
-    let compare = |words: &[&str]| pessimist(&[&["compare"], words, &seeds].concat());
+    let compare = |words: &[&str]| execute(&[&["compare"], words, &seeds].concat());
     let unknown = compare(&["time/lease-and-pause", "--variant", "fencd"]);
     let said = String::from_utf8_lossy(&unknown.stderr).into_owned();
     assert_eq!((unknown.status.code(), said.contains("nearest: fenced")), (Some(3), true), "{said}");
@@ -407,8 +406,8 @@ fn invalid_comparisons_are_refused() {
 /// Starts the program, and interrupts it as Ctrl-C does, once it handles that signal and `ready` has returned.
 #[cfg(target_os = "linux")]
 fn interrupted(arguments: &[&str], ready: impl FnOnce(&mut std::process::Child)) -> (Option<i32>, String) {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_pessimist"));
-    command.args(arguments).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
+    let mut command = pessimist(arguments);
+    command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
     let mut child = command.spawn().expect("the program can be started");
     let listens = |status: String| {
         let caught = status.lines().find_map(|line| line.strip_prefix("SigCgt:"))?;
@@ -455,7 +454,7 @@ fn an_interrupted_command_reports_its_progress() {
 
 #[test]
 fn without_a_terminal_the_view_suggests_the_run_command() {
-    let output = pessimist(&["view", "raft/leader-crash"]);
+    let output = execute(&["view", "raft/leader-crash"]);
     assert_eq!(output.status.code(), Some(2));
     assert!(String::from_utf8_lossy(&output.stderr).contains("pessimist run raft/leader-crash"));
 }
@@ -463,7 +462,7 @@ fn without_a_terminal_the_view_suggests_the_run_command() {
 /// Returns the output of `view` on a terminal while these keys are pressed and the shell command `beside` runs, in which `$$` is the
 /// process of `view`. `script` provides a real pseudo-terminal; if it is not installed, the test is skipped.
 fn viewed(state: &std::path::Path, beside: &str, keys: &str) -> Option<std::process::Output> {
-    let program = env!("CARGO_BIN_EXE_pessimist");
+    let program = pessimist_testing::program().display().to_string();
     let inside = format!("stty rows 24 cols 80; ({beside}) & exec '{program}' view raft/forgotten-vote");
     let mut command = Command::new("script");
     command.args(["-qec", &inside, "/dev/null"]).env("TERM", "xterm").env("XDG_STATE_HOME", state);
@@ -554,11 +553,11 @@ fn golden_verdicts_on_transactions() {
 
 /// Returns a command with its output and its exit code. The folder of the build is left out.
 fn golden(words: &[&str]) -> String {
-    let output = pessimist(words);
+    let output = execute(words);
     let said = [output.stdout, output.stderr].map(|said| String::from_utf8(said).expect("the output is UTF-8"));
     let code = output.status.code().unwrap_or(-1);
     let transcript = format!("$ pessimist {}\n{}exit {code}\n", words.join(" "), said.concat());
-    crate::as_on_unix(&transcript.replace(tempdir().to_str().expect("the path is UTF-8"), "FOLDER"))
+    pessimist_testing::as_on_unix(&transcript.replace(tempdir().to_str().expect("the path is UTF-8"), "FOLDER"))
 }
 
 /// Checks histories that a student could submit, including damaged ones.
@@ -650,8 +649,8 @@ fn scores_are_reported_exported_and_removed() {
     let _ = std::fs::remove_dir_all(&state);
     std::fs::create_dir_all(state.join("pessimist")).expect("a folder can be made");
     let scores = |more: &[&str]| {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_pessimist"));
-        command.arg("scores").args(more).env("PESSIMIST_COMMAND", "pessimist").env("XDG_STATE_HOME", &state);
+        let mut command = pessimist(["scores"]);
+        command.args(more).env("XDG_STATE_HOME", &state);
         let output = command.output().expect("the program can be started");
         let text = |bytes| String::from_utf8(bytes).expect("the output is UTF-8");
         (output.status.code(), text(output.stdout), text(output.stderr))
@@ -717,7 +716,7 @@ fn new_creates_a_crate_for_a_protocol_of_ones_own() {
     let _ = std::fs::remove_dir_all(&folder);
     let path = folder.display().to_string();
     for (name, why) in [("quorum", "it becomes a Rust type"), ("Node", "already uses this name")] {
-        let refused = pessimist(&["new", &path, "--protocol", name]);
+        let refused = execute(&["new", &path, "--protocol", name]);
         let printed = String::from_utf8_lossy(&refused.stderr);
         assert!(refused.status.code() == Some(2) && printed.contains(why) && !folder.exists(), "{printed}");
     }
@@ -741,7 +740,7 @@ fn each_command_has_a_manual_page() {
 #[test]
 fn a_reader_may_stop_early() {
     for command in ["completions bash", "man run", "run raft/leader-crash --format log"] {
-        let program = env!("CARGO_BIN_EXE_pessimist");
+        let program = pessimist_testing::program().display().to_string();
         let script = format!("set -o pipefail; {program} {command} | head -1 > /dev/null; exit ${{PIPESTATUS[0]}}");
         let output = Command::new("bash").args(["-c", &script]).output().unwrap();
         let said = String::from_utf8_lossy(&output.stderr).into_owned();

@@ -1,14 +1,15 @@
 //! Runs are found by the names of chapters, and by a few words.
 
 use super::*;
+use pessimist_testing::pessimist;
 
 /// Runs a command whose words contain no spaces.
 fn output(command: &str) -> Output {
-    pessimist(&command.split(' ').collect::<Vec<_>>())
+    execute(&command.split(' ').collect::<Vec<_>>())
 }
 
 fn stderr(arguments: &[&str]) -> String {
-    String::from_utf8(pessimist(arguments).stderr).expect("the output is UTF-8")
+    String::from_utf8(execute(arguments).stderr).expect("the output is UTF-8")
 }
 
 #[test]
@@ -51,8 +52,7 @@ fn a_scenario_or_a_file_wins_over_a_chapter() {
     let folder = tempdir().join("named-like-a-chapter");
     std::fs::create_dir_all(folder.join("order")).unwrap();
     std::fs::copy("scenarios/start/two-generals.ron", folder.join("order/vector-clocks")).unwrap();
-    let mut command = Command::new(env!("CARGO_BIN_EXE_pessimist"));
-    let output = command.current_dir(folder).args(["run", "order/vector-clocks"]).output().unwrap();
+    let output = pessimist(["run", "order/vector-clocks"]).current_dir(folder).output().unwrap();
     assert!(String::from_utf8_lossy(&output.stdout).contains("Two generals"));
 }
 

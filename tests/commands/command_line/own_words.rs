@@ -7,7 +7,7 @@ const LESSON: &str = "Silence means unknown.";
 
 /// Returns the output of `run` on one line, because stories are wrapped.
 pub(super) fn told(arguments: &[&str]) -> String {
-    let output = pessimist(&[&["run"], arguments].concat());
+    let output = execute(&[&["run"], arguments].concat());
     let text = String::from_utf8_lossy(&output.stdout) + String::from_utf8_lossy(&output.stderr);
     text.split_whitespace().collect::<Vec<_>>().join(" ")
 }

@@ -1,8 +1,9 @@
 //! `prove`: the dialogue, exit statuses, files, and the picture of a counterexample.
 
 use super::{exit, golden, recorded, stdout, stdout_and_exit, tempdir};
+use pessimist_testing::pessimist;
 use std::io::Write;
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 
 const COMMIT: &str = "proof/two-phase-commit";
 const AGREEMENT: &str = "never a, b: a.state = committed and b.state = aborted";
@@ -11,8 +12,7 @@ const ONE_HOLDER: &str = "never a, b: a.state = holds and b.state = holds";
 
 /// Returns the answers to these lines, the first of which comes before any input; the error output; and the exit status.
 fn dialogue(lines: &[&str]) -> (Vec<String>, String, Option<i32>) {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_pessimist"));
-    command.args(["prove", COMMIT, "--ask"]).env("PESSIMIST_COMMAND", "pessimist").env("NO_COLOR", "1");
+    let mut command = pessimist(["prove", COMMIT, "--ask"]);
     let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
     child.stdin.take().unwrap().write_all((lines.join("\n") + "\n").as_bytes()).unwrap();
     let output = child.wait_with_output().unwrap();

@@ -1,6 +1,6 @@
 //! `judge`: the logs of real services get the simulator's verdicts, and whatever is wrong with a log is named.
 
-use super::{pessimist, stdout, tempdir};
+use super::{execute, stdout, tempdir};
 use pessimist::scenario::{Scenario, library};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
@@ -21,7 +21,7 @@ pub fn write_bytes(name: &str, bytes: &[u8]) -> String {
 
 /// Returns the exit status, and both outputs as one line.
 pub fn outcome(arguments: &[&str]) -> (i32, String) {
-    let output = pessimist(arguments);
+    let output = execute(arguments);
     let text = String::from_utf8([output.stdout, output.stderr].concat()).expect("the output is UTF-8");
     (output.status.code().expect("it exits by itself"), text.split_whitespace().collect::<Vec<_>>().join(" "))
 }

@@ -1,6 +1,6 @@
 //! Stored results of a sweep with failing seeds never give a good verdict. `tests/commands/languages/changed.rs` also changes the program.
 
-use super::sweeps::{exit_and_stdout, folder, pessimist};
+use super::sweeps::{execute_in, exit_and_stdout, folder};
 use pessimist::explore::sweep::{Swept, merge};
 use rand::seq::SliceRandom;
 use rand::{RngExt, SeedableRng};
@@ -37,9 +37,9 @@ fn damaged_files_never_give_a_good_verdict() {
     let folder = folder("damaged");
     fs::write(folder.join("s.ron"), SCENARIO).unwrap();
     let sweep = |part: usize| format!("sweep s.ron --seeds 16..28 --partition {part}/2 --out {part}.jsonl");
-    let exits = [1, 2].map(|part| pessimist(&folder, &sweep(part)).status.code());
+    let exits = [1, 2].map(|part| execute_in(&folder, &sweep(part)).status.code());
     let parts = [1, 2].map(|part| fs::read(folder.join(format!("{part}.jsonl"))).unwrap());
-    let (exit, report) = exit_and_stdout(&pessimist(&folder, "merge 1.jsonl 2.jsonl"));
+    let (exit, report) = exit_and_stdout(&execute_in(&folder, "merge 1.jsonl 2.jsonl"));
     assert!(exit == Some(1) && report.contains("11 as expected, 1 not") && report.contains(NOTE), "{report}");
     let failing = exits.iter().position(|exit| *exit == Some(1)).unwrap();
     for seed in 0..2000 {
@@ -53,7 +53,7 @@ fn damaged_files_never_give_a_good_verdict() {
         // A sweep that continues the damaged file refuses it, or runs the lost seeds again.
         if seed < 12 {
             fs::write(folder.join(format!("{}.jsonl", failing + 1)), &files[0]).unwrap();
-            let (exit, report) = exit_and_stdout(&pessimist(&folder, &sweep(failing + 1)));
+            let (exit, report) = exit_and_stdout(&execute_in(&folder, &sweep(failing + 1)));
             assert!(matches!(exit, Some(1 | 3)), "seed {seed}: {report}");
         }
     }
@@ -65,7 +65,7 @@ fn results_of_another_build_are_refused_and_those_without_a_mark_get_a_note() {
     fs::write(folder.join("s.ron"), SCENARIO.replace("0.1", "0.0")).unwrap();
     let sweep = |part: u32, file: &str| format!("sweep s.ron --seeds 0..6 --partition {part}/3 --out {file}");
     for part in 1..=3 {
-        pessimist(&folder, &sweep(part, &part.to_string()));
+        execute_in(&folder, &sweep(part, &part.to_string()));
     }
     let read = |name: &str| fs::read_to_string(folder.join(name)).unwrap();
     fs::write(folder.join("other"), read("3").replacen("\"simulator\":\"", "\"simulator\":\"0", 1)).unwrap();
@@ -75,7 +75,7 @@ fn results_of_another_build_are_refused_and_those_without_a_mark_get_a_note() {
     fs::write(folder.join("older"), unmarked.replacen("\"events\":", "\"events\":1", 1)).unwrap();
     for words in [sweep(3, "other"), sweep(1, "older"), "merge 1 2 other".to_owned(), "merge old 2 other".to_owned()]
     {
-        let output = pessimist(&folder, &words);
+        let output = execute_in(&folder, &words);
         let error = String::from_utf8_lossy(&output.stderr);
         assert!(output.status.code() == Some(3) && error.contains("from another program"), "{words}: {error}");
     }
@@ -86,7 +86,7 @@ fn results_of_another_build_are_refused_and_those_without_a_mark_get_a_note() {
         ("merge 2 old 3 --out whole".to_owned(), true),
         ("merge whole --format json".to_owned(), true),
     ] {
-        let (exit, report) = exit_and_stdout(&pessimist(&folder, &words));
+        let (exit, report) = exit_and_stdout(&execute_in(&folder, &words));
         assert_eq!((exit, report.contains("these results is unknown")), (Some(0), has_note), "{words}: {report}");
     }
 }
@@ -99,7 +99,7 @@ fn verdicts_name_the_faults_that_the_protocol_excludes() {
         explore: (crashes: 1, depth: 4, always: [Linearizable]), until: "1s")"#;
     fs::write(folder.join("s.ron"), scenario).unwrap();
     for words in ["run s.ron", "sweep s.ron --seeds 0..2", "hunt s.ron --runs 2", "explore s.ron"] {
-        let (_, report) = exit_and_stdout(&pessimist(&folder, words));
+        let (_, report) = exit_and_stdout(&execute_in(&folder, words));
         assert!(report.contains("NOTE  SingleServer assumes that disks keep"), "{words}: {report}");
     }
 }

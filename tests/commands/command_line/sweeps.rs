@@ -3,6 +3,7 @@
 use pessimist::explore::hunt::{Hunt, Hunted, hunt};
 use pessimist::explore::sweep::read;
 use pessimist::scenario::{Registry, Scenario, library};
+use pessimist_testing::pessimist;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
@@ -14,9 +15,9 @@ pub fn folder(name: &str) -> PathBuf {
     folder
 }
 
-pub fn pessimist(folder: &Path, words: &str) -> Output {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_pessimist"));
-    command.args(words.split(' ')).current_dir(folder).env("PESSIMIST_COMMAND", "pessimist").env("NO_COLOR", "1");
+pub fn execute_in(folder: &Path, words: &str) -> Output {
+    let mut command = pessimist(words.split(' '));
+    command.current_dir(folder);
     command.output().expect("the program can be started")
 }
 
@@ -25,7 +26,7 @@ pub fn exit_and_stdout(output: &Output) -> (Option<i32>, String) {
 }
 
 fn error_transcript(folder: &Path, words: &str) -> String {
-    let output = pessimist(folder, words);
+    let output = execute_in(folder, words);
     let error = String::from_utf8_lossy(&output.stderr).into_owned();
     format!("$ pessimist {words}\n{error}exit {}\n", output.status.code().expect("it ends by itself"))
 }
@@ -38,21 +39,21 @@ fn bytes(folder: &Path, name: &str) -> Vec<u8> {
 fn merged_parts_equal_the_whole_sweep() {
     let folder = folder("parts");
     let sweep = "sweep raft/nemesis --variant votes-without-up-to-date-check --seeds 0..5 --coverage";
-    let whole = exit_and_stdout(&pessimist(&folder, &format!("{sweep} --jobs 2 --out whole.jsonl")));
+    let whole = exit_and_stdout(&execute_in(&folder, &format!("{sweep} --jobs 2 --out whole.jsonl")));
     assert_eq!(whole.0, Some(1), "{}", whole.1);
-    let again = exit_and_stdout(&pessimist(&folder, &format!("{sweep} --jobs 1 --out one.jsonl")));
+    let again = exit_and_stdout(&execute_in(&folder, &format!("{sweep} --jobs 1 --out one.jsonl")));
     assert_eq!((&again, bytes(&folder, "one.jsonl")), (&whole, bytes(&folder, "whole.jsonl")));
     let divisions = [(3, 2), (2, 1), (4, 1), (1, 2)];
     for (of, jobs) in divisions.into_iter().take(if super::all_cases() { 4 } else { 1 }) {
         let names: Vec<String> = (1..=of).map(|part| format!("{part}-of-{of}.jsonl")).collect();
         for (index, name) in names.iter().enumerate() {
             let part =
-                pessimist(&folder, &format!("{sweep} --jobs {jobs} --partition {}/{of} --out {name}", index + 1));
+                execute_in(&folder, &format!("{sweep} --jobs {jobs} --partition {}/{of} --out {name}", index + 1));
             assert!(matches!(part.status.code(), Some(0 | 1)), "{part:?}");
         }
         let backwards: Vec<&str> = names.iter().rev().map(String::as_str).collect();
         let merged =
-            exit_and_stdout(&pessimist(&folder, &format!("merge {} --out merged.jsonl", backwards.join(" "))));
+            exit_and_stdout(&execute_in(&folder, &format!("merge {} --out merged.jsonl", backwards.join(" "))));
         assert_eq!(merged, whole);
         assert_eq!(bytes(&folder, "merged.jsonl"), bytes(&folder, "whole.jsonl"), "of {of}");
     }
@@ -63,7 +64,7 @@ fn merged_parts_equal_the_whole_sweep() {
 fn a_killed_sweep_can_be_resumed() {
     let folder = folder("killed");
     let sweep = "sweep raft/forgotten-vote --variant honest --seeds 0..6 --coverage --out kept.jsonl";
-    let whole = exit_and_stdout(&pessimist(&folder, sweep));
+    let whole = exit_and_stdout(&execute_in(&folder, sweep));
     let text = bytes(&folder, "kept.jsonl");
     let ends: Vec<usize> =
         text.iter().enumerate().filter(|(_, byte)| **byte == b'\n').map(|(at, _)| at + 1).collect();
@@ -83,7 +84,7 @@ fn a_killed_sweep_can_be_resumed() {
     let cuts = [0, last + 1, ends[0], text.len(), 1, ends[0] - 1, ends[0] + 1, last - 1, last, text.len() - 1];
     for at in cuts.into_iter().take(if super::all_cases() { 10 } else { 4 }) {
         std::fs::write(folder.join("kept.jsonl"), &text[..at]).unwrap();
-        assert_eq!(exit_and_stdout(&pessimist(&folder, sweep)), whole, "cut at {at}");
+        assert_eq!(exit_and_stdout(&execute_in(&folder, sweep)), whole, "cut at {at}");
         assert_eq!(bytes(&folder, "kept.jsonl"), text, "cut at {at}");
     }
 }
@@ -101,11 +102,11 @@ fn a_sweep_counts_seeds_with_nothing_to_judge() {
     };
     std::fs::write(folder.join("none.ron"), scenario("Holds(AcksDurable)", "0.0")).unwrap();
     std::fs::write(folder.join("some.ron"), scenario("Holds(Linearizable)", "0.5")).unwrap();
-    let (code, text) = exit_and_stdout(&pessimist(&folder, "sweep none.ron --seeds 0..4"));
+    let (code, text) = exit_and_stdout(&execute_in(&folder, "sweep none.ron --seeds 0..4"));
     assert_eq!(code, Some(1), "{text}");
     assert!(text.starts_with("NOTHING TO JUDGE in every seed  Holds(AcksDurable): "), "{text}");
     assert!(text.contains("0 as expected, 0 not, 4 with nothing to judge"), "{text}");
-    let whole = exit_and_stdout(&pessimist(&folder, "sweep some.ron --seeds 0..20 --out whole.jsonl"));
+    let whole = exit_and_stdout(&execute_in(&folder, "sweep some.ron --seeds 0..20 --out whole.jsonl"));
     assert_eq!(whole.0, Some(0), "{}", whole.1);
     assert!(
         whole.1.contains("NOTHING TO JUDGE in ") && whole.1.contains(" of 20 seeds  Holds(Linearizable)"),
@@ -113,9 +114,9 @@ fn a_sweep_counts_seeds_with_nothing_to_judge() {
         whole.1
     );
     for part in ["1/2", "2/2"] {
-        pessimist(&folder, &format!("sweep some.ron --seeds 0..20 --partition {part} --out {}.jsonl", &part[..1]));
+        execute_in(&folder, &format!("sweep some.ron --seeds 0..20 --partition {part} --out {}.jsonl", &part[..1]));
     }
-    assert_eq!(exit_and_stdout(&pessimist(&folder, "merge 1.jsonl 2.jsonl")), whole);
+    assert_eq!(exit_and_stdout(&execute_in(&folder, "merge 1.jsonl 2.jsonl")), whole);
 }
 
 #[test]
@@ -124,7 +125,7 @@ fn until_quiet_stops_early_with_the_same_result_for_any_number_of_jobs() {
     let sweep = |jobs: u32, file: &str| {
         let words =
             format!("sweep start/silence-means-unknown --seeds 0..1000 --until-quiet 60 --jobs {jobs} --out {file}");
-        exit_and_stdout(&pessimist(&folder, &words))
+        exit_and_stdout(&execute_in(&folder, &words))
     };
     let (one, two) = (sweep(1, "one.jsonl"), sweep(2, "two.jsonl"));
     assert_eq!((&one, bytes(&folder, "one.jsonl")), (&two, bytes(&folder, "two.jsonl")));
@@ -139,10 +140,10 @@ fn golden_refusals() {
     let folder = folder("refused");
     let sweep = "sweep start/two-generals --seeds 0..8";
     for part in ["1/3", "2/3"] {
-        pessimist(&folder, &format!("{sweep} --partition {part} --out {}.jsonl", &part[..1]));
+        execute_in(&folder, &format!("{sweep} --partition {part} --out {}.jsonl", &part[..1]));
     }
-    pessimist(&folder, &format!("{sweep} --partition 1/2 --out half.jsonl"));
-    pessimist(&folder, "sweep start/no-shared-now --seeds 0..8 --partition 3/3 --out other.jsonl");
+    execute_in(&folder, &format!("{sweep} --partition 1/2 --out half.jsonl"));
+    execute_in(&folder, "sweep start/no-shared-now --seeds 0..8 --partition 3/3 --out other.jsonl");
     let text = String::from_utf8(bytes(&folder, "2.jsonl")).unwrap();
     let lines: Vec<&str> = text.lines().collect();
     let write = |name: &str, text: &str| std::fs::write(folder.join(name), text).expect("a file can be written");
@@ -178,7 +179,7 @@ fn golden_refusals() {
     .iter()
     .map(|words| error_transcript(&folder, words))
     .collect();
-    let finished = pessimist(&folder, &format!("{sweep} --partition 3/3 --out 3.jsonl"));
+    let finished = execute_in(&folder, &format!("{sweep} --partition 3/3 --out 3.jsonl"));
     assert_eq!(finished.status.code(), Some(0), "{finished:?}");
     let short = error_transcript(&folder, "merge 1.jsonl short.jsonl 3.jsonl");
     assert_eq!(String::from_utf8_lossy(&bytes(&folder, "notes.txt")), "Remember the milk.\n");
@@ -207,10 +208,10 @@ fn a_hunt_is_the_same_with_any_number_of_jobs() {
 #[ignore = "slow"]
 fn the_result_of_a_hunt_can_be_run() {
     let folder = folder("hunt");
-    let output = pessimist(&folder, "hunt raft/hunt --variant votes-without-up-to-date-check --out found.ron");
+    let output = execute_in(&folder, "hunt raft/hunt --variant votes-without-up-to-date-check --out found.ron");
     let (code, text) = exit_and_stdout(&output);
     assert_eq!((code, text.contains("NEXT  pessimist run found.ron")), (Some(1), true), "{text}");
-    let (code, story) = exit_and_stdout(&pessimist(&folder, "run found.ron"));
+    let (code, story) = exit_and_stdout(&execute_in(&folder, "run found.ron"));
     assert_eq!(code, Some(0), "{story}");
     let what = text.lines().find(|line| line.starts_with("BROKEN  ")).expect("the shrunk run is explained");
     // A story wraps long lines, so compare the words only.
@@ -229,10 +230,7 @@ fn recipe(name: &str) -> PathBuf {
 fn script(name: &str, folder: &Path, words: &str) -> Command {
     let mut command = Command::new("bash");
     command.arg(recipe(name)).args(words.split(' ')).current_dir(folder);
-    command
-        .env("PESSIMIST", env!("CARGO_BIN_EXE_pessimist"))
-        .env("PESSIMIST_COMMAND", "pessimist")
-        .env("NO_COLOR", "1");
+    command.env("PESSIMIST", pessimist_testing::program()).env("PESSIMIST_COMMAND", "pessimist").env("NO_COLOR", "1");
     command
 }
 
@@ -244,7 +242,7 @@ fn a_sweep_with_gnu_parallel_gives_the_same_result() {
     }
     let folder = folder("parallel");
     let whole =
-        exit_and_stdout(&pessimist(&folder, "sweep start/two-generals --seeds 0..100 --coverage --out alone.jsonl"));
+        exit_and_stdout(&execute_in(&folder, "sweep start/two-generals --seeds 0..100 --coverage --out alone.jsonl"));
     let mut command = script("parallel.sh", &folder, "start/two-generals 0..100 3");
     command.args(["all parts", "--coverage"]);
     let output = command.output().expect("bash can be started");
@@ -259,7 +257,7 @@ fn a_sweep_as_a_slurm_array_gives_the_same_result() {
         return super::say_not_run("the recipe for Slurm needs bash");
     }
     let folder = folder("slurm");
-    let whole = exit_and_stdout(&pessimist(&folder, "sweep start/two-generals --seeds 0..100 --out alone.jsonl"));
+    let whole = exit_and_stdout(&execute_in(&folder, "sweep start/two-generals --seeds 0..100 --out alone.jsonl"));
     let words = "start/two-generals 0..100 parts";
     for task in ["1", "2", "3"] {
         let mut command = script("slurm-array.sh", &folder, words);
@@ -277,7 +275,7 @@ fn a_sweep_as_a_slurm_array_gives_the_same_result() {
     assert_eq!(["1", "2", "4"].map(|task| alone(task, words)), [Some(0), Some(0), Some(2)]);
     assert_eq!(alone("2", "start/two-generals 0..100 new"), Some(2));
     let merged = "merge parts/part-1.jsonl parts/part-2.jsonl parts/part-3.jsonl --out parts/whole.jsonl";
-    assert_eq!(exit_and_stdout(&pessimist(&folder, merged)), whole);
+    assert_eq!(exit_and_stdout(&execute_in(&folder, merged)), whole);
     assert_eq!(bytes(&folder, "parts/whole.jsonl"), bytes(&folder, "alone.jsonl"));
     let outside = script("slurm-array.sh", &folder, words).env_remove("SLURM_ARRAY_TASK_ID").output().unwrap();
     assert_eq!(outside.status.code(), Some(2));
@@ -321,7 +319,7 @@ fn the_kubernetes_manifest_is_an_indexed_job() {
     assert_eq!((value("completions:"), value("parallelism:")), (Some(parts.as_str()), Some(parts.as_str())));
     // The script finds the program through the path.
     let folder = folder("kubernetes");
-    std::os::unix::fs::symlink(env!("CARGO_BIN_EXE_pessimist"), folder.join("pessimist")).unwrap();
+    std::os::unix::fs::symlink(pessimist_testing::program(), folder.join("pessimist")).unwrap();
     let begins = lines.iter().position(|line| line.trim() == "- |").expect("there is a script") + 1;
     let body = lines[begins..].iter().take_while(|line| line.starts_with("              "));
     let script = body.map(|line| line.trim()).collect::<Vec<_>>().join("\n").replace("/results", ".");
@@ -344,8 +342,8 @@ fn the_kubernetes_manifest_is_an_indexed_job() {
     assert_eq!(bytes(&folder, "attempts/1.earlier"), half);
     std::io::Write::write_all(&mut earlier, b"the rest of its line").unwrap();
     pod("1");
-    pessimist(&folder, "sweep start/two-generals --seeds 0..100 --out alone.jsonl");
-    let merged = pessimist(&folder, "merge part-1.jsonl part-2.jsonl --out whole.jsonl");
+    execute_in(&folder, "sweep start/two-generals --seeds 0..100 --out alone.jsonl");
+    let merged = execute_in(&folder, "merge part-1.jsonl part-2.jsonl --out whole.jsonl");
     assert_eq!(merged.status.code(), Some(0), "{merged:?}");
     assert_eq!(bytes(&folder, "whole.jsonl"), bytes(&folder, "alone.jsonl"));
 }

@@ -1,8 +1,8 @@
 //! Checks that the first fault of an explanation is the one that caused the outcome, for every kind of fault and many outcomes.
 //! Unrelated faults must not be named.
 
+use pessimist_testing::pessimist;
 use std::path::PathBuf;
-use std::process::Command;
 
 /// A replica that serves reads, and a client that reads after it has written.
 const REPLICA: &str = r#"protocol: SingleLeader(ack: Async, reads: InTurn),
@@ -226,11 +226,10 @@ const GIVES_UP: &[(&str, &str)] = &[
 ];
 
 /// Writes a scenario to a temporary file and runs the program on it.
-fn pessimist(arguments: &[&str], name: &str, scenario: &str, event: &[&str]) -> String {
+fn with_scenario(arguments: &[&str], name: &str, scenario: &str, event: &[&str]) -> String {
     let file: PathBuf = std::env::temp_dir().join(format!("pessimist-why-{}-{name}.ron", std::process::id()));
     std::fs::write(&file, scenario).unwrap();
-    let mut command = Command::new(env!("CARGO_BIN_EXE_pessimist"));
-    let output = command.args(arguments).arg(&file).args(event).output().unwrap();
+    let output = pessimist(arguments).arg(&file).args(event).output().unwrap();
     std::fs::remove_file(&file).unwrap();
     assert!(output.stderr.is_empty(), "{scenario}\n{}", String::from_utf8_lossy(&output.stderr));
     String::from_utf8(output.stdout).unwrap()
@@ -272,7 +271,7 @@ fn the_first_fault_in_the_explanation_of_a_violation_is_the_one_that_caused_it()
         let scenario =
             format!("Scenario(title: \"t\", {protocol}{setting}, {amiss}, expect: [Violated({property})], seed: 1)");
         let name = index.to_string();
-        let run = pessimist(&["run", "--verbose"], &name, &scenario, &[]);
+        let run = with_scenario(&["run", "--verbose"], &name, &scenario, &[]);
         let Some((event, lines)) = reason(&run) else {
             wrong.push(format!("{property}, {amiss}: no reason\n{run}"));
             continue;
@@ -285,7 +284,7 @@ fn the_first_fault_in_the_explanation_of_a_violation_is_the_one_that_caused_it()
             wrong.push(format!("{property}, {amiss}: more than one fault is named\n{}", lines.join("\n")));
         }
         // Linearizability needs a search, which only `run` performs.
-        let why = pessimist(&["why"], &name, &scenario, &[event]);
+        let why = with_scenario(&["why"], &name, &scenario, &[event]);
         let (_, lines) = reason(&why).expect("every event has a reason");
         if !is_first_fault(&lines, words) {
             wrong.push(format!("why {event} of {property}, {amiss}: {words:?} is not first\n{}", lines.join("\n")));
@@ -303,11 +302,11 @@ fn the_explanation_of_a_client_timeout_names_its_fault() {
             faults: [{amiss}], until: "4s", seed: 1)"#
         );
         let name = format!("up{index}");
-        let trace = pessimist(&["run", "--format", "jsonl"], &name, &scenario, &[]);
+        let trace = with_scenario(&["run", "--format", "jsonl"], &name, &scenario, &[]);
         // The first line of a trace is its header.
         let line = trace.lines().skip(1).position(|line| line.contains("TimedOut")).expect("a client gives up");
         let event = format!("e{line}");
-        let why = pessimist(&["why"], &name, &scenario, &[&event]);
+        let why = with_scenario(&["why"], &name, &scenario, &[&event]);
         let (_, lines) = reason(&why).expect("every event has a reason");
         assert!(is_first_fault(&lines, words) && faults(&lines).len() == 1, "{amiss}: {why}");
     }
@@ -320,7 +319,7 @@ fn a_violation_without_a_fault_names_no_fault() {
         cluster: {"replica": ["n1", "n2", "n3"], "client": ["c1", "c2"]}, until: "400ms", seed: 1,
         workload: [(at: "100ms", by: "c1", op: Put("cart", "ham")), (at: "101ms", by: "c2", op: Put("cart", "eggs"))],
         faults: [(at: "10ms", lasting: "20ms", do: Crash("n2"))], expect: [Violated(WritesKept)])"#;
-    let run = pessimist(&["run"], "none", scenario, &[]);
+    let run = with_scenario(&["run"], "none", scenario, &[]);
     let (_, lines) = reason(&run).expect("a write is lost");
     assert!(faults(&lines).is_empty(), "{run}");
 }
@@ -329,7 +328,7 @@ fn a_violation_without_a_fault_names_no_fault() {
 fn refused_pre_votes_are_named_with_their_reason() {
     let scenario = r#"Scenario(title: "t", protocol: Raft(pre_vote: true), cluster: {"replica": ["n1", "n2", "n3"]},
         faults: [(at: "50ms", do: Expire("n1", "Election")), (at: "1s", do: Cut(Between("n1", "n3")))], until: "3s", seed: 1)"#;
-    let printed = pessimist(&["why-not"], "pre-vote", scenario, &["leader", "n3"]);
+    let printed = with_scenario(&["why-not"], "pre-vote", scenario, &["leader", "n3"]);
     assert!(printed.contains("asked 9 times") && printed.contains("whether it would win term 2"), "{printed}");
     assert!(printed.contains("REFUSED, 9 times: it had heard from n1, leader of term 1"), "{printed}");
     assert!(printed.contains("LOST: n1 is CUT OFF from n3"), "{printed}");

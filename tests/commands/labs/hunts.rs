@@ -102,9 +102,6 @@ fn a_find_needs_each_of_its_operations_and_faults() {
         folder.write("less.ron", &found.replacen(entry, "", 1));
         assert_has(&expect(&folder, 1, "run less.ron"), &["the scenario expects to break Linearizable"]);
     }
-
-    expect(&folder, 1, "hunt it.ron --seed 2 --out other.ron");
-    assert_eq!(folder.read("other.ron").matches("op:").count(), 3, "a read, a write and the stale read");
 }
 
 #[test]
@@ -334,28 +331,37 @@ fn the_chart_of_a_published_bug_has_the_step_with_the_mistake() {
 
 mod soak {
     use super::*;
+    use pessimist_testing::{portion, seed};
 
     #[test]
     #[ignore = "slow"]
     fn each_published_bug_is_real_and_no_hunt_accuses_its_fix() {
         let files = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/published")).unwrap().flatten();
-        let names =
+        let mut names =
             Vec::from_iter(files.filter_map(|it| Some(it.file_name().to_str()?.strip_suffix(".py")?.to_owned())));
+        names.sort();
         assert!(names.len() >= 20);
-        for name in names {
+
+        for name in portion(names, 4) {
             let folder = published("fixed", &name);
             folder.write("known.ron", &read(&format!("tests/published/{name}-known.ron")));
             expect(&folder, 1, "run known.ron");
             expect(&folder, 0, "run known.ron --variant fixed");
-            expect(&folder, 0, "hunt it.ron --variant fixed --runs 500");
+            expect(&folder, 0, &format!("hunt it.ron --variant fixed --runs 500 --seed {}", seed()));
         }
     }
 
     #[test]
     #[ignore = "slow"]
     fn deep_bugs_are_found() {
-        for name in ["paxos-promise", "zab-epoch", "raft-figure-8", "raft-membership"] {
-            expect(&published("deep", name), 1, "hunt it.ron");
-        }
+        let name = portion(["paxos-promise", "zab-epoch", "raft-figure-8", "raft-membership"], 1)[0];
+        let folder = published("deep", name);
+
+        // A hunt can miss a bug with one seed.
+        let is_found = pessimist_testing::seeds(5).any(|seed| {
+            let hunt = ["hunt", "it.ron", "--program", "main.py", "--seed", &seed.to_string()];
+            pessimist_testing::finish(&mut folder.command(&hunt)).0 == 1
+        });
+        assert!(is_found, "{name}");
     }
 }

@@ -90,7 +90,9 @@ fn a_limit_of_open_files_is_raised_or_gives_no_verdict() {
         );
         let mut shell = Command::new("sh");
         shell
-            .args(["-c", &script, env!("CARGO_BIN_EXE_pessimist"), ECHO])
+            .args(["-c", &script])
+            .arg(pessimist_testing::program())
+            .arg(ECHO)
             .current_dir(&folder.0)
             .env("PATH", python::path_variable());
         assert_has(&printed(status, &mut shell), &[expected]);

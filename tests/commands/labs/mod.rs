@@ -2,11 +2,10 @@
 //! gate runs them. Our solutions take the whole exam only in the soak.
 
 use pessimist::program::Language;
-use pessimist_testing::python;
+use pessimist_testing::{Folder, assert_has, printed};
 use regex::Regex;
 use std::fs;
-use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::path::Path;
 
 mod copies;
 #[cfg(unix)]
@@ -26,76 +25,6 @@ mod verdicts;
 
 fn read(path: &str) -> String {
     fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join(path)).unwrap()
-}
-
-/// A temporary folder, which is deleted at the end. Its name has a space, as the paths of many users have.
-struct Folder(PathBuf);
-
-impl Folder {
-    fn new(name: &str) -> Self {
-        let path = std::env::temp_dir().join(format!("pessimist labs {name} {}", std::process::id()));
-        fs::create_dir_all(&path).unwrap();
-        Folder(path)
-    }
-
-    /// Creates a folder whose subfolder `lab` has an assignment in Python.
-    fn with_lab(name: &str, assignment: &str) -> Self {
-        let folder = Folder::new(&format!("{name} {assignment}"));
-        folder.expect(0, &["new", "lab", "--assignment", assignment, "--language", "python"]);
-        folder
-    }
-
-    fn command(&self, words: &[&str]) -> Command {
-        let mut command = Command::new(pessimist_testing::program(env!("CARGO_BIN_EXE_pessimist")));
-        command
-            .args(words)
-            .current_dir(&self.0)
-            .env("PESSIMIST_COMMAND", "pessimist")
-            .env("PATH", python::path_variable())
-            .env_remove("PESSIMIST_PROGRAM");
-        command
-    }
-
-    /// Runs a command that must end with this status, and returns its output followed by its errors.
-    #[track_caller]
-    fn expect(&self, status: i32, words: &[&str]) -> String {
-        printed(status, &mut self.command(words))
-    }
-
-    fn read(&self, path: &str) -> String {
-        fs::read_to_string(self.0.join(path)).unwrap()
-    }
-
-    fn write(&self, path: &str, text: &str) {
-        pessimist::course::grading::write(&self.0.join(path), text).unwrap();
-    }
-
-    /// Replaces a text that must be in the file.
-    #[track_caller]
-    fn change(&self, path: &str, old: &str, new: &str) {
-        let text = self.read(path);
-        assert!(text.contains(old), "{path} has no {old}");
-        self.write(path, &text.replacen(old, new, 1));
-    }
-}
-
-impl Drop for Folder {
-    fn drop(&mut self) {
-        let _ = fs::remove_dir_all(&self.0);
-    }
-}
-
-#[track_caller]
-fn printed(status: i32, command: &mut Command) -> String {
-    let output = command.output().unwrap();
-    let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
-    assert_eq!(output.status.code(), Some(status), "{command:?}:\n{text}");
-    crate::as_on_unix(&text)
-}
-
-#[track_caller]
-fn assert_has(text: &str, parts: &[&str]) {
-    parts.iter().for_each(|part| assert!(text.contains(part), "expected {part:?} in:\n{text}"));
 }
 
 #[track_caller]

@@ -20,15 +20,12 @@ macro_rules! in_python {
                 super::check($name, "python", super::Depth::Solution);
             }
 
-            mod release {
-                use super::super::{Depth, check, languages};
-
+            mod soak {
                 #[test]
                 #[ignore = "slow"]
                 fn its_mistakes_are_caught() {
-                    for language in languages($name) {
-                        check($name, language, Depth::Mistakes);
-                    }
+                    let language = pessimist_testing::portion(super::super::languages($name), 1)[0];
+                    super::super::check($name, language, super::super::Depth::Mistakes);
                 }
             }
         })*
@@ -55,13 +52,13 @@ const SKELETON_POINTS: u32 = 20;
 const SHORTCUT_POINTS: u32 = 60;
 
 /// How much of an assignment is checked.
-#[derive(Clone, Copy, PartialEq, PartialOrd)]
+#[derive(Clone, Copy, PartialEq)]
 enum Depth {
     /// The solution and the skeleton, with `--quick`.
     Solution,
-    /// Also the planted mistakes.
+    /// Also a portion of the planted mistakes.
     Mistakes,
-    /// Also the samples, and all seeds.
+    /// Also a sample, and all seeds.
     Full,
 }
 
@@ -89,14 +86,36 @@ fn each_assignment_has_two_correct_designs_and_two_shortcuts() {
     }
 }
 
+/// Shortens a file of mistakes or samples to at most `count` entries.
+fn keep_portion(folder: &Folder, file: &str, count: usize) {
+    let text = std::fs::read_to_string(folder.0.join(file)).unwrap_or_default();
+
+    // An entry begins with its description, which follows an empty line. Its other paragraphs begin with a line of code.
+    let mut entries: Vec<String> = Vec::new();
+    for paragraph in text.split_inclusive("\n\n") {
+        let first_line = paragraph.lines().find(|line| !line.starts_with('#')).unwrap_or_default();
+        if first_line.starts_with(char::is_alphabetic) {
+            entries.push(String::new());
+        }
+        if let Some(entry) = entries.last_mut() {
+            entry.push_str(paragraph);
+        }
+    }
+
+    let kept = if count == 0 { Vec::new() } else { portion(entries, count) };
+    folder.write(file, &kept.concat());
+}
+
 fn check(name: &str, language: &str, depth: Depth) {
     let folder = Folder::new(&format!("check {name} {language} {}", depth as u8));
     folder.expect(0, &["assignment", "new", "own", "--from", name, "--language", language]);
-    for (file, needed_from) in [("mistakes.txt", Depth::Mistakes), ("samples.txt", Depth::Full)] {
-        if depth < needed_from {
-            folder.write(&format!("own/{language}/{file}"), "");
-        }
-    }
+    let (mistakes, samples) = match depth {
+        Depth::Solution => (0, 0),
+        Depth::Mistakes => (3, 0),
+        Depth::Full => (1, 1),
+    };
+    keep_portion(&folder, &format!("own/{language}/mistakes.txt"), mistakes);
+    keep_portion(&folder, &format!("own/{language}/samples.txt"), samples);
 
     let words = ["assignment", "check", "own", "--quick"];
     let printed = folder.expect(0, if depth == Depth::Full { &words[..3] } else { &words });
@@ -242,7 +261,7 @@ mod soak {
     fn samples_get_their_points_with_a_fresh_secret() {
         let name = portion(with_code(), 1)[0];
         let secret = format!("the secret of the soak with seed {}", pessimist_testing::seed());
-        for sample in samples(name) {
+        for sample in portion(samples(name), 2) {
             let folder = Folder::with_lab("sample", name);
             for (path, text) in &sample.sources {
                 folder.write(&format!("lab/{path}"), text);

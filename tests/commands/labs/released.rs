@@ -23,7 +23,7 @@ fn runs_with_its_own_library(language: &str, releases: &[&str]) {
 #[test]
 fn programs_in_python_keep_their_digests() {
     pessimist_testing::needs_python!();
-    runs_with_its_own_library("python", &["902e2c5a", "1f3d7a72"]);
+    runs_with_its_own_library("python", &["902e2c5a", "1f3d7a72", "1507f5c2"]);
 }
 
 #[test]
@@ -64,4 +64,22 @@ fn an_assignment_with_a_script_is_graded_into_its_stored_marks() {
     let grade = "grade class/right --assignment ./store --secret a-secret-for-this-sample --reports marks";
     folder.expect(0, &grade.split(' ').collect::<Vec<_>>());
     assert_has(&folder.read("marks/marks.csv"), &["\nright,100,", "\nskeleton,0,"]);
+}
+
+#[test]
+#[ignore = "takes seconds"]
+fn a_hunt_keeps_its_find_and_a_class_its_adjustments() {
+    let folder = samples("1507f5c2", "marks");
+    // The samples have the library only once.
+    for program in ["hunt", "lattice/python", "class/right", "class/slip"] {
+        folder.write(&format!("{program}/pessimist.py"), &folder.read("programs/python/pessimist.py"));
+    }
+
+    assert_has(&folder.expect(0, &["run", "hunt/found.ron", "--program", "hunt"]), &["digest 3c06144f527231e1"]);
+    folder.expect(0, &["assignment", "check", "lattice", "--quick"]);
+
+    let grade = "grade class/slip --assignment ./lattice --secret a-secret-for-this-sample --reports marks";
+    folder.expect(0, &Vec::from_iter(grade.split(' ')));
+    assert_has(&folder.read("marks/marks.csv"), &["\nright,105,", "\nslip,85,", "from 80 to 85"]);
+    assert!(!folder.0.join("marks/kept").exists(), "the stored files count as edited");
 }

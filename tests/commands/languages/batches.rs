@@ -1,6 +1,6 @@
 //! Runs that take turns, so that their new steps travel to Python in one frame.
 
-use super::{folder, line_with, pessimist_with, write};
+use super::{execute_with, folder, line_with, write};
 use pessimist_explore::first_failing_seed;
 use pessimist_program::{Connection, Program, with_program};
 use pessimist_scenario::{CheckedRun, Failure, Registry, Runner, Scenario};
@@ -116,7 +116,7 @@ fn a_mistake_within_a_batch_is_reported_for_its_lowest_seed() {
     for (mistake, message) in sample(mistakes, 2) {
         write(&folder, "main.py", &PROGRAM.replace("MISTAKE", mistake));
         let words = ["test", folder.to_str().unwrap(), "--only", "200 seeds"];
-        let (status, text) = pessimist_with(&words, &[("PESSIMIST_PATIENCE", "2"), ("RAYON_NUM_THREADS", "1")]);
+        let (status, text) = execute_with(&words, &[("PESSIMIST_PATIENCE", "2"), ("RAYON_NUM_THREADS", "1")]);
         assert_eq!(status, 1, "{text}");
         line_with(&text, &format!("scenarios/growing.ron, seed {lowest}"));
         line_with(&text, message);

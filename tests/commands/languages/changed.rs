@@ -1,6 +1,6 @@
 //! The stored results of a program do not count for a changed one.
 
-use super::{folder, pessimist_with, write};
+use super::{execute_with, folder, write};
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 use std::time::Duration;
@@ -57,12 +57,12 @@ fn a_changed_program_never_gets_the_good_verdict_of_the_old_one() {
         write(&folder, "other.py", &format!("# {change:?} {out}"));
         let program = format!("python3 '{main}' {}", syncs(3));
         let options = ["--seeds", seeds, "--partition", part, "--jobs", "1", "--out", &file(out)];
-        pessimist_with(&[&["sweep", &scenario, "--program", &program], &options[..]].concat(), &[("SYNCS", syncs(4))])
+        execute_with(&[&["sweep", &scenario, "--program", &program], &options[..]].concat(), &[("SYNCS", syncs(4))])
     };
     let mut random = ChaCha8Rng::seed_from_u64(1);
     let first = random.random_range(0..1000);
     let seeds = format!("{first}..{}", first + 4);
-    let merge = |other: &str| pessimist_with(&["merge", &file("old"), &file(other)], &[]);
+    let merge = |other: &str| execute_with(&["merge", &file("old"), &file(other)], &[]);
     for (part, out) in [("1/2", "old"), ("1/2", "old"), ("2/2", "same")] {
         let (status, report) = sweep(None, &seeds, part, out);
         assert!(status == 0 && !report.contains("NOTE"), "{report}");
@@ -95,7 +95,7 @@ fn a_change_during_a_sweep_stops_it() {
     let options = ["--seeds", "0..1000000", "--jobs", "1", "--out", out.to_str().unwrap()];
     let (status, report) = std::thread::scope(|scope| {
         let sweep =
-            scope.spawn(|| pessimist_with(&[&["sweep", &scenario, "--program", &main], &options[..]].concat(), &[]));
+            scope.spawn(|| execute_with(&[&["sweep", &scenario, "--program", &main], &options[..]].concat(), &[]));
         // The file appears after the mark is made.
         while !out.exists() && !sweep.is_finished() {
             std::thread::sleep(Duration::from_millis(10));
@@ -115,7 +115,7 @@ fn merge_refuses_the_parts_of_another_program_than_the_given_one() {
         format!("from pessimist import Node, run\nSYNCS = True\n{}", &MAIN[MAIN.find("class Server").unwrap()..]);
     let main = write(&folder, "main.py", &program);
     let out = folder.join("out").to_str().unwrap().to_owned();
-    let with_program = |words: &[&str]| pessimist_with(&[words, &["--program", &main]].concat(), &[]);
+    let with_program = |words: &[&str]| execute_with(&[words, &["--program", &main]].concat(), &[]);
     assert_eq!(with_program(&["sweep", &scenario, "--seeds", "0..2", "--out", &out]).0, 0);
     assert_eq!(with_program(&["merge", &out]).0, 0);
     write(&folder, "main.py", &program.replace("True", "False"));

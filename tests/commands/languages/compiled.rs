@@ -1,6 +1,6 @@
 //! The cache for Java's classes, and the advice about an earlier library.
 
-use super::{ELECTION, folder, line_with, pessimist, pessimist_with, read, write};
+use super::{ELECTION, execute, execute_with, folder, line_with, read, write};
 use pessimist::program::Language;
 use pessimist_program::Tool;
 use std::fs;
@@ -19,7 +19,7 @@ fn java_compiles_only_what_has_changed() {
     let variables = [("PATH", path.as_str()), ("XDG_CACHE_HOME", folder.to_str().unwrap())];
     let run = |compilations: usize| {
         write(&folder, "calls", "");
-        let (_, text) = pessimist_with(&["run", ELECTION, "--program", &main], &variables);
+        let (_, text) = execute_with(&["run", ELECTION, "--program", &main], &variables);
         assert_eq!(fs::read(folder.join("calls")).unwrap().len(), compilations, "{text}");
         text
     };
@@ -41,9 +41,9 @@ fn java_compiles_only_what_has_changed() {
 fn test_says_how_to_replace_a_slow_library() {
     let lab = folder("earlier").join("lab");
     let path = lab.to_str().unwrap();
-    pessimist(&["new", path, "--protocol", "Mine", "--language", "go"]);
+    execute(&["new", path, "--protocol", "Mine", "--language", "go"]);
     let has_advice = || {
-        let (status, text) = pessimist(&["test", path, "--only", "own seed"]);
+        let (status, text) = execute(&["test", path, "--only", "own seed"]);
         assert_eq!(status, 0, "{text}");
         text.contains("pessimist new starter --protocol Starter --language go")
     };

@@ -1,6 +1,6 @@
 //! Python as students write it: ordinary values, printing, the debugger, and tests of single handlers.
 
-use super::{ELECTION, PYTHON, folder, line_with, pessimist, read, write};
+use super::{ELECTION, PYTHON, execute, folder, line_with, read, write};
 use pessimist::program::{Connection, Program};
 use pessimist::scenario::{Registry, Scenario};
 use pessimist_testing::python;
@@ -28,7 +28,7 @@ fn ordinary_values_come_back_unchanged() {
             network: (delay: "100us"), faults: [(at: "8ms", do: Crash("n1"), lasting: "1ms")], until: "12ms")"#
         );
         let scenario = write(&folder, "s.ron", &scenario);
-        let (status, log) = pessimist(&["run", &scenario, "--format", "log", "--program", &program]);
+        let (status, log) = execute(&["run", &scenario, "--format", "log", "--program", &program]);
         assert!(status == 0 && log.contains("round 11"), "{log}");
     }
 }
@@ -47,7 +47,7 @@ fn printing_changes_no_verdict() {
     let text = read(PYTHON).replacen(ADD, &format!("{ADD}; {}", prints.join("; ")), 1);
     let text = text.replacen("from pessimist import", &format!("{setup}from pessimist import"), 1);
     let program = write(&folder("printing"), "main.py", &text.replacen("class ", "print('early')\nclass ", 1));
-    let (status, log) = pessimist(&["run", ELECTION, "--format", "log", "--program", &program]);
+    let (status, log) = execute(&["run", ELECTION, "--format", "log", "--program", &program]);
     assert_eq!(status, 0, "{log}");
     for note in ["<object object>", "to errors", "logged n", "and 403 more, of which the last is: 499"] {
         line_with(&log, note);
@@ -60,7 +60,7 @@ fn a_step_with_a_breakpoint_is_repeated_in_the_debugger() {
     for stop in ["breakpoint()", "import pdb; pdb.set_trace()"] {
         let folder = folder("breakpoint");
         let program = write(&folder, "main.py", &read(PYTHON).replacen(ADD, &format!("{stop}; {ADD}"), 1));
-        let (status, message) = pessimist(&["run", ELECTION, "--program", &program]);
+        let (status, message) = execute(&["run", ELECTION, "--program", &program]);
         assert_ne!(status, 0);
         let saved = line_with(&message, ".step").rsplit('/').next().unwrap().trim_matches('\'');
         let mut debugger = python_in(&folder);

@@ -1,6 +1,6 @@
 //! Programs that do not keep to the format. They are shell scripts, so these tests need no other language.
 
-use super::{folder, line_with, pessimist, pessimist_with, write};
+use super::{execute, execute_with, folder, line_with, write};
 
 const SCENARIO: &str =
     r#"Scenario(title: "one node", protocol: Program(), cluster: {"replica": ["n1"]}, until: "1s")"#;
@@ -11,7 +11,7 @@ fn run(name: &str, script: &str, command: &[&str]) -> (i32, String) {
     let folder = folder(name);
     let program = format!("sh '{}'", write(&folder, "node.sh", script));
     let scenario = write(&folder, "one.ron", SCENARIO);
-    pessimist_with(&[command, &[&scenario, "--program", &program]].concat(), &[("PESSIMIST_PATIENCE", "1")])
+    execute_with(&[command, &[&scenario, "--program", &program]].concat(), &[("PESSIMIST_PATIENCE", "1")])
 }
 
 #[test]
@@ -42,7 +42,7 @@ fn a_program_that_does_not_start_gets_a_message() {
         ("cat", "expected a declaration"),
         (r#"echo '{"version":2}'"#, "expected version 1 of the format, found 2"),
     ] {
-        let (status, message) = pessimist(&["run", "start/two-generals", "--program", program]);
+        let (status, message) = execute(&["run", "start/two-generals", "--program", program]);
         assert!(status == 3 && message.contains(part), "{program}: {message}");
     }
 }
@@ -63,12 +63,9 @@ fn no_file_starts_a_program() {
     let mark = folder.join("started");
     write(&folder, "main.py", &format!("open({mark:?}, 'w')"));
     let scenario = write(&folder, "own.ron", &SCENARIO.replace("Program()", r#"Program(program: "main.py")"#));
-    let (status, message) = pessimist(&["run", &scenario]);
+    let (status, message) = execute(&["run", &scenario]);
     assert!(status == 3 && message.contains("--program"), "{message}");
     let built_in = write(&folder, "ours.ron", &SCENARIO.replace("Program()", "Raft()"));
-    line_with(
-        &pessimist(&["run", &built_in]).1,
-        "note: this runs Pessimist's own Raft; to run yours, add  --program",
-    );
+    line_with(&execute(&["run", &built_in]).1, "note: this runs Pessimist's own Raft; to run yours, add  --program");
     assert!(!mark.exists());
 }

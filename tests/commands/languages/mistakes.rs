@@ -1,6 +1,6 @@
 //! Typical mistakes, each planted in the election. The message must name the cause, and the author's line if one has caused it.
 
-use super::{ELECTION, JAVASCRIPT, PYTHON, folder, pessimist_with, read, write};
+use super::{ELECTION, JAVASCRIPT, PYTHON, execute_with, folder, read, write};
 
 /// A text of the program, its replacement, and parts of the message.
 type Mistake = (&'static str, &'static str, &'static [&'static str]);
@@ -11,7 +11,7 @@ fn check(original: &str, name: &str, mistakes: &[Mistake]) {
         assert!(original.contains(text), "{text}");
         let program = write(&folder, name, &original.replacen(text, wrong, 1));
         let (status, message) =
-            pessimist_with(&["run", ELECTION, "--program", &program], &[("PESSIMIST_PATIENCE", "3")]);
+            execute_with(&["run", ELECTION, "--program", &program], &[("PESSIMIST_PATIENCE", "3")]);
         let line = original[..original.find(text).unwrap()].matches('\n').count() + 1;
         for part in *parts {
             let part = part.replace("LINE", &format!("{name}:{line}"));

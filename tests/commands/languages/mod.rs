@@ -1,9 +1,8 @@
 //! Programs in other languages, as their authors use them. Tests that need more than Python are ignored; the gate runs them.
 
-use pessimist_testing::{all_cases, python, sample};
+use pessimist_testing::{all_cases, finish, pessimist, sample};
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::Command;
 
 mod batches;
 mod changed;
@@ -24,19 +23,12 @@ const LISTS: &str = r#"Scenario(title: "lists", protocol: Lists(), cluster: {"re
     faults: [(every: "30ms", do: Crash(Random), lasting: "1ms")], until: "80ms")"#;
 
 /// Returns the exit status of a command, and its output followed by its errors.
-fn pessimist(words: &[&str]) -> (i32, String) {
-    pessimist_with(words, &[])
+fn execute(words: &[&str]) -> (i32, String) {
+    execute_with(words, &[])
 }
 
-fn pessimist_with(words: &[&str], variables: &[(&str, &str)]) -> (i32, String) {
-    let mut command = Command::new(pessimist_testing::program(env!("CARGO_BIN_EXE_pessimist")));
-    command.args(words).current_dir(env!("CARGO_MANIFEST_DIR")).env("PESSIMIST_COMMAND", "pessimist");
-    command.env("PATH", python::path_variable());
-    let output = command.env_remove("PESSIMIST_PROGRAM").envs(variables.iter().copied()).output().unwrap();
-    (
-        output.status.code().expect("it exits by itself"),
-        String::from_utf8([output.stdout, output.stderr].concat()).unwrap(),
-    )
+fn execute_with(words: &[&str], variables: &[(&str, &str)]) -> (i32, String) {
+    finish(pessimist(words).current_dir(env!("CARGO_MANIFEST_DIR")).envs(variables.iter().copied()))
 }
 
 /// Returns a new folder with the libraries for Python and JavaScript.
@@ -68,7 +60,7 @@ fn line_with<'a>(text: &'a str, word: &str) -> &'a str {
 /// Checks that an election has the known digest, fails with the planted mistake at the known seeds, and shrinks to a short story.
 /// The sweeps take seconds without optimisation, so by default it checks only the digest.
 fn check_election(program: &str) {
-    let (status, story) = pessimist(&["run", ELECTION, "--program", program]);
+    let (status, story) = execute(&["run", ELECTION, "--program", program]);
     assert_eq!((status, line_with(&story, "digest ")), (0, "digest ba297a66b428438d   153 events"), "{program}");
     assert!(line_with(&story, "pessimist view").ends_with(&format!("--program {program}")));
     if !all_cases() {
@@ -76,7 +68,7 @@ fn check_election(program: &str) {
     }
 
     let sweep =
-        |variant| pessimist(&["sweep", ELECTION, "--variant", variant, "--seeds", "0..300", "--program", program]);
+        |variant| execute(&["sweep", ELECTION, "--variant", variant, "--seeds", "0..300", "--program", program]);
     assert_eq!(sweep("restarts").0, 0, "{program}");
     assert_eq!(
         line_with(&sweep("forgets-vote").1, "300 seeds"),
@@ -84,7 +76,7 @@ fn check_election(program: &str) {
     );
 
     let (_, shrunk) =
-        pessimist(&["shrink", ELECTION, "--variant", "forgets-vote", "--seed", "138", "--program", program]);
+        execute(&["shrink", ELECTION, "--variant", "forgets-vote", "--seed", "138", "--program", program]);
     let number: usize = line_with(&shrunk, "BROKEN: two leaders").split_whitespace().next().unwrap().parse().unwrap();
     assert!(number <= 10, "{shrunk}");
 }
@@ -93,16 +85,15 @@ fn check_election(program: &str) {
 fn diff_runs_the_program_on_both_threads_and_says_once_if_it_is_forgotten() {
     pessimist_testing::needs_python!();
     let mine = folder("diff").join("mine").display().to_string();
-    assert_eq!(pessimist(&["new", &mine, "--protocol", "Raft", "--language", "python"]).0, 0);
-    let (_, text) =
-        pessimist(&["diff", &format!("{mine}/scenarios/first.ron"), "--seeds", "1,2", "--program", &mine]);
+    assert_eq!(execute(&["new", &mine, "--protocol", "Raft", "--language", "python"]).0, 0);
+    let (_, text) = execute(&["diff", &format!("{mine}/scenarios/first.ron"), "--seeds", "1,2", "--program", &mine]);
     assert!(text.starts_with("DIFF") && !text.contains("Pessimist's own"), "{text}");
-    let (_, text) = pessimist(&["diff", ELECTION, "--seeds", "1,2", "--program", PYTHON]);
+    let (_, text) = execute(&["diff", ELECTION, "--seeds", "1,2", "--program", PYTHON]);
     assert_eq!(text.matches(&format!(" --program {PYTHON}")).count(), 3, "{text}");
 
     let built_in =
         write(Path::new(&mine), "raft.ron", pessimist::scenario::library::find("raft/happy-path").unwrap());
-    let (_, text) = pessimist(&["diff", &built_in, "--seeds", "1,2"]);
+    let (_, text) = execute(&["diff", &built_in, "--seeds", "1,2"]);
     assert_eq!(text.matches("Pessimist's own Raft").count(), 1, "{text}");
 }
 
@@ -110,7 +101,7 @@ fn diff_runs_the_program_on_both_threads_and_says_once_if_it_is_forgotten() {
 fn commands_say_if_they_do_not_run_the_users_program() {
     pessimist_testing::needs_python!();
     let mine = folder("unused").join("mine").display().to_string();
-    assert_eq!(pessimist(&["new", &mine, "--protocol", "Raft", "--language", "python"]).0, 0);
+    assert_eq!(execute(&["new", &mine, "--protocol", "Raft", "--language", "python"]).0, 0);
     // Our Raft refuses this scenario's groups, and the note must come before that error.
     let first = format!("{mine}/scenarios/first.ron");
     let commands: [&[&str]; 6] = [
@@ -122,14 +113,14 @@ fn commands_say_if_they_do_not_run_the_users_program() {
         &["explore"],
     ];
     for command in commands {
-        let (_, text) = pessimist(&[command, &[&first]].concat());
+        let (_, text) = execute(&[command, &[&first]].concat());
         assert_eq!(text.matches("Pessimist's own Raft; to run yours, add").count(), 1, "{command:?}: {text}");
     }
     for (option, program) in [("--program", mine.as_str()), ("--bin", "examples/maelstrom/echo.py")] {
-        let (_, text) = pessimist(&["sweep", "start/two-generals", "--seeds", "0..1", option, program]);
+        let (_, text) = execute(&["sweep", "start/two-generals", "--seeds", "0..1", option, program]);
         assert!(text.contains(&format!("note: {option} is not used")), "{text}");
     }
-    let (_, text) = pessimist(&["sweep", &first, "--seeds", "0..1", "--program", &mine]);
+    let (_, text) = execute(&["sweep", &first, "--seeds", "0..1", "--program", &mine]);
     assert!(!text.contains("note: "), "{text}");
 }
 
@@ -154,7 +145,7 @@ fn the_election_is_the_same_in_go_and_java() {
 #[test]
 fn searches_and_hunts_find_the_forgotten_vote() {
     pessimist_testing::needs_python!();
-    let explore = |more: &[&str]| pessimist(&[&["explore", ELECTION, "--program", PYTHON], more].concat());
+    let explore = |more: &[&str]| execute(&[&["explore", ELECTION, "--program", PYTHON], more].concat());
     for (more, states) in sample([(&["--symmetry"][..], "1,000 states"), (&[], "5,906 states")], 1) {
         let (status, text) = explore(more);
         assert!(status == 0 && text.contains(states), "{text}");
@@ -164,7 +155,7 @@ fn searches_and_hunts_find_the_forgotten_vote() {
         );
     }
     line_with(
-        &pessimist(&["hunt", ELECTION, "--variant", "forgets-vote", "--program", PYTHON]).1,
+        &execute(&["hunt", ELECTION, "--variant", "forgets-vote", "--program", PYTHON]).1,
         "BROKEN ElectionSafety",
     );
 }
@@ -173,9 +164,9 @@ fn searches_and_hunts_find_the_forgotten_vote() {
 fn a_trace_is_replayed_with_its_program_and_shown_without_it() {
     pessimist_testing::needs_python!();
     let trace = write(&folder("trace"), "run.jsonl", "");
-    pessimist(&["run", ELECTION, "--format", "jsonl", "--out", &trace, "--program", PYTHON]);
-    line_with(&pessimist(&["replay", &trace, "--program", PYTHON]).1, "the same: 153 events");
-    let (status, story) = pessimist(&["run", &trace]);
+    execute(&["run", ELECTION, "--format", "jsonl", "--out", &trace, "--program", PYTHON]);
+    line_with(&execute(&["replay", &trace, "--program", PYTHON]).1, "the same: 153 events");
+    let (status, story) = execute(&["run", &trace]);
     assert!(status == 0 && story.contains("the timer heartbeat fired 3 times"), "{story}");
 }
 
@@ -185,18 +176,18 @@ fn transactions_are_checked() {
     let folder = folder("transactions");
     let program = write(&folder, "store.py", &read("tests/languages/transactions.py"));
     let scenario = write(&folder, "bank.ron", &read("tests/languages/transactions.ron"));
-    let (status, story) = pessimist(&["run", &scenario, "--program", &program]);
+    let (status, story) = execute(&["run", &scenario, "--program", &program]);
     assert!(status == 0 && story.contains("held  Serializable"), "{story}");
-    let (status, story) = pessimist(&["run", &scenario, "--variant", "two-servers", "--program", &program]);
+    let (status, story) = execute(&["run", &scenario, "--variant", "two-servers", "--program", &program]);
     assert!(status == 1 && story.contains("BROKEN  Serializable"), "{story}");
 
     // Opening balances are no violation, and hide none.
     let opened = read("tests/languages/transactions.py").replace("= {}, {}", r#"= {"x": [50], "y": [50]}, {}"#);
     let program = write(&folder, "store.py", &opened);
-    let (status, story) = pessimist(&["run", &scenario, "--program", &program]);
+    let (status, story) = execute(&["run", &scenario, "--program", &program]);
     let story = story.split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(status == 0 && story.contains("if x and y began with [50]"), "{story}");
-    let (status, story) = pessimist(&["run", &scenario, "--variant", "two-servers", "--program", &program]);
+    let (status, story) = execute(&["run", &scenario, "--variant", "two-servers", "--program", &program]);
     assert!(status == 1 && story.contains("write skew"), "{story}");
 }
 
@@ -208,9 +199,9 @@ fn large_values_survive_changes_anywhere() {
     let scenario = write(&folder, "lists.ron", LISTS);
     let results = ["lists.py", "lists.mjs"].map(|name| {
         let program = write(&folder, name, &read(&format!("tests/languages/{name}")));
-        let (status, text) = pessimist(&["sweep", &scenario, "--seeds", "0..6", "--program", &program]);
+        let (status, text) = execute(&["sweep", &scenario, "--seeds", "0..6", "--program", &program]);
         assert_eq!(status, 0, "{text}");
-        let (_, log) = pessimist(&["run", &scenario, "--format", "log", "--program", &program]);
+        let (_, log) = execute(&["run", &scenario, "--format", "log", "--program", &program]);
         assert!(log.matches("total").count() > 120, "{log}");
         log.lines().filter(|line| !line.contains(name)).collect::<String>()
     });
@@ -227,8 +218,8 @@ fn long_lists_survive_changes_in_go_and_java() {
         write(&folder, library, text);
         let scenario = write(&folder, "lists.ron", LISTS);
         let program = write(&folder, name, &read(&format!("tests/languages/{name}")));
-        line_with(&pessimist(&["run", &scenario, "--seed", seed, "--program", &program]).1, digest);
-        let (status, text) = pessimist(&["sweep", &scenario, "--seeds", "0..8", "--program", &program]);
+        line_with(&execute(&["run", &scenario, "--seed", seed, "--program", &program]).1, digest);
+        let (status, text) = execute(&["sweep", &scenario, "--seeds", "0..8", "--program", &program]);
         assert_eq!(status, 0, "{text}");
     }
 }
@@ -242,7 +233,7 @@ fn the_book_shows_what_the_commands_print() {
     assert!(blocks.len() >= 3);
     for block in sample(blocks, 1) {
         let mut shown = block.lines().take_while(|line| *line != "```");
-        let (_, printed) = pessimist(&shown.next().unwrap().split(' ').collect::<Vec<_>>());
+        let (_, printed) = execute(&shown.next().unwrap().split(' ').collect::<Vec<_>>());
         let mut lines = printed.lines();
         for line in shown.filter(|line| *line != "...") {
             assert!(lines.any(|printed| printed == line), "{line:?} is missing in:\n{printed}");

@@ -1,6 +1,6 @@
 //! Proofs about small programs whose true and false conditions are known.
 
-use super::{folder, pessimist, write};
+use super::{execute, folder, write};
 
 /// A node that changes its fields in three ticks.
 const PROGRAM: &str = r#"
@@ -47,7 +47,7 @@ fn only_inductive_conditions_are_proved() {
     ];
     for (first, next, condition, expected, part) in pessimist_testing::sample(cases, 3) {
         let program = write(&folder, "main.py", &PROGRAM.replace("FIRST", first).replace("NEXT", next));
-        let (status, text) = pessimist(&["prove", &scenario, "--program", &program, condition]);
+        let (status, text) = execute(&["prove", &scenario, "--program", &program, condition]);
         assert!(status == expected && text.contains(part), "{condition}: status {status}\n{text}");
     }
 }
@@ -60,7 +60,7 @@ fn a_search_does_not_pass_a_condition_that_it_never_knows() {
     for condition in ["n1.role = leader", "each.term = 99"] {
         let claim = format!("explore: (timeouts: 2), expect: [Always({condition:?})], until");
         let scenario = write(&folder, "s.ron", &SCENARIO.replace("until", &claim));
-        let (status, text) = pessimist(&["explore", &scenario, "--program", &program]);
+        let (status, text) = execute(&["explore", &scenario, "--program", &program]);
         assert!(status == 4 && text.contains("NOT JUDGED") && text.contains("never known"), "{condition}: {text}");
     }
 }

@@ -1,6 +1,6 @@
 //! Reports claim only what a run shows.
 
-use super::{folder, pessimist, pessimist_with, write};
+use super::{execute, execute_with, folder, write};
 use std::fs;
 
 const LOG: &str = r#"from pessimist import Node, run
@@ -27,7 +27,7 @@ const WRITES: &str = r#"Scenario(title: "A log", protocol: Log(), until: "100ms"
 fn story(name: &str, program: &str, scenario: &str) -> String {
     let folder = folder(name);
     let program = write(&folder, "main.py", program);
-    let (_, text) = pessimist(&["run", &write(&folder, "run.ron", scenario), "--program", &program]);
+    let (_, text) = execute(&["run", &write(&folder, "run.ron", scenario), "--program", &program]);
     text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
@@ -65,7 +65,7 @@ fn an_error_says_how_to_get_the_library_only_if_it_is_missing() {
     let scenario = write(&folder, "run.ron", WRITES);
     let run = |source: &str| {
         let program = write(&folder, "log.py", source);
-        pessimist_with(&["run", &scenario, "--program", &program], &[("PYTHONPATH", "")]).1
+        execute_with(&["run", &scenario, "--program", &program], &[("PYTHONPATH", "")]).1
     };
     assert!(!run("import nothing_of_this_name").contains("pessimist new"));
 
@@ -78,7 +78,7 @@ fn an_error_says_how_to_get_the_library_only_if_it_is_missing() {
 fn the_replay_of_a_changed_run_does_not_blame_the_built_in_scenario() {
     let trace = folder("changed-replay").join("trace.jsonl").display().to_string();
     let change = "split n1 n2 / n3 at 500ms";
-    pessimist(&["run", "raft/happy-path", "--but", change, "--format", "jsonl", "--out", &trace]);
-    let (status, text) = pessimist(&["replay", &trace]);
+    execute(&["run", "raft/happy-path", "--but", change, "--format", "jsonl", "--out", &trace]);
+    let (status, text) = execute(&["replay", &trace]);
     assert!(status == 0 && text.contains("the same") && !text.contains("has changed since"), "{text}");
 }

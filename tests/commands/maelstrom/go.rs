@@ -1,6 +1,6 @@
 //! Nodes in Go. The gate runs these tests with a current Go, and `.ci/release` also with the oldest that is supported.
 
-use super::{Folder, assert_has, digest};
+use super::{Commands, Folder, assert_has, digest, with_examples};
 use std::fs;
 use std::path::Path;
 
@@ -18,7 +18,7 @@ const FILES: [&str; 8] = [
 ];
 
 pub fn with_nodes(name: &str) -> Folder {
-    let (folder, root) = (Folder::new(&format!("go {name}")), Path::new(env!("CARGO_MANIFEST_DIR")));
+    let (folder, root) = (with_examples(&format!("go {name}")), Path::new(env!("CARGO_MANIFEST_DIR")));
     for file in FILES {
         let copy = folder.0.join("lab").join(file);
         fs::create_dir_all(copy.parent().unwrap()).unwrap();

@@ -1,7 +1,7 @@
 //! A package's own `go test` in virtual time, with the lab in `tests/maelstrom/go/tickets`.
 
-use super::assert_has;
 use super::go::{change, with_nodes};
+use super::{Commands, assert_has};
 
 const SERVER: &str = "lab/tickets/server.go";
 

@@ -1,6 +1,6 @@
 //! Nodes that break the protocol. Each gets a message that names what it has printed, and the rule.
 
-use super::{Folder, assert_has};
+use super::{Commands, Folder, assert_has, with_examples};
 
 const FLOOD: &str = "while True: print('{\"src\":\"n0\",\"dest\":\"c1\",\"body\":{}}\\n' * 50_000, end='')";
 
@@ -19,7 +19,7 @@ fn printing(dest: &str, body: &str) -> String {
 #[test]
 fn a_broken_rule_ends_the_test_in_both_kinds_of_time() {
     pessimist_testing::needs_python!();
-    let folder = Folder::new("misbehaving");
+    let folder = with_examples("misbehaving");
     let cases: [(&str, &[&str]); 13] = [
         ("print('got it', flush=True)", &["found \"got it\"", "Print other text to standard error"]),
         ("print(reply, flush=True)", &["expected one JSON object on each line, found {'type'"]),
@@ -55,7 +55,7 @@ fn a_broken_rule_ends_the_test_in_both_kinds_of_time() {
 #[ignore = "slow"]
 fn an_exception_in_a_thread_and_a_reply_that_nobody_waits_for_get_a_warning() {
     pessimist_testing::needs_python!();
-    let folder = Folder::new("ignored");
+    let folder = with_examples("ignored");
     with(&folder, &printing("request['src']", "reply"));
     let twice =
         ["WARNING n0 answers twice, with {\"type\": \"echo_ok\", \"in_reply_to\": 1", "a request gets one reply"];
@@ -70,7 +70,7 @@ fn an_exception_in_a_thread_and_a_reply_that_nobody_waits_for_get_a_warning() {
 #[test]
 fn a_node_that_never_answers_or_always_refuses_is_invalid() {
     pessimist_testing::needs_python!();
-    let folder = Folder::new("silent");
+    let folder = with_examples("silent");
     folder.write("odd.py", &folder.read("echo.py").replace(", flush=True", ""));
     assert_has(
         &folder.test(1, "-w echo --bin odd.py --time-limit 20"),

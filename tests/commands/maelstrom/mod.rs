@@ -1,9 +1,8 @@
 //! `maelstrom test`, as the author of a node uses it. Tests that need Node.js or Go are ignored; the gate runs them.
 
-use pessimist_testing::{python, sample};
+use pessimist_testing::{Folder, assert_has, printed, sample};
 use std::fs;
-use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::path::Path;
 
 #[cfg(unix)]
 mod go;
@@ -17,50 +16,28 @@ mod wrong_nodes;
 
 const NODE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/maelstrom/node.py");
 
-/// A new folder in which commands run.
-struct Folder(PathBuf);
+/// Creates a folder with `node.py` and the examples of the book.
+fn with_examples(name: &str) -> Folder {
+    let folder = Folder::new(name);
+    fs::create_dir(folder.0.join("tmp")).unwrap();
+    fs::copy(NODE, folder.0.join("node.py")).unwrap();
 
-impl Folder {
-    /// Creates a folder with `node.py` and the examples of the book.
-    fn new(name: &str) -> Folder {
-        let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("maelstrom").join(name);
-        _ = fs::remove_dir_all(&folder);
-        fs::create_dir_all(folder.join("tmp")).unwrap();
-        fs::copy(NODE, folder.join("node.py")).unwrap();
-        for example in ["echo.py", "ids.py", "ids_on_disk.py"] {
-            fs::copy(
-                Path::new(env!("CARGO_MANIFEST_DIR")).join("examples/maelstrom").join(example),
-                folder.join(example),
-            )
-            .unwrap();
-        }
-        Folder(folder)
+    let examples = Path::new(env!("CARGO_MANIFEST_DIR")).join("examples/maelstrom");
+    for example in ["echo.py", "ids.py", "ids_on_disk.py"] {
+        fs::copy(examples.join(example), folder.0.join(example)).unwrap();
     }
+    folder
+}
 
-    fn write(&self, name: &str, text: &str) {
-        fs::write(self.0.join(name), text).unwrap();
-    }
-
-    fn read(&self, name: &str) -> String {
-        fs::read_to_string(self.0.join(name)).unwrap()
-    }
-
+/// Commands in a folder that [`with_examples`] has created.
+trait Commands {
     /// Runs a command, and checks its exit status and that it leaves no temporary file. Returns its output and its errors on one line.
+    #[track_caller]
+    fn run_with(&self, status: i32, words: &str, variables: &[(&str, &str)]) -> String;
+
     #[track_caller]
     fn run(&self, status: i32, words: &str) -> String {
         self.run_with(status, words, &[])
-    }
-
-    #[track_caller]
-    fn run_with(&self, status: i32, words: &str, variables: &[(&str, &str)]) -> String {
-        let mut command = Command::new(pessimist_testing::program(env!("CARGO_BIN_EXE_pessimist")));
-        command.args(words.split(' ')).current_dir(&self.0).env("PESSIMIST_COMMAND", "pessimist");
-        command.env("TMPDIR", self.0.join("tmp")).env("PATH", python::path_variable()).env_remove("PYTHONUNBUFFERED");
-        let output = command.envs(variables.iter().copied()).output().unwrap();
-        let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
-        assert_eq!(output.status.code(), Some(status), "{words}\n{text}");
-        assert_eq!(fs::read_dir(self.0.join("tmp")).unwrap().count(), 0, "{words}");
-        crate::as_on_unix(&text).split_whitespace().collect::<Vec<_>>().join(" ")
     }
 
     #[track_caller]
@@ -69,9 +46,14 @@ impl Folder {
     }
 }
 
-#[track_caller]
-fn assert_has(text: &str, parts: &[&str]) {
-    parts.iter().for_each(|part| assert!(text.contains(part), "no {part:?} in:\n{text}"));
+impl Commands for Folder {
+    fn run_with(&self, status: i32, words: &str, variables: &[(&str, &str)]) -> String {
+        let mut command = self.command(&Vec::from_iter(words.split(' ')));
+        command.env("TMPDIR", self.0.join("tmp")).env_remove("PYTHONUNBUFFERED").envs(variables.iter().copied());
+        let text = printed(status, &mut command);
+        assert_eq!(fs::read_dir(self.0.join("tmp")).unwrap().count(), 0, "{words}");
+        text.split_whitespace().collect::<Vec<_>>().join(" ")
+    }
 }
 
 fn digest(text: &str) -> &str {
@@ -81,7 +63,7 @@ fn digest(text: &str) -> &str {
 #[test]
 fn each_workload_accepts_a_correct_node_and_explains_a_planted_mistake() {
     pessimist_testing::needs_python!();
-    let folder = Folder::new("workloads");
+    let folder = with_examples("workloads");
     let cases = [
         ("echo", "shouts", "a wrong echo"),
         ("unique-ids --availability total", "local", "the id 1 twice"),
@@ -114,7 +96,7 @@ fn each_workload_accepts_a_correct_node_and_explains_a_planted_mistake() {
 #[ignore = "slow"]
 fn each_isolation_level_is_judged_by_its_own_rules() {
     pessimist_testing::needs_python!();
-    let folder = Folder::new("levels");
+    let folder = with_examples("levels");
     let test = |status, level| {
         folder.test(status, &format!("-w txn-rw-register --consistency-models {level} --rate 60 --bin node.py local"))
     };
@@ -126,7 +108,7 @@ fn each_isolation_level_is_judged_by_its_own_rules() {
 #[ignore = "slow"]
 fn a_run_in_exact_time_is_repeated_swept_and_shrunk() {
     pessimist_testing::needs_python!();
-    let folder = Folder::new("exact");
+    let folder = with_examples("exact");
     let test = |seed| folder.test(1, &format!("-w unique-ids --bin ids.py --nemesis crash --seed {seed}"));
     let (other, text) = (test(2), test(3));
     assert_eq!(test(3), text);
@@ -155,7 +137,7 @@ fn a_run_in_exact_time_is_repeated_swept_and_shrunk() {
 #[test]
 fn bin_reaches_all_threads_and_the_printed_commands_that_take_it() {
     pessimist_testing::needs_python!();
-    let folder = Folder::new("option");
+    let folder = with_examples("option");
     folder.run(0, "maelstrom test -w echo --bin echo.py --node-count 1 --time-limit 1");
     let run = |status, words: &str| folder.run(status, &format!("{words} --bin echo.py"));
     let diff = run(1, "diff store/echo/scenario.ron --seeds 1,2");
@@ -169,7 +151,7 @@ fn bin_reaches_all_threads_and_the_printed_commands_that_take_it() {
 #[ignore = "slow"]
 fn a_run_in_real_time_is_recorded_and_explained() {
     pessimist_testing::needs_python!();
-    let folder = Folder::new("real");
+    let folder = with_examples("real");
     let test = |status, bin| {
         folder.test(status, &format!("-w unique-ids --bin {bin} --nemesis crash,pause --real-time --time-limit 10"))
     };
@@ -190,7 +172,7 @@ fn a_run_in_real_time_is_recorded_and_explained() {
 #[ignore = "slow"]
 fn a_program_that_cannot_be_exact_runs_in_real_time() {
     pessimist_testing::needs_python!();
-    let folder = Folder::new("inexact");
+    let folder = with_examples("inexact");
     folder.write("starts.py", &format!("import os\nos.system('exit')\n{}", folder.read("echo.py")));
     let start = format!("Path({:?})", folder.0.join("starts"));
     folder.write("outside.py", &folder.read("ids_on_disk.py").replace("Path(\"starts\")", &start));
@@ -207,7 +189,7 @@ fn a_program_that_cannot_be_exact_runs_in_real_time() {
 #[test]
 fn a_clock_that_jumps_back_repeats_an_id() {
     pessimist_testing::needs_python!();
-    let folder = Folder::new("clock");
+    let folder = with_examples("clock");
     folder.write(
         "wall.py",
         &folder
@@ -227,7 +209,7 @@ const JUMP: &str = r#"Scenario(title: "A clock jumps back", protocol: Maelstrom(
 #[test]
 #[ignore = "needs Node.js"]
 fn a_node_in_javascript_runs_in_exact_time() {
-    let folder = Folder::new("javascript");
+    let folder = with_examples("javascript");
     let node = r#"require("readline").createInterface({ input: process.stdin }).on("line", (line) => {
         const { src, dest, body } = JSON.parse(line);
         const id = body.type === "generate" ? { id: `${Date.now()} ${Math.random()}` } : {};
@@ -243,7 +225,7 @@ fn a_node_in_javascript_runs_in_exact_time() {
 
 #[test]
 fn mistakes_in_the_command_are_explained() {
-    let folder = Folder::new("command");
+    let folder = with_examples("command");
     folder.write("Main.java", "");
     for (status, options, message) in [
         (2, "-w brodcast --bin node.py", "nearest: broadcast"),

@@ -1,6 +1,6 @@
 //! How the processes of nodes start and end.
 
-use super::{Folder, assert_has};
+use super::{Commands, Folder, assert_has, with_examples};
 
 /// A node whose ids are unique only if no other process reads the same time. `INIT` stands for its handler of `init`.
 const IDS_BY_TIME: &str = r#"import json, sys, time
@@ -20,7 +20,7 @@ for line in sys.stdin:
 #[test]
 fn no_two_processes_start_at_the_same_time() {
     pessimist_testing::needs_python!();
-    let folder = Folder::new("starts");
+    let folder = with_examples("starts");
     let handlers = ["pass", "start = time.monotonic_ns()", "time.sleep(0.001); start = time.time_ns()"];
     for at_init in pessimist_testing::sample(handlers, 1) {
         folder.write("odd.py", &IDS_BY_TIME.replace("INIT", at_init));
@@ -30,7 +30,7 @@ fn no_two_processes_start_at_the_same_time() {
 
 #[test]
 fn an_option_with_a_typographic_dash_is_refused() {
-    let text = Folder::new("dash").test(2, "-w echo --bin echo.py \u{2013}-nemesis partition");
+    let text = with_examples("dash").test(2, "-w echo --bin echo.py \u{2013}-nemesis partition");
     assert_has(&text, &["expected --nemesis, found \u{2013}-nemesis with a typographic dash (U+2013)"]);
 }
 
@@ -46,7 +46,7 @@ fn write_script(folder: &Folder, text: &str) {
 #[test]
 #[ignore = "needs Python and Node.js"]
 fn start_scripts_work_as_in_maelstrom() {
-    let folder = Folder::new("scripts");
+    let folder = with_examples("scripts");
     std::os::unix::fs::symlink(folder.0.join("start"), folder.0.join("link")).unwrap();
     let exact = "virtual time for Python";
     for (script, timing) in [
@@ -73,7 +73,7 @@ fn start_scripts_work_as_in_maelstrom() {
 #[test]
 #[ignore = "needs Python, and waits for the time limit of a step"]
 fn a_detached_helper_of_a_node_that_has_ended_does_not_block_the_test() {
-    let folder = Folder::new("detached");
+    let folder = with_examples("detached");
     // The helper keeps the node's output open until Pessimist ends, or for a minute.
     folder.write("helper", "for second in $(seq 60); do kill -0 $1 || exit; sleep 1; done; touch $0.waited");
     folder.write("odd.py", &IDS_BY_TIME.replace("INIT", "pass").replace("count += 1", "sys.exit(0)"));
@@ -87,7 +87,7 @@ fn a_detached_helper_of_a_node_that_has_ended_does_not_block_the_test() {
 mod signals {
     #![expect(clippy::disallowed_methods, reason = "these tests wait for real processes")]
 
-    use super::{Folder, write_script};
+    use super::{Folder, with_examples, write_script};
     use std::fs;
     use std::os::unix::process::ExitStatusExt;
     use std::process::{Child, Command, Stdio};
@@ -112,7 +112,7 @@ mod signals {
         let launcher =
             format!("import os, signal, sys; signal.signal(1, signal.{hangup}); os.execv(sys.argv[1], sys.argv[1:])");
         let mut command = Command::new("python3");
-        command.args(["-c", &launcher, env!("CARGO_BIN_EXE_pessimist")]).args(words.split(' '));
+        command.args(["-c", &launcher]).arg(pessimist_testing::program()).args(words.split(' '));
         command.current_dir(&folder.0).env("TMPDIR", folder.0.join("tmp")).env("PESSIMIST_PATIENCE", "60");
         let child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
         wait_until(words, || folder.0.join("hangs").exists());
@@ -130,7 +130,7 @@ mod signals {
         pessimist_testing::needs_python!();
         let hangup = 1;
         let terminate = 15;
-        let folder = Folder::new("signals");
+        let folder = with_examples("signals");
         write_script(&folder, SCRIPT);
         folder.write("hangs.py", HANGS);
         folder.write("echo.ron", SCENARIO);

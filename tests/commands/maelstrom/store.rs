@@ -1,6 +1,6 @@
 //! The logs, figures and files that Maelstrom's tutorial tells its readers to look at.
 
-use super::{Folder, assert_has};
+use super::{Commands, assert_has, with_examples};
 
 /// A node that logs each request, and refuses all but writes, with markup in its text. It takes 30 ms for a write.
 const NODE: &str = r#"import json, sys, time
@@ -25,7 +25,7 @@ fn timed_lines(log: &str) -> Vec<(f64, &str)> {
 #[ignore = "slow"]
 fn the_log_has_all_nodes_in_the_order_of_time() {
     pessimist_testing::needs_python!();
-    let folder = Folder::new("log");
+    let folder = with_examples("log");
     folder.write("odd.py", NODE);
     for options in ["--nemesis clock,crash --time-limit 2", "--real-time --time-limit 0.5"] {
         let text = folder.test(1, &format!("--bin odd.py --log-stderr {options}"));
@@ -48,7 +48,7 @@ fn the_log_has_all_nodes_in_the_order_of_time() {
 #[test]
 fn in_exact_time_a_line_follows_the_message_that_caused_it() {
     pessimist_testing::needs_python!();
-    let folder = Folder::new("causes");
+    let folder = with_examples("causes");
     folder.write(
         "odd.py",
         &folder
@@ -72,7 +72,7 @@ fn in_exact_time_a_line_follows_the_message_that_caused_it() {
 #[test]
 fn the_page_has_latencies_and_messages_and_a_nodes_text_stays_text() {
     pessimist_testing::needs_python!();
-    let folder = Folder::new("page");
+    let folder = with_examples("page");
     folder.write("odd.py", NODE);
     let text = folder.test(1, "--bin odd.py --time-limit 2");
     let table: Vec<&str> = text.split_once("LATENCY in ms median").unwrap().1.split(' ').collect();
@@ -94,7 +94,7 @@ fn the_page_has_latencies_and_messages_and_a_nodes_text_stays_text() {
 #[test]
 fn latest_leads_to_the_last_test_and_its_history_can_be_checked() {
     pessimist_testing::needs_python!();
-    let folder = Folder::new("latest");
+    let folder = with_examples("latest");
     folder.test(0, "-w echo --bin echo.py --time-limit 1 --node-count 1");
     assert_has(&folder.read("store/latest/history.txt"), &["0\t:ok\t:echo\t"]);
     folder.test(0, "-w txn-list-append --bin node.py --time-limit 1 --node-count 1");

@@ -1,6 +1,6 @@
 //! For each workload, each kind of wrong node in `store.py` is invalid at a low and at a high rate, and the correct node is valid.
 
-use super::{Folder, assert_has};
+use super::{Commands, Folder, assert_has, with_examples};
 use pessimist_testing::{all_cases, python, sample};
 use std::process::Command;
 
@@ -22,7 +22,7 @@ struct Store {
 impl Store {
     /// These tests start hundreds of processes. So the script skips any launcher of Python and its site packages, and keeps compiled modules.
     fn new(name: &str, workload: &'static str) -> Store {
-        let folder = Folder::new(name);
+        let folder = with_examples(name);
         let python = python::interpreter().unwrap();
         let store = folder.0.join("store.py");
         // With -S, Python does not load the shim by itself.

@@ -56,14 +56,11 @@ pub fn root() -> &'static Path {
 const WORK: &str = "data/pessimist";
 
 #[test]
-#[ignore = "takes minutes"]
-fn a_program_from_a_checkout_carries_its_sources() {
-    let outside = Outside::new("checkout");
-    // `cargo install` would compile all crates again. The test with the archive runs it.
-    fs::create_dir_all(outside.0.join("program/bin")).unwrap();
-    fs::copy(pessimist_testing::program(env!("CARGO_BIN_EXE_pessimist")), outside.0.join("program/bin/pessimist"))
-        .unwrap();
-    do_an_assignment(&outside);
+#[ignore = "only the shipped program has left its checkout"]
+fn the_shipped_program_carries_its_sources() {
+    let outside = Outside::new("shipped");
+    let created = outside.run(".", &pessimist_testing::program(), &["new", "lab", "--assignment", "gossip"]);
+    assert!(created.contains(&outside.0.join("data/pessimist/sources/").display().to_string()), "{created}");
 }
 
 #[test]

@@ -10,8 +10,8 @@ use pessimist::report::shown_violations;
 use pessimist::scenario::Session;
 use pessimist::trace::{EventKind, Trace};
 use pessimist_explain::{ChartRequest, sorted_distinct};
+use pessimist_testing::pessimist;
 use rayon::prelude::*;
-use std::process::Command;
 
 /// A violation, and the events of its explanation.
 struct Chain<'a> {
@@ -307,8 +307,8 @@ impl Chain<'_> {
 
 /// Runs the program. Returns its output, and the events under the heading `WHY` of an event if it has one.
 fn printed(arguments: &[&str], variant: Option<&str>, seed: u64, at: EventId) -> (String, Option<Vec<EventId>>) {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_pessimist"));
-    command.args(arguments).args(["--seed", &seed.to_string()]);
+    let mut command = pessimist(arguments);
+    command.args(["--seed", &seed.to_string()]);
     command.args(variant.iter().flat_map(|variant| ["--variant", variant]));
     let text = String::from_utf8(command.output().expect("the program starts").stdout).unwrap();
     let heading = format!("WHY {at} ");

@@ -20,11 +20,10 @@ use pessimist::node::{EventId, Fact, SimTime};
 use pessimist::report::{Film, Filmed};
 use pessimist::scenario::{RecordedRun, Registry, Runner, Scenario, library};
 use pessimist::trace::{Digest, Lines};
-use pessimist_testing::{all_cases, sample};
+use pessimist_testing::{all_cases, pessimist, sample};
 use rayon::prelude::*;
 use std::collections::BTreeSet;
 use std::path::Path;
-use std::process::Command;
 use std::sync::LazyLock;
 
 /// Number of seeds to run for each scenario, in addition to its own. The soak does not shift them: a lesson may miss its point with a rare seed.
@@ -472,8 +471,8 @@ fn every_story_fits_on_a_page() {
     let problems: Vec<String> = stories
         .into_par_iter()
         .flat_map(|(name, variant)| {
-            let mut command = Command::new(env!("CARGO_BIN_EXE_pessimist"));
-            command.args(["run", name]).args(variant.iter().flat_map(|variant| ["--variant", variant.as_str()]));
+            let mut command = pessimist(["run", name]);
+            command.args(variant.iter().flat_map(|variant| ["--variant", variant.as_str()]));
             let output = command.output().expect("the program starts");
             let story = String::from_utf8(output.stdout).expect("a story is UTF-8");
             let mut problems = Vec::new();

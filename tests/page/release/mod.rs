@@ -1,0 +1,13 @@
+//! Tests the site. `bash web/build && cargo test --test page -- --ignored` needs mdBook, Node.js, Python and Chromium. With
+//! `CHROMIUM=firefox`, the tests of the assignments run in Firefox.
+
+mod assignments;
+mod live;
+
+use crate::server::{Visit, root, visit};
+use std::path::Path;
+
+fn visit_site(checks: &str, scratch: &Path, wanted: &serde_json::Value) -> Visit {
+    assert!(root().join("target/site/index.html").exists(), "build the page first: bash web/build");
+    visit(checks, scratch, wanted)
+}
