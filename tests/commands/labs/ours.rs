@@ -121,8 +121,8 @@ fn check(name: &str, language: &str, depth: Depth) {
     let printed = folder.expect(0, if depth == Depth::Full { &words[..3] } else { &words });
     assert_has(&printed, &["40 points public, 60 hidden"][..usize::from(name != "invariant")]);
     assert!(!printed.contains("ends with an error"), "{printed}");
-    // Without its mistakes, an assignment gets a note about that.
-    assert_eq!(printed.matches("\nnote ").count(), usize::from(depth == Depth::Solution), "{printed}");
+    // With so few of its mistakes, an assignment gets a note about that.
+    assert_eq!(printed.matches("\nnote ").count(), 1, "{printed}");
     let points = Regex::new(r"and gets (\d+) point").unwrap().captures(&printed).unwrap()[1].parse::<u32>();
     assert!(points.unwrap() <= SKELETON_POINTS, "{printed}");
 }
