@@ -10,7 +10,7 @@ use pessimist::trace::{Digest, Lines};
 const DIGESTS: &[(&str, u64, &str)] = &[
     ("start/two-generals", 1, "806ce61336d007a2"),
     ("raft/leader-crash", 42, "30bedc011a2580ad"),
-    ("raft/nemesis", 7, "c8c06d7be13de3a1"),
+    ("raft/nemesis", 7, "89bd03b5dbb9b471"),
 ];
 
 fn digest(name: &str, seed: u64) -> String {

@@ -292,7 +292,7 @@ impl Coverage {
             Turn::Nothing => {}
         }
         match *fault {
-            Fault::Crash(node) => self.crash(node),
+            Fault::Crash(node) if !ends => self.crash(node),
             Fault::Restart(node) => self.nodes[node.index()].is_down = false,
             _ => {}
         }
@@ -332,6 +332,9 @@ impl Coverage {
     /// Classifies a fault: whether it begins, ends or happens at one moment.
     fn turn(&mut self, fault: &Fault, ends: bool) -> Turn {
         match *fault {
+            // One of several overlapping faults ends.
+            Fault::Crash(_) if ends => Turn::Ends(Class::Crash),
+            Fault::Pause(_) if ends => Turn::Ends(Class::Pause),
             Fault::Crash(_) => Turn::Begins(Class::Crash),
             Fault::Restart(_) => Turn::Ends(Class::Crash),
             Fault::Pause(_) => Turn::Begins(Class::Pause),
@@ -339,8 +342,8 @@ impl Coverage {
             Fault::Slow(_, span) => lasts(Class::SlowNode, span != SimSpan::ZERO && !ends),
             Fault::Cut(_) => Turn::Begins(Class::Cut),
             Fault::Heal(_) => Turn::Ends(Class::Cut),
-            Fault::Loss(_, ppm) => lasts(Class::LossyLinks, ppm.is_some()),
-            Fault::Lag(_, span) => lasts(Class::SlowLinks, span != SimSpan::ZERO),
+            Fault::Loss(_, ppm) => lasts(Class::LossyLinks, ppm.is_some() && !ends),
+            Fault::Lag(_, span) => lasts(Class::SlowLinks, span != SimSpan::ZERO && !ends),
             Fault::Hold(_) => Turn::Begins(Class::Hold),
             Fault::Release(_) => Turn::Ends(Class::Hold),
             Fault::Disk(node, mode) => {

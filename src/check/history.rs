@@ -424,8 +424,9 @@ pub(super) fn undoes(end: &Fault, begun: &Fault) -> bool {
     match (end, begun) {
         (Heal(ended), Cut(begun)) | (Release(ended), Hold(begun)) => within(ended, begun),
         (Loss(ended, _), Loss(begun, _)) | (Lag(ended, _), Lag(begun, _)) => within(ended, begun),
-        (Restart(_), Crash(_))
-        | (Resume(_), Pause(_))
+        // If another fault keeps the node down or paused, the end says that instead.
+        (Restart(_) | Crash(_), Crash(_))
+        | (Resume(_) | Pause(_), Pause(_))
         | (Slow(..), Slow(..))
         | (Disk(..), Disk(..))
         | (Clock(..), Clock(..)) => end.node() == begun.node(),

@@ -44,7 +44,7 @@ pub use judge::damaged_lines::{DamagedLine, LineKind};
 pub use judge::majorities::{UnelectedLeader, unelected_leader};
 pub use judge::outcomes::{outcomes, was_asked};
 pub use judge::service::{Gap, Missing, judge_of_service};
-pub use judge::skipped::{Skip, set_skipped_faults, skipped_faults};
+pub use judge::skipped::{FaultOrigin, Skip, fault_origins, set_fault_origins, set_skipped_faults, skipped_faults};
 pub use judge::workloads::final_reads::RECOVERY;
 pub use judge::{Judge, is_required_by_default, mark_quiet, notes_among, set_maelstrom_rules};
 pub use macros::shapes;

@@ -136,9 +136,12 @@ impl Known {
 
     pub fn fault(&mut self, fault: &Fault) {
         match fault {
+            // A node that is down already keeps the term that is on its disk.
+            Fault::Crash(node) if self.roles.get(node).is_some_and(|role| !role.is_up) => {}
             Fault::Crash(node) => self.crash(*node),
             Fault::Pause(node) | Fault::Resume(node) if self.needed.has_roles => {
-                self.roles.entry(*node).or_default().is_paused = matches!(fault, Fault::Pause(_));
+                let role = self.roles.entry(*node).or_default();
+                role.is_paused = role.is_up && matches!(fault, Fault::Pause(_));
             }
             _ => {}
         }

@@ -1,7 +1,7 @@
 //! Small questions about the events and faults of a trace.
 
 use pessimist_node::{DiskMode, EventId, Fault, NodeId, SimSpan};
-use pessimist_trace::{EventKind, FaultRecord, Trace};
+use pessimist_trace::{EventKind, FaultRecord, Trace, idle_fault};
 
 /// Returns the true time between two events.
 pub fn elapsed(trace: &Trace, from: EventId, to: EventId) -> SimSpan {
@@ -21,13 +21,16 @@ pub fn faults_before(trace: &Trace, event: EventId) -> &[FaultRecord] {
     &trace.faults()[..trace.faults().partition_point(|record| record.event < event)]
 }
 
-/// Returns the last matching fault before an event.
+/// Returns the last matching fault before an event, of those that have changed something.
 pub fn last_fault(trace: &Trace, before: EventId, wanted: impl Fn(&FaultRecord) -> bool) -> Option<EventId> {
-    faults_before(trace, before).iter().rfind(|record| wanted(record)).map(|record| record.event)
+    let matching = faults_before(trace, before).iter().filter(|record| wanted(record));
+    matching.map(|record| record.event).rfind(|event| idle_fault(trace, *event).is_none())
 }
 
+/// Returns the first matching fault after an event, of those that have changed something.
 pub fn next_fault(trace: &Trace, after: EventId, wanted: impl Fn(&FaultRecord) -> bool) -> Option<EventId> {
-    trace.faults().iter().find(|record| record.event > after && wanted(record)).map(|record| record.event)
+    let matching = trace.faults().iter().filter(|record| record.event > after && wanted(record));
+    matching.map(|record| record.event).find(|event| idle_fault(trace, *event).is_none())
 }
 
 /// Returns whether this event ends a fault and does not begin one.

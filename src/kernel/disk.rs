@@ -116,6 +116,8 @@ pub struct ProcessDisk<N: Node> {
     pub storage: Storage<N::Disk, SyncId, Held<N>>,
     pub mode: DiskMode,
     next_token: u32,
+    /// The numbers of the syncs that wait because the disk is full.
+    stalled: Vec<u32>,
     /// Number of unsynced writes that survive the next crash, if a schedule determines it.
     pub survive: Option<u64>,
     /// Number of unsynced writes that survived the last crash.
@@ -127,7 +129,15 @@ pub struct ProcessDisk<N: Node> {
 impl<N: Node> ProcessDisk<N> {
     pub fn new(plan: &DiskPlan, blank: N::Disk) -> Self {
         let storage = Storage::new(blank);
-        ProcessDisk { storage, mode: plan.mode, next_token: 0, survive: None, survived: 0, ended: 0 }
+        ProcessDisk {
+            storage,
+            mode: plan.mode,
+            next_token: 0,
+            stalled: Vec::new(),
+            survive: None,
+            survived: 0,
+            ended: 0,
+        }
     }
 
     /// Starts a sync, and returns its position and its number.
@@ -150,6 +160,7 @@ impl<N: Node> ProcessDisk<N> {
             None => draw(self.storage.may_survive(self.mode)),
         };
         self.storage.crash(self.survived as usize);
+        self.stalled.clear();
     }
 }
 
@@ -164,12 +175,26 @@ impl<N: Node> World<N> {
             return index;
         }
         let span = match disk.mode {
-            DiskMode::Full => return index,
+            DiskMode::Full => {
+                disk.stalled.push(token);
+                return index;
+            }
             DiskMode::Slow(span) => span,
             _ => law.draw(&mut Draw::new(subject(key, &token), self.environment.now.0)),
         };
         self.queue.add(self.environment.now + span, Job::SyncDone(node, token));
         index
+    }
+
+    /// Changes the behaviour of a disk. If it is no longer full, the syncs that have waited for room end now.
+    pub(crate) fn change_disk(&mut self, node: NodeId, mode: DiskMode) {
+        let disk = &mut self.processes[node.index()].disk;
+        disk.mode = mode;
+        if mode != DiskMode::Full {
+            for token in std::mem::take(&mut disk.stalled) {
+                self.queue.add(self.environment.now, Job::SyncDone(node, token));
+            }
+        }
     }
 
     pub(crate) fn sync_done<S: Sink<N>>(&mut self, node: NodeId, token: u32, sink: &mut S) {

@@ -7,8 +7,9 @@ use crate::network::links::{LinkState, Wiring};
 use crate::plan::{Plan, RuleId};
 use crate::queue::Queue;
 use crate::random::pool::Pool;
-use crate::rules::faults::Ending;
-use crate::rules::triggers::{Asking, RuleState, Watch};
+use crate::rules::faults::{Ending, Occurrence};
+use crate::rules::in_force::InForce;
+use crate::rules::triggers::{Asking, Firing, RuleState, Watch};
 use pessimist_node::{CopyOnWrite, Log, NodeId, SimTime, SortedMap, starts_late};
 use std::sync::Arc;
 
@@ -23,8 +24,9 @@ pub struct Environment {
     /// Number of clock maintenance tasks in the agenda that repeat for ever: see [`Tick::goes_on`].
     pub upkeep: usize,
     pub links: CopyOnWrite<Vec<LinkState>>,
-    /// Number of current cuts of each cable or site, by its description.
-    pub cut_carriers: SortedMap<Arc<str>, u16>,
+    pub in_force: InForce,
+    /// The faults that rules have caused so far, and their ends.
+    pub occurrences: Log<Occurrence>,
     pub rules: Vec<RuleState>,
     /// The rule from which each operation came.
     pub operations: Log<u32>,
@@ -46,9 +48,9 @@ pub struct Environment {
 #[derive(Clone, Debug)]
 pub enum ControlAction {
     Boot(NodeId),
-    Apply(RuleId),
-    /// The action of a rule is undone after its time.
-    End(RuleId, Box<Ending>),
+    Apply(Firing),
+    /// The duration of a fault is over.
+    End(Box<Ending>),
     /// A gap of a repeating rule has passed.
     Again(RuleId),
     /// A client has its next turn in its separate loop.
@@ -72,7 +74,8 @@ impl Environment {
             agenda,
             upkeep: 0,
             links: vec![LinkState::default(); nodes * nodes].into(),
-            cut_carriers: SortedMap::new(),
+            in_force: InForce::default(),
+            occurrences: Log::new(),
             rules: vec![RuleState::default(); plan.rules.len()],
             operations: Log::new(),
             asking: SortedMap::new(),

@@ -3,6 +3,7 @@
 //
 // - a message is sent, delayed and delivered: `node/ctx.rs`, `kernel/world.rs`, `kernel/network/delivery.rs` (the whole way),
 //   `kernel/network/links.rs`, `kernel/random/draw.rs`, `kernel/random/law.rs`, `kernel/queue.rs`
+// - a fault begins and ends: `kernel/rules/faults.rs`, `kernel/rules/in_force.rs`
 #![allow(missing_docs, reason = "an item has a comment only if its name and type do not say enough")]
 
 mod calls;
@@ -39,7 +40,8 @@ pub use random::keys::{Keys, retirement_of, retiring_keys};
 pub use random::law::Law;
 pub use random::pool::Retirement;
 pub use replacements::{Replacement, replace_operations};
-pub use rules::faults::{breaks, can_end, causes, rule_state, undoes};
+pub use rules::actions::{breaks, can_end, causes, undoes};
+pub use rules::faults::{Occurrence, occurrences, rule_state};
 pub use rules::selection::CLIENTS;
 pub use rules::triggers::RuleState;
 pub use schedule::operations::{Command, Unlisted};

@@ -3,7 +3,7 @@
 use crate::environment::ControlAction;
 use crate::plan::RuleId;
 use crate::plan::{Rule, Trigger};
-use crate::rules::triggers::RuleState;
+use crate::rules::triggers::{Firing, RuleState};
 use crate::world::World;
 use pessimist_node::{EventId, LocalSpan, Node, NodeId, OperationId, SimTime};
 use std::sync::Arc;
@@ -21,7 +21,7 @@ pub fn set_timer_at<N: Node>(world: &mut World<N>, node: NodeId, timer: N::Timer
 
 /// Keeps a run from ending because nothing is left to happen. The caller must not let it reach the end of time.
 pub fn keep_open<N: Node>(world: &mut World<N>) {
-    world.environment.agenda.add(SimTime(u64::MAX), ControlAction::Apply(0));
+    world.environment.agenda.add(SimTime(u64::MAX), ControlAction::Apply(Firing::without_node(0)));
 }
 
 /// Returns whether a run that is kept open would have ended otherwise.
@@ -33,7 +33,7 @@ pub fn is_quiet<N: Node>(world: &World<N>) -> bool {
 pub fn add_rule<N: Node>(world: &mut World<N>, rule: Rule) -> OperationId {
     let environment = &mut world.environment;
     if let Trigger::At(time) = rule.trigger {
-        environment.agenda.add(time, ControlAction::Apply(environment.rules.len()));
+        environment.agenda.add(time, ControlAction::Apply(Firing::without_node(environment.rules.len())));
     }
     environment.rules.push(RuleState::default());
     Arc::make_mut(&mut environment.plan).rules.push(rule);

@@ -1,13 +1,16 @@
-//! The machine of a node: the process, its timers, its disk and its clocks. A process boots, receives operations, and
-//! catches up after a pause.
+//! The machine of a node: the process, its timers, its disk and its clocks. A process boots, receives operations, crashes,
+//! pauses, and catches up after a pause.
 
 use crate::clocks::clock::Clock;
 use crate::disk::ProcessDisk;
 use crate::network::delivery::Envelope;
 use crate::plan::{ClockPlan, DiskPlan, RuleId};
+use crate::random::draw::{Draw, derive_key, subject};
+use crate::rules::in_force::Setting;
 use crate::timers::Timers;
-use crate::world::World;
-use pessimist_node::{EventId, Node, NodeId, Operation, SimSpan, Sink, What};
+use crate::world::{Job, World};
+use pessimist_node::{EventId, LossReason, Node, NodeId, Operation, SimSpan, Sink, What};
+use rand::RngExt;
 use std::collections::VecDeque;
 
 /// An event that waits while its process is paused.
@@ -34,6 +37,8 @@ pub struct Process<N: Node> {
     pub service: SimSpan,
     /// The messages that wait for their service time, if the process is slow.
     pub inbox: VecDeque<Envelope<N::Msg>>,
+    /// Whether the service time of the first message in the inbox is running.
+    pub is_serving: bool,
 }
 
 /// The state of a process, as far as it matters for faults.
@@ -55,6 +60,7 @@ impl<N: Node> Process<N> {
             waiting: VecDeque::new(),
             service,
             inbox: VecDeque::new(),
+            is_serving: false,
         }
     }
 
@@ -85,8 +91,69 @@ impl<N: Node> World<N> {
         }
     }
 
+    /// Stops a process, unless it is down. A crash ends its pauses, and loses the messages that wait for it.
+    pub(crate) fn crash<S: Sink<N>>(&mut self, node: NodeId, cause: EventId, sink: &mut S) {
+        let environment = &mut self.environment;
+        let process = &mut self.processes[node.index()];
+        if process.state.take().is_none() {
+            return;
+        }
+
+        environment.in_force.clear(Setting::Paused, node);
+        environment.leaders.remove(&node);
+        environment.leader.take_if(|(_, leader)| *leader == node);
+
+        let key = derive_key(environment.plan.seed, "torn", &[environment.plan.cluster.name(node)]);
+        process.disk.crash(|possible| Draw::new(subject(key, &environment.now.0), 0).random_range(possible));
+        process.timers.clear();
+        process.paused = false;
+        process.is_serving = false;
+
+        let waiting = std::mem::take(&mut process.waiting).into_iter().filter_map(|waiting| match waiting {
+            Waiting::Message(envelope) => Some(envelope),
+            _ => None,
+        });
+        let unread: Vec<Envelope<N::Msg>> = waiting.chain(std::mem::take(&mut process.inbox)).collect();
+        if sink.watches() {
+            sink.state(cause, node, None);
+        }
+        for envelope in unread {
+            self.lose(envelope, LossReason::Down, sink);
+        }
+    }
+
+    /// Pauses a process, unless it is down.
+    pub(crate) fn pause(&mut self, node: NodeId) {
+        let process = &mut self.processes[node.index()];
+        process.paused = process.state.is_some();
+        if !process.paused {
+            self.environment.in_force.clear(Setting::Paused, node);
+        }
+    }
+
+    /// Ends the pause of a process. Everything that has waited happens now, in its order.
+    pub(crate) fn resume_process(&mut self, node: NodeId) {
+        let process = &mut self.processes[node.index()];
+        process.paused = false;
+        for mut waiting in std::mem::take(&mut process.waiting) {
+            if let Waiting::Message(envelope) = &mut waiting
+                && self.environment.wiring.keeps_order(envelope.from, node)
+            {
+                self.overdue.mark(envelope);
+            }
+            self.queue.add(self.environment.now, Job::Waited(node, Box::new(waiting)));
+        }
+        self.serve_next(node);
+    }
+
     /// Handles an event that waited while its process was paused.
-    pub(crate) fn go_on<S: Sink<N>>(&mut self, node: NodeId, waiting: Waiting<N>, sink: &mut S) {
+    pub(crate) fn go_on<S: Sink<N>>(&mut self, node: NodeId, mut waiting: Waiting<N>, sink: &mut S) {
+        if let Waiting::Message(envelope) = &mut waiting
+            && self.overdue.must_wait(envelope)
+        {
+            return self.queue.add(self.environment.now, Job::Waited(node, Box::new(waiting)));
+        }
+
         let process = &mut self.processes[node.index()];
         if process.paused {
             process.waiting.push_back(waiting);
@@ -127,7 +194,7 @@ impl<N: Node> World<N> {
         let label = rule.and_then(|rule| plan.rules[rule].name());
         let id = self.emit(Some(node), None, What::Operation { operation: &operation, label }, sink);
         if let Some(rule) = rule {
-            self.environment.invoked(rule);
+            self.environment.invoked(rule, node);
         }
         self.handle(node, id, sink, |state, ctx| state.on_request(ctx, operation));
     }

@@ -3,7 +3,7 @@
 use crate::process::Waiting;
 use crate::queue::Due;
 use crate::world::{Job, World};
-use pessimist_node::{EventId, LocalSpan, Node, NodeId, Sink, SortedMap, What};
+use pessimist_node::{EventId, Kinds, LocalSpan, Node, NodeId, Sink, SortedMap, What, names_timer};
 
 /// The timers of one process.
 ///
@@ -155,6 +155,33 @@ impl<N: Node> World<N> {
         timers.release(slot);
         let id = self.emit(Some(node), Some(cause), What::TimerFired { timer: &name }, sink);
         self.handle(node, id, sink, |state, ctx| state.on_timer(ctx, name));
+    }
+
+    /// Returns the slots of the node's timers of this kind that are set.
+    pub(crate) fn timers_of_kind(&self, node: NodeId, kind: &str) -> Vec<usize> {
+        let timers = &self.processes[node.index()].timers;
+        let slots = timers.set().into_iter().map(|(slot, _)| slot);
+        slots.filter(|slot| names_timer(kind, timers.get(*slot).timer.kind())).collect()
+    }
+
+    /// Fires the node's timers of this kind now. If the node is paused, they fire when it continues.
+    pub(crate) fn expire<S: Sink<N>>(&mut self, node: NodeId, kind: &str, sink: &mut S) {
+        let now = self.environment.now;
+        for slot in self.timers_of_kind(node, kind) {
+            let process = &mut self.processes[node.index()];
+            let timer = process.timers.get_mut(slot);
+            // The handler of an earlier timer may have cancelled this one, and given its slot to another.
+            let Some(due) = timer.due.filter(|_| names_timer(kind, timer.timer.kind())) else { continue };
+
+            if process.paused {
+                timer.due = Some(due.at(now));
+                timer.deadline = process.clock.monotonic(now);
+                // Otherwise a waiting message could set the timer again before it fires.
+                process.waiting.push_front(Waiting::Timer(slot));
+            } else {
+                self.fire_timer(node, slot, sink);
+            }
+        }
     }
 
     /// Recalculates when a node's timers fire, after the rate of its clock has changed.

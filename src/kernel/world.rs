@@ -6,11 +6,13 @@
 use crate::environment::{ControlAction, Environment};
 use crate::network::delivery::Envelope;
 use crate::network::links::{Chance, OutcomeLog, SendCounts};
+use crate::network::overdue::Overdue;
 use crate::network::steering::Aside;
 use crate::plan::{Plan, RuleId};
 use crate::process::{Process, Waiting};
 use crate::queue::{Due, Queue};
 use crate::random::draw::{Draw, subject};
+use crate::rules::triggers::Firing;
 use crate::schedule::operations::Progress;
 use pessimist_node::{
     Cluster, Ctx, Effect, Event, EventId, Fact, LocalSpan, LocalTime, Locator, Node, NodeId, SimTime, Sink, What,
@@ -42,6 +44,7 @@ pub struct World<N: Node> {
     pub(super) processes: Vec<Process<N>>,
     /// Messages that wait on a link, in the order in which they started to wait.
     pub(super) held: Vec<Envelope<N::Msg>>,
+    pub(super) overdue: Overdue,
     pub(super) aside: Aside<N::Msg>,
     pub(super) has_read_clock: bool,
     pub(super) chance: Chance,
@@ -61,8 +64,8 @@ pub struct World<N: Node> {
 #[derive(Clone, Debug)]
 pub enum Job<N: Node> {
     Deliver(Envelope<N::Msg>),
-    /// The service time of the first message in a slow process's inbox has passed.
-    Serve(NodeId),
+    /// The service time of the first message in a slow process's inbox has passed. The number is that of its boots.
+    Serve(NodeId, u32),
     /// A timer may be due.
     Timer(NodeId, usize),
     SyncDone(NodeId, u32),
@@ -111,6 +114,7 @@ impl<N: Node> World<N> {
             printed: 0,
             queue: Queue::new(),
             held: Vec::new(),
+            overdue: Overdue::default(),
             aside: Aside::default(),
             has_read_clock: false,
             chance: Chance::Drawn { counts: SendCounts::default(), record: None },
@@ -226,6 +230,7 @@ impl<N: Node> World<N> {
             queue: self.queue.clone(),
             processes: self.processes.clone(),
             held: self.held.clone(),
+            overdue: self.overdue.clone(),
             aside: self.aside.clone(),
             has_read_clock: self.has_read_clock,
             chance,
@@ -298,7 +303,7 @@ impl<N: Node> World<N> {
                     let events = seen..self.events;
                     seen = self.events;
                     for rule in self.environment.waiting_for(events) {
-                        self.apply_rule(rule, sink);
+                        self.apply_rule(Firing::without_node(rule), sink);
                     }
                 }
             }
@@ -309,11 +314,11 @@ impl<N: Node> World<N> {
     fn perform_control_action<S: Sink<N>>(&mut self, control: ControlAction, sink: &mut S) {
         match control {
             ControlAction::Boot(node) => self.boot(node, None, sink),
-            ControlAction::Apply(rule) => self.apply_rule(rule, sink),
-            ControlAction::End(rule, ending) => self.end_rule(rule, *ending, sink),
+            ControlAction::Apply(firing) => self.apply_rule(firing, sink),
+            ControlAction::End(ending) => self.end_fault(*ending, sink),
             ControlAction::Again(rule) => {
                 if self.environment.again(rule) {
-                    self.apply_rule(rule, sink);
+                    self.apply_rule(Firing::without_node(rule), sink);
                 }
             }
             ControlAction::Turn(rule, client, turn) => {
@@ -331,7 +336,7 @@ impl<N: Node> World<N> {
             Job::Deliver(envelope) => self.arrive(envelope, sink),
             Job::Timer(node, slot) => self.timer_due(node, slot, due, sink),
             Job::SyncDone(node, token) => self.sync_done(node, token, sink),
-            Job::Serve(node) => self.serve(node, sink),
+            Job::Serve(node, boots) => self.serve(node, boots, sink),
             Job::Waited(node, waiting) => self.go_on(node, *waiting, sink),
         }
     }

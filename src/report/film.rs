@@ -32,9 +32,9 @@ use messages::Message;
 use pace::{Pace, SAMPLES};
 use pessimist_check::{self as check, Ruling, Verdict};
 use pessimist_explain::{History, Posed, Scene, Standing};
-use pessimist_explore::test_notes;
+use pessimist_explore::leader_note;
 use pessimist_node::{EventId, SimTime, SortedMap};
-use pessimist_scenario::{CheckedRun, RecordedRun, Scenario, is_changed, is_logged};
+use pessimist_scenario::{CheckedRun, RecordedRun, Scenario, is_changed, is_logged, skip_notes};
 use pessimist_trace::Trace;
 use serde::Serialize;
 use statuses::StatusChange;
@@ -170,7 +170,8 @@ impl Film {
             judgements(scenario, rulings, opened, false).into_iter().map(|it| (word(it.standing), it.text()));
         let mut notes = remarks(scenario, rulings);
         if !is_changed(scenario) && !is_logged(scenario) {
-            notes.extend(test_notes(scenario, &opened.judge));
+            notes.extend(skip_notes(scenario, &opened.judge, |_| true));
+            notes.extend(leader_note(scenario, &opened.judge));
         }
         let verdicts = verdicts.chain(notes.into_iter().map(|text| ("note", text)));
         let verdicts = verdicts.chain(lesson(scenario, opened, rulings).map(|text| ("lesson", text))).collect();

@@ -50,7 +50,7 @@ pub enum ClockText {
 
 /// The section of the help text. Error messages also take their examples from it.
 pub const EXAMPLES: Chapter = Chapter {
-    heading: "FAULTS; lasting: \"1s\" undoes one. A node in late: [\"n4\"] waits for Restart(\"n4\")",
+    heading: "FAULTS; see help faults; lasting: \"1s\" ends one; late: [\"n4\"] waits for Restart",
     rows: &[
         (&["Crash(Leader)", "Restart(\"n1\")", "Pause(\"n1\")", "Resume(LeaderOf(\"replica\"))"], ""),
         (&["Slow(\"n1\", \"5ms\")", "Expire(\"n1\", \"Election\")"], "per message; a timer expires now"),
@@ -63,6 +63,59 @@ pub const EXAMPLES: Chapter = Chapter {
         (&["OneOf([(3, Crash(Random)), (1, Mark)])"], "one at random, by weight"),
     ],
 };
+
+/// The text of `help faults`: the definition of each fault.
+pub const FAULTS_HELP: &str = r#"FAULTS, for the field  do:  of an entry in  faults:
+A fault is in force until its  lasting:  is over, or until a repair. Its end
+ends only that fault; a repair ends all faults of its kind at its target. If
+faults set different values, the latest that is in force applies. A fault or
+repair that does nothing gets a note under the story.
+NODES
+  Crash(n)     n loses its memory, timers, waiting messages and unsynced writes.
+               It boots from its disk when no crash is in force. Repair: Restart
+  Pause(n)     messages, timers and operations wait until no pause is in force.
+               A crash ends it. Does nothing if n is down. Repair: Resume
+  Slow(n, t)   n handles one message at a time, and needs t for each. Others
+               wait in its inbox. It stays slow across pauses and crashes
+  Expire(n, "Timer")  these timers fire now, or when n's pause ends. Does
+               nothing if n is down or has not set one
+DISKS AND CLOCKS; their faults also happen and last while the node is down
+  Disk(n, m)   the disk has one mode at a time. A crash Loses unsynced writes,
+               Keeps them, or Tears: keeps the first few. In the other modes it
+               loses them. Lies: a sync stores nothing. Slow(t): a new sync
+               takes t. Full: a new sync waits until the mode changes
+  Wipe(n)      the disk is emptied, for good. A running n does not notice
+  Clock(n, Step(t))   the wall clock jumps, and back at the end. Steps add up
+  Clock(n, Rate(r))   both clocks, and so the timers, run r millionths too fast
+  Clock(n, Freeze)    the wall clock stands until no freeze is in force, and
+               goes on from that reading. Timers run. Repair: Clock(n, Thaw)
+LINKS; faults of different kinds add up, whether the nodes are up or down
+  Cut(l)       loses messages that are sent or would arrive while any cut is in
+               force; with  on_cut: Hold  they wait. Isolate and Partition are
+               cuts. Repair: Heal; but Heal(Cable("c")) or Heal(Site("s")) ends
+               only cuts of that cable or site. Messages take no other route
+  Hold(l)      messages wait until no hold is in force, and at least for their
+               own delay. Repair: Release
+  Loss(l, p)   loses this share of the messages that are sent meanwhile, in
+               place of the network's  loss:  Heal does not end it
+  Lag(l, t)    adds t to the delay of the messages that are sent meanwhile
+ONE MESSAGE, with  on: Message(..); cuts, holds, lags and order apply as well
+  Drop         it is lost, with its copy
+  Delay(t)     it takes t longer. Delays add up
+  Arrive(t)    it takes t in place of its delay, and no chance loses it
+  Duplicate    it arrives twice, unless it is lost. A Delay or Arrive in a later
+               entry changes only one of the two
+A message that reaches a node that is down is lost. On a link with  order: Fifo
+no fault lets one message overtake another.
+WHEN  every: "1s", from: "5s"  first fires at 6 s: one gap after  from:
+TARGETS are chosen when the fault happens. A crashed node is not the Leader, so
+  restart it with  lasting:  or with  Restart(Same("label of the crash")).
+  Random and AnyOf choose a node that is up and not paused; for Restart one that
+  is down, for Resume a paused one, and for disks and links any. Random is never
+  a client. Itself is the node of the event that triggered this very fault
+A LEAP SECOND, in  clocks:  sets wall clocks back by a second. True time, in
+  which stories and  at:  count, has no leap, so these clocks end up behind it.
+"#;
 
 pub fn action(names: &Names, at: &At<ActionText>) -> Checked<Action> {
     plain_action(names, &at.value).map_err(|mistake| mistake.at(at.span.clone()))

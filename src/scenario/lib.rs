@@ -36,6 +36,7 @@ pub use changes::{
     BRANCH_HEADING, Change, expecting_no_violation, fault_entries, has_later_requests, is_changed, workload_rules,
 };
 pub use exclusions::{can_lose_messages, exclusion_note, exclusions_for, search_exclusion_note};
+pub use faults::FAULTS_HELP;
 pub use fields::{choices, intro, invariant, lesson, named_kinds, searched_conditions, shown};
 pub use language::decode::decode_body;
 pub use language::file::names_of;

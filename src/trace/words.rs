@@ -45,7 +45,16 @@ fn event_sentence(trace: &Trace, id: EventId) -> Sentence {
             dated_change(trace, id, who).unwrap_or_else(|| fact_sentence(trace, who, fact))
         }),
         EventKind::Fault => trace.fault(id).map_or(Whole(String::new()), |record| {
-            fault_sentence(trace, &record.fault).map(&|clause| format!("{clause}{}", fault_remark(&record.fault)))
+            // These events would read as a second crash, pause or stop. Students' snapshots contain the short forms of all others.
+            let is_repeated = match record.fault {
+                Fault::Crash(_) => true,
+                Fault::Pause(_) | Fault::Clock(_, ClockChange::Freeze) => record.ends,
+                _ => false,
+            };
+            let repeated = is_repeated.then(|| crate::idle_fault(trace, id)).flatten();
+            repeated.unwrap_or_else(|| {
+                fault_sentence(trace, &record.fault).map(&|clause| format!("{clause}{}", fault_remark(&record.fault)))
+            })
         }),
     }
 }

@@ -49,7 +49,7 @@ use pessimist_trace::called;
 use raft::Raft;
 use service::Service;
 use siblings::Writes;
-use skipped::Skip;
+use skipped::{FaultOrigin, Skip};
 use snapshot::Snapshots;
 use std::sync::Arc;
 use strong_convergence::StrongConvergence;
@@ -72,6 +72,7 @@ pub struct Judge {
     pub(super) snapshots: Snapshots,
     majorities: Majorities,
     skipped: Vec<(usize, Skip)>,
+    fault_origins: Vec<FaultOrigin>,
     /// The numbers of the scenario's questions that have come up.
     asked: Vec<usize>,
     pub(super) writes: CopyOnWrite<Writes>,
@@ -128,6 +129,7 @@ impl Judge {
             snapshots: Snapshots::default(),
             majorities: Majorities::new(cluster.len()),
             skipped: Vec::new(),
+            fault_origins: Vec::new(),
             asked: Vec::new(),
             writes: CopyOnWrite::default(),
             consistency: Consistency::default(),

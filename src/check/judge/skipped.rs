@@ -1,9 +1,9 @@
-//! The planned faults that did not happen in a run. They leave no event, so the simulator reports them at the end.
+//! What has become of the planned faults in a run. The events do not show that, so the simulator reports it at the end.
 
 use super::Judge;
-use pessimist_node::{FactKind, SimTime};
+use pessimist_node::{EventId, FactKind, SimSpan, SimTime};
 
-/// The reason why a planned fault never happened.
+/// The reason why a planned fault or repair never happened, or did nothing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Skip {
     /// It is aimed at a leader or a follower, and no node has led in the whole run.
@@ -14,6 +14,45 @@ pub enum Skip {
     NoFact(FactKind),
     /// It waits for another event that did not occur.
     NoTrigger,
+    /// It had nothing to act on at this time, or at any later one: a repair found no fault, or a fault found its node down.
+    NoEffect(SimTime),
+    /// The run ended before its first time had come.
+    NotDue,
+    /// It is a repair whose trigger never came.
+    RepairWaits,
+}
+
+impl Skip {
+    /// Returns whether the fault was due, and found no node.
+    pub fn found_no_node(self) -> bool {
+        matches!(self, Skip::NoLeader | Skip::NoNode(_))
+    }
+
+    /// Returns whether the protocol can be the reason that it was spared a fault. Otherwise only the scenario's author needs to know.
+    pub fn spares_the_protocol(self) -> bool {
+        !matches!(self, Skip::NoEffect(_) | Skip::NotDue | Skip::RepairWaits)
+    }
+}
+
+/// The entry of the scenario that has caused a fault or its end.
+#[derive(Clone, Copy, Debug)]
+pub struct FaultOrigin {
+    /// The event of the fault, or of its end.
+    pub event: EventId,
+    /// The position of the entry.
+    pub rule: usize,
+    /// The duration that the entry has given to the fault; `None` if it has none, or if this is an end.
+    pub lasting: Option<SimSpan>,
+}
+
+/// Returns the origins of the faults, in the order of the run. A run that was not simulated has none.
+pub fn fault_origins(judge: &Judge) -> &[FaultOrigin] {
+    &judge.fault_origins
+}
+
+/// Records the origins of the faults.
+pub fn set_fault_origins(judge: &mut Judge, origins: Vec<FaultOrigin>) {
+    judge.fault_origins = origins;
 }
 
 /// Returns the faults that never happened, each with its position in the scenario.

@@ -32,8 +32,18 @@ pub fn man(command: Option<&str>) -> Result<Exit, CliError> {
 }
 
 /// The topics of `help` that are neither commands nor protocols.
-const TOPICS: [&str; 9] =
-    ["scenario", "words", "operations", "conditions", "invariants", "properties", "measures", "facts", "protocols"];
+const TOPICS: [&str; 10] = [
+    "scenario",
+    "faults",
+    "words",
+    "operations",
+    "conditions",
+    "invariants",
+    "properties",
+    "measures",
+    "facts",
+    "protocols",
+];
 
 const WITHIN_MS: &str = r#"
 ClockError also judges the operation Do("within ms", N) at a node that declares
@@ -95,6 +105,7 @@ pub fn help(invocation: &Invocation, topic: &str) -> Result<Exit, CliError> {
     }
     let text = match topic {
         "scenario" => Some(pessimist_scenario::help::text()),
+        "faults" => Some(pessimist_scenario::FAULTS_HELP.to_owned()),
         "words" => Some(pessimist_scenario::WORDS_HELP.to_owned()),
         "operations" => Some(pessimist_scenario::help::OPERATIONS.to_owned()),
         "conditions" => Some(pessimist_condition::HELP.to_owned()),

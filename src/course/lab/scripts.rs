@@ -134,5 +134,5 @@ fn without_end(base: &Scenario) -> Scenario {
 fn misses_own_fault(base: &Scenario, judged: &CheckedRun) -> bool {
     skipped_faults(&judged.judge)
         .iter()
-        .any(|(rule, skip)| *rule >= base.plan.rules.len() && *skip != Skip::NoTrigger)
+        .any(|(rule, skip)| *rule >= base.plan.rules.len() && skip.spares_the_protocol() && *skip != Skip::NoTrigger)
 }

@@ -15,6 +15,11 @@ const CONTEXT: usize = 2;
 /// Number of lines of each side, from their first difference on, that are matched with each other. Our choice.
 const WINDOW: usize = 200;
 
+/// The beginning of a snapshot's last line, which goes on with the version. Snapshots of version 0.4.0 and earlier lack this line.
+const WRITTEN_BY: &str = "# written by Pessimist ";
+
+const VERSION: &str = env!("CARGO_PKG_VERSION");
+
 /// The operations, facts and faults of a run, one per line, each with its event.
 pub struct Snapshot(Vec<(EventId, String)>);
 
@@ -26,6 +31,8 @@ pub struct Difference {
     pub event: Option<EventId>,
     /// The first lines of the difference. `-` marks those only in the accepted file, and `+` those only in the run.
     pub lines: Vec<String>,
+    /// A sentence about the version of Pessimist, if another one has written the accepted file.
+    pub version_note: Option<String>,
 }
 
 /// The two files of one scenario's snapshot.
@@ -54,7 +61,8 @@ impl Snapshot {
 
     /// Compares the run with the text of an accepted snapshot. Empty lines and the spaces around a line do not count.
     pub fn difference(&self, accepted: &str) -> Option<Difference> {
-        let numbered = accepted.lines().map(str::trim).zip(1..).filter(|(line, _)| !line.is_empty());
+        let numbered = accepted.lines().map(str::trim).zip(1..);
+        let numbered = numbered.filter(|(line, _)| !line.is_empty() && !line.starts_with(WRITTEN_BY));
         let (old, numbers): (Vec<&str>, Vec<usize>) = numbered.unzip();
         let new: Vec<&str> = self.0.iter().map(|(_, words)| words.as_str()).collect();
         let first = (0..old.len().max(new.len())).find(|&index| old.get(index) != new.get(index))?;
@@ -65,12 +73,25 @@ impl Snapshot {
             line: numbers.get(first).copied().unwrap_or(numbers.last().map_or(1, |last| last + 1)),
             event: self.0.get(first).map(|(event, _)| *event),
             lines,
+            version_note: version_note(accepted),
         })
     }
 
     fn text(&self) -> String {
-        self.0.iter().map(|(_, words)| format!("{words}\n")).collect()
+        let lines: String = self.0.iter().map(|(_, words)| format!("{words}\n")).collect();
+        format!("{lines}{WRITTEN_BY}{VERSION}\n")
     }
+}
+
+fn version_note(accepted: &str) -> Option<String> {
+    let version =
+        accepted.lines().find_map(|line| line.trim().strip_prefix(WRITTEN_BY)).unwrap_or("0.4.0 or earlier");
+    (version != VERSION).then(|| {
+        format!(
+            "Pessimist's version has changed, from {version} to {VERSION}. That can change a run with faults, \
+             also if your program is the same"
+        )
+    })
 }
 
 impl<'a> Files<'a> {
@@ -156,5 +177,18 @@ mod tests {
         assert_eq!(difference("a\nb\n", ""), Some((1, "- a|- b".to_owned())));
         let (_, long) = difference(&"a\n".repeat(300), &"b ".repeat(300)).unwrap();
         assert_eq!(long, format!("{}  .. more differences follow", "- a|+ b|".repeat(SHOWN / 2)));
+    }
+
+    #[test]
+    fn a_difference_names_the_version_only_if_it_has_changed() {
+        let snapshot = |word: &str| Snapshot(vec![(EventId(0), word.to_owned())]);
+        let accepted = snapshot("old").text();
+        assert!(snapshot("old").difference(&accepted).is_none());
+        assert!(snapshot("old").difference("old").is_none());
+
+        let note = |accepted: &str| snapshot("new").difference(accepted).unwrap().version_note;
+        assert_eq!(note(&accepted), None);
+        assert!(note("old").unwrap().contains("from 0.4.0 or earlier to"));
+        assert!(note(&accepted.replace(VERSION, "0.4.9")).unwrap().contains("from 0.4.9 to"));
     }
 }

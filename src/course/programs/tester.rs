@@ -168,7 +168,7 @@ impl Tester<'_> {
         Ok(Tested::ChangedSnapshot(Box::new(Finding {
             run: ran.name,
             headline: format!("the run differs from {}, line {}", files.accepted, difference.line),
-            details: [difference.lines, vec![pending]].concat(),
+            details: difference.lines.into_iter().chain([pending]).chain(difference.version_note).collect(),
             next: vec![lab.command("view", file, &at)],
             ..Finding::default()
         })))

@@ -235,11 +235,11 @@ impl Status {
     fn after(self, transition: Transition, event: EventId) -> Status {
         match transition {
             Transition::Boot => Status { is_up: true, role: None, ..self },
+            Transition::Crash | Transition::Pause | Transition::Resume if self.has_crashed() => self,
             Transition::Crash => Status { silent_since: Some(event), ..Status::default() },
+            Transition::Restart if self.is_up => self,
             Transition::Restart => Status { silent_since: None, ..self },
-            Transition::Pause | Transition::Resume if self.has_crashed() => {
-                Status { is_paused: transition == Transition::Pause, ..self }
-            }
+            Transition::Pause if self.is_paused || !self.is_up => self,
             Transition::Pause => Status { is_paused: true, silent_since: Some(event), ..self },
             Transition::Resume => Status { is_paused: false, silent_since: None, ..self },
             Transition::Becomes(role, term) => Status { role: Some((role, term, event)), ..self },

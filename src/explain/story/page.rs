@@ -252,13 +252,17 @@ fn one_each(trace: &Trace, faults: &[FaultRecord]) -> Vec<(EventId, Title)> {
 
 fn title(trace: &Trace, record: &FaultRecord) -> Title {
     let name = record.label.clone().unwrap_or_else(|| class(&record.fault).to_owned());
-    let heading = own_fault_words(trace, record).unwrap_or_else(|| default_heading(&record.fault)).to_uppercase();
+    let heading = own_fault_words(trace, record).unwrap_or_else(|| default_heading(record)).to_uppercase();
     Title::Fault { name, ends: record.ends, heading }
 }
 
 /// Returns the heading for a fault without words of its own. Its label is no heading, because it need not be English.
-fn default_heading(fault: &Fault) -> &'static str {
-    match (fault, fault.mends()) {
+fn default_heading(record: &FaultRecord) -> &'static str {
+    match (&record.fault, record.fault.mends()) {
+        // Another fault, or the scenario's own setting, applies again.
+        (Fault::Slow(..) | Fault::Loss(..) | Fault::Lag(..) | Fault::Disk(..), false) if record.ends => {
+            "a fault ends"
+        }
         (Fault::Crash(_), _) => "a crash",
         (Fault::Restart(_), _) => "a restart",
         (Fault::Pause(_), _) => "a pause",
@@ -268,6 +272,7 @@ fn default_heading(fault: &Fault) -> &'static str {
         (Fault::Expire(..), _) => "a forced timeout",
         (Fault::Cut(_), _) => "the network is cut (a partition)",
         (Fault::Heal(_), _) => "the cut is repaired",
+        (Fault::Loss(_, Some(0)), _) => "the network loses nothing",
         (Fault::Loss(..), false) => "the network loses messages",
         (Fault::Lag(..), false) => "the network is slow",
         (Fault::Hold(_), _) => "the network holds back messages",

@@ -424,10 +424,7 @@ fn marks_and_faults_of_disks_clocks_and_nodes_have_lines() {
     let fast = Fault::Clock(node("n4"), ClockChange::Rate(200_000));
     let behind = Fault::Clock(node("n5"), ClockChange::Step(-5_000_000_000));
     let story = story_of(plan.clone(), amiss.into_iter().chain([fast, behind]).collect());
-    says(
-        &story,
-        &["n1's disk LIES", "n2 SLOWS DOWN and needs 4 ms for each message", "n1's clock runs SLOW by 50 %"],
-    );
+    says(&story, &["n1's disk LIES", "n2 is SLOW and needs 4 ms for each message", "n1's clock runs SLOW by 50 %"]);
     says(&story, &["calls this moment \"here\"", "From the start, at n1, n2 and n3, the disk TEARS"]);
     says(&story, &["From the start, n4's clock runs FAST by 200 ppm", "From the start, n5's clock is 5 s behind"]);
 }

@@ -7,10 +7,26 @@ use crate::run_index::RunIndex;
 use crate::words::millis;
 use pessimist_node::{ClockChange, DiskMode, EventId, Fact, Fault, LossReason, NodeId, OperationId, SimSpan};
 use pessimist_trace::{
-    EventKind, FaultRecord, Trace, called, clock_words, event_text, fault_clause, fault_remark, fault_text,
-    spaced_units, way,
+    EventKind, FaultRecord, Trace, called, clock_words, event_text, fault_event_text, fault_text, spaced_units, way,
 };
 use std::mem::discriminant;
+
+/// Returns whether a repair is of the kind of a fault, and has its node or one of its links.
+fn is_mended_by(fault: &Fault, mended: &Fault) -> bool {
+    match (mended, fault) {
+        (Fault::Restart(a), Fault::Crash(b)) | (Fault::Resume(a), Fault::Pause(b)) => a == b,
+        (Fault::Heal(a), Fault::Cut(b)) | (Fault::Release(a), Fault::Hold(b)) => {
+            b.iter().any(|link| a.contains(link)) || (a.carrier.is_some() && a.carrier == b.carrier)
+        }
+        (Fault::Lag(a, _), Fault::Lag(b, _)) | (Fault::Loss(a, _), Fault::Loss(b, _)) => {
+            b.iter().any(|link| a.contains(link))
+        }
+        (Fault::Clock(a, ClockChange::Thaw), Fault::Clock(b, ClockChange::Freeze)) => a == b,
+        (Fault::Clock(a, one), Fault::Clock(b, other)) => a == b && discriminant(one) == discriminant(other),
+        (Fault::Slow(a, _), Fault::Slow(b, _)) | (Fault::Disk(a, _), Fault::Disk(b, _)) => a == b,
+        _ => false,
+    }
+}
 
 impl Explainer<'_> {
     /// Returns the last matching fault that was active at an event.
@@ -20,26 +36,19 @@ impl Explainer<'_> {
     }
 
     pub(super) fn end_of_fault(&self, event: EventId) -> Option<EventId> {
-        next_fault(self.trace, event, |later| self.what_it_mends(later.event) == Some(event))
+        let begun = &self.trace.fault(event)?.fault;
+        // A repair ends all faults of its kind. If another fault applies again instead, only the latest has ended.
+        next_fault(self.trace, event, |later| {
+            is_repair(later)
+                && is_mended_by(begun, &later.fault)
+                && (later.fault.mends() || self.what_it_mends(later.event) == Some(event))
+        })
     }
 
     /// Returns the fault that a repair ends; `None` if the event is no repair. Unlike in a story, a repair of one of its links counts.
     pub(super) fn what_it_mends(&self, event: EventId) -> Option<EventId> {
         let mended = &self.trace.fault(event).filter(|record| is_repair(record))?.fault;
-        let is_it = |fault: &Fault| match (mended, fault) {
-            (Fault::Restart(a), Fault::Crash(b)) | (Fault::Resume(a), Fault::Pause(b)) => a == b,
-            (Fault::Heal(a), Fault::Cut(b)) | (Fault::Release(a), Fault::Hold(b)) => {
-                b.iter().any(|link| a.contains(link)) || (a.carrier.is_some() && a.carrier == b.carrier)
-            }
-            (Fault::Lag(a, _), Fault::Lag(b, _)) | (Fault::Loss(a, _), Fault::Loss(b, _)) => {
-                b.iter().any(|link| a.contains(link))
-            }
-            (Fault::Clock(a, ClockChange::Thaw), Fault::Clock(b, ClockChange::Freeze)) => a == b,
-            (Fault::Clock(a, one), Fault::Clock(b, other)) => a == b && discriminant(one) == discriminant(other),
-            (Fault::Slow(a, _), Fault::Slow(b, _)) | (Fault::Disk(a, _), Fault::Disk(b, _)) => a == b,
-            _ => false,
-        };
-        last_fault(self.trace, event, |record| !is_repair(record) && is_it(&record.fault))
+        last_fault(self.trace, event, |record| !is_repair(record) && is_mended_by(&record.fault, mended))
     }
 
     /// Returns the fault that lost a message: its receiver's crash, a cut, a lossy link, or a full inbox.
@@ -114,7 +123,7 @@ impl Explainer<'_> {
             return format!("{}, from the start", setting_words(trace, fault));
         }
         let Some(record) = trace.fault(needed.event) else { return event_text(trace, needed.event) };
-        let words = fault_clause(trace, &record.fault, Some(needed.event)) + fault_remark(&record.fault);
+        let words = fault_event_text(trace, record);
         match self.end_of_fault(needed.event) {
             Some(end) if !matches!(record.fault, Fault::Crash(_)) => format!("{words}, until {}", trace.clock(end)),
             _ => words,

@@ -14,6 +14,9 @@ use crate::words::headed;
 use pessimist_node::{DiskMode, EventId, Fact, Fault, NodeId, OperationId, SortedMap};
 use pessimist_trace::{Decider, EventKind, Trace, called, event_text, plain};
 
+/// Maximum number of losses of committed entries in an explanation. More would take the rows of the culprits.
+const MOST_DROPS: usize = 3;
+
 /// A violation with the texts of its report, which the checker supplies.
 #[derive(Clone, Debug, Default)]
 pub struct Violation {
@@ -247,7 +250,7 @@ impl Explainer<'_> {
         self.lead(steps, causes, last, &deciding)
     }
 
-    /// Returns the culprits, the double votes in their terms, the course of their operation, and the losses of committed entries.
+    /// Returns the culprits, the double votes in their terms, the course of their operation, and the last losses of committed entries.
     pub(super) fn steps_of_culprits(&self, culprits: &[EventId]) -> Vec<CausalStep> {
         let doubles = self.double_votes(culprits);
         let mut extras: SortedMap<EventId, Extra> = doubles.iter().flat_map(|double| self.story_of(double)).collect();
@@ -255,7 +258,7 @@ impl Explainer<'_> {
         let client = subject.and_then(|it| self.trace.node(self.trace.operation_by_id(it)?.event));
         let course = subject.map(|operation| self.course_of(operation, culprits)).unwrap_or_default();
         let drops = self.run.truncations.iter().filter(|cut| cut.committed && Some(&cut.event) <= culprits.last());
-        for &event in culprits.iter().chain(&course).chain(drops.map(|cut| &cut.event)) {
+        for &event in culprits.iter().chain(&course).chain(drops.rev().take(MOST_DROPS).map(|cut| &cut.event)) {
             extras.entry(event).or_default();
         }
 

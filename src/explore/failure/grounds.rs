@@ -65,7 +65,7 @@ pub fn waiting_faults(scenario: &Scenario, judge: &Judge) -> Vec<String> {
 fn missing_faults(judge: &Judge) -> impl Iterator<Item = (usize, Skip)> {
     // Another correct design may never send the message that one of several faults waits for.
     let is_excused = |skip: Skip| skip == Skip::NoTrigger && judge.history().count(Measure::Faults) > 0;
-    skipped_faults(judge).iter().copied().filter(move |(_, skip)| !is_excused(*skip))
+    skipped_faults(judge).iter().copied().filter(move |(_, skip)| skip.spares_the_protocol() && !is_excused(*skip))
 }
 
 /// Returns a leader without a majority, if the scenario is about elections.

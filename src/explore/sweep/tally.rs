@@ -2,6 +2,7 @@
 
 use super::Run;
 use crate::failure::{leader_note, waiting_faults};
+use pessimist_check::Skip;
 use pessimist_check::outcomes;
 use pessimist_kernel::{NodeSelector, Rule, Trigger};
 use pessimist_node::{SharedSort, SortedMap};
@@ -21,7 +22,7 @@ pub struct Tally {
     subjects: SortedMap<String, Subject>,
     missed_faults: Noted,
     unelected: Noted,
-    /// The faults whose trigger has come in no run; `None` before the first.
+    /// The faults that have done nothing in any run; `None` before the first.
     waiting_faults: Option<Vec<String>>,
 }
 
@@ -35,10 +36,11 @@ pub(super) struct Notes {
 
 impl Notes {
     pub fn from_run(scenario: &Scenario, run: &CheckedRun) -> Self {
+        let idle = skip_notes(scenario, &run.judge, |skip| !skip.spares_the_protocol());
         Notes {
-            missed_fault: skip_notes(scenario, &run.judge).into_iter().next(),
+            missed_fault: skip_notes(scenario, &run.judge, Skip::found_no_node).into_iter().next(),
             unelected: leader_note(scenario, &run.judge),
-            waiting_faults: waiting_faults(scenario, &run.judge),
+            waiting_faults: [waiting_faults(scenario, &run.judge), idle].concat(),
         }
     }
 }

@@ -4,11 +4,14 @@
 //! 2. [`World::arrive`] takes it off the link, which may have been cut in the meantime.
 //! 3. [`World::arrive_at_process`] loses it or lets it wait if the receiver is down, paused or slow.
 //! 4. [`World::deliver`] calls the receiver's handler.
+//!
+//! The copy of a duplicated message takes the same way. A message that is lost when it is sent has no copy.
 
 use super::links::LinkOutcome;
 use crate::environment::Environment;
 use crate::plan::{Link, MessageAction, OnCut, Order, RuleId};
 use crate::process::Waiting;
+use crate::rules::faults::Occurrence;
 use crate::world::{Job, World};
 use pessimist_node::{EventId, Fault, Kinds, LossReason, Node, NodeId, SimSpan, SimTime, Sink, What};
 
@@ -21,6 +24,10 @@ pub struct Envelope<M> {
     pub send: EventId,
     /// Whether the link will lose it.
     pub lost: bool,
+    /// The time at which it reaches the end of its link, if nothing makes it wait.
+    pub due: SimTime,
+    /// Whether it is [overdue](super::overdue).
+    pub is_overdue: bool,
 }
 
 /// A message that is on its way.
@@ -57,56 +64,58 @@ impl<N: Node> World<N> {
             Vec::new()
         };
         let dropped = faults.iter().any(|(_, action)| *action == MessageAction::Drop);
-        for (_, action) in &faults {
-            match action {
-                MessageAction::Delay(span) => outcome.delay = outcome.delay + *span,
-                MessageAction::Arrive(span) => (outcome.delay, outcome.lost) = (*span, false),
-                MessageAction::Duplicate => outcome.copy = outcome.copy.or(Some(outcome.delay)),
-                MessageAction::Drop => {}
-            }
+        if !faults.is_empty() {
+            outcome = with_faults(outcome, &faults);
         }
+
         let arrival = self.environment.arrival(index, outcome.delay + state.lag);
-        let waits = state.holds || state.cuts > 0 || self.environment.plan.schedule.is_some();
+        let has_schedule = self.environment.plan.schedule.is_some();
+        let waits = state.is_closed() || has_schedule;
         let due = (!outcome.lost && !dropped && !waits).then_some(arrival);
         let id = self.emit(Some(from), Some(cause), What::Send { to, msg: &msg, due }, sink);
         for (rule, action) in faults {
             self.report_message_fault(rule, &action.fault(from, to), id, sink);
         }
-        let envelope = Envelope { from, to, msg, send: id, lost: outcome.lost };
+
+        let envelope = Envelope { from, to, msg, send: id, lost: outcome.lost, due: arrival, is_overdue: false };
         if dropped {
-            self.lose(envelope, LossReason::Dropped, sink);
-        } else if state.cuts > 0 && self.environment.wiring.link(index).on_cut == OnCut::Drop {
-            self.lose(envelope, LossReason::Cut, sink);
-        } else if waits {
+            return self.lose(envelope, LossReason::Dropped, sink);
+        }
+        if state.is_cut && self.environment.wiring.link(index).on_cut == OnCut::Drop {
+            return self.lose(envelope, LossReason::Cut, sink);
+        }
+
+        // A schedule makes its own copies.
+        if let Some(delay) = outcome.copy.filter(|_| !outcome.lost && !has_schedule) {
+            let due = self.environment.arrival(index, delay + state.lag);
+            self.put_on_link(Envelope { due, ..envelope.clone() }, waits);
+        }
+        self.put_on_link(envelope, waits);
+    }
+
+    #[inline]
+    fn put_on_link(&mut self, envelope: Envelope<N::Msg>, waits: bool) {
+        if waits {
             self.held.push(envelope);
         } else {
-            if let Some(delay) = outcome.copy {
-                let arrival = self.environment.arrival(index, delay + state.lag);
-                let copy = Envelope { lost: false, ..envelope.clone() };
-                self.queue.add(arrival, Job::Deliver(copy));
-            }
-            self.queue.add(arrival, Job::Deliver(envelope));
+            self.queue.add(envelope.due, Job::Deliver(envelope));
         }
     }
 
     /// Handles a message at the end of its link, which may have been cut in the meantime.
     #[inline]
-    pub(crate) fn arrive<S: Sink<N>>(&mut self, envelope: Envelope<N::Msg>, sink: &mut S) {
+    pub(crate) fn arrive<S: Sink<N>>(&mut self, mut envelope: Envelope<N::Msg>, sink: &mut S) {
+        if self.overdue.must_wait(&mut envelope) {
+            return self.queue.add(self.environment.now, Job::Deliver(envelope));
+        }
+
         let index = self.environment.wiring.index(envelope.from, envelope.to);
         let state = self.environment.links[index];
-        match state.released {
-            Some(last) if envelope.send > last => {
-                self.queue.add(self.environment.now, Job::Deliver(envelope));
-                return;
-            }
-            Some(last) if envelope.send == last => self.environment.links[index].released = None,
-            _ => {}
-        }
         if envelope.lost {
             self.lose(envelope, LossReason::Chance, sink);
-        } else if state.cuts > 0 && self.environment.wiring.link(index).on_cut == OnCut::Drop {
+        } else if state.is_cut && self.environment.wiring.link(index).on_cut == OnCut::Drop {
             self.lose(envelope, LossReason::Cut, sink);
-        } else if state.cuts > 0 || state.holds {
+        } else if state.is_closed() {
             self.held.push(envelope);
         } else {
             self.arrive_at_process(envelope, sink);
@@ -127,10 +136,7 @@ impl<N: Node> World<N> {
                 return;
             }
             process.inbox.push_back(envelope);
-            if process.inbox.len() == 1 {
-                let done = self.environment.now + process.service;
-                self.queue.add(done, Job::Serve(node));
-            }
+            self.serve_next(node);
         } else {
             self.deliver(envelope, sink);
         }
@@ -143,29 +149,39 @@ impl<N: Node> World<N> {
     }
 
     /// Delivers the first message in the inbox of a slow process, after its service time.
-    pub(crate) fn serve<S: Sink<N>>(&mut self, node: NodeId, sink: &mut S) {
+    pub(crate) fn serve<S: Sink<N>>(&mut self, node: NodeId, boots: u32, sink: &mut S) {
         let process = &mut self.processes[node.index()];
-        if process.paused || process.state.is_none() {
+        // The message was lost in a crash.
+        if process.state.is_none() || process.boots != boots {
             return;
         }
+
+        // After a pause, the service time starts again.
+        process.is_serving = false;
+        if process.paused {
+            return;
+        }
+
         if let Some(envelope) = process.inbox.pop_front() {
             self.deliver(envelope, sink);
         }
         self.serve_next(node);
     }
 
-    /// Starts the service time of the next message in the inbox of a slow process, if there is one.
+    /// Starts the service time of the first message in the inbox of a slow process, unless it runs already.
     pub(crate) fn serve_next(&mut self, node: NodeId) {
         let process = &mut self.processes[node.index()];
-        if !process.inbox.is_empty() {
-            let done = self.environment.now + process.service;
-            self.queue.add(done, Job::Serve(node));
+        if !process.inbox.is_empty() && !process.is_serving {
+            process.is_serving = true;
+            self.queue.add(self.environment.now + process.service, Job::Serve(node, process.boots));
         }
     }
 
     fn report_message_fault<S: Sink<N>>(&mut self, rule: RuleId, fault: &Fault, send: EventId, sink: &mut S) {
         let plan = self.environment.plan.clone();
-        self.emit(None, Some(send), What::Fault { fault, label: plan.rules[rule].name(), ends: false }, sink);
+        let event =
+            self.emit(None, Some(send), What::Fault { fault, label: plan.rules[rule].name(), ends: false }, sink);
+        self.environment.occurrences.push(Occurrence { event, rule, lasting: None });
         self.environment.fired(rule, None);
     }
 
@@ -174,38 +190,29 @@ impl<N: Node> World<N> {
         self.emit(None, Some(send), What::Lost { from, to, reason, msg: &msg }, sink);
     }
 
-    /// Delivers the messages that waited on these links and do not have to wait any more, in the order in which they started to wait. A
-    /// link that keeps order delivers them in the order of sending, and not before earlier messages that are still on their way.
-    pub(crate) fn let_go(&mut self, links: &[(NodeId, NodeId)]) {
-        let Environment { wiring, links: states, now, .. } = &mut self.environment;
-        let link_of = |envelope: &Envelope<N::Msg>| wiring.index(envelope.from, envelope.to);
-        let keeps_order = |envelope: &Envelope<N::Msg>| wiring.link(link_of(envelope)).order != Order::Any;
+    /// Sends on the messages that have waited on links which are open again. None arrives before its own delay has passed.
+    pub(crate) fn let_go(&mut self) {
+        let Environment { plan, wiring, links, now, .. } = &self.environment;
+        if plan.schedule.is_some() {
+            return;
+        }
+
         let mut freed: Vec<Envelope<N::Msg>> = Vec::new();
         for envelope in std::mem::take(&mut self.held) {
-            let link = link_of(&envelope);
-            if states[link].cuts > 0 || states[link].holds || !links.contains(&(envelope.from, envelope.to)) {
+            if links[wiring.index(envelope.from, envelope.to)].is_closed() {
                 self.held.push(envelope);
-                continue;
+            } else if wiring.keeps_order(envelope.from, envelope.to) {
+                freed.insert(position_by_sending(&freed, &envelope), envelope);
+            } else {
+                freed.push(envelope);
             }
-            let of_link = freed.iter().enumerate().rev().take_while(|_| keeps_order(&envelope));
-            let later = of_link
-                .filter(|(_, other)| link_of(other) == link)
-                .take_while(|(_, other)| other.send > envelope.send);
-            freed.insert(later.last().map_or(freed.len(), |(index, _)| index), envelope);
         }
-        let on_their_way = self.queue.iter().filter_map(|(due, job)| match job {
-            Job::Deliver(envelope) if keeps_order(envelope) => Some((link_of(envelope), envelope.send, due.time())),
-            _ => None,
-        });
-        let on_their_way: Vec<_> = on_their_way.collect();
-        for envelope in freed {
-            let link = link_of(&envelope);
-            let earlier = on_their_way.iter().filter(|(other, send, _)| *other == link && *send < envelope.send);
-            let due = earlier.map(|(.., due)| *due).max();
-            if due.is_none() && keeps_order(&envelope) {
-                states[link].released = Some(envelope.send);
+
+        for mut envelope in freed {
+            if envelope.due <= *now && wiring.keeps_order(envelope.from, envelope.to) {
+                self.overdue.mark(&mut envelope);
             }
-            self.queue.add(due.unwrap_or(*now), Job::Deliver(envelope));
+            self.queue.add(envelope.due.max(*now), Job::Deliver(envelope));
         }
     }
 
@@ -215,6 +222,10 @@ impl<N: Node> World<N> {
         for (due, job) in self.queue.iter() {
             if let Job::Deliver(envelope) = job {
                 envelopes.push((envelope, Some(due.time())));
+            } else if let Job::Waited(_, waiting) = job
+                && let Waiting::Message(envelope) = &**waiting
+            {
+                envelopes.push((envelope, None));
             }
         }
         envelopes.extend(
@@ -238,6 +249,36 @@ impl<N: Node> World<N> {
         };
         order.into_iter().map(message).collect()
     }
+}
+
+/// Applies the delays and duplications that rules cause for a message, in the order of the rules.
+///
+/// They also affect a copy that the link makes by chance. A rule's own copy has the delay that the message has so far, so that later rules
+/// can give the two different times.
+fn with_faults(mut outcome: LinkOutcome, faults: &[(RuleId, MessageAction)]) -> LinkOutcome {
+    let mut fixed_copy = None;
+    for (_, action) in faults {
+        match *action {
+            MessageAction::Delay(span) => {
+                outcome.delay = outcome.delay + span;
+                outcome.copy = outcome.copy.map(|delay| delay + span);
+            }
+            MessageAction::Arrive(span) => {
+                outcome = LinkOutcome { delay: span, lost: false, copy: outcome.copy.and(Some(span)) }
+            }
+            MessageAction::Duplicate => fixed_copy = fixed_copy.or(outcome.copy).or(Some(outcome.delay)),
+            MessageAction::Drop => {}
+        }
+    }
+    LinkOutcome { copy: fixed_copy.or(outcome.copy), ..outcome }
+}
+
+/// Returns the last position in a list at which a message stands before those that were sent later on its link.
+fn position_by_sending<M>(list: &[Envelope<M>], envelope: &Envelope<M>) -> usize {
+    let from_last = list.iter().enumerate().rev();
+    let on_link = from_last.filter(|(_, other)| (other.from, other.to) == (envelope.from, envelope.to));
+    let later = on_link.take_while(|(_, other)| other.send > envelope.send);
+    later.last().map_or(list.len(), |(position, _)| position)
 }
 
 impl Environment {

@@ -2,10 +2,11 @@
 //!
 //! The delay, loss and duplication of a message are drawn at random, or taken from the record of an earlier run.
 
-use crate::plan::{Link, Plan};
+use crate::plan::{Link, Order, Plan};
 use crate::random::draw::{Draw, Key, derive_key, happens, subject};
 use crate::random::law::Law;
-use pessimist_node::{EventId, NodeId, SimSpan, SimTime};
+use crate::rules::in_force::Setting;
+use pessimist_node::{Fault, NodeId, SimSpan, SimTime};
 use std::collections::hash_map::Entry;
 use std::hash::{BuildHasherDefault, Hash, Hasher};
 use std::sync::Arc;
@@ -63,12 +64,16 @@ impl Wiring {
     pub fn link(&self, index: usize) -> &Link {
         &self.palette[usize::from(self.kinds[index])]
     }
+
+    pub fn keeps_order(&self, from: NodeId, to: NodeId) -> bool {
+        self.link(self.index(from, to)).order != Order::Any
+    }
 }
 
+/// The state of a link, as the faults in force make it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct LinkState {
-    /// Number of faults that currently cut the link.
-    pub cuts: u16,
+    pub is_cut: bool,
     pub holds: bool,
     /// Number of messages per million that are lost, if a fault has changed it.
     pub loss_ppm: Option<u32>,
@@ -76,8 +81,35 @@ pub struct LinkState {
     pub lag: SimSpan,
     /// The latest arrival time of all messages so far. Only links that keep the order of messages use it.
     pub last_arrival: SimTime,
-    /// On a link that keeps order, the last of the messages that have just been released. Later messages must wait for it.
-    pub released: Option<EventId>,
+}
+
+impl LinkState {
+    /// Returns whether messages cannot pass the link now.
+    pub fn is_closed(self) -> bool {
+        self.is_cut || self.holds
+    }
+
+    /// Gives a setting the value that it has without faults.
+    pub fn reset(&mut self, setting: Setting) {
+        match setting {
+            Setting::Cut => self.is_cut = false,
+            Setting::Held => self.holds = false,
+            Setting::Loss => self.loss_ppm = None,
+            Setting::Lag => self.lag = SimSpan::ZERO,
+            _ => {}
+        }
+    }
+
+    /// Gives a setting the value of a fault.
+    pub fn apply(&mut self, fault: &Fault) {
+        match *fault {
+            Fault::Cut(_) => self.is_cut = true,
+            Fault::Hold(_) => self.holds = true,
+            Fault::Loss(_, ppm) => self.loss_ppm = ppm,
+            Fault::Lag(_, span) => self.lag = span,
+            _ => {}
+        }
+    }
 }
 
 /// Returns a key for random draws at each node, for one purpose.

@@ -2,5 +2,6 @@
 
 pub mod delivery;
 pub mod links;
+pub mod overdue;
 pub mod steering;
 pub mod topology;

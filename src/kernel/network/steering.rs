@@ -29,14 +29,16 @@ pub fn next_arrival<N: Node>(world: &World<N>) -> Option<EventId> {
 /// Decides about the [next arrival](next_arrival), which must exist.
 pub fn decide<N: Node>(world: &mut World<N>, fate: Fate) {
     let Some((due, Job::Deliver(mut envelope))) = world.queue.pop() else { unreachable!("a message arrives next") };
+    let copy = |envelope: &Envelope<N::Msg>| Envelope { is_overdue: false, ..envelope.clone() };
     match fate {
         Fate::Held => {
             world.environment.now = due.time();
+            world.overdue.unmark(&mut envelope);
             return world.aside.held.push_back(Arc::new(envelope));
         }
         Fate::Lost => envelope.lost = true,
-        Fate::Doubled => world.queue.push(due, Job::Deliver(envelope.clone())),
-        Fate::Copied => world.aside.copies.push_back(Arc::new(envelope.clone())),
+        Fate::Doubled => world.queue.push(due, Job::Deliver(copy(&envelope))),
+        Fate::Copied => world.aside.copies.push_back(Arc::new(copy(&envelope))),
     }
     world.queue.push(due, Job::Deliver(envelope));
 }

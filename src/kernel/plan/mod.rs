@@ -4,7 +4,7 @@
 
 pub(crate) mod rules;
 
-pub use crate::rules::faults::{LinkAction, MessageAction, NodeAction};
+pub use crate::rules::actions::{LinkAction, MessageAction, NodeAction};
 pub use rules::{
     Action, DRAWN_KEY, FactPattern, LinkSelector, MessagePattern, NodeSelector, OTHER_KEY, Pattern, Rule, RuleId,
     Trigger, UNNAMED,

@@ -1,7 +1,7 @@
 //! Rules: the faults, client operations and questions of a run, each with the condition that starts it.
 
 use crate::random::law::Law;
-use crate::rules::faults::{LinkAction, MessageAction, NodeAction};
+use crate::rules::actions::{LinkAction, MessageAction, NodeAction};
 use pessimist_node::{Datum, Fact, FactKind, LocalSpan, NodeId, Op, Retry, SimTime};
 
 /// A planned action: a fault, a client's operation or a question.
@@ -194,7 +194,7 @@ pub enum NodeSelector {
     Each(String),
     /// The node that the last action of this rule affected.
     Same(RuleId),
-    /// The node that triggered this rule last, because it declared the fact or sent the message.
+    /// The node that has triggered this very action, because it declared the fact or sent the message.
     Itself,
 }
 

@@ -1,321 +1,36 @@
-//! Faults: the actions that plan them, and how rules and people in the debugger cause and end them.
+//! How rules and people in the debugger cause and end faults. The operations of clients are in [`workload`](super::workload).
 //!
-//! The operations of clients are in [`workload`](super::workload).
+//! The event of an end says what is true of the fault's target afterwards. If a pause ends while another one is in force, the event is
+//! `Pause` again, not `Resume`. The end of a fault of links names only the links of which its words are true.
 
-use super::triggers::{Aspect, RuleState};
+use super::actions::{LinkAction, NodeAction, can_end};
+use super::in_force::{NEVER, Setting, has_same_carrier, is_repair};
+use super::triggers::{Aspect, Firing, RuleState};
 use crate::environment::{ControlAction, Environment};
 use crate::network::links::LinkState;
-use crate::plan::rules::may_mean;
 use crate::plan::{Action, LinkSelector, NodeSelector, Pattern, RuleId};
-use crate::process::{Standing, Waiting};
-use crate::random::draw::{Draw, derive_key, subject};
+use crate::process::Standing;
 use crate::random::law::chosen;
-use crate::world::{Job, World};
+use crate::world::World;
 use pessimist_node::{
-    ClockChange, DiskMode, EventId, Fault, Kinds, Links, LossReason, Node, NodeId, SimSpan, Sink, What, fault_links,
-    fault_message, names_timer,
+    ClockChange, EventId, Fault, Links, Node, NodeId, SimSpan, SimTime, Sink, SortedSet, What, fault_links,
 };
-use rand::RngExt;
 
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum NodeAction {
-    Crash,
-    Restart,
-    Pause,
-    Resume,
-    /// The node needs this time for each message.
-    Slow(SimSpan),
-    /// The node's timers of this kind fire now.
-    Expire(String),
-    /// The behaviour of the node's disk changes.
-    Disk(DiskMode),
-    Wipe,
-    Clock(ClockChange),
+/// A fault that a rule has caused, or its end.
+#[derive(Clone, Copy, Debug)]
+pub struct Occurrence {
+    pub event: EventId,
+    pub rule: RuleId,
+    /// The duration that the rule has given to the fault; `None` if it has none, or if this is an end.
+    pub lasting: Option<SimSpan>,
 }
 
-impl NodeAction {
-    pub(crate) fn fault(&self, node: NodeId) -> Fault {
-        match self {
-            NodeAction::Crash => Fault::Crash(node),
-            NodeAction::Restart => Fault::Restart(node),
-            NodeAction::Pause => Fault::Pause(node),
-            NodeAction::Resume => Fault::Resume(node),
-            NodeAction::Slow(span) => Fault::Slow(node, *span),
-            NodeAction::Expire(kind) => Fault::Expire(node, kind.clone()),
-            NodeAction::Disk(mode) => Fault::Disk(node, *mode),
-            NodeAction::Wipe => Fault::Wipe(node),
-            NodeAction::Clock(change) => Fault::Clock(node, *change),
-        }
-    }
-}
-
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum LinkAction {
-    /// The links carry no messages.
-    Cut,
-    /// The links work again, whichever faults have cut them.
-    Heal,
-    /// The links lose this number of messages per million.
-    Loss(u32),
-    /// The links delay each message by this additional time.
-    Lag(SimSpan),
-    Hold,
-    /// The links deliver the messages that they hold.
-    Release,
-}
-
-impl LinkAction {
-    pub(crate) fn fault(&self, links: Links) -> Fault {
-        match self {
-            LinkAction::Cut => Fault::Cut(links),
-            LinkAction::Heal => Fault::Heal(links),
-            LinkAction::Loss(ppm) => Fault::Loss(links, Some(*ppm)),
-            LinkAction::Lag(span) => Fault::Lag(links, *span),
-            LinkAction::Hold => Fault::Hold(links),
-            LinkAction::Release => Fault::Release(links),
-        }
-    }
-}
-
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum MessageAction {
-    Drop,
-    /// The message is delayed by this additional time.
-    Delay(SimSpan),
-    /// The message arrives this long after it was sent, even if the link would have lost it.
-    Arrive(SimSpan),
-    Duplicate,
-}
-
-impl MessageAction {
-    pub(crate) fn fault(&self, from: NodeId, to: NodeId) -> Fault {
-        match self {
-            MessageAction::Drop => Fault::Drop(from, to),
-            MessageAction::Delay(span) => Fault::Delay(from, to, *span),
-            MessageAction::Arrive(span) => Fault::Arrive(from, to, *span),
-            MessageAction::Duplicate => Fault::Duplicate(from, to),
-        }
-    }
-}
-
-pub fn causes(action: &Action, fault: &Fault) -> bool {
-    match action {
-        Action::Node(action, selector) => {
-            fault.node().is_some_and(|node| action.fault(node) == *fault) && may_mean(selector, fault.node())
-        }
-        Action::Link(action, _) => fault_links(fault).is_some_and(|links| action.fault(links.clone()) == *fault),
-        Action::Message(action) => fault_message(fault).is_some_and(|(from, to)| action.fault(from, to) == *fault),
-        Action::OneOf(menu) => menu.iter().any(|(_, action)| causes(action, fault)),
-        Action::Mark => *fault == Fault::Mark,
-        Action::Operation { .. } | Action::Ask(_) => false,
-    }
-}
-
-/// Returns whether an action is a fault, and not a repair. `node` is any node: the answer is the same for all.
-pub fn breaks(action: &Action, node: NodeId) -> bool {
-    match action {
-        // An author uses an expiring timer to steer a run. Nothing goes wrong by it.
-        Action::Node(NodeAction::Expire(_), _) => false,
-        Action::Node(action, _) => !action.fault(node).mends(),
-        Action::Link(action, _) => !action.fault(Vec::new().into()).mends(),
-        Action::Message(_) => true,
-        Action::OneOf(menu) => menu.iter().any(|(_, action)| breaks(action, node)),
-        Action::Operation { .. } | Action::Ask(_) | Action::Mark => false,
-    }
-}
-
-/// Returns whether an action can be undone when its duration is over.
-pub fn can_end(action: &Action) -> bool {
-    match action {
-        Action::Node(action, _) => match action {
-            NodeAction::Crash | NodeAction::Pause | NodeAction::Slow(_) | NodeAction::Disk(_) => true,
-            NodeAction::Clock(change) => *change != ClockChange::Thaw,
-            NodeAction::Restart | NodeAction::Resume | NodeAction::Expire(_) | NodeAction::Wipe => false,
-        },
-        Action::Link(action, _) => match action {
-            LinkAction::Cut | LinkAction::Loss(_) | LinkAction::Lag(_) | LinkAction::Hold => true,
-            LinkAction::Heal | LinkAction::Release => false,
-        },
-        Action::OneOf(menu) => menu.iter().all(|(_, action)| can_end(action)),
-        Action::Mark => true,
-        Action::Message(_) | Action::Operation { .. } | Action::Ask(_) => false,
-    }
-}
-
-/// Returns whether a fault ends what an action began.
-pub fn undoes(action: &Action, fault: &Fault) -> bool {
-    match action {
-        Action::Node(action, selector) => {
-            let is_end = matches!(
-                (action, fault),
-                (NodeAction::Crash, Fault::Restart(_))
-                    | (NodeAction::Pause, Fault::Resume(_))
-                    | (NodeAction::Slow(_), Fault::Slow(..))
-                    | (NodeAction::Disk(_), Fault::Disk(_, DiskMode::Loses | DiskMode::Keeps | DiskMode::Tears))
-                    | (NodeAction::Clock(ClockChange::Rate(_)), Fault::Clock(_, ClockChange::Rate(_)))
-                    | (NodeAction::Clock(ClockChange::Freeze), Fault::Clock(_, ClockChange::Thaw))
-                    | (NodeAction::Clock(ClockChange::Step(_)), Fault::Clock(_, ClockChange::Step(_)))
-            );
-            is_end && may_mean(selector, fault.node())
-        }
-        Action::Link(action, _) => matches!(
-            (action, fault),
-            (LinkAction::Cut, Fault::Heal(_))
-                | (LinkAction::Hold, Fault::Release(_))
-                | (LinkAction::Loss(_), Fault::Loss(..))
-                | (LinkAction::Lag(_), Fault::Lag(..))
-        ),
-        Action::OneOf(menu) => menu.iter().any(|(_, action)| undoes(action, fault)),
-        _ => false,
-    }
-}
-
-/// The way in which the action of a rule is undone after its time.
+/// The planned end of a fault.
 #[derive(Clone, Debug)]
-pub enum Ending {
-    Fault(Fault),
-    /// One cut is removed from each of these links.
-    Uncut(Links),
-}
-
-impl Environment {
-    /// Returns the fault of a rule, or `None` if there is no node or link for it. `standing` returns whether a node is down or paused.
-    pub fn fault(&mut self, rule: RuleId, standing: &dyn Fn(NodeId) -> Standing) -> Option<Fault> {
-        let plan = self.plan.clone();
-        let mut action = &plan.rules[rule].action;
-        if let Action::OneOf(menu) = action {
-            action = chosen(menu, &mut self.rule_draw(rule, Aspect::Menu)).unwrap_or(action);
-        }
-        match action {
-            Action::Node(action, selector) => self.node_fault(rule, action, selector, standing),
-            Action::Link(action, selector) => self.link_fault(rule, action, selector),
-            Action::Mark => Some(Fault::Mark),
-            Action::Ask(_) | Action::Message(_) | Action::OneOf(_) | Action::Operation { .. } => None,
-        }
-    }
-
-    fn node_fault(
-        &mut self,
-        rule: RuleId,
-        action: &NodeAction,
-        selector: &NodeSelector,
-        standing: &dyn Fn(NodeId) -> Standing,
-    ) -> Option<Fault> {
-        let node = self.select_able(rule, selector, &|node| {
-            let Standing { is_down, is_paused } = standing(node);
-            match action {
-                NodeAction::Restart => is_down,
-                NodeAction::Resume => is_paused,
-                NodeAction::Disk(_) | NodeAction::Wipe => true,
-                _ => !(is_down || is_paused),
-            }
-        })?;
-        let is_down = standing(node).is_down;
-        match action {
-            NodeAction::Crash if is_down => None,
-            NodeAction::Restart if !is_down => None,
-            _ => Some(action.fault(node)),
-        }
-    }
-
-    fn link_fault(&mut self, rule: RuleId, action: &LinkAction, selector: &LinkSelector) -> Option<Fault> {
-        let mut links = self.select_links(rule, selector)?;
-        if links.is_empty() {
-            return None;
-        }
-        if *action == LinkAction::Heal && links.carrier.is_some() {
-            self.take_cuts(&mut links, u16::MAX);
-        }
-        Some(action.fault(links))
-    }
-
-    /// Schedules the end of a rule's fault, if the rule limits its duration. Call it before the fault happens.
-    fn schedule_end(&mut self, rule: RuleId, fault: &Fault) {
-        let plan = self.plan.clone();
-        if let Some(law) = &plan.rules[rule].lasting
-            && let Some(ending) = self.ending(fault)
-        {
-            let end = self.now + law.draw(&mut self.rule_draw(rule, Aspect::Lasting));
-            self.agenda.add(end, ControlAction::End(rule, Box::new(ending)));
-        }
-    }
-
-    /// Removes one cut from each of these links. If they belong to a cable or site, removes up to `most` cuts, but not more than that
-    /// cable or site has. Keeps in `links` only those that work again, because other faults may still cut the rest.
-    fn take_cuts(&mut self, links: &mut Links, most: u16) {
-        let cuts = match &links.carrier {
-            None => 1,
-            Some(carrier) => {
-                let left = self.cut_carriers.entry(carrier.clone()).or_insert(0);
-                let taken = most.min(*left);
-                *left -= taken;
-                taken
-            }
-        };
-        links.pairs.retain(|&(from, to)| {
-            let state = &mut self.links[self.wiring.index(from, to)];
-            state.cuts = state.cuts.saturating_sub(cuts);
-            state.cuts == 0
-        });
-    }
-
-    /// Applies a fault to links. Returns the links that may work again after it.
-    fn change_links<'a>(&mut self, fault: &'a Fault) -> Option<&'a Links> {
-        match fault {
-            Fault::Cut(links) => {
-                if let Some(carrier) = &links.carrier {
-                    *self.cut_carriers.entry(carrier.clone()).or_insert(0) += 1;
-                }
-                self.each_link(links, &|state| state.cuts += 1);
-            }
-            Fault::Heal(links) => {
-                let nodes = self.plan.cluster.len();
-                if links.len() == nodes * (nodes - 1) {
-                    self.cut_carriers.clear();
-                }
-                self.each_link(links, &|state| state.cuts = 0);
-                return Some(links);
-            }
-            Fault::Loss(links, ppm) => self.each_link(links, &|state| state.loss_ppm = *ppm),
-            Fault::Lag(links, span) => self.each_link(links, &|state| state.lag = *span),
-            Fault::Hold(links) => self.each_link(links, &|state| state.holds = true),
-            Fault::Release(links) => {
-                self.each_link(links, &|state| state.holds = false);
-                return Some(links);
-            }
-            _ => {}
-        }
-        None
-    }
-
-    fn each_link(&mut self, links: &[(NodeId, NodeId)], change: &dyn Fn(&mut LinkState)) {
-        for &(from, to) in links {
-            change(&mut self.links[self.wiring.index(from, to)]);
-        }
-    }
-
-    /// Returns the way to undo a fault that has not happened yet, or `None` if it cannot be undone.
-    fn ending(&self, fault: &Fault) -> Option<Ending> {
-        let undo = match fault {
-            Fault::Crash(node) => Fault::Restart(*node),
-            Fault::Pause(node) => Fault::Resume(*node),
-            Fault::Slow(node, _) => Fault::Slow(*node, self.plan.service.get(node).copied().unwrap_or_default()),
-            Fault::Cut(links) => return Some(Ending::Uncut(links.clone())),
-            Fault::Loss(links, _) => Fault::Loss(links.clone(), None),
-            Fault::Lag(links, _) => Fault::Lag(links.clone(), SimSpan::ZERO),
-            Fault::Hold(links) => Fault::Release(links.clone()),
-            Fault::Disk(node, _) => Fault::Disk(*node, self.plan.disks.get(node).unwrap_or(&self.plan.disk).mode),
-            Fault::Clock(node, ClockChange::Rate(_)) => {
-                let planned = self.plan.clocks.get(node).map_or(0, |clock| clock.rate_ppb);
-                Fault::Clock(*node, ClockChange::Rate(planned))
-            }
-            Fault::Clock(node, ClockChange::Freeze) => Fault::Clock(*node, ClockChange::Thaw),
-            Fault::Clock(node, ClockChange::Step(ns)) => Fault::Clock(*node, ClockChange::Step(ns.saturating_neg())),
-            Fault::Mark => Fault::Mark,
-            _ => return None,
-        };
-        Some(Ending::Fault(undo))
-    }
+pub struct Ending {
+    rule: RuleId,
+    begun: EventId,
+    fault: Fault,
 }
 
 /// Returns what has become of a rule so far.
@@ -323,13 +38,20 @@ pub fn rule_state<N: Node>(world: &World<N>, rule: RuleId) -> RuleState {
     world.environment.rules[rule]
 }
 
+/// Returns the faults that rules have caused so far, and their ends, in the order of the run.
+pub fn occurrences<N: Node>(world: &World<N>) -> impl Iterator<Item = Occurrence> {
+    world.environment.occurrences.iter().copied()
+}
+
 impl<N: Node> World<N> {
     /// Applies a rule: clients receive operations, people are asked a question, or a fault happens.
-    pub(crate) fn apply_rule<S: Sink<N>>(&mut self, rule: RuleId, sink: &mut S) {
+    pub(crate) fn apply_rule<S: Sink<N>>(&mut self, firing: Firing, sink: &mut S) {
         let plan = self.environment.plan.clone();
+        let rule = firing.rule;
         let action = &plan.rules[rule].action;
+
         if let Some(asker) = action.asker() {
-            for client in self.environment.askers(rule, asker) {
+            for client in self.environment.askers(firing, asker) {
                 let number = self.environment.count_asked(rule, client);
                 self.ask(rule, client, number, sink);
             }
@@ -338,15 +60,7 @@ impl<N: Node> World<N> {
                 sink.moment(*number, self.environment.now, EventId(self.events));
             }
         } else {
-            let World { environment, processes, .. } = self;
-            let Some(fault) = environment.fault(rule, &|node| processes[node.index()].standing()) else {
-                environment.rules[rule].missed.get_or_insert(environment.now);
-                return;
-            };
-            environment.schedule_end(rule, &fault);
-            let hit = fault.node();
-            self.inject_fault(fault, plan.rules[rule].name(), false, sink);
-            self.environment.fired(rule, hit);
+            self.begin_fault(firing, sink);
         }
     }
 
@@ -357,30 +71,61 @@ impl<N: Node> World<N> {
         }
     }
 
-    /// Undoes the action of a rule after its time.
-    pub(crate) fn end_rule<S: Sink<N>>(&mut self, rule: RuleId, ending: Ending, sink: &mut S) {
-        let plan = self.environment.plan.clone();
-        let fault = match ending {
-            Ending::Fault(fault) => fault,
-            Ending::Uncut(mut links) => {
-                self.environment.take_cuts(&mut links, 1);
-                Fault::Heal(links)
-            }
-        };
-        self.inject_fault(fault, plan.rules[rule].name(), true, sink);
-        self.environment.wake(self.environment.rules[rule].hit, &|pattern| *pattern == Pattern::Ended(rule));
+    /// Causes a fault without a duration, or a repair.
+    pub fn inject_fault<S: Sink<N>>(&mut self, fault: Fault, label: Option<&str>, ends: bool, sink: &mut S) {
+        self.environment.in_force.apply(&fault, EventId(self.events), NEVER);
+        self.carry_out(&fault, label, ends, sink);
     }
 
-    /// Causes a fault or a repair. Rules use this, and people in the debugger.
-    pub fn inject_fault<S: Sink<N>>(&mut self, fault: Fault, label: Option<&str>, ends: bool, sink: &mut S) {
-        let cause = self.emit(fault.node(), None, What::Fault { fault: &fault, label, ends }, sink);
+    fn begin_fault<S: Sink<N>>(&mut self, firing: Firing, sink: &mut S) {
+        let (rule, event) = (firing.rule, EventId(self.events));
+        let World { environment, processes, .. } = self;
+        let Some((fault, lasting)) = environment.draw_fault(firing, &|node| processes[node.index()].standing())
+        else {
+            environment.rules[rule].missed.get_or_insert(environment.now);
+            return;
+        };
+
+        let is_idle = self.is_idle(&fault);
+        self.environment.begin(Occurrence { event, rule, lasting }, &fault, is_idle);
+
+        let plan = self.environment.plan.clone();
+        self.carry_out(&fault, plan.rules[rule].name(), false, sink);
+        self.environment.fired(rule, fault.node());
+    }
+
+    /// Ends a fault after its duration. Other faults of its target stay in force.
+    pub(crate) fn end_fault<S: Sink<N>>(&mut self, Ending { rule, begun, fault }: Ending, sink: &mut S) {
+        let plan = self.environment.plan.clone();
+        self.environment.in_force.end(begun);
+        self.environment.occurrences.push(Occurrence { event: EventId(self.events), rule, lasting: None });
+
+        let afterwards = self.environment.state_after(&fault);
+        self.carry_out(&afterwards, plan.rules[rule].name(), true, sink);
+        self.environment.wake(fault.node(), &|pattern| *pattern == Pattern::Ended(rule));
+    }
+
+    /// Returns whether a fault or a repair that is about to happen has nothing to act on.
+    fn is_idle(&self, fault: &Fault) -> bool {
         match fault {
+            // A node that starts late is down without a fault.
+            Fault::Restart(node) => self.node(*node).is_some(),
+            Fault::Pause(node) => self.node(*node).is_none(),
+            Fault::Expire(node, kind) => self.timers_of_kind(*node, kind).is_empty(),
+            _ => is_repair(fault) && !self.environment.in_force.needs(fault),
+        }
+    }
+
+    /// Reports a change of the faults in force, and makes the world agree with them.
+    fn carry_out<S: Sink<N>>(&mut self, fault: &Fault, label: Option<&str>, ends: bool, sink: &mut S) {
+        let cause = self.emit(fault.node(), None, What::Fault { fault, label, ends }, sink);
+        match *fault {
             Fault::Crash(node) => self.crash(node, cause, sink),
             Fault::Restart(node) => self.boot(node, Some(cause), sink),
-            Fault::Pause(node) => self.processes[node.index()].paused = true,
+            Fault::Pause(node) => self.pause(node),
             Fault::Resume(node) => self.resume_process(node),
             Fault::Slow(node, span) => self.processes[node.index()].service = span,
-            Fault::Expire(node, kind) => self.expire(node, &kind, sink),
+            Fault::Expire(node, ref kind) => self.expire(node, kind, sink),
             Fault::Wipe(node) => self.processes[node.index()].disk.storage.wipe(N::blank_disk(&self.config)),
             Fault::Disk(node, mode) => self.change_disk(node, mode),
             Fault::Clock(node, change) => {
@@ -388,72 +133,177 @@ impl<N: Node> World<N> {
                     self.reschedule_timers(node);
                 }
             }
-            fault => {
-                if let Some(links) = self.environment.change_links(&fault) {
-                    self.let_go(links);
-                }
+            Fault::Cut(_) | Fault::Hold(_) | Fault::Loss(..) | Fault::Lag(..) => self.environment.update_links(fault),
+            Fault::Heal(_) | Fault::Release(_) => {
+                self.environment.update_links(fault);
+                self.let_go();
+            }
+            Fault::Drop(..) | Fault::Delay(..) | Fault::Arrive(..) | Fault::Duplicate(..) | Fault::Mark => {}
+        }
+    }
+}
+
+impl Environment {
+    /// Returns the fault of a rule and its duration, or `None` if there is no node or link for it. `standing` returns whether a node is
+    /// down or paused.
+    fn draw_fault(
+        &mut self,
+        firing: Firing,
+        standing: &dyn Fn(NodeId) -> Standing,
+    ) -> Option<(Fault, Option<SimSpan>)> {
+        let plan = self.plan.clone();
+        let rule = firing.rule;
+        let mut action = &plan.rules[rule].action;
+        if let Action::OneOf(menu) = action {
+            action = chosen(menu, &mut self.rule_draw(rule, Aspect::Menu)).unwrap_or(action);
+        }
+
+        let fault = match action {
+            Action::Node(action, selector) => self.node_fault(firing, action, selector, standing)?,
+            Action::Link(action, selector) => self.link_fault(firing, action, selector)?,
+            Action::Mark => Fault::Mark,
+            Action::Ask(_) | Action::Message(_) | Action::OneOf(_) | Action::Operation { .. } => return None,
+        };
+
+        let drawn = self.rules[rule].drawn;
+        let law = plan.rules[rule].lasting.as_ref().filter(|_| can_end(action));
+        let lasting = law.map(|law| law.draw(&mut self.rule_draw(rule, Aspect::Lasting)));
+
+        // A node that is down can crash again only if that keeps it down for longer. A crash that does not happen uses up no draw.
+        if let Fault::Crash(node) = fault
+            && standing(node).is_down
+            && self.end_after(lasting) <= self.down_until(node)
+        {
+            self.rules[rule].drawn = drawn;
+            return None;
+        }
+        Some((fault, lasting))
+    }
+
+    fn end_after(&self, lasting: Option<SimSpan>) -> SimTime {
+        lasting.map_or(NEVER, |span| self.now + span)
+    }
+
+    /// Returns the time at which a node that is down restarts by itself. A node that starts late never does.
+    fn down_until(&self, node: NodeId) -> SimTime {
+        self.in_force.at(Setting::Down, node).map(|crash| crash.until).max().unwrap_or(NEVER)
+    }
+
+    fn node_fault(
+        &mut self,
+        firing: Firing,
+        action: &NodeAction,
+        selector: &NodeSelector,
+        standing: &dyn Fn(NodeId) -> Standing,
+    ) -> Option<Fault> {
+        let node = self.select_able(firing, selector, &|node| {
+            let Standing { is_down, is_paused } = standing(node);
+            match action {
+                NodeAction::Restart => is_down,
+                NodeAction::Resume => is_paused,
+                NodeAction::Disk(_) | NodeAction::Wipe => true,
+                _ => !(is_down || is_paused),
+            }
+        })?;
+
+        let is_running_already = *action == NodeAction::Restart && !standing(node).is_down;
+        (!is_running_already).then(|| action.fault(node))
+    }
+
+    fn link_fault(&mut self, firing: Firing, action: &LinkAction, selector: &LinkSelector) -> Option<Fault> {
+        let mut links = self.select_links(firing, selector).filter(|links| !links.is_empty())?;
+
+        // The repair of a cable or site ends only its own cuts.
+        if *action == LinkAction::Heal && links.carrier.is_some() {
+            let cuts = self.in_force.of(Setting::Cut).filter_map(|cut| fault_links(&cut.fault));
+            let others = cuts.filter(|cut| !has_same_carrier(cut, &links));
+            let still_cut: SortedSet<(NodeId, NodeId)> = others.flat_map(|cut| cut.iter().copied()).collect();
+            links.pairs.retain(|pair| !still_cut.contains(pair));
+        }
+        Some(action.fault(links))
+    }
+
+    /// Puts the fault of a rule in force, unless it is idle, and schedules its end.
+    fn begin(&mut self, occurrence: Occurrence, fault: &Fault, is_idle: bool) {
+        let Occurrence { event, rule, lasting } = occurrence;
+        let until = self.end_after(lasting);
+        self.occurrences.push(occurrence);
+
+        if is_idle {
+            self.rules[rule].missed.get_or_insert(self.now);
+            self.rules[rule].idle += 1;
+        } else {
+            self.in_force.apply(fault, event, until);
+        }
+
+        if lasting.is_some() {
+            let ending = Ending { rule, begun: event, fault: fault.clone() };
+            self.agenda.add(until, ControlAction::End(Box::new(ending)));
+        }
+    }
+
+    /// Returns the event for the end of a fault that is no longer in force: the state of its target now.
+    fn state_after(&mut self, ended: &Fault) -> Fault {
+        if let Some(links) = fault_links(ended) {
+            self.update_links(ended);
+            return self.links_after(ended, links);
+        }
+
+        let target = Setting::from_fault(ended).zip(ended.node());
+        if let Some(latest) = target.and_then(|(setting, node)| self.in_force.at(setting, node).next_back()) {
+            return latest.fault.clone();
+        }
+
+        let plan = &self.plan;
+        match *ended {
+            Fault::Crash(node) => Fault::Restart(node),
+            Fault::Pause(node) => Fault::Resume(node),
+            Fault::Slow(node, _) => Fault::Slow(node, plan.service.get(&node).copied().unwrap_or_default()),
+            Fault::Disk(node, _) => Fault::Disk(node, plan.disks.get(&node).unwrap_or(&plan.disk).mode),
+            Fault::Clock(node, ClockChange::Rate(_)) => {
+                Fault::Clock(node, ClockChange::Rate(plan.clocks.get(&node).map_or(0, |clock| clock.rate_ppb)))
+            }
+            Fault::Clock(node, ClockChange::Freeze) => Fault::Clock(node, ClockChange::Thaw),
+            Fault::Clock(node, ClockChange::Step(ns)) => Fault::Clock(node, ClockChange::Step(ns.saturating_neg())),
+            _ => Fault::Mark,
+        }
+    }
+
+    /// Returns the event for the end of a fault of links. If their losses or lags now differ, it names the links with the smallest.
+    fn links_after(&self, ended: &Fault, links: &Links) -> Fault {
+        let state = |&(from, to): &(NodeId, NodeId)| self.links[self.wiring.index(from, to)];
+        let only = |is_named: &dyn Fn(LinkState) -> bool| Links {
+            pairs: links.iter().copied().filter(|pair| is_named(state(pair))).collect(),
+            carrier: links.carrier.clone(),
+        };
+
+        match ended {
+            Fault::Cut(_) => Fault::Heal(only(&|link| !link.is_cut)),
+            Fault::Hold(_) => Fault::Release(only(&|link| !link.holds)),
+            Fault::Loss(..) => {
+                let least = links.iter().map(|pair| state(pair).loss_ppm).min().flatten();
+                Fault::Loss(only(&|link| link.loss_ppm == least), least)
+            }
+            _ => {
+                let least = links.iter().map(|pair| state(pair).lag).min().unwrap_or_default();
+                Fault::Lag(only(&|link| link.lag == least), least)
             }
         }
     }
 
-    fn crash<S: Sink<N>>(&mut self, node: NodeId, cause: EventId, sink: &mut S) {
-        let key = derive_key(self.environment.plan.seed, "torn", &[self.environment.plan.cluster.name(node)]);
-        let now = self.environment.now.0;
-        let process = &mut self.processes[node.index()];
-        process.state = None;
-        process.paused = false;
-        process.timers.clear();
-        process.disk.crash(|possible| Draw::new(subject(key, &now), 0).random_range(possible));
-        let waiting = std::mem::take(&mut process.waiting).into_iter().filter_map(|waiting| match waiting {
-            Waiting::Message(envelope) => Some(envelope),
-            _ => None,
-        });
-        let unread: Vec<_> = waiting.chain(std::mem::take(&mut process.inbox)).collect();
-        if sink.watches() {
-            sink.state(cause, node, None);
-        }
-        for envelope in unread {
-            self.lose(envelope, LossReason::Down, sink);
-        }
-        self.environment.leaders.remove(&node);
-        if self.environment.leader.is_some_and(|(_, leader)| leader == node) {
-            self.environment.leader = None;
-        }
-    }
+    /// Computes a setting from the faults in force, for the links of a fault that has begun or ended.
+    fn update_links(&mut self, changed: &Fault) {
+        let (Some(setting), Some(links)) = (Setting::from_fault(changed), fault_links(changed)) else { return };
+        let states: &mut Vec<LinkState> = &mut self.links;
 
-    fn resume_process(&mut self, node: NodeId) {
-        let process = &mut self.processes[node.index()];
-        process.paused = false;
-        for waiting in std::mem::take(&mut process.waiting) {
-            self.queue.add(self.environment.now, Job::Waited(node, Box::new(waiting)));
+        for &(from, to) in links.iter() {
+            states[self.wiring.index(from, to)].reset(setting);
         }
-        self.serve_next(node);
-    }
 
-    /// Fires the node's timers of this kind now. If the node is paused, they fire when it continues.
-    fn expire<S: Sink<N>>(&mut self, node: NodeId, kind: &str, sink: &mut S) {
-        let process = &mut self.processes[node.index()];
-        for (slot, _) in process.timers.set() {
-            let process = &mut self.processes[node.index()];
-            let timer = process.timers.get_mut(slot);
-            if timer.due.is_none() || !names_timer(kind, timer.timer.kind()) {
-                continue;
-            }
-            if process.paused {
-                process.waiting.push_back(Waiting::Timer(slot));
-            } else {
-                self.fire_timer(node, slot, sink);
-            }
-        }
-    }
-
-    /// Changes the behaviour of a disk. If the disk was full and is not any more, its waiting syncs end now.
-    fn change_disk(&mut self, node: NodeId, mode: DiskMode) {
-        let disk = &mut self.processes[node.index()].disk;
-        let was_full = std::mem::replace(&mut disk.mode, mode) == DiskMode::Full;
-        if was_full && mode != DiskMode::Full {
-            for token in disk.storage.syncs.iter().map(|sync| sync.id.token).collect::<Vec<_>>() {
-                self.queue.add(self.environment.now, Job::SyncDone(node, token));
+        // Later faults overwrite earlier ones.
+        for entry in self.in_force.of(setting) {
+            for &(from, to) in fault_links(&entry.fault).into_iter().flat_map(|links| links.iter()) {
+                states[self.wiring.index(from, to)].apply(&entry.fault);
             }
         }
     }

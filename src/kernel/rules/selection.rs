@@ -1,23 +1,23 @@
 //! The choice of the nodes and links that a rule affects: by name, by role or at random.
 
-use super::triggers::Aspect;
+use super::triggers::{Aspect, Firing};
 use crate::environment::Environment;
-use crate::plan::{LinkSelector, NodeSelector, RuleId};
+use crate::plan::{LinkSelector, NodeSelector};
 use pessimist_node::{Links, NodeId};
 use rand::RngExt;
 use rand::seq::{IndexedRandom, SliceRandom};
 
 impl Environment {
     /// Returns the node that a selector currently stands for, even if that node is down or paused. Returns `None` if there is no such node.
-    pub fn select(&mut self, rule: RuleId, selector: &NodeSelector) -> Option<NodeId> {
-        self.select_able(rule, selector, &|_| true)
+    pub fn select(&mut self, firing: Firing, selector: &NodeSelector) -> Option<NodeId> {
+        self.select_able(firing, selector, &|_| true)
     }
 
     /// Does the same as [`Environment::select`], but if the selector allows several nodes, chooses only from those for which `able` is
     /// true.
     pub fn select_able(
         &mut self,
-        rule: RuleId,
+        firing: Firing,
         selector: &NodeSelector,
         able: &dyn Fn(NodeId) -> bool,
     ) -> Option<NodeId> {
@@ -25,7 +25,7 @@ impl Environment {
         let mut candidates: Vec<NodeId> = match selector {
             NodeSelector::Node(node) => return Some(*node),
             NodeSelector::Same(other) => return self.rules[*other].hit,
-            NodeSelector::Itself => return self.rules[rule].at,
+            NodeSelector::Itself => return firing.node,
             NodeSelector::Leader => return self.leader.map(|(_, node)| node),
             NodeSelector::LeaderOf(group) => {
                 let leaders = cluster.group(group).iter().filter_map(|node| Some((*self.leaders.get(node)?, *node)));
@@ -39,7 +39,7 @@ impl Environment {
             NodeSelector::AnyOf(group) | NodeSelector::Each(group) => cluster.group(group).to_vec(),
         };
         candidates.retain(|node| able(*node));
-        candidates.choose(&mut self.rule_draw(rule, Aspect::Who)).copied()
+        candidates.choose(&mut self.rule_draw(firing.rule, Aspect::Who)).copied()
     }
 
     fn servers(&self) -> Vec<NodeId> {
@@ -48,8 +48,8 @@ impl Environment {
     }
 
     /// Returns the links that a selector currently stands for, or `None` if it refers to a node that does not exist now.
-    pub fn select_links(&mut self, rule: RuleId, selector: &LinkSelector) -> Option<Links> {
-        let pairs = self.select_pairs(rule, selector)?;
+    pub fn select_links(&mut self, firing: Firing, selector: &LinkSelector) -> Option<Links> {
+        let pairs = self.select_pairs(firing, selector)?;
         let topology = &self.plan.topology;
         let carrier = match selector {
             LinkSelector::Cable(cable) => Some(topology.cable_words(*cable).into()),
@@ -59,50 +59,50 @@ impl Environment {
         Some(Links { pairs, carrier })
     }
 
-    fn select_pairs(&mut self, rule: RuleId, selector: &LinkSelector) -> Option<Vec<(NodeId, NodeId)>> {
+    fn select_pairs(&mut self, firing: Firing, selector: &LinkSelector) -> Option<Vec<(NodeId, NodeId)>> {
         let cluster = self.plan.cluster.clone();
         let all: Vec<NodeId> = cluster.ids().collect();
         let around = |node: NodeId| all.clone().into_iter().filter(move |&other| other != node);
         let links = match selector {
             LinkSelector::OneWay(from, to) => {
-                vec![(self.select(rule, from)?, self.select(rule, to)?)]
+                vec![(self.select(firing, from)?, self.select(firing, to)?)]
             }
             LinkSelector::Between(one, other) => {
-                let (one, other) = (self.select(rule, one)?, self.select(rule, other)?);
+                let (one, other) = (self.select(firing, one)?, self.select(firing, other)?);
                 vec![(one, other), (other, one)]
             }
             LinkSelector::Around(node) => {
-                let node = self.select(rule, node)?;
+                let node = self.select(firing, node)?;
                 around(node).flat_map(|other| [(node, other), (other, node)]).collect()
             }
             LinkSelector::Into(node) => {
-                let node = self.select(rule, node)?;
+                let node = self.select(firing, node)?;
                 around(node).map(|other| (other, node)).collect()
             }
             LinkSelector::OutOf(node) => {
-                let node = self.select(rule, node)?;
+                let node = self.select(firing, node)?;
                 around(node).map(|other| (node, other)).collect()
             }
             LinkSelector::Sides(sides) => across(sides),
             LinkSelector::All => all.iter().flat_map(|&from| around(from).map(move |to| (from, to))).collect(),
             LinkSelector::MinorityWith(node) => {
-                let (node, others) = self.shuffled_group(rule, node)?;
+                let (node, others) = self.shuffled_group(firing, node)?;
                 let size = (others.len() / 2).saturating_sub(1);
                 split(node, others, size)
             }
             LinkSelector::MajorityWith(node) => {
-                let (node, others) = self.shuffled_group(rule, node)?;
+                let (node, others) = self.shuffled_group(firing, node)?;
                 let size = others.len().div_ceil(2);
                 split(node, others, size)
             }
             LinkSelector::Bridge(node) => {
-                let (_, mut others) = self.shuffled_group(rule, node)?;
+                let (_, mut others) = self.shuffled_group(firing, node)?;
                 let right = others.split_off(others.len() / 2);
                 across(&[others, right])
             }
             LinkSelector::RandomSides => {
-                let (node, others) = self.shuffled_group(rule, &NodeSelector::Random)?;
-                let size = self.rule_draw(rule, Aspect::Size).random_range(0..others.len().max(1));
+                let (node, others) = self.shuffled_group(firing, &NodeSelector::Random)?;
+                let size = self.rule_draw(firing.rule, Aspect::Size).random_range(0..others.len().max(1));
                 split(node, others, size)
             }
             LinkSelector::Cable(cable) => self.plan.topology.through_cable(*cable),
@@ -112,12 +112,12 @@ impl Environment {
     }
 
     /// Returns a node, and the other nodes of its group in random order.
-    fn shuffled_group(&mut self, rule: RuleId, selector: &NodeSelector) -> Option<(NodeId, Vec<NodeId>)> {
-        let node = self.select(rule, selector)?;
+    fn shuffled_group(&mut self, firing: Firing, selector: &NodeSelector) -> Option<(NodeId, Vec<NodeId>)> {
+        let node = self.select(firing, selector)?;
         let cluster = self.plan.cluster.clone();
         let group = cluster.group_of(node).members.iter().copied();
         let mut others: Vec<NodeId> = group.filter(|&other| other != node).collect();
-        others.shuffle(&mut self.rule_draw(rule, Aspect::Order));
+        others.shuffle(&mut self.rule_draw(firing.rule, Aspect::Order));
         Some((node, others))
     }
 }

@@ -18,12 +18,26 @@ pub struct RuleState {
     pub drawn: u32,
     /// How often the rule has applied.
     pub applied: u32,
+    /// How often it has applied without an effect, such as a pause of a node that is down.
+    pub idle: u32,
     /// The first time at which its fault found nothing to affect.
     pub missed: Option<SimTime>,
     /// The node that the rule affected last.
     pub hit: Option<NodeId>,
-    /// The node of the event that triggered the rule last.
-    pub at: Option<NodeId>,
+}
+
+/// One occasion on which a rule applies.
+#[derive(Clone, Copy, Debug)]
+pub struct Firing {
+    pub rule: RuleId,
+    /// The node of the event that has triggered it, if there is one.
+    pub node: Option<NodeId>,
+}
+
+impl Firing {
+    pub fn without_node(rule: RuleId) -> Self {
+        Firing { rule, node: None }
+    }
 }
 
 /// An index of the events that rules wait for, so that all other events cost nothing.
@@ -84,7 +98,7 @@ impl Environment {
         let plan = self.plan.clone();
         for (id, rule) in plan.rules.iter().enumerate() {
             match &rule.trigger {
-                Trigger::At(time) => self.schedule(id, *time),
+                Trigger::At(time) => self.schedule(Firing::without_node(id), *time),
                 Trigger::Every { .. } | Trigger::Loop { .. } if self.start_loops(id) => {}
                 Trigger::Every { from, .. } => self.count_gap(id, *from),
                 Trigger::Loop { .. } | Trigger::On { .. } | Trigger::Event { .. } => {}
@@ -93,12 +107,13 @@ impl Environment {
     }
 
     /// Schedules a rule for `time`, plus its own delay after the trigger.
-    fn schedule(&mut self, rule: RuleId, time: SimTime) {
+    fn schedule(&mut self, firing: Firing, time: SimTime) {
+        let rule = firing.rule;
         let after = match &self.plan.clone().rules[rule].after {
             Some(law) => law.draw(&mut self.rule_draw(rule, Aspect::After)),
             None => SimSpan::ZERO,
         };
-        self.agenda.add(time + after, ControlAction::Apply(rule));
+        self.agenda.add(time + after, ControlAction::Apply(firing));
     }
 
     /// Draws and schedules the end of the next gap of a repeating rule.
@@ -123,7 +138,7 @@ impl Environment {
         self.count_gap(rule, self.now);
         let waits = self.plan.rules[rule].after.is_some();
         if waits {
-            self.schedule(rule, self.now);
+            self.schedule(Firing::without_node(rule), self.now);
         }
         !waits
     }
@@ -131,8 +146,7 @@ impl Environment {
     /// Handles an event that a rule waits for. The rule applies if this occurrence counts.
     fn matched(&mut self, rule: RuleId, at: Option<NodeId>) {
         if self.counts(rule) {
-            self.rules[rule].at = at;
-            self.schedule(rule, self.now);
+            self.schedule(Firing { rule, node: at }, self.now);
         }
     }
 
@@ -153,8 +167,8 @@ impl Environment {
         }
     }
 
-    pub fn invoked(&mut self, rule: RuleId) {
-        self.wake(self.rules[rule].hit, &|pattern| *pattern == Pattern::Invoked(rule));
+    pub fn invoked(&mut self, rule: RuleId, client: NodeId) {
+        self.wake(Some(client), &|pattern| *pattern == Pattern::Invoked(rule));
     }
 
     pub fn fact_happened(&mut self, node: NodeId, fact: &Fact) {

@@ -8,7 +8,7 @@
 //! The key of every random draw has the rule's name, the client's name and the number of the turn, so other clients and rules do not
 //! change it.
 
-use super::triggers::{Aspect, rule_name};
+use super::triggers::{Aspect, Firing, rule_name};
 use crate::environment::{ControlAction, Environment};
 use crate::plan::rules::{FRESH, FRESH_FROM_ZERO, MINUS_FRESH};
 use crate::plan::{Action, DRAWN_KEY, NodeSelector, OTHER_KEY, RuleId, Trigger};
@@ -105,10 +105,10 @@ impl Environment {
     }
 
     /// Returns the clients of a rule that has no separate loop for each client.
-    pub fn askers(&mut self, rule: RuleId, asker: &NodeSelector) -> Vec<NodeId> {
+    pub fn askers(&mut self, firing: Firing, asker: &NodeSelector) -> Vec<NodeId> {
         match asker {
             NodeSelector::Each(group) => self.plan.cluster.group(group).to_vec(),
-            one => self.select(rule, one).into_iter().collect(),
+            one => self.select(firing, one).into_iter().collect(),
         }
     }
 

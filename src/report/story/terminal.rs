@@ -5,9 +5,10 @@ use super::setting::{in_words, own_introduction};
 use super::stamps::stamped_events;
 use super::verdicts::{affirmed, judgements, lesson, own_tests, remarks, shown_violations, unjudged};
 use crate::commands::{RunCommand, ScenarioCommand, with_variant};
+use pessimist_check::Skip;
 use pessimist_check::{Claim, Measure, Question, Ruling, Verdict, Violation};
 use pessimist_explain::{Glyphs, Posed, Printed, Report, RunIndex};
-use pessimist_explore::test_notes;
+use pessimist_explore::leader_note;
 use pessimist_node::{EventId, Fact, Fault};
 use pessimist_scenario::{
     RecordedRun, Runner, Scenario, describe_recorded_stall, exclusion_note, is_changed, skip_notes, stall_lines,
@@ -166,9 +167,13 @@ impl TerminalStory<'_> {
         findings.unjudged = unjudged(rulings);
         findings.notes = remarks(scenario, rulings);
         findings.notes.extend(self.runner.and_then(|runner| exclusion_note(scenario, runner)));
-        findings.notes.extend(skip_notes(scenario, &opened.judge));
         if self.source == RunSource::Scenario && !is_changed(scenario) {
-            findings.notes.extend(test_notes(scenario, &opened.judge));
+            findings.notes.extend(skip_notes(scenario, &opened.judge, |_| true));
+            findings.notes.extend(leader_note(scenario, &opened.judge));
+        } else {
+            // A change by hand, or an early end, can be the reason that a fault is still waiting.
+            let was_due = |skip: Skip| skip.found_no_node() || matches!(skip, Skip::NoEffect(_));
+            findings.notes.extend(skip_notes(scenario, &opened.judge, was_due));
         }
         findings.lesson = lesson(scenario, opened, rulings);
         findings.is_partial = matches!(self.source, RunSource::Log { .. });

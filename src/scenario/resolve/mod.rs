@@ -311,7 +311,10 @@ fn all_reached(file: &File, until: SimTime) -> Checked<()> {
             let mistake = late.mistake(format!("the run is over by then: it ends at {end}"));
             Err(match &file.until {
                 Some(until) => mistake.related(until.span.clone(), "the end"),
-                None => mistake.note("write  until: \"20s\"  for a longer run"),
+                None => {
+                    let longer = late.value + end;
+                    mistake.note(format!("write  until: \"{longer}\"  for a longer run"))
+                }
             })
         }
     }

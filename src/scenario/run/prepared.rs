@@ -7,7 +7,7 @@ use super::model::Model;
 use super::runner::{CheckedRun, Failure, Progress, RecordedRun, Runner, caught};
 use super::session::Session;
 use super::simulated_session::Run;
-use super::skipped::note_skipped_faults;
+use super::skipped::note_planned_faults;
 use super::steered::{Steered, SteeredRun};
 use super::turns::Resume;
 use pessimist_check::watch::{CONDITION_GOAL, GoalCondition, Wanted, Watch, with_conditions};
@@ -97,7 +97,7 @@ pub(super) fn concluded<N: Node>(
     watch: &mut Witness,
 ) -> Result<Ended, Failure> {
     world.stuck().map_or(Ok(()), |stuck| Err(Failure::Stuck(stuck.clone())))?;
-    note_skipped_faults(world, &mut watch.0);
+    note_planned_faults(world, &mut watch.0);
     read_disks(world, config, &mut watch.0);
     if over == StopReason::Quiet {
         mark_quiet(&mut watch.0);
@@ -222,7 +222,7 @@ impl<N: Node> Prepared<N> {
         if let Some(observer) = self.observer() {
             set_observed(&mut watch.0, session.observed_by(observer));
         }
-        note_skipped_faults(session.last(), &mut watch.0);
+        note_planned_faults(session.last(), &mut watch.0);
         read_disks(session.last(), &self.config, &mut watch.0);
         if session.over() == StopReason::Quiet {
             mark_quiet(&mut watch.0);

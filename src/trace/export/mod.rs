@@ -61,7 +61,8 @@ impl Exported<'_> {
         let mut troubles = Vec::new();
         for id in self.trace.ids() {
             let (time, node) = (self.trace.record(id).time(), self.trace.node(id));
-            let fault = self.trace.fault(id).map(|record| &record.fault);
+            let record = self.trace.fault(id).filter(|_| crate::idle_fault(self.trace, id).is_none());
+            let fault = record.map(|record| &record.fault);
             let mut close = |is_down: bool| {
                 let index = open.iter().position(|(other, _, down)| Some(*other) == node && *down == is_down);
                 let closed = index.map(|index| open.swap_remove(index));

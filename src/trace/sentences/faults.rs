@@ -1,13 +1,14 @@
 //! Faults and repairs in sentences.
 
+use super::changes::{change_sentence, disk_words, idle_fault};
 use super::message_subject;
 use super::nodes::{called, nodes_text};
 use crate::record::{EventKind, FaultRecord, Trace};
 use crate::words::{self, spaced_units};
 use pessimist_node::Sentence::{self, Does, Owns, Whole};
 use pessimist_node::{
-    ClockChange, Cluster, DiskMode, EventId, Fault, Links, NodeId, SharedSort, SimSpan, SortedMap, SortedSet,
-    clock_words, starts_late, words_of,
+    ClockChange, Cluster, EventId, Fault, Links, NodeId, SharedSort, SimSpan, SortedMap, SortedSet, clock_words,
+    starts_late, words_of,
 };
 
 /// Maximum number of sides of a partition to write out.
@@ -23,6 +24,12 @@ pub fn fault_remark(fault: &Fault) -> &'static str {
     if matches!(fault, Fault::Crash(_)) { ". Nobody is told." } else { "" }
 }
 
+/// Describes the fault of an event like [`fault_text`], but in the light of the faults before it.
+pub fn fault_event_text(trace: &Trace, record: &FaultRecord) -> String {
+    let remark = if idle_fault(trace, record.event).is_none() { fault_remark(&record.fault) } else { "" };
+    fault_clause(trace, &record.fault, Some(record.event)) + remark
+}
+
 /// Describes a fault so that the sentence can go on: `n3 CRASHES`. With its `event`, the clause names the message that the fault hits.
 pub fn fault_clause(trace: &Trace, fault: &Fault, event: Option<EventId>) -> String {
     fault_sentence(trace, fault, event).about(fault.node().map_or("", |node| called(trace.cluster(), node)))
@@ -35,30 +42,6 @@ pub fn own_fault_words<'a>(trace: &'a Trace, record: &FaultRecord) -> Option<&'a
     by_label.get(record.label.as_deref()?).map(String::as_str).filter(|_| idle_fault(trace, record.event).is_none())
 }
 
-/// Describes the fault of an event if it has no effect, because another fault has crashed, restarted or resumed its node before.
-pub fn idle_fault(trace: &Trace, event: EventId) -> Option<&'static str> {
-    let record = trace.fault(event)?;
-    let (Fault::Restart(node) | Fault::Resume(node) | Fault::Pause(node) | Fault::Expire(node, _)) = record.fault
-    else {
-        return None;
-    };
-    let earlier = &trace.faults()[..trace.faults().partition_point(|other| other.event < event)];
-    let mut own = earlier.iter().rev().map(|other| &other.fault).filter(|fault| fault.node() == Some(node));
-    let last_life = own.clone().find(|fault| matches!(fault, Fault::Crash(_) | Fault::Restart(_)));
-    let is_down = matches!(last_life, Some(Fault::Crash(_)));
-    match record.fault {
-        // The log of a service can report a restart without the crash before it.
-        Fault::Restart(_) => (record.ends && !is_down).then_some("is already up at the time of its restart"),
-        Fault::Resume(_) if is_down => Some("is down at the end of its pause, and stays down"),
-        Fault::Resume(_) => {
-            let last = own.find(|fault| matches!(fault, Fault::Crash(_) | Fault::Pause(_) | Fault::Resume(_)));
-            (!matches!(last, Some(Fault::Pause(_)))).then_some("is not paused, so there is no pause to end")
-        }
-        Fault::Pause(_) => is_down.then_some("is down when its pause begins"),
-        _ => is_down.then_some("is down, so it has no timer that could be forced to fire"),
-    }
-}
-
 /// Returns [`fault_clause`] as a sentence about the node of the fault.
 pub fn fault_sentence(trace: &Trace, fault: &Fault, event: Option<EventId>) -> Sentence {
     if let (Fault::Restart(node), Some(event)) = (fault, event)
@@ -67,8 +50,9 @@ pub fn fault_sentence(trace: &Trace, fault: &Fault, event: Option<EventId>) -> S
     {
         return Does("is started for the first time".to_owned());
     }
-    if let Some(words) = event.and_then(|event| idle_fault(trace, event)) {
-        return Does(words.to_owned());
+    if let Some(sentence) = event.and_then(|event| idle_fault(trace, event).or_else(|| change_sentence(trace, event)))
+    {
+        return sentence;
     }
     let cluster = trace.cluster();
     let span = |span: &SimSpan| spaced_units(&span.to_string());
@@ -83,6 +67,7 @@ pub fn fault_sentence(trace: &Trace, fault: &Fault, event: Option<EventId>) -> S
         Fault::Cut(links) => cut(cluster, links),
         Fault::Heal(links) => heal(cluster, links),
         Fault::Loss(links, Some(1_000_000..)) => format!("the network LOSES all messages {}", way(cluster, links)),
+        Fault::Loss(links, Some(0)) => format!("the network loses no messages {}", way(cluster, links)),
         Fault::Loss(links, Some(ppm)) => {
             format!(
                 "the network LOSES {} of the messages {}",
@@ -103,17 +88,10 @@ pub fn fault_sentence(trace: &Trace, fault: &Fault, event: Option<EventId>) -> S
         Fault::Arrive(from, to, delay) => format!("{} takes exactly {}", message(from, to), span(delay)),
         Fault::Duplicate(from, to) => format!("the network DUPLICATES {}", message(from, to)),
         Fault::Slow(_, each) if *each > SimSpan::ZERO => {
-            return Does(format!("SLOWS DOWN and needs {} for each message", span(each)));
+            return Does(format!("is SLOW and needs {} for each message", span(each)));
         }
         Fault::Expire(_, timer) => return Owns(format!("timer {timer} is forced to fire")),
-        Fault::Disk(_, DiskMode::Keeps) => return Owns("disk keeps unsynced writes at a crash".to_owned()),
-        Fault::Disk(_, DiskMode::Tears) => {
-            return Owns("disk TEARS: after a crash, it has only some of the latest writes".to_owned());
-        }
-        Fault::Disk(_, DiskMode::Lies) => return Owns("disk LIES about what it has saved".to_owned()),
-        Fault::Disk(_, DiskMode::Slow(each)) => {
-            return Owns(format!("disk SLOWS DOWN and needs {} for each sync", span(each)));
-        }
+        Fault::Disk(_, mode) => return Owns(format!("disk {}", disk_words(*mode))),
         Fault::Clock(_, ClockChange::Step(ns)) => {
             let step = SimSpan(words::rounded(*ns).unsigned_abs());
             // Seconds with milliseconds would be two numbers.
@@ -214,11 +192,10 @@ fn heal(cluster: &Cluster, links: &Links) -> String {
     match &links.carrier {
         Some(carrier) if is_site(carrier) => return format!("the {carrier} is connected again"),
         Some(carrier) => return format!("the {carrier} works again"),
-        None if links.is_empty() => return "a cut ends, but other cuts cover all its links".to_owned(),
         None => {}
     }
     match shape(cluster, links) {
-        Shape::All => "all links work again".to_owned(),
+        Shape::All => "no link is cut any more".to_owned(),
         Shape::Sides(sides) => match sides.as_slice() {
             [few, many] => format!("{} can reach {} again", nodes_text(cluster, few), others(cluster, few, many)),
             _ => format!("the {} parts of the network are connected again", sides.len()),

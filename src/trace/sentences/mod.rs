@@ -2,6 +2,7 @@
 //!
 //! The short forms in [`words`](super::words) never change, because students' snapshots contain them. These sentences may.
 
+mod changes;
 mod facts;
 mod faults;
 mod nodes;
@@ -11,7 +12,8 @@ mod templates;
 mod tests;
 mod values;
 
-pub use faults::{fault_clause, fault_remark, fault_sentence, fault_text, idle_fault, own_fault_words, way};
+pub use changes::idle_fault;
+pub use faults::{fault_clause, fault_event_text, fault_remark, fault_sentence, fault_text, own_fault_words, way};
 pub use nodes::{NAMED, alternatives, called, listed, nodes_text};
 pub use operations::{
     answer_clause, has_words_for_applying, name_of, operation_name, own_operation_name, request_clause, with_owner,
@@ -61,8 +63,10 @@ pub fn event_sentence(trace: &Trace, id: EventId) -> Sentence {
         EventKind::Lost => Whole(loss(trace, id)),
         EventKind::Fact => facts::sentence(trace, id),
         EventKind::Fault => trace.fault(id).map_or(Whole(String::new()), |record| {
-            let sentence = fault_sentence(trace, &record.fault, Some(id));
-            sentence.map(&|clause| format!("{clause}{}", fault_remark(&record.fault)))
+            idle_fault(trace, id).unwrap_or_else(|| {
+                let sentence = fault_sentence(trace, &record.fault, Some(id));
+                sentence.map(&|clause| format!("{clause}{}", fault_remark(&record.fault)))
+            })
         }),
     }
 }

@@ -114,7 +114,7 @@ fn a_changed_run_is_judged_by_what_happened() {
     );
     assert!(generals.contains("A BROKEN two decisions") && generals.contains("B held"), "{generals}");
     let lease = transcript(&["run", "time/lease-and-pause", "--but", "crash c1 at 25ms"]);
-    assert!(lease.contains("c1 is down at the end of its pause") && !lease.contains("still paused"), "{lease}");
+    assert!(lease.contains("c1 is down, so there is no pause to end") && !lease.contains("still paused"), "{lease}");
 }
 
 #[test]

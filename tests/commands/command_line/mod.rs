@@ -10,6 +10,7 @@ mod course_words;
 mod differences;
 #[cfg(unix)]
 mod downloads;
+mod faults;
 mod files;
 mod grading;
 #[cfg(unix)]

@@ -120,14 +120,14 @@ const BROKEN: &[(&str, &str, &str, &str)] = &[
         r#"faults: [(at: "1500ms", do: Lag(Between("w1", "s1"), "12s"))]"#,
         "between s1 and w1 are DELAYED by 12 s",
     ),
-    (LEASE, "MutualExclusion", r#"faults: [(at: "1500ms", do: Slow("s1", "12s"))]"#, "s1 SLOWS"),
+    (LEASE, "MutualExclusion", r#"faults: [(at: "1500ms", do: Slow("s1", "12s"))]"#, "s1 is SLOW"),
     (RAFT, "SinglePrimary", r#"faults: [(at: "1s", do: Isolate(Leader))]"#, "n3 is CUT OFF"),
     (RAFT, "SinglePrimary", r#"faults: [(at: "1s", lasting: "1s", do: Pause(Leader))]"#, "n3 PAUSES"),
     (
         RAFT,
         "SinglePrimary",
         r#"faults: [(at: "1s", lasting: "1s", do: Disk(Leader, Slow("800ms")))]"#,
-        "n3's disk SLOWS",
+        "n3's disk is SLOW",
     ),
     (
         RAFT,
@@ -218,7 +218,7 @@ const GIVES_UP: &[(&str, &str)] = &[
     (r#"(at: "1s", lasting: "1s", do: Cut(Between("c1", "s")))"#, "s is CUT OFF from c1, until 2.000"),
     (r#"(at: "1s", lasting: "1s", do: Crash("s"))"#, "s CRASHES"),
     (r#"(at: "1s", lasting: "1s", do: Pause("s"))"#, "s PAUSES"),
-    (r#"(at: "1s", lasting: "1s", do: Slow("s", "200ms"))"#, "s SLOWS"),
+    (r#"(at: "1s", lasting: "1s", do: Slow("s", "200ms"))"#, "s is SLOW"),
     (
         r#"(at: "500ms", lasting: "1ms", do: Pause("s")), (at: "1s", lasting: "1s", do: Loss(Link("c1", "s"), 1.0))"#,
         "LOSES all messages from c1 to s",

@@ -4,6 +4,7 @@ mod clocks;
 mod disks;
 mod draws;
 mod loops;
+mod model;
 mod network;
 mod processes;
 mod puppet;

@@ -2,12 +2,12 @@
 
 use super::blame;
 use super::{Class, FEW, LINE, Moment};
-use crate::events::{disk_before, is_repair};
+use crate::events::is_repair;
 use crate::lists::sorted_distinct;
 use crate::run_index::{Leadership, RunIndex, Truncation};
 use crate::story::findings::Stretches;
 use crate::story::says::{Says, Trouble};
-use pessimist_node::{DiskMode, EventId, Fault, NodeId, OperationId, SortedMap};
+use pessimist_node::{EventId, Fault, NodeId, OperationId, SortedMap};
 use pessimist_trace::{FaultRecord, idle_fault, width};
 
 /// Maximum number of faults that are turning points. If there are more, most of them are shown only if there is room.
@@ -133,14 +133,8 @@ fn fault(run: &RunIndex<'_>, stretches: &Stretches, record: &FaultRecord, index:
         _ if mends => 36,
         _ => 52,
     };
-    let says = match record.fault {
-        Fault::Disk(node, DiskMode::Loses) => {
-            disk_before(run.trace, node, record.event).map(|was| Trouble::DiskMended { node, was })
-        }
-        _ => None,
-    };
     let leads = leads.map(|leadership| leadership.term);
-    let says = says.unwrap_or(Trouble::Strikes { event: record.event, leads, until: None, is_titled: false });
+    let says = Trouble::Strikes { event: record.event, leads, until: None, is_titled: false };
     let mut moment = Moment::new(record.event, weight, Class::Other, says).mark(if mends { '*' } else { '!' });
     moment.says.extend(found(run, record));
     if let Some(begun) = mends.then(|| blame::beginning(run.trace, record)).flatten() {

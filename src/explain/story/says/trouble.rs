@@ -3,9 +3,10 @@
 use super::company;
 use super::requests::row;
 use crate::words::{exact_span, listed};
-use pessimist_node::{ClockChange, DiskMode, EventId, Fault, NodeId, OperationId, SimSpan, leader_words, words_of};
+use pessimist_node::{ClockChange, EventId, Fault, NodeId, OperationId, SimSpan, leader_words, words_of};
 use pessimist_trace::{
-    Trace, called, fault_clause, fault_remark, fault_sentence, operation_name, own_fault_words, spaced_units,
+    Trace, called, fault_clause, fault_event_text, fault_remark, fault_sentence, operation_name, own_fault_words,
+    spaced_units,
 };
 
 #[derive(Clone, Debug, PartialEq)]
@@ -13,8 +14,6 @@ pub(in crate::story) enum Trouble {
     /// A fault happens or ends. `leads`: the term that the affected node leads at that moment. `until`: the event that ends it, if no other
     /// line shows that. `is_titled`: the heading above it has the scenario's own words for it.
     Strikes { event: EventId, leads: Option<u64>, until: Option<EventId>, is_titled: bool },
-    /// A disk works normally again; until now it had the fault `was`.
-    DiskMended { node: NodeId, was: DiskMode },
     /// The scenario gives this moment of the run a name.
     Moment { name: String },
     /// These nodes have the same fault from the start of the run.
@@ -54,7 +53,6 @@ impl Trouble {
                 let text = strikes(trace, *event, *leads, *until);
                 own.filter(|_| !is_titled).map_or_else(|| text.clone(), |own| format!("{own}: {text}"))
             }
-            Trouble::DiskMended { node, was } => format!("{}'s disk {}", name(node), mended(*was)),
             Trouble::Moment { name } => match words_of(trace.cluster()).faults.get(name) {
                 Some(own) => own.clone(),
                 None => format!("the scenario calls this moment \"{name}\""),
@@ -135,21 +133,12 @@ fn strikes(trace: &Trace, event: EventId, leads: Option<u64>, until: Option<Even
     let clause = match (leader, &record.fault) {
         (Some(leader), Fault::Crash(_)) => format!("{leader} CRASHES"),
         (Some(leader), Fault::Pause(_)) => format!("{leader} PAUSES"),
+        _ if until.is_none() => return fault_event_text(trace, record),
         _ => fault_clause(trace, &record.fault, Some(event)),
     };
     match until {
         Some(until) => format!("{clause}, until {}", trace.clock(until).trim()),
         None => clause + fault_remark(&record.fault),
-    }
-}
-
-/// Describes a disk after the end of this fault.
-fn mended(was: DiskMode) -> &'static str {
-    match was {
-        DiskMode::Slow(_) => "syncs as fast as before",
-        DiskMode::Full => "has room again",
-        DiskMode::Lies => "no longer lies about syncs",
-        DiskMode::Keeps | DiskMode::Tears | DiskMode::Loses => "works normally again",
     }
 }
 

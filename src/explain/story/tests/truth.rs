@@ -5,7 +5,7 @@ use super::super::*;
 use super::reading::{Reading, Role};
 use super::{asked, built_in, input, leader_crash, lossy, nemesis, open, partition};
 use crate::story::says::{Leaders, Loss, NAMED_FATES, Prompt, RequestStage, Requests, Trouble};
-use pessimist_node::{DiskMode, Fact, LossReason, NodeId, Outcome, SimSpan};
+use pessimist_node::{Fact, LossReason, NodeId, Outcome, SimSpan};
 use pessimist_scenario::Session;
 use pessimist_trace::EventKind;
 use rayon::prelude::*;
@@ -354,16 +354,6 @@ impl Case<'_> {
                 let led = struck
                     .is_none_or(|node| leads.is_none_or(|term| end.role_before(node, *event) == Role::Leader(term)));
                 is_own(*event) && in_order && led && self.trace.fault(*event).is_some()
-            }
-            Trouble::DiskMended { node, was } => {
-                let modes = self.trace.faults().iter().filter(|record| record.event < at || is_own(record.event));
-                let modes: Vec<DiskMode> = modes
-                    .filter_map(|record| match record.fault {
-                        Fault::Disk(who, mode) if who == *node => Some(mode),
-                        _ => None,
-                    })
-                    .collect();
-                matches!(modes.as_slice(), [.., before, DiskMode::Loses] if before == was)
             }
             Trouble::Moment { name } => self.trace.faults().iter().any(|record| {
                 is_own(record.event)

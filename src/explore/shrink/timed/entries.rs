@@ -6,14 +6,14 @@ use super::super::reason::{Reason, is_once};
 use super::super::tree;
 use super::times;
 use crate::counterfactual::{Counterfactual, MessageWord};
-use pessimist_check::Claim;
+use pessimist_check::{Claim, FaultOrigin, fault_origins};
 use pessimist_kernel::{Action, Question, Rule};
 use pessimist_node::{
     ClockChange, Cluster, DiskMode, EventId, Fault, LossReason, NodeId, SimSpan, SortedSet, fault_links, quoted,
 };
 use pessimist_scenario::syntax::Node;
 use pessimist_scenario::{RecordedRun, Scenario};
-use pessimist_trace::{EventKind, FaultRecord, Trace};
+use pessimist_trace::{EventKind, Trace};
 
 /// Maximum number of messages for which the delays are written down. Our choice: each is an entry that every message is compared with.
 const MAX_MESSAGES: usize = 200;
@@ -32,7 +32,7 @@ pub fn unrolled(reason: &Reason<'_>, scenario: &Scenario, list: &str, run: &Reco
     if is_workload && !reason.frees_operations() && reason.sought.claim().and_then(Claim::label).is_none() {
         return None;
     }
-    let mut entries = if is_workload { operations(trace) } else { faults(trace)? };
+    let mut entries = if is_workload { operations(trace) } else { faults(trace, fault_origins(&run.judge))? };
     entries.retain(|entry| trace.record(entry.event).time() <= scenario.plan.until);
     // A label names one entry. If a claim is about a stream of operations, the operation that misses it gets the label.
     let deciding = reason.sought.claim().and_then(|claim| deciding_operation(claim, &run.judge, run.session.end()));
@@ -115,25 +115,18 @@ fn operations(trace: &Trace) -> Vec<Entry<'_>> {
 }
 
 /// Returns `None` if a fault cannot be written.
-fn faults(trace: &Trace) -> Option<Vec<Entry<'_>>> {
-    let (mut ends, starts): (Vec<&FaultRecord>, Vec<&FaultRecord>) =
-        trace.faults().iter().partition(|record| record.ends);
+fn faults<'a>(trace: &'a Trace, origins: &[FaultOrigin]) -> Option<Vec<Entry<'a>>> {
     let mut entries = Vec::new();
-    for start in starts {
+    for origin in origins {
+        let Some(start) = trace.fault(origin.event).filter(|record| !record.ends) else { continue };
         let (event, label) = (start.event, start.label.as_deref());
         if let Some(word) = message_word(&start.fault) {
             let entry = Counterfactual::Message(word, trace.record(event).cause()?).entry(trace).ok()?;
             entries.push(Entry { event, label, fields: entry[1..entry.len() - 1].to_owned() });
             continue;
         }
-        let end = ends
-            .iter()
-            .position(|end| end.event > event && end.label == start.label && undoes(&end.fault, &start.fault));
-        let lasting =
-            end.map(|index| trace.record(ends.remove(index).event).time().since(trace.record(event).time()));
-        let lasting = lasting
-            .filter(|span| *span > SimSpan::ZERO)
-            .map_or(String::new(), |span| format!(", lasting: \"{span}\""));
+        let lasting = origin.lasting.filter(|span| *span > SimSpan::ZERO);
+        let lasting = lasting.map_or(String::new(), |span| format!(", lasting: \"{span}\""));
         for action in actions(&start.fault, trace.cluster())? {
             entries.push(Entry { event, label, fields: format!("{}{lasting}, do: {action}", at(trace, event)) });
         }
@@ -149,20 +142,6 @@ fn message_word(fault: &Fault) -> Option<MessageWord> {
         Fault::Duplicate(..) => Some(MessageWord::Duplicate),
         _ => None,
     }
-}
-
-/// Returns whether `end` can be the end of a fault that lasted for some time.
-fn undoes(end: &Fault, start: &Fault) -> bool {
-    let is_opposite = match (start, end) {
-        (Fault::Crash(_), Fault::Restart(_)) | (Fault::Pause(_), Fault::Resume(_)) => true,
-        (Fault::Cut(_), Fault::Heal(_)) | (Fault::Hold(_), Fault::Release(_)) => true,
-        _ => std::mem::discriminant(start) == std::mem::discriminant(end),
-    };
-    // The end of a cut names only the links that no other fault cuts.
-    let links = fault_links(end).zip(fault_links(start));
-    is_opposite
-        && end.node() == start.node()
-        && links.is_none_or(|(end, start)| end.iter().all(|link| start.contains(link)))
 }
 
 /// Returns a fault of a node or of links as scenarios write it. Links for which there is no word take several actions.

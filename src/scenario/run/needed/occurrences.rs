@@ -6,17 +6,15 @@
 use super::parts::Part;
 use super::trials::events_until;
 use crate::run::runner::Runner;
+use pessimist_check::{FaultOrigin, fault_origins};
 use pessimist_kernel::{
     Action, Law, LinkAction, LinkSelector, NodeAction, NodeSelector, Pattern, Plan, Rule, RuleId, Trigger, breaks,
 };
-use pessimist_node::{ClockChange, EventId, Fault, Links, NodeId, SharedSort, SimTime, SortedMap};
+use pessimist_node::{EventId, Fault, Links, NodeId, SharedSort, SimSpan, SimTime};
 use pessimist_trace::{FaultRecord, Lines, Trace};
-use std::mem::discriminant;
 
 /// Maximum number of messages of one rule that count as separate faults. A rule for more messages is one fault, like a cut.
 const SEPARATE_MESSAGES: usize = 4;
-/// Maximum number of guesses which cut a repair ends.
-const GUESSES: usize = 1000;
 
 /// A plan without the faults that begin after some time, and its faults as parts that can be left out.
 pub struct Occurrences {
@@ -33,14 +31,13 @@ struct Occurrence<'a> {
     rule: RuleId,
     record: &'a FaultRecord,
     time: SimTime,
+    lasting: Option<SimSpan>,
 }
 
 /// Separates the faults that begin until `last`, and removes the later ones. Returns `None` if the run cannot be repeated.
 pub fn separate(runner: &dyn Runner, plan: Plan, trace: &Trace, last: SimTime) -> Option<Occurrences> {
     let all = occurrences(runner, &plan, trace)?;
-    let mut ends = vec![None; all.len()];
-    pair(&all, 0, Vec::new(), &mut ends, &mut { GUESSES });
-    let (fixed, removed) = rewrite(&plan, &all, Some(&ends), last);
+    let (fixed, removed) = rewrite(&plan, &all, true, last);
     let is_same = || {
         let run = runner.replanned(Plan { until: last, ..fixed.plan.clone() }).judge(plan.seed);
         run.is_ok_and(|run| run.events as usize + removed == events_until(trace, last))
@@ -48,34 +45,21 @@ pub fn separate(runner: &dyn Runner, plan: Plan, trace: &Trace, last: SimTime) -
     if fixed.plan.rules.len() == plan.rules.len() || is_same() {
         return Some(fixed);
     }
-    Some(rewrite(&plan, &all, None, last).0)
+    Some(rewrite(&plan, &all, false, last).0)
 }
 
-/// Returns the faults of a trace until the end of the plan. A trace does not name all rules, so the run is repeated with a named moment after each
-/// fault and each repair. These moments have the same order as their faults.
+/// Returns the faults of a trace until the end of the plan. A trace does not name their rules, so the run is repeated.
 fn occurrences<'a>(runner: &dyn Runner, plan: &Plan, trace: &'a Trace) -> Option<Vec<Occurrence<'a>>> {
     if trace.faults().is_empty() {
         return Some(Vec::new());
     }
-    let mut watched = Plan { max_events: plan.max_events.saturating_mul(2), ..plan.clone() };
-    let mut rules: SortedMap<String, RuleId> = SortedMap::new();
-    for rule in (0..plan.rules.len()).filter(|rule| plan.rules[*rule].action.asker().is_none()) {
-        // No scenario can contain this label.
-        let label = format!("\0{rule}");
-        for pattern in [Pattern::Fired(rule), Pattern::Ended(rule)] {
-            let trigger = Trigger::On { pattern, nth: 1, times: u32::MAX };
-            watched.rules.push(Rule { label: Some(label.clone()), ..plain_rule(trigger, Action::Mark) });
-        }
-        rules.insert(label, rule);
-    }
-    let run = runner.replanned(watched).open_to_panic(plan.seed, Lines::None, &mut |_, _| true).ok()?;
-    let moments = run.session.trace().faults().iter().filter_map(|record| rules.get(record.label.as_ref()?));
-    let occurrence = |(rule, record): (&RuleId, &'a FaultRecord)| Occurrence {
-        rule: *rule,
-        record,
-        time: trace.record(record.event).time(),
+
+    let run = runner.replanned(plan.clone()).open_to_panic(plan.seed, Lines::None, &mut |_, _| true).ok()?;
+    let occurrence = |&FaultOrigin { event, rule, lasting }: &FaultOrigin| {
+        let time = trace.get(event)?.time();
+        Some(Occurrence { rule, record: trace.fault(event)?, time, lasting })
     };
-    Some(moments.zip(trace.faults()).map(occurrence).collect())
+    Some(fault_origins(&run.judge).iter().map_while(occurrence).collect())
 }
 
 /// Returns a rule without label, delay and duration.
@@ -83,96 +67,23 @@ pub fn plain_rule(trigger: Trigger, action: Action) -> Rule {
     Rule { label: None, trigger, after: None, lasting: None, action }
 }
 
-/// Finds the time at which each fault ends, for the repairs from the position `from` on. `open` has the faults that have not ended before.
-/// Returns whether all repairs fit.
-///
-/// The repair of a cut names only the links that no other cut covers, so it may fit several cuts. Then each one is tried.
-fn pair(
-    all: &[Occurrence],
-    from: usize,
-    mut open: Vec<usize>,
-    ends: &mut [Option<SimTime>],
-    guesses: &mut usize,
-) -> bool {
-    for (position, it) in all.iter().enumerate().skip(from) {
-        if !it.record.ends {
-            ends[position] = None;
-            open.push(position);
-            continue;
-        }
-        let fault = |begun: usize| &all[begun].record.fault;
-        let is_covered = |link: &(NodeId, NodeId), except: usize| {
-            open.iter()
-                .any(|other| *other != except && matches!(fault(*other), Fault::Cut(cut) if cut.contains(link)))
-        };
-        let fits = |begun: &usize| match (fault(*begun), &it.record.fault) {
-            (Fault::Cut(cut), Fault::Heal(healed)) => {
-                cut.iter().filter(|link| !is_covered(link, *begun)).eq(healed.iter())
-            }
-            (begun, end) => is_end_of(begun, end),
-        };
-        let mut fitting: Vec<usize> =
-            open.iter().copied().filter(|begun| all[*begun].rule == it.rule).filter(fits).collect();
-        fitting.dedup_by_key(|begun| fault(*begun));
-        if !matches!(it.record.fault, Fault::Heal(_)) {
-            fitting.truncate(1);
-        }
-        let Some((&last, others)) = fitting.split_last() else { return false };
-        for &begun in others {
-            let Some(left) = guesses.checked_sub(1) else { return false };
-            *guesses = left;
-            open.iter().for_each(|other| ends[*other] = None);
-            ends[begun] = Some(it.time);
-            if pair(all, position + 1, open.iter().copied().filter(|other| *other != begun).collect(), ends, guesses)
-            {
-                return true;
-            }
-        }
-        open.iter().for_each(|other| ends[*other] = None);
-        ends[last] = Some(it.time);
-        open.retain(|other| *other != last);
-    }
-    true
-}
-
-/// Returns whether a repair can be the end of a fault that is no cut.
-fn is_end_of(begun: &Fault, end: &Fault) -> bool {
-    match (begun, end) {
-        (Fault::Crash(one), Fault::Restart(other))
-        | (Fault::Pause(one), Fault::Resume(other))
-        | (Fault::Slow(one, _), Fault::Slow(other, _))
-        | (Fault::Disk(one, _), Fault::Disk(other, _))
-        | (Fault::Clock(one, ClockChange::Freeze), Fault::Clock(other, ClockChange::Thaw)) => one == other,
-        (Fault::Clock(one, ClockChange::Step(on)), Fault::Clock(other, ClockChange::Step(back))) => {
-            one == other && on.saturating_neg() == *back
-        }
-        (Fault::Clock(one, change), Fault::Clock(other, back)) => {
-            one == other && discriminant(change) == discriminant(back)
-        }
-        (Fault::Loss(one, _), Fault::Loss(other, _))
-        | (Fault::Lag(one, _), Fault::Lag(other, _))
-        | (Fault::Hold(one), Fault::Release(other)) => one == other,
-        (Fault::Mark, Fault::Mark) => true,
-        _ => false,
-    }
-}
-
-/// Returns the plan with a rule for each fault until `last`, and the number of named moments that it lacks until then. Without `ends`, rules
-/// stay whole.
-fn rewrite(plan: &Plan, all: &[Occurrence], ends: Option<&[Option<SimTime>]>, last: SimTime) -> (Occurrences, usize) {
+/// Returns the plan with a rule for each fault until `last`, and the number of named moments that it lacks until then. Unless it `splits`,
+/// rules stay whole.
+fn rewrite(plan: &Plan, all: &[Occurrence], splits: bool, last: SimTime) -> (Occurrences, usize) {
     let mut new = Occurrences { plan: plan.clone(), parts: Vec::new(), vague: Vec::new() };
     let mut removed = 0;
     for (id, rule) in plan.rules.iter().enumerate().filter(|(_, rule)| breaks(&rule.action, plan.cluster.id(0))) {
-        let own = || all.iter().enumerate().filter(|(_, it)| it.rule == id);
-        let begun: Vec<(usize, &Occurrence)> = own().filter(|(_, it)| !it.record.ends && it.time <= last).collect();
+        let own = || all.iter().filter(|it| it.rule == id);
+        let begun: Vec<&Occurrence> = own().filter(|it| !it.record.ends && it.time <= last).collect();
         let faults: Vec<EventId> =
-            begun.iter().filter(|(_, it)| it.record.fault != Fault::Mark).map(|(_, it)| it.record.event).collect();
-        let is_several =
-            own().filter(|(_, it)| !it.record.ends).count() > 1 || matches!(rule.action, Action::OneOf(_));
-        let separate = ends.filter(|_| is_several && !is_referred_to(plan, id)).and_then(|ends| match rule.action {
+            begun.iter().filter(|it| it.record.fault != Fault::Mark).map(|it| it.record.event).collect();
+
+        let is_several = own().filter(|it| !it.record.ends).count() > 1 || matches!(rule.action, Action::OneOf(_));
+        let separate = match rule.action {
+            _ if !splits || !is_several || is_referred_to(plan, id) => None,
             Action::Message(_) => for_each_message(rule, begun.len()),
-            _ => begun.iter().map(|(position, it)| at_fixed_time(plan, it, ends[*position])).collect(),
-        });
+            _ => begun.iter().map(|it| at_fixed_time(plan, it)).collect(),
+        };
         let Some(separate) = separate else {
             new.vague.extend((faults.len() > 1 && !matches!(rule.action, Action::Message(_))).then_some(id));
             new.parts.extend(faults.last().map(|latest| Part::Rule(id, *latest)));
@@ -183,9 +94,8 @@ fn rewrite(plan: &Plan, all: &[Occurrence], ends: Option<&[Option<SimTime>]>, la
         };
         // The rule stays in the list, because rules refer to each other by position.
         new.plan.rules[id].trigger = Trigger::On { pattern: Pattern::Fired(id), nth: 1, times: 0 };
-        removed += own().filter(|(_, it)| it.record.fault == Fault::Mark && it.time <= last).count();
-        for (rule, (_, it)) in separate.into_iter().zip(&begun).filter(|(_, (_, it))| it.record.fault != Fault::Mark)
-        {
+        removed += own().filter(|it| it.record.fault == Fault::Mark && it.time <= last).count();
+        for (rule, it) in separate.into_iter().zip(&begun).filter(|(_, it)| it.record.fault != Fault::Mark) {
             if breaks(&rule.action, plan.cluster.id(0)) {
                 new.parts.push(Part::Rule(new.plan.rules.len(), it.record.event));
             }
@@ -212,7 +122,7 @@ fn for_each_message(rule: &Rule, count: usize) -> Option<Vec<Rule>> {
 }
 
 /// Returns a rule that causes exactly this fault; `None` if the fault has no such rule.
-fn at_fixed_time(plan: &Plan, it: &Occurrence, end: Option<SimTime>) -> Option<Rule> {
+fn at_fixed_time(plan: &Plan, it: &Occurrence) -> Option<Rule> {
     let of_node = |action, node: &NodeId| Action::Node(action, NodeSelector::Node(*node));
     let of_links = |action, links| Some(Action::Link(action, selector(plan, links)?));
     let action = match &it.record.fault {
@@ -234,10 +144,7 @@ fn at_fixed_time(plan: &Plan, it: &Occurrence, end: Option<SimTime>) -> Option<R
         Fault::Mark => Action::Mark,
         Fault::Drop(..) | Fault::Delay(..) | Fault::Arrive(..) | Fault::Duplicate(..) => return None,
     };
-    Some(Rule {
-        lasting: end.map(|end| Law::Constant(end.since(it.time))),
-        ..plain_rule(Trigger::At(it.time), action)
-    })
+    Some(Rule { lasting: it.lasting.map(Law::Constant), ..plain_rule(Trigger::At(it.time), action) })
 }
 
 /// Returns a selector for these links that leaves nothing to chance.
