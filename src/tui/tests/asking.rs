@@ -158,7 +158,7 @@ fn events_are_concurrent_if_no_causes_lead_from_one_to_the_other() {
 
 #[test]
 fn a_write_survives_if_the_durability_check_passes() {
-    for (name, expected) in [("raft/nemesis", "yes"), ("replication/async-failover", "no")] {
+    for (name, expected) in [("raft/leader-crash", "yes"), ("replication/async-failover", "no")] {
         let (opened, questions) = asked(name);
         assert_eq!(opened.judge.violation(Property::AcksDurable).is_some(), expected == "no", "{name}");
         for question in with_topic(questions, Topic::Survives) {
