@@ -27,7 +27,7 @@ macro_rules! files {
 
 /// The names and texts of the files of the program that writes the overlay.
 pub const PATCHER: &[(&str, &str)] = files! {
-    "go.mod" "lab.go" "library.go" "main.go" "patch.go" "rules.go" "tests.go"
+    "course.go" "go.mod" "lab.go" "library.go" "main.go" "patch.go" "rules.go" "tests.go"
     "raftserver/commands.go" "raftserver/disk.go" "raftserver/fields.go" "raftserver/places.go"
     "raftserver/rpc.go" "raftserver/server.go" "raftserver/state.go" "raftserver/store.go"
     "_added/encoding/gob/types.go" "_added/os/pid.go" "_added/time/now.go" "_added/runtime/clock.go" "_added/runtime/lab.go"

@@ -101,6 +101,11 @@ impl GoTests {
         Ok(locked(&tallies).clone())
     }
 
+    /// Returns whether a test passes with this seed if no goroutine is delayed and no reply is slow.
+    pub fn passes_undisturbed(&self, test: &str, seed: u64) -> bool {
+        matches!(self.run(Trial { test, seed, delays: Delays::Undisturbed }, None).outcome, Outcome::Passed)
+    }
+
     fn try_seed<'a>(&self, test: &'a str, seed: u64) -> Run<'a> {
         let one_in = DELAY_ONE_IN[(seed % DELAY_ONE_IN.len() as u64) as usize];
         let run = self.run(Trial { test, seed, delays: Delays::Random { one_in, only_at: None } }, None);

@@ -53,7 +53,7 @@ pub struct Run<'a> {
 pub enum Outcome {
     Passed,
     Skipped,
-    /// It has computed too much, and has no verdict.
+    /// It has computed too much, or our slow replies have used up its time. It has no verdict.
     Stopped,
     Unsupported(String),
     Failed(TestFailure),

@@ -7,27 +7,17 @@ const SERVER: &str = "lab/tickets/server.go";
 
 #[test]
 #[ignore = "needs Go 1.22 or later"]
-fn only_the_lab_can_exceed_a_limit() {
+fn no_test_outside_the_course_is_excused() {
     let folder = with_nodes("limits");
-    let passed = folder.run(0, "test lab/tickets --seeds 0..4");
-    assert_has(
-        &passed,
-        &[
-            "TestUnique (4 seeds)",
-            "TestMany (4 seeds; 4 without",
-            "TestQuick (4 seeds; 4 without",
-            "can cause it: a ticket takes",
-            "20 runs",
-        ],
-    );
-    assert_eq!(std::fs::read_dir(folder.0.join("lab/tickets")).unwrap().count(), 2);
     assert_has(&folder.run(0, "test lab/tickets --only TestUnique"), &["1 of 1 test passed: 100 runs"]);
+    assert_eq!(std::fs::read_dir(folder.0.join("lab/tickets")).unwrap().count(), 2);
+    assert_has(&folder.run(4, "test lab/tickets --only TestMany --seeds 0..1"), &["STOPPED TestMany"]);
+
+    let quick = "test lab/tickets --only TestQuick --seeds 0..1";
+    assert_has(&folder.run(1, quick), &["more than a millisecond", "needs our delays or slow replies"]);
 
     change(&folder, SERVER, "Intn(500)", "Intn(5000)");
-    assert_has(
-        &folder.run(1, "test lab/tickets"),
-        &["FAILED TestQuick", "more than a millisecond", "No goroutine was delayed"],
-    );
+    assert!(!folder.run(1, quick).contains("needs our delays"));
 }
 
 #[test]
@@ -141,7 +131,7 @@ fn only_a_test_with_an_unreliable_network_gets_pauses() {
     assert_has(&folder.run(1, command), &["two clients have the ticket", "One delayed goroutine"]);
 
     change(&folder, SERVER, "s.last = 0", "panic(\"too slow\")");
-    assert_has(&folder.run(0, command), &["Not counted", "gives up"]);
+    assert_has(&folder.run(1, command), &["too slow", "needs our delays"]);
 }
 
 #[test]
@@ -173,34 +163,38 @@ fn gob_gives_back_what_it_has_encoded_before() {
 
 #[test]
 #[ignore = "needs Go 1.22 or later"]
-fn a_check_that_assumes_a_stable_leader_counts_only_without_delays() {
-    for (votes, check, status) in [
-        (4, r#"if retry == false { t.Fatal("missed") }"#, 0),
-        (4, r#"if true { t.Fatal("missed: servers disagree on term") }"#, 0),
-        (4, "checkCounter(t)", 0),
-        (2, "checkCounter(t)", 1),
-        (4, r#"if true { t.Fatal("missed: two leaders") }"#, 1),
+fn a_check_of_the_course_counts_only_without_delays() {
+    for (package, test, votes, condition, status) in [
+        ("raft1", "TestCount3B", 4, "!success", 0),
+        ("raft1", "TestCount3B", 2, "!success", 1),
+        ("raft1", "TestCount3B", 2, "total1 > 30", 0),
+        ("raft1", "TestCount3B", 4, "total1 == 31", 1),
+        ("raft1", "TestOwn", 4, "!success", 1),
+        ("mine", "TestCount3B", 4, "!success", 1),
     ] {
         let folder = with_nodes("stable");
+        folder.write(&format!("lab/{package}/tickets.go"), &folder.read(SERVER));
         // A delay of 10 ms stands for one that starts an election.
-        let test = format!(
+        let tester = format!(
             r#"package tickets
-            import ("testing"; "time")
-            var retry bool
-            func checkCounter(t *testing.T) {{ t.Fatal("missed") }}
-            func TestStable(t *testing.T) {{
-                start := time.Now()
-                if Ask(connect()); time.Since(start) < 10*time.Millisecond {{ return }}
-                for range {votes} {{ connect().Call("Raft.RequestVote", nil, new(int)) }}
-                {check}
+            import ("testing"; "time"; "lab/labrpc")
+            var success, total1 = false, 31
+            func {test}(t *testing.T) {{
+                server, start := new(Server), time.Now()
+                end := &labrpc.ClientEnd{{Handle: func(_, reply any) {{ server.Take(reply.(*int)) }}}}
+                if Ask(end); time.Since(start) < 10*time.Millisecond {{ return }}
+                for range {votes} {{ end.Call("Raft.RequestVote", nil, new(int)) }}
+                if {condition} {{ t.Fatal("missed: too many RPCs, term changed too often") }}
             }}"#
         );
-        folder.write("lab/tickets/stable_test.go", &test);
-        let command = "test lab/tickets --only TestStable --seeds 0..40";
-        assert_has(&folder.run(status, command), &["missed"]);
+        folder.write(&format!("lab/{package}/raft_test.go"), &tester);
+        let command = format!("test lab/{package} --only {test} --seeds 0..300");
+        assert_has(&folder.run(status, &command), &["missed"]);
 
-        change(&folder, SERVER, "Intn(500)", "Intn(500) + 20000");
-        assert_has(&folder.run(1, command), &["FAILED TestStable", "missed"]);
+        if status == 0 {
+            change(&folder, &format!("lab/{package}/tickets.go"), "Intn(500)", "Intn(500) + 20000");
+            assert_has(&folder.run(1, &command), &["FAILED TestCount3B", "missed"]);
+        }
     }
 }
 

@@ -90,13 +90,11 @@ fn summarise(names: &[&str], tallies: &[Tally], has_second_stage: bool) -> Resul
         if tally.undisturbed > 0 {
             runs += &format!("; {} without our delays", tally.undisturbed);
         }
-        if tally.stopped > 0 {
-            runs += &format!("; {} more computed too long", tally.stopped);
-        }
         print(&match (tally.passed, tally.stopped) {
             (0, 0) => format!("skipped {name}"),
-            (0, _) => format!("STOPPED {name} computes too long, and has no verdict; try go test"),
-            _ => format!("ok      {name} ({runs})"),
+            (_, 0) => format!("ok      {name} ({runs})"),
+            (0, _) => format!("STOPPED {name} takes too long here, and has no verdict; try go test"),
+            (_, stopped) => format!("STOPPED {name} takes too long with {stopped} of its seeds, and passes {runs}"),
         })?;
         if let Some((_, failure)) = &tally.excused {
             print(
@@ -106,7 +104,7 @@ fn summarise(names: &[&str], tallies: &[Tally], has_second_stage: bool) -> Resul
         }
     }
 
-    let passed = tallies.iter().filter(|tally| tally.passed > 0).count();
+    let passed = tallies.iter().filter(|tally| tally.passed > 0 && tally.stopped == 0).count();
     let runs: u64 = tallies.iter().map(|tally| tally.passed).sum();
     let seconds = tallies.iter().map(|tally| tally.time.0).sum::<u64>() / 1_000_000_000;
     print(&format!(
@@ -116,7 +114,7 @@ fn summarise(names: &[&str], tallies: &[Tally], has_second_stage: bool) -> Resul
         grouped(seconds),
         if has_second_stage { "\n" } else { "" }
     ))?;
-    let is_undecided = tallies.iter().any(|tally| tally.passed == 0 && tally.stopped > 0);
+    let is_undecided = tallies.iter().any(|tally| tally.stopped > 0);
     Ok(if is_undecided { Exit::Undecided } else { Exit::Met })
 }
 
@@ -156,11 +154,17 @@ fn report(options: &Test, built: &GoTests, names: &[&str], run: Run) -> Result<E
 }
 
 fn report_delays(options: &Test, built: &GoTests, run: Run) -> Result<(), CliError> {
+    let bar = Progress::open_ended();
+    if bar.ticking(|| built.passes_undisturbed(run.trial.test, run.trial.seed)) {
+        let note = "This failure needs our delays or slow replies: without them, this seed passes. \
+            A busy machine can cause the same, unless the test assumes that it is quick.";
+        print(&hung("NOTE    ", note).join("\n"))?;
+    }
+
     if run.delays.is_empty() {
         return print("DELAYS  No goroutine was delayed.");
     }
 
-    let bar = Progress::open_ended();
     bar.set_message(format!("looking for fewer than its {}; Ctrl-C stops", count_of(run.delays.len(), "delay")));
     let (trial, needs_each) = bar.ticking(|| built.shrink(run));
     let path = save(options, &format!("{}-shrunk.log", trial.test), "")?;

@@ -42,14 +42,6 @@ func PessimistCalls(method string) {
 	exactPauses.hasShards = exactPauses.hasShards || exactHas(method, "Shard")
 }
 
-// PessimistGivesUp is called before the student's code ends the program in a function that measures time.
-func PessimistGivesUp() {
-	if exactPauses.hasHappened {
-		exactTest.isExcusable = true
-		PessimistFails("your code gives up in a function with a deadline")
-	}
-}
-
 // exactPauseExcusesHang returns whether the test may have stopped a group whose shards a pause has kept from moving.
 func exactPauseExcusesHang() bool {
 	return exactPauses.hasHappened && exactPauses.hasShards && exactStuckLocks() == nil

@@ -39,6 +39,7 @@ var exactTest struct {
 	studentFiles  string // a path on each line
 	showsPrints   bool
 	isUndisturbed bool
+	isOfCourse    bool
 
 	work        int64
 	delays      int
@@ -110,7 +111,12 @@ func PessimistWatchTest() {
 
 		if now := exactRunTime(); now > exactTestTime || now > exactCourseTime && test.callsPaidAt != 0 {
 			// A test that still counts on is only slow.
-			test.isExcusable = now-test.progressAt < 2e9 || exactPauseExcusesHang()
+			isSlow := now-test.progressAt < 2e9
+			if isSlow && !test.isOfCourse && test.slowReplyAt != 0 {
+				exactEndTest("stopped")
+			}
+
+			test.isExcusable = test.isOfCourse && (isSlow || exactPauseExcusesHang())
 			exactFailTest("", "the test has not ended after "+exactText(now/1e9)+" s", PessimistWaits())
 		}
 	}
@@ -179,13 +185,18 @@ func PessimistExpectsLeader() {
 	exactTest.isExcusable = exactTest.delays > 0 && exactTest.votesAsked > 2 && exactStuckLocks() == nil
 }
 
-// PessimistTimedOut is called before a failure after a timeout. We have not caused it if we have lately delayed nothing, or if a lock is stuck.
+// PessimistTimedOut is called before a failure of the course after a timeout. We have not caused it if we have lately delayed nothing, or if a lock is stuck.
 func PessimistTimedOut() {
 	lastDisturbance := max(exactDelays.end, exactTest.slowReplyAt)
 	isDisturbed := exactPauses.hasHappened || exactRunTime()-lastDisturbance < exactLongHold
 	exactTest.isExcusable = isDisturbed && exactStuckLocks() == nil
-	exactTest.hasTimedOut = true
 }
+
+// PessimistShowsWaits is called before any test fails after a timeout.
+func PessimistShowsWaits() { exactTest.hasTimedOut = true }
+
+// PessimistIsCourse is called when a test creates a tester of 6.5840.
+func PessimistIsCourse() { exactTest.isOfCourse = true }
 
 // PessimistCallsFail is called by T.Fail. The package testing also calls that after a panic, whose own report says more.
 func PessimistCallsFail() {
