@@ -11,6 +11,7 @@ pub mod claim;
 pub mod client_history;
 pub mod measures;
 
+mod choices;
 mod conditions;
 mod coverage;
 mod empty_reads;
@@ -34,6 +35,8 @@ pub mod watch;
 #[cfg(test)]
 mod tests;
 
+#[doc(hidden)]
+pub use choices::CHOICES;
 pub use claim::{Answer, Claim, Invariant, Measure, Property, Question, Since, State};
 pub use client_history::counter::Counter;
 pub use client_history::pages::headline::of_count as headline_above_picture;

@@ -222,14 +222,14 @@ table! {
         needs: &[Broadcast, Delivered],
         lacks: "no message that was broadcast was delivered",
         instead: Some((Returned, "Holds(CausallyConsistent) judges the answers that clients get")),
-        kept: |_| "no message came before one that it may depend on".into(),
+        kept: |judge| judge.broadcasts.with_unordered("no message came before one that it may depend on"),
         decided_by: &[Decider::Dependency],
         ..PLAIN
     },
     FifoDelivery = "messages of one sender are delivered in the order sent (Hadzilacos and Toueg, 1994)" => Definition {
         needs: &[Broadcast, Delivered],
         lacks: "no message that was broadcast was delivered",
-        kept: |_| "each sender's messages came in order".into(),
+        kept: |judge| judge.broadcasts.with_unordered("each sender's messages came in order"),
         decided_by: &[Decider::Dependency],
         ..PLAIN
     },
@@ -237,7 +237,7 @@ table! {
         needs: &[Delivered],
         lacks: "no two nodes delivered the same message",
         instead: Some((Applied, "Holds(StateMachineSafety) compares what nodes apply")),
-        kept: |_| "all delivered in one order".into(),
+        kept: |judge| judge.broadcasts.describe_order(),
         decided_by: &[Decider::Orders],
         ..PLAIN
     },
@@ -263,7 +263,7 @@ table! {
         decided_by: &[Decider::Expiry, Decider::Witness],
         ..PLAIN
     },
-    Convergence = "nodes that have seen the same updates are equal (Shapiro and others, 2011)" => Definition {
+    Convergence = "at the end, all running replicas have the same updates and values (Shapiro and others, 2011)" => Definition {
         needs: &[Stored],
         lacks: "no two running nodes are supposed to store the same key",
         instead: Some((Applied, "Eventually(that: Converged) compares what nodes apply")),
@@ -358,7 +358,7 @@ table! {
     MonotonicWrites = "a client's writes take effect everywhere in their order (Terry and others, 1994)" => Definition {
         needs: &[Returned, Stored],
         lacks: "no client wrote again after one of its writes was acknowledged",
-        check: AtEnd(|judge, property| judge.check_order_of_writes(property, sessions::monotonic_writes)),
+        check: AtEnd(Judge::check_order_of_writes),
         kept: |_| "each client's writes arrived in their order".into(),
         decided_by: &[Decider::Trigger],
         ..SESSION
@@ -366,7 +366,7 @@ table! {
     WritesFollowReads = "a client that sees a write also sees what its writer had read (Terry and others, 1994)" => Definition {
         needs: &[Returned, Stored],
         lacks: "no client wrote after it had read a value",
-        check: AtEnd(|judge, property| judge.check_order_of_writes(property, sessions::writes_follow_reads)),
+        check: AtEnd(Judge::check_order_of_writes),
         kept: |_| "no write arrived before one that its writer had read".into(),
         decided_by: &[Decider::Trigger],
         ..SESSION
@@ -374,7 +374,7 @@ table! {
     CausallyConsistent = "a client that sees a write also sees all that it may depend on (Ahamad and others, 1995)" => Definition {
         lacks: "no read was answered",
         check: AtEnd(|judge, property| judge.check_calls(property, causal::causally_consistent)),
-        observations: Computed(|judge, _| answered(judge).filter(|it| it.op.is_read()).count() as u64),
+        observations: Computed(|judge, _| reads(judge) as u64),
         kept: |judge| format!("none of {} reads missed a write that it may depend on", reads(judge)),
         ..SESSION
     },
@@ -577,7 +577,7 @@ fn answered(judge: &Judge) -> impl Iterator<Item = &OperationHistory> {
 }
 
 fn reads(judge: &Judge) -> usize {
-    judge.history.operations().filter(|operation| operation.op.is_read()).count()
+    answered(judge).filter(|operation| operation.op.is_read()).count()
 }
 
 fn writes(judge: &Judge) -> u64 {

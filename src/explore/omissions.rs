@@ -143,10 +143,10 @@ fn use_of_property(scenario: &Scenario, property: Property) -> Use {
 }
 
 fn use_of_condition(scenario: &Scenario, invariant: &Invariant) -> Use {
-    let Ok(parsed) = condition(&invariant.that, &scenario.plan.cluster) else { return Use::Impossible };
-    if scenario.exploration.invariants.iter().any(|searched| searched.text() == parsed.text()) {
+    if scenario.exploration.invariants.iter().any(|searched| searched.text() == invariant.that.trim()) {
         return Use::Used;
     }
+    let Ok(parsed) = condition(&invariant.that, &scenario.plan.cluster) else { return Use::Impossible };
     if invariant.after.is_some() || parsed.beyond_searches().is_some() {
         return Use::Impossible;
     }

@@ -78,6 +78,18 @@ impl<'a> Searched<'a> {
         self.exploration.ends.get(index).map(String::as_str)
     }
 
+    /// Returns whether some visited state breaks a promise. The one that ended the search may break several.
+    fn is_broken(self, property: Property) -> bool {
+        let index = self.exploration.wanted.always.iter().position(|wanted| *wanted == property);
+        index.is_some_and(|index| self.report.met >> index & 1 == 1) || self.broken() == Some(property)
+    }
+
+    fn is_false(self, condition: &str) -> bool {
+        let index = self.exploration.invariants.iter().position(|invariant| invariant.text() == condition);
+        let is_met = index.is_some_and(|index| self.report.met >> Exploration::invariant(index) & 1 == 1);
+        is_met || self.broken_condition() == Some(condition)
+    }
+
     fn is_reached(self, goal: usize) -> bool {
         self.report.met >> self.exploration.wanted.sometimes(goal) & 1 == 1
     }
@@ -118,12 +130,14 @@ impl<'a> Searched<'a> {
         let Exploration { wanted, goals, ends, .. } = self.exploration;
         let verdict = |standing, text| Verdict { standing, text };
         let (unjudged, kept) = (self.unjudged(), self.how_far_kept());
+        let is_as_expected = self.is_as_expected();
         let properties = wanted.always.iter().map(|property| {
             if unjudged.contains(property) {
                 return verdict(Standing::Broken, format!("{property}: {}", unseen(*property)));
             }
-            match (self.broken() == Some(*property), self.expects_broken(*property)) {
+            match (self.is_broken(*property), self.expects_broken(*property)) {
                 (true, true) => verdict(Standing::Shown, format!("{property} broken, as expected")),
+                (true, false) if is_as_expected => verdict(Standing::Shown, format!("{property} broken too")),
                 (true, false) => verdict(Standing::Broken, format!("{property}: {}", property.promise())),
                 (false, true) => verdict(Standing::Broken, format!("{property} should be broken, but was {kept}")),
                 (false, false) => verdict(Standing::Held, format!("{property}: {kept}")),
@@ -136,8 +150,9 @@ impl<'a> Searched<'a> {
                 let why = if has_premise { NO_INSTANCE } else { "it was never known" };
                 return verdict(Standing::Broken, format!("{condition}: {why}"));
             }
-            match (self.broken_condition() == Some(condition), self.expects_false(condition)) {
+            match (self.is_false(condition), self.expects_false(condition)) {
                 (true, true) => verdict(Standing::Shown, format!("{condition}: false, as expected")),
+                (true, false) if is_as_expected => verdict(Standing::Shown, format!("{condition}: false too")),
                 (true, false) => verdict(Standing::Broken, format!("{condition}: false in some run")),
                 (false, true) => verdict(Standing::Broken, format!("{condition} should be false, but was {kept}")),
                 (false, false) => verdict(Standing::Held, format!("{condition}: {kept}")),
@@ -199,8 +214,9 @@ impl<'a> Searched<'a> {
     pub fn is_as_expected(self) -> bool {
         let is_true = |claim: &Claim| self.is_true(claim);
         let found = self.report.found.is_some();
-        let is_shown = self.broken().is_some_and(|property| self.expects_broken(property))
-            || self.broken_condition().is_some_and(|condition| self.expects_false(condition));
+        let Exploration { wanted, invariants, .. } = self.exploration;
+        let is_shown = wanted.always.iter().any(|it| self.is_broken(*it) && self.expects_broken(*it))
+            || invariants.iter().any(|it| self.is_false(it.text()) && self.expects_false(it.text()));
         // A goal may be farther from the start than the failing run that ended the search.
         let goals =
             self.report.ended == Ended::Found || (0..self.exploration.goals.len()).all(|goal| self.is_reached(goal));
@@ -217,11 +233,11 @@ impl<'a> Searched<'a> {
         match claim {
             Claim::Holds(property) => {
                 let unjudged = self.unjudged();
-                self.broken().is_none_or(|broken| !property.parts().contains(&broken))
+                !property.parts().iter().any(|part| self.is_broken(*part))
                     && !property.parts().iter().all(|part| unjudged.contains(part))
             }
-            Claim::Violated(property) => self.broken().is_some_and(|broken| property.parts().contains(&broken)),
-            Claim::Always(invariant) => self.broken_condition() != Some(invariant.that.trim()),
+            Claim::Violated(property) => property.parts().iter().any(|part| self.is_broken(*part)),
+            Claim::Always(invariant) => !self.is_false(invariant.that.trim()),
             Claim::Not(claim) => !self.is_true(claim),
             _ => false,
         }

@@ -10,7 +10,7 @@ use crate::client::Next;
 use crate::message::{Message, datum};
 use crate::requests::{Reply, refuse};
 use crate::settings::Settings;
-use pessimist_node::{Datum, LocalSpan, Op, node_value};
+use pessimist_node::{Datum, LocalSpan, Op, digest, node_value};
 use pessimist_program::Read;
 use serde::de::DeserializeOwned;
 use serde_json::value::RawValue;
@@ -23,6 +23,9 @@ pub const POLL_PAUSE: LocalSpan = LocalSpan::millis(200);
 
 /// The number of logs with messages that a client follows. Our choice.
 const FOLLOWED: usize = 4;
+
+/// One of this many polls names a log that may not exist. Our choice: in Maelstrom, a node that refuses those answers over 99 % of requests.
+const GUESS_ONE_IN: u64 = 128;
 
 /// Maximum number of logs that a final poll asks for without knowing that they exist. Our choice: more than any test has.
 const MOST_GUESSED: u64 = 1_000_000;
@@ -88,8 +91,9 @@ impl Consumer {
         match op {
             Op::Append(log, Datum::Int(message)) => Some(json!({"type": "send", "key": key_of(log), "msg": message})),
             Op::Do(name, _) if &**name == "poll" => {
-                // Maelstrom also polls no log at all, and logs that do not exist yet.
-                let unknown = (!self.recent.is_empty()).then(|| self.first_unknown().to_string());
+                // Maelstrom also polls no log at all, and rarely one that does not exist yet.
+                let guesses = settings.client_version < 3 || digest(&now).is_multiple_of(GUESS_ONE_IN);
+                let unknown = (guesses && !self.recent.is_empty()).then(|| self.first_unknown().to_string());
                 let followed: Vec<String> = self.recent.iter().cloned().chain(unknown).collect();
                 self.offsets.retain(|key, _| followed.contains(key));
                 Some(match self.offsets.len() == followed.len() {

@@ -60,7 +60,7 @@ pub struct Settings {
 pub const SNAPSHOT_EVERY: u32 = 10;
 
 /// The version of the clients in new tests. They [note their successes](super::successes), and poll logs as Maelstrom does.
-pub const CLIENT_VERSION: u32 = 2;
+pub const CLIENT_VERSION: u32 = 3;
 
 const fn first_clients() -> u32 {
     1

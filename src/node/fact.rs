@@ -84,9 +84,10 @@ pub enum Fact {
         /// The client's operation in it.
         operation: Option<OperationId>,
     },
-    /// This node has booted from a disk that was not empty.
+    /// This node has booted from a disk that was not empty. A broadcast without a log may declare it at every boot, to say how many of its
+    /// deliveries the node remembers: 0 if it begins anew.
     Recovered {
-        /// The position of the last entry in its log.
+        /// The position of the last entry in its log, or the number of its deliveries.
         index: u64,
         /// The term that was on the disk.
         term: u64,

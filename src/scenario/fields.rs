@@ -1,6 +1,7 @@
 //! The private fields of a scenario, for other layers. These are functions and no methods, because every method of `Scenario` is released.
 
 use crate::{Choice, Scenario, Shown};
+use pessimist_check::{Claim, Property};
 use pessimist_condition::{Condition, Formula};
 
 /// Returns the conditions in the field `prove`.
@@ -12,6 +13,37 @@ pub fn invariant(scenario: &Scenario) -> &[Formula] {
 pub fn searched_conditions(scenario: &Scenario) -> Vec<&Condition> {
     let goals = scenario.goal_conditions.iter().map(|(_, condition)| condition);
     scenario.exploration.invariants.iter().chain(goals).map(|condition| &**condition).collect()
+}
+
+/// Returns the conditions that the field `explore` has, and the field `expect` has not.
+pub fn only_for_searches(scenario: &Scenario) -> Vec<&str> {
+    let is_about = |claim: &Claim, text: &str| matches!(claim, Claim::Always(own) if own.that.trim() == text);
+    let is_expected = |text: &str| {
+        scenario.expect.iter().any(|it| match &it.claim {
+            Claim::Not(claim) => is_about(claim, text),
+            claim => is_about(claim, text),
+        })
+    };
+
+    scenario.exploration.invariants.iter().map(|it| it.text()).filter(|text| !is_expected(text)).collect()
+}
+
+/// Returns the note that runs leave out parts of `explore: (always: ..)`, if they do. Without expectations, they check properties by default.
+pub fn unchecked_note(scenario: &Scenario) -> Option<String> {
+    let names = |claim: &Claim, property: &Property| matches!(claim, Claim::Holds(own) | Claim::Violated(own) if own.parts().contains(property));
+    let is_left_out = |property: &&Property| {
+        !scenario.expect.is_empty() && !scenario.expect.iter().any(|it| names(&it.claim, property))
+    };
+
+    let properties = scenario.exploration.wanted.always.iter().filter(is_left_out).map(|it| format!("Holds({it})"));
+    let conditions = only_for_searches(scenario).into_iter().map(|it| format!("Always({it:?})"));
+    let claims: Vec<String> = properties.chain(conditions).collect();
+
+    let more = if claims.len() > 1 { format!(", and {} more", claims.len() - 1) } else { String::new() };
+    Some(format!(
+        "NOT CHECKED: only searches use the field explore. To check it here, add to expect: {}{more}",
+        claims.first()?
+    ))
 }
 
 /// Returns the answers that a question offers in its author's words; none if the author wrote none.

@@ -37,7 +37,9 @@ pub use changes::{
 };
 pub use exclusions::{can_lose_messages, exclusion_note, exclusions_for, search_exclusion_note};
 pub use faults::FAULTS_HELP;
-pub use fields::{choices, intro, invariant, lesson, named_kinds, searched_conditions, shown};
+pub use fields::{
+    choices, intro, invariant, lesson, named_kinds, only_for_searches, searched_conditions, shown, unchecked_note,
+};
 pub use language::decode::decode_body;
 pub use language::file::names_of;
 pub use language::limits::{Delays, HuntLimits, hunt_limits};

@@ -6,6 +6,7 @@
 
 pub mod causal;
 pub(crate) mod counter;
+mod missed_cause;
 mod order;
 pub mod pages;
 pub mod sessions;
@@ -19,6 +20,7 @@ mod long_tests;
 #[cfg(test)]
 mod tests;
 
+pub(super) use missed_cause::{Causes, MissedCause};
 pub(super) use order::deciding::deciding_call;
 pub use order::entries::Meaning;
 pub use order::minimize::Conflict;

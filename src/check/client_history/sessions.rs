@@ -14,11 +14,13 @@
 //!
 //! A read of a register shows only the last write. It is behind a write if every write that it can show is older. Also, a
 //! client that reads one write, then another, then the first again has gone back in time, whatever the order of the two
-//! writes. Only a list shows whether one of two writes arrived without the other. So for registers the last two guarantees
-//! cannot be judged from calls; they are judged from the values that replicas hold (`check/replicas/`).
+//! writes. Only a list shows whether one of two writes of a key arrived without the other. So for one register the last two guarantees
+//! cannot be judged from calls; they are judged from the values that replicas hold (`check/replicas/`). Across keys, see `missed_cause`.
 
 use super::Call;
+use super::missed_cause::Causes;
 use super::shown::{Breach, KnownWrites, Reading, Shown};
+use crate::property::Property;
 use pessimist_node::{Key, Op, SharedSort, SortedMap, SortedSet};
 use std::collections::BTreeMap;
 
@@ -62,11 +64,30 @@ pub fn monotonic_reads(calls: &[Call]) -> Result<Option<Breach>, String> {
     Ok(first(shown.reads().filter_map(missed), &shown))
 }
 
-/// Returns the first breach of *MonotonicWrites* that reads of lists show, if there is one, or an error with the reason why it
-/// cannot be judged.
+/// Returns the first breach of *MonotonicWrites*, if there is one, or an error with the reason why it cannot be judged.
 pub fn monotonic_writes(calls: &[Call]) -> Result<Option<Breach>, String> {
+    early_write(calls, Property::MonotonicWrites)
+}
+
+/// Returns the first breach of *WritesFollowReads*, if there is one, or an error with the reason why it cannot be judged.
+pub fn writes_follow_reads(calls: &[Call]) -> Result<Option<Breach>, String> {
+    early_write(calls, Property::WritesFollowReads)
+}
+
+fn early_write(calls: &[Call], property: Property) -> Result<Option<Breach>, String> {
     let shown = Shown::new(calls)?;
-    let known = KnownWrites::new(&shown, true);
+    let across_keys = Causes::new(&shown, property).first_breach();
+
+    Ok(first(misplaced_append(&shown, property).into_iter().chain(across_keys), &shown))
+}
+
+/// Returns the first breach of one of these two properties within a list.
+pub(crate) fn misplaced_append(shown: &Shown<'_>, property: Property) -> Option<Breach> {
+    if property == Property::MonotonicWrites { before_own_append(shown) } else { before_seen_append(shown) }
+}
+
+fn before_own_append(shown: &Shown<'_>) -> Option<Breach> {
+    let known = KnownWrites::new(shown, true);
     let due = |write: usize, from: usize| known.own(write)[from..].to_vec();
     let tell = |(read, early, missing, how): (usize, usize, usize, &str)| {
         let [early_op, missing_op] = [early, missing].map(|write| shown.operation(write));
@@ -77,14 +98,11 @@ pub fn monotonic_writes(calls: &[Call]) -> Result<Option<Breach>, String> {
             .saw(format!("then it started {early_op}"), Some(shown.calls[early].invoked));
         breach.with([early, missing])
     };
-    Ok(first(shown.out_of_order(due).map(tell), &shown))
+    first(shown.out_of_order(due).map(tell), shown)
 }
 
-/// Returns the first breach of *WritesFollowReads* that reads of lists show, if there is one, or an error with the reason why
-/// it cannot be judged.
-pub fn writes_follow_reads(calls: &[Call]) -> Result<Option<Breach>, String> {
-    let shown = Shown::new(calls)?;
-    let known = KnownWrites::new(&shown, true);
+fn before_seen_append(shown: &Shown<'_>) -> Option<Breach> {
+    let known = KnownWrites::new(shown, true);
     let due = |write: usize, from: usize| known.seen(write)[from..].iter().map(|(seen, _)| *seen).collect();
     let tell = |(read, early, missing, how): (usize, usize, usize, &str)| {
         let (me, writer, early_op) = (shown.client(read), shown.client(early), shown.operation(early));
@@ -96,7 +114,7 @@ pub fn writes_follow_reads(calls: &[Call]) -> Result<Option<Breach>, String> {
             .saw(format!("then it started {early_op}"), Some(shown.calls[early].invoked));
         breach.with([early, missing, read_it])
     };
-    Ok(first(shown.out_of_order(due).map(tell), &shown))
+    first(shown.out_of_order(due).map(tell), shown)
 }
 
 fn verb(write: &Op) -> &'static str {
@@ -194,10 +212,18 @@ impl Shown<'_> {
     }
 }
 
-/// Returns whether some read shows a list, so that calls alone can prove that one write arrived without another.
+/// Returns whether some read shows a list.
 pub fn show_lists(calls: &[Call]) -> bool {
     let appended = |call: &Call| if let Op::Append(key, _) = &call.op { Some(key.clone()) } else { None };
     let lists: SortedSet<Key> = calls.iter().filter_map(appended).collect();
     let reads = calls.iter().filter(|call| call.op.is_read());
     reads.filter_map(|call| call.op.key()).any(|key| lists.contains(key))
+}
+
+/// Returns whether calls alone can prove that one write arrived without another: some read shows a list, or a client reads two keys.
+pub fn show_order_of_writes(calls: &[Call]) -> bool {
+    let mut first_keys: BTreeMap<&str, Option<&Key>> = BTreeMap::new();
+    let mut reads = calls.iter().filter(|call| call.op.is_read());
+
+    show_lists(calls) || reads.any(|call| *first_keys.entry(&call.client).or_insert(call.op.key()) != call.op.key())
 }

@@ -102,10 +102,28 @@ impl<'a> Shown<'a> {
             (Op::Cas { key, expected, .. }, Ending::Ok(_)) => (key, expected),
             _ => return None,
         };
+        Some(self.reading_of_value(key, value, call.ended.map_or(u32::MAX, |end| end.place)))
+    }
+
+    /// Returns the writes that a read would show of the values that a replica stores at a place in the history.
+    pub fn reading_of_stored(&self, key: &Key, values: &[Datum], place: u32) -> Reading {
+        let mut all = Reading::default();
+
+        for value in if values.is_empty() { &[Datum::Absent] } else { values } {
+            let Reading { writes, deletions, foreign } = self.reading_of_value(key, value, place);
+            all.writes.extend(writes);
+            all.deletions.extend(deletions);
+            all.foreign = all.foreign.or(foreign);
+        }
+
+        all
+    }
+
+    fn reading_of_value(&self, key: &Key, value: &Datum, place: u32) -> Reading {
         let nothing = Writes::default();
         let writes = self.keys.get(key).unwrap_or(&nothing);
         if let Some(write) = writes.by_value.get(value).filter(|_| !writes.is_list) {
-            return Some(Reading { writes: vec![*write], ..Reading::default() });
+            return Reading { writes: vec![*write], ..Reading::default() };
         }
         let items: &[Datum] = match value {
             Datum::Absent => &[],
@@ -123,10 +141,10 @@ impl<'a> Shown<'a> {
             }
         }
         if items.is_empty() {
-            let begun = |index: &&usize| call.ended.is_none_or(|end| self.calls[**index].invoked < end);
+            let begun = |index: &&usize| self.calls[**index].invoked.place < place;
             reading.deletions = writes.deletions.iter().filter(begun).copied().collect();
         }
-        Some(reading)
+        reading
     }
 
     fn effects(&self) -> Vec<Option<Point>> {

@@ -9,7 +9,7 @@
 
 use super::Call;
 use super::shown::Shown;
-use pessimist_node::{SharedSort, SimSpan, SortedSet};
+use pessimist_node::{Key, SharedSort, SimSpan, SortedSet};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ReadStaleness {
@@ -20,7 +20,7 @@ pub struct ReadStaleness {
     pub behind: Option<SimSpan>,
 }
 
-/// Returns the staleness of each answered read of a written key, or an error with the reason why it cannot be judged.
+/// Returns the staleness of each answered read, or an error with the reason why it cannot be judged.
 pub fn staleness(calls: &[Call]) -> Result<Vec<ReadStaleness>, String> {
     let shown = Shown::new(calls)?;
     let mut reads = Vec::new();
@@ -43,6 +43,13 @@ pub fn staleness(calls: &[Call]) -> Result<Vec<ReadStaleness>, String> {
             reads.push(ReadStaleness { call, versions_behind: newer.len(), behind });
         }
     }
+
+    let written: SortedSet<&Key> = shown.keys().map(|(key, _)| key).collect();
+    let is_unwritten = |read: usize| shown.key(read).is_some_and(|key| !written.contains(key));
+    let fresh =
+        shown.reads().filter(|(read, it)| calls[*read].op.is_read() && is_unwritten(*read) && it.foreign.is_none());
+    reads.extend(fresh.map(|(call, _)| ReadStaleness { call, versions_behind: 0, behind: None }));
+
     reads.shared_sort_by_key(|read| read.call);
     Ok(reads)
 }

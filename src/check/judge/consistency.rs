@@ -238,23 +238,11 @@ impl Judge {
         Ok(check(&calls)?.map(|breach| self.violation_of(property, &calls, breach)))
     }
 
-    /// Checks a guarantee about the order of writes by the calls of clients, and then by the values that replicas store.
-    pub(crate) fn check_order_of_writes(
-        &self,
-        property: Property,
-        check: CallCheck,
-    ) -> Result<Option<Violation>, String> {
-        match self.check_calls(property, check)? {
-            None => self.early_write(property, &self.calls()),
-            violation => Ok(violation),
-        }
-    }
-
     /// Counts the calls that a session guarantee applies to: those whose client had already written, or read, something.
     pub(crate) fn count_session_calls(&self, property: Property) -> u64 {
         let calls = self.calls();
         let is_of_reads = matches!(property, Property::ReadYourWrites | Property::MonotonicReads);
-        if !is_of_reads && !self.knows_stores() && !sessions::show_lists(&calls) {
+        if !is_of_reads && !self.knows_stores() && !sessions::show_order_of_writes(&calls) {
             return 0;
         }
         let Ok(shown) = Shown::new(&calls) else { return 0 };
@@ -269,7 +257,7 @@ impl Judge {
     }
 
     /// Turns a breach that calls prove into a violation, at the event that reveals it.
-    fn violation_of(&self, property: Property, calls: &[Call], breach: Breach) -> Violation {
+    pub(crate) fn violation_of(&self, property: Property, calls: &[Call], breach: Breach) -> Violation {
         let shows = &calls[breach.shows];
         let node = client_of(shows, &self.cluster);
         let mut violation =

@@ -269,7 +269,6 @@ impl Judge {
         if let Some(service) = &mut self.service {
             service.boot(node);
             self.raft.resume(node);
-            self.broadcasts.keep_on_disk(node);
         }
         self.broadcasts.boot(node);
         self.intent.texts.forget(node);
@@ -284,6 +283,8 @@ impl Judge {
         if let (Some(service), &Fault::Wipe(node)) = (&mut self.service, fault) {
             service.wipe(node);
             self.raft.wipe(node);
+        }
+        if let Fault::Wipe(node) = *fault {
             self.broadcasts.wipe(node);
         }
         match *fault {
@@ -345,6 +346,11 @@ impl Judge {
                 self.raft.recovered(&mut context, index);
                 self.raft.model(node).former = None;
                 self.history.terms.insert(term);
+
+                // With a log, the index counts its entries.
+                if !self.evidence.has(FactKind::Appended) && !self.evidence.has(FactKind::Applied) {
+                    self.broadcasts.recovered(node, index);
+                }
             }
             Fact::Committed { index, .. } => self.raft.committed(&mut context, index),
             Fact::Applied { index, entry, operation } => {

@@ -9,7 +9,8 @@
 //!   index (Raft, §5.4.1). Nodes that declare no log are compared by the number of operations that they have applied.
 //!
 //! An operation *survives* if the survivor has applied it, or if the survivor's log holds it and either some node has
-//! applied it or some node knew that index to be committed. An effect outside of the system survives in any case.
+//! applied it or some node knew that index to be committed. An effect outside of the system survives in any case. If nobody
+//! leads and there is no log, no node's order decides, so a write also survives if a majority of its key's owners have applied it.
 //!
 //! In Raft the most up-to-date log holds every committed entry, so that an acknowledged write survives unless a property of
 //! Figure 3 is violated or a disk loses data. With asynchronous replication, the survivor of a failover lacks the writes that
@@ -30,7 +31,7 @@ use crate::judge::Judge;
 use crate::model::{Chain, Executed, Model};
 use crate::property::Property;
 use crate::violation::Violation;
-use pessimist_node::{NodeId, OperationId, SortedSet, leader_words};
+use pessimist_node::{NodeId, OperationId, SortedMap, SortedSet, leader_words};
 use std::cmp::Reverse;
 use std::sync::Arc;
 
@@ -39,6 +40,8 @@ pub struct Survivor<'a> {
     pub node: NodeId,
     model: &'a Model,
     applied: SortedSet<OperationId>,
+    /// The operations that each node of its group has applied; empty if the group has a leader or a log.
+    peers: SortedMap<NodeId, SortedSet<OperationId>>,
 }
 
 impl Judge {
@@ -84,7 +87,11 @@ impl Judge {
         };
         let node = leader.map(|(_, id)| id).or_else(|| models().max_by_key(up_to_date).map(|(id, _)| id))?;
         let model = &self.raft.models[node.index()];
-        Some(Survivor { node, model, applied: model.executed.operations().collect() })
+
+        let peers = models().filter(|_| leader.is_none() && model.log.last() == 0);
+        let peers = peers.map(|(id, model)| (id, model.executed.operations().collect())).collect();
+
+        Some(Survivor { node, model, applied: model.executed.operations().collect(), peers })
     }
 
     /// Returns whether an operation survives, as the module's documentation defines it.
@@ -99,7 +106,15 @@ impl Judge {
                 || may_be_undeclared
                 || survivor.applied.contains(&operation.id)
                 || self.consumption.effects.contains(operation.id)
+                || self.is_at_majority(survivor, operation)
         })
+    }
+
+    fn is_at_majority(&self, survivor: &Survivor<'_>, operation: &OperationHistory) -> bool {
+        let owners = operation.op.key().and_then(|key| self.writes.owners.get(key));
+        let peers = || survivor.peers.iter().filter(|(id, _)| owners.is_none_or(|owners| owners.contains(id)));
+
+        2 * peers().filter(|(_, applied)| applied.contains(&operation.id)).count() > peers().count()
     }
 
     /// Checks [`Property::AcksDurable`] as if the run ended now. Returns a violation for the first acknowledged write that does
@@ -140,6 +155,9 @@ impl Judge {
                 "{name}, which leads {}, does not have it at the end",
                 leader_words(&self.cluster).numbered(term)
             ),
+            None if model.runs && survivor.peers.len() > 1 => {
+                format!("nobody leads; neither a majority nor {name}, which has applied the most, has it")
+            }
             None if model.runs => {
                 format!("nobody leads, and {name}, whose log is the most up to date, does not have it")
             }

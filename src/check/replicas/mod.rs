@@ -1,4 +1,4 @@
-//! Properties of the values that replicas declare to store: convergence, no resurrection, and the order of writes.
+//! Properties of the values that replicas declare to store: convergence and no resurrection. `write_order` has two more.
 //!
 //! - *Convergence* (Shapiro and others, 2011): at the end of a run all running owners of a key hold the same values of it.
 //!   Messages that are still on the way are no excuse. The owners of a key are the declared ones
@@ -9,25 +9,20 @@
 //!   replica dropped the value. Values that a replica finds on its disk when it boots do not count, because it had not
 //!   dropped them. A read that returns an old value is only stale. A value also comes back if the nodes that acknowledged
 //!   the newer write lose it.
-//! - *MonotonicWrites* and *WritesFollowReads*, for registers: a replica stores a write before an earlier write that its
-//!   writer had made, or seen. If both are of the same key, the replica has gone back in time. If they are of two keys, a
-//!   quorum may hide the problem, so it counts only if some client saw the first write and then missed the other. A write
-//!   that a replica never stores is not counted as missing, because a later write may have overtaken it. Changes at the same
-//!   moment, as from a snapshot or a disk at boot, count as one step. A client that reads from different replicas may miss a
-//!   write although each replica stored the two in order: that violates *MonotonicReads* or causality, but neither of these.
 
 mod divergence;
 mod durable;
 pub mod holdings;
+mod write_order;
 
 use crate::client_history;
-use crate::client_history::{Call, KnownWrites, Shown};
+use crate::client_history::{Call, Shown};
 use crate::history::{Moment, OperationHistory};
 use crate::judge::Judge;
 use crate::judge::siblings::Storing;
 use crate::property::Property;
 use crate::violation::Violation;
-use pessimist_node::{Datum, EventId, Key, NodeId, SortedMap, SortedSet};
+use pessimist_node::{Datum, Key, NodeId, SortedMap, SortedSet};
 
 /// A value that came back on a replica.
 struct Return {
@@ -36,17 +31,6 @@ struct Return {
     given_up: Moment,
     write: usize,
     newer: usize,
-}
-
-/// A write that reached a replica before another one that should have preceded it.
-struct Early {
-    at: Moment,
-    node: NodeId,
-    write: usize,
-    cause: usize,
-    late: Moment,
-    /// If the writes are of two keys: a read that shows the first, and a later read that misses the other.
-    missed: Option<(usize, usize)>,
 }
 
 impl Judge {
@@ -208,98 +192,6 @@ impl Judge {
         let changes = self.history.uptimes(node);
         let next = changes.partition_point(|(moment, _)| *moment <= from);
         changes[next..].iter().take_while(|(moment, _)| *moment <= to).any(|(_, runs)| *runs)
-    }
-
-    /// Checks *MonotonicWrites* or *WritesFollowReads* on replicas: returns a violation for the first write that reached a
-    /// replica before another one that should have preceded it.
-    pub(crate) fn early_write(&self, property: Property, calls: &[Call]) -> Result<Option<Violation>, String> {
-        let shown = Shown::new(calls)?;
-        let known = KnownWrites::new(&shown, false);
-        let due = |write: usize| -> Vec<usize> {
-            match property {
-                Property::MonotonicWrites => known.own(write).to_vec(),
-                _ => known.seen(write).iter().map(|(seen, _)| *seen).collect(),
-            }
-        };
-        let mut found: Option<Early> = None;
-        for (node, since) in self.arrivals(&shown) {
-            let latest = since.values().map(|at| at.time).max();
-            for (&write, &at) in since.iter().filter(|(_, at)| Some(at.time) < latest) {
-                for cause in due(write) {
-                    let Some(late) = since.get(&cause).copied().filter(|late| late.time > at.time) else { continue };
-                    let is_first = found.as_ref().is_none_or(|first| at < first.at);
-                    let early = Early { at, node, write, cause, late, missed: None };
-                    if is_first && let Some(early) = self.is_visible(&shown, early) {
-                        found = Some(early);
-                    }
-                }
-            }
-        }
-        Ok(found.map(|early| self.tell_early(property, &shown, &early)))
-    }
-
-    /// Returns the early write if it has a visible effect: the replica goes back in time, or a client saw this write and
-    /// missed the other.
-    fn is_visible(&self, shown: &Shown<'_>, early: Early) -> Option<Early> {
-        let (key, other) = (shown.key(early.write)?, shown.key(early.cause)?);
-        if key == other {
-            // Lists are judged by their reads. If the replica keeps both values as siblings, it has not gone back.
-            let value =
-                |storing: &&Storing| (storing.at, storing.node, &storing.key) == (early.late, early.node, key);
-            let values = &self.writes.changes.iter().find(value)?.values;
-            let is_gone = !values.iter().any(|value| shown.writer(key, value) == Some(early.write));
-            return (is_gone && !shown.is_list(key)).then_some(early);
-        }
-        let showed = shown.reads().filter(|(_, reading)| reading.writes.contains(&early.write));
-        let missed = showed.flat_map(|(first, _)| {
-            let later = move |(read, _): &(usize, &_)| {
-                shown.key(*read) == Some(other)
-                    && shown.client(*read) == shown.client(first)
-                    && shown.calls[first].is_before(&shown.calls[*read])
-            };
-            shown.reads().filter(later).map(move |(read, reading)| (first, read, reading))
-        });
-        let mut missed =
-            missed.filter(|(_, read, it)| shown.missing(*read, it, std::iter::once(early.cause)).is_some());
-        missed.next().map(|(first, read, _)| Early { missed: Some((first, read)), ..early })
-    }
-
-    fn tell_early(&self, property: Property, shown: &Shown<'_>, early: &Early) -> Violation {
-        let (me, writer) = (self.name(early.node), shown.client(early.write));
-        let [write, cause] = [early.write, early.cause].map(|call| shown.operation(call));
-        let why = match property {
-            Property::MonotonicWrites => format!("{writer} had been told ok for {cause}"),
-            _ => format!("{writer} had seen {}", shown.tell(early.cause)),
-        };
-        let headline = format!("{me} stored {} before {}", shown.tell(early.write), shown.tell(early.cause));
-        let violation = Violation::new(property, early.at, early.node, headline)
-            .saw(format!("{why} when it started {write} in e{}", shown.calls[early.write].invoked.place))
-            .saw(format!("{me} stored {write} in {}, and {cause} in {}", early.at.event, early.late.event))
-            .blame([early.late.event]);
-        let Some((first, read)) = early.missed else { return violation };
-        let who = shown.client(read);
-        let ends = [first, read].map(|read| shown.calls[read].ended.map_or(0, |end| end.place));
-        let (before, after) = (shown.tell_read(first), shown.tell_read(read));
-        violation
-            .saw(format!("{who} read {before} in e{}, then {after} in e{}", ends[0], ends[1]))
-            .blame(ends.map(EventId))
-    }
-
-    /// Returns for each node the moment at which it first held each write.
-    fn arrivals(&self, shown: &Shown<'_>) -> SortedMap<NodeId, SortedMap<usize, Moment>> {
-        let mut arrivals: SortedMap<NodeId, SortedMap<usize, Moment>> = SortedMap::new();
-        for Storing { at, node, key, values } in self.writes.changes.iter() {
-            let since = arrivals.entry(*node).or_default();
-            for value in values.iter() {
-                let items =
-                    if let (true, Datum::List(items)) = (shown.is_list(key), value) { items } else { &[][..] };
-                let whole = std::iter::once(value).filter(|_| items.is_empty());
-                for write in whole.chain(items).filter_map(|item| shown.writer(key, item)) {
-                    since.entry(write).or_insert(*at);
-                }
-            }
-        }
-        arrivals
     }
 
     /// Returns the calls of the run for explanations, which use the scenario's nouns for clients.

@@ -9,6 +9,7 @@ pub mod dsl;
 mod evidence;
 mod intent;
 mod models;
+mod naive;
 mod omissions;
 mod order;
 mod promises;

@@ -23,6 +23,50 @@ fn integrity() {
     assert_eq!(invented.headline, "n2 delivers 8 from n1 which nobody broadcast");
 }
 
+#[test]
+fn two_broadcasts_of_one_value_are_two_messages() {
+    let twice = "n1 broadcasts 7 \n n1 broadcasts 7 \n n1 delivers 7 n1 \n n1 delivers 7 n1 \n n2 delivers 7 n1";
+    kept(&[Integrity, FifoDelivery, TotalOrder], twice);
+
+    assert_eq!(
+        broken(ReliableDelivery, &format!("{twice} \n n3 crashes")).headline,
+        "n2 never delivers 7 (broadcast 2) from n1"
+    );
+    assert_eq!(
+        broken(Integrity, &format!("{twice} \n n1 delivers 7 n1")).headline,
+        "n1 delivers 7 from n1 3 times, after 2 broadcasts"
+    );
+}
+
+#[test]
+fn deliveries_survive_a_restart_unless_the_node_has_lost_them() {
+    let history = |restart: &str, value: i64| {
+        format!(
+            "n1 broadcasts 1 \n n1 broadcasts 2 \n n2 delivers 1 n1 \n n2 crashes \n {restart} \n n2 delivers {value} n1"
+        )
+    };
+
+    kept(&[FifoDelivery], &history("n2 boots", 2));
+    broken(FifoDelivery, &history("n2 boots \n n2 recovers 0 0", 2));
+    broken(FifoDelivery, &history("n2 wiped \n n2 boots", 2));
+
+    kept(&[Integrity], &history("n2 boots \n n2 recovers 0 0", 1));
+    broken(Integrity, &history("n2 boots \n n2 recovers 1 0", 1));
+}
+
+#[test]
+fn a_value_that_is_repeated_after_a_restart_has_its_place_if_the_sender_remembers_it() {
+    let history = |boot: &str| {
+        format!(
+            "n1 broadcasts 1 \n n1 delivers 1 n1 \n n1 crashes \n {boot} \n n1 broadcasts 1 \n n1 broadcasts 2 \n \
+             n2 delivers 1 n1 \n n2 delivers 2 n1"
+        )
+    };
+
+    broken(FifoDelivery, &history("n1 boots \n n1 recovers 1 0"));
+    kept(&[FifoDelivery], &history("n1 boots"));
+}
+
 const ALL_DELIVER_ONE: &str = "n1 broadcasts 1 \n n1 delivers 1 n1 \n n2 delivers 1 n1 \n n3 delivers 1 n1 \n";
 
 #[test]

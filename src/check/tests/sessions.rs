@@ -146,6 +146,20 @@ fn writes_follow_reads_in_lists() {
 }
 
 #[test]
+fn the_order_of_writes_counts_across_keys() {
+    let own = "c1 0-1 x=1 \n c1 2-3 y=2 \n c2 4-5 y?2 \n";
+    assert_eq!(
+        broken(monotonic_writes, &format!("{own} c2 6-7 x?-")),
+        "c2 read y=2, then x=nothing: c1's y=2 without c1's x=1"
+    );
+    kept(&[monotonic_writes], &format!("{own} c2 6-7 x?1"));
+    kept(&[monotonic_writes], &format!("{own} c3 6-7 x?-"));
+    kept(&[writes_follow_reads], &format!("{own} c2 6-7 x?-"));
+
+    broken(writes_follow_reads, "c1 0-1 x+=1 \n c2 2-3 x?[1] \n c2 4-5 y+=2 \n c3 6-7 y?[2] \n c3 8-9 x?-");
+}
+
+#[test]
 fn causal_consistency() {
     // Bouajjani and others, section 3: WriteCOInitRead, WriteCORead, ThinAirRead, CyclicCO.
     let answer = "c1 0-1 x=1 \n c2 2-3 x?1 \n c2 4-5 y=1 \n c3 6-7 y?1 \n";

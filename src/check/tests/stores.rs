@@ -120,8 +120,9 @@ fn an_answer_must_not_arrive_before_its_question() {
     let seen = broken(WritesFollowReads, &format!("{early} n2 holds 1"));
     assert_eq!(seen.headline, "n2 stored c2's y=2 before c1's x=1");
     assert_eq!(seen.seen[2], "c1 read y=2 in e13, then x=nothing in e15");
+    assert_eq!(broken(WritesFollowReads, &early).headline, "n2 stored c2's y=2 without c1's x=1");
     // No violation if no replica stores the two in the wrong order, or if no client missed a write.
-    kept(WritesFollowReads, &early);
+    kept(WritesFollowReads, &early.replace("n2 holds-y 2", ""));
     kept(WritesFollowReads, &format!("{asked} n2 holds-y 2 \n n2 holds 1"));
     broken(CausallyConsistent, &early);
 }

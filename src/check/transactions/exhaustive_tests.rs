@@ -233,21 +233,42 @@ fn with_equal_values(history: &[Transaction], values: i64) -> Vec<Transaction> {
 
 /// Everybody may pay the same amount several times.
 #[test]
-fn equal_values_never_look_like_an_anomaly() {
-    let mut decided = 0;
+fn serial_histories_with_equal_values_keep_every_level() {
     for (seed, mut chance) in seeds(pessimist_testing::cases(1500)) {
-        let (count, values) = (chance.random_range(2..8), chance.random_range(1..4));
+        let (count, values) = (chance.random_range(2..30), chance.random_range(1..4));
         // Transactions that run one after another in the order of their beginnings.
         let history = with_equal_values(&random(&mut chance, Manner::Serial, count, 1, 2), values);
         for level in Isolation::ALL {
-            match Judge::new(&history).verdict(level, &mut || true) {
-                Verdict::Broken(anomaly) => panic!("seed {seed}, {level}: {anomaly:?} in {history:#?}"),
-                Verdict::Holds => decided += 1,
-                Verdict::Undecided(_) => {}
-            }
+            let verdict = Judge::new(&history).verdict(level, &mut || true);
+            assert_eq!(verdict, Verdict::Holds, "seed {seed}, {level}: {history:#?}");
         }
     }
-    assert!(decided > pessimist_testing::cases(1500), "only {decided} verdicts");
+}
+
+#[test]
+fn an_exhausted_search_of_serial_orders_agrees_with_the_definition() {
+    let mut broken = 0;
+
+    for (seed, mut chance) in seeds(pessimist_testing::cases(600)) {
+        let mut history = with_equal_values(&random(&mut chance, Manner::Serial, 6, 3, 2), 2);
+        let reads = history.iter_mut().flat_map(|transaction| &mut transaction.steps);
+        for step in reads.filter(|_| chance.random_bool(0.3)) {
+            if let Step::Read(_, Datum::Int(number)) = step {
+                *number = 1 - *number;
+            }
+        }
+
+        for level in [Isolation::Serializable, Isolation::StrictSerializable] {
+            let in_real_time = level == Isolation::StrictSerializable;
+            let tried = serial_order(&history, Some(&Datum::Absent), in_real_time, &mut || true);
+
+            let expected = holds_by_definition(&history, &Store::new(), level);
+            assert_eq!(matches!(tried, Tried::Found(_)), expected, "seed {seed}, {level}: {history:#?}");
+            broken += u32::from(!expected);
+        }
+    }
+
+    assert!(broken > 0);
 }
 
 #[test]

@@ -19,7 +19,7 @@
 //!
 //! There are no predicates, such as "all rows with a price above 5". Values under one key should differ: if two transactions write the same
 //! one, a read does not show which of them it saw. For registers the judge tries a limited number of interpretations; for lists it reports
-//! only the anomalies that do not depend on the answer.
+//! only the anomalies that do not depend on the answer. If that leaves the verdict open, `serial_orders` tries the orders of a small history.
 
 mod anomalies;
 pub(crate) mod assumption;
@@ -31,6 +31,7 @@ mod levels;
 mod lists;
 mod orders;
 mod registers;
+mod serial_orders;
 mod solver;
 pub mod story;
 
@@ -49,6 +50,7 @@ use facts::Facts;
 use orders::{Searched, order};
 use pessimist_node::{self as node, Cluster, Datum, Key, Op};
 use registers::{Choices, Interpretations};
+use serial_orders::{SerialOrder, Tried, serial_order};
 use std::sync::Arc;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -133,6 +135,11 @@ impl<'a> Judge<'a> {
         let fits = |facts: &Facts| matches!(order(facts, level, go_on), Searched::Order(_));
         let interpretation =
             self.has_choices.then(|| Interpretations::new(self.transactions, None).find(fits)).flatten();
+        let is_open = self.facts.doubt.is_some() && interpretation.is_none();
+        if is_open && let Some(order) = self.serial_order(level, go_on) {
+            return Assumption(order.assumed);
+        }
+
         let assumption = Assumption::from_facts(interpretation.as_ref().unwrap_or(&self.facts));
         let is_needed = !assumption.is_empty()
             && Judge::with_initial(self.transactions, Some(&Datum::Absent)).verdict(level, go_on) != Verdict::Holds;
@@ -148,20 +155,41 @@ impl<'a> Judge<'a> {
             indexes.sort_by_key(|index| positions[*index]);
             Some(indexes)
         };
-        match self.has_choices {
+        let found = match self.has_choices {
             true => Interpretations::new(self.transactions, self.initial).find_map(|facts| in_order(&facts)),
             false => in_order(&self.facts),
-        }
+        };
+
+        found.or_else(|| Some(self.facts.doubt.as_ref().and_then(|_| self.serial_order(level, go_on))?.indexes))
     }
 
     /// Judges one level. The search ends without a verdict when `go_on` returns false.
     pub fn verdict(&self, level: Isolation, go_on: &mut dyn FnMut() -> bool) -> Verdict {
-        match verdict(&self.facts, level, go_on) {
-            open @ Verdict::Undecided(Doubt::Ambiguous { .. }) if self.has_choices => {
-                self.interpreted(level, go_on).unwrap_or(open)
-            }
-            verdict => verdict,
+        let first = verdict(&self.facts, level, go_on);
+        if !matches!(first, Verdict::Undecided(Doubt::Ambiguous { .. })) {
+            return first;
         }
+
+        let interpreted = self.has_choices.then(|| self.interpreted(level, go_on)).flatten();
+        interpreted.or_else(|| self.serial_order(level, go_on).map(|_| Verdict::Holds)).unwrap_or(first)
+    }
+
+    /// Returns a serial order that proves a level. One in real time is the quickest to find, and proves them all.
+    fn serial_order(&self, level: Isolation, go_on: &mut dyn FnMut() -> bool) -> Option<SerialOrder> {
+        let mut find = |in_real_time: bool| match serial_order(self.transactions, self.initial, in_real_time, go_on) {
+            Tried::Found(order) => Some(order),
+            Tried::Exhausted | Tried::Stopped => None,
+        };
+
+        find(true).or_else(|| (level != Isolation::StrictSerializable).then(|| find(false)).flatten())
+    }
+
+    /// Returns whether a level needs a serial order, and every one has been tried in vain.
+    fn has_no_serial_order(&self, level: Isolation, go_on: &mut dyn FnMut() -> bool) -> bool {
+        let in_real_time = level == Isolation::StrictSerializable;
+
+        level >= Isolation::Serializable
+            && matches!(serial_order(self.transactions, self.initial, in_real_time, go_on), Tried::Exhausted)
     }
 
     /// Returns an anomaly that even read uncommitted forbids: an element that is appended twice, a value that nobody wrote, or a cycle of
@@ -187,7 +215,7 @@ impl<'a> Judge<'a> {
                 Searched::Stopped => return None,
             }
         }
-        if !interpretations.is_exhausted() {
+        if !interpretations.is_exhausted() && !self.has_no_serial_order(level, go_on) {
             return None;
         }
         // Only the mildest anomaly is certain, so take an interpretation that keeps the strongest level.

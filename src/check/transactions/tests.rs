@@ -282,8 +282,9 @@ fn a_long_circle_is_drawn_within_80_columns() {
 #[test]
 fn equal_values_leave_a_verdict_open_only_if_it_depends_on_them() {
     assert_eq!(judged(&overlapping(&["x=1", "x=1", "x?1"])), ["holds"; 4]);
-    assert_eq!(judged(&overlapping(&["x+1", "x+1", "x?[1]"])), ["?"; 4]);
-    assert_eq!(judged(&sequential(&["x+1", "x+2 x+1 x?[1,2,1]", "x?[1,2,1] x+3"])), ["?"; 4]);
+    assert_eq!(judged(&overlapping(&["x+1", "x+1", "x?[1]"])), ["holds"; 4]);
+    assert_ne!(judged(&sequential(&["x+1", "x+1", "x?[1]"]))[3], "holds");
+    assert_eq!(judged(&sequential(&["x+1", "x+2 x+1 x?[1,2,1]", "x?[1,2,1] x+3"])), ["holds"; 4]);
     assert_eq!(judged(&overlapping(&["x+1", "x+1", "x?[1]", "x+2 y+1", "x?- y?[1]"]))[SNAPSHOT], "G-single");
     assert_eq!(judged(&overlapping(&["x+1", "x+1", "y?-"])), ["holds"; 4]);
     assert_eq!(judged(&overlapping(&["x+1", "x+1", "x?[1]", "!y+1", "y?[1]"]))[0], "G1a, aborted read");

@@ -58,6 +58,7 @@ impl Judge {
                     return Finding::undecided(format!("{claim}: {omission}"));
                 }
                 let text = match end > moment.time {
+                    _ if self.is_quiet => format!("{claim}: not reached, and nothing more can happen{during}"),
                     true => format!("{claim}: not in the remaining {}{during}", brief(end.since(moment.time))),
                     false => format!("{claim}: not reached, and the run has no later event{during}"),
                 };

@@ -4,7 +4,7 @@ use crate::arguments;
 use crate::error::{CliError, Exit};
 use crate::invocation::Invocation;
 use crate::output;
-use pessimist_check::{Measure, Property};
+use pessimist_check::{CHOICES, Measure, Property};
 use pessimist_course::SourceDocumentation;
 use pessimist_node::FactKind;
 use pessimist_scenario::{library, nearest};
@@ -75,10 +75,30 @@ fn explained_facts(invocation: &Invocation, heading: &str, kinds: &[FactKind]) -
     })
 }
 
+/// Lists the choices in the definition of one property, or of all.
+fn explained_choices(only: Option<Property>) -> String {
+    let is_wanted =
+        |properties: &[Property]| only.is_none_or(|it| it.parts().iter().any(|it| properties.contains(it)));
+    let mut lines: Vec<String> = Vec::new();
+
+    for (properties, choice) in CHOICES.iter().filter(|(properties, _)| is_wanted(properties)) {
+        let names: Vec<&str> = properties.iter().map(|property| property.name()).collect();
+        lines.extend(hung("  ", &names.join(", ")));
+        lines.extend(hung("      ", choice));
+    }
+
+    if lines.is_empty() {
+        String::new()
+    } else {
+        format!("\nCHOICES that textbooks leave open\n{}\n", lines.join("\n"))
+    }
+}
+
 /// Explains the property with this name, and the facts that it needs.
 fn about_property(invocation: &Invocation, name: &str) -> Option<String> {
     let property = *Property::ALL.iter().find(|property| property.name() == name)?;
     let mut text = explained("PROPERTY, for Holds(..) and Violated(..)", &[property], Property::promise);
+    text += &explained_choices(Some(property));
     if !property.judged_by().is_empty() {
         text += &explained_facts(
             invocation,
@@ -112,7 +132,9 @@ pub fn help(invocation: &Invocation, topic: &str) -> Result<Exit, CliError> {
         "invariants" => Some(pessimist_condition::INVARIANTS.to_owned()),
         // Released hand-outs name the topic `promises`.
         "properties" | "promises" => Some(
-            explained("PROPERTIES, for Holds(..) and Violated(..)", Property::ALL, Property::promise) + WITHIN_MS,
+            explained("PROPERTIES, for Holds(..) and Violated(..)", Property::ALL, Property::promise)
+                + &explained_choices(None)
+                + WITHIN_MS,
         ),
         "measures" => {
             Some(explained("MEASURES, for AtLeast(.., 1) and AtMost(.., 1)", Measure::ALL, Measure::meaning))

@@ -16,7 +16,7 @@ use pessimist_explore::Purpose;
 use pessimist_explore::hunt::{self, Find, HuntDetails, Hunted, describe_model, hunt_with_details};
 use pessimist_explore::shrink::{Shrunk, Stand, expected_failure, shrink_checked};
 use pessimist_report::with_variant;
-use pessimist_scenario::{Registry, Scenario, exclusion_note, expecting_no_violation};
+use pessimist_scenario::{Registry, Scenario, exclusion_note, expecting_no_violation, only_for_searches};
 use pessimist_trace::{count_of, grouped, hung};
 use serde_json::json;
 use std::path::PathBuf;
@@ -202,16 +202,8 @@ impl HuntReport<'_> {
     }
 
     fn has_judged_nothing(&self) -> bool {
-        let has_claims = !self.scenario.expect.is_empty() || !self.only_for_searches().is_empty();
+        let has_claims = !self.scenario.expect.is_empty() || !only_for_searches(self.scenario).is_empty();
         has_claims && self.details.unchecked.len() + self.details.unjudged.len() == self.scenario.expect.len()
-    }
-
-    /// Returns the conditions that the field `explore` has, and the field `expect` has not.
-    fn only_for_searches(&self) -> Vec<&str> {
-        let is_expected = |text: &str| {
-            self.scenario.expect.iter().any(|it| matches!(&it.claim, Claim::Always(own) if own.that.trim() == text))
-        };
-        self.scenario.exploration.invariants.iter().map(|it| it.text()).filter(|text| !is_expected(text)).collect()
     }
 
     /// Returns the expectations that no hunt checks.
@@ -241,7 +233,7 @@ impl HuntReport<'_> {
         for claim in &self.sought {
             lines.extend(hung(UNCHECKED_HEAD, &format!("{claim}: no run of the hunt had this violation; try `run`")));
         }
-        for condition in self.only_for_searches() {
+        for condition in only_for_searches(self.scenario) {
             lines.extend(hung(
                 UNCHECKED_HEAD,
                 &format!("a condition of `explore`; add expect: [Always({condition:?})]"),

@@ -7,7 +7,7 @@ mod story;
 
 use crate::arguments::Which;
 use crate::bin;
-use crate::error::CliError;
+use crate::error::{CliError, Exit};
 use crate::files::input::{Input, input, trace};
 use crate::files::service_log::is_service_log;
 use crate::files::sink::Sink;
@@ -28,6 +28,22 @@ use std::path::Path;
 
 /// Time after which a run shows its progress: our choice.
 const UNNOTICED_SECONDS: f64 = 0.5;
+
+/// Number of events after which a run checks again that it has memory to go on: our choice.
+const EVENTS_BETWEEN_PROBES: u32 = 50_000;
+
+/// Returns whether the machine has the memory for a recorded run to go on. Its lists double when they grow, and Rust aborts if that fails.
+fn has_room(events: u32) -> bool {
+    // Our choice: more than the longest list needs for each event, and some room for the story.
+    const BYTES_PER_EVENT: usize = 128;
+    const SPARE_BYTES: usize = 32 << 20;
+
+    let mut probe: Vec<u8> = Vec::new();
+    let has_room = probe.try_reserve_exact((events as usize).saturating_mul(BYTES_PER_EVENT) + SPARE_BYTES).is_ok();
+
+    std::hint::black_box(probe);
+    has_room
+}
 
 /// A scenario that is ready to be run, and how the user named it.
 pub struct PreparedRun {
@@ -219,12 +235,16 @@ impl PreparedRun {
         // Lines of the run may go to the same terminal.
         let is_quiet = matches!(lines, Lines::None | Lines::Digest(_));
         let is_slow = self.runner.runner().is_some_and(|runner| runner.starts_processes());
+        let mut is_short_of_memory = false;
         let mut progress = |events: u32, time: SimTime| {
+            if events / EVENTS_BETWEEN_PROBES > reached.0 / EVENTS_BETWEEN_PROBES {
+                is_short_of_memory = !has_room(events);
+            }
             reached = (events, time);
             if is_slow || is_quiet && bar.seconds() >= UNNOTICED_SECONDS {
                 bar.set_message(format!("{} events, at {time} s; Ctrl-C stops", grouped(events.into())));
             }
-            !interrupted()
+            !interrupted() && !is_short_of_memory
         };
         let runner = match &self.runner {
             Source::Runner(runner) => runner,
@@ -232,12 +252,13 @@ impl PreparedRun {
             Source::Trace(record) => {
                 let opened = interruptible(|| record.open(&self.scenario, lines, &mut progress));
                 bar.clear_if_drawn();
-                return opened;
+                return if is_short_of_memory { Err(self.short_of_memory(reached)) } else { opened };
             }
         };
         let opened = interruptible(|| runner.open_to_panic(self.scenario.plan.seed, lines, &mut progress));
         bar.clear_if_drawn();
         let opened = opened.map_err(|failure| match failure {
+            Failure::Interrupted if is_short_of_memory => self.short_of_memory(reached),
             Failure::Interrupted => {
                 let (events, until) = (grouped(reached.0.into()), self.scenario.plan.until);
                 let in_words =
@@ -254,6 +275,16 @@ impl PreparedRun {
             message!("note: the branch after {was} now continues after {is}, the only event that matches");
         }
         Ok(opened)
+    }
+
+    fn short_of_memory(&self, (events, time): (u32, SimTime)) -> CliError {
+        let text = format!(
+            "{}: the machine is short of memory after {} events, at {time} s\n\
+             Shorten the run with --until, or use sweep, which does not keep the events.",
+            self.called,
+            grouped(events.into())
+        );
+        CliError::Message(Exit::Undecided, text)
     }
 
     /// Opens the run, and writes it as a trace.

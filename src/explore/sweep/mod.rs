@@ -6,6 +6,7 @@
 //!
 //! A seed that gives an expectation nothing to judge is listed among the failing ones, with [`Unjudged`] lines instead of a failure, so
 //! that the files have one format for both. Such seeds fail the sweep only if every seed gave the same expectation nothing to judge.
+//! A seed whose run is stopped because it might never end is listed too. It fails only if it has violated safety by then.
 
 mod file;
 pub(crate) mod mark;
@@ -22,7 +23,7 @@ use crate::coverage::Reached;
 use crate::failure::failure_of;
 use crate::first_failure::judge_in_turns;
 use crate::parallel::in_parallel;
-use crate::{Unjudged, is_endless};
+use crate::{Purpose, Unjudged, is_endless};
 use pessimist_check::Feature;
 use pessimist_kernel::StopReason;
 use pessimist_node::{SimTime, SortedMap};
@@ -42,6 +43,12 @@ const ROUND: u64 = 8;
 
 /// The same number for runs that take turns, of which each thread has many at a time.
 const ROUND_IN_TURNS: u64 = 128;
+
+/// If the runs of this many first seeds are all stopped, the scenario is at fault, and the sweep ends. Our choice.
+const HOPELESS_SEEDS: u64 = 8;
+
+/// The beginning of the text of a seed whose run was stopped.
+const STOPPED: &str = "STOPPED ";
 
 /// The seeds to run, and whether to measure coverage.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -103,6 +110,11 @@ impl Failing {
     pub fn unjudged(&self) -> Vec<Unjudged<'_>> {
         self.what.lines().map(Unjudged::read).collect::<Option<_>>().unwrap_or_default()
     }
+
+    /// Returns whether the run has no verdict, because it was stopped.
+    pub fn is_stopped(&self) -> bool {
+        self.what.starts_with(STOPPED)
+    }
 }
 
 /// A block of seeds after all of them have run.
@@ -147,7 +159,12 @@ impl Swept {
 
     /// Returns the seeds that broke or missed an expectation.
     pub fn failed(&self) -> impl Iterator<Item = &Failing> {
-        self.failing.iter().filter(|failing| failing.unjudged().is_empty())
+        self.failing.iter().filter(|failing| failing.unjudged().is_empty() && !failing.is_stopped())
+    }
+
+    /// Returns the seeds whose runs were stopped without a verdict.
+    pub fn stopped(&self) -> impl Iterator<Item = &Failing> {
+        self.failing.iter().filter(|failing| failing.is_stopped())
     }
 
     /// Returns the expectations for which some seeds gave nothing to judge.
@@ -181,7 +198,7 @@ pub struct Gap<'a> {
 /// The reason why a sweep cannot continue.
 #[derive(Debug)]
 pub enum Trouble {
-    /// A run that would never end.
+    /// A run that would never end. In a sweep, the runs of all the first seeds are like it.
     Endless(StopReason, SimTime),
     /// A run that gave no result.
     Failed(Failure),
@@ -250,7 +267,10 @@ pub fn sweep_noting(
         };
         let mut runs = runs.into_iter().map_while(|run| run).inspect(|run| run.iter().for_each(|run| tally.add(run)));
         for seeds in blocks {
-            let Some(block) = block(seeds, &mut runs)? else { return Ok(Ended::Interrupted) };
+            let Some((block, stop)) = block(seeds, &mut runs)? else { return Ok(Ended::Interrupted) };
+            if let Some((over, end)) = stop.filter(|_| is_hopeless(asked, swept, &block)) {
+                return Err(Trouble::Endless(over, end));
+            }
             keep(&block)?;
             swept.add(block);
             if is_quiet(swept) {
@@ -261,8 +281,20 @@ pub fn sweep_noting(
     Ok(Ended::Quiet)
 }
 
+/// Returns whether the runs of all seeds so far were stopped, and these are enough to give up.
+fn is_hopeless(asked: &Asked, swept: &Swept, next: &Block) -> bool {
+    let seeds = swept.seeds + next.seeds.end - next.seeds.start;
+    let stopped = swept.failing.iter().chain(&next.failing).take_while(|failing| failing.is_stopped());
+
+    stopped.count() as u64 == seeds && seeds >= HOPELESS_SEEDS.min(asked.count())
+}
+
+/// Why and when a run was stopped.
+type Stop = (StopReason, SimTime);
+
 struct Run {
     seed: u64,
+    stop: Option<Stop>,
     events: u32,
     failure: Option<String>,
     notes: tally::Notes,
@@ -289,7 +321,12 @@ fn runs_in_turns(
 fn run(scenario: &Scenario, seed: u64, coverage: bool, ending: Ending) -> Run {
     let mut reached = coverage.then(Reached::default);
     let mut outcomes = Vec::new();
+    let mut stop = None;
     let (events, failure, notes) = match ending {
+        Ending::Finished(judged, _) if is_endless(judged.over) => {
+            stop = Some((judged.over, judged.end));
+            (judged.events, Some(describe_stopped(scenario, &judged)), tally::Notes::from_run(scenario, &judged))
+        }
         Ending::Finished(judged, features) => {
             if let Some(reached) = &mut reached {
                 reached.add(seed, &features);
@@ -299,7 +336,21 @@ fn run(scenario: &Scenario, seed: u64, coverage: bool, ending: Ending) -> Run {
         }
         Ending::Panicked(failure) => (0, Some(failure), tally::Notes::default()),
     };
-    Run { seed, events, failure, notes, outcomes, reached }
+    Run { seed, stop, events, failure, notes, outcomes, reached }
+}
+
+/// Describes the failure that a stopped run had already, or else the stop.
+fn describe_stopped(scenario: &Scenario, run: &CheckedRun) -> String {
+    if let Some(failure) = Purpose::Unfinished.failure_so_far(scenario, &run.judge, run.end) {
+        return failure.describe(scenario, run);
+    }
+
+    match run.over {
+        StopReason::Events => {
+            format!("{STOPPED}at {} s: it has used up its {} events", run.end, scenario.plan.max_events)
+        }
+        _ => format!("{STOPPED}at {} s: time stands still", run.end),
+    }
 }
 
 /// The end of a run that does not stop a sweep or a hunt.
@@ -316,24 +367,28 @@ pub(crate) fn run_seed(runner: &dyn Runner, seed: u64, coverage: bool) -> Result
 
 fn ending(run: Result<(CheckedRun, Vec<Feature>), Failure>) -> Result<Ending, Trouble> {
     match run {
-        Ok((CheckedRun { over, end, .. }, _)) if is_endless(over) => Err(Trouble::Endless(over, end)),
         Ok((judged, features)) => Ok(Ending::Finished(Box::new(judged), features)),
         Err(failure @ Failure::Panicked(_)) => Ok(Ending::Panicked(failure.to_string())),
         Err(failure) => Err(Trouble::Failed(failure)),
     }
 }
 
-/// Combines the next runs into a block. Returns `None` if there are not enough of them.
-fn block(seeds: Range<u64>, runs: &mut dyn Iterator<Item = Result<Run, Trouble>>) -> Result<Option<Block>, Trouble> {
+/// Combines the next runs into a block. Also returns the first stop among them. Returns `None` if there are not enough of them.
+fn block(
+    seeds: Range<u64>,
+    runs: &mut dyn Iterator<Item = Result<Run, Trouble>>,
+) -> Result<Option<(Block, Option<Stop>)>, Trouble> {
+    let mut stop = None;
     let mut block = Block { seeds: seeds.clone(), events: 0, failing: vec![], reached: None };
     for seed in seeds {
         let Some(run) = runs.next().transpose()? else { return Ok(None) };
         debug_assert_eq!(run.seed, seed, "runs come in order");
+        stop = stop.or(run.stop);
         block.events += u64::from(run.events);
         block.failing.extend(run.failure.map(|what| Failing { seed, what }));
         if let Some(reached) = run.reached {
             block.reached.get_or_insert_default().join(&reached);
         }
     }
-    Ok(Some(block))
+    Ok(Some((block, stop)))
 }

@@ -9,29 +9,83 @@ use std::collections::BTreeMap;
 /// Maximum number of open operations in a history without processes, because each end is compared with all of them.
 const MAX_OPEN: usize = 1000;
 
-/// Sorts the entries by `:index` if that gives a single order. Otherwise the order of the file counts.
+/// Sorts the entries by `:index` if that gives a single order, and else by `:time` if all have one. Otherwise the order of the file counts.
 pub(super) fn order(said: &mut [Said], notes: &mut Vec<String>) {
-    let Some(line) = first_decrease(said, |said| said.index) else {
-        if let Some(line) = first_decrease(said, |said| said.time).filter(|_| said[0].index.is_none()) {
-            notes.push(format!(":time decreases on line {line}; without :index, the order of the file counts"));
+    let by_index = first_decrease(said, |said| said.index);
+    let obstacle = obstacle_to_indexes(said);
+
+    let note = match (by_index, first_decrease(said, |said| said.time), obstacle) {
+        (None, _, None) | (None, None, _) => return,
+
+        (Some(line), _, None) => {
+            said.sort_by_key(|said| said.index);
+            renumber(said);
+            format!(":index decreases on line {line}, so the entries were sorted by :index and numbered from 1")
         }
-        return;
+
+        (_, Some(line), Some(_)) if obstacle_to_times(said).is_none() => {
+            sort_by_time(said);
+            renumber(said);
+            format!(
+                ":time decreases on line {line}, so the entries were sorted by :time and numbered from 1; calls that touch overlap"
+            )
+        }
+
+        (Some(line), _, Some(obstacle)) => {
+            format!(":index decreases on line {line}, but {obstacle}, so the order of the file counts")
+        }
+
+        (None, Some(line), Some(_)) => {
+            let obstacle = obstacle_to_times(said).unwrap_or_default();
+            format!(":time decreases on line {line}, but {obstacle}, so the order of the file counts")
+        }
     };
+
+    notes.push(note);
+}
+
+/// Returns the reason why the indexes give no single order.
+fn obstacle_to_indexes(said: &[Said]) -> Option<String> {
     let mut indexes: Vec<(Option<i64>, u32)> = said.iter().map(|said| (said.index, said.line)).collect();
     indexes.sort_unstable();
-    let obstacle = match (indexes[0], indexes.windows(2).find(|pair| pair[0].0 == pair[1].0)) {
-        ((None, line), _) => format!("line {line} has none"),
-        (_, Some(pair)) => format!("lines {} and {} have the same one", pair[0].1, pair[1].1),
-        _ => {
-            said.sort_by_key(|said| said.index);
-            said.iter_mut().zip(1..).for_each(|(said, number)| said.number = number);
-            notes.push(format!(
-                ":index decreases on line {line}, so the entries were sorted by :index and numbered from 1"
-            ));
-            return;
+
+    if let (None, line) = indexes.first()? {
+        return Some(format!("line {line} has none"));
+    }
+
+    let pair = indexes.windows(2).find(|pair| pair[0].0 == pair[1].0)?;
+    Some(format!("lines {} and {} have the same one", pair[0].1, pair[1].1))
+}
+
+/// Returns the reason why the times give no order that can have happened.
+fn obstacle_to_times(said: &[Said]) -> Option<String> {
+    let mut begun: BTreeMap<&Process, u64> = BTreeMap::new();
+
+    said.iter().find_map(|entry| {
+        let Some(time) = entry.time else { return Some(format!("line {} has none", entry.line)) };
+
+        if entry.kind == Type::Invoke {
+            begun.insert(&entry.process, time);
+            return None;
         }
-    };
-    notes.push(format!(":index decreases on line {line}, but {obstacle}, so the order of the file counts"));
+
+        let is_too_early = entry.process != Process::Missing && begun.remove(&entry.process) > Some(time);
+        is_too_early.then(|| format!("the operation of line {} would end before it began", entry.line))
+    })
+}
+
+/// Sorts by time. Calls of different processes that touch count as overlapping: at each time, ends come last unless their process goes on.
+fn sort_by_time(said: &mut [Said]) {
+    said.sort_by_key(|said| said.time);
+
+    for at_once in said.chunk_by_mut(|one, next| one.time == next.time).filter(|at_once| at_once.len() > 1) {
+        let last_numbers: BTreeMap<Process, u32> = at_once.iter().map(|it| (it.process.clone(), it.number)).collect();
+        at_once.sort_by_key(|it| it.kind != Type::Invoke && last_numbers[&it.process] == it.number);
+    }
+}
+
+fn renumber(said: &mut [Said]) {
+    said.iter_mut().zip(1..).for_each(|(said, number)| said.number = number);
 }
 
 /// Returns the first line on which a field is smaller than it was before.

@@ -192,7 +192,31 @@ fn the_index_decides_the_order_if_it_gives_one() {
     assert!(notes(text).contains("line 3, so the entries were sorted"));
     assert!(notes(&text.replace(":index 0", ":index 2")).contains("lines 1 and 4 have the same one"));
     assert!(notes(&text.replace(":index 0", "")).contains("line 4 has none"));
-    assert!(notes(&text.replace(":index", ":time")).contains(":time decreases on line 3"));
+
+    let timed = text.replace(":index", ":time");
+    assert_eq!(calls(&timed, Kind::Register).len(), 2);
+    assert!(notes(&timed).contains(":time decreases on line 3, so the entries were sorted by :time"));
+    assert!(notes(&timed.replace(":time 3", ":time 1")).contains("line 2 would end before it began"));
+}
+
+#[test]
+fn times_decide_the_order_and_calls_that_touch_overlap() {
+    let is_write_first = |read_begins: u32| {
+        let text = format!(
+            "{{:time {read_begins}, :type :invoke, :process 1, :f :read}}\n{{:time 9, :type :ok, :process 1, :f :read}}\n\
+            {{:time 1, :type :invoke, :process 0, :f :write, :value 1}}\n{{:time 2, :type :ok, :process 0, :f :write, :value 1}}\n"
+        );
+        let calls = read(&text, Kind::Register).unwrap().calls;
+        calls[0].is_before(&calls[1])
+    };
+
+    assert_eq!([2, 3].map(is_write_first), [false, true]);
+}
+
+#[test]
+fn an_operation_must_end_with_the_key_that_it_began_with() {
+    let text = "{:process 0, :type :invoke, :f :put, :key :a, :value 1}\n{:process 0, :type :ok, :f :put, :key :b, :value 1}";
+    assert!(read(text, Kind::KeyValue).err().unwrap().text.contains("another :key than it began on line 1"));
 }
 
 #[test]

@@ -129,6 +129,13 @@ impl Pairing {
             let text = format!("process {} ends a read of another key than it began on line {line}", said.process);
             return wrong(text, "[key value] with the same key at the beginning and the end");
         }
+        if let Some(key) = said.key.as_ref().filter(|key| **key != Edn::Nil).map(key_of)
+            && self.calls[call].op.key().is_some_and(|begun| *begun != key)
+        {
+            let text =
+                format!("process {} ends :{name} with another :key than it began on line {line}", said.process);
+            return wrong(text, "the same :key at the beginning and the end");
+        }
         let returned = self.inner(&said.value);
         let endings = match (said.kind, &self.calls[call].op, returned) {
             (Type::Ok, Op::Take(_), Edn::Items(items)) if *name == *"drain" => self.drained(items),

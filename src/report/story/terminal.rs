@@ -5,14 +5,13 @@ use super::setting::{in_words, own_introduction};
 use super::stamps::stamped_events;
 use super::verdicts::{affirmed, judgements, lesson, own_tests, remarks, shown_violations, unjudged};
 use crate::commands::{RunCommand, ScenarioCommand, with_variant};
-use pessimist_check::Skip;
-use pessimist_check::{Claim, Measure, Question, Ruling, Verdict, Violation};
+use pessimist_check::{Claim, Judge, Measure, Property, Question, Ruling, Skip, Verdict, Violation};
 use pessimist_explain::{Glyphs, Posed, Printed, Report, RunIndex};
 use pessimist_explore::leader_note;
 use pessimist_node::{EventId, Fact, Fault};
 use pessimist_scenario::{
     RecordedRun, Runner, Scenario, describe_recorded_stall, exclusion_note, is_changed, skip_notes, stall_lines,
-    waiting_for,
+    unchecked_note, waiting_for,
 };
 use pessimist_trace::{COLUMNS, wrap};
 
@@ -167,9 +166,11 @@ impl TerminalStory<'_> {
         findings.unjudged = unjudged(rulings);
         findings.notes = remarks(scenario, rulings);
         findings.notes.extend(self.runner.and_then(|runner| exclusion_note(scenario, runner)));
+        findings.notes.extend(leap_note(scenario, &opened.judge));
         if self.source == RunSource::Scenario && !is_changed(scenario) {
             findings.notes.extend(skip_notes(scenario, &opened.judge, |_| true));
             findings.notes.extend(leader_note(scenario, &opened.judge));
+            findings.notes.extend(unchecked_note(scenario).filter(|_| findings.intro.is_none() || verbose));
         } else {
             // A change by hand, or an early end, can be the reason that a fault is still waiting.
             let was_due = |skip: Skip| skip.found_no_node() || matches!(skip, Skip::NoEffect(_));
@@ -228,4 +229,13 @@ impl TerminalStory<'_> {
         next.push((self.scenario_command)("sweep", self.variant, &["--seeds", seeds]));
         next
     }
+}
+
+/// Explains a false statement about the time, if a leap second may be its cause.
+fn leap_note(scenario: &Scenario, judge: &Judge) -> Option<String> {
+    let time = judge.violation(Property::ClockError)?.time;
+    let has_leapt = scenario.plan.clocks.values().filter_map(|clock| clock.leap.as_ref()).any(|leap| leap.at <= time);
+
+    has_leapt
+        .then(|| "the true time ignores leap seconds, so a clock that follows one is a second behind it".to_owned())
 }

@@ -117,7 +117,7 @@ fn is_own_test(scenario: &Scenario, claim: &Claim) -> bool {
         Claim::Eventually { .. } if is_saved_miss(scenario, claim) => false,
         Claim::Eventually { that, after, .. } => that.label().is_some() || after.is_some(),
         // A lesson's story tells the values that matter. Elsewhere this line can be the only one that has the value.
-        Claim::Got(..) => pessimist_scenario::intro(scenario).is_some(),
+        Claim::Got(..) | Claim::AtMost(..) | Claim::AtLeast(..) => pessimist_scenario::intro(scenario).is_some(),
         _ => true,
     }
 }

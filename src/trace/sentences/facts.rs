@@ -8,8 +8,8 @@ use crate::record::Trace;
 use crate::words::false_date;
 use pessimist_node::Sentence::{self, Does, Notes, Whole};
 use pessimist_node::{
-    Cluster, Datum, EventId, Fact, NodeId, OperationId, Wording, bare, clock_words, describe_fact, fine_millis,
-    leader_words, with_ballot_rank, words_of,
+    Cluster, Datum, EventId, Fact, FactKind, NodeId, OperationId, Wording, bare, clock_words, describe_fact,
+    fine_millis, leader_words, with_ballot_rank, words_of,
 };
 
 /// Describes the fact of an event as a sentence about its node.
@@ -24,7 +24,8 @@ pub(super) fn sentence(trace: &Trace, id: EventId) -> Sentence {
         Fact::Compacted { index, .. } => format!("replaces its log up to entry {index} by a snapshot"),
         Fact::Installed { index, .. } => format!("takes over a snapshot up to entry {index}"),
         Fact::Recovered { index, term } => {
-            format!("finds {} and a log up to entry {index} on its disk", leaders.numbered(*term))
+            let log = || format!("finds {} and a log up to entry {index} on its disk", leaders.numbered(*term));
+            remembered_deliveries(trace, *index).unwrap_or_else(log)
         }
         Fact::Committed { index, .. } => format!("knows that the log is committed up to entry {index}"),
         Fact::Applied { index, operation: Some(id), .. } => own_words(trace, *id, |words| &words.applies, None)
@@ -135,4 +136,15 @@ fn subject_text(trace: &Trace, about: &Datum) -> String {
         Some(record) => operation_name(trace, record.operation.id),
         None => words_of(trace.cluster()).values.get(&text).cloned().unwrap_or(text),
     }
+}
+
+/// Tells what a fact `Recovered` with this index means, if the run is of a broadcast without a log.
+pub fn remembered_deliveries(trace: &Trace, count: u64) -> Option<String> {
+    let has = |kind: FactKind| trace.facts().any(|(.., fact)| fact.kind() == kind);
+    let is_broadcast = !has(FactKind::Appended) && !has(FactKind::Applied) && has(FactKind::Delivered);
+
+    is_broadcast.then(|| match count {
+        0 => "begins anew, and remembers no delivery".to_owned(),
+        _ => format!("remembers {count} of its deliveries"),
+    })
 }

@@ -13,6 +13,7 @@ mod tests;
 mod values;
 
 pub use changes::idle_fault;
+pub use facts::remembered_deliveries;
 pub use faults::{fault_clause, fault_event_text, fault_remark, fault_sentence, fault_text, own_fault_words, way};
 pub use nodes::{NAMED, alternatives, called, listed, nodes_text};
 pub use operations::{

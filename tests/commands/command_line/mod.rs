@@ -32,6 +32,7 @@ mod service_libraries;
 mod services;
 mod stored_results;
 mod sweeps;
+mod verdicts;
 mod why;
 
 fn execute(arguments: &[&str]) -> Output {
@@ -539,7 +540,7 @@ fn golden_verdicts_on_transactions() {
         (skew.to_owned(), &["--isolation", "snapshot-isolation"]),
         (of("stale.txt", stale), &[]),
         (of("stale.txt", stale), &["--isolation", "serializable", "--format", "json"]),
-        (of("twice.txt", twice), &["--isolation", "serializable"]),
+        (of("twice.txt", twice), &[]),
         (of("mixed.txt", mixed), &[]),
         (of("changed.txt", changed), &[]),
         (of("step.txt", "0 :invoke :txn [[:cas x 1]]\n"), &[]),

@@ -222,9 +222,6 @@ fn a_run_in_which_nothing_happens_says_why_it_ends() {
         expect: [Eventually(that: "count(Delivered) = 1", within: "1s")], until: "2s", seed: 1)"#;
     folder.write("lab/scenarios/mine.ron", scenario);
     let printed = folder.expect(1, &["test", "lab", "--only", "mine"]);
-    assert_has(
-        &printed,
-        &["not reached, and the run has no later event", "none is set, and no message is in flight"],
-    );
+    assert_has(&printed, &["not reached, and nothing more can happen", "none is set, and no message is in flight"]);
     assert_has(&printed, &["Also failed: \"scenarios/mine.ron with 20 seeds\""]);
 }

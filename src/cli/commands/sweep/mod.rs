@@ -15,7 +15,7 @@ use mark::MarkedCode;
 use pessimist_explore::coverage::Reached;
 use pessimist_explore::sweep;
 use pessimist_explore::sweep::{Asked, Block, Ended, Failing, Gap, Header, Part, Recording, Swept, Tally};
-use pessimist_scenario::{Runner, Scenario, exclusion_note};
+use pessimist_scenario::{Runner, Scenario, exclusion_note, unchecked_note};
 use pessimist_trace::layout::GLUE;
 use pessimist_trace::{count_of, hung, plain};
 use rayon::ThreadPool;
@@ -113,7 +113,9 @@ pub fn sweep(invocation: &Invocation, sweep: &Sweep) -> Result<Exit, CliError> {
     let report = SweepReport { printer: &invocation.printer, header: &header, swept: &swept, in_file, doubt };
     report.print(sweep.format)?;
     print_outcomes(&tally);
-    tally.notes().iter().for_each(|note| message!("{}", hung("note: ", &plain(note)).join("\n")));
+    for note in tally.notes().into_iter().chain(unchecked_note(&scenario)) {
+        message!("{}", hung("note: ", &plain(&note)).join("\n"));
+    }
     if before.0 > 0 {
         message!("the file already had {}", count_of(before.0 as usize, "seed"));
     }
@@ -247,9 +249,13 @@ pub struct SweepReport<'a> {
 }
 
 impl SweepReport<'_> {
-    /// Returns success if no seed failed and every expectation had something to judge in at least one seed.
+    /// Returns success if no seed failed or was stopped, and every expectation had something to judge in at least one seed.
     pub fn exit(&self) -> Exit {
-        if self.swept.is_as_expected() { Exit::Met } else { Exit::Broken }
+        match (self.swept.is_as_expected(), self.swept.stopped().next()) {
+            (false, _) => Exit::Broken,
+            (true, Some(_)) => Exit::Undecided,
+            (true, None) => Exit::Met,
+        }
     }
 
     pub fn print(&self, format: Plain) -> Result<(), CliError> {
@@ -273,7 +279,8 @@ impl SweepReport<'_> {
     fn text(&self) -> Result<(), CliError> {
         let Swept { seeds, events, .. } = *self.swept;
         let failing: Vec<&Failing> = self.swept.failed().collect();
-        let unjudged = (self.swept.failing.len() - failing.len()) as u64;
+        let stopped = self.swept.stopped().count() as u64;
+        let unjudged = (self.swept.failing.len() - failing.len()) as u64 - stopped;
         let listed = if self.in_file { MAX_LISTED } else { usize::MAX };
         for Failing { seed, what } in failing.iter().take(listed) {
             print(&format!("seed {seed}  {what}\n  {}", self.command(*seed)))?;
@@ -281,13 +288,17 @@ impl SweepReport<'_> {
         if failing.len() > listed {
             print(&format!("and {} more, listed in the file", count_of(failing.len() - listed, "seed")))?;
         }
+        for Failing { seed, what } in self.swept.stopped().take(MAX_LISTED) {
+            print(&format!("seed {seed}  {what}\n  {}", self.command(*seed)))?;
+        }
         for Gap { claim, why, first, seeds: count } in self.swept.gaps() {
             let which = if count == seeds { "in every seed" } else { &format!("in {count} of {seeds} seeds") };
             print(&format!("NOTHING TO JUDGE {which}  {claim}: {why}\n  {}", self.command(first)))?;
         }
         let failed = failing.len() as u64;
-        let apart = if unjudged == 0 { String::new() } else { format!(", {unjudged} with nothing to judge") };
-        let ([start, end], part, met) = (self.seeds(), self.header.asked().part, seeds - failed - unjudged);
+        let others = [(unjudged, "with nothing to judge"), (stopped, "stopped")].into_iter().filter(|it| it.0 > 0);
+        let apart: String = others.map(|(count, what)| format!(", {count} {what}")).collect();
+        let ([start, end], part, met) = (self.seeds(), self.header.asked().part, seeds - failed - unjudged - stopped);
         let part = if part == Part::WHOLE { String::new() } else { format!(", part {part}") };
         print(&format!(
             "{seeds} seeds ({start}..{end}{part}): {met} as expected, {failed} not{apart}; {events} events"
@@ -329,6 +340,7 @@ impl SweepReport<'_> {
             let unjudged: Vec<_> =
                 one.unjudged().iter().map(|it| json!({"claim": it.claim, "why": it.why})).collect();
             print(&match unjudged.is_empty() {
+                _ if one.is_stopped() => json!({"seed": seed, "stopped": what, "command": command}).to_string(),
                 true => json!({"seed": seed, "failure": what, "command": command}).to_string(),
                 false => json!({"seed": seed, "nothing_to_judge": unjudged, "command": command}).to_string(),
             })?;
@@ -336,8 +348,12 @@ impl SweepReport<'_> {
         let asked = self.header.asked();
         let failed = self.swept.failed().count();
         let mut summary = json!({"seeds": self.seeds(), "runs": seeds, "failing": failed, "events": events});
-        if failed < failing.len() {
-            summary["nothing_to_judge"] = json!(failing.len() - failed);
+        let stopped = self.swept.stopped().count();
+        if failed + stopped < failing.len() {
+            summary["nothing_to_judge"] = json!(failing.len() - failed - stopped);
+        }
+        if stopped > 0 {
+            summary["stopped"] = json!(stopped);
         }
         if asked.part != Part::WHOLE {
             summary["part"] = json!([asked.part.number, asked.part.of]);

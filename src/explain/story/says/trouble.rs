@@ -6,7 +6,7 @@ use crate::words::{exact_span, listed};
 use pessimist_node::{ClockChange, EventId, Fault, NodeId, OperationId, SimSpan, leader_words, words_of};
 use pessimist_trace::{
     Trace, called, fault_clause, fault_event_text, fault_remark, fault_sentence, operation_name, own_fault_words,
-    spaced_units,
+    remembered_deliveries, spaced_units,
 };
 
 #[derive(Clone, Debug, PartialEq)]
@@ -58,9 +58,10 @@ impl Trouble {
                 None => format!("the scenario calls this moment \"{name}\""),
             },
             Trouble::FromStart { nodes, fault } => from_start(trace, nodes, fault),
-            Trouble::Finds { term, last, held, .. } => {
-                found(&leader_words(trace.cluster()).numbered(*term), *last, *held)
-            }
+            Trouble::Finds { term, last, held, .. } => match remembered_deliveries(trace, *last) {
+                Some(clause) => format!("it {clause}"),
+                None => found(&leader_words(trace.cluster()).numbered(*term), *last, *held),
+            },
             Trouble::FindsNothing { .. } => "its disk is empty".to_owned(),
             Trouble::Uncommitted { node, parts } => {
                 let part = |(operations, others): &(Vec<OperationId>, Vec<NodeId>)| match others.as_slice() {

@@ -84,8 +84,11 @@ impl Store {
             Property::CausallyConsistent => causally_consistent(calls),
             Property::ReadYourWrites => sessions::read_your_writes(calls),
             Property::MonotonicReads => sessions::monotonic_reads(calls),
-            Property::MonotonicWrites | Property::WritesFollowReads if !sessions::show_lists(calls) => {
-                return Verdict::new(Ruling::NothingToJudge, "only reads of lists show the order of writes");
+            Property::MonotonicWrites | Property::WritesFollowReads if !sessions::show_order_of_writes(calls) => {
+                return Verdict::new(
+                    Ruling::NothingToJudge,
+                    "only reads of lists, or of two keys by one process, show the order of writes",
+                );
             }
             Property::MonotonicWrites => sessions::monotonic_writes(calls),
             Property::WritesFollowReads => sessions::writes_follow_reads(calls),

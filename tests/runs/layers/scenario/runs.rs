@@ -133,7 +133,7 @@ fn a_transaction_is_called_half_seen_only_if_it_was() {
 /// Each transfer takes a new amount from one account and adds it to the other. With equal amounts, nobody can know which transfer a reader
 /// saw, and that is no anomaly.
 #[test]
-fn transfers_of_new_amounts_can_be_judged() {
+fn transfers_of_new_and_of_equal_amounts_can_be_judged() {
     let verdicts = |from: &str, to: &str| {
         let text = format!(
             "Scenario(title: \"Bank\", protocol: Transactions(isolation: Locks), \
@@ -153,7 +153,7 @@ fn transfers_of_new_amounts_can_be_judged() {
     let [sum, order] = verdicts("Minus(Fresh)", "Fresh");
     assert!(sum.0 && order.0, "{sum:?} {order:?}");
     let [sum, order] = verdicts("-5", "5");
-    assert!(sum.0 && !order.0 && order.1.contains("undecided"), "{sum:?} {order:?}");
+    assert!(sum.0 && order.0, "{sum:?} {order:?}");
 }
 
 /// A bank aborts on its own what the other one commits. Then nobody can say how much money there is, and the total must not seem unchanged.
