@@ -17,6 +17,7 @@ mod failure;
 mod first_failure;
 mod found_run;
 pub mod hunt;
+mod missing_fields;
 mod omissions;
 mod parallel;
 pub mod proof;
@@ -32,6 +33,7 @@ pub use failure::{
 };
 pub use first_failure::{first_failing_seed, lowest_failing};
 pub use found_run::{add_ignored_arrivals, failed_claim};
+pub use missing_fields::missing_field;
 pub use omissions::search_omissions;
 pub use parallel::in_parallel;
 pub use search::{Ended, Found, Limits, Looked, Marks, Options, Report, SearchStrategy, Trouble, search};

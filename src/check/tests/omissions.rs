@@ -28,6 +28,16 @@ fn claims_about_applied_writes_name_the_missing_field() {
 }
 
 #[test]
+fn a_protocol_that_answers_and_declares_nothing_is_not_accused() {
+    let all_have = Claim::Eventually { that: State::AllHave("w".to_owned()), after: None, within: None };
+
+    for claim in [durable(), all_have] {
+        check("c1 puts #0 w \n c1 ok #0", claim.clone(), Ruling::Undecided, "no node declares");
+        check("c1 puts #0 w \n c1 gives-up #0", claim, Ruling::Broken, "no node declares");
+    }
+}
+
+#[test]
 fn a_no_op_is_no_omission() {
     let no_op = "n1 leads 1 \n n1 appends 1 1 a \n n2 appends 1 1 a \n n1 applies 1 a";
     for history in [format!("c1 puts #0 w \n {no_op}"), format!("{no_op} \n c1 puts #0 w \n n2 applies 1 a")] {

@@ -323,6 +323,11 @@ impl Judge {
         reason.unwrap_or_else(|| property.definition().lacks.to_owned())
     }
 
+    /// Returns the result for a claim about writes if no node declares any. A protocol that acknowledges writes may have executed them.
+    fn unseen_writes(&self, text: String) -> Finding {
+        if self.has_acknowledged_write() { Finding::undecided(text) } else { Finding::absent(Miss::Unjudged, text) }
+    }
+
     fn has_acknowledged_write(&self) -> bool {
         self.history.acknowledged_writes().next().is_some()
     }

@@ -21,7 +21,7 @@ impl Judge {
             return Finding::undecided(format!("{label}: {omission}"));
         }
         if survivors.is_empty() && !is_store && !self.evidence.has(FactKind::Appended) {
-            return Finding::absent(Miss::Unjudged, undeclared(&[FactKind::Applied, FactKind::Stored]));
+            return self.unseen_writes(undeclared(&[FactKind::Applied, FactKind::Stored]));
         }
         let gone = if is_store { self.lost_writes() } else { Vec::new() };
         let survives = |operation: &OperationHistory| match is_store {

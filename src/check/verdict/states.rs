@@ -52,7 +52,9 @@ impl Judge {
             let during = if is_during { ", judged during the fault" } else { "" };
             let Some(reached) = reached else {
                 if let Some((miss, why)) = self.unseen(that) {
-                    return Finding::absent(miss, format!("{claim}: {why}"));
+                    let text = format!("{claim}: {why}");
+                    let is_about_writes = miss == Miss::Unjudged && *that != State::HasLeader;
+                    return if is_about_writes { self.unseen_writes(text) } else { Finding::absent(miss, text) };
                 }
                 if let Some(omission) = self.omission_hiding(that) {
                     return Finding::undecided(format!("{claim}: {omission}"));

@@ -13,7 +13,7 @@ use pessimist_explain::headed;
 use pessimist_explore::shrink::found_steps;
 use pessimist_explore::{
     Ended, Found, Limits, Looked, Options, SearchStrategy, add_ignored_arrivals, is_undecided, limits_of, marks_in,
-    search, search_omissions,
+    missing_field, search, search_omissions,
 };
 use pessimist_kernel::search::{Arrivals, Bounds, Flaw};
 use pessimist_report::search::SearchReport;
@@ -82,7 +82,9 @@ pub fn explore(invocation: &Invocation, explore: &Explore) -> Result<Exit, CliEr
     let runner = invocation.registry.prepare(&scenario)?;
     let wanted = &scenario.exploration.wanted;
     let has_conditions = !searched_conditions(&scenario).is_empty();
-    let omissions = search_omissions(&invocation.registry, &scenario);
+    let mut omissions = search_omissions(&invocation.registry, &scenario);
+    let undecided = |why: String| CliError::Message(Exit::Undecided, format!("{}: {why}", scenario.name));
+    omissions.extend(missing_field(&scenario, runner.as_ref()).map_err(undecided)?);
     if wanted.is_empty() && !has_conditions {
         let omitted: String = omissions.iter().map(|omission| format!("\nnot checked: {omission}")).collect();
         let help = "add a goal:  explore: (always: [ElectionSafety])  or  sometimes: [HasLeader]";

@@ -76,3 +76,32 @@ fn a_run_that_is_short_of_memory_ends_with_status_4() {
     assert_eq!(ended.status.code(), Some(4));
     assert_has(&String::from_utf8_lossy(&ended.stderr), &["short of memory"]);
 }
+
+#[test]
+fn a_search_names_the_field_that_it_needs() {
+    pessimist_testing::needs_python!();
+    let folder = Folder::with_lab("fields", "gossip");
+    let program = "from pessimist import Node, run
+class Till(Node):
+    def do_Put(self, op, key, value):
+        self.fact('Applied', index=1, entry=1)
+        self.fact('Consumed', log='x', offset=0)
+        self.fact('Effect', operation=op)
+        self.done(op, None)
+run(Till)
+";
+    folder.write("lab/main.py", program);
+
+    for (goal, status, words) in [
+        (r#"eventually: [Applied("w")]"#, 4, "no fact Applied has the field operation"),
+        ("always: [EffectOnce]", 0, "effects that are lost"),
+    ] {
+        let work = r#"workload: [(at: "1ms", by: "a", op: Put("x", 1), label: "w")]"#;
+        let text = format!(
+            r#"Scenario(title: "t", protocol: Till(), cluster: {{"node": ["a"]}}, {work}, explore: ({goal}), until: "1s")"#
+        );
+        folder.write("it.ron", &text);
+
+        assert_has(&folder.expect(status, &["explore", "it.ron", "--program", "lab"]), &[words]);
+    }
+}
