@@ -15,6 +15,7 @@ class Own(Node):
     def on_Put(self, client, op, key, value):
         # = self.writes = 1
         self.writes += 1
+        self.fact("Stored", key=key, values=[])
         self.reply(client, op)
     def on_Get(self, client, op, key):
         self.reply(client, op, None)
