@@ -115,16 +115,61 @@ fn a_story_has_at_most_twice_the_steps_of_the_shortest_run() {
 mod soak {
     use super::*;
 
+    /// Shrinks every eighth bug, so that a test ends within its deadline.
+    fn shrink_eighth(first: usize) {
+        let results: Vec<(&str, usize, String)> = MUTANTS.par_iter().skip(first).step_by(8).map(shrink).collect();
+
+        for (bug, events, line) in results {
+            println!("{line}");
+            assert_eq!(events > MOST_EVENTS, LONGER.contains(&bug), "{line}");
+        }
+    }
+
     #[test]
     #[ignore = "slow"]
-    fn every_mutant_shrinks() {
-        let results: Vec<(&str, usize, String)> = MUTANTS.par_iter().map(shrink).collect();
-        let mut sizes: Vec<usize> = results.iter().map(|result| result.1).collect();
-        sizes.sort_unstable();
-        let lines: Vec<&str> = results.iter().map(|result| result.2.as_str()).collect();
-        println!("{}\nmedian of {}: {} events", lines.join("\n"), sizes.len(), sizes[sizes.len() / 2]);
-        let longer: Vec<&str> =
-            results.iter().filter(|result| result.1 > MOST_EVENTS).map(|result| result.0).collect();
-        assert_eq!(longer, LONGER);
+    fn every_mutant_shrinks_1() {
+        shrink_eighth(0);
+    }
+
+    #[test]
+    #[ignore = "slow"]
+    fn every_mutant_shrinks_2() {
+        shrink_eighth(1);
+    }
+
+    #[test]
+    #[ignore = "slow"]
+    fn every_mutant_shrinks_3() {
+        shrink_eighth(2);
+    }
+
+    #[test]
+    #[ignore = "slow"]
+    fn every_mutant_shrinks_4() {
+        shrink_eighth(3);
+    }
+
+    #[test]
+    #[ignore = "slow"]
+    fn every_mutant_shrinks_5() {
+        shrink_eighth(4);
+    }
+
+    #[test]
+    #[ignore = "slow"]
+    fn every_mutant_shrinks_6() {
+        shrink_eighth(5);
+    }
+
+    #[test]
+    #[ignore = "slow"]
+    fn every_mutant_shrinks_7() {
+        shrink_eighth(6);
+    }
+
+    #[test]
+    #[ignore = "slow"]
+    fn every_mutant_shrinks_8() {
+        shrink_eighth(7);
     }
 }
