@@ -1,4 +1,4 @@
-//! What has become of the planned faults in a run. The events do not show that, so the simulator reports it at the end.
+//! Planned faults that did not happen or had no effect. The events do not show them, so the simulator reports them at the end of a run.
 
 use super::Judge;
 use pessimist_node::{EventId, FactKind, SimSpan, SimTime};
