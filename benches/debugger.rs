@@ -1,7 +1,7 @@
 //! Measures how quickly the debugger responds to keys on a run of a million events, and whether its memory grows.
 //!
 //! `cargo bench --bench debugger` plays a session of keys on a screen of 120 by 40: movements, jumps, every panel, and searches
-//! through the whole run, followed by 10,000 steps forwards and back. The time of a key is measured from the press to the drawn frame.
+//! through the whole run, then keys in the picture, and 10,000 steps forwards and back. The time of a key is measured from the press to the drawn frame.
 //! A long search draws many frames, each of which counts. The baseline is a simulation of the same run without a trace.
 //!
 //! `cargo bench --profile dev --bench debugger` measures the build of the README instead. It opens lessons in the real program, and presses
@@ -30,6 +30,9 @@ const SIZE: (u16, u16) = (120, 40);
 /// Browsing, jumps, panels, zooms and searches.
 const SESSION: &str = ":e0\n→→→→→→→→→→↓↓↓↓⇟⇟⇟⇞←←←←:e900000\n→→→→←←←←↓↓↑↑⇟⇞G⇞⇞←←:e500000\n1\n→→2\n→→nnnNNN0ccee\
     pp→→p:e123456\nocOll→→←←om→→oo→→op→ot→→os→ox→ob→ow→→oeiii→z→→↓↓z→→↓⇟⇞z→→⇟⇞nz→→⇟⇞z→←z→←ZZZZZZZ/no such thing\n/votes\nssSS\u{1b}fFvV?jjj\u{1b}xcrash\u{1b}";
+
+/// Steps and jumps in the picture, with its space-time diagram.
+const PICTURE: &str = "R:e900000\n→→→→←←←←:e123456\n←←←←→→→→G←←←←:e500000\n";
 
 const ENTER: &str = "\r";
 const ESC: &str = "\x1b";
@@ -92,6 +95,12 @@ fn million_events() {
     }
     let mut times: Vec<_> = times.into_iter().map(|(time, _)| time).collect();
     report("a key, or a part of a search", &mut times, bare);
+    let keys = [PICTURE, &"→".repeat(200), &"←".repeat(400)].concat();
+    let (mut times, mut last) = (Vec::new(), Instant::now());
+    rehearse(show(), SIZE, &keys, &mut |_| times.push(std::mem::replace(&mut last, Instant::now()).elapsed()));
+    times.remove(0);
+    report("a key in the picture", &mut times, bare);
+
     let steps: String = [":e400000\n", &"→".repeat(5000), &"←".repeat(5000)].concat();
     let (mut times, mut last, mut memory) = (Vec::new(), Instant::now(), Vec::new());
     rehearse(show(), SIZE, &steps, &mut |_| {

@@ -10,6 +10,7 @@ mod chart;
 mod conditions;
 mod counts;
 mod events;
+mod lanes;
 mod lists;
 mod replay;
 mod run_index;
@@ -19,12 +20,13 @@ mod stuck;
 mod why;
 mod words;
 
-pub use chart::{Arrow, Chart, ChartRequest, ChartRow, Glyphs};
+pub use chart::{Arrow, Chart, ChartRequest, ChartRow, Glyphs, brief, tidy};
 pub use conditions::{condition_in, follow, goes_on};
 pub use counts::{facts_by_node, messages_by_kind};
 pub use events::is_repair;
+pub use lanes::{Stroke, draw_strokes, short_names};
 pub use lists::{by_frequency, distinct, sorted_distinct};
-pub use replay::{Likeness, Replay, Tape, TapedStep};
+pub use replay::{Likeness, Replay, Tape, TapedStep, names_field};
 pub use run_index::{Commit, CutLinks, End, History, Leadership, Role, RunIndex, Status, StatusChange, Transition};
 pub use speech::{aloud, capital, event_aloud, sentence};
 pub use story::{
@@ -34,9 +36,9 @@ pub use story::{
 };
 pub use stuck::{Ending, Stall, waiting_call};
 pub use why::{
-    Absence, Blame, CausalStep, Causes, Certainty, NeededFault, ORIGIN, Past, Replayer, Report, Row, STEPS, Spread,
-    TOLD, Violation, Wanted, bearing_faults, chart, explain_violation, is_answer, leading_faults, message_fields,
-    missed_write, narrate_violation, past_lines, past_lines_after, whole_past, why, why_lines, why_not,
-    why_not_lines,
+    AGES, Absence, Blame, CausalStep, Causes, Certainty, IDENTIFIERS, NeededFault, ORIGIN, Past, RESULTS, Replayer,
+    Report, Row, STEPS, Spread, TOLD, Violation, Wanted, bearing_faults, chart, explain_violation, is_answer,
+    leading_faults, message_fields, missed_write, narrate_violation, past_lines, past_lines_after, whole_past, why,
+    why_lines, why_not, why_not_lines,
 };
 pub use words::{alternatives, exact_span, headed, listed, name_or_unknown};

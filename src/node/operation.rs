@@ -57,9 +57,19 @@ pub fn quoted(text: &str) -> String {
 }
 
 /// The number of an operation in a run, from 0 in the order of invocation.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Deserialize)]
 #[serde(transparent)]
 pub struct OperationId(pub u32);
+
+/// Files have the bare number. The reader of a diagram's labels also gets the name of the type, so that it can leave the number out.
+impl Serialize for OperationId {
+    fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        match serializer.is_human_readable() {
+            true => serializer.serialize_u32(self.0),
+            false => serializer.serialize_newtype_struct("OperationId", &self.0),
+        }
+    }
+}
 
 /// A request of a client.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]

@@ -88,6 +88,8 @@ pub struct Film {
     /// The wall clocks of the nodes that show theirs.
     clocks: Vec<ClockSetting>,
     gauges: Vec<Series>,
+    /// The texts of the queues that are also drawn as curves.
+    curves: Vec<String>,
     /// Describes each value that the scenario asks for and that no node has.
     missing: Vec<String>,
     /// From a time on, the sender and the receiver of each link that is cut.
@@ -202,6 +204,7 @@ impl Film {
             pauses: statuses::pauses(trace, &history, end),
             clocks: clocks::clocks(trace, &scenario.plan, &pace, &gauges),
             missing: gauges.missing(&|kind, name| series.iter().any(|it| it.kind == kind && it.name == name)),
+            curves: gauges.curves().iter().map(|name| name.replace('_', " ")).collect(),
             gauges: series,
             cuts: messages::cuts(trace, &history),
             scenes: story.into_iter().zip(whys).map(|(scene, why)| narrated(trace, scene, why)).collect(),

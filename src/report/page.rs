@@ -3,7 +3,8 @@
 //! The live page and the lessons of the book use the same player. It is plain JavaScript without dependencies, so it needs no build step.
 
 use super::Film;
-use pessimist_trace::{DiagramPart, escape_xml, within_script};
+use crate::diagram::{DiagramPart, within_script};
+use pessimist_trace::escape_xml;
 use std::io::{self, Write};
 
 /// The player: a script that declares `Pessimist.Player`, and its style. `web/build` reads the names of the files from here.

@@ -63,6 +63,7 @@ pub use resolve::rules::ANY_KIND;
 pub use resolve::schedule::{step_told, step_written};
 pub use resolve::work::operation_written;
 pub use run::branches::moved_branches;
+pub use run::excerpt::{ChangeForm, Excerpt};
 pub use run::live::{LiveRun, Sent, resumable};
 pub use run::located::Located;
 pub use run::model::Model;

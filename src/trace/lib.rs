@@ -22,10 +22,7 @@ mod words;
 
 pub use decider::Decider;
 pub use digest::Digest;
-pub use export::{
-    DEFAULT_PATTERN, DiagramPart, Exported, MERMAID_LIMIT, MOST_DRAWN, diagram, event_words, html, mermaid,
-    mermaid_overflow, perfetto, shiviz, svg, within_script,
-};
+pub use export::{DEFAULT_PATTERN, Exported, MOST_DRAWN, event_words, perfetto, shiviz};
 pub use log::{Entry as LogEntry, Logged, NodeLog, Places, Room};
 pub use omissions::Omissions;
 pub use order::{Causality, Cone, Crossing, Cut, Influence};
@@ -47,7 +44,7 @@ pub use text::{
     COLUMNS, Cells, Instants, cut, dates, escape_markdown, escape_xml, fitting, hung, layout, long_span,
     markdown_block, width, wrap, wrap_as_written,
 };
-pub use tree::{Change, Tree, changes, outline_of, tree_of};
+pub use tree::{Change, Tree, changes, gist_of, outline_of, tree_of};
 pub use untimed::UntimedTrace;
 pub use words::{
     count_of, fact_words, fault_words, grouped, operation_words, outcome_words, plain as shown, plain, result_words,

@@ -183,6 +183,11 @@ pub fn outline_of<T: Serialize + ?Sized>(value: &T, cluster: &Cluster) -> Tree {
     build(value, cluster, Reading::Ends)
 }
 
+/// Returns an outline without the numbers of operations, which only pair a reply with its request.
+pub fn gist_of<T: Serialize + ?Sized>(value: &T, cluster: &Cluster) -> Tree {
+    build(value, cluster, Reading::Gist)
+}
+
 impl fmt::Display for Tree {
     /// On one line, like a scenario: `{term: 2, votes: [n1 n2]}`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

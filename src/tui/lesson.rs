@@ -7,6 +7,7 @@ use crate::show::{Mark, Show};
 use pessimist_check::{self as check, Claim, Violation, is_momentary};
 use pessimist_explain::{Posed, distinct};
 use pessimist_node::EventId;
+use pessimist_report::diagram::{Failure, failures};
 use pessimist_report::story::StoryParts;
 use pessimist_report::{comes_up, introduction, is_allowed, judged, lesson, own_introduction, shown_violations};
 use pessimist_scenario::{Origin, RecordedRun, Runner, Scenario, Work};
@@ -26,6 +27,7 @@ pub struct Lesson {
     pub(crate) seeds: Vec<Option<Seeds>>,
     /// The events of the violations that only the end of the run proves, such as the acknowledgement of a lost write.
     pub(crate) certain_at_end: Vec<EventId>,
+    pub(crate) failures: Vec<Failure>,
     pub(crate) code: Code,
 }
 
@@ -50,7 +52,7 @@ impl From<Future> for Staged {
 
 impl Staged {
     /// Prepares the run of a scenario. `runner` runs other seeds later, once the user answers a question about many runs.
-    pub fn new(scenario: &Scenario, opened: RecordedRun, runner: Option<&dyn Runner>, asks: bool) -> Self {
+    pub fn new(scenario: &Scenario, mut opened: RecordedRun, runner: Option<&dyn Runner>, asks: bool) -> Self {
         let mut violations = shown_violations(scenario, &opened.judge);
         // If the protocol's code fails, the run ends early. Promises about its end then fail for that reason alone.
         violations.retain(|violation| opened.session.panic().is_none() || is_momentary(&opened.judge, violation));
@@ -73,6 +75,7 @@ impl Staged {
                 .filter(|it| !is_momentary(&opened.judge, it))
                 .map(|it| it.event)
                 .collect(),
+            failures: failures(scenario, &mut opened, &rulings),
             code: Code::default(),
         };
         let violations = violations.iter().filter(|violation| !is_allowed(scenario, violation)).map(mark).collect();

@@ -10,13 +10,13 @@ use crate::update::export::as_svg;
 use crate::update::update;
 use crate::{terminal, view};
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
-use pessimist_scenario::Origin;
+
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use std::io;
 use std::time::Duration;
 
-/// Opens the debugger on the run of a scenario: with the picture, or with the events if the user has named one or runs a program.
+/// Opens the debugger on the run of a scenario: with the picture, or with the events if the user has named one.
 pub fn view_lesson(show: Show<'_>, lesson: Lesson) -> io::Result<()> {
     let pane = first_pane(&show, &lesson);
     open(show, lesson, pane)
@@ -24,7 +24,6 @@ pub fn view_lesson(show: Show<'_>, lesson: Lesson) -> io::Result<()> {
 
 fn first_pane(show: &Show<'_>, lesson: &Lesson) -> Pane {
     match show.start {
-        _ if lesson.code.origin == Some(Origin::Program) => Pane::Code,
         Some(_) if lesson.code.is_own() => Pane::Code,
         Some(_) => Pane::Event,
         None => Pane::Picture,

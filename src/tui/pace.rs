@@ -1,6 +1,6 @@
 //! The pace of playing: fast through quiet parts of the run, with a pause at each turning point.
 //!
-//! A run is played event by event. With the picture on the screen it is played by time instead, so that messages are visible between
+//! A run is played event by event. With the picture on the screen it is played by time instead, so that timers run down between
 //! events: time passes evenly while messages travel, and quickly while there are none.
 
 use crate::model::{Model, SPEEDS, USUAL};

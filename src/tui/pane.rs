@@ -1,5 +1,7 @@
 //! The panel below the events: its size, its content and the style of its lines.
 
+use pessimist_report::diagram::Colour;
+
 /// The size of the panel below the events.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Inspector {
@@ -100,6 +102,10 @@ pub enum Tone {
     Marked,
     /// A log entry of this term. Neighbouring terms have different colours.
     Term(u64),
+    /// A failure, or a node or a step that decides one.
+    Alarm,
+    /// A message, in the colour of its value or its request.
+    Coloured(Colour),
 }
 
 pub type Said = (String, Tone);

@@ -1,6 +1,7 @@
 //! Colours. Everything that a colour shows is also shown by a glyph or a word.
 
 use clap::ValueEnum;
+use pessimist_report::diagram::Colour;
 use ratatui::style::{Color, Modifier, Style};
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
@@ -65,6 +66,17 @@ impl Theme {
             Role::Bad | Role::Past => style.add_modifier(Modifier::BOLD),
             _ => style,
         }
+    }
+
+    /// Returns the style of the messages that carry one value. None is red, which is for failures.
+    pub(crate) fn of_value(self, colour: Colour) -> Style {
+        let codes: [u8; Colour::COUNT - 1] = match self {
+            Theme::None => return Style::new(),
+            Theme::Light => [26, 130, 28, 91, 30],
+            Theme::Dark | Theme::Contrast => [75, 215, 114, 177, 80],
+            Theme::Safe => [74, 178, 36, 175, 221],
+        };
+        colour.index().checked_sub(1).map_or(Style::new(), |index| Style::new().fg(Color::Indexed(codes[index])))
     }
 
     fn colour(self, role: Role) -> Option<Color> {

@@ -43,12 +43,13 @@ async function expectMomentInDiagram(player) {
   const root = () => inside('.diagram').shadowRoot;
   await until('the moment in the diagram', () => root()?.querySelector('#now')?.textContent === `now ${seconds.toFixed(3)}`);
   const view = inside('.diagram').getBoundingClientRect();
-  const isInView = (/** @type {DOMRect} */ box) => box.top >= view.top - 1 && box.bottom <= view.bottom;
+  const isInView = (/** @type {DOMRect} */ box) => box.left >= view.left - 1 && box.right <= view.right;
   const mark = root().querySelector('#now').getBoundingClientRect();
-  expectTrue('the moment and the names of the nodes in view', isInView(mark) && isInView(root().querySelector('#names').getBoundingClientRect()));
+  expectTrue('the moment and the names of the nodes in view', isInView(mark) && isInView(root().querySelector('#names text').getBoundingClientRect()));
   for (const tick of [...root().querySelectorAll('.axis')].filter(tick => /^[\d.]+$/.test(tick.textContent))) {
-    const below = tick.getBoundingClientRect().top - mark.top;
-    expectTrue(`${tick.textContent} on the right side of ${seconds}`, Math.abs(below) < 10 || below > 0 === Number(tick.textContent) > seconds);
+    const { left, right } = tick.getBoundingClientRect();
+    const ahead = (left + right - mark.left - mark.right) / 2;
+    expectTrue(`${tick.textContent} on the right side of ${seconds}`, Math.abs(ahead) < 10 || ahead > 0 === Number(tick.textContent) > seconds);
   }
   button('Watch').click();
 }
@@ -108,6 +109,21 @@ async function showsTextsAsTexts() {
   }
 }
 
+async function showsRelationsCurvesAndChains() {
+  /** @param {string} name @param {number} time */
+  const openAt = async (name, time) => (await openRecorded(name, LAPTOP)).goTo(time);
+  for (const [time, edges] of [[11000, 6], [20000, 5]]) {
+    await openAt('transactions/deadlock', time);
+    expectEqual(`the edges at ${time}`, all('.relations .relation').length, edges);
+  }
+  expectTrue('a legend for the edges', textsOf('.legend text').includes('waits for'));
+
+  await openAt('overload/retry-storm', 6000000);
+  expectTrue('the curve of the queue', inside('.queue .curve'));
+  await openAt('raft/longest-chain', 3500000);
+  expectTrue(`a fork, found ${textsOf('.logs .entry text')}`, textsOf('.logs .entry text').includes('ann|ben|eve|eve'));
+}
+
 async function overlapsNowhere() {
   for (const name of ['raft/figure-7', 'raft/figure-8', 'raft/lease', 'log/truncation', 'time/lease-and-pause']) {
     for (const size of [LAPTOP, PHONE]) {
@@ -125,5 +141,6 @@ async function checkPicture() {
   for (const size of [LAPTOP, PHONE]) await showsLogs(size);
   await showsLeasesAndStamps();
   await showsTextsAsTexts();
+  await showsRelationsCurvesAndChains();
   await overlapsNowhere();
 }

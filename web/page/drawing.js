@@ -2,13 +2,16 @@
 /* exported readDrawing */
 'use strict';
 
-const DRAWN_ELEMENTS = new Set('style div svg g rect path circle text'.split(' '));
-const DRAWN_ATTRIBUTES = new Set('xmlns xml:space id class width height viewBox x y cx cy r d fill transform data-s data-r data-d'.split(' '));
+const DRAWN_ELEMENTS = new Set('style div svg g rect path circle text desc'.split(' '));
+const DRAWN_ATTRIBUTES = new Set([
+  ...'xmlns id class width height viewBox x y cx cy r rx d transform data-s data-r'.split(' '),
+  ...'fill opacity stroke stroke-width stroke-dasharray font-family font-size font-weight text-anchor'.split(' '),
+]);
 
 /** Returns whether a piece of CSS can name no address: it has no escapes, and only known functions and rules. @param {string} css */
 function isPlainStyle(css) {
   const functions = [...css.matchAll(/([\w-]*)\(/g)].map(found => found[1]);
-  return !/\\|@(?!media )/.test(css) && functions.every(name => ['', 'translate', 'rotate', 'invert', 'hue-rotate'].includes(name));
+  return !/\\|@(?!media )/.test(css) && functions.every(name => ['', 'translate', 'scale', 'invert', 'hue-rotate'].includes(name));
 }
 
 /** Returns the elements of a diagram. Throws if there is anything else among them. @param {string} markup */

@@ -7,12 +7,13 @@ use pessimist::check::{self, Ruling};
 use pessimist::node::{EventId, Fact, SimSpan, SimTime};
 use pessimist::report::{Film, Filmed, unfinished_run};
 use pessimist::scenario::{RecordedRun, Registry, Runner, Scenario, Session};
-use pessimist::trace::{DiagramPart, Digest, Exported, Lines, MOST_DRAWN};
+use pessimist::trace::{Digest, Lines, MOST_DRAWN};
 use pessimist_explore::experiments::later_end;
 use pessimist_explore::{Grounds, Purpose};
 #[cfg(feature = "programs")]
 use pessimist_program::Program;
 use pessimist_report::comes_up;
+use pessimist_report::diagram::Drawing;
 use pessimist_scenario::BRANCH_HEADING;
 use pessimist_trace::{Tree, event_text};
 use serde::Deserialize;
@@ -144,14 +145,9 @@ impl Desk {
                     let text = format!("This run has {} events. A diagram shows at most {MOST_DRAWN}.", trace.len());
                     return Err(format!("{text} In the terminal, --from and --until choose a part of the run."));
                 }
-                let part = DiagramPart::new(&Exported {
-                    trace,
-                    name: scenario.name.clone(),
-                    title: scenario.title.clone(),
-                    caption: Vec::new(),
-                    from: SimTime::ZERO,
-                    end: opened.session.end(),
-                });
+                let (events, end) = (0..trace.len() as u32, opened.session.end());
+                let rulings: Vec<_> = scenario.expect.iter().map(|it| opened.judge.ruling(&it.claim, end)).collect();
+                let part = Drawing::new(scenario, opened, &rulings).part_of_page(events);
                 Ok(json!({ "markup": part.markup, "data": part.data }))
             }
             Question::Seeds { run, seeds } => {

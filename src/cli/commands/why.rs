@@ -1,17 +1,18 @@
 //! `why` and `why-not`: explain what caused an event, or what is missing for an event.
 
-use crate::arguments::{Plain, Which};
+use crate::arguments::Which;
 use crate::error::{CliError, Exit};
 use crate::files::input::{parse_event, parse_moment};
 use crate::invocation::Invocation;
-use crate::output::print;
+use crate::output::{for_others, print};
 use crate::prepared_run::PreparedRun;
 use crate::prepared_run::changes::prepare_with_changes;
-use clap::Args;
+use clap::{Args, ValueEnum};
 use pessimist_explain::{
     CausalStep, Chart, ChartRequest, Glyphs, Wanted, past_lines_after, whole_past, why_not as absence, why_not_lines,
 };
 use pessimist_node::EventId;
+use pessimist_report::diagram::Drawing;
 use pessimist_report::shown_violations;
 use pessimist_scenario::{Locator, RecordedRun, Waiting, describe_stall};
 use pessimist_trace::{COLUMNS, Lines, Trace, wrap};
@@ -30,7 +31,20 @@ pub struct Why {
     pub all: bool,
     /// Output format
     #[arg(long, default_value = "text")]
-    pub format: Plain,
+    pub format: WhyFormat,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+#[non_exhaustive]
+pub enum WhyFormat {
+    /// For people.
+    Text,
+    /// For programs: one JSON object per line.
+    Json,
+    /// A space-time diagram for a slide.
+    Svg,
+    /// A sequence diagram as text, for Markdown.
+    Mermaid,
 }
 
 #[derive(Args, Debug, Default)]
@@ -79,16 +93,20 @@ pub fn why(invocation: &Invocation, why: &Why, form: &ChartForm) -> Result<Exit,
     let past = why.all.then(|| whole_past(trace, id));
     let with_command = |lines: Vec<String>| format!("{}\nAT  {}", lines.join("\n"), at(&prepared, &id.to_string()));
     print(&match (why.format, past) {
-        (Plain::Text, None) => with_command([form.lines(&chart), conclusions].concat()),
-        (Plain::Text, Some(past)) => with_command(past_lines_after(trace, &past, &faults)),
-        (Plain::Json, None) => {
+        (WhyFormat::Svg | WhyFormat::Mermaid, None) => picture(&prepared, &mut opened, &chart, why.format),
+        (WhyFormat::Svg | WhyFormat::Mermaid, Some(_)) => {
+            return Err(CliError::usage("--all works only with --format text or json; `run` draws all events"));
+        }
+        (WhyFormat::Text, None) => with_command([form.lines(&chart), conclusions].concat()),
+        (WhyFormat::Text, Some(past)) => with_command(past_lines_after(trace, &past, &faults)),
+        (WhyFormat::Json, None) => {
             let mut answer = json!({"event": id.0, "steps": steps.iter().map(step).collect::<Vec<_>>()});
             if let Some(horizon) = chart.horizon {
                 answer["untested_before"] = json!(horizon.0);
             }
             answer.to_string()
         }
-        (Plain::Json, Some(past)) => json!({
+        (WhyFormat::Json, Some(past)) => json!({
             "event": id.0,
             "faults": faults.iter().map(step).collect::<Vec<_>>(),
             "past": past.events.iter().map(|event| event.0).collect::<Vec<_>>(),
@@ -98,6 +116,15 @@ pub fn why(invocation: &Invocation, why: &Why, form: &ChartForm) -> Result<Exit,
         .to_string(),
     })?;
     Ok(Exit::Met)
+}
+
+fn picture(prepared: &PreparedRun, opened: &mut RecordedRun, chart: &Chart, format: WhyFormat) -> String {
+    let command = prepared.command("why", &[&chart.request.event.to_string(), "--format", "svg"]);
+    let rulings = prepared.rulings(opened);
+    let mut drawing = Drawing::new(&prepared.scenario, opened, &rulings).with_caption(&[for_others(&command)]);
+
+    let text = if format == WhyFormat::Svg { drawing.reason(chart).svg } else { drawing.reason_as_mermaid(chart) };
+    text.trim_end().to_owned()
 }
 
 /// Returns what the judge concludes about the properties that an event violates.

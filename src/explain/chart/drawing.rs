@@ -1,10 +1,11 @@
 //! Writes a chart as lines of text, or as sentences for a screen reader.
 
-use super::{Chart, ChartRow};
+use super::{Arrow, Chart, ChartRow};
+use crate::lanes::{Stroke, draw_strokes, short_names};
 use crate::lists::{distinct, sorted_distinct};
 use crate::speech::sentence;
 use pessimist_node::{Cluster, NodeId};
-use pessimist_trace::{Cells, EventKind, count_of, cut, plain, width, wrap};
+use pessimist_trace::{Cells, count_of, width, wrap};
 
 /// Maximum number of lanes. The last one then stands for all further nodes.
 const MOST_LANES: usize = 10;
@@ -73,7 +74,8 @@ impl Chart {
         // If lanes are short, the members of large quorums share one.
         let nodes = distinct(self.rows.iter().rev().filter_map(|row| row.node).chain(nodes).chain(idle));
         let named = if nodes.len() > MOST_LANES { MOST_LANES - 1 } else { nodes.len() };
-        let lane = |node: NodeId| (node, cut(&plain(cluster.name(node)), WIDEST_NAME, ".."));
+        let names = short_names(cluster.names(), WIDEST_NAME, "..");
+        let lane = |node: NodeId| (node, names[node.index()].clone());
         self.lanes = sorted_distinct(nodes[..named].iter().copied()).into_iter().map(lane).collect();
         self.lanes.extend(nodes.get(named).map(|node| (*node, "others".to_owned())));
     }
@@ -135,17 +137,9 @@ impl Chart {
         let Some(row) = row else { return cells };
 
         let column = |node: NodeId| columns[self.lane_of(node)];
-        for arrow in &row.arrows {
-            let (from, to) = (column(arrow.from), column(arrow.to));
-            cells[from.min(to)..=from.max(to)].fill(if arrow.end == EventKind::Send { '.' } else { '-' });
-        }
-        for arrow in &row.arrows {
-            let (from, to) = (column(arrow.from), column(arrow.to));
-            let (tip, head) = if from < to { (to - 1, '>') } else { (to + 1, '<') };
-            cells[tip] = if arrow.end == EventKind::Lost { 'x' } else { head };
-            cells[to] = '|';
-        }
-        row.arrows.iter().for_each(|arrow| cells[column(arrow.from)] = 'o');
+        let stroke = |arrow: &Arrow| Stroke { from: column(arrow.from), to: column(arrow.to), end: arrow.end };
+        draw_strokes(&mut cells, &row.arrows.iter().map(stroke).collect::<Vec<_>>());
+
         match row.node {
             Some(node) if row.is_fault => cells[column(node)] = '!',
             Some(node) => cells[column(node)] = if row.event == self.request.event { '#' } else { '*' },

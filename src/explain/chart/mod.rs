@@ -24,6 +24,7 @@ mod rows;
 mod values;
 
 pub use drawing::Glyphs;
+pub use values::{brief, tidy};
 
 use crate::replay::{Goal, Needs, Steps};
 use crate::why::{CausalStep, Explainer, Replayer};

@@ -66,7 +66,7 @@ fn collect(name: &'static str, value: &Tree, is_wanted: bool, fields: &mut Vec<(
 }
 
 /// Writes a value without its types: `1.ann` for a ballot, `Put(x, 1)` for an operation.
-fn brief(value: &Tree) -> String {
+pub fn brief(value: &Tree) -> String {
     let list =
         |items: &mut dyn Iterator<Item = &Tree>, between: &str| items.map(brief).collect::<Vec<_>>().join(between);
     match value {
@@ -87,7 +87,7 @@ fn brief(value: &Tree) -> String {
 }
 
 /// Removes the types of clients' data from a value that is written out, and the quotes around a single word.
-fn tidy(text: &str) -> String {
+pub fn tidy(text: &str) -> String {
     let bare = ["Int(", "Text("].iter().find_map(|name| text.strip_prefix(name)?.strip_suffix(')')).unwrap_or(text);
     let word = bare.strip_prefix('"').and_then(|rest| rest.strip_suffix('"'));
     match word {

@@ -7,7 +7,8 @@ mod needs;
 mod steps;
 
 pub(crate) use needs::{Goal, Link, Needs};
-pub(crate) use steps::{CLIENTS, Steps, names_field};
+pub use steps::names_field;
+pub(crate) use steps::{CLIENTS, Steps};
 
 use pessimist_node::{EventId, NodeId};
 use pessimist_trace::{Change, Tree};

@@ -24,7 +24,7 @@ pub(crate) use attempts::origin;
 pub use deciding::Blame;
 pub use faults::bearing_faults;
 pub use fields::message_fields;
-pub(crate) use fields::{AGES, IDENTIFIERS, RESULTS};
+pub use fields::{AGES, IDENTIFIERS, RESULTS};
 pub use needed::{Causes, Certainty, NeededFault, leading_faults};
 pub use not::{Absence, Row, Wanted, why_not, why_not_lines};
 pub use origins::{ORIGIN, Replacement, Spread, is_answer};

@@ -6,9 +6,10 @@ use super::log::Shown;
 use super::requests::{Outcome, Request, Requests};
 use pessimist_check::measures::short;
 use pessimist_node::{EventId, SimTime};
+use pessimist_report::diagram::{DiagramPart, svg};
 use pessimist_report::page_head;
 use pessimist_scenario::RecordedRun;
-use pessimist_trace::{DiagramPart, Exported, MOST_DRAWN, Trace, cut, escape_xml, grouped, recorded_log_line, svg};
+use pessimist_trace::{Exported, MOST_DRAWN, Trace, cut, escape_xml, grouped, recorded_log_line};
 
 /// Maximum number of requests in the timeline, and of characters in a message or a value. Our choice, so that pages open at once.
 const MOST_REQUESTS: usize = 2_000;

@@ -56,6 +56,8 @@ pub enum Recorded {
     /// The last index, the last committed one, the last one in a snapshot, the terms of the last entries, and the index of a text for the
     /// operation of each. Equal terms in a row are one pair of the term and their number. Without operations, their list is empty.
     Log(u64, Option<u64>, u64, Vec<(u64, usize)>, Vec<usize>),
+    /// The nodes that a field names, in a list of their own.
+    Arrows([Vec<usize>; 1]),
 }
 
 pub fn record(
@@ -111,6 +113,7 @@ fn recorded(detail: &Detail, texts: &mut Texts) -> Recorded {
         Detail::Countdown { from, until, own } => {
             Recorded::Countdown(micros(*from), micros(*until).saturating_sub(micros(*from)), own.0 / 1000)
         }
+        Detail::Arrows(nodes) => Recorded::Arrows([nodes.clone()]),
         Detail::Log(log) => {
             let terms = log.entries.chunk_by(|a, b| a.term == b.term).map(|equal| (equal[0].term, equal.len()));
             let has_operations = log.entries.iter().any(|entry| !entry.operation.is_empty());

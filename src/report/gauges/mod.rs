@@ -8,7 +8,7 @@
 //! | [`facts`] | decisions, locks, effects, estimates of the time, the operations of clients |
 //! | [`values`] | the values of keys, shared texts, and which replicas differ |
 //! | [`logs`] | the end of a log, with terms and commit marks |
-//! | [`states`] | the node's own phrases or its fields, queues, timers and leases |
+//! | [`states`] | the node's own phrases or its fields, queues, relations, chains, timers and leases |
 //! | [`inboxes`] | the messages that wait at a slow node |
 //!
 //! The time for one reading does not grow with the run, because [`Gauges::new`] makes an index of the facts.
@@ -16,13 +16,15 @@
 mod facts;
 mod inboxes;
 mod logs;
+mod samples;
 mod states;
 #[cfg(test)]
 mod tests;
 mod values;
 pub mod words;
 
-pub use logs::{LogEnd, LogEntry};
+pub use logs::{LogEnd, LogEntry, log_of};
+pub use samples::{Relation, Samples};
 
 use facts::FactIndex;
 use inboxes::Inboxes;
@@ -76,6 +78,8 @@ pub enum Kind {
     Total,
     /// A further thing that the node knows.
     Remark,
+    /// The nodes that a field names, as [`Detail::Arrows`]. The text is the name of the field.
+    Arrows,
 }
 
 /// One value that a node shows at one moment.
@@ -100,6 +104,8 @@ pub enum Detail {
         own: SimSpan,
     },
     Log(LogEnd),
+    /// The indexes of nodes.
+    Arrows(Vec<usize>),
 }
 
 impl Gauge {
@@ -183,6 +189,14 @@ impl Gauges {
         self.facts.has_logs()
     }
 
+    /// Returns the names of the queues whose curves the scenario asks for.
+    pub fn curves(&self) -> Vec<&str> {
+        self.shown
+            .iter()
+            .filter_map(|shown| if let Shown::Queue(name) = shown { Some(&*name.value) } else { None })
+            .collect()
+    }
+
     /// Returns whether the protocol gives timestamps to its events.
     pub fn has_stamps(&self) -> bool {
         self.facts.has_stamps()
@@ -200,7 +214,9 @@ impl Gauges {
                 Shown::Value(key) => (Kind::Value, &key.value, "reports a value of"),
                 Shown::Field(name) => (Kind::Field, &name.value, "has a field"),
                 Shown::Queue(name) => (Kind::Queue, &name.value, "has a list or map"),
-                Shown::Clocks | Shown::Effects(_) => return None,
+                Shown::Arrows(name) => (Kind::Arrows, &name.value, "has a field"),
+                Shown::Chain(name) if !has(Kind::Log, logs::CHAIN) => (Kind::Log, &name.value, "has a list"),
+                Shown::Clocks | Shown::Effects(_) | Shown::Chain(_) | Shown::Window(..) => return None,
             };
             (!has(kind, name)).then(|| format!("no node {words} {name}"))
         };

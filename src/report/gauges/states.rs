@@ -2,7 +2,8 @@
 
 use super::words::{field_words, fields};
 use super::{Detail, Gauge, Kind, is_client, logs};
-use pessimist_node::{EventId, NodeId, SimSpan, SortedMap, SortedSet};
+use pessimist_explain::distinct;
+use pessimist_node::{Cluster, EventId, NodeId, SimSpan, SortedMap, SortedSet};
 use pessimist_scenario::{Countdown, Inside, Session, Shown};
 use pessimist_trace::{Tree, spaced};
 
@@ -42,6 +43,8 @@ impl StateReader {
         let named = |shown: &Shown| match shown {
             Shown::Field(name) => Some((name.value.clone(), Kind::Field)),
             Shown::Queue(name) => Some((name.value.clone(), Kind::Queue)),
+            Shown::Arrows(name) => Some((name.value.clone(), Kind::Arrows)),
+            Shown::Chain(name) => Some((name.value.clone(), Kind::Log)),
             _ => None,
         };
         let cluster = session.trace().cluster().clone();
@@ -65,6 +68,16 @@ impl StateReader {
         StateReader { named: shown.iter().filter_map(named).collect(), nodes }
     }
 
+    /// Returns the gauges that the scenario asks for. Arrows and chains need the items that an outline leaves out.
+    fn named_gauges(&self, session: &mut dyn Session, at: EventId, node: NodeId, outline: &Tree) -> Vec<Gauge> {
+        let mut gauges = Vec::new();
+        for (name, kind) in &self.named {
+            let whole = matches!(kind, Kind::Arrows | Kind::Log).then(|| session.whole_state(at, node)).flatten();
+            gauges.extend(field_gauge(whole.as_ref().unwrap_or(outline), session.trace().cluster(), name, *kind));
+        }
+        gauges
+    }
+
     /// Adds the gauges of a running node to those that it already has.
     pub fn read(&self, session: &mut dyn Session, at: EventId, node: NodeId, gauges: &mut Vec<Gauge>) {
         let Some(inside) = session.inside(at, node) else { return };
@@ -84,13 +97,18 @@ impl StateReader {
         let mut phrases: Vec<String> = inside.phrases.iter().skip(usize::from(is_said)).take(most).cloned().collect();
         let mut important = usize::from(!is_said || habits.has_queue);
         if let Some(state) = &state {
-            let before = gauges.len();
-            gauges.extend(self.named.iter().filter_map(|(name, kind)| field_gauge(state, name, *kind)));
-            if inside.phrases.is_empty() && gauges.len() == before {
+            let mut named = self.named_gauges(session, at, node, state);
+            // A node has one row in the grid of logs.
+            let mut has_log = has(&[Kind::Log]);
+            named.retain(|gauge| gauge.kind != Kind::Log || !std::mem::replace(&mut has_log, true));
+
+            let has_own_fields = named.iter().any(|gauge| gauge.kind != Kind::Arrows);
+            gauges.extend(named);
+            if inside.phrases.is_empty() && !has_own_fields {
                 (phrases, important) = field_phrases(state, &habits.changing, &inside);
             }
             if habits.has_queue && self.named.iter().all(|(name, _)| name != QUEUE) {
-                gauges.extend(field_gauge(state, QUEUE, Kind::Queue));
+                gauges.extend(field_gauge(state, session.trace().cluster(), QUEUE, Kind::Queue));
             }
         }
         for (index, phrase) in phrases.into_iter().enumerate() {
@@ -141,12 +159,27 @@ fn field_phrases(state: &Tree, changing: &SortedSet<&str>, inside: &Inside) -> (
     (fields.iter().map(|(name, value)| field_words(name, value)).collect(), important)
 }
 
-fn field_gauge(state: &Tree, name: &str, kind: Kind) -> Option<Gauge> {
+fn field_gauge(state: &Tree, cluster: &Cluster, name: &str, kind: Kind) -> Option<Gauge> {
     let value = find(state, name)?;
-    if kind == Kind::Field {
-        return Some(Gauge::new(kind, name, field_words(name, value)));
+    let named = Gauge::new(kind, name, name.replace('_', " "));
+    match kind {
+        Kind::Field => Some(Gauge::new(kind, name, field_words(name, value))),
+        Kind::Arrows => Some(Gauge { detail: Some(Detail::Arrows(distinct(nodes_in(value, cluster)))), ..named }),
+        Kind::Log => logs::from_chain(value, cluster),
+        _ => Some(Gauge { amount: value.content().count()? as u64, ..named }),
     }
-    Some(Gauge { amount: value.content().count()? as u64, ..Gauge::new(kind, name, name.replace('_', " ")) })
+}
+
+/// Returns the indexes of the nodes that a value names, at any depth.
+fn nodes_in(value: &Tree, cluster: &Cluster) -> Vec<usize> {
+    let parts: Vec<&Tree> = match value.content() {
+        Tree::Word(name) | Tree::Text(name) => return cluster.find(name).iter().map(|node| node.index()).collect(),
+        Tree::Sequence(items) => items.iter().collect(),
+        Tree::Map(entries) => entries.iter().flat_map(|(key, value)| [key, value]).collect(),
+        Tree::Struct(_, fields) => fields.iter().map(|(_, value)| value).collect(),
+        _ => Vec::new(),
+    };
+    parts.into_iter().flat_map(|part| nodes_in(part, cluster)).collect()
 }
 
 /// Returns the gauge of the next timer that is worth showing.

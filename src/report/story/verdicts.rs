@@ -243,7 +243,7 @@ pub(crate) fn breached_at(opened: &RecordedRun, claim: &Claim) -> Option<EventId
 }
 
 /// Returns a claim without the `Not` around it.
-pub(super) fn affirmed(claim: &Claim) -> &Claim {
+pub(crate) fn affirmed(claim: &Claim) -> &Claim {
     if let Claim::Not(inner) = claim { affirmed(inner) } else { claim }
 }
 

@@ -84,12 +84,12 @@ pub fn form(word: &str) -> Option<&'static str> {
 const INTRODUCTION: &str = r#"A scenario is one RON file. Comments begin with //. A duration: "150ms".
   Scenario(title: "A crash", look: "Who notices?",     // source: simplified:
     protocol: Raft(heartbeat: "50ms"),         // its fields: help Raft
-    cluster: {"replica": ["n1", "n2", "n3"], "client": ["c1"]},
-    network: (delay: Uniform("1ms", "5ms"), loss: 0.01, order: Fifo),
+    cluster: {"replica": ["n1", "n2", "n3"], "client": ["c1"]}, // intro:
+    network: (delay: Uniform("1ms", "5ms"), loss: 0.01, order: Fifo), // lesson:
     workload: [(every: "100ms", by: "c1", op: Put("x", Fresh), timeout: "1s")],
     faults: [(label: "silence", at: "1s", lasting: "1s", do: Crash(Leader))],
     ask: [Guess(on: Fired("silence"), text: "Who leads?", answer: NextLeader)],
-    expect: [Holds(RaftSafety)], until: "3s", seed: 42,
+    expect: [Holds(RaftSafety)], until: "3s", seed: 42, // words: see help words
     variants: {"lossy": (network: (loss: 0.2))})    // run: --variant lossy
 WHEN: each fault, operation and question has one of these. No spaces in labels
   at: "1s"                   once; optional after: "5ms" delays it
@@ -109,8 +109,8 @@ OTHER FIELDS, all optional  service: {"n1": "5ms"}  inbox: 1024  events: 1000000
     wander: (every: "10s", by: 5, within: 50)
     leap: (at: "10s", how: Repeat)   or Smear("20s") or Step
   disk: (sync: "1ms", mode: Loses)   disks: {"n1": (...)}    sync_holds: Node
-  show: [Clocks, Value("x"), Field("f"), Queue("f"), Effects("paid")]  pictures
-  schedule: (steps: [])  intro: ".."  lesson: ".."  words: (..)  see help words
+  show: [Clocks, Value("x"), Field("f"), Queue("f"), Effects("paid"),
+    Arrows("f"), Chain("f"), Window("1s", "2s")]   schedule: (steps: [])
   contacts: {"client": Nearest} or {"c1": "n1"}   whom a client asks first
   workload: [( ... retry: Never (otherwise UntilTimeout), by: Each("client"),
     keys: Uniform(9) or Zipf(keys: 9, exponent: 1) or Hot(keys: 9, share: 0.5))]

@@ -1,6 +1,7 @@
 //! The field `show`: the values that the picture of a run shows next to the nodes. It has no influence on the run.
 
 use super::values::At;
+use pessimist_node::SimSpan;
 use serde::Deserialize;
 
 /// A value that the picture shows. Many others are shown without being named: see `report/gauges`.
@@ -12,8 +13,14 @@ pub enum Shown {
     Value(At<String>),
     /// The field of this name in each node's state.
     Field(At<String>),
-    /// The length of the list or map of this name in each node's state, as a bar.
+    /// The length of the list or map of this name in each node's state, as a bar and as a curve over time.
     Queue(At<String>),
     /// The word for an effect: `charged` yields "charged 2 times".
     Effects(At<String>),
+    /// The nodes that the field of this name mentions, as arrows on a ring.
+    Arrows(At<String>),
+    /// The list of this name in each node's state, in the grid of logs. Of several, a node shows the first that it has.
+    Chain(At<String>),
+    /// The beginning and the end of the part of the run that its figure draws.
+    Window(SimSpan, At<SimSpan>),
 }

@@ -17,6 +17,10 @@ pub fn check(names: &Names, shown: &Shown) -> Checked<()> {
             let mistake = word.mistake(format!("expected a word of 1 to {LONGEST_WORD} letters for an effect"));
             Err(mistake.note("Effects(\"charged\") shows  charged 2 times"))
         }
+        (Shown::Window(from, until), _) if until.value <= *from => {
+            let mistake = until.mistake(format!("expected a time after {from}, found {}", until.value));
+            Err(mistake.note("Window(\"1s\", \"1.2s\") draws the run from 1 s until 1.2 s"))
+        }
         _ => Ok(()),
     }
 }

@@ -5,6 +5,7 @@
 //! the same events. There are no states after the first event that differs, and none at all if the protocol is not
 //! known here. The log of a real service is shown in the same way, without a file of a trace.
 
+use super::excerpt::{ChangeForm, Excerpt};
 use super::labels::Labels;
 use super::runner::{Failure, Progress, RecordedRun, Runner};
 use super::session::{self, Flight, Follower, Inside, Moment, NodePicture, Picture, Session};
@@ -24,6 +25,7 @@ use pessimist_trace::{
     Change, Comparison, Content, Departure, Digest, Entry, EventKind, Lines, Recorder, Trace, TraceFile,
     TraceMistake, Tree,
 };
+use std::ops::Range;
 use std::sync::Arc;
 
 /// The result of running a trace's scenario again.
@@ -389,6 +391,10 @@ impl Session for RecordedSession {
         self.history.status(node, at).is_up.then(|| Tree::Word(self.no_state.clone()))
     }
 
+    fn whole_state(&mut self, at: EventId, node: NodeId) -> Option<Tree> {
+        self.again(at)?.whole_state(at, node)
+    }
+
     fn knowledge(&mut self, at: EventId) -> Vec<Vec<String>> {
         self.again(at).map_or_else(Vec::new, |again| again.knowledge(at))
     }
@@ -405,6 +411,13 @@ impl Session for RecordedSession {
         let record = self.trace.record(at);
         let written = if record.kind() == EventKind::Lost { record.cause()? } else { at };
         self.file.as_ref()?.message(written, self.trace.cluster())
+    }
+
+    fn excerpt(&mut self, events: Range<u32>, form: ChangeForm) -> Excerpt {
+        match self.again(EventId(events.end.saturating_sub(1))) {
+            Some(again) => again.excerpt(events, form),
+            None => session::sent_messages(self, events),
+        }
     }
 
     fn why(&mut self, event: EventId) -> Vec<CausalStep> {

@@ -1,12 +1,14 @@
 //! The interface to a finished run, independent of its protocol: the only type-erased access to a simulated world.
 
+use super::excerpt::{ChangeForm, Excerpt};
 use super::located::Located;
 use super::work::Work;
 use pessimist_condition::{Formula, Observed};
 use pessimist_explain::{CausalStep, Chart, ChartRequest, Replayer, Tape, chart};
 use pessimist_kernel::{RuleId, StopReason, Stuck};
 use pessimist_node::{Badge, EventId, GuessedLog, LocalSpan, LocalTime, Move, NodeId, SimTime};
-use pessimist_trace::{Change, Trace, Tree};
+use pessimist_trace::{Change, EventKind, Trace, Tree};
+use std::ops::Range;
 use std::sync::Arc;
 
 /// A finished run that can be inspected.
@@ -57,6 +59,12 @@ pub trait Session: Send {
     /// Returns an outline of a node's state after an event and its effects; long sequences show only their ends.
     /// Returns `None` while the node is down.
     fn state(&mut self, at: EventId, node: NodeId) -> Option<Tree>;
+
+    /// Like [`Session::state`], with all items of long sequences.
+    #[doc(hidden)]
+    fn whole_state(&mut self, at: EventId, node: NodeId) -> Option<Tree> {
+        self.state(at, node)
+    }
 
     /// Describes what each node knows after an event and its effects, in the order of the cluster: see
     /// [`Node::knows`](pessimist_node::Node::knows). A node that is down knows nothing. Returns an empty list if the states of nodes are not
@@ -121,6 +129,12 @@ pub trait Session: Send {
         sends.iter().map(|send| self.message(*send)).collect()
     }
 
+    /// Returns the messages that these events send, and the changes that their steps make if states are known.
+    #[doc(hidden)]
+    fn excerpt(&mut self, events: Range<u32>, _form: ChangeForm) -> Excerpt {
+        sent_messages(self, events)
+    }
+
     /// Repeats the step that has handled an event, or that has made it, to find its places in the protocol's source. This can wait for a
     /// program. Returns `None` if no handler belongs to the event, or if the run cannot be repeated.
     #[doc(hidden)]
@@ -136,6 +150,17 @@ pub trait Session: Send {
 
     /// Estimates the memory in bytes of the trace, the record of random draws and the tables of the checkpoints.
     fn bytes(&self) -> usize;
+}
+
+/// Returns an excerpt without changes.
+pub(super) fn sent_messages(session: &mut (impl Session + ?Sized), events: Range<u32>) -> Excerpt {
+    let mut excerpt = Excerpt::default();
+    for id in events.map(EventId) {
+        if session.trace().record(id).kind() == EventKind::Send {
+            excerpt.messages.extend(session.message(id).map(|message| (id, message)));
+        }
+    }
+    excerpt
 }
 
 /// Receives each change: the event, the node, and the node's new status; `None` while the node is down.

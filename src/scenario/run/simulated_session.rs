@@ -9,6 +9,7 @@
 
 mod replayer;
 
+use super::excerpt::{ChangeForm, Excerpt, Excerpter};
 use super::formulas::{NameCheck, Observer};
 use super::located::{Located, earlier_siblings, method_for};
 use super::needed::Findings;
@@ -26,8 +27,9 @@ use pessimist_kernel::{
 use pessimist_node::{
     Badge, Cluster, Event, EventId, Kinds, Move, Node, NodeId, SimTime, Sink, SourceLine, StepPlaces, What,
 };
-use pessimist_trace::{Change, EventKind, Lines, Recorder, Trace, Tree, changes, outline_of};
+use pessimist_trace::{Change, EventKind, Lines, Recorder, Trace, Tree, changes, outline_of, tree_of};
 use serde::Serialize;
+use std::ops::Range;
 use std::sync::{Arc, OnceLock};
 
 /// Number of events between two checkpoints of a long run: our choice, about two milliseconds of running.
@@ -341,6 +343,11 @@ impl<N: Node> Session for Run<N> {
         self.here.node(node).map(|state| outline_of(state, self.here.cluster()))
     }
 
+    fn whole_state(&mut self, at: EventId, node: NodeId) -> Option<Tree> {
+        self.seek(at, &mut ());
+        self.here.node(node).map(|state| tree_of(state, self.here.cluster()))
+    }
+
     fn knowledge(&mut self, at: EventId) -> Vec<Vec<String>> {
         self.seek(at, &mut ());
         let cluster = self.here.cluster();
@@ -442,6 +449,26 @@ impl<N: Node> Session for Run<N> {
             Some(outline_of(flying[index].msg, self.here.cluster()))
         };
         sends.iter().map(content).collect()
+    }
+
+    fn excerpt(&mut self, events: Range<u32>, form: ChangeForm) -> Excerpt {
+        if events.is_empty() {
+            return Excerpt::default();
+        }
+
+        let (first, end) = (EventId(events.start), events.end.min(self.whole_events()));
+        self.seek(first, &mut ());
+        let mut world = self.before.clone();
+
+        let mut excerpter = Excerpter::new(world.cluster(), events, form);
+        for node in world.cluster().ids() {
+            excerpter.state(first, node, world.node(node));
+        }
+
+        while world.events() < end {
+            world.step(&mut (&mut excerpter as &mut dyn Sink<N>));
+        }
+        excerpter.excerpt
     }
 
     fn locate(&mut self, at: EventId) -> Option<Located> {

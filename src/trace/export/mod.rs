@@ -1,22 +1,15 @@
-//! Exports a run to the formats of other tools, and as a picture.
+//! Exports a run to the formats of other tools. Pictures are in `report/diagram`.
 //!
 //! | format | read by | lost information |
 //! |---|---|---|
 //! | [`shiviz`] | ShiViz, and our own `stats` and `view` | events of the network |
-//! | [`mermaid`] | Markdown pages | time is only an order; messages are drawn at their end |
 //! | [`perfetto`] | ui.perfetto.dev, chrome://tracing | nothing that a trace contains |
-//! | [`svg`], [`html`] | browsers, slides | nothing; long quiet periods are shortened and marked |
 
-pub mod diagram;
-mod mermaid;
 mod perfetto;
 mod shiviz;
-mod svg;
 
-pub use mermaid::{MERMAID_LIMIT, mermaid, mermaid_overflow};
 pub use perfetto::perfetto;
 pub use shiviz::{DEFAULT_PATTERN, shiviz};
-pub use svg::{DiagramPart, html, svg, within_script};
 
 use crate::record::{EventKind, Trace};
 use crate::sentences::event_sentence;
@@ -45,7 +38,7 @@ impl Exported<'_> {
     }
 
     /// Returns the time of an event. In the log of another system, which has no times, it is the length of the longest causal chain up
-    /// to the event, so that each event is drawn below its causes.
+    /// to the event.
     fn time(&self, id: EventId) -> SimTime {
         let record = self.trace.record(id);
         if self.trace.is_timed() { record.time() } else { SimTime(u64::from(record.lamport())) }
@@ -89,11 +82,11 @@ impl Exported<'_> {
 
 /// A period in which a node was down or paused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Trouble {
+struct Trouble {
     node: NodeId,
     from: SimTime,
     to: SimTime,
-    pub is_down: bool,
+    is_down: bool,
 }
 
 /// Describes an event on one line, without the name of its node at the start.

@@ -73,7 +73,7 @@ fn idle_on_links(trace: &Trace, record: &FaultRecord) -> Option<String> {
     }
 
     let words = match record.ends {
-        true => format!("a {noun} would end now, but has been repaired before"),
+        true => format!("a {noun} that was repaired before would end now"),
         false => format!("a repair finds no {noun} to end"),
     };
     Some(words + &remaining_barrier(trace, links, record.event, barrier).unwrap_or_default())

@@ -12,6 +12,8 @@ pub enum Reading<'a> {
     Whole,
     /// Read only their first and last entries, and count those in between.
     Ends,
+    /// Like `Ends`, and leave out the numbers of operations.
+    Gist,
     /// Collect only the addresses of logs' chunks.
     Collect(&'a mut SortedSet<u64>),
     /// Convert logs to chunks, and skip the entries of chunks at these addresses.
@@ -23,6 +25,7 @@ impl Reading<'_> {
         match self {
             Reading::Whole => Reading::Whole,
             Reading::Ends => Reading::Ends,
+            Reading::Gist => Reading::Gist,
             Reading::Collect(addresses) => Reading::Collect(addresses),
             Reading::Without(addresses) => Reading::Without(addresses),
         }
@@ -31,7 +34,7 @@ impl Reading<'_> {
     /// Returns whether to read the entries of the chunk at an address.
     fn wants(&mut self, address: u64) -> bool {
         match self {
-            Reading::Whole | Reading::Ends => true,
+            Reading::Whole | Reading::Ends | Reading::Gist => true,
             Reading::Collect(addresses) => {
                 addresses.insert(address);
                 false
@@ -43,7 +46,7 @@ impl Reading<'_> {
     /// Returns the range of items to omit from a sequence of length `len`.
     fn left_out(&self, len: Option<usize>) -> Range<usize> {
         match (self, len) {
-            (Reading::Ends, Some(len)) if len > LOG_SHORT => LOG_ENDS..len - LOG_ENDS,
+            (Reading::Ends | Reading::Gist, Some(len)) if len > LOG_SHORT => LOG_ENDS..len - LOG_ENDS,
             _ => 0..0,
         }
     }
@@ -128,6 +131,7 @@ impl<'a> ser::Serializer for Builder<'a> {
                 let index = index.parse::<usize>().ok().filter(|&index| index < cluster.len());
                 Ok(Tree::Word(index.map_or("?", |index| cluster.name(cluster.id(index))).to_owned()))
             }
+            "OperationId" if matches!(self.reading, Reading::Gist) => self.serialize_unit(),
             "LocalTime" if !matches!(self.reading, Reading::Whole) => {
                 let nanos = value.serialize(self)?.to_string();
                 Ok(Tree::Word(nanos.parse().map_or(nanos, |nanos| LocalTime(nanos).to_string())))
@@ -212,8 +216,8 @@ impl Parts<'_> {
     /// Returns whether to read a struct's field. A log offers both its ends and its chunks, and only one of them is needed.
     fn wants(&mut self, field: &str) -> bool {
         match (self.name, field) {
-            (LOG_NAME, "chunks") => !matches!(self.reading, Reading::Ends),
-            (LOG_NAME, _) => matches!(self.reading, Reading::Ends),
+            (LOG_NAME, "chunks") => !matches!(self.reading, Reading::Ends | Reading::Gist),
+            (LOG_NAME, _) => matches!(self.reading, Reading::Ends | Reading::Gist),
             (LOG_CHUNK_NAME, "entries") => self.reading.wants(number(&self.fields[0].1)),
             _ => true,
         }

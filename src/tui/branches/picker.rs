@@ -2,10 +2,10 @@
 
 use super::manual_actions::fault_entry;
 use super::{Edit, Entry};
-use crate::timeline::overview::{is_partition, sides};
 use pessimist_explain::CutLinks;
 use pessimist_explore::experiments::ScriptedFault;
 use pessimist_node::{EventId, NodeId};
+use pessimist_report::diagram::{is_partition, sides};
 use pessimist_report::is_client;
 use pessimist_trace::Trace;
 

@@ -1,7 +1,7 @@
 //! The things that are found out about a run once, so that no frame has to read all of it.
 
 use crate::lesson::{Lesson, Staged};
-use crate::picture::diagram::points;
+
 use crate::picture::pieces::Moment;
 use crate::picture::plan::Needs;
 use crate::questions::{Question, generator};
@@ -9,8 +9,9 @@ use crate::show::Mark;
 use crate::timeline::overview::Overview;
 use crate::timeline::zoom::Zoom;
 use pessimist_explain::{History, goes_on};
-use pessimist_node::{EventId, Fact, NodeId, SharedSort, SimTime, SortedSet, fault_message};
-use pessimist_report::{Gauge, Gauges, Kind};
+use pessimist_node::{EventId, Fact, NodeId, SharedSort, SimTime, SortedSet};
+use pessimist_report::diagram::{Conventions, Failure};
+use pessimist_report::{Gauge, Gauges, Kind, Samples};
 use pessimist_scenario::Session;
 use pessimist_trace::{EventKind, Trace};
 
@@ -21,6 +22,10 @@ pub struct Index {
     pub overview: Overview,
     pub zoom: Zoom,
     pub gauges: Gauges,
+    pub conventions: Conventions,
+    /// The relations, chains and queues that the scenario asks for.
+    pub samples: Option<Samples>,
+    pub failures: Vec<Failure>,
     /// The last event of the cluster's first boot.
     pub booted: EventId,
 }
@@ -33,10 +38,20 @@ impl Index {
         violations.retain(|mark| trace.get(mark.event).is_some());
         violations.shared_sort_by_key(|mark| mark.event);
         let history = History::from_trace(trace);
+
+        let from_mark = |mark: &Mark| Failure::new(Failure::VIOLATION, mark.headline.clone(), Some(mark.event));
+        let failures = match lesson.scenario {
+            Some(_) => lesson.failures.clone(),
+            None => violations.iter().map(from_mark).collect(),
+        };
+
         Index {
             overview: Overview::new(session, &history, &violations),
             zoom: Zoom::new(trace, &violations),
             booted: booted(trace),
+            conventions: Conventions::from_session(session),
+            samples: Samples::read(session, &gauges, &history),
+            failures,
             violations,
             history,
             gauges,
@@ -69,14 +84,6 @@ pub fn end_of_handler(trace: &Trace, mut event: EventId, limit: u32) -> EventId 
         event = EventId(event.0 + 1);
     }
     event
-}
-
-/// Returns the loss of a message if this event is the fault that drops it, or else the event itself. A story tells both in one line.
-pub fn with_loss(trace: &Trace, event: EventId) -> EventId {
-    let next = EventId(event.0 + 1);
-    let hits_message = trace.fault(event).is_some_and(|record| fault_message(&record.fault).is_some());
-    let is_lost = trace.get(next).is_some_and(|record| record.kind() == EventKind::Lost);
-    if hits_message && is_lost { next } else { event }
 }
 
 /// Returns the gauges that the picture shows at the cursor. These are usually those at the end of the cursor's handler.
@@ -131,7 +138,7 @@ fn booted(trace: &Trace) -> EventId {
 /// Number of moments at which the gauges are sampled, evenly spread, and at most as many after faults. Our choice.
 const SAMPLES: usize = 12;
 /// The same number for a run with more events than the second number, in which each sample takes milliseconds.
-pub const LONG_RUN: (usize, usize) = (2, 8000);
+const LONG_RUN: (usize, usize) = (2, 8000);
 
 /// Finds the room that the nodes need in the picture.
 pub fn needs(session: &mut dyn Session, gauges: &Gauges, history: &History) -> Needs {
@@ -146,7 +153,7 @@ pub fn needs(session: &mut dyn Session, gauges: &Gauges, history: &History) -> N
     let moments: SortedSet<EventId> =
         moments.map(|event| end_of_handler(trace, event, u32::MAX)).chain(reasons).collect();
     let mut needs = Needs::new(cluster.len());
-    needs.points = if gauges.has_logs() { Vec::new() } else { points(trace) };
+    needs.has_curve = !gauges.curves().is_empty();
     for at in moments {
         let picture = session.picture(at);
         for node in cluster.ids() {

@@ -30,8 +30,8 @@ const SPACE_AT_LEAST: u16 = 4;
 
 /// Minimum width of a screen on which the story is beside the picture, and the story's largest width there.
 const BESIDE: (u16, u16) = (120, 64);
-/// Minimum height of the story below the picture, with its title. Most questions fit into it, so the picture keeps its size.
-const STORY_AT_LEAST: u16 = 7;
+/// The usual height of the story below the picture, with its title, and the height up to which it grows for the lines at the cursor.
+const STORY_HEIGHTS: (u16, u16) = (4, 7);
 /// Minimum height of a picture above a dock.
 const PICTURE_AT_LEAST: u16 = 4;
 
@@ -54,14 +54,14 @@ pub fn chart_size((width, height): (u16, u16)) -> (u16, u16) {
 }
 
 impl Layout {
-    /// Returns the layout for a `dock` of this height, on a screen that is not smaller than [`LEAST`].
-    pub fn new(size: (u16, u16), (nodes, events): (usize, usize), panel: Panel, dock: u16) -> Self {
+    /// Returns the layout for a `dock` of this height and this many lines of `news` in the story, on a screen that is not smaller than [`LEAST`].
+    pub fn new(size: (u16, u16), (nodes, events): (usize, usize), panel: Panel, dock: u16, news: u16) -> Self {
         let (width, height) = size;
         let header = Rect::new(0, 0, width, 1);
         let body = Rect::new(0, 1, width, height - 2);
         let frame = Layout { header, footer: Rect { y: body.bottom(), ..header }, ..Layout::default() };
         match is_picture(panel) {
-            true => frame.with_picture(body, dock_width(width, panel), dock),
+            true => frame.with_picture(body, dock_width(width, panel), dock, news),
             false if panel.1 == Pane::Why && panel.0 != Inspector::Away && dock == 0 => frame.with_chart(body),
             false => frame.with_events(body, (nodes, events), panel, dock),
         }
@@ -72,7 +72,7 @@ impl Layout {
         Layout { axis: take(&mut body, 1), inspector: Some(body), ..self }
     }
 
-    fn with_picture(self, mut body: Rect, story_width: u16, dock: u16) -> Layout {
+    fn with_picture(self, mut body: Rect, story_width: u16, dock: u16, news: u16) -> Layout {
         let axis = take(&mut body, 1);
         if story_width < body.width {
             let picture = Rect::new(1, body.y, body.width - story_width - 2, body.height);
@@ -80,7 +80,8 @@ impl Layout {
             let story = take(&mut side, body.height.saturating_sub(dock));
             return Layout { axis, picture, story, dock: side, ..self };
         }
-        let below = (body.height / 3).max(STORY_AT_LEAST).max(dock).min(body.height - PICTURE_AT_LEAST);
+        let story = if dock > 0 { dock } else { (news + 1).clamp(STORY_HEIGHTS.0, STORY_HEIGHTS.1) };
+        let below = (body.height / 5).max(story).min(body.height - PICTURE_AT_LEAST);
         let lines = body.height - below;
         let picture = Rect { x: 1, width: body.width - 2, ..take(&mut body, lines) };
         match dock {

@@ -3,11 +3,13 @@
 //! The model has no side effects. Files to write and text to copy wait in its outbox for the terminal layer, so tests and benchmarks can
 //! press every key without a terminal.
 
+mod diagram;
 pub mod dock;
 pub mod index;
 pub mod layout;
 pub mod mode;
 mod picker;
+mod remarks;
 pub mod scene;
 pub mod story;
 
@@ -30,7 +32,8 @@ use mode::Mode;
 use pessimist_explain::History;
 use pessimist_kernel::StopReason;
 use pessimist_node::{EventId, NodeId, SimSpan, SimTime, SortedSet};
-use pessimist_report::{Gauges, is_client};
+use pessimist_report::diagram::{Conventions, Failure};
+use pessimist_report::{Gauges, Samples, is_client};
 use pessimist_scenario::{Picture, is_changed};
 use pessimist_trace::{EventKind, Trace, count_of};
 use scene::{Kept, Scene};
@@ -117,6 +120,10 @@ pub struct Model<'a> {
     pub overview: Overview,
     pub history: History,
     pub gauges: Gauges,
+    pub conventions: Conventions,
+    pub samples: Option<Samples>,
+    /// The violations, false conditions and missed expectations.
+    pub failures: Vec<Failure>,
     /// The room that the nodes need in the picture; `None` until that is first shown.
     pub needs: Option<Needs>,
     /// The last event of the cluster's first boot.
@@ -257,6 +264,18 @@ impl<'a> Model<'a> {
         reached.filter(|mark| !self.hides_events() || !self.lesson.certain_at_end.contains(&mark.event)).count()
     }
 
+    /// Returns the failures that the run has shown up to the cursor.
+    pub fn failures_reached(&self) -> impl Iterator<Item = &Failure> {
+        let is_reached = |failure: &&Failure| failure.event.unwrap_or(self.last_event()) <= self.cursor;
+        self.failures.iter().filter(is_reached).filter(|failure| failure.is_momentary || !self.hides_events())
+    }
+
+    /// Returns the failure for the head if no violation is counted. Like [`Model::violations_told`], the list of events looks ahead.
+    pub fn failure_told(&self) -> Option<&Failure> {
+        let looks_ahead = !self.hides_events() && self.pane != Pane::Picture;
+        self.failures_reached().next().or(self.failures.first().filter(|_| looks_ahead))
+    }
+
     /// Returns whether more time would add events to the run.
     pub fn can_go_on(&self) -> bool {
         let session = &self.show.session;
@@ -281,7 +300,7 @@ impl<'a> Model<'a> {
     /// Like [`Model::new`], with a lesson and either the events or the picture. The picture opens after the cluster's boot.
     pub fn open(mut show: Show<'a>, mut lesson: Lesson, pane: Pane) -> Self {
         let marks = std::mem::take(&mut show.violations);
-        let Index { violations, history, overview, zoom, gauges, booted } =
+        let Index { violations, history, overview, zoom, gauges, conventions, samples, failures, booted } =
             Index::new(show.session.as_mut(), &lesson, marks);
         let last = EventId(show.session.trace().len() as u32 - 1);
         let is_picture = pane == Pane::Picture;
@@ -339,6 +358,9 @@ impl<'a> Model<'a> {
             asking: std::mem::take(&mut show.asking),
             overview,
             gauges,
+            conventions,
+            samples,
+            failures,
             needs: None,
             booted,
             lesson,
@@ -367,6 +389,9 @@ impl<'a> Model<'a> {
             overview: self.overview,
             zoom: self.zoom,
             gauges: self.gauges,
+            conventions: self.conventions,
+            samples: self.samples,
+            failures: self.failures,
             booted: self.booted,
         } = index;
         // `keep` rejects a grain that would hide every event of this run.

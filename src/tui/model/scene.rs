@@ -1,20 +1,24 @@
 //! The data for the next frame, so that drawing needs no session. It is collected after every change of the model.
 
 use super::Model;
+use super::diagram::diagram_lines;
 use super::dock::{Dock, dock};
-use super::index::{LONG_RUN, end_of_handler, needs, pictured_gauges};
-use super::layout::{LEAST, Layout, dock_width};
+use super::index::{end_of_handler, needs, pictured_gauges};
+use super::layout::{LEAST, Layout, dock_width, is_picture};
+use super::remarks::remarks;
 use crate::pane::{Inspector, Pane};
 use crate::picture::pieces::Moment;
 use crate::picture::plan::Plan;
+use crate::text::Line;
+use crate::timeline::lanes;
 use crate::timeline::lanes::{Columns, Rail};
 use crate::timeline::overview::{Cell, RowState};
 use crate::timeline::row::{Row, Rows};
 use crate::timeline::zoom::Grain;
-use crate::timeline::{lanes, overview};
 use pessimist_explain::sorted_distinct;
 use pessimist_node::{Badge, EventId, NodeId, SharedSort};
 use pessimist_report::Gauge;
+use pessimist_report::diagram::{self, Contents, cells};
 use pessimist_scenario::{Picture, Status};
 use pessimist_trace::{Change, Cone, Influence, Trace, Tree};
 use ratatui::layout::Rect;
@@ -103,6 +107,9 @@ pub struct Scene {
     pub contents: Vec<(EventId, Tree)>,
     /// The form of the picture, if that is shown.
     pub plan: Option<Plan>,
+    /// The lines above the picture's diagram, and its own.
+    pub remarks: Vec<Line>,
+    pub diagram: Vec<cells::Line>,
     pub dock: Option<Dock>,
 }
 
@@ -119,8 +126,7 @@ pub struct Kept {
     pub base: Option<(u32, Picture)>,
     /// The strips, with the number of columns and of events for which they were computed.
     pub strips: Option<((usize, u32), Strips)>,
-    /// The form of the picture, with the area for which it was chosen.
-    pub plan: Option<(Rect, Plan)>,
+    pub contents: Contents,
 }
 
 /// Width of the names and roles in the overview.
@@ -151,16 +157,19 @@ fn gather(model: &mut Model) -> Option<Scene> {
     let panel = (model.inspector, model.pane);
     let picture = picture(model);
     let dock = dock(model, &picture, usize::from(dock_width(model.size.0, panel)) - 2);
+    let news = if is_picture(panel) { model.news_height(usize::from(model.size.0) - 2) } else { 0 };
     let mut layout =
-        Layout::new(model.size, (nodes, model.trace().len()), panel, dock.as_ref().map_or(0, Dock::height));
+        Layout::new(model.size, (nodes, model.trace().len()), panel, dock.as_ref().map_or(0, Dock::height), news);
     if dock.as_ref().is_some_and(|dock| dock.is_first) && !layout.story.is_empty() {
         layout.dock = layout.dock.union(std::mem::take(&mut layout.story));
     }
-    let plan = (!layout.picture.is_empty()).then(|| plan(model, layout));
-    let gauges = gauges(model, plan.is_some());
-    let plan = plan.map(|plan| with_room(model, plan, layout, &picture, &gauges));
-    let contents =
-        if plan.is_some() || model.pane == Pane::Messages { contents(model, &picture) } else { Vec::new() };
+    let gauges = gauges(model, !layout.picture.is_empty());
+    let plan = (!layout.picture.is_empty()).then(|| plan(model, layout, &picture, &gauges));
+    let area = plan.as_ref().map_or(Rect::ZERO, |plan| plan.diagram);
+    let remarks = if area.is_empty() { Vec::new() } else { remarks(model, &gauges, area) };
+    let diagram = diagram_lines(model, &picture, Rect { height: area.height - remarks.len() as u16, ..area });
+
+    let contents = if model.pane == Pane::Messages { contents(model, &picture) } else { Vec::new() };
     let here = model.node_here();
     let trace = model.trace();
     let end = Some(model.overview.end()).filter(|_| model.knows_time());
@@ -197,6 +206,8 @@ fn gather(model: &mut Model) -> Option<Scene> {
         gauges,
         contents,
         plan,
+        remarks,
+        diagram,
         dock,
     })
 }
@@ -226,28 +237,17 @@ fn is_about_to_crash(model: &Model, node: NodeId) -> bool {
         .any(|id| model.history.status(node, id).has_crashed())
 }
 
-fn plan(model: &mut Model, layout: Layout) -> Plan {
+/// Divides the picture, with room for the gauges of this frame and of the run's samples.
+fn plan(model: &mut Model, layout: Layout, picture: &Picture, gauges: &[Vec<Gauge>]) -> Plan {
     let session = model.show.session.as_mut();
-    let needs = model.needs.get_or_insert_with(|| needs(session, &model.gauges, &model.history));
-    // The last line of the picture is for the event at the cursor.
-    let mut area = layout.picture;
-    area.height -= 1;
-    match &model.kept.plan {
-        Some((kept, plan)) if *kept == layout.picture => plan.clone(),
-        _ => model.kept.plan.insert((layout.picture, Plan::new(area, session.trace().cluster(), needs))).1.clone(),
-    }
-}
-
-/// Lets rows grow for this frame's gauges if the run is long, because its few samples miss much.
-fn with_room(model: &Model, plan: Plan, layout: Layout, picture: &Picture, gauges: &[Vec<Gauge>]) -> Plan {
+    let mut needs = model.needs.get_or_insert_with(|| needs(session, &model.gauges, &model.history)).clone();
     let trace = model.trace();
-    let (Plan::Rows(_), Some(needs), true) = (&plan, &model.needs, trace.len() > LONG_RUN.1) else { return plan };
-
-    let mut needs = needs.clone();
     for (node, gauges) in gauges.iter().enumerate() {
         needs.add_widths(node, gauges, Moment::new(trace, picture, node));
     }
-    Plan::new(Rect { height: layout.picture.height - 1, ..layout.picture }, trace.cluster(), &needs)
+
+    // The last line of the picture is for the event at the cursor.
+    Plan::new(Rect { height: layout.picture.height - 1, ..layout.picture }, model.size.1, trace.cluster(), &needs)
 }
 
 /// Returns the gauges of all nodes for the picture, or of the selected node for the event's panel.
@@ -300,7 +300,7 @@ fn window(rows: &Rows<'_>, cursor: EventId, height: usize) -> (Vec<Row>, usize) 
 fn lane_positions(model: &Model) -> Vec<usize> {
     let nodes = model.trace().cluster().len();
     let cut = model.history.cut_at(model.cursor).filter(|_| model.by_sides);
-    let sides = cut.map_or(vec![None; nodes], |cut| overview::sides(nodes, cut));
+    let sides = cut.map_or(vec![None; nodes], |cut| diagram::sides(nodes, cut));
     let mut grouped: Vec<usize> = sides.iter().flatten().copied().collect();
     grouped.dedup();
     let mut order: Vec<usize> = (0..nodes).collect();
@@ -351,7 +351,7 @@ fn backdrops(model: &Model, rows: &[Row]) -> Vec<Backdrop> {
         let cut = model.history.cut_at(row.last);
         if cut.map(std::ptr::from_ref) != last_cut {
             last_cut = cut.map(std::ptr::from_ref);
-            sides = cut.map(|cut| overview::sides(nodes, cut));
+            sides = cut.map(|cut| diagram::sides(nodes, cut));
         }
         Backdrop { seen, sides: sides.clone(), folded: model.rows().folded_before(*row) }
     };

@@ -5,6 +5,7 @@ use super::dock::STOPPED;
 use crate::background::Purpose;
 use crate::pane::Tone;
 use crate::questions::Standing;
+use crate::text::{Line, line, wrap};
 use pessimist_explain::Scene;
 use pessimist_node::{EventId, SharedSort};
 use pessimist_report::story::StoryParts;
@@ -39,6 +40,12 @@ impl Model<'_> {
     pub fn story_until(&self, event: EventId) -> Option<Vec<StoryLine>> {
         self.story.as_ref()?;
         Some(self.told().into_iter().filter(|line| line.event <= event).collect())
+    }
+
+    /// Returns the number of lines that the story has about the cursor's event.
+    pub fn news_height(&self, room: usize) -> u16 {
+        let news = self.story_lines().into_iter().filter(|entry| entry.event == self.cursor);
+        news.map(|entry| entry_lines(self, &entry, room).len() as u16).sum()
     }
 
     fn told(&self) -> Vec<StoryLine> {
@@ -92,4 +99,20 @@ impl Model<'_> {
         lines.shared_sort_by_key(|line| line.event);
         lines
     }
+}
+
+/// Returns an entry with its time. The entries of the cursor's event are marked.
+pub fn entry_lines(model: &Model, entry: &StoryLine, room: usize) -> Vec<Line> {
+    let trace = model.trace();
+    let is_here = entry.event == model.cursor;
+    let time = if model.knows_time() { trace.clock(entry.event) } else { entry.event.to_string() };
+    let head = format!("{time} {} ", if is_here { '›' } else { ' ' });
+    let indent = head.chars().count();
+    let tone = if is_here && entry.tone == Tone::Plain { Tone::Bold } else { entry.tone };
+    let texts = std::iter::once((&entry.text, tone)).chain(entry.more.iter().map(|more| (more, Tone::Plain)));
+    let wrapped =
+        texts.flat_map(|(text, tone)| wrap(text, room - indent, 0).into_iter().map(move |text| (text, tone)));
+    let mut heads = std::iter::once(head).chain(std::iter::repeat(" ".repeat(indent)));
+    let with_head = |said| [line(heads.next().unwrap_or_default(), Tone::Faint), vec![said]].concat();
+    wrapped.filter(|(text, _)| !text.is_empty()).map(with_head).collect()
 }

@@ -2,10 +2,8 @@
 
 mod code;
 mod tables;
-mod traffic;
 
 pub use code::{CodePane, code_pane};
-pub use traffic::{Signal, cut_links, message_lines, signals};
 
 use super::model::Model;
 use super::pane::{Pane, Said, Tone};
@@ -18,6 +16,7 @@ use crate::timeline::words::{Weight, event_words, weight};
 use pessimist_explain::{Chart, Glyphs, sentence};
 use pessimist_node::{EventId, Fact, Fault, Outcome, leader_words};
 use pessimist_report::content_words;
+use pessimist_report::diagram::Failure;
 use pessimist_scenario::syntax;
 use pessimist_trace::{Change, EventKind, cut, event_text, width as cells};
 
@@ -41,8 +40,8 @@ pub fn lines(model: &Model, scene: &Scene, width: usize) -> Vec<Said> {
     }
 }
 
-/// Describes the event at the cursor in one line, with the fields of its message.
-pub fn event_line(model: &Model, scene: &Scene) -> Line {
+/// Describes the event at the cursor in one line, without the contents of its message, which the diagram has.
+pub fn event_line(model: &Model) -> Line {
     let (trace, id) = (model.trace(), model.cursor);
     let number = (format!("{id} "), Tone::Faint);
     if id == model.booted && id.0 > 0 && trace.cluster().ids().all(|node| model.history.status(node, id).is_up) {
@@ -50,8 +49,7 @@ pub fn event_line(model: &Model, scene: &Scene) -> Line {
     }
     let is_named_moment = trace.fault(id).is_some_and(|record| record.fault == Fault::Mark);
     let tone = if weight(trace, id) == Weight::Alarm && !is_named_moment { Tone::Bad } else { Tone::Bold };
-    let content = message_words(model, scene).map_or(String::new(), |words| format!(": {words}"));
-    vec![number, (event_words(trace, id), tone), (content, Tone::Plain)]
+    vec![number, (event_words(trace, id), tone)]
 }
 
 /// Describes the content of the message that the cursor's event sends, delivers or loses, unless it has none.
@@ -86,6 +84,9 @@ pub fn promises(model: &Model) -> Vec<Said> {
     for mark in model.violations.iter().filter(|mark| mark.event <= model.cursor) {
         lines.push((format!("! {} {}", mark.event, mark.headline), Tone::Bad));
         lines.extend(mark.lines.iter().map(|line| (format!("    {line}"), Tone::Plain)));
+    }
+    for failure in model.failures_reached().filter(|failure| failure.kind != Failure::VIOLATION) {
+        lines.push((format!("! {}", failure.text), Tone::Bad));
     }
     if lines.is_empty() {
         lines.push(("No properties are checked here: the scenario does not list any.".to_owned(), Tone::Plain));
@@ -285,6 +286,9 @@ fn narration(model: &Model, scene: &Scene) -> Vec<Said> {
     let mut lines = vec![(format!("Now, event {}{at}: {}", cursor.0, sentence(&said(model, cursor))), Tone::Bold)];
     for mark in model.violations_at(cursor) {
         lines.push((sentence(&format!("Here a property is broken: {}", mark.headline)), Tone::Bad));
+    }
+    for failure in model.failures_reached().filter(|failure| failure.kind != Failure::VIOLATION) {
+        lines.push((sentence(&failure.text), Tone::Bad));
     }
     let plain = |text: String| (sentence(&text), Tone::Plain);
     for change in &scene.details.changes {

@@ -2,12 +2,14 @@
 
 use crate::pane::Tone;
 use crate::text::{Line, cut, line, line_width, pad};
-use pessimist_report::{Detail, Gauge, LogEnd};
+use pessimist_report::LogEnd;
 use pessimist_trace::width;
 
 /// The widths to which the operations in the cells are cut, in the order in which they are tried.
 const OPERATIONS: [usize; 2] = [24, 12];
 
+/// The width to which the blocks of a long chain are cut.
+const BLOCK: usize = 6;
 /// Width for a log that is shown without the others.
 const ALONE: usize = 28;
 
@@ -18,13 +20,8 @@ pub struct Grid {
     operation: usize,
     has_commits: bool,
     has_snapshots: bool,
-}
-
-pub fn log_of(gauges: &[Gauge]) -> Option<&LogEnd> {
-    gauges.iter().find_map(|gauge| match &gauge.detail {
-        Some(Detail::Log(log)) => Some(log),
-        _ => None,
-    })
+    /// The longest of the logs if they are chains. The others are compared with it.
+    longest_chain: Option<LogEnd>,
 }
 
 /// Returns the end of a log on one line, with its label.
@@ -48,6 +45,13 @@ impl Grid {
                 operation,
                 has_commits: logs.iter().any(|log| log.committed.is_some()),
                 has_snapshots: false,
+                longest_chain: logs
+                    .iter()
+                    .rev()
+                    .filter(|log| log.is_chain)
+                    .max_by_key(|log| log.last)
+                    .copied()
+                    .cloned(),
             };
             let mut used = 0;
             for index in (1..=last).rev() {
@@ -71,6 +75,12 @@ impl Grid {
         let Some(entry) = log.get(index) else {
             return if index <= log.snapshot { " # ".to_owned() } else { String::new() };
         };
+        if let Some(longest) = self.longest_chain.as_ref().filter(|_| log.is_chain) {
+            let block = cut(&entry.operation, self.operation.max(BLOCK));
+            let is_fork = log.fork_from(longest).is_some_and(|fork| fork <= index);
+            return if is_fork { format!("({block})") } else { format!("[{block}]") };
+        }
+
         let (open, close) =
             if log.committed.is_some_and(|committed| index <= committed) { ('[', ']') } else { ('(', ')') };
         match self.operation > 0 && !entry.operation.is_empty() {
@@ -110,6 +120,10 @@ impl Grid {
     }
 
     pub fn legend(&self) -> String {
+        if self.longest_chain.is_some() {
+            return "[ ] on the longest chain, ( ) on a fork".to_owned();
+        }
+
         let commits = if self.has_commits {
             "; [ ] known to be committed, ( ) not yet"
         } else {

@@ -82,6 +82,7 @@ fn lines(gauge: &Gauge, moment: Moment) -> Vec<Line> {
             [line(format!("{text} "), Tone::Plain), timer(*from, *until, moment)].concat()
         }
         (Kind::Clock, _) => return moment.lead.map_or_else(Vec::new, |lead| clock(lead, moment)),
+        (Kind::Arrows, _) => return Vec::new(),
         (Kind::Queue, _) => queue(gauge),
         (Kind::Text, _) => line(format!("\"{}\"", text.replace('\n', "↵")), tone),
         // A bound is rounded up, so that it never looks smaller than it is.
@@ -165,20 +166,6 @@ pub fn lines_needed(widths: &[usize], first: usize, room: usize) -> usize {
                 lines += width.div_ceil(room.max(1)) - usize::from(is_unused);
                 left = room.saturating_sub(*width);
             }
-        }
-    }
-    lines
-}
-
-/// Gives each piece lines of its own if all essential ones fit in that way. Otherwise pieces share lines.
-pub fn stacked(pieces: &[Piece], room: usize, height: usize) -> Vec<Line> {
-    let mut lines = Vec::new();
-    for piece in pieces {
-        let own = wrapped(&piece.line, room, usize::MAX);
-        if lines.len() + own.len() <= height {
-            lines.extend(own);
-        } else if is_essential(piece.kind) {
-            return flowing(pieces, room, room, height);
         }
     }
     lines

@@ -1,18 +1,13 @@
-//! Chooses the form of the picture: a space-time diagram for logical clocks and snapshots, a ring of cards if there is room for what the
-//! nodes show, and otherwise a row for each node.
+//! Divides the picture: a compact table of the nodes, a ring or a curve if the scenario asks for one, and the space-time diagram below.
 //!
-//! The choice depends on the size of the panel and on samples of the whole run, never on the moment, so that no node moves while a run is
-//! played.
-//!
-//! A value that no sample has seen can therefore be cut off. Only in a long run, which has few samples, does a row grow for it.
+//! The rows depend on the size of the panel and on samples of the whole run, so that nodes seldom move while a run is played. A row
+//! grows for a value that no sample has seen.
 
-use super::diagram::{Diagram, Point};
-use super::logs::log_of;
 use super::pieces::{BAR, BETWEEN, Moment, TIMER, is_essential, lines_needed, pieces};
-use super::places::Places;
+
 use crate::text::line_width;
 use pessimist_node::{Badge, Cluster, Group, SimSpan};
-use pessimist_report::{Detail, Gauge, Kind};
+use pessimist_report::{Detail, Gauge, Kind, log_of};
 use pessimist_trace::width;
 use ratatui::layout::Rect;
 
@@ -27,8 +22,8 @@ pub struct Needs {
     pub timer: Option<String>,
     pub longest_timer: SimSpan,
     longest_log: u64,
-    /// The points of the run's space-time diagram; none if its subject is another.
-    pub points: Vec<Point>,
+    has_arrows: bool,
+    pub has_curve: bool,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -41,8 +36,8 @@ pub struct NodeNeeds {
 
 /// Minimum width of a role that has a term, because samples seldom catch a candidate: `candidate 9`.
 const ROLE_WITH_TERM: usize = 11;
-/// Width of `PAUSED`.
-const LEAST_ROLE: usize = 6;
+/// Width of `crashing`.
+const LEAST_ROLE: usize = 8;
 /// Maximum width of a name; longer names are cut.
 pub const NAME_AT_MOST: usize = 12;
 
@@ -70,7 +65,10 @@ impl Needs {
         if let Some(Detail::Countdown { from, until, .. }) = timer.and_then(|timer| timer.detail.as_ref()) {
             self.longest_timer = self.longest_timer.max(until.since(*from));
         }
-        self.longest_log = self.longest_log.max(log_of(gauges).map_or(0, |log| log.last));
+        // A block takes about twice the room of a term.
+        let length = log_of(gauges).map_or(0, |log| if log.is_chain { 2 * log.last } else { log.last });
+        self.longest_log = self.longest_log.max(length);
+        self.has_arrows |= gauges.iter().any(|gauge| gauge.kind == Kind::Arrows);
         let needs = &mut self.nodes[node];
         needs.has_timer |= timer.is_some_and(|timer| Some(&timer.text) == self.timer.as_ref());
         needs.has_log |= log_of(gauges).is_some();
@@ -98,17 +96,17 @@ impl NodeNeeds {
     }
 }
 
+/// The areas of the picture. One that is not shown is empty.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Plan {
-    Diagram(Diagram),
-    /// Cards in a ring, and below them an area for the logs.
-    Ring(Places, Rect),
-    Rows(Table),
-    /// The nodes are too many for the panel.
-    Crowded,
+pub struct Plan {
+    /// `None` if the nodes are too many for the panel.
+    pub table: Option<Table>,
+    pub ring: Rect,
+    pub curve: Rect,
+    pub diagram: Rect,
 }
 
-/// A table with the nodes from top to bottom, and the messages below it.
+/// A table with the nodes from top to bottom.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Table {
     /// The line for the headings of the timers and the logs; empty if there are none.
@@ -117,7 +115,8 @@ pub struct Table {
     /// The first node that shares its line with others. Such nodes have no columns.
     pub packed_from: usize,
     pub columns: Columns,
-    pub below: Rect,
+    /// The line after the table.
+    bottom: u16,
 }
 
 /// The widths of a table's columns, each with the blank after it.
@@ -132,20 +131,24 @@ pub struct Columns {
 /// The pieces for which a node claims lines of a table, in the order in which the claims are met.
 #[derive(Clone, Copy)]
 enum Claim {
+    /// The pieces that a lesson can be about, such as a lock or a clock.
+    Subject,
     /// The essential pieces, except a phrase beside a log, which mostly repeats the log.
     Urgent,
     Essential,
     All,
 }
 
-/// Lines of the logs below a ring, in addition to the logs themselves: a blank line, the indexes and the legend.
-const AROUND_LOGS: usize = 3;
-/// The width of the text in a card: at least, at most for remarks, and at most for essential pieces.
-const CARD_WIDTHS: (usize, usize, usize) = (20, 28, 44);
+/// The width of a ring, its least and its largest height, and the largest number of its nodes.
+const RING_WIDTH: u16 = 34;
+const RING_HEIGHTS: (u16, u16) = (7, 16);
+const MOST_ON_RING: usize = 16;
+/// The least height of a curve, with its title.
+const CURVE_HEIGHT: u16 = 4;
+/// The number of lines that a large cluster leaves to the diagram, if its nodes can share lines.
+const FOR_DIAGRAM: usize = 6;
 /// Maximum number of lines of one node.
 const MOST_LINES: usize = 8;
-/// Number of lines below a table that remarks do not take away from the messages.
-const FOR_MESSAGES: usize = 2;
 /// Minimum and maximum width of a long log in a table.
 const LOG_WIDTHS: (usize, usize) = (24, 64);
 /// Maximum number of entries of a log that is always shown whole, with three columns for each.
@@ -154,21 +157,28 @@ const SHORT_LOG: usize = 14;
 const PACKED_WIDTH: usize = 8;
 
 impl Plan {
-    pub fn new(area: Rect, cluster: &Cluster, needs: &Needs) -> Plan {
-        diagram(area, cluster, needs)
-            .or_else(|| ring(area, cluster, needs))
-            .or_else(|| table(area, cluster, needs).map(Plan::Rows))
-            .unwrap_or(Plan::Crowded)
+    /// Divides an area. `screen` is the height of the whole screen, which stays the same when the story or a question takes more lines.
+    pub fn new(area: Rect, screen: u16, cluster: &Cluster, needs: &Needs) -> Plan {
+        let mut ring = Rect { width: 0, height: 0, ..area };
+        let nodes = cluster.len() as u16;
+        if needs.has_arrows && cluster.len() <= MOST_ON_RING && area.height >= nodes.max(RING_HEIGHTS.0) {
+            let height = (nodes + 2).max(screen / 3).clamp(RING_HEIGHTS.0, RING_HEIGHTS.1).min(area.height);
+            ring = Rect { width: RING_WIDTH.min(area.width / 2), height, ..area };
+        }
+
+        let beside = Rect { x: ring.right(), width: area.width - ring.width, ..area };
+        let table = table(beside, usize::from(screen), cluster, needs);
+        let top = table.as_ref().map_or(area.y + 1, |table| table.bottom).max(ring.bottom());
+
+        let free = area.bottom().saturating_sub(top);
+        let height = if needs.has_curve && free >= CURVE_HEIGHT { (screen / 4).min(free) } else { 0 };
+        let curve = Rect { y: top, height, ..area };
+        Plan { table, ring, curve, diagram: Rect { y: curve.bottom(), height: free - height, ..area } }
     }
 
     /// Returns the area of each node.
     pub fn nodes(&self) -> &[Rect] {
-        match self {
-            Plan::Ring(places, _) => &places.nodes,
-            Plan::Diagram(diagram) => &diagram.nodes,
-            Plan::Rows(table) => &table.nodes,
-            Plan::Crowded => &[],
-        }
+        self.table.as_ref().map_or(&[], |table| &table.nodes)
     }
 }
 
@@ -176,56 +186,27 @@ fn name_width(cluster: &Cluster) -> usize {
     cluster.names().iter().map(|name| width(name)).max().unwrap_or(1).min(NAME_AT_MOST)
 }
 
-/// Returns the diagram with the narrowest gauges that fit between its lines.
-fn diagram(area: Rect, cluster: &Cluster, needs: &Needs) -> Option<Plan> {
-    needs.points.first()?;
-    let most = |measure: &dyn Fn(&[usize]) -> usize| {
-        needs.nodes.iter().map(|node| node.most(is_essential, measure)).max().unwrap_or(0)
-    };
-    let least = most(&|widths| widths.iter().copied().max().unwrap_or(0)).max(name_width(cluster) + LEAST_ROLE + 1);
-    let mut sizes = (least..=CARD_WIDTHS.2).map(|width| (width, most(&|widths| lines_needed(widths, width, width))));
-    sizes.find_map(|size| Diagram::new(area, cluster.len(), size, &needs.points)).map(Plan::Diagram)
-}
-
-fn ring(area: Rect, cluster: &Cluster, needs: &Needs) -> Option<Plan> {
-    let logs = if needs.logs() > 0 { needs.logs() + AROUND_LOGS } else { 0 };
-    let ring = Rect { height: area.height.checked_sub(u16::try_from(logs).ok()?)?, ..area };
-    let (widest, highest) = Places::largest_text(ring, cluster.len())?;
-    let most = |measure: &dyn Fn(&NodeNeeds) -> usize| needs.nodes.iter().map(measure).max().unwrap_or(0);
-    let longest = |wanted: fn(Kind) -> bool| {
-        most(&|node| node.most(wanted, |widths| widths.iter().copied().max().unwrap_or(0)))
-    };
-    let wanted = longest(|_| true).min(CARD_WIDTHS.1).max(longest(is_essential).min(CARD_WIDTHS.2));
-    // The name and the role stand in the upper edge, between four more cells.
-    let least = CARD_WIDTHS.0.max(name_width(cluster) + needs.role + 4);
-    let room = wanted.max(least).min(widest);
-    let stacked = |widths: &[usize]| widths.iter().map(|width| width.div_ceil(room.max(1))).sum();
-    let needed = most(&|node| node.most(is_essential, stacked));
-    let height = most(&|node| node.most(|_| true, stacked)).min(MOST_LINES).max(needed).max(1).min(highest);
-    let below = Rect { y: ring.bottom(), height: logs as u16, ..area };
-    (room >= least && height >= needed.max(1))
-        .then(|| Plan::Ring(Places::new(ring, cluster.len(), (room, height)), below))
-}
-
 /// Returns a table whose timers have numbers, unless these would take the room of something essential.
-fn table(area: Rect, cluster: &Cluster, needs: &Needs) -> Option<Table> {
+fn table(area: Rect, screen: usize, cluster: &Cluster, needs: &Needs) -> Option<Table> {
     let has_room = |table: &Table| {
         let mut rows = needs.nodes.iter().zip(&table.nodes[..table.packed_from]);
         rows.all(|(node, row)| {
             table.columns.lines(node, usize::from(row.width), Claim::Essential) <= usize::from(row.height)
         })
     };
-    table_with(area, cluster, needs, TIMER).filter(has_room).or_else(|| table_with(area, cluster, needs, BAR))
+    table_with(area, screen, cluster, needs, TIMER)
+        .filter(has_room)
+        .or_else(|| table_with(area, screen, cluster, needs, BAR))
 }
 
-fn table_with(area: Rect, cluster: &Cluster, needs: &Needs, timer: usize) -> Option<Table> {
+fn table_with(area: Rect, screen: usize, cluster: &Cluster, needs: &Needs, timer: usize) -> Option<Table> {
     let mut columns = columns(area, cluster, needs, timer);
     let mut heading = Rect { height: u16::from(columns.timer + columns.log > 0).min(area.height), ..area };
     let lines = usize::from(area.height - heading.height);
-    // If possible, one line stays free for the legend of the logs, and one for cut links or a message.
-    let with_rows = [lines.saturating_sub(usize::from(columns.log > 0) + 1), lines].into_iter().find_map(|free| {
+    let compact = lines.saturating_sub(FOR_DIAGRAM).max(screen / 2).min(lines);
+    let with_rows = [compact, lines].into_iter().find_map(|free| {
         let packing = packing(cluster, free, usize::from(area.width)).filter(|(first, _)| *first > 0)?;
-        Some((free, packing))
+        Some((lines, packing))
     });
     let (free, (packed_from, in_line)) = match with_rows {
         Some(found) => found,
@@ -237,8 +218,13 @@ fn table_with(area: Rect, cluster: &Cluster, needs: &Needs, timer: usize) -> Opt
         }
     };
     let packed_lines = (cluster.len() - packed_from).div_ceil(in_line);
-    let heights =
-        heights(cluster, &needs.nodes[..packed_from], columns, usize::from(area.width), free - packed_lines);
+    let heights = heights(
+        cluster,
+        &needs.nodes[..packed_from],
+        columns,
+        usize::from(area.width),
+        (free - packed_lines, screen),
+    );
     let mut nodes = Vec::new();
     let mut y = heading.bottom();
     for height in heights {
@@ -250,8 +236,8 @@ fn table_with(area: Rect, cluster: &Cluster, needs: &Needs, timer: usize) -> Opt
         nodes.push(Rect::new(area.x + (index % in_line) as u16 * share, y + (index / in_line) as u16, share - 1, 1));
     }
     y += packed_lines as u16;
-    let below = Rect { y, height: area.bottom().saturating_sub(y), ..area };
-    Some(Table { heading, nodes, packed_from, columns, below })
+
+    Some(Table { heading, nodes, packed_from, columns, bottom: y })
 }
 
 fn columns(area: Rect, cluster: &Cluster, needs: &Needs, timer: usize) -> Columns {
@@ -299,6 +285,7 @@ impl Columns {
         let (first, further) = self.starts(node);
         let has_own_column = |kind| kind == Kind::Timer && node.has_timer && self.timer > 0;
         let is_claimed = |kind| match claim {
+            Claim::Subject => kind < Kind::Timer,
             Claim::Urgent => is_essential(kind) && !(kind == Kind::Phrase && node.has_log),
             Claim::Essential => is_essential(kind),
             Claim::All => true,
@@ -310,10 +297,16 @@ impl Columns {
     }
 }
 
-/// Shares the lines of a table: one for each node, then further ones for each [`Claim`].
+/// Shares the lines of a table: one for each node, then further ones for each [`Claim`]. Each may fill a share of the screen, and the rest is for the diagram.
 ///
 /// All members of a group get a line for remarks, or none does. Uneven gaps would look like a fault, and give away who will lead.
-fn heights(cluster: &Cluster, nodes: &[NodeNeeds], columns: Columns, width: usize, lines: usize) -> Vec<usize> {
+fn heights(
+    cluster: &Cluster,
+    nodes: &[NodeNeeds],
+    columns: Columns,
+    width: usize,
+    (lines, screen): (usize, usize),
+) -> Vec<usize> {
     let mut heights = vec![1; nodes.len()];
     let mut share = |teams: Vec<Vec<usize>>, claim: Claim, lines: usize| {
         let most = |team: &Vec<usize>| team.iter().map(|node| columns.lines(&nodes[*node], width, claim)).max();
@@ -327,11 +320,15 @@ fn heights(cluster: &Cluster, nodes: &[NodeNeeds], columns: Columns, width: usiz
             }
         }
     };
-    for claim in [Claim::Urgent, Claim::Essential] {
+    for (claim, lines) in [
+        (Claim::Subject, lines),
+        (Claim::Urgent, lines.min(screen * 5 / 12)),
+        (Claim::Essential, lines.min(screen / 4)),
+    ] {
         share((0..nodes.len()).map(|node| vec![node]).collect(), claim, lines);
     }
     let members =
         |group: &Group| group.members.iter().map(|node| node.index()).filter(|node| *node < nodes.len()).collect();
-    share(cluster.groups().iter().map(members).collect(), Claim::All, lines.saturating_sub(FOR_MESSAGES));
+    share(cluster.groups().iter().map(members).collect(), Claim::All, lines.min(screen / 7));
     heights
 }

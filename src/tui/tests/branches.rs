@@ -275,7 +275,7 @@ fn a_later_session_offers_the_branches_that_were_not_deleted() {
 }
 
 #[test]
-fn the_card_of_a_node_that_crashes_in_this_step_says_so() {
+fn the_row_of_a_node_that_crashes_in_this_step_says_so() {
     let name = "start/search-two-generals";
     let mut model = pictured(runs::with_hands(name, pessimist_scenario::library::find(name).unwrap()));
     go_to(&mut model, "e3");

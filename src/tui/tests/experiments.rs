@@ -74,7 +74,7 @@ fn changes_during_the_flight_of_a_message_stay_when_it_is_lost() {
 
 #[test]
 fn the_mouse_chooses_messages_and_sides() {
-    for (size, message) in [((80, 24), "Promise (round"), ((160, 48), "Promise ◀")] {
+    for (size, message) in [((80, 24), "Promise ballot"), ((160, 48), "Promise ballot")] {
         let mut model = sized(lesson("raft/paxos"), size);
         keys(&mut model, "\n\n\n\n");
         click(&mut model, message);
@@ -214,7 +214,7 @@ fn a_drop_shows_its_loss() {
     for size in [(80, 24), (120, 36)] {
         let mut model = sized(lesson("replication/quorum"), size);
         read_until(&mut model, "DROPS");
-        assert_shows(&model, &["✗", "lost: Store"]);
+        assert_shows(&model, &["×", "Store x=1 (lost)"]);
     }
 }
 
@@ -222,13 +222,13 @@ fn a_drop_shows_its_loss() {
 fn a_marker_looks_unlike_a_transfer() {
     let mut model = lesson("order/snapshot");
     read_until(&mut model, "has sent its markers");
-    assert_shows(&model, &["╲ Transfer, M Marker", "MM"]);
+    assert_shows(&model, &["▷│  Transfer amount 10", "▷│  Marker", "┃"]);
 }
 
 #[test]
 fn the_reply_in_flight_is_drawn() {
     let mut model = lesson("start/two-generals");
     keys(&mut model, "\n");
-    assert_shows(&model, &["◀"]);
-    assert!(!frame(&model).contains('▶'));
+    assert_shows(&model, &["◁", "Messenger number 2"]);
+    assert!(!frame(&model).contains('▷'), "the first messenger has arrived");
 }

@@ -3,10 +3,9 @@
 use super::*;
 use crate::pace;
 use crate::pane::{Inspector, Pane};
-use crate::panes::signals;
+
 use insta::assert_snapshot;
 use pessimist_node::EventId;
-use pessimist_trace::EventKind;
 
 /// Draws a frame of the picture at an event or time.
 fn picture_at(show: Show, size: (u16, u16), target: &str) -> String {
@@ -31,14 +30,7 @@ fn the_first_screen_introduces_the_run() {
 
 #[test]
 fn lessons_have_their_subjects() {
-    let at = |name, variant, event: &str| {
-        let mut model = runs::lesson(name, variant);
-        go_to(&mut model, event);
-        while matches!(model.mode, Mode::Question(_)) {
-            press(&mut model, KeyCode::Esc);
-        }
-        frame(&model)
-    };
+    let at = |name, variant, event| frame(&lesson_at(name, variant, (80, 24), event));
     assert_snapshot!("logs_80", at("raft/figure-8", None, "0.114s"));
     assert_snapshot!("stamps_80", at("order/lamport", Some("vector"), "0.03s"));
     assert_snapshot!("texts_80", at("local-first/two-lists", None, "0.44s"));
@@ -176,42 +168,65 @@ fn playing_a_whole_run_takes_about_a_minute() {
     let seconds = ticks / pace::TICKS;
     assert!((30..90).contains(&seconds), "{seconds} s");
     assert!(stood / pace::TICKS >= 6, "playing pauses for two seconds at a crash, a new leader and a restart");
-    assert!(moved > 100, "{moved}: messages move between events");
+    assert!(moved > 100, "{moved}: time passes between events");
 }
 
-#[test]
-fn messages_are_drawn_between_their_nodes() {
-    let mut model = sized(pictured(runs::troubles()), (120, 40));
-    let mut seen = [false; 3];
-    let step = if pessimist_testing::all_cases() { "3l" } else { "19l" };
-    while model.cursor.0 + 1 < model.events() {
-        let scene = model.scene.as_ref().unwrap();
-        for signal in signals(&model, scene) {
-            assert!((0.0..=1.0).contains(&signal.done) && signal.from != signal.to, "{signal:?}");
-            seen[0] |= signal.is_lost;
-            seen[1] |= signal.is_here && signal.done == 1.0;
-            seen[2] |= signal.done > 0.2 && signal.done < 0.8;
-        }
-        keys(&mut model, step);
+/// Opens a lesson at an event or a time, and skips the questions on the way.
+fn lesson_at(name: &str, variant: Option<&str>, size: (u16, u16), target: &str) -> Model<'static> {
+    let mut model = sized(runs::lesson(name, variant), size);
+    go_to(&mut model, target);
+    while matches!(model.mode, Mode::Question(_)) {
+        press(&mut model, KeyCode::Esc);
+        go_to(&mut model, target);
     }
-    assert_eq!(seen, [true; 3], "lost, arrived, between two nodes");
+    model
 }
 
-/// Otherwise the positions of two messages would reveal which one arrives first.
 #[test]
-fn the_picture_does_not_reveal_events_after_a_question() {
-    let mut show = runs::troubles();
-    let trace = show.session.trace();
-    let before = trace.ids().skip(600).find(|id| trace.record(*id).kind() == EventKind::Deliver).unwrap();
-    show.questions.push(runs::question("Which comes first?", before));
-    let mut model = Model::new(show);
-    go_to(&mut model, &before.to_string());
-    press(&mut model, KeyCode::Left);
-    keys(&mut model, "R");
-    let scene = model.scene.as_ref().unwrap();
-    let flying: Vec<f64> =
-        signals(&model, scene).iter().filter(|signal| !signal.is_lost && !signal.is_here).map(|s| s.done).collect();
-    assert!(!flying.is_empty() && flying.iter().all(|done| *done <= 0.5), "{flying:?}");
+fn the_diagram_grows_with_each_step_and_shrinks_again() {
+    let mut model = lesson_at("raft/leader-crash", None, (80, 24), "e754");
+    let mut frames = Vec::new();
+    for _ in 754..778 {
+        frames.push(frame(&model));
+        keys(&mut model, "→");
+    }
+
+    assert!(frame(&model).contains("Vote term 2, granted  LEADS term 2"), "{}", frame(&model));
+    assert!(
+        !frames[0].contains("RequestVote") && frames[..777 - 754].iter().all(|frame| !frame.contains("LEADS term 2"))
+    );
+    for earlier in frames.iter().rev() {
+        keys(&mut model, "←");
+        assert_eq!(frame(&model), *earlier);
+    }
+}
+
+#[test]
+fn the_diagram_has_fan_outs_folds_rings_curves_and_forks() {
+    assert_snapshot!("pbft_140", frame(&lesson_at("raft/pbft", Some("no-commit"), (140, 45), "e130")));
+    assert_snapshot!("folded_100", frame(&lesson_at("transactions/in-doubt", None, (100, 30), "1.05s")));
+    assert_snapshot!("ring_80", frame(&lesson_at("transactions/deadlock", None, (80, 24), "0.02s")));
+    assert_snapshot!("curve_80", frame(&lesson_at("overload/retry-storm", None, (80, 24), "5s")));
+    assert_snapshot!("fork_80", frame(&lesson_at("raft/longest-chain", None, (80, 24), "e26")));
+}
+
+#[test]
+fn a_failure_is_red_from_its_event_on() {
+    for (name, words) in [
+        ("transactions/deadlock", "! CONDITION FALSE"),
+        ("order/elections", "! TWO LEADERS"),
+        ("raft/forgotten-vote", "VIOLATION"),
+    ] {
+        let event = runs::lesson(name, None).failures.iter().filter_map(|failure| failure.event).min().unwrap();
+        let mut model = lesson_at(name, None, (100, 40), &event.to_string());
+        model.show.theme = crate::Theme::Dark;
+        let (text, node) = (frame(&model), model.trace().cluster().name(model.node_here()).to_owned());
+        assert!(text.lines().next().unwrap().contains(words) && text.contains(&format!("!{node}")), "{text}");
+        assert_eq!(buffer(&model)[(0, 0)].fg, ratatui::style::Color::Red);
+
+        keys(&mut model, "←");
+        assert!(frame(&model).contains("no violation") && !frame(&model).contains(&format!("!{node}")));
+    }
 }
 
 #[test]

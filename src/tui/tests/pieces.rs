@@ -1,11 +1,11 @@
 //! Tests of single parts of the debugger.
 
 use super::*;
-use crate::timeline::overview::sides;
 use crate::timeline::row::Rows;
 use crate::timeline::words::event_words;
 use crate::timeline::zoom::Zoom;
 use pessimist_node::{EventId, SortedSet};
+use pessimist_report::diagram::sides;
 use pessimist_trace::{EventKind, Instants};
 
 fn links(left: &[usize], right: &[usize]) -> SortedSet<(usize, usize)> {

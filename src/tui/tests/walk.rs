@@ -2,13 +2,13 @@
 
 use super::*;
 use crate::model::layout::within;
-use crate::picture::logs::log_of;
+
 use crate::picture::pieces::{Moment, pieces};
-use crate::picture::plan::Plan;
+
 use pessimist_node::{Fault, NodeId};
-use pessimist_report::{Gauge, Kind};
+use pessimist_report::{Gauge, Kind, log_of};
 use pessimist_scenario::{Scenario, library};
-use ratatui::layout::{Margin, Rect};
+use ratatui::layout::Rect;
 use rayon::prelude::*;
 
 const SMALL_AND_LARGE: [(u16, u16); 2] = [(80, 24), (140, 45)];
@@ -53,8 +53,6 @@ fn mistakes(model: &Model, looked_for: &mut usize) -> Vec<String> {
         let (name, shown) = (cluster.name(node), letters(&buffer, *area));
         expect(shown.contains(&squeezed(name)), format!("{name} has no name"));
         expect(shown.contains("DOWN") == has_crashed(model, node), format!("{name} is wrongly down or up"));
-        let inside = if matches!(plan, Plan::Ring(..)) { area.inner(Margin::new(1, 1)) } else { *area };
-        let shown = letters(&buffer, inside);
         let mut gauges = scene.gauges[node.index()].clone();
         let log = log_of(&scene.gauges[node.index()]);
         gauges.retain(|gauge| is_subject(gauge, log.is_some()));
@@ -64,16 +62,22 @@ fn mistakes(model: &Model, looked_for: &mut usize) -> Vec<String> {
             *looked_for += 1;
         }
         if let Some(log) = log {
-            let area = if let Plan::Ring(_, logs) = plan { *logs } else { *area };
-            let shown = letters(&buffer, area);
-            let is_shown = |term: u64| ["[", "("].iter().any(|open| shown.contains(&format!("{open}{term}")));
-            let has_end = log.entries.last().is_none_or(|entry| is_shown(entry.term));
+            let is_shown = |text: &str| ["[", "("].iter().any(|open| shown.contains(&format!("{open}{text}")));
+            let last =
+                log.entries.last().map(|it| if log.is_chain { it.operation.clone() } else { it.term.to_string() });
+            let has_end = last.is_none_or(|text| is_shown(&text));
             expect(
                 has_end || shown.contains(&format!("endsat{}", log.last)),
                 format!("{name} does not show its log"),
             );
         }
     }
+    for send in scene.diagram.iter().flat_map(|line| &line.in_flight) {
+        let is_flying = model.trace().handler_of(*send) <= model.cursor
+            && model.trace().end_of(*send).is_none_or(|end| end > model.cursor);
+        expect(is_flying, format!("{send} is not in flight"));
+    }
+
     let dock = letters(&buffer, within(scene.layout.dock));
     if let Mode::Question(panel) = &model.mode {
         let question = &model.quiz.item(panel.number).question;

@@ -2,7 +2,7 @@
 
 use super::row::Row;
 use crate::show::Mark;
-use pessimist_explain::{CutLinks, History, Role, Status, StatusChange, Transition, sorted_distinct};
+use pessimist_explain::{History, Role, Status, StatusChange, Transition};
 use pessimist_node::{EventId, SharedSort, SimTime};
 use pessimist_scenario::Session;
 use pessimist_trace::{EventKind, Trace};
@@ -156,41 +156,4 @@ impl Overview {
             _ => Cell::Up,
         }
     }
-}
-
-/// Finds the sides of a partition: for each node the number of its side, or `None` if none of its links is cut. Two nodes are on the
-/// same side if messages pass between them in both directions. Side 0 is the largest.
-pub fn sides(nodes: usize, cut: &CutLinks) -> Vec<Option<usize>> {
-    let mut side: Vec<Option<usize>> = vec![None; nodes];
-    let concerned = sorted_distinct(cut.iter().flat_map(|&(from, to)| [from, to]));
-    let mut sizes: Vec<(usize, usize)> = Vec::new();
-    for &start in &concerned {
-        if side[start].is_some() {
-            continue;
-        }
-        let number = sizes.len();
-        let mut waiting = vec![start];
-        side[start] = Some(number);
-        let mut size = 0;
-        while let Some(node) = waiting.pop() {
-            size += 1;
-            for &other in &concerned {
-                if side[other].is_none() && !cut.contains(&(node, other)) && !cut.contains(&(other, node)) {
-                    side[other] = Some(number);
-                    waiting.push(other);
-                }
-            }
-        }
-        sizes.push((size, number));
-    }
-    sizes.shared_sort_by_key(|&(size, number)| (std::cmp::Reverse(size), number));
-    let rank = |number: usize| sizes.iter().position(|&(_, other)| other == number);
-    side.into_iter().map(|number| number.and_then(rank)).collect()
-}
-
-/// Returns whether there are several sides, and all links between them are cut in both directions.
-pub fn is_partition(sides: &[Option<usize>], cut: &CutLinks) -> bool {
-    let all = || sides.iter().enumerate().filter_map(|(node, side)| Some((node, (*side)?)));
-    let is_parted = all().all(|(from, one)| all().all(|(to, other)| (one != other) == cut.contains(&(from, to))));
-    is_parted && all().any(|(_, side)| side > 0)
 }

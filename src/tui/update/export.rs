@@ -60,6 +60,7 @@ pub fn as_svg(buffer: &Buffer, theme: Theme) -> String {
             let bold = cell.modifier.contains(ratatui::style::Modifier::BOLD);
             let (left, top) = (u32::from(x) * CELL.0, u32::from(y) * CELL.1);
             if reversed {
+                let ink = hex(cell.fg, ink);
                 let _ = writeln!(
                     svg,
                     "<rect x=\"{left}\" y=\"{top}\" width=\"{}\" height=\"{}\" fill=\"{ink}\"/>",

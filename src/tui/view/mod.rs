@@ -24,7 +24,7 @@ use crate::input::{Action, Context, Does};
 use crate::model::layout::LEAST;
 use crate::model::mode::Mode;
 use crate::model::scene::Scene;
-use crate::pane::Pane;
+use crate::pane::{Pane, Tone};
 use crate::text::{cut, wrap};
 use crate::{input, pace};
 use paint::Canvas;
@@ -98,12 +98,13 @@ fn draw_header(canvas: &mut Canvas<'_>, model: &Model, scene: &Scene) {
     };
     let zoom = Some(model.zoom.grain.short()).filter(|zoom| !zoom.is_empty());
     let zoom = zoom.map_or(String::new(), |zoom| format!("  {zoom}"));
-    let broken = match model.violations_told() {
-        0 if model.show.session.panic().is_some() => "! THE CODE FAILS".to_owned(),
-        0 => "no violation".to_owned(),
-        1 => "! 1 VIOLATION".to_owned(),
-        count => format!("! {count} VIOLATIONS"),
+    let alarm = match model.violations_told() {
+        0 if model.show.session.panic().is_some() => Some("! THE CODE FAILS".to_owned()),
+        0 => model.failure_told().map(|failure| format!("! {}", failure.kind)),
+        1 => Some("! 1 VIOLATION".to_owned()),
+        count => Some(format!("! {count} VIOLATIONS")),
     };
+    let broken = alarm.as_deref().unwrap_or("no violation");
     let position = format!("{} of {}", model.cursor, model.events() - 1);
     let right = match model.knows_time() {
         true => format!("{}  {position}  {playing}{zoom}  {broken} ", model.instant(model.now())),
@@ -126,7 +127,7 @@ fn draw_header(canvas: &mut Canvas<'_>, model: &Model, scene: &Scene) {
         canvas.text(x + 2, area.y, room - x, &model.show.title, canvas.plain());
     }
     canvas.text_right(area.right(), area.y, &right, canvas.plain());
-    canvas.restyle(area, canvas.reversed());
+    canvas.restyle(area, canvas.toned(if alarm.is_some() { Tone::Alarm } else { Tone::Marked }));
 }
 
 /// Draws the footer: the prompt, the message from the last action, or the available keys.

@@ -88,6 +88,8 @@ impl<'a> Canvas<'a> {
             Tone::Bad => self.bad(),
             Tone::Moving => self.moving(),
             Tone::Marked => self.reversed(),
+            Tone::Alarm => self.bad().patch(self.reversed()),
+            Tone::Coloured(colour) => self.theme.of_value(colour),
             Tone::Term(term) => {
                 let roles = [Role::Doubtful, Role::Moving, Role::Future, Role::Good];
                 self.theme.style(roles[(term % roles.len() as u64) as usize])
@@ -142,11 +144,6 @@ impl<'a> Canvas<'a> {
         }
     }
 
-    /// Returns whether a cell is empty or contains only a dot of a message's way.
-    pub fn is_empty(&self, x: u16, y: u16) -> bool {
-        self.buffer.cell((x, y)).is_some_and(|cell| [" ", "·"].contains(&cell.symbol()))
-    }
-
     pub fn fill(&mut self, area: Rect, glyph: char, style: Style) {
         area.positions().for_each(|cell| self.put(cell.x, cell.y, glyph, style));
     }
@@ -190,18 +187,17 @@ fn ascii(glyph: char) -> char {
         '┊' => ':',
         '╭' | '╮' | '╰' | '╯' | '┬' | '├' | '┤' | '╔' | '╗' | '╝' | '╚' => '+',
         '║' => 'H',
-        '▶' | '→' | '⇒' | '›' => '>',
-        '◀' | '←' | '⇐' | '‹' => '<',
+        '┃' => 'I',
+        '▶' | '▷' | '↗' | '↘' | '→' | '⇒' | '›' => '>',
+        '◀' | '◁' | '↖' | '↙' | '←' | '⇐' | '‹' => '<',
         '↑' | '▲' => '^',
         '↓' | '▼' => 'v',
         '●' => 'O',
-        '○' => 'o',
+        '○' | '∘' => 'o',
         '★' => '*',
         '◆' => 'C',
         '═' | '━' => '=',
-        '╲' => '\\',
-        '╱' => '/',
-        '·' => '.',
+        '·' | '┄' | '⠀'..='⣿' => '.',
         '░' | '■' => '#',
         '±' => '~',
         '↵' => '/',

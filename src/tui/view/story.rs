@@ -5,9 +5,9 @@ use crate::model::Model;
 use crate::model::dock::Button;
 use crate::model::layout::within;
 use crate::model::scene::Scene;
-use crate::model::story::StoryLine;
+use crate::model::story::entry_lines;
 use crate::pane::Tone;
-use crate::text::{Line, line, paragraph, wrap};
+use crate::text::{Line, paragraph};
 use ratatui::layout::Rect;
 
 pub fn draw(canvas: &mut Canvas<'_>, model: &Model, scene: &Scene) {
@@ -60,20 +60,4 @@ fn story(model: &Model, room: usize, height: usize) -> Vec<Line> {
         lines = paragraph("Enter goes to the next line of the story.", Tone::Faint, room);
     }
     lines
-}
-
-/// Returns an entry with its time. The entries of the cursor's event are marked.
-fn entry_lines(model: &Model, entry: &StoryLine, room: usize) -> Vec<Line> {
-    let trace = model.trace();
-    let is_here = entry.event == model.cursor;
-    let time = if model.knows_time() { trace.clock(entry.event) } else { entry.event.to_string() };
-    let head = format!("{time} {} ", if is_here { '›' } else { ' ' });
-    let indent = head.chars().count();
-    let tone = if is_here && entry.tone == Tone::Plain { Tone::Bold } else { entry.tone };
-    let texts = std::iter::once((&entry.text, tone)).chain(entry.more.iter().map(|more| (more, Tone::Plain)));
-    let wrapped =
-        texts.flat_map(|(text, tone)| wrap(text, room - indent, 0).into_iter().map(move |text| (text, tone)));
-    let mut heads = std::iter::once(head).chain(std::iter::repeat(" ".repeat(indent)));
-    let with_head = |said| [line(heads.next().unwrap_or_default(), Tone::Faint), vec![said]].concat();
-    wrapped.filter(|(text, _)| !text.is_empty()).map(with_head).collect()
 }

@@ -52,7 +52,7 @@ fn a_log_is_drawn_with_its_lines_between_hosts() {
     let [alice, bob] = govector("drawn");
     let picture = stdout(&["run", &alice, &bob, "--format", "svg"]);
     assert_eq!(
-        (picture.matches("class=\"way\"").count(), picture.contains("INFO gets ping")),
+        (picture.matches("class=\"message\"").count(), picture.contains("INFO gets ping")),
         (1, true),
         "{picture}"
     );

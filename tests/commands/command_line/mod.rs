@@ -235,13 +235,13 @@ fn the_caption_of_a_picture_contains_its_command() {
     let command = "run raft/leader-crash --seed 42 --format svg --from 980ms --until 1s";
     let picture = stdout(&command.split(' ').collect::<Vec<_>>());
     let caption = |wanted: &str| picture.lines().filter(|line| line.contains(wanted)).count();
-    assert_eq!(caption(&format!(">pessimist {command}<")), 1, "{picture}");
+    assert_eq!(caption(&format!(">pessimist {command}; ")), 1, "{picture}");
     let trace = stdout(&["run", "raft/leader-crash", "--until", "1s", "--format", "jsonl"]);
     let times = trace.lines().skip(1).filter_map(|line| serde_json::from_str::<serde_json::Value>(line).ok());
     let times: Vec<u64> = times.filter_map(|event| event["time"].as_u64()).collect();
     let shown = times.iter().filter(|time| **time >= 980_000_000).count();
     assert!(shown > 0 && shown < times.len());
-    assert_eq!(caption(&format!(">{shown} of {} events, ", times.len())), 1, "{picture}");
+    assert_eq!(caption(&format!("; {shown} of {} events, ", times.len())), 1, "{picture}");
 }
 
 #[test]
@@ -254,7 +254,7 @@ fn the_error_for_a_long_picture_suggests_a_shorter_period() {
         "{said}"
     );
     // Mermaid draws nothing if a diagram has too many characters.
-    let printed = execute(&["run", "raft/leader-crash", "--format", "mermaid"]);
+    let printed = execute(&["run", "raft/leader-crash", "--format", "mermaid", "--until", "6s"]);
     let said = String::from_utf8_lossy(&printed.stderr).into_owned();
     let until = said.trim().rsplit(' ').next().expect("the suggestion ends with a time");
     assert_eq!((printed.status.code(), said.contains("at most 50,000 characters")), (Some(2), true), "{said}");

@@ -5,21 +5,20 @@ use crate::error::{CliError, Exit};
 use crate::files::log_file::{log_command, read_whole_execution, refuse_unreadable};
 use crate::files::sink::write_to;
 use crate::invocation::Invocation;
-use crate::output::for_others;
+use crate::output::{for_others, message};
 use crate::prepared_run::PreparedRun;
 use clap::ValueEnum;
 use pessimist_check::client_history::of_run;
 use pessimist_import::history::write_edn;
 use pessimist_import::vector_log::{printable, whole_trace};
-use pessimist_node::{SimSpan, SimTime};
+use pessimist_node::{EventId, SimSpan, SimTime};
+use pessimist_report::diagram::{Drawing, Figure, MERMAID_LIMIT, html, mermaid, mermaid_overflow, svg, window};
 use pessimist_report::with_variant;
 use pessimist_report::{Film, Filmed, page};
 use pessimist_scenario::RecordedRun;
-use pessimist_trace::{
-    DiagramPart, Exported, Instants, MERMAID_LIMIT, MOST_DRAWN, grouped, html, mermaid, mermaid_overflow, perfetto,
-    shiviz, svg,
-};
+use pessimist_trace::{Exported, Instants, MOST_DRAWN, grouped, perfetto, shiviz};
 use std::io::Write;
+use std::ops::Range;
 
 /// Maximum number of events for which a page explains why they happened: each explanation needs several more runs.
 const MOST_EXPLAINED: usize = 50_000;
@@ -42,18 +41,72 @@ pub fn export(
     prepared: &PreparedRun,
     opened: &mut RecordedRun,
 ) -> Result<(), CliError> {
-    if run.format == Format::Html {
-        return export_page(invocation, run, prepared, opened);
-    }
-    let exported = exported(run, prepared, opened)?;
-    refuse_what_cannot_be_read(run, prepared, &exported)?;
     let write = match run.format {
+        Format::Html => return export_page(invocation, run, prepared, opened),
         Format::Shiviz => shiviz,
-        Format::Mermaid => mermaid,
         Format::Perfetto => perfetto,
-        _ => svg,
+        _ => {
+            let text = picture(run, prepared, opened)?;
+            return write_to(&invocation.inputs, run.out.as_deref(), |out| {
+                Ok(out.clone().write_all(text.as_bytes())?)
+            });
+        }
     };
+    let exported = exported(run, prepared, opened)?;
     write_to(&invocation.inputs, run.out.as_deref(), |out| Ok(write(&exported, &mut out.clone())?))
+}
+
+/// Returns the run as SVG or for Mermaid.
+fn picture(run: &Run, prepared: &PreparedRun, opened: &mut RecordedRun) -> Result<String, CliError> {
+    let exported = exported(run, prepared, opened)?;
+    let from = exported.from;
+    let requested = requested_events(&exported)?;
+    let has_window = run.from.is_some() || run.until.is_some();
+
+    if run.format == Format::Svg && run.from.is_none() {
+        let mut drawing = drawing(run, prepared, opened)?;
+        let figure = if has_window { drawing.states() } else { Some(drawing.slide()) };
+        if let Some(figure) = figure {
+            return Ok(with_notes(figure, has_window));
+        }
+    }
+
+    let trace = opened.session.trace();
+    let events = window(&prepared.scenario, trace).filter(|_| !has_window).unwrap_or(requested);
+    if events.len() > MOST_DRAWN {
+        let surplus = trace.record(EventId(events.start + MOST_DRAWN as u32)).time();
+        let limit = format!("a picture shows at most {MOST_DRAWN} events, found {}", events.len());
+        return Err(too_long(run, prepared, &limit, from..surplus));
+    }
+
+    let mut drawing = drawing(run, prepared, opened)?;
+    if run.format == Format::Svg {
+        return Ok(with_notes(drawing.figure(events), has_window));
+    }
+    let Some(surplus) = drawing.mermaid_overflow(events.clone()) else { return Ok(drawing.mermaid(events)) };
+    let most = grouped(MERMAID_LIMIT as u64);
+    let limit = format!("Mermaid draws at most {most} characters, and these {} events need more", events.len());
+    Err(too_long(run, prepared, &limit, from..surplus))
+}
+
+fn drawing<'a>(run: &Run, prepared: &'a PreparedRun, opened: &'a mut RecordedRun) -> Result<Drawing<'a>, CliError> {
+    let caption = exported(run, prepared, opened)?.caption;
+    let rulings = prepared.rulings(opened);
+    let mut drawing = Drawing::new(&prepared.scenario, opened, &rulings).with_caption(&caption);
+    if run.until.is_some() {
+        drawing.forget_end();
+    }
+    Ok(drawing)
+}
+
+/// Returns the text of a figure. Prints a note if it is no slide, or if it leaves out what the user may expect.
+fn with_notes(figure: Figure, has_window: bool) -> String {
+    if !figure.is_slide {
+        message!("note: this figure is larger than a slide; --from and --until choose a shorter part");
+    } else if !has_window && !figure.omission.is_empty() {
+        message!("note: {}", figure.omission);
+    }
+    figure.svg
 }
 
 /// Writes the page that plays the run, with a diagram unless the run has too many events.
@@ -65,15 +118,15 @@ fn export_page(
 ) -> Result<(), CliError> {
     let exported = exported(run, prepared, opened)?;
     let from = exported.from;
-    let diagram = match refuse_what_cannot_be_read(run, prepared, &exported) {
-        Ok(()) => Ok(DiagramPart::new(&exported)),
-        Err(_) if exported.shown().next().is_some() => Err(format!(
+    let events = requested_events(&exported)?;
+    let diagram = match events.len() {
+        ..=MOST_DRAWN => Ok(drawing(run, prepared, opened)?.part_of_page(events)),
+        count => Err(format!(
             "This run has {} events; a diagram shows at most {}. To draw a part of it: {}",
-            grouped(exported.shown().count() as u64),
+            grouped(count as u64),
             grouped(MOST_DRAWN as u64),
             prepared.command("run", &["--format", "svg", "--from", "1s", "--until", "2s"])
         )),
-        Err(error) => return Err(error),
     };
     let rulings = prepared.rulings(opened);
     let runner = &prepared.runner;
@@ -128,37 +181,25 @@ fn name_of(format: Format) -> String {
     format.to_possible_value().map_or_else(String::new, |value| value.get_name().to_owned())
 }
 
-/// Rejects a picture with no events, or with too many to read.
-fn refuse_what_cannot_be_read(run: &Run, prepared: &PreparedRun, exported: &Exported<'_>) -> Result<(), CliError> {
-    if !is_picture(run.format) {
-        return Ok(());
-    }
-    let events = exported.shown().count();
-    if events == 0 {
+/// Returns the events from `--from` on. Fails if there are none.
+fn requested_events(exported: &Exported<'_>) -> Result<Range<u32>, CliError> {
+    let Some(first) = exported.shown().next() else {
         let [from, end] = [exported.from, exported.end].map(|time| Instants::until(exported.end).instant(time));
         return Err(CliError::usage(format!("nothing happened from {from} on; the run ends at {end}")));
-    }
-    // The first event that does not fit.
-    let (most, surplus) = if events > MOST_DRAWN {
-        let surplus = exported.shown().nth(MOST_DRAWN).map(|id| exported.trace.record(id).time());
-        (format!("a picture shows at most {MOST_DRAWN} events, found {events}"), surplus)
-    } else if run.format == Format::Mermaid {
-        let limit = grouped(MERMAID_LIMIT as u64);
-        let most = format!("Mermaid draws at most {limit} characters, and these {events} events need more");
-        (most, mermaid_overflow(exported))
-    } else {
-        return Ok(());
     };
-    let Some(surplus) = surplus else { return Ok(()) };
-    // Suggests the longest part that fits, from the picture's beginning.
-    let last = surplus.0.saturating_sub(1);
+    Ok(first.0..exported.trace.len() as u32)
+}
+
+/// Returns the error for a picture beyond a limit, with the command for the part that fits.
+fn too_long(run: &Run, prepared: &PreparedRun, limit: &str, fitting: Range<SimTime>) -> CliError {
+    let last = fitting.end.0.saturating_sub(1);
     let until = match last / 1_000_000 {
-        millis if millis * 1_000_000 > exported.from.0 => format!("{millis}ms"),
+        millis if millis * 1_000_000 > fitting.start.0 => format!("{millis}ms"),
         _ => format!("{}us", last / 1_000),
     };
     let (format, from) = (name_of(run.format), run.from.as_deref().unwrap_or("0ms"));
     let narrower = prepared.command("run", &["--format", &format, "--from", from, "--until", &until]);
-    Err(CliError::usage(format!("{most}\nnarrow it:  {narrower}")))
+    CliError::usage(format!("{limit}\nnarrow it:  {narrower}"))
 }
 
 /// Writes the clients' operations as a Jepsen history.

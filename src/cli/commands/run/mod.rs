@@ -66,7 +66,7 @@ pub enum Format {
     Shiviz,
     /// A sequence diagram as text, for Markdown.
     Mermaid,
-    /// A space-time diagram.
+    /// A figure for a slide: a space-time diagram, or what the scenario asks for.
     Svg,
     /// A space-time diagram that explains the event under the pointer.
     Html,

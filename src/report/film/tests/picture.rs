@@ -135,7 +135,7 @@ fn the_timer_that_ends_first_starts_the_election() {
     let time = film.questions[1].time;
     let end = |name: &str| match detail(&film, name, Kind::Timer, time)? {
         Recorded::Countdown(from, length, _) => Some((from + length, node(&film, name))),
-        Recorded::Log(..) => None,
+        Recorded::Log(..) | Recorded::Arrows(_) => None,
     };
     let ends: Vec<(u64, usize)> = film.nodes.iter().filter_map(|(name, _)| end(name)).collect();
     let is_candidate = |(role, ..): &(usize, _, _, _)| film.texts[*role] == "candidate";

@@ -23,6 +23,7 @@ interface Film {
   pauses: [node: number, from: number, until: number][];
   clocks: [time: number, node: number, lead: number, rate: number][];
   gauges: FilmGauge[];
+  curves: string[];
   missing: string[];
   cuts: [time: number, links: Link[]][];
   scenes: FilmScene[];
@@ -37,7 +38,7 @@ type FilmStatus = [role: number, term: number | null, leads: boolean, knows: num
 type Link = [from: number, to: number];
 type GaugeKind =
   'decision' | 'lock' | 'effect' | 'log' | 'queue' | 'text' | 'value' | 'field' | 'lease' | 'clock' | 'bound' | 'estimate' | 'timer'
-  | 'request' | 'phrase' | 'differs' | 'losses' | 'total' | 'remark';
+  | 'request' | 'phrase' | 'differs' | 'losses' | 'total' | 'remark' | 'arrows';
 
 /** One gauge of one node. `gauges/mod.rs` describes the kinds. The text of a reading is null while the gauge is hidden. */
 interface FilmGauge {
@@ -45,11 +46,12 @@ interface FilmGauge {
   kind: GaugeKind;
   rank: number;
   limit: number;
-  readings: [time: number, text: number | null, amount?: number, detail?: FilmCountdown | FilmLog | null, isAlarming?: boolean][];
+  readings: [time: number, text: number | null, amount?: number, detail?: FilmCountdown | FilmLog | FilmArrows | null, isAlarming?: boolean][];
 }
 
 /** A period of true time that runs out. `own` is its length by the node's clock. */
 type FilmCountdown = [from: number, length: number, own: number];
+type FilmArrows = [nodes: number[]];
 type FilmLog = [last: number, committed: number | null, snapshot: number, terms: [term: number, count: number][], operations: number[]];
 
 /** The end of a log. `terms` ends with the entry at `last`; `operations` has the index of a text for each of them, or is empty. */
@@ -110,7 +112,7 @@ interface Reading {
   text: string;
   amount: number;
   limit: number;
-  detail: FilmCountdown | FilmLog | null;
+  detail: FilmCountdown | FilmLog | FilmArrows | null;
   isAlarming: boolean;
   time: number;
   past(): FilmGauge['readings'];
@@ -179,6 +181,7 @@ interface Room { box: Box; em: number }
 type GridNeeds = Record<'least' | 'best', { width: number; height: number }> & { isWhole: boolean };
 
 interface LogGrid {
+  isChain: boolean;
   hasTerms: boolean;
   hasCommits: boolean;
   hasSnapshots: boolean;
@@ -224,6 +227,7 @@ interface PictureParts {
   linesOf(entry: Entry, fits: (text: string) => boolean, rows: number): string[] | null;
   linesOfText(text: string, fits: (text: string) => boolean, rows: number): string[] | null;
   drawLabel(group: SVGElement, entries: Entry[], room: LabelRoom): Box;
+  drawRelations(group: SVGElement, scenery: Scenery, readings: Reading[][]): void;
   drawCuts(group: SVGElement, scenery: Scenery, links: Link[]): void;
 }
 

@@ -46,6 +46,11 @@ function gaugeEntry(reading, nodes, time) {
   return { ...entry, elides: kind !== 'remark' && kind !== 'phrase' };
 }
 
+/** Lets each reading last until the next one. @param {FilmGauge['readings']} readings @param {number} time @returns {FilmGauge['readings']} */
+function asSteps(readings, time) {
+  return readings.flatMap(([since, text, amount], place) => [[since, text, amount], [readings[place + 1]?.[0] ?? time, text, amount]]);
+}
+
 /** @param {FilmGauge['readings']} readings @returns {Point[] | undefined} */
 function curveOf(readings) {
   const [first, last] = [readings[0][0], readings[readings.length - 1][0]];
@@ -73,7 +78,14 @@ function entriesOf(film, nodes, node, time, readings) {
   const entries = readings.flatMap(reading => {
     if (reading.kind === 'lease') return leaseEntries(reading);
     if (reading.kind === 'clock') return [clockEntry(film, reading.rank, nodes.lead(node, time) ?? 0, time)];
-    return [gaugeEntry(reading, nodes, time)];
+    if (reading.detail?.length === 1) {
+      const names = reading.detail[0].map(other => film.nodes[other][0]).join(', ');
+      return [{ texts: [`${reading.text}: ${names || 'nobody'}`], style: 'arrows', rank: reading.rank }];
+    }
+
+    const entry = gaugeEntry(reading, nodes, time);
+    if (reading.kind !== 'queue' || !film.curves.includes(reading.text)) return [entry];
+    return [{ ...entry, curve: curveOf(asSteps(reading.past(), time)) }];
   });
   entries.sort((a, b) => a.rank - b.rank);
   const words = nodes.words(status);
@@ -186,15 +198,16 @@ function drawEntry(label, { entry, lines, rows, width }, top, em) {
     const bar = { x: left, y: top + 0.5, height: line - 1, rx: 0.2 * em };
     shape('rect', { ...bar, class: 'trough', width }, group);
     shape('rect', { ...bar, class: 'filled', width: width * entry.bar }, group);
-  } else if (entry.curve && rows > lines.length) {
-    const [floor, height] = [top + (rows - 0.15) * line, (rows - lines.length - 0.3) * line];
-    const points = entry.curve.map(([across, up]) => `${left + across * width} ${floor - up * height}`);
-    shape('path', { class: 'curve', d: `M${left} ${floor}L${points.join('L')}V${floor}z` }, group);
   } else if (entry.style === 'text') {
     shape('rect', { class: 'sheet', x: left, y: top + 0.5, width, height: rows * line - 1, rx: 0.15 * em }, group);
     x = left + 0.4 * em;
   } else if (/decision|lock|effect/.test(entry.style)) {
     shape('rect', { class: 'tag', x: left - 0.25 * em, y: top + 0.5, width: width + 0.5 * em, height: rows * line - 1, rx: 0.3 * em }, group);
+  }
+  if (entry.curve && rows > lines.length) {
+    const [floor, height] = [top + (rows - 0.15) * line, (rows - lines.length - 0.3) * line];
+    const points = entry.curve.map(([across, up]) => `${left + across * width} ${floor - up * height}`);
+    shape('path', { class: 'curve', d: `M${left} ${floor}L${points.join('L')}V${floor}z` }, group);
   }
   lines.forEach((text, row) => shape('text', { x, y: y + row * line + 0.96 * em }, group, text));
 }

@@ -146,7 +146,8 @@ function arrangeSides(film, { sides, bridges }, frame, wish, cells) {
  */
 function linesWanted(film) {
   /** @type {Partial<Record<GaugeKind, number>>} */
-  const added = { bound: 3.5, clock: 2, effect: 1.5, value: 1.5, text: 2, lease: 1, request: 0, phrase: 0, remark: 0, log: 0, timer: 0 };
+  const added = { bound: 3.5, clock: 2, effect: 1.5, value: 1.5, text: 2, lease: 1, request: 0, phrase: 0, remark: 0, log: 0, timer: 0, arrows: 0 };
+  if (film.curves.length) added.queue = 3.5;
   const lines = film.nodes.map(() => 3);
   for (const { node, kind } of film.gauges) lines[node] += added[kind] ?? 0.5;
   return Math.min(Math.ceil(Math.max(...lines)), 9);

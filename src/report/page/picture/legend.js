@@ -1,4 +1,4 @@
-// Explains the signs of the picture that have no words of their own: the arcs of timers, and the cells of logs.
+// Explains the signs of the picture that have no words of their own: the arcs of timers, the arrows of relations, and the cells of logs.
 'use strict';
 /* global Pessimist */
 Object.assign(Pessimist, (() => {
@@ -15,17 +15,21 @@ class Legend {
   /** @param {Film} film @param {LogGrid} grid @param {SVGElement} parent */
   constructor(film, grid, parent) {
     this.group = shape('g', { class: 'legend', 'aria-hidden': true }, parent);
-    const texts = film.gauges.filter(gauge => gauge.kind === 'timer').flatMap(gauge => gauge.readings.map(reading => reading[1]));
-    /** The names of all timers. */
-    this.timers = [...new Set(texts)].flatMap(text => text === null ? [] : [film.texts[text]]);
+    /** @param {GaugeKind} kind */
+    const namesOf = kind => {
+      const texts = film.gauges.filter(gauge => gauge.kind === kind).flatMap(gauge => gauge.readings.map(reading => reading[1]));
+      return [...new Set(texts)].flatMap(text => text === null ? [] : [film.texts[text]]);
+    };
+    this.timers = namesOf('timer');
+    this.relations = namesOf('arrows').map((text, place) => ({ style: place ? 'relation further' : 'relation', text, isShown: true }));
     this.grid = grid;
   }
 
   /** Returns the items in lines of at most a width, each with its position. @param {number} width @param {boolean} hasGrid */
   lines(width, hasGrid) {
-    const { hasTerms, hasCommits, hasSnapshots } = this.grid;
+    const { isChain, hasTerms, hasCommits, hasSnapshots } = this.grid;
     const ofLogs = [
-      { style: 'entry plain', text: hasTerms ? 'entry of term 2' : 'log entry', isShown: hasTerms || !hasCommits },
+      { style: 'entry plain', text: hasTerms ? 'entry of term 2' : isChain ? 'block' : 'log entry', isShown: hasTerms || !hasCommits },
       { style: 'entry committed', text: 'committed', isShown: hasCommits },
       { style: 'entry open', text: 'not committed', isShown: hasCommits },
       { style: 'snapshot', text: 'snapshot', isShown: hasSnapshots },
@@ -33,7 +37,7 @@ class Legend {
     const timer = { style: 'timer', text: this.timers.length > 1 ? 'timer' : this.timers[0], isShown: this.timers.length > 0 };
     /** @type {(Item & { x: number, end: number })[][]} */
     const lines = [];
-    for (const { style, text } of [...hasGrid ? ofLogs : [], timer].filter(item => item.isShown)) {
+    for (const { style, text } of [...hasGrid ? ofLogs : [], timer, ...this.relations].filter(item => item.isShown)) {
       const length = SIGN + textWidth(text, 1, false);
       const x = (lines.at(-1)?.at(-1)?.end ?? Infinity) + SPACE;
       if (x + length <= width) lines[lines.length - 1].push({ style, text, x, end: x + length });
@@ -73,6 +77,10 @@ class Legend {
       const arc = new TimerArc(item);
       arc.place(0.55 * em, 0.55 * em, 0.24 * em);
       arc.show(0.7);
+      return;
+    }
+    if (style.startsWith('relation')) {
+      shape('path', { class: style, d: `M${-0.55 * em} 0H${0.55 * em}m${-0.4 * em} ${-0.3 * em}l${0.4 * em} ${0.3 * em}l${-0.4 * em} ${0.3 * em}` }, item);
       return;
     }
     const sign = shape('g', { class: style }, item);

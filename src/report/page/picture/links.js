@@ -1,4 +1,4 @@
-// Draws what is between the nodes: messages, cut links, and the walls of a partition.
+// Draws what is between the nodes: messages, relations, cut links, and the walls of a partition.
 'use strict';
 /* global Pessimist */
 Object.assign(Pessimist, (() => {
@@ -103,6 +103,18 @@ function drawCuts(group, scenery, links) {
   }
 }
 
+/** Draws an arrow from each node to the others that a field of it names. @type {PictureParts['drawRelations']} */
+function drawRelations(group, scenery, readings) {
+  group.replaceChildren();
+  readings.forEach((own, from) => own.filter(({ kind }) => kind === 'arrows').forEach(({ detail }, place) => {
+    for (const to of detail?.length === 1 ? detail[0].filter(node => node !== from) : []) {
+      const way = wayBetween(scenery, from, to);
+      const d = stretch(way, 0.02, 0.98) + arrowTip(way, 0.98, 0.65 * scenery.layout.em);
+      shape('path', { class: place ? 'relation further' : 'relation', d }, group);
+    }
+  }));
+}
+
 /**
  * Returns the share of its way at which a lost message disappears: at the first wall between two sides, or half way.
  * @param {Layout} layout @param {Way} way @param {number} from @param {number} to
@@ -199,5 +211,5 @@ class Traffic {
   }
 }
 
-return { Traffic, drawCuts };
+return { Traffic, drawCuts, drawRelations };
 })());

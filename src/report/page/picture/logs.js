@@ -55,7 +55,9 @@ class LogGrid {
     const most = measure => logs.reduce((found, log) => Math.max(found, measure(log)), 0);
     this.members = gauges.map(gauge => gauge.node);
     this.hasCommits = logs.some(log => log.committed !== null);
-    this.hasTerms = most(log => Math.max(0, ...log.terms)) > 0;
+    /** The terms of a chain only choose the colours of its blocks. */
+    this.isChain = gauges.some(({ readings }) => film.texts[readings[0][1] ?? -1] === 'chain');
+    this.hasTerms = !this.isChain && most(log => Math.max(0, ...log.terms)) > 0;
     this.hasSnapshots = most(log => log.snapshot) > 0;
     /** The number of columns that the film can fill. */
     this.longest = most(log => log.terms.length + Math.min(log.snapshot, 2));

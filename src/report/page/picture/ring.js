@@ -3,7 +3,7 @@
 /* global Pessimist */
 Object.assign(Pessimist, (() => {
 const { LINE, Legend, LogGrid, TimerArc, Traffic, after, clock, divide, drawCuts, drawLabel, entriesOf, layOut, partitionOf } = Pessimist;
-const { shape, shortName, textWidth, timeLeft } = Pessimist;
+const { drawRelations, shape, shortName, textWidth, timeLeft } = Pessimist;
 
 const REDUCED_MOTION = matchMedia('(prefers-reduced-motion: reduce)');
 
@@ -115,6 +115,7 @@ class Ring {
     this.chosen = -1;
     this.svg = shape('svg', { class: 'picture', role: 'group', 'aria-label': 'the nodes and the messages between them' });
     this.cuts = shape('g', { class: 'cuts' }, this.svg);
+    this.relations = shape('g', { class: 'relations' }, this.svg);
     const ways = shape('g', { class: 'ways' }, this.svg);
     this.traffic = new Traffic(film, ways, shape('g', { class: 'dots' }, this.svg));
     const figures = shape('g', {}, this.svg);
@@ -129,7 +130,7 @@ class Ring {
     this.size = { width: 0, height: 0, scale: 1 };
     /** The part of the picture that the nodes have. @type {Box} */
     this.frame = { x: 0, y: 0, width: 0, height: 0 };
-    /** The kinds of gauges that the grid and the legend take from the labels. @type {GaugeKind[]} */
+    /** The kinds of gauges that the arrows, the grid and the legend take from the labels. @type {GaugeKind[]} */
     this.elsewhere = [];
     /** The cut links for which the nodes are laid out. @type {Link[] | undefined} */
     this.links = undefined;
@@ -148,7 +149,7 @@ class Ring {
     this.grid.place(grid);
     this.legend.draw(legend, grid !== null);
     // If timers have different names, each label says which one runs.
-    this.elsewhere = this.legend.timers.length > 1 ? [] : ['timer'];
+    this.elsewhere = this.legend.timers.length > 1 ? ['arrows'] : ['arrows', 'timer'];
     if (grid) this.elsewhere.push('log');
     this.arrange(this.linksAt(this.time));
   }
@@ -196,6 +197,7 @@ class Ring {
       const timer = readings[node].find(({ kind }) => kind === 'timer');
       figure.timer?.show(timer && timeLeft(timer)?.share);
     });
+    drawRelations(this.relations, this.scenery, readings);
     this.grid.draw(readings.map(all => all.find(({ kind }) => kind === 'log')), statuses);
     this.scenery.taken = this.figures.flatMap((figure, node) => figure.boxes(places[node], radius));
     this.drawHeadline(...this.headlineAt(time, moment));

@@ -1,7 +1,7 @@
-//! Draws the picture of the cluster: the nodes with what they know, the messages between them, and the event at the cursor.
+//! Draws the picture of the cluster: the nodes with what they know, their space-time diagram, and the event at the cursor.
 
 mod diagram;
-mod ring;
+mod dots;
 mod rows;
 
 use super::paint::Canvas;
@@ -12,27 +12,37 @@ use crate::model::mode::Mode;
 use crate::model::scene::Scene;
 use crate::pane::{Said, Tone};
 use crate::panes::event_line;
-use crate::picture::logs::log_of;
+
 use crate::picture::pieces::{Moment, Piece, pieces};
-use crate::picture::plan::{Plan, role_and_term};
-use crate::text::paragraph;
+use crate::picture::plan::{NAME_AT_MOST, role_and_term};
+use pessimist_explain::short_names;
 use pessimist_node::{Cluster, NodeId};
-use pessimist_report::{Kind, LogEnd};
+use pessimist_report::{Kind, LogEnd, log_of};
+use ratatui::layout::Rect;
 
 pub fn draw(canvas: &mut Canvas<'_>, model: &Model, scene: &Scene) {
     let area = scene.layout.picture;
-    let nodes = Nodes { model, scene };
-    match &scene.plan {
-        None => return,
-        Some(Plan::Ring(places, logs)) => ring::draw(canvas, &nodes, places, *logs),
-        Some(Plan::Diagram(diagram)) => diagram::draw(canvas, &nodes, diagram),
-        Some(Plan::Rows(table)) => rows::draw(canvas, &nodes, table),
-        Some(Plan::Crowded) => {
+    let Some(plan) = &scene.plan else { return };
+    let nodes = Nodes { model, scene, names: short_names(model.trace().cluster().names(), NAME_AT_MOST, "…") };
+
+    match &plan.table {
+        Some(table) => rows::draw(canvas, &nodes, table),
+        None => {
             let text = format!("{} nodes are too many for this panel: o c lists them.", scene.picture.nodes.len());
-            canvas.lines(area, &paragraph(&text, Tone::Plain, usize::from(area.width)));
+            canvas.text(area.x, area.y, area.width, &text, canvas.plain());
         }
     }
-    canvas.line(area.x, area.bottom() - 1, area.width, &event_line(model, scene));
+    if !plan.ring.is_empty() {
+        dots::draw_ring(canvas, &nodes, plan.ring);
+    }
+    if !plan.curve.is_empty() {
+        dots::draw_curve(canvas, &nodes, plan.curve);
+    }
+
+    canvas.lines(plan.diagram, &scene.remarks);
+    let below = Rect { y: plan.diagram.y + scene.remarks.len() as u16, ..plan.diagram };
+    diagram::draw(canvas, &nodes, below.intersection(plan.diagram));
+    canvas.line(area.x, area.bottom() - 1, area.width, &event_line(model));
 }
 
 /// Returns the node that the picture shows at a cell of the screen.
@@ -61,10 +71,11 @@ impl State {
     }
 }
 
-/// The parts of the nodes that all forms of the picture draw. Nodes are named by their indexes.
+/// The parts of the nodes that the table and the ring draw. Nodes are named by their indexes.
 struct Nodes<'a> {
     model: &'a Model<'a>,
     scene: &'a Scene,
+    names: Vec<String>,
 }
 
 impl Nodes<'_> {
@@ -92,8 +103,18 @@ impl Nodes<'_> {
         }
     }
 
+    /// Returns whether a node has an event that decides a failure.
+    fn is_blamed(&self, node: usize) -> bool {
+        self.model.failures_reached().any(|failure| failure.blames(self.model.trace(), self.cluster().id(node)))
+    }
+
     fn name(&self, node: usize) -> Said {
-        (self.cluster().names()[node].to_string(), if self.is_marked(node) { Tone::Marked } else { Tone::Bold })
+        let tone = match (self.is_blamed(node), self.is_marked(node)) {
+            (true, _) => Tone::Alarm,
+            (false, true) => Tone::Marked,
+            (false, false) => Tone::Bold,
+        };
+        (self.names[node].clone(), tone)
     }
 
     /// Returns a node's role and term, in capitals if it leads, is down or is paused.

@@ -1,15 +1,15 @@
-//! Draws the picture as a table: a row for each node, with timers and logs in columns, and the messages in flight below.
+//! Draws the table of the picture: a row for each node, with timers and logs in columns.
 
 use super::{Nodes, State};
 use crate::pane::Tone;
-use crate::panes::{cut_links, message_lines};
-use crate::picture::logs::{Grid, log_of};
+
+use crate::picture::logs::Grid;
 use crate::picture::pieces::{self, flowing};
 use crate::picture::plan::{Columns, Needs, NodeNeeds, Table};
 use crate::text::{Line, cut_line, line, line_width, pad};
 use crate::view::paint::Canvas;
 use pessimist_node::leader_words;
-use pessimist_report::{Detail, Kind};
+use pessimist_report::{Detail, Kind, log_of};
 use pessimist_trace::width;
 use ratatui::layout::Rect;
 
@@ -26,24 +26,6 @@ pub fn draw(canvas: &mut Canvas<'_>, nodes: &Nodes<'_>, table: &Table) {
         };
         canvas.lines(*area, &lines);
     }
-    let mut below = Vec::new();
-    if columns.log > 0 {
-        let legend = grid.legend();
-        let indent = (columns.name + columns.role + columns.timer)
-            .min(usize::from(table.below.width).saturating_sub(width(&legend)));
-        below.push(line(" ".repeat(indent) + &legend, Tone::Faint));
-    }
-    below.extend(cut_links(nodes.model).map(|words| line(format!(" ░ {words}"), Tone::Doubtful)));
-    let free = usize::from(table.below.height).saturating_sub(below.len());
-    let messages = message_lines(nodes.model, nodes.scene, free);
-    // A blank line sets the messages apart, if they leave room for one.
-    below.extend((messages.len() < free && below.is_empty()).then(Line::new));
-    for (line, action) in messages {
-        let row = Rect { y: table.below.y + below.len() as u16, height: 1, ..table.below };
-        canvas.buttons.extend(action.map(|action| (row, action)));
-        below.push(line);
-    }
-    canvas.lines(table.below, &below);
 }
 
 /// Returns the headings of the roles and the timers, and the indexes of the logs.
@@ -61,7 +43,12 @@ fn heading(columns: Columns, needs: &Needs, grid: &Grid, period: &str) -> Line {
 }
 
 fn head(nodes: &Nodes<'_>, node: usize) -> Line {
-    vec![(if nodes.is_marked(node) { "›" } else { " " }.to_owned(), Tone::Bold), nodes.name(node)]
+    let (mark, tone) = match (nodes.is_marked(node), nodes.is_blamed(node)) {
+        (true, _) => ("›", Tone::Bold),
+        (false, true) => ("!", Tone::Alarm),
+        (false, false) => (" ", Tone::Bold),
+    };
+    vec![(mark.to_owned(), tone), nodes.name(node)]
 }
 
 fn row(

@@ -1,9 +1,9 @@
-//! Exports can be read back, and pictures are readable.
+//! Exports can be read back.
 
 use pessimist::node::{EventId, SimSpan, SimTime};
 use pessimist::scenario::{RecordedRun, Registry, Scenario, library};
 use pessimist::trace::{ForeignLog, Lines, *};
-use pessimist_trace::diagram::{Area, Diagram};
+
 use pessimist_trace::event_words;
 use serde_json::json;
 
@@ -56,56 +56,6 @@ fn an_exported_shiviz_log_keeps_the_order_of_events() {
             }
         }
     }
-}
-
-/// Returns the areas of all text: labels, kinds of messages, and the axis.
-fn areas(diagram: &Diagram) -> Vec<Area> {
-    let axis = diagram.ticks.iter().map(|(y, _)| *y).chain(diagram.scale.breaks.iter().map(|(y, _)| *y));
-    let axis = axis.map(|y| Area { left: 12.0, top: y - 6.0, right: 80.0, bottom: y + 6.0 });
-    diagram.labels.iter().chain(&diagram.kinds).map(|label| label.area).chain(axis).collect()
-}
-
-#[test]
-fn texts_do_not_overlap() {
-    for (name, until) in [
-        ("start/two-generals", None),
-        ("start/silence-means-unknown", None),
-        ("raft/leader-crash", Some(SimSpan::millis(250))),
-        ("raft/leader-crash", Some(SimSpan::millis(1300))),
-        ("raft/nemesis", Some(SimSpan::millis(500))),
-        ("order/lamport", None),
-        ("order/snapshot", None),
-        ("broadcast/causal", None),
-        ("time/redlock", None),
-        ("raft/forgotten-vote", None),
-    ] {
-        let (scenario, opened) = opened(name, until);
-        let diagram = Diagram::new(&exported(&scenario, &opened));
-        let areas = areas(&diagram);
-        for (place, area) in areas.iter().enumerate() {
-            assert!(area.left >= 0.0 && area.right <= diagram.width, "{name}: {area:?} is off the page");
-            let other = areas[place + 1..].iter().find(|other| other.overlaps(area));
-            assert_eq!(other, None, "{name}: {area:?} is covered");
-        }
-        for label in &diagram.labels {
-            assert!(label.area.top >= label.at.1 - 7.0, "{name}: no label stands above its dot");
-        }
-        let covered = diagram.dots.iter().find(|dot| {
-            let spot = Area { left: dot.x - 4.0, top: dot.y - 4.0, right: dot.x + 4.0, bottom: dot.y + 4.0 };
-            areas.iter().any(|area| area.overlaps(&spot))
-        });
-        assert!(covered.is_none(), "{name}: {covered:?}");
-    }
-}
-
-#[test]
-fn time_and_messages_run_downwards() {
-    let (scenario, opened) = opened("raft/leader-crash", Some(SimSpan::millis(1300)));
-    let diagram = Diagram::new(&exported(&scenario, &opened));
-    assert!(diagram.ways.iter().all(|way| way.to.1 >= way.from.1));
-    assert!(diagram.dots.windows(2).all(|pair| pair[0].y <= pair[1].y));
-    assert!(diagram.troubles.iter().any(|(trouble, _)| trouble.is_down));
-    assert!(diagram.ways.iter().any(|way| way.end == pessimist_trace::diagram::End::Lost));
 }
 
 #[test]
@@ -168,7 +118,7 @@ fn text_of_users_is_not_markup() {
 
 #[test]
 fn a_diagram_up_to_the_first_event_that_does_not_fit_is_within_the_limit_of_mermaid() {
-    let (scenario, opened) = opened("raft/leader-crash", None);
+    let (scenario, opened) = opened("raft/leader-crash", Some(SimSpan::millis(6000)));
     let run = exported(&scenario, &opened);
     let surplus = mermaid_overflow(&run).expect("the whole run is too long");
     let (scenario, opened) = self::opened("raft/leader-crash", Some(SimSpan(surplus.0 - 1)));
@@ -210,17 +160,4 @@ fn the_clocks_of_a_shiviz_log_continue_after_a_restart() {
         }
     }
     assert_eq!(last.len(), run.trace.cluster().len());
-}
-
-#[test]
-fn timestamps_are_next_to_their_events() {
-    for (name, stamp) in [("order/lamport", "4"), ("broadcast/causal", "asks to broadcast")] {
-        let (scenario, opened) = opened(name, None);
-        let diagram = Diagram::new(&exported(&scenario, &opened));
-        let lines: Vec<&String> = diagram.labels.iter().flat_map(|label| &label.lines).collect();
-        assert!(lines.iter().any(|line| line.starts_with(stamp)), "{name}: {lines:?}");
-        assert!(lines.iter().all(|line| !line.contains("logical clock")), "{name}: {lines:?}");
-        let stamped = diagram.labels.iter().filter(|label| label.stamps > 0).count();
-        assert_eq!(stamped > 0, name == "order/lamport");
-    }
 }

@@ -1,0 +1,347 @@
+//! Paints the end of a diagram for a terminal. Lanes are vertical, and each row has its words beside them.
+
+use super::conventions::Colour;
+use super::model::{Diagram, Fate, Message, Source, Step};
+use super::network::{group_by_side, partition};
+use super::notes::Weight;
+use super::rows::Row;
+use pessimist_explain::{Stroke, distinct, draw_strokes, short_names};
+use pessimist_node::{EventId, Fact, NodeId};
+use pessimist_trace::{EventKind, count_of, width};
+
+/// The least and the largest number of columns from one lane to the next.
+const PITCHES: (usize, usize) = (3, 9);
+/// The number of columns between a lane and the tail of a late message. Narrower lanes have no tails.
+const TAIL: usize = 2;
+/// Minimum number of columns for words if the rows also have their times.
+const WORDS_BESIDE_TIMES: usize = 56;
+
+/// The meaning of a piece of text. A sign or a word says the same.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Ink {
+    Faint,
+    Bold,
+    Fault,
+    Repair,
+    /// A sign of the step or the message that decides a failure, and the words of that step.
+    Blamed,
+    Alarm,
+    Coloured(Colour),
+}
+
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct Line {
+    pub parts: Vec<(String, Ink)>,
+    /// The sendings of its messages that are in flight.
+    pub in_flight: Vec<EventId>,
+}
+
+type Cells = Vec<(char, Ink)>;
+
+/// Returns the names of the lanes, and as many of the last rows as fit. `now` is the last event.
+pub fn paint(diagram: &Diagram, source: Source<'_>, now: EventId, columns: usize, height: usize) -> Vec<Line> {
+    let mut rows = diagram.rows();
+    let unlisted = limit_flights(diagram, &mut rows, height / 2);
+    let lanes = Lanes::new(diagram, source, &rows[rows.len().saturating_sub(height)..], columns);
+    let clock = source.trace.clock(EventId(source.trace.len() as u32 - 1)).len() + 1;
+    let has_times = source.trace.is_timed() && lanes.width + clock + WORDS_BESIDE_TIMES <= columns;
+
+    let is_recorded = |event: &EventId| matches!(source.trace.fact(*event), Some(Fact::Recorded { .. }));
+    let recording = diagram.steps.iter().filter(|step| step.events.iter().any(is_recorded));
+    let recorded = recording.map(|step| (step.node, step.event)).collect();
+    let painter = Painter { diagram, source, lanes, now, recorded, margin: if has_times { clock } else { 0 } };
+
+    let mut lines = painter.names();
+    let room = height.saturating_sub(lines.len() + usize::from(unlisted > 0));
+    let first = rows.len().saturating_sub(room);
+
+    let mut grid: Vec<Cells> = rows[first..].iter().map(|row| painter.cells(row)).collect();
+    for (index, row) in rows[first..].iter().enumerate() {
+        painter.add_tail(&mut grid[..=index], row, first);
+    }
+    lines.extend(rows[first..].iter().zip(grid).map(|(row, cells)| painter.line(row, cells, first)));
+
+    if unlisted > 0 || lines.len() < height {
+        let mut parts = painter.parts("", painter.bare_lanes(now));
+        parts.extend((unlisted > 0).then(|| (count_of(unlisted, "older message") + " in flight", Ink::Faint)));
+        lines.push(Line { parts, in_flight: Vec::new() });
+    }
+    lines
+}
+
+fn is_in_flight(diagram: &Diagram, row: &Row) -> bool {
+    row.messages.first().is_some_and(|index| diagram.messages[*index].fate == Fate::InFlight)
+}
+
+/// Removes the oldest rows of messages in flight if they would push the history off the screen. Returns the number of their messages.
+fn limit_flights(diagram: &Diagram, rows: &mut Vec<Row>, most: usize) -> usize {
+    let first = rows.partition_point(|row| !is_in_flight(diagram, row));
+    if rows.len() - first <= most || rows.len() < 2 * most {
+        return 0;
+    }
+
+    let first_kept = rows.len() - most.saturating_sub(1);
+    rows.drain(first..first_kept).map(|row| row.messages.len()).sum()
+}
+
+struct Lanes {
+    /// The nodes that have a lane of their own. If there are others, they share one more.
+    nodes: Vec<NodeId>,
+    names: Vec<String>,
+    pitch: usize,
+    /// The column of the first lane, and the width of all.
+    start: usize,
+    width: usize,
+}
+
+impl Lanes {
+    fn new(diagram: &Diagram, source: Source<'_>, rows: &[Row], columns: usize) -> Self {
+        let cluster = source.trace.cluster();
+        let room = columns * 11 / 20;
+        let most = room / PITCHES.0;
+
+        let mut nodes = source.conventions.lanes.clone();
+        let cut = rows.iter().rev().find_map(|row| source.history.cut_at(row.event));
+        if let Some(sides) = cut.and_then(|cut| partition(source.trace, cut)) {
+            group_by_side(&mut nodes, &sides);
+        }
+        if nodes.len() > most {
+            let recent = distinct(rows.iter().rev().flat_map(|row| nodes_of(diagram, row)).chain(cluster.ids()));
+            nodes.retain(|node| recent[..most - 1].contains(node));
+        }
+
+        let count = cluster.len().min(most);
+        let widest = cluster.names().iter().map(|name| width(name)).max().unwrap_or(0);
+        let wanted = (widest + 1).max(2 * TAIL).max(columns / 3 / count);
+        let pitch = wanted.min(room / count).clamp(PITCHES.0, PITCHES.1);
+
+        // Names that are wider than their lanes take turns on two lines.
+        let short = short_names(cluster.names(), 2 * pitch - 1, "…");
+        let mut names: Vec<String> = nodes.iter().map(|node| short[node.index()].clone()).collect();
+        names.resize(count, "rest".to_owned());
+
+        let start = width(&names[0]).saturating_sub(1) / 2 + 1;
+        Lanes { nodes, names, pitch, start, width: start + pitch * (count - 1) + 3 }
+    }
+
+    fn column(&self, node: NodeId) -> usize {
+        self.start + self.pitch * self.nodes.iter().position(|lane| *lane == node).unwrap_or(self.nodes.len())
+    }
+}
+
+fn nodes_of(diagram: &Diagram, row: &Row) -> Vec<NodeId> {
+    let messages = row.messages.iter().map(|index| &diagram.messages[*index]);
+    let steps = row.steps.iter().map(|index| diagram.steps[*index].node);
+    messages.flat_map(|message| [message.from, message.to]).chain(steps).collect()
+}
+
+struct Painter<'a> {
+    diagram: &'a Diagram,
+    source: Source<'a>,
+    lanes: Lanes,
+    now: EventId,
+    /// The events at which nodes record their states. They form the cut of a snapshot.
+    recorded: Vec<(NodeId, EventId)>,
+    /// The width of the times.
+    margin: usize,
+}
+
+impl Painter<'_> {
+    fn messages(&self, row: &Row) -> impl Iterator<Item = &Message> {
+        row.messages.iter().map(|index| &self.diagram.messages[*index])
+    }
+
+    fn names(&self) -> Vec<Line> {
+        let Lanes { names, start, pitch, .. } = &self.lanes;
+        let mut lines: Vec<String> = Vec::new();
+
+        for (index, name) in names.iter().enumerate() {
+            let column = self.margin + start + pitch * index - width(name).saturating_sub(1) / 2;
+            match lines.iter_mut().find(|line| width(line) < column) {
+                Some(line) => *line += &(" ".repeat(column - width(line)) + name),
+                None => lines.push(" ".repeat(column) + name),
+            }
+        }
+        lines.into_iter().map(|text| Line { parts: vec![(text, Ink::Bold)], in_flight: Vec::new() }).collect()
+    }
+
+    /// Draws the lanes after an event, with a wall between neighbours on different sides of a partition.
+    fn bare_lanes(&self, at: EventId) -> Cells {
+        let Source { trace, history, .. } = self.source;
+        let mut cells = vec![(' ', Ink::Faint); self.lanes.width];
+        cells[self.lanes.width - 3].0 = '│';
+
+        for node in &self.lanes.nodes {
+            cells[self.lanes.column(*node)] = match history.status(*node, at) {
+                status if status.has_crashed() => ('┊', Ink::Fault),
+                status if status.is_paused => ('║', Ink::Fault),
+                _ if self.recorded.iter().any(|(own, since)| own == node && *since <= at) => ('┃', Ink::Repair),
+                _ => ('│', Ink::Faint),
+            };
+        }
+
+        if let Some(sides) = history.cut_at(at).and_then(|cut| partition(trace, cut)) {
+            let parted: Vec<&NodeId> = self.lanes.nodes.iter().filter(|node| sides[node.index()].is_some()).collect();
+            for pair in parted.windows(2).filter(|pair| sides[pair[0].index()] != sides[pair[1].index()]) {
+                cells[self.lanes.column(*pair[0]) + self.lanes.pitch / 2] = ('░', Ink::Fault);
+            }
+        }
+        cells
+    }
+
+    fn lanes_of(&self, row: &Row) -> Cells {
+        self.bare_lanes(if is_in_flight(self.diagram, row) { self.now } else { row.event })
+    }
+
+    fn cells(&self, row: &Row) -> Cells {
+        let is_flying = is_in_flight(self.diagram, row);
+        let mut cells = self.lanes_of(row);
+        if row.fold.is_some() {
+            let between = cells[self.lanes.start..self.lanes.width - 3].iter_mut();
+            between.filter(|(glyph, _)| *glyph == ' ').for_each(|(glyph, _)| *glyph = '~');
+        }
+
+        let mut signs = vec![' '; cells.len()];
+        draw_strokes(&mut signs, &self.messages(row).map(|message| self.stroke(message)).collect::<Vec<_>>());
+        for (cell, sign) in cells.iter_mut().zip(signs) {
+            let glyph = match (sign, is_flying) {
+                ('-', _) => '─',
+                ('.', _) => '┄',
+                ('>', false) => '▶',
+                ('<', false) => '◀',
+                ('>', true) => '▷',
+                ('<', true) => '◁',
+                ('x', _) => '×',
+                ('o', _) => '○',
+                _ => continue,
+            };
+            *cell = (glyph, self.arrow_ink(row));
+        }
+
+        for step in row.steps.iter().map(|index| &self.diagram.steps[*index]) {
+            cells[self.lanes.column(step.node)] = match step_ink(step) {
+                Ink::Alarm => ('■', Ink::Blamed),
+                Ink::Fault => ('!', Ink::Fault),
+                _ if step.notes.is_empty() && !step.receives.is_empty() => continue,
+                ink => ('●', ink),
+            };
+        }
+        cells
+    }
+
+    fn stroke(&self, message: &Message) -> Stroke {
+        let end = match message.fate {
+            Fate::Arrived(_) => EventKind::Deliver,
+            Fate::Lost(_) => EventKind::Lost,
+            Fate::InFlight => EventKind::Send,
+        };
+        Stroke { from: self.lanes.column(message.from), to: self.lanes.column(message.to), end }
+    }
+
+    fn arrow_ink(&self, row: &Row) -> Ink {
+        match self.messages(row).next() {
+            _ if self.messages(row).any(|message| message.is_blamed) => Ink::Blamed,
+            Some(message) => Ink::Coloured(message.colour),
+            None => Ink::Faint,
+        }
+    }
+
+    /// Connects a late message with its sending. `grid` has the rows from the one with the index `first` to that of the message.
+    fn add_tail(&self, grid: &mut [Cells], row: &Row, first: usize) {
+        let (Some(sent_in), Some((own, above))) = (row.sent_in, grid.split_last_mut()) else { return };
+        if self.lanes.pitch < 2 * TAIL {
+            return;
+        }
+
+        let ink = self.arrow_ink(row);
+        for Stroke { from, to, .. } in self.messages(row).map(|message| self.stroke(message)) {
+            let (gap, tail, corners) = match to.cmp(&from) {
+                std::cmp::Ordering::Greater => (from + 1, from + TAIL, ['╮', '╰']),
+                std::cmp::Ordering::Less => (from - 1, from - TAIL, ['╭', '╯']),
+                std::cmp::Ordering::Equal => continue,
+            };
+            if own[from].0 == '○' {
+                own[from] = self.lanes_of(row)[from];
+            }
+            own[gap].0 = ' ';
+            own[tail] = (corners[1], ink);
+
+            for (index, cells) in (first..).zip(above.iter_mut()).filter(|(index, _)| *index >= sent_in) {
+                let glyph = match (cells[tail].0, index == sent_in) {
+                    (' ' | '░', true) => corners[0],
+                    ('─', true) => '┬',
+                    ('│', true) if tail > from => '┤',
+                    ('│', true) | ('╰', _) => '├',
+                    ('╯', _) => '┤',
+                    (' ' | '░' | '~', false) => '│',
+                    _ => continue,
+                };
+                cells[tail] = (glyph, ink);
+                if index == sent_in && cells[gap].0 == ' ' {
+                    cells[gap] = ('─', ink);
+                }
+            }
+        }
+    }
+
+    fn parts(&self, time: &str, cells: Cells) -> Vec<(String, Ink)> {
+        let time = (format!("{time:0$.0$}", self.margin), Ink::Faint);
+        let runs = cells.chunk_by(|one, next| one.1 == next.1);
+        let runs = runs.map(|run| (run.iter().map(|(glyph, _)| glyph).collect(), run[0].1));
+        std::iter::once(time).chain(runs).collect()
+    }
+
+    fn line(&self, row: &Row, cells: Cells, first: usize) -> Line {
+        let trace = self.source.trace;
+        let is_flying = is_in_flight(self.diagram, row);
+        let mut parts = self.parts(&if is_flying { String::new() } else { trace.clock(row.event) }, cells);
+
+        if let Some(fold) = row.fold {
+            let counts = self.diagram.count_words(&self.diagram.folds[fold].messages);
+            parts.push((format!("again: {counts}"), Ink::Faint));
+        }
+        if let Some(message) = self.messages(row).next().filter(|_| trace.is_timed()) {
+            parts.push((message.label.text(), Ink::Coloured(message.colour)));
+            parts.push((format!("{}  ", self.remark(row, first)), Ink::Faint));
+        }
+
+        let notes = self.diagram.notes_of(trace, row);
+        for (index, (text, steps)) in notes.iter().enumerate() {
+            let names: Vec<&str> = steps.iter().map(|step| trace.cluster().name(step.node)).collect();
+            parts.extend((index > 0).then(|| ("; ".to_owned(), Ink::Faint)));
+            parts.extend((notes.len() > 1).then(|| (names.join(" ") + ": ", Ink::Faint)));
+            parts.push((text.clone(), step_ink(steps.iter().find(|step| step.is_blamed).unwrap_or(&steps[0]))));
+        }
+
+        Line { parts, in_flight: self.messages(row).filter(|_| is_flying).map(|message| message.send).collect() }
+    }
+
+    /// Says what the arrows of a row do not show clearly. `first` is the index of the first row on the screen.
+    fn remark(&self, row: &Row, first: usize) -> String {
+        if self.messages(row).all(|message| matches!(message.fate, Fate::Lost(_))) {
+            " (lost)".to_owned()
+        } else if self.messages(row).all(|message| message.from == message.to) {
+            " (to itself)".to_owned()
+        } else if row.sent_in.is_some_and(|sent_in| sent_in < first || self.lanes.pitch < 2 * TAIL) {
+            let sender = self.diagram.messages[row.messages[0]].from;
+            format!(" (earlier, from {})", self.source.trace.cluster().name(sender))
+        } else {
+            String::new()
+        }
+    }
+}
+
+fn step_ink(step: &Step) -> Ink {
+    if step.is_blamed {
+        Ink::Alarm
+    } else if step.is_harmful {
+        Ink::Fault
+    } else if step.kind == EventKind::Fault {
+        Ink::Repair
+    } else if step.notes.iter().any(|note| note.weight > Weight::Timer) {
+        Ink::Bold
+    } else {
+        Ink::Faint
+    }
+}

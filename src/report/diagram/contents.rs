@@ -1,0 +1,58 @@
+//! The labels of messages and the changes of states. A trace has neither, so a session replays the events, a block at a time.
+
+use super::conventions::Conventions;
+use super::labels::Label;
+use pessimist_node::{EventId, SortedMap, SortedSet};
+use pessimist_scenario::{ChangeForm, Session};
+use pessimist_trace::{Change, Trace};
+
+/// Number of events in a block. Our choice: a replay takes a fraction of a frame.
+const BLOCK: u32 = 128;
+
+#[derive(Default)]
+pub struct Contents {
+    blocks: SortedSet<u32>,
+    labels: SortedMap<EventId, Label>,
+    changes: SortedMap<EventId, Vec<Change>>,
+}
+
+impl Contents {
+    /// Reads the contents of these events, unless they are known already.
+    pub fn read(&mut self, session: &mut dyn Session, conventions: &Conventions, events: &[EventId]) {
+        let missing: Vec<u32> = blocks_of(events).difference(&self.blocks).copied().collect();
+
+        for adjacent in missing.chunk_by(|one, next| one + 1 == *next) {
+            let start = adjacent[0] * BLOCK;
+            let end = (start + adjacent.len() as u32 * BLOCK).min(session.trace().len() as u32);
+            let excerpt = session.excerpt(start..end, ChangeForm::Phrases);
+
+            for (send, message) in excerpt.messages {
+                self.labels.insert(send, Label::from_message(session.trace(), conventions, send, &message));
+            }
+            self.changes.extend(excerpt.changes);
+        }
+        self.blocks.extend(missing);
+    }
+
+    /// Forgets the blocks that have none of these events.
+    pub fn keep(&mut self, events: &[EventId]) {
+        let kept = blocks_of(events);
+        self.blocks.retain(|block| kept.contains(block));
+        self.labels.retain(|event, _| kept.contains(&(event.0 / BLOCK)));
+        self.changes.retain(|event, _| kept.contains(&(event.0 / BLOCK)));
+    }
+
+    pub fn label(&self, trace: &Trace, send: EventId) -> Label {
+        self.labels.get(&send).cloned().unwrap_or_else(|| Label::from_trace(trace, send))
+    }
+
+    pub(super) fn changes(&self, step: EventId) -> &[Change] {
+        self.changes.get(&step).map_or(&[], Vec::as_slice)
+    }
+}
+
+fn blocks_of(events: &[EventId]) -> SortedSet<u32> {
+    let mut blocks: Vec<u32> = events.iter().map(|event| event.0 / BLOCK).collect();
+    blocks.dedup();
+    blocks.into_iter().collect()
+}

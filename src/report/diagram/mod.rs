@@ -1,0 +1,40 @@
+//! The space-time diagram of a run: one model, a painter for terminals, and one for SVG. It knows no protocol.
+//!
+//! The caller selects the events: a window, a reason, or a whole short run.
+//!
+//! | where | job |
+//! |---|---|
+//! | `conventions` | the choices that hold for a whole run: the order of lanes, colours, and the fields that matter |
+//! | `contents`, `labels` | read messages and changes from a session, and write them briefly |
+//! | `notes`, `network` | short words for facts and faults |
+//! | `failures` | the events to show in red |
+//! | `model`, `folding` | steps and messages, without positions |
+//! | `rows` | the model as a list, for `cells`, `mermaid` and screen readers |
+//! | `figure/` | the model as SVG, and the slides for a relation, a curve and chains |
+//! | `drawing`, `traces` | the entry points for commands and pages: with a session, and with only a trace |
+
+pub mod cells;
+mod contents;
+mod conventions;
+mod drawing;
+mod failures;
+mod figure;
+mod folding;
+mod labels;
+mod mermaid;
+mod model;
+mod network;
+mod notes;
+mod rows;
+
+mod traces;
+
+pub use contents::Contents;
+pub use conventions::{Colour, Conventions};
+pub use drawing::{Drawing, window};
+pub use failures::{Failure, failures};
+pub use figure::{DiagramPart, Figure, within_script};
+pub use mermaid::MERMAID_LIMIT;
+pub use model::{Diagram, Fate, Source};
+pub use network::{is_partition, partition, sides};
+pub use traces::{html, mermaid, mermaid_overflow, svg};
