@@ -183,3 +183,33 @@ fn logs_are_read_from_standard_input() {
         }
     }
 }
+
+#[test]
+fn hosts_keep_their_names_in_every_picture() {
+    let hosts = [
+        "db.prod",
+        "db-prod",
+        "db prod",
+        "10.0.0.1:4001",
+        "20.0.0.1:4001",
+        "сервер 北京 (1)",
+        "checkout-7d9f8b6c5d-abcde.eu-west-1.compute.internal",
+        "checkout-7d9f8b6c5d-abcde.eu-west-2.compute.internal",
+    ];
+    let log = saved("hosts.log", &hosts.map(|host| format!("{host} {{\"{host}\":1}}\nworks\n")).concat());
+    let [picture, page, sequence] =
+        ["svg", "html", "mermaid"].map(|format| stdout(&["run", &log, "--format", format]));
+
+    for (index, host) in hosts.iter().enumerate() {
+        assert!([&picture, &page].iter().all(|text| text.contains(&format!(">{host}</text>"))), "{host}");
+        assert!(sequence.contains(&format!("participant p{index} as {}\n", host.replace(':', "#58;"))), "{host}");
+    }
+}
+
+#[test]
+fn a_long_word_is_drawn_short() {
+    let (word, host) = (format!("<{}>", "é".repeat(100_000)), "h".repeat(50_001));
+    let log = saved("long-word.log", &format!("{word}\n{host} {{\"{host}\":1}}\nends\nb {{\"b\":1}}\n"));
+    let picture = stdout(&["run", &log, "--format", "svg"]);
+    assert!(picture.len() < 30_000 && picture.contains("[98,058 characters left out]"));
+}

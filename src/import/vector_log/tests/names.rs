@@ -2,7 +2,7 @@
 
 use super::*;
 use pessimist_node::SimTime;
-use pessimist_trace::{Exported, html, mermaid, shiviz, svg};
+use pessimist_trace::{Exported, shiviz};
 use serde_json::json;
 
 const HOSTS: [&str; 8] = [
@@ -44,14 +44,9 @@ fn every_form_reads_any_name() {
 }
 
 #[test]
-fn hosts_keep_their_names_in_every_export() {
+fn hosts_keep_their_names_for_shiviz() {
     let trace = log_of(&HOSTS, clock_first).trace().unwrap();
     assert_eq!(trace.cluster().names(), HOSTS);
-    let [picture, page, sequence] = [svg, html, mermaid].map(|write| written(&trace, write));
-    for (index, host) in HOSTS.iter().enumerate() {
-        assert!([&picture, &page].iter().all(|text| text.contains(&format!(">{host}</text>"))), "{host}");
-        assert!(sequence.contains(&format!("participant p{index} as {}\n", host.replace(':', "#58;"))), "{host}");
-    }
     assert_eq!(ForeignLog::parse(&written(&trace, shiviz), None).unwrap().hosts, HOSTS);
 }
 
@@ -75,13 +70,11 @@ fn invisible_characters_are_shown_and_names_stay_distinct() {
 }
 
 #[test]
-fn a_long_word_is_read_whole_and_drawn_short() {
+fn a_long_word_is_read_whole() {
     let (word, host) = (format!("<{}>", "é".repeat(100_000)), "h".repeat(50_001));
     let text = format!("{word}\n{host} {{\"{host}\":1}}\nends\nb {{\"b\":1}}\n");
     let log = ForeignLog::parse(&text, None).unwrap();
     assert!(log.events[0].text == word && log.hosts == [host.as_str(), "b"]);
-    let picture = written(&log.trace().unwrap(), svg);
-    assert!(picture.len() < 30_000 && picture.contains("[98,058 characters left out]"));
     let again = ForeignLog::parse(&written(&whole_trace(&log).unwrap(), shiviz), None).unwrap();
     assert!(again.events[0].text == word && again.hosts == log.hosts);
     // The groups are also found if the expression needs the middle of a long line.

@@ -173,7 +173,12 @@ fn lanes(diagram: &Diagram, source: Source<'_>, least: Weight) -> Vec<Lane> {
         group_by_side(&mut nodes, &sides);
     }
 
-    let names = short_names(cluster.names(), NAME_LETTERS, "..");
+    // The hosts of a log keep their names, which nobody has chosen for a slide.
+    let names = if source.trace.is_timed() {
+        short_names(cluster.names(), NAME_LETTERS, "..")
+    } else {
+        cluster.names().to_vec()
+    };
     nodes.into_iter().map(|node| Lane { node, name: names[node.index()].clone(), y: 0.0 }).collect()
 }
 
